@@ -4,7 +4,7 @@
 #include "sim/base/file.h"
 #include "sim/command.h"
 #include "sim/flags.h"
-#include "sim/picture/picture.h"
+#include "sim/picture/run.h"
 #include "sim/plot/plot.h"
 
 struct plot_flags {

@@ -59,6 +59,8 @@ bool log_reader_read(struct log_reader *reader, const char *path, struct error *
 /* After the last file: says whose lines are whose. */
 void log_reader_end(struct log_reader *reader);
 
+/* Puts the facts of all logs in one order, on one clock. */
+void logs_order(struct logs *logs);
 /* Gives a term to the facts whose lines have none (terms.c). */
 void logs_find_terms(struct logs *logs);
 

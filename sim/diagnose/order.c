@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 #include "sim/base/map.h"
-#include "sim/diagnose/story.h"
+#include "sim/diagnose/logs.h"
 
 #define NONE SIZE_MAX
 #define FAR INT64_MAX

@@ -7,9 +7,6 @@
 #include "sim/diagnose/logs.h"
 #include "sim/measure/measure.h"
 
-/* Puts the facts of all logs in one order, on one clock. */
-void logs_order(struct logs *logs);
-
 /* Why a leader was lost. X(id, name, row, sentence, noun): `row` is for tables, before the leader's
  * name; `sentence` goes on after "m1, the leader, ", with @ for the member that made it step down;
  * `noun` is for lists of what is possible. */

@@ -6,7 +6,6 @@
 #include "sim/base/quantity.h"
 #include "sim/explain/ideas.h"
 #include "sim/system_settings.h"
-#include "sim/tune/tune.h"
 
 void idea_set(struct advice *advice, const char *format, ...)
 {

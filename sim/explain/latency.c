@@ -2,7 +2,6 @@
 #include <string.h>
 
 #include "sim/explain/parts.h"
-#include "sim/tune/tune.h"
 #include "sim/world/client.h"
 
 static bool is_latency(const char *metric)

@@ -4,7 +4,6 @@
 
 #include "sim/explain/parts.h"
 #include "sim/measure/produce_waits.h"
-#include "sim/tune/tune.h"
 
 uint32_t slow_replica(const struct explain *explain)
 {

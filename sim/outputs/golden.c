@@ -1,8 +1,5 @@
 #include <inttypes.h>
-#include <stdlib.h>
-#include <string.h>
 
-#include "sim/base/file.h"
 #include "sim/output.h"
 
 static const char *node_name(const struct report *report, uint32_t node)
@@ -53,31 +50,6 @@ static void write_golden(const struct report *report, FILE *out)
         fprintf(out, "%s: %s\n", run->world->judge.rule, run->world->judge.detail);
     write_episodes(report, out);
     write_terms(report, out);
-}
-
-char *golden_path(const struct scenario *scenario)
-{
-    struct text path = {0};
-    text_add(&path, "tests/golden/");
-    text_file_name(&path, scenario->given_name);
-    text_add(&path, ".txt");
-    return path.data;
-}
-
-enum golden golden_compare(const struct report *report, uint64_t *accepted)
-{
-    char *path = golden_path(report->run->scenario);
-    char *text = file_text(path);
-    uint64_t seed = 0;
-    int version = 0;
-    bool read = text && sscanf(text, "seed %" SCNu64 " trace %" SCNx64 " hash %d", &seed, accepted,
-                               &version) == 3;
-    free(text);
-    free(path);
-    if (!read || seed != report->run->seed || version != TRACE_HASH_VERSION ||
-        report->settings->count > 0)
-        return GOLDEN_NONE;
-    return *accepted == report->run->trace_hash ? GOLDEN_SAME : GOLDEN_DIFFERS;
 }
 
 const struct output output_golden = {

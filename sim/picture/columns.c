@@ -1,5 +1,4 @@
-/* The records as columns of numbers: small, and quick to read for a browser. Every sentence is made
- * here once, and named by its number. */
+/* The records of a run's picture. Each sentence is stored once, and named by its number. */
 #include <stdlib.h>
 
 #include "sim/base/map.h"
@@ -11,16 +10,6 @@ struct pool {
     struct map known;
     uint32_t count;
 };
-
-static void add_number(struct text *bytes, uint64_t number)
-{
-    unsigned char digits[10];
-    size_t count = 0;
-    for (; number > 127; number >>= 7)
-        digits[count++] = (unsigned char)(number | 128);
-    digits[count++] = (unsigned char)number;
-    text_bytes(bytes, (const char *)digits, count);
-}
 
 static struct pool pool_open(cJSON *tree, const char *name)
 {
@@ -108,12 +97,6 @@ static uint32_t word_of(struct pool *pool, const struct record *record)
 
 /* ---- columns ---- */
 
-static uint64_t back(uint32_t cause, size_t at)
-{
-    int64_t distance = cause ? (int64_t)at + 1 - (int64_t)cause : 0;
-    return distance >= 0 ? (uint64_t)distance << 1 : (uint64_t)-distance << 1 | 1;
-}
-
 struct picture_record *records_of(const struct facts *facts, cJSON *tree)
 {
     const struct film *film = facts->film;
@@ -138,35 +121,4 @@ struct picture_record *records_of(const struct facts *facts, cJSON *tree)
     map_close(&sentences.known);
     map_close(&words.known);
     return records;
-}
-
-enum { COLUMNS = 11 };
-
-void columns_add(const struct picture_page *page, struct text *bytes)
-{
-    struct text columns[COLUMNS] = {{0}};
-    uint64_t before_us = 0;
-    for (size_t i = 0; i < page->count; i++) {
-        const struct picture_record *record = &page->records[i];
-        const uint64_t numbers[COLUMNS] = {
-            record->at_us - before_us,
-            record->kind,
-            record->node,
-            record->peer,
-            record->message,
-            record->term,
-            record->flags,
-            record->word,
-            record->sentence,
-            back(record->cause, i),
-            back(record->besides, i),
-        };
-        for (size_t column = 0; column < COLUMNS; column++)
-            add_number(&columns[column], numbers[column]);
-        before_us = record->at_us;
-    }
-    for (size_t column = 0; column < COLUMNS; column++) {
-        text_bytes(bytes, text_of(&columns[column]), columns[column].count);
-        text_close(&columns[column]);
-    }
 }

@@ -219,26 +219,6 @@ static void add_outages(const struct facts *facts, cJSON *tree)
 
 /* ---- the run ---- */
 
-#define X(id, glyph, name) #id,
-void picture_add_names(cJSON *tree)
-{
-    static const char *const ids[] = {LOOKS(X)};
-    cJSON *looks = cJSON_AddArrayToObject(tree, "looks");
-    cJSON *names = cJSON_AddArrayToObject(tree, "lookNames");
-    cJSON *kinds = cJSON_AddArrayToObject(tree, "kinds");
-    cJSON *messages = cJSON_AddArrayToObject(tree, "messages");
-    for (enum look look = 0; look < LOOK_COUNT; look++) {
-        cJSON_AddItemToArray(looks, cJSON_CreateString(ids[look]));
-        cJSON_AddItemToArray(names, cJSON_CreateString(look_name(look)));
-    }
-    for (enum record_kind kind = 0; kind < RECORD_KINDS; kind++)
-        cJSON_AddItemToArray(kinds, cJSON_CreateString(record_info(kind)->name));
-    for (enum raft_message_kind kind = 0; kind < RAFT_MSG_KINDS; kind++)
-        cJSON_AddItemToArray(messages, cJSON_CreateString(raft_message_name(kind)));
-}
-
-#undef X
-
 static void add_broken(const struct facts *facts, cJSON *tree)
 {
     const struct run *run = facts->report->run;

@@ -1,12 +1,11 @@
 /* The page: its template from reports/picture/, filled with what happened. */
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <zlib.h>
 
 #include "sim/base/file.h"
 #include "sim/base/html.h"
-#include "sim/picture/parts.h"
+#include "sim/picture/picture.h"
 
 /* From reports/picture/, by reports/templates.S. The hashes let a browser run this script and apply
  * this style, and no other. */
@@ -14,6 +13,74 @@ extern const char picture_template[], picture_style[], picture_script[];
 extern const char picture_style_hash[], picture_script_hash[];
 
 /* ---- data ---- */
+
+#define X(id, glyph, name) #id,
+void picture_add_names(cJSON *tree)
+{
+    static const char *const ids[] = {LOOKS(X)};
+    cJSON *looks = cJSON_AddArrayToObject(tree, "looks");
+    cJSON *names = cJSON_AddArrayToObject(tree, "lookNames");
+    cJSON *kinds = cJSON_AddArrayToObject(tree, "kinds");
+    cJSON *messages = cJSON_AddArrayToObject(tree, "messages");
+    for (enum look look = 0; look < LOOK_COUNT; look++) {
+        cJSON_AddItemToArray(looks, cJSON_CreateString(ids[look]));
+        cJSON_AddItemToArray(names, cJSON_CreateString(look_name(look)));
+    }
+    for (enum record_kind kind = 0; kind < RECORD_KINDS; kind++)
+        cJSON_AddItemToArray(kinds, cJSON_CreateString(record_info(kind)->name));
+    for (enum raft_message_kind kind = 0; kind < RAFT_MSG_KINDS; kind++)
+        cJSON_AddItemToArray(messages, cJSON_CreateString(raft_message_name(kind)));
+}
+
+#undef X
+
+static void add_number(struct text *bytes, uint64_t number)
+{
+    unsigned char digits[10];
+    size_t count = 0;
+    for (; number > 127; number >>= 7)
+        digits[count++] = (unsigned char)(number | 128);
+    digits[count++] = (unsigned char)number;
+    text_bytes(bytes, (const char *)digits, count);
+}
+
+static uint64_t back(uint32_t cause, size_t at)
+{
+    int64_t distance = cause ? (int64_t)at + 1 - (int64_t)cause : 0;
+    return distance >= 0 ? (uint64_t)distance << 1 : (uint64_t)-distance << 1 | 1;
+}
+
+enum { COLUMNS = 11 };
+
+/* The records as columns of numbers, as reports/picture/data.js reads them. */
+static void columns_add(const struct picture_page *page, struct text *bytes)
+{
+    struct text columns[COLUMNS] = {{0}};
+    uint64_t before_us = 0;
+    for (size_t i = 0; i < page->count; i++) {
+        const struct picture_record *record = &page->records[i];
+        const uint64_t numbers[COLUMNS] = {
+            record->at_us - before_us,
+            record->kind,
+            record->node,
+            record->peer,
+            record->message,
+            record->term,
+            record->flags,
+            record->word,
+            record->sentence,
+            back(record->cause, i),
+            back(record->besides, i),
+        };
+        for (size_t column = 0; column < COLUMNS; column++)
+            add_number(&columns[column], numbers[column]);
+        before_us = record->at_us;
+    }
+    for (size_t column = 0; column < COLUMNS; column++) {
+        text_bytes(bytes, text_of(&columns[column]), columns[column].count);
+        text_close(&columns[column]);
+    }
+}
 
 static void add_base64(struct text *html, const unsigned char *bytes, size_t count)
 {
@@ -98,63 +165,5 @@ bool picture_write_page(const struct picture_page *page, const char *path, struc
         ok = file_out_keep(&file, error);
     }
     text_close(&html);
-    return ok;
-}
-
-/* ---- the run ---- */
-
-struct observers {
-    struct strip *strip;
-    struct film *film;
-};
-
-static bool write_run(const struct facts *facts, const char *path, struct error *error)
-{
-    const struct scenario *scenario = facts->report->run->scenario;
-    struct picture_page page = {.name = scenario->name,
-                                .description = scenario->description,
-                                .facts = facts_tree(facts),
-                                .count = facts->film->count};
-    struct picture_record *records = records_of(facts, page.facts);
-    page.records = records;
-    bool ok = picture_write_page(&page, path, error);
-    free(records);
-    cJSON_Delete(page.facts);
-    return ok;
-}
-
-static void subscribe(void *context, struct world *world)
-{
-    struct observers *observers = context;
-    strip_open(observers->strip, world);
-    film_open(observers->film, world);
-}
-
-bool picture_write(const struct picture_plan *picture, struct text *name, struct error *error)
-{
-    struct run *run = run_new();
-    struct watch *watch = watch_new();
-    struct film film = {.run = run};
-    struct observers observers = {strip_new(), &film};
-    struct run_options options = {.subscribe = subscribe, .context = &observers};
-    struct record evidence[EVIDENCE_MAX];
-    struct text path = {0};
-    struct report report = {.run = run,
-                            .strip = observers.strip,
-                            .program = picture->program,
-                            .settings = picture->settings,
-                            .flags = ""};
-    watch_begin(watch, run, picture->scenario, picture->seed, &options);
-    watch_go(watch, NS_MAX);
-    film_finish(&film, evidence, told_evidence(&(struct told){&report, watch}, evidence));
-    text_file_name(name, picture->scenario->given_name);
-    text_add(name, "-seed%" PRIu64 ".html", picture->seed);
-    text_add(&path, "%s/%s", picture->folder, text_of(name));
-    bool ok = write_run(&(struct facts){&report, watch, &film}, text_of(&path), error);
-    text_close(&path);
-    film_close(&film);
-    strip_free(observers.strip);
-    watch_free(watch);
-    run_free(run);
     return ok;
 }

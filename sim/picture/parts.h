@@ -26,7 +26,5 @@ void add_part(cJSON *parts, const char *words, uint64_t end_ns);
 /* The film's records; the caller frees them. Adds the sentences and short words that they name to
  * the tree. */
 struct picture_record *records_of(const struct facts *facts, cJSON *tree);
-/* Their columns, as reports/picture/data.js reads them. */
-void columns_add(const struct picture_page *page, struct text *bytes);
 
 #endif

@@ -1,23 +1,11 @@
 /* One run as a page for browsers: a lane for each node, messages as arrows, and why each thing
- * happened. The data is made here; what draws it is in reports/picture/. */
+ * happened. The data is packed here; what draws it is in reports/picture/. */
 #ifndef SIM_PICTURE_PICTURE_H
 #define SIM_PICTURE_PICTURE_H
 
 #include <cjson/cJSON.h>
 
 #include "sim/output.h"
-
-struct picture_plan {
-    const struct scenario *scenario;
-    uint64_t seed;
-    const char *program;             /* as it was called, */
-    const struct settings *settings; /* and the changes made by --set: for the page's commands */
-    const char *folder;              /* it exists */
-};
-
-/* Runs the scenario and writes NAME-seedN.html into the folder. `name` gets the file's name, which
- * is safe in paths, links and shells. False: `error` says why there is no page. */
-bool picture_write(const struct picture_plan *picture, struct text *name, struct error *error);
 
 /* A record of the page. `flags`: enum shot_flag. Causes are 1 + positions of records; 0: none. */
 struct picture_record {
@@ -29,7 +17,7 @@ struct picture_record {
     uint8_t kind, message, flags; /* enum record_kind, enum raft_message_kind */
 };
 
-/* A page with the same drawing of something else than a run. */
+/* What a page shows: a run, or the logs of a real cluster. */
 struct picture_page {
     const char *name, *description;
     cJSON *facts; /* as facts_tree makes them, with "sentences" and "words" */

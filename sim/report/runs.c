@@ -2,7 +2,7 @@
 #include <inttypes.h>
 
 #include "sim/base/file.h"
-#include "sim/picture/picture.h"
+#include "sim/picture/run.h"
 #include "sim/report/parts.h"
 
 static const struct run_page *find_page(const struct run_pages *pages, uint64_t seed)

@@ -1,5 +1,6 @@
 #include "sim/scenario/scenario.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 uint32_t scenario_node(const struct scenario *scenario, const char *name)
@@ -26,4 +27,26 @@ bool refuse_at(struct error *error, const struct scenario *scenario, const struc
     refuse_place(error, scenario->file, place, format, arguments);
     va_end(arguments);
     return false;
+}
+
+uint64_t round_trip_ns(const struct scenario *scenario, uint32_t a, uint32_t b)
+{
+    size_t width = scenario->node_count + 1;
+    uint16_t there = scenario->link_classes[a * width + b];
+    uint16_t back = scenario->link_classes[b * width + a];
+    return distribution_median(&scenario->classes[there].latency) +
+           distribution_median(&scenario->classes[back].latency);
+}
+
+uint64_t quorum_trip_ns(const struct scenario *scenario, const struct raft_set *voters,
+                        uint32_t leader)
+{
+    uint64_t times[RAFT_VOTERS_MAX];
+    size_t count = 0;
+    for (uint32_t id = 0; (id = raft_set_next(voters, id));)
+        if (id != leader)
+            times[count++] = round_trip_ns(scenario, leader, id);
+    qsort(times, count, sizeof *times, compare_numbers);
+    /* Of n voters n / 2 others complete the quorum. */
+    return count ? times[(count + 1) / 2 - 1] : 0;
 }

@@ -224,6 +224,10 @@ void scenario_close(struct scenario *scenario);
 uint32_t scenario_topic(const struct scenario *scenario, const char *name);
 /* The node of that name, or 0. */
 uint32_t scenario_node(const struct scenario *scenario, const char *name);
+/* Medians: between two nodes, and from a leader to the voter that completes its quorum. ns. */
+uint64_t round_trip_ns(const struct scenario *scenario, uint32_t a, uint32_t b);
+uint64_t quorum_trip_ns(const struct scenario *scenario, const struct raft_set *voters,
+                        uint32_t leader);
 /* A refusal that points at a place of the file. */
 bool refuse_at(struct error *error, const struct scenario *scenario, const struct place *place,
                const char *format, ...) __attribute__((format(printf, 4, 5)));

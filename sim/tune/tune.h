@@ -67,10 +67,6 @@ uint32_t choose(struct candidate *candidates, uint32_t count, const struct deman
 
 /* ---- what is tried (candidates.c) ---- */
 
-/* Medians: between two nodes, and from a leader to the voter that completes its quorum. ns. */
-uint64_t round_trip_ns(const struct scenario *scenario, uint32_t a, uint32_t b);
-uint64_t quorum_trip_ns(const struct scenario *scenario, const struct raft_set *voters,
-                        uint32_t leader);
 /* How long a node waits for the answers of a quorum: a round trip and a write, medians; of the
  * voter that waits longest. ns. */
 uint64_t answer_ns(const struct scenario *scenario);
