@@ -17,17 +17,19 @@ link      = $(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(LDLIBS) -lcjson -lsqlite3 -lz 
 sanitize := -g1 -O1 -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=all
 
 objects   = $(patsubst %.c,$(BUILD)/%.o,$(wildcard $(1)))
-product  := $(call objects,raft/*.c raft/*/*.c sim/*.c sim/*/*.c) $(BUILD)/reports/templates.o
-library  := $(filter-out $(BUILD)/sim/main.o,$(product))
+below     = $(call objects,$(sort $(shell find $(1) -name '*.c')))
+product  := $(call below,raft sim) $(BUILD)/reports/templates.o
+library  := $(filter-out $(BUILD)/sim/cli/main.o,$(product))
 unit     := $(call objects,tests/unit/*.c)
 conform  := $(call objects,tests/conformance/*.c)
 replay   := $(call objects,tests/transcripts/replay.c)
 fuzzers  := $(call objects,tests/fuzz/*.c)
 # Only the simulation gains from -O3 and from optimising across files; the rest builds faster without.
-folders   = $(call objects,$(patsubst %,sim/%/*.c,$(1)))
+folders   = $(call below,$(addprefix sim/,$(1)))
 ifeq ($(origin CFLAGS),file)
-$(call folders,charts commands draw explain outputs page picture plot report shrink suite tree tune): CFLAGS += -O1 -fno-lto
-$(call folders,actions baseline compare diagnose explore film scenario sweep): CFLAGS += -O2 -fno-lto
+$(call folders,cli show $(addprefix analysis/,explain report shrink suite tune)): CFLAGS += -O1 -fno-lto
+$(call folders,scenario cluster/actions cluster/logs observe/timeline \
+    $(addprefix analysis/,baseline batch compare diagnose explore sweep)): CFLAGS += -O2 -fno-lto
 $(call objects,tests/*/*.c): CFLAGS += -O1 -fno-lto
 endif
 quiet     = $(if $(V),,@echo "  $@";)
@@ -113,7 +115,7 @@ same-arch: ## one trace hash on i686, aarch64 and s390x; not in check
 fuzz: ## fuzz what reads input: [FUZZ_SECONDS=60]; not in check
 	@scripts/fuzz
 format: ## put every C file in the one format
-	clang-format -i $(wildcard raft/*.[ch] raft/*/*.[ch] sim/*.[ch] sim/*/*.[ch] tests/*/*.[ch])
+	clang-format -i $$(find raft sim tests -name '*.[ch]')
 install: $(BUILD)/raftsim ## program, manual, completions and scenarios, under PREFIX=/usr/local
 	@scripts/install $< $(DESTDIR)$(PREFIX)
 deb: $(BUILD)/raftsim ## a Debian package, in build/

@@ -60,7 +60,7 @@ enum raft_role {
 #undef X
 };
 
-/* Every kind of message a scenario may name; the broker kinds belong to sim/broker. */
+/* Every kind of message a scenario may name; the broker kinds belong to sim/cluster/brokers/. */
 #define RAFT_MESSAGES(X)                                                                           \
     X(APPEND, "append")                                                                            \
     X(APPEND_REPLY, "append_reply")                                                                \

@@ -1,71 +1,88 @@
 #!/usr/bin/env python3
 """Checks what the compiler cannot: layers, include rings, banned words, mutable globals, tables, tests."""
+import fnmatch
+import functools
 import json
 import pathlib
 import re
 import sys
 
-# Folders whose files share one struct and may call each other.
-WORLD = r"sim/(world|brokers)/"
-MEASURE = r"sim/(measure|metrics)/|sim/metric\."
-MODULES = (("world", r"sim/world/"), ("brokers", r"sim/brokers/"), ("measure", MEASURE),
-           ("run", r"sim/run/"), ("plot", r"sim/plot/"), ("draw", r"sim/draw/"),
-           ("report", r"sim/(report|charts)/|sim/chart\."), ("store", r"sim/store/"),
-           ("sweep", r"sim/sweep/"), ("shrink", r"sim/shrink/"), ("picture", r"sim/picture/"), ("film", r"sim/film/"),
-           ("suite", r"sim/suite/"))
-# A file may include its own layer and those above it in this list.
-LAYERS = [
-    r"raft/(must|room|chance|raft|membership)\.",
-    r"raft/(log|progress|quorum)\.",
-    r"raft/[^/]+$",
-    r"raft/electors/",
-    r"sim/(base|history)/",
-    r"sim/(queue|record|log)\.|sim/logs/",
-    r"sim/(action|preset|backend)\.|sim/backends/",
-    r"sim/scenario/|sim/system_settings\.",
-    r"sim/world/",
-    r"sim/brokers/",
-    rf"sim/(judge|actions|invariants)/|sim/observer\.|{MEASURE}",
-    r"sim/run/",
-    r"sim/(tree|film|page|draw|plot|outputs)/|sim/output\.",
-    r"sim/store/",
-    r"sim/(sweep|compare|baseline|suite|shrink|explain|explore|tune|diagnose|picture)/",
-    r"sim/(report|charts)/|sim/chart\.",
-    r"sim/(command|catalogue|flags|main)\.|sim/commands/",
-    r"tests/",
-]
-BOUNDARY = {"raft/raft.h", "raft/membership.h", "raft/must.h", "raft/chance.h", "raft/electors/elector.h", "raft/electors/metadata.h"}
+# Paths are shell patterns, in which * also matches a slash. Each must match a file.
+
+# A file may include its own layer and earlier ones. A layer is a folder without its subfolders, or
+# files of a folder.
+LAYERS = """
+    raft/must.* raft/room.* raft/chance.* raft/raft.* raft/membership.*
+    raft/log.* raft/progress.* raft/quorum.* raft raft/electors
+    sim/base sim sim/backends sim/scenario
+    sim/cluster/world sim/cluster/brokers sim/cluster/actions sim/cluster/logs sim/cluster/logs/formats
+    sim/observe/history sim/observe/judge sim/observe/invariants sim/observe/measure sim/observe/metrics
+    sim/observe/run sim/observe/timeline
+    sim/show sim/show/json sim/show/gnuplot sim/show/terminal sim/show/outputs sim/show/plot sim/show/browser
+    sim/analysis/store sim/analysis/batch sim/analysis/explain sim/analysis/explain/picture
+    sim/analysis/diagnose sim/analysis/sweep sim/analysis/compare sim/analysis/tune sim/analysis/baseline
+    sim/analysis/suite sim/analysis/shrink sim/analysis/explore sim/analysis/report sim/analysis/report/charts
+    sim/cli sim/cli/commands
+    tests/*
+""".split()
+# Folders whose files share one struct and may include each other.
+MODULES = """
+    sim/cluster/world sim/cluster/brokers sim/observe/measure sim/observe/run sim/show/plot sim/show/gnuplot
+    sim/analysis/store sim/analysis/sweep sim/analysis/suite sim/analysis/shrink sim/analysis/report
+""".split()
+# Each row of the table is a file of the folder, and the other way round.
+TABLES = {
+    "sim/scenario/actions.def": "sim/cluster/actions",
+    "sim/cluster/logs/logs.def": "sim/cluster/logs/formats",
+    "sim/observe/judge/invariants.def": "sim/observe/invariants",
+    "sim/show/outputs.def": "sim/show/outputs",
+    "sim/analysis/report/charts.def": "sim/analysis/report/charts",
+    "sim/cli/commands.def": "sim/cli/commands",
+}
+BOUNDARY = "raft/raft.h raft/membership.h raft/must.h raft/chance.h raft/electors/elector.h raft/electors/metadata.h"
+PRODUCT = "raft/* sim/*"
 # What moves the world: nothing in here may be a floating-point number.
-EXACT = rf"raft/|sim/actions/|sim/(queue|record|action)\.|sim/base/(base|rng|distribution)\.|{WORLD}"
+EXACT = """raft/* sim/base/base.* sim/base/rng.* sim/base/distribution.* sim/record.* sim/scenario/action.*
+    sim/cluster/world sim/cluster/brokers sim/cluster/actions"""
+REAL_TIME = """sim/base/workers.* sim/base/stopwatch.* sim/base/terminal.* sim/cluster/logs/read.c sim/observe/run
+    sim/show/outputs sim/analysis/sweep/run.c sim/analysis/suite/work.c sim/analysis/tune/tune.c sim/cli/commands"""
 BANNED = [  # words, files, where they are allowed, why
-    (r"\b(s?rand|random|drand48|rand_r)\s*\(", r"raft/|sim/", None, "chance is drawn from keyed streams"),
-    (r"\b(time|clock|gettimeofday|localtime|gmtime)\s*\(", r"raft/|sim/", None, "time comes from the world"),
-    (r"\bclock_gettime\s*\(", r"raft/|sim/", r"sim/base/stopwatch\.c", "real time is in sim/base/stopwatch.h"),
-    (r"\b(wall_n?s|date_s|processor_s)\s*\(", r"raft/|sim/", r"sim/(run/|sweep/run|suite/work|base/(workers|stopwatch|terminal)|tune/tune|outputs/|diagnose/read|commands/)", "time comes from the world"),
-    (r"\b(malloc|calloc|realloc)\s*\(", r"sim/", r"sim/base/base\.c", "use allocate, make_room"),
-    (r"\b(strcpy|strcat|sprintf|vsprintf|gets|strtok|atoi|atol|atof)\s*\(", r"", None, "use the bounded or checked form"),
-    (r"\b(float|double)\b", EXACT, None, "what moves the world is exact"),
-    (r"\b(printf|fprintf|puts|fputs|fopen|getenv|exit)\s*\(", r"raft/", r"raft/must\.c", "a backend performs no I/O"),
-    (r"\b(setlocale|srand|alloca)\s*\(", r"", r"sim/backends/surroundings\.c", "not here"),
+    (r"\b(s?rand|random|drand48|rand_r)\s*\(", PRODUCT, "", "chance is drawn from keyed streams"),
+    (r"\b(time|clock|gettimeofday|localtime|gmtime)\s*\(", PRODUCT, "", "time comes from the world"),
+    (r"\bclock_gettime\s*\(", PRODUCT, "sim/base/stopwatch.c", "real time is in sim/base/stopwatch.h"),
+    (r"\b(wall_n?s|date_s|processor_s)\s*\(", PRODUCT, REAL_TIME, "time comes from the world"),
+    (r"\b(malloc|calloc|realloc)\s*\(", "sim/*", "sim/base/base.c", "use allocate, make_room"),
+    (r"\b(strcpy|strcat|sprintf|vsprintf|gets|strtok|atoi|atol|atof)\s*\(", "*", "", "use the bounded or checked form"),
+    (r"\b(float|double)\b", EXACT, "", "what moves the world is exact"),
+    (r"\b(printf|fprintf|puts|fputs|fopen|getenv|exit)\s*\(", "raft/*", "raft/must.c", "a backend performs no I/O"),
+    (r"\b(setlocale|srand|alloca)\s*\(", "*", "sim/backends/surroundings.c", "not here"),
 ]
 UNFINISHED = re.compile(r"\b(TODO|FIXME|XXX|HACK)\b")
 COLUMNS, PARAMETERS = 100, 5
 
 
-def matches(rule, path):
-    return rule is not None and re.match(rule, path)
+def matches(patterns: str, path: str) -> bool:
+    """Does one of the patterns name the file, or its folder?"""
+    folder = path.rpartition("/")[0]
+    return any(one == folder or fnmatch.fnmatchcase(path, one) for one in patterns.split())
 
 
+def unmatched_patterns(paths: list[str]) -> list[str]:
+    """A rule whose files have moved would otherwise check nothing."""
+    lists = [*LAYERS, *MODULES, *TABLES, *TABLES.values(), BOUNDARY, *(f"{row[1]} {row[2]}" for row in BANNED)]
+    return [f"scripts/tidy.py: {pattern} matches no file" for pattern in sorted(set(" ".join(lists).split()))
+            if not any(matches(pattern, path) for path in paths)]
+
+
+@functools.cache
 def layer(path):
     return next((i for i, rule in enumerate(LAYERS) if matches(rule, path)), None)
 
 
 def module(path):
     """A .c and its .h are one."""
-    for name, parts in MODULES:
-        if re.match(parts, path):
-            return name
-    return re.sub(r"\.(c|h)$", "", path)
+    folder = path.rpartition("/")[0]
+    return folder if folder in MODULES else re.sub(r"\.(c|h)$", "", path)
 
 
 def line_of(text, offset):
@@ -158,21 +175,20 @@ def includes(path, text, graph, found):
         found.append(f"{path}: belongs to no layer (scripts/tidy.py has the list)")
         return
     for target in re.findall(r'^#include "(.*)"', text, re.M):
-        if target.endswith(".def"):
-            continue
         if not pathlib.Path(target).exists():
             found.append(f"{path}: {target} is not there")
             continue
-        graph.setdefault(module(path), set()).add(module(target))
+        if not target.endswith(".def"):
+            graph.setdefault(module(path), set()).add(module(target))
         if path.startswith("raft/") and not target.startswith("raft/"):
             found.append(f"{path}: raft/ knows nothing of {target}")
         if path.startswith("raft/electors/") and not re.match(r"raft/(electors/|must\.|room\.|chance\.)", target):
             found.append(f"{path}: partition electors know nothing of the Raft core ({target})")
-        if path.startswith("sim/") and target.startswith("raft/") and target not in BOUNDARY:
+        if path.startswith("sim/") and target.startswith("raft/") and not matches(BOUNDARY, target):
             found.append(f"{path}: {target} is private to raft/")
         other = layer(target)
         if other is None or other > own:
-            found.append(f"{path}: {target} is in a higher layer")
+            found.append(f"{path}: {target} is in a later layer")
 
 
 def rings(graph, found):
@@ -203,14 +219,13 @@ def rows(path):
 
 
 def tables(found):
-    """A row of X.def is a file of X/, and the other way round."""
-    for table in sorted(pathlib.Path("sim").glob("*.def")):
-        folder = table.with_suffix("")
-        files = {file.stem for file in folder.glob("*.c")} if folder.is_dir() else None
+    for table in sorted(pathlib.Path("sim").rglob("*.def")):
         names = rows(table)
         found += [f"{table}: row {name} twice" for name in sorted(set(names)) if names.count(name) > 1]
-        if files is None or table.stem in ("metrics", "backends"):  # families of metrics; what hosts libraries
+        folder = TABLES.get(str(table))
+        if folder is None:
             continue
+        files = {file.stem for file in pathlib.Path(folder).glob("*.c")}
         found += [f"{table}: row {name} has no {folder}/{name}.c" for name in sorted(set(names) - files)]
         found += [f"{folder}/{name}.c: no row in {table}" for name in sorted(files - set(names))]
     suites = {file.stem[5:] for file in pathlib.Path("tests/unit").glob("test_*.c")}
@@ -233,7 +248,7 @@ def proofs(found):
     caught = set()
     for patch in sorted(pathlib.Path("tests/mutants").glob("*.patch")):
         caught.update(re.findall(r"^rule: (\S+)", patch.read_text(), re.M))
-    for file in sorted(pathlib.Path("sim/invariants").glob("*.c")):
+    for file in sorted(pathlib.Path(TABLES["sim/observe/judge/invariants.def"]).glob("*.c")):
         found += [f"{file}: no mutant in tests/mutants trips {rule}"
                   for rule in re.findall(r'\.name = "([^"]+)"', file.read_text()) if rule not in caught]
 
@@ -259,6 +274,7 @@ def main():
             globals_in(path, code, found)
         if file.suffix == ".h":
             guard(path, text, found)
+    found += unmatched_patterns([str(file) for file in files])
     rings(graph, found)
     tables(found)
     proofs(found)

@@ -1,5 +1,5 @@
 'use strict';
-/* What happened, as sim/picture/ packs it: facts, then columns of records. A record is known by its
+/* What happened, as sim/show/browser/ packs it: facts, then columns of records. A record is known by its
  * position; times are microseconds from the start of the run. */
 
 const REJECT = 1, PREVOTE = 2, ARROW = 4, EVIDENCE = 8;

@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/backend.h"
 #include "sim/backends/ability.h"
+#include "sim/backends/backend.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/read.h"
 

@@ -9,7 +9,7 @@
 #include "sim/base/input.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"
-#include "sim/system_settings.h"
+#include "sim/scenario/system_settings.h"
 
 enum { FILE_MAX = 1 << 20, WORD_MAX = 100 };
 

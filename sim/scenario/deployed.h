@@ -1,8 +1,8 @@
 /* Raft settings taken from the file with which a real system is deployed.
  *
  * "raft": {"preset": "etcd-3.5", "settings": "deploy/etcd.yaml"} looks for the names that the users
- * of the preset's system set (sim/system_settings.def), whatever the file's format: YAML, JSON,
- * HCL, properties, flags in a unit or a Helm chart, variables of the environment. */
+ * of the preset's system set (sim/scenario/system_settings.def), whatever the file's format: YAML,
+ * JSON, HCL, properties, flags in a unit or a Helm chart, variables of the environment. */
 #ifndef SIM_SCENARIO_DEPLOYED_H
 #define SIM_SCENARIO_DEPLOYED_H
 

@@ -6,7 +6,7 @@
 #include "sim/base/base.h"
 #include "sim/base/field.h"
 #include "sim/base/text.h"
-#include "sim/preset.h"
+#include "sim/scenario/preset.h"
 
 /* Faults of the loop that drives a node: what a host does wrong around a correct core. X(id, key,
  * help): a bit of host_options.faults each. */

@@ -22,7 +22,7 @@ static bool read_duration(struct reader *reader, const cJSON *value, void *membe
            (*(uint64_t *)member > 0 || refuse_value(reader, value, "expected a duration above 0"));
 }
 
-/* One name, or a list. sim/run/verdict.c knows the rules. */
+/* One name, or a list. sim/observe/run/verdict.c knows the rules. */
 static bool read_rules(struct reader *reader, const cJSON *value, void *member)
 {
     struct scenario *scenario = reader->scenario;

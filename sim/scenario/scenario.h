@@ -4,11 +4,11 @@
 
 #include "raft/electors/elector.h"
 #include "raft/raft.h"
-#include "sim/action.h"
 #include "sim/base/base.h"
 #include "sim/base/distribution.h"
 #include "sim/base/place.h"
 #include "sim/record.h"
+#include "sim/scenario/action.h"
 #include "sim/scenario/options.h"
 
 struct cJSON;

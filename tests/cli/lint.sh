@@ -3,7 +3,7 @@
 
 tree=$folder/tree
 in_tree() { git -C "$tree" -c user.name=test -c user.email=test@example.org "$@"; }
-lint() { (cd "${1:-$tree}" && LINT_SINCE=$since scripts/lint -std=c11) >"$folder/out" 2>"$folder/err"; }
+lint() { (cd "${1:-$tree}" && scripts/lint -std=c11) >"$folder/out" 2>"$folder/err"; }
 finds() { ! lint && said "$1" && said "$2"; } # file, what is wrong
 ends_with() { [ "$(tail -n 1 "$folder/out")" = "$1" ]; }
 is_clean() { lint "$@" && ends_with '1 passed, 0 failed'; } # scripts/lint itself is the new file
@@ -14,14 +14,16 @@ echo build/ >"$tree/.gitignore"
 echo "$wrong_c" >"$tree/old.c"
 cp .clang-tidy "$tree"
 in_tree init -q && in_tree add . && in_tree commit -qm released
-since=$(in_tree rev-parse HEAD)
+echo old.c >"$tree/scripts/lint-exempt.txt"
 cp scripts/lint "$tree/scripts"
 in_tree add . && in_tree commit -qm lint
 
 holds "a file of the released commit is exempt" is_clean
 in_tree mv old.c moved.c
-holds "a file that only moved is exempt" is_clean
-echo "$wrong_c // and more, so that it is no copy of the other: $(seq 99 | tr '\n' ' ')" >"$tree/new.c"
+holds "an exempt file that is gone is named" finds lint-exempt.txt: "old.c is gone"
+echo moved.c >"$tree/scripts/lint-exempt.txt"
+holds "a file that only moved is exempt at its new path" is_clean
+echo "$wrong_c" >"$tree/new.c"
 holds "a new C file is linted before it is added to git" finds new.c: misc-redundant-expression
 rm "$tree/new.c"
 printf '#!/bin/sh\necho $1\n' >"$tree/scripts/new"
@@ -36,10 +38,6 @@ rm "$tree/tests/new.py"
 
 in_tree add . && in_tree commit -qm moved
 git clone -q --depth 1 "file://$tree" "$folder/shallow"
-lint "$folder/shallow"
-holds "a clone without the released commit says how many files it cannot judge" \
-    said "^skipped: 2 files that may be new: commit $since is not here"
-holds "and counts them as skipped" ends_with '0 passed, 0 failed, 2 skipped'
-echo "$wrong_c" >"$folder/shallow/new.c"
-! lint "$folder/shallow"
-holds "but it lints what is surely new" said new.c:
+holds "a clone without history lints the same files" is_clean "$folder/shallow"
+rm -rf "$folder/shallow/.git"
+holds "so does a tree without git" is_clean "$folder/shallow"

@@ -1,6 +1,6 @@
 #include "tests/unit/lab.h"
 
-#include "sim/brokers/broker.h"
+#include "sim/cluster/brokers/broker.h"
 #include "tests/unit/quoted.h"
 #include "tests/unit/unit.h"
 

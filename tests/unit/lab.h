@@ -3,7 +3,7 @@
 #define TESTS_UNIT_LAB_H
 
 #include "sim/base/text.h"
-#include "sim/world/world.h"
+#include "sim/cluster/world/world.h"
 
 struct lab {
     struct scenario scenario;

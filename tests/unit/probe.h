@@ -3,7 +3,7 @@
 #define TESTS_UNIT_PROBE_H
 
 #include "sim/base/text.h"
-#include "sim/world/world.h"
+#include "sim/cluster/world/world.h"
 
 struct probe {
     struct raft_view view;

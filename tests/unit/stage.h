@@ -3,7 +3,7 @@
 #define TESTS_UNIT_STAGE_H
 
 #include "sim/base/text.h"
-#include "sim/run/run.h"
+#include "sim/observe/run/run.h"
 
 struct stage {
     struct scenario scenario;

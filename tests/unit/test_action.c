@@ -1,7 +1,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/world/deed.h"
+#include "sim/cluster/world/deed.h"
 #include "tests/unit/lab.h"
 #include "tests/unit/stage.h"
 #include "tests/unit/unit.h"

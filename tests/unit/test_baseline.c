@@ -4,8 +4,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/baseline/baseline.h"
-#include "sim/baseline/swap.h"
+#include "sim/analysis/baseline/baseline.h"
+#include "sim/analysis/baseline/swap.h"
 #include "tests/unit/unit.h"
 
 enum { SEEDS = 30 };

@@ -1,4 +1,4 @@
-#include "sim/world/clock.h"
+#include "sim/cluster/world/clock.h"
 
 #include <string.h>
 

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "sim/base/text.h"
-#include "sim/run/run.h"
+#include "sim/observe/run/run.h"
 #include "tests/unit/unit.h"
 
 /* a = 150 ms, R = 150 ms; five nodes unless told otherwise. */

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/compare/compare.h"
+#include "sim/analysis/compare/compare.h"
 #include "tests/unit/unit.h"
 
 /* ---- intervals of changes ---- */

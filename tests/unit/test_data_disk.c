@@ -1,6 +1,6 @@
 /* Partition logs on a disk with a page cache: what stalls, and what a power failure takes. */
 #include "sim/base/text.h"
-#include "sim/run/run.h"
+#include "sim/observe/run/run.h"
 #include "tests/unit/quoted.h"
 #include "tests/unit/unit.h"
 

@@ -1,4 +1,4 @@
-#include "sim/world/deed.h"
+#include "sim/cluster/world/deed.h"
 
 #include <stdlib.h>
 

@@ -5,7 +5,7 @@
 
 #include "raft/chance.h"
 #include "sim/base/statistics.h"
-#include "sim/draw/diagram.h"
+#include "sim/show/gnuplot/diagram.h"
 #include "tests/unit/unit.h"
 
 enum { MILLION = 1000000 };

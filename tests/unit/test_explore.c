@@ -2,9 +2,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/analysis/explore/explore.h"
+#include "sim/analysis/explore/swarm_draw.h"
 #include "sim/base/json.h"
-#include "sim/explore/explore.h"
-#include "sim/explore/swarm_draw.h"
 #include "tests/unit/lab.h"
 #include "tests/unit/stage.h"
 #include "tests/unit/unit.h"

@@ -1,6 +1,6 @@
 /* Followers that fetch: who counts as in sync, whatever the load. */
 #include "sim/base/text.h"
-#include "sim/run/run.h"
+#include "sim/observe/run/run.h"
 #include "tests/unit/quoted.h"
 #include "tests/unit/unit.h"
 

@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/history/history.h"
+#include "sim/observe/history/history.h"
 #include "tests/unit/unit.h"
 
 /* A history in letters: "w1" client 1 sends the next command, "r2" client 2 a read; "1=12" call 1

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "raft/chance.h"
-#include "sim/history/history.h"
-#include "sim/history/linearizable.h"
+#include "sim/observe/history/history.h"
+#include "sim/observe/history/linearizable.h"
 #include "tests/unit/unit.h"
 
 /* "w1:1-4" writes 1, sent at 1 and answered at 4; "w1:1-?" was never answered; "r2:3-6" reads 2;

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/metric.h"
+#include "sim/observe/measure/metric.h"
 #include "tests/unit/stage.h"
 #include "tests/unit/unit.h"
 

@@ -1,4 +1,4 @@
-#include "sim/page/page.h"
+#include "sim/show/terminal/page.h"
 #include "tests/unit/unit.h"
 
 START_TEST(a_command_breaks_before_the_last_flag_that_fits)

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "sim/base/text.h"
-#include "sim/run/run.h"
+#include "sim/observe/run/run.h"
 #include "tests/unit/quoted.h"
 #include "tests/unit/unit.h"
 

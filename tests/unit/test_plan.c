@@ -1,9 +1,9 @@
-#include "sim/world/plan.h"
+#include "sim/cluster/world/plan.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/world/deed.h"
+#include "sim/cluster/world/deed.h"
 #include "tests/unit/lab.h"
 #include "tests/unit/unit.h"
 

@@ -1,4 +1,4 @@
-#include "sim/preset.h"
+#include "sim/scenario/preset.h"
 
 #include <stdlib.h>
 #include <string.h>

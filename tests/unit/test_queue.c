@@ -1,4 +1,4 @@
-#include "sim/queue.h"
+#include "sim/cluster/world/queue.h"
 
 #include <stdlib.h>
 

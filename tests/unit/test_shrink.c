@@ -2,9 +2,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/analysis/shrink/parts.h"
 #include "sim/base/quantity.h"
-#include "sim/shrink/parts.h"
-#include "sim/tree/tree.h"
+#include "sim/show/json/tree.h"
 #include "tests/unit/unit.h"
 
 static cJSON *plan_of(const char *text)

@@ -1,6 +1,6 @@
-#include "sim/preset.h"
 #include "sim/scenario/bind.h"
-#include "sim/system_settings.h"
+#include "sim/scenario/preset.h"
+#include "sim/scenario/system_settings.h"
 #include "tests/unit/unit.h"
 
 static struct raft_options options_of(const char *preset)
@@ -12,7 +12,7 @@ START_TEST(every_preset_says_what_its_users_can_set)
 {
     for (size_t i = 0; i < preset_count(); i++)
         ck_assert_msg(system_known(preset_at(i)->name),
-                      "%s: add what its users can set to sim/system_settings.def",
+                      "%s: add what its users can set to sim/scenario/system_settings.def",
                       preset_at(i)->name);
 }
 END_TEST

@@ -1,6 +1,6 @@
 #include <stdlib.h>
 
-#include "sim/world/deed.h"
+#include "sim/cluster/world/deed.h"
 #include "tests/unit/lab.h"
 #include "tests/unit/unit.h"
 

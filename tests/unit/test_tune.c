@@ -1,9 +1,9 @@
 #include <math.h>
 #include <string.h>
 
-#include "sim/preset.h"
-#include "sim/tune/report.h"
-#include "sim/tune/silence.h"
+#include "sim/analysis/tune/report.h"
+#include "sim/analysis/tune/silence.h"
+#include "sim/scenario/preset.h"
 #include "tests/unit/quoted.h"
 #include "tests/unit/unit.h"
 

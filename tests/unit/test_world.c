@@ -1,6 +1,6 @@
-#include "sim/world/world.h"
+#include "sim/cluster/world/world.h"
 
-#include "sim/world/disk.h"
+#include "sim/cluster/world/disk.h"
 #include "tests/unit/lab.h"
 #include "tests/unit/probe.h"
 #include "tests/unit/unit.h"

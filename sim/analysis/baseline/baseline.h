@@ -1,0 +1,113 @@
+/* A baseline is a small file beside a scenario: the scenario as it was saved, and each seed's
+ * values of the metrics that are gated. A check runs the same seeds of the scenario as it is now.
+ *
+ * A check fails only on a change for the worse that is both sure and larger than is tolerated, and
+ * only if the scenario causes it. To know that, it also runs the saved scenario: if its values are
+ * not the saved ones, the model has changed, and the check is undecided. */
+#ifndef SIM_ANALYSIS_BASELINE_BASELINE_H
+#define SIM_ANALYSIS_BASELINE_BASELINE_H
+
+#include <stdio.h>
+
+#include "sim/analysis/compare/compare.h"
+
+enum { ALARMS_MAX = 64, GATED_MAX = 8, KEPT_MAX = 32 };
+/* Changes for the worse up to this share pass, unless the user says otherwise. */
+#define BASELINE_TOLERANCE .05
+
+/* The head of the file, a line of JSON, readable as it is. */
+struct baseline {
+    char *program;        /* the version that ran it */
+    uint64_t plan;        /* digest of the scenario's text */
+    char *text;           /* that text, in one line; NULL: raftsim 0.2.0 did not keep it */
+    uint64_t trace_hash;  /* of all runs */
+    uint64_t first, last; /* seeds */
+    char *gated[GATED_MAX];
+    uint32_t gated_count;
+    char *kept[KEPT_MAX]; /* metrics that the file has values of, in its order */
+    uint32_t kept_count;
+    uint64_t size, packed; /* bytes of the values, and of them in the file */
+    long values_at;        /* where they begin in it */
+};
+
+/* scenarios/NAME.baseline of scenarios/NAME.json. The caller frees it. */
+char *baseline_path(const char *scenario);
+
+/* What is gated of a plan when nothing else is asked for: the total of the usual cause and its
+ * phases. Adds them to `gated`; the caller frees each. */
+void baseline_gates(const struct scenario *plan, uint64_t seed, struct baseline *baseline);
+
+/* Values as they are kept: in steps of a microsecond, of 1, or of a millionth. Both sides of a
+ * check are rounded alike. */
+void baseline_round(struct runs *runs, uint32_t side);
+/* How many such steps make 1. */
+double baseline_steps(const struct metric *metric);
+
+/* Writes the baseline of side 0 of finished runs, whole or not at all. */
+bool baseline_write(const struct baseline *baseline, const char *path, const struct runs *runs,
+                    struct error *error);
+/* Reads the head. False: there is none, or it is none of ours. baseline_close in any case. */
+bool baseline_open(struct baseline *baseline, const char *path, struct error *error);
+/* Asks for what the file keeps, then for what a comparison needs of the gated metrics, whose
+ * positions it returns: [gated_count]. */
+void baseline_ask(const struct baseline *baseline, struct runs *runs, uint32_t *metrics);
+/* Reads the values into side 0, which is given; runs have its seeds, and baseline_ask was the first
+ * to ask. Metrics that the file does not keep are NaN. */
+bool baseline_read(const struct baseline *baseline, const char *path, struct runs *runs,
+                   struct error *error);
+void baseline_close(struct baseline *baseline);
+
+/* ---- judge.c ---- */
+
+/* A change that is sure. */
+struct alarm {
+    const char *metric, *statistic; /* loans of runs */
+    double a, b, share;             /* share: change / a; infinite when a is 0 */
+    struct confidence bounds;       /* of the share */
+    uint64_t pairs;                 /* that were compared */
+    bool worse;
+};
+
+struct judgement {
+    struct alarm alarms[ALARMS_MAX];
+    uint32_t alarm_count, worse_count;
+    uint64_t pairs;
+    bool same_runs; /* every run has the hash that it had */
+};
+
+/* ---- check.c ---- */
+
+struct baseline_check {
+    /* Given by the caller. */
+    const struct scenario *now;
+    const struct settings *settings; /* that `now` was read with */
+    bool is_fresh; /* runs seeds fresh_first..fresh_last instead of the saved ones */
+    uint64_t fresh_first, fresh_last;
+
+    char *path;
+    struct baseline baseline;
+    struct scenario saved; /* as it was saved; runs only if `now` or its seeds are others */
+    struct runs *runs;     /* sides: saved values, `now`, `saved` */
+    uint32_t metrics[GATED_MAX];
+    struct judgement judgement;
+    enum verdict verdict; /* EXPECTATION: worse than the baseline */
+    const char *why;      /* undecided: the reason */
+};
+
+/* Is there a baseline beside this scenario? */
+bool baseline_exists(const char *scenario);
+/* Reads the baseline and prepares `runs`, which the caller then executes. False: `error` says why
+ * it cannot be compared with the scenario. baseline_check_close in any case. */
+bool baseline_check_open(struct baseline_check *check, struct error *error);
+/* SAFETY or LIVENESS if a run of that side has it, else PASS. */
+enum verdict baseline_verdict(const struct runs *runs, uint32_t side);
+/* All runs are over: judges them. */
+void baseline_check_judge(struct baseline_check *check, double tolerance);
+/* Changes that are sure, a line each, indented by 4. */
+void baseline_write_changes(const struct baseline_check *check, FILE *out);
+void baseline_check_close(struct baseline_check *check);
+
+/* Compares side 1 with `side` in all gated metrics. */
+void baseline_compare(struct baseline_check *check, uint32_t side, double tolerance);
+
+#endif

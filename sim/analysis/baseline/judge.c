@@ -1,0 +1,160 @@
+#include <math.h>
+#include <string.h>
+
+#include "sim/analysis/baseline/baseline.h"
+#include "sim/analysis/baseline/swap.h"
+
+/* A check tests up to 8 metrics in 5 ways each, and 4 rates. All of these together take chance for
+ * a change in 1 of 10,000 checks at most, so that 1,000 checks of what has not changed raise no
+ * alarm, or one: 2e-6 * 44 < 1e-4. */
+static const struct rarity rarity = {.tail = 2e-6, .errors = 4.85};
+/* Times that differ by less are alike to whoever waits for them. */
+#define LEAST_MS 0.1
+
+static bool is_large(double a, double b, const struct metric *metric, double tolerance)
+{
+    double gap = fabs(b - a);
+    return isfinite(gap) && gap > tolerance * fabs(a) &&
+           (metric->unit != UNIT_MS || gap >= LEAST_MS);
+}
+
+static void add_alarm(struct judgement *judgement, const struct alarm *alarm)
+{
+    must(judgement->alarm_count < ALARMS_MAX);
+    judgement->alarms[judgement->alarm_count++] = *alarm;
+    judgement->worse_count += alarm->worse;
+}
+
+static uint32_t clusters_of(const struct comparison *c)
+{
+    return (uint32_t)(c->runs->last - c->runs->first + 1);
+}
+
+/* Did this statistic change by more than is tolerated, and for sure? */
+static bool has_changed(const struct comparison *c, int row, double tolerance)
+{
+    const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
+    uint32_t clusters = clusters_of(c);
+    const struct quantile *quantile = row == CHANGE_MEAN ? NULL : &compare_quantiles[row];
+    double values[2];
+    for (int i = 0; i < 2; i++)
+        values[i] = quantile ? sample_quantile(&c->samples[i], quantile->share, quantile->of)
+                             : sample_mean(&c->samples[i]);
+    if (!is_large(values[0], values[1], metric, tolerance))
+        return false;
+    int way = quantile ? swap_quantile(c->samples, clusters, quantile, &rarity)
+                       : swap_mean(c->samples, clusters, &rarity);
+    return way == (values[1] > values[0] ? 1 : -1);
+}
+
+static void add_change(struct judgement *judgement, const struct comparison *c, int row)
+{
+    const struct change *change = &c->changes[row];
+    double a = fabs(change->a.number);
+    struct confidence none = {-INFINITY, INFINITY};
+    struct confidence share = {fmax(change->paired.low / a, -1), change->paired.high / a};
+    add_alarm(judgement, &(struct alarm){.metric = c->runs->metrics[c->metric].name,
+                                         .statistic = change->name,
+                                         .a = change->a.number,
+                                         .b = change->b.number,
+                                         .share = change->gap.number / a,
+                                         .bounds = change->bounded ? share : none,
+                                         .pairs = c->pairs,
+                                         .worse = (change->gap.number > 0) != c->more_is_better});
+}
+
+/* Intervals take long to draw: only what has changed gets them. */
+static void judge_changes(struct judgement *judgement, struct comparison *c, double tolerance)
+{
+    bool changed[CHANGE_MEAN + 1], any = false;
+    for (int row = CHANGE_P50; row <= CHANGE_MEAN; row++) {
+        changed[row] = has_changed(c, row, tolerance);
+        any = any || changed[row];
+    }
+    if (any)
+        compare_changes(c);
+    for (int row = CHANGE_P50; row <= CHANGE_MEAN; row++)
+        if (changed[row])
+            add_change(judgement, c, row);
+}
+
+/* Which way has the rate moved for sure? Episodes of one seed are no tosses of their own, so terms
+ * are counted by seed too. */
+static int way_of_rate(const struct comparison *c, int row)
+{
+    const uint64_t *only = c->rates[row].only;
+    if (row != RATE_TERMS)
+        return coin_leans(only[0], only[1], rarity.tail) -
+               coin_leans(only[1], only[0], rarity.tail);
+    struct comparison terms;
+    compare_pairs(&terms, c->runs, c->terms, c->sides[0], c->sides[1]);
+    int way = swap_above(terms.samples, clusters_of(c), 1, &rarity);
+    compare_close(&terms);
+    return way;
+}
+
+static void judge_rates(struct judgement *judgement, const struct comparison *c, double tolerance)
+{
+    for (int i = c->has_terms ? 0 : 1; i < RATES; i++) {
+        const struct rate *rate = &c->rates[i];
+        double a = (double)rate->hits[0] / (double)rate->count[0];
+        double b = (double)rate->hits[1] / (double)rate->count[1];
+        bool large = i != RATE_TERMS || fabs(b - a) > tolerance;
+        int way = large ? way_of_rate(c, i) : 0;
+        if (way != 0)
+            add_alarm(judgement, &(struct alarm){.metric = rate->name,
+                                                 .a = a,
+                                                 .b = b,
+                                                 .share = b / a - 1,
+                                                 .pairs = c->pairs,
+                                                 .worse = way > 0});
+    }
+}
+
+static bool is_of_partitions(const char *metric)
+{
+    return strstr(metric, "partition") == metric || strstr(metric, "produce.") == metric;
+}
+
+/* Time in outages comes first. If all that changed of it became better, no phase and no deposed
+ * leader makes the change a worse one; broken safety and the outages of partitions still do. */
+static void judge_outages(struct judgement *judgement, const struct comparison *c, double tolerance)
+{
+    struct comparison outages;
+    if (!compare_outages(&outages, c))
+        return;
+    struct judgement own = {.alarm_count = 0};
+    judge_changes(&own, &outages, tolerance);
+    if (own.alarm_count > 0 && own.worse_count == 0 &&
+        c->rates[RATE_BROKEN].hits[1] <= c->rates[RATE_BROKEN].hits[0]) {
+        uint32_t kept = 0;
+        for (uint32_t i = 0; i < judgement->alarm_count; i++)
+            if (!judgement->alarms[i].worse || is_of_partitions(judgement->alarms[i].metric))
+                judgement->alarms[kept++] = judgement->alarms[i];
+            else
+                judgement->worse_count--;
+        judgement->alarm_count = kept;
+    }
+    for (uint32_t i = 0; i < own.alarm_count; i++)
+        add_alarm(judgement, &own.alarms[i]);
+    if (judgement->pairs == 0)
+        judgement->pairs = outages.pairs;
+    compare_close(&outages);
+}
+
+void baseline_compare(struct baseline_check *check, uint32_t side, double tolerance)
+{
+    struct judgement *judgement = &check->judgement;
+    for (uint32_t i = 0; i < check->baseline.gated_count; i++) {
+        struct comparison c;
+        compare_pairs(&c, check->runs, check->metrics[i], side, 1);
+        judge_changes(judgement, &c, tolerance);
+        if (i == 0) {
+            judgement->pairs = c.pairs;
+            judge_rates(judgement, &c, tolerance);
+        }
+        if (i + 1 == check->baseline.gated_count)
+            judge_outages(judgement, &c, tolerance);
+        compare_close(&c);
+    }
+}

@@ -1,0 +1,118 @@
+/* One plan against another, seed by seed: what a metric's quantiles and mean were under A and under
+ * B, by how much they differ and how sure that is, and what it comes to in a word. */
+#ifndef SIM_ANALYSIS_COMPARE_COMPARE_H
+#define SIM_ANALYSIS_COMPARE_COMPARE_H
+
+#include "sim/analysis/batch/runs.h"
+#include "sim/analysis/compare/bootstrap.h"
+#include "sim/base/text.h"
+
+/* What a change is to whoever waits for a leader. */
+enum worth { WORTH_SAME, WORTH_BETTER, WORTH_WORSE, WORTH_MIXED };
+
+/* A statistic under A and under B. The change of a quantile (of all) is not the quantile of the
+ * changes (of each seed): both are here, under their own names. */
+struct change {
+    const char *name; /* "p50" .. "p999", "mean", "per-seed change, median" */
+    struct value a, b, gap;
+    bool bounded;                    /* there are enough samples for intervals */
+    struct confidence paired, apart; /* 95 %; apart: had the seeds not been the same */
+    enum worth worth;                /* by the paired 95 % interval */
+    enum worth sure;                 /* by that of 99 %: what the verdict asks for */
+};
+enum change_row { CHANGE_P50, CHANGE_P90, CHANGE_P99, CHANGE_P999, CHANGE_MEAN, CHANGE_SEED };
+enum { CHANGES = CHANGE_SEED + 1, QUANTILES = CHANGE_P999 + 1 };
+
+/* Those that are compared, in the order of change_row. */
+extern const struct quantile compare_quantiles[QUANTILES];
+
+/* Pairs that changed alike and ended under both: how many, and what they changed by, together. */
+struct movers {
+    uint64_t pairs;
+    double sum, phases[PHASE_COUNT], terms;
+};
+
+/* How often something was so, under each. */
+struct rate {
+    const char *name, *of; /* "took more than one term", "episodes" */
+    uint64_t hits[2], count[2];
+    struct confidence bounds[2];
+    uint64_t only[2]; /* pairs, or seeds, in which it was so under one alone */
+    enum worth sure;  /* by the sign test of these, at 99 % */
+};
+enum rate_row { RATE_TERMS, RATE_DISRUPTED, RATE_BROKEN, RATE_UNENDED, RATES };
+
+struct extreme {
+    uint64_t seed;
+    double a, b;
+};
+
+struct comparison {
+    const struct runs *runs;
+    uint32_t sides[2]; /* A and B */
+    uint32_t metric;   /* these are positions in runs */
+    uint32_t terms, phases[PHASE_COUNT], disrupted;
+    bool has_terms, has_phases; /* the metric is about episodes; it is the sum of their phases */
+    struct sample samples[2];   /* ascending */
+    double *seed_gaps;          /* the mean change of each seed that has a pair */
+    size_t seed_gap_count;
+    uint64_t unended[2];
+    uint64_t seeds;           /* that ran under both */
+    uint64_t pairs, unpaired; /* episodes of the same seed and the same place in it */
+    bool more_is_better;
+    struct change changes[CHANGES];
+    struct movers all, gained, lost; /* gained: the metric became better */
+    struct rate rates[RATES];
+    uint64_t unplanned[2]; /* elections that nothing in the plan asked for, in so many days */
+    double simulated_days[2];
+    struct extreme fell, rose; /* the most changed episodes; seed UINT64_MAX: none */
+    uint32_t outages;          /* position of outage.total_ms, or UINT32_MAX */
+    struct change outage;      /* mean time in outages a run; its name is NULL: not compared */
+    bool by_outages;           /* they decided the verdict */
+    enum worth verdict;
+};
+
+/* Asks the runs, before they are made, for all that a comparison of this metric looks at. Returns
+ * the metric's position. */
+uint32_t compare_ask(struct runs *runs, const char *metric);
+/* Compares two sides in a metric that was asked for. compare_close when it is no longer needed. */
+void compare_sides(struct comparison *comparison, const struct runs *runs, uint32_t metric,
+                   uint32_t a, uint32_t b);
+/* The quick half of that: samples, pairs and rates. compare_changes adds what takes long, changes
+ * with their intervals, and the verdict. */
+void compare_pairs(struct comparison *comparison, const struct runs *runs, uint32_t metric,
+                   uint32_t a, uint32_t b);
+void compare_close(struct comparison *comparison);
+
+/* "same", "better", "worse", "mixed" */
+const char *worth_name(enum worth worth);
+
+/* ---- changes.c: from pairs to rates, changes and a verdict ---- */
+
+void compare_rates(struct comparison *comparison);
+void compare_changes(struct comparison *comparison);
+/* Compares the time in outages, which has a value in every run, on the same two sides. False: the
+ * metric is that, or one side lacks it. compare_close after true. */
+bool compare_outages(struct comparison *outages, const struct comparison *comparison);
+
+/* ---- words.c ---- */
+
+/* A number in the metric's unit, as tables show it. */
+struct short_text metric_number(const struct metric *metric, double number);
+/* "[-21.1, -14.7]", rounded outwards. */
+struct short_text metric_bounds(const struct metric *metric, struct confidence bounds);
+/* What its metric is called where a reader may not know raftsim: a comment, an axis. */
+const char *plain_name(const struct comparison *comparison);
+/* "B IS BETTER: p99 falls by 806 ms ...": the verdict and what moved. */
+void compare_sentence(const struct comparison *comparison, struct text *text);
+
+/* The metric of a plan whose user named none: of the cause that most episodes in the first runs
+ * have, its total; startup when there are none, and false then. */
+bool compare_default_metric(const struct scenario *plan, uint64_t seed, struct text *name);
+/* What the clients of partitions suffer in the first runs of any side: lost records, time without a
+ * leader, time without an acknowledgement. Returns how many metrics that is. */
+enum { PARTITION_METRICS_MAX = 3 };
+uint32_t compare_partition_metrics(const struct runs *runs,
+                                   const char *names[PARTITION_METRICS_MAX]);
+
+#endif

@@ -1,0 +1,152 @@
+/* The first metric as a picture: how long each side takes, or how long over the values of an axis.
+ */
+#include <inttypes.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/compare/report.h"
+#include "sim/base/quantity.h"
+#include "sim/show/gnuplot/diagram.h"
+
+enum { NAME_COLUMNS = 60 };
+
+static struct drawn_samples samples_of(const struct sample *sample)
+{
+    struct drawn_samples samples = {.all = sample->count};
+    samples.items = allocate(sample->count, sizeof *samples.items);
+    while (samples.count < sample->count && isfinite(sample->items[samples.count].value)) {
+        samples.items[samples.count] = sample->items[samples.count].value;
+        samples.count++;
+    }
+    return samples;
+}
+
+/* What B changes, or the whole of what A is. */
+static void add_name(const struct compare_report *report, uint32_t side, struct text *text)
+{
+    const struct variant *variant = &report->variants[side];
+    struct text words = {0};
+    for (uint32_t i = report->both; i < variant->settings.count; i++)
+        text_add(&words, "%s%s", words.count ? ", " : "",
+                 names_deployed(variant->items[i]) ? strchr(variant->items[i], '=') + 1
+                                                   : variant->items[i]);
+    if (!words.count)
+        text_add(&words, "%s",
+                 side && strcmp(variant->file, report->variants[0].file) != 0 ? variant->file
+                                                                              : "as it is");
+    text_add(text, "%s: ", side_name(report, side).text);
+    draw_clipped(text_of(&words), NAME_COLUMNS, text);
+    text_close(&words);
+}
+
+static void draw_sides(const struct compare_report *report, struct diagram *diagram)
+{
+    const struct comparison *c = &report->comparisons[0];
+    tail_axis(&diagram->y);
+    bool time = c->runs->metrics[c->metric].ref.metric->unit == UNIT_MS;
+    diagram->y.label = time ? "share that took at most this long" : "share with at most this value";
+    diagram->x = (struct axis){.label = plain_name(c), .time = time};
+    for (uint32_t side = 0; side < 2; side++) {
+        struct drawn_samples samples = samples_of(&c->samples[side]);
+        struct text name = {0};
+        add_name(report, side, &name);
+        if (samples.count) {
+            axis_fit(&diagram->x, &samples, 1);
+            diagram_add_tail(diagram, &samples, side ? VERMILION : BLUE, text_of(&name));
+        }
+        text_close(&name);
+        free(samples.items);
+    }
+}
+
+/* ---- a matrix ---- */
+
+/* Where a value stands on the axis: a number, a time in ms, or its place among the others. */
+static double place_of(const struct compare_report *report, uint32_t side, bool *measured)
+{
+    const char *value = report->variants[side].values[0];
+    struct text bare = {0};
+    size_t quoted = *value == '"', size = strlen(value);
+    double number = 0;
+    bool time;
+    text_bytes(&bare, value + quoted, size > 2 * quoted ? size - 2 * quoted : 0);
+    *measured = measure_parse(text_of(&bare), &number, &time);
+    text_close(&bare);
+    return number;
+}
+
+static bool same_curve(const struct compare_report *report, uint32_t a, uint32_t b)
+{
+    for (uint32_t axis = 1; axis < report->axis_count; axis++)
+        if (strcmp(report->variants[a].values[axis], report->variants[b].values[axis]) != 0)
+            return false;
+    return true;
+}
+
+static void add_curve(const struct compare_report *report, struct diagram *diagram, uint32_t first,
+                      enum change_row row, enum colour colour)
+{
+    struct text name = {0};
+    text_add(&name, "%s", row == CHANGE_P50 ? "median" : "p99");
+    for (uint32_t axis = 1; axis < report->axis_count; axis++)
+        text_add(&name, ", %s=%s", report->axes[axis], report->variants[first].values[axis]);
+    struct series *series = NULL;
+    for (uint32_t side = first; side < report->runs->side_count; side++) {
+        const struct change *change =
+            &report->comparisons[(size_t)(side - 1) * report->metric_count].changes[row];
+        bool measured;
+        double x = place_of(report, side, &measured), y = change->b.number;
+        if (!same_curve(report, first, side) || !change->b.known || !isfinite(y))
+            continue;
+        if (!series)
+            series = diagram_add(diagram, SERIES_POINTS, colour, text_of(&name));
+        series_row(series, (double[]){measured ? x : side, y, y, y}, 4);
+    }
+    text_close(&name);
+}
+
+static void draw_matrix(const struct compare_report *report, struct diagram *diagram)
+{
+    const struct comparison *c = &report->comparisons[0];
+    diagram->x = (struct axis){.label = report->axes[0]};
+    diagram->y = (struct axis){.label = plain_name(c), .time = true};
+    bool measured;
+    for (uint32_t side = 1; side < report->runs->side_count; side++) {
+        double x = place_of(report, side, &measured);
+        if (same_curve(report, 1, side)) {
+            text_add(&diagram->x.ticks, "%s", diagram->x.ticks.count ? ", " : "");
+            draw_quoted(report->variants[side].values[0], &diagram->x.ticks);
+            text_add(&diagram->x.ticks, " %g", measured ? x : side);
+        }
+    }
+    uint32_t colour = 0;
+    for (uint32_t side = 1; side < report->runs->side_count; side++) {
+        bool is_first = true;
+        for (uint32_t before = 1; before < side; before++)
+            is_first = is_first && !same_curve(report, before, side);
+        for (enum change_row row = CHANGE_P50; is_first && row <= CHANGE_P99; row += 2)
+            if (colour < COLOURS)
+                add_curve(report, diagram, side, row, (enum colour)colour++);
+    }
+}
+
+enum drawn compare_draw(const void *of, const char *folder, const char *name, struct error *error)
+{
+    const struct compare_report *report = of;
+    struct diagram diagram = {0};
+    text_add(&diagram.title, "%s", report->variants[0].scenario.name);
+    text_add(&diagram.note, "seeds %" PRIu64 "..%" PRIu64, report->runs->first, report->runs->last);
+    if (report->axis_count)
+        draw_matrix(report, &diagram);
+    else
+        draw_sides(report, &diagram);
+    enum drawn drawn = DRAWN_FAILED;
+    if (diagram.count)
+        drawn = diagram_draw(&diagram, folder, name, error);
+    else
+        refuse(error, "no run has a value of %s, so there is nothing to draw",
+               report->runs->metrics[report->comparisons[0].metric].name);
+    diagram_close(&diagram);
+    return drawn;
+}

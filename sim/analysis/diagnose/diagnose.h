@@ -1,0 +1,36 @@
+/* Why the members of a real cluster elected a new leader, found out from their logs. */
+#ifndef SIM_ANALYSIS_DIAGNOSE_DIAGNOSE_H
+#define SIM_ANALYSIS_DIAGNOSE_DIAGNOSE_H
+
+#include <stdio.h>
+
+#include "sim/analysis/diagnose/story.h"
+
+struct diagnosis {
+    const struct story *story;
+    size_t columns; /* of the page */
+    bool colour;
+    FILE *out;
+};
+
+/* Finds the advice for each cause, and simulates its settings on at most so many seeds. */
+void diagnose_advise(struct story *story, uint32_t seeds);
+
+/* The answer in one sentence, the lines that it rests on, tables and a picture. */
+void diagnose_page(const struct diagnosis *diagnosis);
+/* The same facts for programs: raftsim-diagnose/1. */
+void diagnose_json(const struct diagnosis *diagnosis);
+
+/* Writes a scenario that behaves like the logged cluster; `told` says how alike it is. False:
+ * `error` says why not. */
+bool replay_write(const struct story *story, const char *path, struct text *told,
+                  struct error *error);
+
+/* A page for browsers; `command` is what made it. False: `error` says why there is none. */
+bool diagnose_picture(const struct story *story, const char *command, const char *path,
+                      struct error *error);
+
+/* Is a cause still open, so that another log would help? */
+bool diagnosis_is_open(const struct story *story);
+
+#endif

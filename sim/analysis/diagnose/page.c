@@ -1,0 +1,181 @@
+/* The page of a diagnosis: the answer first, then what it rests on. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/analysis/diagnose/parts.h"
+#include "sim/base/quantity.h"
+#include "sim/cluster/logs/stamp.h"
+#include "sim/show/terminal/page.h"
+
+enum { LABEL_COLUMN = 2, TEXT_COLUMN = 13 };
+
+static const char *colour(const struct diagnosis *diagnosis, enum paint which)
+{
+    const struct report report = {.colour = diagnosis->colour};
+    const struct page page = {.report = &report};
+    return paint(&page, which);
+}
+
+static void print_wrapped(const struct diagnosis *diagnosis, const char *label, const char *words)
+{
+    struct text text = {0};
+    if (*label)
+        text_add(&text, "%*s%s", LABEL_COLUMN, "", label);
+    text_wrap(&text, *label ? TEXT_COLUMN : 0, diagnosis->columns, words);
+    fputs(text_of(&text), diagnosis->out);
+    text_close(&text);
+}
+
+void print_title(const struct diagnosis *diagnosis, const char *title)
+{
+    fprintf(diagnosis->out, "\n%s%s%s", colour(diagnosis, PAINT_TITLE), title,
+            colour(diagnosis, PAINT_NONE));
+}
+
+/* ---- losses ---- */
+
+static void print_evidence(const struct diagnosis *diagnosis, const struct loss *loss)
+{
+    const struct logs *logs = diagnosis->story->logs;
+    for (uint32_t i = 0; i < loss->evidence_count; i++) {
+        const struct fact *fact = &logs->facts[loss->evidence[i]];
+        struct text text = {0};
+        place_text(logs, fact, &text);
+        text_add(&text, " at %s: ", clock_text(instant_of(fact)).text);
+        quote_text(fact, &text);
+        print_wrapped(diagnosis, i ? " " : "lines", text_of(&text));
+        text_close(&text);
+    }
+}
+
+static void print_part(const struct diagnosis *diagnosis, const struct loss *loss,
+                       const char *label,
+                       void (*add)(const struct story *, const struct loss *, struct text *))
+{
+    struct text text = {0};
+    add(diagnosis->story, loss, &text);
+    if (text.count)
+        print_wrapped(diagnosis, label, text_of(&text));
+    text_close(&text);
+}
+
+static void print_cause(const struct diagnosis *diagnosis, const struct loss *loss)
+{
+    struct text text = {0};
+    certainty_text(loss, &text);
+    print_wrapped(diagnosis, "cause", text_of(&text));
+    text_close(&text);
+}
+
+/* Advice on a cause stands once on the page. */
+static bool is_new_cause(const struct story *story, const struct loss *loss)
+{
+    for (const struct loss *before = story->losses; before < loss; before++)
+        if (before->before && loss_cause(before) == loss_cause(loss))
+            return false;
+    return true;
+}
+
+static void print_loss(const struct diagnosis *diagnosis, const struct loss *loss, size_t number,
+                       size_t count)
+{
+    char title[60];
+    snprintf(title, sizeof title, "LOSS %zu of %zu, %s", number, count,
+             clock_text(lost_instant(loss)).text);
+    print_title(diagnosis, title);
+    if (loss->after)
+        fprintf(diagnosis->out, ": %s without a leader\n",
+                elapsed_text(lost_instant(loss), elected_instant(diagnosis->story, loss)).text);
+    else
+        fputs(": no later leader in these logs\n", diagnosis->out);
+    if (count > 1)
+        print_part(diagnosis, loss, "what", loss_text);
+    print_cause(diagnosis, loss);
+    print_evidence(diagnosis, loss);
+    print_part(diagnosis, loss, "fetch", fetch_text);
+    if (is_new_cause(diagnosis->story, loss))
+        print_part(diagnosis, loss, "advice", advice_text);
+}
+
+static void print_losses(const struct diagnosis *diagnosis)
+{
+    enum { LOSSES_MAX = 12 };
+    const struct story *story = diagnosis->story;
+    size_t count = 0, number = 0;
+    for (size_t i = 0; i < story->loss_count; i++)
+        count += story->losses[i].before != NULL;
+    for (size_t i = 0; i < story->loss_count && number < LOSSES_MAX; i++)
+        if (story->losses[i].before)
+            print_loss(diagnosis, &story->losses[i], ++number, count);
+    if (count > number)
+        fprintf(diagnosis->out, "\n.. %s more losses; --format json has them all\n",
+                short_count(count - number).text);
+}
+
+/* ---- logs and settings ---- */
+
+static void add_clocks(const struct logs *logs, struct text *text)
+{
+    for (size_t i = 0; i < logs->source_count; i++) {
+        const struct source *source = &logs->sources[i];
+        uint64_t off_ns = (uint64_t)(source->ahead_ns < 0 ? -source->ahead_ns : source->ahead_ns);
+        if (off_ns < NS_PER_MS)
+            continue;
+        text_add(text, " The clock of %s is %s %s; times here are corrected.",
+                 member_name(logs, source->node).text, short_duration(round_near(off_ns, 2)).text,
+                 source->ahead_ns < 0 ? "behind" : "ahead");
+    }
+}
+
+void logs_text(const struct story *story, struct text *text)
+{
+    const struct logs *logs = story->logs;
+    struct date day = date_of(logs->count ? logs->facts[0].low_ns : 0);
+    text_add(text, "%s log%s,", short_count(logs->file_count).text,
+             logs->file_count == 1 ? "" : "s");
+    for (size_t i = 0; i < logs->member_count; i++)
+        if (logs->members[i].has_log)
+            text_add(text, " %s", member_name(logs, logs->members[i].id).text);
+    text_add(text, "; %s%s%s, %" PRIu64 "-%02u-%02u, times %s.", logs->program->name,
+             *logs->version ? " " : "", logs->version, day.year, day.month, day.day,
+             logs->has_zone ? "in UTC" : "as logged");
+    if (logs->heartbeat_ns && logs->election_ns)
+        text_add(text, " Heartbeat %s,", short_duration(logs->heartbeat_ns).text);
+    if (logs->election_ns)
+        text_add(text, " %s timeout %s to %s%s.", logs->heartbeat_ns ? "election" : "Election",
+                 short_duration(story->election_ns).text,
+                 short_duration(2 * story->election_ns - logs->heartbeat_ns).text,
+                 logs->prevote ? ", pre-vote" : "");
+    if (logs->group_count > 1)
+        text_add(text, " Of %s Raft groups with elections this is %" PRIu64 ", which had the most.",
+                 short_count(logs->group_count).text, logs->group);
+    add_clocks(logs, text);
+    if (logs->format->hides_votes && logs->source_count > 1)
+        text_add(text, " These logs show no votes, so raftsim has to trust the members' clocks.");
+    if (logs->forgotten_ns)
+        text_add(
+            text, " Too many elections to keep: those before %s are left out.",
+            clock_text((struct instant){logs->forgotten_ns, logs->forgotten_ns + NS_PER_S}).text);
+}
+
+void diagnose_page(const struct diagnosis *diagnosis)
+{
+    struct text text = {0};
+    answer_text(diagnosis->story, &text);
+    print_wrapped(diagnosis, "", text_of(&text));
+    text_clear(&text);
+    silence_text(diagnosis->story, &text);
+    if (text.count)
+        print_wrapped(diagnosis, "", text_of(&text));
+    text_clear(&text);
+    print_losses(diagnosis);
+    fputc('\n', diagnosis->out);
+    logs_text(diagnosis->story, &text);
+    print_wrapped(diagnosis, "", text_of(&text));
+    text_close(&text);
+    page_elections_of(diagnosis);
+    page_candidacies(diagnosis);
+    const struct loss *longest = longest_loss(diagnosis->story);
+    if (longest)
+        page_timeline(diagnosis, longest);
+}

@@ -1,0 +1,616 @@
+/* The logged incident as the page for browsers that `raftsim plot` makes of a run. Nothing in it is
+ * simulated: each record is a line of a log, and arrows join the lines of sender and receiver. */
+#include "sim/show/browser/picture.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/diagnose/parts.h"
+#include "sim/base/map.h"
+#include "sim/observe/timeline/film.h"
+#include "sim/record.h"
+
+enum { MESSAGE_TERM = RAFT_MSG_KINDS }; /* beside those of raft.h: its term is higher */
+enum { WORD_NONE, WORD_LOG, WORD_VOTED, WORD_COUNT };
+
+/* Requests and replies are known by who sent them to whom in which term. Other messages leave no
+ * line at their sender. */
+enum sent { SENT_OTHER, SENT_REQUEST, SENT_REPLY, SENT_KINDS };
+
+struct drawing {
+    const struct story *story;
+    const struct logs *logs;
+    uint64_t origin_ns;
+    struct picture_record *records;
+    size_t count, room;
+    uint32_t *lines;  /* of each fact: 1 + the position of its record; 0: it has none */
+    uint32_t *grants; /* of each member: the last vote that it received */
+    struct map sent;
+    cJSON *sentences;
+    uint32_t sentence_count;
+};
+
+/* ---- members and times ---- */
+
+static uint32_t number_of(const struct drawing *drawing, uint64_t id)
+{
+    const struct member *member = id ? logs_member(drawing->logs, id) : NULL;
+    return member ? (uint32_t)(member - drawing->logs->members) + 1 : 0;
+}
+
+static uint64_t us_of(const struct drawing *drawing, uint64_t at_ns)
+{
+    return at_ns > drawing->origin_ns ? (at_ns - drawing->origin_ns) / NS_PER_US : 0;
+}
+
+static uint64_t middle_us(const struct drawing *drawing, struct instant at)
+{
+    return us_of(drawing, at.low_ns + (at.high_ns - at.low_ns) / 2);
+}
+
+static cJSON *number(uint64_t value)
+{
+    return cJSON_CreateNumber((double)value);
+}
+
+static void add_words(cJSON *object, const char *name, struct text *text)
+{
+    cJSON_AddStringToObject(object, name, text_of(text));
+    text_close(text);
+}
+
+/* ---- records ---- */
+
+static uint32_t add_record(struct drawing *drawing, struct picture_record record)
+{
+    const struct picture_record *last =
+        drawing->count ? &drawing->records[drawing->count - 1] : NULL;
+    if (last && record.at_us < last->at_us)
+        record.at_us = last->at_us;
+    drawing->records =
+        make_room(drawing->records, &drawing->room, drawing->count + 1, sizeof *drawing->records);
+    drawing->records[drawing->count++] = record;
+    return (uint32_t)drawing->count;
+}
+
+static uint32_t add_sentence(struct drawing *drawing, struct text *text)
+{
+    cJSON_AddItemToArray(drawing->sentences, cJSON_CreateString(text_of(text)));
+    text_close(text);
+    return drawing->sentence_count++;
+}
+
+/* "m2: became candidate at term 3 (m2.log:76)" */
+static uint32_t sentence_of(struct drawing *drawing, const struct fact *fact)
+{
+    struct text text = {0};
+    text_add(&text, "%s: ", member_name(drawing->logs, fact->node).text);
+    quote_text(fact, &text);
+    text_add(&text, " (");
+    place_text(drawing->logs, fact, &text);
+    text_add(&text, ")");
+    return add_sentence(drawing, &text);
+}
+
+/* 0: it was not sent yet, or its sender's log is missing. */
+static uint64_t *sent(struct drawing *drawing, enum sent what, const struct picture_record *message)
+{
+    uint64_t ends = (uint64_t)message->node << 32 | message->peer;
+    bool prevote = message->flags & SHOT_PREVOTE;
+    return map_put(&drawing->sent, ends, (message->term * SENT_KINDS + what) << 1 | prevote, 0);
+}
+
+/* The arrival of a message at the node that logged it. If the sender did not log it, it leaves in
+ * the same instant. */
+static uint32_t receive(struct drawing *drawing, enum sent what, struct picture_record arrival)
+{
+    struct picture_record message = arrival;
+    message.node = arrival.peer;
+    message.peer = arrival.node;
+    message.kind = RECORD_SENT;
+    message.flags |= SHOT_ARROW;
+    message.besides = 0;
+    if (!message.node)
+        return 0;
+    uint64_t *known = what == SENT_OTHER ? NULL : sent(drawing, what, &message);
+    arrival.kind = RECORD_DELIVERED;
+    arrival.cause = known && *known ? (uint32_t)*known : add_record(drawing, message);
+    return add_record(drawing, arrival);
+}
+
+static void add_sent(struct drawing *drawing, enum sent what, struct picture_record message)
+{
+    message.kind = RECORD_SENT;
+    message.flags |= SHOT_ARROW;
+    if (message.peer)
+        *sent(drawing, what, &message) = add_record(drawing, message);
+}
+
+/* A request arrives, and the voter answers it. */
+static uint32_t add_vote(struct drawing *drawing, const struct fact *fact,
+                         struct picture_record record)
+{
+    bool votes = fact->kind == FACT_VOTED, ignores = fact->kind == FACT_IGNORED;
+    bool older = fact->log_term > fact->peer_term ||
+                 (fact->log_term == fact->peer_term && fact->log_index > fact->peer_last);
+    record.message = fact->prevote ? RAFT_MSG_PREVOTE : RAFT_MSG_VOTE;
+    record.term += ignores && !fact->prevote; /* the voter stays in its own term */
+    record.cause = receive(drawing, SENT_REQUEST, record);
+    record.kind = votes ? RECORD_VOTED : RECORD_REFUSED;
+    uint32_t line = record.cause;
+    if (!fact->prevote)
+        line = add_record(drawing, record);
+    if (ignores)
+        return line;
+    record.message = fact->prevote ? RAFT_MSG_PREVOTE_REPLY : RAFT_MSG_VOTE_REPLY;
+    record.flags |= votes ? 0 : SHOT_REJECT;
+    record.word = votes ? WORD_NONE : older ? WORD_LOG : WORD_VOTED;
+    add_sent(drawing, SENT_REPLY, record);
+    return line;
+}
+
+/* A candidate counts its votes: each stands with those before it. */
+static uint32_t add_answer(struct drawing *drawing, const struct fact *fact,
+                           struct picture_record record)
+{
+    bool grant = fact->kind == FACT_GRANT;
+    record.message = fact->prevote ? RAFT_MSG_PREVOTE_REPLY : RAFT_MSG_VOTE_REPLY;
+    record.flags |= grant ? 0 : SHOT_REJECT;
+    if (record.peer == record.node)
+        return 0;
+    record.besides = drawing->grants[record.node];
+    uint32_t line = receive(drawing, SENT_REPLY, record);
+    if (grant)
+        drawing->grants[record.node] = line;
+    return line;
+}
+
+/* Why the member took a later term. Requests for votes have lines of their own. */
+static uint32_t add_higher_term(struct drawing *drawing, const struct fact *fact,
+                                struct picture_record record)
+{
+    if (!fact->by_reply && !fact->by_leader) {
+        record.kind = RECORD_TERM;
+        return add_record(drawing, record);
+    }
+    record.message = fact->by_leader ? RAFT_MSG_APPEND : MESSAGE_TERM;
+    return receive(drawing, SENT_OTHER, record);
+}
+
+static uint32_t add_message(struct drawing *drawing, enum raft_message_kind message,
+                            struct picture_record record)
+{
+    record.message = (uint8_t)message;
+    return record.peer == record.node ? 0 : receive(drawing, SENT_OTHER, record);
+}
+
+/* Lines that are no message: the mark that the page has for them. */
+static enum record_kind mark_of(const struct fact *fact)
+{
+    switch ((int)fact->kind) {
+    case FACT_LEADER:
+        return RECORD_BECAME_LEADER;
+    case FACT_FOLLOWER:
+        return RECORD_BECAME_FOLLOWER;
+    case FACT_QUORUM_LOST:
+        return RECORD_STEPPED_DOWN;
+    case FACT_START:
+        return RECORD_STARTED;
+    case FACT_DISCONNECTED:
+    case FACT_CONNECTED:
+        return RECORD_LINKS;
+    case FACT_SYNC_SLOW:
+        return RECORD_DISK_HUNG;
+    case FACT_HEARTBEAT_LATE:
+        return RECORD_RESUMED;
+    default:
+        return RECORD_ACTION_BEGIN; /* somebody did something to the member */
+    }
+}
+
+static uint32_t add_line(struct drawing *drawing, const struct fact *fact)
+{
+    struct picture_record record = {.at_us = us_of(drawing, fact->point_ns),
+                                    .term = fact->term,
+                                    .node = number_of(drawing, fact->node),
+                                    .peer = number_of(drawing, fact->peer),
+                                    .sentence = sentence_of(drawing, fact),
+                                    .flags = fact->prevote ? SHOT_PREVOTE : 0};
+    switch ((int)fact->kind) {
+    case FACT_ASKED:
+        record.message = fact->prevote ? RAFT_MSG_PREVOTE : RAFT_MSG_VOTE;
+        add_sent(drawing, SENT_REQUEST, record);
+        return (uint32_t)drawing->count;
+    case FACT_VOTED:
+    case FACT_REJECTED:
+    case FACT_IGNORED:
+        return add_vote(drawing, fact, record);
+    case FACT_GRANT:
+    case FACT_REFUSAL:
+        return add_answer(drawing, fact, record);
+    case FACT_HIGHER_TERM:
+        return add_higher_term(drawing, fact, record);
+    case FACT_FOLLOWS:
+        return add_message(drawing, RAFT_MSG_HEARTBEAT, record);
+    case FACT_TIMEOUT_NOW:
+        return add_message(drawing, RAFT_MSG_TIMEOUT_NOW, record);
+    case FACT_LEADER:
+        record.cause = drawing->grants[record.node];
+        break;
+    default:
+        break;
+    }
+    record.kind = (uint8_t)mark_of(fact);
+    return add_record(drawing, record);
+}
+
+/* A member that asks for votes, by its own line or by that of the first voter. */
+static void add_campaign(struct drawing *drawing, const struct candidacy *candidacy)
+{
+    const struct fact *fact = &drawing->logs->facts[candidacy->at];
+    struct picture_record record = {.at_us = us_of(drawing, fact->point_ns),
+                                    .term = candidacy->term,
+                                    .node = number_of(drawing, candidacy->node),
+                                    .sentence = sentence_of(drawing, fact),
+                                    .kind = RECORD_CAMPAIGN,
+                                    .flags = candidacy->prevote ? SHOT_PREVOTE : 0};
+    drawing->lines[candidacy->at] = add_record(drawing, record);
+}
+
+static int by_end(const void *a, const void *b)
+{
+    const struct down *one = a, *other = b;
+    return (one->from_ns > other->from_ns) - (one->from_ns < other->from_ns);
+}
+
+static void add_crash(struct drawing *drawing, const struct down *down)
+{
+    struct text text = {0};
+    text_add(&text, "%s: its process has ended", member_name(drawing->logs, down->node).text);
+    add_record(drawing, (struct picture_record){.at_us = us_of(drawing, down->from_ns),
+                                                .node = number_of(drawing, down->node),
+                                                .sentence = add_sentence(drawing, &text),
+                                                .kind = RECORD_CRASHED});
+}
+
+static void add_records(struct drawing *drawing)
+{
+    const struct story *story = drawing->story;
+    const struct logs *logs = drawing->logs;
+    size_t candidacy = 0, ended = 0;
+    struct down *downs = allocate(story->down_count + 1, sizeof *downs);
+    for (size_t i = 0; i < story->down_count; i++)
+        downs[i] = story->downs[i];
+    qsort(downs, story->down_count, sizeof *downs, by_end);
+    for (size_t i = 0; i < logs->count; i++) {
+        const struct fact *fact = &logs->facts[i];
+        for (; ended < story->down_count && downs[ended].from_ns <= fact->point_ns; ended++)
+            add_crash(drawing, &downs[ended]);
+        for (; candidacy < story->candidacy_count && story->candidacies[candidacy].at == i;
+             candidacy++)
+            add_campaign(drawing, &story->candidacies[candidacy]);
+        if (fact->point_ns < story->from_ns || fact->point_ns > story->to_ns)
+            continue;
+        if (fact->kind != FACT_CANDIDATE && fact->kind != FACT_PRECANDIDATE &&
+            fact->kind != FACT_TIMEOUT && !is_before_start(logs, fact)) {
+            uint32_t line = add_line(drawing, fact);
+            drawing->lines[i] = drawing->lines[i] ? drawing->lines[i] : line;
+        }
+    }
+    free(downs);
+}
+
+/* The lines that show why a leader was lost lead to the first campaign after it. */
+static void add_causes(struct drawing *drawing)
+{
+    const struct story *story = drawing->story;
+    for (size_t i = 0; drawing->records && i < story->loss_count; i++) {
+        const struct loss *loss = &story->losses[i];
+        uint32_t effect =
+            loss->first == SIZE_MAX ? 0 : drawing->lines[story->candidacies[loss->first].at];
+        for (uint32_t k = 0; effect && k < loss->evidence_count; k++) {
+            uint32_t line = drawing->lines[loss->evidence[k]];
+            struct picture_record *record = &drawing->records[effect - 1];
+            if (!line || line == effect || (record->cause && record->besides))
+                continue;
+            *(record->cause ? &record->besides : &record->cause) = line;
+            effect = line;
+        }
+    }
+}
+
+/* ---- facts ---- */
+
+static uint64_t point_of(const struct drawing *drawing, const struct candidacy *candidacy)
+{
+    return drawing->logs->facts[candidacy->at].point_ns;
+}
+
+/* 1 + the position of the campaign that a lane shows from then on; 0: it shows none. */
+static uint32_t campaign_at(const struct drawing *drawing, uint64_t node,
+                            const struct look_change *change)
+{
+    const struct story *story = drawing->story;
+    size_t low = 0, high = story->candidacy_count;
+    if (change->look != LOOK_CANDIDATE && change->look != LOOK_PRECANDIDATE)
+        return 0;
+    while (low < high) { /* the first that began later */
+        size_t middle = low + (high - low) / 2;
+        if (point_of(drawing, &story->candidacies[middle]) <= change->at_ns)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    while (low-- > 0 && point_of(drawing, &story->candidacies[low]) == change->at_ns)
+        if (story->candidacies[low].node == node)
+            return (uint32_t)low + 1;
+    return 0;
+}
+
+static cJSON *tree_of_lane(const struct drawing *drawing, const struct member *member)
+{
+    struct lane lane = lane_of(drawing->story, member);
+    cJSON *list = cJSON_CreateArray();
+    for (size_t i = 0; i < lane.count; i++) {
+        const struct look_change *change = &lane.items[i];
+        cJSON *item = cJSON_CreateArray();
+        cJSON_AddItemToArray(item, number(us_of(drawing, change->at_ns)));
+        cJSON_AddItemToArray(item, number(change->look));
+        cJSON_AddItemToArray(item, number(change->term));
+        cJSON_AddItemToArray(item, number(campaign_at(drawing, member->id, change)));
+        cJSON_AddItemToArray(list, item);
+    }
+    free(lane.items);
+    return list;
+}
+
+static void add_nodes(const struct drawing *drawing, cJSON *tree)
+{
+    cJSON *nodes = cJSON_AddArrayToObject(tree, "nodes");
+    for (size_t i = 0; i < drawing->logs->member_count; i++) {
+        const struct member *member = &drawing->logs->members[i];
+        cJSON *item = cJSON_CreateObject();
+        cJSON_AddStringToObject(item, "name", member_name(drawing->logs, member->id).text);
+        cJSON_AddItemToObject(item, "lane", tree_of_lane(drawing, member));
+        cJSON_AddArrayToObject(item, "leads");
+        cJSON_AddItemToArray(nodes, item);
+    }
+}
+
+static void add_fault(const struct drawing *drawing, cJSON *faults, const struct down *span,
+                      const char *words)
+{
+    struct text text = {0};
+    cJSON *item = cJSON_CreateObject();
+    text_add(&text, "%s %s", member_name(drawing->logs, span->node).text, words);
+    add_words(item, "words", &text);
+    cJSON_AddItemToObject(item, "at", number(us_of(drawing, span->from_ns)));
+    cJSON_AddItemToObject(item, "end", number(us_of(drawing, span->to_ns)));
+    cJSON_AddItemToArray(cJSON_AddArrayToObject(item, "nodes"),
+                         number(number_of(drawing, span->node)));
+    cJSON_AddItemToArray(faults, item);
+}
+
+static void add_faults(const struct drawing *drawing, cJSON *tree)
+{
+    const struct story *story = drawing->story;
+    cJSON *faults = cJSON_AddArrayToObject(tree, "faults");
+    for (size_t i = 0; i < story->down_count; i++)
+        add_fault(drawing, faults, &story->downs[i], "is down");
+    for (size_t i = 0; i < drawing->logs->count; i++) {
+        const struct fact *fact = &drawing->logs->facts[i];
+        const struct down span = {fact->node, fact->low_ns - fact->took_ns, fact->low_ns};
+        if (held_up(story, fact))
+            add_fault(drawing, faults, &span,
+                      fact->kind == FACT_SYNC_SLOW ? "waits for its disk"
+                                                   : "is paused or overloaded");
+    }
+}
+
+static void add_campaigns(const struct drawing *drawing, cJSON *tree)
+{
+    const struct story *story = drawing->story;
+    cJSON *list = cJSON_AddArrayToObject(tree, "campaigns");
+    for (size_t i = 0; i < story->candidacy_count; i++) {
+        const struct candidacy *candidacy = &story->candidacies[i];
+        cJSON *item = cJSON_CreateObject();
+        cJSON_AddItemToObject(item, "node", number(number_of(drawing, candidacy->node)));
+        cJSON_AddItemToObject(item, "at", number(us_of(drawing, point_of(drawing, candidacy))));
+        cJSON_AddNullToObject(item, "heard");
+        cJSON_AddItemToObject(item, "term", number(candidacy->term));
+        cJSON_AddBoolToObject(item, "prevote", candidacy->prevote);
+        cJSON *votes = cJSON_AddArrayToObject(item, "votes");
+        for (uint32_t k = 0; k < candidacy->vote_count; k++)
+            cJSON_AddItemToArray(votes, number(number_of(drawing, candidacy->votes[k])));
+        cJSON_AddItemToObject(item, "needs", number(story->voters / 2 + 1));
+        cJSON_AddBoolToObject(item, "won", candidacy->won);
+        cJSON_AddStringToObject(
+            item, "failure",
+            candidacy->known && !candidacy->won ? failure_name(candidacy->failure) : "");
+        cJSON_AddItemToArray(list, item);
+    }
+}
+
+/* ---- outages ---- */
+
+static uint64_t elected_us(const struct drawing *drawing, const struct loss *loss)
+{
+    return loss->after ? us_of(drawing, drawing->logs->facts[loss->after->at].point_ns)
+                       : middle_us(drawing, elected_instant(drawing->story, loss));
+}
+
+static void add_part(cJSON *parts, const char *words, uint64_t end_us)
+{
+    cJSON *part = cJSON_CreateArray();
+    cJSON_AddItemToArray(part, cJSON_CreateString(words));
+    cJSON_AddItemToArray(part, number(end_us));
+    cJSON_AddItemToArray(parts, part);
+}
+
+/* 0: nobody did. */
+static uint64_t asked_us(const struct drawing *drawing, const struct loss *loss, bool prevote)
+{
+    const struct candidacy *first = first_asked(drawing->story, loss, prevote);
+    return first ? us_of(drawing, point_of(drawing, first)) : 0;
+}
+
+static void add_parts(const struct drawing *drawing, const struct loss *loss, cJSON *item,
+                      uint64_t from_us)
+{
+    uint64_t prevote_us = asked_us(drawing, loss, true), vote_us = asked_us(drawing, loss, false);
+    uint64_t end_us = elected_us(drawing, loss);
+    cJSON *parts = cJSON_AddArrayToObject(item, "parts");
+    if (!loss->after || !vote_us)
+        return;
+    if (prevote_us > from_us && prevote_us <= vote_us)
+        add_part(parts, "until a member campaigns", from_us = prevote_us);
+    if (vote_us > from_us && vote_us <= end_us)
+        add_part(parts, prevote_us ? "pre-votes" : "until a member campaigns", from_us = vote_us);
+    if (end_us > from_us)
+        add_part(parts, "voting", end_us);
+}
+
+static void tell(cJSON *list, const char *what, struct text *text)
+{
+    cJSON *item = cJSON_CreateObject();
+    if (text->count) {
+        cJSON_AddStringToObject(item, "what", what);
+        cJSON_AddStringToObject(item, "text", text_of(text));
+        cJSON_AddItemToArray(list, item);
+    } else {
+        cJSON_Delete(item);
+    }
+    text_clear(text);
+}
+
+static void add_told(const struct drawing *drawing, const struct loss *loss, cJSON *item)
+{
+    cJSON *list = cJSON_AddArrayToObject(item, "told");
+    struct text text = {0};
+    if (!loss->before)
+        return;
+    loss_text(drawing->story, loss, &text);
+    tell(list, "what", &text);
+    certainty_text(loss, &text);
+    tell(list, "cause", &text);
+    for (uint32_t i = 0; i < loss->evidence_count; i++) {
+        const struct fact *fact = &drawing->logs->facts[loss->evidence[i]];
+        place_text(drawing->logs, fact, &text);
+        text_add(&text, " at %s: ", clock_text(instant_of(fact)).text);
+        quote_text(fact, &text);
+        tell(list, i ? "" : "lines", &text);
+    }
+    fetch_text(drawing->story, loss, &text);
+    tell(list, "fetch", &text);
+    advice_text(drawing->story, loss, &text);
+    tell(list, "advice", &text);
+    text_close(&text);
+}
+
+static void add_outages(const struct drawing *drawing, cJSON *tree)
+{
+    const struct story *story = drawing->story;
+    cJSON *list = cJSON_AddArrayToObject(tree, "outages");
+    for (size_t i = 0; i < story->loss_count; i++) {
+        const struct loss *loss = &story->losses[i];
+        struct text cause = {0};
+        uint64_t end_us = elected_us(drawing, loss);
+        uint64_t at_us = loss->low_ns ? middle_us(drawing, lost_instant(loss)) : end_us;
+        cJSON *item = cJSON_CreateObject();
+        at_us = at_us < end_us ? at_us : end_us;
+        cJSON_AddItemToObject(item, "at", number(at_us));
+        cJSON_AddItemToObject(item, "end", loss->after ? number(end_us) : cJSON_CreateNull());
+        lost_by_text(story, loss, &cause);
+        add_words(item, "cause", &cause);
+        cJSON_AddItemToObject(item, "leader",
+                              number(loss->after ? number_of(drawing, loss->after->leader) : 0));
+        add_parts(drawing, loss, item, at_us);
+        add_told(drawing, loss, item);
+        cJSON_AddItemToArray(list, item);
+    }
+}
+
+/* ---- the page ---- */
+
+/* A whole second, before anything that the page shows. */
+static uint64_t find_origin(const struct story *story)
+{
+    uint64_t first_ns = story->logs->count ? story->logs->facts[0].point_ns : 0;
+    first_ns = first_ns > story->from_ns ? first_ns : story->from_ns;
+    for (size_t i = 0; i < story->loss_count; i++)
+        if (story->losses[i].low_ns && story->losses[i].low_ns < first_ns)
+            first_ns = story->losses[i].low_ns;
+    return first_ns / NS_PER_S * NS_PER_S;
+}
+
+static void add_summary(const struct drawing *drawing, const char *command, cJSON *tree)
+{
+    const struct story *story = drawing->story;
+    struct text text = {0};
+    uint64_t last_us = drawing->count ? drawing->records[drawing->count - 1].at_us : 0;
+    cJSON_AddStringToObject(tree, "schema", "raftsim-picture/1");
+    cJSON_AddStringToObject(tree, "settings", "");
+    cJSON_AddStringToObject(tree, "judged", "");
+    answer_text(story, &text);
+    add_words(tree, "verdict", &text);
+    silence_text(story, &text);
+    add_words(tree, "gist", &text);
+    cJSON_AddBoolToObject(tree, "passed", !diagnosis_is_open(story));
+    cJSON_AddStringToObject(tree, "replay", command);
+    cJSON_AddItemToObject(tree, "origin", number(drawing->origin_ns / NS_PER_MS));
+    cJSON_AddItemToObject(tree, "end", number(last_us + story->election_ns / NS_PER_US));
+    cJSON_AddItemToObject(tree, "count", number(drawing->count));
+    cJSON_AddItemToObject(tree, "seen", number(drawing->count));
+}
+
+static bool has_whole_seconds(const struct logs *logs)
+{
+    for (size_t i = 0; i < logs->count; i++)
+        if (logs->facts[i].coarse)
+            return true;
+    return false;
+}
+
+bool diagnose_picture(const struct story *story, const char *command, const char *path,
+                      struct error *error)
+{
+    static const char *const words[WORD_COUNT] = {
+        [WORD_NONE] = "", [WORD_LOG] = "log older", [WORD_VOTED] = "voted already"};
+    const struct logs *logs = story->logs;
+    cJSON *tree = cJSON_CreateObject();
+    struct drawing drawing = {.story = story,
+                              .logs = logs,
+                              .origin_ns = find_origin(story),
+                              .lines = allocate(logs->count + 1, sizeof *drawing.lines),
+                              .grants = allocate(logs->member_count + 1, sizeof *drawing.grants),
+                              .sentences = cJSON_AddArrayToObject(tree, "sentences")};
+    struct text description = {0};
+    cJSON_AddItemToObject(tree, "words", cJSON_CreateStringArray(words, WORD_COUNT));
+    add_records(&drawing);
+    add_causes(&drawing);
+    add_summary(&drawing, command, tree);
+    picture_add_names(tree);
+    cJSON_AddItemToArray(cJSON_GetObjectItem(tree, "messages"),
+                         cJSON_CreateString("my term is higher"));
+    add_nodes(&drawing, tree);
+    add_faults(&drawing, tree);
+    add_campaigns(&drawing, tree);
+    add_outages(&drawing, tree);
+    logs_text(story, &description);
+    if (has_whole_seconds(logs))
+        text_add(&description, " Some lines carry whole seconds: they are drawn somewhere within "
+                               "them, in their order.");
+    const struct picture_page page = {.name = "What the logs show",
+                                      .description = text_of(&description),
+                                      .facts = tree,
+                                      .records = drawing.records,
+                                      .count = drawing.count};
+    bool ok = picture_write_page(&page, path, error);
+    text_close(&description);
+    cJSON_Delete(tree);
+    map_close(&drawing.sent);
+    free(drawing.records);
+    free(drawing.lines);
+    free(drawing.grants);
+    return ok;
+}

@@ -1,0 +1,614 @@
+/* A scenario in which a simulated cluster does what the logged one did: the same faults at the same
+ * times, and the seed whose run has the same leaders in the same terms. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/diagnose/parts.h"
+#include "sim/base/file.h"
+#include "sim/cluster/logs/stamp.h"
+#include "sim/observe/run/run.h"
+
+enum { FAULTS_MAX = 60, MEMBERS_MAX = 15, AFTER_TIMEOUTS = 8, QUIET_TIMEOUTS = 20 };
+enum { EXIT_MS = 100 }; /* from its removal until a member exits */
+
+struct fault {
+    uint64_t at_ns, for_ns; /* since the scenario's beginning; for_ns 0: to the end */
+    uint64_t node;          /* 0: the leader */
+    bool any_follower;      /* with another seed `node` may lead, so the fault names its role */
+    const char *name;       /* of the action */
+    char more[60];          /* its other parameters */
+};
+
+/* Logs may cover days in which little happened. Time between two marks passes as it did, but no
+ * more than QUIET_TIMEOUTS election timeouts of it. */
+struct mark {
+    uint64_t logged_ns, at_ns;
+};
+
+struct replay {
+    const struct story *story;
+    struct mark *marks;
+    size_t mark_count;
+    uint64_t duration_ns;
+    bool idle;                     /* no client writes, so a member that was away can still win */
+    uint64_t members[MEMBERS_MAX]; /* n1, n2 .. */
+    uint32_t member_count;
+    struct fault faults[FAULTS_MAX];
+    uint32_t fault_count;
+};
+
+static uint64_t since(const struct replay *replay, uint64_t logged_ns)
+{
+    size_t next = 0;
+    for (size_t end = replay->mark_count; next < end;) {
+        size_t middle = next + (end - next) / 2;
+        if (replay->marks[middle].logged_ns <= logged_ns)
+            next = middle + 1;
+        else
+            end = middle;
+    }
+    if (next == 0)
+        return 0;
+    const struct mark *mark = &replay->marks[next - 1];
+    uint64_t after_ns = logged_ns - mark->logged_ns;
+    uint64_t most_ns = QUIET_TIMEOUTS * replay->story->election_ns;
+    after_ns = after_ns < most_ns ? after_ns : most_ns;
+    return (mark->at_ns + after_ns) / NS_PER_MS * NS_PER_MS;
+}
+
+static void add_mark(struct replay *replay, uint64_t logged_ns)
+{
+    replay->marks[replay->mark_count++] = (struct mark){.logged_ns = logged_ns};
+}
+
+static int by_logged(const void *a, const void *b)
+{
+    const struct mark *one = a, *other = b;
+    return (one->logged_ns > other->logged_ns) - (one->logged_ns < other->logged_ns);
+}
+
+/* The first mark is the scenario's beginning. */
+static void find_marks(struct replay *replay, uint64_t origin_ns)
+{
+    const struct story *story = replay->story;
+    const struct fact *facts = story->logs->facts;
+    size_t most = story->candidacy_count + story->leadership_count + story->loss_count +
+                  2 * story->down_count + 1;
+    replay->marks = allocate(most, sizeof *replay->marks);
+    add_mark(replay, origin_ns);
+    for (size_t i = 0; i < story->candidacy_count; i++)
+        add_mark(replay, facts[story->candidacies[i].at].low_ns);
+    for (size_t i = 0; i < story->leadership_count; i++)
+        add_mark(replay, facts[story->leaderships[i].at].low_ns);
+    for (size_t i = 0; i < story->loss_count; i++)
+        add_mark(replay, story->losses[i].low_ns);
+    for (size_t i = 0; i < story->down_count; i++) {
+        add_mark(replay, story->downs[i].from_ns);
+        add_mark(replay, story->downs[i].to_ns);
+    }
+    qsort(replay->marks, replay->mark_count, sizeof *replay->marks, by_logged);
+    size_t kept = 0;
+    for (size_t i = 0; i < replay->mark_count; i++)
+        if (replay->marks[i].logged_ns >= origin_ns)
+            replay->marks[kept++] = replay->marks[i];
+    replay->mark_count = 1;
+    for (size_t i = 1; i < kept; i++) {
+        replay->marks[i].at_ns = since(replay, replay->marks[i].logged_ns);
+        replay->mark_count = i + 1;
+    }
+}
+
+/* ---- members ---- */
+
+/* Was it a member when the first leader was elected? Where the logs begin later, all voters count.
+ */
+static bool is_founder(const struct story *story, const struct member *member)
+{
+    size_t first = story->leadership_count ? story->leaderships[0].at : 0;
+    if (!story->begins_cold)
+        return member->is_voter || !story->voters_known;
+    for (size_t i = 0; i <= first; i++)
+        if (story->logs->facts[i].node == member->id || story->logs->facts[i].peer == member->id)
+            return true;
+    const struct search added = {
+        .kinds = KIND(ADDED), .peer = member->id, .from = first, .to = story->logs->count};
+    return (member->is_voter || !story->voters_known) && !search_first(story->logs, &added);
+}
+
+static void find_members(struct replay *replay)
+{
+    const struct logs *logs = replay->story->logs;
+    for (size_t i = 0; i < logs->member_count && replay->member_count < MEMBERS_MAX; i++)
+        if (is_founder(replay->story, &logs->members[i]))
+            replay->members[replay->member_count++] = logs->members[i].id;
+}
+
+/* 1, 2 .., or 0 */
+static uint32_t number_of(const struct replay *replay, uint64_t id)
+{
+    for (uint32_t i = 0; i < replay->member_count; i++)
+        if (replay->members[i] == id)
+            return i + 1;
+    return 0;
+}
+
+/* ---- faults ---- */
+
+static struct fault *add_fault(struct replay *replay, const char *name, uint64_t node,
+                               uint64_t from_ns, uint64_t to_ns)
+{
+    uint64_t at_ns = since(replay, from_ns), end_ns = since(replay, to_ns);
+    if (replay->fault_count == FAULTS_MAX || (node && !number_of(replay, node)))
+        return NULL;
+    struct fault *fault = &replay->faults[replay->fault_count++];
+    *fault = (struct fault){.at_ns = at_ns, .node = node, .name = name};
+    if (to_ns)
+        fault->for_ns = end_ns > at_ns ? end_ns - at_ns : NS_PER_MS;
+    return fault;
+}
+
+/* Does the leader's process end then? */
+static bool ends_leader(const struct loss *loss, const struct down *down)
+{
+    enum lost_cause cause = loss_cause(loss);
+    return loss->before && loss->before->leader == down->node &&
+           (cause == LOST_EXIT || cause == LOST_STOP || cause == LOST_TRANSFER) &&
+           down->from_ns < loss->high_ns + 10 * NS_PER_S && down->to_ns > loss->low_ns;
+}
+
+/* All members that restart at once end when the last line of any of them was written. */
+static uint64_t all_ended_ns(const struct story *story, const struct down *down)
+{
+    uint64_t latest_ns = down->from_ns;
+    for (size_t i = 0; i < story->down_count; i++) {
+        const struct down *other = &story->downs[i];
+        if (other->from_ns > latest_ns && other->from_ns < down->to_ns &&
+            other->to_ns > down->from_ns)
+            latest_ns = other->from_ns;
+    }
+    return latest_ns;
+}
+
+static bool restart_all(const struct story *story, const struct down *down)
+{
+    for (size_t i = 0; i < story->loss_count; i++)
+        if (story->losses[i].before && loss_cause(&story->losses[i]) == LOST_RESTART &&
+            down->from_ns < story->losses[i].high_ns &&
+            down->to_ns + 10 * NS_PER_S > story->losses[i].low_ns)
+            return true;
+    return false;
+}
+
+static void add_downs(struct replay *replay)
+{
+    const struct story *story = replay->story;
+    for (size_t i = 0; i < story->down_count; i++) {
+        const struct down *down = &story->downs[i];
+        bool leads = false;
+        uint64_t from_ns = restart_all(story, down) ? all_ended_ns(story, down) : down->from_ns;
+        for (size_t j = 0; j < story->loss_count && !leads; j++)
+            if (ends_leader(&story->losses[j], down)) {
+                leads = true;
+                from_ns = story->losses[j].low_ns;
+            }
+        add_fault(replay, "crash", leads ? 0 : down->node, from_ns, down->to_ns);
+    }
+}
+
+static bool comes_back(const struct story *story, const struct loss *loss)
+{
+    for (size_t i = 0; i < story->down_count; i++)
+        if (ends_leader(loss, &story->downs[i]))
+            return true;
+    return false;
+}
+
+/* When another member next heard of this one; 0: never again. */
+static uint64_t heard_again_ns(const struct story *story, uint64_t node, uint64_t after_ns)
+{
+    const struct search heard = {.kinds = KIND(HIGHER_TERM) | KIND(REJECTED) | KIND(IGNORED) |
+                                          KIND(VOTED),
+                                 .peer = node,
+                                 .to = story->logs->count};
+    for (const struct fact *fact = search_first(story->logs, &heard); fact;
+         fact = search_next(story->logs, &heard, fact))
+        if (fact->low_ns > after_ns + story->election_ns)
+            return fact->low_ns;
+    return 0;
+}
+
+/* The last time that the disk was slow, while such lines follow each other. */
+static uint64_t slow_until_ns(const struct story *story, const struct fact *first)
+{
+    const struct search slow = {
+        .kinds = KIND(SYNC_SLOW), .node = first->node, .to = story->logs->count};
+    uint64_t until_ns = first->high_ns;
+    for (const struct fact *fact = first; fact; fact = search_next(story->logs, &slow, fact))
+        if (fact->low_ns < until_ns + 10 * NS_PER_S)
+            until_ns = fact->high_ns;
+    return until_ns;
+}
+
+static void add_loss_fault(struct replay *replay, const struct loss *loss)
+{
+    const struct story *story = replay->story;
+    const struct fact nothing = {0};
+    const struct fact *shown =
+        loss->evidence_count ? &story->logs->facts[loss->evidence[0]] : &nothing;
+    uint64_t at_ns = loss->low_ns, middle_ns = at_ns + (loss->high_ns - at_ns) / 2;
+    struct fault *fault;
+    switch (loss_cause(loss)) {
+    case LOST_EXIT:
+    case LOST_STOP:
+        if (!comes_back(story, loss))
+            add_fault(replay, loss_cause(loss) == LOST_EXIT ? "crash" : "stop", 0, at_ns, 0);
+        break;
+    case LOST_ISOLATE:
+        add_fault(replay, "isolate", 0, at_ns, heard_again_ns(story, loss->before->leader, at_ns));
+        break;
+    case LOST_REMOVAL:
+        add_fault(replay, "remove-node", 0, at_ns, 0);
+        add_fault(replay, "crash", loss->before->leader, at_ns + EXIT_MS * NS_PER_MS, 0);
+        break;
+    case LOST_TRANSFER:
+        fault = comes_back(story, loss) || !loss->after
+                    ? NULL
+                    : add_fault(replay, "transfer", 0, at_ns, 0);
+        if (fault)
+            snprintf(fault->more, sizeof fault->more, ", \"to\": \"n%u\"",
+                     number_of(replay, loss->after->leader));
+        break;
+    case LOST_DISK:
+        fault = add_fault(replay, "disk-slow", 0, at_ns, slow_until_ns(story, shown));
+        if (fault)
+            snprintf(fault->more, sizeof fault->more, ", \"fsync\": \"%" PRIu64 "ms\"",
+                     shown->took_ns / NS_PER_MS);
+        break;
+    case LOST_PAUSE:
+        add_fault(replay, "pause", 0, at_ns, shown->low_ns);
+        break;
+    case LOST_LATE:
+    case LOST_COUNT: /* unknown: the leader is silent until the next one is elected */
+        add_fault(replay, "pause", 0, middle_ns, elected_instant(story, loss).high_ns);
+        break;
+    case LOST_RESTART: /* the members' restarts are faults of their own */
+    case LOST_QUORUM:
+    case LOST_REJOIN: /* what the member did before makes the leader step down */
+    case LOST_STARTER:
+        break;
+    }
+}
+
+/* Is there a fault already that explains why nobody answered this member? */
+static bool is_explained(const struct replay *replay, const struct candidacy *candidacy)
+{
+    uint64_t at_ns = since(replay, replay->story->logs->facts[candidacy->at].high_ns);
+    uint64_t margin_ns = 2 * replay->story->election_ns;
+    for (uint32_t i = 0; i < replay->fault_count; i++) {
+        const struct fault *fault = &replay->faults[i];
+        if (at_ns + margin_ns >= fault->at_ns &&
+            (!fault->for_ns || at_ns <= fault->at_ns + fault->for_ns + margin_ns))
+            return true;
+    }
+    return false;
+}
+
+/* Members that asked for votes and got no reply were cut off. */
+static void add_isolations(struct replay *replay)
+{
+    const struct story *story = replay->story;
+    for (size_t i = 0; i + 1 < story->candidacy_count && replay->fault_count < FAULTS_MAX; i++) {
+        const struct candidacy *first = &story->candidacies[i];
+        if (first->won || !first->known || first->failure != FAILURE_UNREACHABLE ||
+            is_explained(replay, first))
+            continue;
+        uint64_t from_ns = story->logs->facts[first->at].low_ns - story->election_ns;
+        uint64_t to_ns = from_ns;
+        uint64_t back_ns = heard_again_ns(story, first->node, from_ns);
+        for (size_t j = i; j < story->candidacy_count; j++) {
+            const struct candidacy *next = &story->candidacies[j];
+            const struct fact *fact = &story->logs->facts[next->at];
+            if ((back_ns && fact->low_ns > back_ns) ||
+                fact->low_ns > to_ns + 4 * story->election_ns)
+                break;
+            if (next->node == first->node && next->failure == FAILURE_UNREACHABLE)
+                to_ns = fact->high_ns;
+        }
+        add_fault(replay, "isolate", first->node, from_ns, to_ns);
+    }
+}
+
+static int by_time(const void *a, const void *b)
+{
+    const struct fault *one = a, *other = b;
+    return (one->at_ns > other->at_ns) - (one->at_ns < other->at_ns);
+}
+
+/* Did another member lead when the fault began, and does no other fault name a member meanwhile? */
+static bool hits_one_follower(const struct replay *replay, const struct fault *fault)
+{
+    const struct story *story = replay->story;
+    uint64_t leader = 0;
+    for (size_t i = 0; i < story->leadership_count; i++)
+        if (since(replay, story->logs->facts[story->leaderships[i].at].low_ns) < fault->at_ns)
+            leader = story->leaderships[i].leader;
+    for (uint32_t i = 0; i < replay->fault_count; i++) {
+        const struct fault *other = &replay->faults[i];
+        if (other != fault && other->node &&
+            (!other->for_ns || other->at_ns + other->for_ns > fault->at_ns) &&
+            (!fault->for_ns || fault->at_ns + fault->for_ns > other->at_ns))
+            return false;
+    }
+    return fault->node && leader && leader != fault->node;
+}
+
+static void find_faults(struct replay *replay)
+{
+    const struct story *story = replay->story;
+    add_downs(replay);
+    for (size_t i = 0; i < story->loss_count; i++)
+        if (story->losses[i].before)
+            add_loss_fault(replay, &story->losses[i]);
+    add_isolations(replay);
+    if (replay->fault_count == FAULTS_MAX) /* the scenario ends with the last fault that it has */
+        replay->duration_ns = 0;
+    for (uint32_t i = 0; i < replay->fault_count; i++) {
+        struct fault *fault = &replay->faults[i];
+        uint64_t over_ns = fault->at_ns + fault->for_ns + AFTER_TIMEOUTS * story->election_ns;
+        fault->any_follower = hits_one_follower(replay, fault);
+        replay->duration_ns = over_ns > replay->duration_ns ? over_ns : replay->duration_ns;
+    }
+    qsort(replay->faults, replay->fault_count, sizeof *replay->faults, by_time);
+}
+
+/* ---- the file ---- */
+
+/* Without pre-votes before them, they are turned off. */
+static bool asks_for_votes(const struct story *story)
+{
+    for (size_t i = 0; i < story->candidacy_count; i++)
+        if (story->candidacies[i].seen)
+            return true;
+    return false;
+}
+
+/* The timers of hashicorp/raft that follow its multiplier. */
+static void add_multiplier(uint64_t election_ms, struct text *text)
+{
+    static const char *const ranges[] = {"election_timeout", "candidate_timeout"};
+    for (size_t i = 0; i < countof(ranges); i++)
+        text_add(text, ", \"%s\": [\"%" PRIu64 "ms\", \"%" PRIu64 "ms\"]", ranges[i], election_ms,
+                 2 * election_ms);
+    text_add(text, ", \"quorum_timeout\": \"%" PRIu64 "ms\"", election_ms / 2);
+}
+
+static void add_raft(const struct replay *replay, struct text *text)
+{
+    const struct logs *logs = replay->story->logs;
+    bool versioned = strcmp(logs->program->preset, "etcd-3.5") == 0 &&
+                     strncmp(logs->version, "3.", 2) == 0 && logs->version[2] >= '4' &&
+                     logs->version[2] <= '6';
+    text_add(text, "{\"preset\": \"%s", logs->program->preset);
+    if (versioned) /* the last digit */
+        text->data[text->count - 1] = logs->version[2];
+    text_add(text, "\"");
+    if (logs->heartbeat_ns && logs->election_ns)
+        text_add(text, ", \"tick\": \"%" PRIu64 "ms\", \"election_ticks\": %" PRIu64,
+                 logs->heartbeat_ns / NS_PER_MS, logs->election_ns / logs->heartbeat_ns);
+    else if (logs->election_ns && logs->election_ns != logs->program->election_ns)
+        add_multiplier(logs->election_ns / NS_PER_MS, text);
+    if (logs->prevote_known || asks_for_votes(replay->story))
+        text_add(text, ", \"pre_vote\": %s", logs->prevote ? "true" : "false");
+    text_add(text, "}");
+}
+
+static void add_description(const struct replay *replay, struct text *text)
+{
+    const struct logs *logs = replay->story->logs;
+    uint64_t origin_ns = replay->marks[0].logged_ns;
+    struct date day = date_of(origin_ns);
+    text_add(text, "As logged on %" PRIu64 "-%02u-%02u from %s on:", day.year, day.month, day.day,
+             clock_text((struct instant){origin_ns, origin_ns}).text);
+    for (uint32_t i = 0; i < replay->member_count; i++) {
+        struct short_text name = member_name(logs, replay->members[i]);
+        text_add(text, "%s n%u is ", i ? "," : "", i + 1);
+        for (const char *at = name.text; *at; at++) /* control characters are escaped already */
+            text_add(text, "%s%c", *at == '"' || *at == '\\' ? "\\" : "", *at);
+    }
+}
+
+static void write_scenario(const struct replay *replay, uint64_t seed, struct text *text)
+{
+    text_clear(text);
+    text_add(text, "{\n  \"name\": \"logged\",\n  \"description\": \"");
+    add_description(replay, text);
+    text_add(text, "\",\n  \"seed\": %" PRIu64 ",\n  \"duration\": \"%" PRIu64 "ms\",\n", seed,
+             replay->duration_ns / NS_PER_MS);
+    text_add(text, "  \"cluster\": {\"nodes\": %u, \"raft\": ", replay->member_count);
+    add_raft(replay, text);
+    text_add(text, "},\n  \"network\": {\"latency\": {\"lognormal\": [\"1ms\", 0.2]}},\n"
+                   "  \"disk\": {\"fsync\": {\"uniform\": [\"1ms\", \"4ms\"]}},\n");
+    if (!replay->idle)
+        text_add(text, "  \"clients\": [{\"propose\": {\"every\": \"100ms\"}}],\n");
+    text_add(text, "  \"timeline\": [");
+    for (uint32_t i = 0; i < replay->fault_count; i++) {
+        const struct fault *fault = &replay->faults[i];
+        text_add(text, "%s\n    {\"at\": \"%" PRIu64 "ms\", \"do\": \"%s\"", i ? "," : "",
+                 fault->at_ns / NS_PER_MS, fault->name);
+        if (fault->any_follower)
+            text_add(text, ", \"node\": \"follower\"");
+        else if (strcmp(fault->name, "transfer") != 0 && fault->node)
+            text_add(text, ", \"node\": \"n%u\"", number_of(replay, fault->node));
+        else if (strcmp(fault->name, "transfer") != 0)
+            text_add(text, ", \"node\": \"leader\"");
+        text_add(text, "%s", fault->more);
+        if (fault->for_ns)
+            text_add(text, ", \"for\": \"%" PRIu64 "ms\"", fault->for_ns / NS_PER_MS);
+        text_add(text, ", \"optional\": true}");
+    }
+    text_add(text, "\n  ],\n  \"expect\": {\"safety\": \"holds\"}\n}\n");
+}
+
+/* ---- the seed ---- */
+
+/* How alike a run is: the leaders that both have, one after the other, and how far apart their
+ * elections are. */
+struct likeness {
+    uint32_t alike, extra;
+    uint64_t apart_ns;
+};
+
+static struct likeness compare_run(const struct replay *replay, const struct run *run)
+{
+    const struct story *story = replay->story;
+    const struct term_begun *terms;
+    uint32_t count = measures_terms(run->measures, &terms);
+    struct likeness likeness = {0};
+    uint64_t first_term = 0;
+    bool differs = false;
+    for (uint32_t i = 0; i < count; i++) {
+        if (!terms[i].leader)
+            continue;
+        first_term = first_term ? first_term : terms[i].term;
+        const struct leadership *logged =
+            likeness.alike < story->leadership_count ? &story->leaderships[likeness.alike] : NULL;
+        differs |= !logged || number_of(replay, logged->leader) != terms[i].leader ||
+                   logged->term - story->leaderships[0].term != terms[i].term - first_term;
+        if (differs) {
+            likeness.extra++;
+            continue;
+        }
+        struct instant at = instant_of(&story->logs->facts[logged->at]);
+        uint64_t logged_ns = since(replay, at.low_ns + (at.high_ns - at.low_ns) / 2);
+        likeness.alike++;
+        likeness.apart_ns += logged_ns > terms[i].elected_ns ? logged_ns - terms[i].elected_ns
+                                                             : terms[i].elected_ns - logged_ns;
+    }
+    return likeness;
+}
+
+static bool is_better(const struct likeness *one, const struct likeness *other)
+{
+    if (one->alike != other->alike)
+        return one->alike > other->alike;
+    if (one->extra != other->extra)
+        return one->extra < other->extra;
+    return one->apart_ns < other->apart_ns;
+}
+
+/* As many seeds as some seconds of work allow, counted in events so that every machine tries the
+ * same ones. */
+static uint64_t find_seed(const struct replay *replay, const struct scenario *scenario,
+                          struct likeness *best)
+{
+    enum { SEEDS_MAX = 10000 };
+    const uint64_t events_max = 20000000;
+    struct run *run = run_new();
+    uint64_t events = 0, found = 1;
+    for (uint64_t seed = 1; seed <= SEEDS_MAX && events < events_max; seed++) {
+        run_execute(run, scenario, seed, NULL);
+        struct likeness likeness = compare_run(replay, run);
+        events += run->events;
+        if (seed == 1 || is_better(&likeness, best)) {
+            *best = likeness;
+            found = seed;
+        }
+    }
+    run_free(run);
+    return found;
+}
+
+/* ---- all of it ---- */
+
+static void begin_replay(struct replay *replay, const struct story *story)
+{
+    const struct logs *logs = story->logs;
+    uint64_t first_ns = logs->facts[story->leaderships[0].at].low_ns;
+    *replay = (struct replay){.story = story};
+    find_marks(replay,
+               story->begins_cold ? story->losses[0].low_ns : first_ns - 2 * story->election_ns);
+    uint64_t last_ns = logs->facts[story->leaderships[story->leadership_count - 1].at].high_ns;
+    for (size_t i = 0; i < story->down_count; i++)
+        last_ns = story->downs[i].to_ns > last_ns ? story->downs[i].to_ns : last_ns;
+    replay->duration_ns = since(replay, last_ns) + AFTER_TIMEOUTS * story->election_ns;
+    find_members(replay);
+    find_faults(replay);
+}
+
+static bool read_scenario(const struct replay *replay, struct scenario *scenario,
+                          struct error *error)
+{
+    struct text text = {0};
+    write_scenario(replay, 1, &text);
+    bool read = scenario_parse(scenario, "--scenario", text_of(&text), text.count, error);
+    text_close(&text);
+    return read;
+}
+
+/* Logs do not show whether clients wrote. An idle cluster is tried if no busy one fits. */
+static bool write_nearest(struct replay *replay, struct text *text, struct likeness *best,
+                          struct error *error)
+{
+    for (int idle = 0; idle < 2 && (best->alike < replay->story->leadership_count || best->extra);
+         idle++) {
+        struct scenario scenario;
+        struct likeness likeness = {0};
+        replay->idle = idle;
+        bool read = read_scenario(replay, &scenario, error);
+        uint64_t seed = read ? find_seed(replay, &scenario, &likeness) : 0;
+        scenario_close(&scenario);
+        if (!read)
+            return false;
+        if (!idle || is_better(&likeness, best)) {
+            *best = likeness;
+            write_scenario(replay, seed, text);
+        }
+    }
+    return true;
+}
+
+bool replay_scenario(const struct story *story, struct scenario *scenario)
+{
+    if (!story->leadership_count)
+        return false;
+    struct replay *replay = allocate(1, sizeof *replay);
+    struct error error;
+    begin_replay(replay, story);
+    bool read = read_scenario(replay, scenario, &error);
+    free(replay->marks);
+    free(replay);
+    return read;
+}
+
+bool replay_write(const struct story *story, const char *path, struct text *told,
+                  struct error *error)
+{
+    if (!story->leadership_count)
+        return refuse(error,
+                      "--scenario: these logs show no leader, so there is nothing to replay");
+    struct replay *replay = allocate(1, sizeof *replay);
+    struct text text = {0};
+    struct likeness likeness = {0};
+    struct file_out file = {0};
+    begin_replay(replay, story);
+    bool written =
+        write_nearest(replay, &text, &likeness, error) && file_out_open(&file, path, error);
+    if (written) {
+        fputs(text_of(&text), file.stream);
+        written = file_out_keep(&file, error);
+    }
+    if (likeness.alike == story->leadership_count && !likeness.extra)
+        text_add(told, "its run elects the same leaders in the same terms, %s apart in all.",
+                 short_duration(likeness.apart_ns / NS_PER_MS * NS_PER_MS).text);
+    else
+        text_add(told,
+                 "no seed elects the same leaders in the same terms; the nearest has the "
+                 "first %u of %zu.",
+                 likeness.alike, story->leadership_count);
+    text_close(&text);
+    free(replay->marks);
+    free(replay);
+    return written;
+}

@@ -1,0 +1,457 @@
+/* Sentences of a diagnosis. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/analysis/diagnose/parts.h"
+#include "sim/cluster/logs/match.h"
+
+/* ---- times ---- */
+
+struct instant instant_of(const struct fact *fact)
+{
+    return (struct instant){fact->low_ns, fact->high_ns};
+}
+
+static uint64_t middle(struct instant span)
+{
+    return span.low_ns + (span.high_ns - span.low_ns) / 2;
+}
+
+/* How many decimals of a second an uncertainty leaves. */
+static int decimals_for(uint64_t uncertain_ns)
+{
+    return uncertain_ns <= 10 * NS_PER_MS ? 3 : uncertain_ns <= 300 * NS_PER_MS ? 1 : 0;
+}
+
+/* In units of the last decimal, rounded. */
+static uint64_t rounded(uint64_t ns, int decimals, uint64_t *unit)
+{
+    *unit = decimals == 3 ? 1000 : decimals == 1 ? 10 : 1;
+    return (ns + NS_PER_S / *unit / 2) / (NS_PER_S / *unit);
+}
+
+struct short_text clock_text(struct instant at)
+{
+    struct short_text text;
+    int decimals = decimals_for(at.high_ns - at.low_ns);
+    uint64_t unit = 1,
+             count = decimals ? rounded(middle(at), decimals, &unit) : middle(at) / NS_PER_S;
+    uint64_t second = count / unit % 86400;
+    int size = snprintf(text.text, sizeof text.text, "%02" PRIu64 ":%02" PRIu64 ":%02" PRIu64,
+                        second / 3600, second / 60 % 60, second % 60);
+    if (decimals)
+        snprintf(text.text + size, sizeof text.text - (size_t)size, ".%0*" PRIu64, decimals,
+                 count % unit);
+    return text;
+}
+
+uint64_t elapsed_ns(struct instant from, struct instant to)
+{
+    return middle(to) > middle(from) ? middle(to) - middle(from) : 0;
+}
+
+struct short_text elapsed_text(struct instant from, struct instant to)
+{
+    struct short_text text;
+    uint64_t ns = elapsed_ns(from, to), unit;
+    uint64_t uncertain_ns = (from.high_ns - from.low_ns + to.high_ns - to.low_ns) / 2;
+    if (ns >= 120 * NS_PER_S)
+        return short_duration(ns / NS_PER_S * NS_PER_S);
+    int decimals = decimals_for(uncertain_ns);
+    uint64_t count = rounded(ns, decimals, &unit);
+    if (!count)
+        snprintf(text.text, sizeof text.text, "less than %s s",
+                 decimals == 3 ? "0.001"
+                 : decimals    ? "0.1"
+                               : "1");
+    else if (decimals)
+        snprintf(text.text, sizeof text.text, "%" PRIu64 ".%0*" PRIu64 " s", count / unit, decimals,
+                 count % unit);
+    else
+        snprintf(text.text, sizeof text.text, "about %" PRIu64 " s", count);
+    return text;
+}
+
+/* ---- losses ---- */
+
+struct instant lost_instant(const struct loss *loss)
+{
+    return (struct instant){loss->low_ns, loss->high_ns};
+}
+
+struct instant elected_instant(const struct story *story, const struct loss *loss)
+{
+    const struct logs *logs = story->logs;
+    if (loss->after)
+        return instant_of(&logs->facts[loss->after->at]);
+    return logs->count ? instant_of(&logs->facts[logs->count - 1]) : (struct instant){0, 0};
+}
+
+const struct loss *longest_loss(const struct story *story)
+{
+    const struct loss *longest = NULL;
+    uint64_t most_ns = 0;
+    for (size_t i = 0; i < story->loss_count; i++) {
+        const struct loss *loss = &story->losses[i];
+        uint64_t ns = elapsed_ns(lost_instant(loss), elected_instant(story, loss));
+        if (loss->before && (!longest || ns > most_ns)) {
+            longest = loss;
+            most_ns = ns;
+        }
+    }
+    return longest;
+}
+
+static void add_name(const struct story *story, uint64_t id, struct text *text)
+{
+    text_add(text, "%s", member_name(story->logs, id).text);
+}
+
+static void add_sentence(const struct story *story, const struct loss *loss, enum lost_cause cause,
+                         struct text *text)
+{
+    const struct member *leader = logs_member(story->logs, loss->before->leader);
+    const char *sentence = lost_sentence(cause), *at = strchr(sentence, '@');
+    if (cause == LOST_EXIT && !(leader && leader->has_log)) /* a signal would be in its own log */
+        sentence = "crashed, was killed or was shut down";
+    if (!at) {
+        text_add(text, "%s", sentence);
+        return;
+    }
+    text_bytes(text, sentence, (size_t)(at - sentence));
+    if (loss->rival)
+        add_name(story, loss->rival, text);
+    else
+        text_add(text, "another member");
+    text_add(text, "%s", at + 1);
+}
+
+void loss_text(const struct story *story, const struct loss *loss, struct text *text)
+{
+    enum lost_cause cause = loss_cause(loss);
+    if (loss->before->leader) {
+        add_name(story, loss->before->leader, text);
+        text_add(text, ", the leader, ");
+    }
+    if (!loss->before->leader)
+        text_add(text, loss->sure ? "All members restarted" : "Most members restarted");
+    else if (cause == LOST_COUNT)
+        text_add(text, "%s", "was lost");
+    else
+        add_sentence(story, loss, cause, text);
+    if (cause == LOST_COUNT && !loss->after && loss->before->leader && loss->first != SIZE_MAX) {
+        /* Whoever asks for votes may be the one that was cut off. */
+        text_add(text, ", at least to ");
+        add_name(story, story->candidacies[loss->first].node, text);
+    }
+    text_add(text, " (%s). ", clock_text(lost_instant(loss)).text);
+    if (cause == LOST_COUNT && loss->before->leader)
+        text_add(text, "These logs do not show why. ");
+    if (!loss->after) {
+        text_add(text, "They show no later leader.");
+        return;
+    }
+    add_name(story, loss->after->leader, text);
+    text_add(text, " was elected %s%s later.",
+             loss->after->leader == loss->before->leader ? "again " : "",
+             elapsed_text(lost_instant(loss), elected_instant(story, loss)).text);
+    if (cause == LOST_REJOIN || cause == LOST_STARTER)
+        text_add(text, " This election was needless: the leader was healthy.");
+}
+
+/* ---- what remains open ---- */
+
+static void add_listed(struct text *text, const char *item, uint32_t position, uint32_t count)
+{
+    text_add(text, "%s%s", position == 0 ? "" : position + 1 == count ? " or " : ", ", item);
+}
+
+void certainty_text(const struct loss *loss, struct text *text)
+{
+    uint32_t count = 0, position = 0;
+    if (loss->unseen) {
+        text_add(text, "open: no log at hand was written when the leader was lost.");
+        return;
+    }
+    if (loss_cause(loss) != LOST_COUNT) {
+        text_add(text, "%s: %s", loss->sure ? "sure" : "likely", lost_noun(loss_cause(loss)));
+        return;
+    }
+    for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
+        count += loss->possible >> cause & 1;
+    text_add(text, "open: ");
+    for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
+        if (loss->possible >> cause & 1)
+            add_listed(text, lost_noun(cause), position++, count);
+    text_add(text, ".");
+}
+
+/* The facts that show a cause, in the log of the leader that was lost. */
+static uint64_t signs_of(enum lost_cause cause)
+{
+    switch (cause) {
+    case LOST_EXIT:
+    case LOST_RESTART:
+        return KIND(START);
+    case LOST_STOP:
+        return KIND(STOPPED);
+    case LOST_TRANSFER:
+        return KIND(TRANSFER);
+    case LOST_REMOVAL:
+        return KIND(REMOVED);
+    case LOST_QUORUM:
+    case LOST_ISOLATE:
+    case LOST_LATE:
+        return KIND(QUORUM_LOST);
+    case LOST_REJOIN:
+    case LOST_STARTER:
+        return KIND(HIGHER_TERM);
+    case LOST_DISK:
+        return KIND(SYNC_SLOW);
+    case LOST_PAUSE:
+        return KIND(HEARTBEAT_LATE);
+    case LOST_COUNT:
+        break;
+    }
+    return 0;
+}
+
+/* Kinds without a phrase, or with that of another one before them, add nothing to look for. */
+static uint64_t kinds_to_find(const struct log_format *format, uint64_t kinds)
+{
+    for (enum fact_kind kind = 0; kind < FACT_COUNT; kind++) {
+        struct short_text phrase = log_phrase(format, kind);
+        bool known = !*phrase.text;
+        for (enum fact_kind before = 0; before < kind; before++)
+            known |=
+                kinds >> before & 1 && strcmp(log_phrase(format, before).text, phrase.text) == 0;
+        if (known)
+            kinds &= ~(UINT64_C(1) << kind);
+    }
+    return kinds;
+}
+
+static void add_texts_to_find(const struct story *story, uint64_t wanted, struct text *text)
+{
+    uint64_t kinds = kinds_to_find(story->logs->format, wanted);
+    uint32_t count = 0, position = 0;
+    for (enum fact_kind kind = 0; kind < FACT_COUNT; kind++)
+        count += (uint32_t)(kinds >> kind & 1);
+    for (enum fact_kind kind = 0; kind < FACT_COUNT; kind++) {
+        struct short_text phrase = log_phrase(story->logs->format, kind);
+        if (!(kinds >> kind & 1))
+            continue;
+        struct text quoted = {0};
+        text_add(&quoted, "\"%s\"", phrase.text);
+        add_listed(text, text_of(&quoted), position++, count);
+        text_close(&quoted);
+    }
+}
+
+static void add_member_at_length(const struct story *story, uint64_t id, struct text *text)
+{
+    const struct member *member = logs_member(story->logs, id);
+    add_name(story, id, text);
+    if (member && *member->name && *member->address)
+        text_add(text, " (%s)", member->address);
+    else if (story->logs->format->ids == IDS_HEXADECIMAL && member && !*member->name)
+        text_add(text, " (member %" PRIx64 ")", id);
+}
+
+void fetch_text(const struct story *story, const struct loss *loss, struct text *text)
+{
+    enum { AROUND_S = 10 };
+    uint64_t kinds = 0, leader = loss->before->leader;
+    const struct member *member = logs_member(story->logs, leader);
+    struct instant from = {loss->low_ns - AROUND_S * NS_PER_S, 0};
+    struct instant to = {elected_instant(story, loss).high_ns + AROUND_S * NS_PER_S, 0};
+    if (loss_cause(loss) != LOST_COUNT)
+        return;
+    from.high_ns = from.low_ns + NS_PER_S;
+    to.high_ns = to.low_ns + NS_PER_S;
+    for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
+        if (loss->possible >> cause & 1 || !loss->possible)
+            kinds |= signs_of(cause);
+    if (!leader) {
+        text_add(text, "the logs of the other members, %s to %s: they show who led.",
+                 clock_text(from).text, clock_text(to).text);
+        return;
+    }
+    bool told = loss->evidence_count && story->logs->facts[loss->evidence[0]].node == leader;
+    if (member && member->has_log &&
+        (told || logs_cover(story->logs, leader, loss->low_ns, loss->high_ns))) {
+        text_add(text, "the logs of the other members, %s to %s: they show whether ",
+                 clock_text(from).text, clock_text(to).text);
+        add_name(story, leader, text);
+        text_add(text, " was reachable.");
+        return;
+    }
+    text_add(text, "the log of ");
+    add_member_at_length(story, leader, text);
+    text_add(text, ", %s to %s. Look for ", clock_text(from).text, clock_text(to).text);
+    add_texts_to_find(story, kinds, text);
+    text_add(text, ".");
+}
+
+/* ---- the answer ---- */
+
+/* Members that asked for votes although no leader was lost, or without electing one. */
+static void add_vain(const struct story *story, struct text *text)
+{
+    const struct candidacy *first = NULL, *last = NULL;
+    bool one = true, prevote = true;
+    for (size_t i = 0; i < story->candidacy_count; i++) {
+        const struct candidacy *candidacy = &story->candidacies[i];
+        if (candidacy->won)
+            continue;
+        first = first ? first : candidacy;
+        last = candidacy;
+        one &= candidacy->node == first->node;
+        prevote &= candidacy->prevote;
+    }
+    if (!first)
+        return;
+    text_add(text, " ");
+    if (one)
+        add_name(story, first->node, text);
+    else
+        text_add(text, "Members");
+    text_add(text, " asked for %s", prevote ? "pre-votes" : "votes");
+    if (!prevote && first->term != last->term)
+        text_add(text, " in terms %" PRIu64 " to %" PRIu64, first->term, last->term);
+    else if (!prevote)
+        text_add(text, " in term %" PRIu64, first->term);
+    text_add(text, " from %s on", clock_text(instant_of(&story->logs->facts[first->at])).text);
+    text_add(text, story->leadership_count ? ", which changed nothing." : ".");
+}
+
+/* Does any line show that a member received a message from another? */
+static bool shows_messages(const struct story *story)
+{
+    const struct search received = {.kinds = KIND(VOTED) | KIND(REJECTED) | KIND(IGNORED) |
+                                             KIND(GRANT) | KIND(REFUSAL) | KIND(HIGHER_TERM) |
+                                             KIND(FOLLOWS) | KIND(CONNECTED),
+                                    .to = story->logs->count};
+    return search_first(story->logs, &received) != NULL;
+}
+
+void silence_text(const struct story *story, struct text *text)
+{
+    enum { AROUND_S = 10 };
+    if (story->leadership_count || !story->candidacy_count)
+        return;
+    const struct fact *facts = story->logs->facts;
+    uint64_t from_s = facts[story->candidacies[0].at].low_ns / NS_PER_S - AROUND_S;
+    uint64_t to_s =
+        facts[story->candidacies[story->candidacy_count - 1].at].low_ns / NS_PER_S + AROUND_S;
+    if (!shows_messages(story))
+        text_add(text, "No line says that a message from another member ever arrived. ");
+    text_add(text, "Fetch the logs of the other members, %s to %s, and look for ",
+             clock_text((struct instant){from_s * NS_PER_S, (from_s + 1) * NS_PER_S}).text,
+             clock_text((struct instant){to_s * NS_PER_S, (to_s + 1) * NS_PER_S}).text);
+    add_texts_to_find(story, KIND(VOTED) | KIND(REJECTED) | KIND(IGNORED), text);
+    text_add(text, *log_phrase(story->logs->format, FACT_VOTED).text
+                       ? ": if there are none, the requests for votes never arrived."
+                       : ".");
+}
+
+static size_t count_losses(const struct story *story, bool *same)
+{
+    size_t count = 0;
+    enum lost_cause cause = LOST_COUNT;
+    *same = true;
+    for (size_t i = 0; i < story->loss_count; i++) {
+        if (!story->losses[i].before)
+            continue;
+        *same &= !count || loss_cause(&story->losses[i]) == cause;
+        cause = loss_cause(&story->losses[i]);
+        count++;
+    }
+    return count;
+}
+
+void answer_text(const struct story *story, struct text *text)
+{
+    bool same;
+    size_t losses = count_losses(story, &same);
+    const struct loss *longest = longest_loss(story);
+    const struct search timeouts = {.kinds = KIND(TIMEOUT), .to = story->logs->count};
+    if (!story->leadership_count && !story->candidacy_count &&
+        search_first(story->logs, &timeouts)) {
+        text_add(text, "Election timeouts ran out in these logs, but no line names a term, so "
+                       "raftsim cannot tell the elections apart.");
+        return;
+    }
+    if (!losses) {
+        text_add(text, "%s",
+                 story->leadership_count  ? "No leader was lost in these logs."
+                 : story->candidacy_count ? "These logs show no leader."
+                                          : "These logs show no election.");
+        add_vain(story, text);
+        return;
+    }
+    if (losses == 1) {
+        loss_text(story, longest, text);
+        return;
+    }
+    text_add(text, "%zu leaders were lost%s. The longest outage: ", losses,
+             same && loss_cause(longest) != LOST_COUNT ? ", all for the same reason" : "");
+    loss_text(story, longest, text);
+}
+
+bool diagnosis_is_open(const struct story *story)
+{
+    for (size_t i = 0; i < story->loss_count; i++)
+        if (story->losses[i].before && loss_cause(&story->losses[i]) == LOST_COUNT)
+            return true;
+    return !story->leadership_count && story->candidacy_count;
+}
+
+/* ---- lines of logs ---- */
+
+static const char *file_name(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    return slash && slash[1] ? slash + 1 : path;
+}
+
+void place_text(const struct logs *logs, const struct fact *fact, struct text *text)
+{
+    const struct source *source = &logs->sources[fact->source];
+    const char *name = file_name(source->path);
+    for (size_t i = 0; i < logs->source_count; i++)
+        if (logs->sources[i].file != source->file &&
+            strcmp(file_name(logs->sources[i].path), name) == 0)
+            name = source->path;
+    text_escape(text, name);
+    text_add(text, ":%" PRIu64, fact->line);
+}
+
+void quote_text(const struct fact *fact, struct text *text)
+{
+    /* What stands between the values of JSON, and how the page shows it. */
+    static const struct {
+        const char *json, *shown;
+    } marks[] = {{"\",\"", ", "}, {"\":\"", "="},  {"\":", "="}, {",\"", ", "},
+                 {"\"}", ""},     {"\"] [", ", "}, {"] [", ", "}};
+    struct text plain = {0};
+    bool structured =
+        strstr(fact->text, "\":") || strstr(fact->text, "\"}") || strstr(fact->text, "\"] [");
+    const char *begin = fact->text;
+    if (*begin == '=' && strstr(begin, "] ")) /* of "[RaftManager id=1] " */
+        begin = strstr(begin, "] ") + 2;
+    for (const char *at = begin; *at;) {
+        size_t i = structured ? 0 : countof(marks);
+        while (i < countof(marks) && strncmp(at, marks[i].json, strlen(marks[i].json)) != 0)
+            i++;
+        if (i == countof(marks)) {
+            text_bytes(&plain, at++, 1);
+            continue;
+        }
+        text_add(&plain, "%s", marks[i].shown);
+        at += strlen(marks[i].json);
+    }
+    text_escape(text, text_of(&plain));
+    text_close(&plain);
+}

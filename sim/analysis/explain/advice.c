@@ -1,0 +1,645 @@
+/* What would have helped: a setting is advised only after runs with it, on this seed and on others,
+ * went better. */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/explain/parts.h"
+#include "sim/base/quantity.h"
+#include "sim/base/terminal.h"
+#include "sim/scenario/system_settings.h"
+
+/* Events that all runs on other seeds may take, so that an explanation comes soon, whatever the
+ * scenario; the same on every machine. */
+enum { EVENTS_BUDGET = 2000000, EVENTS_TIMES = 4, EVENTS_MORE = 100000 };
+enum { SEEDS_LEAST = 5, SEEDS_MOST = 100 };
+/* Of settings that shorten outages, the few that do most here are checked on other seeds. */
+enum { CHECKED_MAX = 4 };
+/* A broken rule of safety: so many trials in which it broke must hold with the setting. A setting
+ * that only changes the timing would break it in one of them. */
+enum { CURED_LEAST = 5 };
+
+struct search {
+    const struct explain *explain;
+    struct run *run;
+    struct advices *advices;
+    struct trial trials[SEEDS_MOST];
+    struct tried before[SEEDS_MOST], here;
+    bool ready; /* `before` is known */
+    struct progress progress;
+    uint64_t runs; /* made so far */
+};
+
+/* ---- runs ---- */
+
+/* The scenario with the changes that were asked for, and the advice's own after them. */
+static bool read_changed(const struct explain *explain, const struct advice *advice,
+                         struct scenario *scenario)
+{
+    const struct settings *given = explain->page.report->settings;
+    const char **items = allocate(given->count + ADVICE_SETS_MAX, sizeof *items);
+    struct settings settings = {.items = items};
+    struct error error;
+    for (uint32_t i = 0; i < given->count; i++)
+        items[settings.count++] = given->items[i];
+    for (uint32_t i = 0; advice && i < advice->set_count; i++)
+        items[settings.count++] = advice->sets[i];
+    bool ok = scenario_read(scenario, explain->page.scenario->file, &settings, &error) &&
+              expectations_check(scenario, &error);
+    free(items);
+    return ok;
+}
+
+/* A trial changes the times of the scenario, so that each reads its own. */
+static void run_trial(struct search *search, const struct advice *advice, const struct trial *trial,
+                      struct tried *tried)
+{
+    const struct advices *advices = search->advices;
+    uint64_t most = advices->here.broken ? ADVICE_MAX : CHECKED_MAX;
+    uint64_t checked = most < advices->count ? most : advices->count;
+    struct scenario scenario = {0};
+    /* At most so many: settings that do not help here are not tried on other seeds. */
+    progress_show(&search->progress, search->runs++,
+                  1 + advices->count + advices->trials * (1 + checked));
+    bool ok = read_changed(search->explain, advice, &scenario);
+    must(ok);
+    trial_run(search->run, &scenario, trial, &search->advices->aim, tried);
+    scenario_close(&scenario);
+}
+
+static uint64_t event_limit(const struct explain *explain)
+{
+    return explain->page.report->run->events * EVENTS_TIMES + EVENTS_MORE;
+}
+
+/* Outages: other seeds. A broken rule: this seed and others in turn, the faults moved by little and
+ * by much. Fewer for a long run, but never so few that luck could speak. */
+static void choose_trials(struct search *search)
+{
+    static const uint64_t shares[] = {0, 16, 1, 4};
+    struct advices *advices = search->advices;
+    const struct run *shown = search->explain->page.report->run;
+    uint64_t wanted = search->explain->options->seeds, events = shown->events + 1;
+    uint64_t affordable = EVENTS_BUDGET / (events * (CHECKED_MAX + 1));
+    if (advices->here.broken) {
+        wanted *= 2;
+        advices->moved_ns = longest_timeout_ns(search->explain->page.scenario);
+    }
+    wanted = wanted < SEEDS_MOST ? wanted : SEEDS_MOST;
+    uint64_t least = wanted < SEEDS_LEAST ? wanted : SEEDS_LEAST;
+    advices->trials = (uint32_t)(affordable > wanted  ? wanted
+                                 : affordable < least ? least
+                                                      : affordable);
+    for (uint32_t i = 0; i < advices->trials; i++) {
+        uint64_t share = shares[i % countof(shares)];
+        bool moved = advices->moved_ns && share;
+        search->trials[i] = (struct trial){
+            .seed = moved && i % 2 ? shown->seed : (shown->seed + 1 + i) & WHOLE_MAX,
+            .number = i,
+            .moved_ns = moved ? advices->moved_ns / share : 0,
+            .event_limit = event_limit(search->explain),
+            .shown = shown->scenario,
+        };
+    }
+}
+
+static void run_before(struct search *search)
+{
+    for (uint32_t i = 0; i < search->advices->trials && !search->ready; i++) {
+        run_trial(search, NULL, &search->trials[i], &search->before[i]);
+        search->advices->broken += search->before[i].score.broken;
+    }
+    search->ready = true;
+}
+
+/* ---- better or not ---- */
+
+static bool is_better(const struct score *a, const struct score *b)
+{
+    if (!a->decided || a->broken || b->broken)
+        return a->decided && b->broken && !a->broken;
+    if (a->unended != b->unended)
+        return a->unended < b->unended;
+    return a->without_ns < b->without_ns;
+}
+
+/* By at least 15 %. */
+static bool is_much_better(const struct score *a, const struct score *b)
+{
+    return is_better(a, b) && (a->broken != b->broken || a->unended < b->unended ||
+                               a->without_ns * 100 <= b->without_ns * 85);
+}
+
+/* Half as many elections or fewer, and outages that are hardly longer. */
+static bool is_steadier(uint64_t changes, uint64_t before, uint64_t without_ns, uint64_t before_ns)
+{
+    enum { CHANGES_LEAST = 3 };
+    return before >= CHANGES_LEAST && changes * 2 <= before && without_ns * 100 <= before_ns * 110;
+}
+
+static uint64_t median(uint64_t *numbers, uint32_t count)
+{
+    qsort(numbers, count, sizeof *numbers, compare_numbers);
+    return count ? numbers[(count - 1) / 2] : 0;
+}
+
+/* Most other seeds must gain, none may lose its safety, and the usual one must gain enough. Seeds
+ * on which the faults met others count for nothing. */
+static bool shortens_outages(struct search *search, struct advice *advice)
+{
+    uint64_t before_ns[SEEDS_MOST], after_ns[SEEDS_MOST], terms[SEEDS_MOST];
+    uint32_t worse = 0, trials = search->advices->trials;
+    for (uint32_t i = 0; i < trials; i++) {
+        const struct score *before = &search->before[i].score;
+        struct tried tried = {0};
+        run_trial(search, advice, &search->trials[i], &tried);
+        struct score after = tried.score;
+        bool alike = !faults_differ(&search->before[i].faults, &tried.faults);
+        tried_close(&tried);
+        advice->broken += after.broken && !before->broken;
+        if (!alike || !after.decided || !before->decided)
+            continue;
+        before_ns[advice->seeds] = before->without_ns;
+        after_ns[advice->seeds] = after.without_ns;
+        terms[advice->seeds++] = after.terms;
+        advice->better += is_better(&after, before);
+        worse += is_better(before, &after);
+        advice->unended += after.unended;
+        advice->unended_before += before->unended;
+        advice->episodes += after.episodes;
+        advice->episodes_before += before->episodes;
+        advice->changes += after.changes;
+        advice->changes_before += before->changes;
+    }
+    advice->median_before_ns = median(before_ns, advice->seeds);
+    advice->median_ns = median(after_ns, advice->seeds);
+    advice->terms = (uint32_t)median(terms, advice->seeds);
+    bool usual = advice->median_ns * 100 <= advice->median_before_ns * 90 ||
+                 advice->unended < advice->unended_before;
+    bool sound =
+        !advice->broken && advice->seeds * 2 >= trials && advice->unended <= advice->unended_before;
+    bool shorter = usual && advice->better > 2 * worse && advice->better * 2 > advice->seeds;
+    advice->steadier = is_steadier(advice->changes, advice->changes_before, advice->median_ns,
+                                   advice->median_before_ns);
+    return sound && (shorter || advice->steadier);
+}
+
+/* Safety rests on no timing: a setting that helps holds in all trials. */
+static bool keeps_safe(struct search *search, struct advice *advice)
+{
+    for (uint32_t i = 0; i < search->advices->trials && !advice->broken; i++) {
+        const struct tried *before = &search->before[i];
+        struct tried after = {0};
+        run_trial(search, advice, &search->trials[i], &after);
+        advice->broken += after.score.broken;
+        advice->cured += before->score.broken && !after.score.broken && after.score.decided &&
+                         !faults_differ(&before->faults, &after.faults);
+        tried_close(&after);
+    }
+    return !advice->broken && advice->cured >= CURED_LEAST;
+}
+
+/* ---- this seed ---- */
+
+/* Can the users of the preset's system follow the advice? */
+static bool can_be_set(const struct explain *explain, const struct scenario *changed,
+                       struct advice *advice)
+{
+    const char *preset = explain->page.scenario->preset;
+    const struct raft_options *from = usual_options(explain->page.scenario);
+    const struct raft_options *to = usual_options(changed);
+    struct text own = {0};
+    if (!system_can_set(preset, from, to))
+        return false;
+    system_add_settings(preset, from, to, &own);
+    kafka_settings_text(explain->page.scenario, changed, &own);
+    snprintf(advice->own, sizeof advice->own, "%s", text_of(&own));
+    text_close(&own);
+    return true;
+}
+
+static void try_here(struct search *search, struct advice *advice)
+{
+    const struct run *shown = search->explain->page.report->run;
+    struct trial trial = {
+        .seed = shown->seed, .event_limit = event_limit(search->explain), .shown = shown->scenario};
+    struct scenario scenario = {0};
+    struct tried tried = {0};
+    bool ok = read_changed(search->explain, advice, &scenario) &&
+              can_be_set(search->explain, &scenario, advice);
+    scenario_close(&scenario);
+    if (!ok)
+        return;
+    run_trial(search, advice, &trial, &tried);
+    advice->here = tried.score;
+    advice->differs = faults_differ(&search->here.faults, &tried.faults);
+    /* The hash has no logs of partitions: they may lose records in one of two equal runs. */
+    if (search->run->trace_hash != shown->trace_hash ||
+        tried.score.without_ns != search->advices->here.without_ns)
+        advice->advised = advice->differs ? ADVISED_OTHER_FAULTS : ADVISED_NO_HELP;
+    tried_close(&tried);
+}
+
+/* ---- the best ---- */
+
+static bool helps_more_here(const struct advice *a, const struct advice *b)
+{
+    if (a->advised != b->advised)
+        return a->advised > b->advised;
+    return is_better(&a->here, &b->here);
+}
+
+/* Shorter outages, but more of them. */
+static bool loses_more(const struct advice *advice)
+{
+    return advice->episodes > advice->episodes_before;
+}
+
+static bool needs_servers(const struct advice *advice)
+{
+    static const char more[] = "cluster.nodes=";
+    return strncmp(advice->sets[0], more, sizeof more - 1) == 0;
+}
+
+/* Many seeds say more than this one, which decides only among equals. */
+static bool helps_more(const struct advice *a, const struct advice *b)
+{
+    if (a->advised != b->advised || a->advised != ADVISED_HELPS)
+        return a->advised > b->advised;
+    if (loses_more(a) != loses_more(b))
+        return loses_more(b);
+    if (needs_servers(a) != needs_servers(b))
+        return needs_servers(b);
+    if (advice_risks_records(a) != advice_risks_records(b))
+        return advice_risks_records(b);
+    if (a->median_ns != b->median_ns)
+        return a->median_ns < b->median_ns;
+    return a->better != b->better ? a->better > b->better : helps_more_here(a, b);
+}
+
+/* Best first; among equals in the order of the table. */
+static void sort(struct advices *advices,
+                 bool (*is_before)(const struct advice *a, const struct advice *b))
+{
+    for (uint32_t i = 1; i < advices->count; i++)
+        for (uint32_t k = i; k > 0 && is_before(&advices->items[k], &advices->items[k - 1]); k--) {
+            struct advice before = advices->items[k - 1];
+            advices->items[k - 1] = advices->items[k];
+            advices->items[k] = before;
+        }
+}
+
+static bool has_all(const struct advice *more, const struct advice *less)
+{
+    uint32_t found = 0;
+    for (uint32_t i = 0; i < less->set_count; i++)
+        for (uint32_t k = 0; k < more->set_count; k++)
+            found += strcmp(less->sets[i], more->sets[k]) == 0;
+    return less->set_count < more->set_count && found == less->set_count;
+}
+
+/* Another one does as much with fewer changes, or is an earlier form of the same idea. */
+static bool adds_nothing(const struct advices *advices, const struct advice *advice)
+{
+    for (uint32_t i = 0; i < advices->count; i++) {
+        const struct advice *other = &advices->items[i];
+        bool simpler =
+            has_all(advice, other) || (other->idea == advice->idea && other->turn < advice->turn);
+        if (other != advice && other->advised == ADVISED_HELPS && simpler &&
+            (advices->here.broken || advice->median_ns * 10 >= other->median_ns * 9))
+            return true;
+    }
+    return false;
+}
+
+static void check(struct search *search)
+{
+    struct advices *advices = search->advices;
+    uint32_t checked = 0, most = advices->here.broken ? ADVICE_MAX : CHECKED_MAX;
+    for (uint32_t i = 0; i < advices->count && checked < most; i++) {
+        struct advice *advice = &advices->items[i];
+        const struct score *here = &advice->here, *before = &advices->here;
+        if (advice->advised != ADVISED_NO_HELP ||
+            (!is_much_better(here, before) &&
+             (here->broken || here->unended > before->unended ||
+              !is_steadier(here->changes, before->changes, here->without_ns, before->without_ns))))
+            continue;
+        checked++;
+        run_before(search);
+        bool helps =
+            advices->here.broken ? keeps_safe(search, advice) : shortens_outages(search, advice);
+        advice->advised = helps ? ADVISED_HELPS : ADVISED_NO_HELP;
+    }
+    for (uint32_t i = advices->count; i-- > 0;)
+        if (advices->items[i].advised == ADVISED_HELPS && adds_nothing(advices, &advices->items[i]))
+            advices->items[i].advised = ADVISED_NO_HELP;
+}
+
+/* Advice is about the worst part of the run. */
+static struct aim find_aim(const struct run *run)
+{
+    static const struct aim start = {.focus = FOCUS_START}, later = {.focus = FOCUS_FAILOVER},
+                            topics = {.focus = FOCUS_PARTITIONS}, nothing = {FOCUS_NOTHING, 0};
+    static const struct aim acks = {.focus = FOCUS_ACKS}, lost = {.focus = FOCUS_LOST};
+    struct score at_start = score_of(run, &start), failovers = score_of(run, &later);
+    uint32_t latency = latency_missed(run);
+    if (at_start.unended)
+        return start;
+    if (latency != UINT32_MAX)
+        return (struct aim){FOCUS_LATENCY, latency};
+    if (measures_of_topics(run->measures)) {
+        struct score partitions = score_of(run, &topics), waits = score_of(run, &acks);
+        uint64_t harm_ns = has_controller(run) ? 0 : failovers.without_ns;
+        if (score_of(run, &lost).without_ns > 0)
+            return lost;
+        if (waits.without_ns > NS_PER_S && waits.without_ns > harm_ns)
+            return acks;
+        if (partitions.without_ns > harm_ns)
+            return topics;
+    }
+    if (failovers.episodes)
+        return later;
+    return at_start.terms > 1 || failovers.broken ? start : nothing;
+}
+
+/* Two ideas may come to the same settings. */
+static bool same_sets(const struct advice *a, const struct advice *b)
+{
+    for (uint32_t i = 0; i < a->set_count; i++)
+        if (strcmp(a->sets[i], b->sets[i]) != 0)
+            return false;
+    return a->set_count == b->set_count;
+}
+
+void advices_find(const struct explain *explain, struct advices *advices)
+{
+    const struct run *shown = explain->page.report->run;
+    struct search *search = allocate(1, sizeof *search);
+    struct trial trial = {
+        .seed = shown->seed, .event_limit = event_limit(explain), .shown = shown->scenario};
+    uint32_t count = 0;
+    *search = (struct search){.explain = explain,
+                              .run = run_new(),
+                              .advices = advices,
+                              .progress = progress_begin("runs")};
+    *advices = (struct advices){.aim = find_aim(shown)};
+    advices->here = score_of(shown, &advices->aim);
+    choose_trials(search);
+    if (advices->aim.focus != FOCUS_NOTHING) {
+        advices_list(explain, advices);
+        run_trial(search, NULL, &trial, &search->here);
+    }
+    for (uint32_t i = 0; i < advices->count; i++) {
+        bool again = false;
+        for (uint32_t k = 0; k < count; k++)
+            again = again || same_sets(&advices->items[k], &advices->items[i]);
+        if (again)
+            continue;
+        try_here(search, &advices->items[i]);
+        if (advices->items[i].advised != ADVISED_NOTHING)
+            advices->items[count++] = advices->items[i];
+    }
+    advices->count = count;
+    sort(advices, helps_more_here);
+    check(search);
+    sort(advices, helps_more);
+    progress_end(&search->progress);
+    tried_close(&search->here);
+    for (uint32_t i = 0; i < SEEDS_MOST; i++)
+        tried_close(&search->before[i]);
+    run_free(search->run);
+    free(search);
+}
+
+struct outage_means outage_means(struct scenario *before, struct scenario *after, uint32_t seeds)
+{
+    const struct aim aim = {.focus = FOCUS_FAILOVER};
+    struct outage_means means = {0};
+    struct run *run = run_new();
+    for (uint64_t seed = 1, events = 0; seed <= seeds && events < EVENTS_BUDGET; seed++) {
+        const struct trial trial = {.seed = seed, .event_limit = EVENTS_BUDGET, .shown = before};
+        struct tried without = {0}, with = {0};
+        trial_run(run, before, &trial, &aim, &without);
+        events += run->events;
+        trial_run(run, after, &trial, &aim, &with);
+        if (without.score.decided && with.score.decided &&
+            !faults_differ(&without.faults, &with.faults)) {
+            means.before_ns += without.score.without_ns;
+            means.after_ns += with.score.without_ns;
+            means.seeds++;
+        }
+        tried_close(&without);
+        tried_close(&with);
+    }
+    run_free(run);
+    if (means.seeds) {
+        means.before_ns /= means.seeds;
+        means.after_ns /= means.seeds;
+    }
+    return means;
+}
+
+/* ---- in words ---- */
+
+/* What a setting is to shorten: a time or, of records, their number. */
+static struct short_text amount_text(const struct aim *aim, uint64_t without_ns)
+{
+    return aim->focus == FOCUS_LOST ? short_count(without_ns) : length_text(without_ns);
+}
+
+/* The result of one run, as printed after "This seed:". */
+static void score_text(const struct aim *aim, const struct score *score, struct text *text)
+{
+    struct short_text length = amount_text(aim, score->without_ns);
+    if (score->broken)
+        text_add(text, "safety broken");
+    else if (aim->focus == FOCUS_LOST)
+        text_add(text, "%s acknowledged records lost", length.text);
+    else if (aim->focus == FOCUS_ACKS)
+        text_add(text, "%s without an acknowledgement", length.text);
+    else if (aim->focus == FOCUS_LATENCY)
+        text_add(text, "%s", length.text);
+    else if (aim->focus == FOCUS_START && score->unended)
+        text_add(text, "never a leader");
+    else if (aim->focus == FOCUS_START)
+        text_add(text, "the first leader works after %s", length.text);
+    else if (!score->without_ns)
+        text_add(text, aim->focus == FOCUS_PARTITIONS ? "no partition ever without a leader"
+                                                      : "never without a leader");
+    else
+        text_add(text, "%s%s without a leader",
+                 aim->focus == FOCUS_PARTITIONS ? "partitions in all " : "", length.text);
+}
+
+static void seeds_text(const struct advices *advices, const struct advice *advice,
+                       struct text *text)
+{
+    if (advices->here.broken) {
+        text_add(text,
+                 " %u other runs, with the faults moved by up to %s: safety broken in none instead "
+                 "of %u.",
+                 advices->trials, length_text(advices->moved_ns).text, advices->broken);
+        return;
+    }
+    text_add(text, " %u other seeds%s: median %s instead of %s, better in %u.", advice->seeds,
+             advice->seeds < advices->trials ? " that had the same faults" : "",
+             amount_text(&advices->aim, advice->median_ns).text,
+             amount_text(&advices->aim, advice->median_before_ns).text, advice->better);
+    if (advice->steadier && advice->median_ns * 10 > advice->median_before_ns * 9)
+        text_add(text, " The leader changes %s times instead of %s.",
+                 short_count(advice->changes).text, short_count(advice->changes_before).text);
+    if (advice->unended_before)
+        text_add(text, " Without a leader at the end: %s instead of %s.",
+                 short_count(advice->unended).text, short_count(advice->unended_before).text);
+    if (advice->episodes > advice->episodes_before && advices->aim.focus == FOCUS_FAILOVER)
+        text_add(text, " But leaders are lost more often: %s times instead of %s.",
+                 short_count(advice->episodes).text, short_count(advice->episodes_before).text);
+}
+
+static void sets_text(const struct advice *advice, struct text *text)
+{
+    for (uint32_t i = 0; i < advice->set_count; i++)
+        text_add(text, "%s%s", i ? " and " : "", advice->sets[i]);
+}
+
+static void advice_text(const struct explain *explain, const struct advices *advices,
+                        const struct advice *advice, struct text *text)
+{
+    sets_text(advice, text);
+    if (*advice->own)
+        text_add(text, " (%s: %s)", explain->page.scenario->preset, advice->own);
+    text_add(text, ": %s. This seed: ", advice->why);
+    if (advices->aim.focus == FOCUS_LATENCY)
+        text_add(text, "%s ",
+                 explain->page.report->run->findings[advices->aim.finding].expectation->text);
+    score_text(&advices->aim, &advice->here, text);
+    text_add(text, " (was: ");
+    score_text(&advices->aim, &advices->here, text);
+    text_add(text, ")");
+    if (advice->here.terms != advices->here.terms && !advices->here.broken)
+        text_add(text, ", %u term%s instead of %u", advice->here.terms,
+                 advice->here.terms == 1 ? "" : "s", advices->here.terms);
+    text_add(text, ".");
+    if (advices->trials)
+        seeds_text(advices, advice, text);
+    if (advice->price)
+        text_add(text, " The price: %s.", advice->price);
+}
+
+static void command_line(const struct explain *explain, const struct advice *advice,
+                         struct lines *lines)
+{
+    struct text *text = lines_add(lines, "");
+    lines->items[lines->count - 1].command = true;
+    report_command(explain->page.report, "run", text);
+    text_add(text, " --seed %" PRIu64, explain->page.report->run->seed);
+    for (uint32_t i = 0; i < advice->set_count; i++) {
+        text_add(text, " --set ");
+        text_shell(text, advice->sets[i]);
+    }
+}
+
+/* Why a run cannot be compared with this one. */
+static void differs_text(const struct explain *explain, const struct advice *advice,
+                         struct text *text)
+{
+    if (advice->differs == UINT32_MAX) {
+        text_add(text, " (its chaos began fewer faults)");
+        return;
+    }
+    text_add(text, " (another node led at %s",
+             explain->page.scenario->items[advice->differs - 1].action->name);
+    item_text(explain, advice->differs, text);
+    text_add(text, ", or none)");
+}
+
+/* The settings that were tried and are not advised. */
+static void others_line(const struct explain *explain, const struct advices *advices,
+                        enum advised advised, struct lines *lines)
+{
+    struct text *text = NULL;
+    for (uint32_t i = 0; i < advices->count; i++) {
+        const struct advice *advice = &advices->items[i];
+        if (advice->advised != advised)
+            continue;
+        if (text)
+            text_add(text, "; ");
+        else
+            text = lines_add(lines, advised == ADVISED_NO_HELP ? "tried" : "different");
+        sets_text(advice, text);
+        if (advised == ADVISED_OTHER_FAULTS)
+            differs_text(explain, advice, text);
+    }
+    if (text)
+        text_add(text, ".");
+}
+
+void advice_lines(const struct explain *explain, const struct advices *advices, struct lines *lines)
+{
+    uint32_t told = 0;
+    bool missed = false;
+    for (uint32_t i = 0; i < advices->count; i++) {
+        const struct advice *advice = &advices->items[i];
+        if (advice->advised != ADVISED_HELPS)
+            continue;
+        char label[16];
+        snprintf(label, sizeof label, "%u", ++told);
+        advice_text(explain, advices, advice, lines_add(lines, label));
+        command_line(explain, advice, lines);
+        missed = missed || advice->here.missed;
+    }
+    if (!told && !system_has_settings(explain->page.scenario->preset))
+        text_add(lines_add(lines, "none"), "%s has no Raft setting that its users can change.",
+                 explain->page.scenario->preset);
+    else if (!told)
+        text_add(lines_add(lines, "none"), "No setting that was tried helps enough on this seed "
+                                           "and on others.");
+    if (missed)
+        text_add(lines_add(lines, "expected"), "The scenario may then miss its own expectations.");
+    others_line(explain, advices, ADVISED_NO_HELP, lines);
+    others_line(explain, advices, ADVISED_OTHER_FAULTS, lines);
+}
+
+/* ---- links that keep order ---- */
+
+/* Can a message come so late that those behind it would cost a leader, if they had to wait? */
+static bool overtakes(const struct scenario *scenario)
+{
+    const struct raft_options *options = usual_options(scenario);
+    uint64_t least_ns = options->election_min * timer_unit_ns(options);
+    for (uint32_t i = 0; i < scenario->class_count; i++) {
+        const struct link_class *class = &scenario->classes[i];
+        uint64_t usual_ns = distribution_median(&class->latency);
+        if (!class->fifo && distribution_high(&class->latency) >= usual_ns + least_ns / 4)
+            return true;
+    }
+    return false;
+}
+
+void order_lines(const struct explain *explain, struct lines *lines)
+{
+    struct advice advice = {.sets = {"network.order=fifo"}, .set_count = 1};
+    const struct run *shown = explain->page.report->run;
+    const struct aim aim = {.focus = FOCUS_FAILOVER};
+    struct trial trial = {
+        .seed = shown->seed, .event_limit = event_limit(explain), .shown = shown->scenario};
+    struct score before = score_of(shown, &aim);
+    struct scenario scenario = {0};
+    struct tried tried = {0};
+    if (!overtakes(explain->page.scenario) || before.broken)
+        return;
+    if (read_changed(explain, &advice, &scenario)) {
+        struct run *run = run_new();
+        trial_run(run, &scenario, &trial, &aim, &tried);
+        run_free(run);
+    }
+    scenario_close(&scenario);
+    if (tried.score.decided && tried.score.episodes > 2 * before.episodes) {
+        text_add(lines_add(lines, "order"),
+                 "A late message is overtaken here. TCP keeps order, so it would hold up those "
+                 "behind it: the leader would be lost %s times instead of %s.",
+                 short_count(tried.score.episodes).text, short_count(before.episodes).text);
+        command_line(explain, &advice, lines);
+    }
+    tried_close(&tried);
+}

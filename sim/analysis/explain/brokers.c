@@ -1,0 +1,166 @@
+#include "sim/analysis/explain/brokers.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/cluster/brokers/broker.h"
+
+static void fence(struct brokers_seen *seen, const struct world *world, const struct record *record)
+{
+    const struct metadata_command *command = &brokers_of(world)->commands[record->index - 1];
+    if (command->kind != METADATA_FENCE)
+        return;
+    const struct contact *contact = &seen->contacts[command->broker];
+    bool heard =
+        contact->controller == record->node && contact->at_ns >= seen->elected_ns[record->node];
+    seen->fencings = make_room(seen->fencings, &seen->fencing_room, seen->fencing_count + 1,
+                               sizeof *seen->fencings);
+    seen->fencings[seen->fencing_count++] =
+        (struct fencing){.at_ns = world->now_ns,
+                         .heard_ns = heard ? contact->at_ns : NS_MAX,
+                         .office_ns = seen->elected_ns[record->node],
+                         .started_ns = seen->started_ns[command->broker],
+                         .broker = (uint16_t)command->broker,
+                         .controller = (uint16_t)record->node,
+                         .reason = record->detail,
+                         .ran = node_runs(world, command->broker)};
+}
+
+static void hear(struct brokers_seen *seen, const struct world *world, const struct record *record)
+{
+    const struct broker *controller = &brokers_of(world)->items[record->node];
+    if (controller->metadata.brokers[record->peer].incarnation ==
+        world->nodes[record->peer].incarnation)
+        seen->contacts[record->peer] = (struct contact){world->now_ns, record->node};
+}
+
+static size_t pair_of(const struct world *world, uint32_t leader, uint32_t follower)
+{
+    return (size_t)leader * (world->node_count + 1) + follower;
+}
+
+static void see_fetch(struct brokers_seen *seen, const struct world *world,
+                      const struct record *record)
+{
+    uint64_t answered_ns = seen->answered_ns[pair_of(world, record->node, record->peer)];
+    seen->fetch.at_ns = world->now_ns;
+    seen->fetch.took_ns = answered_ns ? world->now_ns - answered_ns : 0;
+    seen->fetch.leader = record->node;
+    seen->fetch.follower = record->peer;
+}
+
+static void note_slow(struct brokers_seen *seen, const struct world *world, uint32_t broker,
+                      uint32_t leader, uint64_t took_ns)
+{
+    struct slowness *slow = &seen->slow[broker];
+    if (took_ns < SLOW_NS || took_ns >= NS_PER_S || slow->to_ns == world->now_ns)
+        return;
+    if (!slow->count++)
+        slow->from_ns = world->now_ns - took_ns;
+    slow->to_ns = world->now_ns;
+    slow->sum_ns += took_ns;
+    slow->leader = leader;
+}
+
+static void see_produce(struct brokers_seen *seen, const struct world *world,
+                        const struct record *record)
+{
+    seen->arrived_ns = make_room(seen->arrived_ns, &seen->arrived_room, (size_t)record->value,
+                                 sizeof *seen->arrived_ns);
+    seen->arrived_ns[record->value - 1] = world->now_ns;
+}
+
+static void see_append(struct brokers_seen *seen, const struct world *world,
+                       const struct record *record)
+{
+    const struct replica *replica = broker_replica(world, record->node, (uint32_t)record->index);
+    uint64_t arrived_ns = seen->arrived_ns[replica->log[record->value].record - 1];
+    note_slow(seen, world, record->node, record->node, world->now_ns - arrived_ns);
+}
+
+/* The high watermark rises when the last replica in the ISR fetches. */
+static void see_high_watermark(struct brokers_seen *seen, const struct world *world,
+                               const struct record *record)
+{
+    if (seen->fetch.leader == record->node && seen->fetch.at_ns == world->now_ns)
+        note_slow(seen, world, seen->fetch.follower, record->node, seen->fetch.took_ns);
+}
+
+static void observe(void *state, struct world *world, const struct record *record)
+{
+    struct brokers_seen *seen = state;
+    if (record->kind == RECORD_SENT) {
+        if (record->message == RAFT_MSG_FETCH_REPLY)
+            seen->answered_ns[pair_of(world, record->node, record->peer)] = world->now_ns;
+    } else if (record->kind == RECORD_DELIVERED && record->message == RAFT_MSG_FETCH) {
+        see_fetch(seen, world, record);
+    } else if (record->kind == RECORD_DELIVERED && record->message == RAFT_MSG_PRODUCE) {
+        see_produce(seen, world, record);
+    } else if (record->kind == RECORD_APPENDED) {
+        see_append(seen, world, record);
+    } else if (record->kind == RECORD_HIGH_WATERMARK) {
+        see_high_watermark(seen, world, record);
+    } else if (record->kind == RECORD_DELIVERED) {
+        if (record->message == RAFT_MSG_BROKER_HEARTBEAT)
+            hear(seen, world, record);
+    } else if (record->kind == RECORD_BECAME_LEADER) {
+        seen->elected_ns[record->node] = world->now_ns;
+    } else if (record->kind == RECORD_STARTED) {
+        seen->started_ns[record->node] = world->now_ns;
+    } else if (record->kind == RECORD_CACHE_LOST) {
+        seen->caches =
+            make_room(seen->caches, &seen->cache_room, seen->cache_count + 1, sizeof *seen->caches);
+        seen->caches[seen->cache_count++] =
+            (struct cache_lost){world->now_ns, record->node, (uint32_t)record->index};
+    } else {
+        fence(seen, world, record);
+    }
+}
+
+void brokers_seen_open(struct brokers_seen *seen, struct world *world)
+{
+    size_t count = (size_t)world->node_count + 1;
+    if (!seen->isr)
+        seen->isr = isr_history_new();
+    isr_history_open(seen->isr, world);
+    seen->fencing_count = seen->cache_count = 0;
+    if (!world->brokers)
+        return;
+    seen->contacts = make_room(seen->contacts, &seen->contact_room, count, sizeof *seen->contacts);
+    seen->elected_ns =
+        make_room(seen->elected_ns, &seen->elected_room, count, sizeof *seen->elected_ns);
+    seen->started_ns =
+        make_room(seen->started_ns, &seen->started_room, count, sizeof *seen->started_ns);
+    seen->slow = make_room(seen->slow, &seen->slow_room, count, sizeof *seen->slow);
+    seen->answered_ns = make_room(seen->answered_ns, &seen->answered_room, count * count,
+                                  sizeof *seen->answered_ns);
+    memset(seen->slow, 0, count * sizeof *seen->slow);
+    memset(seen->answered_ns, 0, count * count * sizeof *seen->answered_ns);
+    for (size_t id = 0; id < count; id++) {
+        seen->contacts[id] = (struct contact){0};
+        seen->elected_ns[id] = seen->started_ns[id] = 0;
+    }
+    world_subscribe(
+        world,
+        RECORD_BIT(DELIVERED) | RECORD_BIT(BECAME_LEADER) | RECORD_BIT(METADATA_PROPOSED) |
+            RECORD_BIT(STARTED) | RECORD_BIT(CACHE_LOST) | RECORD_BIT(SENT) |
+            RECORD_BIT(HIGH_WATERMARK) | RECORD_BIT(APPENDED),
+        (struct subscription){.observe = observe,
+                              .state = seen,
+                              .messages = 1u << RAFT_MSG_BROKER_HEARTBEAT | 1u << RAFT_MSG_FETCH |
+                                          1u << RAFT_MSG_FETCH_REPLY | 1u << RAFT_MSG_PRODUCE});
+}
+
+void brokers_seen_close(struct brokers_seen *seen)
+{
+    isr_history_free(seen->isr);
+    free(seen->contacts);
+    free(seen->elected_ns);
+    free(seen->started_ns);
+    free(seen->answered_ns);
+    free(seen->arrived_ns);
+    free(seen->slow);
+    free(seen->fencings);
+    free(seen->caches);
+    *seen = (struct brokers_seen){0};
+}

@@ -1,0 +1,441 @@
+/* An outage in words: why the leader was lost, which node campaigned first, why the election took
+ * so long, and what ended it; and campaigns outside of outages. */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/explain/parts.h"
+
+enum { TOLD_FIRST = 2, TOLD_ALL = 6 };
+
+/* ---- what was lost ---- */
+
+const struct campaign *first_of_term(const struct explain *explain, uint64_t term)
+{
+    for (uint32_t i = 0; i < explain->page.campaign_count; i++) {
+        const struct campaign *campaign = &explain->page.campaigns[i];
+        if (campaign->term == term && !campaign->prevote)
+            return campaign;
+    }
+    return NULL;
+}
+
+static void rival_text(const struct explain *explain, const struct scene *scene, struct text *text)
+{
+    const struct campaign *first = first_of_term(explain, scene->rival_term);
+    const char *rival = name_of(explain, scene->rival);
+    if (first && first->node != scene->rival)
+        text_add(text, " %s had asked %s for a vote in term %" PRIu64 " at %s, so %s",
+                 name_of(explain, first->node), rival, scene->rival_term,
+                 short_at(first->at_ns).text, rival);
+    else if (first)
+        text_add(text, " %s had begun term %" PRIu64 " at %s, so it", rival, scene->rival_term,
+                 short_at(first->at_ns).text);
+    else
+        text_add(text, " %s was in term %" PRIu64 ", so it", rival, scene->rival_term);
+    text_add(text, " no longer accepted the leader of term %" PRIu64 ".", scene->term);
+}
+
+static void deposed_text(const struct explain *explain, const struct episode *episode,
+                         const struct scene *scene, struct text *text)
+{
+    const struct campaign *first = first_of_term(explain, scene->term);
+    text_add(text, " It received a message of term %" PRIu64, scene->term);
+    if (first && first->node != episode->lost)
+        text_add(text, ", which %s had begun", name_of(explain, first->node));
+    text_add(text, ", and stepped down, as Raft requires.");
+}
+
+/* etcd's raft: a leader that was removed goes on leading, and takes no commands. */
+static void removed_text(const struct explain *explain, const struct episode *episode,
+                         struct text *text)
+{
+    const struct host_options *host = &explain->page.report->run->world->nodes[episode->lost].host;
+    if (host->exits)
+        text_add(text,
+                 " Its heartbeats kept the others from campaigning until its process exited, %s "
+                 "later. Transfer the leadership before you remove a leader.",
+                 length_text(host->exit_ns).text);
+    else
+        text_add(text, " It still sends heartbeats as leader, so no other node campaigns: stop its "
+                       "process.");
+}
+
+static void scene_text(const struct explain *explain, uint32_t at, struct text *text)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    const struct scene *scene = &explain->watch->scenes[at];
+    if (!scene->runs)
+        return;
+    if (episode->cause == CAUSE_REMOVAL && scene->role == RAFT_LEADER) {
+        removed_text(explain, episode, text);
+        return;
+    }
+    if (scene->leads && !episode->campaign_count)
+        text_add(text, " Its heartbeats still arrive, so no follower campaigns.");
+    else if (scene->quit)
+        text_add(text, " It had no answers from a quorum for an election timeout, and stepped "
+                       "down (check-quorum).");
+    else if (scene->role != RAFT_LEADER)
+        deposed_text(explain, episode, scene, text);
+    else if (scene->rival)
+        rival_text(explain, scene, text);
+    else if (!scene->quorum)
+        text_add(text, " It still believed that it was the leader, but could not exchange "
+                       "messages with a quorum.");
+}
+
+static uint64_t served_from(const struct explain *explain, uint32_t episode)
+{
+    return episode ? explain->page.episodes[episode - 1].end_ns : 0;
+}
+
+static void lost_line(const struct explain *explain, uint32_t at, struct lines *lines)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    const struct deed *deed = deed_behind(explain, episode);
+    const struct no_quorum *missing = quorum_missing(explain, at);
+    struct text *text = lines_add(lines, at ? "lost" : "at first");
+    if (!at) {
+        text_add(text, "The cluster starts without a leader.");
+    } else {
+        text_add(text, "%s had led since %s. ", name_of(explain, episode->lost),
+                 short_at(served_from(explain, at)).text);
+        struct text cause = {0};
+        cause_text(explain, at, &cause);
+        text_add(text, "At %s %s.", short_at(episode->begin_ns).text, text_of(&cause));
+        text_close(&cause);
+        if (deed) {
+            text_add(text, " The scenario: ");
+            deed_words(explain, deed, text);
+            text_add(text, ".");
+        }
+        if (!missing)
+            scene_text(explain, at, text);
+        heir_text(explain, at, text);
+    }
+    if (missing)
+        quorum_text(explain, missing, lines_add(lines, "quorum"));
+}
+
+/* ---- what else the scenario did ---- */
+
+/* Faults that lasted in the episode, but for the one that caused it. */
+static void faults_line(const struct explain *explain, uint32_t at, struct lines *lines)
+{
+    enum { TOLD = 4 };
+    const struct world *world = explain->page.report->run->world;
+    const struct episode *episode = &explain->page.episodes[at];
+    uint32_t count = 0;
+    struct text said = {0};
+    for (uint32_t i = 0; i < world->deed_count; i++) {
+        const struct deed *deed = &world->deeds[i];
+        bool overlaps = deed->began_ns < episode->end_ns && deed->end_ns >= episode->begin_ns &&
+                        (deed->action->end || deed->began_ns >= episode->begin_ns);
+        if (!overlaps || deed->item + 1 == episode->item || count++ >= TOLD)
+            continue;
+        text_add(&said, "%s", count > 1 ? ", " : "");
+        deed_words(explain, deed, &said);
+        text_add(&said, deed->action->end ? " from %s" : " at %s", short_at(deed->began_ns).text);
+        if (deed->action->end && deed->end_ns < NS_MAX)
+            text_add(&said, " to %s", short_at(deed->end_ns).text);
+    }
+    if (count > TOLD)
+        text_add(&said, " and %u more", count - TOLD);
+    if (count)
+        text_add(lines_add(lines, "faults"), "%s.", text_of(&said));
+    text_close(&said);
+}
+
+/* ---- what its trigger had done before ---- */
+
+/* Campaigns of a node that no episode counts, between the last episode and this one. */
+static uint32_t earlier(const struct explain *explain, uint32_t at, uint32_t node, uint32_t *first,
+                        struct answers *answers)
+{
+    uint64_t from_ns = served_from(explain, at);
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < explain->page.campaign_count; i++) {
+        const struct campaign *campaign = &explain->page.campaigns[i];
+        if (campaign->node != node || campaign->episode != UINT32_MAX ||
+            campaign->at_ns < from_ns || campaign->at_ns > explain->page.episodes[at].begin_ns)
+            continue;
+        if (!count++)
+            *first = i;
+        answers_add(explain, i, answers);
+    }
+    return count;
+}
+
+static void earlier_line(const struct explain *explain, uint32_t at, struct lines *lines)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    struct answers answers = {{0}, 0};
+    uint32_t first = 0;
+    if (!at || !episode->campaign_count)
+        return;
+    uint32_t node = explain->page.campaigns[episode->campaign_first].node;
+    uint32_t count = earlier(explain, at, node, &first, &answers);
+    if (!count)
+        return;
+    const struct campaign *campaign = &explain->page.campaigns[first];
+    struct text *text = lines_add(lines, "before");
+    text_add(text, "%s had campaigned %s time%s since %s without success, while a leader served",
+             name_of(explain, node), short_count(count).text, count == 1 ? "" : "s",
+             short_at(campaign->at_ns).text);
+    if (!campaign->prevote)
+        text_add(text, ", each time in a higher term");
+    text_add(text, ". Of its %s requests: ", short_count(answers.all).text);
+    answers_text(&answers, text);
+    text_add(text, ".");
+}
+
+/* ---- the first campaign ---- */
+
+static void noticed_line(const struct explain *explain, uint32_t at, struct lines *lines)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    if (!episode->campaign_count) {
+        text_add(lines_add(lines, "noticed"), "No node campaigned.");
+        return;
+    }
+    uint32_t first = episode->campaign_first;
+    const struct campaign *campaign = &explain->page.campaigns[first];
+    bool before = at && campaign->at_ns <= episode->begin_ns;
+    struct text *text = lines_add(lines, before ? "trigger" : "noticed");
+    timeout_text(explain, first, text);
+    if (before) {
+        between_text(explain, first, text);
+        text_add(text, " Its campaign began a new term, and a node that receives a higher term "
+                       "stops following its leader.");
+    } else if (at) {
+        text_add(text, " That is %s after the loss.",
+                 length_text(campaign->at_ns - episode->begin_ns).text);
+    }
+}
+
+/* ---- the campaigns ---- */
+
+static bool is_winner(const struct episode *episode, const struct campaign *campaign)
+{
+    return campaign->won && campaign->node == episode->leader && (campaign->term == episode->term);
+}
+
+static void campaign_line(const struct explain *explain, uint32_t at, struct lines *lines)
+{
+    const struct campaign *campaign = &explain->page.campaigns[at];
+    char label[16];
+    snprintf(label, sizeof label, campaign->prevote ? "pre %" PRIu64 : "term %" PRIu64,
+             campaign->term);
+    campaign_text(explain, at, lines_add(lines, label));
+}
+
+static void rest_line(const struct explain *explain, const uint32_t *told, uint32_t count,
+                      struct lines *lines)
+{
+    struct answers answers = {{0}, 0};
+    uint32_t failures[FAILURE_COUNT] = {0}, ended = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        const struct campaign *campaign = &explain->page.campaigns[told[i]];
+        answers_add(explain, told[i], &answers);
+        failures[campaign->failure]++;
+        ended += campaign->ended && !campaign->won;
+    }
+    struct text *text = lines_add(lines, "..");
+    text_add(text, "%s more campaign%s, up to term %" PRIu64 ", %s failed (",
+             short_count(count).text, count == 1 ? "" : "s",
+             explain->page.campaigns[told[count - 1]].term, short_count(ended).text);
+    bool any = false;
+    for (uint32_t i = FAILURE_NONE + 1; i < FAILURE_COUNT; i++) {
+        if (failures[i])
+            text_add(text, "%s%s: %s", any ? "; " : "", failure_words((enum failure)i),
+                     short_count(failures[i]).text);
+        any |= failures[i] > 0;
+    }
+    text_add(text, "). Of their %s requests: ", short_count(answers.all).text);
+    answers_text(&answers, text);
+    text_add(text, ".");
+}
+
+/* Which of an episode's campaigns are told one by one: the first few, and those that led to the
+ * new leader. */
+static bool is_told(const struct explain *explain, const struct episode *episode, uint32_t nth,
+                    uint32_t at)
+{
+    return episode->campaigns <= TOLD_ALL || nth < TOLD_FIRST ||
+           is_winner(episode, &explain->page.campaigns[at]);
+}
+
+static void campaign_lines(const struct explain *explain, uint32_t at, struct lines *lines)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    uint32_t *rest = allocate(episode->campaign_count + 1, sizeof *rest), count = 0, nth = 0;
+    for (uint32_t i = 0; i < episode->campaign_count; i++) {
+        uint32_t which = episode->campaign_first + i;
+        if (explain->page.campaigns[which].episode != at)
+            continue;
+        if (!is_told(explain, episode, nth++, which)) {
+            rest[count++] = which;
+            continue;
+        }
+        if (count)
+            rest_line(explain, rest, count, lines);
+        count = 0;
+        campaign_line(explain, which, lines);
+    }
+    if (count)
+        rest_line(explain, rest, count, lines);
+    free(rest);
+}
+
+/* Which votes each candidate missed. */
+static void missing_lines(const struct explain *explain, uint32_t first, uint32_t count,
+                          struct lines *lines)
+{
+    enum { TOLD_NODES = 9 };
+    uint32_t told = 0;
+    for (uint32_t id = 1; id <= explain->page.scenario->node_count && told < TOLD_NODES; id++) {
+        struct answers answers = {{0}, 0};
+        uint32_t campaigns = 0, most = 0, needed = 0;
+        for (uint32_t i = first; i < first + count; i++) {
+            const struct campaign *campaign = &explain->page.campaigns[i];
+            if (campaign->node != id || campaign->won)
+                continue;
+            uint32_t votes = raft_set_count(&campaign->votes);
+            most = votes > most ? votes : most;
+            needed = campaign->voters / 2 + 1;
+            campaigns++;
+            answers_add(explain, i, &answers);
+        }
+        if (!campaigns)
+            continue;
+        struct text *text = lines_add(lines, told++ ? "" : "missing");
+        text_add(text,
+                 "%s: %s campaign%s, never more than %u of the %u votes that it needs. %s "
+                 "requests: ",
+                 name_of(explain, id), short_count(campaigns).text, campaigns == 1 ? "" : "s", most,
+                 needed, short_count(answers.all).text);
+        answers_text(&answers, text);
+        text_add(text, ".");
+    }
+}
+
+/* ---- what ended it ---- */
+
+static void ended_line(const struct explain *explain, uint32_t at, struct lines *lines)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    struct text *text = lines_add(lines, "ended");
+    const struct run *run = explain->page.report->run;
+    uint64_t timeout_ns = health_of(run->world)->patience_ns;
+    if (episode->outcome == OUTCOME_OPEN && run->end == RUN_DURATION &&
+        run->simulated_ns - episode->begin_ns < timeout_ns)
+        text_add(text,
+                 "Not yet: the run ends %s after the %s, and election timeouts last up to %s. "
+                 "Make \"duration\" longer.",
+                 length_text(run->simulated_ns - episode->begin_ns).text, at ? "loss" : "start",
+                 length_text(timeout_ns).text);
+    else if (episode->outcome == OUTCOME_OPEN)
+        text_add(text, "Never: the run ends at %s without a working leader.",
+                 short_at(run->simulated_ns).text);
+    else if (episode->outcome == OUTCOME_RESUMED)
+        text_add(text, "%s resumed as leader at %s, without an election.",
+                 name_of(explain, episode->leader), short_at(episode->end_ns).text);
+    else
+        text_add(text,
+                 "%s was elected in term %" PRIu64 " at %s, and committed its first entry at %s.",
+                 name_of(explain, episode->leader), episode->term,
+                 short_at(episode->elected_ns).text, short_at(episode->end_ns).text);
+}
+
+static uint64_t time_in_failed_terms(const struct explain *explain, uint32_t at)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    const struct term_begun *terms;
+    uint32_t count = measures_terms(explain->page.report->run->measures, &terms);
+    uint64_t first_ns = NONE_NS, won_ns = episode->end_ns;
+    for (uint32_t i = 0; i < count; i++) {
+        if (terms[i].episode != at)
+            continue;
+        if (term_failed(&terms[i]) && terms[i].at_ns < first_ns)
+            first_ns = terms[i].at_ns;
+        if (terms[i].term == episode->term)
+            won_ns = terms[i].at_ns;
+    }
+    first_ns = first_ns < episode->begin_ns ? episode->begin_ns : first_ns;
+    return first_ns < won_ns ? won_ns - first_ns : 0;
+}
+
+static void time_line(const struct explain *explain, uint32_t at, struct lines *lines)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    if (episode->outcome != OUTCOME_ELECTED)
+        return;
+    struct text *text = lines_add(lines, "time");
+    uint64_t failed_ns = time_in_failed_terms(explain, at);
+    bool vain = episode->detect_ns > explain->page.campaigns[episode->campaign_first].at_ns;
+    text_add(text, "%s = ", length_text(episode->end_ns - episode->begin_ns).text);
+    if (episode->quorum_ns > episode->begin_ns)
+        text_add(text, "%s without a quorum + ",
+                 length_text(episode->quorum_ns - episode->begin_ns).text);
+    text_add(text, "%s until the first campaign%s",
+             length_text(episode->detect_ns - episode->quorum_ns).text,
+             vain && episode->detect_ns > episode->begin_ns ? " that could reach a quorum" : "");
+    if (episode->prevote_ns > episode->detect_ns)
+        text_add(text, " + %s for pre-votes",
+                 length_text(episode->prevote_ns - episode->detect_ns).text);
+    text_add(text, " + %s until a leader was elected",
+             length_text(episode->elected_ns - episode->prevote_ns).text);
+    if (failed_ns)
+        text_add(text, " (%s of it in terms with no leader)", length_text(failed_ns).text);
+    text_add(text, " + %s until it committed.",
+             length_text(episode->end_ns - episode->elected_ns).text);
+}
+
+void episode_lines(const struct explain *explain, uint32_t at, struct lines *lines)
+{
+    lost_line(explain, at, lines);
+    faults_line(explain, at, lines);
+    earlier_line(explain, at, lines);
+    noticed_line(explain, at, lines);
+    campaign_lines(explain, at, lines);
+    if (explain->page.episodes[at].outcome == OUTCOME_OPEN)
+        missing_lines(explain, explain->page.episodes[at].campaign_first,
+                      explain->page.episodes[at].campaign_count, lines);
+    ended_line(explain, at, lines);
+    time_line(explain, at, lines);
+}
+
+/* ---- campaigns that no episode explains ---- */
+
+void idle_lines(const struct explain *explain, struct lines *lines)
+{
+    for (uint32_t id = 1; id <= explain->page.scenario->node_count; id++) {
+        struct answers answers = {{0}, 0};
+        uint64_t from_ns = 0, to_ns = 0, first_term = 0, last_term = 0;
+        uint32_t count = 0;
+        for (uint32_t i = 0; i < explain->page.campaign_count; i++) {
+            const struct campaign *campaign = &explain->page.campaigns[i];
+            if (campaign->node != id || campaign->episode != UINT32_MAX || campaign->won)
+                continue;
+            from_ns = count ? from_ns : campaign->at_ns;
+            first_term = count++ ? first_term : campaign->term;
+            to_ns = campaign->at_ns;
+            last_term = campaign->term;
+            answers_add(explain, i, &answers);
+        }
+        if (!count)
+            continue;
+        struct text *text = lines_add(lines, name_of(explain, id));
+        text_add(text, "campaigned %s time%s without success", short_count(count).text,
+                 count == 1 ? "" : "s");
+        if (count == 1)
+            text_add(text, ", at %s, in term %" PRIu64, short_at(from_ns).text, first_term);
+        else
+            text_add(text, ", from %s to %s, in terms %" PRIu64 " to %" PRIu64,
+                     short_at(from_ns).text, short_at(to_ns).text, first_term, last_term);
+        text_add(text, ". Of its %s requests: ", short_count(answers.all).text);
+        answers_text(&answers, text);
+        text_add(text, ".");
+    }
+}

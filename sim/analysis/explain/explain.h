@@ -1,0 +1,74 @@
+/* Why a run went as it did, in words: who noticed what, who refused whom and why, what contradicts
+ * what, and which setting would have changed it. An observer; it changes nothing. */
+#ifndef SIM_ANALYSIS_EXPLAIN_EXPLAIN_H
+#define SIM_ANALYSIS_EXPLAIN_EXPLAIN_H
+
+#include <cjson/cJSON.h>
+
+#include "sim/observe/judge/evidence.h"
+#include "sim/show/output.h"
+
+struct watch;
+
+/* What happened, kept for explanations; the next run forgets it. */
+struct watch *watch_new(void);
+void watch_free(struct watch *watch);
+
+struct explain_options {
+    bool at_given;
+    uint64_t at_ns; /* explain this instant, and nothing else */
+    uint64_t seeds; /* on how many other seeds advice is checked, at most */
+};
+
+/* Begins the run that is to be explained. `more` (or NULL): others that observe it. */
+void watch_begin(struct watch *watch, struct run *run, const struct scenario *scenario,
+                 uint64_t seed, const struct run_options *more);
+/* Goes on until all before that time has happened; true: to the end, and judged. */
+bool watch_go(struct watch *watch, uint64_t until_ns);
+
+/* The page for a person; the same as JSON. `report->run` is the run that was watched;
+ * options->at_ns, if given: up to there, and these go on with it. */
+void explain_page(const struct report *report, struct watch *watch,
+                  const struct explain_options *options, FILE *out);
+void explain_json(const struct report *report, struct watch *watch,
+                  const struct explain_options *options, FILE *out);
+
+/* The mean time in outages with and without a change, over the seeds on which both runs had the
+ * same faults. Long scenarios get fewer seeds than `seeds`. */
+struct outage_means {
+    uint64_t before_ns, after_ns;
+    uint32_t seeds;
+};
+struct outage_means outage_means(struct scenario *before, struct scenario *after, uint32_t seeds);
+
+/* A length of time, as a person says it: "298.4 ms", "12.9 s", "221 min". */
+struct short_text length_text(uint64_t ns);
+
+/* ---- parts of the page, for pictures: `report->run` was watched to its end ---- */
+
+struct told {
+    const struct report *report;
+    const struct watch *watch;
+};
+
+/* The run in a few sentences. */
+void told_gist(const struct told *told, struct text *text);
+/* What took the leader away: "n1 crashed", and whose campaign, if nothing else did. Episode 0:
+ * nothing. */
+void told_cause(const struct told *told, uint32_t episode, struct text *text);
+/* A campaign with its votes, and what came of it. */
+void told_campaign(const struct told *told, uint32_t campaign, struct text *text);
+/* When the node of a campaign last heard from a leader, or started; UINT64_MAX: it campaigned
+ * because its last campaign had failed, or was told to. */
+uint64_t told_heard_ns(const struct told *told, uint32_t campaign);
+void told_record(const struct told *told, const struct record *record, struct text *text);
+/* The records that contradict a broken rule; how many. */
+size_t told_evidence(const struct told *told, struct record found[EVIDENCE_MAX]);
+/* Paragraphs, as [{what, text}, ..]; the caller owns them. */
+cJSON *told_episode(const struct told *told, uint32_t episode);
+cJSON *told_violation(const struct told *told);
+cJSON *told_partitions(const struct told *told);
+/* A list of paragraphs for each of the first measures_partition_outages. */
+cJSON *told_partition_outages(const struct told *told);
+
+#endif

@@ -1,0 +1,292 @@
+/* The run in a few sentences: how long the cluster had no leader, and what took that long. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/analysis/explain/parts.h"
+
+uint32_t longest_episode(const struct explain *explain)
+{
+    uint32_t best = 0;
+    for (uint32_t i = 1; i < explain->page.episode_count; i++)
+        if (!best || lasted_ns(explain->page.report->run, &explain->page.episodes[i]) >
+                         lasted_ns(explain->page.report->run, &explain->page.episodes[best]))
+            best = i;
+    return best;
+}
+
+static uint64_t without_ns(const struct explain *explain)
+{
+    uint64_t sum_ns = 0;
+    for (uint32_t i = 1; i < explain->page.episode_count; i++)
+        sum_ns += lasted_ns(explain->page.report->run, &explain->page.episodes[i]);
+    return sum_ns;
+}
+
+bool has_controller(const struct run *run)
+{
+    return measures_of_topics(run->measures) &&
+           strncmp(run->scenario->elector->name, "chronik", 7) != 0;
+}
+
+/* How long clients were harmed by the loss of Raft leaders. That of a controller harms none by
+ * itself: partitions keep their leaders. */
+static uint64_t raft_harm_ns(const struct explain *explain)
+{
+    return has_controller(explain->page.report->run) ? 0 : without_ns(explain);
+}
+
+bool partitions_are_worst(const struct explain *explain)
+{
+    return !explain->page.report->run->world->judge.broken &&
+           explain->page.episodes[0].outcome != OUTCOME_OPEN &&
+           (records_lost_gist(explain, NULL) ||
+            partition_headline(explain, raft_harm_ns(explain), NULL));
+}
+
+void headline_text(const struct explain *explain, struct text *text)
+{
+    const struct run *run = explain->page.report->run;
+    uint32_t count = explain->page.episode_count - 1;
+    bool open = explain->page.episodes[count].outcome == OUTCOME_OPEN;
+    if (run->world->judge.broken)
+        text_add(text, "SAFETY BROKEN at %s: %s", short_instant(run->world->judge.at_ns).text,
+                 run->world->judge.rule);
+    else if (run->liveness_absent)
+        text_add(text, "LIVENESS ABSENT");
+    else if (latency_missed(run) != UINT32_MAX)
+        text_add(text, "%s was %s", run->findings[latency_missed(run)].expectation->text,
+                 run->findings[latency_missed(run)].got_text);
+    else if (open && (!count || longest_episode(explain) == count))
+        text_add(text, "NO %s AT THE END",
+                 has_controller(explain->page.report->run) ? "CONTROLLER" : "LEADER");
+    else if (records_lost_gist(explain, NULL))
+        text_add(text, "%s acknowledged records lost",
+                 short_count(records_lost_gist(explain, NULL)).text);
+    else if (partition_headline(explain, raft_harm_ns(explain), text))
+        return;
+    else if (count)
+        text_add(text, "%s%s without a %s%s", open ? "at least " : "",
+                 length_text(without_ns(explain)).text,
+                 has_controller(explain->page.report->run) ? "controller" : "leader",
+                 count > 1 ? ", in all" : "");
+    else if (slow_replica(explain))
+        text_add(text, "records waited for %s", name_of(explain, slow_replica(explain)));
+    else
+        text_add(text, "no leader was lost");
+}
+
+/* ---- where the time went ---- */
+
+/* Why the episode's terms failed, most often first. */
+static void failures_text(const struct explain *explain, uint32_t at, struct text *text)
+{
+    const struct term_begun *terms;
+    uint32_t failures[FAILURE_COUNT] = {0}, failed = 0, most = 0;
+    uint32_t refused[FAILURE_COUNT] = {0}, most_refused = 0;
+    uint32_t count = measures_terms(explain->page.report->run->measures, &terms);
+    for (uint32_t i = 0; i < count; i++) {
+        if (terms[i].episode != at || !term_failed(&terms[i]))
+            continue;
+        failed++;
+        failures[terms[i].failure]++;
+    }
+    for (uint32_t i = 0; !failed && i < explain->page.campaign_count; i++) {
+        const struct campaign *campaign = &explain->page.campaigns[i];
+        if (campaign->episode == at && campaign->prevote && campaign->ended && !campaign->won)
+            refused[campaign->failure]++;
+    }
+    for (uint32_t i = 1; i < FAILURE_COUNT; i++) {
+        most = failures[i] > failures[most] ? i : most;
+        most_refused = refused[i] > refused[most_refused] ? i : most_refused;
+    }
+    if (!failed && refused[most_refused] > 1)
+        text_add(text, " %s pre-votes failed because %s.", short_count(refused[most_refused]).text,
+                 failure_words((enum failure)most_refused));
+    if (!failed)
+        return;
+    if (failed == 1)
+        text_add(text, " One term ended with no leader: %s.", failure_words((enum failure)most));
+    else if (failed == failures[most])
+        text_add(text, " %s terms ended with no leader, each for the same reason: %s.",
+                 short_count(failed).text, failure_words((enum failure)most));
+    else
+        text_add(text, " %s terms ended with no leader, %s of them because %s.",
+                 short_count(failed).text, short_count(failures[most]).text,
+                 failure_words((enum failure)most));
+}
+
+/* A leader that was removed, or waits for its disk, may still send heartbeats: as long as they
+ * arrive, no follower campaigns. */
+static void noticed_text(const struct explain *explain, uint32_t at, struct text *text)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    const struct restart *restart = &explain->watch->calls[episode->campaign_first].restart;
+    uint64_t detect_ns = episode->detect_ns - episode->quorum_ns;
+    text_add(text, " Detection took %s of it: ", length_text(detect_ns).text);
+    if (restart->how == RESTART_HEARD && restart->who == episode->lost &&
+        restart->at_ns > episode->quorum_ns + detect_ns / 2)
+        text_add(text, "%s sent heartbeats until %s.", name_of(explain, episode->lost),
+                 short_at(restart->at_ns).text);
+    else
+        text_add(text, "the election timeout.");
+}
+
+/* The part of an elected leader's episode that took most of it. */
+static void phase_text(const struct explain *explain, uint32_t at, struct text *text)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    uint64_t all_ns = episode->end_ns - episode->begin_ns;
+    uint64_t detect_ns = episode->detect_ns - episode->quorum_ns;
+    uint64_t commit_ns = episode->end_ns - episode->elected_ns;
+    if (episode->outcome != OUTCOME_ELECTED)
+        return;
+    if ((episode->quorum_ns - episode->begin_ns) * 2 > all_ns)
+        text_add(text, " For %s of it no quorum of voters was connected.",
+                 length_text(episode->quorum_ns - episode->begin_ns).text);
+    else if (detect_ns * 2 > all_ns)
+        noticed_text(explain, at, text);
+    else if (commit_ns * 2 > all_ns)
+        text_add(text, " The new leader needed %s of it to commit its first entry.",
+                 length_text(commit_ns).text);
+    else
+        text_add(text, " The election took %s of it, from the first campaign on.",
+                 length_text(episode->elected_ns - episode->detect_ns).text);
+}
+
+static void episode_text(const struct explain *explain, uint32_t at, struct text *text)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    if (at) {
+        text_add(text, "at %s ", short_at(episode->begin_ns).text);
+        cause_text(explain, at, text);
+    }
+    if (at && episode->outcome == OUTCOME_OPEN)
+        text_add(text, ", and no leader has worked since.");
+    else if (episode->outcome == OUTCOME_RESUMED)
+        text_add(text, "; %s resumed as leader %s later, without an election.",
+                 name_of(explain, episode->leader),
+                 length_text(lasted_ns(explain->page.report->run, episode)).text);
+    else if (at)
+        text_add(text, "; %s %s %s later.", name_of(explain, episode->leader),
+                 episode->leader == episode->lost ? "became leader again" : "took over",
+                 length_text(lasted_ns(explain->page.report->run, episode)).text);
+    const struct no_quorum *missing = quorum_missing(explain, at);
+    if (missing) {
+        text_add(text, " ");
+        quorum_text(explain, missing, text);
+        return;
+    }
+    if (at && explain->watch->scenes[at].leads && !episode->campaign_count)
+        text_add(text, " %s still sends heartbeats, so no follower campaigns.",
+                 name_of(explain, episode->lost));
+    heir_text(explain, at, text);
+    phase_text(explain, at, text);
+    failures_text(explain, at, text);
+    host_text(explain, at ? episode->lost : 1, text);
+}
+
+/* Since when a leader of a term has led. */
+static uint64_t led_from_ns(const struct explain *explain, uint32_t leader, uint64_t term)
+{
+    for (uint32_t i = explain->page.campaign_count; i-- > 0;) {
+        const struct campaign *campaign = &explain->page.campaigns[i];
+        if (campaign->node == leader && campaign->term == term && campaign->won &&
+            !campaign->prevote)
+            return campaign->ended_ns;
+    }
+    return 0;
+}
+
+/* How a node came to answer a read that it should not have answered. */
+static void read_text(const struct explain *explain, struct text *text)
+{
+    const struct world *world = explain->page.report->run->world;
+    uint32_t node = raft_set_next(&world->judge.nodes, 0), leader = world_leader(world);
+    enum raft_read_way way = node ? world->nodes[node].options.read : RAFT_READ_INDEX;
+    if (strncmp(world->judge.rule, "read", 4) != 0 || way == RAFT_READ_INDEX)
+        return;
+    if (way == RAFT_READ_LOCAL)
+        text_add(text, "%s answered from what it had applied, and asked no other node. ",
+                 name_of(explain, node));
+    else if (leader != node)
+        text_add(text,
+                 "%s answered by its lease as the leader of term %" PRIu64
+                 ", though %s had led term %" PRIu64 " since %s. ",
+                 name_of(explain, node), world->nodes[node].view->term, name_of(explain, leader),
+                 world->nodes[leader].view->term,
+                 short_at(led_from_ns(explain, leader, world->nodes[leader].view->term)).text);
+}
+
+/* Only a scenario with "continue_after" goes on. */
+static void damage_text(const struct world *world, struct text *text)
+{
+    for (uint32_t i = 0; i < world->damage_count; i++)
+        text_add(text, "%s%s broke at %s: %s.", i > 0 ? " " : "Then ", world->damage[i].rule,
+                 short_instant(world->damage[i].at_ns).text, world->damage[i].detail);
+    if (world->damage_count == 0)
+        text_add(text, world->now_ns == world->judge.at_ns
+                           ? "The run ends there."
+                           : "The run continued, and no other rule broke.");
+}
+
+static void broken_text(const struct explain *explain, struct text *text)
+{
+    struct forgotten forgotten;
+    text_add(text, "%s. ", explain->page.report->run->world->judge.detail);
+    read_text(explain, text);
+    if (memory_find(explain, &forgotten)) {
+        memory_text(explain, &forgotten, text);
+        text_add(text, " ");
+    }
+    if (measures_of_topics(explain->page.report->run->measures))
+        records_lost_gist(explain, text);
+    damage_text(explain->page.report->run->world, text);
+}
+
+void gist_text(const struct explain *explain, struct text *text)
+{
+    const struct run *run = explain->page.report->run;
+    uint32_t at = longest_episode(explain), count = explain->page.episode_count - 1;
+    const struct episode *first = &explain->page.episodes[0];
+    if (run->world->judge.broken) {
+        broken_text(explain, text);
+        return;
+    }
+    if (latency_missed(run) != UINT32_MAX) {
+        latency_text(explain, latency_missed(run), text);
+        text_add(text, " ");
+    }
+    if (run->liveness_absent)
+        text_add(text, "Liveness is %s. ", run->liveness_why);
+    bool topics = measures_of_topics(run->measures);
+    bool office = has_controller(explain->page.report->run);
+    uint32_t told = UINT32_MAX;
+    records_lost_gist(explain, text);
+    if (topics && first->outcome != OUTCOME_OPEN)
+        told = partition_outage_gist(explain, raft_harm_ns(explain), text);
+    if (told != UINT32_MAX)
+        text_add(text, " ");
+    if (count == 1)
+        text_add(text, "The %s was lost once: ", office ? "controller" : "leader");
+    else if (count) {
+        text_add(text, "The %s was lost %s times: %s of %s without one. ",
+                 office ? "controller" : "leader", short_count(count).text,
+                 length_text(without_ns(explain)).text, length_text(run->simulated_ns).text);
+        causes_text(explain, text);
+        text_add(text, "The longest: ");
+    } else if (first->outcome == OUTCOME_OPEN)
+        text_add(text, "The cluster never had a working leader.");
+    else
+        text_add(text,
+                 office ? "%s was elected controller %s after the start, and kept that office."
+                        : "%s became leader %s after the start and stayed leader to the end.",
+                 name_of(explain, first->leader),
+                 length_text(lasted_ns(explain->page.report->run, first)).text);
+    if (count || first->outcome == OUTCOME_OPEN)
+        episode_text(explain, at, text);
+    else
+        failures_text(explain, 0, text);
+    if (!run->liveness_absent && strcmp(run->liveness_why, "holds") != 0)
+        text_add(text, " Liveness is %s.", run->liveness_why);
+    partition_gist(explain, told, text);
+}

@@ -1,0 +1,122 @@
+/* Latency that was expected to be shorter: how far the leader is from the clients and a quorum. */
+#include <string.h>
+
+#include "sim/analysis/explain/parts.h"
+#include "sim/cluster/world/client.h"
+
+static bool is_latency(const char *metric)
+{
+    static const char *const names[] = {"command.latency_ms", "read.latency_ms", "read.slowest_ms"};
+    for (size_t i = 0; i < countof(names); i++)
+        if (strcmp(metric, names[i]) == 0)
+            return true;
+    return false;
+}
+
+uint32_t latency_missed(const struct run *run)
+{
+    uint32_t found = UINT32_MAX;
+    for (uint32_t i = 0; i < run->finding_count; i++) {
+        const struct finding *finding = &run->findings[i];
+        if (finding->held)
+            continue;
+        if (!finding->bound || !is_latency(finding->expectation->metric) || !finding->got.known)
+            return UINT32_MAX;
+        found = found == UINT32_MAX ? i : found;
+    }
+    return found;
+}
+
+/* ---- distances, in round trips ---- */
+
+/* Of a command: from the client to the leader, and from there to a quorum. */
+struct way {
+    uint64_t client_ns, quorum_ns;
+};
+
+/* From the node that the client stands beside; without a place: the usual round trip. */
+static uint64_t client_trip_ns(const struct scenario *scenario, const struct client_plan *client,
+                               uint32_t leader)
+{
+    for (uint32_t id = raft_set_next(&client->near, 0); id; id = raft_set_next(&client->near, id))
+        if (id != leader)
+            return round_trip_ns(scenario, id, leader);
+    return 2 * distribution_median(&scenario->classes[0].latency);
+}
+
+static struct way way_of(const struct explain *explain, const struct client_plan *client,
+                         uint32_t leader)
+{
+    const struct scenario *scenario = explain->page.scenario;
+    const struct raft_set *voters = &explain->page.report->run->world->members.voters;
+    return (struct way){
+        .client_ns = client_trip_ns(scenario, client, leader),
+        .quorum_ns = quorum_trip_ns(scenario, voters, leader),
+    };
+}
+
+/* ---- who led ---- */
+
+/* The node that led longest in the expectation's window, and since when it had led. */
+static uint32_t leader_in(const struct explain *explain, uint32_t window, uint64_t *since_ns)
+{
+    const struct page *page = &explain->page;
+    uint64_t low_ns = window ? page->scenario->windows[window - 1].from_ns : 0, longest_ns = 0;
+    uint64_t high_ns = window ? page->scenario->windows[window - 1].to_ns : NS_MAX;
+    uint32_t found = 0;
+    for (uint32_t i = 0; i < page->episode_count; i++) {
+        const struct episode *episode = &page->episodes[i];
+        uint64_t to_ns = i + 1 < page->episode_count ? page->episodes[i + 1].begin_ns
+                                                     : page->report->run->simulated_ns;
+        uint64_t from_ns = episode->end_ns > low_ns ? episode->end_ns : low_ns;
+        to_ns = to_ns < high_ns ? to_ns : high_ns;
+        if (episode->outcome == OUTCOME_OPEN || to_ns <= from_ns || to_ns - from_ns <= longest_ns)
+            continue;
+        longest_ns = to_ns - from_ns;
+        found = episode->leader;
+        *since_ns = episode->end_ns;
+    }
+    return found;
+}
+
+/* ---- in words ---- */
+
+static void way_text(const struct way *way, struct text *text)
+{
+    text_add(text, "%s from the clients and %s from a quorum", length_text(way->client_ns).text,
+             length_text(way->quorum_ns).text);
+}
+
+void latency_text(const struct explain *explain, uint32_t at, struct text *text)
+{
+    const struct scenario *scenario = explain->page.scenario;
+    const struct raft_set *voters = &explain->page.report->run->world->members.voters;
+    const struct finding *finding = &explain->page.report->run->findings[at];
+    uint64_t since_ns = 0;
+    uint32_t leader = leader_in(explain, finding->expectation->window, &since_ns), best = leader;
+    const struct client_plan *client = scenario->clients;
+    text_add(text, "%s was %s; expected was %s.", finding->expectation->text, finding->got_text,
+             finding->bound->text);
+    if (!leader || !scenario->client_count)
+        return;
+    struct way way = way_of(explain, client, leader), best_way = way;
+    for (uint32_t id = raft_set_next(voters, 0); id; id = raft_set_next(voters, id)) {
+        struct way other = way_of(explain, client, id);
+        if (other.client_ns + other.quorum_ns < best_way.client_ns + best_way.quorum_ns) {
+            best = id;
+            best_way = other;
+        }
+    }
+    text_add(text, " %s led then, since %s. It is ", name_of(explain, leader),
+             short_at(since_ns).text);
+    way_text(&way, text);
+    text_add(text, " (round trips)");
+    if (best != leader) {
+        text_add(text, "; %s is ", name_of(explain, best));
+        way_text(&best_way, text);
+    }
+    uint64_t fsync_ns = distribution_median(&scenario->fsync);
+    if (fsync_ns)
+        text_add(text, ". Each write takes %s more", length_text(fsync_ns).text);
+    text_add(text, ".");
+}

@@ -1,0 +1,158 @@
+/* Nodes that restarted without entries that they had acknowledged, or votes that they had granted.
+ * Raft's safety rests on both. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/analysis/explain/parts.h"
+#include "sim/observe/judge/chain.h"
+
+/* ---- what nodes acknowledged and granted ---- */
+
+void memory_watch(struct watch *watch, const struct world *world, const struct record *record)
+{
+    struct promised *promised = &watch->nodes[record->node].promised;
+    bool stores =
+        record->kind == RECORD_SENT && record->message == RAFT_MSG_APPEND_REPLY && !record->reject;
+    if ((stores || record->kind == RECORD_DURABLE) && record->index > promised->last) {
+        promised->last = record->index;
+    } else if (record->kind == RECORD_LOG && record->index <= promised->last) {
+        promised->last = record->index - 1; /* a leader replaces what is not committed */
+    } else if (record->kind == RECORD_VOTED) {
+        promised->term = record->term;
+    } else if (record->kind == RECORD_STARTED) {
+        const struct raft_view *view = world->nodes[record->node].view;
+        if (view->last < promised->last || view->term < promised->term) {
+            watch->losses = make_room(watch->losses, &watch->loss_room, watch->loss_count + 1u,
+                                      sizeof *watch->losses);
+            watch->losses[watch->loss_count++] = (struct memory_loss){
+                .node = record->node,
+                .at_ns = record->at_ns,
+                .before = *promised,
+                .after = {.last = view->last, .term = view->term},
+            };
+        }
+        *promised = (struct promised){.last = view->last, .term = view->term};
+    }
+}
+
+/* ---- the loss that broke a rule ---- */
+
+/* The last committed entry that the log of a leader lacks; 0: none. */
+static uint64_t missing_entry(const struct world *world, uint32_t leader)
+{
+    const struct chains *chains = chains_of(world);
+    uint64_t index = chains->committed_last;
+    while (index > 0 && (chains->committed[index].by_term >= world->nodes[leader].term ||
+                         chain_at(world, leader, index) == chains->committed[index].chain))
+        index--;
+    return index;
+}
+
+/* Its latest campaign that won; UINT32_MAX: none. */
+static uint32_t won_by(const struct explain *explain, uint32_t leader)
+{
+    for (uint32_t i = explain->page.campaign_count; i-- > 0;)
+        if (explain->page.campaigns[i].node == leader && explain->page.campaigns[i].won &&
+            !explain->page.campaigns[i].prevote)
+            return i;
+    return UINT32_MAX;
+}
+
+/* A judged node voted again in a term in which it had voted. */
+static bool voted_twice(const struct explain *explain, struct forgotten *forgotten)
+{
+    const struct world *world = explain->page.report->run->world;
+    for (uint32_t i = explain->watch->loss_count; i-- > 0;) {
+        const struct memory_loss *loss = &explain->watch->losses[i];
+        const struct node *node = &world->nodes[loss->node];
+        if (!node->running || !raft_set_has(&world->judge.nodes, loss->node) || !node->view->vote ||
+            loss->before.term < node->view->term || loss->after.term >= node->view->term)
+            continue;
+        *forgotten = (struct forgotten){loss, node->view->vote, 0, node->view->term};
+        return true;
+    }
+    return false;
+}
+
+bool memory_find(const struct explain *explain, struct forgotten *forgotten)
+{
+    const struct watch *watch = explain->watch;
+    const struct world *world = explain->page.report->run->world;
+    const struct judge *judge = &world->judge;
+    for (uint32_t leader = raft_set_next(&judge->nodes, 0); leader;
+         leader = raft_set_next(&judge->nodes, leader)) {
+        uint32_t won = won_by(explain, leader);
+        uint64_t entry = won < UINT32_MAX ? missing_entry(world, leader) : 0;
+        for (uint32_t i = watch->loss_count; won < UINT32_MAX && i-- > 0;) {
+            const struct memory_loss *loss = &watch->losses[i];
+            const struct campaign *campaign = &explain->page.campaigns[won];
+            bool voted =
+                raft_set_has(&campaign->votes, loss->node) && loss->at_ns <= campaign->ended_ns;
+            bool entries = entry && loss->before.last >= entry && loss->after.last < entry;
+            bool vote = loss->before.term >= campaign->term && loss->after.term < campaign->term;
+            if (!voted || (!entries && !vote))
+                continue;
+            *forgotten = (struct forgotten){loss, leader, entries ? entry : 0, campaign->term};
+            return true;
+        }
+    }
+    return voted_twice(explain, forgotten);
+}
+
+/* ---- in words ---- */
+
+/* The last deed on the node before it started again; `disk`: one that made its disk forget. */
+static const struct deed *deed_on(const struct explain *explain, const struct memory_loss *loss,
+                                  bool disk)
+{
+    const struct world *world = explain->page.report->run->world;
+    for (uint32_t i = world->deed_count; i-- > 0;) {
+        const struct deed *deed = &world->deeds[i];
+        bool of_disk = strncmp(deed->action->name, "disk-", 5) == 0;
+        if (raft_set_has(&deed->nodes, loss->node) && deed->began_ns <= loss->at_ns &&
+            of_disk == disk)
+            return deed;
+    }
+    return NULL;
+}
+
+static void advice_text(const struct explain *explain, const struct memory_loss *loss,
+                        struct text *text)
+{
+    const struct deed *deed = deed_on(explain, loss, true);
+    if (loss->after.last == 0) {
+        text_add(text, " A member that lost its disk must come back as a new member: remove it "
+                       "from the cluster, then add it.");
+        return;
+    }
+    text_add(text, " Raft requires that votes and stored entries survive a restart");
+    if (deed) {
+        text_add(text, ": see ");
+        deed_words(explain, deed, text);
+    }
+    text_add(text, ".");
+}
+
+void memory_text(const struct explain *explain, const struct forgotten *forgotten,
+                 struct text *text)
+{
+    const struct memory_loss *loss = forgotten->loss;
+    const struct deed *deed = deed_on(explain, loss, false);
+    const char *node = name_of(explain, loss->node), *leader = name_of(explain, forgotten->leader);
+    if (forgotten->entry)
+        text_add(text, "%s had stored entry %" PRIu64, node, forgotten->entry);
+    else
+        text_add(text, "%s had voted in term %" PRIu64, node, loss->before.term);
+    text_add(text, ", but restarted without it at %s", short_at(loss->at_ns).text);
+    if (deed) {
+        text_add(text, ": ");
+        deed_words(explain, deed, text);
+    }
+    if (forgotten->leader == loss->node)
+        text_add(text, ". It then became the leader of term %" PRIu64 ".", forgotten->term);
+    else if (forgotten->entry)
+        text_add(text, ". So it voted for %s, which never had that entry.", leader);
+    else
+        text_add(text, ". So it voted for %s in the same term.", leader);
+    advice_text(explain, loss, text);
+}

@@ -1,0 +1,227 @@
+/* The page of an explanation: the gist first, then what it rests on, then what would help. */
+#include <inttypes.h>
+
+#include "sim/analysis/explain/parts.h"
+
+enum { EPISODES_TOLD = 3 };
+
+static void title(const struct page *page, const char *words)
+{
+    fprintf(page->out, "\n%s%s%s\n", paint(page, PAINT_TITLE), words, paint(page, PAINT_NONE));
+}
+
+static void section(const struct page *page, const char *name, struct lines *lines)
+{
+    if (lines->count) {
+        title(page, name);
+        lines_print(page, lines);
+    }
+    lines_close(lines);
+}
+
+/* ---- which episodes ---- */
+
+/* The longest few; the start too, unless it went by as it should. */
+static bool is_told(const struct explain *explain, uint32_t at)
+{
+    const struct page *page = &explain->page;
+    const struct episode *episode = &page->episodes[at];
+    uint32_t longer = 0;
+    if (at == 0)
+        return episode->terms > 1 || episode->outcome != OUTCOME_ELECTED ||
+               (page->episode_count == 1 && !measures_of_topics(page->report->run->measures));
+    for (uint32_t i = 1; i < page->episode_count; i++) {
+        uint64_t length = episode_length(&page->episodes[i]);
+        longer += length > episode_length(episode) || (length == episode_length(episode) && i < at);
+    }
+    return longer < EPISODES_TOLD;
+}
+
+static void episode_title(const struct explain *explain, uint32_t at)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    struct text text = {0};
+    if (at)
+        text_add(&text, "%s %u of %u, ",
+                 has_controller(explain->page.report->run) ? "CONTROLLER LOST," : "LOSS", at,
+                 explain->page.episode_count - 1);
+    else
+        text_add(&text, "START, ");
+    if (episode->outcome == OUTCOME_OPEN)
+        text_add(&text, "from %s to the end", short_at(episode->begin_ns).text);
+    else
+        text_add(&text, "%s to %s: %s without a %s", short_at(episode->begin_ns).text,
+                 short_at(episode->end_ns).text,
+                 length_text(episode->end_ns - episode->begin_ns).text,
+                 has_controller(explain->page.report->run) ? "controller" : "leader");
+    title(&explain->page, text_of(&text));
+    text_close(&text);
+}
+
+static void untold_line(const struct explain *explain, uint32_t told)
+{
+    const struct page *page = &explain->page;
+    uint32_t elected = 0, count = page->episode_count - told;
+    bool start = !is_told(explain, 0);
+    for (uint32_t i = start ? 1 : 0; i < page->episode_count; i++)
+        elected += !is_told(explain, i) && page->episodes[i].outcome == OUTCOME_ELECTED;
+    count -= start;
+    if (count == 1)
+        fprintf(page->out, "\n  One more loss, no longer than these, ended %s an election.\n",
+                elected ? "in" : "without");
+    else if (count)
+        fprintf(page->out, "\n  %s more losses, none longer; %s ended in an election.\n",
+                short_count(count).text, short_count(elected).text);
+}
+
+static void episodes(const struct explain *explain)
+{
+    uint32_t told = 0;
+    for (uint32_t i = 0; i < explain->page.episode_count; i++) {
+        struct lines lines = {0};
+        if (!is_told(explain, i))
+            continue;
+        told++;
+        episode_title(explain, i);
+        episode_lines(explain, i, &lines);
+        lines_print(&explain->page, &lines);
+        lines_close(&lines);
+    }
+    untold_line(explain, told);
+}
+
+/* ---- the rest ---- */
+
+static void advice_section(const struct explain *explain, const struct advices *advices)
+{
+    struct lines lines = {0};
+    if (advices->aim.focus == FOCUS_NOTHING)
+        return;
+    advice_lines(explain, advices, &lines);
+    section(&explain->page, "WHAT WOULD HAVE HELPED, each run with the same faults", &lines);
+}
+
+static void head(const struct explain *explain)
+{
+    const struct page *page = &explain->page;
+    struct text text = {0}, line = {0};
+    text_add(&line, "%s, seed %" PRIu64 ": ", page->scenario->name, page->report->run->seed);
+    headline_text(explain, &line);
+    page_wrap(page, 0, text_of(&line));
+    gist_text(explain, &text);
+    fputs("\n  ", page->out);
+    page_wrap(page, 2, text_of(&text));
+    text_close(&text);
+    text_close(&line);
+}
+
+static void foot(const struct explain *explain)
+{
+    struct text text = {0};
+    fputc('\n', explain->page.out);
+    report_replay(explain->page.report, &text);
+    page_command(&explain->page, "again", text_of(&text));
+    text_clear(&text);
+    const struct episode *episode = &explain->page.episodes[longest_episode(explain)];
+    uint64_t half_ns = lasted_ns(explain->page.report->run, episode) / 2;
+    uint64_t middle_ms = (episode->begin_ns + half_ns) / NS_PER_MS;
+    report_command(explain->page.report, "explain", &text);
+    text_add(&text, " --seed %" PRIu64 " --at %" PRIu64 "ms", explain->page.report->run->seed,
+             middle_ms);
+    page_command(&explain->page, "instant", text_of(&text));
+    text_clear(&text);
+    report_command(explain->page.report, "plot", &text);
+    text_add(&text, " --seed %" PRIu64, explain->page.report->run->seed);
+    page_command(&explain->page, "plot", text_of(&text));
+    text_close(&text);
+}
+
+static void partition_outage(void *page, const char *name, struct lines *lines)
+{
+    section(page, name, lines);
+}
+
+static void partitions(const struct explain *explain)
+{
+    struct page copy = explain->page;
+    struct lines lines = {0};
+    records_lost_lines(explain, &lines);
+    section(&copy, "RECORDS LOST", &lines);
+    partition_outages_told(explain, partition_outage, &copy);
+    partition_lines(explain, &lines);
+    section(&copy, "OTHER ELECTIONS OF PARTITIONS", &lines);
+    slow_replica_lines(explain, &lines);
+    section(&copy, "A SLOW REPLICA", &lines);
+}
+
+static void raft_leaders(const struct explain *explain)
+{
+    const struct page *page = &explain->page;
+    struct lines lines = {0};
+    episodes(explain);
+    idle_lines(explain, &lines);
+    section(page, "CAMPAIGNS WHILE A LEADER SERVED", &lines);
+    recovery_lines(explain, &lines);
+    section(page, "HOW TO GET A QUORUM AGAIN", &lines);
+    order_lines(explain, &lines);
+    section(page, "IF LINKS KEEP ORDER", &lines);
+}
+
+static void advice(const struct explain *explain)
+{
+    struct advices advices;
+    fflush(explain->page.out);
+    advices_find(explain, &advices);
+    advice_section(explain, &advices);
+}
+
+/* What is worst comes first, and what would have helped against it next. */
+static void all_of_it(const struct explain *explain)
+{
+    struct lines lines = {0};
+    head(explain);
+    violation_lines(explain, &lines);
+    section(&explain->page, "HOW THE RULE WAS BROKEN", &lines);
+    if (partitions_are_worst(explain)) {
+        partitions(explain);
+        advice(explain);
+        raft_leaders(explain);
+    } else {
+        raft_leaders(explain);
+        partitions(explain);
+        advice(explain);
+    }
+    foot(explain);
+}
+
+static void one_instant(struct explain *explain, struct watch *watch)
+{
+    struct lines lines = {0};
+    const struct page *page = &explain->page;
+    bool over = watch_go(watch, explain->options->at_ns);
+    explain_episodes(explain);
+    fprintf(page->out, "%s, seed %" PRIu64 ", at %s%s\n", page->scenario->name,
+            page->report->run->seed, short_at(explain->options->at_ns).text,
+            over ? ", when the run is over" : "");
+    state_lines(explain, &lines);
+    if (!over)
+        watch_go(watch, NS_MAX);
+    explain_episodes(explain);
+    next_lines(explain, &lines);
+    lines_print(page, &lines);
+    lines_close(&lines);
+}
+
+void explain_page(const struct report *report, struct watch *watch,
+                  const struct explain_options *options, FILE *out)
+{
+    struct explain explain = explain_of(report, watch, options);
+    explain.page.out = out;
+    if (options->at_given) {
+        one_instant(&explain, watch);
+        return;
+    }
+    watch_go(watch, NS_MAX);
+    explain_episodes(&explain);
+    all_of_it(&explain);
+}

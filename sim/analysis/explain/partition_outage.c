@@ -1,0 +1,711 @@
+/* The worst outages of partitions in words: who was in sync, which session had to end before
+ * another replica could lead, and why clients had to wait although there was a leader. */
+#include <string.h>
+
+#include "sim/analysis/explain/parts.h"
+#include "sim/observe/judge/promise.h"
+#include "sim/observe/measure/partition_outage.h"
+#include "sim/observe/measure/produce_waits.h"
+
+/* One outage, and what the sentences about it share. */
+struct loss {
+    const struct explain *explain;
+    const struct partition_outage *outage;
+    const struct metadata_topic *topic;
+    const struct isr_history *isr;
+    const struct isr_change *before; /* in force when it began; NULL: nothing was agreed yet */
+    const struct deed *told;         /* the fault that was named last */
+};
+
+const char *setting_name(const struct explain *explain, const char *kafka, const char *own)
+{
+    return strcmp(explain->page.scenario->elector->name, "kraft") == 0 ? kafka : own;
+}
+
+static uint32_t replica_of(const struct loss *loss, uint32_t position)
+{
+    return metadata_replica(&loss->explain->page.scenario->layout, loss->outage->partition,
+                            position);
+}
+
+/* "b1, b2 and b3" */
+static void set_text(const struct loss *loss, uint16_t set, struct text *text)
+{
+    struct raft_set nodes = {0};
+    for (; set; set &= (uint16_t)(set - 1))
+        raft_set_add(&nodes, replica_of(loss, (uint32_t)__builtin_ctz(set)));
+    names_text(loss->explain, &nodes, text);
+}
+
+static const char *was(uint16_t set)
+{
+    return metadata_count(set) == 1 ? "was" : "were";
+}
+
+/* ---- faults of the scenario ---- */
+
+/* A fault of the node itself, or of its links with the other. */
+static bool affects(const struct deed *deed, uint32_t node, uint32_t other)
+{
+    return raft_set_has(&deed->nodes, node) ||
+           (other && (deed_covers(deed, node, other) || deed_covers(deed, other, node)));
+}
+
+const struct deed *fault_of(const struct explain *explain, uint32_t node, uint32_t other,
+                            const struct stall *when)
+{
+    const struct world *world = explain->page.report->run->world;
+    for (uint32_t i = world->deed_count; i-- > 0;) {
+        const struct deed *deed = &world->deeds[i];
+        if (deed->action->ends_by && deed->began_ns <= when->to_ns &&
+            deed->end_ns > when->from_ns && affects(deed, node, other))
+            return deed;
+    }
+    return NULL;
+}
+
+/* The controller that ended the broker's session last before that time; 0: none did. */
+static uint32_t fenced_by(const struct loss *loss, uint32_t broker, uint64_t at_ns)
+{
+    const struct brokers_seen *seen = &loss->explain->watch->brokers;
+    for (size_t i = seen->fencing_count; i-- > 0;)
+        if (seen->fencings[i].broker == broker && seen->fencings[i].at_ns <= at_ns)
+            return seen->fencings[i].controller;
+    return 0;
+}
+
+/* " The scenario: crash n1 (line 11) from 20.0 s to 40.0 s." */
+static void fault_text(struct loss *loss, const struct deed *deed, struct text *text)
+{
+    if (!deed || deed == loss->told)
+        return;
+    loss->told = deed;
+    text_add(text, " The scenario: ");
+    deed_words(loss->explain, deed, text);
+    text_add(text, " from %s", short_at(deed->began_ns).text);
+    if (deed->end_ns < NS_MAX)
+        text_add(text, " to %s", short_at(deed->end_ns).text);
+    text_add(text, ".");
+}
+
+/* ---- the ISR ---- */
+
+/* The change that brought the replica into the ISR, or out of it, where it is in `change`. */
+static const struct isr_change *since(const struct loss *loss, const struct isr_change *change,
+                                      uint32_t position)
+{
+    uint16_t bit = metadata_at(position);
+    const struct isr_change *before = isr_before(loss->isr, change);
+    while (before && (before->isr & bit) == (change->isr & bit)) {
+        change = before;
+        before = isr_before(loss->isr, change);
+    }
+    return change;
+}
+
+/* Why a replica left the ISR with that change. */
+static void reason_text(const struct loss *loss, const struct isr_change *change, struct text *text)
+{
+    const struct explain *explain = loss->explain;
+    if (change->reason == METADATA_FENCED)
+        text_add(text, "its session with the controller had ended");
+    else if (change->reason == METADATA_SHUTDOWN)
+        text_add(text, "its broker shut down");
+    else if (change->reason == METADATA_ISR_SHRINK)
+        text_add(text, "it had not caught up with the leader for %s (%s)",
+                 length_text(explain->page.scenario->elector_options.lag_ns).text,
+                 setting_name(explain, "replica.lag.time.max.ms", "elector.replica_lag"));
+    else if (metadata_reason_unclean(change->reason))
+        text_add(text, "another replica was elected although it was not in sync");
+    else
+        text_add(text, "%s", metadata_reason_name(change->reason));
+    if (change->reason != METADATA_ISR_SHRINK)
+        return;
+    uint64_t lag_ns = explain->page.scenario->elector_options.lag_ns;
+    for (uint32_t i = 1; i < explain->page.episode_count; i++) {
+        const struct episode *episode = &explain->page.episodes[i];
+        if (episode->end_ns > loss->outage->from_ns + lag_ns && episode->end_ns <= change->at_ns &&
+            change->at_ns - episode->end_ns < lag_ns) {
+            text_add(text,
+                     ", but only a controller can shrink the ISR, and there was none until %s",
+                     short_at(episode->end_ns).text);
+            return;
+        }
+    }
+}
+
+/* When and why each replica that is not in the ISR left it. */
+static void left_before_text(struct loss *loss, const struct isr_change *change, struct text *text)
+{
+    uint16_t all = metadata_all(&loss->explain->page.scenario->layout, loss->outage->partition);
+    for (uint16_t out = (uint16_t)(all & ~change->isr); out; out &= (uint16_t)(out - 1)) {
+        uint32_t position = (uint32_t)__builtin_ctz(out), broker = replica_of(loss, position);
+        const struct isr_change *left = since(loss, change, position);
+        text_add(text, " %s left the ISR at %s: ", name_of(loss->explain, broker),
+                 short_at(left->at_ns).text);
+        reason_text(loss, left, text);
+        text_add(text, ".");
+        fault_text(loss,
+                   fault_of(loss->explain, broker, fenced_by(loss, broker, left->at_ns),
+                            &(struct stall){left->at_ns, left->at_ns, false}),
+                   text);
+    }
+}
+
+/* Who was in sync when the leader was lost, and why the others were not. */
+static void isr_line(struct loss *loss, struct lines *lines)
+{
+    const struct isr_change *change = loss->before;
+    struct text *text = lines_add(lines, "ISR");
+    uint16_t all = metadata_all(&loss->explain->page.scenario->layout, loss->outage->partition);
+    uint16_t out = (uint16_t)(all & ~change->isr);
+    uint64_t latest_ns = 0;
+    for (uint16_t set = change->isr; set; set &= (uint16_t)(set - 1)) {
+        uint64_t at_ns = since(loss, change, (uint32_t)__builtin_ctz(set))->at_ns;
+        latest_ns = at_ns > latest_ns ? at_ns : latest_ns;
+    }
+    if (!out) {
+        text_add(text, "All replicas were in sync, since %s: ", short_at(latest_ns).text);
+        set_text(loss, all, text);
+        text_add(text, ".");
+        return;
+    }
+    text_add(text, change->isr ? "Only " : "No replica");
+    set_text(loss, change->isr, text);
+    text_add(text, " of ");
+    set_text(loss, all, text);
+    text_add(text, " %s in sync.", was(change->isr));
+    left_before_text(loss, change, text);
+}
+
+/* ---- a partition without a leader ---- */
+
+static const char *cause_words(enum partition_cause cause)
+{
+    static const char *const words[PARTITION_CAUSE_COUNT] = {
+        [PARTITION_LOST_START] = "had no leader yet",
+        [PARTITION_LOST_CRASH] = "crashed",
+        [PARTITION_LOST_PAUSE] = "was blocked",
+        [PARTITION_LOST_ISOLATE] =
+            "was replaced: it could not exchange messages with the controller",
+        [PARTITION_LOST_SESSION] =
+            "was replaced although it ran: the controller received no heartbeats from it",
+        [PARTITION_LOST_SPURIOUS] = "was replaced although it was healthy",
+        [PARTITION_LOST_PREFERRED] = "gave leadership back to the preferred replica",
+        [PARTITION_LOST_UNCLEAN] = "was replaced by a replica out of sync",
+        [PARTITION_LOST_MANUAL] = "was replaced at the request of an operator",
+        [PARTITION_LOST_UNPLANNED] = "stepped down",
+        [PARTITION_LOST_STOP] = "got SIGTERM, and moved its leaderships first",
+    };
+    return words[cause];
+}
+
+static void lost_line(struct loss *loss, struct lines *lines)
+{
+    const struct explain *explain = loss->explain;
+    const struct partition_episode *episode = loss->outage->episode;
+    const struct isr_change *change = loss->before, *before = change;
+    struct text *text = lines_add(lines, episode->lost ? "lost" : "at first");
+    if (!episode->lost) {
+        text_add(text, "The partition never had a leader.");
+        return;
+    }
+    while (before && before->leader != episode->lost)
+        before = isr_before(loss->isr, before);
+    for (; before && before->leader == episode->lost; before = isr_before(loss->isr, before))
+        change = before;
+    if (change)
+        text_add(text, "%s had led since %s. ", name_of(explain, episode->lost),
+                 short_at(change->at_ns).text);
+    text_add(text, "At %s it %s.", short_at(episode->begin_ns).text,
+             cause_words((enum partition_cause)episode->cause));
+    fault_text(loss,
+               fault_of(loss->explain, episode->lost,
+                        fenced_by(loss, episode->lost, episode->begin_ns),
+                        &(struct stall){episode->begin_ns, episode->begin_ns, false}),
+               text);
+}
+
+/* The end of the lost leader's session within the outage; NULL: it did not end. */
+static const struct fencing *fencing_of(const struct loss *loss)
+{
+    const struct brokers_seen *seen = &loss->explain->watch->brokers;
+    const struct partition_outage *outage = loss->outage;
+    for (size_t i = 0; i < seen->fencing_count; i++)
+        if (seen->fencings[i].broker == outage->episode->lost &&
+            seen->fencings[i].at_ns >= outage->from_ns && seen->fencings[i].at_ns <= outage->to_ns)
+            return &seen->fencings[i];
+    return NULL;
+}
+
+/* A controller that ends the sessions of all brokers at once has a fault of its own. */
+static void all_fenced_text(const struct explain *explain, const struct fencing *fencing,
+                            struct text *text)
+{
+    const struct brokers_seen *seen = &explain->watch->brokers;
+    uint64_t near_ns = explain->page.scenario->elector_options.heartbeat_ns;
+    struct raft_set fenced = {0};
+    for (size_t i = 0; i < seen->fencing_count; i++) {
+        const struct fencing *other = &seen->fencings[i];
+        if (other->controller == fencing->controller && other->at_ns + near_ns >= fencing->at_ns &&
+            other->at_ns <= fencing->at_ns + near_ns && other->reason == METADATA_FENCED &&
+            other->ran)
+            raft_set_add(&fenced, other->broker);
+    }
+    uint32_t count = raft_set_count(&fenced);
+    uint32_t others = raft_set_count(&explain->page.scenario->brokers) -
+                      raft_set_has(&explain->page.scenario->brokers, fencing->controller);
+    if (fencing->heard_ns < NS_MAX && count > 1 && count >= others)
+        text_add(text,
+                 " It ended the sessions of all %u other brokers at about the same time although "
+                 "they ran: look for the fault at the controller or the network.",
+                 count);
+}
+
+static void session_line(const struct loss *loss, const struct fencing *fencing,
+                         struct lines *lines)
+{
+    const struct explain *explain = loss->explain;
+    const char *controller = name_of(explain, fencing->controller);
+    const char *broker = name_of(explain, fencing->broker);
+    if (fencing->reason != METADATA_FENCED)
+        return;
+    struct text *text = lines_add(lines, "session");
+    if (fencing->heard_ns < NS_MAX)
+        text_add(text, "The controller %s last received a heartbeat of %s at %s.", controller,
+                 broker, short_at(fencing->heard_ns).text);
+    else
+        text_add(text,
+                 "%s became the controller at %s, and a new controller begins the sessions of all "
+                 "brokers anew.",
+                 controller, short_at(fencing->office_ns).text);
+    text_add(text,
+             " A session lasts %s (%s). Only when that of %s had ended, at %s, did the controller "
+             "look for another leader.",
+             length_text(explain->page.scenario->elector_options.timeout_ns).text,
+             setting_name(explain, "broker.session.timeout.ms", "elector.timeout"), broker,
+             short_at(fencing->at_ns).text);
+    if (fencing->started_ns > loss->outage->from_ns)
+        text_add(text,
+                 " %s had started again at %s, but a broker can register only when its old "
+                 "session has ended.",
+                 broker, short_at(fencing->started_ns).text);
+    all_fenced_text(explain, fencing, text);
+}
+
+/* The change with which the metadata named no leader, since the session had ended; or NULL. */
+static const struct isr_change *nobody_since(const struct loss *loss, const struct fencing *fencing)
+{
+    const struct isr_change *change =
+        isr_at(loss->isr, loss->outage->partition, loss->outage->to_ns);
+    while (change && change->at_ns >= fencing->at_ns && (!change->metadata || change->agreed))
+        change = isr_before(loss->isr, change);
+    return change && change->at_ns >= fencing->at_ns ? change : NULL;
+}
+
+static void nobody_line(const struct loss *loss, const struct fencing *fencing, struct lines *lines)
+{
+    const struct isr_change *after = nobody_since(loss, fencing);
+    if (!after)
+        return;
+    uint16_t may = after->isr | after->elr;
+    struct text *text = lines_add(lines, "nobody");
+    text_add(text, "Then no replica could lead. ");
+    if (may) {
+        text_add(text, "Only ");
+        set_text(loss, may, text);
+        text_add(text, " %s in the ISR%s, and had no session either. ", was(may),
+                 after->elr ? " or among the eligible leader replicas (ELR)" : "");
+    } else {
+        text_add(text, "None was in the ISR. ");
+    }
+    if (may != metadata_all(&loss->explain->page.scenario->layout, loss->outage->partition))
+        text_add(text, "A replica outside of it may lack acknowledged records, and %s is false.",
+                 setting_name(loss->explain, "unclean.leader.election.enable",
+                              "unclean_leader_election"));
+}
+
+static void ended_line(const struct loss *loss, struct lines *lines)
+{
+    const struct explain *explain = loss->explain;
+    const struct partition_episode *episode = loss->outage->episode;
+    struct text *text = lines_add(lines, "ended");
+    const char *leader = name_of(explain, episode->leader);
+    if (episode->outcome == PARTITION_OPEN) {
+        bool decided =
+            episode->decided_ns != UINT64_MAX && episode->decided_ns >= episode->begin_ns;
+        text_add(text, "It lasted to the end of the run%s.",
+                 decided ? "" : ": no elector chose another leader");
+        return;
+    }
+    if (episode->outcome == PARTITION_RESUMED) {
+        text_add(text, "%s went on to lead before another leader was chosen.", leader);
+        return;
+    }
+    const struct isr_change *is = isr_at(loss->isr, loss->outage->partition, episode->end_ns);
+    const struct isr_change *elected = is;
+    for (; is && is->agreed == episode->leader; is = isr_before(loss->isr, is))
+        elected = is->metadata ? is : elected;
+    if (!elected)
+        return;
+    text_add(text, "%s was elected at %s", leader, short_at(elected->at_ns).text);
+    if (metadata_reason_unclean(elected->reason))
+        text_add(text, " although it was not in the ISR");
+    else if (elected->reason == METADATA_UNFENCED)
+        text_add(text, ", as soon as it was back");
+    text_add(text, ".");
+    if (episode->end_ns > elected->at_ns + NS_PER_MS)
+        text_add(text, " It read that in the metadata log and led from %s on.",
+                 short_at(episode->end_ns).text);
+}
+
+/* ---- a leader, but no acknowledgements ---- */
+
+/* The broker that the others take for the leader: also one whose process is blocked; 0: none. */
+static uint32_t leader_of(const struct loss *loss, const struct isr_change *change)
+{
+    const struct metadata_layout *layout = &loss->explain->page.scenario->layout;
+    if (change->leader || !change->agreed)
+        return change->leader;
+    bool leads = change->leading & metadata_bit(layout, change->partition, change->agreed);
+    return leads ? change->agreed : 0;
+}
+
+static bool has_too_few(const struct loss *loss, const struct isr_change *change)
+{
+    return metadata_count(change->isr) < loss->topic->min_insync;
+}
+
+/* Is what held up acknowledgements another thing than before? */
+static bool differs(const struct loss *loss, const struct isr_change *a, const struct isr_change *b)
+{
+    if (!a || !b)
+        return a != b;
+    return leader_of(loss, a) != leader_of(loss, b) || has_too_few(loss, a) != has_too_few(loss, b);
+}
+
+/* How a replica that the leader waited for left the ISR in the end. */
+static void left_text(const struct loss *loss, uint32_t position, uint64_t to_ns, struct text *text)
+{
+    const struct isr_change *change = isr_at(loss->isr, loss->outage->partition, to_ns);
+    if (!change || change->isr & metadata_at(position))
+        return;
+    text_add(text, " %s left the ISR at %s: ", name_of(loss->explain, replica_of(loss, position)),
+             short_at(change->at_ns).text);
+    reason_text(loss, change, text);
+    text_add(text, ".");
+}
+
+static void hangs_text(const struct loss *loss, const struct deed *deed, uint32_t broker,
+                       struct text *text)
+{
+    if (strncmp(deed->action->name, "disk-", 5) == 0)
+        text_add(text,
+                 " Heartbeats do not need the data disk, so the controller did not notice: only "
+                 "when %s is stopped, another replica is elected.",
+                 name_of(loss->explain, broker));
+}
+
+/* The leader's own fault, or its links to all other replicas. */
+static const struct deed *fault_of_leader(const struct loss *loss, const struct isr_change *change,
+                                          const struct stall *when)
+{
+    uint32_t leader = leader_of(loss, change);
+    const struct deed *fault = fault_of(loss->explain, leader, 0, when);
+    uint16_t others = change->isr & (uint16_t)~metadata_bit(&loss->explain->page.scenario->layout,
+                                                            loss->outage->partition, leader);
+    for (uint16_t set = others; !fault && set; set &= (uint16_t)(set - 1)) {
+        const struct deed *deed =
+            fault_of(loss->explain, leader, replica_of(loss, (uint32_t)__builtin_ctz(set)), when);
+        if (!deed)
+            return NULL;
+        if (!(set & (uint16_t)(set - 1)) && metadata_count(others) > 1)
+            fault = deed;
+    }
+    return fault;
+}
+
+/* Why nothing is acknowledged. */
+enum hold {
+    HOLD_NO_LEADER,
+    HOLD_TOO_FEW,  /* in the ISR */
+    HOLD_LEADER,   /* it has a fault, or its links to all others have */
+    HOLD_FOLLOWER, /* the same of some in the ISR */
+    HOLD_CLIENT    /* it still waits for an answer of the broker that it had asked before */
+};
+
+struct held {
+    enum hold by;
+    const struct isr_change *change; /* in force then */
+    uint32_t leader;
+    uint32_t asked;           /* CLIENT: who led before; 0: unknown */
+    const struct deed *fault; /* LEADER */
+    uint16_t followers;       /* FOLLOWER: bits of replicas */
+};
+
+static struct held held_by(const struct loss *loss, const struct stall *when)
+{
+    struct held held = {.change = isr_at(loss->isr, loss->outage->partition, when->from_ns)};
+    held.leader = held.change ? leader_of(loss, held.change) : 0;
+    if (!held.leader)
+        return held;
+    held.by = HOLD_TOO_FEW;
+    if (has_too_few(loss, held.change))
+        return held;
+    held.by = HOLD_LEADER;
+    held.fault = fault_of_leader(loss, held.change, when);
+    if (held.fault)
+        return held;
+    for (uint16_t set = held.change->isr; set; set &= (uint16_t)(set - 1)) {
+        uint32_t position = (uint32_t)__builtin_ctz(set), broker = replica_of(loss, position);
+        if (broker != held.leader && fault_of(loss->explain, broker, held.leader, when))
+            held.followers |= metadata_at(position);
+    }
+    held.by = held.followers ? HOLD_FOLLOWER : HOLD_CLIENT;
+    const struct isr_change *before = held.change;
+    while (before && (!before->leader || before->leader == held.leader))
+        before = isr_before(loss->isr, before);
+    held.asked = before ? before->leader : 0;
+    return held;
+}
+
+/* What a leader with this fault was, or could not do. */
+static const char *fault_words(const struct deed *fault)
+{
+    if (strncmp(fault->action->name, "disk-", 5) == 0)
+        return "could not store records";
+    return fault->action == &action_pause  ? "was paused"
+           : fault->action == &action_slow ? "was slow"
+                                           : "could not exchange messages with the others";
+}
+
+/* "n1 led, but could not store records" */
+static void held_text(const struct loss *loss, const struct held *held, struct text *text)
+{
+    const struct explain *explain = loss->explain;
+    if (held->by == HOLD_NO_LEADER) {
+        text_add(text, "no replica led");
+        return;
+    }
+    text_add(text, "%s led, but ", name_of(explain, held->leader));
+    if (held->by == HOLD_TOO_FEW) {
+        text_add(text, "only ");
+        set_text(loss, held->change->isr, text);
+        text_add(text, " %s in the ISR, fewer than %s = %u", was(held->change->isr),
+                 setting_name(explain, "min.insync.replicas", "min_insync_replicas"),
+                 loss->topic->min_insync);
+    } else if (held->by == HOLD_LEADER) {
+        text_add(text, "%s", fault_words(held->fault));
+    } else if (held->by == HOLD_FOLLOWER) {
+        text_add(text, "waited for ");
+        set_text(loss, held->followers, text);
+        text_add(text, ", which %s still in the ISR", was(held->followers));
+    } else {
+        text_add(text, "clients still waited for an answer of %s, which they had asked before (%s)",
+                 held->asked ? name_of(explain, held->asked) : "the broker",
+                 setting_name(explain, "request.timeout.ms", "timeout"));
+    }
+}
+
+static void stretch_line(struct loss *loss, uint64_t from_ns, uint64_t to_ns, struct lines *lines)
+{
+    struct stall when = {from_ns, to_ns, false};
+    struct held held = held_by(loss, &when);
+    struct text *text = lines_add(lines, short_at(from_ns).text);
+    text_add(text, "For %s ", length_text(to_ns - from_ns).text);
+    held_text(loss, &held, text);
+    text_add(text, ".");
+    if (held.by == HOLD_LEADER) {
+        fault_text(loss, held.fault, text);
+        hangs_text(loss, held.fault, held.leader, text);
+    } else if (held.by == HOLD_TOO_FEW) {
+        left_before_text(loss, held.change, text);
+    } else if (held.asked && held.by == HOLD_CLIENT) {
+        uint32_t controller = fenced_by(loss, held.asked, from_ns);
+        fault_text(loss, fault_of(loss->explain, held.asked, controller, &when), text);
+    } else if (held.by == HOLD_FOLLOWER) {
+        text_add(text, " A record with acks=all waits for every replica in the ISR.");
+    }
+    for (uint16_t set = held.followers; set; set &= (uint16_t)(set - 1)) {
+        uint32_t position = (uint32_t)__builtin_ctz(set);
+        fault_text(loss, fault_of(loss->explain, replica_of(loss, position), held.leader, &when),
+                   text);
+        left_text(loss, position, to_ns, text);
+    }
+}
+
+/* Where the stretch with one reason ends that begins there. */
+static uint64_t stretch_end(const struct loss *loss, uint64_t from_ns)
+{
+    const struct partition_outage *outage = loss->outage;
+    const struct isr_change *first = isr_at(loss->isr, outage->partition, from_ns);
+    const struct isr_change *last = isr_at(loss->isr, outage->partition, outage->to_ns);
+    uint64_t to_ns = outage->to_ns;
+    for (; last && last->at_ns > from_ns; last = isr_before(loss->isr, last))
+        if (differs(loss, last, first))
+            to_ns = last->at_ns;
+    return to_ns;
+}
+
+/* Short stretches are left out. */
+static void stalled_lines(struct loss *loss, struct lines *lines)
+{
+    enum { SHARE = 20 };
+    const struct partition_outage *outage = loss->outage;
+    uint64_t least_ns = (outage->to_ns - outage->from_ns) / SHARE;
+    for (uint64_t from_ns = outage->from_ns, to_ns; from_ns < outage->to_ns; from_ns = to_ns) {
+        to_ns = stretch_end(loss, from_ns);
+        if (to_ns - from_ns >= least_ns)
+            stretch_line(loss, from_ns, to_ns, lines);
+    }
+}
+
+/* The reason of the longest stretch. */
+static struct held mostly_held_by(const struct loss *loss)
+{
+    const struct partition_outage *outage = loss->outage;
+    struct stall longest = {0};
+    for (uint64_t from_ns = outage->from_ns, to_ns; from_ns < outage->to_ns; from_ns = to_ns) {
+        to_ns = stretch_end(loss, from_ns);
+        if (to_ns - from_ns > longest.to_ns - longest.from_ns)
+            longest = (struct stall){from_ns, to_ns, false};
+    }
+    return held_by(loss, &longest);
+}
+
+/* ---- one outage ---- */
+
+/* "orders/3 and 3 more" */
+static void who_text(const struct explain *explain, const struct partition_outage *outage,
+                     struct text *text)
+{
+    text_add(text, "%s", partition_name(explain->page.scenario, outage->partition).text);
+    if (outage->alike)
+        text_add(text, " and %s more", short_count(outage->alike).text);
+}
+
+/* "7.961 s without an acknowledgement" */
+static void length_words(const struct partition_outage *outage, struct text *text)
+{
+    if (outage->length_ns)
+        text_add(text, "%s without %s", length_text(outage->length_ns).text,
+                 outage->episode ? "a leader" : "an acknowledgement");
+    else
+        text_add(text, "leader moved without a gap");
+}
+
+static void outage_lines(struct loss *loss, struct lines *lines)
+{
+    if (!loss->outage->episode) {
+        stalled_lines(loss, lines);
+        return;
+    }
+    lost_line(loss, lines);
+    if (loss->before)
+        isr_line(loss, lines);
+    const struct fencing *fencing = fencing_of(loss);
+    if (fencing) {
+        session_line(loss, fencing, lines);
+        nobody_line(loss, fencing, lines);
+    }
+    ended_line(loss, lines);
+}
+
+static struct loss loss_of(const struct explain *explain, const struct partition_outage *outage)
+{
+    const struct isr_history *isr = explain->watch->brokers.isr;
+    return (struct loss){
+        .explain = explain,
+        .outage = outage,
+        .topic = metadata_topic(&explain->page.scenario->layout, outage->partition),
+        .isr = isr,
+        .before = isr_at(isr, outage->partition, outage->from_ns ? outage->from_ns - 1 : 0)};
+}
+
+void partition_outages_told(const struct explain *explain,
+                            void (*tell)(void *context, const char *title, struct lines *lines),
+                            void *context)
+{
+    struct partition_outage outages[PARTITION_OUTAGES_MAX];
+    uint32_t count = measures_partition_outages(explain->page.report->run->measures, outages);
+    for (uint32_t i = 0; i < count && i < PARTITION_OUTAGES_TOLD; i++) {
+        const struct partition_outage *outage = &outages[i];
+        struct loss loss = loss_of(explain, outage);
+        struct lines lines = {0};
+        struct text title = {0};
+        who_text(explain, outage, &title);
+        text_add(&title, ", %s to ", short_at(outage->from_ns).text);
+        text_add(&title, "%s: ", short_at(outage->to_ns).text);
+        length_words(outage, &title);
+        outage_lines(&loss, &lines);
+        tell(context, text_of(&title), &lines);
+        lines_close(&lines);
+        text_close(&title);
+    }
+}
+
+bool partition_headline(const struct explain *explain, uint64_t least_ns, struct text *text)
+{
+    struct partition_outage outages[PARTITION_OUTAGES_MAX];
+    uint32_t count = measures_partition_outages(explain->page.report->run->measures, outages);
+    if (!count || outages[0].length_ns <= least_ns)
+        return false;
+    if (!text)
+        return true;
+    who_text(explain, &outages[0], text);
+    text_add(text, ", ");
+    length_words(&outages[0], text);
+    return true;
+}
+
+/* "At 20.105 s n2 crashed, and orders/1 and 1 more had no leader for 7.819 s." */
+static void lost_gist(const struct loss *loss, struct text *text)
+{
+    const struct explain *explain = loss->explain;
+    const struct partition_outage *outage = loss->outage;
+    const struct partition_episode *episode = outage->episode;
+    const struct fencing *fencing = episode->lost ? fencing_of(loss) : NULL;
+    if (episode->lost)
+        text_add(text, "At %s %s %s. ", short_at(episode->begin_ns).text,
+                 name_of(explain, episode->lost),
+                 cause_words((enum partition_cause)episode->cause));
+    who_text(explain, outage, text);
+    text_add(text, " had no leader for %s%s.", length_text(outage->length_ns).text,
+             outage->open ? ", to the end of the run" : "");
+    if (!fencing || fencing->reason != METADATA_FENCED)
+        return;
+    const char *timeout = setting_name(explain, "broker.session.timeout.ms", "elector.timeout");
+    struct short_text length = length_text(explain->page.scenario->elector_options.timeout_ns);
+    if (nobody_since(loss, fencing))
+        text_add(text, " No replica in the ISR was left to lead.");
+    else if (fencing->heard_ns == NS_MAX)
+        text_add(text,
+                 " %s had just become the controller, and a new controller begins all sessions "
+                 "anew: that of %s ended %s later (%s).",
+                 name_of(explain, fencing->controller), name_of(explain, episode->lost),
+                 length.text, timeout);
+    else
+        text_add(text,
+                 " The controller elects another leader only when the session of %s has ended, "
+                 "%s after its last heartbeat (%s).",
+                 name_of(explain, episode->lost), length.text, timeout);
+}
+
+uint32_t partition_outage_gist(const struct explain *explain, uint64_t least_ns, struct text *text)
+{
+    struct partition_outage outages[PARTITION_OUTAGES_MAX];
+    uint32_t count = measures_partition_outages(explain->page.report->run->measures, outages);
+    if (!count || outages[0].length_ns <= least_ns)
+        return UINT32_MAX;
+    struct loss loss = loss_of(explain, &outages[0]);
+    if (outages[0].episode) {
+        lost_gist(&loss, text);
+        return outages[0].alike + 1;
+    }
+    struct held held = mostly_held_by(&loss);
+    who_text(explain, &outages[0], text);
+    text_add(text, " acknowledged no record for %s: ", length_text(outages[0].length_ns).text);
+    held_text(&loss, &held, text);
+    text_add(text, ".");
+    return 0;
+}

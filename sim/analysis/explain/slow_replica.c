@@ -1,0 +1,67 @@
+/* A replica that is slow but stays in the ISR: records with acks=all wait for it, each for a short
+ * time, so there is no outage to explain. */
+#include <inttypes.h>
+
+#include "sim/analysis/explain/parts.h"
+#include "sim/observe/measure/produce_waits.h"
+
+uint32_t slow_replica(const struct explain *explain)
+{
+    const struct brokers_seen *seen = &explain->watch->brokers;
+    const struct world *world = explain->page.report->run->world;
+    uint64_t all_ns = 0;
+    uint32_t slowest = 0;
+    for (uint32_t id = 1; world->brokers && id <= world->node_count; id++) {
+        all_ns += seen->slow[id].sum_ns;
+        slowest = seen->slow[id].sum_ns > seen->slow[slowest].sum_ns ? id : slowest;
+    }
+    return all_ns >= NS_PER_S && seen->slow[slowest].sum_ns * 3 >= all_ns * 2 ? slowest : 0;
+}
+
+static void reason_text(const struct explain *explain, uint32_t slow, struct text *text)
+{
+    const struct slowness *slowness = &explain->watch->brokers.slow[slow];
+    const struct deed *fault = fault_of(explain, slow, slowness->leader,
+                                        &(struct stall){slowness->from_ns, slowness->to_ns, false});
+    uint64_t trip_ns = slowness->leader == slow
+                           ? 0
+                           : round_trip_ns(explain->page.scenario, slow, slowness->leader);
+    if (fault) {
+        text_add(text, " The scenario: ");
+        deed_words(explain, fault, text);
+        text_add(text, " from %s", short_at(fault->began_ns).text);
+        if (fault->end_ns < NS_MAX)
+            text_add(text, " to %s", short_at(fault->end_ns).text);
+        text_add(text, ".");
+    } else if (trip_ns * 2 > slowness->sum_ns / slowness->count) {
+        text_add(text, " The round trip to the leader %s takes %s.",
+                 name_of(explain, slowness->leader), length_text(trip_ns).text);
+    }
+}
+
+void slow_replica_lines(const struct explain *explain, struct lines *lines)
+{
+    uint32_t slow = slow_replica(explain);
+    if (!slow)
+        return;
+    const struct slowness *slowness = &explain->watch->brokers.slow[slow];
+    const char *name = name_of(explain, slow);
+    struct text *text = lines_add(lines, name);
+    text_add(text, "From %s to ", short_at(slowness->from_ns).text);
+    text_add(text, "%s records waited for %s, the slowest replica in the ISR: ",
+             short_at(slowness->to_ns).text, name);
+    text_add(text,
+             slowness->leader == slow
+                 ? "it led, and needed %s on average to store a record."
+                 : "after an answer of the leader it needed %s on average until it fetched again.",
+             length_text(slowness->sum_ns / slowness->count).text);
+    reason_text(explain, slow, text);
+    text_add(lines_add(lines, "settings"),
+             "None makes a slow replica faster. A record with acks=all waits for every replica in "
+             "the ISR, however few %s asks for, and %s stays in the ISR while it catches up within "
+             "%s (%s). Mend its disk or network, or move its replicas to another broker%s.",
+             setting_name(explain, "min.insync.replicas", "min_insync_replicas"), name,
+             length_text(explain->page.scenario->elector_options.lag_ns).text,
+             setting_name(explain, "replica.lag.time.max.ms", "elector.replica_lag"),
+             setting_name(explain, " (kafka-reassign-partitions.sh)", ""));
+}

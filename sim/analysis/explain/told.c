@@ -1,0 +1,99 @@
+/* Parts of an explanation for pictures, which show each beside what it is about. */
+#include <inttypes.h>
+
+#include "sim/analysis/explain/parts.h"
+
+static struct explain explain_told(const struct told *told)
+{
+    struct explain explain = explain_of(told->report, told->watch, NULL);
+    explain_episodes(&explain);
+    return explain;
+}
+
+void told_gist(const struct told *told, struct text *text)
+{
+    struct explain explain = explain_told(told);
+    gist_text(&explain, text);
+}
+
+void told_cause(const struct told *told, uint32_t episode, struct text *text)
+{
+    struct explain explain = explain_told(told);
+    if (!episode)
+        return;
+    const struct scene *scene = &told->watch->scenes[episode];
+    const struct campaign *first =
+        first_of_term(&explain, scene->rival ? scene->rival_term : scene->term);
+    cause_text(&explain, episode, text);
+    if (explain.page.episodes[episode].cause == CAUSE_UNPLANNED && !scene->leads && first)
+        text_add(text, ": %s campaigned in term %" PRIu64, name_of(&explain, first->node),
+                 first->term);
+}
+
+void told_campaign(const struct told *told, uint32_t campaign, struct text *text)
+{
+    struct explain explain = explain_told(told);
+    campaign_text(&explain, campaign, text);
+}
+
+uint64_t told_heard_ns(const struct told *told, uint32_t campaign)
+{
+    const struct campaign *campaigns;
+    const struct call *call = &told->watch->calls[campaign];
+    measures_campaigns(told->report->run->measures, &campaigns);
+    enum trigger trigger = campaigns[campaign].trigger;
+    if (trigger == TRIGGER_FORCED || trigger == TRIGGER_TRANSFER ||
+        call->restart.how == RESTART_CAMPAIGN)
+        return UINT64_MAX;
+    return call->heard ? call->heard_ns : call->restart.at_ns;
+}
+
+void told_record(const struct told *told, const struct record *record, struct text *text)
+{
+    struct explain explain = explain_told(told);
+    seen_sentence(&explain, record, text);
+}
+
+size_t told_evidence(const struct told *told, struct record found[EVIDENCE_MAX])
+{
+    const struct judge *judge = &told->report->run->world->judge;
+    return judge->broken ? evidence_find(told->watch->evidence, judge, found) : 0;
+}
+
+cJSON *told_episode(const struct told *told, uint32_t episode)
+{
+    struct explain explain = explain_told(told);
+    struct lines lines = {0};
+    episode_lines(&explain, episode, &lines);
+    return tree_of_lines(&lines);
+}
+
+cJSON *told_violation(const struct told *told)
+{
+    struct explain explain = explain_told(told);
+    struct lines lines = {0};
+    violation_lines(&explain, &lines);
+    return tree_of_lines(&lines);
+}
+
+cJSON *told_partitions(const struct told *told)
+{
+    struct explain explain = explain_told(told);
+    struct lines lines = {0};
+    partition_lines(&explain, &lines);
+    return tree_of_lines(&lines);
+}
+
+static void add_outage(void *list, const char *title, struct lines *lines)
+{
+    (void)title;
+    cJSON_AddItemToArray(list, tree_of_lines(lines));
+}
+
+cJSON *told_partition_outages(const struct told *told)
+{
+    struct explain explain = explain_told(told);
+    cJSON *list = cJSON_CreateArray();
+    partition_outages_told(&explain, add_outage, list);
+    return list;
+}

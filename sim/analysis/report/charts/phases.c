@@ -1,0 +1,128 @@
+/* Where the time went, from the quickest cases to the slowest. */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "sim/analysis/report/chart.h"
+#include "sim/base/statistics.h"
+
+enum { BARS_MAX = 13, FEWEST = 10, WHOLE = 1000 };
+
+static const struct {
+    const char *column, *name;
+    enum colour colour;
+} phases[PHASE_COUNT] = {
+    {"no_quorum_ms", "no quorum: too few voters ran and were connected", PURPLE},
+    {"detect_ms", "detect: to the first campaign", SKY},
+    {"prevote_ms", "prevote: to the first candidate for real votes", ORANGE},
+    {"vote_ms", "vote: to the election of a leader, failed terms included", VERMILION},
+    {"commit_ms", "commit: to its first commit", GREEN},
+};
+
+/* Those whose total is above `from` and at most `to`: these stand for parts of 1,000. */
+struct bar {
+    uint32_t from, to;
+    double longest;
+    uint64_t count;
+    double sums[PHASE_COUNT];
+};
+
+/* Of less than FEWEST cases none has a bar of its own, and equal ones share theirs. */
+static uint32_t find_bars(const struct drawn_samples *totals, struct bar *bars)
+{
+    static const uint32_t ends[BARS_MAX] = {100, 200, 300, 400, 500, 600,  700,
+                                            800, 900, 950, 990, 999, WHOLE};
+    uint32_t count = 0, from = 0;
+    uint64_t below = 0;
+    for (size_t i = 0; i < BARS_MAX; i++) {
+        uint64_t rank = quantile_rank(totals->count, ends[i], WHOLE);
+        while (rank < totals->count && totals->items[rank] <= totals->items[rank - 1])
+            rank++;
+        bool few = rank - below < FEWEST;
+        if (few && (count == 0 || (rank > below && ends[i] < WHOLE)))
+            continue;
+        struct bar *bar = few ? &bars[count - 1] : &bars[count++];
+        *bar = (struct bar){few ? bar->from : from, ends[i], totals->items[rank - 1], 0, {0}};
+        from = ends[i];
+        below = rank;
+    }
+    return count;
+}
+
+static void add_up(const struct study *study, const struct group *group, struct bar *bars)
+{
+    struct text sql = {0};
+    group_question(study, group,
+                   "total_ms, no_quorum_ms, detect_ms, prevote_ms, vote_ms, commit_ms", &sql);
+    text_add(&sql, " AND total_ms NOT NULL");
+    sqlite3_stmt *row = store_prepare(study->own.store, "%s", text_of(&sql));
+    while (store_step(study->own.store, row)) {
+        struct bar *bar = bars;
+        while (sqlite3_column_double(row, 0) > bar->longest)
+            bar++;
+        bar->count++;
+        for (int i = 0; i < PHASE_COUNT; i++)
+            bar->sums[i] += sqlite3_column_double(row, 1 + i);
+    }
+    sqlite3_finalize(row);
+    text_close(&sql);
+}
+
+/* A little more than the highest bar. */
+#define ABOVE 1.04
+
+/* The first phase is at the bottom. */
+static void draw_bars(struct diagram *diagram, const struct bar *bars, uint32_t count)
+{
+    enum { NARROW = 20 };
+    for (int phase = PHASE_COUNT - 1; phase >= 0; phase--) {
+        double sum = 0;
+        for (uint32_t i = 0; i < count; i++)
+            sum += bars[i].sums[phase];
+        if (sum <= 0)
+            continue;
+        struct series *series =
+            diagram_add(diagram, SERIES_BOXES, phases[phase].colour, phases[phase].name);
+        for (uint32_t i = 0; i < count; i++) {
+            double below = 0, number = (double)bars[i].count;
+            for (int other = 0; other < phase; other++)
+                below += bars[i].sums[other] / number;
+            double top = below + bars[i].sums[phase] / number;
+            if (diagram->y.to < top * ABOVE)
+                diagram->y.to = top * ABOVE;
+            series_row(series, (double[]){i + 1.0 / NARROW, i + 1 - 1.0 / NARROW, below, top}, 4);
+        }
+    }
+    text_add(&diagram->x.ticks, "'0' 0");
+    for (uint32_t i = 0; i < count; i++)
+        text_add(&diagram->x.ticks, ", '%s' %u", short_number(bars[i].to / 10.0, 1).text, i + 1);
+    diagram->x.to = count;
+}
+
+static void fill(const struct study *study, struct diagram *diagram)
+{
+    const struct group *group = study_group(study, false);
+    struct bar bars[BARS_MAX];
+    if (!group || group->total->count < 2 * FEWEST)
+        return;
+    struct text metric = {0};
+    text_add(&metric, "%s.total_ms", group->name);
+    struct drawn_samples totals = source_samples(&study->own, text_of(&metric));
+    uint32_t count = find_bars(&totals, bars);
+    add_up(study, group, bars);
+    text_add(&diagram->title, "Where the time went %s", group->words);
+    chart_note(study, diagram);
+    text_add(&diagram->note, ", n = %s", short_count(totals.count).text);
+    diagram->x.label = "percentile of the time without a leader: the quickest on the left";
+    diagram->y = (struct axis){.label = "mean time", .time = true};
+    draw_bars(diagram, bars, count);
+    free(totals.items);
+    text_close(&metric);
+}
+
+const struct chart chart_phases = {
+    .name = "phases",
+    .caption =
+        "Each bar is a share of the outages, and its height their mean. The phase that grows to "
+        "the right makes the slow ones slow.",
+    .fill = fill,
+};

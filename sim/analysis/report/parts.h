@@ -1,0 +1,65 @@
+/* The parts that a report's page is made of; for sim/report/ alone. */
+#ifndef SIM_ANALYSIS_REPORT_PARTS_H
+#define SIM_ANALYSIS_REPORT_PARTS_H
+
+#include "sim/analysis/report/chart.h"
+#include "sim/analysis/report/html.h"
+#include "sim/analysis/report/report.h"
+
+struct picture {
+    const struct chart *chart;
+    struct text words; /* what it shows; none: there is no such picture */
+};
+struct pictures {
+    struct picture *items; /* [chart_count()] */
+    bool drawn;            /* else gnuplot is missing */
+};
+
+/* Pages of single runs, in runs/ beside the report. */
+enum { RUN_PAGES_MAX = 10 };
+struct run_pages {
+    struct run_page {
+        uint64_t seed;
+        struct text name; /* of its file */
+    } items[RUN_PAGES_MAX];
+    uint32_t count;
+};
+
+/* What the parts of the page are about. */
+struct leaf {
+    const struct study *study;
+    const struct pictures *pictures;
+    const struct run_pages *runs;
+};
+
+enum drawn pictures_draw(struct pictures *pictures, const struct study *study, struct error *error);
+void pictures_close(struct pictures *pictures);
+void add_pictures(const struct leaf *leaf, bool of_one_run, struct text *html);
+
+/* Draws the runs that failed, the lowest seed of each kind of failure, and those with the longest
+ * outages. */
+bool run_pages_write(struct run_pages *pages, const struct study *study, struct error *error);
+void run_pages_close(struct run_pages *pages);
+/* "seed 7", as a link if that run has a page. */
+void add_seed(const struct leaf *leaf, uint64_t seed, struct text *html);
+
+/* A command in a box of its own. `rest`: what follows the file and its settings. */
+void add_box(const struct study *study, const char *command, const char *rest, struct text *html);
+
+/* A cell of a table; `estimate` for an interval below the value, or NULL. */
+void add_estimate(struct text *html, struct value value, const struct estimate *estimate);
+
+/* Parts of the template, each by its name there. */
+void part_verdict(const struct leaf *leaf, struct text *html);
+void part_answer(const struct leaf *leaf, struct text *html);
+void part_plan(const struct leaf *leaf, struct text *html);
+void part_expected(const struct leaf *leaf, struct text *html);
+void part_times(const struct leaf *leaf, struct text *html);
+void part_compared(const struct leaf *leaf, struct text *html);
+void part_charts(const struct leaf *leaf, struct text *html);
+void part_terms(const struct leaf *leaf, struct text *html);
+void part_failures(const struct leaf *leaf, struct text *html);
+void part_worst(const struct leaf *leaf, struct text *html);
+void part_again(const struct leaf *leaf, struct text *html);
+
+#endif

@@ -1,0 +1,69 @@
+/* The charts of a report: drawn into its folder, and shown on its page. */
+#include <stdlib.h>
+
+#include "sim/analysis/report/parts.h"
+#include "sim/base/file.h"
+
+static enum drawn draw_one(const struct study *study, struct picture *picture, struct error *error)
+{
+    const struct chart *chart = picture->chart;
+    struct diagram diagram = {.count = 0};
+    enum drawn drawn = DRAWN;
+    if (chart->draw)
+        return chart->draw(study, &picture->words, error);
+    chart->fill(study, &diagram);
+    if (diagram.count > 0) {
+        text_add(&picture->words, "%s: %s", text_of(&diagram.title), text_of(&diagram.note));
+        drawn = diagram_draw(&diagram, study->folder, chart->name, error);
+    } else {
+        draw_forget(study->folder, chart->name);
+    }
+    diagram_close(&diagram);
+    return drawn;
+}
+
+enum drawn pictures_draw(struct pictures *pictures, const struct study *study, struct error *error)
+{
+    enum drawn all = DRAWN;
+    *pictures = (struct pictures){allocate(chart_count(), sizeof *pictures->items), true};
+    for (size_t i = 0; i < chart_count(); i++) {
+        pictures->items[i].chart = chart_at(i);
+        enum drawn drawn = draw_one(study, &pictures->items[i], error);
+        all = drawn > all ? drawn : all;
+        if (drawn == DRAWN_FAILED)
+            break;
+    }
+    pictures->drawn = all == DRAWN;
+    return all;
+}
+
+void pictures_close(struct pictures *pictures)
+{
+    for (size_t i = 0; pictures->items && i < chart_count(); i++)
+        text_close(&pictures->items[i].words);
+    free(pictures->items);
+}
+
+static void add_figure(const struct leaf *leaf, const struct picture *picture, struct text *html)
+{
+    struct text path = {0};
+    text_add(&path, "%s/%s.svg", leaf->study->folder, picture->chart->name);
+    char *svg = file_text(text_of(&path));
+    text_add(html, "<figure class=\"%s\">\n", picture->chart->draw ? "wide" : "diagram");
+    if (svg)
+        html_svg(html, svg, picture->chart->name, text_of(&picture->words));
+    html_element(html, "figcaption", picture->chart->caption);
+    text_add(html, "\n</figure>\n");
+    free(svg);
+    text_close(&path);
+}
+
+/* Those of one run stand beside its seed, the others together. */
+void add_pictures(const struct leaf *leaf, bool of_one_run, struct text *html)
+{
+    for (size_t i = 0; i < chart_count() && leaf->pictures->drawn; i++) {
+        const struct picture *picture = &leaf->pictures->items[i];
+        if (picture->words.count && (picture->chart->draw != NULL) == of_one_run)
+            add_figure(leaf, picture, html);
+    }
+}

@@ -1,0 +1,132 @@
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/report/study.h"
+#include "sim/base/statistics.h"
+
+/* ---- opening ---- */
+
+static const char *last_name(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    return slash ? slash + 1 : path;
+}
+
+const char *shown_path(const char *path)
+{
+    return *path == '/' ? last_name(path) : path;
+}
+
+static void hide_folder(struct scenario *scenario)
+{
+    char *shown = copy_text(shown_path(scenario->file));
+    free(scenario->file);
+    scenario->file = shown;
+}
+
+/* What the store keeps of the scenario is as it was given; from then on it is shown. */
+static enum store_end open_store(struct source *source, const char *path,
+                                 const struct settings *settings, struct error *error)
+{
+    source->path = path;
+    columns_open(&source->columns, &source->scenario);
+    enum store_end end = store_open(&source->store, path, &source->columns, settings, error);
+    if (end == STORE_OPEN)
+        hide_folder(&source->scenario);
+    return end;
+}
+
+enum store_end source_open(struct source *source, const char *path, struct error *error)
+{
+    const struct store_plan *plan = &source->plan;
+    const char *name = last_name(path), *end = strstr(name, ".db");
+    text_bytes(&source->name, name, end ? (size_t)(end - name) : strlen(name));
+    if (!store_plan_read(&source->plan, path, error) ||
+        !scenario_parse(&source->scenario, plan->file, plan->plan, strlen(plan->plan), error) ||
+        !expectations_check(&source->scenario, error))
+        return STORE_REFUSED;
+    source->range = (struct seed_range){plan->first, plan->last, 0, 1};
+    return open_store(source, path, &plan->settings, error);
+}
+
+static bool is_store(const char *path)
+{
+    struct store_plan plan;
+    struct error error;
+    bool ok = store_plan_read(&plan, path, &error);
+    store_plan_close(&plan);
+    return ok;
+}
+
+enum store_end source_make(struct source *source, const char *path, const struct settings *settings,
+                           bool renew, struct error *error)
+{
+    text_add(&source->name, "%s", source->scenario.name);
+    enum store_end end = open_store(source, path, settings, error);
+    if (end != STORE_REFUSED || !renew || !is_store(path) || remove(path) != 0)
+        return end;
+    columns_close(&source->columns);
+    *error = (struct error){""};
+    return open_store(source, path, settings, error);
+}
+
+bool source_close(struct source *source, struct error *error)
+{
+    bool ok = !source->store || store_close(source->store, error);
+    columns_close(&source->columns);
+    scenario_close(&source->scenario);
+    store_plan_close(&source->plan);
+    text_close(&source->name);
+    return ok;
+}
+
+/* ---- samples ---- */
+
+void source_question(const struct source *source, const struct metric_ref *ref, const char *columns,
+                     struct text *sql)
+{
+    static const char *const tables[] = {[METRIC_RUN] = "run",
+                                         [METRIC_EPISODE] = "episode",
+                                         [METRIC_PARTITION] = "partition_episode"};
+    enum metric_kind kind = ref->metric->kind;
+    text_add(sql, "SELECT %s FROM %s WHERE seed BETWEEN %" PRIu64 " AND %" PRIu64, columns,
+             tables[kind], source->range.first, source->range.last);
+    if (kind == METRIC_EPISODE)
+        text_add(sql, " AND number %s 0", ref->startup ? "=" : ">");
+    if (kind != METRIC_RUN && ref->one_cause)
+        text_add(sql, " AND cause = '%s'",
+                 kind == METRIC_EPISODE ? cause_name((enum cause)ref->cause)
+                                        : partition_cause_name((enum partition_cause)ref->cause));
+    else if (kind == METRIC_PARTITION)
+        text_add(sql, " AND cause <> '%s'", partition_cause_name(PARTITION_LOST_START));
+}
+
+struct drawn_samples source_samples(const struct source *source, const char *metric)
+{
+    struct metric_ref ref;
+    struct text columns = {0}, sql = {0};
+    size_t count = 0, room = 0, unended = 0;
+    double *items = NULL;
+    bool known = metric_resolve(metric, &ref, NULL);
+    must(known);
+    text_add(&columns, "\"%s\", %s", ref.metric->name,
+             ref.metric->kind == METRIC_RUN ? "0" : "outcome = 'open'");
+    source_question(source, &ref, text_of(&columns), &sql);
+    sqlite3_stmt *row = store_prepare(source->store, "%s", text_of(&sql));
+    while (store_step(source->store, row)) {
+        bool none = sqlite3_column_type(row, 0) == SQLITE_NULL;
+        unended += none && sqlite3_column_int(row, 1);
+        if (none)
+            continue;
+        items = make_room(items, &room, count + 1, sizeof *items);
+        items[count++] = sqlite3_column_double(row, 0);
+    }
+    sqlite3_finalize(row);
+    text_close(&columns);
+    text_close(&sql);
+    if (count > 0)
+        statistics_sort(items, count);
+    return (struct drawn_samples){items, count, count + unended};
+}

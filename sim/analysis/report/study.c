@@ -1,0 +1,176 @@
+#include "sim/analysis/report/study.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* ---- groups ---- */
+
+static const char *const words[CAUSE_COUNT] = {
+    [CAUSE_START] = "at the start",
+    [CAUSE_CRASH] = "after a crash of the leader",
+    [CAUSE_PAUSE] = "after a pause of the leader",
+    [CAUSE_ISOLATE] = "after the leader was isolated",
+    [CAUSE_PARTITION] = "after a partition",
+    [CAUSE_LINK] = "after a fault of links",
+    [CAUSE_DISK] = "after a fault of the leader's disk",
+    [CAUSE_CLOCK] = "after a clock was changed",
+    [CAUSE_REMOVAL] = "after the leader was removed",
+    [CAUSE_TRANSFER] = "while leadership was handed over",
+    [CAUSE_UNPLANNED] = "although no fault hit the leader",
+    [CAUSE_QUORUM] = "after followers took the leader's quorum away",
+};
+
+static const struct {
+    bool loss;
+    const char *words;
+} of_partitions[PARTITION_CAUSE_COUNT] = {
+    [PARTITION_LOST_START] = {true, "at the start"},
+    [PARTITION_LOST_CRASH] = {true, "after a crash of the leader's broker"},
+    [PARTITION_LOST_PAUSE] = {true, "after a pause of the leader's broker"},
+    [PARTITION_LOST_ISOLATE] = {true, "after the leader was cut off"},
+    [PARTITION_LOST_SESSION] = {true, "after the leader's session ended"},
+    [PARTITION_LOST_SPURIOUS] = {false, "though the leader was healthy"},
+    [PARTITION_LOST_PREFERRED] = {false, "as the preferred replica took over"},
+    [PARTITION_LOST_UNCLEAN] = {false, "as a replica out of sync took over"},
+    [PARTITION_LOST_MANUAL] = {false, "after an election by hand"},
+    [PARTITION_LOST_UNPLANNED] = {true, "after the leader gave up"},
+    [PARTITION_LOST_STOP] = {false, "after the leader's broker was stopped"},
+};
+
+static bool comes_before(const struct group *group, const struct group *other)
+{
+    return group->partitions == other->partitions && group->count > other->count;
+}
+
+static void add_group(struct study *study, const char *kind, const char *cause, struct group group)
+{
+    struct text metric = {0};
+    snprintf(group.name, sizeof group.name, *cause ? "%s[%s]" : "%s", kind, cause);
+    text_add(&metric, "%s.total_ms", group.name);
+    group.what = group.partitions ? "Partitions without a leader" : "Without a leader";
+    group.total = sweep_find(&study->sweep, text_of(&metric));
+    text_close(&metric);
+    group.count = group.total ? group.total->count + group.total->unended : 0;
+    uint32_t at = study->group_count;
+    if (group.count == 0)
+        return;
+    for (; at > 0 && comes_before(&group, &study->groups[at - 1]); at--)
+        study->groups[at] = study->groups[at - 1];
+    study->groups[at] = group;
+    study->group_count++;
+}
+
+/* A sweep without any loss is about the start. */
+static void find_groups(struct study *study)
+{
+    for (enum cause cause = CAUSE_START + 1; cause < CAUSE_COUNT; cause++)
+        add_group(study, "failover", cause_name(cause),
+                  (struct group){.words = words[cause], .loss = true});
+    for (uint32_t i = PARTITION_LOST_START + 1; i < PARTITION_CAUSE_COUNT; i++)
+        add_group(study, "partition", partition_cause_name((enum partition_cause)i),
+                  (struct group){.words = of_partitions[i].words,
+                                 .loss = of_partitions[i].loss,
+                                 .partitions = true});
+    if (study->group_count == 0)
+        add_group(study, "startup", "", (struct group){.words = words[CAUSE_START], .loss = true});
+}
+
+const struct group *study_group(const struct study *study, bool partitions)
+{
+    for (uint32_t i = 0; i < study->group_count; i++)
+        if (study->groups[i].partitions == partitions && study->groups[i].loss)
+            return &study->groups[i];
+    return NULL;
+}
+
+const struct group *study_main_group(const struct study *study)
+{
+    const struct group *group = study_group(study, false);
+    return group ? group : study_group(study, true);
+}
+
+/* The first of the others that the metric says nothing about; NULL: all have it. */
+static const struct source *without(const struct study *study)
+{
+    for (uint32_t i = 0; i < study->other_count; i++) {
+        struct drawn_samples samples = source_samples(&study->others[i], study->compared.text);
+        free(samples.items);
+        if (!samples.count)
+            return &study->others[i];
+    }
+    return NULL;
+}
+
+bool study_compare(struct study *study, struct error *error)
+{
+    const struct group *group = study_main_group(study);
+    char *metric = study->compared.text;
+    if (!group || !study->other_count)
+        return true;
+    snprintf(metric, sizeof study->compared.text, "%s.total_ms", group->name);
+    study->compared_words = group->words;
+    if (!without(study))
+        return true;
+    snprintf(metric, sizeof study->compared.text, "%s.total_ms",
+             group->partitions ? "partition" : "failover");
+    study->compared_words = "all outages";
+    const struct source *none = without(study);
+    return !none || refuse(error, "%s: has no %s to compare with", none->path, metric);
+}
+
+void group_question(const struct study *study, const struct group *group, const char *columns,
+                    struct text *sql)
+{
+    source_question(&study->own, &group->total->ref, columns, sql);
+}
+
+/* ---- the whole ---- */
+
+bool study_read(struct study *study)
+{
+    struct source *own = &study->own;
+    struct sweep_report *report = &study->report;
+    if (!sweep_read(&study->sweep, &own->columns, own->store, &own->range))
+        return false;
+    study->findings = allocate(own->scenario.sweep_expect.count * 4 + 1, sizeof *study->findings);
+    report->sweep = &study->sweep;
+    report->finding_count = sweep_findings(&study->sweep, study->findings);
+    report->findings = study->findings;
+    find_groups(study);
+    return true;
+}
+
+static uint64_t slowest_start(const struct sweep *sweep)
+{
+    sqlite3_stmt *row = store_prepare(sweep->store,
+                                      "SELECT seed FROM episode WHERE seed BETWEEN %" PRIu64
+                                      " AND %" PRIu64 " ORDER BY total_ms DESC, seed LIMIT 1",
+                                      sweep->range.first, sweep->range.last);
+    uint64_t seed =
+        store_step(sweep->store, row) ? (uint64_t)sqlite3_column_int64(row, 0) : sweep->range.first;
+    sqlite3_finalize(row);
+    return seed;
+}
+
+uint64_t study_worst_seed(const struct study *study)
+{
+    const struct sweep *sweep = &study->sweep;
+    const struct failure_group *gravest = NULL;
+    for (size_t i = 0; i < sweep->group_count; i++) {
+        const struct failure_group *group = &sweep->groups[i];
+        if (group->verdict != VERDICT_DIED && (!gravest || group->verdict < gravest->verdict))
+            gravest = group;
+    }
+    if (gravest)
+        return gravest->seed;
+    return sweep->worst_count ? sweep->worst[0].seed : slowest_start(sweep);
+}
+
+void study_close(struct study *study)
+{
+    if (study->sweep.scenario)
+        sweep_close(&study->sweep);
+    free(study->findings);
+}

@@ -1,0 +1,94 @@
+/* What a report is about: the runs of one store, and of others that they are compared with. */
+#ifndef SIM_ANALYSIS_REPORT_STUDY_H
+#define SIM_ANALYSIS_REPORT_STUDY_H
+
+#include "sim/analysis/sweep/page.h"
+#include "sim/show/gnuplot/diagram.h"
+
+/* A store with the plan of its runs. It must not be moved while it is open. */
+struct source {
+    const char *path; /* as it was given */
+    struct text name; /* in keys and tables */
+    struct store_plan plan;
+    struct scenario scenario;
+    struct columns columns;
+    struct store *store;
+    struct seed_range range;
+};
+
+/* Opens what `raftsim sweep --store` made. STORE_OPEN or not, the caller closes it. */
+enum store_end source_open(struct source *source, const char *path, struct error *error);
+/* The same for a scenario that was read into it; the store is made if it is not there. `renew`:
+ * also when it is there, but of another plan or version. */
+enum store_end source_make(struct source *source, const char *path, const struct settings *settings,
+                           bool renew, struct error *error);
+/* False: what was written since could not be saved. */
+bool source_close(struct source *source, struct error *error);
+
+/* A path as a page may show it: an absolute one says more of a machine than its last name. */
+const char *shown_path(const char *path);
+
+/* All samples of a metric, by its full name, ascending; the caller frees `items`. None: it has
+ * nothing to say, or the store failed (store_error). */
+struct drawn_samples source_samples(const struct source *source, const char *metric);
+
+/* Adds "SELECT columns FROM table WHERE .." for the rows that the metric is about. */
+void source_question(const struct source *source, const struct metric_ref *ref, const char *columns,
+                     struct text *sql);
+
+/* Times without a leader that are told of together: "failover[crash]", "partition[crash]". */
+struct group {
+    char name[40];
+    const char *what, *words; /* "Without a leader", "after a crash" */
+    bool partitions;          /* of partitions, not of the cluster */
+    bool loss;                /* else a leader that served was replaced */
+    uint64_t count;           /* of episodes, those that have not ended too */
+    const struct summary *total;
+};
+enum { GROUPS_MAX = CAUSE_COUNT + PARTITION_CAUSE_COUNT };
+
+enum { OTHERS_MAX = 5 };
+
+struct study {
+    struct source own;
+    struct source others[OTHERS_MAX]; /* --with */
+    uint32_t other_count;
+    struct sweep sweep;
+    struct sweep_report report;
+    struct finding *findings;        /* of the report */
+    struct group groups[GROUPS_MAX]; /* of the cluster, then of partitions; the usual ones first */
+    uint32_t group_count;
+    struct short_text compared; /* the metric that `others` are compared by; "": none */
+    const char *compared_words; /* "after a crash" */
+    const char *folder;
+    const char *again; /* "--seeds 1..100 --with b.db": what the command had besides */
+};
+
+/* Reads the sweep of `own`, and finds the groups. False: store_error. */
+bool study_read(struct study *study);
+void study_close(struct study *study);
+
+/* The rows of that group: see source_question. */
+void group_question(const struct study *study, const struct group *group, const char *columns,
+                    struct text *sql);
+/* Where leaders were lost most often, of the cluster or of partitions; NULL: there none was. */
+const struct group *study_group(const struct study *study, bool partitions);
+/* What the study is about: the cluster's, or else that of partitions. */
+const struct group *study_main_group(const struct study *study);
+/* Chooses what the others are compared by: outages of the main group, or all if some store has none
+ * of that cause. False: a store has no outages at all. */
+bool study_compare(struct study *study, struct error *error);
+/* The run that a person looks at first: the least seed of the gravest failure, else the one that
+ * was longest without a leader. */
+uint64_t study_worst_seed(const struct study *study);
+
+/* ---- plan.c ---- */
+
+/* Calls `each` with the plan's settings, as --set takes them: path and value. */
+void plan_settings(const struct scenario *scenario,
+                   void (*each)(void *context, const char *path, const char *value), void *context);
+/* Adds how the second plan differs from the first: "cluster.raft.pre_vote=false, ..". */
+void plan_difference(const struct scenario *first, const struct scenario *second,
+                     struct text *text);
+
+#endif

@@ -1,0 +1,66 @@
+/* Stores of an older raftsim: their tables may lack columns, or name others. What they hold is read
+ * into tables of this version, so that it can be reported; the file itself stays as it is. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/store/parts.h"
+
+/* The columns that a table has both here and there, as SQL. */
+static char *shared_columns(struct store *store, const char *table)
+{
+    struct text list = {0};
+    sqlite3_stmt *row = store_prepare(store,
+                                      "SELECT m.name FROM pragma_table_info('%s', 'main') m JOIN "
+                                      "pragma_table_info('%s', 'part') p "
+                                      "ON m.name = p.name ORDER BY m.cid",
+                                      table, table);
+    while (store_step(store, row))
+        text_add(&list, "%s\"%s\"", list.count ? ", " : "",
+                 (const char *)sqlite3_column_text(row, 0));
+    sqlite3_finalize(row);
+    char *columns = copy_text(text_of(&list));
+    text_close(&list);
+    return columns;
+}
+
+bool store_copy_table(struct store *store, const char *table, const char *where)
+{
+    char *columns = shared_columns(store, table);
+    bool ok = *columns && store_do(store, "INSERT INTO main.%s (%s) SELECT %s FROM part.%s p %s",
+                                   table, columns, columns, table, where);
+    free(columns);
+    return ok;
+}
+
+/* Outages follow from the episodes, which every version has kept; the start is none, unless it
+ * never ended. */
+bool store_fill_outages(struct store *store)
+{
+    return store_do(store,
+                    "CREATE TEMP TABLE outage AS SELECT r.seed, "
+                    "count(e.number) AS n, "
+                    "total(coalesce(e.outage_ms, r.simulated_ms - e.at_ms)) AS total, "
+                    "coalesce(max(coalesce(e.outage_ms, r.simulated_ms - e.at_ms)), 0) AS longest "
+                    "FROM main.run r LEFT JOIN main.episode e ON e.seed = r.seed AND "
+                    "(e.number > 0 OR e.outcome = 'open') "
+                    "WHERE r.\"outage.count\" IS NULL AND r.simulated_ms NOT NULL GROUP BY r.seed;"
+                    "CREATE UNIQUE INDEX temp.outage_seed ON outage (seed);"
+                    "UPDATE main.run SET \"outage.count\" = o.n, \"outage.total_ms\" = o.total, "
+                    "\"outage.longest_ms\" = o.longest FROM temp.outage o WHERE o.seed = run.seed;"
+                    "DROP TABLE temp.outage");
+}
+
+bool store_take_older(struct store *store, const char *path)
+{
+    static const char *const tables[] = {"run", "episode", "partition_episode", "asked"};
+    char *attach = sqlite3_mprintf("ATTACH %Q AS part", path);
+    must(attach != NULL);
+    bool ok = store_do(store, "%s", attach) && store_do(store, "BEGIN");
+    sqlite3_free(attach);
+    for (size_t i = 0; i < countof(tables) && ok; i++)
+        ok = store_copy_table(store, tables[i], "");
+    return ok && store_fill_outages(store) &&
+           store_do(store, "UPDATE main.sweep SET (first_seed, last_seed) = "
+                           "(SELECT first_seed, last_seed FROM part.sweep);"
+                           "COMMIT; DETACH part");
+}

@@ -1,0 +1,116 @@
+/* The baseline beside a scenario, as part of its case. */
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "sim/analysis/baseline/baseline.h"
+#include "sim/analysis/suite/parts.h"
+
+void suite_baseline_open(const struct suite *suite, struct suite_case *one)
+{
+    struct error error;
+    if (suite->quick || !baseline_exists(one->scenario.file))
+        return;
+    one->has_baseline = true;
+    one->baseline = allocate(1, sizeof *one->baseline);
+    one->baseline->now = &one->scenario;
+    one->baseline->settings = suite->settings;
+    if (baseline_check_open(one->baseline, &error)) {
+        runs_prepare(one->baseline->runs);
+        return;
+    }
+    struct text detail = {0};
+    text_add(&detail, "    %s\n", error.text);
+    suite_add_failure(one, SUITE_REFUSED, SUITE_OF_BASELINE, error.text)->detail = detail.data;
+    suite_baseline_close(one);
+}
+
+void suite_baseline_close(struct suite_case *one)
+{
+    if (one->baseline)
+        baseline_check_close(one->baseline);
+    free(one->baseline);
+    one->baseline = NULL;
+}
+
+static void write_command(const struct suite *suite, const struct suite_case *one,
+                          const char *const words[2], FILE *out)
+{
+    struct text text = {0};
+    suite_command(suite, one, words[1], &text);
+    suite_write_command(words[0], text_of(&text), out);
+    text_close(&text);
+}
+
+/* A seed of the baseline, which no sweep need have, broke safety or had no leader. */
+static void write_broken(const struct suite *suite, const struct suite_case *one, FILE *out)
+{
+    const struct runs *runs = one->baseline->runs;
+    uint64_t seed = runs->first;
+    struct text command = {0};
+    while (runs->sides[1].facts[seed - runs->first].verdict != (uint32_t)one->baseline->verdict)
+        seed++;
+    fprintf(out, "    %s at seed %" PRIu64 " of the baseline\n",
+            suite_kind_name(suite_kind_of(one->baseline->verdict)), seed);
+    suite_command(suite, one, "run", &command);
+    text_add(&command, " --seed %" PRIu64, seed);
+    suite_write_command("again", text_of(&command), out);
+    text_close(&command);
+}
+
+static char *words_for(const struct suite *suite, const struct suite_case *one)
+{
+    enum verdict verdict = one->baseline->verdict;
+    char *words = NULL;
+    size_t size = 0;
+    FILE *out = open_memstream(&words, &size);
+    must(out != NULL);
+    if (verdict == VERDICT_SAFETY || verdict == VERDICT_LIVENESS) {
+        write_broken(suite, one, out);
+    } else {
+        if (one->baseline->why)
+            fprintf(out, "    %s\n", one->baseline->why);
+        baseline_write_changes(one->baseline, out);
+        write_command(suite, one, (const char *const[]){"again", "baseline check"}, out);
+        write_command(suite, one, (const char *const[]){"accept", "baseline save"}, out);
+    }
+    bool written = fclose(out) == 0;
+    must(written);
+    return words;
+}
+
+/* What it is about in a word: why it is undecided, or what became worse first. */
+static void add_key(const struct baseline_check *check, struct text *key)
+{
+    const struct judgement *judgement = &check->judgement;
+    if (check->why)
+        text_add(key, "%s", check->why);
+    for (uint32_t i = 0; check->verdict == VERDICT_EXPECTATION && !key->count; i++)
+        if (judgement->alarms[i].worse)
+            text_add(key, "%s%s%s", judgement->alarms[i].metric,
+                     judgement->alarms[i].statistic ? " " : "",
+                     judgement->alarms[i].statistic ? judgement->alarms[i].statistic : "");
+}
+
+void suite_baseline_finish(const struct suite *suite, struct suite_case *one)
+{
+    struct baseline_check *check = one->baseline;
+    if (!check)
+        return;
+    /* A worker that died has left a failure already. */
+    if (check->runs->done == check->runs->last - check->runs->first + 1)
+        baseline_check_judge(check, BASELINE_TOLERANCE);
+    else
+        check->verdict = VERDICT_PASS;
+    if (check->verdict != VERDICT_PASS) {
+        struct text key = {0};
+        enum suite_kind kind =
+            check->verdict == VERDICT_EXPECTATION ? SUITE_WORSE : suite_kind_of(check->verdict);
+        add_key(check, &key);
+        struct suite_failure *failure =
+            suite_add_failure(one, kind, SUITE_OF_BASELINE, text_of(&key));
+        failure->detail = words_for(suite, one);
+        failure->runs = check->judgement.pairs;
+        text_close(&key);
+    }
+    suite_baseline_close(one);
+}

@@ -1,0 +1,164 @@
+#include "sim/analysis/suite/junit.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/base/text.h"
+
+/* ---- XML ---- */
+
+static const char *entity_of(char special)
+{
+    return special == '&' ? "&amp;" : special == '<' ? "&lt;" : special == '>' ? "&gt;" : "&quot;";
+}
+
+/* A text between quotes or tags. */
+static void add_escaped(struct text *text, const char *words)
+{
+    struct text safe = {0};
+    text_escape_lines(&safe, words);
+    for (const char *at = text_of(&safe); *at; at++)
+        if (strchr("&<>\"", *at))
+            text_add(text, "%s", entity_of(*at));
+        else
+            text_bytes(text, at, 1);
+    text_close(&safe);
+}
+
+/* An attribute has one line: a parser would make blanks of its ends itself. */
+static void add_attribute(struct text *text, const char *name, const char *value)
+{
+    text_add(text, " %s=\"", name);
+    struct text line = {0};
+    for (; *value; value++)
+        text_bytes(&line, strchr("\t\n\r", *value) ? " " : value, 1);
+    add_escaped(text, text_of(&line));
+    text_add(text, "\"");
+    text_close(&line);
+}
+
+static void add_count(struct text *text, const char *name, uint32_t count)
+{
+    text_add(text, " %s=\"%u\"", name, count);
+}
+
+static void add_time(struct text *text, double seconds)
+{
+    text_add(text, " time=\"%.3f\"", seconds);
+}
+
+/* ---- cases ---- */
+
+static const char *element_of(enum suite_kind kind)
+{
+#define X(id, name, status, junit) junit,
+    static const char *const elements[] = {SUITE_KINDS(X)};
+#undef X
+    return elements[kind];
+}
+
+static uint32_t count_of(const struct suite *suite, const char *element)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < suite->count; i++) {
+        const char *own = element_of(suite->cases[i].kind);
+        count += own && strcmp(own, element) == 0;
+    }
+    return count;
+}
+
+/* Folders as packages: "scenarios.incidents" of scenarios/incidents/acks-1.json. */
+static void add_class(struct text *text, const char *file)
+{
+    struct text name = {0};
+    const char *end = strrchr(file, '/');
+    while (*file == '.' || *file == '/')
+        file++;
+    for (; end && file < end; file++)
+        text_bytes(&name, *file == '/' ? "." : file, 1);
+    add_attribute(text, "classname", name.count ? text_of(&name) : "scenarios");
+    text_close(&name);
+}
+
+/* One line: "safety broken, seed 7". */
+static void add_message(struct text *text, const struct suite_case *one)
+{
+    struct text line = {0};
+    text_add(&line, "%s", suite_kind_name(one->kind));
+    if (one->refusal) {
+        text_add(&line, ": %s", one->refusal);
+    } else if (one->kind != SUITE_NOT_RUN) {
+        text_add(&line, "%s%s, ", *suite_key(one) ? ": " : "", suite_key(one));
+        suite_seeds(one, &line);
+    }
+    add_attribute(text, "message", text_of(&line));
+    text_close(&line);
+}
+
+static void add_outcome(struct text *text, const struct suite_case *one)
+{
+    const char *element = element_of(one->kind);
+    struct text detail = {0};
+    text_add(text, "      <%s", element);
+    add_message(text, one);
+    if (one->kind == SUITE_NOT_RUN) {
+        text_add(text, "/>\n");
+        return;
+    }
+    add_attribute(text, "type", suite_kind_name(one->kind));
+    text_add(text, ">\n");
+    suite_detail(one, &detail);
+    add_escaped(text, text_of(&detail));
+    text_add(text, "</%s>\n", element);
+    text_close(&detail);
+}
+
+static void add_case(struct text *text, const struct suite_case *one)
+{
+    text_add(text, "    <testcase");
+    add_class(text, one->scenario.file);
+    add_attribute(text, "name", suite_name(one));
+    add_attribute(text, "file", one->scenario.file);
+    add_count(text, "line", suite_line(one));
+    add_time(text, (double)one->work_ns / (double)NS_PER_S);
+    if (!element_of(one->kind)) {
+        text_add(text, "/>\n");
+        return;
+    }
+    text_add(text, ">\n");
+    add_outcome(text, one);
+    text_add(text, "    </testcase>\n");
+}
+
+static void add_property(struct text *text, const char *name, const char *value)
+{
+    text_add(text, "      <property");
+    add_attribute(text, "name", name);
+    add_attribute(text, "value", value);
+    text_add(text, "/>\n");
+}
+
+void junit_write(const struct junit *junit, FILE *out)
+{
+    const struct suite *suite = junit->suite;
+    struct text text = {0};
+    text_add(&text, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n"
+                    "  <testsuite id=\"0\" package=\"raftsim\" name=\"raftsim\""
+                    " hostname=\"localhost\"");
+    add_attribute(&text, "timestamp", junit->timestamp);
+    add_count(&text, "tests", suite->count);
+    add_count(&text, "failures", count_of(suite, "failure"));
+    add_count(&text, "errors", count_of(suite, "error"));
+    add_count(&text, "skipped", count_of(suite, "skipped"));
+    add_time(&text, junit->elapsed_s);
+    text_add(&text, ">\n    <properties>\n");
+    add_property(&text, "raftsim", RAFTSIM_VERSION);
+    for (uint32_t i = 0; i < suite->settings->count; i++)
+        add_property(&text, "set", suite->settings->items[i]);
+    text_add(&text, "    </properties>\n");
+    for (uint32_t i = 0; i < suite->count; i++)
+        add_case(&text, &suite->cases[i]);
+    text_add(&text, "    <system-out/>\n    <system-err/>\n  </testsuite>\n</testsuites>\n");
+    fputs(text_of(&text), out);
+    text_close(&text);
+}

@@ -1,0 +1,298 @@
+#include "sim/analysis/suite/suite.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/baseline/baseline.h"
+#include "sim/analysis/suite/parts.h"
+
+/* A suite that is being run. */
+struct running {
+    struct suite *suite;
+    const struct suite_plan *plan;
+};
+
+const char *suite_kind_name(enum suite_kind kind)
+{
+#define X(id, name, status, junit) name,
+    static const char *const names[] = {SUITE_KINDS(X)};
+#undef X
+    return names[kind];
+}
+
+int suite_kind_status(enum suite_kind kind)
+{
+#define X(id, name, status, junit) status,
+    static const int statuses[] = {SUITE_KINDS(X)};
+#undef X
+    return statuses[kind];
+}
+
+/* Cases without jobs (refused) begin where the next one does. */
+uint32_t suite_case_of(const struct suite *suite, uint64_t job)
+{
+    uint32_t low = 0, high = suite->count;
+    while (high - low > 1) {
+        uint32_t middle = low + (high - low) / 2;
+        if (suite->cases[middle].first_job <= job)
+            low = middle;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+uint64_t suite_baseline_job(const struct suite_case *one)
+{
+    return one->first_job + 1 + one->seeds;
+}
+
+uint64_t suite_seed_of(const struct suite_case *one, uint64_t job)
+{
+    if (job >= suite_baseline_job(one))
+        return one->baseline->baseline.first + (job - suite_baseline_job(one));
+    uint64_t first = one->scenario.seeds_given ? one->scenario.sweep_first : 1;
+    return job == one->first_job ? one->scenario.seed : first + (job - one->first_job - 1);
+}
+
+/* ---- what comes back ---- */
+
+struct suite_failure *suite_add_failure(struct suite_case *one, enum suite_kind kind,
+                                        enum suite_source source, const char *key)
+{
+    one->failures =
+        make_room(one->failures, &one->failure_room, one->failure_count + 1, sizeof *one->failures);
+    struct suite_failure *failure = &one->failures[one->failure_count++];
+    *failure = (struct suite_failure){
+        .kind = kind, .source = source, .key = copy_text(key), .seed = UINT64_MAX};
+    return failure;
+}
+
+static struct suite_failure *failure_like(struct suite_case *one, enum suite_kind kind,
+                                          const char *key)
+{
+    for (uint32_t i = 0; i < one->failure_count; i++)
+        if (one->failures[i].source == SUITE_OF_RUNS && one->failures[i].kind == kind &&
+            strcmp(one->failures[i].key, key) == 0)
+            return &one->failures[i];
+    return suite_add_failure(one, kind, SUITE_OF_RUNS, key);
+}
+
+/* The own seed is the one that is shown; else the least. */
+static void add_run(struct suite_failure *failure, uint64_t seed, bool own, const char *detail)
+{
+    failure->runs += !own;
+    if (!own && (failure->own || seed > failure->seed))
+        return;
+    failure->own = own;
+    failure->seed = seed;
+    if (!detail)
+        return;
+    free(failure->detail);
+    failure->detail = copy_text(detail);
+}
+
+static int graver_first(const void *a, const void *b)
+{
+    const struct suite_failure *x = a, *y = b;
+    if (x->kind != y->kind)
+        return x->kind < y->kind ? -1 : 1;
+    if (x->source != y->source)
+        return x->source < y->source ? -1 : 1;
+    if (x->own != y->own)
+        return x->own ? -1 : 1;
+    if (x->seed != y->seed)
+        return x->seed < y->seed ? -1 : 1;
+    return strcmp(x->key, y->key);
+}
+
+static void finish(struct running *running, struct suite_case *one)
+{
+    if (!suite_sweep_finish(running->suite, one))
+        return;
+    suite_baseline_finish(running->suite, one);
+    if (one->failure_count > 1)
+        qsort(one->failures, one->failure_count, sizeof *one->failures, graver_first);
+    one->kind = one->failure_count > 0 ? one->failures[0].kind : SUITE_PASSED;
+    one->over = true;
+}
+
+static void show_next(struct running *running)
+{
+    struct suite *suite = running->suite;
+    while (suite->shown < suite->count && suite->cases[suite->shown].over)
+        running->plan->show(running->plan->context, suite, suite->shown++);
+}
+
+static void count_run(struct running *running, struct suite_case *one)
+{
+    running->suite->ended++;
+    if (++one->ended < one->jobs)
+        return;
+    finish(running, one);
+    show_next(running);
+}
+
+static void take(void *context, uint64_t job, const struct bytes *result)
+{
+    struct running *running = context;
+    struct suite_case *one = &running->suite->cases[suite_case_of(running->suite, job)];
+    struct suite_result head;
+    must(result->size >= sizeof head);
+    memcpy(&head, result->data, sizeof head);
+    size_t at = sizeof head;
+    const char *key = (const char *)result->data + at;
+    at += head.key_size;
+    const char *detail = head.detail_size ? (const char *)result->data + at : NULL;
+    at += head.detail_size;
+    if (head.outages_size)
+        one->outages = copy_text((const char *)result->data + at);
+    at += head.outages_size;
+    must(at <= result->size);
+    one->work_ns += head.work_ns;
+    struct bytes rest = {.data = result->data + at, .size = result->size - at};
+    if (head.kind != SUITE_PASSED) {
+        struct suite_failure *failure = failure_like(one, head.kind, key);
+        failure->line = head.line;
+        add_run(failure, suite_seed_of(one, job), head.own, detail);
+    }
+    if (job >= suite_baseline_job(one))
+        runs_take(one->baseline->runs, job - suite_baseline_job(one), &rest);
+    else if (!head.own)
+        suite_sweep_add(running->suite, one, &rest);
+    count_run(running, one);
+}
+
+/* A worker ended at this run, and with it nothing else. */
+static void lost(void *context, uint64_t job, const char *why)
+{
+    struct running *running = context;
+    struct suite_case *one = &running->suite->cases[suite_case_of(running->suite, job)];
+    uint64_t seed = suite_seed_of(one, job);
+    char *detail = suite_words_of_death(running->suite, one, seed, why);
+    add_run(failure_like(one, SUITE_FAULT, why), seed, job == one->first_job, detail);
+    free(detail);
+    count_run(running, one);
+}
+
+static void *open_worker(void *context)
+{
+    (void)context;
+    return suite_worker_open();
+}
+
+static void work(void *context, void *worker, uint64_t job, struct bytes *result)
+{
+    const struct running *running = context;
+    suite_work(running->suite, worker, job, result);
+}
+
+/* Scenarios differ, runs of one do not. */
+static bool is_apart(void *context, uint64_t job)
+{
+    const struct running *running = context;
+    return running->suite->cases[suite_case_of(running->suite, job)].first_job == job;
+}
+
+static enum workers_stop tick(void *context)
+{
+    const struct running *running = context;
+    bool goes_on = !running->suite->store_error[0] &&
+                   running->plan->tick(running->plan->context, running->suite);
+    return goes_on ? WORKERS_GO_ON : WORKERS_ENOUGH;
+}
+
+static void close_sweep(struct suite_case *one)
+{
+    struct error error;
+    if (one->store)
+        store_close(one->store, &error);
+    one->store = NULL;
+    columns_close(&one->columns);
+}
+
+/* Numbers the jobs. The cases no longer move, so that others may point to their scenarios. */
+static void prepare(struct suite *suite)
+{
+    for (uint32_t i = 0; i < suite->count; i++) {
+        struct suite_case *one = &suite->cases[i];
+        one->first_job = suite->jobs;
+        if (one->refusal)
+            continue;
+        if (one->seeds > 0)
+            columns_open(&one->columns, &one->scenario);
+        suite_baseline_open(suite, one);
+        one->jobs = 1 + one->seeds;
+        if (one->baseline)
+            one->jobs += one->baseline->baseline.last - one->baseline->baseline.first + 1;
+        suite->jobs += one->jobs;
+    }
+}
+
+/* After an interrupt, finished cases are shown, also after unfinished ones. */
+void suite_run(struct suite *suite, const struct suite_plan *plan)
+{
+    struct running running = {suite, plan};
+    prepare(suite);
+    show_next(&running);
+    if (suite->jobs > 0)
+        workers_run(&(struct workers){.count = plan->workers,
+                                      .jobs = suite->jobs,
+                                      .context = &running,
+                                      .open = open_worker,
+                                      .work = work,
+                                      .apart = is_apart,
+                                      .take = take,
+                                      .lost = lost,
+                                      .tick = tick});
+    for (; suite->shown < suite->count; suite->shown++)
+        if (suite->cases[suite->shown].over)
+            plan->show(plan->context, suite, suite->shown);
+    for (uint32_t i = 0; i < suite->count; i++)
+        if (suite->cases[i].seeds > 0)
+            close_sweep(&suite->cases[i]);
+}
+
+static void close_case(struct suite_case *one)
+{
+    for (uint32_t i = 0; i < one->failure_count; i++) {
+        free(one->failures[i].key);
+        free(one->failures[i].detail);
+    }
+    free(one->failures);
+    free(one->refusal);
+    free(one->outages);
+    suite_baseline_close(one);
+    scenario_close(&one->scenario);
+}
+
+void suite_close(struct suite *suite)
+{
+    for (uint32_t i = 0; i < suite->count; i++)
+        close_case(&suite->cases[i]);
+    free(suite->cases);
+}
+
+/* ---- what came of all ---- */
+
+uint32_t suite_count(const struct suite *suite, enum suite_kind kind)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < suite->count; i++)
+        count += suite->cases[i].kind == kind;
+    return count;
+}
+
+uint32_t suite_failed(const struct suite *suite)
+{
+    return suite->count - suite_count(suite, SUITE_PASSED) - suite_count(suite, SUITE_NOT_RUN);
+}
+
+enum suite_kind suite_gravest(const struct suite *suite)
+{
+    for (enum suite_kind kind = 0; kind < SUITE_PASSED; kind++)
+        if (suite_count(suite, kind) > 0)
+            return kind;
+    return SUITE_PASSED;
+}

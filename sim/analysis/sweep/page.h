@@ -1,0 +1,77 @@
+/* What a sweep has to say: to a person at 80 columns, to a program as JSON. */
+#ifndef SIM_ANALYSIS_SWEEP_PAGE_H
+#define SIM_ANALYSIS_SWEEP_PAGE_H
+
+#include <cjson/cJSON.h>
+#include <stdio.h>
+
+#include "sim/analysis/sweep/sweep.h"
+
+struct sweep_report {
+    const struct sweep *sweep;
+    const struct finding *findings;
+    uint32_t finding_count;
+    const char *program, *file; /* as commands that are printed name them */
+    const struct settings *settings;
+    double elapsed_s;
+    uint64_t made;     /* runs made in that time; the others were there */
+    const char *ended; /* why some runs were not made: "interrupted"; or NULL */
+};
+
+/* "raftsim-sweep/1". The caller owns it. */
+cJSON *sweep_tree(const struct sweep_report *report);
+/* "PROGRAM COMMAND FILE --set ..": a seed or more may follow. */
+void sweep_command(const struct sweep_report *report, const char *command, struct text *text);
+
+/* "300 of 1,000 runs" if the store lacks some of the seeds that were asked for; or "". */
+void sweep_incomplete_text(const struct sweep *sweep, struct text *text);
+/* "3095 ms, 2 terms" or "at least 25000 ms". */
+void sweep_worst_text(const struct worst *worst, struct text *text);
+/* Terms of all runs that elected nobody, for that reason. */
+uint64_t sweep_failed_terms(const struct sweep *sweep, enum failure failure);
+/* Elections that nothing called for, as a rate with its interval. */
+void sweep_unplanned(const struct sweep *sweep, struct text *text);
+
+/* Reads the store and prints what it says, as text or JSON. Returns the exit status; -1: the store
+ * failed, as closing it says. */
+struct sweep_output {
+    const struct columns *columns;
+    struct store *store;
+    struct seed_range range;
+    struct sweep_report report; /* sweep and findings are filled in */
+    bool json;
+    uint64_t runs; /* result: how many it is about */
+};
+int sweep_print(struct sweep_output *output);
+
+/* ---- tables.c: parts of the page ---- */
+
+/* A table for each group of episodes that occurred. */
+void sweep_tables(const struct sweep_report *report, FILE *out);
+/* The summary of a phase ("detect_ms") of a group of episodes; NULL: there is none. */
+const struct summary *sweep_phase(const struct sweep *sweep, const char *group, const char *phase);
+/* A quantile as it is shown: p99.9 only where the samples bound it. */
+struct value sweep_quantile(const struct summary *summary, size_t which);
+/* "1,083", "6.4": three digits and no more than one decimal. */
+struct short_text sweep_number(double number);
+/* The same of a rate, in groups of digits: it may be of any size. */
+struct short_text sweep_rate(double number);
+
+/* What operators of partitions watch, one value a run: the summary of a row with its words, or NULL
+ * if it was 0 in all runs. */
+enum { WATCHED_COUNT = 7 };
+const struct summary *sweep_watched(const struct sweep *sweep, size_t row, const char **words);
+
+/* All outages of all runs; a run in which no leader ever worked is one that has not ended. */
+struct outages {
+    bool known; /* else the store is of a version that did not keep them */
+    uint64_t count, open;
+    struct value median, p99, longest; /* in ms; not known: above what has ended */
+    double share;                      /* of the simulated time */
+};
+struct outages sweep_outages(const struct sweep *sweep);
+/* "1,204: median 1.31 s, .." */
+void sweep_outages_text(const struct sweep *sweep, struct text *text);
+void sweep_outages_tree(const struct sweep *sweep, cJSON *object);
+
+#endif

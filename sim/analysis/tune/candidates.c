@@ -1,0 +1,232 @@
+/* Which timers are tried, and how they are written as options. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/tune/silence.h"
+#include "sim/analysis/tune/tune.h"
+#include "sim/base/quantity.h"
+#include "sim/scenario/bind.h"
+#include "sim/scenario/system_settings.h"
+
+/* Least timeouts are tried from some answers' length to some answers', stalls' and present
+ * timeouts' length. */
+enum { ANSWERS_LEAST = 1, ANSWERS_MOST = 20, STALLS = 4, PRESENTS = 2 };
+/* Heartbeats within the least timeout, where no more are lost than usual. */
+enum { BEATS_LEAST = 5, BEATS_MOST = 10 };
+/* Fewer ticks to draw from would let timeouts run out together. */
+enum { TICKS_LEAST = 10 };
+enum { DOUBLINGS_MAX = 3 };
+/* Of times that a person is to copy. */
+enum { DIGITS = 4, TICK_DIGITS = 2 };
+
+static uint64_t most(uint64_t a, uint64_t b)
+{
+    return a > b ? a : b;
+}
+
+/* ---- how fast the plan's cluster is ---- */
+
+uint64_t answer_ns(const struct scenario *scenario)
+{
+    const struct raft_set *voters = &scenario->members.voters;
+    uint64_t longest = 0;
+    for (uint32_t id = 0; (id = raft_set_next(voters, id));)
+        longest = most(longest, quorum_trip_ns(scenario, voters, id));
+    return longest + distribution_median(&scenario->fsync);
+}
+
+/* For how long a write may hold its node; one in a thousand takes longer. */
+static uint64_t slow_write_ns(const struct scenario *scenario)
+{
+    return sync_blocks_of(scenario, &scenario->nodes[1].host) != SYNC_BLOCKS_WRITES
+               ? distribution_sample(&scenario->fsync, UINT64_MAX / 1000 * 999)
+               : 0;
+}
+
+uint64_t stall_ns(const struct scenario *scenario, double a_day)
+{
+    uint64_t longest = 0;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct item *item = &scenario->items[i];
+        bool stalls = strcmp(item->action->name, "pause") == 0 ||
+                      strcmp(item->action->name, "disk-stall") == 0;
+        double turns_a_day = 86400e9 / ((double)distribution_median(&item->every) + 1);
+        if (item->chaos && stalls && item->for_given && turns_a_day > a_day &&
+            distribution_high(&item->length) > longest)
+            longest = distribution_high(&item->length);
+    }
+    return longest;
+}
+
+/* ---- timers ---- */
+
+static uint64_t scale(uint64_t number, uint64_t by, uint64_t of)
+{
+    return (uint64_t)((double)number * (double)by / (double)of + 0.5);
+}
+
+static uint64_t scale_ns(uint64_t ns, uint64_t by, uint64_t of)
+{
+    return ns ? round_near(scale(ns, by, of), DIGITS) : 0;
+}
+
+/* Heartbeats keep their number of ticks; the tick is what changes. */
+static void set_ticks(struct raft_options *timers, uint64_t timeout_ns, uint64_t times)
+{
+    const struct raft_options was = *timers;
+    uint64_t ticks = BEATS_LEAST * was.heartbeat;
+    ticks = ticks < TICKS_LEAST ? TICKS_LEAST : ticks;
+    ticks = times * (ticks < was.election_base ? was.election_base : ticks);
+    timers->tick_ns = round_near(timeout_ns / ticks, TICK_DIGITS);
+    timers->election_base = ticks;
+    timers->election_min = scale(was.election_min, ticks, was.election_base);
+    timers->election_max = scale(was.election_max + 1, ticks, was.election_base) - 1;
+    timers->candidate_min = scale(was.candidate_min, ticks, was.election_base);
+    timers->candidate_max = scale(was.candidate_max, ticks, was.election_base);
+    timers->quorum_timeout = scale(was.quorum_timeout, ticks, was.election_base);
+}
+
+static void set_range(struct raft_options *timers, uint64_t timeout_ns, uint64_t times)
+{
+    const struct raft_options was = *timers;
+    uint64_t beats = was.election_min / was.heartbeat;
+    beats = beats < BEATS_LEAST ? BEATS_LEAST : beats > BEATS_MOST ? BEATS_MOST : beats;
+    timers->election_base = timers->election_min = timeout_ns;
+    timers->election_max = scale_ns(was.election_max, timeout_ns, was.election_min);
+    timers->candidate_min = scale_ns(was.candidate_min, timeout_ns, was.election_min);
+    timers->candidate_max = scale_ns(was.candidate_max, timeout_ns, was.election_min);
+    timers->quorum_timeout = scale_ns(was.quorum_timeout, timeout_ns, was.election_min);
+    timers->heartbeat = round_near(timeout_ns / (beats * times), DIGITS);
+}
+
+static struct raft_options with_timeout(const struct scenario *scenario,
+                                        const struct raft_options *options, uint64_t timeout_ns,
+                                        uint64_t times)
+{
+    struct raft_options timers = *options;
+    if (timers.tick_ns)
+        set_ticks(&timers, timeout_ns, times);
+    else
+        set_range(&timers, timeout_ns, times);
+    if (!system_lease_follows(scenario->preset, options))
+        timers.quorum_timeout =
+            scale(options->quorum_timeout, timer_unit_ns(options), timer_unit_ns(&timers));
+    return timers;
+}
+
+/* Timers that the users of the preset's system can set, as near to the timeout as they come. False:
+ * none. */
+static bool set_timeout(const struct scenario *scenario, const struct raft_options *options,
+                        uint64_t timeout_ns, uint64_t times, struct raft_options *timers)
+{
+    const char *preset = scenario->preset;
+    *timers = with_timeout(scenario, options, timeout_ns, times);
+    if (system_is_free(preset) || (timers->tick_ns && system_can_set(preset, options, timers)))
+        return true;
+    uint64_t heartbeat = timers->heartbeat;
+    *timers = *options;
+    if (!system_scale_elections(preset, timers, timeout_ns, least_timeout_ns(options)))
+        return false;
+    if (!timers->tick_ns)
+        system_set_heartbeat(preset, timers, heartbeat);
+    return timers->heartbeat * 2 <= timers->election_min &&
+           (!timers->quorum_timeout || timers->heartbeat < timers->quorum_timeout);
+}
+
+/* Heartbeats come often enough for the lost ones, where that helps. */
+static bool find_timers(const struct scenario *scenario, const struct raft_options *options,
+                        uint64_t timeout_ns, const struct demands *demands,
+                        struct raft_options *timers)
+{
+    for (uint64_t times = 1; times <= 1u << DOUBLINGS_MAX; times *= 2)
+        if (set_timeout(scenario, options, timeout_ns, times, timers) &&
+            unplanned_calculated(scenario, timers) <= demands->a_day)
+            return true;
+    return set_timeout(scenario, options, timeout_ns, 1, timers);
+}
+
+/* Timeouts drawn from a narrow range run out together. A plan's own is widened to twice the least;
+ * one that a system has built in stays. */
+static void widen(const struct scenario *scenario, struct raft_options *options)
+{
+    const struct preset *preset = scenario->preset ? preset_find(scenario->preset) : NULL;
+    if (options->tick_ns || options->candidate_max ||
+        options->election_max >= options->election_min + options->election_min / 2)
+        return;
+    if (preset) {
+        const struct raft_options was = preset_options(preset).raft;
+        if (was.election_max * options->election_min == options->election_max * was.election_min)
+            return;
+    }
+    options->election_max = 2 * options->election_min;
+}
+
+/* The next of 10, 15, 20, 30, 40, 50, 70, 100 .. after `ns`. */
+static uint64_t next_round(uint64_t ns)
+{
+    static const uint64_t steps[] = {10, 15, 20, 30, 40, 50, 70, 100};
+    uint64_t unit = 1;
+    while (steps[countof(steps) - 1] * unit <= ns)
+        unit *= 10;
+    size_t i = 0;
+    while (steps[i] * unit <= ns)
+        i++;
+    return steps[i] * unit;
+}
+
+static bool same_timers(const struct raft_options *a, const struct raft_options *b)
+{
+    return a->tick_ns == b->tick_ns && a->election_base == b->election_base &&
+           a->election_min == b->election_min && a->election_max == b->election_max &&
+           a->heartbeat == b->heartbeat;
+}
+
+uint32_t candidates_list(const struct scenario *scenario, const struct demands *demands,
+                         struct candidate candidates[CANDIDATES_MAX])
+{
+    struct raft_options present = scenario->nodes[1].options;
+    struct raft_options shape = present;
+    uint64_t answer = answer_ns(scenario), now_ns = least_timeout_ns(&present);
+    uint64_t stall = most(demands->stall_ns, slow_write_ns(scenario)) + slow_message_ns(scenario);
+    uint64_t end_ns = most(most(answer * ANSWERS_MOST, now_ns * PRESENTS), stall * STALLS);
+    uint64_t from_ns = answer * ANSWERS_LEAST;
+    uint32_t count = 0;
+    bool placed = false;
+    widen(scenario, &shape);
+    for (uint64_t ns = next_round(most(from_ns, NS_PER_MS));
+         count + 2 < CANDIDATES_MAX && ns <= end_ns; ns = next_round(ns)) {
+        if (!placed && now_ns <= ns) {
+            candidates[count++] = (struct candidate){.timers = present, .present = true};
+            placed = true;
+        }
+        struct raft_options timers;
+        if (find_timers(scenario, &shape, ns, demands, &timers) &&
+            !same_timers(&timers, &present) &&
+            (!count || !same_timers(&timers, &candidates[count - 1].timers)))
+            candidates[count++] = (struct candidate){.timers = timers};
+    }
+    if (!placed)
+        candidates[count++] = (struct candidate){.timers = present, .present = true};
+    return count;
+}
+
+/* ---- as flags ---- */
+
+void add_timer_flags(struct text *text, const struct raft_options *timers)
+{
+    struct option_text options[TIMER_OPTIONS_MAX];
+    uint32_t count = timer_options(timers, options);
+    for (uint32_t i = 0; i < count; i++) {
+        struct text setting = {0};
+        const char *value = options[i].value.text;
+        size_t size = strlen(value);
+        bool quoted = *value == '"';
+        text_add(&setting, "cluster.raft.%s=%.*s", options[i].key, (int)(size - 2 * quoted),
+                 value + quoted);
+        text_add(text, " --set ");
+        text_shell(text, text_of(&setting));
+        text_close(&setting);
+    }
+}

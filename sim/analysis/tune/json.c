@@ -1,0 +1,122 @@
+#include <inttypes.h>
+#include <math.h>
+#include <string.h>
+
+#include "sim/analysis/tune/report.h"
+#include "sim/scenario/system_settings.h"
+#include "sim/show/json/tree.h"
+
+static void add_bounds(cJSON *object, struct confidence bounds)
+{
+    tree_add_number(object, "low", bounds.low);
+    tree_add_number(object, "high", bounds.high);
+}
+
+static void add_estimate(cJSON *object, const char *name, const struct estimate *estimate)
+{
+    cJSON *one = cJSON_AddObjectToObject(object, name);
+    tree_add_value(one, "at", estimate->at);
+    tree_add_value(one, "low", (struct value){estimate->bounded, estimate->low});
+    tree_add_value(one, "high",
+                   (struct value){estimate->bounded && isfinite(estimate->high), estimate->high});
+}
+
+/* Options as a scenario's "raft" takes them. */
+static void add_options(cJSON *object, const struct raft_options *timers)
+{
+    struct option_text options[TIMER_OPTIONS_MAX];
+    uint32_t count = timer_options(timers, options);
+    cJSON *raft = cJSON_AddObjectToObject(object, "raft");
+    for (uint32_t i = 0; i < count; i++)
+        cJSON_AddItemToObject(raft, options[i].key, cJSON_Parse(options[i].value.text));
+}
+
+static cJSON *tree_of_candidate(const struct tune *tune, const struct candidate *candidate)
+{
+    cJSON *object = cJSON_CreateObject();
+    const struct raft_options *timers = &candidate->timers;
+    double days = candidate->days;
+    add_options(object, timers);
+    tree_add_ms(object, "timeout_ms", timers->election_min * timer_unit_ns(timers));
+    tree_add_ms(object, "timeout_max_ms", timers->election_max * timer_unit_ns(timers));
+    tree_add_ms(object, "heartbeat_ms", timers->heartbeat * timer_unit_ns(timers));
+    cJSON_AddBoolToObject(object, "present", candidate->present);
+    cJSON_AddBoolToObject(object, "recommended", candidate == &tune->candidates[tune->chosen]);
+    cJSON_AddStringToObject(object, "flaw", flaw_name(candidate->flaw));
+    cJSON_AddBoolToObject(object, "dominated", candidate->dominated);
+    cJSON *failover = cJSON_AddObjectToObject(object, "failover_ms");
+    tree_add_count(failover, "count", candidate->crashes);
+    tree_add_count(failover, "unended", candidate->unended);
+    add_estimate(failover, "p50", &candidate->p50);
+    add_estimate(failover, "p99", &candidate->p99);
+    cJSON *split = cJSON_AddObjectToObject(object, "split_votes");
+    tree_add_count(split, "count", candidate->split);
+    tree_add_number(split, "share", (double)candidate->split / (double)candidate->crashes);
+    add_bounds(split, rate_interval(candidate->split, candidate->crashes));
+    cJSON *unplanned = cJSON_AddObjectToObject(object, "unplanned");
+    struct confidence bounds = count_interval(candidate->unplanned);
+    tree_add_count(unplanned, "count", candidate->unplanned);
+    tree_add_number(unplanned, "days", days);
+    tree_add_number(unplanned, "a_day", (double)candidate->unplanned / days);
+    add_bounds(unplanned, (struct confidence){bounds.low / days, bounds.high / days});
+    tree_add_number(unplanned, "calculated_a_day", candidate->calculated);
+    tree_add_ms(object, "stall_outlasted_ms", candidate->patience_ns);
+    return object;
+}
+
+static void add_words(cJSON *object, const char *name, struct text *words)
+{
+    cJSON_AddStringToObject(object, name, text_of(words));
+    text_clear(words);
+}
+
+static void add_recommended(cJSON *object, const struct tune *tune)
+{
+    const struct candidate *chosen = &tune->candidates[tune->chosen];
+    cJSON *one = cJSON_AddObjectToObject(object, "recommended");
+    struct text text = {0};
+    add_options(one, &chosen->timers);
+    add_timer_flags(&text, &chosen->timers);
+    cJSON_AddStringToObject(one, "flags", text.count ? text_of(&text) + 1 : "");
+    text_clear(&text);
+    system_add_settings(tune->scenario->preset, NULL, &chosen->timers, &text);
+    tree_add_text(one, "own_names", text.count ? text_of(&text) : NULL);
+    text_close(&text);
+}
+
+cJSON *tune_tree(const struct tune_report *report)
+{
+    const struct tune *tune = report->tune;
+    const struct candidate *chosen = &tune->candidates[tune->chosen];
+    struct text text = {0};
+    cJSON *object = cJSON_CreateObject();
+    cJSON_AddStringToObject(object, "schema", "raftsim-tune/1");
+    cJSON_AddStringToObject(object, "scenario", tune->scenario->given_name);
+    text_add(&text, "%" PRIu64 "..%" PRIu64, tune->first, tune->last);
+    add_words(object, "seeds", &text);
+    cJSON_AddStringToObject(object, "verdict",
+                            chosen->flaw != FLAW_NONE ? "missed"
+                            : chosen->present         ? "keep"
+                                                      : "change");
+    tree_add_number(object, "allowed_a_day", tune->demands.a_day);
+    tree_add_ms(object, "stall_ms", tune->demands.stall_ns);
+    tree_add_count(object, "safety_broken", tune->broken);
+    tree_add_count(object, "lost", tune->lost);
+    add_recommended(object, tune);
+    cJSON *candidates = cJSON_AddArrayToObject(object, "candidates");
+    for (uint32_t i = 0; i < tune->count; i++)
+        cJSON_AddItemToArray(candidates, tree_of_candidate(tune, &tune->candidates[i]));
+    add_why_not_shorter(tune, &text);
+    add_words(object, "why_not_shorter", &text);
+    add_why_not_longer(tune, &text);
+    add_words(object, "why_not_longer", &text);
+    add_basis(tune, &text);
+    add_words(object, "rests_on", &text);
+    add_too_good(tune, &text);
+    tree_add_text(object, "too_good", text.count ? text_of(&text) : NULL);
+    text_clear(&text);
+    add_again(report, &text);
+    add_words(object, "replay", &text);
+    text_close(&text);
+    return object;
+}

@@ -1,0 +1,202 @@
+#include "sim/analysis/tune/silence.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+#include "sim/base/quantity.h"
+
+/* Points at which a distribution is looked at, and below what share nothing counts. */
+enum { ARRIVALS = 4, TIMEOUTS = 32 };
+#define NEGLIGIBLE 1e-40
+#define DAY_NS 86400e9
+
+/* The probability of a latency above `ns`. */
+static double above(const struct distribution *latency, double ns)
+{
+    uint64_t low = 0, high = UINT64_MAX;
+    if (ns < 0)
+        return 1;
+    uint64_t limit = (uint64_t)ns;
+    if (distribution_sample(latency, high) <= limit)
+        return 0;
+    if (distribution_sample(latency, low) > limit)
+        return 1;
+    while (high - low > 1 + (UINT64_MAX - high) / 1024) { /* to a thousandth of the share */
+        uint64_t middle = low + (high - low) / 2;
+        if (distribution_sample(latency, middle) > limit)
+            high = middle;
+        else
+            low = middle;
+    }
+    return probability_number(UINT64_MAX - high);
+}
+
+/* None of the heartbeats sent after one that arrived after `first_ns` arrives within length_ns of
+ * it. In order, they all wait for the first that is not lost. */
+static double silence_after(const struct link_class *link, double heartbeat_ns, double first_ns,
+                            double length_ns)
+{
+    double lost = probability_number(link->loss);
+    double none = 1, late = 0;
+    for (double left_ns = first_ns + length_ns - heartbeat_ns; left_ns >= 0 && none > NEGLIGIBLE;
+         left_ns -= heartbeat_ns) {
+        double share = (1 - lost) * above(&link->latency, left_ns);
+        late += none * share;
+        none *= link->fifo ? lost : lost + share;
+    }
+    return link->fifo ? none + late : none;
+}
+
+double silence_share(const struct link_class *link, double heartbeat_ns, double length_ns)
+{
+    double sum = 0;
+    for (uint64_t i = 0; i < ARRIVALS; i++) {
+        uint64_t bits = (2 * i + 1) * (UINT64_MAX / (2 * ARRIVALS));
+        double first_ns = (double)distribution_sample(&link->latency, bits);
+        sum += silence_after(link, heartbeat_ns, first_ns, length_ns);
+    }
+    return sum / ARRIVALS;
+}
+
+static double heartbeats_a_day(const struct link_class *link, double heartbeat_ns)
+{
+    return DAY_NS / heartbeat_ns * (1 - probability_number(link->loss));
+}
+
+/* A timer of n ticks begins within one, so it lasts n - 1 to n of them. */
+static double least_ns(const struct raft_options *timers, uint64_t timeout)
+{
+    return timers->tick_ns ? (double)((timeout - 1) * timers->tick_ns) : (double)timeout;
+}
+
+double timeouts_a_day(const struct link_class *link, const struct raft_options *timers)
+{
+    double unit_ns = (double)timer_unit_ns(timers), sum = 0;
+    double heartbeat_ns = (double)timers->heartbeat * unit_ns;
+    double from_ns = least_ns(timers, timers->election_min);
+    double step_ns = ((double)timers->election_max * unit_ns - from_ns) / TIMEOUTS;
+    for (int i = 0; i < TIMEOUTS; i++)
+        sum += silence_share(link, heartbeat_ns, from_ns + (i + 0.5) * step_ns);
+    return sum / TIMEOUTS * heartbeats_a_day(link, heartbeat_ns);
+}
+
+/* The share of time in which a voter has not heard its leader for so long that it votes again. */
+static double willing_share(const struct link_class *link, const struct raft_options *timers)
+{
+    enum { STEPS_A_HEARTBEAT = 4, STEPS_MAX = 400 };
+    double heartbeat_ns = (double)timers->heartbeat * (double)timer_unit_ns(timers);
+    double step_ns = heartbeat_ns / STEPS_A_HEARTBEAT, sum = 0, share = 1;
+    double from_ns = least_ns(timers, timers->election_base);
+    for (int i = 0; i < STEPS_MAX && share > NEGLIGIBLE; i++) {
+        share = silence_share(link, heartbeat_ns, from_ns + (i + 0.5) * step_ns);
+        sum += share * step_ns;
+    }
+    return fmin(1, sum / DAY_NS * heartbeats_a_day(link, heartbeat_ns));
+}
+
+/* The probability of at least `least` successes in `count` trials. */
+static double at_least(uint32_t least, uint32_t count, double share)
+{
+    double sum = 0, ways = 1;
+    for (uint32_t hits = 0; hits <= count; hits++) {
+        if (hits >= least)
+            sum += ways * pow(share, hits) * pow(1 - share, count - hits);
+        ways *= (double)(count - hits) / (hits + 1);
+    }
+    return fmin(1, sum);
+}
+
+/* Of a kind of links, once calculated. */
+struct known {
+    bool is;
+    double timeouts, willing;
+};
+
+struct calculation {
+    const struct scenario *scenario;
+    const struct raft_options *timers;
+    struct known *known; /* [class_count] */
+};
+
+static const struct link_class *link_of(const struct scenario *scenario, uint32_t from, uint32_t to)
+{
+    return &scenario->classes[scenario->link_classes[from * (scenario->node_count + 1) + to]];
+}
+
+static const struct known *know(const struct calculation *about, const struct link_class *link)
+{
+    struct known *one = &about->known[link - about->scenario->classes];
+    if (!one->is) {
+        one->is = true;
+        one->timeouts = timeouts_a_day(link, about->timers);
+        one->willing = one->timeouts > 0 ? willing_share(link, about->timers) : 0;
+    }
+    return one;
+}
+
+/* How likely a follower seems gone to its leader: no heartbeat of a timeout and its answer both
+ * arrive. */
+static double missed_share(const struct calculation *about, uint32_t leader, uint32_t id)
+{
+    double there = probability_number(link_of(about->scenario, leader, id)->loss);
+    double back = probability_number(link_of(about->scenario, id, leader)->loss);
+    double beats = (double)(about->timers->election_base / about->timers->heartbeat);
+    return pow(1 - (1 - there) * (1 - back), beats);
+}
+
+/* Elections a day because this leader and its followers do not hear each other. */
+static double unplanned_of(const struct calculation *about, uint32_t leader)
+{
+    const struct raft_options *timers = about->timers;
+    const struct raft_set *voters = &about->scenario->members.voters;
+    uint32_t count = raft_set_count(voters), others = count - 1;
+    double timeouts = 0, willing = 0, missed = 0;
+    for (uint32_t id = 0; (id = raft_set_next(voters, id));) {
+        if (id == leader)
+            continue;
+        const struct known *one = know(about, link_of(about->scenario, leader, id));
+        timeouts += one->timeouts;
+        willing = fmax(willing, one->willing);
+        missed = fmax(missed, missed_share(about, leader, id));
+    }
+    bool refused = timers->pre_vote &&
+                   (timers->check_quorum || timers->sticky || timers->flavor == RAFT_PAPER);
+    /* Beside the candidate and the leader, who refuses: half of all must be willing. */
+    if (refused && count > 2)
+        timeouts *= at_least(count / 2, count - 2, willing);
+    double checks_a_day = DAY_NS / ((double)timers->election_base * (double)timer_unit_ns(timers));
+    if (timers->check_quorum && others > 0)
+        timeouts += checks_a_day * at_least(others - count / 2 + 1, others, missed);
+    return timeouts;
+}
+
+double unplanned_calculated(const struct scenario *scenario, const struct raft_options *timers)
+{
+    struct calculation about = {scenario, timers,
+                                allocate(scenario->class_count, sizeof(struct known))};
+    double most = 0;
+    for (uint32_t leader = 0; (leader = raft_set_next(&scenario->members.voters, leader));)
+        most = fmax(most, unplanned_of(&about, leader));
+    free(about.known);
+    return most;
+}
+
+uint64_t slow_message_ns(const struct scenario *scenario)
+{
+    const struct raft_set *voters = &scenario->members.voters;
+    uint64_t slowest = 0;
+    for (uint32_t from = 0; (from = raft_set_next(voters, from));)
+        for (uint32_t to = 0; (to = raft_set_next(voters, to));) {
+            uint64_t ns =
+                distribution_sample(&link_of(scenario, from, to)->latency, UINT64_MAX / 100 * 99);
+            slowest = from != to && ns > slowest ? ns : slowest;
+        }
+    return slowest;
+}
+
+uint64_t patience_ns(const struct scenario *scenario, const struct raft_options *timers)
+{
+    uint64_t heartbeat_ns = timers->heartbeat * timer_unit_ns(timers);
+    double silence_ns = (double)(heartbeat_ns + slow_message_ns(scenario));
+    return (uint64_t)fmax(0, least_ns(timers, timers->election_min) - silence_ns);
+}

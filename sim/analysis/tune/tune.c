@@ -1,0 +1,286 @@
+/* The runs: crashes under every setting, then long quiet times, most of them for the best. */
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "sim/analysis/batch/runs.h"
+#include "sim/analysis/tune/silence.h"
+#include "sim/analysis/tune/tune.h"
+#include "sim/base/interrupt.h"
+#include "sim/base/stopwatch.h"
+
+/* What two processors do in a second, about. */
+#define EVENTS_A_SECOND 10e6
+/* Of the quiet time: what all settings share, each alike; the rest is for those that lead. */
+#define SHARED 0.4
+enum { QUIET_SEEDS = 16, LEADING_ROUNDS = 3 };
+/* A run that finds out what others will cost lasts so many heartbeats; quiet ones so many timeouts
+ * at least. */
+enum { PILOT_BEATS = 300, QUIET_TIMEOUTS = 10 };
+/* Crashes under each setting, where the user does not say how many; the start, the crash and the
+ * failover take some so many timeouts together. */
+enum { CRASHES_LEAST = 200, CRASHES_MOST = 2000, CRASH_LASTS = 5 };
+
+/* Positions among a sweep's quantiles. */
+enum { P50 = 0, P99 = 2 };
+
+static double events_of(const struct tune *tune)
+{
+    return (double)tune->budget_ns / 1e9 * EVENTS_A_SECOND;
+}
+
+static double longest_ns(const struct raft_options *timers)
+{
+    return (double)timers->election_max * (double)timer_unit_ns(timers);
+}
+
+/* ---- one experiment: a plan for each candidate, a run for each seed ---- */
+
+struct experiment_runs {
+    struct runs runs; /* first: what runs_execute hands to `watch` */
+    const struct tune *tune;
+    const char *what;
+    double since_s, shown_s;
+    uint32_t total, split; /* metrics */
+};
+
+static void show_progress(const struct experiment_runs *made, double passed_s)
+{
+    uint64_t all = made->runs.last - made->runs.first + 1;
+    double left_s =
+        made->runs.done ? passed_s * (double)(all - made->runs.done) / (double)made->runs.done : 0;
+    fprintf(stderr, "\r%s: %s of %s seeds, %s left \033[K", made->what,
+            short_count(made->runs.done).text, short_count(all).text,
+            short_duration((uint64_t)(left_s + 1) * NS_PER_S).text);
+}
+
+static enum workers_stop watch(void *runs)
+{
+    struct experiment_runs *made = runs;
+    double now_s = wall_s();
+    if (made->tune->shows && now_s - made->shown_s > 0.25) {
+        made->shown_s = now_s;
+        show_progress(made, now_s - made->since_s);
+    }
+    return interrupt_signal() ? WORKERS_ENOUGH : WORKERS_GO_ON;
+}
+
+static struct experiment_runs *open_runs(const struct tune *tune, const char *what, uint64_t first,
+                                         uint64_t count)
+{
+    struct experiment_runs *made = allocate(1, sizeof *made);
+    made->tune = tune;
+    made->what = what;
+    runs_open(&made->runs, first, first + count - 1);
+    return made;
+}
+
+static void execute(struct tune *tune, struct experiment_runs *made)
+{
+    made->since_s = wall_s();
+    runs_execute(&made->runs, tune->jobs, watch);
+    if (tune->shows)
+        fputs("\r\033[K", stderr);
+    tune->lost += made->runs.lost;
+    for (uint32_t side = 0; side < made->runs.side_count; side++)
+        for (uint64_t i = 0; i <= made->runs.last - made->runs.first; i++)
+            tune->broken += made->runs.sides[side].facts[i].broken;
+}
+
+static void close_runs(struct experiment_runs *made)
+{
+    runs_close(&made->runs);
+    free(made);
+}
+
+/* ---- crashes ---- */
+
+static void count_crashes(const struct experiment_runs *made, uint32_t side,
+                          struct candidate *candidate)
+{
+    const struct runs *runs = &made->runs;
+    struct samples samples = {0};
+    double *times = allocate((size_t)(runs->last - runs->first + 1), sizeof *times);
+    for (uint64_t seed = runs->first; seed <= runs->last; seed++) {
+        if (!runs_has(runs, seed) || !runs_rows(runs, side, made->total, seed))
+            continue;
+        double total = runs_value(runs, side, made->total, seed, 0);
+        double split = runs_value(runs, side, made->split, seed, 0);
+        candidate->crashes++;
+        candidate->split += split > 0;
+        if (isinf(total))
+            candidate->unended++;
+        else
+            times[samples.count++] = total;
+    }
+    statistics_sort(times, samples.count);
+    samples.items = times;
+    samples.unended = (uint32_t)candidate->unended;
+    candidate->p50 = estimate_of(&samples, P50);
+    candidate->p99 = estimate_of(&samples, P99);
+    free(times);
+}
+
+static void run_crashes(struct tune *tune)
+{
+    struct scenario *plans = allocate(tune->count, sizeof *plans);
+    struct experiment_runs *made =
+        open_runs(tune, "crashes", tune->first, tune->last - tune->first + 1);
+    made->total = runs_ask(&made->runs, "failover[crash].total_ms");
+    made->split = runs_ask(&made->runs, "failover[crash].split_votes");
+    for (uint32_t i = 0; i < tune->count; i++) {
+        const struct raft_options *timers = &tune->candidates[i].timers;
+        uint64_t most_ns = (uint64_t)(CRASH_TIMEOUTS * longest_ns(timers));
+        bool ok = experiment_plan(tune->scenario, &tune->candidates[i], CRASH_OF_LEADER, most_ns,
+                                  &plans[i]);
+        must(ok);
+        runs_add_side(&made->runs, &plans[i]);
+    }
+    execute(tune, made);
+    for (uint32_t i = 0; i < tune->count; i++)
+        count_crashes(made, i, &tune->candidates[i]);
+    close_runs(made);
+    for (uint32_t i = 0; i < tune->count; i++)
+        scenario_close(&plans[i]);
+    free(plans);
+}
+
+/* ---- quiet times ---- */
+
+/* Every leader elected after the first is one too many. One that only stood still has no time of
+ * election, and who would have led after the run's end is not known. */
+static void count_unplanned(const struct experiment_runs *made, uint32_t side,
+                            struct candidate *candidate)
+{
+    const struct runs *runs = &made->runs;
+    for (uint64_t seed = runs->first; seed <= runs->last; seed++) {
+        if (!runs_has(runs, seed))
+            continue;
+        uint64_t simulated_ns = runs->sides[side].facts[seed - runs->first].simulated_ns;
+        candidate->days += (double)simulated_ns / 86400e9;
+        for (uint32_t row = 0; row < runs_rows(runs, side, made->total, seed); row++)
+            candidate->unplanned +=
+                isfinite(runs_value(runs, side, made->total, seed, row)) ? 1 : 0;
+    }
+}
+
+struct quiet {
+    struct scenario *plans; /* [tune->count] */
+    double *events;         /* [tune->count], of a run */
+    uint64_t seed;          /* the next that has not run */
+};
+
+/* Runs so many seeds more under some of the candidates. */
+static void run_quiet(struct tune *tune, struct quiet *quiet, const uint32_t *which, uint32_t count,
+                      uint64_t seeds)
+{
+    struct experiment_runs *made =
+        open_runs(tune, count == 1 ? "quiet, the best" : "quiet, all", quiet->seed, seeds);
+    made->total = runs_ask(&made->runs, "failover.elected_ms");
+    for (uint32_t i = 0; i < count; i++)
+        runs_add_side(&made->runs, &quiet->plans[which[i]]);
+    execute(tune, made);
+    for (uint32_t i = 0; i < count; i++)
+        count_unplanned(made, i, &tune->candidates[which[i]]);
+    close_runs(made);
+    quiet->seed += seeds;
+}
+
+/* Runs as long as their share of the budget allows, but for some timeouts at least. */
+static void open_quiet(struct quiet *quiet, const struct tune *tune)
+{
+    double events = events_of(tune) * SHARED / QUIET_SEEDS / tune->count;
+    *quiet = (struct quiet){.plans = allocate(tune->count, sizeof *quiet->plans),
+                            .events = allocate(tune->count, sizeof *quiet->events),
+                            .seed = tune->first};
+    for (uint32_t i = 0; i < tune->count; i++) {
+        const struct candidate *candidate = &tune->candidates[i];
+        double least_ns = QUIET_TIMEOUTS * longest_ns(&candidate->timers);
+        double ns = fmin(fmax(events / candidate->events_a_ns, least_ns), (double)(NS_MAX / 16));
+        bool ok = experiment_plan(tune->scenario, candidate, QUIET, (uint64_t)ns, &quiet->plans[i]);
+        must(ok);
+        quiet->events[i] = ns * candidate->events_a_ns;
+    }
+}
+
+/* First all alike; then whoever leads must prove itself, and may fall. */
+static void run_all_quiet(struct tune *tune)
+{
+    uint32_t all[CANDIDATES_MAX];
+    struct quiet quiet;
+    open_quiet(&quiet, tune);
+    for (uint32_t i = 0; i < tune->count; i++)
+        all[i] = i;
+    run_quiet(tune, &quiet, all, tune->count, QUIET_SEEDS);
+    for (int round = 0; round < LEADING_ROUNDS && !interrupt_signal(); round++) {
+        uint32_t best = choose(tune->candidates, tune->count, &tune->demands);
+        double events = events_of(tune) * (1 - SHARED) / LEADING_ROUNDS;
+        run_quiet(tune, &quiet, &best, 1, 1 + (uint64_t)(events / quiet.events[best]));
+    }
+    for (uint32_t i = 0; i < tune->count; i++)
+        scenario_close(&quiet.plans[i]);
+    free(quiet.plans);
+    free(quiet.events);
+}
+
+/* ---- all of it ---- */
+
+/* Options that the file gives, to some nodes alone or beside the timers, may forbid some timers. */
+static void leave_out_refused(struct tune *tune)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < tune->count; i++) {
+        struct scenario plan;
+        if (experiment_plan(tune->scenario, &tune->candidates[i], QUIET, NS_PER_S, &plan))
+            tune->candidates[kept++] = tune->candidates[i];
+        scenario_close(&plan);
+    }
+    tune->count = kept;
+}
+
+/* Events a simulated ns, found out by a short run. */
+static double cost_of(const struct tune *tune, const struct candidate *candidate, struct run *run)
+{
+    const struct raft_options *timers = &candidate->timers;
+    struct scenario plan;
+    bool ok = experiment_plan(tune->scenario, candidate, QUIET,
+                              PILOT_BEATS * timers->heartbeat * timer_unit_ns(timers), &plan);
+    must(ok);
+    run_execute(run, &plan, tune->first, NULL);
+    scenario_close(&plan);
+    return (double)(run->events + 1) / (double)run->simulated_ns;
+}
+
+/* All that is known of the candidates before they run; and how many crashes can be afforded. */
+static void prepare(struct tune *tune)
+{
+    struct run *run = run_new();
+    double crash = 0;
+    for (uint32_t i = 0; i < tune->count; i++) {
+        struct candidate *candidate = &tune->candidates[i];
+        candidate->calculated = unplanned_calculated(tune->scenario, &candidate->timers);
+        candidate->patience_ns = patience_ns(tune->scenario, &candidate->timers);
+        candidate->events_a_ns = cost_of(tune, candidate, run);
+        crash += candidate->events_a_ns * CRASH_LASTS * longest_ns(&candidate->timers);
+    }
+    run_free(run);
+    double crashes = fmin(fmax(events_of(tune) / crash, CRASHES_LEAST), CRASHES_MOST);
+    if (!tune->seeds_given)
+        tune->last = tune->first + (uint64_t)crashes - 1;
+}
+
+bool tune_run(struct tune *tune)
+{
+    uint64_t stall = stall_ns(tune->scenario, tune->demands.a_day);
+    if (stall > tune->demands.stall_ns)
+        tune->demands.stall_ns = stall;
+    tune->count = candidates_list(tune->scenario, &tune->demands, tune->candidates);
+    leave_out_refused(tune);
+    must(tune->count > 0); /* the plan's own timers are among them */
+    prepare(tune);
+    run_crashes(tune);
+    if (!interrupt_signal())
+        run_all_quiet(tune);
+    tune->chosen = choose(tune->candidates, tune->count, &tune->demands);
+    return !interrupt_signal();
+}

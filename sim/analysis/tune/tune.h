@@ -1,0 +1,117 @@
+/* Which election timeout and heartbeat suit a plan's network and disks: settings that are tried,
+ * what was measured of each, and which of them to recommend. */
+#ifndef SIM_ANALYSIS_TUNE_TUNE_H
+#define SIM_ANALYSIS_TUNE_TUNE_H
+
+#include "sim/analysis/sweep/sweep.h"
+
+enum { CANDIDATES_MAX = 40 };
+/* A crash after which nobody leads for so many timeouts counts as one without an end. */
+enum { CRASH_TIMEOUTS = 50 };
+
+/* Why a setting is not recommended, the gravest first. X(id, name, mark): of the page's table. */
+#define FLAWS(X)                                                                                   \
+    X(UNENDED, "unended", "n")     /* after more than 1 % of the crashes nobody led again */       \
+    X(UNPLANNED, "unplanned", "u") /* more unplanned elections than are allowed */                 \
+    X(STALL, "stall", "s")         /* a stall that is to be outlasted would be one more */         \
+    X(NONE, "none", "")
+
+enum flaw {
+#define X(id, name, mark) FLAW_##id,
+    FLAWS(X)
+#undef X
+};
+const char *flaw_name(enum flaw flaw);
+
+/* The plan with other timers. */
+struct candidate {
+    struct raft_options timers; /* the plan's options, and these timers */
+    bool present;               /* the plan as it is */
+    /* The leader crashed: how long it took to serve again, in ms. */
+    uint64_t crashes, unended; /* unended: nobody served any more */
+    uint64_t split;            /* crashes after which a term failed by a split vote */
+    struct estimate p50, p99;
+    /* Nobody crashed, and another leader was elected all the same. */
+    uint64_t unplanned;
+    double days;          /* simulated */
+    double calculated;    /* such elections a day, from latency and loss alone (silence.h) */
+    double events_a_ns;   /* what simulating it costs */
+    uint64_t patience_ns; /* a leader that stands still for so long is not replaced */
+    /* What the choice says of it. */
+    enum flaw flaw;
+    bool dominated; /* a longer timeout is faster, and no worse in anything else */
+};
+
+/* ---- the choice (choice.c) ---- */
+
+/* A p99 that is less than a quarter above another is as good. */
+enum { WORTH_ONE_IN = 4 };
+
+/* What every setting must keep to. */
+struct demands {
+    double a_day;      /* unplanned elections that may happen */
+    uint64_t stall_ns; /* hosts may stand still for so long, and nobody is replaced */
+};
+
+/* The least time after which a follower campaigns, and voters no longer refuse. */
+uint64_t least_timeout_ns(const struct raft_options *timers);
+/* Unplanned elections a day: what the runs say, or the calculation if that is more. */
+double unplanned_a_day(const struct candidate *candidate);
+/* Judges all and returns the position of the one to recommend.
+ *
+ * Of those that meet the demands the least p99 counts. All whose p99 is less than a quarter above
+ * it are as good, unless they are slower than the present one. Of them the longest timeout has the
+ * most margin, should the network be slower than the plan says; but the present one is kept if it
+ * is among them. When none meets the demands, the one with the fewest unplanned elections. */
+uint32_t choose(struct candidate *candidates, uint32_t count, const struct demands *demands);
+
+/* ---- what is tried (candidates.c) ---- */
+
+/* How long a node waits for the answers of a quorum: a round trip and a write, medians; of the
+ * voter that waits longest. ns. */
+uint64_t answer_ns(const struct scenario *scenario);
+/* The longest time for which the plan's chaos makes a node stand still, more often than so many
+ * times a day. ns; 0: for none. */
+uint64_t stall_ns(const struct scenario *scenario, double a_day);
+/* Fills in timers from the answer's time to beyond the present ones, ascending; returns how many.
+ * Heartbeats are made frequent enough for the demands, where lost or late ones are what is in the
+ * way. */
+uint32_t candidates_list(const struct scenario *scenario, const struct demands *demands,
+                         struct candidate candidates[CANDIDATES_MAX]);
+
+/* Adds " --set cluster.raft.KEY=VALUE" for each. */
+void add_timer_flags(struct text *text, const struct raft_options *timers);
+
+/* ---- the plans that are run (plans.c) ---- */
+
+enum experiment { CRASH_OF_LEADER, QUIET };
+/* The plan with a candidate's timers, and nothing happening but that experiment and what network,
+ * disks and hosts do by themselves; at most so long. False: its options refuse such timers. The
+ * caller closes it. */
+bool experiment_plan(const struct scenario *scenario, const struct candidate *candidate,
+                     enum experiment experiment, uint64_t duration_ns, struct scenario *plan);
+/* Does an item of the plan's chaos stay in it? */
+bool is_weather(const struct action *action);
+
+/* ---- all of it (tune.c) ---- */
+
+struct tune {
+    const struct scenario *scenario;
+    uint64_t first, last; /* seeds of the crashes; not given: `last` is told */
+    bool seeds_given;
+    uint64_t budget_ns;     /* how much is simulated: see tune_run */
+    struct demands demands; /* told: with the stalls of the plan's chaos */
+    uint32_t jobs;          /* 0: one for each processor */
+    bool shows;             /* a line of progress on stderr */
+    /* Told: */
+    struct candidate candidates[CANDIDATES_MAX];
+    uint32_t count, chosen;
+    uint64_t broken; /* runs that broke safety */
+    uint64_t lost;   /* runs at which raftsim itself ended */
+};
+
+/* The budget stands for a number of events, what two processors do in about that time: so the
+ * outcome depends neither on the machine nor on `jobs`. False: interrupted. */
+bool tune_run(struct tune *tune);
+
+#endif

@@ -1,0 +1,226 @@
+/* The reasons, in words. */
+#include <inttypes.h>
+#include <math.h>
+#include <string.h>
+
+#include "sim/analysis/sweep/page.h"
+#include "sim/analysis/tune/report.h"
+#include "sim/base/quantity.h"
+#include "sim/scenario/settings.h"
+#include "sim/scenario/system_settings.h"
+
+struct short_text timeout_words(const struct raft_options *timers)
+{
+    uint64_t unit_ns = timer_unit_ns(timers);
+    struct short_text high = short_duration(timers->election_max * unit_ns), text;
+    struct short_text low = short_duration(timers->election_min * unit_ns);
+    const char *unit = strchr(low.text, ' ');
+    bool same = strcmp(unit, strchr(high.text, ' ')) == 0;
+    snprintf(text.text, sizeof text.text, "%.*s-%.20s", same ? (int)(unit - low.text) : 15,
+             low.text, high.text);
+    return text;
+}
+
+static const struct candidate *chosen_of(const struct tune *tune)
+{
+    return &tune->candidates[tune->chosen];
+}
+
+const char *advice_word(const struct tune *tune)
+{
+    const struct candidate *chosen = chosen_of(tune);
+    return chosen->flaw != FLAW_NONE ? "NOTHING MEETS THE DEMANDS; NEAREST"
+           : chosen->present         ? "KEEP"
+                                     : "RECOMMENDED";
+}
+
+struct short_text split_percent(const struct candidate *candidate)
+{
+    if (!candidate->crashes)
+        return (struct short_text){"-"};
+    return short_number(100 * (double)candidate->split / (double)candidate->crashes, 1);
+}
+
+static bool stalls_by_plan(const struct tune *tune)
+{
+    return stall_ns(tune->scenario, tune->demands.a_day) == tune->demands.stall_ns;
+}
+
+/* What makes followers give up a leader that lives. */
+static void add_cause(const struct tune *tune, const struct candidate *candidate, struct text *text)
+{
+    const struct link_class *links = &tune->scenario->classes[0];
+    if (stalls_by_plan(tune))
+        text_add(text, "the file has hosts stand still for up to %s",
+                 short_duration(tune->demands.stall_ns).text);
+    else if (candidate->calculated > tune->demands.a_day && links->loss)
+        text_add(text, "%s %% of the messages are lost, so heartbeats fail in a row",
+                 short_number(probability_number(links->loss) * 100, 3).text);
+    else
+        text_add(text, "heartbeats come too late for it");
+}
+
+static void add_stall(const struct tune *tune, struct text *text)
+{
+    text_add(text, "a leader that stands still for %s is replaced: ",
+             short_duration(tune->demands.stall_ns).text);
+    if (stalls_by_plan(tune))
+        text_add(text, "so long do hosts in this file");
+    else
+        text_add(text, "garbage collection or a busy host is enough (--stall)");
+}
+
+void add_flaw(const struct tune *tune, const struct candidate *one, struct text *text)
+{
+    if (one->flaw == FLAW_NONE)
+        return;
+    text_add(text, "At %s ", timeout_words(&one->timers).text);
+    if (one->flaw == FLAW_UNENDED) {
+        text_add(text, "no leader for %d timeouts after some crashes", CRASH_TIMEOUTS);
+    } else if (one->flaw == FLAW_STALL) {
+        add_stall(tune, text);
+    } else {
+        text_add(text,
+                 "there are %s unplanned elections a day: ", sweep_rate(unplanned_a_day(one)).text);
+        add_cause(tune, one, text);
+    }
+    text_add(text, ".");
+}
+
+void add_why_not_shorter(const struct tune *tune, struct text *text)
+{
+    const struct candidate *chosen = chosen_of(tune), *shortest = tune->candidates, *flawed = NULL;
+    bool between = false;
+    if (!system_has_settings(tune->scenario->preset)) {
+        text_add(text, "The users of %s cannot change its timeouts.", tune->scenario->preset);
+        return;
+    }
+    for (const struct candidate *one = shortest; one < chosen; one++) {
+        if (one->present || least_timeout_ns(&one->timers) >= least_timeout_ns(&chosen->timers))
+            continue;
+        between = one->flaw == FLAW_NONE;
+        if (one->flaw != FLAW_NONE)
+            flawed = one;
+    }
+    if (flawed)
+        add_flaw(tune, flawed, text);
+    if (between)
+        text_add(text, "%s less than a quarter faster, with less margin. ",
+                 flawed ? " What lies between is" : "Shorter ones are");
+    else if (flawed)
+        text_add(text, " ");
+    while (!shortest->crashes && shortest < chosen)
+        shortest++;
+    text_add(text,
+             "Short timeouts also split votes, for a vote takes %s here (a round trip to a quorum "
+             "and a write): %s %% at %s.",
+             short_duration(answer_ns(tune->scenario)).text, split_percent(shortest).text,
+             timeout_words(&shortest->timers).text);
+}
+
+void add_why_not_longer(const struct tune *tune, struct text *text)
+{
+    const struct candidate *chosen = chosen_of(tune), *end = tune->candidates + tune->count;
+    const struct candidate *one = chosen + 1;
+    for (const struct candidate *other = one; other < end; other++)
+        if (other->present)
+            one = other;
+    if (one < end && one->p99.at.known && chosen->p99.at.known)
+        text_add(text, "At %s%s p99 is %s ms, %s times as long: ", timeout_words(&one->timers).text,
+                 one->present ? " (now)" : "", sweep_number(one->p99.at.number).text,
+                 short_number(one->p99.at.number / chosen->p99.at.number, 1).text);
+    text_add(text, "%s followers wait that long before anyone asks for votes.",
+             one < end && one->p99.at.known ? "all" : "All");
+}
+
+/* Returns whether the plan's chaos has a part in the runs. */
+static bool add_left_out(const struct tune *tune, struct text *text)
+{
+    const struct scenario *scenario = tune->scenario;
+    uint32_t timeline = 0, stays = 0, goes = 0;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct item *item = &scenario->items[i];
+        if (!item->chaos)
+            timeline++;
+        else
+            *(is_weather(item->action) ? &stays : &goes) += 1;
+    }
+    if (stays)
+        text_add(text, " What its chaos does to nodes, links and disks happens there too.");
+    if (timeline || goes)
+        text_add(text, " Left out: its %s%s%s.", timeline ? "timeline" : "",
+                 timeline && goes ? ", and " : "",
+                 goes ? "chaos that stops nodes or cuts links" : "");
+    return stays > 0;
+}
+
+/* Does the latency between voters vary? */
+static bool has_jitter(const struct scenario *scenario)
+{
+    const struct raft_set *voters = &scenario->members.voters;
+    for (uint32_t from = 0; (from = raft_set_next(voters, from));)
+        for (uint32_t to = 0; (to = raft_set_next(voters, to));) {
+            size_t link = from * (scenario->node_count + 1) + to;
+            const struct distribution *latency =
+                &scenario->classes[scenario->link_classes[link]].latency;
+            if (from != to && distribution_min(latency) != distribution_high(latency))
+                return true;
+        }
+    return false;
+}
+
+void add_too_good(const struct tune *tune, struct text *text)
+{
+    if (raft_set_count(&tune->scenario->members.voters) > 1 && !has_jitter(tune->scenario))
+        text_add(text, "The file's network has no jitter: no heartbeat is ever late, so short "
+                       "timeouts look safer than they are.");
+}
+
+void add_jitter_flag(const struct tune *tune, struct text *text)
+{
+    uint64_t ns = distribution_median(&tune->scenario->classes[0].latency);
+    if (tune->scenario->class_count == 1 && ns)
+        text_add(text,
+                 "--set 'network={\"latency\": {\"lognormal\": [\"%s\", 0.2]}, \"loss\": 0.001}'",
+                 duration_write(ns).text);
+}
+
+void add_basis(const struct tune *tune, struct text *text)
+{
+    const struct candidate *chosen = chosen_of(tune);
+    double below = count_below(0) / chosen->days;
+    text_add(text,
+             "The file's network and disks: %s crashes of the leader under each setting, with the "
+             "same seeds, and %s days without any under the best.",
+             short_count(tune->last - tune->first + 1).text, short_number(chosen->days, 2).text);
+    bool stays = add_left_out(tune, text);
+    if (chosen->flaw == FLAW_NONE && chosen->unplanned == 0 && below > tune->demands.a_day)
+        text_add(text,
+                 " No working leader was replaced in that time, which only shows that it happens "
+                 "less than %s times a day; that it is less than %s is calculated from latency and "
+                 "loss%s.",
+                 sweep_number(below).text, short_number(tune->demands.a_day, 3).text,
+                 stays ? ", which know nothing of that chaos" : "");
+}
+
+void add_again(const struct tune_report *report, struct text *text)
+{
+    settings_add_command(report->settings, report->program, "tune", report->file, text);
+    text_add(text, "%s", report->flags);
+}
+
+void add_check(const struct tune_report *report, struct text *text)
+{
+    const struct tune *tune = report->tune;
+    if (chosen_of(tune)->present)
+        return;
+    text_shell(text, report->program);
+    text_add(text, " compare ");
+    text_shell(text, report->file);
+    for (uint32_t i = 0; i < report->settings->count; i++) {
+        text_add(text, " --both ");
+        text_shell(text, report->settings->items[i]);
+    }
+    add_timer_flags(text, &chosen_of(tune)->timers);
+    text_add(text, " --seeds %" PRIu64 "..%" PRIu64, tune->last + 1, tune->last + 2000);
+}

@@ -1,0 +1,429 @@
+#include "sim/cli/catalogue.h"
+
+#include <string.h>
+
+#include "sim/backends/backend.h"
+#include "sim/observe/judge/observer.h"
+#include "sim/observe/measure/measure.h"
+#include "sim/scenario/bind.h"
+#include "sim/scenario/find.h"
+#include "sim/scenario/settings.h"
+
+static cJSON *new_row(const char *name, const char *help)
+{
+    cJSON *row = cJSON_CreateObject();
+    cJSON_AddStringToObject(row, "name", name);
+    cJSON_AddStringToObject(row, "help", help);
+    return row;
+}
+
+static void add(cJSON *row, const char *key, const char *text)
+{
+    if (text && *text)
+        cJSON_AddStringToObject(row, key, text);
+}
+
+/* ---- actions ---- */
+
+/* "required; a node, ..." */
+static cJSON *parameter_row(const struct field *field)
+{
+    cJSON *row = new_row(field->name, field->help);
+    if (field->required)
+        cJSON_AddTrueToObject(row, "required");
+    add(row, "type", field_kind_info(field->kind)->name);
+    if (field->choices) {
+        cJSON *choices = cJSON_AddArrayToObject(row, "choices");
+        for (size_t i = 0; field->choices[i]; i++)
+            cJSON_AddItemToArray(choices, cJSON_CreateString(field->choices[i]));
+    }
+    return row;
+}
+
+static cJSON *action_row(size_t index)
+{
+    const struct action *action = action_at(index);
+    cJSON *row = new_row(action->name, action->help);
+    add(row, "ends_by", action->ends_by);
+    cJSON *parameters = cJSON_AddArrayToObject(row, "parameters");
+    for (const struct field *field = action->fields; field && field->name; field++)
+        cJSON_AddItemToArray(parameters, parameter_row(field));
+    return row;
+}
+
+/* ---- what is measured and judged ---- */
+
+/* "messages.vote.sent" is one of "messages.KIND.sent", as a list shows them. */
+static void add_group(cJSON *row, const char *name)
+{
+    static const char messages[] = "messages.";
+    const char *last = strrchr(name, '.');
+    struct text group = {0};
+    if (strncmp(name, messages, strlen(messages)) != 0 || last < name + strlen(messages))
+        return;
+    text_add(&group, "%sKIND%s", messages, last);
+    add(row, "group", text_of(&group));
+    text_close(&group);
+}
+
+static cJSON *metric_row(size_t index)
+{
+    static const char *const units[] = {[UNIT_MS] = "ms",
+                                        [UNIT_COUNT] = "count",
+                                        [UNIT_FRACTION] = "fraction",
+                                        [UNIT_PER_MINUTE] = "a minute",
+                                        [UNIT_PER_SECOND] = "a second"};
+    const struct metric *metric = metric_at(index);
+    static const char *const ahead[] = {
+        [METRIC_RUN] = "", [METRIC_EPISODE] = "failover.", [METRIC_PARTITION] = "partition."};
+    static const char *const of[] = {[METRIC_RUN] = "the run",
+                                     [METRIC_EPISODE] = "each episode",
+                                     [METRIC_PARTITION] = "each episode of a partition"};
+    static const char *const also[][3] = {[METRIC_RUN] = {NULL},
+                                          [METRIC_EPISODE] = {"startup", "failover[CAUSE]"},
+                                          [METRIC_PARTITION] = {"partition[CAUSE]"}};
+    struct text name = {0};
+    text_add(&name, "%s%s", ahead[metric->kind], metric->name);
+    cJSON *row = new_row(text_of(&name), metric->help);
+    add_group(row, text_of(&name));
+    text_close(&name);
+    add(row, "unit", units[metric->unit]);
+    add(row, "of", of[metric->kind]);
+    if (!also[metric->kind][0])
+        return row;
+    cJSON *names = cJSON_AddArrayToObject(row, "also_as");
+    for (size_t i = 0; also[metric->kind][i]; i++) {
+        text_add(&name, "%s.%s", also[metric->kind][i], metric->name);
+        cJSON_AddItemToArray(names, cJSON_CreateString(text_of(&name)));
+        text_close(&name);
+    }
+    return row;
+}
+
+static size_t cause_count(void)
+{
+    return CAUSE_COUNT;
+}
+
+static cJSON *cause_row(size_t index)
+{
+    static const char *const help[] = {
+        [CAUSE_START] = "the run began, without a leader yet",
+        [CAUSE_CRASH] = "the leader was crashed, restarted or wiped",
+        [CAUSE_PAUSE] = "the leader was paused or slowed",
+        [CAUSE_ISOLATE] = "the leader was isolated",
+        [CAUSE_PARTITION] = "a partition took the leader's quorum away",
+        [CAUSE_LINK] = "a fault of links took the leader's quorum away",
+        [CAUSE_DISK] = "a disk write blocked the leader",
+        [CAUSE_CLOCK] = "a clock was changed",
+        [CAUSE_REMOVAL] = "the leader was removed or replaced",
+        [CAUSE_TRANSFER] = "leadership was transferred",
+        [CAUSE_UNPLANNED] = "nothing was done to the leader",
+        [CAUSE_QUORUM] = ("followers that crashed, hung or were isolated, or a membership change, "
+                          "took the leader's quorum away")};
+    return new_row(cause_name((enum cause)index), help[index]);
+}
+
+static cJSON *invariant_row(size_t index)
+{
+    const struct invariant *invariant = invariant_at(index);
+    cJSON *row = new_row(invariant->name, invariant->help);
+    add(row, "source", invariant->source);
+    return row;
+}
+
+static cJSON *backend_row(size_t index)
+{
+    return new_row(backend_at(index)->name, backend_at(index)->help);
+}
+
+/* ---- raft options and presets ---- */
+
+static cJSON *option_row(size_t index)
+{
+    return parameter_row(option_at(index));
+}
+
+/* A list of its lines. */
+static void add_lines(cJSON *row, const char *key, const char *text)
+{
+    cJSON *lines = cJSON_AddArrayToObject(row, key);
+    while (*text) {
+        size_t size = strcspn(text, "\n");
+        struct text line = {0};
+        text_bytes(&line, text, size);
+        cJSON_AddItemToArray(lines, cJSON_CreateString(text_of(&line)));
+        text_close(&line);
+        text += size + (text[size] == '\n');
+    }
+}
+
+/* "SIGTERM of a leader transfers its leadership -> stop_hands_over = true" */
+static void add_hosts(cJSON *row, const char *preset)
+{
+    cJSON *lines = cJSON_CreateArray();
+    for (size_t i = 0; i < preset_host_count(); i++) {
+        const struct preset_host *host = preset_host_at(i);
+        struct text line = {0};
+        text_add(&line, "%s -> %s = %s", host->what, host->option, host->value);
+        if (preset_is_of(host->systems, preset))
+            cJSON_AddItemToArray(lines, cJSON_CreateString(text_of(&line)));
+        text_close(&line);
+    }
+    if (lines->child)
+        cJSON_AddItemToObject(row, "its_host", lines);
+    else
+        cJSON_Delete(lines);
+}
+
+static cJSON *preset_row(size_t index)
+{
+    const struct preset *preset = preset_at(index);
+    cJSON *row = new_row(preset->name, preset->help);
+    for (size_t i = 0; i < preset_alias_count(); i++)
+        if (strcmp(preset_alias_at(i)->preset, preset->name) == 0)
+            add(row, "alias", preset_alias_at(i)->name);
+    add(row, "approximation", preset->approximation);
+    cJSON_AddItemToObject(row, "settings", cJSON_Parse(preset->settings));
+    add_lines(row, "its_own_options", preset->names);
+    add_hosts(row, preset->name);
+    add(row, "source", preset->source);
+    return row;
+}
+
+/* ---- records, messages, distributions, targets ---- */
+
+static size_t record_count(void)
+{
+    return RECORD_KINDS;
+}
+
+static cJSON *record_row(size_t index)
+{
+    static const char *const details[] = {[DETAIL_NONE] = "",
+                                          [DETAIL_MESSAGE] = "",
+                                          [DETAIL_LOSS] = "why it was lost",
+                                          [DETAIL_ROLE] = "the role before",
+                                          [DETAIL_NOTE] = "why",
+                                          [DETAIL_START] = "how it started",
+                                          [DETAIL_REASON] = "why",
+                                          [DETAIL_ELECTOR] = "why",
+                                          [DETAIL_CALL] = "a command, or a read",
+                                          [DETAIL_OUTCOME] = "how it ended"};
+    const struct record_info *info = record_info((enum record_kind)index);
+    cJSON *row = new_row(info->name, info->help);
+    add(row, "peer", info->peer);
+    add(row, "index", info->index);
+    add(row, "value", info->value);
+    add(row, "detail", details[info->detail]);
+    cJSON_AddBoolToObject(row, "hashed", info->hashed);
+    return row;
+}
+
+static size_t message_count(void)
+{
+    return RAFT_MSG_KINDS;
+}
+
+static cJSON *message_row(size_t index)
+{
+    static const char *const help[] = {
+        [RAFT_MSG_APPEND] = "entries, or none, and how far is committed",
+        [RAFT_MSG_APPEND_REPLY] = "accepts entries up to an index, or rejects them",
+        [RAFT_MSG_HEARTBEAT] = "the leader is alive (in the paper an empty append)",
+        [RAFT_MSG_HEARTBEAT_REPLY] = "the answer to it",
+        [RAFT_MSG_VOTE] = "asks for a vote",
+        [RAFT_MSG_VOTE_REPLY] = "grants or refuses it",
+        [RAFT_MSG_PREVOTE] = "asks whether a vote would be granted",
+        [RAFT_MSG_PREVOTE_REPLY] = "the answer to it",
+        [RAFT_MSG_SNAPSHOT] = "a state instead of entries that are no longer kept",
+        [RAFT_MSG_SNAPSHOT_REPLY] = "the snapshot was stored",
+        [RAFT_MSG_TIMEOUT_NOW] = "campaign now: a leadership transfer",
+        [RAFT_MSG_PROPOSE] = "a command on its way to the leader",
+        [RAFT_MSG_READ_INDEX] = "asks for the commit index, for a read",
+        [RAFT_MSG_REPLICATE] =
+            "records of partitions, from their leader to a follower; also fetch_reply",
+        [RAFT_MSG_REPLICATE_REPLY] = "how far the follower holds them; also fetch",
+        [RAFT_MSG_PRODUCE] = "a client's record",
+        [RAFT_MSG_PRODUCE_REPLY] = "whether it is stored",
+        [RAFT_MSG_BROKER_HEARTBEAT] = "a broker is alive",
+        [RAFT_MSG_READ_INDEX_REPLY] = "the commit index, once a quorum has confirmed the leader",
+        [RAFT_MSG_CALL] = "a command or a read, from a client that has a place in the network",
+        [RAFT_MSG_CALL_REPLY] = "the answer to it",
+        [RAFT_MSG_FETCH] = "a follower asks the leader of its partitions for records",
+        [RAFT_MSG_FETCH_REPLY] = "the records, after 500 ms at most",
+        [RAFT_MSG_ALTER_PARTITION] = "a partition's leader asks the controller for another ISR",
+        [RAFT_MSG_ALTER_PARTITION_REPLY] = "the ISR that the controller committed",
+    };
+    return new_row(raft_message_name((enum raft_message_kind)index), help[index]);
+}
+
+static size_t law_count(void)
+{
+    return DISTRIBUTION_HISTOGRAM + 1;
+}
+
+static cJSON *law_row(size_t index)
+{
+    static const struct {
+        const char *name, *help;
+    } laws[] = {
+#define X(id, name, help) {name, help},
+        DISTRIBUTIONS(X)
+#undef X
+    };
+    return new_row(laws[index].name, laws[index].help);
+}
+
+/* Targets that are no words: what stands in capitals is a name. */
+static const struct {
+    const char *form, *help;
+} target_forms[] = {
+    {"zone:NAME", "the nodes of the zone"},
+    {"partition-leader:TOPIC/NUMBER", "the broker that leads the partition"},
+};
+
+static size_t target_count(void)
+{
+    return target_word_count() + countof(target_forms);
+}
+
+static cJSON *target_row(size_t index)
+{
+    size_t words = target_word_count();
+    if (index >= words)
+        return new_row(target_forms[index - words].form, target_forms[index - words].help);
+    return new_row(target_word_at(index)->word, target_word_at(index)->help);
+}
+
+/* ---- partition electors ---- */
+
+static void add_time(cJSON *row, const char *key, uint64_t ns)
+{
+    add(row, key, ns ? short_duration(ns).text : "never");
+}
+
+static cJSON *elector_row(size_t index)
+{
+    const struct elector_rules *rules = elector_at(index);
+    const struct elector_options *options = &rules->options;
+    cJSON *row = new_row(rules->name, rules->help);
+    add_time(row, "check", options->check_ns);
+    add_time(row, "timeout", options->timeout_ns);
+    add_time(row, "heartbeat", options->heartbeat_ns);
+    add_time(row, "replica_lag", options->lag_ns);
+    add_time(row, "rebalance", options->rebalance_ns);
+    add_time(row, "retry", options->retry_ns);
+    add(row, "elr", options->elr ? "true" : "false");
+    add(row, "initialise", options->at_start ? "at-start" : "with-leader");
+    add(row, "source", rules->source);
+    return row;
+}
+
+/* ---- scenarios ---- */
+
+/* "scenarios/incidents/x.json" is called incidents/x. */
+static cJSON *scenario_rows(void)
+{
+    static const char folder[] = "scenarios/";
+    cJSON *rows = cJSON_CreateArray();
+    struct paths paths = {0};
+    scenario_paths(&paths);
+    for (size_t i = 0; i < paths.count; i++) {
+        const char *path = paths.items[i], *begin = path;
+        struct text name = {0};
+        for (const char *next; (next = strstr(begin, folder)) != NULL;)
+            begin = next + strlen(folder);
+        text_bytes(&name, begin, strlen(begin) - strlen(".json"));
+        cJSON *row = new_row(text_of(&name), "");
+        add(row, "file", path);
+        cJSON_AddItemToArray(rows, row);
+        text_close(&name);
+    }
+    paths_close(&paths);
+    return rows;
+}
+
+/* A file that is not JSON has no description. */
+static void describe_scenario(cJSON *row)
+{
+    struct json json;
+    struct error error;
+    const char *path = json_member(row, "file")->valuestring;
+    const cJSON *help = scenario_tree(&json, path, NULL, NULL, &error)
+                            ? json_member(json.root, "description")
+                            : NULL;
+    if (cJSON_IsString(help))
+        cJSON_ReplaceItemInObjectCaseSensitive(row, "help", cJSON_CreateString(help->valuestring));
+    json_close(&json);
+}
+
+static const struct catalogue catalogues[] = {
+    {.name = "scenarios",
+     .help = "scenarios that are here, by the names that commands take",
+     .rows = scenario_rows,
+     .describe = describe_scenario},
+    {.name = "actions",
+     .help = "faults and operations of a scenario",
+     .count = action_count,
+     .row = action_row},
+    {.name = "metrics",
+     .help = "what is measured of a run",
+     .count = metric_count,
+     .row = metric_row},
+    {.name = "causes",
+     .help = "what takes a leader away: failover[CAUSE]",
+     .count = cause_count,
+     .row = cause_row},
+    {.name = "invariants",
+     .help = "what must never be broken",
+     .count = invariant_count,
+     .row = invariant_row},
+    {.name = "backends",
+     .help = "whose raft can be simulated",
+     .count = backend_count,
+     .row = backend_row},
+    {.name = "presets",
+     .help = "the settings of real systems",
+     .count = preset_count,
+     .row = preset_row},
+    {.name = "options",
+     .help = "raft options of a cluster or a node",
+     .count = option_count,
+     .row = option_row},
+    {.name = "records",
+     .help = "what traces and conditions are made of",
+     .count = record_count,
+     .row = record_row},
+    {.name = "distributions", .help = "how times may be drawn", .count = law_count, .row = law_row},
+    {.name = "messages", .help = "kinds of message", .count = message_count, .row = message_row},
+    {.name = "targets",
+     .help = "words that stand for nodes",
+     .count = target_count,
+     .row = target_row},
+    {.name = "electors",
+     .help = "rules by which partition leaders are chosen",
+     .count = elector_count,
+     .row = elector_row},
+};
+
+size_t catalogue_count(void)
+{
+    return countof(catalogues);
+}
+
+const struct catalogue *catalogue_at(size_t index)
+{
+    must(index < countof(catalogues));
+    return &catalogues[index];
+}
+
+cJSON *catalogue_rows(const struct catalogue *catalogue)
+{
+    if (catalogue->rows)
+        return catalogue->rows();
+    cJSON *rows = cJSON_CreateArray();
+    for (size_t i = 0; i < catalogue->count(); i++)
+        cJSON_AddItemToArray(rows, catalogue->row(i));
+    return rows;
+}

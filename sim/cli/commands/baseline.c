@@ -1,0 +1,365 @@
+#include <inttypes.h>
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "sim/analysis/baseline/baseline.h"
+#include "sim/analysis/suite/suite.h"
+#include "sim/base/interrupt.h"
+#include "sim/base/terminal.h"
+#include "sim/cli/command.h"
+#include "sim/cli/flags.h"
+#include "sim/scenario/settings.h"
+#include "sim/show/json/tree.h"
+
+enum { FILES_MAX = 10000 };
+
+struct baseline_flags {
+    struct seeds_flag seeds;
+    struct settings_flag settings;
+    const char *metric;
+    double tolerance;
+    uint64_t jobs;
+    bool json;
+};
+
+/* "5%" or "0.5 %": a share. */
+static bool take_tolerance(void *field, const char *argument, struct error *error)
+{
+    char *end;
+    double percent = strtod(argument, &end);
+    end += strspn(end, " ");
+    if (end == argument || strcmp(end, "%") != 0 || !(percent >= 0 && percent <= 1000))
+        return refuse(error, "expected a share such as 5%%, got '%.60s'", argument);
+    *(double *)field = percent / 100;
+    return true;
+}
+
+static bool take_metric(void *field, const char *argument, struct error *error)
+{
+    struct metric_ref ref;
+    struct suggestion nearest;
+    if (!metric_resolve(argument, &ref, &nearest))
+        return refuse(error, "no metric has the name '%.80s'%s", argument,
+                      suggest_hint(&nearest).text);
+    *(const char **)field = argument;
+    return true;
+}
+
+static const struct flag flags[] = {
+    {"seeds", "A..B",
+     "save: these seeds (default: the scenario's sweep.seeds, or 1..1000); check: fresh seeds, as "
+     "many as were saved",
+     take_seeds, offsetof(struct baseline_flags, seeds)},
+    FLAG_RUNS(struct baseline_flags, seeds),
+    {"tolerance", "SHARE", "check: accept changes up to this share (5%)", take_tolerance,
+     offsetof(struct baseline_flags, tolerance)},
+    {"metric", "NAME", "save: also check this metric later", take_metric,
+     offsetof(struct baseline_flags, metric)},
+    {"set", "PATH=VALUE", "check: would this change pass?", take_setting,
+     offsetof(struct baseline_flags, settings)},
+    FLAG_BACKEND(struct baseline_flags, settings),
+    {"jobs", "N", "workers (one for each processor)", take_count,
+     offsetof(struct baseline_flags, jobs)},
+    {"format", "NAME", "text (the default) or json", take_json,
+     offsetof(struct baseline_flags, json)},
+    {0},
+};
+
+static const struct usage usage = {
+    .command = "baseline",
+    .operands = "save|check FILE|DIR...",
+    .help = "save: store how long elections take now, in a small file beside each scenario. check: "
+            "run the same seeds again, and fail if outages or elections became longer by more than "
+            "the tolerance and that is sure.",
+    .examples = "example: raftsim baseline save scenarios/leader-crash.json\n"
+                "         raftsim baseline check scenarios/leader-crash.json --tolerance 5%\n"
+                "exit status: 0 passed, 1 worse, 2 an error in the input, 3 safety broken,\n"
+                "  4 no leader elected although a healthy quorum was connected,\n"
+                "  6 undecided: the model changed since it was saved\n",
+    .flags = flags,
+    .least = 2,
+    .most = FILES_MAX,
+};
+
+/* One file at a time. */
+struct job {
+    const char *program, *file;
+    const struct baseline_flags *given;
+    struct scenario scenario;
+    struct error error;
+};
+
+static enum workers_stop watch(void *runs)
+{
+    (void)runs;
+    return interrupt_signal() ? WORKERS_ENOUGH : WORKERS_GO_ON;
+}
+
+/* The exit status of runs that were not completed, or HELD. */
+static int status_of(const struct runs *runs)
+{
+    if (interrupt_signal())
+        return STATUS_SIGNAL + interrupt_signal();
+    return runs->lost ? STATUS_OWN_FAULT : STATUS_HELD;
+}
+
+/* Runs that fail by themselves, whatever the baseline says. */
+static bool is_broken(enum verdict verdict)
+{
+    return verdict == VERDICT_SAFETY || verdict == VERDICT_LIVENESS;
+}
+
+static const char *broken_words(enum verdict verdict)
+{
+    return verdict == VERDICT_SAFETY
+               ? "safety is broken"
+               : "no leader was elected although a healthy quorum was connected";
+}
+
+static int refused(const struct job *job, int status)
+{
+    fprintf(stderr, "%s\n", job->error.text);
+    return status;
+}
+
+/* ---- save ---- */
+
+static int save(struct job *job)
+{
+    struct seeds_flag seeds = range_of(&job->given->seeds, &job->scenario);
+    struct baseline baseline = {.plan = job->scenario.digest};
+    struct runs *runs = allocate(1, sizeof *runs);
+    uint32_t metrics[GATED_MAX];
+    char *path = baseline_path(job->file);
+    baseline_gates(&job->scenario, seeds.first, &baseline);
+    if (job->given->metric)
+        baseline.gated[baseline.gated_count++] = copy_text(job->given->metric);
+    runs_open(runs, seeds.first, seeds.last);
+    runs_add_side(runs, &job->scenario);
+    baseline_ask(&baseline, runs, metrics);
+    runs->progress = progress_begin("seeds");
+    runs_execute(runs, (uint32_t)job->given->jobs, watch);
+    enum verdict verdict = baseline_verdict(runs, 0);
+    int status = status_of(runs);
+    if (status == STATUS_HELD)
+        status = verdict_status(verdict);
+    if (status != STATUS_HELD) {
+        refuse(&job->error, "%s: not saved: %s", path,
+               runs->lost           ? "raftsim crashed on a seed"
+               : interrupt_signal() ? "interrupted"
+                                    : broken_words(verdict));
+        refused(job, status);
+    } else if (!baseline_write(&baseline, path, runs, &job->error)) {
+        status = refused(job, STATUS_OUTPUT);
+    } else {
+        struct text shown = {0};
+        text_escape(&shown, path);
+        printf("saved %s: seeds %" PRIu64 "..%" PRIu64 ", %s\n", text_of(&shown), seeds.first,
+               seeds.last, baseline.gated[0]);
+        text_close(&shown);
+    }
+    runs_close(runs);
+    free(runs);
+    baseline_close(&baseline);
+    free(path);
+    return status;
+}
+
+/* ---- check ---- */
+
+static void print_check(const struct job *job, const struct baseline_check *check)
+{
+    const struct judgement *judgement = &check->judgement;
+    const char *name = job->scenario.name;
+    if (check->verdict == VERDICT_UNDECIDED)
+        printf("undecided  %s  %s\n", name, check->why);
+    else if (is_broken(check->verdict))
+        printf("not ok  %s  %s\n", name, broken_words(check->verdict));
+    else if (judgement->worse_count > 0)
+        printf("not ok  %s  WORSE than the baseline\n", name);
+    else if (judgement->same_runs)
+        printf("ok      %s  the same runs, %s seeds\n", name, short_count(check->runs->done).text);
+    else
+        printf("ok      %s  no change for the worse above %s %% is sure, %s pairs\n", name,
+               short_number(100 * job->given->tolerance, 2).text,
+               short_count(judgement->pairs).text);
+    baseline_write_changes(check, stdout);
+    if (check->verdict == VERDICT_UNDECIDED ||
+        (judgement->alarm_count > 0 && !is_broken(check->verdict))) {
+        struct text command = {0};
+        settings_add_command(&job->given->settings.settings, job->program, "baseline save",
+                             job->file, &command);
+        printf("    %s  %s\n", check->verdict == VERDICT_UNDECIDED ? "save again" : "intended?",
+               text_of(&command));
+        text_close(&command);
+    }
+}
+
+static cJSON *tree_of_check(const struct baseline_check *check)
+{
+    const struct judgement *judgement = &check->judgement;
+    cJSON *object = cJSON_CreateObject();
+    cJSON_AddStringToObject(object, "scenario", check->now->given_name);
+    cJSON_AddStringToObject(object, "baseline", check->path);
+    cJSON_AddStringToObject(object, "saved_by", check->baseline.program);
+    tree_add_count(object, "pairs", judgement->pairs);
+    cJSON_AddBoolToObject(object, "same_runs", judgement->same_runs);
+    cJSON_AddBoolToObject(object, "held", check->verdict == VERDICT_PASS);
+    tree_add_text(object, "undecided", check->why);
+    cJSON *list = cJSON_AddArrayToObject(object, "changes");
+    for (uint32_t i = 0; i < judgement->alarm_count; i++) {
+        const struct alarm *alarm = &judgement->alarms[i];
+        cJSON *one = cJSON_CreateObject();
+        cJSON_AddStringToObject(one, "metric", alarm->metric);
+        if (alarm->statistic)
+            cJSON_AddStringToObject(one, "statistic", alarm->statistic);
+        cJSON_AddBoolToObject(one, "worse", alarm->worse);
+        tree_add_value(one, "saved", (struct value){true, alarm->a});
+        tree_add_value(one, "now", (struct value){true, alarm->b});
+        tree_add_value(one, "share", (struct value){true, alarm->share});
+        tree_add_value(one, "low", (struct value){alarm->statistic != NULL, alarm->bounds.low});
+        tree_add_value(one, "high", (struct value){alarm->statistic != NULL, alarm->bounds.high});
+        cJSON_AddItemToArray(list, one);
+    }
+    return object;
+}
+
+static int finish(struct job *job, struct baseline_check *check, cJSON *checks)
+{
+    check->runs->progress = progress_begin("seeds");
+    runs_execute(check->runs, (uint32_t)job->given->jobs, watch);
+    int status = status_of(check->runs);
+    if (check->runs->lost)
+        refuse(&job->error, "%s: not checked: raftsim crashed on a seed", job->file);
+    if (status != STATUS_HELD)
+        return check->runs->lost ? refused(job, status) : status;
+    baseline_check_judge(check, job->given->tolerance);
+    if (job->given->json)
+        cJSON_AddItemToArray(checks, tree_of_check(check));
+    else
+        print_check(job, check);
+    status = verdict_status(check->verdict);
+    if (is_broken(check->verdict)) {
+        refuse(&job->error, "%s: %s", job->file, broken_words(check->verdict));
+        refused(job, status);
+    }
+    return status;
+}
+
+static int check(struct job *job, cJSON *checks)
+{
+    const struct seeds_flag *fresh = &job->given->seeds;
+    struct baseline_check check = {.now = &job->scenario,
+                                   .settings = &job->given->settings.settings,
+                                   .is_fresh = fresh->given,
+                                   .fresh_first = fresh->first,
+                                   .fresh_last = fresh->last};
+    int status = baseline_check_open(&check, &job->error) ? finish(job, &check, checks)
+                                                          : refused(job, STATUS_USAGE);
+    baseline_check_close(&check);
+    return status;
+}
+
+/* ---- all files ---- */
+
+static int obey(struct job *job, bool saves, cJSON *checks)
+{
+    int status = STATUS_USAGE;
+    if (!scenario_read(&job->scenario, job->file, &job->given->settings.settings, &job->error) ||
+        !expectations_check(&job->scenario, &job->error))
+        refused(job, STATUS_USAGE);
+    else
+        status = saves ? save(job) : check(job, checks);
+    scenario_close(&job->scenario);
+    return status;
+}
+
+/* The order of `raftsim test`; and a signal ends all. */
+static int graver(int one, int other)
+{
+    static const int order[] = {STATUS_USAGE, STATUS_OWN_FAULT, 3, 4, 1, 6, STATUS_OUTPUT};
+    if (one >= STATUS_SIGNAL || other >= STATUS_SIGNAL)
+        return one > other ? one : other;
+    for (size_t i = 0; i < countof(order); i++)
+        if (one == order[i] || other == order[i])
+            return order[i];
+    return STATUS_HELD;
+}
+
+static void print_checks(cJSON *checks, const struct baseline_flags *given)
+{
+    cJSON *object = cJSON_CreateObject();
+    cJSON_AddStringToObject(object, "schema", "raftsim-baseline/1");
+    tree_add_value(object, "tolerance", (struct value){true, given->tolerance});
+    cJSON_AddItemToObject(object, "checks", checks);
+    tree_print(object, stdout);
+    cJSON_Delete(object);
+}
+
+/* Of a folder, a check takes the scenarios that have a baseline. */
+static bool add_files(struct paths *files, const char *path, bool saves)
+{
+    struct error error;
+    size_t first = files->count, kept = first;
+    bool read = suite_files_add(files, path, &error);
+    struct stat status;
+    bool folder = read && stat(path, &status) == 0 && S_ISDIR(status.st_mode);
+    for (size_t i = first; folder && !saves && i < files->count; i++) {
+        if (baseline_exists(files->items[i]))
+            files->items[kept++] = files->items[i];
+        else
+            free(files->items[i]);
+    }
+    if (folder && !saves) {
+        files->count = kept;
+        read = kept > first ||
+               refuse(&error,
+                      "%.300s: no baseline in this folder; make them with raftsim baseline "
+                      "save",
+                      path);
+    }
+    if (!read)
+        fprintf(stderr, "%s\n", error.text);
+    return read;
+}
+
+static int command(int argc, char **argv)
+{
+    struct baseline_flags given = {.tolerance = BASELINE_TOLERANCE};
+    struct paths files = {0};
+    int operands, status = STATUS_HELD;
+    enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
+    if (end != FLAGS_GO)
+        return flags_status(end);
+    bool saves = strcmp(argv[operands], "save") == 0;
+    if (!saves && strcmp(argv[operands], "check") != 0) {
+        struct error error;
+        refuse(&error, "raftsim baseline: expected save or check, got '%.60s'", argv[operands]);
+        fprintf(stderr, "%s\n", error.text);
+        return STATUS_USAGE;
+    }
+    for (int i = operands + 1; i < argc; i++)
+        if (!add_files(&files, argv[i], saves))
+            status = STATUS_USAGE;
+    interrupt_watch();
+    cJSON *checks = cJSON_CreateArray();
+    for (size_t i = 0; i < files.count && status < STATUS_SIGNAL; i++) {
+        struct job job = {.program = argv[0], .file = files.items[i], .given = &given};
+        status = graver(status, obey(&job, saves, checks));
+    }
+    paths_close(&files);
+    if (given.json && !saves)
+        print_checks(checks, &given);
+    else
+        cJSON_Delete(checks);
+    return status;
+}
+
+const struct command command_baseline = {
+    .name = "baseline",
+    .help = "fail when elections take longer than they did",
+    .run = command,
+};

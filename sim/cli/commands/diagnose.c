@@ -1,0 +1,158 @@
+#include <stdio.h>
+
+#include "sim/analysis/diagnose/diagnose.h"
+#include "sim/base/terminal.h"
+#include "sim/cli/command.h"
+#include "sim/cli/flags.h"
+#include "sim/observe/run/run.h"
+#include "sim/show/terminal/page.h"
+
+enum { ADVICE_SEEDS = 200 };
+
+struct diagnose_flags {
+    const char *scenario, *page;
+    struct stamp since, until;
+    bool json;
+};
+
+static bool take_time(void *field, const char *argument, struct error *error)
+{
+    return stamp_parse(argument, field) ||
+           refuse(error, "expected a time, such as '2026-03-04 02:10' or 02:10, got '%.60s'",
+                  argument);
+}
+
+static const struct flag flags[] = {
+    {"since", "TIME", "tell only what happened from then on, such as '2026-03-04 02:10' or 02:10",
+     take_time, offsetof(struct diagnose_flags, since)},
+    {"until", "TIME", "tell only what happened before that", take_time,
+     offsetof(struct diagnose_flags, until)},
+    {"page", "FILE", "also draw the incident as a page for browsers", take_text,
+     offsetof(struct diagnose_flags, page)},
+    {"scenario", "FILE",
+     "also write a scenario that behaves like the cluster, to try other settings on it", take_text,
+     offsetof(struct diagnose_flags, scenario)},
+    {"format", "NAME", "text (the default) or json", take_json,
+     offsetof(struct diagnose_flags, json)},
+    {0},
+};
+
+static const struct usage usage = {
+    .command = "diagnose",
+    .operands = "LOG...",
+    .help = "Reads the logs of a real cluster and says why it elected a new leader: what happened "
+            "to the old one, which lines show it, and what would have helped. Give the logs of all "
+            "members if you can. They may be packed by gzip; - is standard input.",
+    .examples = "example: raftsim diagnose m1.log m2.log m3.log\n"
+                "         journalctl -u etcd -o short-iso-precise | raftsim diagnose -\n"
+                "Exit status: 0 explained, 6 a cause is open, 2 no log that raftsim can read.\n",
+    .flags = flags,
+    .least = 1,
+    .most = 1000,
+};
+
+/* The scenario that was written, and what to do with it. */
+static void print_scenario(const char *program, const char *path, const char *told)
+{
+    struct text text = {0}, command = {0};
+    text_add(&text, "\nscenario");
+    text_wrap(&text, 11, terminal_columns(), told);
+    text_add(&command, "%s explain ", program);
+    text_shell(&command, path);
+    add_command(&text, "explain    ", text_of(&command), terminal_columns());
+    fputs(text_of(&text), stdout);
+    text_close(&text);
+    text_close(&command);
+}
+
+static void print_page(const char *path)
+{
+    struct text text = {0};
+    text_escape(&text, path);
+    printf("\npage       %s\n", text_of(&text));
+    text_close(&text);
+}
+
+static bool write_page(const struct story *story, const char *path, char **argv,
+                       struct error *error)
+{
+    struct text command = {0};
+    text_shell(&command, argv[0]);
+    text_add(&command, " diagnose");
+    for (char **word = argv + 1; *word; word++) {
+        text_add(&command, " ");
+        text_shell(&command, *word);
+    }
+    bool written = diagnose_picture(story, text_of(&command), path, error);
+    text_close(&command);
+    return written;
+}
+
+/* Does any line tell of the time that was asked for? */
+static bool has_lines(const struct story *story)
+{
+    const struct logs *logs = story->logs;
+    for (size_t i = 0; i < logs->count; i++)
+        if (logs->facts[i].point_ns >= story->from_ns && logs->facts[i].point_ns <= story->to_ns)
+            return true;
+    return !logs->since.grain_ns && !logs->until.grain_ns;
+}
+
+static int explain_logs(const struct diagnose_flags *given, char **argv, struct logs *logs)
+{
+    struct story story;
+    struct text told = {0};
+    struct error error;
+    logs_order(logs);
+    story_open(&story, logs);
+    diagnose_advise(&story, ADVICE_SEEDS);
+    int status = verdict_status(diagnosis_is_open(&story) ? VERDICT_UNDECIDED : VERDICT_PASS);
+    if ((!has_lines(&story) &&
+         !refuse(&error, "no line about elections between --since and --until")) ||
+        (given->scenario && !replay_write(&story, given->scenario, &told, &error)) ||
+        (given->page && !write_page(&story, given->page, argv, &error))) {
+        fprintf(stderr, "raftsim diagnose: %s\n", error.text);
+        status = STATUS_USAGE;
+    } else {
+        const struct diagnosis diagnosis = {&story, terminal_columns(), terminal_has_colours(),
+                                            stdout};
+        (given->json ? diagnose_json : diagnose_page)(&diagnosis);
+        if (given->scenario && !given->json)
+            print_scenario(argv[0], given->scenario, text_of(&told));
+        if (given->page && !given->json)
+            print_page(given->page);
+    }
+    text_close(&told);
+    story_close(&story);
+    return status;
+}
+
+static int command(int argc, char **argv)
+{
+    struct diagnose_flags given = {0};
+    int operands;
+    enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
+    if (end != FLAGS_GO)
+        return flags_status(end);
+    struct logs logs = {.since = given.since, .until = given.until};
+    struct error error;
+    struct log_reader *reader = log_reader_new(&logs);
+    bool read = true;
+    for (int i = operands; read && i < argc; i++)
+        read = log_reader_read(reader, argv[i], &error);
+    log_reader_end(reader);
+    if (!read) {
+        fprintf(stderr, "raftsim diagnose: %s\n", error.text);
+        logs_close(&logs);
+        return STATUS_USAGE;
+    }
+    int status = explain_logs(&given, argv, &logs);
+    logs_close(&logs);
+    return status;
+}
+
+const struct command command_diagnose = {
+    .name = "diagnose",
+    .help = "why a real cluster elected a new leader, from its logs",
+    .run = command,
+};

@@ -1,0 +1,348 @@
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/base/quantity.h"
+#include "sim/cli/command.h"
+#include "sim/cli/flags.h"
+#include "sim/scenario/bind.h"
+#include "sim/scenario/deployed.h"
+#include "sim/scenario/histogram.h"
+#include "sim/scenario/system_settings.h"
+
+enum { NODES_MAX = RAFT_VOTERS_MAX, ZONES_MAX = 26 };
+
+struct new_flags {
+    const struct preset *preset;
+    uint64_t nodes, zones, rtt_ns;
+    const char *name, *metrics;
+    struct text rtt, fsync;                          /* buckets from `metrics` */
+    struct system_value values[SYSTEM_SETTINGS_MAX]; /* of the system's own flags */
+    bool has_values;
+    struct node_options options; /* the preset's, with these values */
+};
+
+static bool take_preset(void *field, const char *argument, struct error *error)
+{
+    struct suggestion suggestion = {.word = argument};
+    preset_suggest(&suggestion);
+    *(const struct preset **)field = preset_find(argument);
+    return preset_find(argument) ||
+           refuse(error, "expected a preset (see raftsim list presets), got '%.60s'%s", argument,
+                  suggest_hint(&suggestion).text);
+}
+
+static bool take_rtt(void *field, const char *argument, struct error *error)
+{
+    uint64_t *ns = field;
+    return duration_read(argument, ns, error) &&
+           (*ns % 2 == 0 || refuse(error, "expected an even number of nanoseconds"));
+}
+
+static const struct flag flags[] = {
+    {"preset", "NAME", "whose settings; default: etcd", take_preset,
+     offsetof(struct new_flags, preset)},
+    {"nodes", "N", "how many; default: 5", take_count, offsetof(struct new_flags, nodes)},
+    {"zones", "N", "spread over so many zones; default: none", take_count,
+     offsetof(struct new_flags, zones)},
+    {"rtt", "TIME", "median round trip between zones, or of the network; default: 2ms", take_rtt,
+     offsetof(struct new_flags, rtt_ns)},
+    {"metrics", "FILE", "take round trips and disk times from etcd's /metrics, saved as FILE",
+     take_text, offsetof(struct new_flags, metrics)},
+    {"name", "NAME", "of the scenario; default: my-cluster", take_text,
+     offsetof(struct new_flags, name)},
+    {0},
+};
+
+/* ---- times that suit the preset ---- */
+
+struct timing {
+    uint64_t phase_ns;   /* how late in it the crash comes decides how long the election takes: the
+                            time between heartbeats, or a timeout that heartbeats do not restart */
+    uint64_t slowest_ns; /* the greatest timeout of followers and candidates */
+};
+
+static struct timing timing_of(const struct raft_options *raft)
+{
+    uint64_t unit = timer_unit_ns(raft);
+    bool restarts = raft->election_timer == RAFT_TIMER_RESTART;
+    bool candidates = raft->candidate_max > raft->election_max;
+    return (struct timing){(restarts ? raft->heartbeat : raft->election_max) * unit,
+                           (candidates ? raft->candidate_max : raft->election_max) * unit};
+}
+
+static uint64_t whole_seconds(uint64_t ns)
+{
+    return (ns + NS_PER_S - 1) / NS_PER_S * NS_PER_S;
+}
+
+/* ---- the file ---- */
+
+static void add_zones(struct text *text, const struct new_flags *given)
+{
+    if (!given->zones)
+        return;
+    text_add(text, "    \"zones\": {");
+    for (uint64_t zone = 0; zone < given->zones; zone++) {
+        text_add(text, "%s\"%c\": [", zone ? ", " : "", (char)('a' + zone));
+        for (uint64_t id = zone + 1; id <= given->nodes; id += given->zones)
+            text_add(text, "%s\"n%" PRIu64 "\"", id > zone + 1 ? ", " : "", id);
+        text_add(text, "]");
+    }
+    text_add(text, "},\n");
+}
+
+/* Latency has a tail, as on any real network: one message in a hundred takes about 1.6 times the
+ * median. Without it and without loss every timeout above a round trip would do. */
+static void add_latency(struct text *text, uint64_t rtt_ns)
+{
+    text_add(text, "\"latency\": {\"lognormal\": [\"%s\", 0.2]}", duration_write(rtt_ns / 2).text);
+}
+
+/* As many buckets a line as there is room for. */
+static void add_histogram(struct text *text, const char *buckets)
+{
+    enum { LINE_MAX_SIZE = 90 };
+    size_t column = 0;
+    text_add(text, "{\"histogram\":\n    ");
+    for (const char *at = buckets; *at;) {
+        size_t size = strcspn(at, ",") + 1;
+        size = size > strlen(at) ? strlen(at) : size;
+        if (column + size > LINE_MAX_SIZE) {
+            text_add(text, "\n    ");
+            column = 0;
+            at += *at == ' ';
+            size = size > strlen(at) ? strlen(at) : size;
+        }
+        text_bytes(text, at, size);
+        column += size;
+        at += size;
+    }
+    text_add(text, "}");
+}
+
+/* Within a zone messages take a tenth of what they take between zones. */
+static void add_network(struct text *text, const struct new_flags *given)
+{
+    bool first = true;
+    text_add(text, "  \"network\": {");
+    if (given->metrics) {
+        text_add(text, "\"rtt\": ");
+        add_histogram(text, text_of(&given->rtt));
+    } else {
+        add_latency(text, given->rtt_ns);
+    }
+    text_add(text, ", \"loss\": 0.001, \"order\": \"fifo\""); /* as TCP keeps it */
+    for (uint64_t zone = 0; zone < given->zones && !given->metrics; zone++) {
+        char name = (char)('a' + zone);
+        if (zone + 1 + given->zones > given->nodes)
+            continue; /* one node has no links within its zone */
+        text_add(text, "%s{\"from\": \"zone:%c\", \"to\": \"zone:%c\", ",
+                 first ? ",\n              \"links\": [" : ",\n                        ", name,
+                 name);
+        add_latency(text, given->rtt_ns / 20 * 2);
+        text_add(text, "}");
+        first = false;
+    }
+    text_add(text, "%s},\n", first ? "" : "]");
+}
+
+static void add_disk(struct text *text, const struct new_flags *given)
+{
+    text_add(text, "  \"disk\": {\"fsync\": ");
+    if (given->metrics)
+        add_histogram(text, text_of(&given->fsync));
+    else
+        text_add(text, "{\"uniform\": [\"1ms\", \"4ms\"]}");
+    text_add(text, "},\n");
+}
+
+static void add_plan(struct text *text, const struct timing *timing)
+{
+    uint64_t crash_ns = whole_seconds(5 * timing->slowest_ns);
+    uint64_t down_ns = whole_seconds(3 * timing->slowest_ns);
+    text_add(text, "  \"clients\": [{\"propose\": {\"every\": \"100ms\"}}],\n");
+    text_add(text,
+             "  \"timeline\": [\n"
+             "    {\"at\": {\"uniform\": [\"%s\", \"%s\"]}, \"do\": \"crash\", \"node\": "
+             "\"leader\", \"for\": \"%s\"}\n"
+             "  ],\n",
+             duration_write(crash_ns).text, duration_write(crash_ns + timing->phase_ns).text,
+             duration_write(down_ns).text);
+    text_add(text,
+             "  \"expect\": {\n"
+             "    \"safety\": \"holds\",\n"
+             "    \"liveness\": \"holds\",\n"
+             "    \"failover[crash].total_ms.max\": \"<= %s\"\n"
+             "  },\n",
+             duration_write(whole_seconds(5 * timing->slowest_ns)).text);
+    text_add(text,
+             "  \"sweep\": {\"seeds\": \"1..1000\",\n"
+             "            \"expect\": {\"failover[crash].total_ms.p99\": \"<= %s\"}}\n"
+             "}\n",
+             duration_write(whole_seconds(3 * timing->slowest_ns)).text);
+}
+
+static void add_raft(struct text *text, const struct new_flags *given)
+{
+    struct option_text options[DEPLOYED_OPTIONS_MAX];
+    uint32_t count = given->has_values
+                         ? deployed_options(given->preset->name, &given->options.raft, options)
+                         : 0;
+    text_add(text, "    \"raft\": {\"preset\": \"%s\"", given->preset->name);
+    for (uint32_t i = 0; i < count; i++)
+        text_add(text, "%s\"%s\": %s", i % 3 ? ", " : ",\n             ", options[i].key,
+                 options[i].value.text);
+    text_add(text, "}\n  },\n");
+}
+
+static void add_scenario(struct text *text, const struct new_flags *given)
+{
+    struct timing timing = timing_of(&given->options.raft);
+    text_add(text, "{\n  \"name\": \"%s\",\n", given->name);
+    text_add(text, "  \"description\": \"the leader crashes at a random instant\",\n");
+    text_add(text, "  \"seed\": 1,\n  \"duration\": \"%s\",\n",
+             duration_write(whole_seconds(15 * timing.slowest_ns)).text);
+    text_add(text, "  \"cluster\": {\n    \"nodes\": %" PRIu64 ",\n", given->nodes);
+    add_zones(text, given);
+    add_raft(text, given);
+    add_network(text, given);
+    add_disk(text, given);
+    add_plan(text, &timing);
+}
+
+/* ---- the system's own flags: --election-timeout 5000, --raft-multiplier=1 ---- */
+
+/* The value of --preset, before all flags are read; NULL: not given. */
+static const char *preset_word(int argc, char **argv)
+{
+    const char *word = NULL;
+    for (int i = 1; i < argc; i++)
+        if (strncmp(argv[i], "--preset=", strlen("--preset=")) == 0)
+            word = strchr(argv[i], '=') + 1;
+        else if (strcmp(argv[i], "--preset") == 0 && i + 1 < argc)
+            word = argv[i + 1];
+    return word;
+}
+
+static size_t find_setting(const char *preset, const char *word)
+{
+    const char *name = word + strspn(word, "-");
+    size_t position = 0;
+    while (position < system_setting_count() &&
+           (*word != '-' || !system_setting_is(preset, position, name, strcspn(name, "="))))
+        position++;
+    return position;
+}
+
+/* Takes them out of argv, since which there are depends on the preset. False: `error` says which
+ * value is none. */
+static bool take_own(struct new_flags *given, const char *preset, int *argc, char **argv,
+                     struct error *error)
+{
+    int left = 1;
+    for (int i = 1; i < *argc; i++) {
+        size_t position = find_setting(preset, argv[i]);
+        if (position == system_setting_count()) {
+            argv[left++] = argv[i];
+            continue;
+        }
+        const char *equals = strchr(argv[i], '='), *name = argv[i];
+        bool bare = system_setting_is_switch(position) && (i + 1 == *argc || *argv[i + 1] == '-');
+        const char *value = equals ? equals + 1 : bare ? "true" : i + 1 < *argc ? argv[++i] : "";
+        if (!system_value_parse(position, value, &given->values[position]))
+            return refuse(error, "%.60s: expected the value of %s, got '%.60s'", name,
+                          system_setting_at(preset, position), value);
+        given->has_values = true;
+    }
+    *argc = left;
+    argv[left] = NULL;
+    return true;
+}
+
+/* What cannot be a scenario of this shape. */
+static bool check(const struct new_flags *given, struct error *error)
+{
+    static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
+                                "_-.";
+    if (given->nodes > NODES_MAX)
+        return refuse(error, "--nodes: expected at most %d, got %" PRIu64, NODES_MAX, given->nodes);
+    if (given->zones > ZONES_MAX || given->zones > given->nodes)
+        return refuse(error, "--zones: expected at most %d and no more than nodes", ZONES_MAX);
+    if (strspn(given->name, plain) != strlen(given->name))
+        return refuse(error, "--name: expected letters, digits, '.', '_' and '-'");
+    return true;
+}
+
+/* What was measured, or the default. */
+static bool take_times(struct new_flags *given, struct error *error)
+{
+    static const struct histogram_name rtt = {HISTOGRAM_RTT, false};
+    static const struct histogram_name fsync = {HISTOGRAM_FSYNC, false};
+    if (given->metrics && given->rtt_ns)
+        return refuse(error, "expected --rtt or --metrics, got both");
+    if (!given->rtt_ns)
+        given->rtt_ns = 2 * NS_PER_MS;
+    return !given->metrics || (histogram_read(given->metrics, &rtt, &given->rtt, error) &&
+                               histogram_read(given->metrics, &fsync, &given->fsync, error));
+}
+
+static void print_new(const struct new_flags *given)
+{
+    struct text text = {0};
+    struct scenario scenario;
+    struct error error = {""};
+    add_scenario(&text, given);
+    bool valid = scenario_parse(&scenario, "new", text.data, text.count, &error);
+    must(valid);
+    scenario_close(&scenario);
+    fputs(text_of(&text), stdout);
+    text_close(&text);
+}
+
+static int make_new(int argc, char **argv)
+{
+    static const struct usage usage = {
+        .command = "new",
+        .operands = "",
+        .help =
+            "Prints a starter scenario: the leader crashes, and what is expected of the failover. "
+            "The settings of the preset's system are flags too, under its own names.",
+        .examples =
+            "example: raftsim new --preset etcd-3.5 --nodes 5 --zones 3 --rtt 2ms > a.json\n"
+            "         raftsim new --preset etcd --election-timeout 5000\n"
+            "         raftsim new --preset consul --raft-multiplier 1\n"
+            "         curl -s http://localhost:2379/metrics > metrics.txt\n"
+            "         raftsim new --preset etcd-3.5 --nodes 3 --metrics metrics.txt\n",
+        .flags = flags,
+    };
+    struct new_flags given = {.preset = preset_find("etcd"), .nodes = 5, .name = "my-cluster"};
+    struct error error;
+    int operands;
+    const char *word = preset_word(argc, argv);
+    const struct preset *preset = word ? preset_find(word) : given.preset;
+    if (preset && !take_own(&given, preset->name, &argc, argv, &error)) {
+        fprintf(stderr, "raftsim new: %s\n", error.text);
+        return STATUS_USAGE;
+    }
+    enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
+    if (end != FLAGS_GO)
+        return flags_status(end);
+    given.options = preset_options(given.preset);
+    bool ok = check(&given, &error) && take_times(&given, &error) &&
+              (!given.has_values ||
+               system_options(given.preset->name, given.values, &given.options.raft, &error));
+    if (ok)
+        print_new(&given);
+    else
+        fprintf(stderr, "raftsim new: %s\n", error.text);
+    text_close(&given.rtt);
+    text_close(&given.fsync);
+    return ok ? STATUS_HELD : STATUS_USAGE;
+}
+
+const struct command command_new = {
+    .name = "new",
+    .help = "print a starter scenario",
+    .run = make_new,
+};

@@ -1,0 +1,129 @@
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "sim/analysis/explain/picture/run.h"
+#include "sim/base/file.h"
+#include "sim/cli/command.h"
+#include "sim/cli/flags.h"
+#include "sim/show/plot/plot.h"
+
+struct plot_flags {
+    struct seed_flag seed;
+    struct settings_flag settings;
+    const char *folder;
+};
+
+static const struct flag flags[] = {
+    {"seed", "N", "use this seed instead of the scenario's", take_seed,
+     offsetof(struct plot_flags, seed)},
+    {"set", "PATH=VALUE", "change a key of the scenario", take_setting,
+     offsetof(struct plot_flags, settings)},
+    FLAG_BACKEND(struct plot_flags, settings),
+    {"out", "DIR", "write the files there (reports/out)", take_text,
+     offsetof(struct plot_flags, folder)},
+    {0},
+};
+
+static const struct usage usage = {
+    .command = "plot",
+    .operands = "FILE",
+    .help = "Runs a scenario and draws it: as a page for browsers that shows who asked whom for a "
+            "vote, who refused and why; and with gnuplot, as SVG and PNG, roles, faults and terms "
+            "over time. Without gnuplot, its data and .gp file are still written.",
+    .flags = flags,
+    .least = 1,
+    .most = 1,
+};
+
+static void print_file(const char *folder, const char *name)
+{
+    struct text path = {0};
+    text_escape(&path, folder);
+    printf("%s/%s\n", text_of(&path), name);
+    text_close(&path);
+}
+
+static void print_files(const char *folder, const char *name, const char *const endings[2])
+{
+    for (int i = 0; i < 2; i++) {
+        struct text file = {0};
+        text_add(&file, "%s.%s", name, endings[i]);
+        print_file(folder, text_of(&file));
+        text_close(&file);
+    }
+}
+
+static int write_and_draw(const struct report *report, const char *folder)
+{
+    struct text name = {0}, script = {0}, advice = {0};
+    struct error error;
+    text_file_name(&name, report->run->scenario->given_name);
+    text_add(&name, "-seed%" PRIu64, report->run->seed);
+    enum drawn drawn = plot_draw(report, folder, text_of(&name), &error);
+    if (drawn == DRAWN_FAILED)
+        fprintf(stderr, "raftsim plot: %s\n", error.text);
+    else
+        print_files(folder, text_of(&name), (const char *const[]){"dat", "gp"});
+    if (drawn == DRAWN)
+        print_files(folder, text_of(&name), (const char *const[]){"svg", "png"});
+    if (drawn == DRAWN_NO_PICTURES) {
+        text_add(&script, "./%s.gp", text_of(&name));
+        draw_advice(folder, text_of(&script), &advice);
+        fputs(text_of(&advice), stdout);
+    }
+    text_close(&name);
+    text_close(&script);
+    text_close(&advice);
+    return drawn == DRAWN_FAILED ? STATUS_OUTPUT : STATUS_HELD;
+}
+
+static int write_page(const struct report *report, const char *folder)
+{
+    const struct run *run = report->run;
+    struct picture_plan picture = {run->scenario, run->seed, report->program, report->settings,
+                                   folder};
+    struct text name = {0};
+    struct error error;
+    bool written = directories_make(folder, &error) && picture_write(&picture, &name, &error);
+    if (written)
+        print_file(folder, text_of(&name));
+    else
+        fprintf(stderr, "raftsim plot: %s\n", error.text);
+    text_close(&name);
+    return written ? STATUS_HELD : STATUS_OUTPUT;
+}
+
+static int plot_scenario(const char *program, const struct scenario *scenario, const void *context)
+{
+    const struct plot_flags *given = context;
+    struct run *run = run_new();
+    struct strip *strip = strip_new();
+    uint64_t seed = seed_of(&given->seed, scenario);
+    struct report report = {.run = run,
+                            .strip = strip,
+                            .program = program,
+                            .settings = &given->settings.settings,
+                            .flags = ""};
+    run_execute(run, scenario, seed,
+                &(struct run_options){.subscribe = strip_open, .context = strip});
+    const char *folder = given->folder ? given->folder : "reports/out";
+    int status = write_page(&report, folder);
+    if (status == STATUS_HELD)
+        status = write_and_draw(&report, folder);
+    strip_free(strip);
+    run_free(run);
+    return status;
+}
+
+static int command(int argc, char **argv)
+{
+    struct plot_flags given = {.seed = {0}};
+    const struct scenario_command about = {&usage, &given, &given.settings.settings, plot_scenario};
+    return scenario_command(&about, argc, argv);
+}
+
+const struct command command_plot = {
+    .name = "plot",
+    .help = "draw a run: roles, faults and terms over time",
+    .run = command,
+};

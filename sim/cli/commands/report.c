@@ -1,0 +1,310 @@
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "sim/analysis/report/report.h"
+#include "sim/base/file.h"
+#include "sim/base/interrupt.h"
+#include "sim/base/terminal.h"
+#include "sim/cli/command.h"
+#include "sim/cli/flags.h"
+
+struct report_flags {
+    struct seeds_flag seeds;
+    struct settings_flag settings;
+    struct {
+        const char *items[OTHERS_MAX];
+        uint32_t count;
+    } with;
+    const char *store, *folder;
+    uint64_t jobs;
+};
+
+static bool take_with(void *field, const char *argument, struct error *error)
+{
+    struct report_flags *given = field;
+    if (given->with.count == OTHERS_MAX)
+        return refuse(error, "at most %d stores can be compared with", OTHERS_MAX);
+    given->with.items[given->with.count++] = argument;
+    return true;
+}
+
+static const struct flag flags[] = {
+    {"seeds", "A..B",
+     "these seeds (default: the scenario's sweep.seeds, or 1..1000; of a store: all)", take_seeds,
+     offsetof(struct report_flags, seeds)},
+    FLAG_RUNS(struct report_flags, seeds),
+    {"set", "PATH=VALUE", "change a key of the scenario", take_setting,
+     offsetof(struct report_flags, settings)},
+    FLAG_BACKEND(struct report_flags, settings),
+    {"with", "OTHER.db", "draw the runs of this store beside them; up to 5", take_with, 0},
+    {"store", "F.db", "store the runs in this file (runs.db in the folder)", take_text,
+     offsetof(struct report_flags, store)},
+    {"out", "DIR", "the folder (reports/out/NAME)", take_text,
+     offsetof(struct report_flags, folder)},
+    {"jobs", "N", "workers (one for each processor)", take_count,
+     offsetof(struct report_flags, jobs)},
+    {0},
+};
+
+static const struct usage usage = {
+    .command = "report",
+    .operands = "FILE",
+    .help = "Sweeps a scenario, or reads the store of a sweep, and writes one HTML page with "
+            "charts by gnuplot. Called again, it runs only the missing seeds.",
+    .examples = "example: raftsim report scenarios/leader-crash.json --seeds 1..10000\n"
+                "         raftsim sweep FILE --set cluster.raft.pre_vote=false --store plain.db\n"
+                "         raftsim report FILE --with plain.db\n",
+    .flags = flags,
+    .least = 1,
+    .most = 1,
+};
+
+/* The command on its way. */
+struct request {
+    const char *program, *file;
+    const struct report_flags *given;
+    struct study study;
+    struct text folder, store, again;
+};
+
+/* ---- the runs ---- */
+
+enum kind { KIND_SCENARIO, KIND_STORE, KIND_NEITHER };
+
+/* By how it begins; of what cannot be read, whoever reads it next will tell. */
+static enum kind kind_of(const char *path)
+{
+    static const char store[] = "SQLite format 3";
+    char head[64] = "";
+    FILE *file = fopen(path, "r");
+    if (!file)
+        return KIND_SCENARIO;
+    size_t size = fread(head, 1, sizeof head - 1, file);
+    fclose(file);
+    if (strcmp(head, store) == 0)
+        return KIND_STORE;
+    char first = head[strspn(head, " \t\r\n")];
+    return size == 0 || first == '{' || first == '\0' ? KIND_SCENARIO : KIND_NEITHER;
+}
+
+static int status_of(enum store_end end)
+{
+    return end == STORE_OPEN ? STATUS_HELD : end == STORE_FAILED ? STATUS_OUTPUT : STATUS_USAGE;
+}
+
+/* Before hours of runs: can a page be written there? */
+static int make_folder(struct request *request, struct error *error)
+{
+    struct text *folder = &request->folder, page = {0};
+    struct file_out probe = {0};
+    if (request->given->folder) {
+        text_add(folder, "%s", request->given->folder);
+    } else {
+        text_add(folder, "reports/out/");
+        text_file_name(folder, request->study.own.scenario.given_name);
+    }
+    request->study.folder = text_of(folder);
+    text_add(&page, "%s/index.html", text_of(folder));
+    bool ok =
+        directories_make(text_of(folder), error) && file_out_open(&probe, text_of(&page), error);
+    file_out_drop(&probe);
+    text_close(&page);
+    return ok ? STATUS_HELD : STATUS_OUTPUT;
+}
+
+static int run_missing(struct source *own, uint64_t jobs, struct error *error)
+{
+    struct sweep_plan plan = {.columns = &own->columns,
+                              .store = own->store,
+                              .range = own->range,
+                              .jobs = (uint32_t)jobs,
+                              .shows = terminal_rewrites()};
+    interrupt_watch();
+    if (!sweep_run(&plan)) {
+        refuse(error, "%s", store_error(own->store));
+        return STATUS_OUTPUT;
+    }
+    if (!interrupt_signal())
+        return STATUS_HELD;
+    refuse(error, "interrupted; the same command goes on from here");
+    return STATUS_SIGNAL + interrupt_signal();
+}
+
+static int sweep_plan_of(struct request *request, struct error *error)
+{
+    const struct report_flags *given = request->given;
+    const struct settings *settings = &given->settings.settings;
+    struct source *own = &request->study.own;
+    if (!scenario_read(&own->scenario, request->file, settings, error) ||
+        !expectations_check(&own->scenario, error))
+        return STATUS_USAGE;
+    struct seeds_flag seeds = range_of(&given->seeds, &own->scenario);
+    own->range = (struct seed_range){seeds.first, seeds.last, 0, 1};
+    int status = sweep_can_run(&own->range, error) ? make_folder(request, error) : STATUS_USAGE;
+    if (status != STATUS_HELD)
+        return status;
+    if (given->store)
+        text_add(&request->store, "%s", given->store);
+    else
+        text_add(&request->store, "%s/runs.db", text_of(&request->folder));
+    request->study.report.settings = settings;
+    status = status_of(source_make(own, text_of(&request->store), settings, !given->store, error));
+    return status == STATUS_HELD ? run_missing(own, given->jobs, error) : status;
+}
+
+static int take_store(struct request *request, struct error *error)
+{
+    const struct report_flags *given = request->given;
+    struct source *own = &request->study.own;
+    if (given->settings.settings.count > given->settings.backend_count || given->store) {
+        refuse(error, "%s: is a store, whose runs are made: --%s is for scenarios", request->file,
+               given->store ? "store" : "set");
+        return STATUS_USAGE;
+    }
+    int status = status_of(source_open(own, request->file, error));
+    if (status != STATUS_HELD)
+        return status;
+    if (given->seeds.given)
+        own->range = (struct seed_range){given->seeds.first, given->seeds.last, 0, 1};
+    request->study.report.settings = &own->plan.settings;
+    return make_folder(request, error);
+}
+
+/* ---- what they are compared with ---- */
+
+static int open_others(struct request *request, struct error *error)
+{
+    struct study *study = &request->study;
+    int status = STATUS_HELD;
+    for (uint32_t i = 0; i < request->given->with.count && status == STATUS_HELD; i++) {
+        const char *path = request->given->with.items[i];
+        if (strcmp(path, request->file) == 0) {
+            refuse(error, "--with %.300s: is the store that the report is about", path);
+            return STATUS_USAGE;
+        }
+        status = status_of(source_open(&study->others[study->other_count++], path, error));
+    }
+    return status;
+}
+
+static bool check_runs(const struct study *study, struct error *error)
+{
+    return study->sweep.runs > 0 ||
+           refuse(error, "%s: has no runs of seeds %" PRIu64 "..%" PRIu64, study->own.path,
+                  study->own.range.first, study->own.range.last);
+}
+
+/* ---- the page ---- */
+
+/* On stderr: stdout is the path of the page, for programs. */
+static void print_verdict(const struct study *study)
+{
+    enum { COLUMNS = 80 };
+    struct text words = {0}, lines = {0};
+    report_verdict(study, &words);
+    text_wrap(&lines, 0, COLUMNS, text_of(&words));
+    for (uint32_t i = 0; i < study->report.finding_count; i++) {
+        const struct finding *finding = &study->findings[i];
+        if (!finding->held)
+            text_add(&lines, "  missed  %s  wanted %s  got %s\n", finding->expectation->text,
+                     finding->bound ? finding->bound->text : finding->expectation->word,
+                     finding->got_text);
+    }
+    fputs(text_of(&lines), stderr);
+    text_close(&words);
+    text_close(&lines);
+}
+
+static void name_commands(struct request *request)
+{
+    struct study *study = &request->study;
+    text_add(&request->again, " --seeds %" PRIu64 "..%" PRIu64, study->own.range.first,
+             study->own.range.last);
+    for (uint32_t i = 0; i < study->other_count; i++) {
+        text_add(&request->again, " --with ");
+        text_shell(&request->again, shown_path(study->others[i].path));
+    }
+    study->again = text_of(&request->again);
+    study->report.program = shown_path(request->program);
+    study->report.file = study->own.scenario.file;
+}
+
+static int write_report(struct request *request, struct error *error)
+{
+    struct study *study = &request->study;
+    struct text page = {0}, advice = {0};
+    name_commands(request);
+    if (!study_read(study)) {
+        refuse(error, "%s", store_error(study->own.store));
+        return STATUS_OUTPUT;
+    }
+    if (!check_runs(study, error) || !study_compare(study, error))
+        return STATUS_USAGE;
+    enum drawn drawn = report_write(study, error);
+    if (drawn == DRAWN_FAILED)
+        return STATUS_OUTPUT;
+    print_verdict(study);
+    text_escape(&page, study->folder);
+    printf("%s/index.html\n", text_of(&page));
+    if (drawn == DRAWN_NO_PICTURES)
+        draw_advice(study->folder, "*.gp", &advice);
+    fputs(text_of(&advice), stderr);
+    text_close(&page);
+    text_close(&advice);
+    return sweep_status(&study->sweep, study->findings, study->report.finding_count);
+}
+
+static int close_request(struct request *request, int status, struct error *error)
+{
+    struct study *study = &request->study;
+    study_close(study);
+    bool ok = source_close(&study->own, error);
+    for (uint32_t i = 0; i < study->other_count; i++)
+        ok = source_close(&study->others[i], error) && ok;
+    text_close(&request->folder);
+    text_close(&request->store);
+    text_close(&request->again);
+    free(request);
+    return ok ? status : STATUS_OUTPUT;
+}
+
+static int work(struct request *request, struct error *error)
+{
+    enum kind kind = kind_of(request->file);
+    if (kind == KIND_NEITHER) {
+        refuse(error, "%.300s: is neither a scenario nor the store of a sweep", request->file);
+        return STATUS_USAGE;
+    }
+    int status = open_others(request, error);
+    if (status == STATUS_HELD)
+        status = kind == KIND_STORE ? take_store(request, error) : sweep_plan_of(request, error);
+    return status == STATUS_HELD ? write_report(request, error) : status;
+}
+
+static int command(int argc, char **argv)
+{
+    struct report_flags given = {.jobs = 0};
+    struct error error = {""};
+    int operands;
+    enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
+    if (end != FLAGS_GO)
+        return flags_status(end);
+    struct request *request = allocate(1, sizeof *request);
+    request->program = argv[0];
+    request->file = argv[operands];
+    request->given = &given;
+    int status = work(request, &error);
+    status = close_request(request, status, &error);
+    if (error.text[0])
+        fprintf(stderr, "%s\n", error.text);
+    return status;
+}
+
+const struct command command_report = {
+    .name = "report",
+    .help = "a sweep as one HTML page with charts",
+    .run = command,
+};

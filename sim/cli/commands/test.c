@@ -1,0 +1,223 @@
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "sim/analysis/suite/junit.h"
+#include "sim/analysis/suite/page.h"
+#include "sim/base/file.h"
+#include "sim/base/interrupt.h"
+#include "sim/base/stopwatch.h"
+#include "sim/base/terminal.h"
+#include "sim/base/text.h"
+#include "sim/base/workers.h"
+#include "sim/cli/command.h"
+#include "sim/cli/flags.h"
+
+enum { WORKERS_MAX = 1024 };
+
+struct test_flags {
+    uint64_t jobs, runs;
+    bool quick;
+    const char *junit, *summary;
+    bool verbose;
+    struct settings_flag settings;
+};
+
+static const struct flag flags[] = {
+    {"jobs", "N", "workers (one for each processor); results are the same for any number",
+     take_count, offsetof(struct test_flags, jobs)},
+    {"runs", "N", "run seeds 1 to N of every scenario instead of its sweep.seeds", take_count,
+     offsetof(struct test_flags, runs)},
+    {"quick", NULL, "run only each scenario's own seed: no sweeps, no baselines", take_switch,
+     offsetof(struct test_flags, quick)},
+    {"junit", "FILE", "also write JUnit XML there", take_text, offsetof(struct test_flags, junit)},
+    {"summary", "FILE", "also write a summary in Markdown there, for CI pages", take_text,
+     offsetof(struct test_flags, summary)},
+    {"v", NULL, "also list what passed", take_switch, offsetof(struct test_flags, verbose)},
+    {"set", "PATH=VALUE", "change a key of every scenario", take_setting,
+     offsetof(struct test_flags, settings)},
+    FLAG_BACKEND(struct test_flags, settings),
+    {0},
+};
+
+static const struct usage usage = {
+    .command = "test",
+    .operands = "[FILE|DIR]...",
+    .help = "Runs scenarios (default: those in scenarios/) and checks everything they expect: "
+            "expect with the scenario's own seed and with each of sweep.seeds, sweep.expect over "
+            "all of these together, the accepted trace hash (tests/golden), and the baseline "
+            "beside it (raftsim baseline save). Prints why each failed and how to replay it.",
+    .examples = "example: raftsim test scenarios/ --junit build/junit.xml\n"
+                "\n"
+                "exit status, that of the most serious failure: 2 an error in the input,\n"
+                "  70 raftsim itself failed, 5 the same seed gave two runs, 3 safety broken,\n"
+                "  4 no leader elected although a healthy quorum was connected,\n"
+                "  1 expectation missed, worse than the baseline or behaviour changed,\n"
+                "  6 undecided, 0 all passed\n",
+    .flags = flags,
+    .most = UINT32_MAX,
+};
+
+/* What is said and written while the suite runs. */
+struct session {
+    const struct test_flags *given;
+    struct file_out junit, summary;
+    bool terminal;
+    double began_s;
+    char timestamp[32];
+};
+
+static void clear_progress(const struct session *session)
+{
+    if (session->terminal)
+        fputs("\r\033[K", stderr);
+}
+
+static void show_case(void *context, const struct suite *suite, uint32_t number)
+{
+    const struct session *session = context;
+    if (suite->cases[number].kind == SUITE_PASSED && !session->given->verbose)
+        return;
+    clear_progress(session);
+    suite_page_case(suite, number, stdout);
+    fflush(stdout);
+}
+
+/* How much of all has been done, by what runs may cost. */
+static double share_done(const struct suite *suite)
+{
+    double done = 0, all = 0;
+    for (uint32_t i = 0; i < suite->count; i++) {
+        done += (double)suite->cases[i].ended * (double)suite->cases[i].weight;
+        all += (double)suite->cases[i].jobs * (double)suite->cases[i].weight;
+    }
+    return all > 0 ? done / all : 1;
+}
+
+/* The first scenario that is not over, which holds up those after it. */
+static const char *running_name(const struct suite *suite)
+{
+    return suite->shown < suite->count ? suite_name(&suite->cases[suite->shown]) : "ending";
+}
+
+/* A page that nobody can read is not worth the time. */
+static bool tick(void *context, const struct suite *suite)
+{
+    const struct session *session = context;
+    double share = share_done(suite);
+    if (session->terminal && share > 0) {
+        double passed_s = wall_s() - session->began_s;
+        uint64_t left_s = (uint64_t)(passed_s * (1 - share) / share) + 1;
+        fprintf(stderr, "\r%u of %u scenarios, %u failed, some %s left, now %.30s\033[K",
+                suite->shown, suite->count, suite_failed(suite),
+                short_duration(left_s * NS_PER_S).text, running_name(suite));
+    }
+    return fflush(stdout) == 0 && !ferror(stdout);
+}
+
+/* Before anything runs: what cannot be written is known at once. */
+static bool open_files(struct session *session, struct error *error)
+{
+    const struct test_flags *given = session->given;
+    return (!given->junit || file_out_open(&session->junit, given->junit, error)) &&
+           (!given->summary || file_out_open(&session->summary, given->summary, error));
+}
+
+static bool write_files(struct session *session, const struct suite *suite,
+                        const struct suite_end *end, struct error *error)
+{
+    struct junit junit = {suite, session->timestamp, end->elapsed_s};
+    if (session->junit.stream) {
+        junit_write(&junit, session->junit.stream);
+        if (!file_out_keep(&session->junit, error))
+            return false;
+    }
+    if (!session->summary.stream)
+        return true;
+    suite_markdown(suite, end, session->summary.stream);
+    return file_out_keep(&session->summary, error);
+}
+
+static int fault(const struct error *error, int status)
+{
+    fprintf(stderr, "raftsim test: %s\n", error->text);
+    return status;
+}
+
+static int run_suite(struct session *session, struct suite *suite)
+{
+    struct error error;
+    uint32_t workers = session->given->jobs ? (uint32_t)session->given->jobs : workers_processors();
+    struct suite_plan plan = {
+        .workers = workers, .context = session, .show = show_case, .tick = tick};
+    if (!open_files(session, &error))
+        return fault(&error, STATUS_OUTPUT);
+    interrupt_watch();
+    suite_page_head(suite, workers, session->given->verbose, stdout);
+    suite_run(suite, &plan);
+    clear_progress(session);
+    struct suite_end end = {.elapsed_s = wall_s() - session->began_s,
+                            .signal = interrupt_signal(),
+                            .files = {session->given->junit, session->given->summary}};
+    bool written = write_files(session, suite, &end, &error);
+    if (!written)
+        end.files[0] = end.files[1] = NULL;
+    suite_page_end(suite, &end, stdout);
+    if (written && suite->store_error[0])
+        written = refuse(&error, "%s", suite->store_error);
+    if (!written)
+        return fault(&error, STATUS_OUTPUT);
+    return end.signal ? STATUS_SIGNAL + end.signal : suite_kind_status(suite_gravest(suite));
+}
+
+static bool add_all(struct suite *suite, char **paths, int count, struct error *error)
+{
+    char folder[] = "scenarios", *all[] = {folder};
+    if (count == 0)
+        return add_all(suite, all, 1, error);
+    for (int i = 0; i < count; i++)
+        if (!suite_add(suite, paths[i], error))
+            return false;
+    return true;
+}
+
+static int command(int argc, char **argv)
+{
+    struct test_flags given = {0};
+    struct session session = {.given = &given, .began_s = wall_s()};
+    struct suite suite = {.program = argv[0], .settings = &given.settings.settings};
+    struct error error;
+    struct tm date;
+    time_t now = (time_t)date_s();
+    int operands, status = STATUS_USAGE;
+    enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
+    if (end != FLAGS_GO)
+        return flags_status(end);
+    strftime(session.timestamp, sizeof session.timestamp, "%Y-%m-%dT%H:%M:%S",
+             gmtime_r(&now, &date));
+    suite.runs = given.runs;
+    suite.quick = given.quick;
+    session.terminal = terminal_rewrites();
+    suite.can_shrink = command_find("shrink") != NULL;
+    suite.can_explain = command_find("explain") != NULL;
+    if (given.jobs > WORKERS_MAX)
+        refuse(&error, "--jobs: at most %d", WORKERS_MAX), fault(&error, 0);
+    else if (given.quick && given.runs)
+        refuse(&error, "expected --quick or --runs, got both"), fault(&error, 0);
+    else if (add_all(&suite, argv + operands, argc - operands, &error))
+        status = run_suite(&session, &suite);
+    else
+        fault(&error, 0);
+    file_out_drop(&session.junit);
+    file_out_drop(&session.summary);
+    suite_close(&suite);
+    return status;
+}
+
+const struct command command_test = {
+    .name = "test",
+    .help = "test scenarios against everything they expect",
+    .run = command,
+};

@@ -1,0 +1,169 @@
+#include <inttypes.h>
+#include <stdio.h>
+#include <unistd.h>
+
+#include "sim/analysis/tune/report.h"
+#include "sim/base/file.h"
+#include "sim/base/interrupt.h"
+#include "sim/base/quantity.h"
+#include "sim/base/terminal.h"
+#include "sim/cli/command.h"
+#include "sim/cli/flags.h"
+#include "sim/show/json/tree.h"
+
+#define HOUR_NS (3600 * NS_PER_S)
+
+struct tune_flags {
+    struct seeds_flag seeds;
+    uint64_t budget_ns, once_in_ns, stall_ns, jobs;
+    const char *folder;
+    bool json;
+    struct settings_flag settings;
+};
+
+static const struct tune_flags defaults = {.seeds = {.first = 1},
+                                           .budget_ns = 10 * NS_PER_S,
+                                           .once_in_ns = 720 * HOUR_NS,
+                                           .stall_ns = 100 * NS_PER_MS};
+
+#define AT(member) offsetof(struct tune_flags, member)
+
+static const struct flag flags[] = {
+    {"spurious", "TIME", "accept at most one unnecessary election in this time (720h, a month)",
+     take_duration, AT(once_in_ns)},
+    {"stall", "TIME",
+     "a leader may pause for this long, as in garbage collection, without being replaced (100ms)",
+     take_duration, AT(stall_ns)},
+    {"seeds", "A..B", "crashes under each setting (1..2000, or fewer where runs are long)",
+     take_seeds, AT(seeds)},
+    FLAG_RUNS(struct tune_flags, seeds),
+    {"budget", "TIME",
+     "how much is simulated: what two processors do in about so long (10s), or somewhat more",
+     take_duration, AT(budget_ns)},
+    {"jobs", "N", "workers (one for each processor)", take_count, AT(jobs)},
+    {"out", "DIR", "draws the curve there with gnuplot, as SVG and PNG", take_text, AT(folder)},
+    {"set", "PATH=VALUE", "changes a key of the scenario", take_setting, AT(settings)},
+    FLAG_BACKEND(struct tune_flags, settings),
+    {"format", "NAME", "text (the default) or json", take_json, AT(json)},
+    {0},
+};
+
+static const struct usage usage = {
+    .command = "tune",
+    .operands = "FILE",
+    .help =
+        "Recommends an election timeout and a heartbeat for the network and the disks of a "
+        "scenario, and shows what it rests on: failover time and unplanned elections under "
+        "timeouts from very short to beyond the present one. Of those that replace a working "
+        "leader no more often than --spurious and --stall allow, the lowest p99 counts; all within "
+        "a "
+        "quarter of it are as good, and of these the longest has the most margin. The present "
+        "setting is kept if it is one of them. The scenario's timeline is left out, and its chaos "
+        "but for what slows nodes, links and disks.",
+    .examples = "example: raftsim tune scenarios/wan-five-regions.json\n"
+                "         raftsim tune mine.json --stall 1s --spurious 24h --budget 60s\n"
+                "\nexit status: 0 recommended, 1 no timeout meets the demands, 2 wrong input,\n"
+                "  3 safety broken in a run, 70 raftsim itself failed\n",
+    .flags = flags,
+    .least = 1,
+    .most = 1,
+};
+
+/* ---- what is printed ---- */
+
+static void add_flags(const struct tune_flags *given, struct text *text)
+{
+    const struct {
+        const char *name;
+        uint64_t ns, usual_ns;
+    } times[] = {{"spurious", given->once_in_ns, defaults.once_in_ns},
+                 {"stall", given->stall_ns, defaults.stall_ns},
+                 {"budget", given->budget_ns, defaults.budget_ns}};
+    for (size_t i = 0; i < countof(times); i++)
+        if (times[i].ns != times[i].usual_ns)
+            text_add(text, " --%s %s", times[i].name, duration_write(times[i].ns).text);
+    if (given->seeds.given)
+        text_add(text, " --seeds %" PRIu64 "..%" PRIu64, given->seeds.first, given->seeds.last);
+}
+
+static int status_of(const struct tune *tune)
+{
+    if (tune->lost)
+        return STATUS_OWN_FAULT;
+    if (tune->broken)
+        return verdict_status(VERDICT_SAFETY);
+    return tune->candidates[tune->chosen].flaw == FLAW_NONE ? STATUS_HELD
+                                                            : verdict_status(VERDICT_EXPECTATION);
+}
+
+static int print_result(const struct tune_report *report, const struct tune_flags *given)
+{
+    if (given->json) {
+        cJSON *tree = tune_tree(report);
+        tree_print(tree, stdout);
+        cJSON_Delete(tree);
+    } else {
+        tune_page(report, stdout);
+    }
+    if (given->folder &&
+        !draw_wanted(&(struct drawing_wanted){
+            "tune", given->folder, report->tune->scenario->given_name, "-tune", report, tune_draw}))
+        return STATUS_OUTPUT;
+    return status_of(report->tune);
+}
+
+/* ---- the command ---- */
+
+static bool check_scenario(const struct scenario *scenario, struct error *error)
+{
+    uint32_t voters = raft_set_count(&scenario->members.voters);
+    return voters >= 3 || refuse(error,
+                                 "%s: expected at least 3 voters to tune, got %u: the crash of a "
+                                 "leader would leave no quorum",
+                                 scenario->file, voters);
+}
+
+static int tune_scenario(const char *program, const struct scenario *scenario, const void *context)
+{
+    const struct tune_flags *given = context;
+    struct text more = {0};
+    struct error error;
+    struct tune tune = {
+        .scenario = scenario,
+        .first = given->seeds.first,
+        .last = given->seeds.last,
+        .seeds_given = given->seeds.given,
+        .budget_ns = given->budget_ns,
+        .demands = {(double)(24 * HOUR_NS) / (double)given->once_in_ns, given->stall_ns},
+        .jobs = (uint32_t)given->jobs,
+        .shows = terminal_rewrites()};
+    if (!check_scenario(scenario, &error)) {
+        fprintf(stderr, "%s\n", error.text);
+        return STATUS_USAGE;
+    }
+    interrupt_watch();
+    if (!tune_run(&tune))
+        return STATUS_SIGNAL + interrupt_signal();
+    add_flags(given, &more);
+    struct tune_report report = {.tune = &tune,
+                                 .program = program,
+                                 .file = scenario->file,
+                                 .settings = &given->settings.settings,
+                                 .flags = text_of(&more)};
+    int status = print_result(&report, given);
+    text_close(&more);
+    return status;
+}
+
+static int command(int argc, char **argv)
+{
+    struct tune_flags given = defaults;
+    const struct scenario_command about = {&usage, &given, &given.settings.settings, tune_scenario};
+    return scenario_command(&about, argc, argv);
+}
+
+const struct command command_tune = {
+    .name = "tune",
+    .help = "the election timeout and heartbeat for a network and its disks",
+    .run = command,
+};

@@ -1,0 +1,63 @@
+#include "sim/cluster/actions/fields.h"
+#include "sim/cluster/world/members.h"
+
+struct add {
+    struct targets node;
+    uint32_t as;
+};
+
+enum { AS_VOTER, AS_LEARNER };
+static const char *const kinds[] = {"voter", "learner", NULL};
+
+static const struct field fields[] = {
+    NODE_FIELD(struct add),
+    {.name = "as",
+     .kind = FIELD_CHOICE,
+     .offset = offsetof(struct add, as),
+     .choices = kinds,
+     .help = "voter or learner; default: voter"},
+    {0},
+};
+
+/* One after the other, for a leader takes one change at a time. */
+static bool next(const struct world *world, const struct deed *deed, struct raft_change *change)
+{
+    bool learns = ((const struct add *)deed->params)->as == AS_LEARNER;
+    const struct raft_members *now = &world->members;
+    const struct raft_set *there = learns ? &now->learners : &now->voters;
+    for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
+        if (raft_set_has(there, id))
+            continue;
+        change->steps[change->count++] =
+            (struct raft_step){learns ? RAFT_ADD_LEARNER : RAFT_ADD_VOTER, id};
+        return true;
+    }
+    return false;
+}
+
+static void wake(struct world *world, struct deed *deed)
+{
+    members_ask(world, deed, next);
+}
+
+static bool begin(struct world *world, struct deed *deed)
+{
+    const struct add *add = deed->params;
+    if (!deed_aim(world, deed, &add->node) || !deed_begin(world, deed, HARMS_NOBODY))
+        return false;
+    deed_each(world, deed, members_start);
+    deed_wake_at(world, deed, world->now_ns);
+    return true;
+}
+
+const struct action action_add_node = {
+    .name = "add-node",
+    .help = "the node joins the cluster, or changes between voter and learner",
+    .ends_by = "the change being made",
+    .of_members = true,
+    .inputs = 1u << RAFT_CONFIGURE,
+    .fields = fields,
+    .params_size = sizeof(struct add),
+    .begin = begin,
+    .wake = wake,
+};

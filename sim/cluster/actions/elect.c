@@ -1,0 +1,56 @@
+#include "sim/cluster/actions/fields.h"
+
+enum { PREFERRED, UNCLEAN };
+
+struct elect {
+    struct partitions partitions;
+    uint32_t type;
+    bool type_given;
+};
+
+static const char *const types[] = {"preferred", "unclean", NULL};
+
+static const struct field fields[] = {
+    PARTITION_FIELDS(struct elect, true),
+    {.name = "type",
+     .kind = FIELD_CHOICE,
+     .offset = offsetof(struct elect, type),
+     .given = offsetof(struct elect, type_given),
+     .choices = types,
+     .help = "of the preferred leader, or, if it has no leader, of any live replica; default: as "
+             "needed"},
+    {0},
+};
+
+static bool check(const struct reader *reader, const cJSON *item, const void *params)
+{
+    const struct elect *elect = params;
+    return bind_partitions(reader, item, &elect->partitions) &&
+           (!elect->type_given || bind_has_epochs(reader, json_member(item, "type")));
+}
+
+static bool begin(struct world *world, struct deed *deed)
+{
+    const struct elect *elect = deed->params;
+    deed_aim_topic(world, deed, &elect->partitions);
+    if (!deed_begin(world, deed, HARMS_NOBODY))
+        return false;
+    for (size_t i = 0; i < deed->partition_count; i++)
+        partition_ask(world, (struct elector_input){
+                                 .kind = ELECTOR_ELECT,
+                                 .partition = deed->partitions[i],
+                                 .prefers = !elect->type_given || elect->type == PREFERRED,
+                                 .unclean = !elect->type_given || elect->type == UNCLEAN,
+                             });
+    return true;
+}
+
+const struct action action_elect = {
+    .name = "elect",
+    .help = "an operator requests an election for the partition: of its preferred leader, or "
+            "an unclean one if it has no leader",
+    .fields = fields,
+    .params_size = sizeof(struct elect),
+    .check = check,
+    .begin = begin,
+};

@@ -1,0 +1,119 @@
+#include "sim/cluster/actions/fields.h"
+
+static const struct field fields[] = {
+    PARTITION_FIELDS(struct reassignment, true),
+    {.name = "to",
+     .kind = FIELD_SPECIAL,
+     .read = bind_brokers,
+     .schema = "nodes",
+     .offset = offsetof(struct reassignment, to),
+     .required = true,
+     .help = "brokers: of one partition its replicas, the preferred leader first; of a topic "
+             "those that its partitions are spread over"},
+    {0},
+};
+
+static bool check(const struct reader *reader, const cJSON *item, const void *params)
+{
+    return bind_partitions(reader, item, &((const struct reassignment *)params)->partitions) &&
+           bind_has_epochs(reader, json_member(item, "do"));
+}
+
+static const struct metadata_partition *agreed(const struct world *world, uint32_t partition)
+{
+    uint32_t controller = world_leader(world);
+    return controller ? &brokers_of(world)->items[controller].metadata.partitions[partition] : NULL;
+}
+
+/* Moves the partitions that the controller has taken up to the front of the list: deed->turns
+ * counts them. The others are asked for again, as an operator's tool would. */
+static void ask(struct world *world, struct deed *deed, uint8_t number)
+{
+    for (size_t i = deed->turns; i < deed->partition_count; i++) {
+        uint32_t partition = deed->partitions[i];
+        const struct metadata_partition *is = agreed(world, partition);
+        if (is && is->reassignment == number) {
+            deed->partitions[i] = deed->partitions[deed->turns];
+            deed->partitions[deed->turns++] = partition;
+        }
+    }
+    for (size_t i = deed->turns; i < deed->partition_count; i++)
+        partition_ask(world, (struct elector_input){.kind = ELECTOR_REASSIGN,
+                                                    .partition = deed->partitions[i],
+                                                    .reassignment = number});
+}
+
+static bool goes_on(const struct world *world, const struct deed *deed, uint8_t number)
+{
+    const struct metadata_layout *layout = &world->scenario->layout;
+    if (deed->turns < deed->partition_count)
+        return true;
+    for (size_t i = 0; i < deed->partition_count; i++) {
+        uint32_t partition = deed->partitions[i];
+        const struct metadata_partition *is = agreed(world, partition);
+        if (!is || is->replicas != metadata_target(layout, partition, number))
+            return true;
+    }
+    return false;
+}
+
+static void wake(struct world *world, struct deed *deed)
+{
+    uint8_t number = ((const struct reassignment *)deed->params)->number;
+    ask(world, deed, number);
+    if (goes_on(world, deed, number))
+        deed_wake_at(world, deed, world->now_ns + 100 * NS_PER_MS);
+    else
+        deed_end(world, deed->number);
+}
+
+static bool moves(const struct world *world, const struct partitions *partitions,
+                  uint32_t partition)
+{
+    const struct metadata_topic *topic = &world->scenario->topics[partitions->topic];
+    uint64_t number = (uint64_t)partition - topic->first;
+    return partition >= topic->first && number < topic->count &&
+           (!partitions->number_given || partitions->number == number);
+}
+
+/* An operator who moves a partition again has given up where it was moving to. */
+static void give_up(const struct world *world, struct deed *before,
+                    const struct partitions *partitions)
+{
+    size_t kept = 0;
+    uint64_t turns = 0;
+    for (size_t i = 0; i < before->partition_count; i++) {
+        if (moves(world, partitions, before->partitions[i]))
+            continue;
+        turns += i < before->turns;
+        before->partitions[kept++] = before->partitions[i];
+    }
+    before->partition_count = kept;
+    before->turns = turns;
+}
+
+static bool begin(struct world *world, struct deed *deed)
+{
+    const struct reassignment *reassignment = deed->params;
+    deed_aim_topic(world, deed, &reassignment->partitions);
+    if (!deed_begin(world, deed, HARMS_NOBODY))
+        return false;
+    for (uint32_t i = 0; i < world->deed_count; i++)
+        if (&world->deeds[i] != deed && world->deeds[i].running &&
+            world->deeds[i].action == deed->action)
+            give_up(world, &world->deeds[i], &reassignment->partitions);
+    deed_wake_at(world, deed, world->now_ns);
+    return true;
+}
+
+const struct action action_reassign = {
+    .name = "reassign",
+    .help = "an operator moves the partition's replicas to other brokers",
+    .ends_by = "the replicas having moved",
+    .reassigns = true,
+    .fields = fields,
+    .params_size = sizeof(struct reassignment),
+    .check = check,
+    .begin = begin,
+    .wake = wake,
+};

@@ -1,0 +1,45 @@
+#include "sim/cluster/actions/fields.h"
+#include "sim/cluster/world/members.h"
+
+struct removal {
+    struct targets node;
+};
+
+static const struct field fields[] = {NODE_FIELD(struct removal), {0}};
+
+static bool next(const struct world *world, const struct deed *deed, struct raft_change *change)
+{
+    for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
+        if (!members_have(&world->members, id))
+            continue;
+        change->steps[change->count++] = (struct raft_step){RAFT_REMOVE, id};
+        return true;
+    }
+    return false;
+}
+
+static void wake(struct world *world, struct deed *deed)
+{
+    members_ask(world, deed, next);
+}
+
+static bool begin(struct world *world, struct deed *deed)
+{
+    const struct removal *removal = deed->params;
+    if (!deed_aim(world, deed, &removal->node) || !deed_begin(world, deed, HARMS_NOBODY))
+        return false;
+    deed_wake_at(world, deed, world->now_ns);
+    return true;
+}
+
+const struct action action_remove_node = {
+    .name = "remove-node",
+    .help = "the node leaves the cluster; its process keeps running and may not know",
+    .ends_by = "the change being made",
+    .of_members = true,
+    .inputs = 1u << RAFT_CONFIGURE,
+    .fields = fields,
+    .params_size = sizeof(struct removal),
+    .begin = begin,
+    .wake = wake,
+};

@@ -1,0 +1,94 @@
+#include "sim/backends/ability.h"
+#include "sim/cluster/actions/fields.h"
+#include "sim/cluster/world/members.h"
+
+struct replacement {
+    struct targets node, by;
+};
+
+static const struct field fields[] = {
+    NODE_FIELD(struct replacement),
+    {.name = "by",
+     .kind = FIELD_TARGETS,
+     .offset = offsetof(struct replacement, by),
+     .help = "the new member; default: the first node that is no member"},
+    {0},
+};
+
+/* deed->nodes: who leaves; deed->to: who comes. Both at once, through a joint configuration. */
+static bool next(const struct world *world, const struct deed *deed, struct raft_change *change)
+{
+    const struct raft_members *now = &world->members;
+    uint32_t leaves = raft_set_next(&deed->nodes, 0), comes = raft_set_next(&deed->to, 0);
+    if (!members_have(now, leaves) && raft_set_has(&now->voters, comes))
+        return false;
+    change->steps[change->count++] = (struct raft_step){RAFT_ADD_VOTER, comes};
+    change->steps[change->count++] = (struct raft_step){RAFT_REMOVE, leaves};
+    return true;
+}
+
+static void wake(struct world *world, struct deed *deed)
+{
+    members_ask(world, deed, next);
+}
+
+/* Who comes instead of somebody already, and may be no member yet. */
+static struct raft_set coming(const struct world *world)
+{
+    struct raft_set all = {{0}};
+    for (uint32_t i = 0; i < world->deed_count; i++)
+        if (world->deeds[i].running && world->deeds[i].action == &action_replace_node)
+            set_join(&all, &world->deeds[i].to);
+    return all;
+}
+
+/* The first that is free, of those named or of all. */
+static uint32_t find_newcomer(const struct world *world, const struct raft_set *named)
+{
+    struct raft_set taken = coming(world);
+    for (uint32_t id = 1; id <= world->node_count; id++)
+        if (!members_have(&world->members, id) && !raft_set_has(&taken, id) &&
+            (set_empty(named) || raft_set_has(named, id)))
+            return id;
+    return RAFT_NONE;
+}
+
+static void keep_first(struct raft_set *set)
+{
+    uint32_t first = raft_set_next(set, 0);
+    *set = (struct raft_set){{0}};
+    raft_set_add(set, first);
+}
+
+static bool begin(struct world *world, struct deed *deed)
+{
+    const struct replacement *replacement = deed->params;
+    struct raft_set named = {{0}};
+    if (replacement->by.count > 0) {
+        if (!deed_aim(world, deed, &replacement->by))
+            return false;
+        named = deed->nodes;
+    }
+    uint32_t comes = find_newcomer(world, &named);
+    if (!comes || !deed_aim(world, deed, &replacement->node))
+        return false;
+    keep_first(&deed->nodes);
+    if (!deed_begin(world, deed, HARMS_NOBODY))
+        return false;
+    raft_set_add(&deed->to, comes);
+    members_start(world, comes);
+    deed_wake_at(world, deed, world->now_ns);
+    return true;
+}
+
+const struct action action_replace_node = {
+    .name = "replace-node",
+    .help = "another node replaces this one in a single membership change",
+    .ends_by = "the change being made",
+    .of_members = true,
+    .inputs = 1u << RAFT_CONFIGURE | 1u << ABILITY_JOINT_CHANGES,
+    .fields = fields,
+    .params_size = sizeof(struct replacement),
+    .begin = begin,
+    .wake = wake,
+};

@@ -1,0 +1,42 @@
+#include "sim/cluster/actions/fields.h"
+
+struct stop {
+    struct targets node;
+    struct option_changes *set;
+};
+
+static const struct field fields[] = {
+    NODE_FIELD(struct stop),
+    {.name = "set",
+     .kind = FIELD_OPTIONS,
+     .offset = offsetof(struct stop, set),
+     .help = "raft options that it comes back with"},
+    {0},
+};
+
+static bool begin(struct world *world, struct deed *deed)
+{
+    const struct stop *stop = deed->params;
+    if (!deed_aim(world, deed, &stop->node) || !deed_begin(world, deed, STOPS_NODES))
+        return false;
+    deed_each(world, deed, node_shut_down);
+    return true;
+}
+
+static void end(struct world *world, struct deed *deed)
+{
+    const struct stop *stop = deed->params;
+    for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
+        node_start_up(world, id, stop->set);
+}
+
+const struct action action_stop = {
+    .name = "stop",
+    .help = "the node gets SIGTERM and exits; a broker first moves its partitions' leaderships, "
+            "and a leader hands over if stop_hands_over is set",
+    .ends_by = "starting from its disk",
+    .fields = fields,
+    .params_size = sizeof(struct stop),
+    .begin = begin,
+    .end = end,
+};

@@ -1,0 +1,438 @@
+#include "sim/cluster/brokers/parts.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/cluster/world/clock.h"
+#include "sim/cluster/world/node.h"
+
+/* ---- a run's memory ---- */
+
+static void free_brokers(struct world *world)
+{
+    struct brokers *brokers = world->brokers;
+    for (uint32_t id = 1; id <= brokers->broker_room; id++) {
+        struct broker *broker = &brokers->items[id];
+        metadata_close(&broker->metadata);
+        if (broker->elector)
+            brokers->rules->close(broker->elector);
+        fetch_free(brokers, id);
+        free(broker->held.items);
+        free(broker->busy);
+        free(broker->decided);
+        data_disk_forget(world, id);
+        free(broker->disk.items);
+        free(broker->touched);
+    }
+    for (size_t i = 0; i < brokers->replica_room; i++) {
+        free(brokers->replicas[i].log);
+        if (brokers->replicas[i].leadership)
+            free(brokers->replicas[i].leadership->waiting);
+        free(brokers->replicas[i].leadership);
+    }
+    for (size_t i = 0; i < brokers->command_count; i++)
+        free(brokers->commands[i].changes);
+    elector_output_close(&brokers->output);
+    free(brokers->message);
+    free(brokers->parked.items);
+    free(brokers->items);
+    free(brokers->replicas);
+    free(brokers->records);
+    free(brokers->commands);
+    free(brokers->stopped);
+    free(brokers);
+}
+
+/* So that no broker ever looks at the partitions of all others. */
+static void list_held(struct brokers *brokers)
+{
+    const struct metadata_layout *layout = brokers->layout;
+    for (uint32_t partition = 0; partition < layout->partition_count; partition++)
+        for (uint32_t position = 0; position < layout->stride; position++) {
+            uint32_t id = metadata_replica(layout, partition, position);
+            if (!id)
+                break;
+            struct partition_list *held = &brokers->items[id].held;
+            held->items = make_room(held->items, &held->room, held->count + 1, sizeof *held->items);
+            held->items[held->count++] = partition;
+        }
+}
+
+static struct brokers *new_brokers(const struct world *world)
+{
+    const struct scenario *scenario = world->scenario;
+    struct brokers *brokers = allocate(1, sizeof *brokers);
+    size_t replicas = (size_t)scenario->layout.partition_count * scenario->layout.stride;
+    *brokers = (struct brokers){
+        .scenario = scenario->digest,
+        .layout = &scenario->layout,
+        .rules = scenario->elector,
+        .options = scenario->elector_options,
+        .items = allocate(world->node_count + 1, sizeof *brokers->items),
+        .broker_room = world->node_count,
+        .replicas = allocate(replicas, sizeof *brokers->replicas),
+        .replica_room = replicas,
+        .stopped = allocate(scenario->layout.partition_count, sizeof *brokers->stopped),
+    };
+    for (uint32_t id = 1; id <= world->node_count; id++) {
+        struct broker *broker = &brokers->items[id];
+        broker->fetchers = allocate(world->node_count + 1, sizeof(struct fetcher *));
+        broker->sessions = allocate(world->node_count + 1, sizeof(struct fetch_session *));
+    }
+    for (uint32_t i = 0; i < scenario->layout.topic_count; i++)
+        brokers->flushes |= scenario->layout.topics[i].flushes;
+    list_held(brokers);
+    return brokers;
+}
+
+/* The next run of the same plan finds its memory as large as the last one left it. */
+static void reset(struct world *world)
+{
+    struct brokers *brokers = world->brokers;
+    for (size_t i = 0; i < brokers->replica_room; i++)
+        replica_reset(&brokers->replicas[i]);
+    for (size_t i = 0; i < brokers->command_count; i++)
+        free(brokers->commands[i].changes);
+    memset(brokers->stopped, 0, brokers->layout->partition_count * sizeof *brokers->stopped);
+    brokers->command_count = brokers->record_count = 0;
+    brokers->parked.first = brokers->parked.count = 0;
+    brokers->parked.planned = false;
+    brokers->applied = 0;
+    for (uint32_t id = 1; id <= brokers->broker_room; id++) {
+        brokers->items[id].silenced = 0;
+        brokers->items[id].clean = false;
+        data_disk_forget(world, id);
+        brokers->items[id].disk.writes = 0;
+        fetch_forget(brokers, id);
+        fetch_restart(brokers, id);
+    }
+}
+
+static void brokers_open(struct world *world)
+{
+    const struct scenario *scenario = world->scenario;
+    struct brokers *brokers = world->brokers;
+    if (brokers && (brokers->layout != &scenario->layout || brokers->scenario != scenario->digest ||
+                    brokers->broker_room != world->node_count)) {
+        producers_free(world);
+        free_brokers(world);
+        brokers = world->brokers = NULL;
+    }
+    if (scenario->layout.partition_count == 0)
+        return;
+    if (!brokers)
+        world->brokers = new_brokers(world);
+    else
+        reset(world);
+    producers_open(world);
+}
+
+static void brokers_free(struct world *world)
+{
+    if (!world->brokers)
+        return;
+    producers_free(world);
+    free_brokers(world);
+    world->brokers = NULL;
+}
+
+/* ---- its life ---- */
+
+/* Brokers' heartbeats do not fall together. */
+static uint64_t first_beat_ns(const struct world *world, const struct node *node, uint64_t gap_ns)
+{
+    uint64_t key = rng_key(world->seed, RNG_BEAT, node->id, 0);
+    return world->now_ns + chance_between(chance_draw(key, node->incarnation), 1, gap_ns);
+}
+
+/* The other nodes are controllers only: they register no broker. */
+static bool holds_partitions(const struct world *world, const struct node *node)
+{
+    return raft_set_has(&world->scenario->brokers, node->id);
+}
+
+static void broker_start(struct world *world, struct node *node)
+{
+    struct brokers *brokers = world->brokers;
+    struct broker *broker = broker_of(world, node->id);
+    metadata_open(&broker->metadata, brokers->layout);
+    broker->elector = brokers->rules->open(broker->elector, &(struct elector_config){
+                                                                .rules = brokers->rules,
+                                                                .options = brokers->options,
+                                                                .id = node->id,
+                                                                .metadata = &broker->metadata,
+                                                            });
+    broker->role_leads = broker->sweeping = false;
+    broker->role_leader = RAFT_NONE;
+    broker->role_term = 0;
+    broker->busy_count = broker->decided_count = 0;
+    broker->fetches_more = broker->stops = broker->closes = false;
+    broker->deadline_own_ns = UINT64_MAX;
+    broker_tell(world, node, (struct elector_input){.kind = ELECTOR_START});
+    if (!holds_partitions(world, node))
+        return;
+    if (brokers->options.heartbeat_ns > 0 && brokers->rules->liveness != ELECTOR_BY_PRODUCE)
+        broker_timer(world, node, BROKER_BEAT,
+                     first_beat_ns(world, node, brokers->options.heartbeat_ns), ++broker->beat);
+    if (!brokers->rules->epochs)
+        return;
+    fetch_again(world, node);
+    if (brokers->options.lag_ns > 0)
+        broker_timer(world, node, BROKER_LAG, world->now_ns + brokers->options.lag_ns / 2,
+                     node->incarnation);
+}
+
+/* What it knew of Raft's metadata is gone with the process; its logs are not. Those that it closed
+ * are on disk. */
+static void broker_stop(struct world *world, struct node *node)
+{
+    struct brokers *brokers = world->brokers;
+    struct broker *broker = broker_of(world, node->id);
+    broker->timer++;
+    broker->beat++;
+    broker->sweep++;
+    broker->decided_count = 0;
+    /* A controlled shutdown that times out still closes the logs (BrokerServer.shutdown). */
+    bool closed = broker->closes || (broker->stops && world->now_ns >= node->stops_by_ns);
+    /* An earlier unclean shutdown counts until the controller has registered the broker again. */
+    const struct metadata_broker *self = &broker->metadata.brokers[node->id];
+    broker->clean = closed && (broker->clean || self->incarnation == node->incarnation);
+    for (size_t i = 0; i < broker->held.count; i++) {
+        struct replica *replica = broker_replica(world, node->id, broker->held.items[i]);
+        if (replica->leads)
+            replica_resign(world, node, broker->held.items[i]);
+        replica->source = RAFT_NONE;
+        if (closed)
+            replica->cache.synced = replica->cache.aged = replica->end;
+    }
+    fetch_forget(brokers, node->id);
+    data_disk_stop(world, node->id);
+}
+
+static void broker_wipe(struct world *world, uint32_t id)
+{
+    struct broker *broker = broker_of(world, id);
+    broker->clean = false;
+    for (size_t i = 0; i < broker->held.count; i++)
+        replica_reset(broker_replica(world, id, broker->held.items[i]));
+}
+
+bool broker_active(const struct world *world, uint32_t knower, uint32_t broker)
+{
+    const struct metadata_broker *known = &broker_of(world, knower)->metadata.brokers[broker];
+    return known->epoch > 0 && !known->fenced;
+}
+
+static bool broker_leaves(struct world *world, struct node *node)
+{
+    struct broker *broker = broker_of(world, node->id);
+    const struct metadata_broker *self = &broker->metadata.brokers[node->id];
+    bool takes_part = self->epoch > 0 && !self->fenced && self->incarnation == node->incarnation;
+    broker->closes = world->brokers->rules->liveness != ELECTOR_BY_HEARTBEAT || !takes_part;
+    if (broker->closes)
+        return false;
+    broker->stops = true;
+    broker_timer(world, node, BROKER_BEAT, world->now_ns, 0);
+    return true;
+}
+
+static void broker_stays(struct world *world, struct node *node)
+{
+    broker_of(world, node->id)->stops = broker_of(world, node->id)->closes = false;
+}
+
+/* ---- events ---- */
+
+static void elector_due(struct world *world, struct node *node, uint64_t number)
+{
+    struct broker *broker = broker_of(world, node->id);
+    if (number != broker->timer)
+        return;
+    if (clock_own(world, node) < broker->deadline_own_ns) {
+        broker_timer(world, node, BROKER_ELECTOR, clock_when(world, node, broker->deadline_own_ns),
+                     number);
+        return;
+    }
+    broker->deadline_own_ns = UINT64_MAX;
+    broker_tell(world, node, (struct elector_input){.kind = ELECTOR_TIMEOUT});
+}
+
+/* Number 0 is one beat more, and no series of them. */
+static void beat_due(struct world *world, struct node *node, uint64_t number)
+{
+    struct broker *broker = broker_of(world, node->id);
+    if (number != broker->beat && number != 0)
+        return;
+    if (number != 0)
+        broker_timer(world, node, BROKER_BEAT, world->now_ns + world->brokers->options.heartbeat_ns,
+                     number);
+    if (broker->silenced == 0 && holds_partitions(world, node))
+        broker_beat(world, node, NULL, 0);
+}
+
+/* In the order in which they were decided: each builds on those before it. A node that was slow may
+ * come to its later events first. */
+static void propose_next(struct world *world, struct node *node)
+{
+    struct broker *broker = broker_of(world, node->id);
+    if (broker->decided_count == 0)
+        return;
+    uint64_t id = broker->decided[0];
+    broker->decided_count--;
+    memmove(broker->decided, broker->decided + 1, broker->decided_count * sizeof id);
+    broker_propose(world, node, id);
+}
+
+static void happen(struct world *world, struct node *node, const struct event *event)
+{
+    switch ((enum broker_timer)event->input) {
+    case BROKER_ELECTOR:
+        elector_due(world, node, event->number);
+        break;
+    case BROKER_BEAT:
+        beat_due(world, node, event->number);
+        break;
+    case BROKER_SWEEP:
+        if (event->number == broker_of(world, node->id)->sweep)
+            replicate_sweep(world, node);
+        break;
+    case BROKER_PROPOSE:
+        propose_next(world, node);
+        break;
+    case BROKER_FETCH:
+        if (event->number == node->incarnation)
+            fetch_again(world, node);
+        break;
+    case BROKER_PARKED:
+        fetch_parked(world, node, (uint32_t)event->number);
+        break;
+    case BROKER_WRITTEN:
+        data_disk_written(world, node, event->number);
+        break;
+    case BROKER_LAG:
+        if (event->number == node->incarnation)
+            in_sync_lag(world, node);
+        break;
+    }
+}
+
+static void broker_event(struct world *world, struct event *event)
+{
+    if (event->kind == EVENT_ANSWER) {
+        producer_event(world, event);
+        return;
+    }
+    if (event->kind == EVENT_PRODUCE) {
+        producer_arrive(world, event);
+        return;
+    }
+    if (event->kind == EVENT_CLIENT) {
+        producer_tick(world, (uint32_t)event->number);
+        return;
+    }
+    if (!event->node)
+        fetch_take_parked(world, event);
+    struct node *node = &world->nodes[event->node];
+    if (!node->running || node_defers(world, node, event))
+        return;
+    world->events++;
+    happen(world, node, event);
+}
+
+/* A controller hears of a broker, or of what the leader of a partition wants changed. */
+static void hear(struct world *world, struct node *node, const struct packet *packet)
+{
+    const struct broker_body *body = (const void *)packet->body;
+    if (world->brokers->rules->liveness == ELECTOR_BY_STREAM)
+        broker_tell(world, node,
+                    (struct elector_input){.kind = ELECTOR_STREAM,
+                                           .broker = packet->label.from,
+                                           .partition = ELECTOR_ALL});
+    else
+        controller_hear(world, node, packet->label.from, body, packet->label.term);
+}
+
+static void broker_receive(struct world *world, struct node *node, const struct packet *packet)
+{
+    world->events++;
+    uint8_t kind = packet->label.kind;
+    if (kind == RAFT_MSG_BROKER_HEARTBEAT || kind == RAFT_MSG_ALTER_PARTITION)
+        hear(world, node, packet);
+    else if (kind == RAFT_MSG_ALTER_PARTITION_REPLY)
+        in_sync_answered(world, node, packet);
+    else if (kind == RAFT_MSG_FETCH || kind == RAFT_MSG_FETCH_REPLY)
+        fetch_receive(world, node, packet);
+    else
+        replicate_receive(world, node, packet);
+}
+
+/* ---- what is so, and what actions do ---- */
+
+struct replica *broker_replica(const struct world *world, uint32_t broker, uint32_t partition)
+{
+    uint16_t bit = metadata_bit(world->brokers->layout, partition, broker);
+    return bit ? replica_at(world->brokers, partition, (uint32_t)__builtin_ctz(bit)) : NULL;
+}
+
+uint32_t partition_leader(const struct world *world, uint32_t partition)
+{
+    const struct brokers *brokers = world->brokers;
+    const struct replica *best = NULL;
+    uint32_t leader = RAFT_NONE;
+    for (uint32_t position = 0; brokers && position < brokers->layout->stride; position++) {
+        const struct replica *replica = replica_at(brokers, partition, position);
+        uint32_t id = metadata_replica(brokers->layout, partition, position);
+        if (!replica->leads || !node_runs(world, id) || (best && best->epoch >= replica->epoch))
+            continue;
+        best = replica;
+        leader = id;
+    }
+    return leader;
+}
+
+void broker_silence(struct world *world, uint32_t id)
+{
+    broker_of(world, id)->silenced++;
+}
+
+void broker_unsilence(struct world *world, uint32_t id)
+{
+    must(broker_of(world, id)->silenced > 0);
+    broker_of(world, id)->silenced--;
+}
+
+void partition_stop(struct world *world, uint32_t partition)
+{
+    world->brokers->stopped[partition]++;
+}
+
+void partition_resume(struct world *world, uint32_t partition)
+{
+    must(world->brokers->stopped[partition] > 0);
+    world->brokers->stopped[partition]--;
+}
+
+void partition_ask(struct world *world, struct elector_input input)
+{
+    uint32_t leader = world_leader(world);
+    if (leader)
+        broker_tell(world, &world->nodes[leader], input);
+}
+
+const struct broker_hooks broker_hooks = {
+    .open = brokers_open,
+    .close = brokers_free,
+    .start = broker_start,
+    .stop = broker_stop,
+    .wipe = broker_wipe,
+    .apply = broker_apply,
+    .role = broker_role,
+    .dropped = broker_dropped,
+    .leaves = broker_leaves,
+    .stays = broker_stays,
+    .disk_changed = broker_disk_changed,
+    .lose_cache = broker_lose_cache,
+    .receive = broker_receive,
+    .event = broker_event,
+    .partition_leader = partition_leader,
+};

@@ -1,0 +1,185 @@
+/* The disk that holds a broker's partition logs.
+ *
+ * Kafka writes to the page cache and does not sync: a record is acknowledged before it is durable,
+ * unless its topic has flush.messages=1.
+ * A write still waits while the disk hangs, and a broker whose only log directory fails stops.
+ * Under Chronik's rules logs are durable at once, and no disk delays them. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/cluster/brokers/parts.h"
+#include "sim/cluster/world/disk.h"
+#include "sim/cluster/world/net.h"
+#include "sim/cluster/world/plan.h"
+
+/* ---- writes that wait ---- */
+
+/* Draws of these writes are apart from those of the Raft log's, which count up from 0. */
+#define DATA_DRAWS (UINT64_C(1) << 41)
+
+static uint64_t write_ns(struct world *world, const struct node *node, uint64_t number)
+{
+    uint64_t fsync_ns = 0;
+    if (world->brokers->flushes)
+        fsync_ns = distribution_sample(
+            &world->scenario->fsync,
+            chance_draw(rng_key(world->seed, RNG_DISK, node->id, 0), DATA_DRAWS + number));
+    return world->writer_count > 0 ? plan_write_ns(world, node->id, DATA_DRAWS + number, fsync_ns)
+                                   : fsync_ns;
+}
+
+/* One write takes all that waits. */
+static void begin_write(struct world *world, struct node *node)
+{
+    struct data_disk *disk = &broker_of(world, node->id)->disk;
+    disk->batch = disk->count;
+    disk->overdue = false;
+    if (disk->batch == 0)
+        return;
+    uint64_t took_ns = write_ns(world, node, disk->writes);
+    broker_timer(world, node, BROKER_WRITTEN, world->now_ns + took_ns, ++disk->writes);
+}
+
+static void end_write(struct world *world, struct node *node)
+{
+    struct data_disk *disk = &broker_of(world, node->id)->disk;
+    for (size_t i = 0; i < disk->batch; i++) {
+        struct held_write held = disk->items[i];
+        if (held.packet) {
+            fetch_take(world, node, held.packet);
+            packet_free(world, held.packet);
+        } else {
+            replica_produce(world, node, held.record);
+        }
+    }
+    disk->count -= disk->batch;
+    memmove(disk->items, disk->items + disk->batch, disk->count * sizeof *disk->items);
+    begin_write(world, node);
+}
+
+bool data_disk_holds(struct world *world, struct node *node, uint32_t record,
+                     const struct packet *packet)
+{
+    struct data_disk *disk = &broker_of(world, node->id)->disk;
+    const struct replica *replica =
+        packet ? NULL
+               : broker_replica(world, node->id, world->brokers->records[record - 1].partition);
+    if (!world->brokers->rules->epochs || (!packet && !(replica && replica->leads)))
+        return false;
+    if (node->disk.full > 0) {
+        disk_fail(world, node);
+        if (!packet)
+            producer_answer(world, record, node->id, ANSWER_NOTHING, RAFT_NONE);
+        return true;
+    }
+    if (disk->count == 0 && node->disk.stalls == 0 && write_ns(world, node, disk->writes) == 0)
+        return false;
+    disk->items = make_room(disk->items, &disk->room, disk->count + 1, sizeof *disk->items);
+    disk->items[disk->count++] = (struct held_write){
+        packet ? packet_new(world, &packet->label, packet->body) : NULL, record};
+    if (disk->batch == 0)
+        begin_write(world, node);
+    return true;
+}
+
+void data_disk_written(struct world *world, struct node *node, uint64_t number)
+{
+    struct data_disk *disk = &broker_of(world, node->id)->disk;
+    if (number != disk->writes || disk->batch == 0)
+        return;
+    if (node->disk.stalls > 0)
+        disk->overdue = true;
+    else
+        end_write(world, node);
+}
+
+void broker_disk_changed(struct world *world, struct node *node)
+{
+    struct data_disk *disk = &broker_of(world, node->id)->disk;
+    if (!disk->overdue || node->disk.stalls > 0)
+        return;
+    disk->overdue = false;
+    broker_timer(world, node, BROKER_WRITTEN, world->now_ns, disk->writes);
+}
+
+void data_disk_stop(struct world *world, uint32_t id)
+{
+    struct data_disk *disk = &broker_of(world, id)->disk;
+    for (size_t i = 0; i < disk->count; i++)
+        if (!disk->items[i].packet)
+            producer_answer(world, disk->items[i].record, id, ANSWER_NOTHING, RAFT_NONE);
+    data_disk_forget(world, id);
+}
+
+void data_disk_forget(struct world *world, uint32_t id)
+{
+    struct data_disk *disk = &broker_of(world, id)->disk;
+    for (size_t i = 0; i < disk->count; i++)
+        if (disk->items[i].packet)
+            packet_free(world, disk->items[i].packet);
+    disk->count = disk->batch = 0;
+    disk->writes++;
+    disk->overdue = false;
+}
+
+/* ---- the page cache ---- */
+
+/* Linux writes a page back when it has been dirty for 30 s (dirty_expire_centisecs). That is looked
+ * at when a record comes, so a record is synced 30 to 60 s after it was stored. */
+#define DIRTY_NS (30 * NS_PER_S)
+
+static void write_back(struct replica *replica, uint64_t now_ns)
+{
+    struct page_cache *cache = &replica->cache;
+    if (now_ns - cache->aged_ns >= DIRTY_NS) {
+        cache->synced = cache->aged;
+        cache->aged = replica->end;
+        cache->aged_ns = now_ns;
+    }
+    if (now_ns - cache->stored_ns >= DIRTY_NS)
+        cache->synced = replica->end;
+}
+
+void page_cache_store(struct replica *replica, uint64_t now_ns)
+{
+    write_back(replica, now_ns);
+    replica->cache.stored_ns = now_ns;
+}
+
+void page_cache_flush(struct world *world, struct replica *replica, uint32_t partition)
+{
+    if (metadata_topic(world->brokers->layout, partition)->flushes)
+        replica->cache.synced = replica->cache.aged = replica->end;
+}
+
+/* Returns where the log ends after the power failure. */
+static uint64_t what_remains(const struct world *world, const struct node *node, uint32_t partition,
+                             enum cache_loss loss)
+{
+    const struct replica *replica = broker_replica(world, node->id, partition);
+    uint64_t synced = replica->cache.synced;
+    if (loss == CACHE_LOST || synced == replica->end)
+        return synced;
+    uint64_t key = rng_key(world->seed, RNG_CACHE, node->id, partition);
+    return chance_between(chance_draw(key, node->incarnation), synced, replica->end - 1);
+}
+
+void broker_lose_cache(struct world *world, uint32_t id, enum cache_loss loss)
+{
+    struct node *node = &world->nodes[id];
+    const struct partition_list *held = &broker_of(world, id)->held;
+    for (size_t i = 0; world->brokers->rules->epochs && i < held->count; i++) {
+        uint32_t partition = held->items[i];
+        struct replica *replica = broker_replica(world, id, partition);
+        write_back(replica, world->now_ns);
+        uint64_t was = replica->end, end = what_remains(world, node, partition, loss);
+        if (end == was)
+            continue;
+        replica_truncate(world, node, partition, end);
+        world_emit(world, (struct record){.kind = RECORD_CACHE_LOST,
+                                          .node = id,
+                                          .term = replica->epoch,
+                                          .index = partition,
+                                          .value = was - end});
+    }
+}

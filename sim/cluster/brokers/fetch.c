@@ -1,0 +1,543 @@
+/* How partitions are replicated where leader epochs are known: followers fetch (KIP-227, KIP-595).
+ *
+ * A broker has one fetch under way to each broker that leads partitions which it follows. A fetch
+ * tells only the offsets that changed since the one before. It is answered at once if there are
+ * records, else as soon as there are, after 500 ms at the latest. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/cluster/brokers/parts.h"
+#include "sim/cluster/world/net.h"
+
+#define WAIT_MAX_NS (500 * NS_PER_MS) /* replica.fetch.wait.max.ms */
+#define BACKOFF_NS NS_PER_S           /* replica.fetch.backoff.ms */
+#define LOST_NS NS_PER_S              /* unanswered for so long: sent again, as TCP would */
+enum { RECORDS_MAX = 65536 };         /* of a partition in one answer (replica.fetch.max.bytes) */
+
+/* The body of a fetch: this, then `count` times struct fetch_offset. That of its answer: this, then
+ * `count` times struct fetched with its records. */
+struct fetch_head {
+    uint64_t number, incarnation;
+    uint32_t count, padding;
+};
+
+struct fetch_offset {
+    uint32_t partition, leader_epoch;
+    uint64_t end;
+    uint32_t last_epoch, padding; /* of the record before `end` */
+};
+
+enum fetched_kind {
+    FETCHED_RECORDS,
+    FETCHED_DIVERGED,   /* the leader's log of `epoch` ends at `offset` */
+    FETCHED_NOT_LEADER, /* or not in this epoch */
+};
+
+struct fetched {
+    uint32_t partition, leader_epoch;
+    uint32_t kind, count;
+    uint64_t offset, high_watermark;
+    uint32_t epoch, padding;
+};
+
+/* ---- lists and messages ---- */
+
+static void list_add(struct partition_list *list, uint32_t partition)
+{
+    list->items = make_room(list->items, &list->room, list->count + 1, sizeof *list->items);
+    list->items[list->count++] = partition;
+}
+
+static void write_bytes(struct brokers *brokers, const void *bytes, size_t size)
+{
+    brokers->message =
+        make_room(brokers->message, &brokers->message_room, brokers->message_size + size, 1);
+    memcpy(brokers->message + brokers->message_size, bytes, size);
+    brokers->message_size += size;
+}
+
+static void begin_message(struct brokers *brokers)
+{
+    brokers->message_size = 0;
+    write_bytes(brokers, &(struct fetch_head){0}, sizeof(struct fetch_head));
+}
+
+static void send_message(struct world *world, struct node *node, uint32_t to,
+                         enum raft_message_kind kind, struct fetch_head head)
+{
+    struct brokers *brokers = world->brokers;
+    memcpy(brokers->message, &head, sizeof head);
+    struct raft_message label = broker_label(node, to, kind, (uint32_t)brokers->message_size);
+    label.entry_count = head.count;
+    net_send(world, &label, brokers->message);
+}
+
+static void *of_broker(void *slot, size_t size)
+{
+    void **at = slot;
+    if (!*at)
+        *at = allocate(1, size);
+    return *at;
+}
+
+/* ---- a follower ---- */
+
+static struct fetcher *fetcher_of(struct world *world, const struct node *node, uint32_t leader)
+{
+    return of_broker(&broker_of(world, node->id)->fetchers[leader], sizeof(struct fetcher));
+}
+
+static void mention(struct fetcher *fetcher, struct replica *replica, uint32_t partition)
+{
+    if (replica->mention)
+        return;
+    replica->mention = true;
+    list_add(&fetcher->mention, partition);
+}
+
+/* A partition whose last fetch failed waits; the others are fetched without it. */
+static void fetch(struct world *world, struct node *node, uint32_t leader)
+{
+    struct fetcher *fetcher = fetcher_of(world, node, leader);
+    size_t kept = 0;
+    uint32_t count = 0;
+    if (fetcher->following == 0)
+        return;
+    begin_message(world->brokers);
+    for (size_t i = 0; i < fetcher->mention.count; i++) {
+        uint32_t partition = fetcher->mention.items[i];
+        struct replica *replica = broker_replica(world, node->id, partition);
+        if (replica->source != leader || !replica->mention)
+            continue;
+        if (replica->retry_ns > world->now_ns) {
+            fetcher->mention.items[kept++] = partition;
+            continue;
+        }
+        replica->mention = false;
+        struct fetch_offset offset = {.partition = partition,
+                                      .leader_epoch = replica->epoch,
+                                      .end = replica->end,
+                                      .last_epoch = replica_epoch_before(replica, replica->end)};
+        write_bytes(world->brokers, &offset, sizeof offset);
+        count++;
+    }
+    fetcher->mention.count = kept;
+    fetcher->waiting = true;
+    fetcher->sent_ns = world->now_ns;
+    send_message(world, node, leader, RAFT_MSG_FETCH,
+                 (struct fetch_head){++fetcher->number, node->incarnation, count, 0});
+}
+
+void fetch_follow(struct world *world, struct node *node, uint32_t partition, bool anew)
+{
+    struct replica *replica = broker_replica(world, node->id, partition);
+    const struct metadata_partition *known = partition_known(world, node->id, partition);
+    bool holds = known->replicas & metadata_bit(world->brokers->layout, partition, node->id);
+    uint16_t source = !holds || known->leader == node->id ? RAFT_NONE : known->leader;
+    if (replica->source == source && !anew)
+        return;
+    if (replica->source)
+        fetcher_of(world, node, replica->source)->following--;
+    replica->source = source;
+    replica->mention = false;
+    replica->retry_ns = 0;
+    if (!source)
+        return;
+    struct fetcher *fetcher = fetcher_of(world, node, source);
+    fetcher->following++;
+    list_add(&fetcher->followed, partition);
+    mention(fetcher, replica, partition);
+    broker_of(world, node->id)->fetches_more = true;
+}
+
+void fetch_begin(struct world *world, struct node *node)
+{
+    struct broker *broker = broker_of(world, node->id);
+    for (uint32_t id = 1; broker->fetches_more && id <= world->node_count; id++)
+        if (broker->fetchers[id] && !broker->fetchers[id]->waiting)
+            fetch(world, node, id);
+    broker->fetches_more = false;
+}
+
+/* Nothing is known of what the other side still knows: all offsets are told anew. */
+static void begin_anew(struct world *world, struct node *node, uint32_t leader)
+{
+    struct fetcher *fetcher = fetcher_of(world, node, leader);
+    size_t kept = 0;
+    for (size_t i = 0; i < fetcher->followed.count; i++) {
+        struct replica *replica = broker_replica(world, node->id, fetcher->followed.items[i]);
+        replica->mention = replica->mention && replica->source != leader;
+    }
+    fetcher->mention.count = 0;
+    for (size_t i = 0; i < fetcher->followed.count; i++) {
+        uint32_t partition = fetcher->followed.items[i];
+        struct replica *replica = broker_replica(world, node->id, partition);
+        if (replica->source != leader || replica->mention)
+            continue;
+        mention(fetcher, replica, partition);
+        fetcher->followed.items[kept++] = partition;
+    }
+    fetcher->followed.count = kept;
+    fetcher->waiting = false;
+    fetch(world, node, leader);
+}
+
+void fetch_again(struct world *world, struct node *node)
+{
+    for (uint32_t id = 1; id <= world->node_count; id++) {
+        const struct fetcher *fetcher = broker_of(world, node->id)->fetchers[id];
+        if (fetcher && fetcher->waiting && fetcher->sent_ns + LOST_NS <= world->now_ns)
+            begin_anew(world, node, id);
+    }
+    broker_timer(world, node, BROKER_FETCH, world->now_ns + WAIT_MAX_NS, node->incarnation);
+}
+
+static void take_records(struct world *world, struct node *node, const struct fetched *fetched,
+                         const struct replica_record *records)
+{
+    struct replica *replica = broker_replica(world, node->id, fetched->partition);
+    if (fetched->count > 0)
+        page_cache_store(replica, world->now_ns);
+    for (uint32_t i = 0; i < fetched->count; i++)
+        replica_append(replica, records[i].record, records[i].epoch);
+    page_cache_flush(world, replica, fetched->partition);
+    uint64_t readable =
+        fetched->high_watermark < replica->end ? fetched->high_watermark : replica->end;
+    if (readable > replica->high_watermark)
+        replica->high_watermark = readable;
+}
+
+/* The log is cut back to where both logs hold the same epoch (KIP-101, KIP-279). */
+static void cut_back(struct world *world, struct node *node, const struct fetched *fetched)
+{
+    const struct replica *replica = broker_replica(world, node->id, fetched->partition);
+    uint64_t end = replica_epoch_end(replica, fetched->epoch);
+    end = end < fetched->offset ? end : fetched->offset;
+    if (end < replica->end)
+        replica_truncate(world, node, fetched->partition, end);
+}
+
+static void take_fetched(struct world *world, struct node *node, uint32_t leader,
+                         const struct fetched *fetched)
+{
+    struct fetcher *fetcher = fetcher_of(world, node, leader);
+    struct replica *replica = broker_replica(world, node->id, fetched->partition);
+    if (replica->source != leader || replica->epoch != fetched->leader_epoch)
+        return;
+    if (fetched->kind == FETCHED_NOT_LEADER)
+        replica->retry_ns = world->now_ns + BACKOFF_NS;
+    else if (fetched->kind == FETCHED_DIVERGED)
+        cut_back(world, node, fetched);
+    else if (fetched->offset == replica->end)
+        take_records(world, node, fetched, (const void *)(fetched + 1));
+    if (fetched->kind != FETCHED_RECORDS || fetched->count > 0)
+        mention(fetcher, replica, fetched->partition);
+}
+
+void fetch_take(struct world *world, struct node *node, const struct packet *packet)
+{
+    const struct fetch_head *head = (const void *)packet->body;
+    const unsigned char *at = (const void *)(head + 1);
+    uint32_t leader = packet->label.from;
+    struct fetcher *fetcher = fetcher_of(world, node, leader);
+    for (uint32_t i = 0; i < head->count; i++) {
+        const struct fetched *fetched = (const void *)at;
+        take_fetched(world, node, leader, fetched);
+        at += sizeof *fetched + fetched->count * sizeof(struct replica_record);
+    }
+    fetcher->waiting = false;
+    fetch(world, node, leader);
+}
+
+/* ---- a leader ---- */
+
+static struct fetch_session *session_of(struct world *world, const struct node *node,
+                                        uint32_t follower)
+{
+    return of_broker(&broker_of(world, node->id)->sessions[follower], sizeof(struct fetch_session));
+}
+
+uint64_t fetch_incarnation(const struct world *world, const struct node *node, uint32_t follower)
+{
+    const struct fetch_session *session = broker_of(world, node->id)->sessions[follower];
+    return session ? session->incarnation : 0;
+}
+
+/* Replica.updateFetchStateOrThrow: a follower that holds what the leader had at the fetch before is
+ * caught up as of then, however fast records come. */
+static void update_fetch_state(struct follower *follower, uint64_t end, uint64_t at_ns,
+                               uint64_t leader_end)
+{
+    if (end >= leader_end)
+        follower->caught_up_ns = at_ns;
+    else if (follower->known && end >= follower->fetched_end &&
+             follower->fetched_ns > follower->caught_up_ns)
+        follower->caught_up_ns = follower->fetched_ns;
+    follower->end = end;
+    follower->known = true;
+    follower->fetched_ns = at_ns;
+    follower->fetched_end = leader_end;
+}
+
+static void add_news(struct fetch_session *session, struct follower *follower, uint32_t partition,
+                     bool records)
+{
+    session->due = session->due || records;
+    if (follower->news)
+        return;
+    follower->news = true;
+    list_add(&session->news, partition);
+}
+
+static bool add_partition(struct world *world, struct node *node, struct fetch_session *session,
+                          uint32_t partition, uint32_t position)
+{
+    const struct replica *replica = broker_replica(world, node->id, partition);
+    if (!replica->leads)
+        return false;
+    struct follower *follower = &replica->leadership->followers[position];
+    if (!follower->news || !follower->known)
+        return false;
+    follower->news = false;
+    if (follower->fetched_ns != session->received_ns)
+        update_fetch_state(follower, follower->end, session->received_ns,
+                           session->parked ? follower->end : replica->end);
+    uint64_t count = replica->end - follower->end;
+    count = count < RECORDS_MAX ? count : RECORDS_MAX;
+    struct fetched fetched = {.partition = partition,
+                              .leader_epoch = replica->epoch,
+                              .kind = FETCHED_RECORDS,
+                              .count = (uint32_t)count,
+                              .offset = follower->end,
+                              .high_watermark = replica->high_watermark};
+    write_bytes(world->brokers, &fetched, sizeof fetched);
+    if (count > 0)
+        write_bytes(world->brokers, replica->log + follower->end,
+                    (size_t)count * sizeof *replica->log);
+    return true;
+}
+
+/* Ends the answer that was begun, in which `count` partitions have been told of. */
+static void answer(struct world *world, struct node *node, uint32_t follower, uint32_t count)
+{
+    struct fetch_session *session = session_of(world, node, follower);
+    for (size_t i = 0; i < session->news.count; i++) {
+        uint32_t partition = session->news.items[i];
+        uint16_t bit = metadata_bit(world->brokers->layout, partition, follower);
+        count += add_partition(world, node, session, partition, (uint32_t)__builtin_ctz(bit));
+    }
+    session->news.count = 0;
+    session->due = session->parked = false;
+    send_message(world, node, follower, RAFT_MSG_FETCH_REPLY,
+                 (struct fetch_head){session->number, session->incarnation, count, 0});
+}
+
+static void answer_parked(struct world *world, struct node *node, uint32_t follower)
+{
+    begin_message(world->brokers);
+    answer(world, node, follower, 0);
+}
+
+/* Does it still wait, and since then? Records, a later fetch or the leader's end make it void. */
+static bool is_parked(const struct world *world, const struct parked_fetch *parked)
+{
+    const struct fetch_session *session =
+        broker_of(world, parked->leader)->sessions[parked->follower];
+    return session->parked && session->received_ns + WAIT_MAX_NS == parked->due.at_ns;
+}
+
+static void plan_next_parked(struct world *world)
+{
+    struct parked_fetches *all = &world->brokers->parked;
+    while (all->count > 0 && !is_parked(world, &all->items[all->first])) {
+        all->first++;
+        all->count--;
+    }
+    all->planned = all->count > 0;
+    if (all->planned)
+        queue_push_at(&world->queue, all->items[all->first].due,
+                      (struct event){.kind = EVENT_BROKER, .input = BROKER_PARKED});
+}
+
+static void park(struct world *world, struct node *node, uint32_t follower)
+{
+    struct parked_fetches *all = &world->brokers->parked;
+    session_of(world, node, follower)->parked = true;
+    if (all->first > 0 && all->first >= all->count) {
+        memcpy(all->items, all->items + all->first, all->count * sizeof *all->items);
+        all->first = 0;
+    }
+    size_t at = all->first + all->count++;
+    all->items = make_room(all->items, &all->room, at + 1, sizeof *all->items);
+    all->items[at] =
+        (struct parked_fetch){{world->now_ns + WAIT_MAX_NS, queue_order(&world->queue)},
+                              (uint16_t)node->id,
+                              (uint16_t)follower};
+    if (!all->planned)
+        plan_next_parked(world);
+}
+
+void fetch_take_parked(struct world *world, struct event *event)
+{
+    struct parked_fetches *all = &world->brokers->parked;
+    const struct parked_fetch *first = &all->items[all->first++];
+    all->count--;
+    event->node = first->leader;
+    event->number = first->follower;
+    plan_next_parked(world);
+}
+
+void fetch_parked(struct world *world, struct node *node, uint32_t follower)
+{
+    const struct fetch_session *session = session_of(world, node, follower);
+    if (session->parked && session->received_ns + WAIT_MAX_NS <= world->now_ns)
+        answer_parked(world, node, follower);
+}
+
+void fetch_tell(struct world *world, struct node *node, uint32_t partition, bool records)
+{
+    const struct metadata_layout *layout = world->brokers->layout;
+    const struct replica *replica = broker_replica(world, node->id, partition);
+    for (uint16_t set = partition_known(world, node->id, partition)->replicas; set;
+         set &= (uint16_t)(set - 1)) {
+        uint32_t position = (uint32_t)__builtin_ctz(set);
+        struct follower *follower = &replica->leadership->followers[position];
+        uint32_t id = metadata_replica(layout, partition, position);
+        if (id == node->id || !follower->known)
+            continue;
+        struct fetch_session *session = session_of(world, node, id);
+        add_news(session, follower, partition, records);
+        if (records && session->parked)
+            answer_parked(world, node, id);
+    }
+}
+
+/* Tells the follower what is wrong with its fetch of a partition; false: nothing is. A follower
+ * that a reassignment adds may know of it before the leader does. */
+static bool reject(struct world *world, const struct node *node, uint32_t from,
+                   const struct fetch_offset *asked)
+{
+    const struct replica *replica = broker_replica(world, node->id, asked->partition);
+    uint16_t replicas = partition_known(world, node->id, asked->partition)->replicas;
+    struct fetched fetched = {.partition = asked->partition,
+                              .leader_epoch = asked->leader_epoch,
+                              .kind = FETCHED_RECORDS};
+    if (!replica->leads || replica->epoch != asked->leader_epoch ||
+        !(replicas & metadata_bit(world->brokers->layout, asked->partition, from))) {
+        fetched.kind = FETCHED_NOT_LEADER;
+    } else if (asked->end > 0) {
+        fetched.offset = replica_epoch_end(replica, asked->last_epoch);
+        fetched.epoch = replica_epoch_before(replica, fetched.offset);
+        if (fetched.epoch != asked->last_epoch || fetched.offset < asked->end)
+            fetched.kind = FETCHED_DIVERGED;
+    }
+    if (fetched.kind == FETCHED_RECORDS)
+        return false;
+    write_bytes(world->brokers, &fetched, sizeof fetched);
+    return true;
+}
+
+static void take_offset(struct world *world, struct node *node, uint32_t from,
+                        const struct fetch_offset *asked)
+{
+    const struct replica *replica = broker_replica(world, node->id, asked->partition);
+    uint32_t position =
+        (uint32_t)__builtin_ctz(metadata_bit(world->brokers->layout, asked->partition, from));
+    struct follower *follower = &replica->leadership->followers[position];
+    update_fetch_state(follower, asked->end, world->now_ns, replica->end);
+    if (asked->end < replica->end)
+        add_news(session_of(world, node, from), follower, asked->partition, true);
+    replica_advance(world, node, asked->partition);
+    if (!(replica->leadership->isr & metadata_at(position)))
+        in_sync_look(world, node, asked->partition, false);
+}
+
+static void serve(struct world *world, struct node *node, const struct packet *packet)
+{
+    const struct fetch_head *head = (const void *)packet->body;
+    const struct fetch_offset *asked = (const void *)(head + 1);
+    uint32_t from = packet->label.from, rejected = 0;
+    struct fetch_session *session = session_of(world, node, from);
+    if (head->number <= session->number)
+        return;
+    session->number = head->number;
+    session->incarnation = head->incarnation;
+    session->received_ns = world->now_ns;
+    session->parked = false;
+    begin_message(world->brokers);
+    for (uint32_t i = 0; i < head->count; i++) {
+        if (reject(world, node, from, &asked[i]))
+            rejected++;
+        else
+            take_offset(world, node, from, &asked[i]);
+    }
+    if (rejected > 0 || session->due)
+        answer(world, node, from, rejected);
+    else
+        park(world, node, from);
+}
+
+/* Of an answer that comes late or twice, nothing is stored. While the disk holds up the right one,
+ * nothing is fetched again. */
+static void receive_answer(struct world *world, struct node *node, const struct packet *packet)
+{
+    const struct fetch_head *head = (const void *)packet->body;
+    struct fetcher *fetcher = fetcher_of(world, node, packet->label.from);
+    if (!fetcher->waiting || fetcher->sent_ns == NS_MAX || head->number != fetcher->number ||
+        head->incarnation != node->incarnation)
+        return;
+    if (packet->label.entry_count == 0 || !data_disk_holds(world, node, 0, packet))
+        fetch_take(world, node, packet);
+    else if (node->running)
+        fetcher->sent_ns = NS_MAX;
+}
+
+void fetch_receive(struct world *world, struct node *node, const struct packet *packet)
+{
+    if (packet->label.kind == RAFT_MSG_FETCH)
+        serve(world, node, packet);
+    else
+        receive_answer(world, node, packet);
+}
+
+/* ---- their memory ---- */
+
+void fetch_forget(struct brokers *brokers, uint32_t id)
+{
+    struct broker *broker = &brokers->items[id];
+    for (uint32_t other = 1; other <= brokers->broker_room; other++) {
+        struct fetcher *fetcher = broker->fetchers[other];
+        struct fetch_session *session = broker->sessions[other];
+        if (fetcher) {
+            fetcher->waiting = false;
+            fetcher->following = 0;
+            fetcher->followed.count = fetcher->mention.count = 0;
+        }
+        if (session)
+            *session = (struct fetch_session){.news = {session->news.items, 0, session->news.room}};
+    }
+}
+
+void fetch_restart(struct brokers *brokers, uint32_t id)
+{
+    for (uint32_t other = 1; other <= brokers->broker_room; other++)
+        if (brokers->items[id].fetchers[other])
+            brokers->items[id].fetchers[other]->number = 0;
+}
+
+void fetch_free(struct brokers *brokers, uint32_t id)
+{
+    struct broker *broker = &brokers->items[id];
+    for (uint32_t other = 1; other <= brokers->broker_room; other++) {
+        if (broker->fetchers[other]) {
+            free(broker->fetchers[other]->followed.items);
+            free(broker->fetchers[other]->mention.items);
+        }
+        if (broker->sessions[other])
+            free(broker->sessions[other]->news.items);
+        free(broker->fetchers[other]);
+        free(broker->sessions[other]);
+    }
+    free(broker->fetchers);
+    free(broker->sessions);
+}

@@ -1,0 +1,179 @@
+/* How partitions are replicated in Chronik: the leader pushes, and followers take what comes. What
+ * is unfinished is looked at twice a second, whatever the rules. */
+#include <string.h>
+
+#include "sim/cluster/brokers/parts.h"
+#include "sim/cluster/world/net.h"
+
+#define SWEEP_NS (500 * NS_PER_MS)
+enum { BATCH_MAX = 500 }; /* records in one message */
+
+/* ---- the leader ---- */
+
+static void send_records(struct world *world, struct node *node, uint32_t partition,
+                         uint32_t position)
+{
+    const struct replica *replica = broker_replica(world, node->id, partition);
+    struct follower *follower = &replica->leadership->followers[position];
+    uint64_t begin = follower->sent, count = replica->end - begin;
+    if (count > BATCH_MAX)
+        count = BATCH_MAX;
+    struct {
+        struct broker_body body;
+        struct replica_record records[BATCH_MAX];
+    } full;
+    full.body =
+        (struct broker_body){.partition = partition, .count = (uint32_t)count, .end = replica->end};
+    memcpy(full.records, replica->log + begin, (size_t)count * sizeof *full.records);
+    struct raft_message label = broker_label(
+        node, metadata_replica(world->brokers->layout, partition, position), RAFT_MSG_REPLICATE,
+        (uint32_t)(sizeof full.body + count * sizeof *full.records));
+    label.term = replica->epoch;
+    label.index = begin;
+    label.log_term = replica_epoch_before(replica, begin);
+    label.commit = replica->high_watermark;
+    label.entry_count = (uint32_t)count;
+    follower->sent = begin + count;
+    net_send(world, &label, &full);
+}
+
+void replicate(struct world *world, struct node *node, uint32_t partition)
+{
+    const struct metadata_layout *layout = world->brokers->layout;
+    const struct replica *replica = broker_replica(world, node->id, partition);
+    uint32_t count = metadata_topic(layout, partition)->replication_factor;
+    for (uint32_t position = 0; position < count; position++)
+        if (metadata_replica(layout, partition, position) != node->id &&
+            replica->leadership->followers[position].sent < replica->end)
+            send_records(world, node, partition, position);
+    replicate_list(world, node, partition);
+}
+
+static void take_answer(struct world *world, struct node *node, uint32_t partition,
+                        const struct raft_message *label)
+{
+    struct replica *replica = broker_replica(world, node->id, partition);
+    uint32_t position =
+        (uint32_t)__builtin_ctz(metadata_bit(world->brokers->layout, partition, label->from));
+    struct follower *follower = &replica->leadership->followers[position];
+    if (label->index > follower->end)
+        follower->end = label->index;
+    if (follower->sent < follower->end)
+        follower->sent = follower->end;
+    replica_advance(world, node, partition);
+}
+
+/* ---- a follower ---- */
+
+static void answer(struct world *world, struct node *node, const struct raft_message *asked,
+                   const struct broker_body *asked_body)
+{
+    struct broker_body body = {.partition = asked_body->partition};
+    struct raft_message label =
+        broker_label(node, asked->from, RAFT_MSG_REPLICATE_REPLY, sizeof body);
+    label.term = asked->term;
+    label.index = asked->index + asked_body->count;
+    net_send(world, &label, &body);
+}
+
+/* Chronik's followers store what comes, from whom it comes, at the offset that it names; but what
+ * is of a partition that they have not heard of is lost (its I27). */
+static void follow(struct world *world, struct node *node, const struct packet *packet)
+{
+    const struct raft_message *label = &packet->label;
+    const struct broker_body *body = (const void *)packet->body;
+    const struct replica_record *records = (const void *)(body + 1);
+    struct replica *replica = broker_replica(world, node->id, body->partition);
+    if (!partition_known(world, node->id, body->partition)->assigned)
+        return;
+    while (replica->end < label->index)
+        replica_append(replica, 0, (uint32_t)label->term);
+    for (uint32_t i = 0; i < body->count; i++)
+        if (label->index + i == replica->end)
+            replica_append(replica, records[i].record, records[i].epoch);
+    if (replica->end > replica->high_watermark && !replica->leads)
+        replica->high_watermark = replica->end;
+    answer(world, node, label, body);
+    if (world->brokers->rules->liveness == ELECTOR_BY_STREAM)
+        broker_tell(world, node,
+                    (struct elector_input){.kind = ELECTOR_STREAM,
+                                           .broker = label->from,
+                                           .partition = body->partition});
+}
+
+void replicate_receive(struct world *world, struct node *node, const struct packet *packet)
+{
+    const struct broker_body *body = (const void *)packet->body;
+    const struct raft_message *label = &packet->label;
+    const struct replica *replica = broker_replica(world, node->id, body->partition);
+    must(replica != NULL);
+    if (label->kind != RAFT_MSG_REPLICATE_REPLY)
+        follow(world, node, packet);
+    else if (replica->leads && label->term == replica->epoch)
+        take_answer(world, node, body->partition, label);
+}
+
+/* ---- unfinished work ---- */
+
+/* Chronik: clients wait for followers. Else: an ISR is asked for, or is not complete although all
+ * brokers of the partition are there. */
+static bool unfinished(const struct world *world, const struct node *node, uint32_t partition)
+{
+    const struct metadata_layout *layout = world->brokers->layout;
+    const struct replica *replica = broker_replica(world, node->id, partition);
+    if (!replica->leads)
+        return false;
+    if (!world->brokers->rules->epochs)
+        return replica->leadership->waiting_count > 0;
+    uint16_t replicas = partition_known(world, node->id, partition)->replicas;
+    for (uint16_t set = replicas & (uint16_t)~replica->leadership->isr; set;
+         set &= (uint16_t)(set - 1)) {
+        uint32_t position = (uint32_t)__builtin_ctz(set);
+        if (replica->leadership->followers[position].known &&
+            broker_active(world, node->id, metadata_replica(layout, partition, position)))
+            return true;
+    }
+    return replica->leadership->asked_isr != 0;
+}
+
+void replicate_list(struct world *world, struct node *node, uint32_t partition)
+{
+    struct broker *broker = broker_of(world, node->id);
+    struct leadership *leadership = broker_replica(world, node->id, partition)->leadership;
+    if (leadership->listed || !unfinished(world, node, partition))
+        return;
+    leadership->listed = true;
+    broker->busy =
+        make_room(broker->busy, &broker->busy_room, broker->busy_count + 1, sizeof *broker->busy);
+    broker->busy[broker->busy_count++] = partition;
+    if (broker->sweeping)
+        return;
+    broker->sweeping = true;
+    broker_timer(world, node, BROKER_SWEEP, world->now_ns + SWEEP_NS, ++broker->sweep);
+}
+
+/* Those that are done leave the list; the others keep their order. */
+void replicate_sweep(struct world *world, struct node *node)
+{
+    struct broker *broker = broker_of(world, node->id);
+    size_t count = broker->busy_count, kept = 0;
+    broker->sweeping = false;
+    for (size_t i = 0; i < count; i++) {
+        uint32_t partition = broker->busy[i];
+        struct leadership *leadership = broker_replica(world, node->id, partition)->leadership;
+        bool goes_on = unfinished(world, node, partition);
+        leadership->listed = goes_on;
+        if (goes_on)
+            broker->busy[kept++] = partition;
+    }
+    broker->busy_count = kept;
+    for (size_t i = 0; i < kept; i++)
+        if (world->brokers->rules->epochs)
+            in_sync_look(world, node, broker->busy[i], false);
+        else
+            replica_expire(world, node, broker->busy[i]);
+    if (kept == 0)
+        return;
+    broker->sweeping = true;
+    broker_timer(world, node, BROKER_SWEEP, world->now_ns + SWEEP_NS, ++broker->sweep);
+}

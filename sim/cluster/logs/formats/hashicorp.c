@@ -1,0 +1,82 @@
+/* Consul, Vault, Nomad and others with hashicorp/raft.
+ *
+ * Members are their addresses. Most lines have no term: it is that of the lines before.
+ * A leader calls a peer "Nonvoter" for as long as it leads, also after the peer's promotion. */
+#include "sim/cluster/logs/log.h"
+
+static const struct log_text texts[] = {
+    {"entering candidate state", FACT_CAMPAIGN, "node=node term=term", false},
+    {"pre-vote successful, starting election", FACT_CANDIDATE, "term=term", false},
+    {"entering leader state", FACT_LEADER, "node=leader", false},
+    {"entering follower state", FACT_FOLLOWS, "node=follower peer=leader peer=leader-address",
+     false},
+    {"heartbeat timeout reached, starting election", FACT_LEADER_LOST,
+     "old=last-leader old=last-leader-addr", false},
+    {"Election timeout reached, restarting election", FACT_TIMEOUT, NULL, false},
+    {"rejecting vote request since we have a leader", FACT_IGNORED, "peer=from", false},
+    {"rejecting pre-vote request since we have a leader", FACT_IGNORED, "peer=from", true},
+    {"rejecting vote request since our last term is greater", FACT_REJECTED,
+     "peer=candidate log_term=last-term peer_term=last-candidate-term", false},
+    {"rejecting vote request since our last index is greater", FACT_REJECTED,
+     "peer=candidate log_index=last-index peer_last=last-candidate-index", false},
+    {"rejecting pre-vote request since our last term is greater", FACT_REJECTED,
+     "peer=candidate log_term=last-term peer_term=last-candidate-term", true},
+    {"rejecting pre-vote request since our last index is greater", FACT_REJECTED,
+     "peer=candidate log_index=last-index peer_last=last-candidate-index", true},
+    {"pre-vote denied: from", FACT_REFUSAL, "term=term", true},
+    {"failed to contact: server-id", FACT_UNANSWERED, "took=time", false},
+    {"failed to contact quorum of nodes, stepping down", FACT_QUORUM_LOST, NULL, false},
+    {"peer has newer term, stopping replication: peer=\"{{}oter {} {peer}}", FACT_HIGHER_TERM, NULL,
+     false},
+    {"failed to make requestVote RPC: target=\"{{}oter {} {peer}}", FACT_DISCONNECTED,
+     "reason=error", false},
+    {"failed to heartbeat to: peer={peer} ", FACT_DISCONNECTED, "reason=error", false},
+    {"failed to appendEntries to: peer=\"{{}oter {} {peer}}", FACT_DISCONNECTED, "reason=error",
+     false},
+    {"pipelining replication: peer=\"{{}oter {} {peer}}", FACT_CONNECTED, NULL, false},
+    {"initial configuration: ", FACT_START, "count=index", false},
+    {"{Suffrage:Voter ID:{} Address:{peer}}", FACT_VOTER, NULL, false},
+    {"updating configuration: ", FACT_VOTERS, NULL, false},
+    {"agent.server: shutting down server", FACT_STOPPED, NULL, false},
+    {"consul: shutting down server", FACT_STOPPED, NULL, false},
+    {"nomad: shutting down server", FACT_STOPPED, NULL, false},
+    {"nomad: server starting leave", FACT_STOPPED, NULL, false},
+    {"agent: Gracefully shutting down agent", FACT_STOPPED, NULL, false},
+    {"core: marked as sealed", FACT_STOPPED, NULL, false},
+    {"core: attempting to join possible raft leader", FACT_JOINS, NULL, false},
+    {"core: root token generated", FACT_INITIALIZED, NULL, false},
+
+    /* Before 2019: sentences, whole seconds. */
+    {"Node at {node} [Candidate] entering Candidate state in term {term}", FACT_CANDIDATE, NULL,
+     false},
+    {"Node at {node} [Leader] entering Leader state", FACT_LEADER, NULL, false},
+    {"Node at {node} [Follower] entering Follower state (Leader: \"{peer}\")", FACT_FOLLOWS, NULL,
+     false},
+    {"Node at {node} [Follower] entering Follower state", FACT_FOLLOWER, NULL, false},
+    {"Heartbeat timeout reached, starting election", FACT_TIMEOUT, NULL, false},
+    {"Failed to contact quorum of nodes, stepping down", FACT_QUORUM_LOST, NULL, false},
+    {"Heartbeat timeout from \"{old}\" reached, starting election", FACT_LEADER_LOST, NULL, false},
+    {"Rejecting vote request from {peer} since we have a leader", FACT_IGNORED, NULL, false},
+    {NULL, FACT_COUNT, NULL, false},
+};
+
+static const struct log_program programs[] = {
+    {"nomad.raft: ", "Nomad", "nomad", 100 * NS_PER_MS, NS_PER_S},
+    {"storage.raft: ", "Vault", "vault", 500 * NS_PER_MS, 5 * NS_PER_S},
+    {"agent.server.raft: ", "Consul", "consul", 500 * NS_PER_MS, 5 * NS_PER_S},
+    {NULL, "hashicorp/raft", "consul", 500 * NS_PER_MS, 5 * NS_PER_S},
+};
+
+const struct log_format log_hashicorp = {
+    .name = "hashicorp",
+    .help = "Consul, Vault and Nomad (hashicorp/raft)",
+    .ids = IDS_NAMES,
+    .texts = texts,
+    .programs = programs,
+    .silence_ns = 10 * NS_PER_S,
+    .checks_quorum = true,
+    .hides_votes = true,
+    .prevote = "a version that has pre-vote (hashicorp/raft 1.7, Consul 1.20, Nomad 1.9)",
+    .many_texts = true,
+    .terms_before = true,
+};

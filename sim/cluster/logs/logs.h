@@ -1,0 +1,82 @@
+/* Logs of a cluster's members, read once from beginning to end: what is known to tell of elections
+ * is kept as facts, the rest is forgotten, so memory does not grow with the files. */
+#ifndef SIM_CLUSTER_LOGS_LOGS_H
+#define SIM_CLUSTER_LOGS_LOGS_H
+
+#include "sim/base/text.h"
+#include "sim/cluster/logs/log.h"
+#include "sim/cluster/logs/stamp.h"
+
+enum { NAME_SIZE = 64 };
+
+/* The lines of one member in one file. A file of `docker compose logs` has several. */
+struct source {
+    char *path, *label; /* label: what the lines of this member begin with, such as "etcd-0" */
+    uint32_t file;
+    uint64_t node;              /* 0: no line names it */
+    uint64_t first_ns, last_ns; /* what the file covers, on the member's own clock */
+    int64_t ahead_ns;           /* of the clock that all logs share */
+    bool has_year;
+};
+
+/* What is known of a member, from its own log or another's. */
+struct member {
+    uint64_t id;
+    char name[NAME_SIZE];    /* "" if only the id is known */
+    char address[NAME_SIZE]; /* or "" */
+    bool has_log;
+    bool is_voter; /* at the end of the logs */
+};
+
+struct logs {
+    /* The stretch that is told; grain_ns 0: no limit. The reader adds a missing date: it is the
+     * first such time after the logs begin. */
+    struct stamp since, until;
+    const struct log_format *format; /* of all files */
+    const struct log_program *program;
+    struct fact *facts; /* in the order of files and lines, until they are ordered */
+    size_t count, room;
+    struct source *sources;
+    size_t source_count, source_room;
+    struct member *members;
+    size_t member_count, member_room;
+    size_t file_count;
+    size_t group_count; /* Raft groups in the logs; only the one with the most elections is kept */
+    uint64_t group;
+    uint64_t forgotten_ns; /* facts before this time were too many to keep; 0: none */
+    /* Settings, 0 if no log says them. */
+    uint64_t heartbeat_ns, election_ns;
+    bool prevote, prevote_known;
+    char version[NAME_SIZE];
+    bool has_zone; /* times are UTC; else in the zone of the logs, whatever that is */
+};
+
+/* Reads a log, plain or packed by gzip; "-" is standard input. False: `error` says why it is of no
+ * use. */
+struct log_reader;
+struct log_reader *log_reader_new(struct logs *logs);
+bool log_reader_read(struct log_reader *reader, const char *path, struct error *error);
+/* After the last file: says whose lines are whose. */
+void log_reader_end(struct log_reader *reader);
+
+/* Puts the facts of all logs in one order, on one clock. */
+void logs_order(struct logs *logs);
+/* Gives a term to the facts whose lines have none (terms.c). */
+void logs_find_terms(struct logs *logs);
+
+static inline bool is_election(const struct fact *fact)
+{
+    return fact->kind == FACT_CANDIDATE || fact->kind == FACT_PRECANDIDATE ||
+           fact->kind == FACT_CAMPAIGN || fact->kind == FACT_LEADER;
+}
+
+void logs_close(struct logs *logs);
+
+/* The member of that id, or NULL. */
+struct member *logs_member(const struct logs *logs, uint64_t id);
+/* How a page calls it: its name, else its address, else its id. */
+struct short_text member_name(const struct logs *logs, uint64_t id);
+/* Does any source have lines of this member at that time? */
+bool logs_cover(const struct logs *logs, uint64_t id, uint64_t from_ns, uint64_t to_ns);
+
+#endif

@@ -1,0 +1,228 @@
+#include "sim/cluster/world/client.h"
+
+#include <stdlib.h>
+
+#include "sim/cluster/world/broker_hooks.h"
+#include "sim/cluster/world/call.h"
+#include "sim/cluster/world/net.h"
+#include "sim/cluster/world/node.h"
+
+/* An event has one number: of the command, with that of its client above. */
+enum { CLIENT_SHIFT = 48 };
+
+/* Which draw of a client's n-th command. */
+enum client_draw { CLIENT_GAP, CLIENT_LATENCY, CLIENT_DRAWS };
+
+static uint64_t draw(const struct client *client, enum client_draw which)
+{
+    return chance_draw(client->key, client->ticks * CLIENT_DRAWS + which);
+}
+
+void clients_open(struct world *world)
+{
+    uint32_t count = world->scenario->client_count;
+    size_t room = world->client_room;
+    world->clients = make_room(world->clients, &room, count, sizeof *world->clients);
+    world->client_room = (uint32_t)room;
+    must(count < 1u << (64 - CLIENT_SHIFT));
+    for (uint32_t i = 0; i < count; i++)
+        world->clients[i] =
+            (struct client){.key = rng_key(world->seed, RNG_CLIENT, (uint64_t)i + 1, 0)};
+    calls_open(world);
+}
+
+/* A gap of 0 ns would stop time. */
+static void schedule(struct world *world, uint32_t number, uint64_t from_ns)
+{
+    const struct client_plan *plan = &world->scenario->clients[number - 1];
+    uint64_t gap_ns =
+        distribution_sample(&plan->every, draw(&world->clients[number - 1], CLIENT_GAP));
+    uint64_t at_ns = from_ns + (gap_ns > 0 ? gap_ns : 1);
+    if (plan->until_ns == 0 || at_ns < plan->until_ns)
+        queue_push(&world->queue, at_ns, (struct event){.kind = EVENT_CLIENT, .number = number});
+}
+
+void clients_begin(struct world *world)
+{
+    for (uint32_t i = 0; i < world->scenario->client_count; i++)
+        if (world->scenario->clients[i].kind != CLIENT_READS)
+            schedule(world, i + 1, world->scenario->clients[i].from_ns);
+    calls_begin(world);
+}
+
+void client_goes_on(struct world *world, uint32_t number)
+{
+    schedule(world, number, world->now_ns);
+}
+
+/* ---- whom it asks ---- */
+
+/* The node whose turn it is: those beside the client first; who asks any, only those. */
+static uint32_t take_turns(const struct world *world, const struct client_plan *plan, enum ask ask,
+                           uint64_t turn)
+{
+    uint32_t beside = raft_set_count(&plan->near);
+    turn %= ask == ASK_ANY && beside ? beside : world->node_count;
+    for (int near = 1; near >= 0; near--)
+        for (uint32_t id = 1; id <= world->node_count; id++) {
+            bool same = raft_set_has(&plan->near, id);
+            if (same == (bool)near && turn-- == 0)
+                return id;
+        }
+    must(false);
+}
+
+uint32_t client_asks(struct world *world, uint32_t number, enum ask ask, uint64_t turn)
+{
+    const struct client_plan *plan = &world->scenario->clients[number - 1];
+    struct client *client = &world->clients[number - 1];
+    if (ask == ASK_ANY)
+        return take_turns(world, plan, ask, turn);
+    if (client->believed)
+        return client->believed;
+    if (!plan->listens)
+        return take_turns(world, plan, ask, turn);
+    return client->believed = take_turns(world, plan, ask, client->turns);
+}
+
+/* What it asked of a node before it turned to another says nothing about the other. */
+void client_learns(struct world *world, const struct call *call)
+{
+    const struct client_plan *plan = &world->scenario->clients[call->client - 1];
+    struct client *client = &world->clients[call->client - 1];
+    enum ask ask = call->kind == CALL_READ ? plan->read.ask : plan->ask;
+    bool ok = call->outcome == CALL_OK;
+    if (ask == ASK_ANY || client->believed != call->to || (ok && ask == ASK_SAME))
+        return;
+    if (call->outcome != CALL_UNKNOWN && call->hint)
+        client->believed = call->hint;
+    while (!ok && client->believed == call->to && world->node_count > 1)
+        client->believed = take_turns(world, plan, ASK_LEADER, ++client->turns);
+}
+
+/* ---- its calls on their way ---- */
+
+/* Only a client that has a place in the network sends messages that others may lose. */
+static void emit_message(struct world *world, enum record_kind kind, uint32_t number,
+                         const struct raft_message *message, enum loss_reason reason)
+{
+    bool delivered = kind == RECORD_DELIVERED;
+    if (world->scenario->clients[number - 1].placed)
+        world_emit(world, (struct record){.kind = (uint8_t)kind,
+                                          .node = delivered ? message->to : message->from,
+                                          .peer = delivered ? message->from : message->to,
+                                          .message = message->kind,
+                                          .detail = (uint8_t)reason,
+                                          .index = number,
+                                          .value = message->index});
+}
+
+void client_carry(struct world *world, uint32_t number, struct raft_message message, uint64_t bits,
+                  struct event event)
+{
+    const struct raft_set *near = &world->scenario->clients[number - 1].near;
+    struct passage passage = net_client(world, near, message, bits);
+    emit_message(world, RECORD_SENT, number, &message, 0);
+    if (passage.lost)
+        emit_message(world, RECORD_LOST, number, &message, passage.reason);
+    else
+        queue_push(&world->queue, world->now_ns + passage.takes_ns, event);
+}
+
+void client_carried(struct world *world, uint32_t number, const struct raft_message *message)
+{
+    emit_message(world, RECORD_DELIVERED, number, message, 0);
+}
+
+/* ---- commands ---- */
+
+static void propose(struct world *world, uint32_t number)
+{
+    const struct client_plan *plan = &world->scenario->clients[number - 1];
+    struct client *client = &world->clients[number - 1];
+    uint32_t to = client_asks(world, number, plan->ask, client->ticks);
+    uint64_t bits = draw(client, CLIENT_LATENCY), command = ++world->commands;
+    client->ticks++;
+    if (world->calls)
+        call_command(world, command, number, to);
+    client_carry(world, number,
+                 (struct raft_message){.kind = RAFT_MSG_CALL, .to = to, .index = command}, bits,
+                 (struct event){.kind = EVENT_PROPOSE,
+                                .node = to,
+                                .number = command | (uint64_t)number << CLIENT_SHIFT});
+    if (!plan->one_at_a_time)
+        schedule(world, number, world->now_ns);
+}
+
+/* One that does not listen knows at once what the node would answer: that it leads, who does, or
+ * that it does not know; and that it does not answer. */
+static void learn(struct world *world, uint32_t number, uint32_t leader)
+{
+    if (number > 0 && !world->scenario->clients[number - 1].listens)
+        world->clients[number - 1].believed = leader;
+}
+
+static void arrive(struct world *world, struct event *event)
+{
+    struct node *node = &world->nodes[event->node];
+    uint32_t number = (uint32_t)(event->number >> CLIENT_SHIFT);
+    uint64_t command = event->number & ((UINT64_C(1) << CLIENT_SHIFT) - 1);
+    if (node->starting) {
+        node_keep(node, event);
+        return;
+    }
+    if (!node_runs(world, node->id))
+        learn(world, number, RAFT_NONE);
+    if (!node->running && world->calls)
+        call_turned_away(world, node, command);
+    if (!node->running || node_defers(world, node, event))
+        return;
+    if (number > 0)
+        client_carried(
+            world, number,
+            &(struct raft_message){.kind = RAFT_MSG_CALL, .to = node->id, .index = command});
+    if (!world->calls || !call_intercepted(world, node, command))
+        client_propose(world, node, number, command);
+}
+
+void client_propose(struct world *world, struct node *node, uint32_t number, uint64_t command)
+{
+    world_emit(world, (struct record){.kind = RECORD_PROPOSED,
+                                      .node = node->id,
+                                      .term = node->term,
+                                      .index = number,
+                                      .value = command});
+    if (world->calls)
+        call_reach(world, node, command);
+    node_step(world, node, &(struct raft_input){.kind = RAFT_PROPOSE, .value = command});
+    if (world->calls)
+        call_reached(world);
+    learn(world, number, node->role == RAFT_LEADER ? node->id : node->lead);
+}
+
+/* Its next record is due; brokers know what to do with it. */
+static void produce(struct world *world, struct event *event)
+{
+    uint32_t number = (uint32_t)event->number;
+    world->broker_hooks->event(world, event);
+    world->clients[number - 1].ticks++;
+    schedule(world, number, world->now_ns);
+}
+
+void client_event(struct world *world, struct event *event)
+{
+    if (event->kind != EVENT_CLIENT)
+        arrive(world, event);
+    else if (world->scenario->clients[event->number - 1].kind == CLIENT_PRODUCES)
+        produce(world, event);
+    else
+        propose(world, (uint32_t)event->number);
+}
+
+void node_propose(struct world *world, uint32_t id)
+{
+    queue_push(&world->queue, world->now_ns,
+               (struct event){.kind = EVENT_PROPOSE, .node = id, .number = ++world->commands});
+    if (world->calls)
+        call_command(world, world->commands, 0, id);
+}

@@ -1,0 +1,311 @@
+#include "sim/cluster/world/host.h"
+
+#include "sim/cluster/world/broker_hooks.h"
+#include "sim/cluster/world/clock.h"
+#include "sim/cluster/world/disk.h"
+#include "sim/cluster/world/net.h"
+#include "sim/cluster/world/node.h"
+
+/* Chronik 2.2.7: ten tries at a peer that does not answer, after 50 ms doubling to 1 s each. */
+#define TRIES_NS (6550 * NS_PER_MS)
+
+static void lose_all(struct world *world, enum loss_reason reason)
+{
+    for (uint32_t i = 0; i < world->output.message_count; i++)
+        net_never_sent(world, &world->output.messages[i], reason);
+}
+
+void host_discard(struct world *world)
+{
+    lose_all(world, LOSS_DISCARDED);
+}
+
+/* ---- one sender: messages leave in their order, each no sooner than it is due ---- */
+
+/* The node's next tick, which may be now. A step of its timer is taken at a tick. */
+static uint64_t next_tick(struct world *world, struct node *node, enum raft_input_kind input)
+{
+    uint64_t tick_ns = node->options.tick_ns;
+    if (input == RAFT_TIMEOUT || tick_ns == 0)
+        return world->now_ns;
+    uint64_t since = clock_own(world, node) - node->tick_phase_ns;
+    uint64_t ticks = since / tick_ns + (since % tick_ns > 0);
+    return clock_when(world, node, node->tick_phase_ns + ticks * tick_ns);
+}
+
+static bool is_reached(const struct world *world, const struct raft_message *message)
+{
+    return world->nodes[message->to].running && link_up(world, message->from, message->to);
+}
+
+/* Its sender's first message is tried; it keeps the sender busy if its peer does not answer. */
+static void send_first(struct world *world, struct node *node)
+{
+    struct packet *packet = node->queued;
+    node->queued = packet->next;
+    if (host_has(node, HOST_SHARED_SEND_QUEUE) && !is_reached(world, &packet->label)) {
+        node->sender_free_ns = world->now_ns + TRIES_NS;
+        net_never_sent(world, &packet->label,
+                       world->nodes[packet->label.to].running ? LOSS_CUT : LOSS_DOWN);
+    } else {
+        net_send(world, &packet->label, packet->body);
+    }
+    packet_free(world, packet);
+}
+
+static void send_due(struct world *world, struct node *node)
+{
+    while (node->queued && !node->blocked && node->queued->id <= world->now_ns &&
+           node->sender_free_ns <= world->now_ns)
+        send_first(world, node);
+    if (!node->queued || node->blocked)
+        return;
+    uint64_t due_ns = node->queued->id;
+    queue_push(&world->queue, due_ns > node->sender_free_ns ? due_ns : node->sender_free_ns,
+               (struct event){.kind = EVENT_SEND, .node = node->id, .number = node->incarnation});
+}
+
+static void enqueue(struct world *world, struct node *node, struct packet *packet)
+{
+    bool alone = !node->queued;
+    if (alone)
+        node->queued_end = &node->queued;
+    packet->next = NULL;
+    *node->queued_end = packet;
+    node->queued_end = &packet->next;
+    if (alone)
+        send_due(world, node);
+}
+
+void host_event(struct world *world, struct event *event)
+{
+    struct node *node = &world->nodes[event->node];
+    if (node->running && node->incarnation == event->number &&
+        (node->holds == 0 || !node_put_off(world, node, event)))
+        send_due(world, node);
+}
+
+void host_release(struct world *world, struct node *node, struct packet *packet)
+{
+    enqueue(world, node, packet);
+}
+
+/* ---- a loop that waits for the disk ---- */
+
+void host_go_on(struct world *world, struct node *node)
+{
+    if (node->queued)
+        send_due(world, node);
+}
+
+void host_block(struct world *world, struct node *node, bool blocked)
+{
+    if (blocked)
+        node->blocked_own_ns = clock_own(world, node);
+    else
+        node->raft_ahead_ns -=
+            clock_missed_ticks(world, node, node->blocked_own_ns) * node->options.tick_ns;
+    node->blocked = blocked;
+    if (blocked || !node->running || node->holds > 0)
+        return;
+    host_go_on(world, node);
+    node_catch_up(world, node);
+}
+
+/* ---- etcd's adjustTicks: the first election timeout after a start is mostly skipped ---- */
+
+/* It looks so often, 100 times at most. */
+#define LOOK_NS (50 * NS_PER_MS)
+enum { LOOKS = 100 };
+
+static void skip_ticks(struct world *world, struct node *node, uint64_t left)
+{
+    uint64_t ticks = node->options.election_base;
+    node->raft_ahead_ns += (ticks > left ? ticks - left : 0) * node->options.tick_ns;
+    node_rearm(world, node->id);
+}
+
+static void look_later(struct world *world, const struct node *node, uint8_t looks)
+{
+    queue_push(
+        &world->queue, world->now_ns + LOOK_NS,
+        (struct event){
+            .kind = EVENT_PEERS, .input = looks, .node = node->id, .number = node->incarnation});
+}
+
+/* rafthttp dials a peer that does not answer every 100 ms, from its own start on. */
+#define DIAL_NS (100 * NS_PER_MS)
+
+static bool is_connected(const struct world *world, uint32_t id, uint32_t peer)
+{
+    uint64_t from_ns = world->nodes[id].started_ns, to_ns = world->nodes[peer].started_ns;
+    uint64_t dials = to_ns > from_ns ? (to_ns - from_ns + DIAL_NS - 1) / DIAL_NS : 0;
+    return id != peer && world->nodes[peer].running && link_up(world, id, peer) &&
+           link_up(world, peer, id) && world->now_ns >= from_ns + dials * DIAL_NS;
+}
+
+void host_started(struct world *world, struct node *node)
+{
+    const struct raft_members *members = node->view->members;
+    if (!node->host.skip_first_ticks)
+        return;
+    if (raft_set_count(&members->voters) + raft_set_count(&members->learners) == 1)
+        skip_ticks(world, node, 1);
+    else
+        look_later(world, node, 0);
+}
+
+void host_look(struct world *world, struct event *event)
+{
+    struct node *node = &world->nodes[event->node];
+    uint32_t connected = 0;
+    if (!node->running || node->incarnation != event->number)
+        return;
+    for (uint32_t peer = 1; peer <= world->node_count; peer++)
+        connected += (raft_set_has(&node->view->members->voters, peer) ||
+                      raft_set_has(&node->view->members->learners, peer)) &&
+                     is_connected(world, node->id, peer);
+    if (connected >= 2 && node->holds == 0)
+        skip_ticks(world, node, 2);
+    else if (event->input + 1 < LOOKS)
+        look_later(world, node, (uint8_t)(event->input + 1));
+}
+
+/* ---- a graceful stop ---- */
+
+/* A connected voter, of those with the longest log the first. */
+static uint32_t successor(const struct world *world, const struct node *node)
+{
+    uint32_t best = RAFT_NONE;
+    for (uint32_t id = 1; id <= world->node_count; id++)
+        if (raft_set_has(&node->view->members->voters, id) && is_connected(world, node->id, id) &&
+            (!best || world->nodes[id].view->last > world->nodes[best].view->last))
+            best = id;
+    return best;
+}
+
+static void look_again(struct world *world, const struct node *node)
+{
+    uint64_t beat_ns = node->options.heartbeat * timer_unit_ns(&node->options);
+    queue_push(&world->queue, world->now_ns + beat_ns,
+               (struct event){.kind = EVENT_STOP, .node = node->id, .number = node->incarnation});
+}
+
+/* Returns true while a node that got SIGTERM has to run on: a broker first moves the
+ * partitions that it leads, then a leader of Raft its leadership. */
+static bool prepares_to_stop(struct world *world, struct node *node)
+{
+    if (world->brokers && world->broker_hooks->leaves(world, node))
+        return true;
+    if (node->hands_over)
+        return node->role == RAFT_LEADER || node->lead == RAFT_NONE;
+    uint32_t to =
+        node->host.hands_over && node->role == RAFT_LEADER ? successor(world, node) : RAFT_NONE;
+    if (!to)
+        return false;
+    node->hands_over = true;
+    node_input(world, node->id, (struct raft_input){.kind = RAFT_TRANSFER, .node = to});
+    return true;
+}
+
+/* It tries for as long as it works on a request, or for two election timeouts. */
+void node_shut_down(struct world *world, uint32_t id)
+{
+    struct node *node = &world->nodes[id];
+    uint64_t limit_ns = request_limit_ns(&node->host, &node->options);
+    if (!limit_ns)
+        limit_ns = 2 * node->options.election_base * timer_unit_ns(&node->options);
+    if (node->stops > 0) {
+        node->stops++;
+        return;
+    }
+    node->hands_over = false;
+    if (!node->running || !prepares_to_stop(world, node)) {
+        node_take_down(world, id);
+        return;
+    }
+    node->stops++;
+    node->stops_by_ns = world->now_ns + limit_ns;
+    look_again(world, node);
+}
+
+void host_stopping(struct world *world, const struct event *event)
+{
+    struct node *node = &world->nodes[event->node];
+    if (!node->running || node->incarnation != event->number || node->stops == 0)
+        return;
+    if (world->now_ns < node->stops_by_ns && prepares_to_stop(world, node)) {
+        look_again(world, node);
+        return;
+    }
+    node->stops--; /* the others become reasons to be down with it */
+    node_take_down(world, node->id);
+}
+
+void node_start_up(struct world *world, uint32_t id, const struct option_changes *changes)
+{
+    struct node *node = &world->nodes[id];
+    if (node->stops > 0) {
+        if (--node->stops == 0 && world->brokers)
+            world->broker_hooks->stays(world, node);
+        return;
+    }
+    node_change(world, id, changes);
+    node_let_up(world, id);
+}
+
+/* ---- a member that was removed ---- */
+
+void host_removed(struct world *world, struct node *node)
+{
+    if (node->host.exits)
+        queue_push(
+            &world->queue, world->now_ns + node->host.exit_ns,
+            (struct event){.kind = EVENT_EXIT, .node = node->id, .number = node->incarnation});
+}
+
+void host_exit(struct world *world, struct event *event)
+{
+    struct node *node = &world->nodes[event->node];
+    if (node->running && node->incarnation == event->number && !node->member &&
+        (node->holds == 0 || !node_put_off(world, node, event)))
+        node_exit(world, node->id);
+}
+
+void host_stop(struct world *world, struct node *node)
+{
+    for (struct packet *packet = node->queued, *next; packet; packet = next) {
+        next = packet->next;
+        packet_free(world, packet);
+    }
+    node->queued = NULL;
+    node->sender_free_ns = 0;
+}
+
+/* ---- what a step wants sent ---- */
+
+/* Nothing holds a message up but its write, and that only if its host waits. */
+static void send_one(struct world *world, struct node *node, const struct raft_message *message,
+                     uint64_t due_ns)
+{
+    struct packet *packet = packet_new(world, message, world->output.bodies + message->body);
+    packet->id = due_ns;
+    if (message->wait > node->disk.durable_ticket && !host_has(node, HOST_PERSIST_AFTER_SEND))
+        disk_wait(&node->disk, message->wait, packet);
+    else
+        enqueue(world, node, packet);
+}
+
+void host_send(struct world *world, struct node *node, enum raft_input_kind input)
+{
+    const struct raft_output *output = &world->output;
+    uint64_t due_ns = world->now_ns;
+    if (host_has(node, HOST_NO_TRANSPORT)) {
+        lose_all(world, LOSS_NO_TRANSPORT);
+        return;
+    }
+    if (host_has(node, HOST_OUTPUT_AT_TICKS))
+        due_ns = next_tick(world, node, input);
+    for (uint32_t i = 0; i < output->message_count; i++)
+        send_one(world, node, &output->messages[i], due_ns);
+}

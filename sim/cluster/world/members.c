@@ -1,0 +1,45 @@
+#include "sim/cluster/world/members.h"
+
+/* How often it is looked whether the change was made; every so many times the leader is asked
+ * again, for it may have refused, being busy with another change, or lost its office. */
+#define LOOK_NS (100 * NS_PER_MS)
+enum { LOOKS_AN_ASKING = 10 };
+
+void members_ask(struct world *world, struct deed *deed,
+                 bool (*next)(const struct world *world, const struct deed *deed,
+                              struct raft_change *change))
+{
+    struct raft_change change = {.transition = RAFT_TRANSITION_AUTO};
+    if (!next(world, deed, &change)) {
+        deed_end(world, deed->number);
+        return;
+    }
+    uint32_t leader = world_leader(world);
+    if (deed->turns % LOOKS_AN_ASKING == 0 && leader)
+        node_input(world, leader,
+                   (struct raft_input){.kind = RAFT_PROPOSE, .value = raft_change_id(&change)});
+    if (deed->turns % LOOKS_AN_ASKING != 0 || leader)
+        deed->turns++;
+    deed_wake_at(world, deed, world->now_ns + LOOK_NS);
+}
+
+void members_start(struct world *world, uint32_t id)
+{
+    struct node *node = &world->nodes[id];
+    if (node->exited) {
+        node->exited = false;
+        node_let_up(world, id);
+    }
+    if (world->scenario->nodes[id].start != NODE_NEVER || node->added)
+        return;
+    node->added = true;
+    node_let_up(world, id);
+}
+
+bool members_changed(const struct world *world, uint64_t *seen)
+{
+    if (world->members_from == *seen || members_joint(&world->members))
+        return false;
+    *seen = world->members_from;
+    return true;
+}

@@ -1,0 +1,510 @@
+#include "sim/cluster/world/node.h"
+
+#include "sim/cluster/world/broker_hooks.h"
+#include "sim/cluster/world/call.h"
+#include "sim/cluster/world/clock.h"
+#include "sim/cluster/world/disk.h"
+#include "sim/cluster/world/host.h"
+#include "sim/cluster/world/net.h"
+#include "sim/cluster/world/plan.h"
+
+static enum record_kind role_record(enum raft_role role)
+{
+    static const enum record_kind kinds[] = {
+        [RAFT_FOLLOWER] = RECORD_BECAME_FOLLOWER,
+        [RAFT_PRE_CANDIDATE] = RECORD_BECAME_PRECANDIDATE,
+        [RAFT_CANDIDATE] = RECORD_BECAME_CANDIDATE,
+        [RAFT_LEADER] = RECORD_BECAME_LEADER,
+    };
+    return kinds[role];
+}
+
+static void emit_term(struct world *world, struct node *node)
+{
+    uint64_t before = node->term;
+    node->term = node->view->term;
+    world_emit(world,
+               (struct record){
+                   .kind = RECORD_TERM, .node = node->id, .term = node->term, .value = before});
+}
+
+static void emit_role(struct world *world, struct node *node)
+{
+    enum raft_role before = node->role;
+    node->role = node->view->role;
+    world_emit(world, (struct record){.kind = (uint8_t)role_record(node->role),
+                                      .node = node->id,
+                                      .term = node->term,
+                                      .peer = node->view->lead,
+                                      .index = node->view->last,
+                                      .detail = (uint8_t)before});
+}
+
+static void emit_election(struct world *world, struct node *node)
+{
+    const struct raft_view *view = node->view;
+    bool new_term = view->term != node->term;
+    bool new_role = new_term || view->role != node->role || view->lead != node->lead;
+    if (new_term)
+        emit_term(world, node);
+    if (view->role != node->role)
+        emit_role(world, node);
+    if (view->lead != node->lead) {
+        node->lead = view->lead;
+        world_emit(world, (struct record){.kind = RECORD_FOLLOWS,
+                                          .node = node->id,
+                                          .term = node->term,
+                                          .peer = node->lead});
+    }
+    if (view->vote != node->vote || new_term) {
+        node->vote = view->vote;
+        if (node->vote)
+            world_emit(world, (struct record){.kind = RECORD_VOTED,
+                                              .node = node->id,
+                                              .term = node->term,
+                                              .peer = node->vote});
+    }
+    if (new_role && world->brokers)
+        world->broker_hooks->role(world, node);
+}
+
+/* The libraries' nodes count by a change once it is applied, the paper's before it is committed. */
+static void agree(struct world *world, struct node *node)
+{
+    const struct raft_view *view = node->view;
+    if (view->configured > view->commit)
+        return;
+    bool was_member = node->member;
+    node->member = members_have(view->members, node->id);
+    if (was_member && !node->member)
+        host_removed(world, node);
+    if (view->configured <= world->members_from)
+        return;
+    world->members = *view->members;
+    world->members_from = view->configured;
+}
+
+static void emit_members(struct world *world, struct node *node)
+{
+    node->configured = node->view->configured;
+    agree(world, node);
+    world_emit(world, (struct record){.kind = RECORD_MEMBERS,
+                                      .node = node->id,
+                                      .term = node->term,
+                                      .index = node->configured,
+                                      .value = raft_set_count(&node->view->members->voters)});
+}
+
+static void emit_log(struct world *world, struct node *node)
+{
+    const struct raft_view *view = node->view;
+    if (view->changed_from != 0)
+        world_emit(world, (struct record){.kind = RECORD_LOG,
+                                          .node = node->id,
+                                          .term = node_entry(node, view->last).term,
+                                          .index = view->changed_from,
+                                          .value = view->last});
+    if (view->commit != node->commit) {
+        uint64_t before = node->commit;
+        node->commit = view->commit;
+        agree(world, node);
+        world_emit(world, (struct record){.kind = RECORD_COMMITTED,
+                                          .node = node->id,
+                                          .term = view->term,
+                                          .index = view->commit,
+                                          .value = before});
+    }
+}
+
+/* What a step reports becomes a record. */
+static void emit_note(struct world *world, struct node *node, const struct raft_note *note)
+{
+    struct record record = {
+        .node = node->id,
+        .peer = note->peer,
+        .term = note->term,
+        .value = note->value,
+        .detail = note->kind,
+        .prevote = note->prevote,
+    };
+    switch ((enum raft_note_kind)note->kind) {
+    case RAFT_NOTE_CAMPAIGN_TIMEOUT:
+    case RAFT_NOTE_CAMPAIGN_FORCED:
+    case RAFT_NOTE_CAMPAIGN_TRANSFER:
+    case RAFT_NOTE_CAMPAIGN_PREVOTE_WON:
+        record.kind = RECORD_CAMPAIGN;
+        break;
+    case RAFT_NOTE_REFUSED_VOTED:
+    case RAFT_NOTE_REFUSED_LEADER:
+    case RAFT_NOTE_REFUSED_LOG:
+    case RAFT_NOTE_REFUSED_LEASE:
+    case RAFT_NOTE_REFUSED_PRIORITY:
+    case RAFT_NOTE_REFUSED_STALE:
+        record.kind = RECORD_REFUSED;
+        break;
+    case RAFT_NOTE_QUORUM_LOST:
+        record.kind = RECORD_STEPPED_DOWN;
+        break;
+    case RAFT_NOTE_TRANSFER_ABORTED:
+        record.kind = RECORD_TRANSFER_ABORTED;
+        break;
+    case RAFT_NOTE_PROPOSAL_DROPPED:
+        record.kind = RECORD_PROPOSAL_DROPPED;
+        break;
+    case RAFT_NOTE_PROPOSAL_FORWARDED:
+        record.kind = RECORD_PROPOSAL_FORWARDED;
+        break;
+    case RAFT_NOTE_INPUT_REFUSED:
+        record.kind = RECORD_INPUT_REFUSED;
+        break;
+    case RAFT_NOTE_KINDS:
+        must(false);
+    }
+    world_emit(world, record);
+    if (record.kind == RECORD_PROPOSAL_DROPPED && world->brokers)
+        world->broker_hooks->dropped(world, node, note->value);
+    if (record.kind == RECORD_PROPOSAL_DROPPED && world->calls && note->value < COMMAND_FIRST)
+        call_dropped(world, node, note->value);
+}
+
+/* What the step changed, in a fixed order. Most steps change nothing that is a record. */
+static void emit_changes(struct world *world, struct node *node)
+{
+    const struct raft_view *view = node->view;
+    for (uint32_t i = 0; i < world->output.note_count; i++)
+        emit_note(world, node, &world->output.notes[i]);
+    if (view->term != node->term || view->role != node->role || view->lead != node->lead ||
+        view->vote != node->vote)
+        emit_election(world, node);
+    if (view->changed_from != 0 || view->commit != node->commit)
+        emit_log(world, node);
+    if (view->configured != node->configured)
+        emit_members(world, node);
+    if (view->transferee != node->transferee) {
+        node->transferee = view->transferee;
+        world_emit(world, (struct record){.kind = RECORD_TRANSFERRING,
+                                          .node = node->id,
+                                          .term = node->term,
+                                          .peer = node->transferee});
+    }
+}
+
+static void send_messages(struct world *world, struct node *node)
+{
+    const struct raft_output *output = &world->output;
+    for (uint32_t i = 0; i < output->message_count; i++) {
+        const struct raft_message *message = &output->messages[i];
+        const void *body = output->bodies + message->body;
+        must(message->from == node->id);
+        if (message->wait <= node->disk.durable_ticket)
+            net_send(world, message, body);
+        else
+            disk_wait(&node->disk, message->wait, packet_new(world, message, body));
+    }
+}
+
+/* A deadline that moves later costs no queue entry: the old one, when it comes, is put back at
+ * the moment wanted. One that moves earlier needs an entry of its own. */
+static void arm(struct world *world, struct node *node, uint64_t at_ns)
+{
+    struct moment wanted = {at_ns, queue_order(&world->queue)};
+    node->wanted = wanted;
+    if (node->armed_any && node->armed.at_ns <= at_ns)
+        return;
+    node->armed_any = true;
+    node->armed = wanted;
+    queue_push_at(&world->queue, wanted, (struct event){.kind = EVENT_TIMER, .node = node->id});
+}
+
+static void set_timer(struct world *world, struct node *node, uint64_t deadline_ns)
+{
+    node->timed = deadline_ns != UINT64_MAX;
+    node->deadline_ns = deadline_ns;
+    if (node->timed && !node->blocked)
+        arm(world, node, clock_when(world, node, deadline_ns - node->raft_ahead_ns));
+}
+
+void node_rearm(struct world *world, uint32_t id)
+{
+    struct node *node = &world->nodes[id];
+    if (!node->running || node->holds > 0 || node->blocked || !node->timed)
+        return;
+    uint64_t at_ns = clock_when(world, node, node->deadline_ns - node->raft_ahead_ns);
+    if (node->armed_any && node->wanted.at_ns == at_ns)
+        return;
+    arm(world, node, at_ns);
+}
+
+/* What a step leaves to be done at the same instant. */
+struct follow {
+    uint64_t apply_to;
+    bool discards; /* its host throws away what is to be applied */
+    bool more;     /* there is something */
+    bool instant;  /* `write` was durable at once */
+    struct raft_write write;
+    struct raft_write told; /* of which the node hears now */
+};
+
+static void issue_write(struct world *world, struct node *node, struct follow *follow)
+{
+    follow->write = world->output.write;
+    follow->instant = disk_write(world, node, &follow->write);
+    follow->more |= follow->instant;
+}
+
+/* While its host's loop waits for the disk, what a step wants sent and applied waits too. */
+static void carry_out_later(struct world *world, struct node *node, enum raft_input_kind input,
+                            struct follow *follow)
+{
+    const struct raft_output *output = &world->output;
+    if (output->has_write)
+        issue_write(world, node, follow);
+    if (!node->running)
+        return;
+    host_send(world, node, input);
+    set_timer(world, node, output->deadline_ns);
+    if (output->apply_to > node->apply_later)
+        node->apply_later = output->apply_to;
+}
+
+/* What a step wants, carried out by a host with faults. raft-rs hands out what a write of the
+ * node's own has committed apart from all else (LightReady), so it can be forgotten apart. */
+static void carry_out_badly(struct world *world, struct node *node, enum raft_input_kind input,
+                            struct follow *follow)
+{
+    struct raft_output *output = &world->output;
+    bool discards = input == RAFT_PERSISTED && host_has(node, HOST_DISCARD_LIGHT_READY);
+    bool was_blocked = node->blocked;
+    if (host_has(node, HOST_NO_LOOP)) {
+        host_discard(world);
+        return;
+    }
+    if (output->has_write)
+        issue_write(world, node, follow);
+    if (!node->running)
+        return;
+    /* The write that the step begins blocks the loop only after the step's messages have left. */
+    bool is_blocked = node->blocked;
+    node->blocked = was_blocked;
+    if (discards)
+        host_discard(world);
+    else
+        host_send(world, node, input);
+    node->blocked = is_blocked;
+    if (!node->armed_any || node->deadline_ns != output->deadline_ns)
+        set_timer(world, node, output->deadline_ns);
+    if (output->apply_to > follow->apply_to) {
+        follow->apply_to = output->apply_to;
+        follow->more = true;
+        follow->discards = discards;
+    }
+}
+
+static inline void step_once(struct world *world, struct node *node, struct raft_input *input,
+                             struct follow *follow)
+{
+    struct raft_output *output = &world->output;
+    raft_output_clear(output);
+    input->now_ns = clock_raft(world, node);
+    input->behind_ns = clock_machine(world, node) - input->now_ns;
+    input->chance_key = node->chance_key;
+    node->backend.step(node->raft, input, output);
+    emit_changes(world, node);
+    if (output->end != RAFT_GOES_ON) {
+        if (output->end == RAFT_PANICKED)
+            node_panic(world, node->id);
+        else
+            world_break(world, LIBRARY_FAILED, node->id, 0, "%s %s", world_name(world, node->id),
+                        output->failure);
+        return;
+    }
+    if (output->read_count > 0 && !host_has(node, HOST_NO_LOOP))
+        call_reads(world, node);
+    if (node->host.faults | node->blocked) {
+        (node->host.faults ? carry_out_badly : carry_out_later)(world, node, input->kind, follow);
+        return;
+    }
+    if (output->has_write)
+        issue_write(world, node, follow);
+    if (!node->running)
+        return;
+    send_messages(world, node);
+    if (!node->armed_any || node->deadline_ns != output->deadline_ns)
+        set_timer(world, node, output->deadline_ns);
+    if (output->apply_to > follow->apply_to) {
+        follow->apply_to = output->apply_to;
+        follow->more = true;
+    }
+}
+
+static void apply(struct world *world, struct node *node, const struct follow *follow)
+{
+    uint64_t before = node->applied;
+    node->applied = follow->apply_to;
+    world_emit(world,
+               (struct record){.kind = follow->discards ? RECORD_APPLY_DISCARDED : RECORD_APPLIED,
+                               .node = node->id,
+                               .term = node->term,
+                               .index = node->applied,
+                               .value = before});
+    if (world->brokers)
+        world->broker_hooks->apply(world, node, before, node->applied, follow->discards);
+    if (world->calls)
+        call_apply(world, node, follow->discards ? node->applied : before, node->applied);
+}
+
+static void send_waiting(struct world *world, struct node *node, struct pending *pending)
+{
+    struct packet *packet = pending->waiting, *next;
+    pending->waiting = NULL;
+    for (; packet; packet = next) {
+        next = packet->next;
+        if (node->host.faults) {
+            host_release(world, node, packet);
+            continue;
+        }
+        net_send(world, &packet->label, packet->body);
+        packet_free(world, packet);
+    }
+}
+
+/* The next input at this instant: entries to apply come first, then writes to hear of. */
+static bool next_input(struct world *world, struct node *node, struct follow *follow,
+                       struct raft_input *input)
+{
+    struct pending *pending;
+    if (!node->running)
+        return false;
+    if (follow->apply_to > node->applied) {
+        apply(world, node, follow);
+        *input = (struct raft_input){.kind = RAFT_APPLIED, .value = follow->apply_to};
+        return true;
+    }
+    if (follow->instant) {
+        follow->instant = false;
+        follow->told = follow->write;
+    } else if (node->holds == 0 && (pending = disk_untold(&node->disk))) {
+        node->disk.durable_ticket = pending->write.ticket;
+        send_waiting(world, node, pending);
+        follow->told = pending->write;
+        disk_told(&node->disk);
+    } else {
+        return false;
+    }
+    *input = (struct raft_input){.kind = RAFT_PERSISTED, .write = &follow->told};
+    return true;
+}
+
+/* Steps, until nothing follows any more. */
+static void step_on(struct world *world, struct node *node, struct follow *follow,
+                    struct raft_input *input)
+{
+    do
+        step_once(world, node, input, follow);
+    while (follow->more && next_input(world, node, follow, input));
+}
+
+void node_step(struct world *world, struct node *node, struct raft_input *input)
+{
+    struct follow follow;
+    follow.apply_to = 0;
+    follow.more = follow.instant = follow.discards = false;
+    world->events++;
+    step_on(world, node, &follow, input);
+}
+
+void node_persisted(struct world *world, struct node *node)
+{
+    struct follow follow;
+    struct raft_input input;
+    follow.apply_to = node->apply_later;
+    follow.more = true;
+    follow.instant = follow.discards = false;
+    if (node->holds == 0 && next_input(world, node, &follow, &input))
+        step_on(world, node, &follow, &input);
+}
+
+/* A step that outlasts the shortest election timeout holds the node; one that follows another at
+ * once continues the hold. */
+static void watch_step(struct world *world, struct node *node, uint64_t from_ns)
+{
+    struct event look = {.kind = EVENT_HANGS, .node = node->id};
+    if (node->step_until_ns != from_ns)
+        node->step_from_ns = from_ns;
+    node->step_until_ns = node->busy_until_ns;
+    uint64_t hangs_ns = node->step_from_ns + world->shortest_timeout_ns;
+    queue_push(&world->queue, hangs_ns > world->now_ns ? hangs_ns : world->now_ns, look);
+    queue_push(&world->queue, node->step_until_ns, look);
+}
+
+/* A slow node works on one thing at a time, in order of arrival: each is looked at again when
+ * the time that its step costs has been spent. */
+static bool takes_time(struct world *world, struct node *node, struct event *event)
+{
+    uint64_t number = node->steps++;
+    uint64_t bits = chance_draw(rng_key(world->seed, RNG_STEP_TIME, node->id, 0), number);
+    uint64_t cost_ns = distribution_sample(&world->scenario->step_time, bits);
+    if (world->stepper_count > 0)
+        cost_ns = plan_step_ns(world, node->id, number, cost_ns);
+    if (cost_ns == 0 && node->busy_until_ns <= world->now_ns)
+        return false;
+    uint64_t from_ns = node->busy_until_ns > world->now_ns ? node->busy_until_ns : world->now_ns;
+    node->busy_until_ns = from_ns + cost_ns;
+    event->ready = true;
+    queue_push(&world->queue, node->busy_until_ns, *event);
+    if (cost_ns > world->shortest_timeout_ns)
+        watch_step(world, node, from_ns);
+    return true;
+}
+
+void node_keep(struct node *node, const struct event *event)
+{
+    node->inbox =
+        make_room(node->inbox, &node->inbox_room, node->inbox_count + 1, sizeof *node->inbox);
+    node->inbox[node->inbox_count++] = *event;
+}
+
+bool node_put_off(struct world *world, struct node *node, struct event *event)
+{
+    if (node->holds > 0) {
+        node_keep(node, event);
+        return true;
+    }
+    return !event->ready && takes_time(world, node, event);
+}
+
+static void fire(struct world *world, struct node *node)
+{
+    if (node->timed && clock_raft(world, node) >= node->deadline_ns)
+        node_step(world, node, &(struct raft_input){.kind = RAFT_TIMEOUT});
+}
+
+void node_catch_up(struct world *world, struct node *node)
+{
+    fire(world, node);
+    node_rearm(world, node->id);
+}
+
+void node_timer(struct world *world, struct event *event, struct moment moment)
+{
+    struct node *node = &world->nodes[event->node];
+    if (event->ready) {
+        if (node->running && node->incarnation == event->number && !node_defers(world, node, event))
+            fire(world, node);
+        return;
+    }
+    if (!node->armed_any || moment.at_ns != node->armed.at_ns || moment.order != node->armed.order)
+        return;
+    node->armed_any = false;
+    if (!node->running || node->holds > 0 || node->blocked || !node->timed)
+        return;
+    if (node->wanted.at_ns > moment.at_ns || node->wanted.order != moment.order) {
+        node->armed_any = true;
+        node->armed = node->wanted;
+        queue_push_at(&world->queue, node->wanted, *event);
+        return;
+    }
+    event->number = node->incarnation;
+    if (!node_defers(world, node, event))
+        fire(world, node);
+}

@@ -1,0 +1,53 @@
+/* A node as a process: its inputs, what its steps do to the world, and its timer. */
+#ifndef SIM_CLUSTER_WORLD_NODE_H
+#define SIM_CLUSTER_WORLD_NODE_H
+
+#include "sim/cluster/world/world.h"
+
+/* Steps the backend and carries out what it wants, and all that follows at this instant. The input
+ * is used up. */
+void node_step(struct world *world, struct node *node, struct raft_input *input);
+
+/* It waits until the node runs, and is not held. */
+void node_keep(struct node *node, const struct event *event);
+/* Must this event wait? True: it was kept (the node is held) or rescheduled (it is slow). */
+bool node_put_off(struct world *world, struct node *node, struct event *event);
+/* Always inline: every event that reaches a node asks. */
+__attribute__((always_inline)) static inline bool
+node_defers(struct world *world, struct node *node, struct event *event)
+{
+    bool may = node->holds > 0 || world->costly_steps || world->stepper_count > 0;
+    return may && node_put_off(world, node, event);
+}
+
+/* EVENT_INBOX: puts what is next in its place. False: nothing is, or the node is held again. */
+bool node_take_up(struct world *world, struct event *event, struct moment moment);
+
+/* EVENT_TIMER: not every one is due any more. */
+void node_timer(struct world *world, struct event *event, struct moment moment);
+
+/* A tick that fell while its host's loop was blocked happens now. */
+void node_catch_up(struct world *world, struct node *node);
+
+/* Writes have become durable: the node, unless it is held, hears of them. */
+void node_persisted(struct world *world, struct node *node);
+
+/* ---- sim/cluster/world/process.c ---- */
+
+/* EVENT_START. */
+void node_started(struct world *world, const struct event *event);
+/* EVENT_INPUT. */
+void node_late_input(struct world *world, struct event *event);
+
+/* Whose raft the node runs from its next start on; NULL: nobody's. A backend's memory is reused by
+ * itself only. */
+void node_choose_backend(struct node *node, const struct raft_backend *backend);
+/* Prepares a node that has never started, with the plan's durable state. */
+void node_open(struct world *world, uint32_t id);
+
+/* Says so if the node is held now and was not before, or the other way round. */
+void node_review_held(struct world *world, struct node *node);
+/* Of the options that the nodes have now. */
+void world_find_shortest_timeout(struct world *world);
+
+#endif

@@ -1,0 +1,392 @@
+#include <string.h>
+
+#include "sim/cluster/world/broker_hooks.h"
+#include "sim/cluster/world/call.h"
+#include "sim/cluster/world/clock.h"
+#include "sim/cluster/world/disk.h"
+#include "sim/cluster/world/host.h"
+#include "sim/cluster/world/net.h"
+#include "sim/cluster/world/node.h"
+
+bool node_runs(const struct world *world, uint32_t id)
+{
+    const struct node *node = &world->nodes[id];
+    return node->running && !node->held;
+}
+
+bool is_voter(const struct world *world, uint32_t id)
+{
+    return members_vote(&world->members, id);
+}
+
+uint32_t world_leader(const struct world *world)
+{
+    uint32_t leader = RAFT_NONE;
+    for (uint32_t id = 1; id <= world->node_count; id++)
+        if (world->nodes[id].role == RAFT_LEADER && node_runs(world, id) &&
+            (!leader || world->nodes[id].term > world->nodes[leader].term))
+            leader = id;
+    return leader;
+}
+
+void node_choose_backend(struct node *node, const struct raft_backend *backend)
+{
+    if (node->raft && (!backend || backend->open != node->backend.open ||
+                       backend->context != node->backend.context)) {
+        node->backend.close(node->raft);
+        node->raft = NULL;
+    }
+    node->backend = backend ? *backend : (struct raft_backend){0};
+}
+
+void node_open(struct world *world, uint32_t id)
+{
+    struct node *node = &world->nodes[id], kept = *node;
+    const struct node_plan *plan = &world->scenario->nodes[id];
+    *node = (struct node){.id = id,
+                          .downs = 1,
+                          .backend = kept.backend,
+                          .raft = kept.raft,
+                          .disk = kept.disk,
+                          .inbox = kept.inbox,
+                          .inbox_room = kept.inbox_room,
+                          .options = plan->options,
+                          .burst = plan->burst,
+                          .host = plan->host,
+                          .chance_key = rng_key(world->seed, RNG_ELECTION, id, 0)};
+    clock_open(world, node);
+    disk_open(world, node);
+}
+
+/* A process started again falls on another phase of its ticks, unless the plan fixes it. */
+static uint64_t tick_phase(const struct world *world, const struct node *node)
+{
+    const struct node_plan *plan = &world->scenario->nodes[node->id];
+    if (node->options.tick_ns == 0)
+        return 0;
+    if (plan->tick_phase_given)
+        return clock_phase(plan->tick_phase_ns, node->options.tick_ns);
+    uint64_t key = rng_key(world->seed, RNG_TICK_PHASE, node->id, 0);
+    return chance_between(chance_draw(key, node->incarnation), 0, node->options.tick_ns - 1);
+}
+
+static void see(struct node *node)
+{
+    node->term = node->view->term;
+    node->role = node->view->role;
+    node->vote = node->view->vote;
+    node->lead = node->view->lead;
+    node->transferee = node->view->transferee;
+    node->commit = node->view->commit;
+    node->applied = node->view->applied;
+    node->configured = node->view->configured;
+    node->member = members_have(node->view->members, node->id);
+}
+
+static void start(struct world *world, struct node *node)
+{
+    static const struct raft_members nobody = {0};
+    enum start_how how = node->disk.wiped        ? START_WIPED
+                         : node->incarnation > 0 ? START_AGAIN
+                                                 : START_FIRST;
+    node->disk.wiped = false;
+    node->tick_phase_ns = tick_phase(world, node);
+    node->raft = node->backend.open(
+        node->raft,
+        &(struct raft_config){
+            .id = node->id,
+            .nodes = world->node_count,
+            .context = node->backend.context,
+            .tick_phase_ns = node->tick_phase_ns,
+            .options = node->options,
+            .members = host_has(node, HOST_NO_VOTERS) ? &nobody : &world->scenario->members,
+        },
+        &node->disk.durable);
+    node->view = node->backend.view(node->raft);
+    node->disk.durable.unchanged = UINT64_MAX;
+    node->running = true;
+    node->incarnation++;
+    node->started_ns = world->now_ns;
+    node->timed = false;
+    node->disk.durable_ticket = 0;
+    node->raft_ahead_ns = node->apply_later = 0;
+    if (node->host.retry_max_ns)
+        net_keep_retries(world);
+    see(node);
+    world_emit(world, (struct record){.kind = RECORD_STARTED,
+                                      .node = node->id,
+                                      .term = node->term,
+                                      .detail = (uint8_t)how});
+    node_review_held(world, node);
+    node->awaits_start = node->holds > 0;
+    if (world->brokers)
+        world->broker_hooks->start(world, node);
+    if (world->calls)
+        call_start(world, node);
+    if (!node->awaits_start)
+        node_step(world, node, &(struct raft_input){.kind = RAFT_START});
+    host_started(world, node);
+}
+
+static void lose_inbox(struct world *world, struct node *node)
+{
+    for (size_t i = node->inbox_first; i < node->inbox_count; i++)
+        if (node->inbox[i].packet)
+            net_lose(world, node->inbox[i].packet, LOSS_DOWN);
+    node->inbox_first = node->inbox_count = 0;
+}
+
+static void stop(struct world *world, struct node *node, enum crash_how how)
+{
+    node->running = node->awaits_start = false;
+    node->downs += node->stops;
+    node->stops = 0;
+    node->armed_any = node->timed = false;
+    node->busy_until_ns = node->step_until_ns = 0;
+    node->role = RAFT_FOLLOWER;
+    node->lead = RAFT_NONE;
+    bool lies = node->disk.lies > 0, loses = node->disk.lose || node->disk.tear;
+    if (node->backend.crash)
+        node->backend.crash(node->raft);
+    disk_crash(world, node);
+    host_stop(world, node);
+    world_emit(world, (struct record){.kind = RECORD_CRASHED,
+                                      .node = node->id,
+                                      .term = node->term,
+                                      .detail = (uint8_t)how});
+    lose_inbox(world, node);
+    node_review_held(world, node);
+    if (world->brokers)
+        world->broker_hooks->stop(world, node);
+    if (world->brokers && (lies || loses))
+        world->broker_hooks->lose_cache(world, node->id, lies ? CACHE_LOST : CACHE_LOSES_PART);
+    if (world->calls)
+        call_stop(world, node);
+}
+
+/* What came meanwhile happens now, in its order, each as an event of its own. One at a time: the
+ * first may be written to a disk that holds the node again, and all others wait on. */
+static void open_inbox(struct world *world, struct node *node)
+{
+    size_t count = node->inbox_count - node->inbox_first;
+    if (count == 0)
+        return;
+    if (node->inbox_first > count) {
+        memcpy(node->inbox, node->inbox + node->inbox_first, count * sizeof *node->inbox);
+        node->inbox_first = 0;
+        node->inbox_count = count;
+    }
+    queue_push_at(
+        &world->queue, (struct moment){world->now_ns, queue_orders(&world->queue, count)},
+        (struct event){.kind = EVENT_INBOX, .node = node->id, .number = ++node->releases});
+}
+
+/* A process that takes time to start listens meanwhile: what reaches it waits. */
+static void start_process(struct world *world, struct node *node)
+{
+    uint64_t bits = chance_draw(rng_key(world->seed, RNG_STARTUP, node->id, 0), node->incarnation);
+    uint64_t takes_ns = distribution_sample(&world->scenario->startup, bits);
+    if (takes_ns == 0) {
+        start(world, node);
+        return;
+    }
+    node->starting = true;
+    queue_push(&world->queue, world->now_ns + takes_ns,
+               (struct event){.kind = EVENT_START, .node = node->id, .number = ++node->processes});
+}
+
+void node_take_down(struct world *world, uint32_t id)
+{
+    struct node *node = &world->nodes[id];
+    if (!node->panicked)
+        node->downs++;
+    node->panicked = false;
+    if (node->running)
+        stop(world, node, CRASH_PLAN);
+    if (node->starting)
+        lose_inbox(world, node);
+    node->starting = false;
+}
+
+void node_panic(struct world *world, uint32_t id)
+{
+    struct node *node = &world->nodes[id];
+    must(node->running && !node->panicked);
+    node->panicked = node->stops == 0; /* else the action that stopped it starts it again */
+    node->downs += node->panicked;
+    stop(world, node, CRASH_PANIC);
+}
+
+void node_exit(struct world *world, uint32_t id)
+{
+    struct node *node = &world->nodes[id];
+    must(node->running && !node->exited);
+    node->exited = true;
+    node->downs++;
+    stop(world, node, CRASH_REMOVED);
+}
+
+void node_let_up(struct world *world, uint32_t id)
+{
+    struct node *node = &world->nodes[id];
+    must(node->downs > 0);
+    if (--node->downs == 0)
+        start_process(world, node);
+}
+
+void node_started(struct world *world, const struct event *event)
+{
+    struct node *node = &world->nodes[event->node];
+    if (event->number == 0) {
+        node_let_up(world, node->id);
+    } else if (node->starting && event->number == node->processes) {
+        node->starting = false;
+        start(world, node);
+        if (node->holds == 0)
+            open_inbox(world, node);
+    }
+}
+
+void node_change(struct world *world, uint32_t id, const struct option_changes *changes)
+{
+    struct node *node = &world->nodes[id];
+    struct node_options options = {.raft = node->options, .burst = node->burst, .host = node->host};
+    must(!node->running);
+    if (!changes)
+        return;
+    options_apply(&options, changes);
+    node->options = options.raft;
+    node->burst = options.burst;
+    node->host = options.host;
+    world_find_shortest_timeout(world);
+}
+
+void node_wipe(struct world *world, uint32_t id)
+{
+    struct disk *disk = &world->nodes[id].disk;
+    must(!world->nodes[id].running);
+    disk->durable = (struct raft_durable){.first = 1};
+    disk->wiped = world->nodes[id].incarnation > 0;
+    if (world->brokers)
+        world->broker_hooks->wipe(world, id);
+}
+
+/* Since when a write or a step has held the node; NS_MAX: neither does. */
+static uint64_t hung_since_ns(const struct world *world, const struct node *node)
+{
+    bool by_step = world->now_ns < node->step_until_ns &&
+                   world->now_ns >= node->step_from_ns + world->shortest_timeout_ns;
+    uint64_t since_ns = by_step ? node->step_from_ns : NS_MAX;
+    if ((node->disk.holds_node || node->blocked) && node->disk.hung &&
+        node->disk.began_ns < since_ns)
+        since_ns = node->disk.began_ns;
+    return since_ns;
+}
+
+void node_review_held(struct world *world, struct node *node)
+{
+    bool paused = node->holds > (node->disk.holds_node ? 1 : 0);
+    uint64_t since_ns = hung_since_ns(world, node);
+    bool held = node->running && (paused || since_ns != NS_MAX);
+    if (held == node->held)
+        return;
+    node->held = held;
+    node->held_since_ns = held && !paused ? since_ns : world->now_ns;
+    if (node->running)
+        world_emit(world, (struct record){.kind = held ? RECORD_PAUSED : RECORD_RESUMED,
+                                          .node = node->id,
+                                          .term = node->term,
+                                          .value = world->now_ns - node->held_since_ns});
+}
+
+static bool awaits_step(const struct event *event, uint32_t node)
+{
+    return event->ready && event->node == node;
+}
+
+void node_speed_up(struct world *world, uint32_t id)
+{
+    struct node *node = &world->nodes[id];
+    for (uint32_t i = 0; i < world->stepper_count; i++)
+        if (raft_set_has(&world->deeds[world->steppers[i]].nodes, id))
+            return;
+    if (node->busy_until_ns > world->now_ns)
+        queue_bring_forward(&world->queue, world->now_ns, awaits_step, id);
+    node->busy_until_ns = node->step_until_ns = world->now_ns;
+    node_review_held(world, node);
+}
+
+static void shorten_to(struct world *world, const struct raft_options *options)
+{
+    uint64_t timeout_ns = options->election_min * timer_unit_ns(options);
+    if (timeout_ns < world->shortest_timeout_ns)
+        world->shortest_timeout_ns = timeout_ns;
+}
+
+void world_find_shortest_timeout(struct world *world)
+{
+    const struct scenario *yardstick = world->yardstick;
+    world->shortest_timeout_ns = NS_MAX;
+    for (uint32_t id = 1; id <= world->node_count; id++)
+        shorten_to(world, &world->nodes[id].options);
+    for (uint32_t id = 1; yardstick && id <= yardstick->node_count; id++)
+        shorten_to(world, &yardstick->nodes[id].options);
+}
+
+void node_hold(struct world *world, uint32_t id)
+{
+    struct node *node = &world->nodes[id];
+    if (node->holds++ == 0)
+        node->held_own_ns = clock_own(world, node);
+    node_review_held(world, node);
+}
+
+bool node_take_up(struct world *world, struct event *event, struct moment moment)
+{
+    struct node *node = &world->nodes[event->node];
+    if (event->number != node->releases || node->holds > 0 ||
+        node->inbox_first == node->inbox_count)
+        return false;
+    if (node->inbox_first + 1 < node->inbox_count)
+        queue_push_at(&world->queue, (struct moment){moment.at_ns, moment.order + 1}, *event);
+    *event = node->inbox[node->inbox_first++];
+    return true;
+}
+
+void node_release(struct world *world, uint32_t id)
+{
+    struct node *node = &world->nodes[id];
+    must(node->holds > 0);
+    node->holds--;
+    node_review_held(world, node);
+    if (node->holds > 0 || !node->running)
+        return;
+    clock_skip_ticks(world, node, node->held_own_ns);
+    if (node->awaits_start)
+        node_step(world, node, &(struct raft_input){.kind = RAFT_START});
+    node->awaits_start = false;
+    host_go_on(world, node);
+    node_rearm(world, id);
+    node_persisted(world, node);
+    open_inbox(world, node);
+}
+
+void node_late_input(struct world *world, struct event *event)
+{
+    struct node *node = &world->nodes[event->node];
+    if (!node->running || node_defers(world, node, event))
+        return;
+    node_step(world, node,
+              &(struct raft_input){
+                  .kind = event->input, .node = (uint32_t)event->number, .value = event->number});
+}
+
+/* A node that is held, or slow, gets its input in its turn. */
+void node_input(struct world *world, uint32_t id, struct raft_input input)
+{
+    struct event event = {.kind = EVENT_INPUT,
+                          .input = (uint8_t)input.kind,
+                          .node = id,
+                          .number = input.kind == RAFT_TRANSFER ? input.node : input.value};
+    node_late_input(world, &event);
+}

@@ -1,0 +1,245 @@
+#include "sim/cluster/world/queue.h"
+
+#include <stdlib.h>
+
+#include "sim/base/base.h"
+
+enum { ARITY = 4 };
+#define SLOT_MASK ((UINT64_C(1) << QUEUE_SLOT_BITS) - 1)
+#define ORDERS_MAX (UINT64_C(1) << (64 - QUEUE_SLOT_BITS))
+
+static void sift_up(struct queue_key *heap, size_t hole, struct queue_key key)
+{
+    while (hole > 0) {
+        size_t parent = (hole - 1) / ARITY;
+        if (!queue_before(&key, &heap[parent]))
+            break;
+        heap[hole] = heap[parent];
+        hole = parent;
+    }
+    heap[hole] = key;
+}
+
+static size_t least_child(const struct queue_key *heap, size_t first, size_t count)
+{
+    size_t end = first + ARITY < count ? first + ARITY : count, least = first;
+    for (size_t child = first + 1; child < end; child++)
+        if (queue_before(&heap[child], &heap[least]))
+            least = child;
+    return least;
+}
+
+static void sift_down(struct queue_key *heap, size_t count, struct queue_key key)
+{
+    size_t hole = 0;
+    for (size_t first = 1; first < count; first = hole * ARITY + 1) {
+        size_t child = least_child(heap, first, count);
+        if (!queue_before(&heap[child], &key))
+            break;
+        heap[hole] = heap[child];
+        hole = child;
+    }
+    heap[hole] = key;
+}
+
+uint32_t queue_new_slot(struct queue *queue)
+{
+    if (queue->slots_used == queue->slot_room) {
+        size_t room = queue->slot_room, links = room;
+        queue->slots = make_room(queue->slots, &queue->slot_room, room + 1, sizeof *queue->slots);
+        queue->free_slots = make_room(queue->free_slots, &room, room + 1, sizeof(uint32_t));
+        queue->links = make_room(queue->links, &links, links + 1, sizeof *queue->links);
+        must(room == queue->slot_room && room <= SLOT_MASK);
+    }
+    return (uint32_t)queue->slots_used++;
+}
+
+/* Earliest first is already a heap. */
+static void become_heap(struct queue *queue)
+{
+    for (size_t i = 0, j = queue->count; i + 1 < j--; i++) {
+        struct queue_key key = queue->keys[i];
+        queue->keys[i] = queue->keys[j];
+        queue->keys[j] = key;
+    }
+    queue->is_heap = true;
+    queue->list_room = 0;
+}
+
+static size_t list_room(const struct queue *queue)
+{
+    return queue->room < QUEUE_LIST_MAX ? queue->room : QUEUE_LIST_MAX;
+}
+
+static void become_list(struct queue *queue)
+{
+    for (size_t i = 1; i < queue->count; i++)
+        queue_list_insert(queue->keys, i, queue->keys[i]);
+    queue->is_heap = false;
+    queue->list_room = list_room(queue);
+}
+
+/* A pop leaves the root open: most events schedule another, which then needs one sift, not two. */
+static void heap_insert(struct queue *queue, struct queue_key key)
+{
+    if (!queue->open_root) {
+        sift_up(queue->keys, queue->count++, key);
+        return;
+    }
+    queue->open_root = false;
+    sift_down(queue->keys, queue->count, key);
+}
+
+static void close_root(struct queue *queue)
+{
+    queue->open_root = false;
+    queue->count--;
+    if (queue->count > 0)
+        sift_down(queue->keys, queue->count, queue->keys[queue->count]);
+    if (queue->count <= QUEUE_HEAP_MIN)
+        become_list(queue);
+}
+
+/* False: it is not near, or its bucket holds so many before it that the heap costs less. */
+static bool insert_near(struct queue *queue, struct queue_key key)
+{
+    enum { STEPS_MAX = 8 };
+    uint64_t bucket = key.at_ns >> QUEUE_BUCKET_BITS;
+    if (bucket - queue->bucket >= QUEUE_BUCKETS)
+        return false;
+    uint32_t slot = (uint32_t)(key.order_slot & SLOT_MASK);
+    uint32_t *place = &queue->near[bucket % QUEUE_BUCKETS], steps = 0;
+    for (; *place && queue_before(&queue->links[*place - 1].key, &key); steps++) {
+        if (steps == STEPS_MAX)
+            return false;
+        place = &queue->links[*place - 1].next;
+    }
+    queue->links[slot] = (struct queue_link){key, *place};
+    *place = slot + 1;
+    queue->filled |= UINT64_C(1) << bucket % QUEUE_BUCKETS;
+    return true;
+}
+
+void queue_insert(struct queue *queue, struct queue_key key)
+{
+    must(queue->orders < ORDERS_MAX);
+    if (queue->is_heap && insert_near(queue, key))
+        return;
+    queue->keys = make_room(queue->keys, &queue->room, queue->count + 1, sizeof *queue->keys);
+    if (!queue->is_heap && queue->count == QUEUE_LIST_MAX)
+        become_heap(queue);
+    if (queue->is_heap) {
+        heap_insert(queue, key);
+        return;
+    }
+    queue->list_room = list_room(queue);
+    queue_list_insert(queue->keys, queue->count++, key);
+}
+
+/* The first near event: the least bit of the ring, turned so that it begins with the present. */
+static uint32_t *first_near(struct queue *queue)
+{
+    unsigned now = queue->bucket % QUEUE_BUCKETS;
+    uint64_t turned = queue->filled >> now | queue->filled << (-now % QUEUE_BUCKETS);
+    return &queue->near[(now + (unsigned)__builtin_ctzll(turned)) % QUEUE_BUCKETS];
+}
+
+static struct queue_key take_near(struct queue *queue, uint32_t *first)
+{
+    const struct queue_link *link = &queue->links[*first - 1];
+    *first = link->next;
+    if (!*first)
+        queue->filled &= ~(UINT64_C(1) << (first - queue->near));
+    return link->key;
+}
+
+/* The earlier of the first near event and the first of all others. */
+static bool take_of_many(struct queue *queue, struct queue_key *key)
+{
+    if (queue->open_root)
+        close_root(queue);
+    uint32_t *near = queue->filled ? first_near(queue) : NULL;
+    const struct queue_key *far =
+        queue->count > 0 ? &queue->keys[queue->is_heap ? 0 : queue->count - 1] : NULL;
+    if (near && (!far || queue_before(&queue->links[*near - 1].key, far))) {
+        *key = take_near(queue, near);
+    } else if (far) {
+        *key = *far;
+        queue->open_root = queue->is_heap;
+        queue->count -= !queue->is_heap;
+    } else {
+        return false;
+    }
+    if (key->at_ns >> QUEUE_BUCKET_BITS > queue->bucket) /* never back: the ring would be torn */
+        queue->bucket = key->at_ns >> QUEUE_BUCKET_BITS;
+    return true;
+}
+
+/* Inlined even where it is called twice: the loop of events, which calls queue_pop, costs 3 % more
+ * with a call here. */
+__attribute__((always_inline)) static inline bool take(struct queue *queue, struct moment *moment,
+                                                       struct event *event)
+{
+    struct queue_key key;
+    if (queue->is_heap || queue->filled) {
+        if (!take_of_many(queue, &key))
+            return false;
+    } else {
+        if (queue->count == 0)
+            return false;
+        key = queue->keys[--queue->count];
+    }
+    uint32_t slot = (uint32_t)(key.order_slot & SLOT_MASK);
+    *moment = (struct moment){key.at_ns, key.order_slot >> QUEUE_SLOT_BITS};
+    *event = queue->slots[slot];
+    queue->free_slots[queue->free_count++] = slot;
+    return true;
+}
+
+bool queue_pop(struct queue *queue, struct moment *moment, struct event *event)
+{
+    return take(queue, moment, event);
+}
+
+void queue_bring_forward(struct queue *queue, uint64_t at_ns,
+                         bool (*which)(const struct event *event, uint32_t node), uint32_t node)
+{
+    struct moment *moments = allocate(queue->slots_used + 1, sizeof *moments);
+    struct event *events = allocate(queue->slots_used + 1, sizeof *events);
+    size_t count = 0;
+    while (take(queue, &moments[count], &events[count]))
+        count++;
+    queue->bucket = at_ns >> QUEUE_BUCKET_BITS; /* the ring is empty, so it may go back */
+    for (size_t i = 0; i < count; i++) {
+        if (moments[i].at_ns > at_ns && which(&events[i], node))
+            moments[i] = (struct moment){at_ns, queue_order(queue)};
+        queue_push_at(queue, moments[i], events[i]);
+    }
+    free(moments);
+    free(events);
+}
+
+void queue_clear(struct queue *queue, void (*drop)(void *context, struct event *event),
+                 void *context)
+{
+    for (size_t i = queue->open_root ? 1 : 0; i < queue->count; i++)
+        drop(context, &queue->slots[queue->keys[i].order_slot & SLOT_MASK]);
+    while (queue->filled) {
+        struct queue_key key = take_near(queue, first_near(queue));
+        drop(context, &queue->slots[key.order_slot & SLOT_MASK]);
+    }
+    queue->bucket = 0;
+    queue->count = queue->slots_used = queue->free_count = 0;
+    queue->is_heap = queue->open_root = false;
+    queue->list_room = list_room(queue);
+    queue->orders = 0;
+}
+
+void queue_close(struct queue *queue)
+{
+    free(queue->links);
+    free(queue->keys);
+    free(queue->slots);
+    free(queue->free_slots);
+    *queue = (struct queue){0};
+}

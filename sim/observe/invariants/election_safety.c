@@ -1,0 +1,66 @@
+#include "sim/base/map.h"
+#include "sim/observe/judge/observer.h"
+
+struct leaders {
+    struct map of; /* term -> leader, for ever: two of one term need not lead at the same time */
+    struct map
+        alone; /* node -> the term that it leads as the only voter, its vote not on disk yet */
+};
+
+static void open(void *state, const struct world *world)
+{
+    struct leaders *leaders = state;
+    (void)world;
+    map_clear(&leaders->of);
+    map_clear(&leaders->alone);
+}
+
+static void count(struct leaders *leaders, struct world *world, const struct record *record)
+{
+    uint64_t first = *map_put(&leaders->of, record->term, 0, record->node);
+    if (first != record->node)
+        world_break(world, invariant_election_safety.name, (uint32_t)first, record->node,
+                    "%s and %s were both elected in term %llu", world_name(world, (uint32_t)first),
+                    world_name(world, record->node), (unsigned long long)record->term);
+}
+
+/* The only voter leads at once; all that it says waits for its vote to be durable, and a crash
+ * before that undoes the election without anybody having seen it. */
+static bool is_alone(const struct world *world, const struct record *record)
+{
+    const struct raft_members *members = world->nodes[record->node].view->members;
+    return world->nodes[record->node].disk.durable.term < record->term &&
+           raft_set_count(&members->voters) == 1 && !members_joint(members);
+}
+
+static void observe(void *state, struct world *world, const struct record *record)
+{
+    struct leaders *leaders = state;
+    if (record->kind == RECORD_BECAME_LEADER && !is_alone(world, record)) {
+        count(leaders, world, record);
+    } else if (record->kind == RECORD_BECAME_LEADER) {
+        *map_put(&leaders->alone, record->node, 0, 0) = record->term;
+    } else if (record->peer == record->node) {
+        const uint64_t *term = map_find(&leaders->alone, record->node, 0);
+        if (term && *term == record->term)
+            count(leaders, world, record);
+    }
+}
+
+static void close(void *state)
+{
+    struct leaders *leaders = state;
+    map_close(&leaders->alone);
+    map_close(&leaders->of);
+}
+
+const struct invariant invariant_election_safety = {
+    .name = "election-safety",
+    .help = "at most one leader is elected in a term",
+    .source = "Raft paper, figure 3: Election Safety",
+    .kinds = RECORD_BIT(BECAME_LEADER) | RECORD_BIT(DURABLE),
+    .state_size = sizeof(struct leaders),
+    .open = open,
+    .observe = observe,
+    .close = close,
+};

@@ -1,0 +1,77 @@
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/observe/judge/observer.h"
+#include "sim/observe/judge/promise.h"
+
+/* Who might lead a partition next, as it was last agreed. */
+struct heir {
+    uint16_t eligible;    /* in sync, or eligible besides; 0: nobody can say */
+    uint16_t last_leader; /* while nobody leads: may be elected uncleanly (KIP-966) */
+};
+
+struct heirs {
+    struct heir *items; /* [partition] */
+    size_t room;
+};
+
+static void open(void *state, const struct world *world)
+{
+    struct heirs *heirs = state;
+    size_t count = world->scenario->layout.partition_count;
+    heirs->items = make_room(heirs->items, &heirs->room, count, sizeof *heirs->items);
+    if (count > 0)
+        memset(heirs->items, 0, count * sizeof *heirs->items);
+}
+
+static void blame(struct world *world, uint32_t partition, const struct metadata_partition *is,
+                  const char *what)
+{
+    world_break(world, invariant_leader_in_isr.name, is->leader, 0,
+                "%s leads %s from leader epoch %u on and %s", world_name(world, is->leader),
+                partition_name(world->scenario, partition).text, is->leader_epoch, what);
+}
+
+/* Until the ISR of a new partition is written, nobody can say who is in it. A leader that is alone
+ * in sync may have been put there by its own election: what was agreed before it tells. A new
+ * replica may lead as soon as it is in sync, for that may complete a reassignment. */
+static void observe(void *state, struct world *world, const struct record *record)
+{
+    struct heirs *heirs = state;
+    uint32_t partition = (uint32_t)record->index;
+    const struct metadata *metadata = &brokers_of(world)->items[record->node].metadata;
+    const struct metadata_partition *is = &metadata->partitions[partition];
+    struct heir before = heirs->items[partition];
+    heirs->items[partition] =
+        (struct heir){.eligible = is->has_isr ? is->isr | is->elr : 0,
+                      .last_leader = (uint16_t)(is->last_leader ? 1u << (is->last_leader - 1) : 0)};
+    if (metadata_topic(metadata->layout, partition)->unclean || record->detail == METADATA_FORCED ||
+        !is->has_isr || !is->leader)
+        return;
+    uint16_t leader = metadata_bit(metadata->layout, partition, is->leader);
+    if (!(leader & is->isr))
+        blame(world, partition, is, "is not among its replicas in sync");
+    else if (before.eligible && !(leader & before.eligible) &&
+             record->detail != METADATA_REASSIGNED &&
+             !(record->detail == METADATA_UNCLEAN && leader & before.last_leader))
+        blame(world, partition, is, "was not in sync when it was chosen");
+}
+
+static void close(void *state)
+{
+    struct heirs *heirs = state;
+    free(heirs->items);
+}
+
+const struct invariant invariant_leader_in_isr = {
+    .name = "leader-in-isr",
+    .help = "who leads a partition is in sync, and was before, unless its topic allows unclean "
+            "elections or an operator requested one",
+    .source = "KIP-497: AlterIsr",
+    .of_topics = true,
+    .kinds = RECORD_BIT(PARTITION_CHANGED),
+    .state_size = sizeof(struct heirs),
+    .open = open,
+    .observe = observe,
+    .close = close,
+};

@@ -1,0 +1,37 @@
+#include "sim/cluster/world/host.h"
+#include "sim/observe/judge/chain.h"
+#include "sim/observe/judge/observer.h"
+
+static bool are_same(const struct raft_members *a, const struct raft_members *b)
+{
+    for (size_t i = 0; i < countof(a->voters.bits); i++)
+        if (a->voters.bits[i] != b->voters.bits[i] || a->outgoing.bits[i] != b->outgoing.bits[i] ||
+            a->learners.bits[i] != b->learners.bits[i])
+            return false;
+    return true;
+}
+
+/* Judged at elections too: a node that keeps a configuration whose entry was cut off its log emits
+ * no `members` record. */
+static void observe(void *state, struct world *world, const struct record *record)
+{
+    (void)state;
+    const struct node *node = &world->nodes[record->node];
+    uint64_t from = node->view->configured;
+    const struct raft_members *logged = members_at(world, record->node, from);
+    if (host_has(node, HOST_NO_VOTERS) || are_same(node->view->members, logged))
+        return;
+    world_break(world, invariant_members_as_logged.name, record->node, 0,
+                "%s uses a configuration of %u voters; the changes in its log up to index %llu "
+                "give another, of %u",
+                world_name(world, record->node), raft_set_count(&node->view->members->voters),
+                (unsigned long long)from, raft_set_count(&logged->voters));
+}
+
+const struct invariant invariant_members_as_logged = {
+    .name = "members-as-logged",
+    .help = "a node uses the configuration that the changes in its log give",
+    .source = "Ongaro's thesis, section 4.1",
+    .kinds = RECORD_BIT(MEMBERS) | RECORD_BIT(BECAME_CANDIDATE) | RECORD_BIT(BECAME_LEADER),
+    .observe = observe,
+};

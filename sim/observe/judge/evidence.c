@@ -1,0 +1,309 @@
+#include "sim/observe/judge/evidence.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/observe/judge/observer.h"
+#include "sim/observe/judge/promise.h"
+
+enum { RING = 4096 };
+
+struct ring {
+    struct record items[RING];
+    uint64_t count; /* seen ever */
+};
+
+/* What is rare would soon be pushed out by what happens with every message. */
+struct evidence {
+    struct ring rare, frequent;
+    bool over; /* the rule is broken: what the same event brings after that is no evidence */
+};
+
+static const uint64_t rare_kinds =
+    RECORD_BIT(TERM) | RECORD_BIT(BECAME_FOLLOWER) | RECORD_BIT(BECAME_CANDIDATE) |
+    RECORD_BIT(BECAME_LEADER) | RECORD_BIT(VOTED) | RECORD_BIT(STEPPED_DOWN) |
+    RECORD_BIT(WRITE_LOST) | RECORD_BIT(STARTED) | RECORD_BIT(CRASHED) |
+    RECORD_BIT(PARTITION_CHANGED) | RECORD_BIT(PARTITION_LED) | RECORD_BIT(TRUNCATED);
+static const uint64_t frequent_kinds =
+    RECORD_BIT(LOG) | RECORD_BIT(COMMITTED) | RECORD_BIT(APPLIED) | RECORD_BIT(WRITE) |
+    RECORD_BIT(DURABLE) | RECORD_BIT(METADATA_APPLIED) | RECORD_BIT(APPENDED) |
+    RECORD_BIT(HIGH_WATERMARK) | RECORD_BIT(ACKED);
+
+/* Records of one partition, which is their index. */
+static const uint64_t partition_kinds = RECORD_BIT(PARTITION_CHANGED) | RECORD_BIT(PARTITION_LED) |
+                                        RECORD_BIT(TRUNCATED) | RECORD_BIT(APPENDED) |
+                                        RECORD_BIT(HIGH_WATERMARK) | RECORD_BIT(ACKED);
+
+/* Judges see a record first: the one that breaks a rule is still kept. */
+static void keep_in(struct evidence *evidence, struct ring *ring, const struct world *world,
+                    const struct record *record)
+{
+    if (evidence->over)
+        return;
+    evidence->over = world->judge.broken;
+    ring->items[ring->count++ % RING] = *record;
+}
+
+static void observe_rare(void *context, struct world *world, const struct record *record)
+{
+    struct evidence *evidence = context;
+    keep_in(evidence, &evidence->rare, world, record);
+}
+
+static void observe_frequent(void *context, struct world *world, const struct record *record)
+{
+    struct evidence *evidence = context;
+    keep_in(evidence, &evidence->frequent, world, record);
+}
+
+/* A message of the judged node is evidence only if it grants or acknowledges something. */
+static void observe_sent(void *context, struct world *world, const struct record *record)
+{
+    bool claims =
+        record->message == RAFT_MSG_VOTE_REPLY || record->message == RAFT_MSG_APPEND_REPLY;
+    if (claims && !record->reject)
+        observe_frequent(context, world, record);
+}
+
+struct evidence *evidence_new(void)
+{
+    return allocate(1, sizeof(struct evidence));
+}
+
+void evidence_open(void *context, struct world *world)
+{
+    struct evidence *evidence = context;
+    evidence->rare.count = evidence->frequent.count = 0;
+    evidence->over = false;
+    world_subscribe(world, rare_kinds,
+                    (struct subscription){.observe = observe_rare, .state = evidence});
+    world_subscribe(world, frequent_kinds,
+                    (struct subscription){.observe = observe_frequent, .state = evidence});
+    world_subscribe(world, RECORD_BIT(SENT),
+                    (struct subscription){.observe = observe_sent, .state = evidence});
+}
+
+void evidence_free(struct evidence *evidence)
+{
+    free(evidence);
+}
+
+/* NULL: a rule that is no invariant. */
+static const struct invariant *find_rule(const char *rule)
+{
+    for (size_t i = 0; i < invariant_count(); i++)
+        if (strcmp(invariant_at(i)->name, rule) == 0)
+            return invariant_at(i);
+    return NULL;
+}
+
+static bool of_partition(const struct record *record)
+{
+    return partition_kinds >> record->kind & 1;
+}
+
+/* Of the same partition, or else of the same term. */
+static bool same_matter(const struct record *record, const struct record *last)
+{
+    if (of_partition(last))
+        return of_partition(record) && record->index == last->index;
+    return record->term == last->term;
+}
+
+/* How well a record fits the one that broke the rule; 0: not at all. */
+static int fitness(const struct record *record, const struct record *last)
+{
+    if (record->kind == last->kind && same_matter(record, last))
+        return 3;
+    if (record->kind == RECORD_CRASHED || record->kind == RECORD_WRITE_LOST)
+        return 2;
+    return same_matter(record, last) ? 1 : 0;
+}
+
+/* What is of another partition is no evidence here. */
+static bool is_foreign(const struct record *record, const struct record *last)
+{
+    return of_partition(last) && fitness(record, last) == 0;
+}
+
+static bool concerns(const struct record *record, const struct invariant *rule,
+                     const struct raft_set *nodes)
+{
+    if (!raft_set_has(nodes, record->node))
+        return false;
+    if (rule && rule->messages && record->kind == RECORD_SENT &&
+        !(rule->messages >> record->message & 1))
+        return false;
+    return !rule || rule->kinds >> record->kind & 1;
+}
+
+/* A false acknowledgement contradicts the sender's disk, not earlier acknowledgements. */
+static bool contradicts(const struct record *record, const struct record *last,
+                        const struct invariant *rule, const struct raft_set *nodes)
+{
+    if (last->kind == RECORD_SENT && last->message == RAFT_MSG_APPEND_REPLY)
+        return record->node == last->node && record->kind == RECORD_DURABLE;
+    return concerns(record, rule, nodes) && !is_foreign(record, last);
+}
+
+/* Puts the record among the found ones, best first, and drops the worst of too many. */
+static size_t place(struct record *found, size_t count, struct record record)
+{
+    size_t at = count;
+    while (at > 1 && fitness(&record, &found[0]) > fitness(&found[at - 1], &found[0]))
+        at--;
+    if (at == EVIDENCE_MAX)
+        return count;
+    size_t kept = count < EVIDENCE_MAX ? count : EVIDENCE_MAX - 1;
+    memmove(&found[at + 1], &found[at], (kept - at) * sizeof *found);
+    found[at] = record;
+    return kept + 1;
+}
+
+static int earlier_first(const void *a, const void *b)
+{
+    const struct record *first = a, *second = b;
+    return (first->at_ns > second->at_ns) - (first->at_ns < second->at_ns);
+}
+
+/* The latest of both rings that is not used yet: `left` counts what remains of each. */
+static const struct record *latest(const struct evidence *evidence, uint64_t *left)
+{
+    const struct ring *rings[] = {&evidence->rare, &evidence->frequent};
+    const struct record *best = NULL;
+    size_t from = 0;
+    for (size_t i = 0; i < countof(rings); i++) {
+        if (!left[i] || left[i] + RING <= rings[i]->count)
+            continue;
+        const struct record *record = &rings[i]->items[(left[i] - 1) % RING];
+        if (!best || record->at_ns > best->at_ns) {
+            best = record;
+            from = i;
+        }
+    }
+    if (best)
+        left[from]--;
+    return best;
+}
+
+size_t evidence_find(const struct evidence *evidence, const struct judge *judge,
+                     struct record found[EVIDENCE_MAX])
+{
+    const struct invariant *rule = find_rule(judge->rule);
+    uint64_t left[] = {evidence->rare.count, evidence->frequent.count};
+    const struct record *record;
+    size_t count = 0;
+    while ((record = latest(evidence, left)) != NULL)
+        if (count ? contradicts(record, &found[0], rule, &judge->nodes)
+                  : concerns(record, rule, &judge->nodes) && record->at_ns <= judge->at_ns)
+            count = place(found, count, *record);
+    qsort(found, count, sizeof *found, earlier_first);
+    return count;
+}
+
+/* $n: its node, $p: its peer, $t: term, $i: index, $v: value, $q: partition, $d: detail. After
+ * "|": if it has no peer, for kinds that name one, no node or no value. */
+static const char *const sentences[RECORD_KINDS] = {
+    [RECORD_TERM] = "$n is now in term $t",
+    [RECORD_BECAME_FOLLOWER] = "$n becomes follower in term $t",
+    [RECORD_BECAME_PRECANDIDATE] = "$n becomes pre-candidate in term $t",
+    [RECORD_BECAME_CANDIDATE] = "$n becomes candidate in term $t",
+    [RECORD_BECAME_LEADER] = "$n becomes leader of term $t",
+    [RECORD_FOLLOWS] = "$n follows $p in term $t|$n knows no leader in term $t",
+    [RECORD_VOTED] = "$n votes for $p in term $t",
+    [RECORD_CAMPAIGN] = "$n campaigns in term $t: $d",
+    [RECORD_REFUSED] = "$n refuses to vote for $p in term $t: $d",
+    [RECORD_STEPPED_DOWN] = "$n steps down in term $t",
+    [RECORD_LOG] = "$n's log changes from index $i, to $v, in term $t",
+    [RECORD_COMMITTED] = "$n commits up to index $i, before $v, in term $t",
+    [RECORD_APPLIED] = "$n applies up to index $i, before $v, in term $t",
+    [RECORD_WRITE] = "$n asks its disk to write from index $i, write $v, in term $t",
+    [RECORD_DURABLE] = "$n's log is durable up to index $i, write $v, in term $t",
+    [RECORD_WRITE_LOST] = "$n loses what was not durable: index $i, write $v, in term $t",
+    [RECORD_STARTED] = "$n starts again in term $t",
+    [RECORD_CRASHED] = "$n crashes in term $t",
+    [RECORD_PAUSED] = "$n is blocked",
+    [RECORD_RESUMED] = "$n runs again",
+    [RECORD_ACTION_SKIPPED] = "an action of the scenario finds no target",
+    [RECORD_PROPOSED] = "a client's command reaches $n",
+    [RECORD_PROPOSAL_DROPPED] = "$n drops a client's command",
+    [RECORD_PROPOSAL_FORWARDED] = "$n forwards a client's command to $p",
+    [RECORD_INPUT_REFUSED] = "$n ignores a transfer, campaign or change of members",
+    [RECORD_TRANSFER_ABORTED] = "$n gives up its transfer of leadership, which took too long",
+    [RECORD_SERVING] = "$n works as leader of term $t|no leader works",
+    [RECORD_PARTITION_DECIDED] =
+        "$n decides that $p leads $q: $d|$n leaves $q without a leader: $d",
+    [RECORD_ELECTOR_NOTE] = "$n changes nothing about $q: $d",
+    [RECORD_PARTITION_CHANGED] = "$n applies a change of $q in epoch $t, partition epoch $v",
+    [RECORD_BROKER_FENCED] = "$n fences broker $p",
+    [RECORD_BROKER_UNFENCED] = "$n no longer fences broker $p",
+    [RECORD_PARTITION_LED] = "$n takes over $q in epoch $t, its log ends at $v",
+    [RECORD_PARTITION_LEFT] = "$n no longer leads $q",
+    [RECORD_APPENDED] = "$n stores a client's record in $q in epoch $t, at offset $v",
+    [RECORD_TRUNCATED] = "$n cuts its log of $q in epoch $t, which now ends at $v",
+    [RECORD_HIGH_WATERMARK] = "$n moves the high watermark of $q in epoch $t, to $v",
+    [RECORD_ACKED] = "$n has acknowledged, for $q, record $v",
+    [RECORD_PRODUCE_GIVEN_UP] = "a client gives up on a record for $q",
+    [RECORD_METADATA_APPLIED] = "$n has applied metadata up to index $i",
+    [RECORD_CALLED] = "a client sends a $d to $p",
+    [RECORD_SERVED] = "$n answers a client's $d",
+    [RECORD_ANSWERED] = "a client's call ends: $d",
+    [RECORD_MEMBERS] = "$n uses another configuration",
+    [RECORD_DISK_HUNG] = "a disk write of $n hangs|a disk write of $n that hung is done",
+    [RECORD_TRANSFERRING] = "$n transfers leadership to $p|$n takes commands again",
+    [RECORD_CACHE_LOST] = "$n loses records of $q that were only in its page cache",
+};
+
+static void add_field(const struct scenario *scenario, const struct record *record, char field,
+                      struct text *text)
+{
+    const char *detail = record_detail_name(record);
+    if (field == 'n')
+        text_add(text, "%s", record->node ? scenario->nodes[record->node].name : "nobody");
+    else if (field == 'p')
+        text_add(text, "%s", record->peer ? scenario->nodes[record->peer].name : "nobody");
+    else if (field == 'q')
+        text_add(text, "%s", partition_name(scenario, (uint32_t)record->index).text);
+    else if (field == 'd')
+        text_add(text, "%s", detail ? detail : "");
+    else
+        text_add(text, "%" PRIu64,
+                 field == 't'   ? record->term
+                 : field == 'i' ? record->index
+                                : record->value);
+}
+
+static bool lacks(const struct record *record)
+{
+    if (record->kind == RECORD_DISK_HUNG)
+        return !record->value;
+    return *record_info(record->kind)->peer ? !record->peer : !record->node;
+}
+
+void record_sentence(const struct scenario *scenario, const struct record *record,
+                     struct text *text)
+{
+    const char *at = sentences[record->kind], *other = at ? strchr(at, '|') : NULL;
+    if (record->kind == RECORD_SENT) {
+        text_add(text, "%s sends %s to %s: %s in term %" PRIu64, scenario->nodes[record->node].name,
+                 raft_message_name(record->message), scenario->nodes[record->peer].name,
+                 record->message == RAFT_MSG_VOTE_REPLY ? "granted" : "acknowledged", record->term);
+        return;
+    }
+    if (!at) {
+        text_add(text, "%s", record_info(record->kind)->help);
+        return;
+    }
+    if (other && lacks(record))
+        at = other + 1;
+    while (*at && *at != '|') {
+        size_t plain = strcspn(at, "$|");
+        text_bytes(text, at, plain);
+        at += plain;
+        if (*at == '$') {
+            add_field(scenario, record, at[1], text);
+            at += 2;
+        }
+    }
+}

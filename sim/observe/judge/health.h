@@ -1,0 +1,61 @@
+/* Who reaches whom, who is effective and who serves: derived from records, shared by measures and
+ * by the liveness rule. Definitions: ARCHITECTURE.md, "What is measured". */
+#ifndef SIM_OBSERVE_JUDGE_HEALTH_H
+#define SIM_OBSERVE_JUDGE_HEALTH_H
+
+#include "sim/cluster/world/world.h"
+
+struct health {
+    uint32_t effective; /* the leader that is effective now; 0: none */
+    uint32_t serving;   /* the leader that works now; 0: none */
+    uint64_t effective_term, serving_term;
+    uint64_t effective_since_ns, serving_since_ns;
+    uint64_t due_ns;         /* when to ask whether a leader should serve; NS_MAX: not */
+    struct raft_set leaders; /* running nodes in the role of leader, held or not */
+    struct raft_set helpers; /* voters with which the working leader commits, itself included */
+    uint64_t *gone_ns;       /* since when each other voter has been none of them */
+    size_t gone_room;
+    uint64_t members_ns; /* since when the working leader has counted by its present members */
+    /* Entries that the working leader has not committed: */
+    uint64_t waiting_ns;  /* since its last commit, or since the first of them; NS_MAX: none */
+    uint64_t stuck_ns;    /* if it has committed none by then, it does not work; NS_MAX: none */
+    uint64_t patience_ns; /* how long that is: the longest election timeout */
+    bool stuck;           /* the effective leader does not work until it commits */
+};
+
+/* Subscribes after all other observers: the records `effective` and `serving` that it emits then
+ * follow the record that they come from, for every observer. Before: as the last step left it. */
+void health_open(struct world *world);
+void health_close(struct world *world);
+static inline const struct health *health_of(const struct world *world)
+{
+    return world->health;
+}
+
+/* The greatest election timeout of any node. */
+uint64_t longest_timeout_ns(const struct scenario *scenario);
+
+/* To be called when health->stuck_ns has passed. */
+void health_stuck(struct world *world);
+
+/* The members as node `id` knows them; those last agreed on if it is down. */
+const struct raft_members *health_members(const struct world *world, uint32_t id);
+/* Is it a majority of the voters, of both halves of a joint configuration? */
+bool members_quorum(const struct raft_members *members, const struct raft_set *set);
+/* Voters that run and that `id` can reach, `both`: and that can reach it; itself included. */
+uint32_t health_reach(const struct world *world, uint32_t id, bool both, struct raft_set *reached);
+/* The voters with which a leader commits: those with which it exchanges messages both ways and
+ * whose disks take writes. */
+struct raft_set health_helpers(const struct world *world, uint32_t leader);
+/* Are they a quorum? */
+bool health_commits(const struct world *world, uint32_t leader);
+/* Since when a write or step that has not ended has kept the leader from sending, if that is long
+ * enough to cost it its leadership: with the heartbeat that was due, as long as the shortest
+ * election timeout. NS_MAX: nothing has. */
+uint64_t health_silent_since_ns(const struct world *world, uint32_t leader);
+/* Can `id` exchange messages both ways with a quorum of voters that run? */
+bool health_has_quorum(const struct world *world, uint32_t id);
+/* Can `id` reach a quorum of voters that run, whether or not they can answer? */
+bool health_reaches_quorum(const struct world *world, uint32_t id);
+
+#endif

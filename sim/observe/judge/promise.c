@@ -1,0 +1,117 @@
+#include "sim/observe/judge/promise.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+void promise_book_open(struct promise_book *book, const struct world *world)
+{
+    size_t count = world->scenario->layout.partition_count, before = book->room;
+    book->partitions = make_room(book->partitions, &book->room, count, sizeof *book->partitions);
+    if (book->room > before)
+        memset(book->partitions + before, 0, (book->room - before) * sizeof *book->partitions);
+    for (size_t i = 0; i < count; i++) {
+        book->partitions[i].count = 0;
+        book->partitions[i].unclean = false;
+        book->partitions[i].void_epoch = 0;
+    }
+    book->power = false;
+}
+
+void promise_book_close(struct promise_book *book)
+{
+    for (size_t i = 0; i < book->room; i++)
+        free(book->partitions[i].items);
+    free(book->partitions);
+    free(book->held);
+}
+
+struct promise promise_of(const struct world *world, uint32_t node, uint32_t partition,
+                          uint64_t end)
+{
+    const struct replica *replica = broker_replica(world, node, partition);
+    must(end > 0 && end <= replica->end);
+    const struct replica_record *last = &replica->log[end - 1];
+    return (struct promise){.end = end,
+                            .chain = last->chain,
+                            .epoch = replica->epoch,
+                            .record = last->record,
+                            .node = node};
+}
+
+bool promise_kept(const struct replica *replica, const struct promise *promise)
+{
+    return promise->end <= replica->end && replica->log[promise->end - 1].chain == promise->chain;
+}
+
+uint32_t promise_forgotten_by(const struct world *world, uint32_t partition,
+                              const struct promise *promise)
+{
+    const struct metadata_layout *layout = &world->scenario->layout;
+    for (uint32_t i = 0; i < layout->stride; i++) {
+        const struct replica *replica = replica_at(brokers_of(world), partition, i);
+        if (replica->leads && replica->epoch > promise->epoch && !promise_kept(replica, promise))
+            return metadata_replica(layout, partition, i);
+    }
+    return RAFT_NONE;
+}
+
+static uint64_t *held_by(const struct promise_book *book, const struct world *world,
+                         const struct record *record)
+{
+    const struct metadata_layout *layout = &world->scenario->layout;
+    uint32_t partition = (uint32_t)record->index;
+    uint16_t bit = metadata_bit(layout, partition, record->node);
+    return &book->held[(size_t)partition * layout->stride + (size_t)__builtin_ctz(bit)];
+}
+
+static void on_cache_lost(struct promise_book *book, const struct world *world,
+                          const struct record *record)
+{
+    const struct metadata_layout *layout = &world->scenario->layout;
+    size_t count = (size_t)layout->partition_count * layout->stride;
+    if (!book->power) {
+        book->held = make_room(book->held, &book->held_room, count, sizeof *book->held);
+        memset(book->held, 0, count * sizeof *book->held);
+        book->power = true;
+    }
+    uint64_t *held = held_by(book, world, record);
+    uint64_t end =
+        broker_replica(world, record->node, (uint32_t)record->index)->end + record->value;
+    if (*held < end)
+        *held = end;
+}
+
+/* A replica that has fetched again all that it had lost is as good as any other. */
+static void on_led(struct promise_book *book, const struct world *world,
+                   const struct record *record)
+{
+    struct promises *promises = &book->partitions[record->index];
+    uint64_t *held = held_by(book, world, record);
+    if (record->value < *held) {
+        if (promises->void_epoch == 0 || record->value < promises->void_end)
+            promises->void_end = record->value;
+        promises->void_epoch = (uint32_t)record->term;
+    }
+    *held = 0;
+}
+
+void promise_book_observe(struct promise_book *book, const struct world *world,
+                          const struct record *record)
+{
+    if (record->kind == RECORD_CACHE_LOST)
+        on_cache_lost(book, world, record);
+    else if (record->kind == RECORD_PARTITION_LED && book->power)
+        on_led(book, world, record);
+    else if (record->kind == RECORD_PARTITION_CHANGED && metadata_reason_unclean(record->detail))
+        book->partitions[record->index].unclean = true;
+}
+
+struct short_text partition_name(const struct scenario *scenario, uint32_t partition)
+{
+    uint32_t topic = scenario->layout.topic_of[partition];
+    struct short_text name;
+    snprintf(name.text, sizeof name.text, "%.28s/%u", scenario->topic_names[topic],
+             partition - scenario->topics[topic].first);
+    return name;
+}

@@ -1,0 +1,281 @@
+#include "sim/observe/measure/cause.h"
+
+#include <string.h>
+
+#include "sim/observe/measure/campaign.h"
+
+static const struct {
+    const char *action;
+    enum cause cause;
+} causes[] = {
+    {"crash", CAUSE_CRASH},       {"stop", CAUSE_CRASH},          {"restart", CAUSE_CRASH},
+    {"wipe", CAUSE_CRASH},        {"pause", CAUSE_PAUSE},         {"slow", CAUSE_PAUSE},
+    {"isolate", CAUSE_ISOLATE},   {"partition", CAUSE_PARTITION}, {"cut", CAUSE_LINK},
+    {"loss", CAUSE_LINK},         {"delay", CAUSE_LINK},          {"duplicate", CAUSE_LINK},
+    {"reorder", CAUSE_LINK},      {"hold", CAUSE_LINK},           {"drop", CAUSE_LINK},
+    {"flap", CAUSE_LINK},         {"disk-stall", CAUSE_DISK},     {"disk-slow", CAUSE_DISK},
+    {"disk-full", CAUSE_DISK},    {"disk-lie", CAUSE_DISK},       {"clock-jump", CAUSE_CLOCK},
+    {"clock-drift", CAUSE_CLOCK}, {"remove-node", CAUSE_REMOVAL}, {"replace-node", CAUSE_REMOVAL},
+    {"transfer", CAUSE_TRANSFER},
+};
+
+enum cause cause_of_action(const char *name)
+{
+    for (size_t i = 0; i < countof(causes); i++)
+        if (strcmp(causes[i].action, name) == 0)
+            return causes[i].cause;
+    return CAUSE_UNPLANNED;
+}
+
+#define CAUSE_BIT(id) (1u << CAUSE_##id)
+
+/* Who is asked about: the leader, and one other node or none. */
+struct pair {
+    uint32_t leader, other;
+};
+
+static bool on_links(const struct deed *deed, const struct pair *pair)
+{
+    if (pair->other)
+        return deed_covers(deed, pair->leader, pair->other) ||
+               deed_covers(deed, pair->other, pair->leader);
+    return raft_set_has(&deed->from, pair->leader) || raft_set_has(&deed->to, pair->leader);
+}
+
+/* Does the deed bear on them, by its kind of cause? */
+static bool bears(const struct deed *deed, enum cause cause, const struct pair *pair)
+{
+    bool leader = raft_set_has(&deed->nodes, pair->leader);
+    switch (cause) {
+    case CAUSE_CRASH:
+    case CAUSE_PAUSE:
+    case CAUSE_DISK:
+    case CAUSE_REMOVAL:
+        return leader;
+    case CAUSE_CLOCK:
+        return leader || (pair->other && raft_set_has(&deed->nodes, pair->other));
+    case CAUSE_PARTITION:
+        return true;
+    case CAUSE_ISOLATE:
+    case CAUSE_LINK:
+        return leader || (pair->other && raft_set_has(&deed->nodes, pair->other)) ||
+               on_links(deed, pair);
+    case CAUSE_START:
+    case CAUSE_TRANSFER:
+    case CAUSE_UNPLANNED:
+    case CAUSE_QUORUM:
+    case CAUSE_COUNT:
+        break;
+    }
+    return false;
+}
+
+/* The last deed with one of these causes that bears on them and lasts, or began this instant. */
+static struct loss last_deed(const struct world *world, uint32_t wanted, const struct pair *pair)
+{
+    for (uint32_t i = world->deed_count; i-- > 0;) {
+        const struct deed *deed = &world->deeds[i];
+        enum cause cause = cause_of_action(deed->action->name);
+        if (!(wanted >> cause & 1) || (!deed->running && deed->began_ns != world->now_ns))
+            continue;
+        if (bears(deed, cause, pair))
+            return (struct loss){.cause = cause, .item = deed->item + 1};
+    }
+    return (struct loss){.cause = CAUSE_UNPLANNED};
+}
+
+/* Is it a follower that the action cut off, and not the leader? */
+static bool isolates_follower(const struct world *world, const struct loss *loss, uint32_t leader,
+                              uint32_t id)
+{
+    for (uint32_t i = world->deed_count; i-- > 0 && loss->cause == CAUSE_ISOLATE;) {
+        const struct deed *deed = &world->deeds[i];
+        if (deed->item + 1 == loss->item && deed->running && raft_set_has(&deed->nodes, id))
+            return !raft_set_has(&deed->nodes, leader);
+    }
+    return false;
+}
+
+/* Why a voter does not help the leader any more: it is down, held or its disk hangs, or they are
+ * apart. */
+static struct loss cause_of_absence(const struct world *world, uint32_t leader, uint32_t id)
+{
+    struct pair alone = {.leader = id}, apart = {.leader = leader, .other = id};
+    const uint32_t stops = CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE) | CAUSE_BIT(DISK);
+    if (node_runs(world, id) && !world->nodes[id].disk.hung) {
+        const uint32_t parts = CAUSE_BIT(ISOLATE) | CAUSE_BIT(PARTITION) | CAUSE_BIT(LINK);
+        struct loss loss = last_deed(world, parts, &apart);
+        if (isolates_follower(world, &loss, leader, id))
+            loss = (struct loss){.cause = CAUSE_QUORUM, .item = loss.item, .node = id};
+        return loss;
+    }
+    struct loss loss = last_deed(world, stops, &alone);
+    loss.cause = id == leader ? CAUSE_DISK : CAUSE_QUORUM;
+    loss.node = id == leader ? 0 : id;
+    return loss;
+}
+
+/* The change of members that was applied now, if it began after the fault: without it the leader
+ * would still have a quorum. Else the fault. */
+static struct loss cause_of_change(const struct world *world, struct loss fault)
+{
+    if (health_of(world)->members_ns != world->now_ns)
+        return fault;
+    for (uint32_t i = world->deed_count; i-- > 0 && world->deeds[i].item + 1 != fault.item;) {
+        const struct deed *deed = &world->deeds[i];
+        if (deed->action->of_members)
+            return (struct loss){.cause = CAUSE_QUORUM,
+                                 .item = deed->item + 1,
+                                 .node = raft_set_next(&deed->nodes, 0)};
+    }
+    return fault;
+}
+
+/* The leader runs, but too few voters exchange messages with it and store what it sends: what took
+ * away the one that left last. If that same action stops the leader too, as when all machines lose
+ * power and the followers' come first, the leader's own stop is the cause. */
+static struct loss cause_of_quorum(const struct world *world, uint32_t leader)
+{
+    struct raft_set helpers = health_helpers(world, leader);
+    const struct raft_members *members = health_members(world, leader);
+    const uint64_t *gone_ns = health_of(world)->gone_ns;
+    struct loss found = {.cause = CAUSE_UNPLANNED};
+    uint64_t latest_ns = 0;
+    for (uint32_t id = raft_set_next(&members->voters, 0); id;
+         id = raft_set_next(&members->voters, id)) {
+        if (raft_set_has(&helpers, id))
+            continue;
+        struct loss loss = cause_of_absence(world, leader, id);
+        bool later =
+            gone_ns[id] > latest_ns || (gone_ns[id] == latest_ns && loss.item >= found.item);
+        if (loss.cause != CAUSE_UNPLANNED && later) {
+            found = loss;
+            latest_ns = gone_ns[id];
+        }
+    }
+    struct pair alone = {.leader = leader};
+    struct loss own =
+        last_deed(world, CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE) | CAUSE_BIT(DISK), &alone);
+    if (own.cause != CAUSE_UNPLANNED && own.item == found.item)
+        return own;
+    return cause_of_change(world, found);
+}
+
+uint32_t cause_rival(const struct world *world, uint32_t leader, uint64_t term)
+{
+    uint32_t found = 0;
+    for (uint32_t id = 1; id <= world->node_count; id++) {
+        if (id == leader || !node_runs(world, id) || world->nodes[id].view->term <= term ||
+            (!link_up(world, id, leader) && !link_up(world, leader, id)))
+            continue;
+        found = id;
+        term = world->nodes[id].view->term;
+    }
+    return found;
+}
+
+static struct loss forced_by_plan(const struct world *world, struct loss loss)
+{
+    for (uint32_t i = world->deed_count; i-- > 0;) {
+        const struct deed *deed = &world->deeds[i];
+        if (deed->began_ns == world->now_ns && raft_set_has(&deed->nodes, loss.node))
+            loss.item = deed->item + 1;
+    }
+    return loss;
+}
+
+static struct loss cause_of_clock(const struct world *world, const struct campaigns *campaigns,
+                                  const struct pair *pair)
+{
+    uint32_t node = campaigns_clock(campaigns, world, pair->leader) ? pair->leader : pair->other;
+    if (!node || !campaigns_clock(campaigns, world, node))
+        return (struct loss){.cause = CAUSE_UNPLANNED};
+    uint32_t deed = campaigns->callers[node].deed - 1;
+    return (struct loss){.cause = CAUSE_CLOCK, .item = world->deeds[deed].item + 1};
+}
+
+static bool is_transfer(const struct campaigns *campaigns, uint32_t node)
+{
+    uint32_t open = campaigns->callers[node].open;
+    return open && campaigns->items[open - 1].trigger == TRIGGER_TRANSFER;
+}
+
+/* A pause, a disk write or a step holds the leader, whether or not the scenario slowed it. */
+static struct loss cause_of_hold(const struct world *world, uint32_t leader)
+{
+    struct pair alone = {.leader = leader};
+    const struct node *node = &world->nodes[leader];
+    struct loss loss = last_deed(world, CAUSE_BIT(PAUSE), &alone);
+    bool waits = node->disk.holds_node || node->blocked;
+    bool by_disk = node->disk.hung ? waits || !node->held : waits && loss.cause == CAUSE_UNPLANNED;
+    if (by_disk)
+        loss = last_deed(world, CAUSE_BIT(DISK), &alone);
+    if (loss.cause == CAUSE_UNPLANNED)
+        loss.cause = by_disk ? CAUSE_DISK : CAUSE_PAUSE;
+    return loss;
+}
+
+/* The scenario asked for it, or sent the leader SIGTERM, which then hands over first. */
+static struct loss cause_of_transfer(const struct world *world, uint32_t leader)
+{
+    for (uint32_t i = world->deed_count; i-- > 0;) {
+        const struct deed *deed = &world->deeds[i];
+        bool stops = world->nodes[leader].hands_over && deed->running &&
+                     raft_set_has(&deed->nodes, leader) && strcmp(deed->action->name, "stop") == 0;
+        if (stops || cause_of_action(deed->action->name) == CAUSE_TRANSFER)
+            return (struct loss){.cause = CAUSE_TRANSFER, .item = deed->item + 1};
+    }
+    return (struct loss){.cause = CAUSE_TRANSFER};
+}
+
+/* It runs and could go on, but a higher term, or too few answers in time, ended it. */
+static struct loss cause_of_challenge(const struct world *world, const struct campaigns *campaigns,
+                                      const struct pair *pair, const struct episode *before)
+{
+    if (is_transfer(campaigns, pair->other))
+        return (struct loss){.cause = CAUSE_TRANSFER};
+    if (health_silent_since_ns(world, pair->leader) != NS_MAX)
+        return cause_of_hold(world, pair->leader);
+    struct pair alone = {pair->leader, 0};
+    uint32_t own = CAUSE_BIT(DISK) | CAUSE_BIT(PAUSE) | CAUSE_BIT(REMOVAL);
+    struct loss loss = last_deed(world, own, &alone);
+    if (loss.cause == CAUSE_UNPLANNED)
+        loss = cause_of_clock(world, campaigns, pair);
+    if (loss.cause == CAUSE_UNPLANNED)
+        loss = last_deed(world, CAUSE_BIT(LINK), pair);
+    if (loss.cause != CAUSE_UNPLANNED)
+        return loss;
+    if (before && before->lost == pair->leader && before->outcome == OUTCOME_RESUMED &&
+        before->end_ns + campaigns->patience_ns >= world->now_ns)
+        return (struct loss){.cause = before->cause, .item = before->item, .node = before->by};
+    return forced_by_plan(world, (struct loss){.cause = CAUSE_UNPLANNED, .node = pair->other});
+}
+
+static struct loss cause_of_crash(const struct world *world, uint32_t leader)
+{
+    struct pair alone = {.leader = leader};
+    uint32_t stops = CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE) | CAUSE_BIT(DISK);
+    struct loss loss = last_deed(world, stops, &alone);
+    if (loss.cause == CAUSE_UNPLANNED)
+        loss.cause = CAUSE_CRASH;
+    return loss;
+}
+
+struct loss cause_find(const struct world *world, const struct campaigns *campaigns,
+                       uint32_t leader, uint64_t term, const struct episode *before)
+{
+    const struct node *node = &world->nodes[leader];
+    if (!node->running)
+        return cause_of_crash(world, leader);
+    if (node->held || (node->disk.hung && node->options.leader_writes_first))
+        return cause_of_hold(world, leader);
+    if (node->view->role == RAFT_LEADER && node->view->transferee)
+        return cause_of_transfer(world, leader);
+    struct loss loss = {.cause = CAUSE_UNPLANNED};
+    if (!health_commits(world, leader))
+        loss = cause_of_quorum(world, leader);
+    if (loss.cause != CAUSE_UNPLANNED)
+        return loss;
+    struct pair pair = {leader, cause_rival(world, leader, term)};
+    return cause_of_challenge(world, campaigns, &pair, before);
+}

@@ -1,0 +1,352 @@
+#include "sim/observe/measure/episode.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/observe/measure/cause.h"
+
+static struct episode *last(struct episodes *episodes)
+{
+    must(episodes->count > 0);
+    return &episodes->items[episodes->count - 1];
+}
+
+static struct episode *add(struct episodes *episodes, uint64_t begin_ns, enum cause cause)
+{
+    episodes->items =
+        make_room(episodes->items, &episodes->room, episodes->count + 1, sizeof *episodes->items);
+    struct episode *episode = &episodes->items[episodes->count++];
+    *episode = (struct episode){
+        .cause = cause,
+        .begin_ns = begin_ns,
+        .quorum_ns = begin_ns,
+        .end_ns = UINT64_MAX,
+        .detect_ns = UINT64_MAX,
+        .prevote_ns = UINT64_MAX,
+        .elected_ns = UINT64_MAX,
+        .announced_ns = UINT64_MAX,
+        .committed_ns = UINT64_MAX,
+        .campaign_first = episodes->campaigns->count,
+    };
+    episodes->open = true;
+    episodes->connected_ns = 0;
+    return episode;
+}
+
+/* detect: the first campaign by a voter that can reach a quorum; prevote: the first candidacy. */
+static void attach(struct episodes *episodes, struct campaign *campaign)
+{
+    struct episode *episode = last(episodes);
+    uint64_t at_ns = campaign->at_ns > episode->begin_ns ? campaign->at_ns : episode->begin_ns;
+    campaign->episode = episodes->count - 1;
+    episode->campaigns++;
+    if (!campaign->reached)
+        return;
+    if (episode->detect_ns == UINT64_MAX)
+        episode->detect_ns = at_ns;
+    if (campaign->prevote)
+        return;
+    if (episode->prevote_ns == UINT64_MAX)
+        episode->prevote_ns = at_ns;
+    struct term_begun *term = campaigns_term(episodes->campaigns, campaign->term);
+    must(term != NULL);
+    if (term->episode != UINT32_MAX)
+        return;
+    term->episode = episodes->count - 1;
+    episode->terms++;
+}
+
+/* A campaign that is under way, and can win, has detected the loss at once: often it is the cause.
+ * One that began since the loss, which may have been noticed late, belongs to it too. */
+static void attach_begun(struct episodes *episodes, const struct world *world)
+{
+    struct campaigns *campaigns = episodes->campaigns;
+    struct episode *episode = last(episodes);
+    uint32_t first = campaigns->count;
+    while (first > 0 && campaigns->items[first - 1].at_ns > episode->begin_ns &&
+           campaigns->items[first - 1].episode == UINT32_MAX)
+        first--;
+    for (uint32_t id = 1; id <= world->node_count; id++) {
+        uint32_t open = campaigns->callers[id].open;
+        if (!open || !node_runs(world, id) || !health_reaches_quorum(world, id))
+            continue;
+        campaigns->items[open - 1].reached = true;
+        first = open - 1 < first ? open - 1 : first;
+    }
+    episode->campaign_first = first;
+    for (uint32_t i = first; i < campaigns->count; i++) {
+        struct campaign *campaign = &campaigns->items[i];
+        bool open = campaigns->callers[campaign->node].open == i + 1;
+        if (campaign->episode == UINT32_MAX &&
+            (campaign->at_ns > episode->begin_ns || (open && campaign->reached)))
+            attach(episodes, campaign);
+    }
+}
+
+/* ---- is there a quorum at all? ---- */
+
+static bool quorum_connected(const struct world *world)
+{
+    for (uint32_t id = 1; id <= world->node_count; id++)
+        if (node_runs(world, id) && is_voter(world, id) && health_has_quorum(world, id))
+            return true;
+    return false;
+}
+
+/* A campaign from before the quorum was lost has elected nobody, so detection begins anew. The time
+ * with a quorum before that counts as detection, not as time without a quorum. */
+static void review_quorum(struct episodes *episodes, const struct world *world)
+{
+    struct episode *episode = last(episodes);
+    bool connected = quorum_connected(world);
+    if (!connected && episode->quorum_ns != UINT64_MAX) {
+        episodes->connected_ns = world->now_ns - episode->quorum_ns;
+        episode->quorum_ns = UINT64_MAX;
+    } else if (connected && episode->quorum_ns == UINT64_MAX) {
+        episode->quorum_ns = world->now_ns - episodes->connected_ns;
+        episode->detect_ns = episode->prevote_ns = UINT64_MAX;
+    }
+}
+
+/* A leader that steps down as soon as it resumes has not worked in between: it is one outage. */
+static void reopen(struct episodes *episodes, const struct world *world)
+{
+    struct episode *episode = last(episodes);
+    *episode = episodes->resumed;
+    episodes->open = true;
+    attach_begun(episodes, world);
+    if (episodes->resumed.campaign_first < episode->campaign_first)
+        episode->campaign_first = episodes->resumed.campaign_first;
+    review_quorum(episodes, world);
+}
+
+static void lose(struct episodes *episodes, const struct world *world, uint32_t leader,
+                 uint64_t begin_ns)
+{
+    const struct episode *before = episodes->count > 0 ? last(episodes) : NULL;
+    if (before && before->outcome == OUTCOME_RESUMED && before->end_ns >= begin_ns) {
+        reopen(episodes, world);
+        return;
+    }
+    struct loss loss =
+        cause_find(world, episodes->campaigns, leader, episodes->served_term[leader], before);
+    struct episode *episode = add(episodes, begin_ns, loss.cause);
+    episode->item = loss.item;
+    episode->lost = leader;
+    episode->by = loss.node;
+    attach_begun(episodes, world);
+    if (!quorum_connected(world))
+        episode->quorum_ns = UINT64_MAX;
+}
+
+static uint64_t between(uint64_t at_ns, uint64_t low_ns, uint64_t high_ns)
+{
+    return at_ns < low_ns ? low_ns : at_ns > high_ns ? high_ns : at_ns;
+}
+
+/* The phases add up: each begins where the one before ends, whatever else campaigned. Those before
+ * the election are as they were then: the quorum may have been lost and found again since. */
+static void set_phases(struct episodes *episodes, const struct world *world,
+                       struct episode *episode)
+{
+    const struct caller *winner = &episodes->campaigns->callers[episode->leader];
+    const struct episode *then = &episodes->elected;
+    if (then->begin_ns == episode->begin_ns && then->leader == episode->leader &&
+        then->term == episode->term) {
+        episode->quorum_ns = then->quorum_ns;
+        episode->detect_ns = then->detect_ns;
+        episode->prevote_ns = then->prevote_ns;
+    }
+    episode->outcome = OUTCOME_ELECTED;
+    episode->committed_ns = world->now_ns;
+    episode->elected_ns = between(winner->elected_ns, episode->begin_ns, world->now_ns);
+    episode->quorum_ns = between(episode->quorum_ns, episode->begin_ns, episode->elected_ns);
+    episode->detect_ns = between(episode->detect_ns, episode->quorum_ns, episode->elected_ns);
+    episode->prevote_ns = between(episode->prevote_ns, episode->detect_ns, episode->elected_ns);
+    if (episodes->announcing == episode->leader && episodes->announcing_term == episode->term) {
+        episode->announced_ns = episodes->announced_ns;
+        episodes->announced_in = episodes->count;
+    }
+}
+
+/* What campaigned in it is free to belong to the next episode. */
+static void remove_last(struct episodes *episodes)
+{
+    struct campaigns *campaigns = episodes->campaigns;
+    uint32_t removed = --episodes->count;
+    for (uint32_t i = episodes->items[removed].campaign_first; i < campaigns->count; i++) {
+        struct campaign *campaign = &campaigns->items[i];
+        struct term_begun *term = campaigns_term(campaigns, campaign->term);
+        if (campaign->episode == removed)
+            campaign->episode = UINT32_MAX;
+        if (term && term->episode == removed)
+            term->episode = UINT32_MAX;
+    }
+    episodes->open = false;
+}
+
+static void serve(struct episodes *episodes, const struct world *world, const struct record *record)
+{
+    bool resumed = episodes->served_term[record->node] == record->term;
+    episodes->served_term[record->node] = record->term;
+    if (!episodes->open)
+        return;
+    struct episode *episode = last(episodes);
+    if (resumed && episode->begin_ns == world->now_ns) { /* a transfer was cancelled at once */
+        remove_last(episodes);
+        return;
+    }
+    episodes->resumed = *episode;
+    episodes->open = false;
+    episode->leader = record->node;
+    episode->term = record->term;
+    episode->end_ns = world->now_ns;
+    episode->campaign_count = episodes->campaigns->count - episode->campaign_first;
+    episode->outcome = OUTCOME_RESUMED;
+    if (resumed)
+        episode->quorum_ns = episode->detect_ns = episode->prevote_ns = UINT64_MAX;
+    else
+        set_phases(episodes, world, episode);
+}
+
+static void change_serving(struct episodes *episodes, const struct world *world,
+                           const struct record *record)
+{
+    uint32_t before = episodes->serving;
+    episodes->serving = record->node;
+    if (record->node)
+        serve(episodes, world, record);
+    else
+        lose(episodes, world, before, record->at_ns - record->value);
+}
+
+/* ---- announcement: every running voter that the leader can reach follows it ---- */
+
+static bool all_follow(const struct world *world, uint32_t leader, uint64_t term)
+{
+    struct raft_set reached;
+    health_reach(world, leader, false, &reached);
+    for (uint32_t id = raft_set_next(&reached, 0); id; id = raft_set_next(&reached, id)) {
+        const struct raft_view *view = world->nodes[id].view;
+        if (view->lead != leader || view->term != term)
+            return false;
+    }
+    return true;
+}
+
+static void review_announcement(struct episodes *episodes, const struct world *world)
+{
+    uint32_t leader = episodes->announcing;
+    const struct node *node = &world->nodes[leader];
+    if (!node->running || node->view->role != RAFT_LEADER ||
+        node->view->term != episodes->announcing_term) {
+        episodes->announcing = 0;
+        return;
+    }
+    if (!node_runs(world, leader) || !all_follow(world, leader, episodes->announcing_term))
+        return;
+    episodes->announced_ns = world->now_ns;
+    if (!episodes->announced_in)
+        return;
+    episodes->items[episodes->announced_in - 1].announced_ns = world->now_ns;
+    episodes->announcing = 0;
+}
+
+static void announce(struct episodes *episodes, const struct record *record)
+{
+    episodes->announcing = record->node;
+    episodes->announcing_term = record->term;
+    episodes->announced_ns = UINT64_MAX;
+    episodes->announced_in = 0;
+    if (!episodes->open)
+        return;
+    episodes->elected = *last(episodes);
+    episodes->elected.leader = record->node;
+    episodes->elected.term = record->term;
+}
+
+/* Records that may bring a quorum of voters together, or part it. */
+static const uint64_t quorum_kinds = RECORD_BIT(STARTED) | RECORD_BIT(CRASHED) |
+                                     RECORD_BIT(PAUSED) | RECORD_BIT(RESUMED) | RECORD_BIT(LINKS) |
+                                     RECORD_BIT(MEMBERS);
+
+uint64_t episodes_kinds(void)
+{
+    return RECORD_BIT(SERVING) | RECORD_BIT(CAMPAIGN) | RECORD_BIT(BECAME_LEADER) |
+           RECORD_BIT(BECAME_FOLLOWER) | RECORD_BIT(FOLLOWS) | quorum_kinds;
+}
+
+void episodes_observe(void *state, struct world *world, const struct record *record)
+{
+    struct episodes *episodes = state;
+    if (record->kind == RECORD_SERVING)
+        change_serving(episodes, world, record);
+    else if (record->kind == RECORD_CAMPAIGN && episodes->open)
+        attach(episodes, &episodes->campaigns->items[episodes->campaigns->count - 1]);
+    else if (record->kind == RECORD_BECAME_LEADER)
+        announce(episodes, record);
+    else if (episodes->open && quorum_kinds >> record->kind & 1)
+        review_quorum(episodes, world);
+    if (episodes->announcing && episodes->announced_ns == UINT64_MAX)
+        review_announcement(episodes, world);
+}
+
+void episodes_open(struct episodes *episodes, struct campaigns *campaigns,
+                   const struct world *world)
+{
+    size_t count = (size_t)world->node_count + 1;
+    episodes->campaigns = campaigns;
+    episodes->count = 0;
+    episodes->serving = episodes->announcing = 0;
+    episodes->elected = (struct episode){0};
+    episodes->served_term = make_room(episodes->served_term, &episodes->served_room, count,
+                                      sizeof *episodes->served_term);
+    memset(episodes->served_term, 0, count * sizeof *episodes->served_term);
+    add(episodes, 0, CAUSE_START)->quorum_ns = UINT64_MAX;
+}
+
+/* A term may fail after its episode has ended, so split votes are counted last. */
+void episodes_finish(struct episodes *episodes)
+{
+    struct campaigns *campaigns = episodes->campaigns;
+    for (uint32_t i = 0; i < campaigns->term_count; i++) {
+        const struct term_begun *term = &campaigns->terms[i];
+        if (term->episode != UINT32_MAX && term_failed(term) && term->failure == FAILURE_SPLIT)
+            episodes->items[term->episode].split_votes++;
+    }
+    if (!episodes->open)
+        return;
+    struct episode *episode = last(episodes);
+    episode->campaign_count = campaigns->count - episode->campaign_first;
+}
+
+void episodes_close(struct episodes *episodes)
+{
+    free(episodes->items);
+    free(episodes->served_term);
+    *episodes = (struct episodes){0};
+}
+
+const char *phase_name(enum phase phase)
+{
+#define X(id, name, words) name,
+    static const char *const names[] = {PHASES(X)};
+#undef X
+    return names[phase];
+}
+
+const char *phase_words(enum phase phase)
+{
+#define X(id, name, words) words,
+    static const char *const all[] = {PHASES(X)};
+#undef X
+    return all[phase];
+}
+
+uint64_t phase_begins_ns(const struct episode *episode, enum phase phase)
+{
+    const uint64_t marks[] = {episode->begin_ns,   episode->quorum_ns,  episode->detect_ns,
+                              episode->prevote_ns, episode->elected_ns, episode->committed_ns};
+    _Static_assert(countof(marks) == PHASE_COUNT + 1, "a mark between every two phases");
+    return marks[phase];
+}

@@ -1,0 +1,104 @@
+#include "sim/observe/measure/produce_waits.h"
+
+#include <stdlib.h>
+
+#include "sim/cluster/brokers/broker.h"
+
+static void keep_longest(uint64_t *longest_ns, uint64_t from_ns, uint64_t to_ns)
+{
+    if (to_ns > from_ns && to_ns - from_ns > *longest_ns)
+        *longest_ns = to_ns - from_ns;
+}
+
+/* The wait that the partition's first acknowledgement ends is that for its first leader. */
+static void end_stall(struct produce_waits *waits, struct stalled *stalled, uint64_t now_ns)
+{
+    uint64_t from_ns = stalled->since_ns;
+    stalled->since_ns = now_ns;
+    if (now_ns - from_ns > stalled->longest.to_ns - stalled->longest.from_ns)
+        stalled->longest = (struct stall){.from_ns = from_ns, .to_ns = now_ns};
+    keep_longest(&waits->longest_ns[0], from_ns, now_ns);
+    for (uint32_t i = 0; i < waits->scenario->window_count; i++) {
+        const struct window *window = &waits->scenario->windows[i];
+        keep_longest(&waits->longest_ns[i + 1],
+                     from_ns > window->from_ns ? from_ns : window->from_ns,
+                     now_ns < window->to_ns ? now_ns : window->to_ns);
+    }
+}
+
+/* Only a record's first try begins its wait. */
+static void sent(struct produce_waits *waits, const struct produced *produced, uint64_t number)
+{
+    struct stalled *stalled = &waits->partitions[produced->partition];
+    if (produced->tries > 1 || produced->acks == ACKS_NONE)
+        return;
+    if (stalled->waiting++ == 0)
+        stalled->since_ns = produced->first_ns;
+    waits->records =
+        make_room(waits->records, &waits->record_room, (size_t)number, sizeof *waits->records);
+    while (waits->record_count < number)
+        waits->records[waits->record_count++] = (struct produce_wait){.sent_ns = NS_MAX};
+    waits->records[number - 1].sent_ns = produced->first_ns;
+}
+
+void produce_waits_observe(void *state, struct world *world, const struct record *record)
+{
+    struct produce_waits *waits = state;
+    const struct produced *produced = &brokers_of(world)->records[record->value - 1];
+    struct stalled *stalled = &waits->partitions[record->index];
+    if (record->kind == RECORD_SENT) {
+        sent(waits, produced, record->value);
+        return;
+    }
+    struct produce_wait *wait = &waits->records[record->value - 1];
+    wait->took_ns = world->now_ns - wait->sent_ns;
+    wait->acked = record->kind == RECORD_ACKED;
+    stalled->waiting--;
+    if (wait->acked && !stalled->acked)
+        stalled->since_ns = world->now_ns;
+    else if (wait->acked || !stalled->waiting)
+        end_stall(waits, stalled, world->now_ns);
+    stalled->acked |= wait->acked;
+}
+
+void produce_waits_finish(void *state, const struct world *world)
+{
+    struct produce_waits *waits = state;
+    for (uint32_t partition = 0; partition < waits->partition_count; partition++) {
+        struct stalled *stalled = &waits->partitions[partition];
+        if (!stalled->waiting)
+            continue;
+        end_stall(waits, stalled, world->now_ns);
+        stalled->longest.open = stalled->longest.to_ns == world->now_ns;
+    }
+    for (size_t i = 0; i < waits->record_count; i++)
+        if (waits->records[i].sent_ns < NS_MAX &&
+            brokers_of(world)->records[i].outcome == PRODUCE_PENDING)
+            waits->records[i].took_ns = world->now_ns - waits->records[i].sent_ns;
+}
+
+void produce_waits_open(void *state, const struct world *world)
+{
+    struct produce_waits *waits = state;
+    const struct scenario *scenario = world->scenario;
+    waits->scenario = scenario;
+    waits->partition_count = scenario->layout.partition_count;
+    waits->partitions = make_room(waits->partitions, &waits->partition_room, waits->partition_count,
+                                  sizeof *waits->partitions);
+    waits->longest_ns = make_room(waits->longest_ns, &waits->longest_room,
+                                  scenario->window_count + 1u, sizeof *waits->longest_ns);
+    for (uint32_t i = 0; i < waits->partition_count; i++)
+        waits->partitions[i] = (struct stalled){0};
+    for (uint32_t i = 0; i <= scenario->window_count; i++)
+        waits->longest_ns[i] = 0;
+    waits->record_count = 0;
+}
+
+void produce_waits_close(void *state)
+{
+    struct produce_waits *waits = state;
+    free(waits->records);
+    free(waits->partitions);
+    free(waits->longest_ns);
+    *waits = (struct produce_waits){0};
+}

@@ -1,0 +1,48 @@
+/* How long clients waited until their records were acknowledged. */
+#ifndef SIM_OBSERVE_MEASURE_PRODUCE_WAITS_H
+#define SIM_OBSERVE_MEASURE_PRODUCE_WAITS_H
+
+#include "sim/observe/measure/metric.h"
+
+/* One record: first sent, and how long its client waited for the acknowledgement. */
+struct produce_wait {
+    uint64_t sent_ns, took_ns;
+    bool acked;
+};
+
+/* A time in which records of a partition waited and none of them was acknowledged. */
+struct stall {
+    uint64_t from_ns, to_ns;
+    bool open; /* it lasted to the end of the run */
+};
+
+/* One partition. */
+struct stalled {
+    uint32_t waiting; /* records without an acknowledgement that are not given up */
+    bool acked;       /* one was acknowledged */
+    uint64_t since_ns;
+    struct stall longest; /* from = to: none */
+};
+
+/* {0} is empty. */
+struct produce_waits {
+    struct produce_wait *records; /* [record - 1] */
+    size_t record_count, record_room;
+    struct stalled *partitions;
+    size_t partition_room;
+    uint32_t partition_count;
+    const struct scenario *scenario;
+    uint64_t *longest_ns; /* [0] of the run, [1 + window] */
+    size_t longest_room;
+};
+
+void produce_waits_open(void *waits, const struct world *world);
+void produce_waits_observe(void *waits, struct world *world, const struct record *record);
+/* Records that still wait have waited until now. */
+void produce_waits_finish(void *waits, const struct world *world);
+void produce_waits_close(void *waits);
+
+/* Of each partition; returns how many there are. */
+uint32_t measures_stalls(const struct measures *measures, const struct stalled **partitions);
+
+#endif

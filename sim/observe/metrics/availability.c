@@ -1,0 +1,157 @@
+#include <stdlib.h>
+
+#include "sim/observe/measure/metric.h"
+
+enum row { OUTAGE_COUNT, OUTAGE_TOTAL, OUTAGE_LONGEST, LEADERLESS, AVAILABILITY, COMMIT_GAP, ROWS };
+
+static const struct metric metrics[] = {
+    [OUTAGE_COUNT] = {"outage.count", "times without a working leader, after the first one",
+                      UNIT_COUNT, METRIC_RUN},
+    [OUTAGE_TOTAL] = {"outage.total_ms",
+                      "how long they took together; all of a run in which no leader ever worked",
+                      UNIT_MS, METRIC_RUN},
+    [OUTAGE_LONGEST] = {"outage.longest_ms", "how long the longest of them took", UNIT_MS,
+                        METRIC_RUN},
+    [LEADERLESS] = {"leaderless_ms", "time without a working leader, start included", UNIT_MS,
+                    METRIC_RUN},
+    [AVAILABILITY] = {"availability", "share of the time with a working leader, start included",
+                      UNIT_FRACTION, METRIC_RUN},
+    [COMMIT_GAP] = {"commit_gap_ms", "longest time without a commit although a command was waiting",
+                    UNIT_MS, METRIC_RUN},
+};
+
+/* Of a long run with many commits only the longest gaps matter: one a window and one in all. */
+struct availability {
+    bool proposed;      /* something was, ever */
+    bool waiting;       /* something was proposed since the last commit */
+    uint64_t since_ns;  /* the first such proposal */
+    uint64_t committed; /* highest index committed by anyone */
+    uint64_t *gaps_ns;  /* longest: [0] of the run, [1 + window] */
+    size_t gap_room;
+};
+
+static void open(void *state, const struct world *world)
+{
+    struct availability *availability = state;
+    size_t count = (size_t)world->scenario->window_count + 1;
+    availability->proposed = availability->waiting = false;
+    availability->committed = 0;
+    availability->gaps_ns = make_room(availability->gaps_ns, &availability->gap_room, count,
+                                      sizeof *availability->gaps_ns);
+    for (size_t i = 0; i < count; i++)
+        availability->gaps_ns[i] = 0;
+}
+
+static void keep_longest(uint64_t *gap_ns, uint64_t from_ns, uint64_t to_ns)
+{
+    if (to_ns > from_ns && to_ns - from_ns > *gap_ns)
+        *gap_ns = to_ns - from_ns;
+}
+
+static void end_gap(struct availability *availability, const struct world *world)
+{
+    const struct scenario *scenario = world->scenario;
+    uint64_t from_ns = availability->since_ns, to_ns = world->now_ns;
+    keep_longest(&availability->gaps_ns[0], from_ns, to_ns);
+    for (uint32_t i = 0; i < scenario->window_count; i++) {
+        const struct window *window = &scenario->windows[i];
+        keep_longest(&availability->gaps_ns[i + 1],
+                     from_ns > window->from_ns ? from_ns : window->from_ns,
+                     to_ns < window->to_ns ? to_ns : window->to_ns);
+    }
+}
+
+static void observe(void *state, struct world *world, const struct record *record)
+{
+    struct availability *availability = state;
+    if (record->kind == RECORD_PROPOSED) {
+        if (!availability->waiting)
+            availability->since_ns = record->at_ns;
+        availability->waiting = availability->proposed = true;
+    } else if (record->kind == RECORD_END) {
+        if (availability->waiting)
+            end_gap(availability, world);
+    } else if (record->index > availability->committed) {
+        availability->committed = record->index;
+        if (availability->waiting)
+            end_gap(availability, world);
+        availability->waiting = false;
+    }
+}
+
+/* What of the period went by without a working leader; `outages`: the start does not count, unless
+ * it never ended. */
+struct outages {
+    uint32_t count;
+    uint64_t total_ns, longest_ns;
+};
+
+static struct outages sum_episodes(const struct measures *measures, const struct period *period,
+                                   bool outages)
+{
+    const struct episode *episodes;
+    struct outages sum = {0};
+    uint32_t count = measures_episodes(measures, &episodes);
+    for (uint32_t i = outages && count > 1; i < count; i++) {
+        const struct episode *episode = &episodes[i];
+        bool ended = episode->outcome != OUTCOME_OPEN;
+        if (outages && i == 0 && ended)
+            continue;
+        uint64_t from_ns =
+            episode->begin_ns > period->from_ns ? episode->begin_ns : period->from_ns;
+        uint64_t to_ns = ended && episode->end_ns < period->to_ns ? episode->end_ns : period->to_ns;
+        bool instant = ended && episode->begin_ns == episode->end_ns; /* nothing took time */
+        if (to_ns < from_ns || (to_ns == from_ns && !instant))
+            continue;
+        sum.count++;
+        sum.total_ns += to_ns - from_ns;
+        if (to_ns - from_ns > sum.longest_ns)
+            sum.longest_ns = to_ns - from_ns;
+    }
+    return sum;
+}
+
+static struct value value(const void *state, const struct measures *measures, uint32_t row,
+                          const struct period *period)
+{
+    const struct availability *availability = state;
+    switch ((enum row)row) {
+    case OUTAGE_COUNT:
+        return value_of(sum_episodes(measures, period, true).count);
+    case OUTAGE_TOTAL:
+        return value_ms(sum_episodes(measures, period, true).total_ns);
+    case OUTAGE_LONGEST:
+        return value_ms(sum_episodes(measures, period, true).longest_ns);
+    case LEADERLESS:
+        return value_ms(sum_episodes(measures, period, false).total_ns);
+    case AVAILABILITY: {
+        uint64_t all_ns = period->to_ns > period->from_ns ? period->to_ns - period->from_ns : 0;
+        uint64_t without_ns = sum_episodes(measures, period, false).total_ns;
+        return all_ns ? value_of(1.0 - (double)without_ns / (double)all_ns) : (struct value){0};
+    }
+    case COMMIT_GAP:
+        return availability->proposed ? value_ms(availability->gaps_ns[period->window])
+                                      : (struct value){0};
+    case ROWS:
+        break;
+    }
+    must(false);
+    return (struct value){0};
+}
+
+static void close(void *state)
+{
+    struct availability *availability = state;
+    free(availability->gaps_ns);
+}
+
+const struct family family_availability = {
+    .metrics = metrics,
+    .count = ROWS,
+    .kinds = RECORD_BIT(PROPOSED) | RECORD_BIT(COMMITTED) | RECORD_BIT(END),
+    .state_size = sizeof(struct availability),
+    .open = open,
+    .observe = observe,
+    .value = value,
+    .close = close,
+};

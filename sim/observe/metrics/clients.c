@@ -1,0 +1,178 @@
+/* What an outage is to a client: it goes on until one of its own commands succeeds. */
+#include <stdlib.h>
+
+#include "sim/cluster/brokers/broker.h"
+#include "sim/observe/judge/witness.h"
+#include "sim/observe/measure/metric.h"
+
+enum row { OUTAGE, ROWS };
+
+static const struct metric metrics[] = {
+    [OUTAGE] = {"client.outage_ms",
+                "longest time in which a client had sent commands or records and none of its own "
+                "succeeded; of the client that waited longest",
+                UNIT_MS, METRIC_RUN},
+};
+
+/* `since_ns`: its first command after its last success. */
+struct patient {
+    bool waits;
+    uint64_t since_ns, last_ns;
+};
+
+struct clients {
+    struct patient *items; /* [client] */
+    size_t room;
+    bool any;             /* some client has sent something */
+    uint32_t *owners;     /* [command - 1], in a plan without calls: its client */
+    size_t owner_room;    /* of `owners` */
+    uint64_t commands;    /* that have an owner */
+    uint64_t committed;   /* highest index committed by anyone */
+    uint64_t *longest_ns; /* [0] of the run, [1 + window] */
+    size_t longest_room;
+};
+
+static void open(void *state, const struct world *world)
+{
+    struct clients *clients = state;
+    const struct scenario *scenario = world->scenario;
+    clients->items = make_room(clients->items, &clients->room, scenario->client_count + 1u,
+                               sizeof *clients->items);
+    clients->longest_ns = make_room(clients->longest_ns, &clients->longest_room,
+                                    scenario->window_count + 1u, sizeof *clients->longest_ns);
+    for (uint32_t i = 0; i <= scenario->client_count; i++)
+        clients->items[i] = (struct patient){.waits = false};
+    for (uint32_t i = 0; i <= scenario->window_count; i++)
+        clients->longest_ns[i] = 0;
+    clients->any = false;
+    clients->commands = clients->committed = 0;
+}
+
+/* ---- what happens to a client ---- */
+
+static void on_sent(struct clients *clients, uint32_t client, uint64_t at_ns)
+{
+    struct patient *patient = &clients->items[client];
+    if (client == 0)
+        return;
+    if (!patient->waits)
+        patient->since_ns = at_ns;
+    patient->waits = clients->any = true;
+    patient->last_ns = at_ns;
+}
+
+static void keep_longest(uint64_t *longest_ns, uint64_t from_ns, uint64_t to_ns)
+{
+    if (to_ns > from_ns && to_ns - from_ns > *longest_ns)
+        *longest_ns = to_ns - from_ns;
+}
+
+static void end_waiting(struct clients *clients, const struct world *world, uint32_t client,
+                        uint64_t to_ns)
+{
+    struct patient *patient = &clients->items[client];
+    const struct scenario *scenario = world->scenario;
+    uint64_t from_ns = patient->since_ns;
+    if (!patient->waits)
+        return;
+    patient->waits = false;
+    keep_longest(&clients->longest_ns[0], from_ns, to_ns);
+    for (uint32_t i = 0; i < scenario->window_count; i++) {
+        const struct window *window = &scenario->windows[i];
+        keep_longest(&clients->longest_ns[i + 1],
+                     from_ns > window->from_ns ? from_ns : window->from_ns,
+                     to_ns < window->to_ns ? to_ns : window->to_ns);
+    }
+}
+
+/* A client waits for its last command no longer than until it gives up. */
+static void on_end(struct clients *clients, const struct world *world)
+{
+    for (uint32_t client = 1; client <= world->scenario->client_count; client++) {
+        const struct client_plan *plan = &world->scenario->clients[client - 1];
+        uint64_t patience_ns = plan->kind == CLIENT_PRODUCES ? plan->give_up_ns : plan->timeout_ns;
+        uint64_t to_ns = clients->items[client].last_ns + patience_ns;
+        end_waiting(clients, world, client, to_ns < world->now_ns ? to_ns : world->now_ns);
+    }
+}
+
+/* ---- a plan without calls: a command has succeeded once it is committed ---- */
+
+static void on_proposed(struct clients *clients, const struct record *record)
+{
+    clients->owners = make_room(clients->owners, &clients->owner_room, (size_t)record->value,
+                                sizeof *clients->owners);
+    while (clients->commands < record->value)
+        clients->owners[clients->commands++] = 0;
+    clients->owners[record->value - 1] = (uint32_t)record->index;
+    on_sent(clients, (uint32_t)record->index, record->at_ns);
+}
+
+static void on_committed(struct clients *clients, const struct world *world,
+                         const struct record *record)
+{
+    const struct node *node = &world->nodes[record->node];
+    for (; clients->committed < record->index; clients->committed++) {
+        uint64_t index = clients->committed + 1;
+        uint64_t id = index < node->view->first ? 0 : node_entry(node, index).id;
+        if (id > 0 && id <= clients->commands)
+            end_waiting(clients, world, clients->owners[id - 1], world->now_ns);
+    }
+}
+
+/* ---- all that it is told ---- */
+
+static const struct produced *produced_of(const struct world *world, const struct record *record)
+{
+    return &world->brokers->records[record->value - 1];
+}
+
+static void observe(void *state, struct world *world, const struct record *record)
+{
+    struct clients *clients = state;
+    if (record->kind == RECORD_END)
+        on_end(clients, world);
+    else if (record->kind == RECORD_SENT && produced_of(world, record)->acks != ACKS_NONE)
+        on_sent(clients, produced_of(world, record)->client, record->at_ns);
+    else if (record->kind == RECORD_ACKED)
+        end_waiting(clients, world, produced_of(world, record)->client, world->now_ns);
+    else if (record->kind == RECORD_CALLED && record->detail == CALL_COMMAND)
+        on_sent(clients, (uint32_t)record->index, record->at_ns);
+    else if (record->kind == RECORD_ANSWERED && record->detail == CALL_OK &&
+             witness_call(world, record)->kind == CALL_COMMAND)
+        end_waiting(clients, world, witness_call(world, record)->client, world->now_ns);
+    else if (record->kind == RECORD_PROPOSED && !world->calls)
+        on_proposed(clients, record);
+    else if (record->kind == RECORD_COMMITTED && !world->calls)
+        on_committed(clients, world, record);
+}
+
+static struct value value(const void *state, const struct measures *measures, uint32_t row,
+                          const struct period *period)
+{
+    const struct clients *clients = state;
+    (void)measures;
+    (void)row;
+    return clients->any ? value_ms(clients->longest_ns[period->window]) : (struct value){0};
+}
+
+static void close(void *state)
+{
+    struct clients *clients = state;
+    free(clients->items);
+    free(clients->owners);
+    free(clients->longest_ns);
+}
+
+const struct family family_clients = {
+    .metrics = metrics,
+    .count = ROWS,
+    .kinds = RECORD_BIT(SENT) | RECORD_BIT(ACKED) | RECORD_BIT(CALLED) | RECORD_BIT(ANSWERED) |
+             RECORD_BIT(PROPOSED) | RECORD_BIT(COMMITTED) | RECORD_BIT(END),
+    .messages = 1u << RAFT_MSG_PRODUCE,
+    .state_size = sizeof(struct clients),
+    .open = open,
+    .observe = observe,
+    .value = value,
+    .close = close,
+};

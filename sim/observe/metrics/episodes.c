@@ -1,0 +1,88 @@
+#include "sim/observe/measure/metric.h"
+
+enum row {
+    NO_QUORUM,
+    DETECT,
+    PREVOTE,
+    VOTE,
+    COMMIT,
+    TOTAL,
+    ELECTED,
+    ANNOUNCE,
+    OUTAGE,
+    TERMS,
+    CAMPAIGNS,
+    SPLIT_VOTES,
+    ROWS
+};
+
+static const struct metric metrics[] = {
+    [NO_QUORUM] = {"no_quorum_ms",
+                   "loss until enough voters run and reach each other to elect a leader", UNIT_MS,
+                   METRIC_EPISODE},
+    [DETECT] = {"detect_ms", "from then to the first campaign by a voter that can reach a quorum",
+                UNIT_MS, METRIC_EPISODE},
+    [PREVOTE] = {"prevote_ms", "first campaign to the first real candidacy", UNIT_MS,
+                 METRIC_EPISODE},
+    [VOTE] = {"vote_ms", "first candidacy to the election of the leader", UNIT_MS, METRIC_EPISODE},
+    [COMMIT] = {"commit_ms", "election to the leader's first commit in its own term", UNIT_MS,
+                METRIC_EPISODE},
+    [TOTAL] = {"total_ms", "loss to the new leader's first commit: the five phases together",
+               UNIT_MS, METRIC_EPISODE},
+    [ELECTED] = {"elected_ms", "loss to the election of the leader", UNIT_MS, METRIC_EPISODE},
+    [ANNOUNCE] = {"announce_ms",
+                  "election until every running voter that the leader can reach follows it",
+                  UNIT_MS, METRIC_EPISODE},
+    [OUTAGE] = {"outage_ms", "loss until any leader works, the old one included", UNIT_MS,
+                METRIC_EPISODE},
+    [TERMS] = {"terms", "terms begun in it by voters that could reach a quorum", UNIT_COUNT,
+               METRIC_EPISODE},
+    [CAMPAIGNS] = {"campaigns", "campaigns in it, pre-votes too", UNIT_COUNT, METRIC_EPISODE},
+    [SPLIT_VOTES] = {"split_votes", "its terms that failed by a split vote", UNIT_COUNT,
+                     METRIC_EPISODE},
+};
+
+static struct value length_of(const struct episode *episode, enum phase phase)
+{
+    return value_between(phase_begins_ns(episode, phase), phase_begins_ns(episode, phase + 1));
+}
+
+static struct value episode(const struct episode *episode, uint32_t row)
+{
+    switch ((enum row)row) {
+    case NO_QUORUM:
+        return length_of(episode, PHASE_NO_QUORUM);
+    case DETECT:
+        return length_of(episode, PHASE_DETECT);
+    case PREVOTE:
+        return length_of(episode, PHASE_PREVOTE);
+    case VOTE:
+        return length_of(episode, PHASE_VOTE);
+    case COMMIT:
+        return length_of(episode, PHASE_COMMIT);
+    case TOTAL:
+        return value_between(episode->begin_ns, episode->committed_ns);
+    case ELECTED:
+        return value_between(episode->begin_ns, episode->elected_ns);
+    case ANNOUNCE:
+        return value_between(episode->elected_ns, episode->announced_ns);
+    case OUTAGE:
+        return value_between(episode->begin_ns, episode->end_ns);
+    case TERMS:
+        return value_of(episode->terms);
+    case CAMPAIGNS:
+        return value_of(episode->campaigns);
+    case SPLIT_VOTES:
+        return value_of(episode->split_votes);
+    case ROWS:
+        break;
+    }
+    must(false);
+    return (struct value){0};
+}
+
+const struct family family_episodes = {
+    .metrics = metrics,
+    .count = ROWS,
+    .episode = episode,
+};

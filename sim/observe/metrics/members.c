@@ -1,0 +1,59 @@
+#include "sim/cluster/world/members.h"
+#include "sim/observe/measure/metric.h"
+
+enum row { CHANGED, ROWS };
+
+static const struct metric metrics[] = {
+    [CHANGED] = {"members.changed",
+                 "committed changes of members; a joint change counts when it has ended",
+                 UNIT_COUNT, METRIC_RUN},
+};
+
+struct members {
+    struct tally tally;
+    uint64_t seen; /* as members_changed has it */
+};
+
+static void open(void *state, const struct world *world)
+{
+    struct members *members = state;
+    (void)world;
+    tally_open(&members->tally, ROWS);
+    members->seen = 0;
+}
+
+static void observe(void *state, struct world *world, const struct record *record)
+{
+    struct members *members = state;
+    (void)record;
+    members->tally.now[CHANGED] += members_changed(world, &members->seen);
+}
+
+static void mark(void *state, const struct world *world, uint32_t mark)
+{
+    (void)world;
+    tally_mark(&((struct members *)state)->tally, mark);
+}
+
+static struct value value(const void *state, const struct measures *measures, uint32_t row,
+                          const struct period *period)
+{
+    return tally_value(&((const struct members *)state)->tally, measures, row, period);
+}
+
+static void close(void *state)
+{
+    tally_close(&((struct members *)state)->tally);
+}
+
+const struct family family_members = {
+    .metrics = metrics,
+    .count = ROWS,
+    .kinds = MEMBERS_RECORDS,
+    .state_size = sizeof(struct members),
+    .open = open,
+    .observe = observe,
+    .mark = mark,
+    .value = value,
+    .close = close,
+};

@@ -1,0 +1,233 @@
+/* Long runs have more heartbeats and data than a page can hold: these stay only around the longest
+ * outages. */
+#include "sim/observe/timeline/film.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/cluster/brokers/broker.h"
+#include "sim/observe/measure/partition_episode.h"
+
+enum { FULL = 1 << 19, PAGE_MAX = 200000, EXCERPTS_MAX = 50 };
+
+/* Facts about single entries and offsets. They are shown only if they contradict a broken rule. */
+static const uint64_t quiet_kinds = RECORD_BIT(LOG) | RECORD_BIT(COMMITTED) | RECORD_BIT(APPLIED) |
+                                    RECORD_BIT(APPLY_DISCARDED) | RECORD_BIT(METADATA_APPLIED) |
+                                    RECORD_BIT(METADATA_PROPOSED) | RECORD_BIT(HIGH_WATERMARK) |
+                                    RECORD_BIT(APPENDED) | RECORD_BIT(ACKED) | RECORD_BIT(SERVED);
+static const uint64_t unseen_kinds =
+    RECORD_BIT(DUPLICATED) | RECORD_BIT(LINKS) | RECORD_BIT(EFFECTIVE) | RECORD_BIT(END);
+static const uint64_t message_kinds = RECORD_BIT(SENT) | RECORD_BIT(DELIVERED) | RECORD_BIT(LOST);
+/* What happens all the time. */
+static const uint64_t routine_kinds =
+    message_kinds | RECORD_BIT(WRITE) | RECORD_BIT(DURABLE) | RECORD_BIT(PROPOSED) |
+    RECORD_BIT(PROPOSAL_FORWARDED) | RECORD_BIT(CALLED) | RECORD_BIT(ANSWERED) |
+    RECORD_BIT(PARTITION_DECIDED) | RECORD_BIT(PARTITION_CHANGED) | RECORD_BIT(PARTITION_LED) |
+    RECORD_BIT(PARTITION_LEFT);
+static const uint64_t move_kinds =
+    RECORD_BIT(PARTITION_CHANGED) | RECORD_BIT(PARTITION_LED) | RECORD_BIT(PARTITION_LEFT);
+/* A message that leads to one of these is worth an arrow. */
+static const uint64_t change_kinds =
+    RECORD_BIT(TERM) | RECORD_BIT(BECAME_FOLLOWER) | RECORD_BIT(BECAME_PRECANDIDATE) |
+    RECORD_BIT(BECAME_CANDIDATE) | RECORD_BIT(BECAME_LEADER) | RECORD_BIT(FOLLOWS) |
+    RECORD_BIT(VOTED) | RECORD_BIT(REFUSED) | RECORD_BIT(SERVING) | RECORD_BIT(STEPPED_DOWN) |
+    RECORD_BIT(PARTITION_DECIDED) | RECORD_BIT(PARTITION_LED) | RECORD_BIT(PARTITION_LEFT);
+static const uint32_t vote_messages = 1u << RAFT_MSG_VOTE | 1u << RAFT_MSG_VOTE_REPLY |
+                                      1u << RAFT_MSG_PREVOTE | 1u << RAFT_MSG_PREVOTE_REPLY |
+                                      1u << RAFT_MSG_TIMEOUT_NOW;
+
+static bool is(const struct shot *shot, uint64_t kinds)
+{
+    return kinds >> shot->record.kind & 1;
+}
+
+/* ---- which messages become arrows ---- */
+
+static void mark_votes(struct film *film)
+{
+    for (size_t i = 0; i < film->count; i++) {
+        struct shot *shot = &film->shots[i];
+        shot->flags &= (uint8_t)~SHOT_ARROW;
+        if (is(shot, message_kinds) && vote_messages >> shot->record.message & 1)
+            shot->flags |= SHOT_ARROW;
+    }
+}
+
+/* An arrival begins its event: all that changed in it came of the message. */
+static void mark_changes(struct film *film)
+{
+    struct shot *arrival = NULL;
+    for (size_t i = 0; i < film->count; i++) {
+        struct shot *shot = &film->shots[i];
+        if (shot->record.kind == RECORD_DELIVERED)
+            arrival = shot;
+        else if (arrival && arrival->event == shot->event && is(shot, change_kinds))
+            arrival->flags |= SHOT_ARROW;
+    }
+    for (size_t i = 0; i < film->count; i++) {
+        const struct shot *shot = &film->shots[i];
+        if (shot->record.kind == RECORD_DELIVERED && shot->flags & SHOT_ARROW && shot->cause)
+            film->shots[shot->cause - 1].flags |= SHOT_ARROW;
+    }
+}
+
+/* ---- what is left out ---- */
+
+struct excerpt {
+    uint64_t from_ns, to_ns;
+};
+
+struct excerpts {
+    struct excerpt items[EXCERPTS_MAX];
+    uint32_t count, most;
+};
+
+static uint64_t length_of(const struct excerpt *excerpt)
+{
+    return excerpt->to_ns - excerpt->from_ns;
+}
+
+/* The longest, longest first. */
+static void add_excerpt(struct excerpts *excerpts, const struct film *film, uint64_t from_ns,
+                        uint64_t to_ns)
+{
+    struct excerpt excerpt = {from_ns, to_ns == UINT64_MAX ? film->run->world->now_ns : to_ns};
+    uint32_t at = excerpts->count;
+    while (at > 0 && length_of(&excerpt) > length_of(&excerpts->items[at - 1]))
+        at--;
+    if (at >= excerpts->most)
+        return;
+    if (excerpts->count < excerpts->most)
+        excerpts->count++;
+    memmove(&excerpts->items[at + 1], &excerpts->items[at],
+            (excerpts->count - 1 - at) * sizeof *excerpts->items);
+    excerpts->items[at] = excerpt;
+}
+
+static struct excerpts find_excerpts(const struct film *film, uint32_t most)
+{
+    struct excerpts excerpts = {.most = most};
+    const struct episode *episodes;
+    const struct partition_episode *partitions;
+    uint32_t count = measures_episodes(film->run->measures, &episodes);
+    for (uint32_t i = 0; i < count; i++)
+        add_excerpt(&excerpts, film, episodes[i].begin_ns, episodes[i].end_ns);
+    count = measures_partitions(film->run->measures, &partitions);
+    for (uint32_t i = 0; i < count; i++)
+        if (partitions[i].cause != PARTITION_LOST_START)
+            add_excerpt(&excerpts, film, partitions[i].begin_ns, partitions[i].end_ns);
+    for (uint32_t i = 0; i < excerpts.count; i++) {
+        struct excerpt *excerpt = &excerpts.items[i];
+        uint64_t margin_ns = 100 * NS_PER_MS + length_of(excerpt) / 4;
+        excerpt->from_ns = excerpt->from_ns > margin_ns ? excerpt->from_ns - margin_ns : 0;
+        excerpt->to_ns += margin_ns;
+    }
+    return excerpts;
+}
+
+static bool shows(const struct excerpts *excerpts, uint64_t at_ns)
+{
+    for (uint32_t i = 0; i < excerpts->count; i++)
+        if (at_ns >= excerpts->items[i].from_ns && at_ns <= excerpts->items[i].to_ns)
+            return true;
+    return false;
+}
+
+static void keep_rest(struct film *film)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < film->count; i++)
+        if (!film->shots[i].dropped)
+            film->shots[kept++] = film->shots[i];
+    film->count = kept;
+    film_causes(film);
+}
+
+/* Traffic before `until` stays within the `most` longest outages. A message goes with its sending.
+ */
+static void thin(struct film *film, uint32_t most, size_t until)
+{
+    struct excerpts excerpts = find_excerpts(film, most);
+    film_causes(film);
+    mark_votes(film);
+    mark_changes(film);
+    for (size_t i = 0; i < film->count; i++) {
+        struct shot *shot = &film->shots[i];
+        bool arrives = is(shot, message_kinds) && shot->cause;
+        if (arrives)
+            shot->dropped = film->shots[shot->cause - 1].dropped;
+        else
+            shot->dropped = i < until && is(shot, routine_kinds | quiet_kinds) &&
+                            !(shot->flags & SHOT_ARROW) && !shows(&excerpts, shot->record.at_ns);
+    }
+    keep_rest(film);
+}
+
+/* ---- its life ---- */
+
+static void note_move(struct film *film, const struct world *world, const struct record *record)
+{
+    bool changed = record->kind == RECORD_PARTITION_CHANGED;
+    const struct metadata *metadata = &brokers_of(world)->items[record->node].metadata;
+    film->moves =
+        make_room(film->moves, &film->move_room, film->move_count + 1, sizeof *film->moves);
+    film->moves[film->move_count++] = (struct move){
+        .at_ns = record->at_ns,
+        .partition = (uint32_t)record->index,
+        .node = (uint16_t)(changed ? record->peer : record->node),
+        .isr = changed ? metadata->partitions[record->index].isr : 0,
+        .kind = record->kind,
+    };
+}
+
+static void observe(void *state, struct world *world, const struct record *record)
+{
+    struct film *film = state;
+    bool begins = record->kind == RECORD_DELIVERED || record->kind == RECORD_DURABLE;
+    if (film->popped != world->popped || begins)
+        film->event++;
+    film->popped = world->popped;
+    film->seen++;
+    if (move_kinds >> record->kind & 1)
+        note_move(film, world, record);
+    if (film->count == film->full) {
+        thin(film, EXCERPTS_MAX, film->count / 4 * 3); /* an outage may have begun in the rest */
+        film->full = film->count * 2 > FULL ? film->count * 2 : FULL;
+    }
+    film->shots = make_room(film->shots, &film->room, film->count + 1, sizeof *film->shots);
+    film->shots[film->count++] = (struct shot){
+        .record = *record,
+        .event = film->event,
+        .flags =
+            (uint8_t)((record->reject ? SHOT_REJECT : 0) | (record->prevote ? SHOT_PREVOTE : 0)),
+    };
+}
+
+void film_open(void *state, struct world *world)
+{
+    struct film *film = state;
+    film->full = FULL;
+    world_subscribe(world, ~unseen_kinds, (struct subscription){.observe = observe, .state = film});
+}
+
+void film_finish(struct film *film, const struct record *evidence, size_t count)
+{
+    for (size_t i = 0; i < film->count; i++) {
+        struct shot *shot = &film->shots[i];
+        for (size_t k = 0; k < count; k++)
+            if (record_same(&shot->record, &evidence[k]))
+                shot->flags |= SHOT_EVIDENCE;
+        shot->dropped = is(shot, quiet_kinds) && !(shot->flags & SHOT_EVIDENCE);
+    }
+    keep_rest(film);
+    for (uint32_t most = EXCERPTS_MAX; film->count > PAGE_MAX && most; most /= 2)
+        thin(film, most, film->count);
+    mark_votes(film);
+    mark_changes(film);
+}
+
+void film_close(struct film *film)
+{
+    free(film->shots);
+    free(film->moves);
+}

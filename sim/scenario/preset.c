@@ -1,0 +1,89 @@
+#include "sim/scenario/preset.h"
+
+#include <string.h>
+
+static const struct preset presets[] = {
+#define ROW(name, help, approximation, source, names, ...)                                         \
+    {name, help, approximation, #__VA_ARGS__, names, source},
+#define ALIAS(name, preset)
+#include "sim/scenario/presets.def"
+#undef ROW
+#undef ALIAS
+};
+
+static const struct preset_alias aliases[] = {
+#define ROW(name, help, approximation, source, names, ...)
+#define ALIAS(name, preset) {name, preset},
+#include "sim/scenario/presets.def"
+#undef ROW
+#undef ALIAS
+};
+
+static const struct preset_host hosts[] = {
+#define HOST(option, systems, what, ...) {systems, what, #option, #__VA_ARGS__},
+#include "sim/scenario/preset_hosts.def"
+#undef HOST
+};
+
+size_t preset_host_count(void)
+{
+    return countof(hosts);
+}
+
+const struct preset_host *preset_host_at(size_t index)
+{
+    must(index < countof(hosts));
+    return &hosts[index];
+}
+
+bool preset_is_of(const char *systems, const char *preset)
+{
+    while (*systems) {
+        size_t size = strcspn(systems, " ");
+        if (strncmp(systems, preset, size) == 0 && strchr("-.", preset[size]))
+            return true; /* the end of the name is in every string */
+        systems += size + (systems[size] == ' ');
+    }
+    return false;
+}
+
+size_t preset_count(void)
+{
+    return countof(presets);
+}
+
+const struct preset *preset_at(size_t index)
+{
+    must(index < countof(presets));
+    return &presets[index];
+}
+
+size_t preset_alias_count(void)
+{
+    return countof(aliases);
+}
+
+const struct preset_alias *preset_alias_at(size_t index)
+{
+    must(index < countof(aliases));
+    return &aliases[index];
+}
+
+const struct preset *preset_find(const char *name)
+{
+    for (size_t i = 0; i < countof(aliases); i++)
+        if (strcmp(aliases[i].name, name) == 0)
+            name = aliases[i].preset;
+    for (size_t i = 0; i < countof(presets); i++)
+        if (strcmp(presets[i].name, name) == 0)
+            return &presets[i];
+    return NULL;
+}
+
+void preset_suggest(struct suggestion *suggestion)
+{
+    for (size_t i = 0; i < countof(presets); i++)
+        suggest_try(suggestion, presets[i].name);
+    for (size_t i = 0; i < countof(aliases); i++)
+        suggest_try(suggestion, aliases[i].name);
+}

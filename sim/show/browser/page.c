@@ -1,0 +1,169 @@
+/* The page: its template from reports/picture/, filled with what happened. */
+#include <stdlib.h>
+#include <string.h>
+#include <zlib.h>
+
+#include "sim/base/file.h"
+#include "sim/base/html.h"
+#include "sim/show/browser/picture.h"
+
+/* From reports/picture/, by reports/templates.S. The hashes let a browser run this script and apply
+ * this style, and no other. */
+extern const char picture_template[], picture_style[], picture_script[];
+extern const char picture_style_hash[], picture_script_hash[];
+
+/* ---- data ---- */
+
+#define X(id, glyph, name) #id,
+void picture_add_names(cJSON *tree)
+{
+    static const char *const ids[] = {LOOKS(X)};
+    cJSON *looks = cJSON_AddArrayToObject(tree, "looks");
+    cJSON *names = cJSON_AddArrayToObject(tree, "lookNames");
+    cJSON *kinds = cJSON_AddArrayToObject(tree, "kinds");
+    cJSON *messages = cJSON_AddArrayToObject(tree, "messages");
+    for (enum look look = 0; look < LOOK_COUNT; look++) {
+        cJSON_AddItemToArray(looks, cJSON_CreateString(ids[look]));
+        cJSON_AddItemToArray(names, cJSON_CreateString(look_name(look)));
+    }
+    for (enum record_kind kind = 0; kind < RECORD_KINDS; kind++)
+        cJSON_AddItemToArray(kinds, cJSON_CreateString(record_info(kind)->name));
+    for (enum raft_message_kind kind = 0; kind < RAFT_MSG_KINDS; kind++)
+        cJSON_AddItemToArray(messages, cJSON_CreateString(raft_message_name(kind)));
+}
+
+#undef X
+
+static void add_number(struct text *bytes, uint64_t number)
+{
+    unsigned char digits[10];
+    size_t count = 0;
+    for (; number > 127; number >>= 7)
+        digits[count++] = (unsigned char)(number | 128);
+    digits[count++] = (unsigned char)number;
+    text_bytes(bytes, (const char *)digits, count);
+}
+
+static uint64_t back(uint32_t cause, size_t at)
+{
+    int64_t distance = cause ? (int64_t)at + 1 - (int64_t)cause : 0;
+    return distance >= 0 ? (uint64_t)distance << 1 : (uint64_t)-distance << 1 | 1;
+}
+
+enum { COLUMNS = 11 };
+
+/* The records as columns of numbers, as reports/picture/data.js reads them. */
+static void columns_add(const struct picture_page *page, struct text *bytes)
+{
+    struct text columns[COLUMNS] = {{0}};
+    uint64_t before_us = 0;
+    for (size_t i = 0; i < page->count; i++) {
+        const struct picture_record *record = &page->records[i];
+        const uint64_t numbers[COLUMNS] = {
+            record->at_us - before_us,
+            record->kind,
+            record->node,
+            record->peer,
+            record->message,
+            record->term,
+            record->flags,
+            record->word,
+            record->sentence,
+            back(record->cause, i),
+            back(record->besides, i),
+        };
+        for (size_t column = 0; column < COLUMNS; column++)
+            add_number(&columns[column], numbers[column]);
+        before_us = record->at_us;
+    }
+    for (size_t column = 0; column < COLUMNS; column++) {
+        text_bytes(bytes, text_of(&columns[column]), columns[column].count);
+        text_close(&columns[column]);
+    }
+}
+
+static void add_base64(struct text *html, const unsigned char *bytes, size_t count)
+{
+    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    char line[76 + 1];
+    size_t filled = 0;
+    for (size_t i = 0; i < count; i += 3) {
+        uint32_t bits = (uint32_t)bytes[i] << 16;
+        bits |= i + 1 < count ? (uint32_t)bytes[i + 1] << 8 : 0;
+        bits |= i + 2 < count ? bytes[i + 2] : 0;
+        for (unsigned digit = 0; digit < 4; digit++)
+            line[filled++] = i + digit > count ? '=' : digits[bits >> (18 - 6 * digit) & 63];
+        if (filled == sizeof line - 1 || i + 3 >= count) {
+            line[filled++] = '\n';
+            text_bytes(html, line, filled);
+            filled = 0;
+        }
+    }
+}
+
+/* Deflated, so that nothing in it can be read as HTML either. */
+static void add_packed(struct text *html, const struct text *bytes)
+{
+    uLongf size = compressBound(bytes->count);
+    unsigned char *packed = allocate(size, 1);
+    must(compress2(packed, &size, (const unsigned char *)text_of(bytes), bytes->count,
+                   Z_BEST_COMPRESSION) == Z_OK);
+    add_base64(html, packed, size);
+    free(packed);
+}
+
+static void add_data(const struct picture_page *page, struct text *html)
+{
+    struct text bytes = {0};
+    char *json = cJSON_PrintUnformatted(page->facts);
+    must(json != NULL);
+    text_add(&bytes, "%s\n", json); /* the line's end divides them */
+    columns_add(page, &bytes);
+    add_packed(html, &bytes);
+    cJSON_free(json);
+    text_close(&bytes);
+}
+
+/* ---- the template ---- */
+
+static void fill(const struct picture_page *page, const char *name, struct text *html)
+{
+    if (strncmp(name, "name}}", 6) == 0)
+        html_words(html, page->name);
+    else if (strncmp(name, "description}}", 13) == 0)
+        html_words(html, page->description);
+    else if (strncmp(name, "style}}", 7) == 0)
+        text_add(html, "%s", picture_style);
+    else if (strncmp(name, "script}}", 8) == 0)
+        text_add(html, "%s", picture_script);
+    else if (strncmp(name, "style-hash}}", 12) == 0)
+        text_add(html, "%s", picture_style_hash);
+    else if (strncmp(name, "script-hash}}", 13) == 0)
+        text_add(html, "%s", picture_script_hash);
+    else if (strncmp(name, "data}}", 6) == 0)
+        add_data(page, html);
+}
+
+static void fill_template(const struct picture_page *page, struct text *html)
+{
+    const char *at = picture_template;
+    for (const char *mark; (mark = strstr(at, "{{")); at = strstr(mark, "}}") + 2) {
+        text_bytes(html, at, (size_t)(mark - at));
+        fill(page, mark + 2, html);
+    }
+    text_add(html, "%s", at);
+}
+
+bool picture_write_page(const struct picture_page *page, const char *path, struct error *error)
+{
+    struct text html = {0};
+    struct file_out file = {0};
+    bool ok = file_out_open(&file, path, error);
+    if (ok) {
+        fill_template(page, &html);
+        fwrite(text_of(&html), 1, html.count, file.stream);
+        ok = file_out_keep(&file, error);
+    }
+    text_close(&html);
+    return ok;
+}

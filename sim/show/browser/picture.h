@@ -1,0 +1,31 @@
+/* One run as a page for browsers: a lane for each node, messages as arrows, and why each thing
+ * happened. The data is packed here; what draws it is in reports/picture/. */
+#ifndef SIM_SHOW_BROWSER_PICTURE_H
+#define SIM_SHOW_BROWSER_PICTURE_H
+
+#include <cjson/cJSON.h>
+
+#include "sim/show/output.h"
+
+/* A record of the page. `flags`: enum shot_flag. Causes are 1 + positions of records; 0: none. */
+struct picture_record {
+    uint64_t at_us; /* since the page's beginning, never less than that of the record before */
+    uint64_t term;
+    uint32_t node, peer;     /* 1 + positions in "nodes"; 0: none */
+    uint32_t word, sentence; /* positions in "words" and "sentences" */
+    uint32_t cause, besides;
+    uint8_t kind, message, flags; /* enum record_kind, enum raft_message_kind */
+};
+
+/* What a page shows: a run, or the logs of a real cluster. */
+struct picture_page {
+    const char *name, *description;
+    cJSON *facts; /* as facts_tree makes them, with "sentences" and "words" */
+    const struct picture_record *records;
+    size_t count;
+};
+/* Looks, kinds of records and of messages, by which the page knows them. */
+void picture_add_names(cJSON *facts);
+bool picture_write_page(const struct picture_page *page, const char *path, struct error *error);
+
+#endif

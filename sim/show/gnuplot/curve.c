@@ -1,0 +1,104 @@
+/* Distributions as curves of some hundreds of points, however many samples they have. */
+#include <math.h>
+
+#include "sim/base/statistics.h"
+#include "sim/show/gnuplot/diagram.h"
+
+/* What one sees of a height or a width. */
+enum { GRAINS = 400 };
+
+void axis_fit(struct axis *axis, const struct drawn_samples *samples, double share)
+{
+    if (samples->count == 0)
+        return;
+    size_t last = (size_t)(share * (double)(samples->count - 1));
+    double from = samples->items[0], to = samples->items[last];
+    double step = tick_step(to > from ? to - from : to > 0 ? to : 1);
+    from = floor(from / step - 0.5) * step;
+    to = (floor(to / step + 0.5) + 1) * step;
+    bool first = axis->from == axis->to;
+    axis->from = first || from < axis->from ? from : axis->from;
+    axis->to = first || to > axis->to ? to : axis->to;
+    if (axis->from < 0)
+        axis->from = 0;
+}
+
+void series_distribution(struct series *series, const struct drawn_samples *samples,
+                         const struct axis *x)
+{
+    const double *items = samples->items;
+    double grain = (x->to - x->from) / GRAINS, seen_x = x->from, seen_share = 0;
+    if (samples->count > 0)
+        series_row(series, (double[]){items[0], 0}, 2);
+    for (size_t i = 0; i < samples->count; i++) {
+        double share = (double)(i + 1) / (double)samples->all;
+        bool last = i + 1 == samples->count || items[i] > x->to;
+        if (!last && items[i + 1] - seen_x <= grain && share - seen_share < 1.0 / GRAINS)
+            continue;
+        series_row(series, (double[]){items[i], share}, 2);
+        seen_x = items[i];
+        seen_share = share;
+        if (last)
+            break;
+    }
+}
+
+double tail_place(double share)
+{
+    must(share < 1);
+    return -log10(1 - share);
+}
+
+void tail_axis(struct axis *axis)
+{
+    axis->from = 0;
+    axis->to = 4;
+    text_add(&axis->ticks, "'0' 0, '0.5' %.4f, '0.9' 1, '0.99' 2, '0.999' 3, '0.9999' 4",
+             tail_place(.5));
+}
+
+/* Of which the quantiles are drawn: shares in parts of 10,000, evenly on the axis. */
+enum { WHOLE = 10000, PLACES_MAX = 400 };
+
+static uint64_t next_share(uint64_t share)
+{
+    uint64_t step = (WHOLE - share) / 50;
+    return share + (step ? step : 1);
+}
+
+/* A quantile, where it stands on the axis, and what bounds it. */
+struct place {
+    double at, quantile, low, high;
+};
+
+static size_t find_places(const struct drawn_samples *samples, struct place *places)
+{
+    size_t count = 0;
+    for (uint64_t share = 1, low, high; share < WHOLE; share = next_share(share)) {
+        if (!quantile_interval(samples->all, share, WHOLE, &low, &high))
+            continue;
+        if (high > samples->count)
+            break;
+        must(count < PLACES_MAX);
+        uint64_t rank = quantile_rank(samples->all, share, WHOLE);
+        places[count++] =
+            (struct place){tail_place((double)share / WHOLE), samples->items[rank - 1],
+                           samples->items[low - 1], samples->items[high - 1]};
+    }
+    return count;
+}
+
+void diagram_add_tail(struct diagram *diagram, const struct drawn_samples *samples,
+                      enum colour colour, const char *name)
+{
+    struct place places[PLACES_MAX];
+    size_t count = find_places(samples, places);
+    struct series *band = diagram_add(diagram, SERIES_AREA, colour, NULL);
+    for (size_t i = 0; i < count; i++)
+        series_row(band, (double[]){places[i].low, places[i].at}, 2);
+    for (size_t i = count; i-- > 0;)
+        series_row(band, (double[]){places[i].high, places[i].at}, 2);
+    struct series *line = diagram_add(diagram, SERIES_LINE, colour, name);
+    for (size_t i = 0; i < count; i++)
+        series_row(line, (double[]){places[i].quantile, places[i].at}, 2);
+}

@@ -1,0 +1,82 @@
+/* A diagram: named series over two axes, in the one look that all of them share.
+ *
+ * Its data and its script are written from the same series, so whoever draws knows no gnuplot. */
+#ifndef SIM_SHOW_GNUPLOT_DIAGRAM_H
+#define SIM_SHOW_GNUPLOT_DIAGRAM_H
+
+#include "sim/show/gnuplot/draw.h"
+
+enum series_kind {
+    SERIES_LINE,   /* x, y */
+    SERIES_STEPS,  /* x, y: y holds until the next x */
+    SERIES_AREA,   /* x, y: all around it; the interval of a line, in its colour */
+    SERIES_POINTS, /* x, y, low, high: points with their intervals, joined by a thin line */
+    SERIES_BOXES,  /* from x, to x, from y, to y */
+    SERIES_WORDS,  /* x, y, words beside that place */
+};
+
+/* Colours of Okabe and Ito, told apart by most eyes. */
+enum colour { BLUE, VERMILION, GREEN, PURPLE, ORANGE, SKY, BLACK, COLOURS };
+
+struct series {
+    enum series_kind kind;
+    enum colour colour;
+    char *name; /* in the key; NULL: it has no place there */
+    struct text data;
+};
+
+struct axis {
+    const char *label; /* what it counts; with its unit, unless that is */
+    bool time;         /* in ms: shown in s when it is long */
+    bool log, whole;   /* whole: it counts */
+    double from, to;   /* both 0: as far as the data go */
+    struct text ticks; /* "'0.9' 1, '0.99' 2": where gnuplot's own would not do; or none */
+};
+
+/* 1, 2 or 5 times a power of ten, so that some ten to twenty of them are the length. */
+double tick_step(double length);
+
+struct diagram {
+    struct text title, note; /* the note says whose data these are, and how many */
+    struct axis x, y;
+    struct series *series; /* the first is drawn first */
+    size_t count, room;
+};
+
+/* {0} is an empty one. Adds a series; the name is copied. A loan until the next is added. */
+struct series *diagram_add(struct diagram *diagram, enum series_kind kind, enum colour colour,
+                           const char *name);
+/* Adds a row of the data: `count` numbers. */
+void series_row(struct series *series, const double *numbers, size_t count);
+/* Draws it into the folder, as NAME.svg and so on. */
+enum drawn diagram_draw(const struct diagram *diagram, const char *folder, const char *name,
+                        struct error *error);
+void diagram_close(struct diagram *diagram);
+
+/* ---- curve.c: distributions ---- */
+
+/* Samples of which `count` are numbers, ascending; the others of `all` are above every number. */
+struct drawn_samples {
+    double *items;
+    size_t count, all;
+};
+
+/* Widens the axis to where most samples lie: from the least to a little beyond `share` of them. */
+void axis_fit(struct axis *axis, const struct drawn_samples *samples, double share);
+/* Adds the share of samples that are at or below x, for SERIES_STEPS. However many samples there
+ * are, it has some hundreds of points, and is nowhere farther off than a 400th of the height or of
+ * the axis. */
+void series_distribution(struct series *series, const struct drawn_samples *samples,
+                         const struct axis *x);
+
+/* Where a share stands on an axis of which each unit has nine tenths of what is left: 0, .9, .99
+ * .. are 0, 1, 2 .. */
+double tail_place(double share);
+/* Makes it such an axis, up to .9999. */
+void tail_axis(struct axis *axis);
+/* Adds the quantiles as a line over such an axis, with their distribution-free 95 % band: only as
+ * far as the samples bound them. */
+void diagram_add_tail(struct diagram *diagram, const struct drawn_samples *samples,
+                      enum colour colour, const char *name);
+
+#endif

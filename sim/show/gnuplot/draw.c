@@ -1,0 +1,211 @@
+#include "sim/show/gnuplot/draw.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "sim/base/file.h"
+#include "sim/base/html.h"
+#include "sim/base/terminal.h"
+
+/* ---- words ---- */
+
+/* Double quotes, since in single ones two quotes in a row cannot be said. In double ones gnuplot
+ * would obey `commands` and @macros, which therefore stand in single ones. */
+void draw_quoted(const char *words, struct text *text)
+{
+    struct text safe = {0};
+    text_escape(&safe, words);
+    text_add(text, "\"");
+    for (words = text_of(&safe); *words; words++)
+        if (*words == '`' || *words == '@')
+            text_add(text, "\".'%c'.\"", *words);
+        else
+            text_add(text, *words == '"' || *words == '\\' ? "\\%c" : "%c", *words);
+    text_add(text, "\"");
+    text_close(&safe);
+}
+
+/* Between double quotes, in which gnuplot would read quotes and backslashes. */
+void draw_words(const char *words, FILE *out)
+{
+    struct text safe = {0};
+    text_escape(&safe, words);
+    fputc('"', out);
+    for (words = text_of(&safe); *words; words++)
+        fputc(*words == '"' ? '\'' : *words == '\\' ? '/' : *words, out);
+    fputc('"', out);
+    text_close(&safe);
+}
+
+void draw_clipped(const char *words, size_t width, struct text *text)
+{
+    bool fits = text_width(words) <= width;
+    size_t bytes = 0;
+    for (size_t count = 0; words[bytes]; bytes++) {
+        count += ((unsigned char)words[bytes] & 0xc0) != 0x80;
+        if (!fits && count > width - 2)
+            break;
+    }
+    text_bytes(text, words, bytes);
+    text_add(text, "%s", fits ? "" : "..");
+}
+
+/* ---- files ---- */
+
+static void write_script(const struct drawing *drawing, FILE *out)
+{
+    struct text name = {0};
+    draw_quoted(drawing->name, &name);
+    fprintf(
+        out,
+        "# gnuplot, called with this file in this folder, draws what is in the data beside it.\n"
+        "reset\nname = %s\ndata = name.'.dat'\n",
+        text_of(&name));
+    text_close(&name);
+    for (int png = 0; png < 2; png++) {
+        uint32_t scale = png ? drawing->png_scale : 1;
+        fprintf(out, "\nset terminal %s size %u,%u noenhanced font 'DejaVu Sans,12' ",
+                png ? "pngcairo" : "svg", drawing->width * scale, drawing->height * scale);
+        /* A point is larger than a pixel. */
+        if (png)
+            fprintf(out, "fontscale %u linewidth %u pointscale %u\n", scale, scale, scale);
+        else
+            fputs("dynamic fontscale 1.25 background '#ffffff'\n", out);
+        fprintf(out, "set output name.'.%s'\n", png ? "png" : "svg");
+        drawing->script(drawing->of, out);
+        fputs("unset output\n", out);
+    }
+}
+
+static bool write_part(const struct drawing *drawing, bool script, struct error *error)
+{
+    struct file_out file = {0};
+    struct text path = {0};
+    text_add(&path, "%s/%s.%s", drawing->folder, drawing->name, script ? "gp" : "dat");
+    bool ok = file_out_open(&file, text_of(&path), error);
+    if (ok) {
+        if (script)
+            write_script(drawing, file.stream);
+        else
+            drawing->data(drawing->of, file.stream);
+        ok = file_out_keep(&file, error);
+    }
+    text_close(&path);
+    return ok;
+}
+
+void draw_forget(const char *folder, const char *name)
+{
+    static const char *const endings[] = {"dat", "gp", "svg", "png"};
+    for (size_t i = 0; i < countof(endings); i++) {
+        struct text path = {0};
+        text_add(&path, "%s/%s.%s", folder, name, endings[i]);
+        unlink(text_of(&path));
+        text_close(&path);
+    }
+}
+
+/* ---- gnuplot ---- */
+
+enum { NO_GNUPLOT = 127 };
+
+/* Runs it in the folder, without a person's own settings; its exit status, or NO_GNUPLOT. */
+static int run_gnuplot(const char *folder, const char *script)
+{
+    fflush(stdout);
+    pid_t child = fork();
+    if (child == 0) {
+        if (chdir(folder) == 0)
+            execlp("gnuplot", "gnuplot", "-d", script, (char *)NULL);
+        _exit(NO_GNUPLOT);
+    }
+    int status = 0;
+    if (child < 0 || waitpid(child, &status, 0) < 0 || !WIFEXITED(status))
+        return 1;
+    return WEXITSTATUS(status);
+}
+
+/* gnuplot's titles are "Gnuplot", "gnuplot_plot_1" and so on. */
+static void add_titles(const struct drawing *drawing, const char *svg, struct text *named)
+{
+    static const char end[] = "</title>";
+    const char *title, *after;
+    for (size_t part = 0; (title = strstr(svg, "<title>")) && (after = strstr(title, end));
+         part++) {
+        const char *words = drawing->title(drawing->of, part);
+        text_bytes(named, svg, (size_t)(title - svg));
+        if (words)
+            html_element(named, "title", words);
+        svg = after + strlen(end);
+    }
+    text_add(named, "%s", svg);
+}
+
+static bool name_parts(const struct drawing *drawing, struct error *error)
+{
+    struct text path = {0}, named = {0};
+    struct file_out file = {0};
+    text_add(&path, "%s/%s.svg", drawing->folder, drawing->name);
+    char *svg = file_text(text_of(&path));
+    bool ok = !svg || file_out_open(&file, text_of(&path), error);
+    if (svg && ok) {
+        add_titles(drawing, svg, &named);
+        fwrite(text_of(&named), 1, named.count, file.stream);
+        ok = file_out_keep(&file, error);
+    }
+    free(svg);
+    text_close(&path);
+    text_close(&named);
+    return ok;
+}
+
+enum drawn draw(const struct drawing *drawing, struct error *error)
+{
+    draw_forget(drawing->folder, drawing->name);
+    if (!write_part(drawing, false, error) || !write_part(drawing, true, error))
+        return DRAWN_FAILED;
+    struct text script = {0};
+    text_add(&script, "./%s.gp", drawing->name); /* a name may begin like a flag */
+    bool shows = terminal_rewrites();
+    if (shows)
+        fputs("gnuplot draws the picture", stderr);
+    int status = run_gnuplot(drawing->folder, text_of(&script));
+    if (shows)
+        fputs("\r\033[K", stderr);
+    text_close(&script);
+    if (status != 0 && status != NO_GNUPLOT)
+        refuse(error, "%.300s/%.100s.gp: gnuplot failed with status %d", drawing->folder,
+               drawing->name, status);
+    if (status == NO_GNUPLOT)
+        return DRAWN_NO_PICTURES;
+    return status == 0 && name_parts(drawing, error) ? DRAWN : DRAWN_FAILED;
+}
+
+void draw_advice(const char *folder, const char *script, struct text *text)
+{
+    text_add(text, "gnuplot is not installed: the data and the .gp files are there, the pictures "
+                   "are not.\nOn Debian: apt-get install gnuplot-nox; then: cd ");
+    text_shell(text, folder);
+    text_add(text, " && gnuplot %s\n", script);
+}
+
+bool draw_wanted(const struct drawing_wanted *wanted)
+{
+    struct text name = {0}, advice = {0};
+    struct error error;
+    text_file_name(&name, wanted->scenario);
+    text_add(&name, "%s", wanted->suffix);
+    enum drawn drawn = directories_make(wanted->folder, &error)
+                           ? wanted->of_folder(wanted->of, wanted->folder, text_of(&name), &error)
+                           : DRAWN_FAILED;
+    if (drawn == DRAWN_FAILED)
+        fprintf(stderr, "raftsim %s: %s\n", wanted->command, error.text);
+    if (drawn == DRAWN_NO_PICTURES)
+        draw_advice(wanted->folder, "*.gp", &advice);
+    fputs(text_of(&advice), stderr);
+    text_close(&name);
+    text_close(&advice);
+    return drawn != DRAWN_FAILED;
+}

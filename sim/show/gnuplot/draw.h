@@ -1,0 +1,55 @@
+/* Pictures by gnuplot: NAME.dat and NAME.gp in a folder, and beside them NAME.svg and NAME.png.
+ *
+ * Data and script are always left: whoever has them can draw the pictures again, or others. */
+#ifndef SIM_SHOW_GNUPLOT_DRAW_H
+#define SIM_SHOW_GNUPLOT_DRAW_H
+
+#include <stdio.h>
+
+#include "sim/base/text.h"
+
+struct drawing {
+    const char *folder; /* it exists */
+    const char *name;   /* of the files, without folder and ending */
+    const void *of;     /* what is drawn: handed to the next two */
+    void (*data)(const void *of, FILE *out);
+    /* Commands that are the same for SVG and PNG. They find the data in `data`. */
+    void (*script)(const void *of, FILE *out);
+    /* What browsers show beside the pointer: of the picture (part 0), of the plots in it (from 1
+     * on). NULL: nothing. */
+    const char *(*title)(const void *of, size_t part);
+    uint32_t width, height; /* of the SVG, in pixels */
+    uint32_t png_scale;     /* the PNG is so many times as large */
+};
+
+enum drawn {
+    DRAWN,
+    DRAWN_NO_PICTURES, /* gnuplot is not installed */
+    DRAWN_FAILED,
+};
+
+/* Writes the files and runs gnuplot. DRAWN_FAILED: `error` names the file and the reason. */
+enum drawn draw(const struct drawing *drawing, struct error *error);
+/* Draws for a command's --out: makes the folder and calls `of_folder`, whose files begin with the
+ * name of the scenario and the suffix. What went wrong is said on stderr after "raftsim COMMAND".
+ * False: it could not be drawn; without gnuplot data and script are enough. */
+struct drawing_wanted {
+    const char *command, *folder, *scenario, *suffix;
+    const void *of;
+    enum drawn (*of_folder)(const void *of, const char *folder, const char *name,
+                            struct error *error);
+};
+bool draw_wanted(const struct drawing_wanted *wanted);
+/* Removes these files, so that none stays from an earlier time. */
+void draw_forget(const char *folder, const char *name);
+/* What a person can do about DRAWN_NO_PICTURES, in two sentences; `script` as "*.gp". */
+void draw_advice(const char *folder, const char *script, struct text *text);
+
+/* Words as a text of gnuplot's language, quoted. */
+void draw_quoted(const char *words, struct text *text);
+/* Words as one column of its data, quoted. */
+void draw_words(const char *words, FILE *out);
+/* At most `width` characters of the words; ".." stands for the rest. */
+void draw_clipped(const char *words, size_t width, struct text *text);
+
+#endif

@@ -1,0 +1,59 @@
+#include "sim/show/output.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/file.h"
+#include "sim/scenario/settings.h"
+
+#define ROW(name) &output_##name,
+static const struct output *const outputs[] = {
+#include "sim/show/outputs.def"
+};
+#undef ROW
+
+const struct output *output_find(const char *name)
+{
+    for (size_t i = 0; i < countof(outputs); i++)
+        if (strcmp(outputs[i]->name, name) == 0)
+            return outputs[i];
+    return NULL;
+}
+
+void report_command(const struct report *report, const char *command, struct text *text)
+{
+    settings_add_command(report->settings, report->program, command, report->run->scenario->file,
+                         text);
+}
+
+void report_replay(const struct report *report, struct text *text)
+{
+    report_command(report, "run", text);
+    text_add(text, " --seed %" PRIu64 "%s", report->run->seed, report->flags);
+}
+
+char *golden_path(const struct scenario *scenario)
+{
+    struct text path = {0};
+    text_add(&path, "tests/golden/");
+    text_file_name(&path, scenario->given_name);
+    text_add(&path, ".txt");
+    return path.data;
+}
+
+enum golden golden_compare(const struct report *report, uint64_t *accepted)
+{
+    char *path = golden_path(report->run->scenario);
+    char *text = file_text(path);
+    uint64_t seed = 0;
+    int version = 0;
+    bool read = text && sscanf(text, "seed %" SCNu64 " trace %" SCNx64 " hash %d", &seed, accepted,
+                               &version) == 3;
+    free(text);
+    free(path);
+    if (!read || seed != report->run->seed || version != TRACE_HASH_VERSION ||
+        report->settings->count > 0)
+        return GOLDEN_NONE;
+    return *accepted == report->run->trace_hash ? GOLDEN_SAME : GOLDEN_DIFFERS;
+}

@@ -1,0 +1,490 @@
+/* Chrome's JSON format of traces, for https://ui.perfetto.dev. Its processes are the scenario, the
+ * nodes and the partitions, its threads what is shown of each.
+ *
+ * Slices of one thread may contain each other but must not overlap otherwise, so a track gets as
+ * many threads as it needs. An arrow ends at the latest slice of its thread: the file has a step's
+ * slice first, then its arrows. */
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "sim/observe/judge/evidence.h"
+#include "sim/observe/judge/promise.h"
+#include "sim/observe/measure/partition_episode.h"
+#include "sim/observe/timeline/film.h"
+#include "sim/show/json/tree.h"
+#include "sim/show/output.h"
+#include "sim/show/terminal/page.h"
+
+enum { SCENARIO_PROCESS = 1 }; /* then one a node, then that of the partitions */
+
+/* A step of a node takes no time, but its slice must be wide enough to be clicked. */
+static const uint64_t step_ns = 100 * NS_PER_US;
+
+struct line {
+    uint64_t at_us;
+    size_t begin, end; /* in the text of all events */
+};
+
+struct trace {
+    const struct report *report;
+    const struct scenario *scenario;
+    const struct film *film;
+    struct text text;
+    struct line *lines;
+    size_t count, room;
+    uint32_t threads;
+};
+
+struct thread {
+    uint32_t process, number;
+    uint64_t free_us; /* its last slice ends then */
+};
+
+/* What may overlap, in as many threads as that needs. */
+struct track {
+    struct short_text name;
+    uint32_t process;
+    struct thread *threads;
+    size_t count, room;
+};
+
+struct slice {
+    uint64_t from_ns, to_ns;
+    cJSON *args; /* or NULL; the event takes them over */
+};
+
+/* ---- events ---- */
+
+static cJSON *event_new(const char *phase, const char *name, const struct thread *thread)
+{
+    cJSON *event = cJSON_CreateObject();
+    must(event != NULL);
+    cJSON_AddStringToObject(event, "ph", phase);
+    cJSON_AddStringToObject(event, "name", name);
+    cJSON_AddNumberToObject(event, "pid", thread->process);
+    cJSON_AddNumberToObject(event, "tid", thread->number);
+    return event;
+}
+
+/* Takes the event over. */
+static void add_event(struct trace *trace, uint64_t at_us, cJSON *event)
+{
+    size_t begin = trace->text.count;
+    tree_add_count(event, "ts", at_us);
+    char *line = cJSON_PrintUnformatted(event);
+    must(line != NULL);
+    text_add(&trace->text, "%s", line);
+    cJSON_free(line);
+    cJSON_Delete(event);
+    trace->lines = make_room(trace->lines, &trace->room, trace->count + 1, sizeof *trace->lines);
+    trace->lines[trace->count++] = (struct line){at_us, begin, trace->text.count};
+}
+
+/* Names a thread, or the process if the thread's number is 0, and lists it after those before. */
+static void add_name(struct trace *trace, const struct thread *thread, const char *name)
+{
+    bool process = thread->number == 0;
+    cJSON *event = event_new("M", process ? "process_name" : "thread_name", thread);
+    cJSON_AddStringToObject(cJSON_AddObjectToObject(event, "args"), "name", name);
+    add_event(trace, 0, event);
+    event = event_new("M", process ? "process_sort_index" : "thread_sort_index", thread);
+    cJSON_AddNumberToObject(cJSON_AddObjectToObject(event, "args"), "sort_index",
+                            process ? thread->process : thread->number);
+    add_event(trace, 0, event);
+}
+
+/* A thread of the track that is free from then on, until `to_ns`. */
+static const struct thread *take_thread(struct trace *trace, struct track *track, uint64_t from_ns,
+                                        uint64_t to_ns)
+{
+    size_t at = 0;
+    while (at < track->count && track->threads[at].free_us > from_ns / NS_PER_US)
+        at++;
+    if (at == track->count) {
+        struct text name = {0};
+        track->threads =
+            make_room(track->threads, &track->room, track->count + 1, sizeof *track->threads);
+        track->threads[track->count++] =
+            (struct thread){.process = track->process, .number = ++trace->threads};
+        text_add(&name, "%s", track->name.text);
+        if (at > 0)
+            text_add(&name, " %zu", at + 1);
+        add_name(trace, &track->threads[at], text_of(&name));
+        text_close(&name);
+    }
+    track->threads[at].free_us = to_ns / NS_PER_US;
+    return &track->threads[at];
+}
+
+static void add_slice(struct trace *trace, const struct thread *thread, const char *name,
+                      struct slice slice)
+{
+    uint64_t from_us = slice.from_ns / NS_PER_US, to_us = slice.to_ns / NS_PER_US;
+    cJSON *event = event_new("X", name, thread);
+    tree_add_count(event, "dur", to_us - from_us);
+    if (slice.args)
+        cJSON_AddItemToObject(event, "args", slice.args);
+    add_event(trace, from_us, event);
+}
+
+static void put_slice(struct trace *trace, struct track *track, const char *name,
+                      struct slice slice)
+{
+    add_slice(trace, take_thread(trace, track, slice.from_ns, slice.to_ns), name, slice);
+}
+
+static void add_instant(struct trace *trace, struct track *track, const char *name, uint64_t at_ns)
+{
+    cJSON *event = event_new("i", name, take_thread(trace, track, at_ns, at_ns));
+    cJSON_AddStringToObject(event, "s", "t");
+    add_event(trace, at_ns / NS_PER_US, event);
+}
+
+/* ---- the scenario ---- */
+
+static uint64_t end_of(const struct trace *trace, uint64_t end_ns)
+{
+    uint64_t last_ns = trace->report->run->simulated_ns;
+    return end_ns < last_ns ? end_ns : last_ns;
+}
+
+static void add_outage(struct trace *trace, struct track *track, const struct episode *episode)
+{
+    struct text name = {0};
+    struct slice slice = {episode->begin_ns, end_of(trace, episode->end_ns), NULL};
+    const struct thread *thread = take_thread(trace, track, slice.from_ns, slice.to_ns);
+    text_add(&name, "no working leader: %s", cause_name(episode->cause));
+    add_slice(trace, thread, text_of(&name), slice);
+    for (enum phase phase = 0; episode->outcome == OUTCOME_ELECTED && phase < PHASE_COUNT;
+         phase++) {
+        uint64_t from_ns = phase_begins_ns(episode, phase);
+        uint64_t to_ns = phase_begins_ns(episode, phase + 1);
+        if (from_ns < to_ns && to_ns <= episode->end_ns)
+            add_slice(trace, thread, phase_words(phase), (struct slice){from_ns, to_ns, NULL});
+    }
+    text_close(&name);
+}
+
+static void add_faults(struct trace *trace, struct track *track)
+{
+    const struct span *spans;
+    size_t count = strip_spans(trace->report->strip, &spans);
+    struct page page = {
+        .report = trace->report, .scenario = trace->scenario, .name_width = PAGE_NAME_WIDTH_MAX};
+    for (size_t i = 0; i < count; i++) {
+        const struct deed *deed = &trace->report->run->world->deeds[spans[i].number];
+        uint64_t end_ns = deed->action->end ? end_of(trace, spans[i].end_ns) : spans[i].begin_ns;
+        struct text name = {0};
+        deed_text(&page, deed, &name);
+        put_slice(trace, track, text_of(&name), (struct slice){spans[i].begin_ns, end_ns, NULL});
+        text_close(&name);
+    }
+}
+
+static void add_scenario(struct trace *trace)
+{
+    const struct run *run = trace->report->run;
+    const struct judge *judge = &run->world->judge;
+    const struct episode *episodes;
+    uint32_t count = measures_episodes(run->measures, &episodes);
+    struct track outages = {.name = {"outages"}, .process = SCENARIO_PROCESS};
+    struct track faults = {.name = {"faults"}, .process = SCENARIO_PROCESS};
+    struct track broken = {.name = {"broken rule"}, .process = SCENARIO_PROCESS};
+    add_name(trace, &(struct thread){.process = SCENARIO_PROCESS}, trace->scenario->name);
+    for (uint32_t i = 0; i < count; i++)
+        add_outage(trace, &outages, &episodes[i]);
+    add_faults(trace, &faults);
+    if (judge->broken)
+        add_instant(trace, &broken, judge->rule, judge->at_ns);
+    free(outages.threads);
+    free(faults.threads);
+    free(broken.threads);
+}
+
+/* ---- nodes ---- */
+
+static void add_roles(struct trace *trace, struct track *track, uint32_t node)
+{
+    const struct lane *lane = strip_lane(trace->report->strip, node);
+    for (size_t i = 0; i < lane->count; i++) {
+        const struct look_change *change = &lane->items[i];
+        uint64_t end_ns = end_of(trace, i + 1 < lane->count ? change[1].at_ns : NS_MAX);
+        struct text name = {0};
+        text_add(&name, "%s, term %" PRIu64, look_name(change->look), change->term);
+        put_slice(trace, track, text_of(&name), (struct slice){change->at_ns, end_ns, NULL});
+        text_close(&name);
+    }
+}
+
+static void add_campaigns(struct trace *trace, struct track *track, uint32_t node)
+{
+    const struct campaign *campaigns;
+    uint32_t count = measures_campaigns(trace->report->run->measures, &campaigns);
+    for (uint32_t i = 0; i < count; i++) {
+        const struct campaign *campaign = &campaigns[i];
+        if (campaign->node != node)
+            continue;
+        struct text name = {0};
+        cJSON *args = cJSON_CreateObject();
+        text_add(&name, "%s in term %" PRIu64 ": gets %u, needs %u",
+                 campaign->prevote ? "asks for pre-votes" : "asks for votes", campaign->term,
+                 raft_set_count(&campaign->votes), campaign->voters / 2 + 1);
+        if (campaign->ended && !campaign->won)
+            text_add(&name, " (%s)", failure_name(campaign->failure));
+        cJSON_AddStringToObject(args, "trigger", trigger_name(campaign->trigger));
+        uint64_t end_ns = end_of(trace, campaign->ended ? campaign->ended_ns : NS_MAX);
+        put_slice(trace, track, text_of(&name), (struct slice){campaign->at_ns, end_ns, args});
+        text_close(&name);
+    }
+}
+
+/* What tells most of a step names its slice: the highest of these. 0: not shown. */
+static const uint8_t ranks[RECORD_KINDS] = {
+    [RECORD_SENT] = 1,
+    [RECORD_DELIVERED] = 2,
+    [RECORD_FOLLOWS] = 3,
+    [RECORD_BECAME_FOLLOWER] = 4,
+    [RECORD_PARTITION_LEFT] = 5,
+    [RECORD_PARTITION_LED] = 6,
+    [RECORD_PARTITION_DECIDED] = 7,
+    [RECORD_SERVING] = 8,
+    [RECORD_STEPPED_DOWN] = 9,
+    [RECORD_VOTED] = 10,
+    [RECORD_CAMPAIGN] = 11,
+    [RECORD_REFUSED] = 12,
+    [RECORD_BECAME_LEADER] = 13,
+};
+
+static bool is_message(const struct shot *shot)
+{
+    return shot->record.kind == RECORD_SENT || shot->record.kind == RECORD_DELIVERED;
+}
+
+static uint8_t rank_of(const struct shot *shot)
+{
+    return is_message(shot) && !(shot->flags & SHOT_ARROW) ? 0 : ranks[shot->record.kind];
+}
+
+static void add_sentence(const struct trace *trace, const struct record *record, struct text *text)
+{
+    if (record->kind != RECORD_SENT && record->kind != RECORD_DELIVERED) {
+        record_sentence(trace->scenario, record, text);
+        return;
+    }
+    bool sent = record->kind == RECORD_SENT;
+    text_add(text, "%s %s %s%s %s %s", trace->scenario->nodes[record->node].name,
+             sent ? "sends" : "receives", raft_message_name(record->message),
+             record->reject ? " (rejected)" : "", sent ? "to" : "from",
+             trace->scenario->nodes[record->peer].name);
+}
+
+/* Both ends of an arrow have the number of the record that sent it. */
+static void add_arrow(struct trace *trace, const struct thread *thread, size_t at)
+{
+    const struct shot *shot = &trace->film->shots[at];
+    bool begins = shot->record.kind == RECORD_SENT;
+    if (!is_message(shot) || !(shot->flags & SHOT_ARROW) || (!begins && !shot->cause))
+        return;
+    cJSON *event = event_new(begins ? "s" : "f", "message", thread);
+    cJSON_AddStringToObject(event, "cat", "message");
+    tree_add_count(event, "id", begins ? at + 1 : shot->cause);
+    if (!begins)
+        cJSON_AddStringToObject(event, "bp", "e");
+    add_event(trace, shot->record.at_ns / NS_PER_US, event);
+}
+
+/* What the node did from this record on, at one instant. `next_ns`: its next step. */
+static void add_step(struct trace *trace, struct track *track, size_t first, uint64_t next_ns)
+{
+    const struct shot *shots = trace->film->shots, *best = &shots[first];
+    uint64_t at_ns = best->record.at_ns;
+    struct slice slice = {at_ns, next_ns < at_ns + step_ns ? next_ns : at_ns + step_ns,
+                          cJSON_CreateObject()};
+    cJSON *told = cJSON_AddArrayToObject(slice.args, "records");
+    size_t end = first;
+    struct text text = {0};
+    for (; end < trace->film->count && shots[end].event == shots[first].event; end++) {
+        if (shots[end].record.node != shots[first].record.node || !rank_of(&shots[end]))
+            continue;
+        text_clear(&text);
+        add_sentence(trace, &shots[end].record, &text);
+        cJSON_AddItemToArray(told, cJSON_CreateString(text_of(&text)));
+        if (rank_of(&shots[end]) > rank_of(best))
+            best = &shots[end];
+    }
+    const struct thread *thread = take_thread(trace, track, slice.from_ns, slice.to_ns);
+    text_clear(&text);
+    add_sentence(trace, &best->record, &text);
+    add_slice(trace, thread, text_of(&text), slice);
+    for (size_t i = first; i < end; i++)
+        if (shots[i].record.node == shots[first].record.node)
+            add_arrow(trace, thread, i);
+    text_close(&text);
+}
+
+static void add_steps(struct trace *trace, struct track *track, uint32_t node)
+{
+    const struct shot *shots = trace->film->shots;
+    size_t last = SIZE_MAX;
+    for (size_t i = 0; i < trace->film->count; i++) {
+        if (shots[i].record.node != node || !rank_of(&shots[i]))
+            continue;
+        if (last != SIZE_MAX && shots[last].event == shots[i].event)
+            continue;
+        if (last != SIZE_MAX)
+            add_step(trace, track, last, shots[i].record.at_ns);
+        last = i;
+    }
+    if (last != SIZE_MAX)
+        add_step(trace, track, last, NS_MAX);
+}
+
+static void add_losses(struct trace *trace, struct track *track, uint32_t node)
+{
+    for (size_t i = 0; i < trace->film->count; i++) {
+        const struct record *record = &trace->film->shots[i].record;
+        if (record->kind != RECORD_LOST || record->node != node)
+            continue;
+        struct text name = {0};
+        text_add(&name, "%s to %s lost: %s", raft_message_name(record->message),
+                 trace->scenario->nodes[record->peer].name, record_detail_name(record));
+        add_instant(trace, track, text_of(&name), record->at_ns);
+        text_close(&name);
+    }
+}
+
+static void add_writes(struct trace *trace, struct track *track, uint32_t node)
+{
+    for (size_t i = 0; i < trace->film->count; i++) {
+        const struct shot *shot = &trace->film->shots[i];
+        if (shot->record.kind != RECORD_DURABLE || shot->record.node != node || !shot->cause)
+            continue;
+        uint64_t from_ns = trace->film->shots[shot->cause - 1].record.at_ns;
+        if (from_ns < shot->record.at_ns)
+            put_slice(trace, track, "write", (struct slice){from_ns, shot->record.at_ns, NULL});
+    }
+}
+
+static void add_node(struct trace *trace, uint32_t node)
+{
+    static const struct {
+        struct short_text name;
+        void (*add)(struct trace *trace, struct track *track, uint32_t node);
+    } tracks[] = {{{"role"}, add_roles},
+                  {{"campaigns"}, add_campaigns},
+                  {{"messages"}, add_steps},
+                  {{"lost messages"}, add_losses},
+                  {{"disk"}, add_writes}};
+    uint32_t process = SCENARIO_PROCESS + node;
+    add_name(trace, &(struct thread){.process = process}, trace->scenario->nodes[node].name);
+    for (size_t i = 0; i < countof(tracks); i++) {
+        struct track track = {.name = tracks[i].name, .process = process};
+        tracks[i].add(trace, &track, node);
+        free(track.threads);
+    }
+}
+
+/* ---- partitions ---- */
+
+/* A broker leads from the end of one outage to the beginning of the next. */
+static void add_lead(struct trace *trace, struct track *track, const struct partition_episode *last,
+                     uint64_t next_ns)
+{
+    struct text name = {0};
+    if (last && last->outcome != PARTITION_OPEN && last->leader) {
+        text_add(&name, "%s leads", trace->scenario->nodes[last->leader].name);
+        put_slice(trace, track, text_of(&name), (struct slice){last->end_ns, next_ns, NULL});
+    }
+    text_close(&name);
+}
+
+static void add_partitions(struct trace *trace)
+{
+    const struct partition_episode *episodes;
+    uint32_t count = measures_partitions(trace->report->run->measures, &episodes);
+    uint32_t partitions = trace->scenario->layout.partition_count;
+    uint32_t process = SCENARIO_PROCESS + trace->scenario->node_count + 1;
+    if (!partitions)
+        return;
+    const struct partition_episode **last = allocate(partitions, sizeof *last);
+    struct track *tracks = allocate(partitions, sizeof *tracks);
+    add_name(trace, &(struct thread){.process = process}, "partitions");
+    for (uint32_t i = 0; i < partitions; i++)
+        tracks[i] = (struct track){.name = partition_name(trace->scenario, i), .process = process};
+    for (uint32_t i = 0; i < count; i++) {
+        const struct partition_episode *episode = &episodes[i];
+        struct track *track = &tracks[episode->partition];
+        if (episode->outcome == PARTITION_KEPT)
+            continue;
+        struct text name = {0};
+        add_lead(trace, track, last[episode->partition], episode->begin_ns);
+        text_add(&name, "no leader: %s",
+                 partition_cause_help((enum partition_cause)episode->cause));
+        put_slice(trace, track, text_of(&name),
+                  (struct slice){episode->begin_ns, end_of(trace, episode->end_ns), NULL});
+        text_close(&name);
+        last[episode->partition] = episode;
+    }
+    for (uint32_t i = 0; i < partitions; i++) {
+        add_lead(trace, &tracks[i], last[i], trace->report->run->simulated_ns);
+        free(tracks[i].threads);
+    }
+    free(last);
+    free(tracks);
+}
+
+/* ---- the file ---- */
+
+static int earlier_first(const void *a, const void *b)
+{
+    const struct line *first = a, *second = b;
+    if (first->at_us != second->at_us)
+        return first->at_us < second->at_us ? -1 : 1;
+    return first->begin < second->begin ? -1 : first->begin > second->begin;
+}
+
+static void write_head(const struct trace *trace, FILE *out)
+{
+    const struct run *run = trace->report->run;
+    struct text replay = {0};
+    cJSON *about = cJSON_CreateObject();
+    report_replay(trace->report, &replay);
+    cJSON_AddStringToObject(about, "scenario", trace->scenario->name);
+    tree_add_count(about, "seed", run->seed);
+    cJSON_AddStringToObject(about, "verdict", verdict_name(run->verdict));
+    cJSON_AddStringToObject(about, "replay", text_of(&replay));
+    char *text = cJSON_PrintUnformatted(about);
+    must(text != NULL);
+    fprintf(out, "{\"displayTimeUnit\":\"ms\",\"otherData\":%s,\"traceEvents\":[", text);
+    cJSON_free(text);
+    cJSON_Delete(about);
+    text_close(&replay);
+}
+
+static void write_trace(const struct report *report, FILE *out)
+{
+    struct trace trace = {
+        .report = report, .scenario = report->run->scenario, .film = report->film};
+    trace.threads = SCENARIO_PROCESS + trace.scenario->node_count + 1; /* apart from processes */
+    add_scenario(&trace);
+    for (uint32_t node = 1; node <= trace.scenario->node_count; node++)
+        add_node(&trace, node);
+    add_partitions(&trace);
+    qsort(trace.lines, trace.count, sizeof *trace.lines, earlier_first);
+    write_head(&trace, out);
+    for (size_t i = 0; i < trace.count; i++) {
+        const struct line *line = &trace.lines[i];
+        fputs(i ? ",\n" : "\n", out);
+        fwrite(text_of(&trace.text) + line->begin, 1, line->end - line->begin, out);
+    }
+    fputs("\n]}\n", out);
+    text_close(&trace.text);
+    free(trace.lines);
+}
+
+const struct output output_perfetto = {
+    .name = "perfetto",
+    .help = "a trace for https://ui.perfetto.dev: roles, votes, outages and faults over time",
+    .needs_film = true,
+    .write = write_trace,
+};

@@ -1,0 +1,73 @@
+/* What the data of a drawing and its script must agree on: what is drawn, blocks and places. */
+#ifndef SIM_SHOW_PLOT_PARTS_H
+#define SIM_SHOW_PLOT_PARTS_H
+
+#include "sim/show/plot/plot.h"
+
+/* At most this many nodes have a lane; those with the most changes. */
+enum { PLOT_LANES_MAX = 12 };
+
+struct plot {
+    const struct report *report;
+    uint32_t lanes[PLOT_LANES_MAX];
+    uint32_t lane_count;
+    uint32_t looks; /* those that are drawn, a bit each */
+    struct plot_fault {
+        uint64_t begin_ns, end_ns;
+        uint32_t row;      /* above the lanes, 0 the highest */
+        uint64_t label_ns; /* where its label begins or, if `leftward`, ends */
+        bool leftward;
+        struct text label;
+    } * faults;
+    size_t fault_count, fault_room;
+    uint32_t rows;
+    bool named;                   /* every fault has its label, else `summary` names them all */
+    struct text summary;          /* "46 actions of the plan: 9 crash, ..." */
+    struct isr_reading *readings; /* how many partitions lacked a leader or replicas, and when */
+    size_t reading_count;
+    uint32_t most[ISR_GAUGE_COUNT]; /* at one time; 0: the gauge is not drawn */
+};
+
+/* Chooses the nodes to be shown, and where the faults stand. `report` is a loan until
+ * plot_close. */
+void plot_open(struct plot *plot, const struct report *report);
+void plot_close(struct plot *plot);
+/* The data: a block for each look, then terms, partitions, and bands, bars and labels of the
+ * faults. */
+void plot_data(const struct plot *plot, FILE *out);
+
+/* The time axis, in pixels of the PNG, and the width of a letter in labels. */
+enum { PLOT_LEFT = 110, PLOT_RIGHT = 980, PLOT_LETTER = 7 };
+
+/* Blocks of the data, counted by gnuplot from 0: the looks, then these. */
+enum { BLOCK_TERMS = LOOK_COUNT, BLOCK_PARTITIONS, BLOCK_BANDS, BLOCK_BARS, BLOCK_LABELS };
+
+/* How a stretch of a lane is drawn. */
+struct look_style {
+    const char *colour, *border;
+    double height; /* share of the lane's own */
+    int pattern;   /* gnuplot's fill pattern; 0: solid */
+};
+
+const struct look_style *look_style(enum look look);
+
+/* Rows above the lanes: those of the faults and, if they are not named, that of the summary. */
+static inline uint32_t plot_rows(const struct plot *plot)
+{
+    return plot->fault_count ? plot->rows + !plot->named : 0;
+}
+
+/* Pictures are in seconds; nothing that moves the world reads them. */
+static inline double plot_seconds(uint64_t ns)
+{
+    return (double)ns / (double)NS_PER_S;
+}
+
+/* Where the time axis ends. */
+static inline double plot_duration(const struct plot *plot)
+{
+    uint64_t end_ns = plot->report->run->simulated_ns;
+    return end_ns ? plot_seconds(end_ns) : 1;
+}
+
+#endif

@@ -1,0 +1,215 @@
+/* The leader and the ISR of partitions over time, around their worst outage. */
+#include <string.h>
+
+#include "sim/base/quantity.h"
+#include "sim/observe/judge/promise.h"
+#include "sim/observe/measure/partition_outage.h"
+#include "sim/show/terminal/picture.h"
+
+enum { DRAWN_MAX = 3 };
+
+/* X(id, glyph, colour, name): a replica at one instant. */
+#define REPLICA_LOOKS(X)                                                                           \
+    X(LEADS, 'L', LOOK_LEADER, "leader")                                                           \
+    X(DEPOSED, 'l', LOOK_CUT_LEADER, "leader of an older epoch")                                   \
+    X(IN_SYNC, '.', LOOK_FOLLOWER, "in the ISR")                                                   \
+    X(OUT, 'o', LOOK_CANDIDATE, "not in the ISR")                                                  \
+    X(HUNG, 'h', LOOK_HELD, "disk hangs")                                                          \
+    X(HELD, '=', LOOK_HELD, "paused")                                                              \
+    X(DOWN, 'x', LOOK_DOWN, "down")
+
+enum replica_look {
+#define X(id, glyph, colour, name) REPLICA_##id,
+    REPLICA_LOOKS(X)
+#undef X
+        REPLICA_LOOK_COUNT
+};
+
+static const struct {
+    char glyph;
+    enum look colour;
+    const char *name;
+} looks[] = {
+#define X(id, glyph, colour, name) {glyph, colour, name},
+    REPLICA_LOOKS(X)
+#undef X
+};
+
+static bool is_at(const struct page *page, uint32_t node, uint64_t at_ns, enum look look)
+{
+    const struct lane *lane = strip_lane(page->report->strip, node);
+    size_t at = lane_at(lane, at_ns);
+    return (at == SIZE_MAX ? LOOK_ABSENT : lane->items[at].look) == look;
+}
+
+static bool disk_hangs(const struct page *page, uint32_t node, uint64_t at_ns)
+{
+    const struct span *spans;
+    size_t count = strip_spans(page->report->strip, &spans);
+    for (size_t i = 0; i < count; i++) {
+        const struct deed *deed = &page->report->run->world->deeds[spans[i].number];
+        if (deed->action == &action_disk_stall && raft_set_has(&deed->nodes, node) &&
+            spans[i].begin_ns <= at_ns && spans[i].end_ns > at_ns)
+            return true;
+    }
+    return false;
+}
+
+static enum replica_look look_of(const struct page *page, uint32_t partition, uint32_t position,
+                                 uint64_t at_ns)
+{
+    const struct metadata_layout *layout = &page->scenario->layout;
+    uint32_t broker = metadata_replica(layout, partition, position);
+    const struct isr_change *is = isr_at(strip_isr(page->report->strip), partition, at_ns);
+    if (is_at(page, broker, at_ns, LOOK_DOWN) || is_at(page, broker, at_ns, LOOK_ABSENT))
+        return REPLICA_DOWN;
+    if (disk_hangs(page, broker, at_ns))
+        return REPLICA_HUNG;
+    if (is_at(page, broker, at_ns, LOOK_HELD))
+        return REPLICA_HELD;
+    if (is && is->leader == broker)
+        return REPLICA_LEADS;
+    if (is && (is->leading & metadata_at(position)))
+        return REPLICA_DEPOSED;
+    return is && (is->isr & metadata_at(position)) ? REPLICA_IN_SYNC : REPLICA_OUT;
+}
+
+static uint32_t replicas_of(const struct page *page, uint32_t partition)
+{
+    return metadata_topic(&page->scenario->layout, partition)->replication_factor;
+}
+
+/* The columns that the run reached: each shows what was so at its end. */
+static uint64_t column_ns(const struct page *page, const struct scope *scope, uint32_t column)
+{
+    uint64_t over_ns = page->report->run->simulated_ns;
+    uint64_t end_ns = scope_ns(scope, column + 1) - 1;
+    return end_ns < over_ns ? end_ns : over_ns;
+}
+
+static uint32_t columns_of(const struct page *page, const struct scope *scope)
+{
+    uint32_t columns = 0;
+    while (columns < scope->columns && scope_ns(scope, columns) <= page->report->run->simulated_ns)
+        columns++;
+    return columns;
+}
+
+/* ---- lines ---- */
+
+/* How many replicas were in sync, where that changed. */
+static void draw_count(const struct page *page, const struct scope *scope, uint32_t partition)
+{
+    const struct isr_history *history = strip_isr(page->report->strip);
+    struct text text = {0};
+    uint32_t before = UINT32_MAX;
+    text_add(&text, "  ISR");
+    for (uint32_t i = 0; i < columns_of(page, scope); i++) {
+        const struct isr_change *is = isr_at(history, partition, column_ns(page, scope, i));
+        uint32_t count = is ? metadata_count(is->isr) : before;
+        if (count != before && scope->left + i > text_width(text_of(&text))) {
+            text_column(&text, scope->left + i, 0);
+            text_add(&text, "%u", count);
+            before = count;
+        }
+    }
+    fprintf(page->out, "%s\n", text_of(&text));
+    text_close(&text);
+}
+
+static void draw_replica(const struct page *page, const struct scope *scope, uint32_t partition,
+                         uint32_t position)
+{
+    uint32_t broker = metadata_replica(&page->scenario->layout, partition, position);
+    enum replica_look before = REPLICA_LOOK_COUNT;
+    fprintf(page->out, "  %-*s", (int)scope->left - 2, page_node(page, broker).text);
+    for (uint32_t i = 0; i < columns_of(page, scope); i++) {
+        enum replica_look look = look_of(page, partition, position, column_ns(page, scope, i));
+        if (look != before)
+            fprintf(page->out, "%s%s", paint(page, PAINT_NONE),
+                    paint(page, paint_of(looks[look].colour)));
+        fputc(looks[look].glyph, page->out);
+        before = look;
+    }
+    fprintf(page->out, "%s\n", paint(page, PAINT_NONE));
+}
+
+/* "orders/0 and 3 more: 8.55 s without a leader" */
+static void draw_partition(const struct page *page, const struct scope *scope,
+                           const struct partition_outage *outage)
+{
+    struct short_text length = short_duration(round_near(outage->length_ns, 3));
+    fprintf(page->out, "  %s", partition_name(page->scenario, outage->partition).text);
+    if (outage->alike)
+        fprintf(page->out, " and %s more", short_count(outage->alike).text);
+    if (outage->length_ns)
+        fprintf(page->out, ": %s without %s\n", length.text,
+                outage->episode ? "a leader" : "an acknowledgement");
+    else
+        fputs(": its leader moved without a gap\n", page->out);
+    draw_count(page, scope, outage->partition);
+    for (uint32_t i = 0; i < replicas_of(page, outage->partition); i++)
+        draw_replica(page, scope, outage->partition, i);
+}
+
+static void draw_title(const struct page *page, const struct scope *scope,
+                       const struct partition_outage *outages, uint32_t count)
+{
+    uint32_t shown = 0;
+    struct text line = {0};
+    for (uint32_t i = 0; i < count; i++)
+        for (uint32_t k = 0; k < replicas_of(page, outages[i].partition); k++)
+            for (uint32_t column = 0; column < columns_of(page, scope); column++)
+                shown |=
+                    1u << look_of(page, outages[i].partition, k, column_ns(page, scope, column));
+    text_add(&line, ", one column = %s  ", short_duration(scope->step_ns).text);
+    static const char title[] = "LEADER AND ISR";
+    fprintf(page->out, "\n%s%s%s", paint(page, PAINT_TITLE), title, paint(page, PAINT_NONE));
+    size_t at = strlen(title);
+    for (enum replica_look look = 0; look < REPLICA_LOOK_COUNT; look++) {
+        if (!(shown >> look & 1))
+            continue;
+        if (at + line.count + 4 + strlen(looks[look].name) > page->report->columns) {
+            fprintf(page->out, "%s\n", text_of(&line));
+            text_clear(&line);
+            at = 0;
+        }
+        text_add(&line, "  %c %s", looks[look].glyph, looks[look].name);
+    }
+    fprintf(page->out, "%s\n", text_of(&line));
+    text_close(&line);
+}
+
+/* ---- which ---- */
+
+/* The worst, and others that began or ended in its window. */
+static uint32_t choose(const struct scope *scope, struct partition_outage *outages, uint32_t count)
+{
+    uint32_t chosen = 1;
+    for (uint32_t i = 1; i < count && chosen < DRAWN_MAX; i++) {
+        bool known = false;
+        for (uint32_t k = 0; k < chosen; k++)
+            known |= outages[k].partition == outages[i].partition;
+        if (!known && outages[i].from_ns < scope_ns(scope, scope->columns) &&
+            outages[i].to_ns > scope->from_ns)
+            outages[chosen++] = outages[i];
+    }
+    return chosen;
+}
+
+bool page_partition_picture(const struct page *page)
+{
+    struct partition_outage outages[PARTITION_OUTAGES_MAX];
+    uint32_t count = measures_partition_outages(page->report->run->measures, outages);
+    if (!count)
+        return false;
+    struct scope scope = picture_scope(page, outages[0].from_ns, outages[0].to_ns);
+    count = choose(&scope, outages, count);
+    draw_title(page, &scope, outages, count);
+    picture_axis(page, &scope);
+    picture_ticks(page, &scope);
+    for (uint32_t i = 0; i < count; i++)
+        draw_partition(page, &scope, &outages[i]);
+    picture_faults(page, &scope);
+    return true;
+}

@@ -1,0 +1,137 @@
+#include <string.h>
+
+#include "sim/observe/judge/health.h"
+#include "sim/observe/judge/promise.h"
+#include "sim/observe/measure/partition_outage.h"
+#include "sim/show/terminal/page.h"
+
+/* No rule is broken: the library that is tested cannot go on. */
+static bool library_failed(const struct run *run)
+{
+    return run->world->judge.broken && strcmp(run->world->judge.rule, LIBRARY_FAILED) == 0;
+}
+
+const char *verdict_headline(const struct run *run)
+{
+    static const char *const words[VERDICT_COUNT] = {
+        [VERDICT_NONDETERMINISTIC] = "TWO RUNS FROM ONE SEED",
+        [VERDICT_SAFETY] = "SAFETY BROKEN",
+        [VERDICT_LIVENESS] = "LIVENESS ABSENT",
+        [VERDICT_EXPECTATION] = "EXPECTATION MISSED",
+        [VERDICT_UNDECIDED] = "UNDECIDED",
+        [VERDICT_PASS] = "PASS",
+    };
+    return run->verdict == VERDICT_SAFETY && library_failed(run) ? "LIBRARY FAILED"
+                                                                 : words[run->verdict];
+}
+
+/* Three digits are enough of a time that is read at a glance. */
+static uint64_t tidy_ns(uint64_t ns)
+{
+    uint64_t unit = ns >= 100 * NS_PER_S ? NS_PER_S : ns >= NS_PER_S ? 10 * NS_PER_MS : NS_PER_MS;
+    return (ns + unit / 2) / unit * unit;
+}
+
+static void add_expectations(const struct run *run, struct text *text)
+{
+    uint32_t held = 0;
+    for (uint32_t i = 0; i < run->finding_count; i++)
+        held += run->findings[i].held;
+    if (run->finding_count)
+        text_add(text, ", %u of %u expectation%s held", held, run->finding_count,
+                 run->finding_count == 1 ? "" : "s");
+    else
+        text_add(text, ", nothing else expected");
+}
+
+/* Longer than any ordinary election, or never ended: a pass should not hide it. */
+static bool is_long_outage(const struct page *page)
+{
+    uint64_t timeout_ns = longest_timeout_ns(page->report->run->scenario);
+    for (uint32_t i = 0; i < page->episode_count; i++) {
+        const struct episode *episode = &page->episodes[i];
+        bool open = episode->outcome == OUTCOME_OPEN;
+        uint64_t end_ns = open ? page->report->run->simulated_ns : episode->end_ns;
+        if (end_ns - episode->begin_ns > (open ? 1 : 3) * timeout_ns)
+            return true;
+    }
+    return false;
+}
+
+/* Lost records, and the worst outage: "orders/4 without a leader for 7.95 s". */
+static void add_partition(const struct run *run, struct text *text)
+{
+    struct partition_outage outages[PARTITION_OUTAGES_MAX];
+    uint32_t count = measures_partition_outages(run->measures, outages);
+    const struct partition_outage *longest = count && outages[0].length_ns ? &outages[0] : NULL;
+    uint64_t lost = (uint64_t)run_metric(run, "produce.lost");
+    if (lost)
+        text_add(text, "%s acknowledged record%s lost%s", short_count(lost).text,
+                 lost == 1 ? "" : "s", longest ? ", " : "");
+    if (longest)
+        text_add(text, "%s without %s for %s",
+                 partition_name(run->scenario, longest->partition).text,
+                 longest->episode ? "a leader" : "an acknowledgement",
+                 short_duration(tidy_ns(longest->length_ns)).text);
+}
+
+void run_outages_text(const struct run *run, struct text *text)
+{
+    struct metric_ref leaderless;
+    const struct episode *episodes;
+    uint32_t count = measures_episodes(run->measures, &episodes);
+    bool known = metric_resolve("leaderless_ms", &leaderless, NULL);
+    must(known && count > 0);
+    uint64_t all_ns = run->simulated_ns;
+    struct value without = measure_value(run->measures, &leaderless, 0);
+    uint64_t without_ns = (uint64_t)(without.number * (double)NS_PER_MS + 0.5);
+    bool open = episodes[count - 1].outcome == OUTCOME_OPEN;
+    bool controller = run->scenario->elector && run->scenario->elector->controller;
+    const char *office = controller ? "controller" : "leader";
+    if (run->scenario->elector)
+        add_partition(run, text);
+    if (without_ns == 0)
+        return;
+    if (text->count)
+        text_add(text, ", ");
+    if (without_ns == all_ns) {
+        text_add(text, "no working %s in all %s", office, short_duration(tidy_ns(all_ns)).text);
+        return;
+    }
+    text_add(text, "no working %s for %s%s of", office, open ? "at least " : "",
+             short_duration(tidy_ns(without_ns)).text);
+    text_add(text, " %s", short_duration(tidy_ns(all_ns)).text);
+}
+
+void verdict_text(const struct run *run, struct text *text)
+{
+    run_outages_text(run, text);
+    text_add(text, "%ssafety %s", text->count ? ", " : "",
+             run->world->judge.broken && !library_failed(run) ? "broken" : "held");
+    if (run->world->judge.broken && !library_failed(run) && run->verdict == VERDICT_PASS)
+        text_add(text, " as expected");
+    text_add(text, ", liveness %s",
+             strcmp(run->liveness_why, "holds") == 0 ? "held" : run->liveness_why);
+    add_expectations(run, text);
+}
+
+void page_verdict(const struct page *page)
+{
+    const struct run *run = page->report->run;
+    const char *word = verdict_headline(run);
+    struct text text = {0};
+    verdict_text(run, &text);
+    if (page->report->verified && run->verdict != VERDICT_NONDETERMINISTIC)
+        text_add(&text, ", run twice alike");
+    const char *but = run->verdict == VERDICT_PASS && is_long_outage(page) ? ", but " : "   ";
+    fprintf(page->out, "\n%s%s%s%s",
+            paint(page, run->verdict == VERDICT_PASS ? PAINT_GOOD : PAINT_BAD), word,
+            paint(page, PAINT_NONE), but);
+    page_wrap(page, strlen(word) + strlen(but), text_of(&text));
+    bool explained = run->verdict == VERDICT_UNDECIDED || run->verdict == VERDICT_NONDETERMINISTIC;
+    if (explained && run->why[0]) {
+        fputs("    ", page->out);
+        page_wrap(page, 4, run->why);
+    }
+    text_close(&text);
+}
