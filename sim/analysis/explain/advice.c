@@ -4,7 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/explain/parts.h"
+#include "sim/analysis/explain/advice.h"
+#include "sim/analysis/explain/cause.h"
+#include "sim/analysis/explain/gist.h"
 #include "sim/base/quantity.h"
 #include "sim/base/terminal.h"
 #include "sim/scenario/system_settings.h"

@@ -2,7 +2,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "sim/analysis/explain/parts.h"
+#include "sim/analysis/explain/campaign.h"
 
 /* ---- what became of each vote ---- */
 

@@ -2,7 +2,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "sim/analysis/explain/parts.h"
+#include "sim/analysis/explain/cause.h"
 
 /* A write may outlast the action that slowed it. */
 static const struct deed *deed_on_write(const struct explain *explain, uint32_t node,

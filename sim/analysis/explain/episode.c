@@ -4,7 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/explain/parts.h"
+#include "sim/analysis/explain/campaign.h"
+#include "sim/analysis/explain/cause.h"
+#include "sim/analysis/explain/sections.h"
 
 enum { TOLD_FIRST = 2, TOLD_ALL = 6 };
 

@@ -2,7 +2,10 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "sim/analysis/explain/parts.h"
+#include "sim/analysis/explain/campaign.h"
+#include "sim/analysis/explain/cause.h"
+#include "sim/analysis/explain/gist.h"
+#include "sim/analysis/explain/partitions.h"
 
 uint32_t longest_episode(const struct explain *explain)
 {

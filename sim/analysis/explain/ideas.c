@@ -3,6 +3,8 @@
 #include <stdarg.h>
 #include <string.h>
 
+#include "sim/analysis/explain/cause.h"
+#include "sim/analysis/explain/gist.h"
 #include "sim/analysis/explain/ideas.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/system_settings.h"

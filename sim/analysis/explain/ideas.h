@@ -2,7 +2,7 @@
 #ifndef SIM_ANALYSIS_EXPLAIN_IDEAS_H
 #define SIM_ANALYSIS_EXPLAIN_IDEAS_H
 
-#include "sim/analysis/explain/parts.h"
+#include "sim/analysis/explain/advice.h"
 
 /* The scenario that an idea changes. */
 struct usual {

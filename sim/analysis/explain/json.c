@@ -2,7 +2,11 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "sim/analysis/explain/parts.h"
+#include "sim/analysis/explain/advice.h"
+#include "sim/analysis/explain/campaign.h"
+#include "sim/analysis/explain/gist.h"
+#include "sim/analysis/explain/partitions.h"
+#include "sim/analysis/explain/sections.h"
 #include "sim/show/json/tree.h"
 
 static void add_text(cJSON *object, const char *name, const struct text *text)

@@ -1,7 +1,7 @@
 /* Latency that was expected to be shorter: how far the leader is from the clients and a quorum. */
 #include <string.h>
 
-#include "sim/analysis/explain/parts.h"
+#include "sim/analysis/explain/cause.h"
 #include "sim/cluster/world/client.h"
 
 static bool is_latency(const char *metric)

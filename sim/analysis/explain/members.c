@@ -1,6 +1,8 @@
 /* Cures for a lost quorum: who votes, and where. */
 #include <string.h>
 
+#include "sim/analysis/explain/cause.h"
+#include "sim/analysis/explain/gist.h"
 #include "sim/analysis/explain/ideas.h"
 #include "sim/base/quantity.h"
 

@@ -3,7 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "sim/analysis/explain/parts.h"
+#include "sim/analysis/explain/cause.h"
 #include "sim/observe/judge/chain.h"
 
 /* ---- what nodes acknowledged and granted ---- */

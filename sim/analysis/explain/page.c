@@ -1,7 +1,10 @@
 /* The page of an explanation: the gist first, then what it rests on, then what would help. */
 #include <inttypes.h>
 
-#include "sim/analysis/explain/parts.h"
+#include "sim/analysis/explain/advice.h"
+#include "sim/analysis/explain/gist.h"
+#include "sim/analysis/explain/partitions.h"
+#include "sim/analysis/explain/sections.h"
 
 enum { EPISODES_TOLD = 3 };
 

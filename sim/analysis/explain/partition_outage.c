@@ -2,7 +2,7 @@
  * another replica could lead, and why clients had to wait although there was a leader. */
 #include <string.h>
 
-#include "sim/analysis/explain/parts.h"
+#include "sim/analysis/explain/partitions.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_outage.h"
 #include "sim/observe/measure/produce_waits.h"

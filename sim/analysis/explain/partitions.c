@@ -3,7 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/explain/parts.h"
+#include "sim/analysis/explain/partitions.h"
+#include "sim/analysis/explain/trial.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_outage.h"
 

@@ -1,7 +1,7 @@
 /* Times without a quorum: too few voters ran, or they could not reach each other. */
 #include <string.h>
 
-#include "sim/analysis/explain/parts.h"
+#include "sim/analysis/explain/cause.h"
 
 /* ---- watching ---- */
 

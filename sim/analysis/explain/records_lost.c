@@ -1,7 +1,7 @@
 /* Records that clients had been told are stored, and that are gone: how each takeover lost them. */
 #include <inttypes.h>
 
-#include "sim/analysis/explain/parts.h"
+#include "sim/analysis/explain/partitions.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_log.h"
 

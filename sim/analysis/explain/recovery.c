@@ -2,7 +2,9 @@
  * removed. */
 #include <string.h>
 
-#include "sim/analysis/explain/parts.h"
+#include "sim/analysis/explain/cause.h"
+#include "sim/analysis/explain/gist.h"
+#include "sim/analysis/explain/sections.h"
 
 struct removal {
     const char *systems, *remove, *force;

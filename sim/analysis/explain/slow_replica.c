@@ -2,7 +2,7 @@
  * time, so there is no outage to explain. */
 #include <inttypes.h>
 
-#include "sim/analysis/explain/parts.h"
+#include "sim/analysis/explain/partitions.h"
 #include "sim/observe/measure/produce_waits.h"
 
 uint32_t slow_replica(const struct explain *explain)

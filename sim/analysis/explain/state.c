@@ -3,7 +3,9 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "sim/analysis/explain/parts.h"
+#include "sim/analysis/explain/campaign.h"
+#include "sim/analysis/explain/cause.h"
+#include "sim/analysis/explain/sections.h"
 
 /* ---- the nodes ---- */
 

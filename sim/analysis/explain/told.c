@@ -1,7 +1,11 @@
 /* Parts of an explanation for pictures, which show each beside what it is about. */
 #include <inttypes.h>
 
-#include "sim/analysis/explain/parts.h"
+#include "sim/analysis/explain/campaign.h"
+#include "sim/analysis/explain/cause.h"
+#include "sim/analysis/explain/gist.h"
+#include "sim/analysis/explain/partitions.h"
+#include "sim/analysis/explain/sections.h"
 
 static struct explain explain_told(const struct told *told)
 {

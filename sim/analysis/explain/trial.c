@@ -1,7 +1,8 @@
 /* Runs that are compared: what the scenario did in each, and what came of it. */
 #include <stdlib.h>
 
-#include "sim/analysis/explain/parts.h"
+#include "sim/analysis/explain/trial.h"
+#include "sim/analysis/explain/words.h"
 
 /* ---- faults ---- */
 

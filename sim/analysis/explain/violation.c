@@ -4,7 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/explain/parts.h"
+#include "sim/analysis/explain/cause.h"
+#include "sim/analysis/explain/sections.h"
 
 enum { CHAIN_DEPTH = 7, CHAIN_MAX = 24 };
 #define NOWHERE UINT64_MAX

@@ -1,7 +1,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/explain/parts.h"
+#include "sim/analysis/explain/watch.h"
 #include "sim/observe/measure/cause.h"
 
 struct watch *watch_new(void)

@@ -1,0 +1,52 @@
+/* Why a leader was lost, a rule broken or a commit slow. */
+#ifndef SIM_ANALYSIS_EXPLAIN_CAUSE_H
+#define SIM_ANALYSIS_EXPLAIN_CAUSE_H
+
+#include "sim/analysis/explain/words.h"
+
+/* ---- what took a leader away (cause.c) ---- */
+
+/* "n1 crashed": the cause of an episode, with the write, the follower or the transfer target. */
+void cause_text(const struct explain *explain, uint32_t episode, struct text *text);
+/* Why a leadership transfer failed, and how many commands were dropped. */
+void heir_text(const struct explain *explain, uint32_t episode, struct text *text);
+/* What is wrong with the program around a node's Raft; nothing if it is sound. */
+void host_text(const struct explain *explain, uint32_t node, struct text *text);
+/* The deed behind an episode; NULL: none. */
+const struct deed *deed_behind(const struct explain *explain, const struct episode *episode);
+/* The most frequent cause of all episodes. */
+void causes_text(const struct explain *explain, struct text *text);
+
+/* ---- latency that was expected to be shorter (latency.c) ---- */
+
+/* The first such expectation, if no other kind was missed: its position in the run's findings; else
+ * UINT32_MAX. */
+uint32_t latency_missed(const struct run *run);
+/* Where the time goes: how far the leader is from the clients and from a quorum. */
+void latency_text(const struct explain *explain, uint32_t finding, struct text *text);
+
+/* ---- too few voters (quorum.c) ---- */
+
+/* The longest time without a quorum in an episode; NULL: there was none. */
+const struct no_quorum *quorum_missing(const struct explain *explain, uint32_t episode);
+/* "Only n3 of the voters n1 and n3 ran, and 2 are needed." And what kept the others. */
+void quorum_text(const struct explain *explain, const struct no_quorum *missing, struct text *text);
+/* The longest disk write that kept a voter from taking part; 0: none did. */
+uint64_t quorum_slowest_write_ns(const struct explain *explain, const struct no_quorum *missing);
+
+/* ---- lost memory (memory.c) ---- */
+
+/* The loss that let a leader be elected that should not have been. */
+struct forgotten {
+    const struct memory_loss *loss;
+    uint32_t leader;
+    uint64_t entry; /* committed, and missing in the leader's log; 0: a vote was forgotten */
+    uint64_t term;  /* of the leader */
+};
+
+/* Did such a loss break the rule? */
+bool memory_find(const struct explain *explain, struct forgotten *forgotten);
+void memory_text(const struct explain *explain, const struct forgotten *forgotten,
+                 struct text *text);
+
+#endif

@@ -1,0 +1,17 @@
+/* The worst part of a run, which the first sentences and the advice are about. */
+#ifndef SIM_ANALYSIS_EXPLAIN_GIST_H
+#define SIM_ANALYSIS_EXPLAIN_GIST_H
+
+#include "sim/analysis/explain/words.h"
+
+/* The verdict in one line, and the gist of the run in a few sentences. */
+void headline_text(const struct explain *explain, struct text *text);
+void gist_text(const struct explain *explain, struct text *text);
+/* Is the Raft leader the controller of a Kafka cluster? Chronik's electors are none. */
+bool has_controller(const struct run *run);
+/* Did partitions lose acknowledged records, or harm clients for longer than the Raft leader? */
+bool partitions_are_worst(const struct explain *explain);
+/* The longest episode after the start, else the start's: what the gist is about. */
+uint32_t longest_episode(const struct explain *explain);
+
+#endif

@@ -1,0 +1,23 @@
+/* The sections about Raft that the page, the JSON and the picture share. */
+#ifndef SIM_ANALYSIS_EXPLAIN_SECTIONS_H
+#define SIM_ANALYSIS_EXPLAIN_SECTIONS_H
+
+#include "sim/analysis/explain/words.h"
+
+/* The campaign that began a term; NULL: none. */
+const struct campaign *first_of_term(const struct explain *explain, uint64_t term);
+void episode_lines(const struct explain *explain, uint32_t episode, struct lines *lines);
+/* Campaigns while a leader served. */
+void idle_lines(const struct explain *explain, struct lines *lines);
+/* What an operator can do about a lost quorum that lasts (recovery.c). */
+void recovery_lines(const struct explain *explain, struct lines *lines);
+/* The records that break the rule, and those that led to them. */
+void violation_lines(const struct explain *explain, struct lines *lines);
+/* A chain's record as a sentence. */
+void seen_sentence(const struct explain *explain, const struct record *record, struct text *text);
+/* The state of each node at this instant, and why there is no working leader. */
+void state_lines(const struct explain *explain, struct lines *lines);
+/* The next campaign and the next working leader; call it when the run is over. */
+void next_lines(const struct explain *explain, struct lines *lines);
+
+#endif

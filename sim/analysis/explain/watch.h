@@ -1,0 +1,156 @@
+/* What explain keeps of a run while it goes on. */
+#ifndef SIM_ANALYSIS_EXPLAIN_WATCH_H
+#define SIM_ANALYSIS_EXPLAIN_WATCH_H
+
+#include "sim/analysis/explain/brokers.h"
+#include "sim/analysis/explain/explain.h"
+#include "sim/observe/judge/health.h"
+#include "sim/observe/measure/campaign.h"
+#include "sim/observe/measure/partition_episode.h"
+
+#define NONE_NS UINT64_MAX /* a time at which nothing happened */
+
+/* Why a node's election timer last restarted. */
+enum restart_how {
+    RESTART_STARTED,
+    RESTART_HEARD,
+    RESTART_VOTED,
+    RESTART_TERM,
+    RESTART_STEPPED_DOWN,
+    RESTART_CAMPAIGN
+};
+
+struct restart {
+    enum restart_how how;
+    uint64_t at_ns;
+    uint32_t who; /* heard from, voted for */
+};
+
+/* One voter's vote in one campaign. Times: NONE_NS, it did not happen. */
+struct ballot {
+    uint32_t voter;
+    uint8_t lost; /* 1 + enum loss_reason, of the request or of the answer; 0: neither */
+    uint8_t note; /* enum raft_note_kind of the refusal, if `refused` */
+    bool refused, granted, held; /* held: the voter stood still when it was asked */
+    uint64_t sent_ns, arrived_ns, answered_ns, heard_ns;
+    /* refusals. voted: for whom; log: the voter's last term and index; lease, leader: whom it
+     * follows, and since when it has not heard from it; stale: its term; priority: its own */
+    uint64_t a, b;
+};
+
+/* The state in which a node began a campaign; at the position of the campaign in the measures. */
+struct call {
+    uint32_t first, count;              /* its ballots */
+    uint64_t drawn, low, high, unit_ns; /* the timeout that ran out, of [low, high], in units */
+    struct restart restart;
+    uint32_t heard; /* the leader that it last heard from; 0: none */
+    uint64_t heard_ns;
+    uint64_t log_term, log_last;
+};
+
+/* A time without a quorum: too few voters ran and reached each other. */
+struct no_quorum {
+    uint64_t from_ns, to_ns;       /* to: NONE_NS: to the end of the run */
+    struct raft_members members;   /* then */
+    struct raft_set running, most; /* voters that ran; the most of them that reached each other */
+    struct raft_set up, writing;   /* nodes that were not down; those that a disk write held */
+};
+
+/* A disk write that took longer than the shortest election timeout. */
+struct slow_write {
+    uint32_t node;
+    uint64_t from_ns, to_ns;
+};
+
+/* A node that got its vote, or lost it. */
+struct membership {
+    uint32_t node;
+    uint64_t at_ns;
+    bool votes;
+};
+
+/* The leader that was lost, as an episode began. */
+struct scene {
+    bool runs, quorum, quit;             /* quit: it stepped down for want of answers */
+    uint64_t write_from_ns, write_to_ns; /* the disk write in progress; NONE_NS: none, or no end */
+    uint32_t heir;                       /* the target of its leadership transfer; 0: none */
+    bool by_up, by_held;                 /* episode->by: it was not down; it was held */
+    bool leads;                          /* it still leads, and its heartbeats still arrive */
+    struct raft_set hung;                /* voters whose disk writes hang */
+    enum raft_role role;
+    uint64_t term;
+    uint32_t rival; /* by cause_rival */
+    uint64_t rival_term;
+};
+
+struct seen {
+    struct record record;
+    uint64_t step;
+};
+enum { SEEN_MAX = 1 << 18 };
+
+struct decision {
+    uint64_t at_ns;
+    uint32_t partition;
+    uint16_t elector, chosen;
+    uint8_t detail;
+    bool note; /* of an elector, that came to nothing; else a reason */
+};
+
+/* What a node has acknowledged and granted. */
+struct promised {
+    uint64_t last; /* entries up to here */
+    uint64_t term; /* in which it last voted */
+};
+
+/* A node restarted with less than it had acknowledged or granted. */
+struct memory_loss {
+    uint32_t node;
+    uint64_t at_ns;
+    struct promised before, after;
+};
+
+struct watched_node {
+    struct promised promised;
+    uint32_t writing; /* 1 + the scene whose write is in progress */
+    uint64_t timeout; /* drawn, as it was before the step under way */
+    struct restart restart;
+    uint32_t heard;
+    uint64_t heard_ns;   /* when it last heard from its leader */
+    uint64_t quit_ns;    /* when it stepped down for want of a quorum */
+    uint64_t stopped_ns; /* crashed or stands still since */
+    uint32_t last;       /* 1 + its last campaign */
+};
+
+struct watch {
+    struct run *run;
+    const struct run_options *more; /* others that observe it; only while it begins */
+    struct watched_node *nodes;     /* [1 .. node_count] */
+    struct call *calls;
+    struct ballot *ballots;
+    struct scene *scenes; /* as episodes */
+    struct decision *decisions;
+    struct seen *seen; /* a ring of SEEN_MAX */
+    struct memory_loss *losses;
+    struct no_quorum *no_quorums;
+    struct membership *memberships;
+    struct slow_write *slow_writes;
+    struct raft_set voters; /* as last seen */
+    uint64_t members_from;
+    bool connected; /* enough voters run and reach each other */
+    uint32_t call_count, ballot_count, scene_count, decision_count, loss_count;
+    uint32_t no_quorum_count, membership_count, slow_write_count;
+    size_t node_room, call_room, ballot_room, scene_room, decision_room, loss_room;
+    size_t no_quorum_room, membership_room, slow_write_room;
+    struct map by_term; /* (term, pre-vote or not), node -> position of its call */
+    uint64_t seen_count, step;
+    struct evidence *evidence;
+    struct brokers_seen brokers;
+};
+
+/* The ring's record at a position counted over the whole run; NULL: gone, or not there yet. */
+const struct seen *watch_seen(const struct watch *watch, uint64_t position);
+void quorum_watch(struct watch *watch, const struct world *world, const struct record *record);
+void memory_watch(struct watch *watch, const struct world *world, const struct record *record);
+
+#endif

@@ -1,0 +1,29 @@
+/* The run that is being explained, and the names of its nodes and faults. */
+#ifndef SIM_ANALYSIS_EXPLAIN_WORDS_H
+#define SIM_ANALYSIS_EXPLAIN_WORDS_H
+
+#include "sim/analysis/explain/lines.h"
+#include "sim/analysis/explain/watch.h"
+
+struct explain {
+    struct page page;
+    const struct watch *watch;
+    const struct explain_options *options;
+};
+
+struct explain explain_of(const struct report *report, const struct watch *watch,
+                          const struct explain_options *options);
+/* Looks up what was measured so far. */
+void explain_episodes(struct explain *explain);
+
+/* "n1, n2 and n3" */
+void names_text(const struct explain *explain, const struct raft_set *set, struct text *text);
+const char *name_of(const struct explain *explain, uint32_t node);
+/* " (line 24)": where the item of the plan stands; 1 + its position. */
+void item_text(const struct explain *explain, uint32_t item, struct text *text);
+/* "crash n1 (line 24)" */
+void deed_words(const struct explain *explain, const struct deed *deed, struct text *text);
+/* How long an episode lasted: an open one, up to the end of the run. */
+uint64_t lasted_ns(const struct run *run, const struct episode *episode);
+
+#endif
