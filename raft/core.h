@@ -132,8 +132,8 @@ struct raft_message *core_send(struct core *core, enum raft_message_kind kind, u
  * replies that vote or acknowledge claim anything. */
 static inline uint64_t core_awaited(const struct core *core, enum raft_message_kind kind)
 {
-    const uint32_t claims =
-        1u << RAFT_MSG_APPEND_REPLY | 1u << RAFT_MSG_VOTE_REPLY | 1u << RAFT_MSG_PREVOTE_REPLY;
+    const uint64_t claims =
+        RAFT_MSG_BIT(APPEND_REPLY) | RAFT_MSG_BIT(VOTE_REPLY) | RAFT_MSG_BIT(PREVOTE_REPLY);
     if (!core->unwritten)
         return 0;
     if (core->options.async_storage)

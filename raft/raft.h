@@ -95,6 +95,9 @@ enum raft_message_kind {
         RAFT_MSG_KINDS
 };
 
+_Static_assert(RAFT_MSG_KINDS <= 64, "a set of message kinds is a uint64_t");
+#define RAFT_MSG_BIT(id) (UINT64_C(1) << RAFT_MSG_##id)
+
 /* Is it a kind of the brokers', which no backend reads? */
 static inline bool raft_message_of_brokers(uint8_t kind)
 {

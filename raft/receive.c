@@ -3,9 +3,9 @@
 
 static bool is_reply(uint8_t kind)
 {
-    const uint32_t replies = 1u << RAFT_MSG_APPEND_REPLY | 1u << RAFT_MSG_HEARTBEAT_REPLY |
-                             1u << RAFT_MSG_VOTE_REPLY | 1u << RAFT_MSG_PREVOTE_REPLY |
-                             1u << RAFT_MSG_SNAPSHOT_REPLY | 1u << RAFT_MSG_READ_INDEX_REPLY;
+    const uint64_t replies = RAFT_MSG_BIT(APPEND_REPLY) | RAFT_MSG_BIT(HEARTBEAT_REPLY) |
+                             RAFT_MSG_BIT(VOTE_REPLY) | RAFT_MSG_BIT(PREVOTE_REPLY) |
+                             RAFT_MSG_BIT(SNAPSHOT_REPLY) | RAFT_MSG_BIT(READ_INDEX_REPLY);
     must(kind < RAFT_MSG_KINDS);
     return replies >> kind & 1;
 }

@@ -9,6 +9,10 @@
 #include "raft/raft.h"
 #include "sim/base/base.h"
 
+#define X(id, ...) RECORD_##id,
+const uint8_t record_all_kinds[] = {RECORDS(X) RECORD_KINDS};
+#undef X
+
 const struct record_info *record_info(enum record_kind kind)
 {
 #define X(id, name, hashed, peer, index, value, detail, help)                                      \

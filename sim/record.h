@@ -107,8 +107,18 @@ enum record_kind {
         RECORD_KINDS
 };
 
-_Static_assert(RECORD_KINDS <= 64, "sets of kinds are 64 bits");
-#define RECORD_BIT(id) (UINT64_C(1) << RECORD_##id)
+_Static_assert(RECORD_KINDS <= UINT8_MAX, "records and lists of kinds keep a kind in one byte");
+
+/* A list of kinds, ended by RECORD_KINDS. One that is made in a function ends with its block. */
+#define KINDS(...) ((const uint8_t[]){__VA_ARGS__, RECORD_KINDS})
+extern const uint8_t record_all_kinds[];
+
+static inline bool kinds_have(const uint8_t *kinds, uint8_t kind)
+{
+    while (*kinds != RECORD_KINDS && *kinds != kind)
+        kinds++;
+    return *kinds == kind;
+}
 
 enum record_detail {
     DETAIL_NONE,
@@ -220,9 +230,8 @@ static inline uint64_t trace_turn(uint64_t word, unsigned bits)
 }
 
 /* Is a kind one of those that make the hash? */
-#define X(id, name, hashed, peer, index, value, detail, help)                                      \
-    (hashed ? UINT64_C(1) << RECORD_##id : 0) |
-static const uint64_t trace_kinds = RECORDS(X) 0;
+#define X(id, name, hashed, ...) hashed,
+static const bool trace_hashes[] = {RECORDS(X)};
 #undef X
 
 /* Fields one by one, never the struct: padding cannot enter. */

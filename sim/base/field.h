@@ -23,7 +23,7 @@ enum field_kind {
     FIELD_RTT,             /* struct distribution: given as a round trip, kept as one way */
     FIELD_TARGETS,         /* struct targets */
     FIELD_SIDES,           /* struct sides */
-    FIELD_KINDS,           /* uint32_t, a bit for each enum raft_message_kind */
+    FIELD_KINDS,           /* uint64_t, a bit for each enum raft_message_kind */
     FIELD_NODES,           /* struct raft_set: names and zones only */
     FIELD_OPTIONS,         /* struct option_changes *, owned: raft options to change */
     FIELD_RANGE,           /* uint64_t[2] ns: [min, max] */

@@ -75,7 +75,7 @@ bool bind_distribution(struct reader *reader, const cJSON *value, struct distrib
 bool bind_rtt(struct reader *reader, const cJSON *value, struct distribution *member);
 bool bind_targets(struct reader *reader, const cJSON *value, struct targets *member);
 bool bind_sides(struct reader *reader, const cJSON *value, struct sides *member);
-bool bind_kinds(struct reader *reader, const cJSON *value, uint32_t *member);
+bool bind_kinds(struct reader *reader, const cJSON *value, uint64_t *member);
 bool bind_nodes(struct reader *reader, const cJSON *value, struct raft_set *member);
 bool bind_topic(struct reader *reader, const cJSON *value, void *member);   /* uint32_t */
 bool bind_brokers(struct reader *reader, const cJSON *value, void *member); /* broker_list */

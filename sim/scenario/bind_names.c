@@ -227,15 +227,15 @@ bool bind_sides(struct reader *reader, const cJSON *value, struct sides *member)
 /* ---- kinds of message ---- */
 
 /* The kind itself; the names of pushed records also mean what followers fetch. */
-static uint32_t kinds_meant(uint32_t kind)
+static uint64_t kinds_meant(uint32_t kind)
 {
     uint32_t fetched = kind == RAFT_MSG_REPLICATE         ? RAFT_MSG_FETCH_REPLY
                        : kind == RAFT_MSG_REPLICATE_REPLY ? RAFT_MSG_FETCH
                                                           : kind;
-    return UINT32_C(1) << kind | UINT32_C(1) << fetched;
+    return UINT64_C(1) << kind | UINT64_C(1) << fetched;
 }
 
-static bool add_kind(struct reader *reader, const cJSON *value, uint32_t *kinds)
+static bool add_kind(struct reader *reader, const cJSON *value, uint64_t *kinds)
 {
     struct suggestion suggestion = {.word = cJSON_IsString(value) ? value->valuestring : ""};
     for (uint32_t kind = 0; kind < RAFT_MSG_KINDS; kind++) {
@@ -256,7 +256,7 @@ static bool add_kind(struct reader *reader, const cJSON *value, uint32_t *kinds)
                         suggest_hint(&suggestion).text);
 }
 
-bool bind_kinds(struct reader *reader, const cJSON *value, uint32_t *member)
+bool bind_kinds(struct reader *reader, const cJSON *value, uint64_t *member)
 {
     uint32_t count;
     if (!cJSON_IsArray(value))

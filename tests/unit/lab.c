@@ -63,7 +63,7 @@ static void tell(void *state, struct world *world, const struct record *record)
     text_add(&lab->story, "\n");
 }
 
-void lab_begin(struct lab *lab, uint64_t seed, uint64_t kinds)
+void lab_begin(struct lab *lab, uint64_t seed, const uint8_t *kinds)
 {
     text_clear(&lab->story);
     lab->end = RUN_GOES_ON;
@@ -79,7 +79,7 @@ void lab_run_to(struct lab *lab, uint64_t at_ms)
         lab->end = world_step(lab->world);
 }
 
-const char *lab_run(struct lab *lab, uint64_t seed, uint64_t kinds)
+const char *lab_run(struct lab *lab, uint64_t seed, const uint8_t *kinds)
 {
     lab_begin(lab, seed, kinds);
     while (lab->end == RUN_GOES_ON)

@@ -8,8 +8,8 @@
 struct lab {
     struct scenario scenario;
     struct world *world;
-    uint64_t kinds;    /* records that the story tells */
-    struct text story; /* "1000 crashed n2\n": milliseconds, record, node */
+    const uint8_t *kinds; /* records that the story tells */
+    struct text story;    /* "1000 crashed n2\n": milliseconds, record, node */
     enum run_end end;
 };
 
@@ -26,17 +26,16 @@ void lab_open_whole(struct lab *lab, const char *plan);
 /* The same with the plan of lab_read_led. */
 void lab_open_led(struct lab *lab, const char *more, const char *timeline);
 /* Begins a run that will tell of these kinds of record. */
-void lab_begin(struct lab *lab, uint64_t seed, uint64_t kinds);
+void lab_begin(struct lab *lab, uint64_t seed, const uint8_t *kinds);
 /* Runs on until all before that time has happened, or to the end. */
 void lab_run_to(struct lab *lab, uint64_t at_ms);
 /* Begins, runs to the end and returns the story: a loan until the next run. */
-const char *lab_run(struct lab *lab, uint64_t seed, uint64_t kinds);
+const char *lab_run(struct lab *lab, uint64_t seed, const uint8_t *kinds);
 void lab_close(struct lab *lab);
 
 /* The records that say what the plan did to nodes and links. */
 #define LAB_DEEDS                                                                                  \
-    (RECORD_BIT(ACTION_BEGIN) | RECORD_BIT(ACTION_END) | RECORD_BIT(ACTION_SKIPPED) |              \
-     RECORD_BIT(CRASHED) | RECORD_BIT(STARTED) | RECORD_BIT(PAUSED) | RECORD_BIT(RESUMED) |        \
-     RECORD_BIT(LINKS))
+    (KINDS(RECORD_ACTION_BEGIN, RECORD_ACTION_END, RECORD_ACTION_SKIPPED, RECORD_CRASHED,          \
+           RECORD_STARTED, RECORD_PAUSED, RECORD_RESUMED, RECORD_LINKS))
 
 #endif

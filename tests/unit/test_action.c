@@ -12,7 +12,7 @@ START_TEST(a_stalled_disk_gets_nothing_done)
     lab_open_led(&lab, "'disk': {'fsync': '2ms'},",
                  "{'at': '2s', 'do': 'disk-stall', 'node': 'n1', 'blocks': 'writes', 'for': '1s'},"
                  "{'at': '2500ms', 'do': 'propose', 'node': 'n1'}");
-    lab_run(&lab, 1, RECORD_BIT(WRITE) | RECORD_BIT(DURABLE));
+    lab_run(&lab, 1, KINDS(RECORD_WRITE, RECORD_DURABLE));
     const char *write = strstr(text_of(&lab.story), "2500 write n1\n");
     ck_assert_ptr_nonnull(write);
     ck_assert_ptr_nonnull(strstr(write, "3000 durable n1\n"));
@@ -28,7 +28,7 @@ START_TEST(a_write_that_outlasts_the_election_timeout_holds_the_node_that_waits_
               "['300ms', '400ms'], 'heartbeat': '50ms'}}, 'disk': {'fsync': '2ms'}, 'timeline': ["
               "{'at': '2s', 'do': 'disk-stall', 'node': 'n1', 'blocks': 'node', 'for': '1s'},"
               "{'at': '2500ms', 'do': 'propose', 'node': 'n1'}]");
-    ck_assert_str_eq(lab_run(&lab, 1, RECORD_BIT(PAUSED) | RECORD_BIT(RESUMED)),
+    ck_assert_str_eq(lab_run(&lab, 1, KINDS(RECORD_PAUSED, RECORD_RESUMED)),
                      "2800 paused n1\n3000 resumed n1\n");
     lab_close(&lab);
 }
@@ -40,7 +40,7 @@ START_TEST(a_slow_disk_takes_the_time_given)
     lab_open_led(&lab, "'disk': {'fsync': '2ms'},",
                  "{'at': '2s', 'do': 'disk-slow', 'node': 'n1', 'fsync': '700ms', 'for': '1s'},"
                  "{'at': '2200ms', 'do': 'propose', 'node': 'n1'}");
-    lab_run(&lab, 1, RECORD_BIT(WRITE) | RECORD_BIT(DURABLE));
+    lab_run(&lab, 1, KINDS(RECORD_WRITE, RECORD_DURABLE));
     const char *write = strstr(text_of(&lab.story), "2200 write n1\n");
     ck_assert_ptr_nonnull(write);
     ck_assert_ptr_nonnull(strstr(write, "2900 durable n1\n"));
@@ -54,10 +54,9 @@ START_TEST(a_full_disk_stops_the_node_until_there_is_room)
     lab_open_led(&lab, "",
                  "{'at': '2s', 'do': 'disk-full', 'node': 'n1', 'for': '1s'},"
                  "{'at': '2500ms', 'do': 'propose', 'node': 'n1'}");
-    ck_assert_str_eq(
-        lab_run(&lab, 1, RECORD_BIT(CRASHED) | RECORD_BIT(ACTION_END) | RECORD_BIT(STARTED)),
-        "0 started n1\n0 started n2\n0 started n3\n"
-        "2500 crashed n1\n3000 action_end n1\n3000 started n1\n");
+    ck_assert_str_eq(lab_run(&lab, 1, KINDS(RECORD_CRASHED, RECORD_ACTION_END, RECORD_STARTED)),
+                     "0 started n1\n0 started n2\n0 started n3\n"
+                     "2500 crashed n1\n3000 action_end n1\n3000 started n1\n");
     lab_close(&lab);
 }
 END_TEST
@@ -69,7 +68,7 @@ START_TEST(a_lie_is_lost_in_a_crash_and_true_at_its_end)
                  "{'at': '2s', 'do': 'disk-lie', 'node': ['n1', 'n2'], 'for': '2s'},"
                  "{'at': '2500ms', 'do': 'propose', 'node': 'n1'},"
                  "{'at': '3s', 'do': 'crash', 'node': 'n2', 'for': '5s'}");
-    lab_begin(&lab, 1, RECORD_BIT(WRITE_LOST));
+    lab_begin(&lab, 1, KINDS(RECORD_WRITE_LOST));
     lab_run_to(&lab, 2000);
     uint64_t before = lab.world->nodes[1].disk.durable.count;
     lab_run_to(&lab, 3500);
@@ -194,7 +193,7 @@ START_TEST(a_transfer_makes_its_target_lead)
 {
     struct lab lab;
     lab_open_led(&lab, "", "{'at': '2s', 'do': 'transfer', 'to': 'n3'}");
-    const char *story = lab_run(&lab, 1, RECORD_BIT(BECAME_LEADER));
+    const char *story = lab_run(&lab, 1, KINDS(RECORD_BECAME_LEADER));
     ck_assert_ptr_nonnull(strstr(story, "became_leader n3\n"));
     lab_close(&lab);
 }
@@ -206,7 +205,7 @@ START_TEST(a_timeout_is_set_in_whole_ticks)
     lab_open_whole(&lab, "'duration': '10s', 'cluster': {'nodes': 2, 'raft': {'tick': '100ms',"
                          "'election_ticks': 500, 'heartbeat_ticks': 1}}, 'timeline': ["
                          "{'at': '1s', 'do': 'set-timeout', 'node': 'n2', 'to': '2210ms'}]");
-    lab_begin(&lab, 1, RECORD_BIT(BECAME_CANDIDATE));
+    lab_begin(&lab, 1, KINDS(RECORD_BECAME_CANDIDATE));
     lab_run_to(&lab, 1500);
     ck_assert_uint_eq(lab.world->nodes[2].view->timeout, 23);
     ck_assert_uint_ge(lab.world->nodes[1].view->timeout, 500);
@@ -228,7 +227,7 @@ START_TEST(a_node_that_does_not_run_can_be_told_nothing)
     struct text plan = {0};
     text_add(&plan, "{'at': '2s', 'do': 'crash', 'node': 'n2'}, %s", untellable[_i]);
     lab_open_led(&lab, "", text_of(&plan));
-    ck_assert_str_eq(lab_run(&lab, 1, RECORD_BIT(ACTION_SKIPPED)), "3000 action_skipped 2\n");
+    ck_assert_str_eq(lab_run(&lab, 1, KINDS(RECORD_ACTION_SKIPPED)), "3000 action_skipped 2\n");
     ck_assert_int_eq(lab.end, RUN_MISSED_TARGET);
     text_close(&plan);
     lab_close(&lab);
@@ -239,7 +238,7 @@ START_TEST(proposals_go_to_the_leader)
 {
     struct lab lab;
     lab_open_led(&lab, "", "{'at': '2s', 'do': 'propose', 'count': 3}");
-    ck_assert_str_eq(lab_run(&lab, 1, RECORD_BIT(PROPOSED) | RECORD_BIT(PROPOSAL_DROPPED)),
+    ck_assert_str_eq(lab_run(&lab, 1, KINDS(RECORD_PROPOSED, RECORD_PROPOSAL_DROPPED)),
                      "2000 proposed n1\n2000 proposed n1\n2000 proposed n1\n");
     lab_close(&lab);
 }
@@ -268,7 +267,7 @@ START_TEST(a_slow_node_answers_late)
     lab_open_led(&lab, "",
                  "{'at': '2s', 'do': 'slow', 'node': 'n1', 'add': '300ms', 'for': '1s'},"
                  "{'at': '2001ms', 'do': 'propose', 'node': 'n1'}");
-    const char *story = lab_run(&lab, 1, RECORD_BIT(PROPOSED));
+    const char *story = lab_run(&lab, 1, KINDS(RECORD_PROPOSED));
     ck_assert_uint_ge(strtoull(story, NULL, 10), 2300);
     lab_close(&lab);
 }
@@ -281,7 +280,7 @@ START_TEST(what_waits_for_a_slow_node_happens_when_it_is_slow_no_longer)
     lab_open_led(&lab, "",
                  "{'at': '2s', 'do': 'slow', 'node': 'n1', 'add': '300ms', 'for': '1s'},"
                  "{'at': '2001ms', 'do': 'propose', 'node': 'n1', 'count': 10}");
-    const char *story = lab_run(&lab, 1, RECORD_BIT(PROPOSED));
+    const char *story = lab_run(&lab, 1, KINDS(RECORD_PROPOSED));
     const char *last = "3000 proposed n1\n";
     ck_assert_uint_gt(strlen(story), strlen(last));
     ck_assert_str_eq(story + strlen(story) - strlen(last), last);
@@ -296,7 +295,7 @@ START_TEST(a_node_stays_slow_while_another_action_slows_it)
                  "{'at': '2s', 'do': 'slow', 'node': 'n1', 'add': '300ms', 'for': '1s'},"
                  "{'at': '2s', 'do': 'slow', 'node': ['n1', 'n2'], 'add': '400ms', 'for': '2s'},"
                  "{'at': '2001ms', 'do': 'propose', 'node': 'n1', 'count': 10}");
-    const char *story = lab_run(&lab, 1, RECORD_BIT(PROPOSED));
+    const char *story = lab_run(&lab, 1, KINDS(RECORD_PROPOSED));
     ck_assert_ptr_nonnull(strstr(story, "4000 proposed n1\n"));
     ck_assert_ptr_null(strstr(story, "3000 proposed n1\n"));
     lab_close(&lab);

@@ -174,7 +174,7 @@ START_TEST(chaos_comes_every_so_often_between_from_and_until)
     struct lab lab;
     lab_open(&lab, "'duration': '9s', 'chaos': [{'every': '1s', 'from': '2s', 'until': '6s',"
                    "'do': 'heal'}]");
-    ck_assert_str_eq(lab_run(&lab, 1, RECORD_BIT(ACTION_BEGIN)),
+    ck_assert_str_eq(lab_run(&lab, 1, KINDS(RECORD_ACTION_BEGIN)),
                      "3000 action_begin n1\n4000 action_begin n1\n5000 action_begin n1\n");
     lab_close(&lab);
 }
@@ -185,7 +185,10 @@ START_TEST(a_miss_in_the_timeline_ends_the_run)
     struct lab lab;
     lab_open(&lab, "'duration': '9s', 'timeline': [{'at': '5s', 'do': 'disk-lose', 'node': 'n1'},"
                    "{'at': '10ms', 'do': 'pause', 'node': 'leader'}]");
-    ck_assert_str_eq(lab_run(&lab, 1, LAB_DEEDS & ~RECORD_BIT(STARTED)), "10 action_skipped 1\n");
+    ck_assert_str_eq(lab_run(&lab, 1,
+                             KINDS(RECORD_ACTION_BEGIN, RECORD_ACTION_SKIPPED, RECORD_CRASHED,
+                                   RECORD_PAUSED, RECORD_LINKS)),
+                     "10 action_skipped 1\n");
     ck_assert_int_eq(lab.end, RUN_MISSED_TARGET);
     ck_assert_uint_eq(lab.world->missed_item, 2);
     lab_close(&lab);
@@ -196,7 +199,7 @@ START_TEST(until_ends_the_run)
 {
     struct lab lab;
     lab_open(&lab, "'duration': '9s', 'until': {'record': 'became_leader'}");
-    lab_run(&lab, 1, RECORD_BIT(BECAME_LEADER));
+    lab_run(&lab, 1, KINDS(RECORD_BECAME_LEADER));
     ck_assert_int_eq(lab.end, RUN_UNTIL);
     ck_assert_uint_lt(lab.world->now_ns, 4 * NS_PER_S);
     lab_close(&lab);

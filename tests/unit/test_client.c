@@ -40,7 +40,7 @@ static struct tally tallied(const char *cluster, const char *rest)
              cluster, rest);
     lab_open_whole(&lab, text_of(&plan));
     lab_begin(&lab, 1, 0);
-    world_subscribe(lab.world, RECORD_BIT(PROPOSED) | RECORD_BIT(PROPOSAL_DROPPED),
+    world_subscribe(lab.world, KINDS(RECORD_PROPOSED, RECORD_PROPOSAL_DROPPED),
                     (struct subscription){.observe = count, .state = &tally});
     lab_run_to(&lab, 30000);
     uint32_t leader = world_leader(lab.world);
@@ -143,7 +143,7 @@ static struct produced_tally produced(const char *client, const char *timeline)
              client, timeline);
     lab_open_whole(&lab, text_of(&plan));
     lab_begin(&lab, 1, 0);
-    world_subscribe(lab.world, RECORD_BIT(LOST) | RECORD_BIT(ACKED),
+    world_subscribe(lab.world, KINDS(RECORD_LOST, RECORD_ACKED),
                     (struct subscription){.observe = count_produced, .state = &tally});
     lab_run_to(&lab, 30000);
     text_close(&plan);
@@ -163,8 +163,7 @@ END_TEST
 
 START_TEST(a_producer_without_a_place_cannot_be_cut_off)
 {
-    struct produced_tally tally =
-        produced("", "{'at': '10s', 'do': 'isolate', 'node': 'zone:a'}");
+    struct produced_tally tally = produced("", "{'at': '10s', 'do': 'isolate', 'node': 'zone:a'}");
     ck_assert_uint_eq(tally.cut + tally.dropped, 0);
 }
 END_TEST

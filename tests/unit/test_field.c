@@ -280,7 +280,7 @@ struct thing {
     uint32_t choice;
     uint64_t range[2];
     struct distribution law, trip;
-    uint32_t kinds;
+    uint64_t kinds;
 };
 
 static const char *const colours[] = {"red", "green", NULL};
@@ -345,7 +345,7 @@ START_TEST(an_object_is_bound_by_its_table)
     ck_assert_uint_eq(thing.choice, 1);
     ck_assert_uint_eq(thing.range[1], 2);
     ck_assert_uint_eq(thing.law.a, 3);
-    ck_assert_uint_eq(thing.kinds, 1u << RAFT_MSG_VOTE | 1u << RAFT_MSG_APPEND);
+    ck_assert_uint_eq(thing.kinds, RAFT_MSG_BIT(VOTE) | RAFT_MSG_BIT(APPEND));
     bind_close(fields, &thing);
 }
 END_TEST

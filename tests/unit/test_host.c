@@ -47,7 +47,8 @@ static void run(struct lab *lab, struct seen *seen, const char *cluster, const c
     lab_open_whole(lab, text_of(&plan));
     text_close(&plan);
     lab_begin(lab, 1, 0);
-    world_subscribe(lab->world, ~UINT64_C(0), (struct subscription){.observe = see, .state = seen});
+    world_subscribe(lab->world, record_all_kinds,
+                    (struct subscription){.observe = see, .state = seen});
     while (lab->end == RUN_GOES_ON)
         lab->end = world_step(lab->world);
     ck_assert_int_eq(lab->end, RUN_DURATION);
@@ -342,8 +343,7 @@ START_TEST(a_leader_that_is_told_to_stop_hands_over_if_its_host_does)
         text_add(&plan, "'duration': '9s', 'cluster': %s, 'timeline': [%s, %s]", rows[i][0],
                  CAMPAIGN, "{'at': '5s', 'do': 'stop', 'node': 'leader'}");
         lab_open_whole(&lab, text_of(&plan));
-        ck_assert_str_eq(lab_run(&lab, 1, RECORD_BIT(BECAME_LEADER) | RECORD_BIT(CRASHED)),
-                         rows[i][1]);
+        ck_assert_str_eq(lab_run(&lab, 1, KINDS(RECORD_BECAME_LEADER, RECORD_CRASHED)), rows[i][1]);
         text_close(&plan);
         lab_close(&lab);
     }
@@ -365,8 +365,7 @@ START_TEST(a_removed_leader_exits_if_its_host_does_and_starts_again_when_it_is_a
                  "{'at': '7s', 'do': 'campaign', 'node': 'n2', 'optional': true}, "
                  "{'at': '9s', 'do': 'add-node', 'node': 'n1'}");
         lab_open_whole(&lab, text_of(&plan));
-        ck_assert_str_eq(lab_run(&lab, 1, RECORD_BIT(BECAME_LEADER) | RECORD_BIT(CRASHED)),
-                         rows[i][1]);
+        ck_assert_str_eq(lab_run(&lab, 1, KINDS(RECORD_BECAME_LEADER, RECORD_CRASHED)), rows[i][1]);
         ck_assert(lab.world->nodes[1].running);
         lab_close(&lab);
         text_close(&plan);

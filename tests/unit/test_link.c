@@ -53,9 +53,7 @@ static struct tally tallied(const char *plan)
     struct tally tally = {0};
     lab_open_led(&lab, "'clients': [{'propose': {'every': '20ms'}}],", plan);
     lab_begin(&lab, 1, 0);
-    world_subscribe(lab.world,
-                    RECORD_BIT(SENT) | RECORD_BIT(DELIVERED) | RECORD_BIT(LOST) |
-                        RECORD_BIT(DUPLICATED),
+    world_subscribe(lab.world, KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST, RECORD_DUPLICATED),
                     (struct subscription){.observe = count, .state = &tally});
     lab_run_to(&lab, 20000);
     ck_assert_uint_gt(tally.sent, 300);

@@ -19,9 +19,8 @@ static void recount(void *state, struct world *world, const struct record *recor
 
 static void subscribe_recount(void *context, struct world *world)
 {
-    world_subscribe(
-        world, RECORD_BIT(SENT) | RECORD_BIT(DELIVERED) | RECORD_BIT(LOST) | RECORD_BIT(DUPLICATED),
-        (struct subscription){.observe = recount, .state = context});
+    world_subscribe(world, KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST, RECORD_DUPLICATED),
+                    (struct subscription){.observe = recount, .state = context});
 }
 
 static uint64_t count_of(const struct stage *stage, const char *kind, const char *fate)

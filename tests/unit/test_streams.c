@@ -51,7 +51,7 @@ static struct draws *drawn(const char *nodes, const char *rest)
              nodes, rest);
     lab_open_whole(&lab, text_of(&plan));
     lab_begin(&lab, 3, 0);
-    world_subscribe(lab.world, RECORD_BIT(SENT) | RECORD_BIT(DELIVERED) | RECORD_BIT(TERM),
+    world_subscribe(lab.world, KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_TERM),
                     (struct subscription){.observe = note_draw, .state = draws});
     lab_run_to(&lab, 30000);
     draws->hash = trace_hash_value(&lab.world->hash);
@@ -122,7 +122,7 @@ START_TEST(watching_changes_no_run)
     lab_open(&lab, "'duration': '5s', 'timeline': [{'at': '3s', 'do': 'crash', 'node': 'leader'}]");
     lab_run(&lab, 1, 0);
     uint64_t blind = trace_hash_value(&lab.world->hash);
-    lab_run(&lab, 1, UINT64_MAX);
+    lab_run(&lab, 1, record_all_kinds);
     ck_assert_uint_eq(blind, trace_hash_value(&lab.world->hash));
     lab_close(&lab);
 }
@@ -158,7 +158,7 @@ static const char *crash_of(struct lab *lab, const char *others)
              others);
     lab_open(lab, text_of(&plan));
     text_close(&plan);
-    return lab_run(lab, 5, RECORD_BIT(CRASHED) | RECORD_BIT(ACTION_END));
+    return lab_run(lab, 5, KINDS(RECORD_CRASHED, RECORD_ACTION_END));
 }
 
 START_TEST(an_item_with_an_id_keeps_its_draws_wherever_it_stands)

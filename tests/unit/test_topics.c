@@ -262,7 +262,7 @@ START_TEST(produce_stop_silences_a_partition_a_topic_or_what_a_broker_leads)
                  rows[i].what);
         lab_open_whole(&lab, text_of(&plan));
         lab_begin(&lab, 1, 0);
-        world_subscribe(lab.world, RECORD_BIT(APPENDED),
+        world_subscribe(lab.world, KINDS(RECORD_APPENDED),
                         (struct subscription){.observe = see_appended, .state = &producing});
         lab_run_to(&lab, 15000);
         ck_assert_msg(producing == rows[i].producing, "%s: %x", rows[i].what, producing);

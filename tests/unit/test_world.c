@@ -7,7 +7,7 @@
 
 #define THREE "'cluster': {'nodes': 3}, 'duration': '100s', "
 
-static struct probe *begin(struct lab *lab, const char *plan, uint64_t kinds)
+static struct probe *begin(struct lab *lab, const char *plan, const uint8_t *kinds)
 {
     lab_open_whole(lab, plan);
     lab->world->forced_backend = &probe_backend;
@@ -33,9 +33,7 @@ static void write_and_send(struct lab *lab, struct probe *probe, bool waits)
     poke(lab);
 }
 
-#define TELL                                                                                       \
-    (RECORD_BIT(SENT) | RECORD_BIT(LOST) | RECORD_BIT(DURABLE) | RECORD_BIT(WRITE_LOST) |          \
-     RECORD_BIT(DELIVERED))
+#define TELL (KINDS(RECORD_SENT, RECORD_LOST, RECORD_DURABLE, RECORD_WRITE_LOST, RECORD_DELIVERED))
 
 static void expect_story(struct lab *lab, const char *story)
 {
@@ -111,7 +109,7 @@ END_TEST
 START_TEST(writes_issued_during_a_sync_share_the_next_one)
 {
     struct lab lab;
-    struct probe *probe = begin(&lab, THREE "'disk': {'fsync': '10ms'}", RECORD_BIT(DURABLE));
+    struct probe *probe = begin(&lab, THREE "'disk': {'fsync': '10ms'}", KINDS(RECORD_DURABLE));
     for (int i = 0; i < 4; i++) {
         probe->write = true;
         poke(&lab);
@@ -190,7 +188,7 @@ START_TEST(a_node_whose_disk_is_full_stops_until_there_is_room)
         begin(&lab,
               THREE "'timeline': [{'at': '1ms', 'do': 'disk-full', 'node': 'n1', 'for': "
                     "'50ms'}]",
-              RECORD_BIT(CRASHED) | RECORD_BIT(STARTED) | RECORD_BIT(SENT));
+              KINDS(RECORD_CRASHED, RECORD_STARTED, RECORD_SENT));
     lab_run_to(&lab, 2);
     text_clear(&lab.story);
     write_and_send(&lab, probe, true);
@@ -204,7 +202,7 @@ START_TEST(a_node_held_by_its_disk_receives_when_the_write_is_durable)
 {
     struct lab lab;
     struct probe *probe =
-        begin(&lab, THREE "'disk': {'fsync': '10ms', 'blocks': 'node'}", RECORD_BIT(DELIVERED));
+        begin(&lab, THREE "'disk': {'fsync': '10ms', 'blocks': 'node'}", KINDS(RECORD_DELIVERED));
     probe_of(lab.world, 2)->send_to = 1;
     node_input(lab.world, 2, (struct raft_input){.kind = RAFT_CAMPAIGN});
     probe->write = true;

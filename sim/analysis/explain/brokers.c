@@ -142,13 +142,12 @@ void brokers_seen_open(struct brokers_seen *seen, struct world *world)
     }
     world_subscribe(
         world,
-        RECORD_BIT(DELIVERED) | RECORD_BIT(BECAME_LEADER) | RECORD_BIT(METADATA_PROPOSED) |
-            RECORD_BIT(STARTED) | RECORD_BIT(CACHE_LOST) | RECORD_BIT(SENT) |
-            RECORD_BIT(HIGH_WATERMARK) | RECORD_BIT(APPENDED),
+        KINDS(RECORD_DELIVERED, RECORD_BECAME_LEADER, RECORD_METADATA_PROPOSED, RECORD_STARTED,
+              RECORD_CACHE_LOST, RECORD_SENT, RECORD_HIGH_WATERMARK, RECORD_APPENDED),
         (struct subscription){.observe = observe,
                               .state = seen,
-                              .messages = 1u << RAFT_MSG_BROKER_HEARTBEAT | 1u << RAFT_MSG_FETCH |
-                                          1u << RAFT_MSG_FETCH_REPLY | 1u << RAFT_MSG_PRODUCE});
+                              .messages = RAFT_MSG_BIT(BROKER_HEARTBEAT) | RAFT_MSG_BIT(FETCH) |
+                                          RAFT_MSG_BIT(FETCH_REPLY) | RAFT_MSG_BIT(PRODUCE)});
 }
 
 void brokers_seen_close(struct brokers_seen *seen)

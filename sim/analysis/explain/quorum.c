@@ -59,14 +59,13 @@ static void watch_write(struct watch *watch, const struct world *world, uint32_t
 /* What happens at one instant is told together. */
 void quorum_watch(struct watch *watch, const struct world *world, const struct record *record)
 {
-    static const uint64_t kinds = RECORD_BIT(STARTED) | RECORD_BIT(CRASHED) | RECORD_BIT(PAUSED) |
-                                  RECORD_BIT(RESUMED) | RECORD_BIT(LINKS) | RECORD_BIT(MEMBERS) |
-                                  RECORD_BIT(SERVING);
+    const uint8_t *kinds = KINDS(RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED,
+                                 RECORD_LINKS, RECORD_MEMBERS, RECORD_SERVING);
     struct raft_set running, most;
     watch_members(watch, world);
     if (record->kind == RECORD_DURABLE)
         watch_write(watch, world, record->node);
-    if (!(kinds >> record->kind & 1))
+    if (!kinds_have(kinds, record->kind))
         return;
     bool connected = find_most(world, &running, &most), was = watch->connected;
     struct no_quorum *missing =

@@ -59,7 +59,7 @@ static void subscribe(void *context, struct world *world)
         faults->items[i] = (struct met){.state = ITEM_WAITS, .where = MET_NOBODY};
     faults->count = count;
     faults->drawn = 0;
-    world_subscribe(world, RECORD_BIT(ACTION_BEGIN) | RECORD_BIT(ACTION_SKIPPED),
+    world_subscribe(world, KINDS(RECORD_ACTION_BEGIN, RECORD_ACTION_SKIPPED),
                     (struct subscription){.observe = observe, .state = faults});
 }
 

@@ -357,7 +357,7 @@ static void subscribe(void *context, struct world *world)
     watch->voters = world->members.voters;
     evidence_open(watch->evidence, world);
     brokers_seen_open(&watch->brokers, world);
-    world_subscribe(world, (UINT64_C(1) << RECORD_KINDS) - 1,
+    world_subscribe(world, record_all_kinds,
                     (struct subscription){.observe = observe, .state = watch});
     if (watch->more)
         watch->more->subscribe(watch->more->context, world);

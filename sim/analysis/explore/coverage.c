@@ -90,10 +90,9 @@ static void observe(void *state, struct world *world, const struct record *recor
 
 void coverage_open(struct coverage_watch *watch, struct world *world)
 {
-    static const uint64_t kinds = RECORD_BIT(DELIVERED) | RECORD_BIT(ACTION_BEGIN) |
-                                  RECORD_BIT(ACTION_END) | RECORD_BIT(BECAME_FOLLOWER) |
-                                  RECORD_BIT(BECAME_PRECANDIDATE) | RECORD_BIT(BECAME_CANDIDATE) |
-                                  RECORD_BIT(BECAME_LEADER);
+    const uint8_t *kinds =
+        KINDS(RECORD_DELIVERED, RECORD_ACTION_BEGIN, RECORD_ACTION_END, RECORD_BECAME_FOLLOWER,
+              RECORD_BECAME_PRECANDIDATE, RECORD_BECAME_CANDIDATE, RECORD_BECAME_LEADER);
     for (uint32_t i = 0; i < watch->fresh_count; i++)
         watch->seen->bits[watch->fresh[i] / 64] = 0;
     memset(watch->running, 0, sizeof watch->running);

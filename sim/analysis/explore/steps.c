@@ -50,7 +50,8 @@ static void observe(void *state, struct world *world, const struct record *recor
 {
     struct steps *steps = state;
     (void)world;
-    if (steps->count > 0 && steps->times_ns[steps->count - 1] == record->at_ns)
+    if (!trace_hashes[record->kind] ||
+        (steps->count > 0 && steps->times_ns[steps->count - 1] == record->at_ns))
         return;
     steps->times_ns =
         make_room(steps->times_ns, &steps->room, steps->count + 1, sizeof *steps->times_ns);
@@ -59,7 +60,7 @@ static void observe(void *state, struct world *world, const struct record *recor
 
 static void subscribe(void *context, struct world *world)
 {
-    world_subscribe(world, trace_kinds,
+    world_subscribe(world, record_all_kinds,
                     (struct subscription){.observe = observe, .state = context});
 }
 

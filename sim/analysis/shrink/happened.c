@@ -144,7 +144,7 @@ static void observe(void *state, struct world *world, const struct record *recor
 
 static void subscribe(void *context, struct world *world)
 {
-    world_subscribe(world, RECORD_BIT(ACTION_BEGIN),
+    world_subscribe(world, KINDS(RECORD_ACTION_BEGIN),
                     (struct subscription){.observe = observe, .state = context});
 }
 

@@ -81,7 +81,7 @@ static void subscribe(void *context, struct world *world)
     if (watch->films)
         film_open(&watch->film, world);
     if (watch->trace.stream || watch->lines)
-        world_subscribe(world, (UINT64_C(1) << RECORD_KINDS) - 1,
+        world_subscribe(world, record_all_kinds,
                         (struct subscription){.observe = write_line, .state = watch});
 }
 

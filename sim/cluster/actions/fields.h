@@ -34,7 +34,7 @@
 
 /* Which messages on its links an action means: of these kinds (0: all), each with this chance. */
 struct choice {
-    uint32_t kinds;
+    uint64_t kinds;
     bool probability_given; /* else all */
     uint64_t probability;
 };

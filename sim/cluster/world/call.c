@@ -163,7 +163,7 @@ static void see_leader(void *state, struct world *world, const struct record *re
 void calls_begin(struct world *world)
 {
     if (world->calls)
-        world_subscribe(world, RECORD_BIT(FOLLOWS), (struct subscription){.observe = see_leader});
+        world_subscribe(world, KINDS(RECORD_FOLLOWS), (struct subscription){.observe = see_leader});
     for (uint32_t client = 1; world->calls && client <= world->scenario->client_count; client++)
         if (plan_of(world, client)->read.given)
             schedule(world, client, plan_of(world, client)->read.from_ns);

@@ -240,8 +240,8 @@ static bool is_reached(const struct world *world, uint32_t from, uint32_t to)
 /* A try that fails makes the leader wait; each further one twice as long. */
 static bool backs_off(struct world *world, const struct raft_message *label)
 {
-    const uint32_t contacts =
-        1u << RAFT_MSG_APPEND | 1u << RAFT_MSG_HEARTBEAT | 1u << RAFT_MSG_SNAPSHOT;
+    const uint64_t contacts =
+        RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(HEARTBEAT) | RAFT_MSG_BIT(SNAPSHOT);
     const struct host_options *host = &world->nodes[label->from].host;
     struct retry *retry = &world->retries[link_of(world, label)];
     if (host->retry_max_ns == 0 || !(contacts >> label->kind & 1))

@@ -23,6 +23,15 @@ static uint32_t *zeroed(uint32_t *counts, uint32_t count)
     return counts;
 }
 
+static void wait_for(uint8_t *kinds, enum record_kind kind)
+{
+    while (*kinds != RECORD_KINDS && *kinds != kind)
+        kinds++;
+    if (*kinds == RECORD_KINDS)
+        kinds[1] = RECORD_KINDS;
+    *kinds = (uint8_t)kind;
+}
+
 void plan_open(struct world *world)
 {
     const struct scenario *scenario = world->scenario;
@@ -30,12 +39,12 @@ void plan_open(struct world *world)
     world->sender_count = world->writer_count = world->stepper_count = 0;
     world->item_turns = zeroed(world->item_turns, scenario->item_count);
     world->item_seen = zeroed(world->item_seen, scenario->item_count);
-    world->when_kinds = 0;
+    world->when_kinds[0] = RECORD_KINDS;
     for (uint32_t i = 0; i < scenario->item_count; i++)
         if (scenario->items[i].when.given && !scenario->items[i].chaos)
-            world->when_kinds |= UINT64_C(1) << scenario->items[i].when.kind;
+            wait_for(world->when_kinds, scenario->items[i].when.kind);
     if (scenario->until.given)
-        world->when_kinds |= UINT64_C(1) << scenario->until.kind;
+        wait_for(world->when_kinds, scenario->until.kind);
 }
 
 void plan_free(struct world *world)

@@ -257,13 +257,13 @@ void world_free(struct world *world)
     free(world);
 }
 
-void world_subscribe(struct world *world, uint64_t kinds, struct subscription subscription)
+void world_subscribe(struct world *world, const uint8_t *kinds, struct subscription subscription)
 {
     must(world->subscription_count < SUBSCRIPTIONS_MAX);
     uint64_t bit = UINT64_C(1) << world->subscription_count;
     world->subscriptions[world->subscription_count++] = subscription;
-    for (kinds &= (UINT64_C(1) << RECORD_KINDS) - 1; kinds; kinds &= kinds - 1) {
-        uint8_t kind = (uint8_t)__builtin_ctzll(kinds);
+    for (; kinds && *kinds != RECORD_KINDS; kinds++) {
+        uint8_t kind = *kinds;
         uint8_t count = kind < MESSAGE_RECORDS ? RAFT_MSG_KINDS : 1;
         for (uint8_t message = 0; message < count; message++)
             if (count == 1 || !subscription.messages || subscription.messages >> message & 1)

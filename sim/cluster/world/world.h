@@ -170,7 +170,7 @@ enum { DAMAGE_MAX = 8 }; /* rules broken in one run, after the first */
 struct subscription {
     void (*observe)(void *state, struct world *world, const struct record *record);
     void *state;
-    uint32_t messages; /* of sent, delivered, lost, duplicated: only these kinds of message, a bit
+    uint64_t messages; /* of sent, delivered, lost, duplicated: only these kinds of message, a bit
                           each; 0: all */
 };
 enum { SUBSCRIPTIONS_MAX = 64 };
@@ -237,9 +237,9 @@ struct world {
     uint32_t deed_count, deed_room;
     uint32_t *senders, *writers, *steppers; /* running deeds with on_send, on_write, on_step */
     uint32_t sender_count, writer_count, stepper_count, active_room;
-    uint32_t *item_turns; /* chaos: how often each item came up */
-    uint32_t *item_seen;  /* `when`: records counted so far; the last is `until` */
-    uint64_t when_kinds;  /* record kinds that some `when` waits for */
+    uint32_t *item_turns;                 /* chaos: how often each item came up */
+    uint32_t *item_seen;                  /* `when`: records counted so far; the last is `until` */
+    uint8_t when_kinds[RECORD_KINDS + 1]; /* record kinds that some `when` waits for */
     bool until_met;
     uint32_t missed_item; /* 1 + the item that hit nothing and had to; 0: none */
     struct client *clients;
@@ -274,8 +274,8 @@ void world_free(struct world *world);
 
 /* ---- records ---- */
 
-/* Observers are called in the order in which they subscribed. */
-void world_subscribe(struct world *world, uint64_t kinds, struct subscription subscription);
+/* Observers are called in the order in which they subscribed. `kinds`: see KINDS; NULL: none. */
+void world_subscribe(struct world *world, const uint8_t *kinds, struct subscription subscription);
 void world_notify(struct world *world, const struct record *record);
 /* Something has happened now. All its observers have seen it when this returns. Always
  * inline: of a record that nobody wants, as most messages' are, only the words of its hash are
@@ -284,7 +284,7 @@ __attribute__((always_inline)) static inline void world_emit(struct world *world
                                                              struct record record)
 {
     record.at_ns = world->now_ns;
-    if (trace_kinds >> record.kind & 1)
+    if (trace_hashes[record.kind])
         trace_hash_add(&world->hash, &record);
     if (record.kind < MESSAGE_RECORDS) /* counted here, for most messages have no observer */
         world->fates[record.message * MESSAGE_RECORDS + record.kind]++;

@@ -173,10 +173,9 @@ const struct invariant invariant_acked_never_lost = {
             "power failure takes it",
     .source = "Kafka documentation, 4.7: Replication",
     .of_topics = true,
-    .kinds = RECORD_BIT(APPENDED) | RECORD_BIT(SENT) | RECORD_BIT(ACKED) |
-             RECORD_BIT(PARTITION_LED) | RECORD_BIT(PARTITION_CHANGED) | RECORD_BIT(CACHE_LOST) |
-             RECORD_BIT(END),
-    .messages = 1u << RAFT_MSG_PRODUCE_REPLY,
+    .kinds = KINDS(RECORD_APPENDED, RECORD_SENT, RECORD_ACKED, RECORD_PARTITION_LED,
+                   RECORD_PARTITION_CHANGED, RECORD_CACHE_LOST, RECORD_END),
+    .messages = RAFT_MSG_BIT(PRODUCE_REPLY),
     .state_size = sizeof(struct acked),
     .open = open,
     .observe = observe,

@@ -16,6 +16,6 @@ const struct invariant invariant_applied_committed = {
     .name = "applied-committed",
     .help = "entries are applied in order, and only when they are committed",
     .source = "Raft paper, figure 2: rules for all servers",
-    .kinds = RECORD_BIT(APPLIED),
+    .kinds = KINDS(RECORD_APPLIED),
     .observe = observe,
 };

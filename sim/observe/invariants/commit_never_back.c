@@ -14,6 +14,6 @@ const struct invariant invariant_commit_never_back = {
     .name = "commit-never-back",
     .help = "a running node's commit index never falls",
     .source = "Raft paper, figure 2: commitIndex increases monotonically",
-    .kinds = RECORD_BIT(COMMITTED),
+    .kinds = KINDS(RECORD_COMMITTED),
     .observe = observe,
 };

@@ -25,6 +25,6 @@ const struct invariant invariant_committed_on_quorum = {
     .name = "committed-on-quorum",
     .help = "what is committed is on the disks of a quorum",
     .source = "Raft paper, section 5.4; etcd's QuorumLogInv",
-    .kinds = RECORD_BIT(COMMITTED),
+    .kinds = KINDS(RECORD_COMMITTED),
     .observe = observe,
 };

@@ -85,7 +85,7 @@ const struct invariant invariant_durable_before_claimed = {
     .name = "durable-before-claimed",
     .help = "no vote and no acknowledgement leaves before the disk holds it",
     .source = "Raft paper, figure 2: updated on stable storage before responding",
-    .kinds = RECORD_BIT(SENT),
-    .messages = 1u << RAFT_MSG_VOTE_REPLY | 1u << RAFT_MSG_APPEND_REPLY,
+    .kinds = KINDS(RECORD_SENT),
+    .messages = RAFT_MSG_BIT(VOTE_REPLY) | RAFT_MSG_BIT(APPEND_REPLY),
     .observe = observe,
 };

@@ -76,8 +76,7 @@ const struct invariant invariant_high_watermark_never_back = {
             "in it",
     .source = "Kafka, Partition.java: maybeIncrementLeaderHW",
     .of_topics = true,
-    .kinds = RECORD_BIT(HIGH_WATERMARK) | RECORD_BIT(PARTITION_LED) | RECORD_BIT(TRUNCATED) |
-             RECORD_BIT(STARTED),
+    .kinds = KINDS(RECORD_HIGH_WATERMARK, RECORD_PARTITION_LED, RECORD_TRUNCATED, RECORD_STARTED),
     .state_size = sizeof(struct watermarks),
     .open = open,
     .observe = observe,

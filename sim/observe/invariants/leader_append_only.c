@@ -18,6 +18,6 @@ const struct invariant invariant_leader_append_only = {
     .name = "leader-append-only",
     .help = "a leader never overwrites or deletes entries of its log",
     .source = "Raft paper, figure 3: Leader Append-Only",
-    .kinds = RECORD_BIT(LOG),
+    .kinds = KINDS(RECORD_LOG),
     .observe = observe,
 };

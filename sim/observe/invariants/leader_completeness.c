@@ -50,6 +50,6 @@ const struct invariant invariant_leader_completeness = {
     .name = "leader-completeness",
     .help = "what was committed in a term is in the log of every leader of a later term",
     .source = "Raft paper, figure 3: Leader Completeness",
-    .kinds = RECORD_BIT(BECAME_LEADER) | RECORD_BIT(COMMITTED),
+    .kinds = KINDS(RECORD_BECAME_LEADER, RECORD_COMMITTED),
     .observe = observe,
 };

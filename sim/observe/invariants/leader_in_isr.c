@@ -69,7 +69,7 @@ const struct invariant invariant_leader_in_isr = {
             "elections or an operator requested one",
     .source = "KIP-497: AlterIsr",
     .of_topics = true,
-    .kinds = RECORD_BIT(PARTITION_CHANGED),
+    .kinds = KINDS(RECORD_PARTITION_CHANGED),
     .state_size = sizeof(struct heirs),
     .open = open,
     .observe = observe,

@@ -19,6 +19,6 @@ const struct invariant invariant_log_matching = {
     .name = "log-matching",
     .help = "logs that share an entry of some index and term are the same up to it",
     .source = "Raft paper, figure 3: Log Matching",
-    .kinds = RECORD_BIT(LOG),
+    .kinds = KINDS(RECORD_LOG),
     .observe = observe,
 };

@@ -32,6 +32,6 @@ const struct invariant invariant_members_as_logged = {
     .name = "members-as-logged",
     .help = "a node uses the configuration that the changes in its log give",
     .source = "Ongaro's thesis, section 4.1",
-    .kinds = RECORD_BIT(MEMBERS) | RECORD_BIT(BECAME_CANDIDATE) | RECORD_BIT(BECAME_LEADER),
+    .kinds = KINDS(RECORD_MEMBERS, RECORD_BECAME_CANDIDATE, RECORD_BECAME_LEADER),
     .observe = observe,
 };

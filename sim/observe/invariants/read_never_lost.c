@@ -96,8 +96,8 @@ const struct invariant invariant_read_never_lost = {
             "unclean election of it or a power failure takes it",
     .source = "KIP-101: the high watermark",
     .of_topics = true,
-    .kinds = RECORD_BIT(HIGH_WATERMARK) | RECORD_BIT(PARTITION_LED) |
-             RECORD_BIT(PARTITION_CHANGED) | RECORD_BIT(CACHE_LOST),
+    .kinds = KINDS(RECORD_HIGH_WATERMARK, RECORD_PARTITION_LED, RECORD_PARTITION_CHANGED,
+                   RECORD_CACHE_LOST),
     .state_size = sizeof(struct promise_book),
     .open = open,
     .observe = observe,

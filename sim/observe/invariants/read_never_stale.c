@@ -20,6 +20,6 @@ const struct invariant invariant_read_never_stale = {
     .help = "a read shows all that any answer had shown when it was sent, unless it asks for less",
     .source = "Raft thesis, section 6.4",
     .of_reads = true,
-    .kinds = RECORD_BIT(ANSWERED),
+    .kinds = KINDS(RECORD_ANSWERED),
     .observe = observe,
 };

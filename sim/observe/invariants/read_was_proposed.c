@@ -19,6 +19,6 @@ const struct invariant invariant_read_was_proposed = {
     .help = "an answer shows only commands that clients had sent, and none that was rejected",
     .source = "Herlihy and Wing 1990: linearizability",
     .of_reads = true,
-    .kinds = RECORD_BIT(ANSWERED),
+    .kinds = KINDS(RECORD_ANSWERED),
     .observe = observe,
 };

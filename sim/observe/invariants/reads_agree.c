@@ -20,6 +20,6 @@ const struct invariant invariant_reads_agree = {
     .help = "all answers show the same order: of two, one is the beginning of the other",
     .source = "Raft paper, section 5.4.3: state machine safety",
     .of_reads = true,
-    .kinds = RECORD_BIT(ANSWERED),
+    .kinds = KINDS(RECORD_ANSWERED),
     .observe = observe,
 };

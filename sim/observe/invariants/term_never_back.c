@@ -17,6 +17,6 @@ const struct invariant invariant_term_never_back = {
     .name = "term-never-back",
     .help = "a node's term never falls, but across a crash to what was durable",
     .source = "Raft paper, section 5.1",
-    .kinds = RECORD_BIT(TERM) | RECORD_BIT(STARTED),
+    .kinds = KINDS(RECORD_TERM, RECORD_STARTED),
     .observe = observe,
 };

@@ -22,6 +22,6 @@ const struct invariant invariant_write_never_lost = {
         "its place",
     .source = "Raft paper, section 8",
     .of_reads = true,
-    .kinds = RECORD_BIT(ANSWERED),
+    .kinds = KINDS(RECORD_ANSWERED),
     .observe = observe,
 };

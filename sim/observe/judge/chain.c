@@ -204,9 +204,7 @@ void chains_open(struct world *world)
     map_clear(&chains->entries);
     chains->committed_last = 0;
     chains->fresh_from = 1;
-    world_subscribe(world,
-                    RECORD_BIT(LOG) | RECORD_BIT(COMMITTED) | RECORD_BIT(STARTED) |
-                        RECORD_BIT(WRITE_LOST),
+    world_subscribe(world, KINDS(RECORD_LOG, RECORD_COMMITTED, RECORD_STARTED, RECORD_WRITE_LOST),
                     (struct subscription){.observe = observe, .state = chains});
 }
 

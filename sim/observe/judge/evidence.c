@@ -20,20 +20,18 @@ struct evidence {
     bool over; /* the rule is broken: what the same event brings after that is no evidence */
 };
 
-static const uint64_t rare_kinds =
-    RECORD_BIT(TERM) | RECORD_BIT(BECAME_FOLLOWER) | RECORD_BIT(BECAME_CANDIDATE) |
-    RECORD_BIT(BECAME_LEADER) | RECORD_BIT(VOTED) | RECORD_BIT(STEPPED_DOWN) |
-    RECORD_BIT(WRITE_LOST) | RECORD_BIT(STARTED) | RECORD_BIT(CRASHED) |
-    RECORD_BIT(PARTITION_CHANGED) | RECORD_BIT(PARTITION_LED) | RECORD_BIT(TRUNCATED);
-static const uint64_t frequent_kinds =
-    RECORD_BIT(LOG) | RECORD_BIT(COMMITTED) | RECORD_BIT(APPLIED) | RECORD_BIT(WRITE) |
-    RECORD_BIT(DURABLE) | RECORD_BIT(METADATA_APPLIED) | RECORD_BIT(APPENDED) |
-    RECORD_BIT(HIGH_WATERMARK) | RECORD_BIT(ACKED);
+static const uint8_t *const rare_kinds =
+    KINDS(RECORD_TERM, RECORD_BECAME_FOLLOWER, RECORD_BECAME_CANDIDATE, RECORD_BECAME_LEADER,
+          RECORD_VOTED, RECORD_STEPPED_DOWN, RECORD_WRITE_LOST, RECORD_STARTED, RECORD_CRASHED,
+          RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_TRUNCATED);
+static const uint8_t *const frequent_kinds =
+    KINDS(RECORD_LOG, RECORD_COMMITTED, RECORD_APPLIED, RECORD_WRITE, RECORD_DURABLE,
+          RECORD_METADATA_APPLIED, RECORD_APPENDED, RECORD_HIGH_WATERMARK, RECORD_ACKED);
 
 /* Records of one partition, which is their index. */
-static const uint64_t partition_kinds = RECORD_BIT(PARTITION_CHANGED) | RECORD_BIT(PARTITION_LED) |
-                                        RECORD_BIT(TRUNCATED) | RECORD_BIT(APPENDED) |
-                                        RECORD_BIT(HIGH_WATERMARK) | RECORD_BIT(ACKED);
+static const uint8_t *const partition_kinds =
+    KINDS(RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_TRUNCATED, RECORD_APPENDED,
+          RECORD_HIGH_WATERMARK, RECORD_ACKED);
 
 /* Judges see a record first: the one that breaks a rule is still kept. */
 static void keep_in(struct evidence *evidence, struct ring *ring, const struct world *world,
@@ -80,7 +78,7 @@ void evidence_open(void *context, struct world *world)
                     (struct subscription){.observe = observe_rare, .state = evidence});
     world_subscribe(world, frequent_kinds,
                     (struct subscription){.observe = observe_frequent, .state = evidence});
-    world_subscribe(world, RECORD_BIT(SENT),
+    world_subscribe(world, KINDS(RECORD_SENT),
                     (struct subscription){.observe = observe_sent, .state = evidence});
 }
 
@@ -100,7 +98,7 @@ static const struct invariant *find_rule(const char *rule)
 
 static bool of_partition(const struct record *record)
 {
-    return partition_kinds >> record->kind & 1;
+    return kinds_have(partition_kinds, record->kind);
 }
 
 /* Of the same partition, or else of the same term. */
@@ -135,7 +133,7 @@ static bool concerns(const struct record *record, const struct invariant *rule,
     if (rule && rule->messages && record->kind == RECORD_SENT &&
         !(rule->messages >> record->message & 1))
         return false;
-    return !rule || rule->kinds >> record->kind & 1;
+    return !rule || kinds_have(rule->kinds, record->kind);
 }
 
 /* A false acknowledgement contradicts the sender's disk, not earlier acknowledgements. */

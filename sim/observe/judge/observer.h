@@ -6,13 +6,13 @@
 
 /* One invariant: a row and a file in sim/invariants/. */
 struct invariant {
-    const char *name;   /* the rule, as verdicts name it: "one-vote-per-term" */
-    const char *help;   /* the claim, one sentence */
-    const char *source; /* where the rule is stated: "Raft paper, figure 3" */
-    bool of_topics;     /* a plan without topics is not judged by it, and pays nothing for it */
-    bool of_reads;      /* the same of a plan in which no client reads */
-    uint64_t kinds;     /* records that it wants to see */
-    uint32_t messages;  /* and of which messages, a bit each; 0: of all */
+    const char *name;     /* the rule, as verdicts name it: "one-vote-per-term" */
+    const char *help;     /* the claim, one sentence */
+    const char *source;   /* where the rule is stated: "Raft paper, figure 3" */
+    bool of_topics;       /* a plan without topics is not judged by it, and pays nothing for it */
+    bool of_reads;        /* the same of a plan in which no client reads */
+    const uint8_t *kinds; /* records that it wants to see */
+    uint64_t messages;    /* and of which messages, a bit each; 0: of all */
     size_t state_size;
     /* `state` is zeroed memory the first time, and what the last run left in it later. */
     void (*open)(void *state, const struct world *world);

@@ -26,7 +26,7 @@ void witness_open(struct world *world)
         world->witness = allocate(1, sizeof(struct witness));
     struct witness *witness = world->witness;
     history_open(&witness->history, &world->calls->prefixes);
-    world_subscribe(world, RECORD_BIT(CALLED) | RECORD_BIT(ANSWERED),
+    world_subscribe(world, KINDS(RECORD_CALLED, RECORD_ANSWERED),
                     (struct subscription){.observe = observe, .state = witness});
 }
 

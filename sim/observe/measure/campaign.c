@@ -356,13 +356,10 @@ static void note_deed(struct campaigns *campaigns, const struct world *world,
         campaigns->callers[id].deed = deed->number + 1;
 }
 
-uint64_t campaigns_kinds(void)
-{
-    return RECORD_BIT(CAMPAIGN) | RECORD_BIT(REFUSED) | RECORD_BIT(DELIVERED) |
-           RECORD_BIT(BECAME_LEADER) | RECORD_BIT(BECAME_FOLLOWER) | RECORD_BIT(FOLLOWS) |
-           RECORD_BIT(STARTED) | RECORD_BIT(CRASHED) | RECORD_BIT(PAUSED) | RECORD_BIT(RESUMED) |
-           RECORD_BIT(LINKS) | RECORD_BIT(ACTION_BEGIN);
-}
+const uint8_t *const campaigns_kinds =
+    KINDS(RECORD_CAMPAIGN, RECORD_REFUSED, RECORD_DELIVERED, RECORD_BECAME_LEADER,
+          RECORD_BECAME_FOLLOWER, RECORD_FOLLOWS, RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED,
+          RECORD_RESUMED, RECORD_LINKS, RECORD_ACTION_BEGIN);
 
 static void observe_change(struct campaigns *campaigns, const struct world *world,
                            const struct record *record)

@@ -37,7 +37,7 @@ struct campaigns {
 };
 
 void campaigns_open(struct campaigns *campaigns, const struct world *world);
-uint64_t campaigns_kinds(void);
+extern const uint8_t *const campaigns_kinds;
 void campaigns_observe(void *campaigns, struct world *world, const struct record *record);
 void campaigns_close(struct campaigns *campaigns);
 

@@ -266,15 +266,11 @@ static void announce(struct episodes *episodes, const struct record *record)
 }
 
 /* Records that may bring a quorum of voters together, or part it. */
-static const uint64_t quorum_kinds = RECORD_BIT(STARTED) | RECORD_BIT(CRASHED) |
-                                     RECORD_BIT(PAUSED) | RECORD_BIT(RESUMED) | RECORD_BIT(LINKS) |
-                                     RECORD_BIT(MEMBERS);
+#define QUORUM_KINDS                                                                               \
+    RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED, RECORD_LINKS, RECORD_MEMBERS
 
-uint64_t episodes_kinds(void)
-{
-    return RECORD_BIT(SERVING) | RECORD_BIT(CAMPAIGN) | RECORD_BIT(BECAME_LEADER) |
-           RECORD_BIT(BECAME_FOLLOWER) | RECORD_BIT(FOLLOWS) | quorum_kinds;
-}
+const uint8_t *const episodes_kinds = KINDS(RECORD_SERVING, RECORD_CAMPAIGN, RECORD_BECAME_LEADER,
+                                            RECORD_BECAME_FOLLOWER, RECORD_FOLLOWS, QUORUM_KINDS);
 
 void episodes_observe(void *state, struct world *world, const struct record *record)
 {
@@ -285,7 +281,7 @@ void episodes_observe(void *state, struct world *world, const struct record *rec
         attach(episodes, &episodes->campaigns->items[episodes->campaigns->count - 1]);
     else if (record->kind == RECORD_BECAME_LEADER)
         announce(episodes, record);
-    else if (episodes->open && quorum_kinds >> record->kind & 1)
+    else if (episodes->open && kinds_have(KINDS(QUORUM_KINDS), record->kind))
         review_quorum(episodes, world);
     if (episodes->announcing && episodes->announced_ns == UINT64_MAX)
         review_announcement(episodes, world);

@@ -27,7 +27,7 @@ struct episodes {
 
 void episodes_open(struct episodes *episodes, struct campaigns *campaigns,
                    const struct world *world);
-uint64_t episodes_kinds(void);
+extern const uint8_t *const episodes_kinds;
 void episodes_observe(void *episodes, struct world *world, const struct record *record);
 void episodes_finish(struct episodes *episodes);
 void episodes_close(struct episodes *episodes);

@@ -146,13 +146,13 @@ void measures_open(struct measures *measures, struct world *world)
     open_windows(measures);
     campaigns_open(&measures->campaigns, world);
     episodes_open(&measures->episodes, &measures->campaigns, world);
-    world_subscribe(world, campaigns_kinds(),
-                    (struct subscription){.observe = campaigns_observe,
-                                          .state = &measures->campaigns,
-                                          .messages = 1u << RAFT_MSG_VOTE_REPLY |
-                                                      1u << RAFT_MSG_PREVOTE_REPLY});
     world_subscribe(
-        world, episodes_kinds(),
+        world, campaigns_kinds,
+        (struct subscription){.observe = campaigns_observe,
+                              .state = &measures->campaigns,
+                              .messages = RAFT_MSG_BIT(VOTE_REPLY) | RAFT_MSG_BIT(PREVOTE_REPLY)});
+    world_subscribe(
+        world, episodes_kinds,
         (struct subscription){.observe = episodes_observe, .state = &measures->episodes});
     for (size_t i = 0; i < family_count(); i++) {
         const struct family *family = family_at(i);

@@ -14,10 +14,10 @@ struct period {
 struct family {
     const struct metric *metrics;
     uint32_t count;
-    bool of_topics;    /* a plan without topics has none of its metrics, and pays nothing for it */
-    bool of_calls;     /* the same of a plan in which no client waits for answers */
-    uint64_t kinds;    /* records that it wants to see */
-    uint32_t messages; /* of records of messages: only these kinds, a bit each; 0: all */
+    bool of_topics; /* a plan without topics has none of its metrics, and pays nothing for it */
+    bool of_calls;  /* the same of a plan in which no client waits for answers */
+    const uint8_t *kinds; /* records that it wants to see */
+    uint64_t messages;    /* of records of messages: only these kinds, a bit each; 0: all */
     size_t state_size;
     /* `state` is zeroed memory the first time, and what the last run left in it later. */
     void (*open)(void *state, const struct world *world);

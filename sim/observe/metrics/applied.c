@@ -47,7 +47,7 @@ static void close(void *state)
 const struct family family_applied = {
     .metrics = metrics,
     .count = ROWS,
-    .kinds = RECORD_BIT(APPLIED) | RECORD_BIT(APPLY_DISCARDED),
+    .kinds = KINDS(RECORD_APPLIED, RECORD_APPLY_DISCARDED),
     .state_size = sizeof(struct applied),
     .open = open,
     .observe = observe,

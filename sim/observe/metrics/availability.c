@@ -148,7 +148,7 @@ static void close(void *state)
 const struct family family_availability = {
     .metrics = metrics,
     .count = ROWS,
-    .kinds = RECORD_BIT(PROPOSED) | RECORD_BIT(COMMITTED) | RECORD_BIT(END),
+    .kinds = KINDS(RECORD_PROPOSED, RECORD_COMMITTED, RECORD_END),
     .state_size = sizeof(struct availability),
     .open = open,
     .observe = observe,

@@ -167,9 +167,9 @@ static void close(void *state)
 const struct family family_clients = {
     .metrics = metrics,
     .count = ROWS,
-    .kinds = RECORD_BIT(SENT) | RECORD_BIT(ACKED) | RECORD_BIT(CALLED) | RECORD_BIT(ANSWERED) |
-             RECORD_BIT(PROPOSED) | RECORD_BIT(COMMITTED) | RECORD_BIT(END),
-    .messages = 1u << RAFT_MSG_PRODUCE,
+    .kinds = KINDS(RECORD_SENT, RECORD_ACKED, RECORD_CALLED, RECORD_ANSWERED, RECORD_PROPOSED,
+                   RECORD_COMMITTED, RECORD_END),
+    .messages = RAFT_MSG_BIT(PRODUCE),
     .state_size = sizeof(struct clients),
     .open = open,
     .observe = observe,

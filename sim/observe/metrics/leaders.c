@@ -117,9 +117,8 @@ static void close(void *state)
 const struct family family_leaders = {
     .metrics = metrics,
     .count = ROWS,
-    .kinds = RECORD_BIT(EFFECTIVE) | RECORD_BIT(CAMPAIGN) | RECORD_BIT(BECAME_LEADER) |
-             RECORD_BIT(BECAME_FOLLOWER) | RECORD_BIT(CRASHED) | RECORD_BIT(PAUSED) |
-             RECORD_BIT(RESUMED),
+    .kinds = KINDS(RECORD_EFFECTIVE, RECORD_CAMPAIGN, RECORD_BECAME_LEADER, RECORD_BECAME_FOLLOWER,
+                   RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED),
     .state_size = sizeof(struct leaders),
     .open = open,
     .observe = observe,

@@ -162,10 +162,10 @@ const struct family family_partitions = {
     .metrics = metrics,
     .count = ROWS,
     .of_topics = true,
-    .kinds = RECORD_BIT(PARTITION_DECIDED) | RECORD_BIT(PARTITION_CHANGED) |
-             RECORD_BIT(PARTITION_LED) | RECORD_BIT(PARTITION_LEFT) | RECORD_BIT(ELECTOR_NOTE) |
-             RECORD_BIT(METADATA_PROPOSED) | RECORD_BIT(BROKER_FENCED) | RECORD_BIT(APPENDED) |
-             RECORD_BIT(APPLIED) | RECORD_BIT(CRASHED) | RECORD_BIT(PAUSED) | RECORD_BIT(RESUMED),
+    .kinds = KINDS(RECORD_PARTITION_DECIDED, RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED,
+                   RECORD_PARTITION_LEFT, RECORD_ELECTOR_NOTE, RECORD_METADATA_PROPOSED,
+                   RECORD_BROKER_FENCED, RECORD_APPENDED, RECORD_APPLIED, RECORD_CRASHED,
+                   RECORD_PAUSED, RECORD_RESUMED),
     .state_size = sizeof(struct partition_episodes),
     .open = partition_episodes_open,
     .observe = partition_episodes_observe,

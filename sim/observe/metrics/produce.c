@@ -43,8 +43,7 @@ const struct family family_produce = {
     .metrics = metrics,
     .count = ROWS,
     .of_topics = true,
-    .kinds = RECORD_BIT(APPENDED) | RECORD_BIT(ACKED) | RECORD_BIT(PRODUCE_GIVEN_UP) |
-             RECORD_BIT(PARTITION_LED),
+    .kinds = KINDS(RECORD_APPENDED, RECORD_ACKED, RECORD_PRODUCE_GIVEN_UP, RECORD_PARTITION_LED),
     .state_size = sizeof(struct partition_logs),
     .open = partition_logs_open,
     .observe = partition_logs_observe,

@@ -128,7 +128,7 @@ static void close(void *state)
 const struct family family_terms = {
     .metrics = metrics,
     .count = ROWS,
-    .kinds = RECORD_BIT(TERM) | RECORD_BIT(STARTED),
+    .kinds = KINDS(RECORD_TERM, RECORD_STARTED),
     .state_size = sizeof(struct terms),
     .open = open,
     .observe = observe,

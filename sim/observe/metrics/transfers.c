@@ -64,7 +64,7 @@ static void close(void *state)
 const struct family family_transfers = {
     .metrics = metrics,
     .count = ROWS,
-    .kinds = RECORD_BIT(CAMPAIGN) | RECORD_BIT(TRANSFER_ABORTED),
+    .kinds = KINDS(RECORD_CAMPAIGN, RECORD_TRANSFER_ABORTED),
     .state_size = sizeof(struct transfers),
     .open = open,
     .observe = observe,

@@ -51,7 +51,7 @@ static void close(void *state)
 const struct family family_work = {
     .metrics = metrics,
     .count = ROWS,
-    .kinds = RECORD_BIT(PROPOSED) | RECORD_BIT(COMMITTED),
+    .kinds = KINDS(RECORD_PROPOSED, RECORD_COMMITTED),
     .state_size = sizeof(struct work),
     .open = open,
     .observe = observe,

@@ -27,7 +27,7 @@ static void subscribe(void *context, struct world *world)
     struct stream *stream = context;
     if (stream->options && stream->options->subscribe)
         stream->options->subscribe(stream->options->context, world);
-    world_subscribe(world, (UINT64_C(1) << RECORD_KINDS) - 1,
+    world_subscribe(world, record_all_kinds,
                     (struct subscription){.observe = keep, .state = stream});
 }
 

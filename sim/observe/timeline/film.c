@@ -11,34 +11,31 @@
 enum { FULL = 1 << 19, PAGE_MAX = 200000, EXCERPTS_MAX = 50 };
 
 /* Facts about single entries and offsets. They are shown only if they contradict a broken rule. */
-static const uint64_t quiet_kinds = RECORD_BIT(LOG) | RECORD_BIT(COMMITTED) | RECORD_BIT(APPLIED) |
-                                    RECORD_BIT(APPLY_DISCARDED) | RECORD_BIT(METADATA_APPLIED) |
-                                    RECORD_BIT(METADATA_PROPOSED) | RECORD_BIT(HIGH_WATERMARK) |
-                                    RECORD_BIT(APPENDED) | RECORD_BIT(ACKED) | RECORD_BIT(SERVED);
-static const uint64_t unseen_kinds =
-    RECORD_BIT(DUPLICATED) | RECORD_BIT(LINKS) | RECORD_BIT(EFFECTIVE) | RECORD_BIT(END);
-static const uint64_t message_kinds = RECORD_BIT(SENT) | RECORD_BIT(DELIVERED) | RECORD_BIT(LOST);
+static const uint8_t *const quiet_kinds = KINDS(
+    RECORD_LOG, RECORD_COMMITTED, RECORD_APPLIED, RECORD_APPLY_DISCARDED, RECORD_METADATA_APPLIED,
+    RECORD_METADATA_PROPOSED, RECORD_HIGH_WATERMARK, RECORD_APPENDED, RECORD_ACKED, RECORD_SERVED);
+static const uint8_t *const unseen_kinds =
+    KINDS(RECORD_DUPLICATED, RECORD_LINKS, RECORD_EFFECTIVE, RECORD_END);
+static const uint8_t *const message_kinds = KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST);
 /* What happens all the time. */
-static const uint64_t routine_kinds =
-    message_kinds | RECORD_BIT(WRITE) | RECORD_BIT(DURABLE) | RECORD_BIT(PROPOSED) |
-    RECORD_BIT(PROPOSAL_FORWARDED) | RECORD_BIT(CALLED) | RECORD_BIT(ANSWERED) |
-    RECORD_BIT(PARTITION_DECIDED) | RECORD_BIT(PARTITION_CHANGED) | RECORD_BIT(PARTITION_LED) |
-    RECORD_BIT(PARTITION_LEFT);
-static const uint64_t move_kinds =
-    RECORD_BIT(PARTITION_CHANGED) | RECORD_BIT(PARTITION_LED) | RECORD_BIT(PARTITION_LEFT);
+static const uint8_t *const routine_kinds =
+    KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST, RECORD_WRITE, RECORD_DURABLE, RECORD_PROPOSED,
+          RECORD_PROPOSAL_FORWARDED, RECORD_CALLED, RECORD_ANSWERED, RECORD_PARTITION_DECIDED,
+          RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_PARTITION_LEFT);
+static const uint8_t *const move_kinds =
+    KINDS(RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_PARTITION_LEFT);
 /* A message that leads to one of these is worth an arrow. */
-static const uint64_t change_kinds =
-    RECORD_BIT(TERM) | RECORD_BIT(BECAME_FOLLOWER) | RECORD_BIT(BECAME_PRECANDIDATE) |
-    RECORD_BIT(BECAME_CANDIDATE) | RECORD_BIT(BECAME_LEADER) | RECORD_BIT(FOLLOWS) |
-    RECORD_BIT(VOTED) | RECORD_BIT(REFUSED) | RECORD_BIT(SERVING) | RECORD_BIT(STEPPED_DOWN) |
-    RECORD_BIT(PARTITION_DECIDED) | RECORD_BIT(PARTITION_LED) | RECORD_BIT(PARTITION_LEFT);
-static const uint32_t vote_messages = 1u << RAFT_MSG_VOTE | 1u << RAFT_MSG_VOTE_REPLY |
-                                      1u << RAFT_MSG_PREVOTE | 1u << RAFT_MSG_PREVOTE_REPLY |
-                                      1u << RAFT_MSG_TIMEOUT_NOW;
+static const uint8_t *const change_kinds = KINDS(
+    RECORD_TERM, RECORD_BECAME_FOLLOWER, RECORD_BECAME_PRECANDIDATE, RECORD_BECAME_CANDIDATE,
+    RECORD_BECAME_LEADER, RECORD_FOLLOWS, RECORD_VOTED, RECORD_REFUSED, RECORD_SERVING,
+    RECORD_STEPPED_DOWN, RECORD_PARTITION_DECIDED, RECORD_PARTITION_LED, RECORD_PARTITION_LEFT);
+static const uint64_t vote_messages = RAFT_MSG_BIT(VOTE) | RAFT_MSG_BIT(VOTE_REPLY) |
+                                      RAFT_MSG_BIT(PREVOTE) | RAFT_MSG_BIT(PREVOTE_REPLY) |
+                                      RAFT_MSG_BIT(TIMEOUT_NOW);
 
-static bool is(const struct shot *shot, uint64_t kinds)
+static bool is(const struct shot *shot, const uint8_t *kinds)
 {
-    return kinds >> shot->record.kind & 1;
+    return kinds_have(kinds, shot->record.kind);
 }
 
 /* ---- which messages become arrows ---- */
@@ -157,7 +154,7 @@ static void thin(struct film *film, uint32_t most, size_t until)
         if (arrives)
             shot->dropped = film->shots[shot->cause - 1].dropped;
         else
-            shot->dropped = i < until && is(shot, routine_kinds | quiet_kinds) &&
+            shot->dropped = i < until && (is(shot, routine_kinds) || is(shot, quiet_kinds)) &&
                             !(shot->flags & SHOT_ARROW) && !shows(&excerpts, shot->record.at_ns);
     }
     keep_rest(film);
@@ -183,12 +180,14 @@ static void note_move(struct film *film, const struct world *world, const struct
 static void observe(void *state, struct world *world, const struct record *record)
 {
     struct film *film = state;
+    if (kinds_have(unseen_kinds, record->kind))
+        return;
     bool begins = record->kind == RECORD_DELIVERED || record->kind == RECORD_DURABLE;
     if (film->popped != world->popped || begins)
         film->event++;
     film->popped = world->popped;
     film->seen++;
-    if (move_kinds >> record->kind & 1)
+    if (kinds_have(move_kinds, record->kind))
         note_move(film, world, record);
     if (film->count == film->full) {
         thin(film, EXCERPTS_MAX, film->count / 4 * 3); /* an outage may have begun in the rest */
@@ -207,7 +206,8 @@ void film_open(void *state, struct world *world)
 {
     struct film *film = state;
     film->full = FULL;
-    world_subscribe(world, ~unseen_kinds, (struct subscription){.observe = observe, .state = film});
+    world_subscribe(world, record_all_kinds,
+                    (struct subscription){.observe = observe, .state = film});
 }
 
 void film_finish(struct film *film, const struct record *evidence, size_t count)

@@ -125,8 +125,8 @@ void isr_history_open(struct isr_history *history, struct world *world)
     for (uint32_t i = 0; i < partitions; i++)
         history->partitions[i] = (struct latest){0};
     world_subscribe(world,
-                    RECORD_BIT(PARTITION_CHANGED) | RECORD_BIT(PARTITION_LED) |
-                        RECORD_BIT(PARTITION_LEFT) | RECORD_BIT(PAUSED) | RECORD_BIT(RESUMED),
+                    KINDS(RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_PARTITION_LEFT,
+                          RECORD_PAUSED, RECORD_RESUMED),
                     (struct subscription){.observe = observe, .state = history});
 }
 

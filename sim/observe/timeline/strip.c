@@ -264,19 +264,17 @@ void strip_open(void *context, struct world *world)
     strip->term_count = strip->span_count = strip->answer_count = strip->member_count = 0;
     strip->members_seen = 0;
     strip->effective = 0;
+    world_subscribe(
+        world, KINDS(RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED, RECORD_TERM),
+        (struct subscription){.observe = observe_node, .state = strip});
     world_subscribe(world,
-                    RECORD_BIT(STARTED) | RECORD_BIT(CRASHED) | RECORD_BIT(PAUSED) |
-                        RECORD_BIT(RESUMED) | RECORD_BIT(TERM),
-                    (struct subscription){.observe = observe_node, .state = strip});
-    world_subscribe(world,
-                    RECORD_BIT(BECAME_FOLLOWER) | RECORD_BIT(BECAME_PRECANDIDATE) |
-                        RECORD_BIT(BECAME_CANDIDATE) | RECORD_BIT(BECAME_LEADER),
+                    KINDS(RECORD_BECAME_FOLLOWER, RECORD_BECAME_PRECANDIDATE,
+                          RECORD_BECAME_CANDIDATE, RECORD_BECAME_LEADER),
                     (struct subscription){.observe = observe_role, .state = strip});
     world_subscribe(world,
-                    RECORD_BIT(ACTION_BEGIN) | RECORD_BIT(ACTION_END) | RECORD_BIT(LINKS) |
-                        RECORD_BIT(EFFECTIVE),
+                    KINDS(RECORD_ACTION_BEGIN, RECORD_ACTION_END, RECORD_LINKS, RECORD_EFFECTIVE),
                     (struct subscription){.observe = observe_plan, .state = strip});
-    world_subscribe(world, RECORD_BIT(VOTED) | RECORD_BIT(REFUSED),
+    world_subscribe(world, KINDS(RECORD_VOTED, RECORD_REFUSED),
                     (struct subscription){.observe = observe_answer, .state = strip});
     world_subscribe(world, MEMBERS_RECORDS,
                     (struct subscription){.observe = observe_members, .state = strip});

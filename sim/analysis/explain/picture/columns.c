@@ -40,11 +40,10 @@ static bool has_plain_words(const struct record *record, const char *node, struc
 
 static uint64_t number_in(const struct record *record)
 {
-    static const uint64_t plain =
-        RECORD_BIT(SENT) | RECORD_BIT(DELIVERED) | RECORD_BIT(LOST) | RECORD_BIT(WRITE) |
-        RECORD_BIT(DURABLE) | RECORD_BIT(PROPOSED) | RECORD_BIT(CALLED) | RECORD_BIT(ANSWERED) |
-        RECORD_BIT(BECAME_LEADER) | RECORD_BIT(SERVING) | RECORD_BIT(PROPOSAL_FORWARDED);
-    return plain >> record->kind & 1
+    const uint8_t *plain = KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST, RECORD_WRITE,
+                                 RECORD_DURABLE, RECORD_PROPOSED, RECORD_CALLED, RECORD_ANSWERED,
+                                 RECORD_BECAME_LEADER, RECORD_SERVING, RECORD_PROPOSAL_FORWARDED);
+    return kinds_have(plain, record->kind)
                ? 0
                : (record->index + 1) * UINT64_C(0x9e3779b97f4a7c15) + record->value;
 }
