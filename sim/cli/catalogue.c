@@ -107,21 +107,7 @@ static size_t cause_count(void)
 
 static cJSON *cause_row(size_t index)
 {
-    static const char *const help[] = {
-        [CAUSE_START] = "the run began, without a leader yet",
-        [CAUSE_CRASH] = "the leader was crashed, restarted or wiped",
-        [CAUSE_PAUSE] = "the leader was paused or slowed",
-        [CAUSE_ISOLATE] = "the leader was isolated",
-        [CAUSE_PARTITION] = "a partition took the leader's quorum away",
-        [CAUSE_LINK] = "a fault of links took the leader's quorum away",
-        [CAUSE_DISK] = "a disk write blocked the leader",
-        [CAUSE_CLOCK] = "a clock was changed",
-        [CAUSE_REMOVAL] = "the leader was removed or replaced",
-        [CAUSE_TRANSFER] = "leadership was transferred",
-        [CAUSE_UNPLANNED] = "nothing was done to the leader",
-        [CAUSE_QUORUM] = ("followers that crashed, hung or were isolated, or a membership change, "
-                          "took the leader's quorum away")};
-    return new_row(cause_name((enum cause)index), help[index]);
+    return new_row(cause_name((enum cause)index), cause_info((enum cause)index)->help);
 }
 
 static cJSON *invariant_row(size_t index)

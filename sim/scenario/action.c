@@ -26,3 +26,19 @@ const struct action *action_find(const char *name)
             return actions[i];
     return NULL;
 }
+
+const struct cause_info *cause_info(enum cause cause)
+{
+    static const struct cause_info rows[] = {
+#define ROW(id, ...) {__VA_ARGS__},
+#include "sim/scenario/causes.def"
+#undef ROW
+    };
+    must(cause < CAUSE_COUNT);
+    return &rows[cause];
+}
+
+const char *cause_name(enum cause cause)
+{
+    return cause_info(cause)->name;
+}

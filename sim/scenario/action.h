@@ -74,10 +74,44 @@ struct fate {
     uint64_t number;     /* the message is the number-th of its kind on its link */
 };
 
+enum cause {
+#define ROW(id, ...) CAUSE_##id,
+#include "sim/scenario/causes.def"
+#undef ROW
+    CAUSE_COUNT
+};
+
+struct cause_info {
+    const char *name;   /* in metrics, JSON and stores */
+    const char *cell;   /* in a table, before a node's name */
+    const char *verb;   /* after the leader's name; "": it depends on the run */
+    const char *clause; /* stands alone */
+    const char *when;   /* after "failovers" */
+    const char *help;
+};
+
+const struct cause_info *cause_info(enum cause cause);
+const char *cause_name(enum cause cause);
+
+enum action_trait {
+    ACTION_BACKGROUND = 1 << 0, /* passes by itself: an election that it causes is unnecessary */
+    ACTION_STALLS = 1 << 1,     /* the node may do nothing for as long as it lasts */
+    ACTION_OF_DISK = 1 << 2,
+    /* What a setting can make worse; `compare` names those that a scenario lacks. */
+    ACTION_TESTS_REJOINING = 1 << 3,
+    ACTION_TESTS_PARTIAL_LINKS = 1 << 4,
+    ACTION_TESTS_SLOW_DISKS = 1 << 5,
+    ACTION_TESTS_PAUSES = 1 << 6,
+    ACTION_TESTS_LOSS = 1 << 7,
+    ACTION_TESTS_CLOCKS = 1 << 8,
+};
+
 struct action {
     const char *name;
     const char *help;
     const char *ends_by; /* "starting", or NULL: it happens and is over; `for` is refused */
+    enum cause cause;    /* of an outage that it brings about; 0: it takes no leader away */
+    uint32_t traits;     /* enum action_trait */
     bool of_members;     /* asks for a change of who takes part */
     bool reassigns;      /* its parameters are a struct reassignment */
     uint32_t inputs; /* that it gives to nodes, 1 << enum raft_input_kind each; see raft_backend */

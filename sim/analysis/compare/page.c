@@ -318,23 +318,22 @@ static void print_extremes(const struct compare_report *report, const struct com
 
 /* What a plan may leave out that a setting can break; the scenario that has it. */
 static const struct untested {
-    const char *actions[4];
+    enum action_trait trait;
     const char *what, *file;
 } untested[] = {
-    {{"isolate", "partition", "flap"}, "rejoining nodes", "follower-isolated-rejoins.json"},
-    {{"cut", "drop", "hold"}, "partial links", "howard-abraham-s1.json"},
-    {{"disk-stall", "disk-slow"}, "slow disks", "stalled-disk-leader.json"},
-    {{"pause"}, "paused processes", "leader-paused.json"},
-    {{"loss", "delay"}, "lost messages", "lossy-30-percent.json"},
-    {{"clock-jump", "clock-drift"}, "wrong clocks", "fast-clock-follower.json"},
+    {ACTION_TESTS_REJOINING, "rejoining nodes", "follower-isolated-rejoins.json"},
+    {ACTION_TESTS_PARTIAL_LINKS, "partial links", "howard-abraham-s1.json"},
+    {ACTION_TESTS_SLOW_DISKS, "slow disks", "stalled-disk-leader.json"},
+    {ACTION_TESTS_PAUSES, "paused processes", "leader-paused.json"},
+    {ACTION_TESTS_LOSS, "lost messages", "lossy-30-percent.json"},
+    {ACTION_TESTS_CLOCKS, "wrong clocks", "fast-clock-follower.json"},
 };
 
 static bool is_tested(const struct scenario *plan, const struct untested *one)
 {
     for (uint32_t item = 0; item < plan->item_count; item++)
-        for (size_t i = 0; i < countof(one->actions) && one->actions[i]; i++)
-            if (strcmp(plan->items[item].action->name, one->actions[i]) == 0)
-                return true;
+        if (plan->items[item].action->traits & one->trait)
+            return true;
     return false;
 }
 

@@ -149,7 +149,7 @@ static void forced_text(const struct explain *explain, const struct campaign *ca
     const struct world *world = explain->page.report->run->world;
     for (uint32_t i = 0; i < world->deed_count; i++)
         if (world->deeds[i].began_ns == campaign->at_ns &&
-            strcmp(world->deeds[i].action->name, "campaign") == 0 &&
+            world->deeds[i].action == &action_campaign &&
             raft_set_has(&world->deeds[i].nodes, campaign->node)) {
             item_text(explain, world->deeds[i].item + 1, text);
             return;

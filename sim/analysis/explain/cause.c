@@ -1,6 +1,5 @@
 /* What took a leader away, in words. */
 #include <inttypes.h>
-#include <string.h>
 
 #include "sim/analysis/explain/cause.h"
 
@@ -11,7 +10,7 @@ static const struct deed *deed_on_write(const struct explain *explain, uint32_t 
     const struct world *world = explain->page.report->run->world;
     for (uint32_t i = world->deed_count; from_ns != NONE_NS && i-- > 0;) {
         const struct deed *deed = &world->deeds[i];
-        if (strncmp(deed->action->name, "disk-", 5) == 0 && raft_set_has(&deed->nodes, node) &&
+        if (deed->action->traits & ACTION_OF_DISK && raft_set_has(&deed->nodes, node) &&
             deed->began_ns <= from_ns && deed->end_ns > from_ns)
             return deed;
     }
@@ -40,9 +39,9 @@ static uint64_t write_ns(const struct explain *explain, const struct scene *scen
     return scene->write_from_ns == NONE_NS ? 0 : end_ns - scene->write_from_ns;
 }
 
-static bool is_by(const struct deed *deed, const char *action)
+static bool is_by(const struct deed *deed, const struct action *action)
 {
-    return deed && strcmp(deed->action->name, action) == 0;
+    return deed && deed->action == action;
 }
 
 static void write_text(const struct explain *explain, const struct episode *episode,
@@ -50,7 +49,7 @@ static void write_text(const struct explain *explain, const struct episode *epis
 {
     uint64_t usual_ns = distribution_median(&explain->page.scenario->fsync);
     const char *lost = name_of(explain, episode->lost);
-    if (is_by(deed_behind(explain, episode), "disk-full")) {
+    if (is_by(deed_behind(explain, episode), &action_disk_full)) {
         text_add(text, "a disk write of %s failed, and %s stopped", lost, lost);
         return;
     }
@@ -140,7 +139,7 @@ static void quorum_cause_text(const struct explain *explain, const struct episod
         text_add(text, "%s lost its quorum when the members changed", lost);
     else if (!episode->by)
         text_add(text, "%s lost its quorum", lost);
-    else if (is_by(deed, "isolate"))
+    else if (is_by(deed, &action_isolate))
         text_add(text, "%s lost its quorum when %s was cut off", lost,
                  name_of(explain, episode->by));
     else
@@ -152,30 +151,19 @@ static void quorum_cause_text(const struct explain *explain, const struct episod
 
 void cause_text(const struct explain *explain, uint32_t at, struct text *text)
 {
-    static const char *const words[CAUSE_COUNT] = {
-        [CAUSE_START] = "the cluster started",
-        [CAUSE_CRASH] = "crashed",
-        [CAUSE_PAUSE] = "was paused",
-        [CAUSE_ISOLATE] = "was cut off",
-        [CAUSE_PARTITION] = "lost its quorum to a partition",
-        [CAUSE_LINK] = "lost its quorum when links failed",
-        [CAUSE_CLOCK] = "was deposed because of a wrong clock",
-        [CAUSE_REMOVAL] = "was removed",
-        [CAUSE_UNPLANNED] = "was deposed although it was healthy",
-    };
     const struct episode *episode = &explain->page.episodes[at];
     const char *lost = name_of(explain, episode->lost);
     if (episode->cause == CAUSE_START) {
-        text_add(text, "%s", words[CAUSE_START]);
+        text_add(text, "%s", cause_info(CAUSE_START)->clause);
         return;
     }
     const struct scene *scene = &explain->watch->scenes[at];
     bool apart = episode->cause == CAUSE_LINK || episode->cause == CAUSE_UNPLANNED;
     if (episode->cause == CAUSE_DISK)
         write_text(explain, episode, scene, text);
-    else if (episode->cause == CAUSE_PAUSE && !is_by(deed_behind(explain, episode), "pause"))
+    else if (episode->cause == CAUSE_PAUSE && !is_by(deed_behind(explain, episode), &action_pause))
         text_add(text, "%s was blocked by a step that took too long", lost);
-    else if (episode->cause == CAUSE_CRASH && is_by(deed_behind(explain, episode), "stop"))
+    else if (episode->cause == CAUSE_CRASH && is_by(deed_behind(explain, episode), &action_stop))
         text_add(text, "%s was shut down", lost);
     else if (scene->leads && apart)
         text_add(text, "%s stopped committing, though it leads", lost);
@@ -184,27 +172,13 @@ void cause_text(const struct explain *explain, uint32_t at, struct text *text)
     else if (episode->cause == CAUSE_QUORUM)
         quorum_cause_text(explain, episode, scene, text);
     else
-        text_add(text, "%s %s", lost, words[episode->cause]);
+        text_add(text, "%s %s", lost, cause_info(episode->cause)->verb);
 }
 
 /* ---- many of them ---- */
 
 void causes_text(const struct explain *explain, struct text *text)
 {
-    static const char *const words[CAUSE_COUNT] = {
-        [CAUSE_START] = "",
-        [CAUSE_CRASH] = "the leader crashed",
-        [CAUSE_PAUSE] = "the leader was paused",
-        [CAUSE_ISOLATE] = "the leader was cut off",
-        [CAUSE_PARTITION] = "a partition took the quorum away",
-        [CAUSE_LINK] = "links of the leader failed",
-        [CAUSE_DISK] = "a slow disk write blocked the leader",
-        [CAUSE_CLOCK] = "a clock was wrong",
-        [CAUSE_REMOVAL] = "the leader was removed",
-        [CAUSE_TRANSFER] = "the leader transferred its leadership",
-        [CAUSE_UNPLANNED] = "the leader was deposed although it was healthy",
-        [CAUSE_QUORUM] = "the leader lost its quorum",
-    };
     enum { MANY = 3 };
     uint32_t counts[CAUSE_COUNT] = {0}, most = CAUSE_START;
     uint64_t longest_ns = 0;
@@ -216,7 +190,8 @@ void causes_text(const struct explain *explain, struct text *text)
     }
     if (counts[most] < MANY)
         return;
-    text_add(text, "Most often (%s times) %s", short_count(counts[most]).text, words[most]);
+    text_add(text, "Most often (%s times) %s", short_count(counts[most]).text,
+             cause_info(most)->clause);
     if (most == CAUSE_DISK)
         text_add(text, ", for up to %s", length_text(longest_ns).text);
     text_add(text, ". ");

@@ -227,7 +227,7 @@ static bool disk_apart(const struct usual *usual, struct advice *advice)
     idea_set(advice, "disk.blocks=writes");
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *item = &scenario->items[i];
-        if (strcmp(item->action->name, "disk-stall") != 0 || advice->set_count == ADVICE_SETS_MAX ||
+        if (item->action != &action_disk_stall || advice->set_count == ADVICE_SETS_MAX ||
             strncmp(item->place.path, "$.", 2) != 0)
             continue;
         idea_set(advice, "%s.blocks=writes", item->place.path + 2);

@@ -108,7 +108,7 @@ static const struct deed *deed_on(const struct explain *explain, const struct me
     const struct world *world = explain->page.report->run->world;
     for (uint32_t i = world->deed_count; i-- > 0;) {
         const struct deed *deed = &world->deeds[i];
-        bool of_disk = strncmp(deed->action->name, "disk-", 5) == 0;
+        bool of_disk = deed->action->traits & ACTION_OF_DISK;
         if (raft_set_has(&deed->nodes, loss->node) && deed->began_ns <= loss->at_ns &&
             of_disk == disk)
             return deed;

@@ -399,7 +399,7 @@ static void left_text(const struct loss *loss, uint32_t position, uint64_t to_ns
 static void hangs_text(const struct loss *loss, const struct deed *deed, uint32_t broker,
                        struct text *text)
 {
-    if (strncmp(deed->action->name, "disk-", 5) == 0)
+    if (deed->action->traits & ACTION_OF_DISK)
         text_add(text,
                  " Heartbeats do not need the data disk, so the controller did not notice: only "
                  "when %s is stopped, another replica is elected.",
@@ -472,7 +472,7 @@ static struct held held_by(const struct loss *loss, const struct stall *when)
 /* What a leader with this fault was, or could not do. */
 static const char *fault_words(const struct deed *fault)
 {
-    if (strncmp(fault->action->name, "disk-", 5) == 0)
+    if (fault->action->traits & ACTION_OF_DISK)
         return "could not store records";
     return fault->action == &action_pause  ? "was paused"
            : fault->action == &action_slow ? "was slow"

@@ -315,7 +315,7 @@ static bool has_spares(const struct scenario *cluster)
 bool swarm_fault_matters(const struct scenario *cluster, size_t index)
 {
     const struct action *action = action_find(faults[index].action);
-    if (strcmp(action->name, "transfer") == 0)
+    if (action == &action_transfer)
         return cluster->nodes[1].options.read == RAFT_READ_LEASE;
     return action->of_members && has_spares(cluster);
 }

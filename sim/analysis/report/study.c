@@ -7,21 +7,6 @@
 
 /* ---- groups ---- */
 
-static const char *const words[CAUSE_COUNT] = {
-    [CAUSE_START] = "at the start",
-    [CAUSE_CRASH] = "after a crash of the leader",
-    [CAUSE_PAUSE] = "after a pause of the leader",
-    [CAUSE_ISOLATE] = "after the leader was isolated",
-    [CAUSE_PARTITION] = "after a partition",
-    [CAUSE_LINK] = "after a fault of links",
-    [CAUSE_DISK] = "after a fault of the leader's disk",
-    [CAUSE_CLOCK] = "after a clock was changed",
-    [CAUSE_REMOVAL] = "after the leader was removed",
-    [CAUSE_TRANSFER] = "while leadership was handed over",
-    [CAUSE_UNPLANNED] = "although no fault hit the leader",
-    [CAUSE_QUORUM] = "after followers took the leader's quorum away",
-};
-
 static const struct {
     bool loss;
     const char *words;
@@ -67,14 +52,15 @@ static void find_groups(struct study *study)
 {
     for (enum cause cause = CAUSE_START + 1; cause < CAUSE_COUNT; cause++)
         add_group(study, "failover", cause_name(cause),
-                  (struct group){.words = words[cause], .loss = true});
+                  (struct group){.words = cause_info(cause)->when, .loss = true});
     for (uint32_t i = PARTITION_LOST_START + 1; i < PARTITION_CAUSE_COUNT; i++)
         add_group(study, "partition", partition_cause_name((enum partition_cause)i),
                   (struct group){.words = of_partitions[i].words,
                                  .loss = of_partitions[i].loss,
                                  .partitions = true});
     if (study->group_count == 0)
-        add_group(study, "startup", "", (struct group){.words = words[CAUSE_START], .loss = true});
+        add_group(study, "startup", "",
+                  (struct group){.words = cause_info(CAUSE_START)->when, .loss = true});
 }
 
 const struct group *study_group(const struct study *study, bool partitions)

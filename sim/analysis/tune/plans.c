@@ -8,18 +8,6 @@
 #include "sim/base/quantity.h"
 #include "sim/scenario/settings.h"
 
-/* What goes by itself and takes nobody away: an election that it causes is one too many. */
-bool is_weather(const struct action *action)
-{
-    static const char *const names[] = {"pause",     "slow",       "loss",       "delay",
-                                        "duplicate", "reorder",    "hold",       "disk-stall",
-                                        "disk-slow", "clock-jump", "clock-drift"};
-    for (size_t i = 0; i < countof(names); i++)
-        if (strcmp(action->name, names[i]) == 0)
-            return true;
-    return false;
-}
-
 static void drop(cJSON *object, const char *name)
 {
     cJSON_DeleteItemFromObjectCaseSensitive(object, name);
@@ -47,7 +35,7 @@ static void keep_weather(const struct scenario *scenario, cJSON *chaos)
     for (int i = cJSON_GetArraySize(chaos); i-- > 0;) {
         cJSON *item = cJSON_GetArrayItem(chaos, i);
         const struct action *action = action_find(json_member(item, "do")->valuestring);
-        if (is_weather(action))
+        if (action->traits & ACTION_BACKGROUND)
             drop_times(scenario, item);
         else
             cJSON_DeleteItemFromArray(chaos, i);

@@ -90,8 +90,6 @@ enum experiment { CRASH_OF_LEADER, QUIET };
  * caller closes it. */
 bool experiment_plan(const struct scenario *scenario, const struct candidate *candidate,
                      enum experiment experiment, uint64_t duration_ns, struct scenario *plan);
-/* Does an item of the plan's chaos stay in it? */
-bool is_weather(const struct action *action);
 
 /* ---- all of it (tune.c) ---- */
 

@@ -143,7 +143,7 @@ static bool add_left_out(const struct tune *tune, struct text *text)
         if (!item->chaos)
             timeline++;
         else
-            *(is_weather(item->action) ? &stays : &goes) += 1;
+            *(item->action->traits & ACTION_BACKGROUND ? &stays : &goes) += 1;
     }
     if (stays)
         text_add(text, " What its chaos does to nodes, links and disks happens there too.");

@@ -28,6 +28,8 @@ static bool begin(struct world *world, struct deed *deed)
 const struct action action_clock_jump = {
     .name = "clock-jump",
     .help = "the node's clock is set forward or back",
+    .cause = CAUSE_CLOCK,
+    .traits = ACTION_BACKGROUND | ACTION_TESTS_CLOCKS,
     .fields = fields,
     .params_size = sizeof(struct clock_leap),
     .begin = begin,

@@ -48,6 +48,7 @@ const struct action action_crash = {
     .name = "crash",
     .help = "the node stops and loses what is not on its disk",
     .ends_by = "starting from its disk",
+    .cause = CAUSE_CRASH,
     .fields = fields,
     .params_size = sizeof(struct crash),
     .begin = begin,

@@ -38,6 +38,7 @@ const struct action action_remove_node = {
     .ends_by = "the change being made",
     .of_members = true,
     .inputs = 1u << RAFT_CONFIGURE,
+    .cause = CAUSE_REMOVAL,
     .fields = fields,
     .params_size = sizeof(struct removal),
     .begin = begin,

@@ -87,6 +87,7 @@ const struct action action_replace_node = {
     .ends_by = "the change being made",
     .of_members = true,
     .inputs = 1u << RAFT_CONFIGURE | 1u << ABILITY_JOINT_CHANGES,
+    .cause = CAUSE_REMOVAL,
     .fields = fields,
     .params_size = sizeof(struct replacement),
     .begin = begin,

@@ -35,6 +35,7 @@ const struct action action_stop = {
     .help = "the node gets SIGTERM and exits; a broker first moves its partitions' leaderships, "
             "and a leader hands over if stop_hands_over is set",
     .ends_by = "starting from its disk",
+    .cause = CAUSE_CRASH,
     .fields = fields,
     .params_size = sizeof(struct stop),
     .begin = begin,

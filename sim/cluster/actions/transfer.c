@@ -32,6 +32,7 @@ const struct action action_transfer = {
     .name = "transfer",
     .help = "the leader transfers its leadership to another node",
     .inputs = 1u << RAFT_TRANSFER,
+    .cause = CAUSE_TRANSFER,
     .fields = fields,
     .params_size = sizeof(struct transfer),
     .begin = begin,

@@ -31,6 +31,7 @@ static bool begin(struct world *world, struct deed *deed)
 const struct action action_wipe = {
     .name = "wipe",
     .help = "the node stops, loses its disk, and restarts at once with an empty one",
+    .cause = CAUSE_CRASH,
     .fields = fields,
     .params_size = sizeof(struct wipe),
     .begin = begin,

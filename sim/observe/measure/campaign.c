@@ -350,7 +350,7 @@ static void note_deed(struct campaigns *campaigns, const struct world *world,
                       const struct record *record)
 {
     const struct deed *deed = &world->deeds[record->value];
-    if (cause_of_action(deed->action->name) != CAUSE_CLOCK)
+    if (deed->action->cause != CAUSE_CLOCK)
         return;
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
         campaigns->callers[id].deed = deed->number + 1;

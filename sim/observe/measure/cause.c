@@ -1,31 +1,6 @@
 #include "sim/observe/measure/cause.h"
 
-#include <string.h>
-
 #include "sim/observe/measure/campaign.h"
-
-static const struct {
-    const char *action;
-    enum cause cause;
-} causes[] = {
-    {"crash", CAUSE_CRASH},       {"stop", CAUSE_CRASH},          {"restart", CAUSE_CRASH},
-    {"wipe", CAUSE_CRASH},        {"pause", CAUSE_PAUSE},         {"slow", CAUSE_PAUSE},
-    {"isolate", CAUSE_ISOLATE},   {"partition", CAUSE_PARTITION}, {"cut", CAUSE_LINK},
-    {"loss", CAUSE_LINK},         {"delay", CAUSE_LINK},          {"duplicate", CAUSE_LINK},
-    {"reorder", CAUSE_LINK},      {"hold", CAUSE_LINK},           {"drop", CAUSE_LINK},
-    {"flap", CAUSE_LINK},         {"disk-stall", CAUSE_DISK},     {"disk-slow", CAUSE_DISK},
-    {"disk-full", CAUSE_DISK},    {"disk-lie", CAUSE_DISK},       {"clock-jump", CAUSE_CLOCK},
-    {"clock-drift", CAUSE_CLOCK}, {"remove-node", CAUSE_REMOVAL}, {"replace-node", CAUSE_REMOVAL},
-    {"transfer", CAUSE_TRANSFER},
-};
-
-enum cause cause_of_action(const char *name)
-{
-    for (size_t i = 0; i < countof(causes); i++)
-        if (strcmp(causes[i].action, name) == 0)
-            return causes[i].cause;
-    return CAUSE_UNPLANNED;
-}
 
 #define CAUSE_BIT(id) (1u << CAUSE_##id)
 
@@ -75,7 +50,7 @@ static struct loss last_deed(const struct world *world, uint32_t wanted, const s
 {
     for (uint32_t i = world->deed_count; i-- > 0;) {
         const struct deed *deed = &world->deeds[i];
-        enum cause cause = cause_of_action(deed->action->name);
+        enum cause cause = deed->action->cause;
         if (!(wanted >> cause & 1) || (!deed->running && deed->began_ns != world->now_ns))
             continue;
         if (bears(deed, cause, pair))
@@ -221,8 +196,8 @@ static struct loss cause_of_transfer(const struct world *world, uint32_t leader)
     for (uint32_t i = world->deed_count; i-- > 0;) {
         const struct deed *deed = &world->deeds[i];
         bool stops = world->nodes[leader].hands_over && deed->running &&
-                     raft_set_has(&deed->nodes, leader) && strcmp(deed->action->name, "stop") == 0;
-        if (stops || cause_of_action(deed->action->name) == CAUSE_TRANSFER)
+                     raft_set_has(&deed->nodes, leader) && deed->action == &action_stop;
+        if (stops || deed->action->cause == CAUSE_TRANSFER)
             return (struct loss){.cause = CAUSE_TRANSFER, .item = deed->item + 1};
     }
     return (struct loss){.cause = CAUSE_TRANSFER};

@@ -6,9 +6,6 @@
 
 struct campaigns;
 
-/* What an action, by its name, takes leaders away by; CAUSE_UNPLANNED: it does not. */
-enum cause cause_of_action(const char *name);
-
 struct loss {
     enum cause cause;
     uint32_t item; /* 1 + the item of the plan; 0: none */

@@ -6,17 +6,6 @@
 #include "sim/cluster/world/world.h"
 #include "sim/observe/judge/health.h"
 
-#define CAUSES(X)                                                                                  \
-    X(START, "start")                                                                              \
-    X(CRASH, "crash")                                                                              \
-    X(PAUSE, "pause")                                                                              \
-    X(ISOLATE, "isolate")                                                                          \
-    X(PARTITION, "partition")                                                                      \
-    X(LINK, "link")                                                                                \
-    X(DISK, "disk")                                                                                \
-    X(CLOCK, "clock")                                                                              \
-    X(REMOVAL, "removal") X(TRANSFER, "transfer") X(UNPLANNED, "unplanned") X(QUORUM, "quorum")
-
 #define TRIGGERS(X)                                                                                \
     X(LEADER_LOST, "timeout: leader lost")                                                         \
     X(HEARTBEATS_LATE, "timeout: heartbeats late or lost")                                         \
@@ -38,9 +27,6 @@
     X(PRIORITY, "priority lower")                                                                  \
     X(ANOTHER, "another won the term")
 
-#define X(id, name) CAUSE_##id,
-enum cause { CAUSES(X) CAUSE_COUNT };
-#undef X
 #define X(id, name) TRIGGER_##id,
 enum trigger { TRIGGERS(X) TRIGGER_COUNT };
 #undef X
@@ -48,7 +34,6 @@ enum trigger { TRIGGERS(X) TRIGGER_COUNT };
 enum failure { FAILURES(X) FAILURE_COUNT };
 #undef X
 
-const char *cause_name(enum cause cause);
 const char *trigger_name(enum trigger trigger);
 const char *failure_name(enum failure failure);
 

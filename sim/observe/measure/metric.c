@@ -54,14 +54,6 @@ const struct metric *metric_at(size_t index)
     return &family->metrics[row];
 }
 
-const char *cause_name(enum cause cause)
-{
-#define X(id, name) name,
-    static const char *const names[] = {CAUSES(X)};
-#undef X
-    return names[cause];
-}
-
 const char *trigger_name(enum trigger trigger)
 {
 #define X(id, name) name,

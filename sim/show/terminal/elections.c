@@ -51,20 +51,12 @@ static struct phases phases_of(const struct episode *episode)
 
 static void add_lost_by(const struct page *page, const struct episode *episode, struct text *text)
 {
-    static const char *const words[CAUSE_COUNT] = {
-        [CAUSE_START] = "cold start",    [CAUSE_CRASH] = "crash of",
-        [CAUSE_PAUSE] = "pause of",      [CAUSE_ISOLATE] = "isolation",
-        [CAUSE_PARTITION] = "partition", [CAUSE_LINK] = "links of",
-        [CAUSE_DISK] = "disk of",        [CAUSE_CLOCK] = "clock of",
-        [CAUSE_REMOVAL] = "removal of",  [CAUSE_TRANSFER] = "transfer",
-        [CAUSE_UNPLANNED] = "unplanned", [CAUSE_QUORUM] = "quorum:",
-    };
     bool of_another = episode->cause == CAUSE_UNPLANNED || episode->cause == CAUSE_QUORUM;
     uint32_t node = of_another ? episode->by : episode->lost;
     if (episode->cause == CAUSE_START || !node)
-        text_add(text, "%s", words[episode->cause]);
+        text_add(text, "%s", cause_info(episode->cause)->cell);
     else
-        text_add(text, "%s %s", words[episode->cause], page_node(page, node).text);
+        text_add(text, "%s %s", cause_info(episode->cause)->cell, page_node(page, node).text);
 }
 
 static void add_phases(const struct episode *episode, struct text *text)

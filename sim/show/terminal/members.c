@@ -43,7 +43,7 @@ static void open_row(const struct page *page, const struct deed *deed)
     struct text text = {0}, what = {0};
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
         raft_set_remove(&left, id);
-    bool removes_last = strcmp(deed->action->name, "remove-node") == 0 && !raft_set_next(&left, 0);
+    bool removes_last = deed->action == &action_remove_node && !raft_set_next(&left, 0);
     deed_text(page, deed, &what);
     text_add(&what, removes_last ? " is refused: the last voter cannot be removed"
                                  : " was not committed by the end of the run");
