@@ -58,6 +58,11 @@ const struct field scenario_fields[] = {
     {PART("cluster", read_cluster, "cluster", "the nodes and what they run"), .required = true},
     {PART("network", read_network, "network", "latency, loss and order of messages")},
     {PART("disk", read_disk, "disk", "how long writes take")},
+    {.name = "invented_delays",
+     .kind = FIELD_BOOL,
+     AT(invented_delays),
+     .help =
+         "network and disk were not measured, so no shorter timeout is advised; default: false"},
     {PART("clock", read_clock, "clocks", "nodes whose clocks are wrong")},
     {PART("topics", read_topics, "topics", "what brokers store, by partitions")},
     {PART("elector", read_elector, "elector", "how partition leaders are chosen")},

@@ -161,6 +161,7 @@ struct scenario {
     struct link_class *classes;
     uint16_t *link_classes; /* [from * (node_count + 1) + to], positions in classes */
     bool any_fifo;
+    bool invented_delays; /* of network and disks: they cannot show that a timeout is long enough */
     struct distribution fsync;
     uint32_t fsync_blocks; /* enum sync_blocks, of all nodes, if given; else each node's own */
     bool fsync_blocks_given;

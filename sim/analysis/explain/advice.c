@@ -600,6 +600,8 @@ void advice_lines(const struct explain *explain, const struct advices *advices, 
         text_add(lines_add(lines, "expected"), "The scenario may then miss its own expectations.");
     others_line(explain, advices, ADVISED_NO_HELP, lines);
     others_line(explain, advices, ADVISED_OTHER_FAULTS, lines);
+    if (advices->lacks_delays)
+        text_add(lines_add(lines, "not tried"), "Shorter timeouts. " INVENTED_DELAYS);
 }
 
 /* ---- links that keep order ---- */

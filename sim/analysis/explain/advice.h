@@ -40,6 +40,7 @@ struct advices {
     struct score here;
     uint32_t trials, broken; /* on which settings were checked; which broke a rule of safety */
     uint64_t moved_ns;       /* by how much faults were moved at most */
+    bool lacks_delays;       /* shorter timeouts were left out, because the delays are invented */
     struct advice items[ADVICE_MAX];
     uint32_t count;
 };

@@ -366,10 +366,13 @@ enum cures {
     RECORDS = 8,    /* acknowledged records that are lost */
 };
 
+/* The idea shortens a timeout. Any timeout does well on invented delays, so it needs real ones. */
+enum { NEEDS_DELAYS = 1 << 16 };
+
 struct idea {
     bool (*apply)(const struct usual *usual, struct advice *advice); /* false: no room for it */
     uint32_t turns;                                                  /* how many forms it has */
-    uint32_t cures;                                                  /* bits of enum cures */
+    uint32_t traits;                                                 /* enum cures, NEEDS_DELAYS */
     const char *why, *price;
 };
 
@@ -409,8 +412,8 @@ static const struct idea ideas[] = {
     {longer, 3, OUTAGES, "longer election timeouts: a late heartbeat starts no election", TOO_LONG},
     {spread, 1, OUTAGES, "timeouts drawn from a range three times as wide: fewer split votes",
      "some elections begin later"},
-    {shorter, 1, OUTAGES, "shorter election timeouts: the loss of a leader is detected sooner",
-     TOO_SHORT},
+    {shorter, 1, OUTAGES | NEEDS_DELAYS,
+     "shorter election timeouts: the loss of a leader is detected sooner", TOO_SHORT},
     {heartbeat, 1, OUTAGES, "heartbeats twice as often: a lost one starts no election",
      "twice as many messages"},
     {faster_disk, 1, OUTAGES,
@@ -448,13 +451,13 @@ static const struct idea ideas[] = {
      "an operator kills the broker whose disk hangs, and another replica leads when its session "
      "has ended",
      NULL},
-    {idea_session_shorter, 1, PARTITIONS,
+    {idea_session_shorter, 1, PARTITIONS | NEEDS_DELAYS,
      "a silent broker or stream counts as lost in half the time",
      "a slow broker loses its partitions sooner"},
-    {idea_timeout_shorter, 1, PARTITIONS,
+    {idea_timeout_shorter, 1, PARTITIONS | NEEDS_DELAYS,
      "clients that get no answer look for another leader sooner",
      "a slow broker gets records twice"},
-    {idea_lag_shorter, 1, PARTITIONS,
+    {idea_lag_shorter, 1, PARTITIONS | NEEDS_DELAYS,
      "a follower that does not keep up leaves the ISR sooner, and acknowledgements no longer wait "
      "for it",
      "a follower that is slow for a moment leaves too, and the partition has fewer copies"},
@@ -503,8 +506,12 @@ void advices_list(const struct explain *explain, struct advices *advices)
                           .options = usual_options(explain->page.scenario)};
     uint32_t wanted = wanted_cures(explain, advices);
     for (uint32_t i = 0; i < countof(ideas); i++) {
-        if (!(ideas[i].cures & wanted))
+        if (!(ideas[i].traits & wanted))
             continue;
+        if (ideas[i].traits & NEEDS_DELAYS && usual.scenario->invented_delays) {
+            advices->lacks_delays = true;
+            continue;
+        }
         for (usual.turn = 0; usual.turn < ideas[i].turns; usual.turn++) {
             must(advices->count < ADVICE_MAX);
             struct advice *advice = &advices->items[advices->count];

@@ -203,6 +203,7 @@ uint32_t candidates_list(const struct scenario *scenario, const struct demands *
         struct raft_options timers;
         if (find_timers(scenario, &shape, ns, demands, &timers) &&
             !same_timers(&timers, &present) &&
+            (!scenario->invented_delays || least_timeout_ns(&timers) >= now_ns) &&
             (!count || !same_timers(&timers, &candidates[count - 1].timers)))
             candidates[count++] = (struct candidate){.timers = timers};
     }

@@ -35,7 +35,7 @@ void add_flaw(const struct tune *tune, const struct candidate *one, struct text 
 /* Adds a sentence or two: what is in the way of shorter timeouts; what longer ones cost. */
 void add_why_not_shorter(const struct tune *tune, struct text *text);
 void add_why_not_longer(const struct tune *tune, struct text *text);
-/* Adds why the figures are better than those of any real network; nothing if its latency varies. */
+/* Adds why the figures may be better than the real cluster's: constant or invented delays. */
 void add_too_good(const struct tune *tune, struct text *text);
 /* Adds --set for a network whose latency varies, if all links are alike. */
 void add_jitter_flag(const struct tune *tune, struct text *text);

@@ -3,6 +3,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/analysis/explain/explain.h"
 #include "sim/analysis/sweep/page.h"
 #include "sim/analysis/tune/report.h"
 #include "sim/base/quantity.h"
@@ -95,6 +96,10 @@ void add_why_not_shorter(const struct tune *tune, struct text *text)
         text_add(text, "The users of %s cannot change its timeouts.", tune->scenario->preset);
         return;
     }
+    if (tune->scenario->invented_delays && chosen == shortest) {
+        text_add(text, "None was tried: any timeout does well on invented delays.");
+        return;
+    }
     for (const struct candidate *one = shortest; one < chosen; one++) {
         if (one->present || least_timeout_ns(&one->timers) >= least_timeout_ns(&chosen->timers))
             continue;
@@ -171,7 +176,11 @@ static bool has_jitter(const struct scenario *scenario)
 
 void add_too_good(const struct tune *tune, struct text *text)
 {
-    if (raft_set_count(&tune->scenario->members.voters) > 1 && !has_jitter(tune->scenario))
+    if (tune->scenario->invented_delays)
+        text_add(
+            text,
+            "These figures cannot show that a timeout suits the real cluster. " INVENTED_DELAYS);
+    else if (raft_set_count(&tune->scenario->members.voters) > 1 && !has_jitter(tune->scenario))
         text_add(text, "The file's network has no jitter: no heartbeat is ever late, so short "
                        "timeouts look safer than they are.");
 }
@@ -179,7 +188,7 @@ void add_too_good(const struct tune *tune, struct text *text)
 void add_jitter_flag(const struct tune *tune, struct text *text)
 {
     uint64_t ns = distribution_median(&tune->scenario->classes[0].latency);
-    if (tune->scenario->class_count == 1 && ns)
+    if (tune->scenario->class_count == 1 && ns && !tune->scenario->invented_delays)
         text_add(text,
                  "--set 'network={\"latency\": {\"lognormal\": [\"%s\", 0.2]}, \"loss\": 0.001}'",
                  duration_write(ns).text);
