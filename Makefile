@@ -1,36 +1,45 @@
 # Builds raftsim and runs its checks. `make help` lists the targets; V=1 shows the commands.
 # A variant is a folder and flags: make BUILD=build/o0 CFLAGS=-O0 CC=clang
 BUILD    ?= build
-CFLAGS   ?= -O3 $(if $(findstring clang,$(CC)),,-flto=auto -fno-pie -no-pie $(strings))
+CFLAGS   ?= -O3 $(if $(filter __clang__,$(compiler)),,-flto=auto -fno-pie -no-pie $(strings))
 PREFIX   ?= /usr/local
 SCENARIO ?= split-vote.json
 
 # GCC clears and copies small structs by `rep`, which takes longer to begin than the rest takes.
 inline   := unrolled_loop:512:noalign,libcall:-1:noalign
-# The compiler is asked when it is first used: `make setup` may have to install it.
-strings   = $(eval strings := $(if $(findstring x86_64,$(shell $(CC) -dumpmachine)),-mmemset-strategy=$(inline) -mmemcpy-strategy=$(inline)))$(strings)
-warnings := -Wall -Wextra -Wpedantic -Werror -Wconversion -Wshadow -Wvla -Wstrict-prototypes \
-            -Wmissing-prototypes -Wwrite-strings -Wcast-qual -Wswitch-enum -Wno-unknown-warning-option -Wno-format-truncation
-language := -std=c11 -D_POSIX_C_SOURCE=200809L -I.
-compile   = $(CC) $(language) $(warnings) $(CPPFLAGS) $(CFLAGS) -MMD -MP
+strings   = $(if $(filter __x86_64__,$(compiler)),-mmemset-strategy=$(inline) -mmemcpy-strategy=$(inline))
+# The compiler is asked what it is when it is first used: `make setup` may have to install it.
+compiler  = $(eval compiler := $(filter __clang__ __x86_64__,$(shell $(CC) -dM -E -x c /dev/null)))$(compiler)
+# Integer constants are written as enums, so clang must let them meet doubles.
+warnings  = -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Wvla -Wstrict-prototypes -Wmissing-prototypes \
+            -Wwrite-strings -Wcast-qual -Wswitch-enum -Wno-format-truncation $(if $(WERROR),-Werror) \
+            $(if $(filter __clang__,$(compiler)),-Wno-unknown-warning-option -Wno-enum-float-conversion)
+language := -std=c11 -D_POSIX_C_SOURCE=200809L -D_DARWIN_C_SOURCE -I.
+compile   = $(CC) $(language) $(warnings) $(CPPFLAGS) $(CFLAGS)
 link      = $(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(LDLIBS) -lcjson -lsqlite3 -lz -lm
 sanitize := -g1 -O1 -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=all
 
 objects   = $(patsubst %.c,$(BUILD)/%.o,$(wildcard $(1)))
 below     = $(call objects,$(sort $(shell find $(1) -name '*.c')))
-product  := $(call below,raft sim) $(BUILD)/reports/templates.o
+folders   = $(call below,$(addprefix sim/,$(1)))
+# What no run depends on. A variant with REST=FOLDER takes these objects from that build.
+rest     := $(call folders,cluster/logs show analysis cli) $(BUILD)/reports/templates.o
+product  := $(filter-out $(rest),$(call below,raft sim)) $(rest:$(BUILD)/%=$(or $(REST),$(BUILD))/%)
 library  := $(filter-out $(BUILD)/sim/cli/main.o,$(product))
 unit     := $(call objects,tests/unit/*.c)
 conform  := $(call objects,tests/conformance/*.c)
 replay   := $(call objects,tests/transcripts/replay.c)
 fuzzers  := $(call objects,tests/fuzz/*.c)
+tests    := $(unit) $(conform) $(replay) $(fuzzers)
 # Only the simulation gains from -O3 and from optimising across files; the rest builds faster without.
-folders   = $(call below,$(addprefix sim/,$(1)))
+warm     := $(call folders,scenario cluster/actions cluster/logs observe/timeline \
+                $(addprefix analysis/,baseline batch compare store sweep))
 ifeq ($(origin CFLAGS),file)
-$(call folders,cli show $(addprefix analysis/,explain report shrink suite tune)): CFLAGS += -O1 -fno-lto
-$(call folders,scenario cluster/actions cluster/logs observe/timeline \
-    $(addprefix analysis/,baseline batch compare diagnose explore sweep)): CFLAGS += -O2 -fno-lto
-$(call objects,tests/*/*.c): CFLAGS += -O1 -fno-lto
+$(warm): CFLAGS += -O2 -fno-lto
+$(filter-out $(warm),$(rest)): CFLAGS += -O1 -fno-lto
+$(tests): CFLAGS += -O0 -fno-lto
+else ifeq ($(CFLAGS),$(sanitize))
+$(sort $(warm) $(rest) $(tests)): override CFLAGS += -O0
 endif
 quiet     = $(if $(V),,@echo "  $@";)
 
@@ -41,12 +50,15 @@ setup    := $(filter setup,$(MAKECMDGOALS))
 goals    := $(filter-out setup,$(MAKECMDGOALS))
 # These need the compiler, the libraries and gnuplot; all others need what the tests need.
 plain    := all sim plot report regress install deb dist clean help $(BUILD)/raftsim
+stages   := tidy lint docs test transcripts conformance golden cli asan same mutants gate
+# A warning stops the checks, but not a user whose compiler is newer than ours.
+export WERROR ?= $(if $(filter check quick pages $(stages),$(goals)),1)
 # One goal is built on all processors, unless -j says otherwise; several keep their order.
 ifeq ($(MAKELEVEL)$(word 2,$(goals)),0)
-MAKEFLAGS += -j$(shell nproc)
+MAKEFLAGS += -j$(shell nproc 2>/dev/null || getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)
 endif
 targets  := $(shell sed -nE 's/^([a-z-]+):.*/\1/p' Makefile)
-.PHONY: $(targets)
+.PHONY: $(targets) FORCE
 .SECONDARY:
 
 all: $(BUILD)/raftsim ## build the simulator (the default)
@@ -70,7 +82,7 @@ bench: $(BUILD)/raftsim ## events and failovers a second; instructions an event
 	@scripts/gate $< print
 
 check: ## all stages from tidy to gate, a line each
-	@scripts/check tidy lint docs test transcripts conformance golden cli asan same mutants gate
+	@scripts/check $(stages)
 tidy: ## layers, include rings, banned words, tables and files
 	@scripts/tidy.py
 lint: ## clang-tidy, shellcheck and mypy on files new since 266e913
@@ -89,7 +101,7 @@ cli: $(BUILD)/raftsim ## tests of the command line
 	@scripts/cli $<
 asan: ## units, transcripts, goldens and command line under the sanitizers
 	@CK_FORK=no $(MAKE) --no-print-directory BUILD=build/asan CFLAGS="$(sanitize)" \
-	    test transcripts golden cli
+	    LDFLAGS="$(if $(filter __clang__,$(compiler)),,-static-libasan -static-libubsan)" test transcripts golden cli
 same: ## one trace hash from two compilers, -O0, -O3 and sanitizers
 	@scripts/same "$(sanitize)"
 mutants: ## every planted bug breaks the rule that it names
@@ -139,19 +151,15 @@ $(BUILD)/replay: $(library) $(replay)
 $(BUILD)/fuzz/%: $(BUILD)/tests/fuzz/%.o $(library)
 	@mkdir -p $(@D)
 	$(quiet)$(link)
+# An object compiled without -Werror is marked, and the checks compile it again.
 $(BUILD)/%.o: %.c | $(setup)
-	@mkdir -p $(@D)
-	$(quiet)$(compile) -c -o $@ $<
-# What the page of a run may execute and apply is named by its hash.
-hashed    = @mkdir -p $(@D); cat $^ | sha256sum | cut -d ' ' -f 1 | tr a-f A-F | basenc -d --base16 | base64 | tr -d '\n' >$@
-$(BUILD)/reports/picture.js: $(patsubst %,reports/picture/%.js,data scale words drawing partitions gestures page) | $(setup)
-	@mkdir -p $(@D); cat $^ >$@
-$(BUILD)/reports/picture-js.sha256: $(BUILD)/reports/picture.js
-	$(hashed)
-$(BUILD)/reports/picture-css.sha256: reports/picture/page.css | $(setup)
-	$(hashed)
-$(BUILD)/reports/templates.o: reports/templates.S reports/page.html reports/page.css reports/picture/page.html \
-                             reports/picture/page.css $(patsubst %,$(BUILD)/reports/picture%,.js -js.sha256 -css.sha256)
-	$(quiet)$(CC) -c -Wa,-I$(BUILD)/reports -o $@ $<
+	@mkdir -p $(@D) $(if $(WERROR),,&& : >$@.unchecked)
+	$(quiet)$(compile) -MMD -MP -c -o $@ $< $(if $(WERROR),&& rm -f $@.unchecked)
+ifneq ($(WERROR),)
+$(basename $(wildcard $(addsuffix .unchecked,$(product) $(tests)))): FORCE
+endif
+$(BUILD)/reports/templates.o: scripts/embed $(wildcard reports/page.* reports/picture/*) | $(setup)
+	@mkdir -p $(@D) && scripts/embed >$(@:.o=.c)
+	$(quiet)$(CC) -c -o $@ $(@:.o=.c)
 
--include $(patsubst %.o,%.d,$(product) $(unit) $(conform) $(replay) $(fuzzers))
+-include $(patsubst %.o,%.d,$(product) $(tests))

@@ -1,4 +1,3 @@
-#define _GNU_SOURCE /* closefrom, _Fork; NOLINT(bugprone-reserved-identifier) */
 #include "sim/backends/child.h"
 
 #include <errno.h>
@@ -8,24 +7,13 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { GRACE_MS = 1000, LOOK_MS = 10 };
+#include "sim/backends/guard.h"
+#include "sim/base/system.h"
 
-/* Kills the direct children. Theirs become direct ones, because the keeper is their subreaper. */
-static void kill_children(void)
-{
-    char path[64];
-    int child;
-    snprintf(path, sizeof path, "/proc/self/task/%d/children", (int)getpid());
-    FILE *list = fopen(path, "r");
-    while (list && fscanf(list, "%d", &child) == 1)
-        kill(child, SIGKILL);
-    if (list)
-        fclose(list);
-}
+enum { GRACE_MS = 1000, LOOK_MS = 10 };
 
 /* The keeper's whole life. `life` ends when the owner closes it or is gone. A byte comes first if
  * the program is to have no time. */
@@ -38,10 +26,7 @@ _Noreturn static void keep(int life, pid_t program)
     for (int waited = 0; size == 0 && waited < GRACE_MS && waitpid(program, NULL, WNOHANG) == 0;
          waited += LOOK_MS)
         poll(NULL, 0, LOOK_MS);
-    do
-        kill_children();
-    while (waitpid(-1, NULL, 0) > 0 || errno == EINTR);
-    _exit(0);
+    system_end_session();
 }
 
 _Noreturn static void run(const char *file, const int ends[2])
@@ -49,7 +34,7 @@ _Noreturn static void run(const char *file, const int ends[2])
     char *const arguments[] = {(char *)(uintptr_t)file, NULL};
     dup2(ends[0], STDIN_FILENO);
     dup2(ends[1], STDOUT_FILENO);
-    closefrom(STDERR_FILENO + 1);
+    system_close_from(STDERR_FILENO + 1);
     signal(SIGPIPE, SIG_DFL);
     setenv("PYTHONHASHSEED", "0", 1); /* or the order of Python's sets differs from run to run */
     execv(file, arguments);
@@ -60,13 +45,12 @@ _Noreturn static void run(const char *file, const int ends[2])
 /* Out of the owner's session, so that Ctrl-C reaches the owner alone. */
 _Noreturn static void start_keeper(const char *file, int life, const int ends[2])
 {
-    setsid();
-    prctl(PR_SET_CHILD_SUBREAPER, 1);
-    pid_t program = _Fork();
+    system_lead_session();
+    pid_t program = fork();
     if (program == 0)
         run(file, ends);
     dup2(life, STDIN_FILENO);
-    closefrom(STDIN_FILENO + 1);
+    system_close_from(STDIN_FILENO + 1);
     keep(STDIN_FILENO, program);
 }
 
@@ -74,8 +58,7 @@ bool child_start(struct child *child, const char *file)
 {
     int in[2] = {-1, -1}, out[2] = {-1, -1}, life[2] = {-1, -1};
     bool ok = pipe(in) == 0 && pipe(out) == 0 && pipe(life) == 0;
-    /* fork() in a guarded call would be the library's (guard.c). */
-    pid_t keeper = ok ? _Fork() : -1;
+    pid_t keeper = ok ? guard_fork() : -1;
     if (keeper == 0) {
         close(life[1]);
         close(in[1]);

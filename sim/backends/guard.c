@@ -10,13 +10,13 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
 #include <sys/time.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "sim/backends/surroundings.h"
 #include "sim/base/base.h"
+#include "sim/base/system.h"
 
 /* A call lasts microseconds. Looks are a second apart, so this leaves a busy machine time. */
 enum { STACK_SIZE = 65536, LOOKS_MAX = 30 };
@@ -108,6 +108,17 @@ static void on_fork(void)
     struct guard *guard = guard_now();
     if (guard && guard->calling)
         leave(guard, FORKED);
+}
+
+pid_t guard_fork(void)
+{
+    struct guard *guard = guard_now();
+    if (!guard || !guard->calling)
+        return fork();
+    guard->calling = 0;
+    pid_t child = fork();
+    guard->calling = child != 0;
+    return child;
 }
 
 static void on_exit_of_process(void)
@@ -211,7 +222,7 @@ static void look_around(struct guard *guard)
 _Noreturn static void be_copy(struct guard *guard, void (*act)(void *context), void *context,
                               FILE *last_words)
 {
-    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    system_die_with_parent();
     be_silent(last_words);
     guard->copy = true;
     surroundings_take(&guard->around);

@@ -4,6 +4,7 @@
 #define SIM_BACKENDS_GUARD_H
 
 #include <stdint.h>
+#include <sys/types.h>
 
 /* One for the process. It survives a fork, but its clock does not: ask for it again in the child.
  */
@@ -36,5 +37,7 @@ struct kept {
 void guard_keep(struct kept *kept);
 /* The one kept last, or NULL. */
 struct kept *guard_kept(void);
+/* fork() for raftsim itself: within a call, a plain one counts as the library's fault. */
+pid_t guard_fork(void);
 
 #endif

@@ -1,10 +1,8 @@
-#define _GNU_SOURCE /* sched_getaffinity: a container may allow fewer processors than there are */
 #include "sim/base/workers.h"
 
 #include <errno.h>
 #include <inttypes.h>
 #include <poll.h>
-#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,6 +12,7 @@
 
 #include "sim/base/interrupt.h"
 #include "sim/base/stopwatch.h"
+#include "sim/base/system.h"
 
 enum {
     AHEAD_MAX = 256,     /* jobs that a worker may be given before it answers */
@@ -56,14 +55,6 @@ void bytes_add(struct bytes *bytes, const void *data, size_t size)
     if (size > 0)
         memcpy(bytes->data + bytes->size, data, size);
     bytes->size += size;
-}
-
-uint32_t workers_processors(void)
-{
-    cpu_set_t set;
-    if (sched_getaffinity(0, sizeof set, &set) != 0)
-        return 1;
-    return CPU_COUNT(&set) > 0 ? (uint32_t)CPU_COUNT(&set) : 1;
 }
 
 /* ---- in a worker ---- */
@@ -331,7 +322,7 @@ static void dismiss(struct crew *crew)
 uint64_t workers_run(const struct workers *plan)
 {
     struct sigaction ignored = {.sa_handler = SIG_IGN}, before;
-    struct crew crew = {.plan = plan, .count = plan->count ? plan->count : workers_processors()};
+    struct crew crew = {.plan = plan, .count = plan->count ? plan->count : system_processors()};
     if (crew.count > plan->jobs)
         crew.count = plan->jobs > 0 ? (uint32_t)plan->jobs : 1;
     crew.workers = allocate(crew.count, sizeof *crew.workers);

@@ -42,7 +42,5 @@ struct workers {
  * `tick` had enough; then those done are the first ones, without gaps, unless a second was not
  * enough to end what was under way. */
 uint64_t workers_run(const struct workers *workers);
-/* The processors that this process may use. */
-uint32_t workers_processors(void);
 
 #endif

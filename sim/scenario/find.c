@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "sim/base/suggest.h"
+#include "sim/base/system.h"
 #include "sim/base/text.h"
 
 static const char ending[] = ".json";
@@ -25,11 +25,10 @@ static void add_places(struct paths *places)
 {
     char program[4096];
     struct text place = {0};
-    ssize_t size = readlink("/proc/self/exe", program, sizeof program);
     paths_add(places, "");
-    if (size <= 0 || (size_t)size == sizeof program)
+    if (!system_program_path(program, sizeof program))
         return;
-    text_bytes(&place, program, (size_t)size);
+    text_add(&place, "%s", program);
     cut_name(&place);
     cut_name(&place);
     text_add(&place, "/");

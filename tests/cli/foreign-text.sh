@@ -31,7 +31,7 @@ shows_text() { "$program" "$@" >out 2>err; is_text out err; }
 odd=$'e\033[31m \'vil\u202e.json'
 for words in run explain sweep test plot "test --junit j.xml --summary s.md" "report --out page" \
     "run --format json" "explain --format json" "sweep --format json" "shrink --out min.json" \
-    "compare --seeds 1..4 --set cluster.raft.pre_vote=true" "tune --budget 1s --out drawn"; do
+    "compare --seeds 1..4 --set cluster.raft.pre_vote=true" "tune --seeds 1..20 --budget 20ms --out drawn"; do
     # shellcheck disable=SC2086
     set -- $words
     holds "$words: control characters are escaped" shows_text "$1" "$odd" "${@:2}"
@@ -52,9 +52,9 @@ holds "a command that was printed runs the same file" again
 same_name() { python3 -c "import json; assert json.load(open('out'))['scenario'] == json.load(open('evil.json'))['name']"; }
 holds "a program reads the name as it was written" same_name
 
-rm -rf reports x ../x ../../x
+rm -rf reports
 for name in dots slashes dash; do
-    for command in plot report "tune --budget 1s --out reports/out"; do
+    for command in plot report "tune --seeds 1..20 --budget 20ms --out reports/out"; do
         # shellcheck disable=SC2086
         set -- $command
         "$program" "$1" $name.json "${@:2}" >out 2>err

@@ -175,8 +175,10 @@ START_TEST(what_a_message_shows_is_one_short_line)
          "6789012345",
          "\"01234567890123456789012345678901234567890123456789012345678901234...\""},
     };
-    for (size_t i = 0; i < countof(rows); i++)
-        ck_assert_str_eq(text_shown(rows[i].text).text, rows[i].shown);
+    for (size_t i = 0; i < countof(rows); i++) {
+        struct shown got = text_shown(rows[i].text);
+        ck_assert_str_eq(got.text, rows[i].shown);
+    }
 }
 END_TEST
 

@@ -33,7 +33,8 @@ static const struct {
 START_TEST(a_duration_is_written_as_it_is_read)
 {
     uint64_t ns;
-    ck_assert_str_eq(duration_write(written[_i].ns).text, written[_i].text);
+    struct short_text got = duration_write(written[_i].ns);
+    ck_assert_str_eq(got.text, written[_i].text);
     ck_assert(duration_parse(written[_i].text, &ns));
     ck_assert_uint_eq(ns, written[_i].ns);
 }

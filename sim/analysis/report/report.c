@@ -5,7 +5,7 @@
 #include "sim/analysis/report/parts.h"
 #include "sim/base/file.h"
 
-/* From reports/, by reports/templates.S. */
+/* From reports/, by scripts/embed. */
 extern const char report_template[], report_style[];
 
 static void part_name(const struct leaf *leaf, struct text *html)

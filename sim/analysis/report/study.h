@@ -45,7 +45,7 @@ struct group {
     uint64_t count;           /* of episodes, those that have not ended too */
     const struct summary *total;
 };
-enum { GROUPS_MAX = CAUSE_COUNT + PARTITION_CAUSE_COUNT };
+enum { GROUPS_MAX = (int)CAUSE_COUNT + PARTITION_CAUSE_COUNT };
 
 enum { OTHERS_MAX = 5 };
 

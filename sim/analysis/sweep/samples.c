@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/analysis/sweep/parts.h"
+#include "sim/base/system.h"
 
 /* So many values may be held at a time: 64 MB. */
 enum { VALUES_MAX = 8 << 20, COLUMNS_MAX = 8 };
@@ -234,7 +235,7 @@ static void lose_one(void *context, uint64_t job, const char *why)
 static bool read_parts(struct parts *parts, struct sweep *sweep)
 {
     enum { WORTH_A_FORK = 100000, READERS_MAX = 4 };
-    uint32_t processors = workers_processors();
+    uint32_t processors = system_processors();
     bool ok = true;
     parts->results = allocate(parts->count, sizeof *parts->results);
     if (parts->rows >= WORTH_A_FORK && processors > 1 && store_share(sweep->store))

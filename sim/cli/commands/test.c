@@ -9,6 +9,7 @@
 #include "sim/base/file.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/stopwatch.h"
+#include "sim/base/system.h"
 #include "sim/base/terminal.h"
 #include "sim/base/text.h"
 #include "sim/base/workers.h"
@@ -149,7 +150,7 @@ static int fault(const struct error *error, int status)
 static int run_suite(struct session *session, struct suite *suite)
 {
     struct error error;
-    uint32_t workers = session->given->jobs ? (uint32_t)session->given->jobs : workers_processors();
+    uint32_t workers = session->given->jobs ? (uint32_t)session->given->jobs : system_processors();
     struct suite_plan plan = {
         .workers = workers, .context = session, .show = show_case, .tick = tick};
     if (!open_files(session, &error))

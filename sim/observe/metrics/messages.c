@@ -38,7 +38,7 @@ static const struct metric metrics[] = {
 #undef FATE_METRIC
 };
 
-enum { WIDTH = RAFT_MSG_KINDS * FATE_COUNT };
+enum { WIDTH = (int)RAFT_MSG_KINDS * FATE_COUNT };
 
 struct messages {
     struct tally tally;

@@ -7,7 +7,7 @@
 #include "sim/base/html.h"
 #include "sim/show/browser/picture.h"
 
-/* From reports/picture/, by reports/templates.S. The hashes let a browser run this script and apply
+/* From reports/picture/, by scripts/embed. The hashes let a browser run this script and apply
  * this style, and no other. */
 extern const char picture_template[], picture_style[], picture_script[];
 extern const char picture_style_hash[], picture_script_hash[];

@@ -5,21 +5,21 @@
 const char *paint(const struct page *page, enum paint paint)
 {
     /* Bright enough on dark and on light grounds; the words and glyphs say the same. */
-    static const char *const escapes[PAINT_FIRST_LOOK + LOOK_COUNT] = {
+    static const char *const escapes[PAINT_FIRST_LOOK + (int)LOOK_COUNT] = {
         [PAINT_NONE] = "\033[0m",
         [PAINT_GOOD] = "\033[1;32m",
         [PAINT_BAD] = "\033[1;31m",
         [PAINT_TITLE] = "\033[1m",
         [PAINT_DIM] = "\033[2m",
-        [PAINT_FIRST_LOOK + LOOK_ABSENT] = "\033[2m",
-        [PAINT_FIRST_LOOK + LOOK_FOLLOWER] = "\033[36m",
-        [PAINT_FIRST_LOOK + LOOK_ISOLATED] = "\033[35m",
-        [PAINT_FIRST_LOOK + LOOK_PRECANDIDATE] = "\033[33m",
-        [PAINT_FIRST_LOOK + LOOK_CANDIDATE] = "\033[1;33m",
-        [PAINT_FIRST_LOOK + LOOK_LEADER] = "\033[1;32m",
-        [PAINT_FIRST_LOOK + LOOK_CUT_LEADER] = "\033[32m",
-        [PAINT_FIRST_LOOK + LOOK_HELD] = "\033[34m",
-        [PAINT_FIRST_LOOK + LOOK_DOWN] = "\033[31m",
+        [PAINT_FIRST_LOOK + (int) LOOK_ABSENT] = "\033[2m",
+        [PAINT_FIRST_LOOK + (int) LOOK_FOLLOWER] = "\033[36m",
+        [PAINT_FIRST_LOOK + (int) LOOK_ISOLATED] = "\033[35m",
+        [PAINT_FIRST_LOOK + (int) LOOK_PRECANDIDATE] = "\033[33m",
+        [PAINT_FIRST_LOOK + (int) LOOK_CANDIDATE] = "\033[1;33m",
+        [PAINT_FIRST_LOOK + (int) LOOK_LEADER] = "\033[1;32m",
+        [PAINT_FIRST_LOOK + (int) LOOK_CUT_LEADER] = "\033[32m",
+        [PAINT_FIRST_LOOK + (int) LOOK_HELD] = "\033[34m",
+        [PAINT_FIRST_LOOK + (int) LOOK_DOWN] = "\033[31m",
     };
     return page->report->colour ? escapes[paint] : "";
 }

@@ -1,0 +1,87 @@
+#if defined __linux__ && !defined RAFTSIM_POSIX
+#define LINUX
+#define _GNU_SOURCE /* NOLINT(bugprone-reserved-identifier) */
+#include <sched.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#endif
+
+#include "sim/base/system.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+uint32_t system_processors(void)
+{
+#ifdef LINUX
+    cpu_set_t set;
+    if (sched_getaffinity(0, sizeof set, &set) == 0)
+        return (uint32_t)CPU_COUNT(&set);
+#endif
+    long online = sysconf(_SC_NPROCESSORS_ONLN);
+    return online > 0 ? (uint32_t)online : 1;
+}
+
+bool system_program_path(char *path, size_t size)
+{
+#ifdef LINUX
+    ssize_t end = readlink("/proc/self/exe", path, size);
+    if (end > 0 && (size_t)end < size) {
+        path[end] = '\0';
+        return true;
+    }
+#endif
+    for (const char *at = getenv("PATH"); at && *at; at += *at == ':') {
+        int length = (int)strcspn(at, ":");
+        if ((size_t)snprintf(path, size, "%.*s/raftsim", length, at) < size && !access(path, X_OK))
+            return true;
+        at += length;
+    }
+    return false;
+}
+
+void system_close_from(int first)
+{
+#if defined LINUX && defined SYS_close_range
+    if (syscall(SYS_close_range, first, ~0U, 0) == 0)
+        return;
+#endif
+    for (int descriptor = first; descriptor < 65536; descriptor++)
+        close(descriptor);
+}
+
+void system_die_with_parent(void)
+{
+#ifdef LINUX
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+#endif
+}
+
+void system_lead_session(void)
+{
+    setsid();
+#ifdef LINUX
+    prctl(PR_SET_CHILD_SUBREAPER, 1);
+#endif
+}
+
+void system_end_session(void)
+{
+#ifdef LINUX
+    /* The children of a killed child appear in the next list. */
+    for (FILE *list; (list = fopen("/proc/thread-self/children", "r"));) {
+        for (int child; fscanf(list, "%d", &child) == 1;)
+            kill(child, SIGKILL);
+        fclose(list);
+        if (waitpid(-1, NULL, 0) < 0 && errno != EINTR)
+            _exit(0);
+    }
+#endif
+    kill(-getpid(), SIGKILL);
+    _exit(0);
+}

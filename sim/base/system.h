@@ -1,0 +1,23 @@
+/* What POSIX lacks and Linux has. Other systems, and a build with -DRAFTSIM_POSIX, get the fallback
+ * that each comment names. */
+#ifndef SIM_BASE_SYSTEM_H
+#define SIM_BASE_SYSTEM_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/* The processors that this process may use. Fallback: all that are online. */
+uint32_t system_processors(void);
+/* The file of this program; false if unknown. Fallback: the first raftsim in PATH. */
+bool system_program_path(char *path, size_t size);
+/* Closes this descriptor and all above it. Fallback: those below 65536. */
+void system_close_from(int first);
+/* This process is killed when its parent ends. Fallback: it runs to its own end. */
+void system_die_with_parent(void);
+/* Starts a session, whose orphans become children of this process. Fallback: they do not. */
+void system_lead_session(void);
+/* Kills all descendants, and exits. Fallback: those that left the process group survive. */
+_Noreturn void system_end_session(void);
+
+#endif
