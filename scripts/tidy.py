@@ -45,7 +45,7 @@ PRODUCT = "raft/* sim/*"
 EXACT = """raft/* sim/base/base.* sim/base/rng.* sim/base/distribution.* sim/record.* sim/scenario/action.*
     sim/cluster/world sim/cluster/brokers sim/cluster/actions"""
 REAL_TIME = """sim/base/workers.* sim/base/stopwatch.* sim/base/terminal.* sim/cluster/logs/read.c sim/observe/run
-    sim/show/outputs sim/analysis/sweep/run.c sim/analysis/suite/work.c sim/analysis/tune/tune.c sim/cli/commands"""
+    sim/show/outputs sim/analysis/sweep/run.c sim/analysis/suite/work.c sim/cli/commands"""
 BANNED = [  # words, files, where they are allowed, why
     (r"\b(s?rand|random|drand48|rand_r)\s*\(", PRODUCT, "", "chance is drawn from keyed streams"),
     (r"\b(time|clock|gettimeofday|localtime|gmtime)\s*\(", PRODUCT, "", "time comes from the world"),

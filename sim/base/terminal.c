@@ -51,6 +51,8 @@ void progress_show(struct progress *progress, uint64_t done, uint64_t all)
         return;
     progress->shown_s = now_s;
     fprintf(stderr, "\r%s of %s %s", short_count(done).text, short_count(all).text, progress->what);
+    if (passed_s > 0 && (double)done >= 100 * passed_s)
+        fprintf(stderr, ", %s a second", short_count((uint64_t)((double)done / passed_s)).text);
     if (done > 0)
         fprintf(stderr, ", %s left",
                 short_duration((uint64_t)(passed_s * (double)(all - done) / (double)done + 1) *

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/analysis/batch/batch.h"
 #include "sim/backends/backend.h"
 #include "sim/backends/library.h"
 #include "sim/base/quantity.h"
@@ -182,8 +183,7 @@ int scenario_command(const struct scenario_command *command, int argc, char **ar
     enum flags_end end = flags_read(command->usage, argc, argv, command->flags, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
-    if (scenario_read(&scenario, argv[operands], command->settings, &error) &&
-        expectations_check(&scenario, &error))
+    if (variant_read(&scenario, argv[operands], NULL, command->settings, &error))
         status = command->work(argv[0], &scenario, command->flags);
     else
         fprintf(stderr, "%s\n", error.text);

@@ -25,3 +25,14 @@ expect "the crash of a broker is explained" 0 "$program" explain kraft-broker-cr
 holds "with a shorter session as advice" says "elector.timeout="
 expect "it is explained on invented delays" 0 "$program" explain kraft-broker-crash --seeds 5 --set invented_delays=true
 holds "without that advice" lacks "elector.timeout="
+
+same_advice() # scenario: with one worker and with five
+{
+    "$program" explain "$1" --seeds 8 --format json --jobs 1 >"$folder/one" &&
+        "$program" explain "$1" --seeds 8 --format json --jobs 5 >"$folder/five" &&
+        grep -q 'median_before_ms\|cured' "$folder/one" && cmp "$folder/one" "$folder/five"
+}
+holds "advice on an outage does not depend on --jobs" same_advice split-vote
+holds "nor does advice on partitions" same_advice kraft-broker-crash
+holds "nor advice on a broken safety rule, whose trials stop early" same_advice i6-persist-after-send
+refused "explain needs a worker" "--jobs" explain split-vote --jobs 0

@@ -34,7 +34,7 @@ static void save(struct fixture *fixture)
     runs_open(fixture->runs, 1, SEEDS);
     runs_add_side(fixture->runs, &fixture->plan);
     baseline_ask(&fixture->baseline, fixture->runs, metrics);
-    runs_execute(fixture->runs, 1, NULL);
+    runs_execute(fixture->runs, 1, "seeds");
     ck_assert(baseline_write(&fixture->baseline, fixture->path, fixture->runs, &error));
 }
 

@@ -334,7 +334,7 @@ START_TEST(runs_are_the_same_however_many_workers_there_are)
         runs_add_side(runs, &plan);
         uint32_t metric = runs_ask(runs, "failover[crash].total_ms");
         uint32_t terms = runs_ask(runs, "term.last");
-        runs_execute(runs, jobs, NULL);
+        runs_execute(runs, jobs, "seeds");
         ck_assert_uint_eq(runs->done, SEEDS);
         for (uint64_t seed = 5; seed < 5 + SEEDS; seed++) {
             ck_assert(runs_has(runs, seed));

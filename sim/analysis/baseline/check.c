@@ -50,14 +50,8 @@ static bool read_saved(struct baseline_check *check, struct error *error)
     const struct baseline *baseline = &check->baseline;
     const struct scenario *now = check->now;
     const char *file = now->file;
-    bool read, same = baseline->plan == now->digest;
-    if (same)
-        read = scenario_parse(&check->saved, file, now->text, strlen(now->text), error);
-    else if (baseline->text)
-        read = scenario_parse(&check->saved, file, baseline->text, strlen(baseline->text), error);
-    else
-        read = scenario_read(&check->saved, file, NULL, error);
-    if (!read)
+    bool same = baseline->plan == now->digest;
+    if (!variant_read(&check->saved, file, same ? now->text : baseline->text, NULL, error))
         return refuse(error, "%s: this raftsim cannot read the saved scenario; save it again",
                       check->path);
     if (check->saved.digest != baseline->plan)

@@ -48,12 +48,6 @@ uint32_t runs_ask(struct runs *runs, const char *name)
 
 /* ---- in a worker ---- */
 
-static void *open_worlds(void *context)
-{
-    (void)context;
-    return allocate(SIDES_MAX, sizeof(struct run *));
-}
-
 /* A world of its own for each side: it finds its memory as it left it. A longer election timeout
  * makes no outage shorter: all are measured by the timeouts of the first side, if these are
  * shorter. */
@@ -76,9 +70,9 @@ void runs_work(const struct runs *runs, struct run **worlds, uint64_t job, struc
     }
 }
 
-static void work(void *context, void *state, uint64_t job, struct bytes *result)
+static void work(void *context, struct run **worlds, uint64_t job, struct bytes *result)
 {
-    runs_work(context, state, job, result);
+    runs_work(context, worlds, job, result);
 }
 
 /* ---- in the parent ---- */
@@ -204,9 +198,10 @@ void runs_take(struct runs *runs, uint64_t job, const struct bytes *result)
     runs->done++;
 }
 
-static void take(void *context, uint64_t job, const struct bytes *result)
+static bool take(void *context, uint64_t job, const struct bytes *result)
 {
     runs_take(context, job, result);
+    return true;
 }
 
 static void lose(void *context, uint64_t job, const char *why)
@@ -232,26 +227,11 @@ void runs_prepare(struct runs *runs)
     }
 }
 
-static enum workers_stop show_progress(void *context)
-{
-    struct runs *runs = context;
-    progress_show(&runs->progress, runs->done, runs->last - runs->first + 1);
-    return runs->tick ? runs->tick(runs) : WORKERS_GO_ON;
-}
-
-void runs_execute(struct runs *runs, uint32_t jobs, enum workers_stop (*tick)(void *runs))
+void runs_execute(struct runs *runs, uint32_t jobs, const char *what)
 {
     runs_prepare(runs);
-    runs->tick = tick;
-    workers_run(&(struct workers){.count = jobs,
-                                  .jobs = runs->last - runs->first + 1,
-                                  .context = runs,
-                                  .open = open_worlds,
-                                  .work = work,
-                                  .take = take,
-                                  .lost = lose,
-                                  .tick = show_progress});
-    progress_end(&runs->progress);
+    batch_run(&(struct batch){what, runs->last - runs->first + 1, jobs, runs, .work = work,
+                              .take = take, .lost = lose});
 }
 
 void runs_close(struct runs *runs)

@@ -5,10 +5,10 @@
 #ifndef SIM_ANALYSIS_BATCH_RUNS_H
 #define SIM_ANALYSIS_BATCH_RUNS_H
 
+#include "sim/analysis/batch/batch.h"
 #include "sim/analysis/store/columns.h"
-#include "sim/base/terminal.h"
 
-enum { SIDES_MAX = 64, METRICS_MAX = 128 };
+enum { METRICS_MAX = 128 };
 
 /* Where a metric's values are: metrics about the same episodes share their rows. */
 struct asked_metric {
@@ -53,8 +53,6 @@ struct side {
 
 struct runs {
     uint64_t first, last;
-    struct progress progress; /* shown while they run, if it has begun */
-    enum workers_stop (*tick)(void *runs);
     uint64_t done; /* seeds that every side has run: seeds[0 .. done) */
     uint64_t lost; /* at which raftsim itself ended */
     uint64_t lost_seed;
@@ -77,8 +75,8 @@ void runs_prepare(struct runs *runs);
 double *runs_add_row(struct runs *runs, uint32_t side, uint32_t table, uint64_t seed);
 /* Asks for a metric, once; returns its position in `metrics`. The name must be known. */
 uint32_t runs_ask(struct runs *runs, const char *name);
-/* Runs all seeds; 0 jobs: one for each processor. `tick` as that of workers, or NULL. */
-void runs_execute(struct runs *runs, uint32_t jobs, enum workers_stop (*tick)(void *runs));
+/* Runs all seeds; 0 jobs: one for each processor. `what` names them in the line of progress. */
+void runs_execute(struct runs *runs, uint32_t jobs, const char *what);
 void runs_close(struct runs *runs);
 
 /* The two halves of runs_execute, for callers with workers of their own. In a worker: runs seed

@@ -1,16 +1,15 @@
-/* What would have helped. A setting is run on the logged faults before it is recommended.
- *
- * Shorter timeouts are never tried: logs show neither round trips nor disk times, and any timeout
- * does well on an invented network. */
+/* What would have helped. A setting from the table of ideas is run on the logged faults before it
+ * is recommended. */
 #include "sim/analysis/diagnose/parts.h"
-#include "sim/analysis/explain/explain.h"
+#include "sim/analysis/explain/ideas.h"
 #include "sim/scenario/system_settings.h"
 
-enum change { CHANGE_PREVOTE, CHANGE_FULL_TIMEOUT, CHANGE_OUTLAST };
+enum { EVENTS_BUDGET = 2000000 }; /* so a long scenario gets fewer seeds */
 
 struct attempt {
-    struct outage_means means; /* seeds 0: nothing could be run */
-    struct text setting;       /* in the words of the system */
+    uint64_t before_ns, after_ns; /* time in outages, summed over the seeds */
+    uint32_t seeds;               /* whose two runs had the same faults; 0: nothing could be run */
+    struct text setting;          /* in the words of the system */
 };
 
 /* The longest stall that cost a leader for that reason. */
@@ -28,32 +27,41 @@ static uint64_t longest_stall_ns(const struct story *story, enum lost_cause caus
     return most_ns;
 }
 
-/* False: the system has no such setting. */
-static bool change_nodes(struct scenario *scenario, enum change change, uint64_t times)
+static void run_pairs(struct scenario *logged, struct scenario *changed, uint32_t seeds,
+                      struct attempt *attempt)
 {
-    for (uint32_t id = 1; id <= scenario->node_count; id++) {
-        if (change == CHANGE_PREVOTE)
-            scenario->nodes[id].options.pre_vote = true;
-        else if (change == CHANGE_FULL_TIMEOUT)
-            scenario->nodes[id].host.skip_first_ticks = false;
-        else if (!system_scale_elections(scenario->preset, &scenario->nodes[id].options, times, 1))
-            return false;
+    const struct aim aim = {.focus = FOCUS_FAILOVER};
+    struct run *run = run_new();
+    struct tried without = {0}, with = {0};
+    for (uint64_t seed = 1, events = 0; seed <= seeds && events < EVENTS_BUDGET; seed++) {
+        const struct trial trial = {.seed = seed, .event_limit = EVENTS_BUDGET, .shown = logged};
+        trial_run(run, logged, &trial, &aim, &without);
+        events += run->events;
+        trial_run(run, changed, &trial, &aim, &with);
+        if (without.score.decided && with.score.decided &&
+            !faults_differ(&without.faults, &with.faults)) {
+            attempt->before_ns += without.score.without_ns;
+            attempt->after_ns += with.score.without_ns;
+            attempt->seeds++;
+        }
     }
-    return true;
+    tried_close(&without);
+    tried_close(&with);
+    run_free(run);
 }
 
-static struct attempt try_change(const struct story *story, enum lost_cause cause,
-                                 enum change change, uint32_t seeds)
+static struct attempt try_change(const struct story *story, enum lost_cause cause, enum cures cure,
+                                 uint32_t seeds)
 {
-    enum { TIMES_MAX = 50 };
+    enum { STALLED_MAX = 48 };
     struct attempt attempt = {0};
     struct scenario logged = {0}, changed = {0};
-    uint64_t times = longest_stall_ns(story, cause) / story->election_ns + 2;
-    if (times <= TIMES_MAX && replay_scenario(story, &logged) && replay_scenario(story, &changed) &&
-        change_nodes(&changed, change, times)) {
-        system_add_settings(logged.preset, &logged.nodes[1].options, &changed.nodes[1].options,
+    uint64_t stalled = longest_stall_ns(story, cause) / story->election_ns;
+    if (stalled <= STALLED_MAX && replay_scenario(story, &logged) &&
+        idea_against(cure, &logged, stalled, &changed)) {
+        system_add_settings(logged.preset, usual_options(&logged), usual_options(&changed),
                             &attempt.setting);
-        attempt.means = outage_means(&logged, &changed, seeds);
+        run_pairs(&logged, &changed, seeds, &attempt);
     }
     scenario_close(&logged);
     scenario_close(&changed);
@@ -62,13 +70,14 @@ static struct attempt try_change(const struct story *story, enum lost_cause caus
 
 static bool helps(const struct attempt *attempt)
 {
-    return attempt->means.after_ns * 10 < attempt->means.before_ns * 9;
+    return attempt->seeds && attempt->after_ns * 10 < attempt->before_ns * 9;
 }
 
-static void add_figures(const struct outage_means *means, struct text *text)
+static void add_figures(const struct attempt *attempt, struct text *text)
 {
     text_add(text, "%s without a working leader instead of %s (mean of %u seeds).",
-             length_text(means->after_ns).text, length_text(means->before_ns).text, means->seeds);
+             length_text(attempt->after_ns / attempt->seeds).text,
+             length_text(attempt->before_ns / attempt->seeds).text, attempt->seeds);
 }
 
 static void add_flag(struct attempt attempt, const char *flag, const char *effect,
@@ -77,7 +86,7 @@ static void add_flag(struct attempt attempt, const char *flag, const char *effec
     if (helps(&attempt)) {
         text_add(text, "start every member with %s: %s. Simulated with the logged faults: ", flag,
                  effect);
-        add_figures(&attempt.means, text);
+        add_figures(&attempt, text);
     } else {
         text_add(text, "%s may help: %s. A simulation of the logged faults did not confirm it.",
                  flag, effect);
@@ -87,13 +96,13 @@ static void add_flag(struct attempt attempt, const char *flag, const char *effec
 
 static void add_longer_timeout(struct attempt attempt, struct text *text)
 {
-    if (attempt.means.seeds && attempt.setting.count) {
+    if (attempt.seeds && attempt.setting.count) {
         text_add(text, " %s Simulated with %s: ",
                  helps(&attempt) ? "A longer timeout helps, but a crash is noticed later."
                                  : "No timeout helps: with a longer one the leader stays, and "
                                    "clients wait for it.",
                  text_of(&attempt.setting));
-        add_figures(&attempt.means, text);
+        add_figures(&attempt, text);
     }
     text_close(&attempt.setting);
 }
@@ -105,26 +114,25 @@ static void add_advice(const struct story *story, enum lost_cause cause, uint32_
     switch (cause) {
     case LOST_REJOIN:
         if (logs->format->prevote && !logs->prevote)
-            add_flag(try_change(story, cause, CHANGE_PREVOTE, seeds), logs->format->prevote,
+            add_flag(try_change(story, cause, REJOIN, seeds), logs->format->prevote,
                      "a member that is cut off then keeps its term, and deposes nobody when it "
                      "comes back",
                      text);
         break;
     case LOST_STARTER:
         if (logs->format->full_timeout)
-            add_flag(try_change(story, cause, CHANGE_FULL_TIMEOUT, seeds),
-                     logs->format->full_timeout,
+            add_flag(try_change(story, cause, EARLY_CAMPAIGN, seeds), logs->format->full_timeout,
                      "a member that starts then waits a whole election timeout before it campaigns",
                      text);
         break;
     case LOST_DISK:
         text_add(text, "a faster disk for the Raft log, shared with nothing else.");
-        add_longer_timeout(try_change(story, cause, CHANGE_OUTLAST, seeds), text);
+        add_longer_timeout(try_change(story, cause, STALL, seeds), text);
         break;
     case LOST_PAUSE:
         text_add(text, "find out what held the process up: processor time, memory, or a stopped "
                        "virtual machine.");
-        add_longer_timeout(try_change(story, cause, CHANGE_OUTLAST, seeds), text);
+        add_longer_timeout(try_change(story, cause, STALL, seeds), text);
         break;
     case LOST_REMOVAL:
         text_add(text, "transfer the leadership to another member before you remove the leader.");

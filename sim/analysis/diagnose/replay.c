@@ -5,10 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/analysis/batch/batch.h"
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/base/file.h"
 #include "sim/cluster/logs/stamp.h"
-#include "sim/observe/run/run.h"
 
 enum { FAULTS_MAX = 60, MEMBERS_MAX = 15, AFTER_TIMEOUTS = 8, QUIET_TIMEOUTS = 20 };
 enum { EXIT_MS = 100 }; /* from its removal until a member exits */
@@ -458,7 +458,7 @@ static void write_scenario(const struct replay *replay, uint64_t seed, struct te
  * elections are. */
 struct likeness {
     uint32_t alike, extra;
-    uint64_t apart_ns;
+    uint64_t apart_ns, seed, events;
 };
 
 static struct likeness compare_run(const struct replay *replay, const struct run *run)
@@ -466,7 +466,7 @@ static struct likeness compare_run(const struct replay *replay, const struct run
     const struct story *story = replay->story;
     const struct term_begun *terms;
     uint32_t count = measures_terms(run->measures, &terms);
-    struct likeness likeness = {0};
+    struct likeness likeness = {.seed = run->seed, .events = run->events};
     uint64_t first_term = 0;
     bool differs = false;
     for (uint32_t i = 0; i < count; i++) {
@@ -501,24 +501,32 @@ static bool is_better(const struct likeness *one, const struct likeness *other)
 
 /* As many seeds as some seconds of work allow, counted in events so that every machine tries the
  * same ones. */
-static uint64_t find_seed(const struct replay *replay, const struct scenario *scenario,
-                          struct likeness *best)
+enum { SEEDS_MAX = 10000, EVENTS_MAX = 20000000 };
+
+struct seed_search {
+    const struct replay *replay;
+    struct scenario scenario;
+    struct likeness best;
+    uint64_t events;
+};
+
+static void try_seed(void *context, struct run **worlds, uint64_t job, struct bytes *result)
 {
-    enum { SEEDS_MAX = 10000 };
-    const uint64_t events_max = 20000000;
-    struct run *run = run_new();
-    uint64_t events = 0, found = 1;
-    for (uint64_t seed = 1; seed <= SEEDS_MAX && events < events_max; seed++) {
-        run_execute(run, scenario, seed, NULL);
-        struct likeness likeness = compare_run(replay, run);
-        events += run->events;
-        if (seed == 1 || is_better(&likeness, best)) {
-            *best = likeness;
-            found = seed;
-        }
-    }
-    run_free(run);
-    return found;
+    const struct seed_search *search = context;
+    run_execute(worlds[0], &search->scenario, job + 1, NULL);
+    struct likeness likeness = compare_run(search->replay, worlds[0]);
+    bytes_add(result, &likeness, sizeof likeness);
+}
+
+static bool keep_best(void *context, uint64_t job, const struct bytes *result)
+{
+    struct seed_search *search = context;
+    struct likeness likeness;
+    memcpy(&likeness, result->data, sizeof likeness);
+    if (job == 0 || is_better(&likeness, &search->best))
+        search->best = likeness;
+    search->events += likeness.events;
+    return search->events < EVENTS_MAX;
 }
 
 /* ---- all of it ---- */
@@ -554,17 +562,18 @@ static bool write_nearest(struct replay *replay, struct text *text, struct liken
 {
     for (int idle = 0; idle < 2 && (best->alike < replay->story->leadership_count || best->extra);
          idle++) {
-        struct scenario scenario;
-        struct likeness likeness = {0};
+        struct seed_search search = {.replay = replay};
         replay->idle = idle;
-        bool read = read_scenario(replay, &scenario, error);
-        uint64_t seed = read ? find_seed(replay, &scenario, &likeness) : 0;
-        scenario_close(&scenario);
+        bool read = read_scenario(replay, &search.scenario, error);
+        if (read)
+            batch_run_in_order(&(struct batch){"seeds", SEEDS_MAX, .context = &search,
+                                               .work = try_seed, .take = keep_best});
+        scenario_close(&search.scenario);
         if (!read)
             return false;
-        if (!idle || is_better(&likeness, best)) {
-            *best = likeness;
-            write_scenario(replay, seed, text);
+        if (!idle || is_better(&search.best, best)) {
+            *best = search.best;
+            write_scenario(replay, best->seed, text);
         }
     }
     return true;

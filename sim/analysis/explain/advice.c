@@ -4,11 +4,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/analysis/batch/batch.h"
 #include "sim/analysis/explain/advice.h"
 #include "sim/analysis/explain/cause.h"
 #include "sim/analysis/explain/gist.h"
 #include "sim/base/quantity.h"
-#include "sim/base/terminal.h"
 #include "sim/scenario/system_settings.h"
 
 /* Events that all runs on other seeds may take, so that an explanation comes soon, whatever the
@@ -23,14 +23,11 @@ enum { CURED_LEAST = 5 };
 
 struct search {
     const struct explain *explain;
-    struct run *run;
     struct advices *advices;
     struct trial trials[SEEDS_MOST];
-    struct tried before[SEEDS_MOST], here;
-    bool ready; /* `before` is known */
-    struct progress progress;
-    uint64_t runs; /* made so far */
+    struct tried before[SEEDS_MOST], after[SEEDS_MOST], here;
 };
+_Static_assert((int)ADVICE_MAX <= SEEDS_MOST, "`after` also holds a run of each setting");
 
 /* ---- runs ---- */
 
@@ -46,27 +43,55 @@ static bool read_changed(const struct explain *explain, const struct advice *adv
         items[settings.count++] = given->items[i];
     for (uint32_t i = 0; advice && i < advice->set_count; i++)
         items[settings.count++] = advice->sets[i];
-    bool ok = scenario_read(scenario, explain->page.scenario->file, &settings, &error) &&
-              expectations_check(scenario, &error);
+    bool ok = variant_read(scenario, explain->page.scenario->file, NULL, &settings, &error);
     free(items);
     return ok;
 }
 
+/* Each setting in each trial. */
+struct round {
+    const struct explain *explain;
+    const struct aim *aim;
+    const struct advice *settings; /* NULL: the scenario as it is */
+    const struct trial *trials;
+    uint32_t trial_count;
+    struct tried *results;
+    bool until_broken; /* the results end with the first that breaks safety */
+};
+
 /* A trial changes the times of the scenario, so that each reads its own. */
-static void run_trial(struct search *search, const struct advice *advice, const struct trial *trial,
-                      struct tried *tried)
+static void run_trial(void *context, struct run **worlds, uint64_t job, struct bytes *result)
 {
-    const struct advices *advices = search->advices;
-    uint64_t most = advices->here.broken ? ADVICE_MAX : CHECKED_MAX;
-    uint64_t checked = most < advices->count ? most : advices->count;
+    const struct round *round = context;
+    const struct advice *advice =
+        round->settings ? &round->settings[job / round->trial_count] : NULL;
     struct scenario scenario = {0};
-    /* At most so many: settings that do not help here are not tried on other seeds. */
-    progress_show(&search->progress, search->runs++,
-                  1 + advices->count + advices->trials * (1 + checked));
-    bool ok = read_changed(search->explain, advice, &scenario);
+    struct tried tried = {0};
+    bool ok = read_changed(round->explain, advice, &scenario);
     must(ok);
-    trial_run(search->run, &scenario, trial, &search->advices->aim, tried);
+    trial_run(worlds[0], &scenario, &round->trials[job % round->trial_count], round->aim, &tried);
+    bytes_add(result, &tried, sizeof tried);
+    bytes_add(result, tried.faults.items, tried.faults.count * sizeof(struct met));
+    tried_close(&tried);
     scenario_close(&scenario);
+}
+
+static bool take_trial(void *context, uint64_t job, const struct bytes *result)
+{
+    const struct round *round = context;
+    struct tried *tried = &round->results[job];
+    tried_close(tried);
+    memcpy(tried, result->data, sizeof *tried);
+    tried->faults.items = allocate(tried->faults.room, sizeof(struct met));
+    memcpy(tried->faults.items, result->data + sizeof *tried, result->size - sizeof *tried);
+    return !(round->until_broken && tried->score.broken);
+}
+
+static void run_round(struct round *round, uint64_t setting_count)
+{
+    batch_run_in_order(&(struct batch){"runs", setting_count * round->trial_count,
+                                       (uint32_t)round->explain->options->jobs, round,
+                                       .work = run_trial, .take = take_trial});
 }
 
 static uint64_t event_limit(const struct explain *explain)
@@ -105,13 +130,29 @@ static void choose_trials(struct search *search)
     }
 }
 
+static void run_here(const struct explain *explain, const struct aim *aim,
+                     const struct advice *settings, uint32_t count, struct tried *results)
+{
+    const struct run *shown = explain->page.report->run;
+    const struct trial trial = {
+        .seed = shown->seed, .event_limit = event_limit(explain), .shown = shown->scenario};
+    run_round(&(struct round){explain, aim, settings, &trial, 1, .results = results}, count);
+}
+
+static void run_others(struct search *search, const struct advice *advice, struct tried *results)
+{
+    const struct advices *advices = search->advices;
+    run_round(&(struct round){search->explain, &advices->aim, advice, search->trials,
+                              advices->trials, results,
+                              .until_broken = advice && advices->here.broken},
+              1);
+}
+
 static void run_before(struct search *search)
 {
-    for (uint32_t i = 0; i < search->advices->trials && !search->ready; i++) {
-        run_trial(search, NULL, &search->trials[i], &search->before[i]);
+    run_others(search, NULL, search->before);
+    for (uint32_t i = 0; i < search->advices->trials; i++)
         search->advices->broken += search->before[i].score.broken;
-    }
-    search->ready = true;
 }
 
 /* ---- better or not ---- */
@@ -153,11 +194,8 @@ static bool shortens_outages(struct search *search, struct advice *advice)
     uint32_t worse = 0, trials = search->advices->trials;
     for (uint32_t i = 0; i < trials; i++) {
         const struct score *before = &search->before[i].score;
-        struct tried tried = {0};
-        run_trial(search, advice, &search->trials[i], &tried);
-        struct score after = tried.score;
-        bool alike = !faults_differ(&search->before[i].faults, &tried.faults);
-        tried_close(&tried);
+        struct score after = search->after[i].score;
+        bool alike = !faults_differ(&search->before[i].faults, &search->after[i].faults);
         advice->broken += after.broken && !before->broken;
         if (!alike || !after.decided || !before->decided)
             continue;
@@ -190,13 +228,10 @@ static bool shortens_outages(struct search *search, struct advice *advice)
 static bool keeps_safe(struct search *search, struct advice *advice)
 {
     for (uint32_t i = 0; i < search->advices->trials && !advice->broken; i++) {
-        const struct tried *before = &search->before[i];
-        struct tried after = {0};
-        run_trial(search, advice, &search->trials[i], &after);
-        advice->broken += after.score.broken;
-        advice->cured += before->score.broken && !after.score.broken && after.score.decided &&
-                         !faults_differ(&before->faults, &after.faults);
-        tried_close(&after);
+        const struct tried *before = &search->before[i], *after = &search->after[i];
+        advice->broken += after->score.broken;
+        advice->cured += before->score.broken && !after->score.broken && after->score.decided &&
+                         !faults_differ(&before->faults, &after->faults);
     }
     return !advice->broken && advice->cured >= CURED_LEAST;
 }
@@ -220,26 +255,51 @@ static bool can_be_set(const struct explain *explain, const struct scenario *cha
     return true;
 }
 
-static void try_here(struct search *search, struct advice *advice)
+/* Two ideas may come to the same settings. */
+static bool same_sets(const struct advice *a, const struct advice *b)
 {
-    const struct run *shown = search->explain->page.report->run;
-    struct trial trial = {
-        .seed = shown->seed, .event_limit = event_limit(search->explain), .shown = shown->scenario};
-    struct scenario scenario = {0};
-    struct tried tried = {0};
-    bool ok = read_changed(search->explain, advice, &scenario) &&
-              can_be_set(search->explain, &scenario, advice);
-    scenario_close(&scenario);
-    if (!ok)
-        return;
-    run_trial(search, advice, &trial, &tried);
-    advice->here = tried.score;
-    advice->differs = faults_differ(&search->here.faults, &tried.faults);
-    /* The hash has no logs of partitions: they may lose records in one of two equal runs. */
-    if (search->run->trace_hash != shown->trace_hash ||
-        tried.score.without_ns != search->advices->here.without_ns)
+    for (uint32_t i = 0; i < a->set_count; i++)
+        if (strcmp(a->sets[i], b->sets[i]) != 0)
+            return false;
+    return a->set_count == b->set_count;
+}
+
+static void keep_possible(const struct explain *explain, struct advices *advices)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < advices->count; i++) {
+        struct advice *advice = &advices->items[i];
+        struct scenario scenario = {0};
+        bool again = false;
+        for (uint32_t k = 0; k < count; k++)
+            again = again || same_sets(&advices->items[k], advice);
+        if (!again && read_changed(explain, advice, &scenario) &&
+            can_be_set(explain, &scenario, advice))
+            advices->items[count++] = *advice;
+        scenario_close(&scenario);
+    }
+    advices->count = count;
+}
+
+/* Keeps the settings that change the run. */
+static void try_here(struct search *search)
+{
+    struct advices *advices = search->advices;
+    uint32_t count = 0;
+    run_here(search->explain, &advices->aim, NULL, 1, &search->here);
+    run_here(search->explain, &advices->aim, advices->items, advices->count, search->after);
+    for (uint32_t i = 0; i < advices->count; i++) {
+        struct advice *advice = &advices->items[i];
+        const struct tried *tried = &search->after[i];
+        advice->here = tried->score;
+        advice->differs = faults_differ(&search->here.faults, &tried->faults);
         advice->advised = advice->differs ? ADVISED_OTHER_FAULTS : ADVISED_NO_HELP;
-    tried_close(&tried);
+        /* The hash has no logs of partitions: they may lose records in one of two equal runs. */
+        if (tried->trace_hash != search->explain->page.report->run->trace_hash ||
+            tried->score.without_ns != advices->here.without_ns)
+            advices->items[count++] = *advice;
+    }
+    advices->count = count;
 }
 
 /* ---- the best ---- */
@@ -326,8 +386,9 @@ static void check(struct search *search)
              (here->broken || here->unended > before->unended ||
               !is_steadier(here->changes, before->changes, here->without_ns, before->without_ns))))
             continue;
-        checked++;
-        run_before(search);
+        if (checked++ == 0)
+            run_before(search);
+        run_others(search, advice, search->after);
         bool helps =
             advices->here.broken ? keeps_safe(search, advice) : shortens_outages(search, advice);
         advice->advised = helps ? ADVISED_HELPS : ADVISED_NO_HELP;
@@ -364,81 +425,28 @@ static struct aim find_aim(const struct run *run)
     return at_start.terms > 1 || failovers.broken ? start : nothing;
 }
 
-/* Two ideas may come to the same settings. */
-static bool same_sets(const struct advice *a, const struct advice *b)
-{
-    for (uint32_t i = 0; i < a->set_count; i++)
-        if (strcmp(a->sets[i], b->sets[i]) != 0)
-            return false;
-    return a->set_count == b->set_count;
-}
-
 void advices_find(const struct explain *explain, struct advices *advices)
 {
     const struct run *shown = explain->page.report->run;
     struct search *search = allocate(1, sizeof *search);
-    struct trial trial = {
-        .seed = shown->seed, .event_limit = event_limit(explain), .shown = shown->scenario};
-    uint32_t count = 0;
-    *search = (struct search){.explain = explain,
-                              .run = run_new(),
-                              .advices = advices,
-                              .progress = progress_begin("runs")};
+    *search = (struct search){.explain = explain, .advices = advices};
     *advices = (struct advices){.aim = find_aim(shown)};
     advices->here = score_of(shown, &advices->aim);
     choose_trials(search);
     if (advices->aim.focus != FOCUS_NOTHING) {
         advices_list(explain, advices);
-        run_trial(search, NULL, &trial, &search->here);
+        keep_possible(explain, advices);
+        try_here(search);
     }
-    for (uint32_t i = 0; i < advices->count; i++) {
-        bool again = false;
-        for (uint32_t k = 0; k < count; k++)
-            again = again || same_sets(&advices->items[k], &advices->items[i]);
-        if (again)
-            continue;
-        try_here(search, &advices->items[i]);
-        if (advices->items[i].advised != ADVISED_NOTHING)
-            advices->items[count++] = advices->items[i];
-    }
-    advices->count = count;
     sort(advices, helps_more_here);
     check(search);
     sort(advices, helps_more);
-    progress_end(&search->progress);
     tried_close(&search->here);
-    for (uint32_t i = 0; i < SEEDS_MOST; i++)
+    for (uint32_t i = 0; i < SEEDS_MOST; i++) {
         tried_close(&search->before[i]);
-    run_free(search->run);
+        tried_close(&search->after[i]);
+    }
     free(search);
-}
-
-struct outage_means outage_means(struct scenario *before, struct scenario *after, uint32_t seeds)
-{
-    const struct aim aim = {.focus = FOCUS_FAILOVER};
-    struct outage_means means = {0};
-    struct run *run = run_new();
-    for (uint64_t seed = 1, events = 0; seed <= seeds && events < EVENTS_BUDGET; seed++) {
-        const struct trial trial = {.seed = seed, .event_limit = EVENTS_BUDGET, .shown = before};
-        struct tried without = {0}, with = {0};
-        trial_run(run, before, &trial, &aim, &without);
-        events += run->events;
-        trial_run(run, after, &trial, &aim, &with);
-        if (without.score.decided && with.score.decided &&
-            !faults_differ(&without.faults, &with.faults)) {
-            means.before_ns += without.score.without_ns;
-            means.after_ns += with.score.without_ns;
-            means.seeds++;
-        }
-        tried_close(&without);
-        tried_close(&with);
-    }
-    run_free(run);
-    if (means.seeds) {
-        means.before_ns /= means.seeds;
-        means.after_ns /= means.seeds;
-    }
-    return means;
 }
 
 /* ---- in words ---- */
@@ -625,18 +633,13 @@ void order_lines(const struct explain *explain, struct lines *lines)
     struct advice advice = {.sets = {"network.order=fifo"}, .set_count = 1};
     const struct run *shown = explain->page.report->run;
     const struct aim aim = {.focus = FOCUS_FAILOVER};
-    struct trial trial = {
-        .seed = shown->seed, .event_limit = event_limit(explain), .shown = shown->scenario};
     struct score before = score_of(shown, &aim);
     struct scenario scenario = {0};
     struct tried tried = {0};
     if (!overtakes(explain->page.scenario) || before.broken)
         return;
-    if (read_changed(explain, &advice, &scenario)) {
-        struct run *run = run_new();
-        trial_run(run, &scenario, &trial, &aim, &tried);
-        run_free(run);
-    }
+    if (read_changed(explain, &advice, &scenario))
+        run_here(explain, &aim, &advice, 1, &tried);
     scenario_close(&scenario);
     if (tried.score.decided && tried.score.episodes > 2 * before.episodes) {
         text_add(lines_add(lines, "order"),

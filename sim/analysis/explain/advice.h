@@ -8,12 +8,7 @@
 enum { ADVICE_MAX = 40, ADVICE_SETS_MAX = 7, ADVICE_TEXT = 240 };
 
 /* The result of trying a setting. */
-enum advised {
-    ADVISED_NOTHING, /* the run stays the same, or there is no room for it */
-    ADVISED_OTHER_FAULTS,
-    ADVISED_NO_HELP,
-    ADVISED_HELPS
-};
+enum advised { ADVISED_OTHER_FAULTS, ADVISED_NO_HELP, ADVISED_HELPS };
 
 struct advice {
     char sets[ADVICE_SETS_MAX][ADVICE_TEXT]; /* PATH=VALUE */

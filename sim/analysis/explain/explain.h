@@ -23,6 +23,7 @@ struct explain_options {
     bool at_given;
     uint64_t at_ns; /* explain this instant, and nothing else */
     uint64_t seeds; /* on how many other seeds advice is checked, at most */
+    uint64_t jobs;  /* workers; 0: one for each processor */
 };
 
 /* Begins the run that is to be explained. `more` (or NULL): others that observe it. */
@@ -37,14 +38,6 @@ void explain_page(const struct report *report, struct watch *watch,
                   const struct explain_options *options, FILE *out);
 void explain_json(const struct report *report, struct watch *watch,
                   const struct explain_options *options, FILE *out);
-
-/* The mean time in outages with and without a change, over the seeds on which both runs had the
- * same faults. Long scenarios get fewer seeds than `seeds`. */
-struct outage_means {
-    uint64_t before_ns, after_ns;
-    uint32_t seeds;
-};
-struct outage_means outage_means(struct scenario *before, struct scenario *after, uint32_t seeds);
 
 /* A length of time, as a person says it: "298.4 ms", "12.9 s", "221 min". */
 struct short_text length_text(uint64_t ns);

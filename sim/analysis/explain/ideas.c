@@ -3,6 +3,7 @@
 #include <stdarg.h>
 #include <string.h>
 
+#include "sim/analysis/batch/batch.h"
 #include "sim/analysis/explain/cause.h"
 #include "sim/analysis/explain/gist.h"
 #include "sim/analysis/explain/ideas.h"
@@ -74,13 +75,14 @@ static uint64_t longest_hold_ns(const struct explain *explain)
     return longest_ns;
 }
 
-/* Twice as long; then as long as the slowest link and disk need, for broadcast time must be far
- * below the election timeout (paper, section 5.6); then longer than the leader's longest pause. */
+/* Twice as long, plus a logged stall; then as long as the slowest link and disk need, for broadcast
+ * time must be far below the election timeout (paper, section 5.6); then longer than the leader's
+ * longest pause. */
 static bool longer(const struct usual *usual, struct advice *advice)
 {
     uint64_t least_ns = usual->options->election_min * timer_unit_ns(usual->options), most_ns = 0;
     if (usual->turn == 0)
-        return set_scaled(usual, 2, 1, advice);
+        return set_scaled(usual, usual->stalled + 2, 1, advice);
     for (uint32_t i = 0; i < usual->scenario->class_count; i++) {
         uint64_t high_ns = distribution_high(&usual->scenario->classes[i].latency);
         most_ns = high_ns > most_ns ? high_ns : most_ns;
@@ -129,6 +131,12 @@ static bool pre_vote(const struct usual *usual, struct advice *advice)
 {
     idea_set(advice, "cluster.raft.pre_vote=true");
     return !usual->options->pre_vote;
+}
+
+static bool full_timeout(const struct usual *usual, struct advice *advice)
+{
+    idea_set(advice, "cluster.raft.skip_first_ticks=false");
+    return usual->scenario->nodes[1].host.skip_first_ticks;
 }
 
 static bool check_quorum(const struct usual *usual, struct advice *advice)
@@ -357,15 +365,6 @@ static bool rules_kraft(const struct usual *usual, struct advice *advice)
 
 /* ---- the table ---- */
 
-/* What a setting can cure. Safety does not depend on timing, so what only changes timing never
- * cures a broken safety rule; and a setting that elects leaders sooner saves no record. */
-enum cures {
-    SAFETY = 1,     /* a broken safety rule */
-    OUTAGES = 2,    /* times without a Raft leader */
-    PARTITIONS = 4, /* times in which a partition has no leader, or acknowledges nothing */
-    RECORDS = 8,    /* acknowledged records that are lost */
-};
-
 /* The idea shortens a timeout. Any timeout does well on invented delays, so it needs real ones. */
 enum { NEEDS_DELAYS = 1 << 16 };
 
@@ -391,10 +390,12 @@ static const struct idea ideas[] = {
      "each read waits for a round trip"},
     {read_lease, 1, SAFETY | OUTAGES, "the lease of the leader ends before the election timeout",
      "clocks must not drift apart by more than a tenth"},
-    {pre_vote, 1, SAFETY | OUTAGES, "a node campaigns only if a majority would vote for it", NULL},
+    {pre_vote, 1, SAFETY | OUTAGES | REJOIN,
+     "a node campaigns only if a majority would vote for it", NULL},
     {check_quorum, 1, SAFETY | OUTAGES,
      "a leader without a quorum steps down, and a voter that hears a leader grants no votes", NULL},
     {both, 1, SAFETY | OUTAGES, "both protections together, as in etcd", NULL},
+    {full_timeout, 1, EARLY_CAMPAIGN, "a node that starts waits a whole election timeout", NULL},
     {stop_leader, 1, OUTAGES,
      "an operator stops or restarts the leader that hangs, and the others elect a new one", NULL},
     {idea_join_as_learner, 1, OUTAGES,
@@ -409,7 +410,8 @@ static const struct idea ideas[] = {
     {idea_voter_elsewhere, 1, OUTAGES, "one voter moves out of a zone whose loss costs the quorum",
      "commits may wait for the other zone"},
     {other_heir, 4, OUTAGES, "leadership is transferred to another voter", NULL},
-    {longer, 3, OUTAGES, "longer election timeouts: a late heartbeat starts no election", TOO_LONG},
+    {longer, 3, OUTAGES | STALL, "longer election timeouts: a late heartbeat starts no election",
+     TOO_LONG},
     {spread, 1, OUTAGES, "timeouts drawn from a range three times as wide: fewer split votes",
      "some elections begin later"},
     {shorter, 1, OUTAGES | NEEDS_DELAYS,
@@ -499,6 +501,28 @@ static uint32_t wanted_cures(const struct explain *explain, const struct advices
     return PARTITIONS | (explain->page.episode_count > 1 ? OUTAGES : 0);
 }
 
+static bool lacks_delays(const struct idea *idea, const struct scenario *scenario)
+{
+    return idea->traits & NEEDS_DELAYS && scenario->invented_delays;
+}
+
+bool idea_against(enum cures cause, const struct scenario *scenario, uint64_t stalled,
+                  struct scenario *changed)
+{
+    const struct usual usual = {NULL, scenario, usual_options(scenario), .stalled = stalled};
+    struct advice advice = {0};
+    const char *items[ADVICE_SETS_MAX];
+    struct error error;
+    for (uint32_t i = 0; i < ADVICE_SETS_MAX; i++)
+        items[i] = advice.sets[i];
+    for (uint32_t i = 0; i < countof(ideas); i++)
+        if (ideas[i].traits & cause && !lacks_delays(&ideas[i], scenario))
+            return ideas[i].apply(&usual, &advice) &&
+                   variant_read(changed, scenario->file, scenario->text,
+                                &(struct settings){advice.set_count, items}, &error);
+    return false;
+}
+
 void advices_list(const struct explain *explain, struct advices *advices)
 {
     struct usual usual = {.explain = explain,
@@ -508,7 +532,7 @@ void advices_list(const struct explain *explain, struct advices *advices)
     for (uint32_t i = 0; i < countof(ideas); i++) {
         if (!(ideas[i].traits & wanted))
             continue;
-        if (ideas[i].traits & NEEDS_DELAYS && usual.scenario->invented_delays) {
+        if (lacks_delays(&ideas[i], usual.scenario)) {
             advices->lacks_delays = true;
             continue;
         }

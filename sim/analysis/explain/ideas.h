@@ -4,13 +4,31 @@
 
 #include "sim/analysis/explain/advice.h"
 
+/* What a setting can cure. Safety does not depend on timing, so what only changes timing never
+ * cures a broken safety rule; and a setting that elects leaders sooner saves no record. */
+enum cures {
+    SAFETY = 1,     /* a broken safety rule */
+    OUTAGES = 2,    /* times without a Raft leader */
+    PARTITIONS = 4, /* times in which a partition has no leader, or acknowledges nothing */
+    RECORDS = 8,    /* acknowledged records that are lost */
+    /* Causes that logs show; one idea answers each. */
+    REJOIN = 16,         /* a member came back with a higher term */
+    EARLY_CAMPAIGN = 32, /* a member campaigned right after its start */
+    STALL = 64,          /* a disk write or a pause held the leader */
+};
+
 /* The scenario that an idea changes. */
 struct usual {
-    const struct explain *explain;
+    const struct explain *explain; /* NULL: the cause comes from logs, not from a run */
     const struct scenario *scenario;
     const struct raft_options *options; /* of most nodes */
     uint32_t turn;                      /* an idea with several forms is asked for each */
+    uint64_t stalled;                   /* STALL: for so many whole election timeouts */
 };
+
+/* The scenario with the settings against a cause that logs show. False: there are none. */
+bool idea_against(enum cures cause, const struct scenario *scenario, uint64_t stalled,
+                  struct scenario *changed);
 
 /* How many items the timeline has: where one more goes. */
 uint32_t timeline_count(const struct scenario *scenario);

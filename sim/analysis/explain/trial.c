@@ -173,6 +173,7 @@ void trial_run(struct run *run, struct scenario *scenario, const struct trial *t
         move(scenario, trial);
     run_execute(run, scenario, trial->seed, &options);
     tried->score = score_of(run, aim);
+    tried->trace_hash = run->trace_hash;
 }
 
 void tried_close(struct tried *tried)

@@ -63,6 +63,7 @@ struct trial {
 struct tried {
     struct score score;
     struct faults faults;
+    uint64_t trace_hash;
 };
 
 /* Moves the faults as the trial says, and runs the scenario. */

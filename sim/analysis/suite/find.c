@@ -3,6 +3,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "sim/analysis/batch/batch.h"
 #include "sim/analysis/suite/suite.h"
 #include "sim/scenario/find.h"
 
@@ -31,8 +32,7 @@ static void add_file(struct suite *suite, const char *path)
     struct suite_case *one = &suite->cases[suite->count++];
     *one = (struct suite_case){.kind = SUITE_NOT_RUN};
     struct scenario *scenario = &one->scenario;
-    if (!scenario_read(scenario, path, suite->settings, &error) ||
-        !expectations_check(scenario, &error)) {
+    if (!variant_read(scenario, path, NULL, suite->settings, &error)) {
         one->refusal = copy_text(error.text);
         one->kind = SUITE_REFUSED;
         one->over = true;

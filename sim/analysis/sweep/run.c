@@ -1,10 +1,8 @@
 /* The runs of a sweep, by forked workers, into its store. */
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 
+#include "sim/analysis/batch/batch.h"
 #include "sim/analysis/sweep/sweep.h"
-#include "sim/base/interrupt.h"
 #include "sim/base/stopwatch.h"
 
 /* A save forces the disk: often enough that little is lost, seldom enough to cost nothing. */
@@ -14,9 +12,8 @@ struct sweeping {
     const struct sweep_plan *plan;
     uint64_t *seeds; /* that have no result yet, ascending */
     size_t count, room;
-    uint64_t next;  /* which seed of the range, while they are collected */
-    uint64_t done;  /* runs made now */
-    uint64_t there; /* results that were there already */
+    uint64_t next; /* which seed of the range, while they are collected */
+    uint64_t done; /* runs made now */
     double since_s, saved_s;
     bool failed;
 };
@@ -37,10 +34,8 @@ static void pass_seed(void *context, uint64_t seed)
     uint64_t step = sweeping->plan->range.shards;
     for (; sweeping->next < seed; sweeping->next += step)
         add_seed(sweeping, sweeping->next);
-    if (sweeping->next == seed) {
+    if (sweeping->next == seed)
         sweeping->next += step;
-        sweeping->there++;
-    }
 }
 
 static bool find_seeds(struct sweeping *sweeping)
@@ -56,29 +51,23 @@ static bool find_seeds(struct sweeping *sweeping)
 
 /* ---- in a worker ---- */
 
-static void *open_run(void *context)
-{
-    (void)context;
-    return run_new();
-}
-
-static void work(void *context, void *state, uint64_t job, struct bytes *result)
+static void work(void *context, struct run **worlds, uint64_t job, struct bytes *result)
 {
     const struct sweeping *sweeping = context;
     const struct columns *columns = sweeping->plan->columns;
-    struct run *run = state;
-    run_execute(run, columns->scenario, sweeping->seeds[job], NULL);
-    columns_pack(columns, run, result);
+    run_execute(worlds[0], columns->scenario, sweeping->seeds[job], NULL);
+    columns_pack(columns, worlds[0], result);
 }
 
 /* ---- in the parent ---- */
 
-static void take(void *context, uint64_t job, const struct bytes *result)
+static bool take(void *context, uint64_t job, const struct bytes *result)
 {
     struct sweeping *sweeping = context;
     (void)job;
     sweeping->done++;
     sweeping->failed = !store_add(sweeping->plan->store, result) || sweeping->failed;
+    return !sweeping->failed;
 }
 
 static void lost(void *context, uint64_t job, const char *why)
@@ -89,23 +78,11 @@ static void lost(void *context, uint64_t job, const char *why)
         !store_add_died(sweeping->plan->store, sweeping->seeds[job], why) || sweeping->failed;
 }
 
-static void show_progress(const struct sweeping *sweeping, double passed_s)
-{
-    double rate = (double)sweeping->done / passed_s;
-    double left_s = rate > 0 ? (double)(sweeping->count - sweeping->done) / rate : 0;
-    fprintf(stderr, "\r%s of %s runs, %s runs/s, %s left \033[K",
-            short_count(sweeping->there + sweeping->done).text,
-            short_count(sweeping->there + sweeping->count).text, short_count((uint64_t)rate).text,
-            short_duration((uint64_t)(left_s + 1) * NS_PER_S).text);
-}
-
 static enum workers_stop tick(void *context)
 {
     struct sweeping *sweeping = context;
     const struct sweep_plan *plan = sweeping->plan;
     double passed_s = wall_s() - sweeping->since_s;
-    if (plan->shows)
-        show_progress(sweeping, passed_s);
     if (passed_s - sweeping->saved_s > SAVE_S) {
         sweeping->failed = !store_save(plan->store) || sweeping->failed;
         sweeping->saved_s = passed_s;
@@ -128,16 +105,8 @@ bool sweep_run(struct sweep_plan *plan)
     struct sweeping sweeping = {.plan = plan, .since_s = wall_s()};
     bool ok = store_ask(plan->store, plan->range.first, plan->range.last) && find_seeds(&sweeping);
     if (ok) {
-        workers_run(&(struct workers){.count = plan->jobs,
-                                      .jobs = sweeping.count,
-                                      .context = &sweeping,
-                                      .open = open_run,
-                                      .work = work,
-                                      .take = take,
-                                      .lost = lost,
-                                      .tick = tick});
-        if (plan->shows)
-            fputs("\r\033[K", stderr);
+        batch_run(&(struct batch){"runs", sweeping.count, plan->jobs, &sweeping, .work = work,
+                                  .take = take, .lost = lost, .tick = tick});
         ok = store_save(plan->store) && !sweeping.failed;
     }
     plan->made = sweeping.done;

@@ -100,7 +100,6 @@ struct sweep_plan {
     struct seed_range range;
     uint32_t jobs;   /* workers; 0: one for each processor */
     double budget_s; /* begins no more runs after that; 0: no limit */
-    bool shows;      /* a line of progress on stderr */
     uint64_t made;   /* result: runs that were made now */
 };
 /* Are they few enough for one sweep? */

@@ -3,10 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/analysis/batch/batch.h"
 #include "sim/analysis/tune/tune.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
-#include "sim/scenario/settings.h"
 
 static void drop(cJSON *object, const char *name)
 {
@@ -97,9 +97,8 @@ bool experiment_plan(const struct scenario *scenario, const struct candidate *ca
     }
     for (; settings.count < count; settings.count++)
         items[settings.count] = text_of(&texts[settings.count]);
-    ok = settings_apply(&json, &settings, &error);
     char *text = json_text(json.root);
-    ok = ok && scenario_parse(plan, scenario->file, text, strlen(text), &error);
+    ok = variant_read(plan, scenario->file, text, &settings, &error);
     free(text);
     json_close(&json);
     for (uint32_t i = 0; i < count; i++)

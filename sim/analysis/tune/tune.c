@@ -1,13 +1,11 @@
 /* The runs: crashes under every setting, then long quiet times, most of them for the best. */
 #include <math.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "sim/analysis/batch/runs.h"
 #include "sim/analysis/tune/silence.h"
 #include "sim/analysis/tune/tune.h"
 #include "sim/base/interrupt.h"
-#include "sim/base/stopwatch.h"
 
 /* What two processors do in a second, about. */
 #define EVENTS_A_SECOND 10e6
@@ -36,76 +34,28 @@ static double longest_ns(const struct raft_options *timers)
 
 /* ---- one experiment: a plan for each candidate, a run for each seed ---- */
 
-struct experiment_runs {
-    struct runs runs; /* first: what runs_execute hands to `watch` */
-    const struct tune *tune;
-    const char *what;
-    double since_s, shown_s;
-    uint32_t total, split; /* metrics */
-};
+enum { TOTAL, SPLIT }; /* metrics, in the order in which they are asked for */
 
-static void show_progress(const struct experiment_runs *made, double passed_s)
+static void execute(struct tune *tune, struct runs *runs, const char *what)
 {
-    uint64_t all = made->runs.last - made->runs.first + 1;
-    double left_s =
-        made->runs.done ? passed_s * (double)(all - made->runs.done) / (double)made->runs.done : 0;
-    fprintf(stderr, "\r%s: %s of %s seeds, %s left \033[K", made->what,
-            short_count(made->runs.done).text, short_count(all).text,
-            short_duration((uint64_t)(left_s + 1) * NS_PER_S).text);
-}
-
-static enum workers_stop watch(void *runs)
-{
-    struct experiment_runs *made = runs;
-    double now_s = wall_s();
-    if (made->tune->shows && now_s - made->shown_s > 0.25) {
-        made->shown_s = now_s;
-        show_progress(made, now_s - made->since_s);
-    }
-    return interrupt_signal() ? WORKERS_ENOUGH : WORKERS_GO_ON;
-}
-
-static struct experiment_runs *open_runs(const struct tune *tune, const char *what, uint64_t first,
-                                         uint64_t count)
-{
-    struct experiment_runs *made = allocate(1, sizeof *made);
-    made->tune = tune;
-    made->what = what;
-    runs_open(&made->runs, first, first + count - 1);
-    return made;
-}
-
-static void execute(struct tune *tune, struct experiment_runs *made)
-{
-    made->since_s = wall_s();
-    runs_execute(&made->runs, tune->jobs, watch);
-    if (tune->shows)
-        fputs("\r\033[K", stderr);
-    tune->lost += made->runs.lost;
-    for (uint32_t side = 0; side < made->runs.side_count; side++)
-        for (uint64_t i = 0; i <= made->runs.last - made->runs.first; i++)
-            tune->broken += made->runs.sides[side].facts[i].broken;
-}
-
-static void close_runs(struct experiment_runs *made)
-{
-    runs_close(&made->runs);
-    free(made);
+    runs_execute(runs, tune->jobs, what);
+    tune->lost += runs->lost;
+    for (uint32_t side = 0; side < runs->side_count; side++)
+        for (uint64_t i = 0; i <= runs->last - runs->first; i++)
+            tune->broken += runs->sides[side].facts[i].broken;
 }
 
 /* ---- crashes ---- */
 
-static void count_crashes(const struct experiment_runs *made, uint32_t side,
-                          struct candidate *candidate)
+static void count_crashes(const struct runs *runs, uint32_t side, struct candidate *candidate)
 {
-    const struct runs *runs = &made->runs;
     struct samples samples = {0};
     double *times = allocate((size_t)(runs->last - runs->first + 1), sizeof *times);
     for (uint64_t seed = runs->first; seed <= runs->last; seed++) {
-        if (!runs_has(runs, seed) || !runs_rows(runs, side, made->total, seed))
+        if (!runs_has(runs, seed) || !runs_rows(runs, side, TOTAL, seed))
             continue;
-        double total = runs_value(runs, side, made->total, seed, 0);
-        double split = runs_value(runs, side, made->split, seed, 0);
+        double total = runs_value(runs, side, TOTAL, seed, 0);
+        double split = runs_value(runs, side, SPLIT, seed, 0);
         candidate->crashes++;
         candidate->split += split > 0;
         if (isinf(total))
@@ -124,22 +74,22 @@ static void count_crashes(const struct experiment_runs *made, uint32_t side,
 static void run_crashes(struct tune *tune)
 {
     struct scenario *plans = allocate(tune->count, sizeof *plans);
-    struct experiment_runs *made =
-        open_runs(tune, "crashes", tune->first, tune->last - tune->first + 1);
-    made->total = runs_ask(&made->runs, "failover[crash].total_ms");
-    made->split = runs_ask(&made->runs, "failover[crash].split_votes");
+    struct runs runs;
+    runs_open(&runs, tune->first, tune->last);
+    runs_ask(&runs, "failover[crash].total_ms");
+    runs_ask(&runs, "failover[crash].split_votes");
     for (uint32_t i = 0; i < tune->count; i++) {
         const struct raft_options *timers = &tune->candidates[i].timers;
         uint64_t most_ns = (uint64_t)(CRASH_TIMEOUTS * longest_ns(timers));
         bool ok = experiment_plan(tune->scenario, &tune->candidates[i], CRASH_OF_LEADER, most_ns,
                                   &plans[i]);
         must(ok);
-        runs_add_side(&made->runs, &plans[i]);
+        runs_add_side(&runs, &plans[i]);
     }
-    execute(tune, made);
+    execute(tune, &runs, "crashes");
     for (uint32_t i = 0; i < tune->count; i++)
-        count_crashes(made, i, &tune->candidates[i]);
-    close_runs(made);
+        count_crashes(&runs, i, &tune->candidates[i]);
+    runs_close(&runs);
     for (uint32_t i = 0; i < tune->count; i++)
         scenario_close(&plans[i]);
     free(plans);
@@ -149,18 +99,15 @@ static void run_crashes(struct tune *tune)
 
 /* Every leader elected after the first is one too many. One that only stood still has no time of
  * election, and who would have led after the run's end is not known. */
-static void count_unplanned(const struct experiment_runs *made, uint32_t side,
-                            struct candidate *candidate)
+static void count_unplanned(const struct runs *runs, uint32_t side, struct candidate *candidate)
 {
-    const struct runs *runs = &made->runs;
     for (uint64_t seed = runs->first; seed <= runs->last; seed++) {
         if (!runs_has(runs, seed))
             continue;
         uint64_t simulated_ns = runs->sides[side].facts[seed - runs->first].simulated_ns;
         candidate->days += (double)simulated_ns / 86400e9;
-        for (uint32_t row = 0; row < runs_rows(runs, side, made->total, seed); row++)
-            candidate->unplanned +=
-                isfinite(runs_value(runs, side, made->total, seed, row)) ? 1 : 0;
+        for (uint32_t row = 0; row < runs_rows(runs, side, TOTAL, seed); row++)
+            candidate->unplanned += isfinite(runs_value(runs, side, TOTAL, seed, row)) ? 1 : 0;
     }
 }
 
@@ -174,15 +121,15 @@ struct quiet {
 static void run_quiet(struct tune *tune, struct quiet *quiet, const uint32_t *which, uint32_t count,
                       uint64_t seeds)
 {
-    struct experiment_runs *made =
-        open_runs(tune, count == 1 ? "quiet, the best" : "quiet, all", quiet->seed, seeds);
-    made->total = runs_ask(&made->runs, "failover.elected_ms");
+    struct runs runs;
+    runs_open(&runs, quiet->seed, quiet->seed + seeds - 1);
+    runs_ask(&runs, "failover.elected_ms");
     for (uint32_t i = 0; i < count; i++)
-        runs_add_side(&made->runs, &quiet->plans[which[i]]);
-    execute(tune, made);
+        runs_add_side(&runs, &quiet->plans[which[i]]);
+    execute(tune, &runs, count == 1 ? "quiet runs of the best" : "quiet runs");
     for (uint32_t i = 0; i < count; i++)
-        count_unplanned(made, i, &tune->candidates[which[i]]);
-    close_runs(made);
+        count_unplanned(&runs, i, &tune->candidates[which[i]]);
+    runs_close(&runs);
     quiet->seed += seeds;
 }
 

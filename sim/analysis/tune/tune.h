@@ -100,7 +100,6 @@ struct tune {
     uint64_t budget_ns;     /* how much is simulated: see tune_run */
     struct demands demands; /* told: with the stalls of the plan's chaos */
     uint32_t jobs;          /* 0: one for each processor */
-    bool shows;             /* a line of progress on stderr */
     /* Told: */
     struct candidate candidates[CANDIDATES_MAX];
     uint32_t count, chosen;

@@ -8,7 +8,6 @@
 #include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/suite/suite.h"
 #include "sim/base/interrupt.h"
-#include "sim/base/terminal.h"
 #include "sim/cli/command.h"
 #include "sim/cli/flags.h"
 #include "sim/scenario/settings.h"
@@ -92,12 +91,6 @@ struct job {
     struct error error;
 };
 
-static enum workers_stop watch(void *runs)
-{
-    (void)runs;
-    return interrupt_signal() ? WORKERS_ENOUGH : WORKERS_GO_ON;
-}
-
 /* The exit status of runs that were not completed, or HELD. */
 static int status_of(const struct runs *runs)
 {
@@ -140,8 +133,7 @@ static int save(struct job *job)
     runs_open(runs, seeds.first, seeds.last);
     runs_add_side(runs, &job->scenario);
     baseline_ask(&baseline, runs, metrics);
-    runs->progress = progress_begin("seeds");
-    runs_execute(runs, (uint32_t)job->given->jobs, watch);
+    runs_execute(runs, (uint32_t)job->given->jobs, "seeds");
     enum verdict verdict = baseline_verdict(runs, 0);
     int status = status_of(runs);
     if (status == STATUS_HELD)
@@ -229,8 +221,7 @@ static cJSON *tree_of_check(const struct baseline_check *check)
 
 static int finish(struct job *job, struct baseline_check *check, cJSON *checks)
 {
-    check->runs->progress = progress_begin("seeds");
-    runs_execute(check->runs, (uint32_t)job->given->jobs, watch);
+    runs_execute(check->runs, (uint32_t)job->given->jobs, "seeds");
     int status = status_of(check->runs);
     if (check->runs->lost)
         refuse(&job->error, "%s: not checked: raftsim crashed on a seed", job->file);
@@ -268,8 +259,7 @@ static int check(struct job *job, cJSON *checks)
 static int obey(struct job *job, bool saves, cJSON *checks)
 {
     int status = STATUS_USAGE;
-    if (!scenario_read(&job->scenario, job->file, &job->given->settings.settings, &job->error) ||
-        !expectations_check(&job->scenario, &job->error))
+    if (!variant_read(&job->scenario, job->file, NULL, &job->given->settings.settings, &job->error))
         refused(job, STATUS_USAGE);
     else
         status = saves ? save(job) : check(job, checks);

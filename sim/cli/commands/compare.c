@@ -5,7 +5,6 @@
 #include "sim/analysis/compare/report.h"
 #include "sim/base/file.h"
 #include "sim/base/interrupt.h"
-#include "sim/base/terminal.h"
 #include "sim/cli/command.h"
 #include "sim/cli/flags.h"
 #include "sim/scenario/deployed.h"
@@ -201,8 +200,7 @@ static bool read_side(const struct request *request, struct variant *variant, ui
     variant->settings.items = variant->items;
     if (side > 0)
         choose(variant, request->axes, request->axis_count, side);
-    return scenario_read(&variant->scenario, variant->file, &variant->settings, error) &&
-           expectations_check(&variant->scenario, error);
+    return variant_read(&variant->scenario, variant->file, NULL, &variant->settings, error);
 }
 
 static bool has_deployed(const struct variant *variant)
@@ -233,12 +231,6 @@ static bool read_request(struct request *request, struct error *error)
 }
 
 /* ---- runs ---- */
-
-static enum workers_stop watch(void *runs)
-{
-    (void)runs;
-    return interrupt_signal() ? WORKERS_ENOUGH : WORKERS_GO_ON;
-}
 
 static void ask(struct runs *runs, const struct request *request, uint32_t *metrics,
                 uint32_t *count)
@@ -345,8 +337,7 @@ static int compare(const char *program, const struct request *request, struct va
     for (uint32_t side = 0; side < request->sides; side++)
         runs_add_side(runs, &variants[side].scenario);
     ask(runs, request, metrics, &report.metric_count);
-    runs->progress = progress_begin("seeds");
-    runs_execute(runs, (uint32_t)given->jobs, watch);
+    runs_execute(runs, (uint32_t)given->jobs, "seeds");
     bool worse, written = print_result(request, &report, metrics, &worse);
     int status = written ? status_of(runs, worse) : STATUS_OUTPUT;
     runs_close(runs);

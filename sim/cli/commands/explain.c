@@ -33,6 +33,8 @@ static const struct flag flags[] = {
     FLAG_BACKEND(struct explain_flags, settings),
     {"seeds", "N", "check advice on this many other seeds (20; fewer if runs are long)", take_count,
      offsetof(struct explain_flags, options.seeds)},
+    {"jobs", "N", "workers (one for each processor)", take_count,
+     offsetof(struct explain_flags, options.jobs)},
     {"format", "NAME", "text (the default) or json", take_json,
      offsetof(struct explain_flags, json)},
     {0},

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/analysis/batch/batch.h"
 #include "sim/analysis/report/report.h"
 #include "sim/base/file.h"
 #include "sim/base/interrupt.h"
@@ -117,11 +118,8 @@ static int make_folder(struct request *request, struct error *error)
 
 static int run_missing(struct source *own, uint64_t jobs, struct error *error)
 {
-    struct sweep_plan plan = {.columns = &own->columns,
-                              .store = own->store,
-                              .range = own->range,
-                              .jobs = (uint32_t)jobs,
-                              .shows = terminal_rewrites()};
+    struct sweep_plan plan = {
+        .columns = &own->columns, .store = own->store, .range = own->range, .jobs = (uint32_t)jobs};
     interrupt_watch();
     if (!sweep_run(&plan)) {
         refuse(error, "%s", store_error(own->store));
@@ -138,8 +136,7 @@ static int sweep_plan_of(struct request *request, struct error *error)
     const struct report_flags *given = request->given;
     const struct settings *settings = &given->settings.settings;
     struct source *own = &request->study.own;
-    if (!scenario_read(&own->scenario, request->file, settings, error) ||
-        !expectations_check(&own->scenario, error))
+    if (!variant_read(&own->scenario, request->file, NULL, settings, error))
         return STATUS_USAGE;
     struct seeds_flag seeds = range_of(&given->seeds, &own->scenario);
     own->range = (struct seed_range){seeds.first, seeds.last, 0, 1};

@@ -2,11 +2,11 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/analysis/batch/batch.h"
 #include "sim/analysis/sweep/page.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/quantity.h"
 #include "sim/base/stopwatch.h"
-#include "sim/base/terminal.h"
 #include "sim/cli/command.h"
 #include "sim/cli/flags.h"
 
@@ -119,8 +119,7 @@ static int sweep_scenario(const char *program, const struct scenario *scenario,
     struct sweep_plan plan = {.columns = &columns,
                               .range = shard_of(scenario, given),
                               .jobs = (uint32_t)given->jobs,
-                              .budget_s = (double)given->budget_ns / 1e9,
-                              .shows = terminal_rewrites()};
+                              .budget_s = (double)given->budget_ns / 1e9};
     struct sweep_output output = {.columns = &columns,
                                   .range = plan.range,
                                   .json = given->json,
@@ -162,8 +161,7 @@ static int command(int argc, char **argv)
     if (end != FLAGS_GO)
         return flags_status(end);
     int status = STATUS_USAGE;
-    if (scenario_read(&scenario, argv[operands], &given.settings.settings, &error) &&
-        expectations_check(&scenario, &error))
+    if (variant_read(&scenario, argv[operands], NULL, &given.settings.settings, &error))
         status = sweep_scenario(argv[0], &scenario, &given, &error);
     if (error.text[0])
         fprintf(stderr, "%s\n", error.text);

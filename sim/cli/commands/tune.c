@@ -6,7 +6,6 @@
 #include "sim/base/file.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/quantity.h"
-#include "sim/base/terminal.h"
 #include "sim/cli/command.h"
 #include "sim/cli/flags.h"
 #include "sim/show/json/tree.h"
@@ -135,8 +134,7 @@ static int tune_scenario(const char *program, const struct scenario *scenario, c
         .seeds_given = given->seeds.given,
         .budget_ns = given->budget_ns,
         .demands = {(double)(24 * HOUR_NS) / (double)given->once_in_ns, given->stall_ns},
-        .jobs = (uint32_t)given->jobs,
-        .shows = terminal_rewrites()};
+        .jobs = (uint32_t)given->jobs};
     if (!check_scenario(scenario, &error)) {
         fprintf(stderr, "%s\n", error.text);
         return STATUS_USAGE;
