@@ -75,6 +75,8 @@ report: $(BUILD)/raftsim ## a sweep as a page: SCENARIO=split-vote.json [SEEDS=1
 	@$< report $(scenario) $(SEEDS:%=--seeds %)
 figures: $(BUILD)/raftsim ## reproduce published elections, and say how far off they are
 	@scripts/figures $<
+images: $(BUILD)/raftsim ## draw the images of the README and docs again; needs Chromium
+	@scripts/images $<
 libraries: $(BUILD)/raftsim ## the same scenarios over the Raft libraries found here
 	@scripts/libraries $<
 bench: $(BUILD)/raftsim ## events and failovers a second; instructions an event

@@ -1,5 +1,5 @@
 /* Who reaches whom, who is effective and who serves: derived from records, shared by measures and
- * by the liveness rule. Definitions: ARCHITECTURE.md, "What is measured". */
+ * by the liveness rule. Definitions: docs/measures.md. */
 #ifndef SIM_OBSERVE_JUDGE_HEALTH_H
 #define SIM_OBSERVE_JUDGE_HEALTH_H
 

@@ -1,5 +1,5 @@
 /* Is progress owed, and is it made? Judged only where nothing stands in its way: see
- * ARCHITECTURE.md, "Safety and liveness". */
+ * docs/measures.md, "When a leader is required". */
 #ifndef SIM_OBSERVE_JUDGE_LIVENESS_H
 #define SIM_OBSERVE_JUDGE_LIVENESS_H
 
