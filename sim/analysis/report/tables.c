@@ -41,29 +41,18 @@ static void add_number(struct text *html, struct value value, const struct estim
     text_close(&interval);
 }
 
-/* What the samples do not bound is not told. Partitions of one run share their fate, so there is no
- * telling how sure theirs are. */
-static struct value quantile_of(const struct group *group, const struct summary *summary,
-                                size_t which)
-{
-    bool told = group->partitions || summary->quantiles[which].bounded;
-    return told ? sweep_quantile(summary, which) : (struct value){0};
-}
-
 static void add_answer(const struct group *group, struct text *html)
 {
     if (!group || group->total->count == 0)
         return;
     const struct summary *total = group->total;
-    const struct estimate *quantiles = group->partitions ? NULL : total->quantiles;
+    struct estimate p50 = sweep_quantile(total, 0), p99 = sweep_quantile(total, 2);
     text_add(html, "<h2 class=\"answer\">%s ", group->what);
     html_words(html, group->words);
     text_add(html, " <span>n = %s</span></h2>\n<dl class=\"answer\">\n",
              short_count(group->count).text);
-    add_number(html, quantile_of(group, total, 0), quantiles ? &quantiles[0] : NULL,
-               "half were over by then (p50)");
-    add_number(html, quantile_of(group, total, 2), quantiles ? &quantiles[2] : NULL,
-               "99 % were over by then (p99)");
+    add_number(html, p50.at, &p50, "half were over by then (p50)");
+    add_number(html, p99.at, &p99, "99 % were over by then (p99)");
     add_number(html, total->max, NULL, "the longest");
     if (total->unended)
         text_add(html, "<div><dt>were not over when their run ended</dt><dd>%s</dd></div>\n",
@@ -98,9 +87,10 @@ static void add_row(struct text *html, const char *title, const struct group *gr
     text_add(html, "<tr%s>", summary == group->total ? " class=\"total\"" : "");
     html_element(html, "th scope=\"row\"", title);
     add_estimate(html, summary->mean, NULL);
-    for (size_t i = 0; i < QUANTILES; i++)
-        add_estimate(html, quantile_of(group, summary, i),
-                     group->partitions ? NULL : &summary->quantiles[i]);
+    for (size_t i = 0; i < QUANTILES; i++) {
+        struct estimate estimate = sweep_quantile(summary, i);
+        add_estimate(html, estimate.at, &estimate);
+    }
     add_estimate(html, summary->max, NULL);
     text_add(html, "</tr>\n");
 }
@@ -162,7 +152,7 @@ static void add_watched(const struct study *study, struct text *html)
         html_element(&rows, "th scope=\"row\"", words);
         add_estimate(&rows, summary->mean, NULL);
         for (size_t i = 0; i < QUANTILES; i++)
-            add_estimate(&rows, sweep_quantile(summary, i), &summary->quantiles[i]);
+            add_estimate(&rows, sweep_quantile(summary, i).at, &summary->quantiles[i]);
         add_estimate(&rows, summary->max, NULL);
         text_add(&rows, "</tr>\n");
     }

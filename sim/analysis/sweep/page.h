@@ -50,8 +50,9 @@ int sweep_print(struct sweep_output *output);
 void sweep_tables(const struct sweep_report *report, FILE *out);
 /* The summary of a phase ("detect_ms") of a group of episodes; NULL: there is none. */
 const struct summary *sweep_phase(const struct sweep *sweep, const char *group, const char *phase);
-/* A quantile as it is shown: p99.9 only where the samples bound it. */
-struct value sweep_quantile(const struct summary *summary, size_t which);
+/* A quantile as every page shows it: p99.9 only where the samples bound it, and no interval for
+ * outages of partitions, because those of one run are not independent samples. */
+struct estimate sweep_quantile(const struct summary *summary, size_t which);
 /* "1,083", "6.4": three digits and no more than one decimal. */
 struct short_text sweep_number(double number);
 /* The same of a rate, in groups of digits: it may be of any size. */

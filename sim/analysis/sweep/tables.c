@@ -29,11 +29,14 @@ static void add_cell(struct text *text, int width, struct value value)
     text_add(text, "%*s", width, value.known ? sweep_number(value.number).text : "-");
 }
 
-struct value sweep_quantile(const struct summary *summary, size_t which)
+struct estimate sweep_quantile(const struct summary *summary, size_t which)
 {
-    const struct estimate *estimate = &summary->quantiles[which];
-    bool rare = which + 1 == QUANTILES;
-    return rare && !estimate->bounded ? (struct value){0} : estimate->at;
+    struct estimate estimate = summary->quantiles[which];
+    if (which + 1 == QUANTILES && !estimate.bounded)
+        estimate.at.known = false;
+    if (summary->ref.metric->kind == METRIC_PARTITION)
+        estimate.bounded = false;
+    return estimate;
 }
 
 /* Of a quantile. Narrow cells have no room for intervals below them. */
@@ -50,7 +53,7 @@ static void print_row(FILE *out, const char *title, const struct summary *summar
     text_add(&text, "  %-*s", TITLE, title);
     add_cell(&text, LEAST, summary->min);
     for (size_t i = 0; i < QUANTILES; i++)
-        add_cell(&text, cell_width(), sweep_quantile(summary, i));
+        add_cell(&text, cell_width(), sweep_quantile(summary, i).at);
     add_cell(&text, MOST, summary->max);
     fprintf(out, "%s\n", text_of(&text));
     text_close(&text);
@@ -61,13 +64,13 @@ static void print_intervals(FILE *out, const struct summary *summary)
 {
     struct text text = {0};
     for (size_t i = 0; i < QUANTILES; i++) {
-        const struct estimate *estimate = &summary->quantiles[i];
+        const struct estimate estimate = sweep_quantile(summary, i);
         struct text interval = {0};
-        if (!estimate->bounded)
+        if (!estimate.bounded)
             continue;
-        text_add(&interval, "[%s, ", sweep_number(estimate->low).text);
+        text_add(&interval, "[%s, ", sweep_number(estimate.low).text);
         text_add(&interval, "%s]",
-                 isfinite(estimate->high) ? sweep_number(estimate->high).text : "none");
+                 isfinite(estimate.high) ? sweep_number(estimate.high).text : "none");
         size_t end = 2 + TITLE + LEAST + CELL * (i + 1), width = text_width(text_of(&interval));
         text_column(&text, end > width ? end - width : 0, text.count ? 1 : 0);
         text_add(&text, "%s", text_of(&interval));
@@ -265,7 +268,7 @@ static void print_watched(const struct sweep *sweep, FILE *out)
         begun = true;
         text_add(&text, "  %-*s", TITLE + LEAST, words);
         for (size_t i = 0; i < QUANTILES; i++)
-            add_cell(&text, cell_width(), sweep_quantile(summary, i));
+            add_cell(&text, cell_width(), sweep_quantile(summary, i).at);
         add_cell(&text, MOST, summary->max);
         fprintf(out, "%s\n", text_of(&text));
         text_close(&text);

@@ -1,0 +1,29 @@
+# Commands and formats that show the same figures agree about them.
+. tests/cli/lib/claims.sh
+
+# The p50, p90, p99 and p99.9 of the last table's total, then its intervals.
+sweep_total()
+{
+    grep -A 1 '^  TOTAL' "$folder/out" | tail -n 2 |
+        awk '/TOTAL/ { print $3, $4, $5, $6 } /\[/ { gsub(/[][,]/, ""); print }' | xargs
+}
+report_total()
+{
+    local row
+    row=$(grep '<tr class="total">' "$1" | tail -n 1)
+    {
+        sed -E 's/<small>[^<]*//g; s/<[^>]*>/ /g' <<<"$row" | awk '{ print $3, $4, $5, $6 }'
+        grep -oE '[0-9.]+ to [0-9.]+' <<<"$row" | sed 's/ to//'
+    } | xargs
+}
+agree() # scenario, runs
+{
+    expect "a sweep of $1" 0 "$program" sweep "scenarios/$1.json" --runs "$2" --store "$folder/$1.db"
+    "$program" report "$folder/$1.db" --out "$folder/$1" >/dev/null 2>&1
+    holds "and its report show the same quantiles and intervals" \
+        [ "$(sweep_total)" = "$(report_total "$folder/$1/index.html")" ]
+}
+agree leader-crash 50
+holds "50 failovers have intervals for p50 and p90" [ "$(sweep_total | wc -w)" -eq 8 ]
+agree kraft-broker-crash 6
+holds "outages of partitions have no intervals" [ "$(sweep_total | wc -w)" -eq 4 ]
