@@ -47,7 +47,7 @@ static void add_comparison(const struct compare_report *report, const struct com
     compare_sentence(c, &words);
     text_add(text, "\n**");
     markdown_cell(text, text_of(&words));
-    text_add(text, "**\n\n| %s%s | A | B | change, 95 %% | sure |\n|---|---|---|---|---|\n",
+    text_add(text, "**\n\n| %s%s | A | B | change, 95 %% | at 99 %% |\n|---|---|---|---|---|\n",
              plain_name(c), plain_name(c) == c->runs->metrics[c->metric].name ? "" : ", ms");
     for (int row = 0; row < CHANGE_SEED; row++)
         if (row != CHANGE_P999 || c->changes[row].bounded)

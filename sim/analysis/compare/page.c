@@ -96,12 +96,12 @@ static void print_change(const struct comparison *c, const struct change *change
         fputs(c->unended[0] + c->unended[1] && !is_narrow() ? "unended, or too few\n" : "too few\n",
               out);
     else if (is_narrow())
-        fprintf(out, "%s\n", change->worth == WORTH_SAME ? "" : worth_name(change->worth));
-    else if (change->worth == WORTH_SAME)
+        fprintf(out, "%s\n", change->sure == WORTH_SAME ? "" : worth_name(change->sure));
+    else if (change->sure == WORTH_SAME)
         fprintf(out, "%s\n", metric_bounds(metric, change->paired).text);
     else
         fprintf(out, "%-19s %s\n", metric_bounds(metric, change->paired).text,
-                worth_name(change->worth));
+                worth_name(change->sure));
 }
 
 /* What the pairs are worth. */
@@ -147,7 +147,8 @@ static void print_table(const struct comparison *c, FILE *out)
         fprintf(out, "\n%s\n%25s", name, "");
     else
         fprintf(out, "\n%-25s", name);
-    fprintf(out, "%8s%9s%9s%s\n", "A", "B", "B - A", is_narrow() ? "" : "  95 %");
+    fprintf(out, "%8s%9s%9s%s\n", "A", "B", "B - A",
+            is_narrow() ? "  at 99 %" : "  95 %                at 99 %");
     for (int row = 0; row < CHANGES; row++)
         print_change(c, &c->changes[row], out);
     /* Where each run has one failover, and only that, it would say the mean again. */
