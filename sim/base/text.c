@@ -16,10 +16,9 @@ void text_bytes(struct text *text, const char *bytes, size_t count)
     text->data[text->count] = '\0';
 }
 
-void text_add(struct text *text, const char *format, ...)
+void text_add_list(struct text *text, const char *format, va_list arguments)
 {
-    va_list arguments, again;
-    va_start(arguments, format);
+    va_list again;
     va_copy(again, arguments);
     int size = vsnprintf(NULL, 0, format, arguments);
     must(size >= 0);
@@ -27,6 +26,13 @@ void text_add(struct text *text, const char *format, ...)
     vsnprintf(text->data + text->count, (size_t)size + 1, format, again);
     text->count += (size_t)size;
     va_end(again);
+}
+
+void text_add(struct text *text, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    text_add_list(text, format, arguments);
     va_end(arguments);
 }
 

@@ -15,6 +15,8 @@ struct text {
 };
 
 void text_add(struct text *text, const char *format, ...) __attribute__((format(printf, 2, 3)));
+void text_add_list(struct text *text, const char *format, va_list arguments)
+    __attribute__((format(printf, 2, 0)));
 void text_bytes(struct text *text, const char *bytes, size_t count);
 /* Spaces up to the column, counted in characters from the last line's beginning; at least `least`.
  */

@@ -1,7 +1,6 @@
 #include <string.h>
 
 #include "sim/analysis/compare/report.h"
-#include "sim/base/terminal.h"
 
 enum { NUMBER_WIDTH = 5, FIGURES_WIDTH = 26, WORTH_WIDTH = 6 };
 
@@ -52,7 +51,7 @@ static struct short_text bounds_of(const struct comparison *c, int row)
     return metric_bounds(c->runs->metrics[c->metric].ref.metric, change->paired);
 }
 
-static struct grid table_of(const struct compare_report *report, uint32_t metric)
+static struct grid table_of(const struct compare_report *report, uint32_t metric, size_t columns)
 {
     struct grid table = {.slow = slow_row(report, metric), .bounds = (int)strlen("95 %")};
     size_t width = NUMBER_WIDTH + FIGURES_WIDTH + 2 + 1 + WORTH_WIDTH;
@@ -64,100 +63,81 @@ static struct grid table_of(const struct compare_report *report, uint32_t metric
     }
     for (uint32_t axis = 0; axis < report->axis_count; axis++)
         width += axis_width(report, axis);
-    table.settled = width + (size_t)table.bounds <= terminal_columns();
+    table.settled = width + (size_t)table.bounds <= columns;
     return table;
 }
 
-static void add_axes(struct text *text, const struct compare_report *report,
-                     const struct grid *table, uint32_t side)
+static void print_side(const struct compare_report *report, const struct comparison *c,
+                       const struct grid *table, struct doc *doc)
 {
-    const struct variant *variant = &report->variants[side];
-    struct text words = {0};
-    size_t column = NUMBER_WIDTH;
+    const struct variant *variant = &report->variants[c->sides[1]];
+    struct short_text name = side_name(report, c->sides[1]);
     if (table->settled) {
-        for (uint32_t axis = 0; axis < report->axis_count; axis++) {
-            text_add(text, "%s", variant->values[axis]);
-            text_column(text, column += axis_width(report, axis), 1);
-        }
-        return;
+        doc_row(doc, name.text);
+        for (uint32_t axis = 0; axis < report->axis_count; axis++)
+            doc_cell(doc, variant->values[axis]);
+    } else {
+        doc_print(doc, "%3s", name.text);
+        struct text *words = doc_paragraph(doc, "", NUMBER_WIDTH);
+        for (uint32_t axis = 0; axis < report->axis_count; axis++)
+            text_add(words, "%s=%s ", last_key(report->axes[axis]), variant->values[axis]);
+        doc_row(doc, "");
     }
-    for (uint32_t axis = 0; axis < report->axis_count; axis++)
-        text_add(&words, "%s=%s ", last_key(report->axes[axis]), variant->values[axis]);
-    text_wrap(text, column, terminal_columns(), text_of(&words));
-    text_column(text, column, 0);
-    text_close(&words);
-}
-
-static void add_value(struct text *text, const struct metric *metric, struct value value, int width)
-{
-    text_add(text, "%*s", width, value.known ? metric_number(metric, value.number).text : "-");
-}
-
-static void add_figures(struct text *text, const struct comparison *c, const struct grid *table)
-{
-    const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
-    const struct change *change = &c->changes[table->slow];
-    add_value(text, metric, c->changes[CHANGE_P50].b, 8);
-    add_value(text, metric, change->b, 8);
-    add_value(text, metric, change->gap, 10);
-    text_add(text, "  %-*s %s", table->bounds, bounds_of(c, table->slow).text,
-             worth_name(c->verdict));
+    doc_cell(doc, compare_number(c, c->changes[CHANGE_P50].b).text);
+    doc_cell(doc, compare_number(c, c->changes[table->slow].b).text);
+    doc_cell(doc, compare_number(c, c->changes[table->slow].gap).text);
+    doc_cell(doc, bounds_of(c, table->slow).text);
+    doc_cell(doc, worth_name(c->verdict));
 }
 
 static void print_head(const struct compare_report *report, uint32_t metric,
-                       const struct grid *table, FILE *out)
+                       const struct grid *table, struct doc *doc)
 {
     const struct comparison *first = &report->comparisons[metric];
-    const struct metric *of = first->runs->metrics[first->metric].ref.metric;
     const struct change *slow = &first->changes[table->slow];
-    struct text text = {0};
-    size_t column = NUMBER_WIDTH;
-    fprintf(out, "\n%s\n", first->runs->metrics[first->metric].name);
-    for (uint32_t axis = 0; table->settled && axis < report->axis_count; axis++) {
-        text_column(&text, column, 0);
-        text_add(&text, "%s", last_key(report->axes[axis]));
-        column += axis_width(report, axis);
-    }
-    text_column(&text, column, 0);
-    text_add(&text, "%8s%8s%6s - A  %-*s %s\n", "p50", slow->name, slow->name, table->bounds,
-             "95 %", "in all");
-    text_add(&text, "  A  ");
-    if (table->settled)
-        text_add(&text, "%-*s", (int)(column - NUMBER_WIDTH), "as it is");
-    add_value(&text, of, first->changes[CHANGE_P50].a, 8);
-    add_value(&text, of, slow->a, 8);
-    fprintf(out, "%s\n", text_of(&text));
-    text_close(&text);
+    uint32_t axes = table->settled ? report->axis_count : 0;
+    struct doc_column columns[DOC_COLUMNS_MAX] = {{"", .at = 3, .right = true}},
+                      *next = columns + 1;
+    int at = NUMBER_WIDTH;
+    char gap[32];
+    snprintf(gap, sizeof gap, "%s - A", slow->name);
+    for (uint32_t axis = 0; axis < axes; at += (int)axis_width(report, axis++))
+        *next++ = (struct doc_column){last_key(report->axes[axis]), .at = at};
+    *next++ = (struct doc_column){"p50", .at = at + 8, .right = true};
+    *next++ = (struct doc_column){slow->name, .at = at + 16, .right = true};
+    *next++ = (struct doc_column){gap, .at = at + FIGURES_WIDTH, .right = true};
+    *next++ = (struct doc_column){"95 %", .at = at + FIGURES_WIDTH + 2};
+    *next = (struct doc_column){"in all", .at = at + FIGURES_WIDTH + 3 + table->bounds};
+    text_add(doc_table(doc, columns), "%s", first->runs->metrics[first->metric].name);
+    doc_row(doc, "A");
+    for (uint32_t axis = 0; axis < axes; axis++)
+        doc_cell(doc, axis ? "" : "as it is");
+    doc_cell(doc, compare_number(first, first->changes[CHANGE_P50].a).text);
+    doc_cell(doc, compare_number(first, slow->a).text);
 }
 
-static void print_rates_of(const struct compare_report *report, FILE *out)
+static void print_rates_of(const struct compare_report *report, struct doc *doc)
 {
     for (uint32_t side = 1; side < report->runs->side_count; side++) {
         const struct comparison *c = &report->comparisons[(side - 1) * report->metric_count];
         for (int i = RATE_DISRUPTED; i < RATES; i++) {
             const struct rate *rate = &c->rates[i];
             if (rate->hits[1] > 0)
-                fprintf(out, "  %s: %s in %s of %s runs (A: %s)\n", side_name(report, side).text,
-                        rate->name, short_count(rate->hits[1]).text,
-                        short_count(rate->count[1]).text, short_count(rate->hits[0]).text);
+                doc_print(doc, "  %s: %s in %s of %s runs (A: %s)\n", side_name(report, side).text,
+                          rate->name, short_count(rate->hits[1]).text,
+                          short_count(rate->count[1]).text, short_count(rate->hits[0]).text);
         }
     }
 }
 
-void compare_matrix(const struct compare_report *report, FILE *out)
+void compare_matrix(const struct compare_report *report, struct doc *doc)
 {
     for (uint32_t metric = 0; metric < report->metric_count; metric++) {
-        struct grid table = table_of(report, metric);
-        print_head(report, metric, &table, out);
-        for (uint32_t side = 1; side < report->runs->side_count; side++) {
-            struct text text = {0};
-            text_add(&text, "%3s  ", side_name(report, side).text);
-            add_axes(&text, report, &table, side);
-            add_figures(&text, &report->comparisons[(side - 1) * report->metric_count + metric],
-                        &table);
-            fprintf(out, "%s\n", text_of(&text));
-            text_close(&text);
-        }
+        struct grid table = table_of(report, metric, doc->columns);
+        print_head(report, metric, &table, doc);
+        for (uint32_t side = 1; side < report->runs->side_count; side++)
+            print_side(report, &report->comparisons[(side - 1) * report->metric_count + metric],
+                       &table, doc);
     }
-    print_rates_of(report, out);
+    print_rates_of(report, doc);
 }

@@ -3,31 +3,7 @@
 #include <string.h>
 
 #include "sim/analysis/compare/report.h"
-#include "sim/base/terminal.h"
 #include "sim/show/terminal/page.h"
-
-/* Narrow tables leave out the intervals, which --format json has. */
-static bool is_narrow(void)
-{
-    return terminal_columns() < COLUMNS_USUAL;
-}
-
-/* Words from column `at` on, wrapped. */
-static void wrap(FILE *out, size_t at, const char *words)
-{
-    struct text text = {0};
-    text_wrap(&text, at, terminal_columns(), words);
-    fputs(text_of(&text), out);
-    text_close(&text);
-}
-
-static void print_command(FILE *out, const char *label, const char *command)
-{
-    struct text text = {0};
-    add_command(&text, label, command, terminal_columns());
-    fputs(text_of(&text), out);
-    text_close(&text);
-}
 
 /* ---- who is compared ---- */
 
@@ -49,130 +25,105 @@ static void add_side(struct text *text, const struct compare_report *report, uin
         text_add(text, "%ssettings from %s", text->count ? ", " : "", variant->scenario.deployed);
 }
 
-static void print_sides(const struct compare_report *report, FILE *out)
+static void print_sides(const struct compare_report *report, struct doc *doc)
 {
     const struct comparison *first = &report->comparisons[0];
-    for (uint32_t i = 0; i < (report->axis_count ? 1 : report->runs->side_count); i++) {
-        struct text text = {0};
-        add_side(&text, report, i);
-        struct text line = {0};
-        text_add(&line, "%s", side_name(report, i).text);
-        text_wrap(&line, 3, terminal_columns(), text_of(&text));
-        fputs(text_of(&line), out);
-        text_close(&line);
-        text_close(&text);
-    }
-    struct text seeds = {0};
-    text_add(&seeds, "%s seeds, each under %s with the same faults, timeouts and delays",
+    for (uint32_t i = 0; i < (report->axis_count ? 1 : report->runs->side_count); i++)
+        add_side(doc_paragraph(doc, side_name(report, i).text, 3), report, i);
+    text_add(doc_paragraph(doc, "", 0),
+             "%s seeds, each under %s with the same faults, timeouts and delays",
              short_count(first->seeds).text,
              report->axis_count ? "every setting" : "A and under B");
-    wrap(out, 0, text_of(&seeds));
-    text_close(&seeds);
 }
 
 /* ---- what was found ---- */
 
-static struct short_text known_number(const struct metric *metric, struct value value, bool sign)
+struct short_text compare_number(const struct comparison *c, struct value value)
 {
-    struct short_text text = {"-"};
-    if (value.known)
-        snprintf(text.text, sizeof text.text, "%s%s", sign && value.number > 0 ? "+" : "",
-                 metric_number(metric, value.number).text);
-    return text;
+    const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
+    return value.known ? metric_number(metric, value.number) : (struct short_text){"-"};
 }
 
-static void print_change(const struct comparison *c, const struct change *change, FILE *out)
+static void print_change(const struct comparison *c, const struct change *change, struct doc *doc)
 {
     const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
     bool of_seeds = change == &c->changes[CHANGE_SEED];
     if ((change == &c->changes[CHANGE_P999] && !change->bounded) ||
-        !(change->gap.known || change->a.known))
+        !(change->gap.known || change->a.known || change->b.known))
         return;
-    fprintf(out, "  %-23s%8s%9s%9s  ", change->name,
-            of_seeds ? "" : known_number(metric, change->a, false).text,
-            of_seeds ? "" : known_number(metric, change->b, false).text,
-            known_number(metric, change->gap, true).text);
-    if (!change->bounded)
-        fputs(c->unended[0] + c->unended[1] && !is_narrow() ? "unended, or too few\n" : "too few\n",
-              out);
-    else if (is_narrow())
-        fprintf(out, "%s\n", change->sure == WORTH_SAME ? "" : worth_name(change->sure));
-    else if (change->sure == WORTH_SAME)
-        fprintf(out, "%s\n", metric_bounds(metric, change->paired).text);
-    else
-        fprintf(out, "%-19s %s\n", metric_bounds(metric, change->paired).text,
-                worth_name(change->sure));
+    doc_row(doc, change->name);
+    doc_cell(doc, of_seeds ? "" : compare_number(c, change->a).text);
+    doc_cell(doc, of_seeds ? "" : compare_number(c, change->b).text);
+    text_add(doc_cell(doc, change->gap.known && change->gap.number > 0 ? "+" : ""), "%s",
+             compare_number(c, change->gap).text);
+    if (change->bounded) {
+        doc_cell(doc, metric_bounds(metric, change->paired).text);
+        doc_cell(doc, change->sure == WORTH_SAME ? "" : worth_name(change->sure));
+    } else {
+        doc_cell(doc, c->unended[0] + c->unended[1] ? "unended, or too few" : "too few");
+        doc_cell(doc, doc_is_narrow(doc) ? "too few" : "");
+    }
 }
 
 /* What the pairs are worth. */
-static void print_apart(const struct comparison *c, FILE *out)
+static void print_apart(const struct comparison *c, struct doc *doc)
 {
     const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
     const struct change *change = &c->changes[CHANGE_P50];
-    if (!change->bounded || is_narrow())
+    if (!change->bounded || doc_is_narrow(doc))
         return;
     double paired = change->paired.high - change->paired.low;
     double apart = change->apart.high - change->apart.low;
-    fprintf(out, "  %-49s  %s", "p50, without pairing the seeds",
-            metric_bounds(metric, change->apart).text);
+    doc_print(doc, "  %-49s  %s", "p50, without pairing the seeds",
+              metric_bounds(metric, change->apart).text);
     /* Where every seed moves alike, the paired interval is only rounding. */
     if (apart > paired && apart < 1000 * paired)
-        fprintf(out, ", %s x as wide", short_number(apart / paired, 1).text);
-    fputc('\n', out);
+        doc_print(doc, ", %s x as wide", short_number(apart / paired, 1).text);
+    doc_print(doc, "\n");
 }
 
-static void print_counts(const struct comparison *c, FILE *out)
+static void print_counts(const struct comparison *c, struct doc *doc)
 {
-    struct text text = {0};
-    if (c->samples[0].count != c->samples[1].count || c->unpaired) {
-        text_add(&text, "%s values under A, %s under B, %s without a partner",
+    if (c->samples[0].count != c->samples[1].count || c->unpaired)
+        text_add(doc_paragraph(doc, "", 2), "%s values under A, %s under B, %s without a partner",
                  short_count(c->samples[0].count).text, short_count(c->samples[1].count).text,
                  short_count(c->unpaired).text);
-        wrap(out, 2, text_of(&text));
-        text_clear(&text);
-    }
-    if (c->unended[0] + c->unended[1]) {
-        text_add(&text, "%s under A and %s under B did not end: they count above every quantile",
+    if (c->unended[0] + c->unended[1])
+        text_add(doc_paragraph(doc, "", 2),
+                 "%s under A and %s under B did not end: they count above every quantile",
                  short_count(c->unended[0]).text, short_count(c->unended[1]).text);
-        wrap(out, 2, text_of(&text));
-    }
-    text_close(&text);
 }
 
-static void print_table(const struct comparison *c, FILE *out)
+/* Narrow tables leave out the intervals, which --format json has. */
+void compare_table(const struct comparison *c, const char *title, struct doc *doc)
 {
-    const char *name = c->runs->metrics[c->metric].name;
-    int room = (int)text_width(name) < 25 ? 25 : (int)text_width(name) + 1;
-    if (room > 25)
-        fprintf(out, "\n%s\n%25s", name, "");
-    else
-        fprintf(out, "\n%-25s", name);
-    fprintf(out, "%8s%9s%9s%s\n", "A", "B", "B - A",
-            is_narrow() ? "  at 99 %" : "  95 %                at 99 %");
+    const struct doc_column columns[] = {{title, .at = 2, .heading = true},
+                                         {"A", .at = 33, .right = true, .breaks = true},
+                                         {"B", .at = 42, .right = true},
+                                         {"B - A", .at = 51, .right = true},
+                                         {"95 %", .at = 53, .narrow = DOC_HIDDEN},
+                                         {"at 99 %", .at = 73, .narrow = 53},
+                                         {0}};
+    doc_table(doc, columns);
     for (int row = 0; row < CHANGES; row++)
-        print_change(c, &c->changes[row], out);
+        print_change(c, &c->changes[row], doc);
     /* Where each run has one failover, and only that, it would say the mean again. */
     if (c->outage.name && c->outage.gap.number != c->changes[CHANGE_MEAN].gap.number)
-        print_change(c, &c->outage, out);
-    print_apart(c, out);
-    print_counts(c, out);
+        print_change(c, &c->outage, doc);
 }
 
-static void print_moved(const struct comparison *c, FILE *out)
+static void print_moved(const struct comparison *c, struct doc *doc)
 {
-    struct text text = {0};
+    struct text *text = doc_paragraph(doc, "\n", 0);
     double pairs = (double)c->all.pairs;
     if (!c->has_phases || c->all.pairs == 0)
         return;
-    text_add(&text, "Of %s pairs that ended under both the mean moved by %+.1f:",
+    text_add(text, "Of %s pairs that ended under both the mean moved by %+.1f:",
              short_count(c->all.pairs).text, c->all.sum / pairs);
     for (enum phase phase = 0; phase < PHASE_COUNT; phase++)
         if (phase != PHASE_NO_QUORUM || c->all.phases[phase] != 0)
-            text_add(&text, " %s %+.1f%s", phase_words(phase), c->all.phases[phase] / pairs,
+            text_add(text, " %s %+.1f%s", phase_words(phase), c->all.phases[phase] / pairs,
                      phase + 1 < PHASE_COUNT ? "," : ".");
-    fputc('\n', out);
-    wrap(out, 0, text_of(&text));
-    text_close(&text);
 }
 
 /* ", most of it in prevote", ", 0.9 terms fewer" */
@@ -200,63 +151,49 @@ static double share_of(const struct comparison *c, const struct movers *movers, 
 }
 
 static void print_movers(const struct comparison *c, const struct movers *movers, uint64_t others,
-                         FILE *out)
+                         struct doc *doc)
 {
     const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
-    struct text text = {0};
+    struct text *text = doc_paragraph(doc, "", 2);
     if (movers->pairs == 0)
         return;
-    text_add(&text, "%s %% of the pairs %s by %s%s on average",
+    text_add(text, "%s %% of the pairs %s by %s%s on average",
              short_number(share_of(c, movers, others), 1).text, movers->sum < 0 ? "fall" : "rise",
              metric_number(metric, fabs(movers->sum) / (double)movers->pairs).text,
              metric->unit == UNIT_MS ? " ms" : "");
-    add_reason(&text, c, movers);
-    wrap(out, 2, text_of(&text));
-    text_close(&text);
+    add_reason(text, c, movers);
 }
 
 /* ---- rates ---- */
 
-static struct short_text rate_text(const struct rate *rate, int which)
+static void rate_cell(const struct rate *rate, int which, struct doc *doc)
 {
-    struct short_text text;
     double share = (double)rate->hits[which] / (double)rate->count[which];
     if (rate->hits[which] == 0)
-        snprintf(text.text, sizeof text.text, "0");
+        doc_cell(doc, "0");
     else
-        snprintf(text.text, sizeof text.text, is_narrow() ? "%.2f %%" : "%.2f %% [%.2f, %.2f]",
+        text_add(doc_cell(doc, ""), doc_is_narrow(doc) ? "%.2f %%" : "%.2f %% [%.2f, %.2f]",
                  100 * share, floor(rate->bounds[which].low * 10000) / 100,
                  ceil(rate->bounds[which].high * 10000) / 100);
-    return text;
 }
 
-/* A row of two columns, and a word. */
-static void print_row(FILE *out, const char *name, const struct short_text cells[2],
-                      enum worth worth)
+static void print_rates(const struct comparison *c, struct doc *doc)
 {
-    struct text text = {0};
-    text_add(&text, "  %s", name);
-    for (int which = 0; which < 2; which++) {
-        text_column(&text, !which ? 27 : is_narrow() ? 42 : 50, 1);
-        text_add(&text, "%s", cells[which].text);
-    }
-    if (worth != WORTH_SAME) {
-        text_column(&text, is_narrow() ? 52 : 74, 1);
-        text_add(&text, "%s", worth_name(worth));
-    }
-    fprintf(out, "%s\n", text_of(&text));
-    text_close(&text);
-}
-
-static void print_rates(const struct comparison *c, FILE *out)
-{
-    fputc('\n', out);
-    print_row(out, "", (struct short_text[]){{"A"}, {"B"}}, WORTH_SAME);
+    static const struct doc_column columns[] = {{"", .at = 2},
+                                                {"A", .at = 27},
+                                                {"B", .at = 50, .narrow = 42},
+                                                {"", .at = 74, .narrow = 52},
+                                                {0}};
+    doc_print(doc, "\n");
+    doc_table(doc, columns);
     for (int i = c->has_terms ? 0 : 1; i < RATES; i++) {
         const struct rate *rate = &c->rates[i];
-        if (rate->count[0] > 0 && rate->count[1] > 0)
-            print_row(out, rate->name,
-                      (struct short_text[]){rate_text(rate, 0), rate_text(rate, 1)}, rate->sure);
+        if (rate->count[0] == 0 || rate->count[1] == 0)
+            continue;
+        doc_row(doc, rate->name);
+        rate_cell(rate, 0, doc);
+        rate_cell(rate, 1, doc);
+        doc_cell(doc, rate->sure == WORTH_SAME ? "" : worth_name(rate->sure));
     }
 }
 
@@ -295,26 +232,24 @@ static double size_of(const struct extreme *extreme)
 }
 
 static void print_extremes(const struct compare_report *report, const struct comparison *c,
-                           FILE *out)
+                           struct doc *doc)
 {
     const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
     const struct extreme *most = size_of(&c->fell) >= size_of(&c->rose) ? &c->fell : &c->rose;
     const struct extreme *both[] = {&c->fell, &c->rose};
     if (most->seed == UINT64_MAX)
         return;
-    fputs("\nmost changed", out);
+    doc_print(doc, "\nmost changed");
     for (int i = 0; i < 2; i++)
         if (both[i]->seed != UINT64_MAX)
-            fprintf(out, "%s  seed %" PRIu64 "  %s -> %s", i && is_narrow() ? "\n            " : "",
-                    both[i]->seed, metric_number(metric, both[i]->a).text,
-                    metric_number(metric, both[i]->b).text);
-    fputc('\n', out);
-    for (int which = 0; which < 2; which++) {
-        struct text command = {0};
-        add_seed_command(report, c->sides[which], most->seed, &command);
-        print_command(out, which ? "  under B  " : "  under A  ", text_of(&command));
-        text_close(&command);
-    }
+            doc_print(doc, "%s  seed %" PRIu64 "  %s -> %s",
+                      i && doc_is_narrow(doc) ? "\n            " : "", both[i]->seed,
+                      metric_number(metric, both[i]->a).text,
+                      metric_number(metric, both[i]->b).text);
+    doc_print(doc, "\n");
+    for (int which = 0; which < 2; which++)
+        add_seed_command(report, c->sides[which], most->seed,
+                         doc_command(doc, which ? "  under B" : "  under A", 11));
 }
 
 /* What a plan may leave out that a setting can break; the scenario that has it. */
@@ -355,76 +290,70 @@ void untested_text(const struct scenario *scenario, struct text *text)
 }
 
 /* What limits the verdict. */
-static void print_limits(const struct compare_report *report, FILE *out)
+static void print_limits(const struct compare_report *report, struct doc *doc)
 {
-    struct text text = {0};
+    struct text *text = doc_paragraph(doc, "\n", 0);
     const char *lacks = ignored_settings(&report->variants[1].scenario, 1);
     if (*lacks)
-        text_add(&text, "The library of B runs without %s. ", lacks);
-    untested_text(&report->variants[0].scenario, &text);
-    if (text.count) {
-        fputc('\n', out);
-        wrap(out, 0, text_of(&text));
-    }
-    text_close(&text);
+        text_add(text, "The library of B runs without %s. ", lacks);
+    untested_text(&report->variants[0].scenario, text);
 }
 
-static void print_lost(const struct runs *runs, FILE *out)
+static void print_lost(const struct runs *runs, struct doc *doc)
 {
     if (runs->lost)
-        fprintf(out, "\nraftsim crashed on %s of the seeds, first on seed %" PRIu64 " (%s)\n",
-                short_count(runs->lost).text, runs->lost_seed, runs->lost_why);
+        doc_print(doc, "\nraftsim crashed on %s of the seeds, first on seed %" PRIu64 " (%s)\n",
+                  short_count(runs->lost).text, runs->lost_seed, runs->lost_why);
 }
 
-static void print_undecided(const struct compare_report *report, FILE *out)
+static void print_undecided(const struct compare_report *report, struct doc *doc)
 {
     for (uint32_t side = 0; side < report->runs->side_count; side++) {
         uint64_t undecided = 0;
         for (uint64_t i = 0; i <= report->runs->last - report->runs->first; i++)
             undecided += report->runs->sides[side].facts[i].done &&
                          report->runs->sides[side].facts[i].verdict == VERDICT_UNDECIDED;
-        struct text text = {0};
-        text_add(&text,
-                 "undecided under %s: %s runs (a limit was reached, or an action hit nothing)",
-                 side_name(report, side).text, short_count(undecided).text);
         if (undecided)
-            wrap(out, 0, text_of(&text));
-        text_close(&text);
+            text_add(doc_paragraph(doc, "", 0),
+                     "undecided under %s: %s runs (a limit was reached, or an action hit nothing)",
+                     side_name(report, side).text, short_count(undecided).text);
     }
 }
 
 static void print_comparison(const struct compare_report *report, const struct comparison *c,
-                             FILE *out)
+                             struct doc *doc)
 {
-    struct text sentence = {0};
-    compare_sentence(c, &sentence);
-    fputc('\n', out);
-    wrap(out, 0, text_of(&sentence));
-    print_movers(c, &c->gained, 0, out);
-    print_movers(c, &c->lost, c->gained.pairs, out);
-    print_table(c, out);
-    print_moved(c, out);
-    print_rates(c, out);
-    print_row(out, "unplanned, a day", (struct short_text[]){daily_text(c, 0), daily_text(c, 1)},
-              WORTH_SAME);
-    print_extremes(report, c, out);
-    text_close(&sentence);
+    compare_sentence(c, doc_paragraph(doc, "\n", 0));
+    print_movers(c, &c->gained, 0, doc);
+    print_movers(c, &c->lost, c->gained.pairs, doc);
+    doc_print(doc, "\n");
+    compare_table(c, c->runs->metrics[c->metric].name, doc);
+    print_apart(c, doc);
+    print_counts(c, doc);
+    print_moved(c, doc);
+    print_rates(c, doc);
+    doc_row(doc, "unplanned, a day");
+    doc_cell(doc, daily_text(c, 0).text);
+    doc_cell(doc, daily_text(c, 1).text);
+    print_extremes(report, c, doc);
 }
 
 void compare_page(const struct compare_report *report, FILE *out)
 {
+    struct doc doc = doc_terminal();
     const struct runs *runs = report->runs;
     uint64_t all = runs->last - runs->first + 1;
     if (runs->done < all)
-        fprintf(out, "INCOMPLETE: %s of %s seeds%s\n", short_count(runs->done).text,
-                short_count(all).text, runs->done + runs->lost < all ? ", interrupted" : "");
-    print_sides(report, out);
+        doc_print(&doc, "INCOMPLETE: %s of %s seeds%s\n", short_count(runs->done).text,
+                  short_count(all).text, runs->done + runs->lost < all ? ", interrupted" : "");
+    print_sides(report, &doc);
     if (report->axis_count)
-        compare_matrix(report, out);
+        compare_matrix(report, &doc);
     else
         for (uint32_t i = 0; i < report->metric_count; i++)
-            print_comparison(report, &report->comparisons[i], out);
-    print_undecided(report, out);
-    print_limits(report, out);
-    print_lost(report->runs, out);
+            print_comparison(report, &report->comparisons[i], &doc);
+    print_undecided(report, &doc);
+    print_limits(report, &doc);
+    print_lost(report->runs, &doc);
+    doc_write(&doc, out);
 }

@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "sim/analysis/compare/compare.h"
+#include "sim/show/document.h"
 #include "sim/show/gnuplot/draw.h"
 
 enum { AXES_MAX = 4, CHANGES_MAX = 64 };
@@ -51,6 +52,10 @@ void compare_markdown(const struct compare_report *report, FILE *out);
 enum drawn compare_draw(const void *report, const char *folder, const char *name,
                         struct error *error);
 /* The table of a matrix, in matrix.c: a part of the page. */
-void compare_matrix(const struct compare_report *report, FILE *out);
+void compare_matrix(const struct compare_report *report, struct doc *doc);
+/* The table of one comparison: its quantiles under A and B, and which changes are sure. */
+void compare_table(const struct comparison *c, const char *title, struct doc *doc);
+/* A value of the compared metric, or "-". */
+struct short_text compare_number(const struct comparison *c, struct value value);
 
 #endif

@@ -5,66 +5,21 @@
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/base/quantity.h"
 #include "sim/cluster/logs/stamp.h"
-#include "sim/show/terminal/page.h"
 
-enum { LABEL_COLUMN = 2, TEXT_COLUMN = 13 };
-
-static const char *colour(const struct diagnosis *diagnosis, enum paint which)
-{
-    const struct report report = {.colour = diagnosis->colour};
-    const struct page page = {.report = &report};
-    return paint(&page, which);
-}
-
-static void print_wrapped(const struct diagnosis *diagnosis, const char *label, const char *words)
-{
-    struct text text = {0};
-    if (*label)
-        text_add(&text, "%*s%s", LABEL_COLUMN, "", label);
-    text_wrap(&text, *label ? TEXT_COLUMN : 0, diagnosis->columns, words);
-    fputs(text_of(&text), diagnosis->out);
-    text_close(&text);
-}
-
-void print_title(const struct diagnosis *diagnosis, const char *title)
-{
-    fprintf(diagnosis->out, "\n%s%s%s", colour(diagnosis, PAINT_TITLE), title,
-            colour(diagnosis, PAINT_NONE));
-}
+enum { TEXT_COLUMN = 13 };
 
 /* ---- losses ---- */
 
-static void print_evidence(const struct diagnosis *diagnosis, const struct loss *loss)
+static void print_evidence(struct doc *doc, const struct story *story, const struct loss *loss)
 {
-    const struct logs *logs = diagnosis->story->logs;
+    const struct logs *logs = story->logs;
     for (uint32_t i = 0; i < loss->evidence_count; i++) {
         const struct fact *fact = &logs->facts[loss->evidence[i]];
-        struct text text = {0};
-        place_text(logs, fact, &text);
-        text_add(&text, " at %s: ", clock_text(instant_of(fact)).text);
-        quote_text(fact, &text);
-        print_wrapped(diagnosis, i ? " " : "lines", text_of(&text));
-        text_close(&text);
+        struct text *text = doc_paragraph(doc, i ? "" : "  lines", TEXT_COLUMN);
+        place_text(logs, fact, text);
+        text_add(text, " at %s: ", clock_text(instant_of(fact)).text);
+        quote_text(fact, text);
     }
-}
-
-static void print_part(const struct diagnosis *diagnosis, const struct loss *loss,
-                       const char *label,
-                       void (*add)(const struct story *, const struct loss *, struct text *))
-{
-    struct text text = {0};
-    add(diagnosis->story, loss, &text);
-    if (text.count)
-        print_wrapped(diagnosis, label, text_of(&text));
-    text_close(&text);
-}
-
-static void print_cause(const struct diagnosis *diagnosis, const struct loss *loss)
-{
-    struct text text = {0};
-    certainty_text(loss, &text);
-    print_wrapped(diagnosis, "cause", text_of(&text));
-    text_close(&text);
 }
 
 /* Advice on a cause stands once on the page. */
@@ -76,40 +31,39 @@ static bool is_new_cause(const struct story *story, const struct loss *loss)
     return true;
 }
 
-static void print_loss(const struct diagnosis *diagnosis, const struct loss *loss, size_t number,
-                       size_t count)
+static void print_loss(struct doc *doc, const struct story *story, const struct loss *loss,
+                       size_t number, size_t count)
 {
     char title[60];
     snprintf(title, sizeof title, "LOSS %zu of %zu, %s", number, count,
              clock_text(lost_instant(loss)).text);
-    print_title(diagnosis, title);
+    doc_heading(doc, title);
     if (loss->after)
-        fprintf(diagnosis->out, ": %s without a leader\n",
-                elapsed_text(lost_instant(loss), elected_instant(diagnosis->story, loss)).text);
+        doc_print(doc, ": %s without a leader\n",
+                  elapsed_text(lost_instant(loss), elected_instant(story, loss)).text);
     else
-        fputs(": no later leader in these logs\n", diagnosis->out);
+        doc_print(doc, ": no later leader in these logs\n");
     if (count > 1)
-        print_part(diagnosis, loss, "what", loss_text);
-    print_cause(diagnosis, loss);
-    print_evidence(diagnosis, loss);
-    print_part(diagnosis, loss, "fetch", fetch_text);
-    if (is_new_cause(diagnosis->story, loss))
-        print_part(diagnosis, loss, "advice", advice_text);
+        loss_text(story, loss, doc_paragraph(doc, "  what", TEXT_COLUMN));
+    certainty_text(loss, doc_paragraph(doc, "  cause", TEXT_COLUMN));
+    print_evidence(doc, story, loss);
+    fetch_text(story, loss, doc_paragraph(doc, "  fetch", TEXT_COLUMN));
+    if (is_new_cause(story, loss))
+        advice_text(story, loss, doc_paragraph(doc, "  advice", TEXT_COLUMN));
 }
 
-static void print_losses(const struct diagnosis *diagnosis)
+static void print_losses(struct doc *doc, const struct story *story)
 {
     enum { LOSSES_MAX = 12 };
-    const struct story *story = diagnosis->story;
     size_t count = 0, number = 0;
     for (size_t i = 0; i < story->loss_count; i++)
         count += story->losses[i].before != NULL;
     for (size_t i = 0; i < story->loss_count && number < LOSSES_MAX; i++)
         if (story->losses[i].before)
-            print_loss(diagnosis, &story->losses[i], ++number, count);
+            print_loss(doc, story, &story->losses[i], ++number, count);
     if (count > number)
-        fprintf(diagnosis->out, "\n.. %s more losses; --format json has them all\n",
-                short_count(count - number).text);
+        doc_print(doc, "\n.. %s more losses; --format json has them all\n",
+                  short_count(count - number).text);
 }
 
 /* ---- logs and settings ---- */
@@ -160,22 +114,16 @@ void logs_text(const struct story *story, struct text *text)
 
 void diagnose_page(const struct diagnosis *diagnosis)
 {
-    struct text text = {0};
-    answer_text(diagnosis->story, &text);
-    print_wrapped(diagnosis, "", text_of(&text));
-    text_clear(&text);
-    silence_text(diagnosis->story, &text);
-    if (text.count)
-        print_wrapped(diagnosis, "", text_of(&text));
-    text_clear(&text);
-    print_losses(diagnosis);
-    fputc('\n', diagnosis->out);
-    logs_text(diagnosis->story, &text);
-    print_wrapped(diagnosis, "", text_of(&text));
-    text_close(&text);
-    page_elections_of(diagnosis);
-    page_candidacies(diagnosis);
-    const struct loss *longest = longest_loss(diagnosis->story);
+    const struct story *story = diagnosis->story;
+    struct doc doc = {.columns = diagnosis->columns, .colour = diagnosis->colour};
+    answer_text(story, doc_paragraph(&doc, "", 0));
+    silence_text(story, doc_paragraph(&doc, "", 0));
+    print_losses(&doc, story);
+    logs_text(story, doc_paragraph(&doc, "\n", 0));
+    page_elections_of(&doc, story);
+    page_candidacies(&doc, story);
+    const struct loss *longest = longest_loss(story);
     if (longest)
-        page_timeline(diagnosis, longest);
+        page_timeline(&doc, story, longest);
+    doc_write(&doc, diagnosis->out);
 }

@@ -4,6 +4,7 @@
 
 #include "sim/analysis/diagnose/diagnose.h"
 #include "sim/observe/timeline/strip.h"
+#include "sim/show/document.h"
 
 /* When something happened, as exactly as the logs tell. */
 struct instant {
@@ -56,10 +57,8 @@ const struct candidacy *first_asked(const struct story *story, const struct loss
 /* Which logs these are, and what they say of the settings. */
 void logs_text(const struct story *story, struct text *text);
 
-/* An empty line and the title, without the end of its line. */
-void print_title(const struct diagnosis *diagnosis, const char *title);
-void page_elections_of(const struct diagnosis *diagnosis);
-void page_candidacies(const struct diagnosis *diagnosis);
-void page_timeline(const struct diagnosis *diagnosis, const struct loss *loss);
+void page_elections_of(struct doc *doc, const struct story *story);
+void page_candidacies(struct doc *doc, const struct story *story);
+void page_timeline(struct doc *doc, const struct story *story, const struct loss *loss);
 
 #endif

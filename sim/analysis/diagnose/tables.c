@@ -1,32 +1,24 @@
 /* Tables of a diagnosis: the elections, and who asked for votes in which term. */
 #include <inttypes.h>
-#include <string.h>
 
 #include "sim/analysis/diagnose/parts.h"
+#include "sim/show/elections.h"
 
 /* ---- elections ---- */
 
-enum { LOST_COLUMN = 19, PHASES_COLUMN = 38, PHASE_WIDTH = 8 };
-
 /* "951", "~950", "~1000": milliseconds, rounded to what the logs tell. */
-static void add_ms(struct text *text, struct instant from, struct instant to)
+static struct short_text ms_between(struct instant from, struct instant to)
 {
-    char number[32];
+    struct short_text number = {""};
+    if (!from.low_ns || !to.low_ns)
+        return number;
     uint64_t uncertain_ns = (from.high_ns - from.low_ns + to.high_ns - to.low_ns) / 2;
     uint64_t grain_ms = uncertain_ns <= 10 * NS_PER_MS    ? 1
                         : uncertain_ns <= 100 * NS_PER_MS ? 10
                                                           : 100;
     uint64_t ms = (elapsed_ns(from, to) / NS_PER_MS + grain_ms / 2) / grain_ms * grain_ms;
-    snprintf(number, sizeof number, "%s%" PRIu64, grain_ms == 1 ? "" : "~", ms);
-    text_add(text, "%*s", PHASE_WIDTH, number);
-}
-
-static void add_phase(struct text *text, struct instant from, struct instant to)
-{
-    if (from.low_ns && to.low_ns)
-        add_ms(text, from, to);
-    else
-        text_add(text, "%*s", PHASE_WIDTH, "-");
+    snprintf(number.text, sizeof number.text, "%s%" PRIu64, grain_ms == 1 ? "" : "~", ms);
+    return number;
 }
 
 const struct candidacy *first_asked(const struct story *story, const struct loss *loss,
@@ -71,9 +63,8 @@ void lost_by_text(const struct story *story, const struct loss *loss, struct tex
                 .text);
 }
 
-static void election_row(const struct diagnosis *diagnosis, size_t number)
+static void election_row(struct doc *doc, const struct story *story, size_t number)
 {
-    const struct story *story = diagnosis->story;
     const struct loss *loss = &story->losses[number];
     struct instant lost =
         loss->before || story->begins_cold ? lost_instant(loss) : (struct instant){0, 0};
@@ -81,109 +72,65 @@ static void election_row(const struct diagnosis *diagnosis, size_t number)
                    vote = asked_instant(story, loss, false);
     struct instant elected = loss->after ? elected_instant(story, loss) : (struct instant){0, 0};
     struct instant detect = prevote.low_ns ? prevote : vote;
-    struct text text = {0};
-    text_add(&text, "%3zu  %s", number + 1,
-             clock_text(lost.low_ns     ? lost
-                        : detect.low_ns ? detect
-                                        : elected)
-                 .text);
-    text_column(&text, LOST_COLUMN, 1);
-    lost_by_text(story, loss, &text);
-    text_column(&text, PHASES_COLUMN, 0);
-    add_phase(&text, lost, detect);
-    add_phase(&text, prevote, vote);
-    add_phase(&text, vote, elected);
-    add_phase(&text, lost, elected);
-    text_add(&text, "  %s",
-             loss->after ? member_name(story->logs, loss->after->leader).text : "nobody");
-    fprintf(diagnosis->out, "%s\n", text_of(&text));
-    text_close(&text);
+    struct instant at = lost.low_ns ? lost : detect.low_ns ? detect : elected;
+    struct text cause = {0};
+    lost_by_text(story, loss, &cause);
+    struct outage_row row = {.number = number + 1,
+                             .at = clock_text(at),
+                             .phases = {[PHASE_DETECT] = ms_between(lost, detect),
+                                        [PHASE_PREVOTE] = ms_between(prevote, vote),
+                                        [PHASE_VOTE] = ms_between(vote, elected)},
+                             .total = ms_between(lost, elected),
+                             .cause = text_of(&cause)};
+    if (loss->after)
+        row.leader = member_name(story->logs, loss->after->leader);
+    outages_add(doc, &row);
+    text_close(&cause);
 }
 
-void page_elections_of(const struct diagnosis *diagnosis)
+void page_elections_of(struct doc *doc, const struct story *story)
 {
     enum { ROWS_MAX = 40 };
-    size_t count = diagnosis->story->loss_count;
+    size_t count = story->loss_count;
     if (!count)
         return;
-    print_title(diagnosis, "ELECTIONS");
-    fprintf(diagnosis->out,
-            "                             what the time was spent on, in ms\n"
-            "  #  at            lost by              detect prevote    vote   TOTAL  leader\n");
+    outages_begin(doc, ORIGIN_LOGS);
     for (size_t i = 0; i < count && i < ROWS_MAX; i++)
-        election_row(diagnosis, i);
+        election_row(doc, story, i);
     if (count > ROWS_MAX)
-        fprintf(diagnosis->out, "     .. %s more\n", short_count(count - ROWS_MAX).text);
+        doc_print(doc, "     .. %s more\n", short_count(count - ROWS_MAX).text);
 }
 
 /* ---- candidacies ---- */
 
-enum { CANDIDATE_COLUMN = 22, WHY_COLUMN = 32, VOTES_COLUMN = 56, RESULT_COLUMN = 69 };
-
-static const char *result_of(const struct candidacy *candidacy)
-{
-    static const char *const words[FAILURE_COUNT] = {
-        [FAILURE_NONE] = "failed",          [FAILURE_SPLIT] = "split vote",
-        [FAILURE_LEASE] = "lease",          [FAILURE_LOG] = "log older",
-        [FAILURE_UNREACHABLE] = "no reply", [FAILURE_OVERTAKEN] = "overtaken",
-        [FAILURE_STOPPED] = "stopped",      [FAILURE_PRIORITY] = "priority",
-        [FAILURE_ANOTHER] = "other won",
-    };
-    if (candidacy->won)
-        return candidacy->prevote ? "goes on" : "LEADS";
-    return candidacy->known      ? words[candidacy->failure]
-           : candidacy->refusals ? "refused"
-                                 : "not shown";
-}
-
 static const char *reason_of(const struct candidacy *candidacy)
 {
-    static const char timeout[] = "timeout: ";
     if (candidacy->trigger == TRIGGER_COUNT)
         return "not shown";
-    if (candidacy->trigger == TRIGGER_FIRST)
-        return "first timeout";
-    const char *name = trigger_name(candidacy->trigger);
-    return strncmp(name, timeout, strlen(timeout)) == 0 ? name + strlen(timeout) : name;
+    return candidacy->trigger == TRIGGER_FIRST ? "first timeout" : campaign_why(candidacy->trigger);
 }
 
-static bool are_alike(const struct candidacy *a, const struct candidacy *b)
+static struct campaign_row row_of(const struct logs *logs, const struct candidacy *candidacy)
 {
-    return a->node == b->node && a->prevote == b->prevote && a->trigger == b->trigger && !a->won &&
-           !b->won && strcmp(result_of(a), result_of(b)) == 0;
-}
-
-static void add_votes(const struct story *story, const struct candidacy *candidacy,
-                      struct text *text)
-{
-    size_t begin = text->count;
+    struct campaign_row row = {.term = candidacy->term,
+                               .node = candidacy->node,
+                               .group = candidacy->trigger,
+                               .at = clock_text(instant_of(&logs->facts[candidacy->at])),
+                               .name = member_name(logs, candidacy->node),
+                               .why = reason_of(candidacy),
+                               .prevote = candidacy->prevote,
+                               .won = candidacy->won,
+                               .failure = candidacy->failure};
+    if (!candidacy->known)
+        row.unsure = candidacy->refusals ? "refused" : "not shown";
+    struct text votes = {0};
     for (uint32_t i = 0; i < candidacy->vote_count; i++)
-        text_add(text, "%s%s", i ? " " : "", member_name(story->logs, candidacy->votes[i]).text);
-    if (text->count - begin <= RESULT_COLUMN - VOTES_COLUMN - 1)
-        return;
-    text->count = begin;
-    text->data[begin] = '\0';
-    text_add(text, "%u", candidacy->vote_count);
-}
-
-static void candidacy_row(const struct diagnosis *diagnosis, const struct candidacy *candidacy)
-{
-    const struct story *story = diagnosis->story;
-    struct text text = {0};
-    char term[32];
-    snprintf(term, sizeof term, candidacy->prevote ? "(%" PRIu64 ")" : "%" PRIu64, candidacy->term);
-    text_add(&text, candidacy->prevote ? "%7s" : "%6s", term);
-    text_column(&text, 8, 1);
-    text_add(&text, "%s", clock_text(instant_of(&story->logs->facts[candidacy->at])).text);
-    text_column(&text, CANDIDATE_COLUMN, 1);
-    text_add(&text, "%s", member_name(story->logs, candidacy->node).text);
-    text_column(&text, WHY_COLUMN, 1);
-    text_add(&text, "%.23s", reason_of(candidacy));
-    text_column(&text, VOTES_COLUMN, 1);
-    add_votes(story, candidacy, &text);
-    text_column(&text, RESULT_COLUMN, 1);
-    fprintf(diagnosis->out, "%s%s\n", text_of(&text), result_of(candidacy));
-    text_close(&text);
+        text_add(&votes, "%s%s", i ? " " : "", member_name(logs, candidacy->votes[i]).text);
+    snprintf(row.votes, sizeof row.votes, "%s",
+             votes.count < CAMPAIGN_VOTES_WIDTH ? text_of(&votes)
+                                                : short_count(candidacy->vote_count).text);
+    text_close(&votes);
+    return row;
 }
 
 /* Members that nobody has heard of may be missing, unless everybody else has a log. */
@@ -195,39 +142,17 @@ static bool has_all_logs(const struct logs *logs)
     return count > 1 && count == logs->member_count;
 }
 
-void page_candidacies(const struct diagnosis *diagnosis)
+void page_candidacies(struct doc *doc, const struct story *story)
 {
-    enum { ROWS_MAX = 40 };
-    const struct story *story = diagnosis->story;
-    bool prevotes = false;
-    size_t count = story->candidacy_count, rows = 0, at = 0;
-    if (!count)
+    struct campaign_table table = {doc, ORIGIN_LOGS, .rows_max = 40};
+    if (!story->candidacy_count)
         return;
-    print_title(diagnosis, "TERMS");
-    if (story->voters_known || has_all_logs(story->logs))
-        fprintf(diagnosis->out, "%*sneeded to win: %u of %u", VOTES_COLUMN - 5, "",
-                story->voters / 2 + 1, story->voters);
-    fputc('\n', diagnosis->out);
-    fprintf(diagnosis->out, "  term  %-*s%-*s%-*s%-*s%s\n", CANDIDATE_COLUMN - 8, "at",
-            WHY_COLUMN - CANDIDATE_COLUMN, "candidate", VOTES_COLUMN - WHY_COLUMN,
-            "why it campaigned", RESULT_COLUMN - VOTES_COLUMN, "votes", "result");
-    for (; at < count && rows < ROWS_MAX; at++, rows++) {
-        const struct candidacy *first = &story->candidacies[at];
-        size_t last = at;
-        candidacy_row(diagnosis, first);
-        prevotes |= first->prevote;
-        while (last + 1 < count && are_alike(first, &story->candidacies[last + 1]))
-            last++;
-        if (last - at < 2)
-            continue;
-        fprintf(diagnosis->out,
-                "        .. %zu more like it, the last for term %" PRIu64 " at %s\n", last - at,
-                story->candidacies[last].term,
-                clock_text(instant_of(&story->logs->facts[story->candidacies[last].at])).text);
-        at = last;
+    campaigns_begin(&table,
+                    story->voters_known || has_all_logs(story->logs) ? (int)story->voters : 0);
+    for (size_t i = 0; i < story->candidacy_count; i++) {
+        struct campaign_row row = row_of(story->logs, &story->candidacies[i]);
+        if (!campaigns_add(&table, &row))
+            break;
     }
-    if (at < count)
-        fprintf(diagnosis->out, "        .. %s more\n", short_count(count - at).text);
-    if (prevotes)
-        fputs("   (n): a pre-vote, which only asks whether term n could be won\n", diagnosis->out);
+    campaigns_end(&table, story->candidacy_count);
 }

@@ -1,145 +1,89 @@
 /* What each member was around an outage, drawn in text: a line for each member. */
-#include <inttypes.h>
 #include <stdlib.h>
 
 #include "sim/analysis/diagnose/parts.h"
-
-enum { LANES_MAX = 9, COLUMNS_MAX = 180, TICK = 10 };
-
-struct timeline {
-    const struct story *story;
-    uint64_t from_ns, step_ns;
-    size_t columns, left;
-};
-
-/* The least of 1, 2, 5, 10, 20 .. ms that is not below `ns`. */
-static uint64_t round_step(uint64_t ns)
-{
-    static const uint64_t digits[] = {1, 2, 5};
-    for (uint64_t power = NS_PER_MS;; power *= 10)
-        for (size_t i = 0; i < countof(digits); i++)
-            if (digits[i] * power >= ns)
-                return digits[i] * power;
-}
-
-static size_t column_of(const struct timeline *timeline, uint64_t at_ns)
-{
-    uint64_t after_ns = at_ns > timeline->from_ns ? at_ns - timeline->from_ns : 0;
-    uint64_t column = after_ns / timeline->step_ns;
-    return column < timeline->columns ? (size_t)column : timeline->columns;
-}
+#include "sim/show/lanes.h"
 
 /* A campaign keeps its column, however short it was. */
-static void fill_lane(const struct timeline *timeline, const struct lane *lane, uint8_t *columns)
+static void fill_lane(const struct scope *scope, const struct lane *lane, uint8_t *columns)
 {
     size_t campaigned = SIZE_MAX;
     for (size_t i = 0; i < lane->count; i++) {
         const struct look_change *change = &lane->items[i];
-        size_t from = column_of(timeline, change->at_ns);
+        size_t from = scope_column(scope, change->at_ns) - scope->left;
         from += from == campaigned;
-        for (size_t j = from; j < timeline->columns; j++)
+        for (size_t j = from; j < scope->columns; j++)
             columns[j] = (uint8_t)change->look;
         bool campaigns = change->look == LOOK_CANDIDATE || change->look == LOOK_PRECANDIDATE;
-        campaigned = campaigns && change->at_ns >= timeline->from_ns ? from : SIZE_MAX;
+        campaigned = campaigns && change->at_ns >= scope->from_ns ? from : SIZE_MAX;
     }
 }
 
-static void draw_lane(const struct diagnosis *diagnosis, const struct timeline *timeline,
-                      const struct member *member, uint32_t *shown)
+static void draw_lane(struct lanes *lanes, const struct story *story, const struct member *member)
 {
-    struct lane lane = lane_of(timeline->story, member);
-    uint8_t columns[COLUMNS_MAX] = {LOOK_ABSENT};
-    char line[COLUMNS_MAX + 1] = "";
-    fill_lane(timeline, &lane, columns);
-    for (size_t i = 0; i < timeline->columns; i++) {
-        line[i] = columns[i] == LOOK_ABSENT ? ' ' : look_glyph(columns[i]);
-        *shown |= UINT32_C(1) << columns[i];
-    }
+    struct lane lane = lane_of(story, member);
+    uint8_t columns[COLUMNS_MOST] = {LOOK_ABSENT};
+    fill_lane(&lanes->scope, &lane, columns);
     free(lane.items);
-    struct text text = {0};
-    text_add(&text, "  %s", member_name(timeline->story->logs, member->id).text);
-    text_column(&text, timeline->left, 1);
-    fprintf(diagnosis->out, "%s%s%s\n", text_of(&text), line, member->has_log ? "" : " (no log)");
-    text_close(&text);
+    lanes_name(lanes, member_name(story->logs, member->id).text);
+    for (size_t i = 0; i < lanes->scope.columns; i++)
+        if (columns[i] == LOOK_ABSENT)
+            lanes_words(lanes, " ");
+        else
+            lanes_look(lanes, columns[i]);
+    lanes_words(lanes, member->has_log ? "\n" : " (no log)\n");
 }
 
-static void draw_axis(const struct diagnosis *diagnosis, const struct timeline *timeline)
+static void draw_axis(struct lanes *lanes)
 {
-    struct text text = {0}, ticks = {0};
-    for (size_t i = 0; i < timeline->columns; i += 2 * (size_t)TICK) {
-        uint64_t at_ns = timeline->from_ns + i * timeline->step_ns;
-        bool whole = timeline->step_ns * 2 * TICK % NS_PER_S == 0;
-        text_column(&text, timeline->left + i, 1);
-        text_add(&text, "%s",
-                 clock_text((struct instant){at_ns, at_ns + (whole ? NS_PER_S : 0)}).text);
+    const struct scope *scope = &lanes->scope;
+    uint64_t grain_ns = scope->step_ns * 2 * SCOPE_TICK % NS_PER_S == 0 ? NS_PER_S : 0;
+    for (uint32_t i = 0; i < scope->columns; i += 2 * SCOPE_TICK) {
+        struct instant at = {scope_ns(scope, i), scope_ns(scope, i) + grain_ns};
+        doc_item(&lanes->body, scope->left + i, 1, clock_text(at).text);
     }
-    for (size_t i = 0; i < timeline->columns; i += TICK) {
-        text_column(&ticks, timeline->left + i, 0);
-        text_add(&ticks, "|");
-    }
-    fprintf(diagnosis->out, "%s\n%s\n", text_of(&text), text_of(&ticks));
-    text_close(&text);
-    text_close(&ticks);
+    doc_print(&lanes->body, "\n");
 }
 
-static void draw_terms(const struct diagnosis *diagnosis, const struct timeline *timeline)
+static void draw_terms(struct lanes *lanes, const struct story *story)
 {
-    const struct story *story = timeline->story;
-    struct text text = {0};
     uint64_t highest = 0;
-    text_add(&text, "  term");
+    doc_print(&lanes->body, "  term");
     for (size_t i = 0; i < story->candidacy_count; i++) {
         const struct candidacy *candidacy = &story->candidacies[i];
         uint64_t at_ns = story->logs->facts[candidacy->at].point_ns;
         if (candidacy->prevote || candidacy->term <= highest)
             continue;
         highest = candidacy->term;
-        size_t column = timeline->left + column_of(timeline, at_ns);
-        if (at_ns < timeline->from_ns || column >= timeline->left + timeline->columns ||
-            column <= text_width(text_of(&text)))
-            continue;
-        text_column(&text, column, 0);
-        text_add(&text, "%" PRIu64, candidacy->term);
+        if (at_ns >= lanes->scope.from_ns)
+            lanes_number(lanes, at_ns, highest);
     }
-    fprintf(diagnosis->out, "%s\n", text_of(&text));
-    text_close(&text);
+    doc_print(&lanes->body, "\n");
 }
 
-static void print_legend(const struct diagnosis *diagnosis, uint32_t shown)
+void page_timeline(struct doc *doc, const struct story *story, const struct loss *loss)
 {
-    struct text text = {0};
-    for (enum look look = 0; look < LOOK_COUNT; look++)
-        if (shown >> look & 1)
-            text_add(&text, "%s%c %s", text.count ? "   " : "  ", look_glyph(look),
-                     look_name(look));
-    fprintf(diagnosis->out, "%s\n", text_of(&text));
-    text_close(&text);
-}
-
-void page_timeline(const struct diagnosis *diagnosis, const struct loss *loss)
-{
-    enum { MARGINS = 20, BEFORE = 8 };
-    const struct logs *logs = diagnosis->story->logs;
-    struct timeline timeline = {.story = diagnosis->story, .left = 12};
-    uint32_t shown = 0;
-    size_t lanes = 0;
-    size_t room = diagnosis->columns - timeline.left - 10;
-    timeline.columns = (room < COLUMNS_MAX ? room : COLUMNS_MAX) / TICK * TICK;
-    uint64_t long_ns = elected_instant(diagnosis->story, loss).high_ns - loss->low_ns;
-    if (!loss->after && long_ns < diagnosis->story->election_ns)
-        long_ns = diagnosis->story->election_ns;
-    timeline.step_ns = round_step(long_ns / (timeline.columns - MARGINS) + 1);
-    uint64_t tick_ns = TICK * timeline.step_ns;
-    timeline.from_ns = (loss->low_ns - BEFORE * timeline.step_ns) / tick_ns * tick_ns;
-    print_title(diagnosis, "THE OUTAGE");
-    fprintf(diagnosis->out, " AT %s, one column = %s\n", clock_text(lost_instant(loss)).text,
-            short_duration(timeline.step_ns).text);
-    draw_axis(diagnosis, &timeline);
-    draw_terms(diagnosis, &timeline);
-    for (size_t i = 0; i < logs->member_count && lanes < LANES_MAX; i++)
+    enum { LEFT = 12, RIGHT = 10, MARGINS = 20, BEFORE = 8 };
+    const struct logs *logs = story->logs;
+    struct scope scope = {.left = LEFT};
+    must(doc->columns <= COLUMNS_MOST);
+    scope.columns = (uint32_t)(doc->columns - LEFT - RIGHT) / SCOPE_TICK * SCOPE_TICK;
+    uint64_t long_ns = elected_instant(story, loss).high_ns - loss->low_ns;
+    if (!loss->after && long_ns < story->election_ns)
+        long_ns = story->election_ns;
+    scope.step_ns = scope_step(long_ns / (scope.columns - MARGINS) / NS_PER_MS + 1) * NS_PER_MS;
+    uint64_t tick_ns = SCOPE_TICK * scope.step_ns;
+    scope.from_ns = (loss->low_ns - BEFORE * scope.step_ns) / tick_ns * tick_ns;
+    struct lanes lanes = lanes_begin(doc, scope);
+    draw_axis(&lanes);
+    lanes_ticks(&lanes);
+    draw_terms(&lanes, story);
+    for (size_t i = 0, drawn = 0; i < logs->member_count && drawn < LANES_MAX; i++)
         if (logs->members[i].has_log || logs->members[i].is_voter) {
-            draw_lane(diagnosis, &timeline, &logs->members[i], &shown);
-            lanes++;
+            draw_lane(&lanes, story, &logs->members[i]);
+            drawn++;
         }
-    print_legend(diagnosis, shown & ~(UINT32_C(1) << LOOK_ABSENT));
+    char title[64];
+    snprintf(title, sizeof title, "THE OUTAGE AT %s", clock_text(lost_instant(loss)).text);
+    lanes_end(&lanes, title, doc);
 }

@@ -3,7 +3,7 @@
 
 #include "sim/analysis/explain/lines.h"
 
-enum { LABEL_INDENT = 2, TEXT_COLUMN = 13 };
+enum { COMMAND_COLUMN = 6, TEXT_COLUMN = 13 };
 
 struct text *lines_add(struct lines *lines, const char *label)
 {
@@ -26,18 +26,10 @@ void lines_print(const struct page *page, const struct lines *lines)
 {
     for (uint32_t i = 0; i < lines->count; i++) {
         const struct line *line = &lines->items[i];
-        if (line->command) {
-            struct text text = {0};
-            add_command(&text, "      ", text_of(&line->text), page->report->columns);
-            fputs(text_of(&text), page->out);
-            text_close(&text);
-            continue;
-        }
-        struct text head = {0};
-        text_add(&head, "%*s%s", LABEL_INDENT, "", line->label);
-        text_column(&head, TEXT_COLUMN, 1);
-        fputs(text_of(&head), page->out);
-        page_wrap(page, text_width(text_of(&head)), text_of(&line->text));
-        text_close(&head);
+        char label[sizeof line->label + 2];
+        snprintf(label, sizeof label, "  %s", line->label);
+        text_add(line->command ? doc_command(page->doc, "", COMMAND_COLUMN)
+                               : doc_paragraph(page->doc, label, TEXT_COLUMN),
+                 "%s", text_of(&line->text));
     }
 }

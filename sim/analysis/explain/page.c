@@ -10,7 +10,8 @@ enum { EPISODES_TOLD = 3 };
 
 static void title(const struct page *page, const char *words)
 {
-    fprintf(page->out, "\n%s%s%s\n", paint(page, PAINT_TITLE), words, paint(page, PAINT_NONE));
+    doc_heading(page->doc, words);
+    doc_print(page->doc, "\n");
 }
 
 static void section(const struct page *page, const char *name, struct lines *lines)
@@ -70,11 +71,11 @@ static void untold_line(const struct explain *explain, uint32_t told)
         elected += !is_told(explain, i) && page->episodes[i].outcome == OUTCOME_ELECTED;
     count -= start;
     if (count == 1)
-        fprintf(page->out, "\n  One more loss, no longer than these, ended %s an election.\n",
-                elected ? "in" : "without");
+        doc_print(page->doc, "\n  One more loss, no longer than these, ended %s an election.\n",
+                  elected ? "in" : "without");
     else if (count)
-        fprintf(page->out, "\n  %s more losses, none longer; %s ended in an election.\n",
-                short_count(count).text, short_count(elected).text);
+        doc_print(page->doc, "\n  %s more losses, none longer; %s ended in an election.\n",
+                  short_count(count).text, short_count(elected).text);
 }
 
 static void episodes(const struct explain *explain)
@@ -107,36 +108,22 @@ static void advice_section(const struct explain *explain, const struct advices *
 static void head(const struct explain *explain)
 {
     const struct page *page = &explain->page;
-    struct text text = {0}, line = {0};
-    text_add(&line, "%s, seed %" PRIu64 ": ", page->scenario->name, page->report->run->seed);
-    headline_text(explain, &line);
-    page_wrap(page, 0, text_of(&line));
-    gist_text(explain, &text);
-    fputs("\n  ", page->out);
-    page_wrap(page, 2, text_of(&text));
-    text_close(&text);
-    text_close(&line);
+    struct text *line = doc_paragraph(page->doc, "", 0);
+    text_add(line, "%s, seed %" PRIu64 ": ", page->scenario->name, page->report->run->seed);
+    headline_text(explain, line);
+    gist_text(explain, doc_paragraph(page->doc, "\n", 2));
 }
 
 static void foot(const struct explain *explain)
 {
-    struct text text = {0};
-    fputc('\n', explain->page.out);
-    report_replay(explain->page.report, &text);
-    page_command(&explain->page, "again", text_of(&text));
-    text_clear(&text);
-    const struct episode *episode = &explain->page.episodes[longest_episode(explain)];
-    uint64_t half_ns = lasted_ns(explain->page.report->run, episode) / 2;
-    uint64_t middle_ms = (episode->begin_ns + half_ns) / NS_PER_MS;
-    report_command(explain->page.report, "explain", &text);
-    text_add(&text, " --seed %" PRIu64 " --at %" PRIu64 "ms", explain->page.report->run->seed,
-             middle_ms);
-    page_command(&explain->page, "instant", text_of(&text));
-    text_clear(&text);
-    report_command(explain->page.report, "plot", &text);
-    text_add(&text, " --seed %" PRIu64, explain->page.report->run->seed);
-    page_command(&explain->page, "plot", text_of(&text));
-    text_close(&text);
+    const struct page *page = &explain->page;
+    const struct episode *episode = &page->episodes[longest_episode(explain)];
+    uint64_t middle_ns = episode->begin_ns + lasted_ns(page->report->run, episode) / 2;
+    report_replay(page->report, page_command(page, "\nagain"));
+    struct text *instant = page_command(page, "instant");
+    page_seed_command(page, "explain", instant);
+    text_add(instant, " --at %" PRIu64 "ms", middle_ns / NS_PER_MS);
+    page_seed_command(page, "plot", page_command(page, "plot"));
 }
 
 static void partition_outage(void *page, const char *name, struct lines *lines)
@@ -170,16 +157,17 @@ static void raft_leaders(const struct explain *explain)
     section(page, "IF LINKS KEEP ORDER", &lines);
 }
 
-static void advice(const struct explain *explain)
+static void advice(const struct explain *explain, FILE *out)
 {
     struct advices advices;
-    fflush(explain->page.out);
+    doc_write(explain->page.doc, out); /* to be read while the advice is tried */
+    fflush(out);
     advices_find(explain, &advices);
     advice_section(explain, &advices);
 }
 
 /* What is worst comes first, and what would have helped against it next. */
-static void all_of_it(const struct explain *explain)
+static void all_of_it(const struct explain *explain, FILE *out)
 {
     struct lines lines = {0};
     head(explain);
@@ -187,12 +175,12 @@ static void all_of_it(const struct explain *explain)
     section(&explain->page, "HOW THE RULE WAS BROKEN", &lines);
     if (partitions_are_worst(explain)) {
         partitions(explain);
-        advice(explain);
+        advice(explain, out);
         raft_leaders(explain);
     } else {
         raft_leaders(explain);
         partitions(explain);
-        advice(explain);
+        advice(explain, out);
     }
     foot(explain);
 }
@@ -203,9 +191,9 @@ static void one_instant(struct explain *explain, struct watch *watch)
     const struct page *page = &explain->page;
     bool over = watch_go(watch, explain->options->at_ns);
     explain_episodes(explain);
-    fprintf(page->out, "%s, seed %" PRIu64 ", at %s%s\n", page->scenario->name,
-            page->report->run->seed, short_at(explain->options->at_ns).text,
-            over ? ", when the run is over" : "");
+    doc_print(page->doc, "%s, seed %" PRIu64 ", at %s%s\n", page->scenario->name,
+              page->report->run->seed, short_at(explain->options->at_ns).text,
+              over ? ", when the run is over" : "");
     state_lines(explain, &lines);
     if (!over)
         watch_go(watch, NS_MAX);
@@ -219,12 +207,14 @@ void explain_page(const struct report *report, struct watch *watch,
                   const struct explain_options *options, FILE *out)
 {
     struct explain explain = explain_of(report, watch, options);
-    explain.page.out = out;
+    struct doc doc = {.columns = report->columns, .colour = report->colour};
+    explain.page.doc = &doc;
     if (options->at_given) {
         one_instant(&explain, watch);
-        return;
+    } else {
+        watch_go(watch, NS_MAX);
+        explain_episodes(&explain);
+        all_of_it(&explain, out);
     }
-    watch_go(watch, NS_MAX);
-    explain_episodes(&explain);
-    all_of_it(&explain);
+    doc_write(&doc, out);
 }

@@ -4,9 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/base/terminal.h"
+#include "sim/show/document.h"
 #include "sim/show/json/tree.h"
-#include "sim/show/terminal/page.h"
 
 enum { SHOWN_MAX = 40, INDENT = 11 };
 
@@ -45,133 +44,99 @@ static void add_replay(const struct explore_report *report, size_t i, struct tex
     text_add(text, "%s --schedule %s --out found", report->flags, report->explore->found[i].name);
 }
 
-static void print_discovery(const struct explore_report *report, size_t i, FILE *out)
+static void print_discovery(const struct explore_report *report, size_t i, struct doc *doc)
 {
     const struct discovery *one = &report->explore->found[i];
-    struct text text = {0}, needs = {0}, replay = {0};
-    char margin[INDENT + 1];
-    snprintf(margin, sizeof margin, "%*s", INDENT, "");
-    text_add(&text, "  %s", verdict_of(one->end));
-    text_column(&text, INDENT, 1);
-    text_add(&text, "%s", one->end == EXPLORE_LIVENESS ? "no working leader" : one->rule);
-    text_column(&text, 62, 2);
-    text_add(&text, "%s schedule%s\n", short_count(one->schedules).text,
-             one->schedules == 1 ? "" : "s");
-    text_add(&needs, "needs: %s", one->cause);
-    text_wrap(&text, INDENT, terminal_columns(), text_of(&needs));
-    text_wrap(&text, INDENT, terminal_columns(), one->detail);
-    add_replay(report, i, &replay);
-    add_command(&text, margin, text_of(&replay), terminal_columns());
-    fputs(text_of(&text), out);
-    text_close(&text);
-    text_close(&needs);
-    text_close(&replay);
+    doc_print(doc, "  %-8s %s", verdict_of(one->end),
+              one->end == EXPLORE_LIVENESS ? "no working leader" : one->rule);
+    text_column(doc_text(doc), doc_is_narrow(doc) ? 42 : 62, 2);
+    doc_print(doc, "%s schedule%s\n", short_count(one->schedules).text,
+              one->schedules == 1 ? "" : "s");
+    text_add(doc_paragraph(doc, "", INDENT), "needs: %s", one->cause);
+    text_add(doc_paragraph(doc, "", INDENT), "%s", one->detail);
+    add_replay(report, i, doc_command(doc, "", INDENT));
 }
 
-static void print_found(const struct explore_report *report, FILE *out)
+static void print_found(const struct explore_report *report, struct doc *doc)
 {
     const struct explore *explore = report->explore;
     uint64_t schedules = explore->counts.schedules;
     if (explore->found_count == 0) {
-        fprintf(out, "NOTHING FOUND in %s schedule%s\n", short_count(schedules).text,
-                schedules == 1 ? "" : "s");
+        doc_print(doc, "NOTHING FOUND in %s schedule%s\n", short_count(schedules).text,
+                  schedules == 1 ? "" : "s");
         return;
     }
-    fprintf(out, "FOUND in %s schedule%s, each rule and cause once\n", short_count(schedules).text,
-            schedules == 1 ? "" : "s");
+    doc_print(doc, "FOUND in %s schedule%s, each rule and cause once\n",
+              short_count(schedules).text, schedules == 1 ? "" : "s");
     for (enum explore_end end = EXPLORE_DIED; end > EXPLORE_HELD; end--)
         for (size_t i = 0; i < explore->found_count; i++)
             if (explore->found[i].end == end && i < SHOWN_MAX)
-                print_discovery(report, i, out);
+                print_discovery(report, i, doc);
     if (explore->found_count > SHOWN_MAX)
-        fprintf(out, "  and %zu more causes: --format json has them all\n",
-                explore->found_count - SHOWN_MAX);
+        doc_print(doc, "  and %zu more causes: --format json has them all\n",
+                  explore->found_count - SHOWN_MAX);
 }
 
-static void add_pair(struct text *line, const char *name, uint32_t count)
+/* A name with its count, on a new line if this one is full. */
+static void print_count(const char *name, uint32_t count, struct doc *doc)
 {
-    text_add(line, "%s%s %" PRIu32, line->count ? "   " : "", name, count);
+    char pair[64];
+    snprintf(pair, sizeof pair, "%s %" PRIu32, name, count);
+    if (count)
+        doc_item(doc, INDENT, 3, pair);
 }
 
-/* Names and counts, as many on a line as fit. */
-static void print_counts(const char *title, const char *const *names, const uint32_t *counts,
-                         size_t count, FILE *out)
+static void print_coverage(const struct explore *explore, struct doc *doc)
 {
-    struct text line = {0};
-    for (size_t i = 0; i < count; i++) {
-        char pair[64];
-        snprintf(pair, sizeof pair, "%s %" PRIu32, names[i], counts[i]);
-        if (line.count && INDENT + line.count + 3 + strlen(pair) > terminal_columns()) {
-            fprintf(out, "  %-9s%s\n", title, text_of(&line));
-            text_clear(&line);
-            title = "";
-        }
-        add_pair(&line, names[i], counts[i]);
-    }
-    if (line.count)
-        fprintf(out, "  %-9s%s\n", title, text_of(&line));
-    text_close(&line);
+    const struct coverage *coverage = &explore->coverage;
+    uint32_t all = 0;
+    for (size_t i = 0; i < action_count(); i++)
+        all += coverage_of_fault(coverage, i);
+    text_add(doc_paragraph(doc, "\nCOVERAGE", INDENT),
+             "%s states: a role, a message that reaches it, a fault at work",
+             short_count(all).text);
+    if (all == 0)
+        return;
+    doc_print(doc, "  fault");
+    for (size_t i = 0; i < action_count(); i++)
+        print_count(action_at(i)->name, coverage_of_fault(coverage, i), doc);
+    doc_print(doc, "\n  message");
+    for (enum raft_message_kind kind = 0; kind < RAFT_MSG_KINDS; kind++)
+        print_count(raft_message_name(kind), coverage_of_message(coverage, kind), doc);
+    doc_print(doc, "\n");
 }
 
-static void print_coverage(const struct explore *explore, FILE *out)
-{
-    const char *names[COVERAGE_FAULTS_MAX];
-    uint32_t counts[COVERAGE_FAULTS_MAX], all = 0;
-    size_t count = 0;
-    for (size_t i = 0; i < action_count(); i++) {
-        uint32_t states = coverage_of_fault(&explore->coverage, i);
-        all += states;
-        if (states == 0)
-            continue;
-        names[count] = action_at(i)->name;
-        counts[count++] = states;
-    }
-    fprintf(out, "\nCOVERAGE   %s states: a role, a message that reaches it, a fault at work\n",
-            short_count(all).text);
-    print_counts("fault", names, counts, count, out);
-    count = 0;
-    for (enum raft_message_kind kind = 0; kind < RAFT_MSG_KINDS; kind++) {
-        uint32_t states = coverage_of_message(&explore->coverage, kind);
-        if (states == 0)
-            continue;
-        names[count] = raft_message_name(kind);
-        counts[count++] = states;
-    }
-    print_counts("message", names, counts, count, out);
-}
-
-static void print_work(const struct explore_report *report, FILE *out)
+static void print_work(const struct explore_report *report, struct doc *doc)
 {
     const struct explore *explore = report->explore;
     const struct explore_counts *counts = &explore->counts;
     double per_s = report->elapsed_s > 0 ? (double)counts->schedules / report->elapsed_s : 0;
-    fprintf(out, "\n%s schedule%s", short_count(counts->schedules).text,
-            counts->schedules == 1 ? "" : "s");
+    doc_print(doc, "\n%s schedule%s", short_count(counts->schedules).text,
+              counts->schedules == 1 ? "" : "s");
     if (explore->corpus_count)
-        fprintf(out, ", %s of them changed from %s that reached new states",
-                short_count(counts->changed).text, short_count(explore->corpus_count).text);
-    fprintf(out, "\n%s h simulated, %s events; %s s, %s schedules/s\n",
-            short_number((double)counts->simulated_ns / 3600e9, 1).text,
-            short_count(counts->events).text, short_number(report->elapsed_s, 1).text,
-            short_count((uint64_t)per_s).text);
+        doc_print(doc, ", %s of them changed from %s that reached new states",
+                  short_count(counts->changed).text, short_count(explore->corpus_count).text);
+    doc_print(doc, "\n%s h simulated, %s events; %s s, %s schedules/s\n",
+              short_number((double)counts->simulated_ns / 3600e9, 1).text,
+              short_count(counts->events).text, short_number(report->elapsed_s, 1).text,
+              short_count((uint64_t)per_s).text);
     if (report->signal)
-        fprintf(out, "interrupted: this is about what was done until then\n");
+        doc_print(doc, "interrupted: this is about what was done until then\n");
 }
 
 void explore_page(const struct explore_report *report, FILE *out)
 {
-    struct text words = {0}, text = {0};
-    text_escape(&words, report->file ? report->file : "any cluster");
-    text_add(&words, ": %s", report->searched);
-    text_wrap(&text, 0, terminal_columns(), text_of(&words));
-    fprintf(out, "%s\n", text_of(&text));
-    text_close(&words);
-    text_close(&text);
-    print_found(report, out);
-    if (report->explore->name) /* one schedule, shown again */
-        return;
-    print_coverage(report->explore, out);
-    print_work(report, out);
+    struct doc doc = doc_terminal();
+    struct text *words = doc_paragraph(&doc, "", 0);
+    text_escape(words, report->file ? report->file : "any cluster");
+    text_add(words, ": %s", report->searched);
+    doc_print(&doc, "\n");
+    print_found(report, &doc);
+    if (!report->explore->name) { /* else one schedule is shown again */
+        print_coverage(report->explore, &doc);
+        print_work(report, &doc);
+    }
+    doc_write(&doc, out);
 }
 
 /* ---- JSON ---- */

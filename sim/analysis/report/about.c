@@ -5,68 +5,46 @@
 #include "sim/scenario/settings.h"
 #include "sim/show/terminal/page.h"
 
-struct settings_table {
-    struct text rows;
-    uint32_t count;
-};
-
-static void add_setting(void *context, const char *path, const char *value)
+static void add_setting(void *doc, const char *path, const char *value)
 {
-    struct settings_table *table = context;
-    text_add(&table->rows, "<tr>");
-    html_element(&table->rows, "th scope=\"row\"", path);
-    html_element(&table->rows, "td", value);
-    text_add(&table->rows, "</tr>\n");
-    table->count++;
+    doc_row(doc, path);
+    doc_cell(doc, value);
 }
 
-/* A long table is shown when it is asked for. */
-void part_plan(const struct leaf *leaf, struct text *html)
+void part_plan(const struct leaf *leaf, struct doc *doc)
 {
-    enum { SHORT = 12 };
-    const struct source *own = &leaf->study->own;
-    struct settings_table table = {.count = 0};
-    struct text words = {0};
-    settings_words(&own->scenario, &words);
-    html_element(html, "p", text_of(&words));
-    plan_settings(&own->scenario, add_setting, &table);
-    text_add(html,
-             "\n"
-             "<details%s>\n"
-             "<summary>%u settings of the scenario</summary>\n"
-             "<table class=\"settings\">\n"
-             "<tbody>\n"
-             "%s</tbody></table>\n"
-             "</details>",
-             table.count <= SHORT ? " open" : "", table.count, text_of(&table.rows));
-    text_close(&words);
-    text_close(&table.rows);
+    static const struct doc_column columns[] = {{.title = "key"}, {.title = "value"}, {0}};
+    settings_words(&leaf->study->own.scenario, doc_paragraph(doc, "", 0));
+    doc_print(doc,
+              "<details class=\"settings\">\n<summary>All settings of the scenario</summary>\n");
+    doc_table(doc, columns);
+    plan_settings(&leaf->study->own.scenario, add_setting, doc);
+    doc_print(doc, "</details>");
 }
 
 /* ---- again ---- */
 
-void part_again(const struct leaf *leaf, struct text *html)
+void part_again(const struct leaf *leaf, struct doc *doc)
 {
     const struct study *study = leaf->study;
-    text_add(html,
-             "<p>The same scenario and seeds give the same runs and the same page on every "
-             "machine. All runs together have the hash <code>%016" PRIx64
-             "</code> (raftsim %s).</p>\n",
-             study->sweep.hash, RAFTSIM_VERSION);
-    add_box(study, "report", study->again, html);
+    doc_print(doc,
+              "<p>The same scenario and seeds give the same runs and the same page on every "
+              "machine. All runs together have the hash <code>%016" PRIx64
+              "</code> (raftsim %s).</p>\n",
+              study->sweep.hash, RAFTSIM_VERSION);
+    struct text *again = doc_command(doc, "", 0);
+    sweep_command(&study->report, "report", again);
+    text_add(again, "%s", study->again);
     for (uint32_t i = 0; i < study->other_count; i++) {
         const struct source *other = &study->others[i];
-        struct text command = {0};
+        doc_print(doc, "<p>Compared with what this made:</p>\n");
+        struct text *command = doc_command(doc, "", 0);
         settings_add_command(&other->plan.settings, study->report.program, "sweep",
-                             other->scenario.file, &command);
-        text_add(&command, " --seeds %" PRIu64 "..%" PRIu64 " --store ", other->range.first,
+                             other->scenario.file, command);
+        text_add(command, " --seeds %" PRIu64 "..%" PRIu64 " --store ", other->range.first,
                  other->range.last);
-        text_shell(&command, other->path);
-        text_add(html, "<p>Compared with what this made:</p>\n<pre><code>");
-        html_words(html, text_of(&command));
-        text_add(html, "</code></pre>\n");
-        text_close(&command);
+        text_shell(command, other->path);
     }
-    text_add(html, "<p>The charts are beside this page as SVG and PNG, with their data and gnuplot "
+    doc_print(doc, "<p>The charts are beside this page as SVG and PNG, with their data and gnuplot "
                    "scripts.</p>");
 }

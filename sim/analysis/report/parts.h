@@ -34,32 +34,26 @@ struct leaf {
 
 enum drawn pictures_draw(struct pictures *pictures, const struct study *study, struct error *error);
 void pictures_close(struct pictures *pictures);
-void add_pictures(const struct leaf *leaf, bool of_one_run, struct text *html);
+void add_pictures(const struct leaf *leaf, bool of_one_run, struct doc *doc);
 
 /* Draws the runs that failed, the lowest seed of each kind of failure, and those with the longest
  * outages. */
 bool run_pages_write(struct run_pages *pages, const struct study *study, struct error *error);
 void run_pages_close(struct run_pages *pages);
 /* "seed 7", as a link if that run has a page. */
-void add_seed(const struct leaf *leaf, uint64_t seed, struct text *html);
-
-/* A command in a box of its own. `rest`: what follows the file and its settings. */
-void add_box(const struct study *study, const char *command, const char *rest, struct text *html);
-
-/* A cell of a table; `estimate` for an interval below the value, or NULL. */
-void add_estimate(struct text *html, struct value value, const struct estimate *estimate);
+void add_seed(const struct leaf *leaf, uint64_t seed, struct doc *doc);
 
 /* Parts of the template, each by its name there. */
-void part_verdict(const struct leaf *leaf, struct text *html);
-void part_answer(const struct leaf *leaf, struct text *html);
-void part_plan(const struct leaf *leaf, struct text *html);
-void part_expected(const struct leaf *leaf, struct text *html);
-void part_times(const struct leaf *leaf, struct text *html);
-void part_compared(const struct leaf *leaf, struct text *html);
-void part_charts(const struct leaf *leaf, struct text *html);
-void part_terms(const struct leaf *leaf, struct text *html);
-void part_failures(const struct leaf *leaf, struct text *html);
-void part_worst(const struct leaf *leaf, struct text *html);
-void part_again(const struct leaf *leaf, struct text *html);
+void part_verdict(const struct leaf *leaf, struct doc *doc);
+void part_answer(const struct leaf *leaf, struct doc *doc);
+void part_plan(const struct leaf *leaf, struct doc *doc);
+void part_expected(const struct leaf *leaf, struct doc *doc);
+void part_times(const struct leaf *leaf, struct doc *doc);
+void part_compared(const struct leaf *leaf, struct doc *doc);
+void part_charts(const struct leaf *leaf, struct doc *doc);
+void part_terms(const struct leaf *leaf, struct doc *doc);
+void part_failures(const struct leaf *leaf, struct doc *doc);
+void part_worst(const struct leaf *leaf, struct doc *doc);
+void part_again(const struct leaf *leaf, struct doc *doc);
 
 #endif

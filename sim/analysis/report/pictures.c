@@ -44,26 +44,26 @@ void pictures_close(struct pictures *pictures)
     free(pictures->items);
 }
 
-static void add_figure(const struct leaf *leaf, const struct picture *picture, struct text *html)
+static void add_figure(const struct leaf *leaf, const struct picture *picture, struct doc *doc)
 {
     struct text path = {0};
     text_add(&path, "%s/%s.svg", leaf->study->folder, picture->chart->name);
     char *svg = file_text(text_of(&path));
-    text_add(html, "<figure class=\"%s\">\n", picture->chart->draw ? "wide" : "diagram");
+    doc_print(doc, "<figure class=\"%s\">\n", picture->chart->draw ? "wide" : "diagram");
     if (svg)
-        html_svg(html, svg, picture->chart->name, text_of(&picture->words));
-    html_element(html, "figcaption", picture->chart->caption);
-    text_add(html, "\n</figure>\n");
+        html_svg(doc_text(doc), svg, picture->chart->name, text_of(&picture->words));
+    html_element(doc_text(doc), "figcaption", picture->chart->caption);
+    doc_print(doc, "\n</figure>\n");
     free(svg);
     text_close(&path);
 }
 
 /* Those of one run stand beside its seed, the others together. */
-void add_pictures(const struct leaf *leaf, bool of_one_run, struct text *html)
+void add_pictures(const struct leaf *leaf, bool of_one_run, struct doc *doc)
 {
     for (size_t i = 0; i < chart_count() && leaf->pictures->drawn; i++) {
         const struct picture *picture = &leaf->pictures->items[i];
         if (picture->words.count && (picture->chart->draw != NULL) == of_one_run)
-            add_figure(leaf, picture, html);
+            add_figure(leaf, picture, doc);
     }
 }

@@ -8,25 +8,25 @@
 /* From reports/, by scripts/embed. */
 extern const char report_template[], report_style[];
 
-static void part_name(const struct leaf *leaf, struct text *html)
+static void part_name(const struct leaf *leaf, struct doc *doc)
 {
-    html_words(html, leaf->study->own.scenario.name);
+    html_words(doc_text(doc), leaf->study->own.scenario.name);
 }
 
-static void part_description(const struct leaf *leaf, struct text *html)
+static void part_description(const struct leaf *leaf, struct doc *doc)
 {
-    html_words(html, leaf->study->own.scenario.description);
+    html_words(doc_text(doc), leaf->study->own.scenario.description);
 }
 
-static void part_style(const struct leaf *leaf, struct text *html)
+static void part_style(const struct leaf *leaf, struct doc *doc)
 {
     (void)leaf;
-    text_add(html, "%s", report_style);
+    doc_print(doc, "%s", report_style);
 }
 
 static const struct part {
     const char *name; /* {{name}} in the template */
-    void (*add)(const struct leaf *leaf, struct text *html);
+    void (*add)(const struct leaf *leaf, struct doc *doc);
 } parts[] = {
     {"name", part_name},         {"description", part_description},
     {"style", part_style},       {"verdict", part_verdict},
@@ -45,30 +45,30 @@ static const struct part *find_part(const char *name, size_t size)
     return NULL;
 }
 
-static void fill_template(const struct leaf *leaf, struct text *html)
+static void fill_template(const struct leaf *leaf, struct doc *doc)
 {
     const char *at = report_template;
     for (const char *mark; (mark = strstr(at, "{{")); at = strstr(mark, "}}") + 2) {
         const struct part *part = find_part(mark + 2, strcspn(mark + 2, "}"));
         must(part != NULL);
-        text_bytes(html, at, (size_t)(mark - at));
-        part->add(leaf, html);
+        text_bytes(doc_text(doc), at, (size_t)(mark - at));
+        part->add(leaf, doc);
     }
-    text_add(html, "%s", at);
+    doc_print(doc, "%s", at);
 }
 
 static bool write_page(const struct leaf *leaf, struct error *error)
 {
-    struct text html = {0}, path = {0};
+    struct text path = {0};
     struct file_out file = {0};
-    fill_template(leaf, &html);
     text_add(&path, "%s/index.html", leaf->study->folder);
     bool ok = file_out_open(&file, text_of(&path), error);
     if (ok) {
-        fwrite(text_of(&html), 1, html.count, file.stream);
+        struct doc doc = {.format = DOC_HTML};
+        fill_template(leaf, &doc);
+        doc_write(&doc, file.stream);
         ok = file_out_keep(&file, error);
     }
-    text_close(&html);
     text_close(&path);
     return ok;
 }

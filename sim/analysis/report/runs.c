@@ -50,11 +50,11 @@ void run_pages_close(struct run_pages *pages)
         text_close(&pages->items[i].name);
 }
 
-void add_seed(const struct leaf *leaf, uint64_t seed, struct text *html)
+void add_seed(const struct leaf *leaf, uint64_t seed, struct doc *doc)
 {
     const struct run_page *page = find_page(leaf->runs, seed);
     if (page)
-        text_add(html, "<a href=\"runs/%s\">seed %" PRIu64 "</a>", text_of(&page->name), seed);
+        doc_print(doc, "<a href=\"runs/%s\">seed %" PRIu64 "</a>", text_of(&page->name), seed);
     else
-        text_add(html, "seed %" PRIu64, seed);
+        doc_print(doc, "seed %" PRIu64, seed);
 }

@@ -4,17 +4,7 @@
 
 #include "sim/analysis/report/parts.h"
 #include "sim/analysis/report/report.h"
-
-void add_box(const struct study *study, const char *command, const char *rest, struct text *html)
-{
-    struct text words = {0};
-    sweep_command(&study->report, command, &words);
-    text_add(&words, "%s", rest);
-    text_add(html, "<pre><code>");
-    html_words(html, text_of(&words));
-    text_add(html, "</code></pre>\n");
-    text_close(&words);
-}
+#include "sim/show/terminal/page.h"
 
 /* "12 broke safety, 3 missed an expectation": runs, the gravest first. */
 static void add_failures(const struct study *study, struct text *text)
@@ -76,75 +66,46 @@ bool report_verdict(const struct study *study, struct text *words)
     return held && whole;
 }
 
-void part_verdict(const struct leaf *leaf, struct text *html)
+void part_verdict(const struct leaf *leaf, struct doc *doc)
 {
     struct text words = {0};
     bool passed = report_verdict(leaf->study, &words);
     size_t first = strcspn(text_of(&words), " ");
-    text_add(html, "<p class=\"verdict %s\"><strong>%.*s</strong> <span>",
-             passed ? "held" : "missed", (int)first, text_of(&words));
-    html_words(html, text_of(&words) + first + 1);
-    text_add(html, "</span></p>");
+    doc_print(doc, "<p class=\"verdict %s\"><strong>%.*s</strong> <span>",
+              passed ? "held" : "missed", (int)first, text_of(&words));
+    html_words(doc_text(doc), text_of(&words) + first + 1);
+    doc_print(doc, "</span></p>");
     text_close(&words);
 }
 
 /* ---- expectations ---- */
 
-static void add_finding(const struct finding *finding, struct text *html)
-{
-    const char *wanted = finding->bound ? finding->bound->text : finding->expectation->word;
-    text_add(html, "<tr><td class=\"%s\">%s</td>", finding->held ? "held" : "missed",
-             finding->held ? "held" : "missed");
-    html_element(html, "td", finding->expectation->text);
-    html_element(html, "td", wanted);
-    html_element(html, "td", finding->got_text);
-    text_add(html, "</tr>\n");
-}
-
-/* The missed ones first; of `held_too`, the others after them. */
-static void add_findings(const char *caption, const struct finding *findings, uint32_t count,
-                         bool held_too, struct text *html)
-{
-    text_add(html,
-             "<div class=\"scroll\"><table>\n<caption>%s</caption>\n"
-             "<thead><tr><th scope=\"col\"></th><th scope=\"col\">what</th><th "
-             "scope=\"col\">wanted</th><th scope=\"col\">got</th></tr></thead>\n<tbody>\n",
-             caption);
-    for (int held = 0; held <= held_too; held++)
-        for (uint32_t i = 0; i < count; i++)
-            if (findings[i].held == (held == 1))
-                add_finding(&findings[i], html);
-    text_add(html, "</tbody></table></div>");
-}
-
-void part_expected(const struct leaf *leaf, struct text *html)
+void part_expected(const struct leaf *leaf, struct doc *doc)
 {
     const struct study *study = leaf->study;
     const struct sweep *sweep = &study->sweep;
-    text_add(html, "<p>%s of %s runs met every expectation of a single run.</p>\n",
-             short_count(sweep->verdicts[VERDICT_PASS]).text, short_count(sweep->runs).text);
-    if (study->report.finding_count > 0)
-        add_findings("Of all runs together", study->findings, study->report.finding_count, true,
-                     html);
+    doc_print(doc, "<p>%s of %s runs met every expectation of a single run.</p>\n",
+              short_count(sweep->verdicts[VERDICT_PASS]).text, short_count(sweep->runs).text);
+    sweep_expected(&study->report, doc);
 }
 
 /* ---- failures ---- */
 
 /* The store keeps the first that was missed: all of them, and what came instead, the run tells. */
-static void add_missed(const struct study *study, uint64_t seed, struct text *html)
+static void add_missed(const struct study *study, uint64_t seed, struct doc *doc)
 {
+    static const struct doc_column columns[] = {
+        {.title = ""}, {.title = "what"}, {.title = "wanted"}, {.title = "got"}, {0}};
     struct run *run = run_new();
-    struct text caption = {0};
     run_execute(run, &study->own.scenario, seed, NULL);
-    text_add(&caption, "Missed with seed %" PRIu64, seed);
-    add_findings(text_of(&caption), run->findings, run->finding_count, false, html);
-    text_add(html, "\n");
-    text_close(&caption);
+    text_add(doc_table(doc, columns), "Missed with seed %" PRIu64, seed);
+    for (uint32_t i = 0; i < run->finding_count; i++)
+        if (!run->findings[i].held)
+            finding_cells(&run->findings[i], doc);
     run_free(run);
 }
 
-static void add_failure(const struct leaf *leaf, const struct failure_group *group,
-                        struct text *html)
+static void add_failure(const struct leaf *leaf, const struct failure_group *group, struct doc *doc)
 {
     static const char *const kinds[] = {[VERDICT_NONDETERMINISTIC] =
                                             "Two different runs of one seed",
@@ -153,58 +114,54 @@ static void add_failure(const struct leaf *leaf, const struct failure_group *gro
                                         [VERDICT_EXPECTATION] = "Expectation missed",
                                         [VERDICT_UNDECIDED] = "Undecided",
                                         [VERDICT_DIED] = "A fault of raftsim itself"};
-    struct text words = {0}, seed = {0};
+    struct text words = {0};
     text_add(&words, "%s in %s run%s", kinds[group->verdict], short_count(group->runs).text,
              group->runs == 1 ? "" : "s");
     if (group->rule)
         text_add(&words, ": %s", group->rule);
-    html_element(html, "h3", text_of(&words));
+    html_element(doc_text(doc), "h3", text_of(&words));
     if (group->verdict == VERDICT_EXPECTATION)
-        add_missed(leaf->study, group->seed, html);
+        add_missed(leaf->study, group->seed, doc);
     else
-        html_element(html, "p", group->detail);
-    text_add(&seed, " --seed %" PRIu64, group->seed);
-    text_add(html, "<p>The first such run: ");
-    add_seed(leaf, group->seed, html);
-    text_add(html, "</p>\n");
-    add_box(leaf->study, "run", text_of(&seed), html);
+        html_element(doc_text(doc), "p", group->detail);
+    doc_print(doc, "<p>The first such run: ");
+    add_seed(leaf, group->seed, doc);
+    doc_print(doc, "</p>\n");
+    sweep_seed_command(&leaf->study->report, "run", group->seed, doc_command(doc, "", 0));
     text_close(&words);
-    text_close(&seed);
 }
 
-void part_failures(const struct leaf *leaf, struct text *html)
+void part_failures(const struct leaf *leaf, struct doc *doc)
 {
     const struct sweep *sweep = &leaf->study->sweep;
     if (sweep->group_count == 0)
         return;
-    text_add(html, "<section id=\"failures\">\n"
+    doc_print(doc, "<section id=\"failures\">\n"
                    "<h2>What failed</h2>\n"
                    "<p>Runs that failed in the same way are listed once, with the lowest seed that "
                    "shows it. Each command works as printed.</p>\n");
     for (size_t i = 0; i < sweep->group_count; i++)
-        add_failure(leaf, &sweep->groups[i], html);
-    text_add(html, "</section>");
+        add_failure(leaf, &sweep->groups[i], doc);
+    doc_print(doc, "</section>");
 }
 
 /* ---- the worst ---- */
 
-void part_worst(const struct leaf *leaf, struct text *html)
+void part_worst(const struct leaf *leaf, struct doc *doc)
 {
     const struct sweep *sweep = &leaf->study->sweep;
     if (sweep->worst_count > 0)
-        text_add(html, "<p>Those with the longest outages:</p>\n<ul>\n");
+        doc_print(doc, "<p>Those with the longest outages:</p>\n<ul>\n");
     for (uint32_t i = 0; i < sweep->worst_count; i++) {
-        text_add(html, "<li>");
-        add_seed(leaf, sweep->worst[i].seed, html);
-        text_add(html, ": ");
-        sweep_worst_text(&sweep->worst[i], html);
-        text_add(html, "</li>\n");
+        doc_print(doc, "<li>");
+        add_seed(leaf, sweep->worst[i].seed, doc);
+        doc_print(doc, ": ");
+        sweep_worst_text(&sweep->worst[i], doc_text(doc));
+        doc_print(doc, "</li>\n");
     }
     if (sweep->worst_count > 0)
-        text_add(html, "</ul>\n");
-    struct text seed = {0};
-    text_add(&seed, " --seed %" PRIu64, study_worst_seed(leaf->study));
-    add_box(leaf->study, "explain", text_of(&seed), html);
-    text_close(&seed);
-    add_pictures(leaf, true, html);
+        doc_print(doc, "</ul>\n");
+    sweep_seed_command(&leaf->study->report, "explain", study_worst_seed(leaf->study),
+                       doc_command(doc, "", 0));
+    add_pictures(leaf, true, doc);
 }

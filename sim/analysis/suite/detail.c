@@ -20,23 +20,12 @@ struct report suite_report(const struct suite *suite, const struct run *run,
                            .columns = COLUMNS};
 }
 
-static struct page page_of(const struct report *report, FILE *out)
-{
-    return (struct page){.report = report,
-                         .scenario = report->run->scenario,
-                         .out = out,
-                         .name_width = PAGE_NAME_WIDTH_MAX};
-}
-
 void suite_write_command(const char *label, const char *command, FILE *out)
 {
-    struct text text = {0}, head = {0};
-    text_add(&head, "    %s", label);
-    text_column(&head, 11, 1);
-    add_command(&text, text_of(&head), command, COLUMNS);
-    fputs(text_of(&text), out);
-    text_close(&head);
-    text_close(&text);
+    struct doc doc = {.columns = COLUMNS};
+    doc_print(&doc, "    ");
+    text_add(doc_command(&doc, label, 11), "%s", command);
+    doc_write(&doc, out);
 }
 
 void suite_write_place(const struct scenario *scenario, const struct place *place, FILE *out)
@@ -97,39 +86,36 @@ static void write_slowest(const struct page *page, const struct finding *finding
 {
     struct metric_ref ref;
     const char *statistic;
-    struct text text = {0};
+    struct text *text = doc_paragraph(page->doc, "", 4);
     bool known = finding->bound && expectation_resolve(finding->expectation, &ref, &statistic);
     if (!known || ref.metric->kind != METRIC_EPISODE || ref.metric->unit != UNIT_MS)
         return;
     const struct episode *episode = slowest(page->report->run, &ref);
     if (!episode)
         return;
-    text_add(&text, "slowest (at %s, %s), ms:", short_at(episode->begin_ns).text,
+    text_add(text, "slowest (at %s, %s), ms:", short_at(episode->begin_ns).text,
              cause_name(episode->cause));
     for (enum phase phase = 0; phase < PHASE_COUNT; phase++)
         if (phase != PHASE_NO_QUORUM || episode->quorum_ns > episode->begin_ns)
-            add_phase(&text, phase_words(phase), phase_begins_ns(episode, phase),
+            add_phase(text, phase_words(phase), phase_begins_ns(episode, phase),
                       phase_begins_ns(episode, phase + 1));
     if (episode->outcome == OUTCOME_OPEN)
-        text_add(&text, " and no end");
-    fputs("    ", page->out);
-    page_wrap(page, 4, text_of(&text));
-    text_close(&text);
+        text_add(text, " and no end");
 }
 
-static void write_all_missed(const struct page *page)
+static void write_all_missed(const struct page *page, FILE *out)
 {
     const struct run *run = page->report->run;
     const struct finding *first = NULL;
     uint32_t shown = 0;
     for (uint32_t i = 0; i < run->finding_count && shown < MISSED_SHOWN; i++)
         if (!run->findings[i].held) {
-            write_missed(run->scenario, &run->findings[i], page->out);
+            write_missed(run->scenario, &run->findings[i], out);
             first = first ? first : &run->findings[i];
             shown++;
         }
     if (run->missed_count > shown)
-        fprintf(page->out, "    and %u more\n", run->missed_count - shown);
+        fprintf(out, "    and %u more\n", run->missed_count - shown);
     if (first)
         write_slowest(page, first);
 }
@@ -163,73 +149,62 @@ static void add_roles(const struct page *page, struct text *text)
     }
 }
 
-static void write_undecided(const struct page *page)
+static void write_undecided(const struct page *page, FILE *out)
 {
     const struct run *run = page->report->run;
-    struct text text = {0};
-    text_add(&text, "%s", run->why);
+    struct text *text = doc_paragraph(page->doc, "", 4);
+    text_add(text, "%s", run->why);
     if (run->end == RUN_MISSED_TARGET) {
         suite_write_place(run->scenario, &run->scenario->items[run->world->missed_item - 1].place,
-                          page->out);
-        fputc('\n', page->out);
-        add_roles(page, &text);
+                          out);
+        fputc('\n', out);
+        add_roles(page, text);
     }
-    fputs("    ", page->out);
-    page_wrap(page, 4, text_of(&text));
-    text_close(&text);
 }
 
 /* ---- the commands ---- */
 
-static void write_commands(const struct suite *suite, const struct report *report, FILE *out)
+static void write_commands(const struct suite *suite, const struct page *page)
 {
-    const struct run *run = report->run;
-    struct text text = {0};
-    if (run->verdict != VERDICT_SAFETY) { /* page_violation has said it */
-        report_replay(report, &text);
-        text_add(&text, "%s", run->verdict == VERDICT_NONDETERMINISTIC ? " --verify" : "");
-        suite_write_command("again", text_of(&text), out);
+    enum verdict verdict = page->report->run->verdict;
+    if (verdict != VERDICT_SAFETY) { /* page_violation has said it */
+        struct text *again = page_command(page, "    again");
+        report_replay(page->report, again);
+        text_add(again, "%s", verdict == VERDICT_NONDETERMINISTIC ? " --verify" : "");
+    } else if (suite->can_shrink) {
+        struct text *small = page_command(page, "    small");
+        page_seed_command(page, "shrink", small);
+        text_add(small, " --out min.json");
     }
-    if (run->verdict == VERDICT_SAFETY && suite->can_shrink) {
-        text_clear(&text);
-        report_command(report, "shrink", &text);
-        text_add(&text, " --seed %" PRIu64 " --out min.json", run->seed);
-        suite_write_command("small", text_of(&text), out);
-    }
-    if (suite->can_explain && run->verdict != VERDICT_NONDETERMINISTIC) {
-        text_clear(&text);
-        report_command(report, "explain", &text);
-        text_add(&text, " --seed %" PRIu64, run->seed);
-        suite_write_command("why", text_of(&text), out);
-    }
-    text_close(&text);
+    if (suite->can_explain && verdict != VERDICT_NONDETERMINISTIC)
+        page_seed_command(page, "explain", page_command(page, "    why"));
 }
 
 void suite_write_failure(const struct suite *suite, const struct report *report, FILE *out)
 {
     const struct run *run = report->run;
-    const struct page page = page_of(report, out);
+    struct doc doc = {.columns = COLUMNS};
+    const struct page page = {report, run->scenario, &doc, .name_width = PAGE_NAME_WIDTH_MAX};
     switch (run->verdict) {
     case VERDICT_SAFETY:
         page_violation(&page);
         break;
     case VERDICT_EXPECTATION:
-        write_all_missed(&page);
+        write_all_missed(&page, out);
         break;
     case VERDICT_UNDECIDED:
-        write_undecided(&page);
+        write_undecided(&page, out);
         break;
     case VERDICT_LIVENESS:
-        fputs("    ", out);
-        page_wrap(&page, 4, run->liveness_why);
+        text_add(doc_paragraph(&doc, "", 4), "%s", run->liveness_why);
         break;
     case VERDICT_NONDETERMINISTIC:
-        fputs("    ", out);
-        page_wrap(&page, 4, run->why);
+        text_add(doc_paragraph(&doc, "", 4), "%s", run->why);
         break;
     case VERDICT_PASS:
     case VERDICT_COUNT:
         break;
     }
-    write_commands(suite, report, out);
+    write_commands(suite, &page);
+    doc_write(&doc, out);
 }

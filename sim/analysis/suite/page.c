@@ -3,17 +3,9 @@
 #include <ctype.h>
 #include <inttypes.h>
 
-#include "sim/base/terminal.h"
-#include "sim/base/text.h"
+#include "sim/show/document.h"
 
-enum {
-    KIND_COLUMN = 37,
-    SEEDS_COLUMN = 58,
-    NARROWER = 15,
-    NAME_COLUMN = 2,
-    COUNT_WIDTH = 12,
-    EXIT_WIDTH = 7
-};
+enum { KIND_COLUMN = 37, SEEDS_COLUMN = 58, NARROWER = 15 };
 
 static bool is_narrow(void)
 {
@@ -67,22 +59,33 @@ void suite_page_case(const struct suite *suite, uint32_t number, FILE *out)
     text_close(&text);
 }
 
-static void print_kind(const struct suite *suite, enum suite_kind kind, int status, FILE *out)
+static void print_kind(const struct suite *suite, enum suite_kind kind, int status, struct doc *doc)
 {
     uint32_t count = suite_count(suite, kind);
     if (!count && kind != SUITE_PASSED)
         return;
-    fprintf(out, "  %-21s%*u%*d%s\n", suite_kind_name(kind), COUNT_WIDTH, count, EXIT_WIDTH, status,
-            kind == suite_gravest(suite) && kind != SUITE_PASSED ? "   <- the most serious" : "");
+    doc_row(doc, suite_kind_name(kind));
+    text_add(doc_cell(doc, ""), "%u", count);
+    text_add(doc_cell(doc, ""), "%d", status);
+    if (kind == suite_gravest(suite) && kind != SUITE_PASSED)
+        doc_cell(doc, doc_is_narrow(doc) ? "<- most serious" : "<- the most serious");
 }
 
 static void print_kinds(const struct suite *suite, const struct suite_end *end, FILE *out)
 {
-    fprintf(out, "\n  %-21s%*s%*s\n", "kind", COUNT_WIDTH, "scenarios", EXIT_WIDTH, "exit");
-    print_kind(suite, SUITE_PASSED, 0, out);
+    struct doc doc = doc_terminal();
+    static const struct doc_column columns[] = {{"kind", .at = 2},
+                                                {"scenarios", .at = 35, .right = true},
+                                                {"exit", .at = 42, .right = true},
+                                                {"", .at = 45},
+                                                {0}};
+    doc_print(&doc, "\n");
+    doc_table(&doc, columns);
+    print_kind(suite, SUITE_PASSED, 0, &doc);
     for (enum suite_kind kind = SUITE_PASSED; kind-- > 0;)
-        print_kind(suite, kind, suite_kind_status(kind), out);
-    print_kind(suite, SUITE_NOT_RUN, end->signal ? 128 + end->signal : 74, out);
+        print_kind(suite, kind, suite_kind_status(kind), &doc);
+    print_kind(suite, SUITE_NOT_RUN, end->signal ? 128 + end->signal : 74, &doc);
+    doc_write(&doc, out);
 }
 
 static const struct suite_case *slowest(const struct suite *suite)

@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "sim/analysis/sweep/sweep.h"
+#include "sim/show/document.h"
 
 struct sweep_report {
     const struct sweep *sweep;
@@ -22,6 +23,8 @@ struct sweep_report {
 cJSON *sweep_tree(const struct sweep_report *report);
 /* "PROGRAM COMMAND FILE --set ..": a seed or more may follow. */
 void sweep_command(const struct sweep_report *report, const char *command, struct text *text);
+void sweep_seed_command(const struct sweep_report *report, const char *command, uint64_t seed,
+                        struct text *text);
 
 /* "300 of 1,000 runs" if the store lacks some of the seeds that were asked for; or "". */
 void sweep_incomplete_text(const struct sweep *sweep, struct text *text);
@@ -29,6 +32,10 @@ void sweep_incomplete_text(const struct sweep *sweep, struct text *text);
 void sweep_worst_text(const struct worst *worst, struct text *text);
 /* Terms of all runs that elected nobody, for that reason. */
 uint64_t sweep_failed_terms(const struct sweep *sweep, enum failure failure);
+/* "split vote 12, lease 3", or "none did". */
+void sweep_failed_terms_text(const struct sweep *sweep, struct text *text);
+/* The table of what was expected of all runs together, the missed first. */
+void sweep_expected(const struct sweep_report *report, struct doc *doc);
 /* Elections that nothing called for, as a rate with its interval. */
 void sweep_unplanned(const struct sweep *sweep, struct text *text);
 
@@ -47,7 +54,14 @@ int sweep_print(struct sweep_output *output);
 /* ---- tables.c: parts of the page ---- */
 
 /* A table for each group of episodes that occurred. */
-void sweep_tables(const struct sweep_report *report, FILE *out);
+void sweep_tables(const struct sweep *sweep, struct doc *doc);
+/* The quantiles of each phase of a group that occurred, such as "failover[crash]". */
+void sweep_phases_table(const struct sweep *sweep, const char *group, const char *caption,
+                        struct doc *doc);
+/* What operators of partitions watch, one value a run, unless it was 0 in all runs. */
+void sweep_watched_table(const struct sweep *sweep, struct doc *doc);
+/* A cell with the estimate, and its interval if it has one. */
+void sweep_cell(struct estimate estimate, struct doc *doc);
 /* The summary of a phase ("detect_ms") of a group of episodes; NULL: there is none. */
 const struct summary *sweep_phase(const struct sweep *sweep, const char *group, const char *phase);
 /* A quantile as every page shows it: p99.9 only where the samples bound it, and no interval for
@@ -57,11 +71,6 @@ struct estimate sweep_quantile(const struct summary *summary, size_t which);
 struct short_text sweep_number(double number);
 /* The same of a rate, in groups of digits: it may be of any size. */
 struct short_text sweep_rate(double number);
-
-/* What operators of partitions watch, one value a run: the summary of a row with its words, or NULL
- * if it was 0 in all runs. */
-enum { WATCHED_COUNT = 7 };
-const struct summary *sweep_watched(const struct sweep *sweep, size_t row, const char **words);
 
 /* All outages of all runs; a run in which no leader ever worked is one that has not ended. */
 struct outages {

@@ -4,10 +4,6 @@
 #include <string.h>
 
 #include "sim/analysis/sweep/page.h"
-#include "sim/base/terminal.h"
-
-/* Widths of cells: an interval fits below its quantile, and the page's 80 columns hold all. */
-enum { TITLE = 9, LEAST = 7, CELL = 13, MOST = 9 };
 
 /* Rows of a group of episodes: what they are called here, and the metric. */
 struct group_row {
@@ -24,9 +20,12 @@ struct short_text sweep_rate(double number)
     return number < 100 ? sweep_number(number) : short_count((uint64_t)(number + 0.5));
 }
 
-static void add_cell(struct text *text, int width, struct value value)
+void sweep_cell(struct estimate estimate, struct doc *doc)
 {
-    text_add(text, "%*s", width, value.known ? sweep_number(value.number).text : "-");
+    doc_cell(doc, estimate.at.known ? sweep_number(estimate.at.number).text : "-");
+    if (estimate.bounded)
+        doc_interval(doc, sweep_number(estimate.low).text,
+                     isfinite(estimate.high) ? sweep_number(estimate.high).text : "never");
 }
 
 struct estimate sweep_quantile(const struct summary *summary, size_t which)
@@ -39,46 +38,33 @@ struct estimate sweep_quantile(const struct summary *summary, size_t which)
     return estimate;
 }
 
-/* Of a quantile. Narrow cells have no room for intervals below them. */
-static int cell_width(void)
+/* At 80 columns an interval fits below each quantile. `first` is the title of a column before them.
+ */
+static struct text *begin_quantiles(const char *first, struct doc *doc)
 {
-    enum { PAGE = 80, CELLS = 4 };
-    size_t columns = terminal_columns();
-    return columns >= PAGE ? CELL : CELL - (int)(PAGE - columns + CELLS - 1) / CELLS;
+    enum { FIRST = 18, CELL = 13, MOST = 9 };
+    int lacking = doc_is_narrow(doc) ? COLUMNS_USUAL - (int)doc->columns : 0;
+    int cell = CELL - (lacking + QUANTILES - 1) / QUANTILES;
+    const struct doc_column columns[] = {{"", .at = 2},
+                                         {first, FIRST, .right = true},
+                                         {"p50", FIRST + cell, .right = true},
+                                         {"p90", FIRST + 2 * cell, .right = true},
+                                         {"p99", FIRST + 3 * cell, .right = true},
+                                         {"p99.9", FIRST + 4 * cell, .right = true},
+                                         {"max", FIRST + 4 * cell + MOST, .right = true},
+                                         {0}};
+    return doc_table(doc, columns);
 }
 
-static void print_row(FILE *out, const char *title, const struct summary *summary)
+/* In text intervals cost a line, so only a total has them. */
+static void add_quantiles(const struct summary *summary, bool total, struct doc *doc)
 {
-    struct text text = {0};
-    text_add(&text, "  %-*s", TITLE, title);
-    add_cell(&text, LEAST, summary->min);
-    for (size_t i = 0; i < QUANTILES; i++)
-        add_cell(&text, cell_width(), sweep_quantile(summary, i).at);
-    add_cell(&text, MOST, summary->max);
-    fprintf(out, "%s\n", text_of(&text));
-    text_close(&text);
-}
-
-/* Under each quantile its interval. */
-static void print_intervals(FILE *out, const struct summary *summary)
-{
-    struct text text = {0};
     for (size_t i = 0; i < QUANTILES; i++) {
-        const struct estimate estimate = sweep_quantile(summary, i);
-        struct text interval = {0};
-        if (!estimate.bounded)
-            continue;
-        text_add(&interval, "[%s, ", sweep_number(estimate.low).text);
-        text_add(&interval, "%s]",
-                 isfinite(estimate.high) ? sweep_number(estimate.high).text : "none");
-        size_t end = 2 + TITLE + LEAST + CELL * (i + 1), width = text_width(text_of(&interval));
-        text_column(&text, end > width ? end - width : 0, text.count ? 1 : 0);
-        text_add(&text, "%s", text_of(&interval));
-        text_close(&interval);
+        struct estimate estimate = sweep_quantile(summary, i);
+        estimate.bounded &= total || doc->format != DOC_TEXT;
+        sweep_cell(estimate, doc);
     }
-    if (text.count)
-        fprintf(out, "%s\n", text_of(&text));
-    text_close(&text);
+    sweep_cell((struct estimate){.at = summary->max}, doc);
 }
 
 const struct summary *sweep_phase(const struct sweep *sweep, const char *group, const char *phase)
@@ -103,7 +89,7 @@ static const struct summary *find_phase(const struct sweep *sweep, const char *g
 
 /* Quantiles of the parts do not add up to that of the whole; means do. */
 static void print_means(const struct sweep *sweep, const char *group, const struct summary *total,
-                        FILE *out)
+                        struct doc *doc)
 {
     struct text text = {0};
     text_add(&text, "  Mean:");
@@ -114,13 +100,13 @@ static void print_means(const struct sweep *sweep, const char *group, const stru
                      short_number(summary->mean.number, 0).text, phase_words(phase));
     }
     if (total->mean.known)
-        fprintf(out, "%s = %s\n", text_of(&text), short_number(total->mean.number, 0).text);
+        doc_print(doc, "%s = %s\n", text_of(&text), short_number(total->mean.number, 0).text);
     text_close(&text);
 }
 
 /* What the slowest hundredth had in common: where its time went. */
 static void print_slowest(const struct sweep *sweep, const char *cause, const struct summary *total,
-                          FILE *out)
+                          struct doc *doc)
 {
     enum { FEWEST = 500 };
     if (total->count < FEWEST || !total->quantiles[2].at.known)
@@ -139,7 +125,7 @@ static void print_slowest(const struct sweep *sweep, const char *cause, const st
                          sqlite3_column_type(row, (int)phase) == SQLITE_NULL
                              ? "-"
                              : short_number(sqlite3_column_double(row, (int)phase), 0).text);
-        fprintf(out, "  The slowest 1 %%:%s\n", text_of(&words));
+        doc_print(doc, "  The slowest 1 %%:%s\n", text_of(&words));
     }
     sqlite3_finalize(row);
     text_close(&range);
@@ -148,96 +134,84 @@ static void print_slowest(const struct sweep *sweep, const char *cause, const st
 }
 
 /* A share that is small is printed as a count. */
-static void print_share(FILE *out, uint64_t runs, uint64_t all)
+static void print_share(struct doc *doc, uint64_t runs, uint64_t all)
 {
     double percent = 100.0 * (double)runs / (double)all;
     if (runs > 0 && percent < 0.95)
-        fprintf(out, "%6s run%s\n", short_count(runs).text, runs == 1 ? "" : "s");
+        doc_print(doc, "%6s run%s\n", short_count(runs).text, runs == 1 ? "" : "s");
     else
-        fprintf(out, "%6.1f %%\n", percent);
+        doc_print(doc, "%6.1f %%\n", percent);
 }
 
-static void print_histogram(const struct summary *summary, FILE *out)
+static void print_histogram(const struct summary *summary, struct doc *doc)
 {
     enum { AROUND = 42 }; /* what stands beside a bar, and the page's edge */
     char bar[COLUMNS_MOST];
-    const size_t room = terminal_columns() - AROUND;
+    const size_t room = doc->columns - AROUND;
     uint64_t widest = 1, left = summary->count;
     if (summary->bin_step <= 0)
         return;
     for (size_t bin = 0; bin < BINS; bin++)
         widest = summary->bins[bin] > widest ? summary->bins[bin] : widest;
     memset(bar, '#', room);
-    fputc('\n', out);
+    doc_print(doc, "\n");
     for (size_t bin = 0; bin < BINS && left > 0; bin++) {
         double from = summary->bin_from + (double)bin * summary->bin_step;
         bool last = bin + 1 == BINS;
         int length = (int)(summary->bins[bin] * room / widest);
-        fprintf(out, "  %6s-%-6s  %-*.*s ", short_number(from, 3).text,
-                last ? "" : short_number(from + summary->bin_step, 3).text, (int)room, length,
-                summary->bins[bin] && !length ? "." : bar);
-        print_share(out, summary->bins[bin], summary->count);
+        doc_print(doc, "  %6s-%-6s  %-*.*s ", short_number(from, 3).text,
+                  last ? "" : short_number(from + summary->bin_step, 3).text, (int)room, length,
+                  summary->bins[bin] && !length ? "." : bar);
+        print_share(doc, summary->bins[bin], summary->count);
         left -= summary->bins[bin];
     }
 }
 
-static const struct summary *print_table(const struct sweep *sweep, const char *group,
-                                         const struct group_row *rows, FILE *out)
+void sweep_phases_table(const struct sweep *sweep, const char *group, const char *caption,
+                        struct doc *doc)
+{
+    /* Those of the cluster and of partitions: a group has only its own. */
+    static const struct group_row rows[] = {
+        {"no quorum", "no_quorum_ms"}, {"detect", "detect_ms"},   {"prevote", "prevote_ms"},
+        {"vote", "vote_ms"},           {"commit", "commit_ms"},   {"elect", "elect_ms"},
+        {"publish", "publish_ms"},     {"produce", "produce_ms"}, {"TOTAL", "total_ms"},
+    };
+    const struct summary *total = sweep_phase(sweep, group, "total_ms");
+    bool means = doc->format != DOC_TEXT; /* text has them in a line below the table */
+    struct text *words = begin_quantiles(means ? "mean" : "min", doc);
+    text_add(words, "%s, n = %s", caption, short_count(total->count + total->unended).text);
+    if (total->unended)
+        text_add(words, ", %s of them unended: above every quantile",
+                 short_count(total->unended).text);
+    for (size_t i = find_phase(sweep, group, PHASE_NO_QUORUM) ? 0 : 1; i < countof(rows); i++) {
+        const struct summary *summary = sweep_phase(sweep, group, rows[i].metric);
+        if (!summary)
+            continue;
+        doc_row(doc, rows[i].title);
+        doc_paint(doc, summary == total ? PAINT_TITLE : PAINT_NONE);
+        sweep_cell((struct estimate){.at = means ? summary->mean : summary->min}, doc);
+        add_quantiles(summary, summary == total, doc);
+    }
+}
+
+static void print_group(const struct sweep *sweep, const char *group, const char *cause,
+                        struct doc *doc)
 {
     const struct summary *total = sweep_phase(sweep, group, "total_ms");
-    int cell = cell_width();
-    if (!total)
-        return NULL;
-    fprintf(out, "\n%s, n = %s", group, short_count(total->count + total->unended).text);
-    if (total->unended)
-        fprintf(out, ", %s of them unended: above every quantile",
-                short_count(total->unended).text);
-    fprintf(out, "\n  %-*s%*s%*s%*s%*s%*s%*s\n", TITLE, "", LEAST, "min", cell, "p50", cell, "p90",
-            cell, "p99", cell, "p99.9", MOST, "max");
-    for (; rows->title; rows++) {
-        const struct summary *summary = sweep_phase(sweep, group, rows->metric);
-        bool quorum =
-            strcmp(rows->metric, "no_quorum_ms") != 0 || find_phase(sweep, group, PHASE_NO_QUORUM);
-        if (summary && quorum)
-            print_row(out, rows->title, summary);
-    }
-    if (cell == CELL)
-        print_intervals(out, total);
-    return total;
-}
-
-static void print_group(const struct sweep *sweep, const char *group, const char *cause, FILE *out)
-{
-    static const struct group_row rows[] = {{"no quorum", "no_quorum_ms"},
-                                            {"detect", "detect_ms"},
-                                            {"prevote", "prevote_ms"},
-                                            {"vote", "vote_ms"},
-                                            {"commit", "commit_ms"},
-                                            {"TOTAL", "total_ms"},
-                                            {0}};
-    const struct summary *total = print_table(sweep, group, rows, out);
     if (!total)
         return;
-    if (!total->unended)
-        print_means(sweep, group, total, out);
+    sweep_phases_table(sweep, group, group, doc);
+    if (!total->unended && total->ref.metric->kind == METRIC_EPISODE)
+        print_means(sweep, group, total, doc);
     if (cause)
-        print_slowest(sweep, cause, total, out);
-    print_histogram(total, out);
+        print_slowest(sweep, cause, total, doc);
+    print_histogram(total, doc);
 }
 
-static void print_partitions(const struct sweep *sweep, const char *group, FILE *out)
+/* In text the wider titles take the place of the first column. */
+void sweep_watched_table(const struct sweep *sweep, struct doc *doc)
 {
-    static const struct group_row rows[] = {{"detect", "detect_ms"},   {"elect", "elect_ms"},
-                                            {"publish", "publish_ms"}, {"produce", "produce_ms"},
-                                            {"TOTAL", "total_ms"},     {0}};
-    const struct summary *total = print_table(sweep, group, rows, out);
-    if (total)
-        print_histogram(total, out);
-}
-
-const struct summary *sweep_watched(const struct sweep *sweep, size_t row, const char **words)
-{
-    static const struct group_row rows[WATCHED_COUNT] = {
+    static const struct group_row rows[] = {
         {"produce p99", "produce.latency_p99_ms"},
         {"no ack for", "produce.stall_ms"},
         {"offline", "partition.offline_ms"},
@@ -246,55 +220,39 @@ const struct summary *sweep_watched(const struct sweep *sweep, size_t row, const
         {"ISR shrinks", "partition.isr_shrinks"},
         {"ISR expands", "partition.isr_expands"},
     };
-    const struct summary *summary = sweep_find(sweep, rows[row].metric);
-    *words = rows[row].title;
-    return summary && summary->max.known && summary->max.number > 0 ? summary : NULL;
-}
-
-/* Wider titles than those of phases stand in the place of the least value. */
-static void print_watched(const struct sweep *sweep, FILE *out)
-{
-    bool begun = false;
-    for (size_t row = 0; row < WATCHED_COUNT; row++) {
-        const char *words;
-        const struct summary *summary = sweep_watched(sweep, row, &words);
-        struct text text = {0};
-        if (!summary)
+    bool means = doc->format != DOC_TEXT;
+    struct text *caption = begin_quantiles(means ? "mean" : "", doc);
+    for (size_t i = 0; i < countof(rows); i++) {
+        const struct summary *summary = sweep_find(sweep, rows[i].metric);
+        if (!summary || !summary->max.known || summary->max.number <= 0)
             continue;
-        if (!begun)
-            fprintf(out, "\npartitions, each run, n = %s\n  %-*s%*s%*s%*s%*s%*s\n",
-                    short_count(summary->count).text, TITLE + LEAST, "", cell_width(), "p50",
-                    cell_width(), "p90", cell_width(), "p99", cell_width(), "p99.9", MOST, "max");
-        begun = true;
-        text_add(&text, "  %-*s", TITLE + LEAST, words);
-        for (size_t i = 0; i < QUANTILES; i++)
-            add_cell(&text, cell_width(), sweep_quantile(summary, i).at);
-        add_cell(&text, MOST, summary->max);
-        fprintf(out, "%s\n", text_of(&text));
-        text_close(&text);
+        if (!caption->count)
+            text_add(caption, "partitions, each run, n = %s", short_count(summary->count).text);
+        doc_row(doc, rows[i].title);
+        doc_cell(doc, means ? sweep_number(summary->mean.number).text : "");
+        add_quantiles(summary, false, doc);
     }
 }
 
 /* A sweep without any failover is about the start. */
-void sweep_tables(const struct sweep_report *report, FILE *out)
+void sweep_tables(const struct sweep *sweep, struct doc *doc)
 {
-    const struct sweep *sweep = report->sweep;
     uint32_t shown = 0;
     for (enum cause cause = 0; cause < CAUSE_COUNT; cause++) {
         struct text group = {0};
         text_add(&group, "failover[%s]", cause_name(cause));
         shown += sweep_phase(sweep, text_of(&group), "total_ms") != NULL;
-        print_group(sweep, text_of(&group), cause_name(cause), out);
+        print_group(sweep, text_of(&group), cause_name(cause), doc);
         text_close(&group);
     }
     if (!shown)
-        print_group(sweep, "startup", NULL, out);
+        print_group(sweep, "startup", NULL, doc);
     for (uint32_t cause = 0; cause < PARTITION_CAUSE_COUNT; cause++) {
         struct text group = {0};
         text_add(&group, "partition[%s]", partition_cause_name((enum partition_cause)cause));
         if (cause != PARTITION_LOST_START)
-            print_partitions(sweep, text_of(&group), out);
+            print_group(sweep, text_of(&group), NULL, doc);
         text_close(&group);
     }
-    print_watched(sweep, out);
+    sweep_watched_table(sweep, doc);
 }

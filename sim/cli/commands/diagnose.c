@@ -54,15 +54,12 @@ static const struct usage usage = {
 /* The scenario that was written, and what to do with it. */
 static void print_scenario(const char *program, const char *path, const char *told)
 {
-    struct text text = {0}, command = {0};
-    text_add(&text, "\nscenario");
-    text_wrap(&text, 11, terminal_columns(), told);
-    text_add(&command, "%s explain ", program);
-    text_shell(&command, path);
-    add_command(&text, "explain    ", text_of(&command), terminal_columns());
-    fputs(text_of(&text), stdout);
-    text_close(&text);
-    text_close(&command);
+    struct doc doc = doc_terminal();
+    text_add(doc_paragraph(&doc, "\nscenario", 11), "%s", told);
+    struct text *command = doc_command(&doc, "explain", 11);
+    text_add(command, "%s explain ", program);
+    text_shell(command, path);
+    doc_write(&doc, stdout);
 }
 
 static void print_page(const char *path)

@@ -81,19 +81,16 @@ static bool go_on(const struct shrink *shrink)
 
 /* ---- what is said ---- */
 
-static void add_row(struct text *text, const char *label, const char *before, const char *after)
+static void add_row(struct doc *doc, const char *label, const char *before, const char *after)
 {
-    text_add(text, "  %s", label);
-    text_column(text, 16 + 12 - text_width(before), 1);
-    text_add(text, "%s", before);
-    text_column(text, 16 + 24 - text_width(after), 1);
-    text_add(text, "%s\n", after);
+    doc_row(doc, label);
+    doc_cell(doc, before);
+    doc_cell(doc, after);
 }
 
-static void add_counts(struct text *text, const char *label, uint64_t before, uint64_t after)
+static void add_counts(struct doc *doc, const char *label, uint64_t before, uint64_t after)
 {
-    struct short_text first = short_count(before), second = short_count(after);
-    add_row(text, label, first.text, second.text);
+    add_row(doc, label, short_count(before).text, short_count(after).text);
 }
 
 static void add_failure(struct text *text, const struct shrink *shrink)
@@ -124,62 +121,58 @@ static void add_failure(struct text *text, const struct shrink *shrink)
     text_add(text, ", seed %" PRIu64 "\n\n", shrink->seed);
 }
 
-static void add_sizes(struct text *text, const struct shrink *shrink)
+static void add_sizes(struct doc *doc, const struct shrink *shrink)
 {
     struct shrink_size now = shrink_size_now(shrink);
     const struct shrink_size *before = &shrink->before;
     struct short_text first = short_at(before->simulated_ns), second = short_at(now.simulated_ns);
-    add_row(text, "", "before", "after");
-    add_counts(text, "faults", before->faults, now.faults);
-    add_counts(text, "nodes", before->nodes, now.nodes);
-    add_counts(text, "events", before->events, now.events);
-    add_row(text, "simulated", first.text, second.text);
-    add_counts(text, "bytes", before->bytes, now.bytes);
+    static const struct doc_column columns[] = {{"", .at = 2},
+                                                {"before", .at = 28, .right = true},
+                                                {"after", .at = 40, .right = true},
+                                                {0}};
+    doc_table(doc, columns);
+    add_counts(doc, "faults", before->faults, now.faults);
+    add_counts(doc, "nodes", before->nodes, now.nodes);
+    add_counts(doc, "events", before->events, now.events);
+    add_row(doc, "simulated", first.text, second.text);
+    add_counts(doc, "bytes", before->bytes, now.bytes);
 }
 
 /* "raftsim run min.json" */
-static struct text command_text(const struct shrink *shrink, const char *name, const char *out)
+static void command_text(const struct shrink *shrink, const char *name, const char *out,
+                         struct text *text)
 {
     const struct watch *watch = shrink->context;
-    struct text text = {0};
-    text_shell(&text, watch->program);
-    text_add(&text, " %s ", name);
-    text_shell(&text, out);
-    settings_add_backends(watch->settings, &text);
-    return text;
-}
-
-static void add_next(struct text *text, const char *label, struct text command)
-{
-    add_command(text, label, text_of(&command), terminal_columns());
-    text_close(&command);
+    text_shell(text, watch->program);
+    text_add(text, " %s ", name);
+    text_shell(text, out);
+    settings_add_backends(watch->settings, text);
 }
 
 static void print_page(const struct shrink *shrink, const char *out)
 {
     const struct watch *watch = shrink->context;
     uint64_t tenths = (wall_ns() - watch->since_ns) / (NS_PER_S / 10);
-    struct text text = {0};
-    add_failure(&text, shrink);
-    add_sizes(&text, shrink);
-    text_add(&text, "\n%s runs in %" PRIu64 ".%" PRIu64 " s; %s\n", short_count(shrink->runs).text,
-             tenths / 10, tenths % 10,
-             shrink->ended_early ? "ended early: a longer --budget may find a smaller scenario"
-                                 : "nothing more can be left out");
+    struct doc doc = doc_terminal();
+    add_failure(doc_text(&doc), shrink);
+    add_sizes(&doc, shrink);
+    doc_print(&doc, "\n%s runs in %" PRIu64 ".%" PRIu64 " s; %s\n", short_count(shrink->runs).text,
+              tenths / 10, tenths % 10,
+              shrink->ended_early ? "ended early: a longer --budget may find a smaller scenario"
+                                  : "nothing more can be left out");
     if (shrink->keeps)
-        text_add(&text, "Something is missing that faults, nodes, options and time should cause: "
+        doc_print(&doc, "Something is missing that faults, nodes, options and time should cause: "
                         "they stay.\n");
     if (shrink_failure(&shrink->first) != VERDICT_UNDECIDED)
-        text_add(&text,
-                 "The small scenario expects this failure: it passes until the cause is fixed.\n");
+        doc_print(&doc,
+                  "The small scenario expects this failure: it passes until the cause is fixed.\n");
     else
-        text_add(&text, "The small scenario is undecided too: it ends with exit status 6.\n");
-    add_next(&text, "again    ", command_text(shrink, "run", out));
+        doc_print(&doc, "The small scenario is undecided too: it ends with exit status 6.\n");
+    command_text(shrink, "run", out, doc_command(&doc, "again", 9));
     if (command_find("explain"))
-        add_next(&text, "why      ", command_text(shrink, "explain", out));
-    add_next(&text, "plot     ", command_text(shrink, "plot", out));
-    fputs(text_of(&text), stdout);
-    text_close(&text);
+        command_text(shrink, "explain", out, doc_command(&doc, "why", 9));
+    command_text(shrink, "plot", out, doc_command(&doc, "plot", 9));
+    doc_write(&doc, stdout);
 }
 
 static void add_size(cJSON *object, const char *name, const struct shrink_size *size)
@@ -198,7 +191,8 @@ static void print_json(const struct shrink *shrink, const char *out)
     const struct shrink_trial *first = &shrink->first;
     enum verdict failure = shrink_failure(first);
     cJSON *object = cJSON_CreateObject();
-    struct text replay = command_text(shrink, "run", out);
+    struct text replay = {0};
+    command_text(shrink, "run", out, &replay);
     cJSON_AddStringToObject(object, "schema", "raftsim-shrink/1");
     cJSON_AddStringToObject(object, "file", shrink->file);
     tree_add_count(object, "seed", shrink->seed);

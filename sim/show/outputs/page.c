@@ -38,7 +38,8 @@ static void choose_shown(struct page *page)
 
 static void write_page(const struct report *report, FILE *out)
 {
-    struct page page = {.report = report, .scenario = report->run->scenario, .out = out};
+    struct doc doc = {.columns = report->columns, .colour = report->colour};
+    struct page page = {.report = report, .scenario = report->run->scenario, .doc = &doc};
     page.episode_count = measures_episodes(report->run->measures, &page.episodes);
     page.campaign_count = measures_campaigns(report->run->measures, &page.campaigns);
     page.zoom = most_telling(page.episodes, page.episode_count);
@@ -56,6 +57,7 @@ static void write_page(const struct report *report, FILE *out)
         page_picture(&page);
     page_expected(&page);
     page_foot(&page);
+    doc_write(&doc, out);
 }
 
 const struct output output_page = {

@@ -1,9 +1,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/show/elections.h"
 #include "sim/show/terminal/page.h"
-
-enum { AT_WIDTH = 9, LOST_WIDTH = 14, PHASES_COLUMN = 29, DETECT_END = 36, VOTE_END = 51 };
 
 /* What the phases cost, in tenths of a millisecond, rounded so that they add up to the total. */
 struct phases {
@@ -59,62 +58,30 @@ static void add_lost_by(const struct page *page, const struct episode *episode, 
         text_add(text, "%s %s", cause_info(episode->cause)->cell, page_node(page, node).text);
 }
 
-static void add_phases(const struct episode *episode, struct text *text)
-{
-    static const int widths[PHASE_COUNT] = {0, 7, 8, 7, 7};
-    struct phases phases = phases_of(episode);
-    for (enum phase phase = PHASE_DETECT; phase < PHASE_COUNT; phase++) {
-        struct short_text cell = phase_text(phases.tenths[phase]);
-        size_t length = strlen(cell.text);
-        if (length >= (size_t)widths[phase]) /* it would touch the column before */
-            cell.text[length - strlen(".0")] = '\0';
-        bool known = phases.known[phase] && episode->outcome == OUTCOME_ELECTED;
-        text_add(text, "%*s", widths[phase], known ? cell.text : "-");
-    }
-    if (episode->outcome == OUTCOME_OPEN)
-        text_add(text, "%8s", "open");
-    else
-        text_add(text, "%8s", phase_text(phases.total).text);
-}
-
-/* Two lines instead of a row: what happened, and its phases. */
-static void narrow_row(const struct page *page, uint32_t number)
-{
-    const struct episode *episode = &page->episodes[number];
-    struct phases phases = phases_of(episode);
-    struct text text = {0};
-    text_add(&text, "%3u  %s, ", number + 1, short_at(episode->begin_ns).text);
-    add_lost_by(page, episode, &text);
-    text_add(&text, ": %s",
-             episode->outcome == OUTCOME_OPEN ? "open" : phase_text(phases.total).text);
-    text_add(&text, ", %s%s\n    ",
-             episode->leader ? page_node(page, episode->leader).text : "nobody",
-             episode->outcome == OUTCOME_RESUMED ? " *" : "");
-    for (enum phase phase = PHASE_DETECT; phase < PHASE_COUNT; phase++)
-        if (phases.known[phase] && episode->outcome == OUTCOME_ELECTED)
-            text_add(&text, " %s %s", phase_words(phase), phase_text(phases.tenths[phase]).text);
-    fprintf(page->out, "%s\n", text_of(&text));
-    text_close(&text);
-}
-
 static void election_row(const struct page *page, uint32_t number)
 {
-    if (page_is_narrow(page)) {
-        narrow_row(page, number);
-        return;
-    }
     const struct episode *episode = &page->episodes[number];
-    struct text text = {0};
-    text_add(&text, "%3u  ", number + 1);
-    text_add(&text, "%-*s ", AT_WIDTH, short_at(episode->begin_ns).text);
-    add_lost_by(page, episode, &text);
-    text_column(&text, PHASES_COLUMN, 0);
-    add_phases(episode, &text);
-    text_add(&text, "  %s", episode->leader ? page_node(page, episode->leader).text : "nobody");
-    if (episode->outcome == OUTCOME_RESUMED)
-        text_add(&text, " *");
-    fprintf(page->out, "%s\n", text_of(&text));
-    text_close(&text);
+    struct phases phases = phases_of(episode);
+    struct text cause = {0};
+    add_lost_by(page, episode, &cause);
+    struct outage_row row = {.number = number + 1,
+                             .at = short_at(episode->begin_ns),
+                             .leader = page_node(page, episode->leader),
+                             .total = {"open"},
+                             .cause = text_of(&cause),
+                             .resumed = episode->outcome == OUTCOME_RESUMED};
+    if (episode->outcome != OUTCOME_OPEN)
+        row.total = phase_text(phases.total);
+    for (enum phase phase = PHASE_DETECT; phase < PHASE_COUNT; phase++) {
+        if (!phases.known[phase] || episode->outcome != OUTCOME_ELECTED)
+            continue;
+        row.phases[phase] = phase_text(phases.tenths[phase]);
+        /* From 10 s on, only the column of pre-votes has room for tenths. */
+        if (phases.tenths[phase] >= 100000 && phase != PHASE_PREVOTE && !doc_is_narrow(page->doc))
+            row.phases[phase].text[strcspn(row.phases[phase].text, ".")] = '\0';
+    }
+    outages_add(page->doc, &row);
+    text_close(&cause);
 }
 
 /* The first phase is rare, so it has a line of its own, beneath the one that follows it. */
@@ -122,8 +89,8 @@ static void quorum_row(const struct page *page, const struct episode *episode)
 {
     struct phases phases = phases_of(episode);
     if (episode->outcome == OUTCOME_ELECTED && phases.tenths[PHASE_NO_QUORUM] > 0)
-        fprintf(page->out, "%*s without a quorum\n", DETECT_END,
-                phase_text(phases.tenths[PHASE_NO_QUORUM]).text);
+        doc_print(page->doc, "%*s without a quorum\n", OUTAGES_DETECT_END,
+                  phase_text(phases.tenths[PHASE_NO_QUORUM]).text);
 }
 
 static const struct campaign *winner_of(const struct page *page, const struct episode *episode)
@@ -155,11 +122,11 @@ static void lost_row(const struct page *page, const struct episode *episode)
     if (!last)
         return;
     uint64_t lost = tenths_of(episode, winner->at_ns) - tenths_of(episode, episode->prevote_ns);
-    fprintf(page->out, "%*s of it lost in term%s %" PRIu64, VOTE_END, phase_text(lost).text,
-            first == last ? "" : "s", first);
+    doc_print(page->doc, "%*s of it lost in term%s %" PRIu64, OUTAGES_VOTE_END,
+              phase_text(lost).text, first == last ? "" : "s", first);
     if (last > first)
-        fprintf(page->out, "-%" PRIu64, last);
-    fputc('\n', page->out);
+        doc_print(page->doc, "-%" PRIu64, last);
+    doc_print(page->doc, "\n");
 }
 
 static void hidden_row(const struct page *page, uint32_t from, uint32_t to)
@@ -167,29 +134,21 @@ static void hidden_row(const struct page *page, uint32_t from, uint32_t to)
     uint32_t elected = 0;
     for (uint32_t i = from; i < to; i++)
         elected += page->episodes[i].outcome == OUTCOME_ELECTED;
-    if (to == from)
-        return;
-    struct text text = {0};
-    text_add(&text, ".. %s more, shorter than the longest of these: %s elected a leader",
-             short_count(to - from).text, short_count(elected).text);
-    fputs("  ", page->out);
-    page_wrap(page, 5, text_of(&text));
-    text_close(&text);
+    if (to > from)
+        text_add(doc_paragraph(page->doc, "  ..", 5),
+                 "%s more, shorter than the longest of these: %s elected a leader",
+                 short_count(to - from).text, short_count(elected).text);
 }
 
 void page_elections(const struct page *page)
 {
     uint32_t next = 0;
     bool resumed = false;
-    fprintf(page->out, "\n%sELECTIONS%s%*swhat the time was spent on, in ms\n",
-            paint(page, PAINT_TITLE), paint(page, PAINT_NONE), page_is_narrow(page) ? 3 : 21, "");
-    if (!page_is_narrow(page))
-        fprintf(page->out, "%3s  %-*s %-*s%7s%8s%7s%7s%8s  %s\n", "#", AT_WIDTH, "at", LOST_WIDTH,
-                "lost by", "detect", "prevote", "vote", "commit", "TOTAL", "leader");
+    outages_begin(page->doc, ORIGIN_RUN);
     for (uint32_t i = 0; i < page->shown_count; i++) {
         hidden_row(page, next, page->shown[i]);
         election_row(page, page->shown[i]);
-        if (!page_is_narrow(page)) {
+        if (!doc_is_narrow(page->doc)) {
             quorum_row(page, &page->episodes[page->shown[i]]);
             lost_row(page, &page->episodes[page->shown[i]]);
         }
@@ -198,5 +157,46 @@ void page_elections(const struct page *page)
     }
     hidden_row(page, next, page->episode_count);
     if (resumed)
-        fprintf(page->out, "  * the same leader again, without an election\n");
+        doc_print(page->doc, "  * the same leader again, without an election\n");
+}
+
+static struct campaign_row row_of(const struct page *page, const struct campaign *campaign)
+{
+    struct campaign_row row = {.term = campaign->term,
+                               .node = campaign->node,
+                               .group = campaign->episode,
+                               .at = short_at(campaign->at_ns),
+                               .name = page_node(page, campaign->node),
+                               .why = campaign_why(campaign->trigger),
+                               .prevote = campaign->prevote,
+                               .won = campaign->won,
+                               .failure = campaign->failure,
+                               .unsure = campaign->ended ? NULL : "undecided"};
+    struct text votes = {0};
+    page_set(page, &campaign->votes, CAMPAIGN_VOTES_WIDTH, &votes);
+    snprintf(row.votes, sizeof row.votes, "%s", text_of(&votes));
+    text_close(&votes);
+    return row;
+}
+
+/* Of many campaigns, those of the elections that the page shows. */
+void page_terms(const struct page *page)
+{
+    enum { FEW = 14 };
+    struct campaign_table table = {page->doc, ORIGIN_RUN, .rows_max = 24};
+    if (!page->campaign_count)
+        return;
+    int voters = (int)page->campaigns[0].voters;
+    for (uint32_t i = 1; i < page->campaign_count; i++)
+        if (page->campaigns[i].voters != page->campaigns[0].voters)
+            voters = VOTERS_CHANGED;
+    campaigns_begin(&table, voters);
+    for (uint32_t i = 0; i < page->campaign_count; i++) {
+        if (page->campaign_count > FEW && !page_shows(page, page->campaigns[i].episode))
+            continue;
+        struct campaign_row row = row_of(page, &page->campaigns[i]);
+        if (!campaigns_add(&table, &row))
+            break;
+    }
+    campaigns_end(&table, page->campaign_count);
 }

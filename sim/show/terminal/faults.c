@@ -68,9 +68,9 @@ static void fault_line(const struct page *page, size_t column, char mark, const 
         text_add(&text, "%s %c", words, mark);
     }
     if (text_width(text_of(&text)) > columns)
-        fprintf(page->out, "%.*s~\n", (int)columns - 1, text_of(&text));
+        doc_print(page->doc, "%.*s~\n", (int)columns - 1, text_of(&text));
     else
-        fprintf(page->out, "%s\n", text_of(&text));
+        doc_print(page->doc, "%s\n", text_of(&text));
     text_close(&text);
 }
 
@@ -99,5 +99,5 @@ void picture_faults(const struct page *page, const struct scope *scope)
         text_close(&words);
     }
     if (more)
-        fprintf(page->out, "  .. %s more actions\n", short_count(more).text);
+        doc_print(page->doc, "  .. %s more actions\n", short_count(more).text);
 }

@@ -22,57 +22,22 @@ static void add_make(const struct page *page, const char *target, struct text *t
     text_add(text, " SEED=%" PRIu64, page->report->run->seed);
 }
 
-static void again(const struct page *page)
+static void commands(const struct page *page)
 {
-    struct text text = {0};
     if (make_can(page))
-        add_make(page, "sim", &text);
+        add_make(page, "sim", page_command(page, "again"));
     else
-        report_replay(page->report, &text);
-    page_command(page, "again", text_of(&text));
-    text_close(&text);
-}
-
-static void trace(const struct page *page)
-{
-    struct text text = {0};
-    report_replay(page->report, &text);
-    text_add(&text, " --trace ");
-    text_file_name(&text, page->scenario->given_name);
-    text_add(&text, ".jsonl");
-    page_command(page, "trace", text_of(&text));
-    text_close(&text);
-}
-
-static void plot(const struct page *page)
-{
-    struct text text = {0};
-    if (make_can(page)) {
-        add_make(page, "plot", &text);
-    } else {
-        report_command(page->report, "plot", &text);
-        text_add(&text, " --seed %" PRIu64, page->report->run->seed);
-    }
-    page_command(page, "plot", text_of(&text));
-    text_close(&text);
-}
-
-static void why(const struct page *page)
-{
-    struct text text = {0};
-    report_command(page->report, "explain", &text);
-    text_add(&text, " --seed %" PRIu64, page->report->run->seed);
-    page_command(page, "why", text_of(&text));
-    text_close(&text);
-}
-
-static void how_often(const struct page *page)
-{
-    struct text text = {0};
-    report_command(page->report, "sweep", &text);
-    text_add(&text, " --seeds 1..%d", SWEEP_SEEDS);
-    page_command(page, "how often", text_of(&text));
-    text_close(&text);
+        report_replay(page->report, page_command(page, "again"));
+    page_seed_command(page, "explain", page_command(page, "why"));
+    struct text *trace = page_command(page, "trace");
+    report_replay(page->report, trace);
+    text_add(trace, " --trace ");
+    text_file_name(trace, page->scenario->given_name);
+    text_add(trace, ".jsonl");
+    (make_can(page) ? add_make : page_seed_command)(page, "plot", page_command(page, "plot"));
+    struct text *sweep = page_command(page, "how often");
+    report_command(page->report, "sweep", sweep);
+    text_add(sweep, " --seeds 1..%d", SWEEP_SEEDS);
 }
 
 void page_foot(const struct page *page)
@@ -80,20 +45,15 @@ void page_foot(const struct page *page)
     const struct run *run = page->report->run;
     uint64_t accepted = 0;
     enum golden golden = golden_compare(page->report, &accepted);
-    struct text text = {0};
-    text_add(&text, "seed %" PRIu64 "   trace %016" PRIx64, run->seed, run->trace_hash);
+    doc_print(page->doc, "\nseed %" PRIu64 "   trace %016" PRIx64, run->seed, run->trace_hash);
     if (golden == GOLDEN_SAME)
-        text_add(&text, " = golden");
+        doc_print(page->doc, " = golden");
     else if (golden == GOLDEN_DIFFERS)
-        text_add(&text, " (golden: %016" PRIx64 ")", accepted);
-    text_add(&text, "   %s event%s", short_count(run->events).text, run->events == 1 ? "" : "s");
-    if (!page_is_narrow(page))
-        text_add(&text, ", %s ms", short_number(run->wall_ms, 1).text);
-    fprintf(page->out, "\n%s\n", text_of(&text));
-    text_close(&text);
-    again(page);
-    why(page);
-    trace(page);
-    plot(page);
-    how_often(page);
+        doc_print(page->doc, " (golden: %016" PRIx64 ")", accepted);
+    doc_print(page->doc, "   %s event%s", short_count(run->events).text,
+              run->events == 1 ? "" : "s");
+    if (!doc_is_narrow(page->doc))
+        doc_print(page->doc, ", %s ms", short_number(run->wall_ms, 1).text);
+    doc_print(page->doc, "\n");
+    commands(page);
 }

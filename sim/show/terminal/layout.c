@@ -1,85 +1,16 @@
-#include <string.h>
+#include <inttypes.h>
 
 #include "sim/show/terminal/page.h"
 
-const char *paint(const struct page *page, enum paint paint)
+struct text *page_command(const struct page *page, const char *label)
 {
-    /* Bright enough on dark and on light grounds; the words and glyphs say the same. */
-    static const char *const escapes[PAINT_FIRST_LOOK + (int)LOOK_COUNT] = {
-        [PAINT_NONE] = "\033[0m",
-        [PAINT_GOOD] = "\033[1;32m",
-        [PAINT_BAD] = "\033[1;31m",
-        [PAINT_TITLE] = "\033[1m",
-        [PAINT_DIM] = "\033[2m",
-        [PAINT_FIRST_LOOK + (int) LOOK_ABSENT] = "\033[2m",
-        [PAINT_FIRST_LOOK + (int) LOOK_FOLLOWER] = "\033[36m",
-        [PAINT_FIRST_LOOK + (int) LOOK_ISOLATED] = "\033[35m",
-        [PAINT_FIRST_LOOK + (int) LOOK_PRECANDIDATE] = "\033[33m",
-        [PAINT_FIRST_LOOK + (int) LOOK_CANDIDATE] = "\033[1;33m",
-        [PAINT_FIRST_LOOK + (int) LOOK_LEADER] = "\033[1;32m",
-        [PAINT_FIRST_LOOK + (int) LOOK_CUT_LEADER] = "\033[32m",
-        [PAINT_FIRST_LOOK + (int) LOOK_HELD] = "\033[34m",
-        [PAINT_FIRST_LOOK + (int) LOOK_DOWN] = "\033[31m",
-    };
-    return page->report->colour ? escapes[paint] : "";
+    return doc_command(page->doc, label, 11);
 }
 
-enum paint paint_of(enum look look)
+void page_seed_command(const struct page *page, const char *command, struct text *text)
 {
-    return (enum paint)(PAINT_FIRST_LOOK + (int)look);
-}
-
-void page_wrap(const struct page *page, size_t indent, const char *words)
-{
-    struct text text = {0};
-    text_bytes(&text, "", 0);
-    text_wrap(&text, indent, page->report->columns, words);
-    fputs(text_of(&text) + indent, page->out); /* what stands before it was written already */
-    text_close(&text);
-}
-
-/* Where to break a command so that `columns` are enough: before the last flag that fits, else
- * before the last word that does, else before the next one; outside of quotes. 0: nowhere. */
-static size_t break_at(const char *command, size_t columns)
-{
-    size_t word = 0, flag = 0;
-    bool quoted = false;
-    for (size_t i = 0; command[i] && (i + 2 <= columns || !word); i++) {
-        if (command[i] == '\\' && !quoted && command[i + 1])
-            i++; /* what it escapes opens no quotes */
-        else if (command[i] == '\'')
-            quoted = !quoted;
-        if (command[i] != ' ' || quoted)
-            continue;
-        word = i + 1;
-        if (command[word] == '-' && command[word + 1] == '-')
-            flag = word;
-    }
-    return flag ? flag : word;
-}
-
-void add_command(struct text *text, const char *label, const char *command, size_t columns)
-{
-    size_t left = text_width(label), here;
-    size_t room = columns > left ? columns - left : 0;
-    text_add(text, "%s", label);
-    while (text_width(command) > room && (here = break_at(command, room)) != 0) {
-        text_bytes(text, command, here);
-        text_add(text, "\\\n%*s", (int)left, "");
-        command += here;
-    }
-    text_add(text, "%s\n", command);
-}
-
-void page_command(const struct page *page, const char *label, const char *command)
-{
-    struct text text = {0}, head = {0};
-    text_add(&head, "%s", label);
-    text_column(&head, 11, 1);
-    add_command(&text, text_of(&head), command, page->report->columns);
-    fputs(text_of(&text), page->out);
-    text_close(&head);
-    text_close(&text);
+    report_command(page->report, command, text);
+    text_add(text, " --seed %" PRIu64, page->report->run->seed);
 }
 
 struct short_text page_node(const struct page *page, uint32_t node)
@@ -115,4 +46,10 @@ bool page_shows(const struct page *page, uint32_t episode)
 uint64_t episode_length(const struct episode *episode)
 {
     return episode->outcome == OUTCOME_OPEN ? NS_MAX : episode->end_ns - episode->begin_ns;
+}
+
+struct text *page_event(const struct page *page, uint64_t at_ns)
+{
+    doc_print(page->doc, "        ");
+    return doc_paragraph(page->doc, short_at(at_ns).text, 19);
 }

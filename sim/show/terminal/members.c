@@ -3,7 +3,7 @@
 #include "raft/membership.h"
 #include "sim/show/terminal/page.h"
 
-enum { ROWS_MAX = 8, AT_COLUMN = 8, WHO_COLUMN = 19 };
+enum { ROWS_MAX = 8, AT_COLUMN = 8 };
 
 /* What one change was for one node, or NULL. */
 static const char *fate_of(const struct raft_members *before, const struct raft_members *after,
@@ -20,19 +20,14 @@ static const char *fate_of(const struct raft_members *before, const struct raft_
 static void change_row(const struct page *page, const struct raft_members *before,
                        const struct members_change *change)
 {
-    struct text text = {0}, who = {0};
+    struct text *who = page_event(page, change->at_ns);
     for (uint32_t id = 1; id <= page->scenario->node_count; id++) {
         const char *fate = fate_of(before, &change->members, id);
         if (fate)
-            text_add(&who, "%s%s %s", who.count ? "; " : "", page_node(page, id).text, fate);
+            text_add(who, "%s%s %s", who->count ? "; " : "", page_node(page, id).text, fate);
     }
-    text_column(&text, AT_COLUMN, 0);
-    text_add(&text, "%s", short_at(change->at_ns).text);
-    text_wrap(&text, WHO_COLUMN, page->report->columns,
-              who.count ? text_of(&who) : "no new member");
-    fputs(text_of(&text), page->out);
-    text_close(&who);
-    text_close(&text);
+    if (!who->count)
+        text_add(who, "no new member");
 }
 
 /* What was asked for and has not come to be by the end of the run. */
@@ -40,19 +35,13 @@ static void open_row(const struct page *page, const struct deed *deed)
 {
     const struct world *world = page->report->run->world;
     struct raft_set left = world->members.voters;
-    struct text text = {0}, what = {0};
+    struct text *what = page_event(page, deed->began_ns);
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
         raft_set_remove(&left, id);
     bool removes_last = deed->action == &action_remove_node && !raft_set_next(&left, 0);
-    deed_text(page, deed, &what);
-    text_add(&what, removes_last ? " is refused: the last voter cannot be removed"
-                                 : " was not committed by the end of the run");
-    text_column(&text, AT_COLUMN, 0);
-    text_add(&text, "%s", short_at(deed->began_ns).text);
-    text_wrap(&text, WHO_COLUMN, page->report->columns, text_of(&what));
-    fputs(text_of(&text), page->out);
-    text_close(&what);
-    text_close(&text);
+    deed_text(page, deed, what);
+    text_add(what, removes_last ? " is refused: the last voter cannot be removed"
+                                : " was not committed by the end of the run");
 }
 
 static bool is_asked_for(const struct scenario *scenario)
@@ -69,12 +58,12 @@ void page_members(const struct page *page)
     size_t count = strip_members(page->report->strip, &changes);
     if (!count && !is_asked_for(page->scenario))
         return;
-    fprintf(page->out, "\n%sMEMBERS%s%s\n", paint(page, PAINT_TITLE), paint(page, PAINT_NONE),
-            count ? "" : "   no change was committed");
+    doc_heading(page->doc, "MEMBERS");
+    doc_print(page->doc, "%s\n", count ? "" : "   no change was committed");
     for (size_t i = 0; i < count && i < ROWS_MAX; i++)
         change_row(page, i ? &changes[i - 1].members : &page->scenario->members, &changes[i]);
     if (count > ROWS_MAX)
-        fprintf(page->out, "%*s.. %s more\n", AT_COLUMN, "", short_count(count - ROWS_MAX).text);
+        doc_print(page->doc, "%*s.. %s more\n", AT_COLUMN, "", short_count(count - ROWS_MAX).text);
     const struct world *world = page->report->run->world;
     for (uint32_t i = 0, rows = 0; i < world->deed_count && rows < ROWS_MAX; i++) {
         const struct deed *deed = &world->deeds[i];

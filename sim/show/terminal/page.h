@@ -2,16 +2,15 @@
 #ifndef SIM_SHOW_TERMINAL_PAGE_H
 #define SIM_SHOW_TERMINAL_PAGE_H
 
+#include "sim/show/document.h"
 #include "sim/show/output.h"
-
-enum paint { PAINT_NONE, PAINT_GOOD, PAINT_BAD, PAINT_TITLE, PAINT_DIM, PAINT_FIRST_LOOK };
 
 enum { PAGE_EPISODES_MAX = 8, PAGE_NAME_WIDTH_MAX = 9 };
 
 struct page {
     const struct report *report;
     const struct scenario *scenario;
-    FILE *out;
+    struct doc *doc;
     const struct episode *episodes;
     uint32_t episode_count;
     const struct campaign *campaigns;
@@ -22,23 +21,12 @@ struct page {
     size_t name_width;
 };
 
-/* Escape sequence of a colour, or "" where colours are not wanted. */
-const char *paint(const struct page *page, enum paint paint);
-/* The colour of a look in pictures. */
-enum paint paint_of(enum look look);
-/* Words of `text` from column `at` on, wrapped to the page's width; the lines after the first
- * begin at that column as well. */
-void page_wrap(const struct page *page, size_t at, const char *text);
-/* Are tables to do with less than their 80 columns? */
-static inline bool page_is_narrow(const struct page *page)
-{
-    return page->report->columns < 80;
-}
-
-/* The label and a command, continued by backslashes where it is wider than `columns`. */
-void add_command(struct text *text, const char *label, const char *command, size_t columns);
-/* The same as a line of the page. */
-void page_command(const struct page *page, const char *label, const char *command);
+/* Opens a paragraph beside a time. */
+struct text *page_event(const struct page *page, uint64_t at_ns);
+/* Opens a line with a label, for a command to copy. */
+struct text *page_command(const struct page *page, const char *label);
+/* Adds the command that gives this run to "explain", "plot" or "shrink". */
+void page_seed_command(const struct page *page, const char *command, struct text *text);
 /* The node's name, cut to the page's width for names; "" for node 0. */
 struct short_text page_node(const struct page *page, uint32_t node);
 /* Names of a set, apart by spaces; or how many when they are wider than `width`. */
@@ -65,6 +53,9 @@ void run_outages_text(const struct run *run, struct text *text);
 const char *verdict_headline(const struct run *run);
 /* "no working leader for 420 ms of 4 s, safety held, liveness held, .." */
 void verdict_text(const struct run *run, struct text *text);
+
+/* A row of four cells: held or missed, what, wanted, got. Returns the last. */
+struct text *finding_cells(const struct finding *finding, struct doc *doc);
 
 void page_settings(const struct page *page);
 void page_verdict(const struct page *page);

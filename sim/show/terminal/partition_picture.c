@@ -25,11 +25,7 @@ enum replica_look {
         REPLICA_LOOK_COUNT
 };
 
-static const struct {
-    char glyph;
-    enum look colour;
-    const char *name;
-} looks[] = {
+static const struct glyph looks[] = {
 #define X(id, glyph, colour, name) {glyph, colour, name},
     REPLICA_LOOKS(X)
 #undef X
@@ -98,86 +94,50 @@ static uint32_t columns_of(const struct page *page, const struct scope *scope)
 /* ---- lines ---- */
 
 /* How many replicas were in sync, where that changed. */
-static void draw_count(const struct page *page, const struct scope *scope, uint32_t partition)
+static void draw_count(const struct page *page, struct lanes *lanes, uint32_t partition)
 {
     const struct isr_history *history = strip_isr(page->report->strip);
-    struct text text = {0};
     uint32_t before = UINT32_MAX;
-    text_add(&text, "  ISR");
-    for (uint32_t i = 0; i < columns_of(page, scope); i++) {
-        const struct isr_change *is = isr_at(history, partition, column_ns(page, scope, i));
+    doc_print(&lanes->body, "  ISR");
+    for (uint32_t i = 0; i < columns_of(page, &lanes->scope); i++) {
+        uint64_t at_ns = column_ns(page, &lanes->scope, i);
+        const struct isr_change *is = isr_at(history, partition, at_ns);
         uint32_t count = is ? metadata_count(is->isr) : before;
-        if (count != before && scope->left + i > text_width(text_of(&text))) {
-            text_column(&text, scope->left + i, 0);
-            text_add(&text, "%u", count);
+        if (count != before && lanes_number(lanes, at_ns, count))
             before = count;
-        }
     }
-    fprintf(page->out, "%s\n", text_of(&text));
-    text_close(&text);
+    doc_print(&lanes->body, "\n");
 }
 
-static void draw_replica(const struct page *page, const struct scope *scope, uint32_t partition,
+static void draw_replica(const struct page *page, struct lanes *lanes, uint32_t partition,
                          uint32_t position)
 {
     uint32_t broker = metadata_replica(&page->scenario->layout, partition, position);
-    enum replica_look before = REPLICA_LOOK_COUNT;
-    fprintf(page->out, "  %-*s", (int)scope->left - 2, page_node(page, broker).text);
-    for (uint32_t i = 0; i < columns_of(page, scope); i++) {
-        enum replica_look look = look_of(page, partition, position, column_ns(page, scope, i));
-        if (look != before)
-            fprintf(page->out, "%s%s", paint(page, PAINT_NONE),
-                    paint(page, paint_of(looks[look].colour)));
-        fputc(looks[look].glyph, page->out);
-        before = look;
+    lanes_name(lanes, page_node(page, broker).text);
+    for (uint32_t i = 0; i < columns_of(page, &lanes->scope); i++) {
+        enum replica_look look =
+            look_of(page, partition, position, column_ns(page, &lanes->scope, i));
+        lanes_glyph(lanes, look, looks[look]);
     }
-    fprintf(page->out, "%s\n", paint(page, PAINT_NONE));
+    lanes_words(lanes, "\n");
 }
 
 /* "orders/0 and 3 more: 8.55 s without a leader" */
-static void draw_partition(const struct page *page, const struct scope *scope,
+static void draw_partition(const struct page *page, struct lanes *lanes,
                            const struct partition_outage *outage)
 {
     struct short_text length = short_duration(round_near(outage->length_ns, 3));
-    fprintf(page->out, "  %s", partition_name(page->scenario, outage->partition).text);
+    doc_print(&lanes->body, "  %s", partition_name(page->scenario, outage->partition).text);
     if (outage->alike)
-        fprintf(page->out, " and %s more", short_count(outage->alike).text);
+        doc_print(&lanes->body, " and %s more", short_count(outage->alike).text);
     if (outage->length_ns)
-        fprintf(page->out, ": %s without %s\n", length.text,
-                outage->episode ? "a leader" : "an acknowledgement");
+        doc_print(&lanes->body, ": %s without %s\n", length.text,
+                  outage->episode ? "a leader" : "an acknowledgement");
     else
-        fputs(": its leader moved without a gap\n", page->out);
-    draw_count(page, scope, outage->partition);
+        doc_print(&lanes->body, ": its leader moved without a gap\n");
+    draw_count(page, lanes, outage->partition);
     for (uint32_t i = 0; i < replicas_of(page, outage->partition); i++)
-        draw_replica(page, scope, outage->partition, i);
-}
-
-static void draw_title(const struct page *page, const struct scope *scope,
-                       const struct partition_outage *outages, uint32_t count)
-{
-    uint32_t shown = 0;
-    struct text line = {0};
-    for (uint32_t i = 0; i < count; i++)
-        for (uint32_t k = 0; k < replicas_of(page, outages[i].partition); k++)
-            for (uint32_t column = 0; column < columns_of(page, scope); column++)
-                shown |=
-                    1u << look_of(page, outages[i].partition, k, column_ns(page, scope, column));
-    text_add(&line, ", one column = %s  ", short_duration(scope->step_ns).text);
-    static const char title[] = "LEADER AND ISR";
-    fprintf(page->out, "\n%s%s%s", paint(page, PAINT_TITLE), title, paint(page, PAINT_NONE));
-    size_t at = strlen(title);
-    for (enum replica_look look = 0; look < REPLICA_LOOK_COUNT; look++) {
-        if (!(shown >> look & 1))
-            continue;
-        if (at + line.count + 4 + strlen(looks[look].name) > page->report->columns) {
-            fprintf(page->out, "%s\n", text_of(&line));
-            text_clear(&line);
-            at = 0;
-        }
-        text_add(&line, "  %c %s", looks[look].glyph, looks[look].name);
-    }
-    fprintf(page->out, "%s\n", text_of(&line));
-    text_close(&line);
+        draw_replica(page, lanes, outage->partition, i);
 }
 
 /* ---- which ---- */
@@ -205,11 +165,12 @@ bool page_partition_picture(const struct page *page)
         return false;
     struct scope scope = picture_scope(page, outages[0].from_ns, outages[0].to_ns);
     count = choose(&scope, outages, count);
-    draw_title(page, &scope, outages, count);
-    picture_axis(page, &scope);
-    picture_ticks(page, &scope);
+    struct lanes lanes = lanes_begin(page->doc, scope);
+    picture_axis(&lanes);
+    lanes_ticks(&lanes);
     for (uint32_t i = 0; i < count; i++)
-        draw_partition(page, &scope, &outages[i]);
+        draw_partition(page, &lanes, &outages[i]);
+    lanes_end(&lanes, "LEADER AND ISR", page->doc);
     picture_faults(page, &scope);
     return true;
 }

@@ -46,65 +46,57 @@ static void add_count(struct text *text, uint64_t count, const char *one, const 
 
 static void summary_row(const struct page *page)
 {
-    struct text text = {0};
-    add_count(&text, count_of(page, "partition.elections"), "election", "elections");
-    add_count(&text, count_of(page, "partition.leader_changes"), "leader changed",
+    struct text *text = doc_paragraph(page->doc, "", 2);
+    add_count(text, count_of(page, "partition.elections"), "election", "elections");
+    add_count(text, count_of(page, "partition.leader_changes"), "leader changed",
               "leaders changed");
-    add_count(&text, count_of(page, "partition.spurious"), "spurious", "spurious");
-    add_count(&text, count_of(page, "partition.unclean"), "unclean", "unclean");
+    add_count(text, count_of(page, "partition.spurious"), "spurious", "spurious");
+    add_count(text, count_of(page, "partition.unclean"), "unclean", "unclean");
     if (count_of(page, "elector.refused"))
-        add_count(&text, count_of(page, "elector.refused"), "refused", "refused");
+        add_count(text, count_of(page, "elector.refused"), "refused", "refused");
     uint64_t leaderless = count_of(page, "partition.leaderless");
     if (leaderless)
-        text_add(&text, ", %s%s LEADERLESS AT THE END%s", paint(page, PAINT_BAD),
-                 short_count(leaderless).text, paint(page, PAINT_NONE));
-    fputs("  ", page->out);
-    page_wrap(page, 2, text_of(&text));
-    text_close(&text);
+        text_add(text, ", %s%s LEADERLESS AT THE END%s", doc_colour(page->doc, PAINT_BAD),
+                 short_count(leaderless).text, doc_colour(page->doc, PAINT_NONE));
 }
 
 /* "spurious: 12 elections of healthy partitions, every 12.0 s" */
 static void spurious_row(const struct page *page)
 {
     struct spurious spurious = measures_spurious(page->report->run->measures);
-    struct text text = {0};
+    struct text *text = doc_paragraph(page->doc, "", 2);
     if (!spurious.count)
         return;
-    text_add(&text, "spurious: %s election%s of healthy partitions",
+    text_add(text, "spurious: %s election%s of healthy partitions",
              short_count(spurious.count).text, spurious.count == 1 ? "" : "s");
     if (spurious.gaps)
         text_add(
-            &text, ", of the same one every %s s",
+            text, ", of the same one every %s s",
             short_number((double)spurious.gaps_ns / (double)spurious.gaps / (double)NS_PER_S, 1)
                 .text);
-    fprintf(page->out, "  %s%s%s\n", paint(page, PAINT_BAD), text_of(&text),
-            paint(page, PAINT_NONE));
-    text_close(&text);
+    doc_paint(page->doc, PAINT_BAD);
 }
 
 /* "crash 4 (1 open), preferred 2" */
 static void causes_row(const struct partitions_page *table)
 {
-    struct text text = {0};
+    struct text *text = doc_paragraph(table->page->doc, "", 2);
     for (uint32_t cause = 0; cause < PARTITION_CAUSE_COUNT; cause++) {
         if (!table->by_cause[cause])
             continue;
-        text_add(&text, "%s%s %s",
-                 text.count ? ", " : "lost by: ", partition_cause_name((enum partition_cause)cause),
+        text_add(text, "%s%s %s", text->count ? ", " : "lost by: ",
+                 partition_cause_name((enum partition_cause)cause),
                  short_count(table->by_cause[cause]).text);
         if (table->open[cause])
-            text_add(&text, " (%s not ended)", short_count(table->open[cause]).text);
+            text_add(text, " (%s not ended)", short_count(table->open[cause]).text);
     }
-    fputs("  ", table->page->out);
-    page_wrap(table->page, 2, text_of(&text));
-    text_close(&text);
 }
 
 /* "under-replicated: 2 partitions, 31.5 s": the most at one time, and how long any was so. */
 static void watched_row(const struct page *page)
 {
     struct isr_reading *readings;
-    struct text text = {0};
+    struct text *text = doc_paragraph(page->doc, "", 2);
     size_t count = isr_readings(strip_isr(page->report->strip), &page->scenario->layout, &readings);
     for (enum isr_gauge gauge = 0; gauge < ISR_GAUGE_COUNT; gauge++) {
         uint32_t most = 0;
@@ -116,35 +108,26 @@ static void watched_row(const struct page *page)
             any_ns += readings[i].counts[gauge] ? to_ns - readings[i].at_ns : 0;
         }
         if (most)
-            text_add(&text, "%s%s: %s partition%s, %s", text.count ? "; " : "",
+            text_add(text, "%s%s: %s partition%s, %s", text->count ? "; " : "",
                      isr_gauge_words(gauge), short_count(most).text, most == 1 ? "" : "s",
                      about((double)any_ns).text);
     }
     free(readings);
-    if (text.count) {
-        fputs("  ", page->out);
-        page_wrap(page, 2, text_of(&text));
-    }
-    text_close(&text);
 }
 
 static void reassignments_row(const struct page *page)
 {
     const struct world *world = page->report->run->world;
-    struct text text = {0};
+    struct text *text = doc_paragraph(page->doc, "", 2);
     for (uint32_t i = 0; i < world->deed_count; i++) {
         const struct deed *deed = &world->deeds[i];
         if (!deed->action->reassigns || !deed->running || !deed->partition_count)
             continue;
-        text_add(&text, text.count ? ", " : "not complete when the run ended: ");
-        deed_text(page, deed, &text);
+        text_add(text, text->count ? ", " : "not complete when the run ended: ");
+        deed_text(page, deed, text);
     }
-    if (text.count) {
-        text_add(&text, "; a reassignment waits until all new replicas are in the ISR");
-        fputs("  ", page->out);
-        page_wrap(page, 2, text_of(&text));
-    }
-    text_close(&text);
+    if (text->count)
+        text_add(text, "; a reassignment waits until all new replicas are in the ISR");
 }
 
 /* ---- episodes ---- */
@@ -201,13 +184,10 @@ static struct short_text phase_cell(uint64_t ns, size_t width)
     return cell;
 }
 
-static void add_phase(struct text *text, uint64_t from_ns, uint64_t to_ns, int width)
+static void add_phase(struct doc *doc, uint64_t from_ns, uint64_t to_ns, size_t width)
 {
     bool reached = from_ns != UINT64_MAX && to_ns != UINT64_MAX && to_ns >= from_ns;
-    struct short_text cell = {"-"};
-    if (reached)
-        cell = phase_cell(to_ns - from_ns, (size_t)width);
-    text_add(text, "%*s", width, cell.text);
+    doc_cell(doc, reached ? phase_cell(to_ns - from_ns, width).text : "-");
 }
 
 static void add_lost_by(const struct page *page, const struct partition_episode *episode,
@@ -242,48 +222,49 @@ static void add_leader(const struct page *page, const struct partition_episode *
     const char *lost = episode->lost ? nodes[episode->lost].name : "-";
     const char *leader = episode->leader ? nodes[episode->leader].name : "nobody";
     if (episode->lost && episode->lost == episode->leader)
-        text_add(text, " %s again", short_name(lost, BROKER_WIDTH).text);
+        text_add(text, "%s again", short_name(lost, BROKER_WIDTH).text);
     else
-        text_add(text, " %s>%s", short_name(lost, 4).text, short_name(leader, BROKER_WIDTH).text);
+        text_add(text, "%s>%s", short_name(lost, 4).text, short_name(leader, BROKER_WIDTH).text);
 }
 
 static void episode_row(const struct page *page, const struct partition_episode *episode)
 {
-    struct text text = {0};
+    struct doc *doc = page->doc;
     bool before = episode->lost && episode->decided_ns <= episode->begin_ns;
-    text_add(&text, "  %s", short_at(episode->begin_ns).text);
-    text_column(&text, NAME_COLUMN, 1);
-    add_partition(page->scenario, episode->partition, &text);
-    text_column(&text, LOST_COLUMN, 1);
-    add_lost_by(page, episode, &text);
-    text_column(&text, PHASES_COLUMN, 0);
-    if (!page_is_narrow(page)) {
-        add_phase(&text, before ? UINT64_MAX : episode->begin_ns, episode->decided_ns, 7);
-        add_phase(&text, episode->decided_ns, episode->elected_ns, 6);
-        add_phase(&text, episode->elected_ns, episode->published_ns, 6);
-        add_phase(&text, episode->end_ns, episode->produced_ns, 7);
-    }
+    doc_row(doc, short_at(episode->begin_ns).text);
+    add_partition(page->scenario, episode->partition, doc_cell(doc, ""));
+    add_lost_by(page, episode, doc_cell(doc, ""));
+    add_phase(doc, before ? UINT64_MAX : episode->begin_ns, episode->decided_ns, 7);
+    add_phase(doc, episode->decided_ns, episode->elected_ns, 6);
+    add_phase(doc, episode->elected_ns, episode->published_ns, 6);
+    add_phase(doc, episode->end_ns, episode->produced_ns, 7);
     if (episode->outcome == PARTITION_OPEN)
-        text_add(&text, "%7s", "open");
+        doc_cell(doc, "open");
     else
-        add_phase(&text, episode->begin_ns, episode->end_ns, 7);
-    add_leader(page, episode, &text);
-    fprintf(page->out, "%s\n", text_of(&text));
-    text_close(&text);
+        add_phase(doc, episode->begin_ns, episode->end_ns, 7);
+    add_leader(page, episode, doc_cell(doc, ""));
 }
 
 static void episode_rows(const struct partitions_page *table)
 {
     uint32_t chosen[ROWS_MAX], count = choose(table, chosen);
-    const char *phases = page_is_narrow(table->page) ? "" : " detect elect publ.  prod.";
-    fprintf(table->page->out, "  %-*s%-*s%-*s%s%7s %s\n", NAME_COLUMN - 2, "at",
-            LOST_COLUMN - NAME_COLUMN, "partition", PHASES_COLUMN - LOST_COLUMN, "lost by", phases,
-            "TOTAL", "leader");
+    static const struct doc_column columns[] = {
+        {"at", .at = 2},
+        {"partition", .at = NAME_COLUMN},
+        {"lost by", .at = LOST_COLUMN},
+        {"detect", .at = 43, .narrow = DOC_HIDDEN, .right = true},
+        {"elect", .at = 49, .narrow = DOC_HIDDEN, .right = true},
+        {"publ.", .at = 55, .narrow = DOC_HIDDEN, .right = true},
+        {"prod.", .at = 62, .narrow = DOC_HIDDEN, .right = true},
+        {"TOTAL", .at = 69, .narrow = 43, .right = true},
+        {"leader", .at = 70, .narrow = 44},
+        {0}};
+    doc_table(table->page->doc, columns);
     for (uint32_t i = 0; i < count; i++)
         episode_row(table->page, &table->episodes[chosen[i]]);
     if (table->count > count)
-        fprintf(table->page->out, "  .. %s more, none of them longer\n",
-                short_count(table->count - count).text);
+        doc_print(table->page->doc, "  .. %s more, none of them longer\n",
+                  short_count(table->count - count).text);
 }
 
 /* ---- clients ---- */
@@ -301,25 +282,16 @@ static void add_waits(const struct page *page, struct text *text)
 
 static void produce_row(const struct page *page)
 {
-    struct text text = {0};
+    doc_heading(page->doc, "PRODUCE");
+    struct text *text = doc_paragraph(page->doc, "  ", 0);
     uint64_t lost = count_of(page, "produce.lost");
     uint64_t conflicting = count_of(page, "produce.conflicting");
-    bool bad = lost || conflicting;
-    add_count(&text, count_of(page, "produce.acked"), "acknowledged", "acknowledged");
-    add_count(&text, count_of(page, "produce.unknown"), "unknown", "unknown");
-    add_count(&text, lost, "lost", "lost");
-    add_count(&text, conflicting, "conflicting", "conflicting");
-    fprintf(page->out, "\n%sPRODUCE%s  %s", paint(page, PAINT_TITLE), paint(page, PAINT_NONE),
-            bad ? paint(page, PAINT_BAD) : "");
-    page_wrap(page, strlen("PRODUCE  "), text_of(&text));
-    fputs(bad ? paint(page, PAINT_NONE) : "", page->out);
-    text_clear(&text);
-    add_waits(page, &text);
-    if (text.count) {
-        fputs("  ", page->out);
-        page_wrap(page, 2, text_of(&text));
-    }
-    text_close(&text);
+    add_count(text, count_of(page, "produce.acked"), "acknowledged", "acknowledged");
+    add_count(text, count_of(page, "produce.unknown"), "unknown", "unknown");
+    add_count(text, lost, "lost", "lost");
+    add_count(text, conflicting, "conflicting", "conflicting");
+    doc_paint(page->doc, lost || conflicting ? PAINT_BAD : PAINT_NONE);
+    add_waits(page, doc_paragraph(page->doc, "", 2));
 }
 
 static bool produces(const struct scenario *scenario)
@@ -340,9 +312,9 @@ void page_partitions(const struct page *page)
         table.by_cause[table.episodes[i].cause]++;
         table.open[table.episodes[i].cause] += table.episodes[i].outcome == PARTITION_OPEN;
     }
-    fprintf(page->out, "\n%sPARTITIONS%s%*s%s, in ms\n", paint(page, PAINT_TITLE),
-            paint(page, PAINT_NONE), page_is_narrow(page) ? 2 : PHASES_COLUMN - 10, "",
-            page_is_narrow(page) ? "time without a leader" : "what the time was spent on");
+    doc_heading(page->doc, "PARTITIONS");
+    doc_print(page->doc, "%*s%s, in ms\n", doc_is_narrow(page->doc) ? 2 : PHASES_COLUMN - 10, "",
+              doc_is_narrow(page->doc) ? "time without a leader" : "what the time was spent on");
     summary_row(page);
     spurious_row(page);
     causes_row(&table);

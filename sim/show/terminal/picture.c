@@ -3,18 +3,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { LANES_MAX = 9 };
-
-/* The least of 1, 2, 5, 10, 20 .. that is not below `ns`. */
-static uint64_t round_step(uint64_t ns)
-{
-    static const uint64_t digits[] = {1, 2, 5};
-    for (uint64_t power = 1;; power *= 10)
-        for (size_t i = 0; i < countof(digits); i++)
-            if (digits[i] * power >= ns)
-                return digits[i] * power;
-}
-
 /* A little before the episode, at a label of the axis. */
 static uint64_t begin_scope(uint64_t begin_ns, uint64_t step_ns)
 {
@@ -34,10 +22,10 @@ struct scope picture_scope(const struct page *page, uint64_t begin_ns, uint64_t 
     uint64_t over_ns = page->report->run->simulated_ns;
     scope.columns = (page->report->columns - scope.left - RIGHT) / SCOPE_TICK * SCOPE_TICK;
     uint64_t step_ns = (end_ns - begin_ns) / (scope.columns - MARGINS) + 1;
-    scope.step_ns = round_step(step_ns > NS_PER_MS / 10 ? step_ns : NS_PER_MS / 10);
+    scope.step_ns = scope_step(step_ns > NS_PER_MS / 10 ? step_ns : NS_PER_MS / 10);
     scope.from_ns = begin_scope(begin_ns, scope.step_ns);
     for (struct scope finer = scope; finer.step_ns > NS_PER_MS / 10; scope = finer) {
-        finer.step_ns = round_step(scope.step_ns * 2 / 5);
+        finer.step_ns = scope_step(scope.step_ns * 2 / 5);
         finer.from_ns = begin_scope(begin_ns, finer.step_ns);
         if (scope_ns(&finer, finer.columns) < over_ns)
             break;
@@ -78,83 +66,55 @@ static uint32_t looks_shown(const struct page *page, const struct scope *scope, 
     return shown;
 }
 
-static void draw_lane(const struct page *page, const struct scope *scope, uint32_t node)
+static void draw_lane(const struct page *page, struct lanes *lanes, uint32_t node)
 {
-    enum look before = LOOK_COUNT;
+    const struct scope *scope = &lanes->scope;
     struct lane_words words = {0};
     bool answers = picture_answers(page, scope, node, &words);
-    fprintf(page->out, "  %-*s", (int)scope->left - 2, page_node(page, node).text);
+    lanes_name(lanes, page_node(page, node).text);
     for (uint32_t i = 0; i < scope->columns; i++) {
         if (scope_ns(scope, i) > page->report->run->simulated_ns)
             break;
         if (answers && i == words.column) {
-            fprintf(page->out, "%s%s", paint(page, PAINT_NONE), text_of(&words.text));
+            lanes_words(lanes, text_of(&words.text));
             i += (uint32_t)text_width(text_of(&words.text)) - 1;
-            before = LOOK_COUNT;
             answers = picture_answers(page, scope, node, &words);
             continue;
         }
-        enum look look = picture_look(page, scope, node, i);
-        if (look != before)
-            fprintf(page->out, "%s%s", paint(page, PAINT_NONE), paint(page, paint_of(look)));
-        fputc(look_glyph(look), page->out);
-        before = look;
+        lanes_look(lanes, picture_look(page, scope, node, i));
     }
-    fprintf(page->out, "%s\n", paint(page, PAINT_NONE));
+    lanes_words(lanes, "\n");
     text_close(&words.text);
 }
 
-void picture_axis(const struct page *page, const struct scope *scope)
+void picture_axis(struct lanes *lanes)
 {
-    struct text text = {0};
+    const struct scope *scope = &lanes->scope;
+    struct text *text = doc_text(&lanes->body);
     int decimals = 0;
     uint64_t unit = NS_PER_S;
     for (; unit > 1 && scope->step_ns * SCOPE_TICK % unit; unit /= 10)
         decimals++;
     for (uint32_t i = 0; i <= scope->columns; i += SCOPE_TICK) {
         uint64_t at_ns = scope_ns(scope, i);
-        text_column(&text, scope->left + i, 0);
-        text_add(&text, "%" PRIu64, at_ns / NS_PER_S);
+        text_column(text, scope->left + i, 0);
+        text_add(text, "%" PRIu64, at_ns / NS_PER_S);
         if (decimals)
-            text_add(&text, ".%0*" PRIu64, decimals, at_ns % NS_PER_S / unit);
+            text_add(text, ".%0*" PRIu64, decimals, at_ns % NS_PER_S / unit);
     }
-    fprintf(page->out, "%s s\n", text_of(&text));
-    text_close(&text);
-}
-
-void picture_ticks(const struct page *page, const struct scope *scope)
-{
-    struct text text = {0};
-    for (uint32_t i = 0; i <= scope->columns; i += SCOPE_TICK) {
-        text_column(&text, scope->left + i, 0);
-        text_add(&text, "|");
-    }
-    fprintf(page->out, "%s%s%s\n", paint(page, PAINT_DIM), text_of(&text), paint(page, PAINT_NONE));
-    text_close(&text);
+    text_add(text, " s\n");
 }
 
 /* Where the highest term grew. Of terms closer than their numbers are wide, the first is named. */
-static void draw_terms(const struct page *page, const struct scope *scope)
+static void draw_terms(const struct page *page, struct lanes *lanes)
 {
     const struct term_change *terms;
     size_t count = strip_terms(page->report->strip, &terms);
-    struct text text = {0}, number = {0};
-    text_add(&text, "  term");
-    for (size_t i = 0; i < count; i++) {
-        bool over = i + 1 < count && terms[i + 1].at_ns <= scope->from_ns;
-        if (over || terms[i].at_ns >= scope_ns(scope, scope->columns))
-            continue;
-        size_t column = scope_column(scope, terms[i].at_ns);
-        text_clear(&number);
-        text_add(&number, "%" PRIu64, terms[i].term);
-        if (column > text_width(text_of(&text)) && column + number.count <= page->report->columns) {
-            text_column(&text, column, 0);
-            text_add(&text, "%s", text_of(&number));
-        }
-    }
-    fprintf(page->out, "%s\n", text_of(&text));
-    text_close(&text);
-    text_close(&number);
+    doc_print(&lanes->body, "  term");
+    for (size_t i = 0; i < count; i++)
+        if (i + 1 == count || terms[i + 1].at_ns > lanes->scope.from_ns)
+            lanes_number(lanes, terms[i].at_ns, terms[i].term);
+    doc_print(&lanes->body, "\n");
 }
 
 /* Of many nodes, those that were anything but a follower, the election's own first. */
@@ -176,50 +136,19 @@ static struct raft_set choose_lanes(const struct page *page, const struct scope 
     return chosen;
 }
 
-static void draw_lanes(const struct page *page, const struct scope *scope,
-                       const struct raft_set *lanes)
+static void draw_lanes(const struct page *page, struct lanes *lanes)
 {
-    uint32_t drawn = raft_set_count(lanes), quiet = 0;
-    for (uint32_t id = raft_set_next(lanes, 0); id; id = raft_set_next(lanes, id))
-        draw_lane(page, scope, id);
+    struct raft_set chosen = choose_lanes(page, &lanes->scope);
+    uint32_t drawn = raft_set_count(&chosen), quiet = 0;
+    for (uint32_t id = raft_set_next(&chosen, 0); id; id = raft_set_next(&chosen, id))
+        draw_lane(page, lanes, id);
     if (drawn == page->scenario->node_count)
         return;
     for (uint32_t id = 1; id <= page->scenario->node_count; id++)
-        quiet += !raft_set_has(lanes, id) && looks_shown(page, scope, id) == 1u << LOOK_FOLLOWER;
-    fprintf(page->out, "  .. %u more nodes, of which %u followers all the time\n",
-            page->scenario->node_count - drawn, quiet);
-}
-
-static void draw_title(const struct page *page, const struct scope *scope,
-                       const struct raft_set *lanes)
-{
-    /* In the order in which a reader meets them. */
-    static const enum look order[] = {LOOK_LEADER,       LOOK_CUT_LEADER, LOOK_FOLLOWER,
-                                      LOOK_PRECANDIDATE, LOOK_CANDIDATE,  LOOK_DOWN,
-                                      LOOK_HELD,         LOOK_ISOLATED,   LOOK_ABSENT};
-    uint32_t shown = 0;
-    struct text line = {0};
-    for (uint32_t id = raft_set_next(lanes, 0); id; id = raft_set_next(lanes, id))
-        shown |= looks_shown(page, scope, id);
-    text_add(&line, "ELECTION %u", page->zoom + 1);
-    fprintf(page->out, "\n%s%s%s", paint(page, PAINT_TITLE), line.data, paint(page, PAINT_NONE));
-    size_t at = line.count;
-    text_clear(&line);
-    text_add(&line, ", one column = %s  ", short_duration(scope->step_ns).text);
-    for (size_t i = 0; i < countof(order); i++) {
-        if (!(shown & 1u << order[i]))
-            continue;
-        size_t width = 4 + strlen(look_name(order[i]));
-        bool fits = at + line.count + width <= page->report->columns;
-        if (!fits) {
-            fprintf(page->out, "%s\n", text_of(&line));
-            text_clear(&line);
-            at = 0;
-        }
-        text_add(&line, "  %c %s", look_glyph(order[i]), look_name(order[i]));
-    }
-    fprintf(page->out, "%s\n", text_of(&line));
-    text_close(&line);
+        quiet += !raft_set_has(&chosen, id) &&
+                 looks_shown(page, &lanes->scope, id) == 1u << LOOK_FOLLOWER;
+    doc_print(&lanes->body, "  .. %u more nodes, of which %u followers all the time\n",
+              page->scenario->node_count - drawn, quiet);
 }
 
 void page_picture(const struct page *page)
@@ -230,11 +159,13 @@ void page_picture(const struct page *page)
     bool open = episode->outcome == OUTCOME_OPEN;
     struct scope scope = picture_scope(page, episode->begin_ns,
                                        open ? page->report->run->simulated_ns : episode->end_ns);
-    struct raft_set lanes = choose_lanes(page, &scope);
-    draw_title(page, &scope, &lanes);
-    picture_axis(page, &scope);
-    draw_terms(page, &scope);
-    picture_ticks(page, &scope);
-    draw_lanes(page, &scope, &lanes);
+    struct lanes lanes = lanes_begin(page->doc, scope);
+    char title[32];
+    snprintf(title, sizeof title, "ELECTION %u", page->zoom + 1);
+    picture_axis(&lanes);
+    draw_terms(page, &lanes);
+    lanes_ticks(&lanes);
+    draw_lanes(page, &lanes);
+    lanes_end(&lanes, title, page->doc);
     picture_faults(page, &scope);
 }

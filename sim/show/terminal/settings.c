@@ -187,13 +187,10 @@ void settings_words(const struct scenario *scenario, struct text *text)
 void page_settings(const struct page *page)
 {
     const struct scenario *scenario = page->scenario;
-    struct text text = {0};
-    text_add(&text, "%s%s%s", scenario->name, scenario->description[0] ? ": " : "",
+    struct text *text = doc_paragraph(page->doc, "", 0);
+    text_add(text, "%s%s%s", scenario->name, scenario->description[0] ? ": " : "",
              scenario->description);
-    page_wrap(page, 0, text_of(&text));
-    text_clear(&text);
-    settings_words(scenario, &text);
-    text_add(&text, ", seed %" PRIu64, page->report->run->seed);
-    page_wrap(page, 0, text_of(&text));
-    text_close(&text);
+    text = doc_paragraph(page->doc, "", 0);
+    settings_words(scenario, text);
+    text_add(text, ", seed %" PRIu64, page->report->run->seed);
 }

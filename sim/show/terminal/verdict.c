@@ -118,20 +118,15 @@ void verdict_text(const struct run *run, struct text *text)
 void page_verdict(const struct page *page)
 {
     const struct run *run = page->report->run;
-    const char *word = verdict_headline(run);
-    struct text text = {0};
-    verdict_text(run, &text);
+    bool passed = run->verdict == VERDICT_PASS;
+    doc_print(page->doc, "\n%s%s%s", doc_colour(page->doc, passed ? PAINT_GOOD : PAINT_BAD),
+              verdict_headline(run), doc_colour(page->doc, PAINT_NONE));
+    struct text *text =
+        doc_paragraph(page->doc, passed && is_long_outage(page) ? ", but " : "   ", 0);
+    verdict_text(run, text);
     if (page->report->verified && run->verdict != VERDICT_NONDETERMINISTIC)
-        text_add(&text, ", run twice alike");
-    const char *but = run->verdict == VERDICT_PASS && is_long_outage(page) ? ", but " : "   ";
-    fprintf(page->out, "\n%s%s%s%s",
-            paint(page, run->verdict == VERDICT_PASS ? PAINT_GOOD : PAINT_BAD), word,
-            paint(page, PAINT_NONE), but);
-    page_wrap(page, strlen(word) + strlen(but), text_of(&text));
+        text_add(text, ", run twice alike");
     bool explained = run->verdict == VERDICT_UNDECIDED || run->verdict == VERDICT_NONDETERMINISTIC;
-    if (explained && run->why[0]) {
-        fputs("    ", page->out);
-        page_wrap(page, 4, run->why);
-    }
-    text_close(&text);
+    if (explained)
+        text_add(doc_paragraph(page->doc, "", 4), "%s", run->why);
 }

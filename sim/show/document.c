@@ -1,0 +1,331 @@
+#include "sim/show/document.h"
+
+#include <string.h>
+
+#include "sim/base/html.h"
+#include "sim/base/markdown.h"
+
+struct doc doc_terminal(void)
+{
+    return (struct doc){.columns = terminal_columns()};
+}
+
+bool doc_is_narrow(const struct doc *doc)
+{
+    return doc->format == DOC_TEXT && doc->columns < COLUMNS_USUAL;
+}
+
+const char *doc_colour(const struct doc *doc, enum paint paint)
+{
+    static const char *const escapes[] = {
+        [PAINT_NONE] = "\033[0m",  [PAINT_GOOD] = "\033[1;32m", [PAINT_BAD] = "\033[1;31m",
+        [PAINT_TITLE] = "\033[1m", [PAINT_DIM] = "\033[2m",
+    };
+    return doc->colour ? escapes[paint] : "";
+}
+
+size_t doc_cursor(const struct doc *doc)
+{
+    const char *all = text_of(&doc->text), *line = all + doc->text.count;
+    while (line > all && line[-1] != '\n')
+        line--;
+    size_t width = text_width(line);
+    for (; doc->colour && (line = strstr(line, "\033[")); line++)
+        width -= strlen("\033[m") + strspn(line + 2, "0123456789;");
+    return width;
+}
+
+/* Pads the line up to the column, by at least one space after a word. */
+static void move_to(struct doc *doc, size_t column)
+{
+    size_t at = doc_cursor(doc);
+    size_t least = at > 0 && doc->text.data[doc->text.count - 1] != ' ';
+    text_add(&doc->text, "%*s", (int)(column > at ? column - at : least), "");
+}
+
+static void add_painted(struct doc *doc, enum paint paint, const char *words)
+{
+    text_add(&doc->text, "%s%s%s", paint ? doc_colour(doc, paint) : "", words,
+             paint ? doc_colour(doc, PAINT_NONE) : "");
+}
+
+static void end_piece(struct doc *doc)
+{
+    if (doc->piece.lay_out)
+        doc->piece.lay_out(doc);
+    text_close(&doc->piece.label);
+    text_close(&doc->piece.words);
+    text_close(&doc->piece.interval);
+    doc->piece = (struct doc_piece){0};
+}
+
+void doc_paint(struct doc *doc, enum paint paint)
+{
+    doc->piece.paint = paint;
+}
+
+/* ---- tables ---- */
+
+static size_t room_before(size_t end, const struct text *words)
+{
+    size_t width = text_width(text_of(words));
+    return end > width ? end - width : 0;
+}
+
+static void cell_as_text(struct doc *doc, const struct doc_column *column)
+{
+    const struct doc_piece *cell = &doc->piece;
+    int at = doc_is_narrow(doc) && column->narrow ? column->narrow : column->at;
+    if (at == DOC_HIDDEN || !cell->words.count)
+        return;
+    if (column->heading && !doc->table.has_head) {
+        add_painted(doc, PAINT_TITLE, column->title);
+        return;
+    }
+    size_t begin = column->right ? room_before((size_t)at, &cell->words) : (size_t)at;
+    size_t latest = room_before(doc->columns, &cell->words);
+    if (column->breaks && doc_cursor(doc) >= begin)
+        text_add(&doc->text, "\n");
+    move_to(doc, begin < latest ? begin : latest);
+    add_painted(doc, cell->paint, text_of(&cell->words));
+    if (cell->interval.count && !doc_is_narrow(doc)) {
+        text_column(&doc->table.intervals, room_before(doc_cursor(doc), &cell->interval), 1);
+        text_add(&doc->table.intervals, "%s", text_of(&cell->interval));
+    }
+}
+
+static void cell_as_markdown(struct doc *doc, const struct doc_column *column)
+{
+    const char *words = text_of(&doc->piece.words);
+    bool code = column->code && doc->table.has_head;
+    text_add(&doc->text, "| %s", code ? "<code>" : "");
+    if (words[strspn(words, "0123456789+-., []")])
+        markdown_cell(&doc->text, words);
+    else /* figures make no link, so their brackets stay readable */
+        text_add(&doc->text, "%s", words);
+    text_add(&doc->text, "%s %s", code ? "</code>" : "", text_of(&doc->piece.interval));
+}
+
+static void cell_as_html(struct doc *doc, const struct doc_column *column)
+{
+    const struct doc_piece *cell = &doc->piece;
+    bool first = column == doc->table.columns;
+    const char *tag = !doc->table.has_head        ? "th scope=\"col\""
+                      : cell->paint == PAINT_GOOD ? "td class=\"held\""
+                      : cell->paint == PAINT_BAD  ? "td class=\"missed\""
+                      : first                     ? "th scope=\"row\""
+                                                  : "td";
+    bool among_numbers = doc->table.numbers && !first && !column->right && !cell->paint;
+    if (first)
+        text_add(&doc->text, "<tr%s>", cell->paint == PAINT_TITLE ? " class=\"total\"" : "");
+    text_add(&doc->text, "<%s%s>", tag, among_numbers ? " class=\"words\"" : "");
+    html_words(&doc->text, text_of(&cell->words));
+    if (cell->interval.count)
+        html_element(&doc->text, "small", text_of(&cell->interval));
+    text_add(&doc->text, "</%.2s>", tag);
+}
+
+/* How a format writes cells, and what it puts around the other pieces. */
+static const struct markup {
+    void (*cell)(struct doc *doc, const struct doc_column *column);
+    void (*escape)(struct text *text, const char *words);
+    const char *row_end, *caption[2], *paragraph[2], *command[2];
+} markups[] = {
+    [DOC_TEXT] = {cell_as_text, text_escape, "\n", .caption = {"\n", "\n"}},
+    [DOC_MARKDOWN] = {cell_as_markdown, markdown_cell, "|\n", .caption = {"\n**", "**\n"},
+                      .paragraph = {"\n", "\n"}, .command = {"<code>", "</code>\n"}},
+    [DOC_HTML] = {cell_as_html, html_words, "</tr>\n", .caption = {"<caption>", "</caption>\n"},
+                  .paragraph = {"<p>", "</p>\n"}, .command = {"<pre><code>", "</code></pre>\n"}},
+};
+
+static void add_between(struct doc *doc, const char *const marks[2], const struct text *words)
+{
+    if (!words->count)
+        return;
+    text_add(&doc->text, "%s", marks[0]);
+    markups[doc->format].escape(&doc->text, text_of(words));
+    text_add(&doc->text, "%s", marks[1]);
+}
+
+static void lay_out_cell(struct doc *doc)
+{
+    must(doc->table.cells < doc->table.column_count);
+    markups[doc->format].cell(doc, &doc->table.columns[doc->table.cells++]);
+}
+
+static void end_row(struct doc *doc)
+{
+    end_piece(doc);
+    if (doc->table.cells)
+        text_add(&doc->text, "%s", markups[doc->format].row_end);
+    if (doc->table.intervals.count)
+        text_add(&doc->text, "%s\n", text_of(&doc->table.intervals));
+    text_close(&doc->table.intervals);
+    doc->table.cells = 0;
+}
+
+static void add_head(struct doc *doc)
+{
+    struct doc_table *table = &doc->table;
+    bool html = doc->format == DOC_HTML, markdown = doc->format == DOC_MARKDOWN;
+    if (html)
+        text_add(&doc->text, "<div class=\"scroll\"><table%s>\n",
+                 table->numbers ? " class=\"numbers\"" : "");
+    add_between(doc, markups[doc->format].caption, &table->caption);
+    text_add(&doc->text, "%s", html ? "<thead>" : markdown ? "\n" : "");
+    for (size_t i = 0; i < table->column_count; i++)
+        doc_cell(doc, table->columns[i].title);
+    end_row(doc);
+    for (size_t i = 0; markdown && i < table->column_count; i++)
+        text_add(&doc->text, "|---");
+    text_add(&doc->text, "%s", html ? "</thead><tbody>\n" : markdown ? "|\n" : "");
+    table->has_head = table->open = true;
+}
+
+struct text *doc_table(struct doc *doc, const struct doc_column *columns)
+{
+    doc_text(doc);
+    text_close(&doc->table.caption);
+    doc->table = (struct doc_table){.cells = 0};
+    for (size_t i = 0; columns[i].title; i++) {
+        must(i < DOC_COLUMNS_MAX);
+        doc->table.columns[doc->table.column_count++] = columns[i];
+        doc->table.numbers |= columns[i].right;
+    }
+    return &doc->table.caption;
+}
+
+struct text *doc_row(struct doc *doc, const char *words)
+{
+    end_row(doc);
+    if (!doc->table.has_head)
+        add_head(doc);
+    return doc_cell(doc, words);
+}
+
+struct text *doc_cell(struct doc *doc, const char *words)
+{
+    end_piece(doc);
+    doc->piece.lay_out = lay_out_cell;
+    text_add(&doc->piece.words, "%s", words);
+    return &doc->piece.words;
+}
+
+void doc_interval(struct doc *doc, const char *low, const char *high)
+{
+    text_add(&doc->piece.interval, doc->format == DOC_HTML ? "%s to %s" : "[%s, %s]", low, high);
+}
+
+/* ---- paragraphs and commands ---- */
+
+/* Where to break a command so that `columns` are enough: before the last flag that fits, else
+ * before the last word that does, else before the next one; outside of quotes. 0: nowhere. */
+static size_t break_at(const char *command, size_t columns)
+{
+    size_t word = 0, flag = 0;
+    bool quoted = false;
+    for (size_t i = 0; command[i] && (i + 2 <= columns || !word); i++) {
+        if (command[i] == '\\' && !quoted && command[i + 1])
+            i++; /* what it escapes opens no quotes */
+        else if (command[i] == '\'')
+            quoted = !quoted;
+        if (command[i] != ' ' || quoted)
+            continue;
+        word = i + 1;
+        if (command[word] == '-' && command[word + 1] == '-')
+            flag = word;
+    }
+    return flag ? flag : word;
+}
+
+void add_command(struct text *text, const char *label, const char *command, size_t columns)
+{
+    size_t left = text_width(label), here;
+    size_t room = columns > left ? columns - left : 0;
+    text_add(text, "%s", label);
+    while (text_width(command) > room && (here = break_at(command, room)) != 0) {
+        text_bytes(text, command, here);
+        text_add(text, "\\\n%*s", (int)left, "");
+        command += here;
+    }
+    text_add(text, "%s\n", command);
+}
+
+static void lay_out_lines(struct doc *doc)
+{
+    const struct doc_piece *piece = &doc->piece;
+    const struct markup *markup = &markups[doc->format];
+    if (doc->format != DOC_TEXT || !piece->words.count) {
+        add_between(doc, piece->command ? markup->command : markup->paragraph, &piece->words);
+        return;
+    }
+    struct text margin = {0}, lines = {0};
+    text_add(&doc->text, "%s", text_of(&piece->label));
+    move_to(doc, piece->column);
+    text_column(&margin, doc_cursor(doc), 0);
+    if (piece->command)
+        add_command(&lines, text_of(&margin), text_of(&piece->words), doc->columns);
+    else
+        text_wrap(&lines, margin.count, doc->columns, text_of(&piece->words));
+    lines.data[--lines.count] = '\0'; /* the colour ends before the last newline */
+    add_painted(doc, piece->paint, lines.data + margin.count);
+    text_add(&doc->text, "\n");
+    text_close(&margin);
+    text_close(&lines);
+}
+
+struct text *doc_paragraph(struct doc *doc, const char *label, size_t column)
+{
+    doc_text(doc);
+    doc->piece = (struct doc_piece){.lay_out = lay_out_lines, .column = column};
+    text_add(&doc->piece.label, "%s", label);
+    return &doc->piece.words;
+}
+
+struct text *doc_command(struct doc *doc, const char *label, size_t column)
+{
+    struct text *words = doc_paragraph(doc, label, column);
+    doc->piece.command = true;
+    return words;
+}
+
+/* ---- the whole ---- */
+
+struct text *doc_text(struct doc *doc)
+{
+    end_row(doc);
+    if (doc->table.open && doc->format == DOC_HTML)
+        text_add(&doc->text, "</tbody></table></div>\n");
+    doc->table.open = false;
+    return &doc->text;
+}
+
+void doc_print(struct doc *doc, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    text_add_list(doc_text(doc), format, arguments);
+    va_end(arguments);
+}
+
+void doc_heading(struct doc *doc, const char *title)
+{
+    doc_print(doc, "\n");
+    add_painted(doc, PAINT_TITLE, title);
+}
+
+void doc_item(struct doc *doc, size_t column, size_t gap, const char *words)
+{
+    struct text *text = doc_text(doc);
+    if (doc_cursor(doc) + gap + text_width(words) > doc->columns)
+        text_add(text, "\n");
+    move_to(doc, doc_cursor(doc) < column ? column : doc_cursor(doc) + gap);
+    text_add(text, "%s", words);
+}
+
+void doc_write(struct doc *doc, FILE *out)
+{
+    fputs(text_of(doc_text(doc)), out);
+    text_close(&doc->text);
+    text_close(&doc->table.caption);
+}

@@ -1,0 +1,63 @@
+/* A picture in text: a lane for each node, and a glyph for each step of time. */
+#ifndef SIM_SHOW_LANES_H
+#define SIM_SHOW_LANES_H
+
+#include "sim/observe/timeline/strip.h"
+#include "sim/show/document.h"
+
+enum { LANES_MAX = 9 };
+enum { SCOPE_TICK = 10 }; /* columns between two labels of the axis */
+
+struct scope {
+    uint64_t from_ns, step_ns; /* of the first column; of each column */
+    uint32_t columns;
+    uint32_t left; /* where the columns begin on the line */
+};
+
+static inline uint64_t scope_ns(const struct scope *scope, uint32_t column)
+{
+    return scope->from_ns + column * scope->step_ns;
+}
+
+/* The column on the line where something at that time stands; the first for what was before. */
+static inline size_t scope_column(const struct scope *scope, uint64_t at_ns)
+{
+    uint64_t after_ns = at_ns > scope->from_ns ? at_ns - scope->from_ns : 0;
+    return scope->left + (size_t)(after_ns / scope->step_ns);
+}
+
+/* The least of 1, 2, 5, 10, 20 .. that is not below `ns`. */
+uint64_t scope_step(uint64_t ns);
+
+enum { GLYPHS_MAX = LOOK_COUNT };
+struct glyph {
+    char letter;
+    enum look colour;
+    const char *name;
+};
+
+/* The lines are kept in `body` until the legend above them is known. */
+struct lanes {
+    struct doc body;
+    struct scope scope;
+    struct glyph legend[GLYPHS_MAX];
+    char last; /* the glyph whose colour is on, or 0 */
+};
+
+struct lanes lanes_begin(const struct doc *doc, struct scope scope);
+/* Adds the title, a legend of the glyphs that were drawn and the lines to `doc`; frees the lanes.
+ */
+void lanes_end(struct lanes *lanes, const char *title, struct doc *doc);
+/* A line with a mark every SCOPE_TICK columns. */
+void lanes_ticks(struct lanes *lanes);
+/* Adds a number to the line at a time. False: the number before it, or the edge, leaves no room. */
+bool lanes_number(struct lanes *lanes, uint64_t at_ns, uint64_t number);
+
+/* A lane is its name, then glyphs and words, of which the last are a newline. */
+void lanes_name(struct lanes *lanes, const char *name);
+/* `rank`: its place in the legend. */
+void lanes_glyph(struct lanes *lanes, size_t rank, struct glyph glyph);
+void lanes_look(struct lanes *lanes, enum look look);
+void lanes_words(struct lanes *lanes, const char *words);
+
+#endif
