@@ -34,7 +34,9 @@ struct leaf {
 
 enum drawn pictures_draw(struct pictures *pictures, const struct study *study, struct error *error);
 void pictures_close(struct pictures *pictures);
-void add_pictures(const struct leaf *leaf, bool of_one_run, struct doc *doc);
+/* The first two charts lead the page, and those of one run stand beside its seed. */
+enum chart_place { PLACE_LEAD, PLACE_TIMES, PLACE_WORST };
+void add_pictures(const struct leaf *leaf, enum chart_place place, struct doc *doc);
 
 /* Draws the runs that failed, the lowest seed of each kind of failure, and those with the longest
  * outages. */
@@ -45,6 +47,7 @@ void add_seed(const struct leaf *leaf, uint64_t seed, struct doc *doc);
 
 /* Parts of the template, each by its name there. */
 void part_verdict(const struct leaf *leaf, struct doc *doc);
+void part_lead(const struct leaf *leaf, struct doc *doc);
 void part_answer(const struct leaf *leaf, struct doc *doc);
 void part_plan(const struct leaf *leaf, struct doc *doc);
 void part_expected(const struct leaf *leaf, struct doc *doc);

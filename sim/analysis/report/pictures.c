@@ -58,12 +58,30 @@ static void add_figure(const struct leaf *leaf, const struct picture *picture, s
     text_close(&path);
 }
 
-/* Those of one run stand beside its seed, the others together. */
-void add_pictures(const struct leaf *leaf, bool of_one_run, struct doc *doc)
+void add_pictures(const struct leaf *leaf, enum chart_place place, struct doc *doc)
 {
-    for (size_t i = 0; i < chart_count() && leaf->pictures->drawn; i++) {
+    doc_print(doc, "<div class=\"figures\">\n");
+    for (size_t i = 0, shown = 0; i < chart_count() && leaf->pictures->drawn; i++) {
         const struct picture *picture = &leaf->pictures->items[i];
-        if (picture->words.count && (picture->chart->draw != NULL) == of_one_run)
+        if (!picture->words.count)
+            continue;
+        if (place == (picture->chart->draw ? PLACE_WORST : shown++ < 2 ? PLACE_LEAD : PLACE_TIMES))
             add_figure(leaf, picture, doc);
     }
+    doc_print(doc, "</div>");
+}
+
+void part_lead(const struct leaf *leaf, struct doc *doc)
+{
+    if (leaf->pictures->drawn)
+        add_pictures(leaf, PLACE_LEAD, doc);
+    else
+        doc_print(doc, "<p class=\"missed\">The pictures are missing: gnuplot is not installed "
+                       "where this page was made. Their data and scripts lie beside it. Once it is "
+                       "there, the command at the end of this page makes it whole.</p>");
+}
+
+void part_charts(const struct leaf *leaf, struct doc *doc)
+{
+    add_pictures(leaf, PLACE_TIMES, doc);
 }

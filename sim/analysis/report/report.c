@@ -30,11 +30,12 @@ static const struct part {
 } parts[] = {
     {"name", part_name},         {"description", part_description},
     {"style", part_style},       {"verdict", part_verdict},
-    {"answer", part_answer},     {"plan", part_plan},
-    {"expected", part_expected}, {"failures", part_failures},
-    {"times", part_times},       {"compared", part_compared},
-    {"charts", part_charts},     {"terms", part_terms},
-    {"worst", part_worst},       {"again", part_again},
+    {"lead", part_lead},         {"answer", part_answer},
+    {"plan", part_plan},         {"expected", part_expected},
+    {"failures", part_failures}, {"times", part_times},
+    {"compared", part_compared}, {"charts", part_charts},
+    {"terms", part_terms},       {"worst", part_worst},
+    {"again", part_again},
 };
 
 static const struct part *find_part(const char *name, size_t size)

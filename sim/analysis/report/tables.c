@@ -97,21 +97,6 @@ void part_times(const struct leaf *leaf, struct doc *doc)
                  "intervals.</p>\n");
 }
 
-/* ---- charts ---- */
-
-void part_charts(const struct leaf *leaf, struct doc *doc)
-{
-    if (!leaf->pictures->drawn) {
-        doc_print(doc, "<p class=\"missed\">The pictures are missing: gnuplot is not installed "
-                       "where this page was made. Their data and scripts lie beside it. Once it is "
-                       "there, the command at the end of this page makes it whole.</p>");
-        return;
-    }
-    doc_print(doc, "<div class=\"figures\">\n");
-    add_pictures(leaf, false, doc);
-    doc_print(doc, "</div>");
-}
-
 /* ---- terms ---- */
 
 static void add_rate(struct doc *doc, uint64_t hits, uint64_t count)

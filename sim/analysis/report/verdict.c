@@ -163,5 +163,5 @@ void part_worst(const struct leaf *leaf, struct doc *doc)
         doc_print(doc, "</ul>\n");
     sweep_seed_command(&leaf->study->report, "explain", study_worst_seed(leaf->study),
                        doc_command(doc, "", 0));
-    add_pictures(leaf, true, doc);
+    add_pictures(leaf, PLACE_WORST, doc);
 }
