@@ -1,5 +1,6 @@
 #include "sim/show/document.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/html.h"
@@ -323,9 +324,17 @@ void doc_item(struct doc *doc, size_t column, size_t gap, const char *words)
     text_add(text, "%s", words);
 }
 
-void doc_write(struct doc *doc, FILE *out)
+char *doc_take(struct doc *doc)
 {
-    fputs(text_of(doc_text(doc)), out);
+    char *all = copy_text(text_of(doc_text(doc)));
     text_close(&doc->text);
     text_close(&doc->table.caption);
+    return all;
+}
+
+void doc_write(struct doc *doc, FILE *out)
+{
+    char *all = doc_take(doc);
+    fputs(all, out);
+    free(all);
 }

@@ -54,6 +54,8 @@ struct doc doc_terminal(void);
 bool doc_is_narrow(const struct doc *doc);
 /* Writes and frees what the document holds. More may be added afterwards. */
 void doc_write(struct doc *doc, FILE *out);
+/* The same as a string, which the caller frees. */
+char *doc_take(struct doc *doc);
 
 /* The output so far. What is added to it, or printed, is neither wrapped nor escaped. */
 struct text *doc_text(struct doc *doc);

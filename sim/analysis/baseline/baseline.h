@@ -10,6 +10,7 @@
 #include <stdio.h>
 
 #include "sim/analysis/compare/compare.h"
+#include "sim/show/document.h"
 
 enum { ALARMS_MAX = 64, GATED_MAX = 8, KEPT_MAX = 32 };
 /* Changes for the worse up to this share pass, unless the user says otherwise. */
@@ -104,7 +105,7 @@ enum verdict baseline_verdict(const struct runs *runs, uint32_t side);
 /* All runs are over: judges them. */
 void baseline_check_judge(struct baseline_check *check, double tolerance);
 /* Changes that are sure, a line each, indented by 4. */
-void baseline_write_changes(const struct baseline_check *check, FILE *out);
+void baseline_write_changes(const struct baseline_check *check, struct doc *doc);
 void baseline_check_close(struct baseline_check *check);
 
 /* Compares side 1 with `side` in all gated metrics. */

@@ -172,21 +172,20 @@ static void add_share(struct text *text, const struct alarm *alarm)
                  short_number(alarm->a, 1).text, short_number(alarm->b, 1).text);
 }
 
-void baseline_write_changes(const struct baseline_check *check, FILE *out)
+void baseline_write_changes(const struct baseline_check *check, struct doc *doc)
 {
     const struct judgement *judgement = &check->judgement;
     if (check->verdict == VERDICT_UNDECIDED && judgement->alarm_count > 0)
-        fprintf(out,
-                check->runs->side_count > SAVED_AGAIN
-                    ? "    the saved scenario against this one, both in this raftsim:\n"
-                    : "    the same scenario in the raftsim that saved it, against this one:\n");
+        doc_print(doc,
+                  check->runs->side_count > SAVED_AGAIN
+                      ? "    the saved scenario against this one, both in this raftsim:\n"
+                      : "    the same scenario in the raftsim that saved it, against this one:\n");
     for (uint32_t i = 0; i < judgement->alarm_count; i++) {
         const struct alarm *alarm = &judgement->alarms[i];
-        struct text text = {0};
-        text_add(&text, "    %s  %s %s ", alarm->worse ? "worse " : "better", alarm->metric,
+        struct text *text = doc_text(doc);
+        text_add(text, "    %s  %s %s ", alarm->worse ? "worse " : "better", alarm->metric,
                  alarm->statistic ? alarm->statistic : "");
-        add_share(&text, alarm);
-        fprintf(out, "%s, %s pairs\n", text_of(&text), short_count(alarm->pairs).text);
-        text_close(&text);
+        add_share(text, alarm);
+        text_add(text, ", %s pairs\n", short_count(alarm->pairs).text);
     }
 }

@@ -32,50 +32,32 @@ void suite_baseline_close(struct suite_case *one)
     one->baseline = NULL;
 }
 
-static void write_command(const struct suite *suite, const struct suite_case *one,
-                          const char *const words[2], FILE *out)
-{
-    struct text text = {0};
-    suite_command(suite, one, words[1], &text);
-    suite_write_command(words[0], text_of(&text), out);
-    text_close(&text);
-}
-
 /* A seed of the baseline, which no sweep need have, broke safety or had no leader. */
-static void write_broken(const struct suite *suite, const struct suite_case *one, FILE *out)
+static void write_broken(const struct suite *suite, const struct suite_case *one, struct doc *doc)
 {
     const struct runs *runs = one->baseline->runs;
     uint64_t seed = runs->first;
-    struct text command = {0};
     while (runs->sides[1].facts[seed - runs->first].verdict != (uint32_t)one->baseline->verdict)
         seed++;
-    fprintf(out, "    %s at seed %" PRIu64 " of the baseline\n",
-            suite_kind_name(suite_kind_of(one->baseline->verdict)), seed);
-    suite_command(suite, one, "run", &command);
-    text_add(&command, " --seed %" PRIu64, seed);
-    suite_write_command("again", text_of(&command), out);
-    text_close(&command);
+    doc_print(doc, "    %s at seed %" PRIu64 " of the baseline\n",
+              suite_kind_name(suite_kind_of(one->baseline->verdict)), seed);
+    suite_seed_line(suite, one, seed, "again", doc);
 }
 
 static char *words_for(const struct suite *suite, const struct suite_case *one)
 {
     enum verdict verdict = one->baseline->verdict;
-    char *words = NULL;
-    size_t size = 0;
-    FILE *out = open_memstream(&words, &size);
-    must(out != NULL);
+    struct doc doc = {.columns = COLUMNS_USUAL};
     if (verdict == VERDICT_SAFETY || verdict == VERDICT_LIVENESS) {
-        write_broken(suite, one, out);
+        write_broken(suite, one, &doc);
     } else {
         if (one->baseline->why)
-            fprintf(out, "    %s\n", one->baseline->why);
-        baseline_write_changes(one->baseline, out);
-        write_command(suite, one, (const char *const[]){"again", "baseline check"}, out);
-        write_command(suite, one, (const char *const[]){"accept", "baseline save"}, out);
+            doc_print(&doc, "    %s\n", one->baseline->why);
+        baseline_write_changes(one->baseline, &doc);
+        suite_command(suite, one, "baseline check", suite_command_line("again", &doc));
+        suite_command(suite, one, "baseline save", suite_command_line("accept", &doc));
     }
-    bool written = fclose(out) == 0;
-    must(written);
-    return words;
+    return doc_take(&doc);
 }
 
 /* What it is about in a word: why it is undecided, or what became worse first. */

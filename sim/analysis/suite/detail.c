@@ -20,47 +20,39 @@ struct report suite_report(const struct suite *suite, const struct run *run,
                            .columns = COLUMNS};
 }
 
-void suite_write_command(const char *label, const char *command, FILE *out)
+struct text *suite_command_line(const char *label, struct doc *doc)
 {
-    struct doc doc = {.columns = COLUMNS};
-    doc_print(&doc, "    ");
-    text_add(doc_command(&doc, label, 11), "%s", command);
-    doc_write(&doc, out);
+    doc_print(doc, "    ");
+    return doc_command(doc, label, 11);
 }
 
-void suite_write_place(const struct scenario *scenario, const struct place *place, FILE *out)
+void suite_write_place(const struct scenario *scenario, const struct place *place, struct doc *doc)
 {
-    struct text file = {0};
-    text_escape(&file, scenario->file);
+    doc_print(doc, "    ");
+    text_escape(doc_text(doc), place->line ? scenario->file : "--set");
     if (place->line)
-        fprintf(out, "    %s:%u:%u", text_of(&file), place->line, place->column);
-    else
-        fputs("    --set", out);
-    text_close(&file);
+        doc_print(doc, ":%u:%u", place->line, place->column);
 }
 
 /* ---- an expectation ---- */
 
-void suite_write_finding(const struct finding *finding, FILE *out)
+void suite_write_finding(const struct finding *finding, struct doc *doc)
 {
     const char *wanted = finding->bound ? finding->bound->text : finding->expectation->word;
     struct text text = {0};
-    text_add(&text, "    %s   wanted %s   got %s", finding->expectation->text, wanted,
-             finding->got_text);
-    if (text_width(text_of(&text)) > COLUMNS) {
-        text_clear(&text);
-        text_add(&text, "    %s\n        wanted %s   got %s", finding->expectation->text, wanted,
-                 finding->got_text);
-    }
-    fprintf(out, "%s\n", text_of(&text));
+    text_add(&text, "wanted %s   got %s", wanted, finding->got_text);
+    doc_print(doc, "    %s", finding->expectation->text);
+    doc_item(doc, 8, 3, text_of(&text));
+    doc_print(doc, "\n");
     text_close(&text);
 }
 
-static void write_missed(const struct scenario *scenario, const struct finding *finding, FILE *out)
+static void write_missed(const struct scenario *scenario, const struct finding *finding,
+                         struct doc *doc)
 {
-    suite_write_place(scenario, &finding->expectation->place, out);
-    fprintf(out, "  $.expect\n");
-    suite_write_finding(finding, out);
+    suite_write_place(scenario, &finding->expectation->place, doc);
+    doc_print(doc, "  $.expect\n");
+    suite_write_finding(finding, doc);
 }
 
 /* The slowest of the episodes that the metric is about. */
@@ -103,19 +95,19 @@ static void write_slowest(const struct page *page, const struct finding *finding
         text_add(text, " and no end");
 }
 
-static void write_all_missed(const struct page *page, FILE *out)
+static void write_all_missed(const struct page *page)
 {
     const struct run *run = page->report->run;
     const struct finding *first = NULL;
     uint32_t shown = 0;
     for (uint32_t i = 0; i < run->finding_count && shown < MISSED_SHOWN; i++)
         if (!run->findings[i].held) {
-            write_missed(run->scenario, &run->findings[i], out);
+            write_missed(run->scenario, &run->findings[i], page->doc);
             first = first ? first : &run->findings[i];
             shown++;
         }
     if (run->missed_count > shown)
-        fprintf(out, "    and %u more\n", run->missed_count - shown);
+        doc_print(page->doc, "    and %u more\n", run->missed_count - shown);
     if (first)
         write_slowest(page, first);
 }
@@ -149,17 +141,18 @@ static void add_roles(const struct page *page, struct text *text)
     }
 }
 
-static void write_undecided(const struct page *page, FILE *out)
+static void write_undecided(const struct page *page)
 {
     const struct run *run = page->report->run;
-    struct text *text = doc_paragraph(page->doc, "", 4);
-    text_add(text, "%s", run->why);
     if (run->end == RUN_MISSED_TARGET) {
         suite_write_place(run->scenario, &run->scenario->items[run->world->missed_item - 1].place,
-                          out);
-        fputc('\n', out);
-        add_roles(page, text);
+                          page->doc);
+        doc_print(page->doc, "\n");
     }
+    struct text *text = doc_paragraph(page->doc, "", 4);
+    text_add(text, "%s", run->why);
+    if (run->end == RUN_MISSED_TARGET)
+        add_roles(page, text);
 }
 
 /* ---- the commands ---- */
@@ -180,31 +173,29 @@ static void write_commands(const struct suite *suite, const struct page *page)
         page_seed_command(page, "explain", page_command(page, "    why"));
 }
 
-void suite_write_failure(const struct suite *suite, const struct report *report, FILE *out)
+void suite_write_failure(const struct suite *suite, const struct report *report, struct doc *doc)
 {
     const struct run *run = report->run;
-    struct doc doc = {.columns = COLUMNS};
-    const struct page page = {report, run->scenario, &doc, .name_width = PAGE_NAME_WIDTH_MAX};
+    const struct page page = {report, run->scenario, doc, .name_width = PAGE_NAME_WIDTH_MAX};
     switch (run->verdict) {
     case VERDICT_SAFETY:
         page_violation(&page);
         break;
     case VERDICT_EXPECTATION:
-        write_all_missed(&page, out);
+        write_all_missed(&page);
         break;
     case VERDICT_UNDECIDED:
-        write_undecided(&page, out);
+        write_undecided(&page);
         break;
     case VERDICT_LIVENESS:
-        text_add(doc_paragraph(&doc, "", 4), "%s", run->liveness_why);
+        text_add(doc_paragraph(doc, "", 4), "%s", run->liveness_why);
         break;
     case VERDICT_NONDETERMINISTIC:
-        text_add(doc_paragraph(&doc, "", 4), "%s", run->why);
+        text_add(doc_paragraph(doc, "", 4), "%s", run->why);
         break;
     case VERDICT_PASS:
     case VERDICT_COUNT:
         break;
     }
     write_commands(suite, &page);
-    doc_write(&doc, out);
 }

@@ -30,17 +30,17 @@ static uint32_t line_count(const char *text)
     return count;
 }
 
-static void write_pair(const char *accepted, const char *now, uint32_t number, FILE *out)
+static void write_pair(const char *accepted, const char *now, uint32_t number, struct doc *doc)
 {
     char line[LINE_MAX_WIDTH];
     line_of(accepted, number, line);
-    fprintf(out, "        accepted  %s\n", line);
+    doc_print(doc, "        accepted  %s\n", line);
     line_of(now, number, line);
-    fprintf(out, "        now       %s\n", line);
+    doc_print(doc, "        now       %s\n", line);
 }
 
 /* What happened comes before the line that counts it. */
-static void write_difference(const char *accepted, const char *now, FILE *out)
+static void write_difference(const char *accepted, const char *now, struct doc *doc)
 {
     uint32_t lines = line_count(accepted), lines_now = line_count(now);
     char before[LINE_MAX_WIDTH], after[LINE_MAX_WIDTH];
@@ -51,11 +51,11 @@ static void write_difference(const char *accepted, const char *now, FILE *out)
         line_of(now, number, after);
         if (strcmp(before, after) == 0)
             continue;
-        fprintf(out, "    first difference of the summaries\n");
-        write_pair(accepted, now, number, out);
+        doc_print(doc, "    first difference of the summaries\n");
+        write_pair(accepted, now, number, doc);
         return;
     }
-    fprintf(out, "    The summaries are the same: what changed is in messages or writes.\n");
+    doc_print(doc, "    The summaries are the same: what changed is in messages or writes.\n");
 }
 
 static bool is_builds_own(const struct suite *suite, const char *file)
@@ -64,29 +64,25 @@ static bool is_builds_own(const struct suite *suite, const char *file)
 }
 
 /* How to see all of the difference, and how to accept it. */
-static void write_commands(const struct suite *suite, const struct report *report, FILE *out)
+static void write_commands(const struct suite *suite, const struct report *report, const char *path,
+                           struct doc *doc)
 {
-    struct text run = {0}, text = {0};
-    char *path = golden_path(report->run->scenario);
-    report_command(report, "run", &run);
-    text_add(&run, " --format golden");
-    text_add(&text, "%s | diff ", text_of(&run));
-    text_shell(&text, path);
-    text_add(&text, " -");
-    suite_write_command("diff", text_of(&text), out);
-    text_clear(&text);
-    text_add(&text, "%s > ", text_of(&run));
-    text_shell(&text, path);
-    if (is_builds_own(suite, report->run->scenario->file))
-        suite_write_command("accept", "make bless   (then read its diff)", out);
-    else
-        suite_write_command("accept", text_of(&text), out);
-    text_close(&text);
-    text_close(&run);
-    free(path);
+    struct text *text = suite_command_line("diff", doc);
+    report_command(report, "run", text);
+    text_add(text, " --format golden | diff ");
+    text_shell(text, path);
+    text_add(text, " -");
+    text = suite_command_line("accept", doc);
+    if (is_builds_own(suite, report->run->scenario->file)) {
+        text_add(text, "make bless   (then read its diff)");
+        return;
+    }
+    report_command(report, "run", text);
+    text_add(text, " --format golden > ");
+    text_shell(text, path);
 }
 
-void suite_write_change(const struct suite *suite, const struct report *report, FILE *out)
+void suite_write_change(const struct suite *suite, const struct report *report, struct doc *doc)
 {
     char *path = golden_path(report->run->scenario), *accepted = file_text(path), *now = NULL;
     size_t size = 0;
@@ -95,13 +91,13 @@ void suite_write_change(const struct suite *suite, const struct report *report, 
     output_golden.write(report, stream);
     bool written = fclose(stream) == 0;
     must(written);
-    fprintf(out,
-            "    Every expectation holds, but this is not the run that was accepted:\n"
-            "    trace %016" PRIx64 ", and not that of %s\n",
-            report->run->trace_hash, path);
+    doc_print(doc,
+              "    Every expectation holds, but this is not the run that was accepted:\n"
+              "    trace %016" PRIx64 ", and not that of %s\n",
+              report->run->trace_hash, path);
     if (accepted)
-        write_difference(accepted, now, out);
-    write_commands(suite, report, out);
+        write_difference(accepted, now, doc);
+    write_commands(suite, report, path, doc);
     free(now);
     free(accepted);
     free(path);

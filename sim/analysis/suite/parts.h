@@ -4,6 +4,7 @@
 
 #include "sim/analysis/suite/suite.h"
 #include "sim/base/workers.h"
+#include "sim/show/document.h"
 #include "sim/show/output.h"
 
 /* What a worker says of a run; the key, the detail, the outages and what was measured follow. */
@@ -47,20 +48,23 @@ bool suite_sweep_add(struct suite *suite, struct suite_case *one, const struct b
 bool suite_sweep_finish(struct suite *suite, struct suite_case *one);
 
 /* Writes of a failed run what a person should know, as lines indented by 4. */
-void suite_write_failure(const struct suite *suite, const struct report *report, FILE *out);
+void suite_write_failure(const struct suite *suite, const struct report *report, struct doc *doc);
 /* Writes where the run parts from the accepted one, as far as its summary shows. */
-void suite_write_change(const struct suite *suite, const struct report *report, FILE *out);
+void suite_write_change(const struct suite *suite, const struct report *report, struct doc *doc);
 /* What an expectation wanted, and what it got, indented by 4. */
-void suite_write_finding(const struct finding *finding, FILE *out);
+void suite_write_finding(const struct finding *finding, struct doc *doc);
 /* Adds "PROGRAM COMMAND FILE" and the changes made by --set. */
 void suite_command(const struct suite *suite, const struct suite_case *one, const char *command,
                    struct text *text);
 /* Of a run at which a worker ended; the caller frees it. */
 char *suite_words_of_death(const struct suite *suite, const struct suite_case *one, uint64_t seed,
                            const char *why);
-/* A line "    label   command". */
-void suite_write_command(const char *label, const char *command, FILE *out);
+/* Opens a line "    label   command". */
+struct text *suite_command_line(const char *label, struct doc *doc);
+/* Such a line with the command that runs one seed. */
+struct text *suite_seed_line(const struct suite *suite, const struct suite_case *one, uint64_t seed,
+                             const char *label, struct doc *doc);
 /* "    FILE:LINE:COLUMN", or "    --set" when it came from there. */
-void suite_write_place(const struct scenario *scenario, const struct place *place, FILE *out);
+void suite_write_place(const struct scenario *scenario, const struct place *place, struct doc *doc);
 
 #endif

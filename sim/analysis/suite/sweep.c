@@ -18,7 +18,7 @@ struct missed {
     struct text from;  /* table and rows: "episode WHERE number > 0" */
     struct text value; /* the column */
     struct text wrong; /* which of the rows do not hold the bound by themselves */
-    FILE *out;
+    struct doc *doc;
 };
 
 bool suite_sweep_add(struct suite *suite, struct suite_case *one, const struct bytes *packed)
@@ -107,10 +107,10 @@ static uint64_t write_blame(const struct missed *missed)
     uint64_t runs = store_step(store, row) ? (uint64_t)sqlite3_column_int64(row, 0) : 0;
     sqlite3_finalize(row);
     if (runs > 0)
-        fprintf(missed->out, "    %s run%s (%s %%) %s %s.", short_count(runs).text,
-                runs == 1 ? "" : "s",
-                short_number(100 * (double)runs / (double)missed->sweep->runs, 1).text,
-                runs == 1 ? "is" : "are", to_blame(missed->finding->bound->op));
+        doc_print(missed->doc, "    %s run%s (%s %%) %s %s.", short_count(runs).text,
+                  runs == 1 ? "" : "s",
+                  short_number(100 * (double)runs / (double)missed->sweep->runs, 1).text,
+                  runs == 1 ? "is" : "are", to_blame(missed->finding->bound->op));
     return runs;
 }
 
@@ -131,17 +131,17 @@ static void write_means(const struct missed *missed, const struct part *parts)
         store_prepare(store, "SELECT %s FROM %s", text_of(&means), text_of(&missed->from));
     bool any = store_step(store, row);
     uint32_t shown = 0;
-    fputs(" Their mean, against all, ms:\n       ", missed->out);
+    doc_print(missed->doc, " Their mean, against all, ms:\n       ");
     for (int i = 0; any && parts[i].name; i++) {
         bool missing = strcmp(parts[i].column, "no_quorum_ms") == 0 &&
                        !(sqlite3_column_double(row, 2 * i + 1) > 0);
         if (missing || sqlite3_column_type(row, 2 * i) == SQLITE_NULL)
             continue;
-        fprintf(missed->out, "%s%s %s (%s)", shown++ ? "   " : " ", parts[i].name,
-                short_number(sqlite3_column_double(row, 2 * i), 0).text,
-                short_number(sqlite3_column_double(row, 2 * i + 1), 0).text);
+        doc_print(missed->doc, "%s%s %s (%s)", shown++ ? "   " : " ", parts[i].name,
+                  short_number(sqlite3_column_double(row, 2 * i), 0).text,
+                  short_number(sqlite3_column_double(row, 2 * i + 1), 0).text);
     }
-    fputc('\n', missed->out);
+    doc_print(missed->doc, "\n");
     sqlite3_finalize(row);
     text_close(&means);
 }
@@ -159,7 +159,7 @@ static void write_phases(const struct missed *missed)
     if (timed)
         write_means(missed, kind == METRIC_EPISODE ? of_raft : of_partitions);
     else
-        fputc('\n', missed->out);
+        doc_print(missed->doc, "\n");
 }
 
 /* The run that is farthest from what was wanted: what has not ended is farther than anything. */
@@ -167,7 +167,6 @@ static void write_worst(const struct missed *missed)
 {
     struct store *store = missed->one->store;
     const char *value = text_of(&missed->value);
-    struct text command = {0};
     char got[48];
     sqlite3_stmt *row = store_prepare(
         store, "SELECT seed, %s FROM %s AND %s ORDER BY %s IS NOT NULL, abs(%s - %.17g) DESC, seed",
@@ -177,13 +176,11 @@ static void write_worst(const struct missed *missed)
         bool known = sqlite3_column_type(row, 1) != SQLITE_NULL;
         value_text(got, sizeof got, missed->ref.metric, NULL,
                    (struct value){known, known ? sqlite3_column_double(row, 1) : 0});
-        suite_command(missed->suite, missed->one, "run", &command);
-        text_add(&command, " --seed %" PRIu64 "   # %s", (uint64_t)sqlite3_column_int64(row, 0),
+        uint64_t seed = (uint64_t)sqlite3_column_int64(row, 0);
+        text_add(suite_seed_line(missed->suite, missed->one, seed, "worst", missed->doc), "   # %s",
                  known ? got : "it did not end");
-        suite_write_command("worst", text_of(&command), missed->out);
     }
     sqlite3_finalize(row);
-    text_close(&command);
 }
 
 /* ---- one bound ---- */
@@ -195,12 +192,12 @@ static void add_interval(const struct missed *missed, struct finding *finding)
     const struct summary *summary = sweep_find(missed->sweep, finding->expectation->metric);
     size_t at = strlen(finding->got_text);
     for (size_t i = 0; summary && missed->statistic && i < QUANTILES; i++) {
-        const struct estimate *estimate = &summary->quantiles[i];
-        if (strcmp(names[i], missed->statistic) != 0 || !estimate->bounded ||
+        const struct estimate estimate = sweep_quantile(summary, i);
+        if (strcmp(names[i], missed->statistic) != 0 || !estimate.bounded ||
             finding->expectation->window)
             continue;
         snprintf(finding->got_text + at, sizeof finding->got_text - at, " [%s, %s]",
-                 short_number(estimate->low, 1).text, short_number(estimate->high, 1).text);
+                 short_number(estimate.low, 1).text, short_number(estimate.high, 1).text);
     }
 }
 
@@ -210,9 +207,9 @@ static void write_missed(struct missed *missed)
     bool known = expectation_resolve(shown.expectation, &missed->ref, &missed->statistic);
     must(known);
     add_interval(missed, &shown);
-    suite_write_place(&missed->one->scenario, &shown.expectation->place, missed->out);
-    fputs("  $.sweep.expect\n", missed->out);
-    suite_write_finding(&shown, missed->out);
+    suite_write_place(&missed->one->scenario, &shown.expectation->place, missed->doc);
+    doc_print(missed->doc, "  $.sweep.expect\n");
+    suite_write_finding(&shown, missed->doc);
     find_rows(missed);
     bool counts = missed->statistic && strcmp(missed->statistic, "count") == 0;
     if (!counts && write_blame(missed) > 0) {
@@ -233,7 +230,6 @@ static const struct expectation *write_all(const struct missed *common,
     enum { SHOWN = 3 };
     const struct expectation *first = NULL;
     uint32_t wrong = 0;
-    struct text command = {0};
     for (uint32_t i = 0; i < count; i++) {
         if (findings[i].held || !findings[i].bound)
             continue;
@@ -244,12 +240,10 @@ static const struct expectation *write_all(const struct missed *common,
             write_missed(&missed);
     }
     if (wrong > SHOWN)
-        fprintf(common->out, "    and %u more\n", wrong - SHOWN);
-    if (wrong > 0) {
-        suite_command(common->suite, common->one, "sweep", &command);
-        suite_write_command("again", text_of(&command), common->out);
-    }
-    text_close(&command);
+        doc_print(common->doc, "    and %u more\n", wrong - SHOWN);
+    if (wrong > 0)
+        suite_command(common->suite, common->one, "sweep",
+                      suite_command_line("again", common->doc));
     return first;
 }
 
@@ -272,25 +266,18 @@ static bool judge(const struct suite *suite, struct suite_case *one)
     uint64_t first = suite_seed_of(one, one->first_job + 1);
     struct seed_range range = {first, first + one->seeds - 1, 0, 1};
     struct sweep sweep;
-    size_t size = 0;
     bool read = store_save(one->store) && sweep_read(&sweep, &one->columns, one->store, &range);
     if (read) {
         keep_outages(one, &sweep);
-        struct missed common = {.suite = suite, .one = one, .sweep = &sweep};
-        char *detail = NULL;
-        common.out = open_memstream(&detail, &size);
-        must(common.out != NULL);
+        struct doc doc = {.columns = COLUMNS_USUAL};
+        struct missed common = {.suite = suite, .one = one, .sweep = &sweep, .doc = &doc};
         const struct expectation *missed =
             write_all(&common, findings, sweep_findings(&sweep, findings));
-        bool written = fclose(common.out) == 0;
-        must(written);
         if (missed) {
             struct suite_failure *failure =
                 suite_add_failure(one, SUITE_EXPECTATION, SUITE_OF_SWEEP, missed->text);
             failure->line = missed->place.line;
-            failure->detail = detail;
-        } else {
-            free(detail);
+            failure->detail = doc_take(&doc);
         }
     }
     sweep_close(&sweep);

@@ -16,6 +16,15 @@ void suite_command(const struct suite *suite, const struct suite_case *one, cons
         text_add(text, " --runs %" PRIu64, suite->runs);
 }
 
+struct text *suite_seed_line(const struct suite *suite, const struct suite_case *one, uint64_t seed,
+                             const char *label, struct doc *doc)
+{
+    struct text *text = suite_command_line(label, doc);
+    suite_command(suite, one, "run", text);
+    text_add(text, " --seed %" PRIu64, seed);
+    return text;
+}
+
 void suite_replay(const struct suite *suite, const struct suite_case *one, struct text *text)
 {
     static const char *const commands[] = {"run", "sweep", "baseline check"};
@@ -101,17 +110,8 @@ void suite_detail(const struct suite_case *one, struct text *text)
 char *suite_words_of_death(const struct suite *suite, const struct suite_case *one, uint64_t seed,
                            const char *why)
 {
-    struct text command = {0};
-    char *words = NULL;
-    size_t size = 0;
-    FILE *out = open_memstream(&words, &size);
-    must(out != NULL);
-    fprintf(out, "    raftsim crashed on seed %" PRIu64 ": %s\n", seed, why);
-    suite_command(suite, one, "run", &command);
-    text_add(&command, " --seed %" PRIu64, seed);
-    suite_write_command("again", text_of(&command), out);
-    text_close(&command);
-    bool written = fclose(out) == 0;
-    must(written);
-    return words;
+    struct doc doc = {.columns = COLUMNS_USUAL};
+    doc_print(&doc, "    raftsim crashed on seed %" PRIu64 ": %s\n", seed, why);
+    suite_seed_line(suite, one, seed, "again", &doc);
+    return doc_take(&doc);
 }

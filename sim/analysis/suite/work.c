@@ -106,14 +106,9 @@ static bool is_news(struct worker_state *state, const struct worded *now)
 /* Lines for a person about the run that the report is of. */
 static char *words_for(const struct suite *suite, const struct report *report, enum suite_kind kind)
 {
-    char *text = NULL;
-    size_t size = 0;
-    FILE *out = open_memstream(&text, &size);
-    must(out != NULL);
-    (kind == SUITE_CHANGED ? suite_write_change : suite_write_failure)(suite, report, out);
-    bool written = fclose(out) == 0;
-    must(written);
-    return text;
+    struct doc doc = {.columns = COLUMNS_USUAL};
+    (kind == SUITE_CHANGED ? suite_write_change : suite_write_failure)(suite, report, &doc);
+    return doc_take(&doc);
 }
 
 static void watch(void *context, struct world *world)

@@ -178,7 +178,9 @@ static void print_check(const struct job *job, const struct baseline_check *chec
         printf("ok      %s  no change for the worse above %s %% is sure, %s pairs\n", name,
                short_number(100 * job->given->tolerance, 2).text,
                short_count(judgement->pairs).text);
-    baseline_write_changes(check, stdout);
+    struct doc doc = doc_terminal();
+    baseline_write_changes(check, &doc);
+    doc_write(&doc, stdout);
     if (check->verdict == VERDICT_UNDECIDED ||
         (judgement->alarm_count > 0 && !is_broken(check->verdict))) {
         struct text command = {0};

@@ -199,20 +199,16 @@ static bool check_runs(const struct study *study, struct error *error)
 /* On stderr: stdout is the path of the page, for programs. */
 static void print_verdict(const struct study *study)
 {
-    enum { COLUMNS = 80 };
-    struct text words = {0}, lines = {0};
-    report_verdict(study, &words);
-    text_wrap(&lines, 0, COLUMNS, text_of(&words));
+    struct doc doc = {.columns = COLUMNS_USUAL};
+    report_verdict(study, doc_paragraph(&doc, "", 0));
     for (uint32_t i = 0; i < study->report.finding_count; i++) {
         const struct finding *finding = &study->findings[i];
         if (!finding->held)
-            text_add(&lines, "  missed  %s  wanted %s  got %s\n", finding->expectation->text,
-                     finding->bound ? finding->bound->text : finding->expectation->word,
-                     finding->got_text);
+            doc_print(&doc, "  missed  %s  wanted %s  got %s\n", finding->expectation->text,
+                      finding->bound ? finding->bound->text : finding->expectation->word,
+                      finding->got_text);
     }
-    fputs(text_of(&lines), stderr);
-    text_close(&words);
-    text_close(&lines);
+    doc_write(&doc, stderr);
 }
 
 static void name_commands(struct request *request)
