@@ -16,7 +16,8 @@ warnings  = -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Wvla -Wstrict-protot
             $(if $(filter __clang__,$(compiler)),-Wno-unknown-warning-option -Wno-enum-float-conversion)
 language := -std=c11 -D_POSIX_C_SOURCE=200809L -D_DARWIN_C_SOURCE -I.
 compile   = $(CC) $(language) $(warnings) $(CPPFLAGS) $(CFLAGS)
-link      = $(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(LDLIBS) -lcjson -lsqlite3 -lz -lm
+link      = $(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(LDLIBS) $(libs)
+libs     := -lcjson -lsqlite3 -lz -lm
 sanitize := -g1 -O1 -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=all
 
 objects   = $(patsubst %.c,$(BUILD)/%.o,$(wildcard $(1)))
@@ -50,7 +51,12 @@ setup    := $(filter setup,$(MAKECMDGOALS))
 goals    := $(filter-out setup,$(MAKECMDGOALS))
 # These need the compiler, the libraries and gnuplot; all others need what the tests need.
 plain    := all sim plot report regress install deb dist clean help $(BUILD)/raftsim
-stages   := tidy lint docs test transcripts conformance golden cli asan same mutants gate
+# The longest first.
+stages   := asan mutants cli lint docs same test tidy golden gate transcripts conformance
+programs := $(addprefix $(BUILD)/,raftsim unit replay conformance)
+variants := build/asan build/same/gcc-O0 build/same/clang-O3
+# These test scripts and the Makefile, where the sanitizers have nothing to see.
+scripted := $(patsubst %,tests/cli/%.sh,build install lint make tidy)
 # A warning stops the checks, but not a user whose compiler is newer than ours.
 export WERROR ?= $(if $(filter check quick pages $(stages),$(goals)),1)
 # One goal is built on all processors, unless -j says otherwise; several keep their order.
@@ -58,11 +64,11 @@ ifeq ($(MAKELEVEL)$(word 2,$(goals)),0)
 MAKEFLAGS += -j$(shell nproc 2>/dev/null || getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)
 endif
 targets  := $(shell sed -nE 's/^([a-z-]+):.*/\1/p' Makefile)
-.PHONY: $(targets) FORCE
+.PHONY: $(targets) $(variants) .syntax .parts FORCE
 .SECONDARY:
 
 all: $(BUILD)/raftsim ## build the simulator (the default)
-$(filter-out setup,$(targets)): | $(setup)
+$(filter-out setup,$(targets)) $(variants): | $(setup)
 
 setup: ## install what building, running and plotting need (apt-get)
 	@scripts/setup $(if $(filter-out $(plain),$(goals)),check)
@@ -84,29 +90,36 @@ bench: $(BUILD)/raftsim ## events and failovers a second; instructions an event
 	@scripts/gate $< print
 
 check: ## all stages from tidy to gate, a line each
+	@echo "building raftsim, its tests and three variants"
+	@$(MAKE) --no-print-directory -s $(programs) $(variants) >/dev/null
 	@scripts/check $(stages)
+quick: $(programs) ## the stages that take seconds: run it after each change
+	@scripts/check test tidy golden gate transcripts
 tidy: ## layers, include rings, banned words, tables and files
 	@scripts/tidy.py
-lint: ## clang-tidy, shellcheck and mypy on files new since 266e913
+lint: ## clang-tidy, shellcheck and mypy, except on exempt files
 	@scripts/lint $(language) $(CPPFLAGS)
 docs: $(BUILD)/raftsim ## the docs show what the program prints
 	@scripts/readme $< compare
 test: $(BUILD)/unit ## unit tests
-	@$<
+	@CK_DEFAULT_TIMEOUT=60 $<
 transcripts: $(BUILD)/replay ## the Raft core alone: commands and exact replies
 	@$< tests/transcripts/*.txt
 conformance: $(BUILD)/conformance ## replay vectors of etcd/raft's own tests: [VECTORS="DIR ..."]
 	@$< $(VECTORS)
 golden: $(BUILD)/raftsim ## every scenario gives the run that was accepted
 	@scripts/golden $< compare
-cli: $(BUILD)/raftsim ## tests of the command line
-	@scripts/cli $<
-asan: ## units, transcripts, goldens and command line under the sanitizers
-	@CK_FORK=no $(MAKE) --no-print-directory BUILD=build/asan CFLAGS="$(sanitize)" \
-	    LDFLAGS="$(if $(filter __clang__,$(compiler)),,-static-libasan -static-libubsan)" test transcripts golden cli
-same: ## one trace hash from two compilers, -O0, -O3 and sanitizers
-	@scripts/same "$(sanitize)"
-mutants: ## every planted bug breaks the rule that it names
+cli: $(BUILD)/raftsim $(BUILD)/conformance ## tests of the command line: [TESTS="run sweep"]
+	@scripts/cli $< $(TESTS:%=tests/cli/%.sh)
+asan: build/asan ## units, transcripts, goldens and command line under the sanitizers
+	@SANITIZED=1 scripts/cli $</raftsim $(filter-out $(scripted),$(wildcard tests/cli/*.sh))
+	@CK_FORK=no $</unit
+	@$</replay tests/transcripts/*.txt
+	@scripts/golden $</raftsim compare
+same: $(BUILD)/raftsim $(filter build/same/%,$(variants)) ## one trace hash from two compilers, -O0 and -O3
+	@$(MAKE) --no-print-directory CC=clang CFLAGS= .syntax
+	@scripts/same
+mutants: build/same/clang-O3 ## every planted bug breaks the rule that it names
 	@scripts/mutants
 gate: $(BUILD)/raftsim ## instructions an event, by callgrind, against tests/gate.txt
 	@scripts/gate $< compare
@@ -142,13 +155,27 @@ clean: ## remove what was built
 help: ## this list
 	@sed -nE 's/^([a-z-]+):.*## (.*)/\1\t\2/p' Makefile | expand -t 13
 
+build/asan:
+	@$(MAKE) --no-print-directory BUILD=$@ CC=gcc CFLAGS="$(sanitize)" \
+	    LDFLAGS="-static-libasan -static-libubsan" $@/raftsim $@/unit $@/replay
+build/same/gcc-O0: $(rest)
+	@$(MAKE) --no-print-directory BUILD=$@ REST=$(BUILD) CC=gcc CFLAGS="-O0 -DRAFTSIM_POSIX" LDFLAGS=-no-pie
+build/same/clang-O3: $(rest)
+	@$(MAKE) --no-print-directory BUILD=$@ REST=$(BUILD) CC=clang CFLAGS=-O3 LDFLAGS=-no-pie
+# The warnings of a compiler about the files that its variant does not build.
+.syntax:
+	@$(compile) -fsyntax-only $(wildcard $(rest:$(BUILD)/%.o=%.c))
+# For scripts/mutants: how to compile, the objects, the libraries.
+.parts:
+	@printf '%s\n' '$(compile)' '$(product)' '$(libs)'
+
 $(BUILD)/raftsim: $(product)
 	$(if $(V),,@echo "  $@: optimises and links the whole program, some 10 s";)$(link)
 $(BUILD)/unit: $(library) $(unit)
 	$(quiet)$(link) $(shell pkg-config --libs check)
-$(BUILD)/conformance: $(library) $(conform)
+$(BUILD)/conformance: $(call below,raft) $(conform)
 	$(quiet)$(link)
-$(BUILD)/replay: $(library) $(replay)
+$(BUILD)/replay: $(call below,raft) $(replay)
 	$(quiet)$(link)
 $(BUILD)/fuzz/%: $(BUILD)/tests/fuzz/%.o $(library)
 	@mkdir -p $(@D)

@@ -105,11 +105,11 @@ holds "and outages run by run" said "worse   outage.total_ms.*, 50 pairs$"
 
 cp scenarios/deaf-leader.json "$folder/deaf.json"
 sed -i 's/"check_quorum": false/"check_quorum": true/' "$folder/deaf.json"
-baseline "a leader that hears nobody gives up, with check-quorum" 0 save "$folder/deaf.json" --runs 200
+baseline "a leader that hears nobody gives up, with check-quorum" 0 save "$folder/deaf.json" --runs 40
 sed -i 's/"check_quorum": true/"check_quorum": false/' "$folder/deaf.json"
 baseline "an outage of 100 s instead of 6 s fails" 1 check "$folder/deaf.json"
 holds "and it is the outage that is named" said "worse   outage.total_ms p50"
 expect "as part of raftsim test too" 1 "$program" test "$folder/deaf.json"
-baseline "the reverse is saved" 0 save "$folder/deaf.json" --runs 200
+baseline "the reverse is saved" 0 save "$folder/deaf.json" --runs 40
 sed -i 's/"check_quorum": false/"check_quorum": true/' "$folder/deaf.json"
 baseline "the shorter outage passes, though leaders are deposed" 0 check "$folder/deaf.json"

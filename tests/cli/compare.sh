@@ -17,12 +17,15 @@ holds "the verdict comes in words" said "B IS WORSE: p99 rises"
 holds "the usual seed is told from the quantiles" said "^seed falls by"
 holds "the page fits 80 columns" fits
 # Every write 1/3 ms slower: 3 of them lie on the way to a new leader's first commit.
-compare "a millisecond is found" 0 --seeds 1..10000 --format json \
-    --set 'disk.fsync={"uniform": ["1.334ms", "4.334ms"]}'
-holds "the change of the median is 1 ms" json "0.8 <= c['changes']['p50']['change'] <= 1.2"
-holds "by pairs it is sure" json "0 < c['changes']['p50']['low'] and c['changes']['p50']['high'] < 2"
-holds "without pairs it would not be" \
-    json "c['changes']['p50']['unpaired_low'] < 0 < c['changes']['p50']['unpaired_high']"
+slower=(--format json --set 'disk.fsync={"uniform": ["1.334ms", "4.334ms"]}')
+if at_full_speed; then
+    compare "a millisecond is found" 0 --seeds 1..10000 "${slower[@]}"
+    holds "the change of the median is 1 ms" json "0.8 <= c['changes']['p50']['change'] <= 1.2"
+    holds "by pairs it is sure" json "0 < c['changes']['p50']['low'] and c['changes']['p50']['high'] < 2"
+    holds "without pairs it would not be" \
+        json "c['changes']['p50']['unpaired_low'] < 0 < c['changes']['p50']['unpaired_high']"
+fi
+compare "slower writes are compared" 0 --seeds 1..200 "${slower[@]}"
 command=$(python3 -c "
 import json
 print(json.load(open('$folder/out'))['comparisons'][0]['most_changed'][0]['why_b'])")

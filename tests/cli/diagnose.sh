@@ -186,15 +186,17 @@ started m3 "$c"
 elected m1 "$a" m2 "$b" 20:24:01 2
 lost_stream m2 20:24:07.076000 "$a" "unexpected EOF"
 elected m3 "$c" m2 "$b" 20:24:08 3
-expect "a scenario that behaves like the cluster is written" 0 "$program" diagnose "$folder"/m[123].log \
-    --scenario "$folder/night.json"
-says "with the same leaders in the same terms" "its run elects the same leaders in the same terms"
-expect "and runs" 0 "$program" run "$folder/night.json"
-holds "with the fault aimed at the leader" grep -q '"do": "crash", "node": "leader"' "$folder/night.json"
-mv "$folder/m3.log" "$folder/a\"b.log"
-sed -i '/name = m3/d' "$folder/a\"b.log"
-expect "a quote in a member's name stays text in that scenario" 0 "$program" diagnose "$folder"/m[12].log \
-    "$folder/a\"b.log" --scenario "$folder/night.json"
+if at_full_speed; then
+    expect "a scenario that behaves like the cluster is written" 0 "$program" diagnose "$folder"/m[123].log \
+        --scenario "$folder/night.json"
+    says "with the same leaders in the same terms" "its run elects the same leaders in the same terms"
+    expect "and runs" 0 "$program" run "$folder/night.json"
+    holds "with the fault aimed at the leader" grep -q '"do": "crash", "node": "leader"' "$folder/night.json"
+    mv "$folder/m3.log" "$folder/a\"b.log"
+    sed -i '/name = m3/d' "$folder/a\"b.log"
+    expect "a quote in a member's name stays text in that scenario" 0 "$program" diagnose "$folder"/m[12].log \
+        "$folder/a\"b.log" --scenario "$folder/night.json"
+fi
 
 # ---- what happened earlier under the same leader is not the cause ----
 

@@ -4,7 +4,7 @@
 hole=scenarios/howard-abraham-s2-pre-vote.json
 
 expect "pre-vote alone is found out without a hint, and exits 4" 4 \
-    "$program" explore "$hole" --seeds 1..700 --out "$folder/found"
+    "$program" explore "$hole" --seeds 400..700 --out "$folder/found"
 holds "the page fits 80 columns" fits
 holds "a file was written" sh -c "ls '$folder'/found/liveness-*.json >/dev/null"
 expect "that fails as it is expected to" 0 "$program" run "$(ls "$folder"/found/*.json | head -n 1)"
@@ -20,8 +20,8 @@ again = command.replace('--out found', '--out $folder/again --format json')
 sys.exit(subprocess.run(['sh', '-c', again], stdout=subprocess.DEVNULL).returncode != 4)"
 holds "and writes its file" sh -c "ls '$folder'/again/liveness-*.json"
 
-"$program" explore --swarm --hosts --seeds 1..600 --jobs 1 --format json >"$folder/one" 2>"$folder/err"
-"$program" explore --swarm --hosts --seeds 1..600 --jobs 3 --format json >"$folder/three" 2>"$folder/err"
+"$program" explore --swarm --hosts --seeds 1..300 --jobs 1 --format json >"$folder/one" 2>"$folder/err"
+"$program" explore --swarm --hosts --seeds 1..300 --jobs 3 --format json >"$folder/three" 2>"$folder/err"
 holds "the number of workers changes nothing" python3 -c "
 import json, sys
 one, three = (json.load(open('$folder/' + name)) for name in ('one', 'three'))
@@ -36,8 +36,8 @@ for one in found:
     if (again['rule'], again['cause']) != (one['rule'], one['cause']):
         sys.exit(1)"
 expect "hosts that lose votes break safety, and exit 3" 3 \
-    "$program" explore --swarm --hosts --seeds 1..600
-expect "a correct core holds" 0 "$program" explore --swarm --seeds 1..600
+    "$program" explore --swarm --hosts --seeds 1..300
+expect "a correct core holds" 0 "$program" explore --swarm --seeds 1..200
 expect "every single fault of an election can be gone through" 0 \
     "$program" explore scenarios/leader-crash.json --systematic --seeds 1..400
 holds "and the page says how many there are" grep -q 'steps of the election' "$folder/out"

@@ -55,6 +55,8 @@ for mistake in ('{}', '{"cluster": {"nodes": 0}}', '{"cluster": {"nodes": 3}, "x
         wrong.append(mistake)
 sys.exit('\n'.join(wrong) or 0)
 END
+else
+    echo "skipped: scenarios against the schema: Python has no jsonschema"
 fi
 
 for words in "--preset etcd-3.5 --nodes 5 --zones 3 --rtt 2ms --name first" "--preset paper --nodes 3" \

@@ -23,7 +23,7 @@ sets_up() # how setup is run, then words of make
 {
     local command=$1
     shift
-    make --no-print-directory --dry-run "$@" 2>"$folder/err" | sed 's/ *$//' >"$folder/commands"
+    make --no-print-directory --dry-run MAKE=: "$@" 2>"$folder/err" | sed 's/ *$//' >"$folder/commands"
     grep -qxF "$command" "$folder/commands"
 }
 holds "setup alone installs what builds, runs and plots" sets_up "scripts/setup" setup
@@ -48,8 +48,9 @@ refuses_vectors() # folder: of conformance vectors
 if [ -x "$conformance" ]; then
     ln -s "$conformance" "$build/conformance"
     mkdir "$folder/empty"
+    holds "conformance without vectors says that it is skipped" grep -q '^skipped: ' <("$conformance")
     holds "conformance refuses a folder that is not there" refuses_vectors "$folder/none"
     holds "conformance refuses a folder without vectors" refuses_vectors "$folder/empty"
 else
-    echo "ok skipped: conformance is not built"
+    echo "skipped: conformance is not built"
 fi

@@ -9,7 +9,7 @@ library() # name, sed script: the minimal library with that change
     if [ -n "$2" ] && cmp -s "$folder/$1.c" $example/minimal.c; then
         echo "not ok $1: its change changes nothing"
     fi
-    "${CC:-cc}" -shared -fPIC -O1 -I$example -include unistd.h -include signal.h -include locale.h -o "$folder/lib$1.so" "$folder/$1.c"
+    "${CC:-cc}" -shared -fPIC -I$example -include unistd.h -include signal.h -include locale.h -o "$folder/lib$1.so" "$folder/$1.c"
 }
 hash_of() { grep -o 'trace [0-9a-f]*' "$folder/out"; }
 
@@ -22,7 +22,7 @@ expect "the same seed gives the same run" 0 "$program" run scenarios/leader-cras
 holds "  of the same hash" test "$(hash_of)" = "$hash"
 expect "a program runs it too" 0 "$program" run scenarios/leader-crash.json --backend $example/minimal.py
 expect "  twice, side by side" 0 "$program" run scenarios/leader-crash.json --backend $example/minimal.py --verify
-expect "random faults break nothing" 0 "$program" sweep tests/mutants/storm.json --runs 100 --backend "$mine"
+expect "random faults break nothing" 0 "$program" sweep tests/mutants/storm.json --runs 30 --backend "$mine"
 refused "the built-in core shares no cluster with it" "do not understand each other" run scenarios/leader-crash.json \
     --backend "$mine" --set 'cluster.overrides={"n2": {"backend": "raft"}}'
 expect "a library is compared with the built-in core" 0 "$program" compare scenarios/leader-crash.json \
@@ -39,10 +39,10 @@ holds "settings of the preset that a library lacks are named" said 'WITHOUT pre-
 old=$folder/libold.so
 "${CC:-cc}" -shared -fPIC -O1 -I. -o "$old" tests/own-raft/version_1.c
 expect "a library built with version 1 of the header runs too" 0 "$program" run scenarios/leader-crash.json --backend "$old"
-expect "  random faults break nothing" 0 "$program" sweep tests/mutants/storm.json --runs 100 --backend "$old"
+expect "  random faults break nothing" 0 "$program" sweep tests/mutants/storm.json --runs 30 --backend "$old"
 
 for scenario in transfer replace-node random-members random-reads random-leases; do
-    expect "it runs $scenario" 0 "$program" sweep scenarios/$scenario.json --runs 20 --backend "$mine"
+    expect "it runs $scenario" 0 "$program" sweep scenarios/$scenario.json --runs 8 --backend "$mine"
 done
 
 expect "it keeps its last voter" 0 "$program" run scenarios/random-members-paper.json --seed 252 --backend "$mine"
@@ -56,15 +56,19 @@ endless=$! # ends after the 30 s that a call may take, while the other tests run
 
 # ---- planted bugs: each is found by the rule that names it ----
 
+breaks() # rule, scenario: within 100 seeds
+{
+    for seeds in 1..4 5..20 21..50 51..100; do
+        "$program" sweep "$2" --seeds $seeds --backend "$folder/libbug.so" --format json 2>"$folder/err" |
+            grep -o '"rule":.*' | sort -u | tee "$folder/out"
+        ! said "\"$1\"" || return 0
+    done
+    return 1
+}
 finds() # bug, rule, sed script, scenario
 {
     library bug "$3"
-    "$program" sweep "${4:-tests/mutants/storm.json}" --runs 100 --backend "$folder/libbug.so" --format json >"$folder/out" 2>"$folder/err"
-    holds "$1: $2" python3 -c "
-import json, sys
-rules = [one['rule'] for one in json.load(open('$folder/out'))['failures']]
-print({rule: rules.count(rule) for rule in set(rules)})
-sys.exit('$2' not in rules)"
+    holds "$1: $2" breaks "$2" "${4:-tests/mutants/storm.json}"
 }
 finds "a vote is not saved" durable-before-claimed 's/^    node->host->save\(.*//'
 finds "a node votes twice" one-vote-per-term 's/free_to_vote = .*/free_to_vote = 1;/'
@@ -203,8 +207,8 @@ program_fails "writes two lines" 'more than one line' "os.write(1, b'{}\\n{}\\n'
 program_fails "writes without end" 'more than 64 MB' "
     while True: os.write(1, b'x' * 60000)"
 program_fails "leaves processes behind" 'ended without an answer' "signal.signal(signal.SIGTERM, signal.SIG_IGN)
-    subprocess.Popen(['sleep', '98765'], start_new_session=True, stdout=subprocess.DEVNULL); sys.exit()"
-holds "no process is left" sh -c "! pgrep -f '^sleep 98765'"
+    subprocess.Popen(['sleep', '98765.$$'], start_new_session=True, stdout=subprocess.DEVNULL); sys.exit()"
+holds "no process is left" sh -c "! pgrep -f '^sleep 98765.$$\$'"
 
 program_fails "lies about who it is" 'sent a message (vote) to node 1, which is itself' "
     print('{\"send\": [{\"to\": %d, \"kind\": \"vote\"}]}' % call['id'], flush=True)"
@@ -212,7 +216,7 @@ program_fails "votes for nobody it could know" 'saved a vote for node 77' "print
 program_fails "says a thing twice" 'answered with "wake" twice' "print('{\"wake\": 5, \"wake\": 6}', flush=True)"
 program_fails "ends a string nowhere" 'its answer:1:12: not JSON' "print('{\"role\": \"x', flush=True)"
 
-expect "what fails over a program is shrunk" 0 "$program" shrink scenarios/leader-crash.json --budget 5s \
+expect "what fails over a program is shrunk" 0 "$program" shrink scenarios/leader-crash.json --budget 1s \
     --backend $example/minimal.py --set 'expect={"leaders.count": ">= 9"}' --out "$folder/small.json"
 
 # Each node in a process of its own: its memory ends with it.

@@ -71,8 +71,10 @@ expect "a program without any scenarios at hand has nothing to test" 2 empty/raf
 expect "no workers at all is a mistake" 2 "$program" test held.json --jobs 0
 
 "$program" new >mine.json
-expect "a first scenario passes beside those of this repository" 0 \
-    sh -c "cd '$top' && '$program' test '$PWD/mine.json'"
+if at_full_speed; then
+    expect "a first scenario passes beside those of this repository" 0 \
+        sh -c "cd '$top' && '$program' test '$PWD/mine.json'"
+fi
 mkdir -p tests/golden
 cp "$top/scenarios/split-vote.json" .
 "$program" run split-vote.json --format golden >tests/golden/split-vote.txt

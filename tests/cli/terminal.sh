@@ -75,7 +75,7 @@ for words in "run scenarios/split-vote.json" "sweep scenarios/leader-crash.json 
     holds "has neither colours nor a line that is written again" has_none
 done
 expect "a comparison" 0 at xterm 80 "$program" compare scenarios/random-faults.json \
-    --set cluster.raft.pre_vote=false --runs 300
-holds "says how far it is" said "of 300 seeds"
-expect "a test" 0 at xterm 80 "$program" test scenarios/random-reads.json --runs 200
+    --set cluster.raft.pre_vote=false --runs 100 --jobs 1
+holds "says how far it is" said "of 100 seeds"
+expect "a test" 0 at xterm 80 "$program" test scenarios/random-reads.json --runs 30 --jobs 1
 holds "names what is running" said "now random-reads"

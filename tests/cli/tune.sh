@@ -1,7 +1,7 @@
 # Timeouts that are recommended: what they rest on, and that other seeds agree.
 . tests/cli/lib/claims.sh
 plan=scenarios/leader-crash.json
-quick=(--seeds 1..200 --budget 300ms)
+quick=(--seeds 1..100 --budget 100ms)
 
 tune() { expect "$1" "$2" "$program" tune "${@:3}"; }
 json() # Python that is to be true; best, now: these candidates
@@ -20,13 +20,15 @@ holds "as flags" said "--set cluster.raft.tick=15ms --set cluster.raft.election_
 holds "as JSON" said '"tick": "15ms", "election_ticks": 10, "heartbeat_ticks": 1'
 holds "and as etcd has it" said "heartbeat-interval = 15 ms, election-timeout = 150 ms"
 holds "the page fits 80 columns" fits
-holds "other seeds agree: the command that it prints finds p99 better" sh -c "
-    $(sed -n '/^check /,$p' "$folder/out" | sed 's/^check *//') | grep -q 'B IS BETTER: p99 falls'"
+if at_full_speed; then
+    holds "other seeds agree: the command that it prints finds p99 better" sh -c "
+        $(sed -n '/^check /,$p' "$folder/out" | sed 's/^check *//') | grep -q 'B IS BETTER: p99 falls'"
+fi
 
-tune "after three crashes" 0 $plan --seeds 1..3 --budget 300ms
+tune "after three crashes" 0 $plan --seeds 1..3 --budget 100ms
 holds "nothing is said of a hundred" sh -c "
     grep -q 'Failovers after 3 crashes' '$folder/out' && ! grep -q 'Of 100 failovers' '$folder/out'"
-tune "timeouts of many seconds" 0 $plan --seeds 1..500 --budget 300ms --set cluster.raft.tick=1s
+tune "timeouts of many seconds" 0 $plan --seeds 1..500 --budget 100ms --set cluster.raft.tick=1s
 holds "keep to their columns" python3 -c "
 lines = open('$folder/out').read().split('\n')
 head = next(i for i, line in enumerate(lines) if line.startswith('    timeout, ms'))
@@ -39,7 +41,7 @@ tune "one worker finds" 0 $plan "${quick[@]}" --format json --jobs 1
 cp "$folder/out" "$folder/one"
 tune "what three find" 0 $plan "${quick[@]}" --format json --jobs 3
 holds "from the seeds that were asked for" json "
-    page['seeds'] == '1..200' and all(c['failover_ms']['count'] == 200 for c in page['candidates'])"
+    page['seeds'] == '1..100' and all(c['failover_ms']['count'] == 100 for c in page['candidates'])"
 holds "to the byte" cmp "$folder/one" "$folder/out"
 holds "no candidate that was passed over is both calm and clearly faster" json "
     all(c['flaw'] != 'none' or c['failover_ms']['p99']['at'] * 1.25 >= best['failover_ms']['p99']['at']

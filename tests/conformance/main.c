@@ -161,7 +161,7 @@ int main(int count, char **arguments)
     struct counts counts = {0};
     bool read = true;
     if (count < 2) {
-        printf("conformance: no folder of vectors given; nothing to compare\n");
+        printf("skipped: no vectors given: make conformance VECTORS=DIR\n");
         return EXIT_SUCCESS;
     }
     for (int i = 1; i < count; i++)

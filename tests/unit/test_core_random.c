@@ -39,12 +39,12 @@ static void check_promises(const struct cluster *c, struct history *history)
 {
     for (uint32_t id = 1; id <= NODES; id++) {
         const struct raft_view *view = c->node[id].view;
-        ck_assert_uint_lt(view->term, TERMS);
-        ck_assert_uint_le(view->commit, view->last);
-        ck_assert_uint_le(view->applied, view->commit);
+        assert_quietly(view->term < TERMS);
+        assert_quietly(view->commit <= view->last);
+        assert_quietly(view->applied <= view->commit);
         if (view->role == RAFT_LEADER) {
             uint32_t *leader = &history->leader[view->term];
-            ck_assert(*leader == 0 || *leader == id);
+            assert_quietly(*leader == 0 || *leader == id);
             *leader = id;
         }
         for (uint64_t index = 1; index <= view->commit; index++) {
@@ -52,8 +52,8 @@ static void check_promises(const struct cluster *c, struct history *history)
             struct raft_entry *committed = &history->committed[index];
             if (!committed->term)
                 *committed = entry;
-            ck_assert_uint_eq(committed->term, entry.term);
-            ck_assert_uint_eq(committed->id, entry.id);
+            assert_quietly(committed->term == entry.term);
+            assert_quietly(committed->id == entry.id);
         }
     }
 }

@@ -6,6 +6,9 @@
 
 #include <check.h>
 
+/* For inner loops: a ck_assert that holds still writes its place to a file. */
+#define assert_quietly(condition) ((condition) ? (void)0 : ck_abort_msg("%s", #condition))
+
 #define ROW(name) Suite *suite_##name(void);
 #include "tests/unit/tests.def"
 #undef ROW

@@ -1,0 +1,52 @@
+# The Makefile and scripts/check, in a small tree of their own.
+. tests/cli/lib/claims.sh
+unset WERROR BUILD CC CFLAGS
+
+mkdir -p "$folder"/tree/{raft,sim,scripts,reports,bin}
+cp Makefile "$folder/tree"
+cp scripts/{check,embed} "$folder/tree/scripts"
+cp -r reports/page.* reports/picture "$folder/tree/reports"
+cd "$folder/tree" || exit 1
+
+echo 'int main(void) { int unused; return 0; }' >sim/main.c
+expect "a warning does not stop a user's build" 0 make
+holds "  but is shown" complained 'warning: unused variable'
+expect "it stops the checks, although the object is built" 2 make golden
+holds "  as an error" complained 'error: unused variable'
+echo 'int main(void) { return 0; }' >sim/main.c
+expect "without the warning the strict build passes" 0 make WERROR=1
+expect "  and is not repeated" 0 make --question WERROR=1 build/raftsim
+
+ln -s "$(PATH=/usr/bin:$PATH command -v clang)" bin/cc
+expect "a clang that is called cc gets flags that it takes" 0 make CC=bin/cc BUILD=clang WERROR=1
+rm bin/cc
+
+without() # tools, command ...
+{
+    rm -f bin/*
+    for tool in $1; do
+        printf '#!/bin/sh\nexit 127\n' >"bin/$tool"
+        chmod +x "bin/$tool"
+    done
+    PATH=$PWD/bin:$PATH "${@:2}"
+}
+expect "the build needs neither nproc nor basenc" 0 without "nproc basenc" make BUILD=bare
+for tools in base64 "sha256sum shasum"; do
+    expect "without $tools the build stops" 2 without "$tools" make BUILD=unhashed
+    holds "  and says what to install" complained 'cannot hash the templates: install'
+done
+
+cat >Makefile <<'END'
+good: ; @echo 2 passed, 0 failed
+empty: ; @echo skipped: no input
+wrong: ; @echo 1 passed, 3 failed
+broken: ; @echo 1 passed, 0 failed; false
+END
+expect "a stage that checked nothing does not fail the check" 0 scripts/check good empty
+holds "  it says skipped" said '^skipped empty '
+holds "  and why" said ' skipped: no input'
+holds "  the other says ok" said '^ok  *good '
+holds "  the last line counts both" said '^2 passed, 0 failed, 1 skipped$'
+expect "a failed claim fails the check" 1 scripts/check wrong good
+expect "so does a stage that ends with an error" 1 scripts/check good broken
+holds "  which counts as one failure" said '^3 passed, 1 failed$'

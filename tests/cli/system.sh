@@ -1,0 +1,22 @@
+# What sim/base/system.c does on every system. `make same` runs this over the POSIX fallbacks.
+. tests/cli/lib/claims.sh
+
+mkdir -p "$folder/root/bin" "$folder/root/share/raftsim/scenarios"
+cp "$program" "$folder/root/bin/raftsim"
+cp scenarios/split-vote.json "$folder/root/share/raftsim/scenarios/installed.json"
+expect "a raftsim in PATH finds the scenarios installed with it" 0 \
+    env PATH="$folder/none::$folder/root/bin" raftsim run installed
+expect "a sweep without --jobs runs" 0 "$program" sweep leader-crash --runs 20
+expect "a user's program runs" 0 "$program" run leader-crash --backend examples/own-raft/minimal.py
+
+# The program and its child hold the pipe on stderr: `cat` ends when both are gone.
+cat >"$folder/parent" <<'END'
+#!/usr/bin/env bash
+{ sleep 60 && echo "the child survived" >&2; } >/dev/null &
+echo "the child started" >&2
+{ : >&9; } 2>/dev/null || echo "9 is closed" >&2
+END
+chmod +x "$folder/parent"
+"$program" run leader-crash --backend "$folder/parent" 9>/dev/null 2>&1 | cat >"$folder/out"
+holds "a user's program inherits no open file" said "9 is closed"
+holds "its children end with it" test "$(grep '^the child' "$folder/out" | sort -u)" = "the child started"
