@@ -31,14 +31,11 @@ enum record_kind record_find(const char *name)
     return RECORD_KINDS;
 }
 
-static const char *loss_name(uint8_t reason)
-{
 #define X(id, name) name,
-    static const char *const names[] = {LOSSES(X)};
+static const char *const losses[] = {LOSSES(X)};
+static const char *const stalls[] = {STALLS(X)};
+static const char *const disconnects[] = {DISCONNECTS(X)};
 #undef X
-    must(reason < countof(names));
-    return names[reason];
-}
 
 static const char *start_name(uint8_t how)
 {
@@ -63,7 +60,11 @@ const char *record_detail_name(const struct record *record)
 {
     switch (record_info(record->kind)->detail) {
     case DETAIL_LOSS:
-        return loss_name(record->detail);
+        return losses[record->detail];
+    case DETAIL_STALL:
+        return stalls[record->detail];
+    case DETAIL_DISCONNECT:
+        return disconnects[record->detail];
     case DETAIL_ROLE:
         return raft_role_name(record->detail);
     case DETAIL_NOTE:

@@ -98,7 +98,12 @@
     X(TRANSFERRING, "transferring", 0, "to", "", "", NONE,                                         \
       "a leader transfers leadership and takes no commands meanwhile; to none: no longer")         \
     X(CACHE_LOST, "cache_lost", 0, "", "partition", "records", NONE,                               \
-      "a power failure took records that were only in the page cache; its log was cut")
+      "a power failure took records that were only in the page cache; its log was cut")            \
+    X(STALLED, "stalled", 0, "to", "losses", "waited_ns", STALL,                                   \
+      "tcp: a message that arrives or is lost now was held up, and why")                           \
+    X(DISCONNECTED, "disconnected", 0, "peer", "channel", "", DISCONNECT,                          \
+      "tcp: a node lost a connection that it dialed, or its dial failed; not repeated")            \
+    X(CONNECTED, "connected", 0, "peer", "channel", "", NONE, "tcp: a node is connected again")
 
 enum record_kind {
 #define X(id, name, hashed, peer, index, value, detail, help) RECORD_##id,
@@ -131,7 +136,9 @@ enum record_detail {
     DETAIL_REASON,
     DETAIL_ELECTOR,
     DETAIL_CALL,
-    DETAIL_OUTCOME
+    DETAIL_OUTCOME,
+    DETAIL_STALL,
+    DETAIL_DISCONNECT
 };
 
 #define LOSSES(X)                                                                                  \
@@ -141,13 +148,42 @@ enum record_detail {
     X(DOWN, "receiver down")                                                                       \
     X(NO_TRANSPORT, "no transport")                                                                \
     X(DISCARDED, "discarded by its host")                                                          \
-    X(BACKOFF, "sender waits before it tries again")
+    X(BACKOFF, "sender waits before it tries again")                                               \
+    X(CONNECTION, "connection closed")                                                             \
+    X(QUEUE, "send queue full")                                                                    \
+    X(REPLACED, "replaced by a newer one")
 
 enum loss_reason {
 #define X(id, name) LOSS_##id,
     LOSSES(X)
 #undef X
 };
+
+/* What held a message up. The first three count lost packets. */
+#define STALLS(X)                                                                                  \
+    X(NONE, "")                                                                                    \
+    X(PACKET, "packet lost")                                                                       \
+    X(ACK, "acknowledgement lost")                                                                 \
+    X(DIAL, "dial lost")                                                                           \
+    X(BANDWIDTH, "no bandwidth")                                                                   \
+    X(CALL, "earlier call unanswered")                                                             \
+    X(BACKOFF, "back-off")
+
+#define DISCONNECTS(X)                                                                             \
+    X(NONE, "")                                                                                    \
+    X(RESET, "connection reset")                                                                   \
+    X(TIMEOUT, "read timeout")                                                                     \
+    X(DIAL_TIMEOUT, "dial timeout")                                                                \
+    X(REFUSED, "connection refused")                                                               \
+    X(NAME, "name does not resolve")                                                               \
+    X(CERTIFICATE, "bad certificate")
+
+#define X(id, name) STALL_##id,
+enum stall_reason { STALLS(X) };
+#undef X
+#define X(id, name) DISCONNECT_##id,
+enum disconnect { DISCONNECTS(X) };
+#undef X
 
 enum call_kind { CALL_COMMAND, CALL_READ };
 
@@ -168,7 +204,7 @@ struct record {
     uint32_t node; /* where it happened; sent, lost, duplicated: the sender. 0: nowhere */
     uint32_t peer;
     uint8_t kind;    /* enum record_kind */
-    uint8_t message; /* enum raft_message_kind of sent, delivered, lost, duplicated */
+    uint8_t message; /* enum raft_message_kind of sent, delivered, lost, duplicated, stalled */
     uint8_t detail;  /* role: the role before; lost: reason; campaign, refused: enum raft_note_kind;
                         started: enum start_how; partitions: enum metadata_reason;
                         elector_note: enum elector_note_kind; called, served: enum call_kind;

@@ -20,6 +20,16 @@
 
 #define countof(array) (sizeof(array) / sizeof *(array))
 
+static inline uint64_t min_u64(uint64_t a, uint64_t b)
+{
+    return a < b ? a : b;
+}
+
+static inline uint64_t max_u64(uint64_t a, uint64_t b)
+{
+    return a > b ? a : b;
+}
+
 /* Why a person's request was refused: one sentence, made where it was found. */
 struct error {
     char text[480];

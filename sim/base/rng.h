@@ -28,6 +28,7 @@ enum rng_purpose {
     RNG_MOVE = 15,      /* explain: which trial, which item of the scenario or client is moved */
     RNG_STARTUP = 16,   /* node */
     RNG_CACHE = 17,     /* node, partition */
+    RNG_CHANNEL = 18,   /* from << 8 | channel, to */
 };
 
 /* All streams of a purpose. */

@@ -72,6 +72,9 @@ struct fate {
     uint32_t held;       /* 1 + the deed that keeps it back until it ends; 0: none */
     uint64_t held_to_ns; /* when that deed ends */
     uint64_t number;     /* the message is the number-th of its kind on its link */
+    uint64_t queued_ns;  /* for want of bandwidth */
+    bool packet, dials;  /* it is a packet of a connection; the one that opens it */
+    uint8_t refusal;     /* enum disconnect: the sender of a lost packet gets a reset */
 };
 
 enum cause {
@@ -104,6 +107,8 @@ enum action_trait {
     ACTION_TESTS_PAUSES = 1 << 6,
     ACTION_TESTS_LOSS = 1 << 7,
     ACTION_TESTS_CLOCKS = 1 << 8,
+    ACTION_NEEDS_TCP = 1 << 9,
+    ACTION_ON_MESSAGES = 1 << 10, /* over TCP, on_send gets whole messages instead of packets */
 };
 
 struct action {

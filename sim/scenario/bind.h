@@ -71,6 +71,9 @@ bool means_duration(const cJSON *value);
 bool bind_factor(struct reader *reader, const cJSON *value, uint64_t *member);
 bool bind_positive(struct reader *reader, const cJSON *value, void *member); /* uint32_t */
 bool bind_seed(struct reader *reader, const cJSON *value, void *member);     /* uint64_t */
+bool bind_size(struct reader *reader, const cJSON *value, void *member);     /* uint64_t bytes */
+bool bind_command_size(struct reader *reader, const cJSON *value, void *member);
+bool bind_bandwidth(struct reader *reader, const cJSON *value, void *member); /* uint64_t bit/s */
 bool bind_distribution(struct reader *reader, const cJSON *value, struct distribution *member);
 bool bind_rtt(struct reader *reader, const cJSON *value, struct distribution *member);
 bool bind_targets(struct reader *reader, const cJSON *value, struct targets *member);
@@ -88,6 +91,8 @@ bool bind_partition(struct reader *reader, const cJSON *value, const char *name,
                     uint32_t *partition);
 /* For struct action.check: are there topics at all, and has the topic such a partition? */
 bool bind_has_topics(const struct reader *reader, const cJSON *item);
+/* Refuses the value in a scenario without connections. */
+bool bind_has_tcp(const struct reader *reader, const cJSON *value);
 /* Refuses what only the elector rules that know leader epochs can do. */
 bool bind_has_epochs(const struct reader *reader, const cJSON *value);
 bool bind_partitions(const struct reader *reader, const cJSON *item,

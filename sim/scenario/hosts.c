@@ -137,6 +137,9 @@ static const char *const asks[] = {
 const struct field propose_fields[] = {
     TIMES(client_plan, "commands"),
     ASK(client_plan),
+    {PART("size", bind_command_size, "size",
+          "of each command, such as \"64KiB\"; default: next to nothing"),
+     .offset = offsetof(struct client_plan, bytes)},
     {.name = "one_at_a_time",
      .kind = FIELD_BOOL,
      .offset = offsetof(struct client_plan, one_at_a_time),
@@ -167,6 +170,8 @@ const struct field produce_fields[] = {
     {PART("topic", bind_topic, "topic", "to whose partitions, in turn"),
      .offset = offsetof(struct client_plan, topic), .required = true},
     TIMES(client_plan, "records"),
+    {PART("size", bind_size, "size", "of each record, such as \"1kB\"; default: next to nothing"),
+     .offset = offsetof(struct client_plan, bytes)},
     {PART("acks", read_acks, "acks",
           "who must hold a record before it counts: all in sync, 1 the leader, 0 nobody; "
           "default: all"),

@@ -262,9 +262,13 @@ static bool check_changes(struct reader *reader, const cJSON *value, const struc
     return true;
 }
 
-static bool check_backends(const struct reader *reader, const cJSON *value, const struct item *item)
+static bool check_support(const struct reader *reader, const cJSON *value, const struct item *item)
 {
     const struct scenario *scenario = reader->scenario;
+    const cJSON *reset = json_member(value, "reset");
+    if ((item->action->traits & ACTION_NEEDS_TCP || cJSON_IsTrue(reset)) &&
+        !bind_has_tcp(reader, reset ? reset : json_member(value, "do")))
+        return false;
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (scenario->nodes[id].backend.lacks & item->action->inputs)
             return refuse_value(reader, json_member(value, "do"),
@@ -350,7 +354,7 @@ static bool read_item(struct reader *reader, const cJSON *value, const struct fi
     return bind_item(reader, value, fields, item) &&
            (item->chaos ? check_turns(reader, value, item) : check_begin(reader, value, item)) &&
            check_length(reader, value, item) && check_params(reader, value, item) &&
-           check_changes(reader, value, item) && check_backends(reader, value, item);
+           check_changes(reader, value, item) && check_support(reader, value, item);
 }
 
 static bool read_items(struct reader *reader, const cJSON *value, const struct field *fields,

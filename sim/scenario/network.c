@@ -5,6 +5,7 @@
 #include "sim/scenario/read.h"
 
 #define LATENCY_DEFAULT_NS NS_PER_MS
+enum { BUFFER_DEFAULT_BYTES = 1000 * 1500 }; /* txqueuelen of a Linux interface */
 
 /* What the network says of all links, or one entry of `links` of some. */
 struct rule {
@@ -38,18 +39,22 @@ const struct field rule_fields[] = {
      .kind = FIELD_PROBABILITY,
      AT(class.loss),
      GIVEN(loss_given),
-     .help = "probability that a message is lost; default: 0"},
+     .help = "probability that a message, over tcp a packet, is lost; default: 0"},
     {.name = "duplicate",
      .kind = FIELD_PROBABILITY,
      AT(class.duplicate),
      GIVEN(duplicate_given),
-     .help = "probability that a message arrives twice; default: 0"},
+     .help = "probability that a message, over tcp a packet, arrives twice; default: 0"},
     {.name = "order",
      .kind = FIELD_CHOICE,
      AT(class.fifo),
      GIVEN(order_given),
      .choices = orders,
-     .help = "fifo: messages of a link arrive in the order of sending; default: unordered"},
+     .help = "fifo: messages of a link arrive in the order of sending; default: unordered. Over "
+             "tcp: of packets; default: fifo"},
+    {PART("bandwidth", bind_bandwidth, "bandwidth",
+          "of a link in one direction, such as \"100Mbit/s\"; default: no limit"),
+     AT(class.bandwidth)},
     {0},
 };
 
@@ -60,7 +65,61 @@ const struct field link_fields[] = {
     {0},
 };
 
+const struct field interface_fields[] = {
+    {.name = "node", .kind = FIELD_NODES, AT(from), .help = "nodes or zones; default: all"},
+    {PART("bandwidth", bind_bandwidth, "bandwidth",
+          "shared by all that the node sends, and again by all that it receives"),
+     AT(class.bandwidth), .required = true},
+    {0},
+};
+
+static bool read_transport(struct reader *reader, const cJSON *value, void *member)
+{
+    static const char *const names[] = {"messages", "tcp", NULL};
+    struct rule *rule = member;
+    uint32_t tcp = 0;
+    if (!bind_value(reader, &(struct field){.kind = FIELD_CHOICE, .choices = names}, value, &tcp))
+        return false;
+    reader->scenario->transport_given = true;
+    reader->scenario->tcp = reader->scenario->any_fifo = tcp;
+    rule->class.fifo = tcp;
+    return true;
+}
+
+static bool read_interfaces(struct reader *reader, const cJSON *value, void *member)
+{
+    uint32_t count;
+    (void)member;
+    if (!bind_any_list(reader, value, LINKS_MAX, &count))
+        return false;
+    for (const cJSON *item = value->child; item; item = item->next) {
+        struct rule rule = {.both = false};
+        if (!bind_fields(reader, item, interface_fields, &rule))
+            return false;
+        for (uint32_t id = 1; id <= reader->scenario->node_count; id++)
+            if (!raft_set_count(&rule.from) || raft_set_has(&rule.from, id))
+                reader->scenario->nodes[id].bandwidth = rule.class.bandwidth;
+    }
+    return true;
+}
+
+static bool read_buffer(struct reader *reader, const cJSON *value, void *member)
+{
+    (void)member;
+    return bind_has_tcp(reader, value) && bind_size(reader, value, &reader->scenario->buffer_bytes);
+}
+
 const struct field network_fields[] = {
+    {PART("transport", read_transport, "transport",
+          "\"tcp\": connections, as real systems have them; \"messages\": each is delayed or lost "
+          "by itself; default: messages")},
+    {PART("connections", read_connections, "connections",
+          "tcp: how nodes connect; default: as the preset's system does")},
+    {PART("interfaces", read_interfaces, "interfaces",
+          "the bandwidth of nodes; later ones override earlier")},
+    {PART(
+        "buffer", read_buffer, "size",
+        "tcp: packets queue for bandwidth up to this size, then they are dropped; default: 1.5MB")},
     {PART("links", read_links, "links", "exceptions for some links; later ones override earlier")},
     {0},
 };
@@ -115,6 +174,8 @@ static void override_class(struct link_class *class, const struct rule *rule)
         class->duplicate = rule->class.duplicate;
     if (rule->order_given)
         class->fifo = rule->class.fifo;
+    if (rule->class.bandwidth)
+        class->bandwidth = rule->class.bandwidth;
     class->latency = copy_law(&class->latency);
 }
 
@@ -209,6 +270,7 @@ bool read_network(struct reader *reader, const cJSON *value, void *member)
     (void)member;
     struct rule rule = {.both = false};
     struct making making = {.scenario = reader->scenario};
+    reader->scenario->buffer_bytes = BUFFER_DEFAULT_BYTES;
     bool ok = read_rule(reader, value, network_fields, &rule);
     if (ok) {
         if (!rule.latency_given && !rule.rtt_given)

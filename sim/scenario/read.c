@@ -56,7 +56,7 @@ const struct field scenario_fields[] = {
           "nodes"),
      AT(duration_ns), .given = offsetof(struct scenario, duration_given)},
     {PART("cluster", read_cluster, "cluster", "the nodes and what they run"), .required = true},
-    {PART("network", read_network, "network", "latency, loss and order of messages")},
+    {PART("network", read_network, "network", "transport, latency, loss and bandwidth")},
     {PART("disk", read_disk, "disk", "how long writes take")},
     {.name = "invented_delays",
      .kind = FIELD_BOOL,
@@ -145,6 +145,8 @@ static void complete(struct scenario *scenario)
                 chance_draw(scenario->digest ^ id, scenario->nodes[id].backend.build);
     if (!scenario->class_count)
         network_default(scenario);
+    if (scenario->tcp)
+        connections_complete(scenario);
 }
 
 static bool bind_scenario(struct scenario *scenario, const struct json *json, struct error *error)

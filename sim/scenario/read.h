@@ -54,12 +54,17 @@ void topics_close(struct scenario *scenario);
 void items_close(struct scenario *scenario);
 void expectations_close(struct expectations *expectations);
 
+bool read_connections(struct reader *reader, const cJSON *value, void *member);
+/* Makes the channels, once all parts are read. */
+void connections_complete(struct scenario *scenario);
+
 /* May a node, a zone or a window have this name? Otherwise refuses `value`, or its key. */
 bool check_name(const struct reader *reader, const cJSON *value, const char *name);
 
 extern const struct field scenario_fields[], cluster_fields[], override_fields[], raft_fields[],
-    start_fields[], network_fields[], link_fields[], rule_fields[], disk_fields[], clock_fields[],
-    client_fields[], propose_fields[], read_fields[], produce_fields[], topic_fields[],
-    elector_fields[], timeline_fields[], chaos_fields[], condition_fields[], sweep_fields[];
+    start_fields[], network_fields[], link_fields[], connection_fields[], interface_fields[],
+    rule_fields[], disk_fields[], clock_fields[], client_fields[], propose_fields[], read_fields[],
+    produce_fields[], topic_fields[], elector_fields[], timeline_fields[], chaos_fields[],
+    condition_fields[], sweep_fields[];
 
 #endif

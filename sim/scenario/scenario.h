@@ -9,6 +9,7 @@
 #include "sim/base/place.h"
 #include "sim/record.h"
 #include "sim/scenario/action.h"
+#include "sim/scenario/connections.h"
 #include "sim/scenario/options.h"
 
 struct cJSON;
@@ -29,7 +30,8 @@ struct node_plan {
     uint32_t first_count; /* terms of its first entries, durable at the start */
     uint64_t *first_terms;
     int64_t clock_offset_ns, drift_ppm;
-    uint32_t zone; /* 1 + position in zones; 0: none */
+    uint64_t bandwidth; /* bits a second, in each direction; 0: no limit */
+    uint32_t zone;      /* 1 + position in zones; 0: none */
 };
 
 struct zone {
@@ -41,6 +43,7 @@ struct zone {
 struct link_class {
     struct distribution latency; /* one way */
     uint64_t loss, duplicate;    /* shares of 2^64 */
+    uint64_t bandwidth;          /* bits a second; 0: no limit */
     uint32_t fifo;               /* 0: unordered; 1: messages of a link arrive in order */
 };
 
@@ -73,6 +76,7 @@ struct client_plan {
     uint32_t topic;       /* produce: position in topics */
     uint32_t acks;        /* produce: enum acks */
     uint64_t timeout_ns;  /* an answer that is not there by then counts as lost */
+    uint64_t bytes;       /* of each command or record; 0: next to nothing */
     uint64_t give_up_ns;  /* produce: after so long its outcome is unknown for good */
     struct raft_set near; /* the nodes that it is beside; not placed: all */
     uint64_t from_ns, until_ns;
@@ -160,7 +164,11 @@ struct scenario {
     uint32_t class_count;
     struct link_class *classes;
     uint16_t *link_classes; /* [from * (node_count + 1) + to], positions in classes */
-    bool any_fifo;
+    bool any_fifo, any_bandwidth;
+    bool tcp, transport_given;
+    struct connections connections; /* if `tcp` */
+    uint64_t buffer_bytes;          /* packets that may queue for want of bandwidth */
+    uint64_t command_bytes_max;     /* 0: no command has a size */
     bool invented_delays; /* of network and disks: they cannot show that a timeout is long enough */
     struct distribution fsync;
     uint32_t fsync_blocks; /* enum sync_blocks, of all nodes, if given; else each node's own */

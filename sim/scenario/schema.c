@@ -18,6 +18,11 @@ static const struct {
                                      {"$ref": "#/$defs/percent"}]})
     DEFINE("factor", {"anyOf": [{"type": "number", "exclusiveMinimum": 0},
                                 {"$ref": "#/$defs/percent"}]})
+    DEFINE("size", {"type": "string", "pattern": "^[0-9][0-9.eE+-]* *([KMG]i?|k)?B$"})
+    DEFINE("bandwidth", {"type": "string",
+                         "pattern": "^[0-9][0-9.eE+-]* *([KMG]i?|k)?(bit/s|bit|bps|B/s)$"})
+    DEFINE("transport", {"enum": ["messages", "tcp"]})
+    DEFINE("interfaces", {"type": "array", "items": {"$ref": "#/$defs/interface"}})
     DEFINE("positive", {"type": "integer", "minimum": 1, "maximum": 4294967295})
     DEFINE("range", {"type": "array", "minItems": 2, "maxItems": 2,
                      "items": {"$ref": "#/$defs/duration"}})
@@ -141,6 +146,8 @@ static const struct {
     {"cluster", cluster_fields, NULL},
     {"start_state", start_fields, NULL},
     {"network", rule_fields, network_fields},
+    {"connections", connection_fields, NULL},
+    {"interface", interface_fields, NULL},
     {"link", link_fields, rule_fields},
     {"disk", disk_fields, NULL},
     {"clock", clock_fields, NULL},

@@ -11,7 +11,8 @@ static const struct field fields[] = {
     {.name = "power",
      .kind = FIELD_BOOL,
      .offset = offsetof(struct crash, power),
-     .help = "its machine loses power: records of partitions that are not on disk yet are lost"},
+     .help = "its machine loses power: records of partitions that are not on disk yet are lost, "
+             "and over tcp its peers get no reset"},
     {.name = "set",
      .kind = FIELD_OPTIONS,
      .offset = offsetof(struct crash, set),
@@ -29,6 +30,8 @@ static bool begin(struct world *world, struct deed *deed)
     const struct crash *crash = deed->params;
     if (!deed_aim(world, deed, &crash->node) || !deed_begin(world, deed, STOPS_NODES))
         return false;
+    for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
+        world->nodes[id].unpowered += crash->power;
     deed_each(world, deed, node_take_down);
     if (crash->power && world->brokers)
         deed_each(world, deed, lose_power);
@@ -39,6 +42,7 @@ static void end(struct world *world, struct deed *deed)
 {
     const struct crash *crash = deed->params;
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
+        world->nodes[id].unpowered -= crash->power;
         node_change(world, id, crash->set);
         node_let_up(world, id);
     }

@@ -2,15 +2,17 @@
 
 struct cut {
     struct link_params link;
+    bool reset;
 };
 
-static const struct field fields[] = {LINK_FIELDS(struct cut), {0}};
+static const struct field fields[] = {LINK_FIELDS(struct cut), RESET_FIELD(struct cut), {0}};
 
 static bool begin(struct world *world, struct deed *deed)
 {
     const struct cut *cut = deed->params;
     if (!deed_aim_links(world, deed, &cut->link) || !deed_begin(world, deed, CUTS_LINKS))
         return false;
+    deed->resets = cut->reset;
     deed_cut(world, deed);
     return true;
 }

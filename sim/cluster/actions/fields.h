@@ -32,6 +32,13 @@
         .help = "the way back too; default: false"                                                 \
     }
 
+/* `reset` of a struct whose member `reset` is a bool. */
+#define RESET_FIELD(type)                                                                          \
+    {                                                                                              \
+        .name = "reset", .kind = FIELD_BOOL, .offset = offsetof(type, reset),                      \
+        .help = "tcp: packets are answered with a reset instead of being dropped; default: false"  \
+    }
+
 /* Which messages on its links an action means: of these kinds (0: all), each with this chance. */
 struct choice {
     uint64_t kinds;

@@ -4,6 +4,7 @@ struct flap {
     struct targets node;
     struct link_params link;
     struct distribution down, up;
+    bool reset;
 };
 
 static const struct field fields[] = {
@@ -22,6 +23,7 @@ static const struct field fields[] = {
      .offset = offsetof(struct flap, up),
      .required = true,
      .help = "how long they are up in between"},
+    RESET_FIELD(struct flap),
     {0},
 };
 
@@ -44,8 +46,10 @@ static bool aim(struct world *world, struct deed *deed)
 
 static bool begin(struct world *world, struct deed *deed)
 {
+    const struct flap *flap = deed->params;
     if (!aim(world, deed) || !deed_begin(world, deed, CUTS_LINKS))
         return false;
+    deed->resets = flap->reset;
     deed_cut(world, deed);
     wake_later(world, deed);
     return true;

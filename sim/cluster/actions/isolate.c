@@ -2,9 +2,10 @@
 
 struct isolate {
     struct targets node;
+    bool reset;
 };
 
-static const struct field fields[] = {NODE_FIELD(struct isolate), {0}};
+static const struct field fields[] = {NODE_FIELD(struct isolate), RESET_FIELD(struct isolate), {0}};
 
 static bool begin(struct world *world, struct deed *deed)
 {
@@ -12,6 +13,7 @@ static bool begin(struct world *world, struct deed *deed)
     if (!deed_aim(world, deed, &isolate->node) || !deed_aim_around(world, deed) ||
         !deed_begin(world, deed, CUTS_LINKS))
         return false;
+    deed->resets = isolate->reset;
     deed_cut(world, deed);
     return true;
 }

@@ -3,6 +3,7 @@
 struct partition {
     struct sides sides;
     bool one_way;
+    bool reset;
 };
 
 static const struct field fields[] = {
@@ -15,6 +16,7 @@ static const struct field fields[] = {
      .kind = FIELD_BOOL,
      .offset = offsetof(struct partition, one_way),
      .help = "only what the first side sends to the others is lost; default: false"},
+    RESET_FIELD(struct partition),
     {0},
 };
 
@@ -24,6 +26,7 @@ static bool begin(struct world *world, struct deed *deed)
     if (!deed_aim_sides(world, deed, &partition->sides, partition->one_way) ||
         !deed_begin(world, deed, CUTS_LINKS))
         return false;
+    deed->resets = partition->reset;
     deed_cut(world, deed);
     return true;
 }

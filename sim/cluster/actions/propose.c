@@ -3,6 +3,7 @@
 struct propose {
     struct targets node;
     uint64_t count; /* 0: not given */
+    uint64_t bytes;
 };
 
 static const struct field fields[] = {
@@ -16,6 +17,12 @@ static const struct field fields[] = {
      .low = 1,
      .high = 1000000,
      .help = "how many commands; default: 1"},
+    {.name = "size",
+     .kind = FIELD_SPECIAL,
+     .read = bind_command_size,
+     .schema = "size",
+     .offset = offsetof(struct propose, bytes),
+     .help = "of each command, such as \"1MB\"; default: next to nothing"},
     {0},
 };
 
@@ -29,7 +36,8 @@ static bool begin(struct world *world, struct deed *deed)
         !deed_begin(world, deed, HARMS_NOBODY))
         return false;
     for (uint64_t i = 0; i < count; i++)
-        deed_each(world, deed, node_propose);
+        for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
+            node_propose(world, id, propose->bytes);
     return true;
 }
 

@@ -184,7 +184,8 @@ struct brokers {
     struct elector_output output;
     unsigned char *message; /* the body of a fetch or its answer while it is written */
     size_t message_size, message_room;
-    uint32_t *stopped; /* [partition]: deeds under way that stop produces to it */
+    uint64_t message_payload; /* the size of the records in it */
+    uint32_t *stopped;        /* [partition]: deeds under way that stop produces to it */
     size_t stopped_room;
 };
 

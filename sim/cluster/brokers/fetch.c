@@ -8,10 +8,11 @@
 
 #include "sim/cluster/brokers/parts.h"
 #include "sim/cluster/world/net.h"
+#include "sim/cluster/world/transport.h"
 
 #define WAIT_MAX_NS (500 * NS_PER_MS) /* replica.fetch.wait.max.ms */
 #define BACKOFF_NS NS_PER_S           /* replica.fetch.backoff.ms */
-#define LOST_NS NS_PER_S              /* unanswered for so long: sent again, as TCP would */
+#define LOST_NS NS_PER_S              /* unanswered for so long: sent again */
 enum { RECORDS_MAX = 65536 };         /* of a partition in one answer (replica.fetch.max.bytes) */
 
 /* The body of a fetch: this, then `count` times struct fetch_offset. That of its answer: this, then
@@ -59,6 +60,7 @@ static void write_bytes(struct brokers *brokers, const void *bytes, size_t size)
 static void begin_message(struct brokers *brokers)
 {
     brokers->message_size = 0;
+    brokers->message_payload = 0;
     write_bytes(brokers, &(struct fetch_head){0}, sizeof(struct fetch_head));
 }
 
@@ -69,6 +71,7 @@ static void send_message(struct world *world, struct node *node, uint32_t to,
     memcpy(brokers->message, &head, sizeof head);
     struct raft_message label = broker_label(node, to, kind, (uint32_t)brokers->message_size);
     label.entry_count = head.count;
+    label.bytes += (uint32_t)min_u64(brokers->message_payload, INT32_MAX);
     net_send(world, &label, brokers->message);
 }
 
@@ -182,11 +185,19 @@ static void begin_anew(struct world *world, struct node *node, uint32_t leader)
     fetch(world, node, leader);
 }
 
+/* Over TCP a fetch fails only with its connection. */
+static bool is_under_way(const struct world *world, uint32_t follower, uint32_t leader)
+{
+    return world->tcp && (transport_oldest(world, follower, leader, RAFT_MSG_BIT(FETCH)) ||
+                          transport_oldest(world, leader, follower, RAFT_MSG_BIT(FETCH_REPLY)));
+}
+
 void fetch_again(struct world *world, struct node *node)
 {
     for (uint32_t id = 1; id <= world->node_count; id++) {
         const struct fetcher *fetcher = broker_of(world, node->id)->fetchers[id];
-        if (fetcher && fetcher->waiting && fetcher->sent_ns + LOST_NS <= world->now_ns)
+        if (fetcher && fetcher->waiting && fetcher->sent_ns + LOST_NS <= world->now_ns &&
+            !is_under_way(world, node->id, id))
             begin_anew(world, node, id);
     }
     broker_timer(world, node, BROKER_FETCH, world->now_ns + WAIT_MAX_NS, node->incarnation);
@@ -304,6 +315,7 @@ static bool add_partition(struct world *world, struct node *node, struct fetch_s
                            session->parked ? follower->end : replica->end);
     uint64_t count = replica->end - follower->end;
     count = count < RECORDS_MAX ? count : RECORDS_MAX;
+    world->brokers->message_payload += records_bytes(world, replica, follower->end, &count);
     struct fetched fetched = {.partition = partition,
                               .leader_epoch = replica->epoch,
                               .kind = FETCHED_RECORDS,

@@ -42,6 +42,10 @@ struct broker_body {
     uint16_t padding[3];
 };
 
+/* The size of *count records from an offset on. Lowers *count to what one message carries. */
+uint64_t records_bytes(const struct world *world, const struct replica *replica, uint64_t offset,
+                       uint64_t *count);
+
 /* A broker's message, without what only its kind has. */
 static inline struct raft_message broker_label(const struct node *node, uint32_t to,
                                                enum raft_message_kind kind, uint32_t body_size)

@@ -92,6 +92,21 @@ static struct produced *record_of(const struct world *world, uint32_t record)
     return &world->brokers->records[record - 1];
 }
 
+uint64_t records_bytes(const struct world *world, const struct replica *replica, uint64_t offset,
+                       uint64_t *count)
+{
+    enum { BYTES_MAX = 1 << 20 }; /* replica.fetch.max.bytes; the first record may be larger */
+    uint64_t bytes = 0;
+    for (uint64_t i = 0; i < *count && (world->tcp || world->any_bandwidth); i++) {
+        uint32_t client = record_of(world, replica->log[offset + i].record)->client;
+        if (i > 0 && bytes + plan_of(world, client)->bytes > BYTES_MAX)
+            *count = i;
+        else
+            bytes += plan_of(world, client)->bytes;
+    }
+    return bytes;
+}
+
 static uint32_t *belief(const struct world *world, const struct produced *produced)
 {
     uint32_t first = topic_of(world, produced->client)->first;
@@ -126,18 +141,21 @@ static void carry(struct world *world, uint32_t record, struct raft_message mess
                   struct event event)
 {
     const struct produced *produced = record_of(world, record);
-    const struct raft_set *near = &plan_of(world, produced->client)->near;
     enum try_draw which = message.kind == RAFT_MSG_PRODUCE ? TRY_THERE : TRY_BACK;
-    struct passage passage = net_client(world, near, message, draw(world, produced, which));
     event.number = number_of(world, record);
-    if (!passage.lost)
-        queue_push(&world->queue, world->now_ns + passage.takes_ns, event);
-    else if (event.input != ANSWER_NOTHING)
-        emit_message(world, RECORD_LOST, message.kind, message.from,
-                     (struct record){.peer = message.to,
-                                     .index = produced->partition,
-                                     .value = record,
-                                     .detail = (uint8_t)passage.reason});
+    struct client_message carried = {
+        .client = produced->client,
+        .label = message,
+        .arrives = event,
+        .fails = {.kind = EVENT_ANSWER, .input = ANSWER_NOTHING, .number = event.number}};
+    if (event.input != ANSWER_NOTHING)
+        carried.lost = (struct record){.kind = RECORD_LOST,
+                                       .message = message.kind,
+                                       .node = message.from,
+                                       .peer = message.to,
+                                       .index = produced->partition,
+                                       .value = record};
+    net_client(world, &carried, draw(world, produced, which));
 }
 
 static void watch(struct world *world, uint32_t number)

@@ -22,6 +22,7 @@ static void send_records(struct world *world, struct node *node, uint32_t partit
         struct broker_body body;
         struct replica_record records[BATCH_MAX];
     } full;
+    uint64_t payload = records_bytes(world, replica, begin, &count);
     full.body =
         (struct broker_body){.partition = partition, .count = (uint32_t)count, .end = replica->end};
     memcpy(full.records, replica->log + begin, (size_t)count * sizeof *full.records);
@@ -29,6 +30,7 @@ static void send_records(struct world *world, struct node *node, uint32_t partit
         node, metadata_replica(world->brokers->layout, partition, position), RAFT_MSG_REPLICATE,
         (uint32_t)(sizeof full.body + count * sizeof *full.records));
     label.term = replica->epoch;
+    label.bytes += (uint32_t)payload;
     label.index = begin;
     label.log_term = replica_epoch_before(replica, begin);
     label.commit = replica->high_watermark;

@@ -480,6 +480,10 @@ void call_event(struct world *world, struct event *event)
     case CALL_ENDS:
         hear(world, event->number);
         break;
+    case CALL_FAILS:
+        if (call_at(world, event->number)->outcome == CALL_OPEN)
+            end(world, event->number, CALL_UNKNOWN);
+        break;
     case CALL_LATE:
         look_for_late(world, (uint32_t)event->number);
         break;

@@ -13,6 +13,7 @@ enum call_event {
     CALL_NEXT,    /* a client's next read is due; number: the client */
     CALL_ARRIVES, /* a read reaches its node */
     CALL_ENDS,    /* an answer reaches the client */
+    CALL_FAILS,   /* the connection that was to carry it has closed */
     CALL_LATE,    /* a look at what has not been answered in time; number: the client */
     CALL_OVERDUE, /* its node has worked on it for as long as it may */
     CALL_LED,     /* a node knows a leader for commands that wait for one; number: incarnation */

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "sim/cluster/world/bandwidth.h"
 #include "sim/cluster/world/broker_hooks.h"
 #include "sim/cluster/world/call.h"
 #include "sim/cluster/world/net.h"
@@ -102,36 +103,38 @@ void client_learns(struct world *world, const struct call *call)
 
 /* ---- its calls on their way ---- */
 
-/* Only a client that has a place in the network sends messages that others may lose. */
-static void emit_message(struct world *world, enum record_kind kind, uint32_t number,
-                         const struct raft_message *message, enum loss_reason reason)
+static struct record message_record(enum record_kind kind, uint32_t number,
+                                    const struct raft_message *message)
 {
     bool delivered = kind == RECORD_DELIVERED;
-    if (world->scenario->clients[number - 1].placed)
-        world_emit(world, (struct record){.kind = (uint8_t)kind,
-                                          .node = delivered ? message->to : message->from,
-                                          .peer = delivered ? message->from : message->to,
-                                          .message = message->kind,
-                                          .detail = (uint8_t)reason,
-                                          .index = number,
-                                          .value = message->index});
+    return (struct record){.kind = (uint8_t)kind,
+                           .node = delivered ? message->to : message->from,
+                           .peer = delivered ? message->from : message->to,
+                           .message = message->kind,
+                           .index = number,
+                           .value = message->index};
 }
 
+/* Only the messages of a client that has a place in the network are recorded. */
 void client_carry(struct world *world, uint32_t number, struct raft_message message, uint64_t bits,
                   struct event event)
 {
-    const struct raft_set *near = &world->scenario->clients[number - 1].near;
-    struct passage passage = net_client(world, near, message, bits);
-    emit_message(world, RECORD_SENT, number, &message, 0);
-    if (passage.lost)
-        emit_message(world, RECORD_LOST, number, &message, passage.reason);
-    else
-        queue_push(&world->queue, world->now_ns + passage.takes_ns, event);
+    struct client_message carried = {
+        .client = number,
+        .label = message,
+        .arrives = event,
+        .fails = {.kind = EVENT_CALL, .input = CALL_FAILS, .number = message.index}};
+    if (world->scenario->clients[number - 1].placed) {
+        world_emit(world, message_record(RECORD_SENT, number, &message));
+        carried.lost = message_record(RECORD_LOST, number, &message);
+    }
+    net_client(world, &carried, bits);
 }
 
 void client_carried(struct world *world, uint32_t number, const struct raft_message *message)
 {
-    emit_message(world, RECORD_DELIVERED, number, message, 0);
+    if (world->scenario->clients[number - 1].placed)
+        world_emit(world, message_record(RECORD_DELIVERED, number, message));
 }
 
 /* ---- commands ---- */
@@ -143,6 +146,7 @@ static void propose(struct world *world, uint32_t number)
     uint32_t to = client_asks(world, number, plan->ask, client->ticks);
     uint64_t bits = draw(client, CLIENT_LATENCY), command = ++world->commands;
     client->ticks++;
+    command_has_size(world, plan->bytes);
     if (world->calls)
         call_command(world, command, number, to);
     client_carry(world, number,
@@ -219,10 +223,11 @@ void client_event(struct world *world, struct event *event)
         propose(world, (uint32_t)event->number);
 }
 
-void node_propose(struct world *world, uint32_t id)
+void node_propose(struct world *world, uint32_t id, uint64_t bytes)
 {
     queue_push(&world->queue, world->now_ns,
                (struct event){.kind = EVENT_PROPOSE, .node = id, .number = ++world->commands});
+    command_has_size(world, bytes);
     if (world->calls)
         call_command(world, world->commands, 0, id);
 }

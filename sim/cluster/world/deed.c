@@ -71,7 +71,8 @@ bool deed_covers(const struct deed *deed, uint32_t from, uint32_t to)
 /* Does `change` to each link from a node of `among` (NULL: any) to another one that the deed
  * covers. True: there was one. */
 static bool change_links(struct world *world, const struct deed *deed, const struct raft_set *among,
-                         void (*change)(struct world *world, uint32_t from, uint32_t to))
+                         void (*change)(struct world *world, uint32_t from, uint32_t to,
+                                        bool resets))
 {
     bool changed = false;
     for (uint32_t from = 1; from <= world->node_count; from++) {
@@ -81,7 +82,7 @@ static bool change_links(struct world *world, const struct deed *deed, const str
         if (among)
             set_keep(&peers, among);
         for (uint32_t to = raft_set_next(&peers, 0); to; to = raft_set_next(&peers, to)) {
-            change(world, from, to);
+            change(world, from, to, deed->resets);
             changed = true;
         }
     }

@@ -3,11 +3,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/cluster/world/bandwidth.h"
 #include "sim/cluster/world/broker_hooks.h"
 #include "sim/cluster/world/node.h"
 #include "sim/cluster/world/plan.h"
+#include "sim/cluster/world/transport.h"
 
-enum { CLASS_BYTES = 128 }; /* of the smallest block: a label without a body */
+enum { CLASS_BYTES = 160 }; /* of the smallest block: a label without a body */
 
 void net_open(struct world *world)
 {
@@ -15,14 +17,17 @@ void net_open(struct world *world)
     size_t links = (size_t)stride * stride;
     if (links > world->link_room) {
         free(world->cuts);
+        free(world->resets);
         free(world->link_sent);
         free(world->link_last_ns);
         world->cuts = allocate(links, sizeof *world->cuts);
+        world->resets = allocate(links, sizeof *world->resets);
         world->link_sent = allocate(links * RAFT_MSG_KINDS, sizeof *world->link_sent);
         world->link_last_ns = allocate(links, sizeof *world->link_last_ns);
         world->link_room = links;
     }
     memset(world->cuts, 0, links * sizeof *world->cuts);
+    memset(world->resets, 0, links * sizeof *world->resets);
     memset(world->link_sent, 0, links * RAFT_MSG_KINDS * sizeof *world->link_sent);
     if (world->scenario->any_fifo)
         memset(world->link_last_ns, 0, links * sizeof *world->link_last_ns);
@@ -33,10 +38,16 @@ void net_open(struct world *world)
     world->latency_base = rng_base(world->seed, RNG_LATENCY);
     world->loss_base = rng_base(world->seed, RNG_LOSS);
     world->duplicate_base = rng_base(world->seed, RNG_DUPLICATE);
+    world->tcp = world->scenario->tcp;
+    world->any_bandwidth = world->scenario->any_bandwidth;
+    bandwidth_open(world);
+    transport_open(world);
 }
 
 void net_free(struct world *world)
 {
+    transport_free(world);
+    bandwidth_free(world);
     for (size_t i = 0; i < countof(world->pool); i++)
         for (struct packet *packet = world->pool[i], *next; packet; packet = next) {
             next = packet->next;
@@ -45,13 +56,14 @@ void net_free(struct world *world)
     free(world->cuts);
     free(world->link_sent);
     free(world->link_last_ns);
+    free(world->resets);
     free(world->retries);
 }
 
 static struct packet *new_block(uint32_t class)
 {
     struct packet *packet = allocate(1, (size_t)CLASS_BYTES << class);
-    packet->size_class = class;
+    packet->size_class = (uint8_t) class;
     return packet;
 }
 
@@ -202,6 +214,9 @@ static void launch_copies(struct world *world, const struct raft_message *label,
                           struct fate *fate)
 {
     const struct link_class *class = class_of(world, link_of(world, label));
+    if (world->any_bandwidth)
+        bandwidth_take(world, label, message_bytes(world, label), fate);
+    fate->delay_ns += fate->queued_ns;
     for (uint32_t copy = 0; copy < fate->copies; copy++) {
         struct packet *packet = packet_new(world, label, body);
         packet->id = world->message_ids;
@@ -260,6 +275,31 @@ static bool backs_off(struct world *world, const struct raft_message *label)
     return false;
 }
 
+/* Actions on whole messages come before the connection, as a proxy's would. */
+static bool is_dropped(struct world *world, const struct raft_message *label, uint64_t number)
+{
+    struct fate fate = {.copies = 1, .number = number};
+    plan_send(world, label, &fate);
+    return fate.copies == 0;
+}
+
+static void send_over_tcp(struct world *world, struct packet *message, uint64_t number)
+{
+    const struct raft_message *label = &message->label;
+    uint64_t dial_ns = 0;
+    message->id = world->message_ids;
+    if (transport_is_calm(world, label, &dial_ns)) {
+        const struct link_class *class = class_of(world, link_of(world, label));
+        message->connection = 0;
+        message->exits = world->nodes[label->to].exits;
+        launch(world, message, dial_ns + latency_ns(world, class, label, number), false);
+    } else if (is_dropped(world, label, number)) {
+        net_lose(world, message, LOSS_PLAN);
+    } else {
+        transport_send(world, message);
+    }
+}
+
 /* Where nothing but the latency is drawn, as on most links at most times, that is all there is. */
 void net_send(struct world *world, const struct raft_message *label, const void *body)
 {
@@ -273,7 +313,12 @@ void net_send(struct world *world, const struct raft_message *label, const void 
     uint64_t number = world->link_sent[link * RAFT_MSG_KINDS + label->kind]++;
     uint64_t id = ++world->message_ids;
     emit_message(world, RECORD_SENT, label, id);
-    if (world->cuts[link] > 0 || world->sender_count > 0 || (class->loss | class->duplicate)) {
+    if (world->tcp) {
+        send_over_tcp(world, packet_new(world, label, body), number);
+        return;
+    }
+    if (world->cuts[link] > 0 || world->sender_count > 0 || world->any_bandwidth ||
+        (class->loss | class->duplicate)) {
         struct fate fate = {.copies = 1, .number = number};
         enum loss_reason reason;
         if (decide_fate(world, label, &fate, &reason))
@@ -320,25 +365,123 @@ static bool find_way(const struct world *world, const struct raft_set *near,
     return least < 2 || (least == 2 && !raft_set_has(near, node));
 }
 
-struct passage net_client(struct world *world, const struct raft_set *near,
-                          struct raft_message message, uint64_t bits)
+void net_lose_client(struct world *world, const struct client_message *message,
+                     enum loss_reason reason)
 {
-    struct fate fate = {.copies = 1};
-    struct passage passage = {.lost = false};
+    struct record lost = message->lost;
+    lost.detail = (uint8_t)reason;
+    if (lost.kind == RECORD_LOST)
+        world_emit(world, lost);
+}
+
+void net_client(struct world *world, const struct client_message *message, uint64_t bits)
+{
+    const struct client_plan *plan = &world->scenario->clients[message->client - 1];
     const struct link_class *class = &world->scenario->classes[0];
-    if (find_way(world, near, &message)) {
-        size_t link = link_of(world, &message);
+    struct raft_message label = message->label;
+    struct fate fate = {.copies = 1};
+    enum loss_reason reason = LOSS_PLAN;
+    bool lost = false;
+    /* A client that does not listen learns without messages, so it has no connection. What a node
+     * answers while it is down stands for the reset of its machine: one packet, never repeated. */
+    const struct node *sender = &world->nodes[label.from];
+    bool resets = label.from && !sender->running && sender->unpowered == 0;
+    bool connects = world->tcp && !resets && (plan->listens || plan->kind == CLIENT_PRODUCES);
+    fate.packet = world->tcp;
+    if (find_way(world, &plan->near, &label)) {
+        size_t link = link_of(world, &label);
         class = class_of(world, link);
-        fate.number = world->link_sent[link * RAFT_MSG_KINDS + message.kind]++;
-        passage.lost = !decide_fate(world, &message, &fate, &passage.reason);
+        fate.number = world->link_sent[link * RAFT_MSG_KINDS + label.kind]++;
+        lost = connects ? is_dropped(world, &label, fate.number)
+                        : !decide_fate(world, &label, &fate, &reason);
     }
     if (fate.held && fate.held_to_ns > world->now_ns)
         fate.delay_ns += fate.held_to_ns - world->now_ns;
-    passage.takes_ns = distribution_sample(&class->latency, bits) + fate.delay_ns;
-    if (passage.takes_ns > NS_MAX)
-        passage.takes_ns = NS_MAX;
-    return passage;
+    uint64_t takes_ns = min_u64(distribution_sample(&class->latency, bits) + fate.delay_ns, NS_MAX);
+    if (lost)
+        net_lose_client(world, message, reason);
+    else if (connects)
+        transport_send_client(world, message, takes_ns);
+    else
+        queue_push(&world->queue, world->now_ns + takes_ns, message->arrives);
 }
+
+/* ---- packets of connections ---- */
+
+static bool only_delays(const struct world *world, const struct raft_message *label)
+{
+    const struct link_class *class = class_of(world, link_of(world, label));
+    return class->fifo && !class->loss && !class->duplicate &&
+           hindrance(world, label->from, label->to) == 0;
+}
+
+bool net_is_clean(const struct world *world, uint32_t from, uint32_t to)
+{
+    return only_delays(world, &(struct raft_message){.from = from, .to = to}) &&
+           !bandwidth_is_limited(world, from, to);
+}
+
+bool net_is_clean_for_client(const struct world *world, const struct raft_set *near, uint32_t node)
+{
+    struct raft_message there = {.to = node}, back = {.from = node};
+    return (!find_way(world, near, &there) || only_delays(world, &there)) &&
+           (!find_way(world, near, &back) || only_delays(world, &back));
+}
+
+bool net_listens(const struct world *world, uint32_t node)
+{
+    return !node || world->nodes[node].running || world->nodes[node].starting;
+}
+
+struct record stall_record(const struct world *world, const struct packet *message)
+{
+    return (struct record){.kind = RECORD_STALLED,
+                           .at_ns = world->now_ns,
+                           .node = message->label.from,
+                           .peer = message->label.to,
+                           .term = message->label.term,
+                           .message = message->label.kind,
+                           .index = message->stall.losses,
+                           .value = world->now_ns - message->sent_ns,
+                           .detail = message->stall.reason};
+}
+
+bool net_packet(struct world *world, struct packet *packet, const struct raft_set *near,
+                struct fate *fate, uint64_t *last_ns)
+{
+    struct raft_message *label = &packet->label;
+    enum loss_reason reason;
+    bool linked = !near || find_way(world, near, label);
+    size_t link = linked ? link_of(world, label) : 0;
+    const struct link_class *class = class_of(world, link);
+    if ((linked && !decide_fate(world, label, fate, &reason)) ||
+        (!near && world->any_bandwidth && !bandwidth_take(world, label, label->bytes, fate))) {
+        if (world->resets[link] > 0)
+            fate->refusal = fate->dials ? DISCONNECT_REFUSED : DISCONNECT_RESET;
+        packet_free(world, packet);
+        return false;
+    }
+    if (fate->held) {
+        hold_back(world, &world->deeds[fate->held - 1], packet);
+        return true;
+    }
+    uint64_t takes_ns = latency_ns(world, class, label, fate->number) + fate->delay_ns;
+    takes_ns = min_u64(takes_ns + fate->queued_ns, NS_MAX);
+    if (class->fifo && !fate->unordered) {
+        *last_ns = max_u64(*last_ns, world->now_ns + takes_ns);
+        takes_ns = *last_ns - world->now_ns;
+    }
+    launch(world, packet, takes_ns, true);
+    for (uint32_t i = 1; i < fate->copies; i++) {
+        struct packet *copy = packet_new(world, label, packet->body);
+        copy->id = packet->id;
+        copy->connection = packet->connection;
+        launch(world, copy, takes_ns + fate->copy_ns, true);
+    }
+    return true;
+}
+
+/* ---- arrivals ---- */
 
 void net_release(struct world *world, struct packet *packet)
 {
@@ -365,40 +508,52 @@ void net_deliver(struct world *world, struct event *event)
 {
     struct packet *packet = event->packet;
     struct node *node = &world->nodes[event->node];
+    if (world->tcp && packet->id == PACKET_OF_TCP) {
+        transport_receive(world, packet);
+        return;
+    }
     if (node->starting) {
         node_keep(node, event);
         return;
     }
-    if (!node->running) {
+    if (!node->running || (world->tcp && packet->exits != node->exits)) {
         net_lose(world, packet, LOSS_DOWN);
         return;
     }
     if (node_defers(world, node, event))
         return;
     const struct raft_message *label = &packet->label;
+    bool connected = world->tcp && packet->connection;
     emit_delivered(world, packet);
+    if (connected)
+        transport_handling(world, packet);
     if (raft_message_of_brokers(label->kind))
         world->broker_hooks->receive(world, node, packet);
     else
         node_step(
             world, node,
             &(struct raft_input){.kind = RAFT_RECEIVE, .message = label, .body = packet->body});
+    if (connected)
+        transport_handled(world, packet);
     packet_free(world, packet);
 }
 
-void link_cut(struct world *world, uint32_t from, uint32_t to)
+void link_cut(struct world *world, uint32_t from, uint32_t to, bool resets)
 {
+    world->resets[(size_t)from * world->stride + to] += resets;
     world->cuts[(size_t)from * world->stride + to]++;
 }
 
-void link_mend(struct world *world, uint32_t from, uint32_t to)
+void link_mend(struct world *world, uint32_t from, uint32_t to, bool resets)
 {
     size_t link = (size_t)from * world->stride + to;
     must(world->cuts[link] > 0);
     world->cuts[link]--;
+    world->resets[link] -= resets;
 }
 
 bool link_up(const struct world *world, uint32_t from, uint32_t to)
 {
-    return from == to || world->cuts[(size_t)from * world->stride + to] == 0;
+    return from == to || (world->cuts[(size_t)from * world->stride + to] == 0 &&
+                          (!world->tcp || world->cuts[(size_t)to * world->stride + from] == 0));
 }

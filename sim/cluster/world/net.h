@@ -24,17 +24,35 @@ void net_keep_retries(struct world *world);
 /* EVENT_DELIVER. Takes the packet unless the node is held or slow. */
 void net_deliver(struct world *world, struct event *event);
 
-/* How a message between a client and a node fares. */
-struct passage {
-    uint64_t takes_ns;
-    bool lost;
-    enum loss_reason reason;
+/* A message between a client and a node. */
+struct client_message {
+    uint32_t client;           /* from 1 */
+    struct raft_message label; /* the end that is the client is RAFT_NONE */
+    struct event arrives;
+    struct event fails; /* over TCP: a request was lost with its connection */
+    struct record lost; /* emitted with the reason if it is lost, unless it is {0} */
 };
-/* `near`: the nodes that the client is beside; none: it is beside every node, and nothing is lost.
- * Otherwise the message takes a link of one of them, and meets what is done to that link. Its end
- * that is the client is RAFT_NONE. `bits` draw the latency. */
-struct passage net_client(struct world *world, const struct raft_set *near,
-                          struct raft_message message, uint64_t bits);
+/* A client without a place is beside every node, and no link loses its messages. Otherwise the
+ * message takes a link of a node that the client is beside, and meets what is done to that link.
+ * `bits` draw the latency. */
+void net_client(struct world *world, const struct client_message *message, uint64_t bits);
+void net_lose_client(struct world *world, const struct client_message *message,
+                     enum loss_reason reason);
+
+/* ---- for connections; a node that is RAFT_NONE is a client ---- */
+
+/* Sends a packet, to arrive no earlier than *last_ns, which it moves. Takes it. False: it is lost.
+ */
+bool net_packet(struct world *world, struct packet *packet, const struct raft_set *near,
+                struct fate *fate, uint64_t *last_ns);
+/* Does the link do nothing to packets but delay them by its latency? */
+bool net_is_clean(const struct world *world, uint32_t from, uint32_t to);
+/* The same for both ways between a client and a node. */
+bool net_is_clean_for_client(const struct world *world, const struct raft_set *near, uint32_t node);
+/* Has the node a process? */
+bool net_listens(const struct world *world, uint32_t node);
+/* How long and why the message has waited until now. */
+struct record stall_record(const struct world *world, const struct packet *message);
 
 /* The message will not arrive. Takes the packet. */
 void net_lose(struct world *world, struct packet *packet, enum loss_reason reason);

@@ -168,6 +168,8 @@ void plan_send(struct world *world, const struct raft_message *message, struct f
         const struct deed *deed = &world->deeds[world->senders[i]];
         if (fate->cut || fate->copies == 0)
             return;
+        if (world->tcp && fate->packet == !!(deed->action->traits & ACTION_ON_MESSAGES))
+            continue;
         if (deed_covers(deed, message->from, message->to))
             deed->action->on_send(deed, message, fate);
     }

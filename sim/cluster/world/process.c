@@ -7,6 +7,7 @@
 #include "sim/cluster/world/host.h"
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/node.h"
+#include "sim/cluster/world/transport.h"
 
 bool node_runs(const struct world *world, uint32_t id)
 {
@@ -110,7 +111,9 @@ static void start(struct world *world, struct node *node)
     node->timed = false;
     node->disk.durable_ticket = 0;
     node->raft_ahead_ns = node->apply_later = 0;
-    if (node->host.retry_max_ns)
+    if (world->tcp)
+        transport_start(world, node->id);
+    else if (node->host.retry_max_ns)
         net_keep_retries(world);
     see(node);
     world_emit(world, (struct record){.kind = RECORD_STARTED,
@@ -155,6 +158,8 @@ static void stop(struct world *world, struct node *node, enum crash_how how)
                                       .term = node->term,
                                       .detail = (uint8_t)how});
     lose_inbox(world, node);
+    if (world->tcp)
+        transport_stop(world, node->id);
     node_review_held(world, node);
     if (world->brokers)
         world->broker_hooks->stop(world, node);
@@ -203,6 +208,8 @@ void node_take_down(struct world *world, uint32_t id)
     node->panicked = false;
     if (node->running)
         stop(world, node, CRASH_PLAN);
+    else if (world->tcp)
+        transport_stop(world, id); /* it may be starting, or lose power now */
     if (node->starting)
         lose_inbox(world, node);
     node->starting = false;

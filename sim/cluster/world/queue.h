@@ -32,6 +32,7 @@ enum event_kind {
     EVENT_STOP,  /* has a node that got SIGTERM handed over? number: incarnation */
     EVENT_EXIT,  /* node was removed from the cluster; number: incarnation */
     EVENT_HANGS, /* does a disk write (number: of which sync) or a step still hold the node? */
+    EVENT_ROUTE, /* the timer of route `number` (sim/cluster/world/route.h) */
 };
 
 struct event {

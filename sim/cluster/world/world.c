@@ -13,6 +13,7 @@
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/node.h"
 #include "sim/cluster/world/plan.h"
+#include "sim/cluster/world/transport.h"
 
 #define EVENT_LIMIT UINT64_C(50000000)
 #define TIME_LIMIT_NS (3600 * NS_PER_S)
@@ -168,6 +169,9 @@ static inline void happen(struct world *world, struct event *event, struct momen
         break;
     case EVENT_SEND:
         host_event(world, event);
+        break;
+    case EVENT_ROUTE:
+        transport_event(world, event);
         break;
     case EVENT_PEERS:
         host_look(world, event);

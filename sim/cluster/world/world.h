@@ -9,12 +9,25 @@
 #include "sim/record.h"
 #include "sim/scenario/scenario.h"
 
+struct holdup {
+    uint8_t reason; /* enum stall_reason */
+    uint8_t losses; /* of packets in a row */
+};
+
+/* Instead of an id: the block is a packet of TCP, and its body a struct wire. */
+#define PACKET_OF_TCP UINT64_MAX
+
 /* A message on its way: one flat block, owned by its event. */
 struct packet {
     struct packet *next; /* in a pool, on a write that it waits for, or held back by a deed */
     uint64_t id;         /* of the message; until it is sent: when its host may send it */
-    uint32_t size_class;
-    uint32_t incarnation; /* of the sender, while it waits for the sender's disk */
+    uint8_t size_class;
+    /* Only over TCP: */
+    struct holdup stall;
+    uint32_t exits;      /* of its receiver: a later process does not get it */
+    uint64_t connection; /* 0: its route was calm, and the next three are not set */
+    uint64_t sent_ns, bytes;
+    uint64_t stream_end; /* it has arrived when the connection's bytes have, up to here */
     struct raft_message label;
     _Alignas(8) unsigned char body[];
 };
@@ -96,6 +109,8 @@ struct node {
     uint64_t stops_by_ns;        /* it stops then in any case */
     bool hands_over;             /* it has begun to transfer its leadership before it stops */
     uint32_t incarnation;        /* starts so far */
+    uint32_t exits;              /* processes that have ended; counted over TCP */
+    uint32_t unpowered;          /* reasons why its machine has no power */
     uint64_t held_own_ns;        /* its own clock when it was held */
     bool timed;                  /* a timer is wanted */
     uint64_t deadline_ns;        /* when, by the time that its Raft sees */
@@ -135,6 +150,7 @@ struct deed {
     struct raft_set nodes;     /* what it holds: nodes, */
     struct raft_set from, to;  /* or links from .. to .. (and back, if both) */
     bool both;
+    bool resets;            /* links that it cuts answer each packet with a reset */
     struct raft_set healed; /* links with both ends in here are no longer its business */
     uint32_t side_count;    /* partition */
     struct raft_set *sides; /* memory kept for the next run */
@@ -196,6 +212,14 @@ enum run_end {
     RUN_MISSED_TARGET
 };
 
+/* See sim/cluster/world/bandwidth.h. */
+struct bandwidth {
+    uint64_t *idle_ns; /* when a link's queue is empty; to 0, from 0: those of a node's own */
+    size_t idle_room;
+    uint32_t *command_bytes; /* by id */
+    size_t command_count, command_room;
+};
+
 struct world {
     const struct scenario *scenario;
     const struct raft_backend *forced_backend; /* instead of the scenario's; NULL: the scenario's */
@@ -221,11 +245,16 @@ struct world {
     uint32_t stride;
     size_t link_room;
     uint16_t *cuts;         /* deeds that lose all on the link; up at 0 */
+    uint16_t *resets;       /* those of them that answer with a reset */
     uint32_t *link_sent;    /* [(from * stride + to) * RAFT_MSG_KINDS + kind] */
     uint64_t *link_last_ns; /* fifo links: last planned arrival */
     struct retry *retries;  /* leaders that wait before they try a dead peer again */
     size_t retry_room;
-    bool any_retries; /* some node has the option */
+    bool any_retries;        /* some node has the option */
+    bool tcp, any_bandwidth; /* as in the scenario: each message asks */
+    struct route *routes;    /* sim/cluster/world/route.h */
+    size_t route_count, route_room;
+    struct bandwidth bandwidth;
     uint64_t message_ids;
     /* How many records of messages: [message * MESSAGE_RECORDS + kind of record]. */
     uint64_t fates[RAFT_MSG_KINDS * MESSAGE_RECORDS];
@@ -306,7 +335,8 @@ void world_alarm(struct world *world, uint64_t at_ns);
  * that the node waits for holds it only once it outlasts the shortest election timeout: a shorter
  * one is latency. */
 bool node_runs(const struct world *world, uint32_t id);
-/* Up: no deed loses everything on it. A node always reaches itself. */
+/* Up: no deed loses everything on it, nor, over TCP, on the way back, which the acknowledgements
+ * take. A node always reaches itself. */
 bool link_up(const struct world *world, uint32_t from, uint32_t to);
 /* The running leader of the highest term; 0: none. */
 uint32_t world_leader(const struct world *world);
@@ -346,11 +376,11 @@ void node_wipe(struct world *world, uint32_t id);
 /* An input from the plan: CAMPAIGN, SET_TIMEOUT, TRANSFER ... A node that is down ignores it. */
 void node_input(struct world *world, uint32_t id, struct raft_input input);
 /* Proposes a new command at a node, as client 0. */
-void node_propose(struct world *world, uint32_t id);
+void node_propose(struct world *world, uint32_t id, uint64_t bytes);
 
 /* Counted, directed. Emit a `links` record once after a batch of changes. */
-void link_cut(struct world *world, uint32_t from, uint32_t to);
-void link_mend(struct world *world, uint32_t from, uint32_t to);
+void link_cut(struct world *world, uint32_t from, uint32_t to, bool resets);
+void link_mend(struct world *world, uint32_t from, uint32_t to, bool resets);
 /* Sends on a message that was held back. Takes the packet. */
 void net_release(struct world *world, struct packet *packet);
 

@@ -1,4 +1,5 @@
 #include "sim/observe/judge/liveness.h"
+#include "sim/cluster/world/bandwidth.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -39,7 +40,8 @@ static bool is_disturbed(const struct world *world, uint32_t from, uint32_t to)
 {
     const struct scenario *scenario = world->scenario;
     size_t link = (size_t)from * world->stride + to;
-    if (scenario->classes[scenario->link_classes[link]].loss > 0)
+    if (scenario->classes[scenario->link_classes[link]].loss > 0 ||
+        bandwidth_is_limited(world, from, to))
         return true;
     for (uint32_t i = 0; i < world->sender_count; i++)
         if (deed_covers(&world->deeds[world->senders[i]], from, to))
@@ -246,7 +248,8 @@ static const char *objection(const struct world *world, uint64_t *within_ns)
     if (timing.trip_ns >= timing.least_ns || timing.trip_ns >= timing.spread_ns)
         return "a round trip and a write take as long as the timeouts or their spread";
     uint64_t patience = timing.trip_ns * 4 <= timing.spread_ns ? PATIENCE : LONG_PATIENCE;
-    *within_ns = patience * times_as_patient(world, &core) * timing.greatest_ns;
+    *within_ns = patience * times_as_patient(world, &core) * timing.greatest_ns +
+                 world->scenario->connections.recovery_ns;
     return NULL;
 }
 
@@ -265,7 +268,8 @@ uint64_t liveness_longest_ns(const struct scenario *scenario)
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         widen(&timing, &scenario->nodes[id].options);
     uint64_t rounds = 2 * PATIENCE * (raft_set_count(&scenario->members.voters) / 2 + 1);
-    return (rounds > LONG_PATIENCE ? rounds : LONG_PATIENCE) * timing.greatest_ns;
+    return (rounds > LONG_PATIENCE ? rounds : LONG_PATIENCE) * timing.greatest_ns +
+           scenario->connections.recovery_ns;
 }
 
 static void look_again_at(struct world *world, uint64_t at_ns)

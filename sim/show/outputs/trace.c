@@ -82,6 +82,8 @@ static const char *detail_key(enum record_detail detail)
     case DETAIL_NOTE:
     case DETAIL_REASON:
     case DETAIL_ELECTOR:
+    case DETAIL_STALL:
+    case DETAIL_DISCONNECT:
         return "why";
     case DETAIL_START:
         return "how";
@@ -96,7 +98,7 @@ static const char *detail_key(enum record_detail detail)
 static void put_detail(struct line *line, enum record_detail detail, const struct record *record)
 {
     const char *key = detail_key(detail);
-    if (detail == DETAIL_MESSAGE || detail == DETAIL_LOSS) {
+    if (detail == DETAIL_MESSAGE || detail == DETAIL_LOSS || detail == DETAIL_STALL) {
         field_text(line, "kind", raft_message_name(record->message));
         field_switch(line, "reject", record->reject);
     }

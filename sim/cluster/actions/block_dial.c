@@ -1,0 +1,50 @@
+#include "sim/cluster/actions/fields.h"
+
+struct block_dial {
+    struct link_params link;
+    uint32_t by;
+};
+
+static const char *const obstacles[] = {"firewall", "port", "name", "certificate", NULL};
+static const enum disconnect refusals[] = {DISCONNECT_NONE, DISCONNECT_REFUSED, DISCONNECT_NAME,
+                                           DISCONNECT_CERTIFICATE};
+
+static const struct field fields[] = {
+    LINK_FIELDS(struct block_dial),
+    {.name = "by",
+     .kind = FIELD_CHOICE,
+     .offset = offsetof(struct block_dial, by),
+     .choices = obstacles,
+     .help =
+         "\"firewall\": dials time out; a wrong \"port\", \"name\" or \"certificate\": they fail "
+         "at once; default: firewall"},
+    {0},
+};
+
+static bool begin(struct world *world, struct deed *deed)
+{
+    const struct block_dial *block = deed->params;
+    return deed_aim_links(world, deed, &block->link) && deed_begin(world, deed, HARMS_NOBODY);
+}
+
+static void on_send(const struct deed *deed, const struct raft_message *message, struct fate *fate)
+{
+    const struct block_dial *block = deed->params;
+    (void)message;
+    if (!fate->dials)
+        return;
+    fate->copies = 0;
+    fate->refusal = (uint8_t)refusals[block->by];
+}
+
+const struct action action_block_dial = {
+    .name = "block-dial",
+    .help = "tcp: these nodes cannot open connections to those; open ones keep working",
+    .ends_by = "removal",
+    .cause = CAUSE_LINK,
+    .traits = ACTION_NEEDS_TCP | ACTION_TESTS_PARTIAL_LINKS,
+    .fields = fields,
+    .params_size = sizeof(struct block_dial),
+    .begin = begin,
+    .on_send = on_send,
+};

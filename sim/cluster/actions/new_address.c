@@ -1,0 +1,45 @@
+#include "sim/cluster/actions/fields.h"
+#include "sim/cluster/world/transport.h"
+
+struct new_address {
+    struct targets node;
+};
+
+static const struct field fields[] = {NODE_FIELD(struct new_address), {0}};
+
+static bool begin(struct world *world, struct deed *deed)
+{
+    const struct new_address *address = deed->params;
+    if (!deed_aim(world, deed, &address->node))
+        return false;
+    deed->to = deed->nodes;
+    for (uint32_t id = 1; id <= world->node_count; id++)
+        raft_set_add(&deed->from, id);
+    if (!deed_begin(world, deed, STOPS_NODES))
+        return false;
+    deed_each(world, deed, node_take_down);
+    deed_each(world, deed, transport_move);
+    deed_each(world, deed, node_let_up);
+    return true;
+}
+
+/* Nobody answers at the old address. */
+static void on_send(const struct deed *deed, const struct raft_message *message, struct fate *fate)
+{
+    (void)deed;
+    (void)message;
+    if (fate->dials)
+        fate->copies = 0;
+}
+
+const struct action action_new_address = {
+    .name = "new-address",
+    .help = "tcp: the node restarts under another address, and its peers keep dialing the old one",
+    .ends_by = "the peers learning the address",
+    .cause = CAUSE_CRASH,
+    .traits = ACTION_NEEDS_TCP | ACTION_TESTS_REJOINING,
+    .fields = fields,
+    .params_size = sizeof(struct new_address),
+    .begin = begin,
+    .on_send = on_send,
+};

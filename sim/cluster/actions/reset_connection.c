@@ -1,0 +1,38 @@
+#include "sim/cluster/actions/fields.h"
+#include "sim/cluster/world/transport.h"
+
+struct reset_connection {
+    struct link_params link;
+    uint64_t kinds;
+};
+
+static const struct field fields[] = {
+    LINK_FIELDS(struct reset_connection),
+    {.name = "kinds",
+     .kind = FIELD_KINDS,
+     .offset = offsetof(struct reset_connection, kinds),
+     .help = "only the connections that carry these kinds of message; default: all"},
+    {0},
+};
+
+static bool begin(struct world *world, struct deed *deed)
+{
+    const struct reset_connection *reset = deed->params;
+    if (!deed_aim_links(world, deed, &reset->link) || !deed_begin(world, deed, HARMS_NOBODY))
+        return false;
+    for (uint32_t from = 1; from <= world->node_count; from++)
+        for (uint32_t to = 1; to <= world->node_count; to++)
+            if (deed_covers(deed, from, to))
+                transport_reset(world, from, to, reset->kinds ? reset->kinds : UINT64_MAX);
+    return true;
+}
+
+const struct action action_reset_connection = {
+    .name = "reset-connection",
+    .help = "tcp: the connections on the links are reset once, and what waits in them is lost",
+    .cause = CAUSE_LINK,
+    .traits = ACTION_NEEDS_TCP | ACTION_BACKGROUND,
+    .fields = fields,
+    .params_size = sizeof(struct reset_connection),
+    .begin = begin,
+};

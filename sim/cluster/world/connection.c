@@ -1,0 +1,242 @@
+#include "sim/cluster/world/connection.h"
+
+#include <string.h>
+
+#include "sim/cluster/world/net.h"
+
+/* ---- messages ---- */
+
+void messages_push(struct message_list *list, struct packet *message)
+{
+    message->next = NULL;
+    *(list->count++ ? &list->last->next : &list->first) = message;
+    list->last = message;
+}
+
+struct packet *messages_pop(struct message_list *list)
+{
+    struct packet *message = list->first;
+    list->first = message->next;
+    list->count--;
+    return message;
+}
+
+/* A wait that is short beside the election timeout is only latency. */
+static void emit_stall(struct world *world, const struct packet *message)
+{
+    uint64_t waited_ns = world->now_ns - message->sent_ns;
+    if (message->stall.reason != STALL_NONE && waited_ns >= world->shortest_timeout_ns / 10)
+        world_emit(world, stall_record(world, message));
+}
+
+static bool is_of_client(const struct packet *message, struct client_message *client)
+{
+    if (message->label.from && message->label.to)
+        return false;
+    memcpy(client, message->body, sizeof *client);
+    return true;
+}
+
+void message_lose(struct world *world, struct packet *message, enum loss_reason reason)
+{
+    const struct raft_message *label = &message->label;
+    struct client_message client;
+    if (is_of_client(message, &client)) {
+        net_lose_client(world, &client, reason);
+        if (label->to)
+            queue_push(&world->queue, world->now_ns, client.fails);
+        packet_free(world, message);
+        return;
+    }
+    if (reason == LOSS_CONNECTION && !world->nodes[label->to].running)
+        reason = LOSS_DOWN;
+    else if (reason == LOSS_CONNECTION && !link_up(world, label->from, label->to))
+        reason = LOSS_CUT;
+    else if (reason == LOSS_CONNECTION)
+        emit_stall(world, message);
+    net_lose(world, message, reason);
+}
+
+static void deliver(struct world *world, struct packet *message)
+{
+    struct client_message client;
+    if (is_of_client(message, &client)) {
+        queue_push(&world->queue, world->now_ns, client.arrives);
+        packet_free(world, message);
+        return;
+    }
+    emit_stall(world, message);
+    message->exits = world->nodes[message->label.to].exits;
+    queue_push(&world->queue, world->now_ns,
+               (struct event){.kind = EVENT_DELIVER, .node = message->label.to, .packet = message});
+}
+
+/* A message keeps the worst of the stalls that it waited through. */
+static void suffer(struct packet *message, struct holdup stall)
+{
+    if (stall.losses > message->stall.losses || message->stall.reason == STALL_NONE)
+        message->stall = stall;
+}
+
+void connection_write(struct connection *connection, enum end_name name, struct packet *message)
+{
+    struct connection_end *end = &connection->ends[name];
+    tcp_write(&end->tcp, message->bytes);
+    message->stream_end = end->tcp.written;
+    message->connection = connection->id;
+    suffer(message, end->stall);
+    messages_push(&end->messages, message);
+}
+
+/* ---- packets ---- */
+
+static void note_stall(struct connection_end *end, enum stall_reason reason)
+{
+    end->stall.reason = (uint8_t)reason;
+    if (reason != STALL_BANDWIDTH && end->stall.losses < UINT8_MAX)
+        end->stall.losses++;
+    for (struct packet *message = end->messages.first; message; message = message->next)
+        suffer(message, end->stall);
+}
+
+/* Does an end wait only because it does not know that its oldest bytes have arrived? */
+static bool lacks_ack(const struct connection_end *end, const struct connection_end *peer)
+{
+    return end->tcp.acked < peer->tcp.received && end->tcp.sent == peer->tcp.received;
+}
+
+static void note_loss(struct connection *connection, const struct wire *wire)
+{
+    struct connection_end *from = &connection->ends[!wire->to], *to = &connection->ends[wire->to];
+    struct tcp_range data = wire->tcp.data;
+    if (wire->tcp.kind == TCP_SYN || wire->tcp.kind == TCP_SYN_ACK)
+        note_stall(&connection->ends[SENDER], STALL_DIAL);
+    else if (data.to > 0 && data.from <= to->tcp.received)
+        note_stall(from, data.to <= to->tcp.received || from->stall.reason == STALL_ACK
+                             ? STALL_ACK
+                             : STALL_PACKET);
+    if (wire->tcp.kind == TCP_DATA && lacks_ack(to, from))
+        note_stall(to, STALL_ACK);
+}
+
+/* For actions with `kinds`: the first message in the packet; RAFT_MSG_KINDS: none. */
+static uint8_t kind_in(const struct connection_end *end, struct tcp_range data)
+{
+    const struct packet *message = end->messages.first;
+    while (message && message->stream_end <= data.from)
+        message = message->next;
+    return message && message->stream_end - message->bytes < data.to ? message->label.kind
+                                                                     : RAFT_MSG_KINDS;
+}
+
+static struct packet *wrap(struct world *world, const struct connection *connection,
+                           const struct wire *wire)
+{
+    const struct connection_end *from = &connection->ends[!wire->to];
+    struct raft_message label = {
+        .kind = world->sender_count ? kind_in(from, wire->tcp.data) : RAFT_MSG_KINDS,
+        .from = from->node,
+        .to = connection->ends[wire->to].node,
+        .bytes = (uint32_t)(TCP_HEADER_BYTES + wire->tcp.data.to - wire->tcp.data.from),
+        .body_size = sizeof *wire};
+    struct packet *packet = packet_new(world, &label, wire);
+    packet->id = PACKET_OF_TCP;
+    packet->connection = connection->id;
+    return packet;
+}
+
+static void transmit(struct world *world, struct connection *connection, const struct wire *wire)
+{
+    struct connection_end *from = &connection->ends[!wire->to];
+    struct fate fate = {.copies = 1,
+                        .packet = true,
+                        .dials = wire->tcp.kind == TCP_SYN,
+                        .number = chance_draw(connection->id, from->packets++)};
+    if (net_packet(world, wrap(world, connection, wire), connection->near, &fate,
+                   &from->arrives_ns)) {
+        if (fate.queued_ns > NS_PER_MS && wire->tcp.data.to > 0 && !from->stall.reason)
+            note_stall(from, STALL_BANDWIDTH);
+    } else if (fate.refusal == DISCONNECT_NONE) {
+        note_loss(connection, wire);
+    } else if (wire->tcp.kind != TCP_RESET) {
+        struct wire reset = {.to = !wire->to, .failure = fate.refusal, .tcp.kind = TCP_RESET};
+        uint64_t rtt_ns =
+            round_trip_ns(world->scenario, from->node, connection->ends[wire->to].node);
+        queue_push(
+            &world->queue, world->now_ns + rtt_ns,
+            (struct event){.kind = EVENT_DELIVER, .packet = wrap(world, connection, &reset)});
+    }
+}
+
+static void note_failure(struct connection *connection, enum disconnect failure)
+{
+    if (connection->failure == DISCONNECT_NONE)
+        connection->failure = failure;
+}
+
+uint64_t connection_flush(struct world *world, struct connection *connection)
+{
+    uint64_t next_ns = NS_MAX;
+    for (enum end_name name = SENDER; name <= RECEIVER; name++) {
+        struct tcp *tcp = &connection->ends[name].tcp;
+        struct wire wire = {.to = !name};
+        if (tcp->state == TCP_CLOSED)
+            continue;
+        while (tcp_output(tcp, world->now_ns, &wire.tcp))
+            transmit(world, connection, &wire);
+        if (tcp->state == TCP_CLOSED)
+            note_failure(connection, DISCONNECT_TIMEOUT);
+        next_ns = min_u64(next_ns, tcp->state == TCP_CLOSED ? world->now_ns : tcp_deadline_ns(tcp));
+    }
+    return next_ns;
+}
+
+static bool is_silent(const struct world *world, const struct connection_end *end)
+{
+    return end->moved || (end->node && world->nodes[end->node].unpowered > 0);
+}
+
+static void send_reset(struct world *world, struct connection *connection, enum end_name from,
+                       enum disconnect failure)
+{
+    transmit(world, connection,
+             &(struct wire){.to = !from, .failure = failure, .tcp.kind = TCP_RESET});
+}
+
+void connection_receive(struct world *world, struct connection *connection, const struct wire *wire)
+{
+    struct connection_end *end = &connection->ends[wire->to], *peer = &connection->ends[!wire->to];
+    uint64_t received = end->tcp.received, acked = end->tcp.acked;
+    if (is_silent(world, end)) {
+        note_loss(connection, wire);
+        return;
+    }
+    if (wire->tcp.kind == TCP_RESET) {
+        note_failure(connection, wire->failure);
+    } else if (end->tcp.state == TCP_CLOSED || !net_listens(world, end->node)) {
+        send_reset(world, connection, wire->to,
+                   wire->tcp.kind == TCP_SYN ? DISCONNECT_REFUSED : DISCONNECT_RESET);
+        return;
+    }
+    tcp_receive(&end->tcp, world->now_ns, &wire->tcp);
+    if (end->tcp.acked > acked && end->stall.reason == STALL_ACK)
+        end->stall = (struct holdup){0};
+    if (end->tcp.received == received)
+        return;
+    end->read_ns = world->now_ns;
+    while (peer->messages.first && peer->messages.first->stream_end <= end->tcp.received)
+        deliver(world, messages_pop(&peer->messages));
+    if (peer->stall.reason != STALL_BANDWIDTH || !peer->messages.first)
+        peer->stall = (struct holdup){0};
+}
+
+void connection_close(struct world *world, struct connection *connection, enum end_name name,
+                      enum disconnect failure)
+{
+    struct connection_end *end = &connection->ends[name];
+    bool was_open = end->tcp.state == TCP_OPEN;
+    note_failure(connection, failure);
+    tcp_close(&end->tcp);
+    if (was_open && failure == DISCONNECT_RESET && !is_silent(world, end))
+        send_reset(world, connection, name, DISCONNECT_RESET);
+}

@@ -1,0 +1,782 @@
+#include "sim/cluster/world/route.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/cluster/world/net.h"
+
+/* Of what is no message: the request for a stream, a keep-alive, an empty answer. */
+enum { NOTICE_BYTES = 40 };
+
+/* A connection, and what the program uses it for. */
+struct socket {
+    struct socket *next;
+    struct connection connection;
+    uint32_t channel;
+    bool opened;         /* the dial has succeeded */
+    bool retired;        /* the dialer has given it up; the other end may not know */
+    bool attached;       /* a stream: the sender has seen the request for it */
+    bool calling;        /* a call is under way, */
+    uint64_t term;       /* made in this term; */
+    bool followed;       /* a second one was sent behind it, and stands for both; */
+    bool owes_answer;    /* the receiver has handled it; */
+    uint64_t answer_end; /* it ends when the sender has read up to here; 0: not answered */
+    uint64_t since_ns;   /* its timeout counts from here, at the earliest */
+};
+
+struct channel {
+    struct message_list waiting; /* for a call to end, or for the back-off */
+    struct socket *writing;      /* a stream: the sender writes here */
+    struct socket *answering;    /* replies go here: the last request came by it */
+    uint64_t term;               /* of a leader's channel */
+    bool answered;               /* a call of that term has ended */
+    uint32_t failures;           /* in a row */
+    enum disconnect failure;     /* the last that was recorded, until a dial succeeds */
+    uint64_t retry_ns;           /* no dial and no call before this */
+    uint64_t beat_ns;            /* the next keep-alive or heartbeat; 0: not planned */
+};
+
+struct awake {
+    uint32_t nodes[2];                /* by enum end_name; RAFT_NONE: a client */
+    const struct client_plan *client; /* or NULL */
+    struct socket *sockets;           /* the last used first */
+    struct socket *handling;          /* the receiver is handling a request of this one now */
+    uint64_t timer_ns;                /* of the EVENT_ROUTE that counts; NS_MAX: none */
+    struct channel channels[CHANNELS_MAX];
+};
+
+static const struct channel_rule *rule_of(const struct world *world, uint32_t channel)
+{
+    return &world->scenario->connections.channels[channel];
+}
+
+static const struct client_plan *client_of(const struct world *world, const struct route *route)
+{
+    uint32_t row = route->number / world->stride;
+    return row < world->stride ? NULL : &world->scenario->clients[row - world->stride];
+}
+
+static uint64_t draw(const struct world *world, const struct route *route, uint32_t channel,
+                     uint64_t number)
+{
+    uint64_t from = route->number / world->stride, to = route->number % world->stride;
+    return chance_draw(rng_key(world->seed, RNG_CHANNEL, from << 8 | channel, to), number);
+}
+
+static void arm(struct world *world, struct route *route, uint64_t at_ns)
+{
+    if (at_ns >= route->awake->timer_ns)
+        return;
+    route->awake->timer_ns = at_ns;
+    queue_push(&world->queue, at_ns, (struct event){.kind = EVENT_ROUTE, .number = route->number});
+}
+
+void route_poke(struct world *world, struct route *route)
+{
+    arm(world, route, world->now_ns);
+}
+
+/* ---- sockets ---- */
+
+static struct tcp *tcp_of(struct socket *socket, enum end_name name)
+{
+    return &socket->connection.ends[name].tcp;
+}
+
+static struct socket *socket_new(struct world *world, struct route *route, uint32_t channel)
+{
+    struct awake *awake = route->awake;
+    struct socket *socket = allocate(1, sizeof *socket);
+    socket->connection.id = (uint64_t)route->number << 32 | ++route->dials;
+    socket->connection.near = awake->client ? &awake->client->near : NULL;
+    socket->connection.dialer = rule_of(world, channel)->receiver_dials ? RECEIVER : SENDER;
+    socket->connection.ends[SENDER].node = awake->nodes[SENDER];
+    socket->connection.ends[RECEIVER].node = awake->nodes[RECEIVER];
+    socket->channel = channel;
+    socket->since_ns = world->now_ns;
+    socket->next = awake->sockets;
+    awake->sockets = socket;
+    return socket;
+}
+
+static struct socket *dial(struct world *world, struct route *route, uint32_t channel)
+{
+    struct socket *socket = socket_new(world, route, channel);
+    tcp_dial(tcp_of(socket, socket->connection.dialer), world->now_ns);
+    tcp_listen(tcp_of(socket, !socket->connection.dialer));
+    return socket;
+}
+
+static struct socket *socket_find(const struct awake *awake, uint64_t id)
+{
+    struct socket *socket = awake->sockets;
+    while (socket && socket->connection.id != id)
+        socket = socket->next;
+    return socket;
+}
+
+static void unlink_socket(struct awake *awake, const struct socket *socket)
+{
+    struct socket **at = &awake->sockets;
+    while (*at != socket)
+        at = &(*at)->next;
+    *at = socket->next;
+}
+
+static void lose_all(struct world *world, struct message_list *list)
+{
+    while (list->count > 0)
+        message_lose(world, messages_pop(list), LOSS_CONNECTION);
+}
+
+static void free_all(struct world *world, struct message_list *list)
+{
+    while (list->count > 0)
+        packet_free(world, messages_pop(list));
+}
+
+static void socket_free(struct world *world, struct awake *awake, struct socket *socket)
+{
+    unlink_socket(awake, socket);
+    for (enum end_name name = SENDER; name <= RECEIVER; name++) {
+        free_all(world, &socket->connection.ends[name].messages);
+        tcp_close(tcp_of(socket, name));
+    }
+    for (uint32_t i = 0; i < CHANNELS_MAX; i++)
+        if (awake->channels[i].answering == socket)
+            awake->channels[i].answering = NULL;
+    free(socket);
+}
+
+static bool holds_messages(const struct socket *socket)
+{
+    const struct connection_end *ends = socket->connection.ends;
+    return ends[SENDER].messages.count > 0 || ends[RECEIVER].messages.count > 0;
+}
+
+static void write_message(struct world *world, struct socket *socket, enum end_name name,
+                          struct packet *message)
+{
+    const struct channel_rule *rule = rule_of(world, socket->channel);
+    const struct connection_end *end = &socket->connection.ends[name];
+    if (end->tcp.state == TCP_CLOSED) {
+        message_lose(world, message, LOSS_CONNECTION);
+    } else if (end->messages.count >= rule->queue && end->tcp.sent < end->tcp.written) {
+        message_lose(world, message, LOSS_QUEUE);
+    } else {
+        if (rule->mode == CHANNEL_PLAIN && socket->opened && !holds_messages(socket))
+            socket->since_ns = world->now_ns;
+        connection_write(&socket->connection, name, message);
+    }
+}
+
+/* ---- the life of a socket ---- */
+
+/* A failure is recorded once, however often it repeats, and so is its end. */
+static void emit_change(struct world *world, struct awake *awake, const struct socket *socket,
+                        enum disconnect failure)
+{
+    struct channel *channel = &awake->channels[socket->channel];
+    uint32_t dialer = awake->nodes[socket->connection.dialer];
+    if (channel->failure == failure || awake->client || !world->nodes[dialer].running)
+        return;
+    channel->failure = failure;
+    world_emit(world, (struct record){.kind = failure ? RECORD_DISCONNECTED : RECORD_CONNECTED,
+                                      .node = dialer,
+                                      .peer = awake->nodes[!socket->connection.dialer],
+                                      .index = socket->channel,
+                                      .detail = (uint8_t)failure});
+}
+
+/* Does its call count against the channel's limit? One of an earlier term runs out by itself. */
+static bool is_current_call(const struct awake *awake, const struct socket *socket)
+{
+    return socket->calling && socket->term == awake->channels[socket->channel].term;
+}
+
+static void retire(struct world *world, struct awake *awake, struct socket *socket)
+{
+    const struct channel_rule *rule = rule_of(world, socket->channel);
+    struct channel *channel = &awake->channels[socket->channel];
+    if (rule->mode == CHANNEL_PLAIN || is_current_call(awake, socket)) {
+        uint64_t wait_ns = rule->retry_min_ns;
+        for (uint32_t i = 0; i < channel->failures && wait_ns < rule->retry_max_ns; i++)
+            wait_ns *= 2;
+        channel->failures++;
+        channel->retry_ns = world->now_ns + min_u64(wait_ns, rule->retry_max_ns);
+    }
+    socket->retired = true;
+    socket->calling = false;
+    emit_change(world, awake, socket, socket->connection.failure);
+}
+
+/* When the dialer gives it up; NS_MAX: it waits for nothing. */
+static uint64_t expires_ns(const struct world *world, const struct awake *awake,
+                           const struct socket *socket)
+{
+    const struct channel_rule *rule = rule_of(world, socket->channel);
+    const struct connection_end *ends = socket->connection.ends;
+    uint64_t timeout_ns = awake->client ? awake->client->timeout_ns : rule->timeout_ns;
+    uint64_t read_ns = max_u64(socket->since_ns, ends[RECEIVER].read_ns);
+    if (socket->retired)
+        return NS_MAX;
+    if (!socket->opened)
+        return socket->since_ns +
+               (awake->client ? min_u64(timeout_ns, rule->dial_ns) : rule->dial_ns);
+    if (rule->mode == CHANNEL_STREAM)
+        return read_ns + timeout_ns;
+    if (rule->mode == CHANNEL_CALLS)
+        return socket->calling ? socket->since_ns + timeout_ns : NS_MAX;
+    return holds_messages(socket) ? max_u64(read_ns, ends[SENDER].read_ns) + timeout_ns : NS_MAX;
+}
+
+/* Can the channel use it for its next message? */
+static bool is_free_for(const struct world *world, const struct socket *socket, uint32_t channel)
+{
+    return !socket->retired && !socket->calling &&
+           (socket->channel == channel ||
+            (rule_of(world, channel)->pooled && rule_of(world, socket->channel)->pooled));
+}
+
+static struct socket *free_socket(const struct world *world, const struct awake *awake,
+                                  uint32_t channel)
+{
+    struct socket *socket = awake->sockets;
+    while (socket && !is_free_for(world, socket, channel))
+        socket = socket->next;
+    return socket;
+}
+
+static void end_call(struct world *world, struct awake *awake, struct socket *socket)
+{
+    uint32_t idle = 0;
+    for (const struct socket *other = awake->sockets; other; other = other->next)
+        idle += is_free_for(world, other, socket->channel);
+    awake->channels[socket->channel].answered |= is_current_call(awake, socket);
+    socket->calling = false;
+    awake->channels[socket->channel].failures = 0;
+    emit_change(world, awake, socket, DISCONNECT_NONE);
+    if (idle >= POOL_MAX) {
+        connection_close(world, &socket->connection, SENDER, DISCONNECT_RESET);
+        socket->retired = true;
+    }
+}
+
+/* The sender closes the stream that it had, and what waited there is lost. */
+static void attach(struct world *world, struct channel *channel, struct socket *socket)
+{
+    if (channel->writing)
+        connection_close(world, &channel->writing->connection, SENDER, DISCONNECT_RESET);
+    channel->writing = socket;
+    socket->attached = true;
+    tcp_write(tcp_of(socket, SENDER), NOTICE_BYTES);
+}
+
+/* Acts on what TCP and the time have done to it. */
+static void tend(struct world *world, struct awake *awake, struct socket *socket)
+{
+    const struct channel_rule *rule = rule_of(world, socket->channel);
+    struct channel *channel = &awake->channels[socket->channel];
+    struct connection *connection = &socket->connection;
+    const struct tcp *sender = tcp_of(socket, SENDER);
+    if (!socket->opened && tcp_of(socket, connection->dialer)->state == TCP_OPEN) {
+        socket->opened = true;
+        socket->since_ns = world->now_ns;
+        if (rule->mode == CHANNEL_PLAIN)
+            channel->failures = 0;
+        emit_change(world, awake, socket, DISCONNECT_NONE);
+    }
+    if (rule->mode == CHANNEL_STREAM && !socket->attached && sender->received > 0)
+        attach(world, channel, socket);
+    if (socket->calling && socket->answer_end && sender->received >= socket->answer_end)
+        end_call(world, awake, socket);
+    if (expires_ns(world, awake, socket) <= world->now_ns)
+        connection_close(world, connection, connection->dialer,
+                         socket->opened ? DISCONNECT_TIMEOUT : DISCONNECT_DIAL_TIMEOUT);
+    if (channel->writing == socket && sender->state == TCP_CLOSED)
+        channel->writing = NULL;
+    bool closed = end_is_closed(connection, connection->dialer) ||
+                  (rule->mode == CHANNEL_PLAIN && sender->state == TCP_CLOSED);
+    /* Nobody reads a connection in the pool: only its next call finds it reset, and fails. */
+    if (closed && !socket->retired && (socket->calling || !rule->pooled))
+        retire(world, awake, socket);
+}
+
+/* A retired socket stays while a packet of its dialer is under way, or the sender writes to it. */
+static uint64_t gone_ns(const struct awake *awake, const struct socket *socket)
+{
+    return !socket->retired || awake->channels[socket->channel].writing == socket
+               ? NS_MAX
+               : socket->connection.ends[socket->connection.dialer].arrives_ns + 1;
+}
+
+/* ---- channels: each function returns when it has more to do; NS_MAX: not by itself ---- */
+
+/* The first keep-alive after now. They fall on a grid, so a calm route need not send them. */
+static uint64_t keepalive_ns(const struct world *world, const struct route *route, uint32_t channel)
+{
+    uint64_t period_ns = rule_of(world, channel)->timeout_ns / 3;
+    uint64_t phase_ns = draw(world, route, channel, 0) % period_ns;
+    return world->now_ns + period_ns - (world->now_ns + phase_ns) % period_ns;
+}
+
+static uint64_t keep_stream(struct world *world, struct route *route, uint32_t index)
+{
+    struct awake *awake = route->awake;
+    struct channel *channel = &awake->channels[index];
+    if (channel->writing && channel->beat_ns <= world->now_ns) {
+        tcp_write(tcp_of(channel->writing, SENDER), NOTICE_BYTES);
+        channel->beat_ns = keepalive_ns(world, route, index);
+    }
+    uint64_t next_ns = channel->writing ? channel->beat_ns : NS_MAX;
+    if (free_socket(world, awake, index) || !world->nodes[awake->nodes[RECEIVER]].running)
+        return next_ns;
+    if (world->now_ns < channel->retry_ns)
+        return min_u64(next_ns, channel->retry_ns);
+    tcp_write(tcp_of(dial(world, route, index), RECEIVER), NOTICE_BYTES);
+    channel->retry_ns = world->now_ns + rule_of(world, index)->retry_min_ns;
+    return next_ns;
+}
+
+static bool may_call(const struct world *world, const struct awake *awake, uint32_t channel)
+{
+    uint32_t calls = 0, limit = rule_of(world, channel)->calls;
+    for (const struct socket *socket = awake->sockets; socket; socket = socket->next)
+        calls += socket->channel == channel && is_current_call(awake, socket);
+    return limit == 0 || calls < limit;
+}
+
+static bool leads_in(const struct world *world, const struct awake *awake, uint64_t term)
+{
+    const struct node *node = &world->nodes[awake->nodes[SENDER]];
+    return node->role == RAFT_LEADER && node->term == term;
+}
+
+static void begin_call(const struct world *world, struct awake *awake, struct socket *socket,
+                       uint32_t channel)
+{
+    unlink_socket(awake, socket);
+    socket->next = awake->sockets;
+    awake->sockets = socket;
+    socket->channel = channel;
+    socket->calling = true;
+    socket->followed = false;
+    socket->term = awake->channels[channel].term;
+    socket->answer_end = 0;
+    socket->since_ns = world->now_ns;
+}
+
+/* The leader pipelines only to a follower that has answered in this term. */
+static void pipeline(struct world *world, struct awake *awake, uint32_t index)
+{
+    struct channel *channel = &awake->channels[index];
+    struct socket *socket = awake->sockets;
+    while (socket && !(socket->channel == index && is_current_call(awake, socket)))
+        socket = socket->next;
+    if (!socket || socket->followed || !channel->answered || channel->failures > 0)
+        return;
+    socket->followed = true;
+    socket->owes_answer = false;
+    socket->answer_end = 0;
+    while (channel->waiting.count > 0)
+        write_message(world, socket, SENDER, messages_pop(&channel->waiting));
+}
+
+static uint64_t send_waiting(struct world *world, struct route *route, uint32_t index)
+{
+    const struct channel_rule *rule = rule_of(world, index);
+    struct awake *awake = route->awake;
+    struct channel *channel = &awake->channels[index];
+    if (rule->pipelined && channel->waiting.count > 0)
+        pipeline(world, awake, index);
+    while (channel->waiting.count > 0 && may_call(world, awake, index)) {
+        if (world->now_ns < channel->retry_ns)
+            return channel->retry_ns;
+        struct socket *socket = free_socket(world, awake, index);
+        /* A leader's last words leave if they need not wait: they may commit its own removal. */
+        bool deposed = rule->of_leader && !leads_in(world, awake, channel->term) &&
+                       channel->waiting.last->sent_ns < world->now_ns;
+        if (deposed || (!socket && !net_listens(world, awake->nodes[rule->receiver_dials]))) {
+            lose_all(world, &channel->waiting);
+            break;
+        }
+        socket = socket ? socket : dial(world, route, index);
+        if (rule->mode == CHANNEL_CALLS)
+            begin_call(world, awake, socket, index);
+        do
+            write_message(world, socket, SENDER, messages_pop(&channel->waiting));
+        while (rule->of_leader && channel->waiting.count > 0);
+        tend(world, awake, socket);
+    }
+    return NS_MAX;
+}
+
+/* hashicorp/raft sends heartbeats beside its appends. They change nothing while appends flow, so
+ * the core does not send them, and neither does a calm route. */
+static uint64_t keep_beating(struct world *world, struct route *route, uint32_t index)
+{
+    struct awake *awake = route->awake;
+    struct channel *channel = &awake->channels[index];
+    const struct node *node = &world->nodes[awake->nodes[SENDER]];
+    uint64_t beat_ns = rule_of(world, index)->beat_ns;
+    if (!leads_in(world, awake, channel->term) || node->holds > 0 || node->blocked ||
+        !members_have(node->view->members, awake->nodes[RECEIVER]) || channel->waiting.count > 0 ||
+        !may_call(world, awake, index))
+        return NS_MAX;
+    if (channel->beat_ns == 0)
+        channel->beat_ns =
+            max_u64(world->now_ns, channel->retry_ns) +
+            chance_between(draw(world, route, index, world->now_ns), beat_ns, 2 * beat_ns);
+    if (world->now_ns < channel->beat_ns)
+        return channel->beat_ns;
+    channel->beat_ns = 0;
+    net_send(world,
+             &(struct raft_message){.kind = RAFT_MSG_HEARTBEAT,
+                                    .from = node->id,
+                                    .to = awake->nodes[RECEIVER],
+                                    .bytes = NOTICE_BYTES,
+                                    .term = node->term},
+             "");
+    return NS_MAX;
+}
+
+/* ---- calm and awake ---- */
+
+static bool is_healthy(const struct world *world, const struct route *route)
+{
+    const struct client_plan *client = client_of(world, route);
+    uint32_t from = route->number / world->stride, to = route->number % world->stride;
+    if (client)
+        return world->nodes[to].unpowered == 0 && net_is_clean_for_client(world, &client->near, to);
+    return world->nodes[from].running && world->nodes[to].running &&
+           net_is_clean(world, from, to) && net_is_clean(world, to, from);
+}
+
+/* Makes the connection that a channel had while its route was calm. */
+static void inherit(struct world *world, struct route *route, uint32_t index)
+{
+    struct awake *awake = route->awake;
+    struct channel *channel = &awake->channels[index];
+    const struct channel_rule *rule = rule_of(world, index);
+    struct socket *socket = channel->answering = socket_new(world, route, index);
+    socket->opened = true;
+    for (enum end_name name = SENDER; name <= RECEIVER; name++) {
+        uint32_t from = awake->nodes[name], to = awake->nodes[!name];
+        tcp_establish(tcp_of(socket, name), round_trip_ns(world->scenario, from, to));
+        socket->connection.ends[name].arrives_ns =
+            awake->client ? route->arrives_ns[name]
+                          : world->link_last_ns[from * world->stride + to];
+    }
+    if (rule->mode != CHANNEL_STREAM)
+        return;
+    channel->writing = socket;
+    channel->beat_ns = keepalive_ns(world, route, index);
+    socket->attached = true;
+    uint64_t beat_before_ns = channel->beat_ns - min_u64(channel->beat_ns, rule->timeout_ns / 3);
+    socket->since_ns = max_u64(route->used_ns[index], beat_before_ns);
+}
+
+void route_wake(struct world *world, struct route *route)
+{
+    if (route->awake)
+        return;
+    route->number = (uint32_t)(route - world->routes);
+    route->calm = false;
+    struct awake *awake = route->awake = allocate(1, sizeof *awake);
+    awake->client = client_of(world, route);
+    awake->nodes[SENDER] = awake->client ? RAFT_NONE : route->number / world->stride;
+    awake->nodes[RECEIVER] = route->number % world->stride;
+    awake->timer_ns = NS_MAX;
+    for (uint32_t i = 0; i < CHANNELS_MAX; i++)
+        if (route->open >> i & 1)
+            inherit(world, route, i);
+    route_poke(world, route);
+}
+
+void route_review(struct world *world, struct route *route)
+{
+    if (route->awake)
+        return;
+    route->number = (uint32_t)(route - world->routes);
+    route->calm = is_healthy(world, route);
+    if (!route->calm)
+        route_wake(world, route);
+    else if (!client_of(world, route))
+        route->open |= world->scenario->connections.streams;
+}
+
+void route_clear(struct world *world, struct route *route)
+{
+    struct awake *awake = route->awake;
+    if (!awake)
+        return;
+    while (awake->sockets)
+        socket_free(world, awake, awake->sockets);
+    for (uint32_t i = 0; i < CHANNELS_MAX; i++)
+        free_all(world, &awake->channels[i].waiting);
+    free(awake);
+    route->awake = NULL;
+}
+
+static bool is_idle(const struct connection_end *end)
+{
+    return end->tcp.state == TCP_OPEN && end->tcp.timeouts == 0 && end->messages.count == 0;
+}
+
+static void try_to_calm(struct world *world, struct route *route)
+{
+    const struct awake *awake = route->awake;
+    uint8_t open = 0;
+    for (const struct socket *socket = awake->sockets; socket; socket = socket->next) {
+        const struct connection_end *ends = socket->connection.ends;
+        if (socket->calling || !is_idle(&ends[SENDER]) || !is_idle(&ends[RECEIVER]))
+            return;
+        open |= (uint8_t)(1U << socket->channel);
+    }
+    for (uint32_t i = 0; i < CHANNELS_MAX; i++) {
+        const struct channel *channel = &awake->channels[i];
+        bool streams = !awake->client && rule_of(world, i)->mode == CHANNEL_STREAM;
+        if (channel->waiting.count > 0 ||
+            (streams ? !channel->writing : channel->retry_ns > world->now_ns))
+            return;
+    }
+    if (!is_healthy(world, route))
+        return;
+    route_clear(world, route);
+    route->calm = true;
+    route->open = open;
+}
+
+/* Does all that is due. It looks at states, not at changes, so it may be called at any time. */
+static void service(struct world *world, struct route *route)
+{
+    struct awake *awake = route->awake;
+    uint64_t next_ns = NS_MAX;
+    for (struct socket *socket = awake->sockets; socket; socket = socket->next)
+        tend(world, awake, socket);
+    for (uint32_t i = 0; i < world->scenario->connections.count; i++) {
+        const struct channel_rule *rule = rule_of(world, i);
+        if (rule->mode == CHANNEL_STREAM && !awake->client)
+            next_ns = min_u64(next_ns, keep_stream(world, route, i));
+        if (rule->beat_ns && !awake->client)
+            next_ns = min_u64(next_ns, keep_beating(world, route, i));
+        next_ns = min_u64(next_ns, send_waiting(world, route, i));
+    }
+    for (struct socket *socket = awake->sockets, *next = NULL; socket; socket = next) {
+        next = socket->next;
+        if (gone_ns(awake, socket) <= world->now_ns) {
+            lose_all(world, &socket->connection.ends[SENDER].messages);
+            lose_all(world, &socket->connection.ends[RECEIVER].messages);
+            socket_free(world, awake, socket);
+            continue;
+        }
+        next_ns = min_u64(next_ns, connection_flush(world, &socket->connection));
+        next_ns = min_u64(next_ns, expires_ns(world, awake, socket));
+        next_ns = min_u64(next_ns, gone_ns(awake, socket));
+    }
+    try_to_calm(world, route);
+    if (route->awake)
+        arm(world, route, next_ns);
+}
+
+void route_timer(struct world *world, struct route *route)
+{
+    if (route->awake->timer_ns != world->now_ns)
+        return;
+    route->awake->timer_ns = NS_MAX;
+    service(world, route);
+}
+
+/* ---- messages ---- */
+
+static void answer_call(struct socket *socket)
+{
+    if (socket->owes_answer)
+        socket->answer_end = tcp_of(socket, RECEIVER)->written;
+    socket->owes_answer = false;
+}
+
+static void begin_term(struct world *world, struct awake *awake, uint64_t term)
+{
+    for (uint32_t i = 0; i < CHANNELS_MAX; i++) {
+        struct channel *channel = &awake->channels[i];
+        if (!rule_of(world, i)->of_leader)
+            continue;
+        lose_all(world, &channel->waiting);
+        *channel = (struct channel){
+            .term = term, .answering = channel->answering, .failure = channel->failure};
+    }
+}
+
+/* The real leader builds an append only when it can send it. So an append replaces a waiting one
+ * that begins at the same entry, and takes over its wait. */
+static void drop_outdated(struct world *world, struct message_list *waiting, struct packet *newer)
+{
+    if (waiting->count == 0 || waiting->last->label.index < newer->label.index)
+        return;
+    for (uint32_t left = waiting->count; left > 0; left--) {
+        struct packet *older = messages_pop(waiting);
+        if (older->label.kind != newer->label.kind || older->label.index != newer->label.index ||
+            older->label.entry_count > newer->label.entry_count) {
+            messages_push(waiting, older);
+            continue;
+        }
+        newer->sent_ns = min_u64(newer->sent_ns, older->sent_ns);
+        message_lose(world, older, LOSS_REPLACED);
+    }
+}
+
+static void send_request(struct world *world, struct awake *awake, struct packet *message)
+{
+    uint32_t index = world->scenario->connections.channel_of[message->label.kind];
+    while (rule_of(world, index)->mode == CHANNEL_STREAM && !awake->channels[index].writing)
+        index++;
+    const struct channel_rule *rule = rule_of(world, index);
+    struct channel *channel = &awake->channels[index];
+    if (rule->mode == CHANNEL_STREAM) {
+        write_message(world, channel->writing, SENDER, message);
+        return;
+    }
+    if (rule->of_leader && message->label.term != channel->term)
+        begin_term(world, awake, message->label.term);
+    if (rule->of_leader)
+        drop_outdated(world, &channel->waiting, message);
+    if (world->now_ns < channel->retry_ns)
+        message->stall.reason = STALL_BACKOFF;
+    else if (!may_call(world, awake, index))
+        message->stall.reason = STALL_CALL;
+    if (channel->waiting.count >= rule->queue)
+        message_lose(world, message, LOSS_QUEUE);
+    else
+        messages_push(&channel->waiting, message);
+}
+
+static void send_reply(struct world *world, struct awake *awake, struct packet *message)
+{
+    uint32_t index = world->scenario->connections.channel_of[message->label.kind];
+    struct socket *socket = awake->channels[index].answering;
+    if (awake->handling && rule_of(world, index)->pooled)
+        socket = awake->handling;
+    if (!socket) {
+        message_lose(world, message, LOSS_CONNECTION);
+        return;
+    }
+    write_message(world, socket, RECEIVER, message);
+    answer_call(socket);
+}
+
+/* Messages of one instant leave in one packet. */
+void route_send(struct world *world, struct route *route, struct packet *message)
+{
+    if (world->scenario->connections.replies >> message->label.kind & 1)
+        send_reply(world, route->awake, message);
+    else
+        send_request(world, route->awake, message);
+    route_poke(world, route);
+}
+
+void route_receive(struct world *world, struct route *route, const struct packet *packet)
+{
+    struct socket *socket = socket_find(route->awake, packet->connection);
+    struct wire wire;
+    if (!socket)
+        return;
+    memcpy(&wire, packet->body, sizeof wire);
+    uint64_t received = tcp_of(socket, RECEIVER)->received;
+    connection_receive(world, &socket->connection, &wire);
+    if (tcp_of(socket, RECEIVER)->received > received)
+        route->awake->channels[socket->channel].answering = socket;
+    service(world, route);
+}
+
+void route_handling(struct route *route, const struct packet *request)
+{
+    struct socket *socket = socket_find(route->awake, request->connection);
+    if (!socket || !socket->calling)
+        return;
+    route->awake->handling = socket;
+    socket->owes_answer = request->stream_end == tcp_of(socket, SENDER)->written;
+}
+
+/* A real server answers each call, also one that the core ignores. */
+void route_handled(struct world *world, struct route *route, const struct packet *request)
+{
+    struct socket *socket = route->awake->handling;
+    const struct node *node = &world->nodes[request->label.to];
+    route->awake->handling = NULL;
+    if (!socket || !socket->owes_answer)
+        return;
+    if (rule_of(world, socket->channel)->replies && (node->disk.count > 0 || node->queued))
+        return; /* the reply waits for the disk or the host */
+    tcp_write(tcp_of(socket, RECEIVER), NOTICE_BYTES);
+    answer_call(socket);
+    route_poke(world, route);
+}
+
+/* ---- faults ---- */
+
+void route_stop(struct world *world, struct route *route, enum end_name name)
+{
+    struct awake *awake = route->awake;
+    for (struct socket *socket = awake->sockets; socket; socket = socket->next) {
+        const struct tcp *tcp = tcp_of(socket, name);
+        if (tcp->state != TCP_LISTENING || tcp->written > 0)
+            connection_close(world, &socket->connection, name, DISCONNECT_RESET);
+        if (socket->connection.dialer == name) {
+            socket->retired = true;
+            socket->calling = false;
+        }
+    }
+    for (uint32_t i = 0; i < CHANNELS_MAX; i++) {
+        struct channel *channel = &awake->channels[i];
+        if (name == SENDER) {
+            lose_all(world, &channel->waiting);
+            channel->writing = NULL;
+        }
+        if (rule_of(world, i)->receiver_dials == (name == RECEIVER))
+            channel->retry_ns = channel->failures = 0;
+    }
+    route_poke(world, route);
+}
+
+void route_move(struct route *route, enum end_name name)
+{
+    for (struct socket *socket = route->awake->sockets; socket; socket = socket->next)
+        socket->connection.ends[name].moved = true;
+}
+
+void route_reset(struct world *world, struct route *route, enum end_name name, uint64_t kinds)
+{
+    const struct connections *connections = &world->scenario->connections;
+    uint32_t channels = 0;
+    kinds &= name == SENDER ? ~connections->replies : connections->replies;
+    for (uint32_t kind = 0; kind < RAFT_MSG_KINDS; kind++)
+        channels |= (uint32_t)(kinds >> kind & 1) << connections->channel_of[kind];
+    for (struct socket *socket = route->awake->sockets; socket; socket = socket->next) {
+        if (!(channels >> socket->channel & 1))
+            continue;
+        connection_close(world, &socket->connection, SENDER, DISCONNECT_RESET);
+        connection_close(world, &socket->connection, RECEIVER, DISCONNECT_RESET);
+    }
+    route_poke(world, route);
+}
+
+static const struct packet *older(const struct packet *oldest, const struct message_list *list,
+                                  uint64_t kinds)
+{
+    const struct packet *message = list->first;
+    while (message && !(kinds >> message->label.kind & 1))
+        message = message->next;
+    return message && (!oldest || message->sent_ns < oldest->sent_ns) ? message : oldest;
+}
+
+const struct packet *route_oldest(const struct route *route, uint64_t kinds)
+{
+    const struct packet *oldest = NULL;
+    for (const struct socket *socket = route->awake->sockets; socket; socket = socket->next)
+        for (enum end_name name = SENDER; name <= RECEIVER; name++)
+            oldest = older(oldest, &socket->connection.ends[name].messages, kinds);
+    for (uint32_t i = 0; i < CHANNELS_MAX; i++)
+        oldest = older(oldest, &route->awake->channels[i].waiting, kinds);
+    return oldest;
+}

@@ -1,0 +1,418 @@
+#include "sim/cluster/world/tcp.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* Linux's defaults, by their names in include/net/tcp.h and in sysctl net.ipv4. */
+#define RTO_MIN_NS (200 * NS_PER_MS)  /* tcp_rto_min_us */
+#define RTO_MAX_NS (120 * NS_PER_S)   /* TCP_RTO_MAX */
+#define SYN_TIMEOUT_NS NS_PER_S       /* TCP_TIMEOUT_INIT */
+#define PROBE_MIN_NS (2 * NS_PER_MS)  /* TCP_TIMEOUT_MIN_US */
+#define ACK_DELAY_NS (40 * NS_PER_MS) /* TCP_DELACK_MIN */
+#define JIFFY_NS (4 * NS_PER_MS)      /* CONFIG_HZ = 250: timeouts are rounded up to it */
+enum {
+    SYN_LINEAR = 4,                           /* tcp_syn_linear_timeouts */
+    SYN_RETRIES = 6,                          /* tcp_syn_retries */
+    RETRIES = 15,                             /* tcp_retries2 */
+    WINDOW_FIRST = 10,                        /* TCP_INIT_CWND */
+    WINDOW_MAX = (4 << 20) / TCP_PAYLOAD_MAX, /* tcp_wmem */
+};
+
+static void begin(struct tcp *tcp, enum tcp_state state)
+{
+    must(tcp->state == TCP_CLOSED);
+    *tcp = (struct tcp){.state = state,
+                        .window = WINDOW_FIRST,
+                        .threshold = WINDOW_MAX,
+                        .margin_ns = RTO_MIN_NS,
+                        .timeout_ns = NS_MAX,
+                        .probe_ns = NS_MAX,
+                        .ack_ns = NS_MAX};
+}
+
+void tcp_dial(struct tcp *tcp, uint64_t now_ns)
+{
+    begin(tcp, TCP_DIALING);
+    tcp->timeout_ns = now_ns;
+}
+
+void tcp_listen(struct tcp *tcp)
+{
+    begin(tcp, TCP_LISTENING);
+}
+
+void tcp_establish(struct tcp *tcp, uint64_t rtt_ns)
+{
+    begin(tcp, TCP_OPEN);
+    tcp->rtt_ns = rtt_ns;
+}
+
+void tcp_close(struct tcp *tcp)
+{
+    free(tcp->segments);
+    free(tcp->ahead);
+    *tcp = (struct tcp){.received = tcp->received, .written = tcp->written};
+}
+
+uint64_t tcp_deadline_ns(const struct tcp *tcp)
+{
+    if (tcp->state == TCP_CLOSED)
+        return NS_MAX;
+    return min_u64(tcp->ack_ns, min_u64(tcp->timeout_ns, tcp->probe_ns));
+}
+
+/* ---- timers ---- */
+
+/* RFC 6298, section 2, as Linux has it (tcp_rtt_estimator): a round trip that got shorter hardly
+ * raises the deviation, and the margin rises at once but falls by a quarter a round trip. */
+static void measure_rtt(struct tcp *tcp, uint64_t sample_ns)
+{
+    bool shorter = sample_ns < tcp->rtt_ns;
+    uint64_t error_ns = shorter ? tcp->rtt_ns - sample_ns : sample_ns - tcp->rtt_ns;
+    uint64_t weight = shorter && error_ns > tcp->deviation_ns ? 32 : 4;
+    tcp->deviation_ns += error_ns / weight - tcp->deviation_ns / weight;
+    tcp->rtt_ns += sample_ns / 8 - tcp->rtt_ns / 8;
+    tcp->timeouts = 0;
+    uint64_t wanted_ns = max_u64(RTO_MIN_NS, 4 * tcp->deviation_ns);
+    tcp->margin_ns = max_u64(tcp->margin_ns, wanted_ns);
+    if (tcp->acked > tcp->margin_end) {
+        tcp->margin_ns -= (tcp->margin_ns - wanted_ns) / 4;
+        tcp->margin_end = tcp->sent;
+    }
+}
+
+static uint64_t whole_jiffies(uint64_t ns)
+{
+    return (ns + JIFFY_NS - 1) / JIFFY_NS * JIFFY_NS;
+}
+
+static uint64_t rto_ns(const struct tcp *tcp)
+{
+    uint64_t first_ns = min_u64(whole_jiffies(tcp->rtt_ns + tcp->margin_ns), RTO_MAX_NS);
+    return min_u64(first_ns << tcp->timeouts, RTO_MAX_NS);
+}
+
+static void restart_timeout(struct tcp *tcp, uint64_t now_ns)
+{
+    tcp->timeout_ns = tcp->acked < tcp->sent ? now_ns + rto_ns(tcp) : NS_MAX;
+    tcp->probe_ns = NS_MAX;
+}
+
+static bool is_recovering(const struct tcp *tcp)
+{
+    return tcp->acked < tcp->recover;
+}
+
+/* RFC 8985, section 7.2. The acknowledgement of a single packet may be a delayed one. Only one
+ * probe is out at a time, and the timeout now counts from the oldest packet. */
+static void schedule_probe(struct tcp *tcp, uint64_t now_ns)
+{
+    size_t out = tcp->end - tcp->first;
+    uint64_t wait_ns = whole_jiffies(2 * tcp->rtt_ns + (out == 1 ? RTO_MIN_NS : PROBE_MIN_NS));
+    if (out == 0 || is_recovering(tcp))
+        return;
+    uint64_t due_ns = tcp->segments[tcp->first].sent_ns + rto_ns(tcp);
+    tcp->timeout_ns = due_ns > now_ns ? due_ns : now_ns + wait_ns;
+    if (tcp->acked >= tcp->probe_end)
+        tcp->probe_ns = min_u64(now_ns + wait_ns, tcp->timeout_ns);
+}
+
+/* ---- losses and the window ---- */
+
+static void mark(struct tcp *tcp, struct tcp_segment *segment, unsigned state)
+{
+    tcp->counts[segment->state]--;
+    tcp->counts[state]++;
+    segment->state = state;
+}
+
+/* CUBIC keeps seven tenths of the window (RFC 9438), once for all losses of one flight. */
+static void begin_recovery(struct tcp *tcp)
+{
+    if (is_recovering(tcp))
+        return;
+    tcp->window = tcp->threshold = (uint32_t)max_u64(tcp->window * 7 / 10, 2);
+    tcp->credit = 0;
+    tcp->recover = tcp->sent;
+    tcp->probe_ns = NS_MAX;
+    tcp->send_now = tcp->fast_recovery = true;
+}
+
+/* While it repairs a loss, the sender sends about as many packets as have arrived (RFC 6937). A
+ * window that it does not fill does not grow (RFC 7661). */
+static void adjust_window(struct tcp *tcp, uint32_t packets, bool advances)
+{
+    if (tcp->fast_recovery) {
+        uint32_t allowed = tcp->counts[SEGMENT_IN_FLIGHT] + packets + advances;
+        tcp->fast_recovery = is_recovering(tcp);
+        tcp->window = tcp->fast_recovery && allowed < tcp->threshold ? allowed : tcp->threshold;
+    } else if (tcp->window_was_full && tcp->window < tcp->threshold) {
+        tcp->window = (uint32_t)min_u64(tcp->window + packets, tcp->threshold);
+    } else if (tcp->window_was_full && !is_recovering(tcp) && tcp->window < WINDOW_MAX) {
+        tcp->credit += packets;
+        if (tcp->credit >= tcp->window)
+            tcp->credit -= tcp->window++;
+    }
+}
+
+/* RFC 8985, section 6.2: a packet is lost if one that was sent after it has arrived. */
+static void detect_losses(struct tcp *tcp, uint64_t arrived)
+{
+    for (size_t i = tcp->first; i < tcp->end; i++) {
+        struct tcp_segment *segment = &tcp->segments[i];
+        if (segment->number >= arrived && !segment->resent)
+            return;
+        if (segment->number < arrived && segment->state == SEGMENT_IN_FLIGHT) {
+            mark(tcp, segment, SEGMENT_LOST);
+            begin_recovery(tcp);
+        }
+    }
+}
+
+/* RFC 6298, section 5: only the oldest packet is sent again, and the timeout doubles. */
+static void on_timeout(struct tcp *tcp, uint64_t now_ns)
+{
+    if (++tcp->timeouts > RETRIES) {
+        tcp_close(tcp);
+        return;
+    }
+    detect_losses(tcp, UINT64_MAX);
+    tcp->recover = tcp->sent;
+    tcp->window = 1;
+    tcp->fast_recovery = false;
+    restart_timeout(tcp, now_ns);
+}
+
+/* RFC 8985, section 7.3: new data if there is any, else the last packet again. */
+static void on_probe(struct tcp *tcp, uint64_t now_ns)
+{
+    restart_timeout(tcp, now_ns);
+    if (tcp->sent == tcp->written)
+        mark(tcp, &tcp->segments[tcp->end - 1], SEGMENT_LOST);
+    tcp->probe_end = min_u64(tcp->written, tcp->sent + TCP_PAYLOAD_MAX);
+    tcp->send_now = true;
+}
+
+/* ---- receiving ---- */
+
+static bool acknowledges(const struct tcp_packet *packet, struct tcp_range data)
+{
+    for (size_t i = 0; i < TCP_SACKS_MAX; i++)
+        if (packet->sacks[i].from <= data.from && data.to <= packet->sacks[i].to)
+            return true;
+    return data.to <= packet->ack;
+}
+
+static void receive_ack(struct tcp *tcp, uint64_t now_ns, const struct tcp_packet *packet)
+{
+    uint64_t highest = packet->ack, arrived = 0, oldest_ns = NS_MAX;
+    uint32_t packets = 0;
+    bool any_resent = false, advances = packet->ack > tcp->acked;
+    for (size_t i = 0; i < TCP_SACKS_MAX; i++)
+        highest = max_u64(highest, packet->sacks[i].to);
+    for (size_t i = tcp->first; i < tcp->end && tcp->segments[i].data.to <= highest; i++) {
+        struct tcp_segment *segment = &tcp->segments[i];
+        if (segment->state == SEGMENT_SACKED || !acknowledges(packet, segment->data))
+            continue;
+        mark(tcp, segment, SEGMENT_SACKED);
+        packets++;
+        any_resent |= segment->resent;
+        oldest_ns = min_u64(oldest_ns, segment->sent_ns);
+        /* An older echo shows that the first transmission arrived, not the last. */
+        if (!segment->resent || !advances || packet->echo_ns >= segment->sent_ns)
+            arrived = max_u64(arrived, segment->number);
+    }
+    for (; tcp->first < tcp->end && tcp->segments[tcp->first].data.to <= packet->ack; tcp->first++)
+        tcp->counts[SEGMENT_SACKED]--;
+    tcp->acked = max_u64(tcp->acked, packet->ack);
+    /* The wait for an acknowledgement that was lost counts as round trip. */
+    if (packets > 0 && !any_resent)
+        measure_rtt(tcp, now_ns - oldest_ns);
+    else if (advances)
+        measure_rtt(tcp, now_ns - packet->echo_ns);
+    detect_losses(tcp, arrived);
+    if (packets > 0)
+        adjust_window(tcp, packets, advances);
+    if (advances) {
+        restart_timeout(tcp, now_ns);
+        schedule_probe(tcp, now_ns);
+    }
+}
+
+/* Joins the bytes with all that they touch. */
+static void store(struct tcp *tcp, struct tcp_range data)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < tcp->ahead_count; i++) {
+        struct tcp_range other = tcp->ahead[i];
+        if (other.to < data.from || data.to < other.from)
+            tcp->ahead[kept++] = other;
+        else
+            data = (struct tcp_range){min_u64(data.from, other.from), max_u64(data.to, other.to)};
+    }
+    tcp->ahead_count = kept;
+    if (data.from <= tcp->received) {
+        tcp->received = max_u64(tcp->received, data.to);
+        return;
+    }
+    tcp->ahead = make_room(tcp->ahead, &tcp->ahead_room, kept + 1, sizeof *tcp->ahead);
+    tcp->ahead[tcp->ahead_count++] = data;
+}
+
+/* RFC 5681, section 4.2: a gap, a duplicate and each second packet are acknowledged at once. */
+static void receive_data(struct tcp *tcp, uint64_t now_ns, const struct tcp_packet *packet)
+{
+    bool expected = packet->data.from == tcp->received && tcp->ahead_count == 0;
+    if (packet->data.from <= tcp->received && tcp->received < packet->data.to)
+        tcp->echo_ns = max_u64(tcp->echo_ns, packet->sent_ns);
+    store(tcp, packet->data);
+    tcp->reply_by_ns = now_ns + ACK_DELAY_NS;
+    tcp->ack_ns = expected && tcp->replies && tcp->ack_ns == NS_MAX ? tcp->reply_by_ns : now_ns;
+}
+
+static void end_handshake(struct tcp *tcp, uint64_t rtt_ns)
+{
+    tcp->state = TCP_OPEN;
+    tcp->rtt_ns = rtt_ns;
+    tcp->deviation_ns = rtt_ns / 2;
+    tcp->margin_ns = max_u64(RTO_MIN_NS, 2 * rtt_ns);
+    tcp->timeouts = 0;
+    tcp->timeout_ns = NS_MAX;
+}
+
+void tcp_receive(struct tcp *tcp, uint64_t now_ns, const struct tcp_packet *packet)
+{
+    if (tcp->state == TCP_CLOSED)
+        return;
+    switch (packet->kind) {
+    case TCP_RESET:
+        tcp_close(tcp);
+        break;
+    case TCP_SYN:
+        if (tcp->state == TCP_OPEN)
+            break;
+        tcp->state = TCP_ACCEPTING;
+        tcp->echo_ns = packet->sent_ns;
+        tcp->timeout_ns = now_ns;
+        tcp->timeouts -= tcp->timeouts > 0; /* the answer to a repeated SYN is no timeout */
+        break;
+    case TCP_SYN_ACK:
+        if (tcp->state == TCP_DIALING)
+            end_handshake(tcp, now_ns - packet->echo_ns);
+        tcp->echo_ns = max_u64(tcp->echo_ns, packet->sent_ns);
+        tcp->ack_ns = now_ns;
+        break;
+    case TCP_DATA:
+        if (tcp->state == TCP_ACCEPTING)
+            end_handshake(tcp, now_ns - packet->echo_ns);
+        receive_ack(tcp, now_ns, packet);
+        if (packet->data.to > packet->data.from)
+            receive_data(tcp, now_ns, packet);
+        break;
+    }
+}
+
+/* ---- sending ---- */
+
+/* SYNs leave after 0, 1, 2, 3, 4, 5, 7, 11 .. s, their answers after 0, 1, 3, 7 .. s. */
+static bool output_handshake(struct tcp *tcp, uint64_t now_ns, struct tcp_packet *packet)
+{
+    uint32_t linear = tcp->state == TCP_DIALING ? SYN_LINEAR : 0;
+    uint32_t doublings = tcp->timeouts > linear ? tcp->timeouts - linear : 0;
+    if (now_ns < tcp_deadline_ns(tcp))
+        return false;
+    if (doublings > SYN_RETRIES) {
+        tcp_close(tcp);
+        return false;
+    }
+    tcp->timeouts++;
+    tcp->timeout_ns = now_ns + (SYN_TIMEOUT_NS << doublings);
+    *packet = (struct tcp_packet){.kind = tcp->state == TCP_DIALING ? TCP_SYN : TCP_SYN_ACK,
+                                  .sent_ns = now_ns,
+                                  .echo_ns = tcp->echo_ns};
+    return true;
+}
+
+/* The oldest lost segment, joined with the small ones behind it (tcp_retrans_collapse). */
+static struct tcp_segment *resend(struct tcp *tcp, uint64_t now_ns)
+{
+    size_t at = tcp->first;
+    while (tcp->segments[at].state != SEGMENT_LOST)
+        at++;
+    struct tcp_segment *segment = &tcp->segments[at], *next = segment + 1;
+    while (at + 1 < tcp->end && next->state != SEGMENT_SACKED &&
+           next->data.to - segment->data.from <= TCP_PAYLOAD_MAX) {
+        segment->data.to = next->data.to;
+        tcp->counts[next->state]--;
+        tcp->end--;
+        memmove(next, next + 1, (tcp->end - at - 1) * sizeof *next);
+    }
+    mark(tcp, segment, SEGMENT_IN_FLIGHT);
+    segment->resent = true;
+    if (at == tcp->first)
+        restart_timeout(tcp, now_ns);
+    return segment;
+}
+
+static struct tcp_segment *send_new(struct tcp *tcp, uint64_t now_ns)
+{
+    size_t out = tcp->end - tcp->first;
+    if (tcp->first > out) {
+        memcpy(tcp->segments, tcp->segments + tcp->first, out * sizeof *tcp->segments);
+        tcp->first = 0;
+        tcp->end = out;
+    }
+    tcp->segments = make_room(tcp->segments, &tcp->room, tcp->end + 1, sizeof *tcp->segments);
+    struct tcp_segment *segment = &tcp->segments[tcp->end++];
+    *segment = (struct tcp_segment){
+        .data = {tcp->sent, min_u64(tcp->written, tcp->sent + TCP_PAYLOAD_MAX)}};
+    tcp->counts[SEGMENT_IN_FLIGHT]++;
+    tcp->sent = segment->data.to;
+    tcp->replies |= now_ns < tcp->reply_by_ns;
+    if (out == 0) {
+        tcp->window_was_full = false;
+        restart_timeout(tcp, now_ns);
+    }
+    if (!tcp->send_now)
+        schedule_probe(tcp, now_ns);
+    return segment;
+}
+
+/* The bytes that may leave now, lost ones first; empty: none. */
+static struct tcp_range transmit(struct tcp *tcp, uint64_t now_ns)
+{
+    bool any_lost = tcp->counts[SEGMENT_LOST] > 0;
+    bool any_new = tcp->sent < tcp->written && tcp->end - tcp->first < WINDOW_MAX;
+    bool has_room = tcp->counts[SEGMENT_IN_FLIGHT] < tcp->window || tcp->send_now;
+    if (!has_room || !(any_lost || any_new))
+        return (struct tcp_range){0};
+    struct tcp_segment *segment = any_lost ? resend(tcp, now_ns) : send_new(tcp, now_ns);
+    segment->sent_ns = now_ns;
+    segment->number = ++tcp->transmissions;
+    tcp->window_was_full |= tcp->counts[SEGMENT_IN_FLIGHT] >= tcp->window;
+    tcp->send_now = false;
+    return segment->data;
+}
+
+bool tcp_output(struct tcp *tcp, uint64_t now_ns, struct tcp_packet *packet)
+{
+    if (tcp->state != TCP_OPEN)
+        return output_handshake(tcp, now_ns, packet);
+    if (tcp->probe_ns <= now_ns)
+        on_probe(tcp, now_ns);
+    else if (tcp->timeout_ns <= now_ns)
+        on_timeout(tcp, now_ns);
+    if (tcp->state == TCP_CLOSED)
+        return false;
+    struct tcp_range data = transmit(tcp, now_ns);
+    if (data.to == 0 && now_ns < tcp->ack_ns)
+        return false;
+    if (data.to == 0 && now_ns >= tcp->reply_by_ns)
+        tcp->replies = false;
+    tcp->ack_ns = NS_MAX;
+    *packet = (struct tcp_packet){
+        .data = data, .ack = tcp->received, .sent_ns = now_ns, .echo_ns = tcp->echo_ns};
+    for (size_t i = 0; i < TCP_SACKS_MAX && i < tcp->ahead_count; i++)
+        packet->sacks[i] = tcp->ahead[tcp->ahead_count - 1 - i];
+    return true;
+}

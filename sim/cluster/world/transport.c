@@ -1,0 +1,201 @@
+#include "sim/cluster/world/transport.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/cluster/world/bandwidth.h"
+#include "sim/cluster/world/route.h"
+
+static void clear_routes(struct world *world)
+{
+    for (size_t i = 0; i < world->route_count; i++)
+        route_clear(world, &world->routes[i]);
+    world->route_count = 0;
+}
+
+static void wake_disturbed(void *state, struct world *world, const struct record *record)
+{
+    (void)state;
+    if (record->kind == RECORD_ACTION_BEGIN && !world->deeds[record->value].action->on_send)
+        return;
+    for (size_t i = 0; i < world->route_count; i++)
+        if (world->routes[i].calm)
+            route_review(world, &world->routes[i]);
+}
+
+void transport_open(struct world *world)
+{
+    clear_routes(world);
+    if (!world->tcp)
+        return;
+    world->route_count = (size_t)(world->stride + world->scenario->client_count) * world->stride;
+    world->routes =
+        make_room(world->routes, &world->route_room, world->route_count, sizeof *world->routes);
+    memset(world->routes, 0, world->route_count * sizeof *world->routes);
+    world_subscribe(world, KINDS(RECORD_ACTION_BEGIN, RECORD_LINKS),
+                    (struct subscription){.observe = wake_disturbed});
+}
+
+void transport_free(struct world *world)
+{
+    clear_routes(world);
+    free(world->routes);
+}
+
+/* ---- messages ---- */
+
+static bool is_reply(const struct world *world, const struct raft_message *label)
+{
+    return world->scenario->connections.replies >> label->kind & 1;
+}
+
+static struct route *route_for(const struct world *world, const struct raft_message *label)
+{
+    return is_reply(world, label) ? route_of(world, label->to, label->from)
+                                  : route_of(world, label->from, label->to);
+}
+
+/* The first request of a channel waits for the handshake, unless the pool has a connection. */
+static bool takes_calmly(struct world *world, struct route *route, const struct raft_message *label,
+                         uint64_t *dial_ns)
+{
+    const struct connections *connections = &world->scenario->connections;
+    uint32_t channel = connections->channel_of[label->kind];
+    if (!route->calm)
+        route_review(world, route);
+    if (!route->calm)
+        return false;
+    route->used_ns[channel] = world->now_ns;
+    if (route->open >> channel & 1)
+        return true;
+    if (!is_reply(world, label) &&
+        !(connections->channels[channel].pooled && route->open & connections->pooled))
+        *dial_ns = round_trip_ns(world->scenario, label->from, label->to);
+    route->open |= (uint8_t)(1U << channel);
+    return true;
+}
+
+bool transport_is_calm(struct world *world, const struct raft_message *label, uint64_t *dial_ns)
+{
+    return takes_calmly(world, route_for(world, label), label, dial_ns);
+}
+
+static void hand_over(struct world *world, struct route *route, struct packet *message)
+{
+    message->sent_ns = world->now_ns;
+    message->bytes = max_u64(message_bytes(world, &message->label), 1);
+    message->stall = (struct holdup){0};
+    route_send(world, route, message);
+}
+
+void transport_send(struct world *world, struct packet *message)
+{
+    hand_over(world, route_for(world, &message->label), message);
+}
+
+void transport_send_client(struct world *world, const struct client_message *message,
+                           uint64_t takes_ns)
+{
+    struct raft_message label = message->label;
+    uint32_t node = label.to ? label.to : label.from;
+    struct route *route = route_of(world, world->node_count + message->client, node);
+    uint64_t *arrives_ns = &route->arrives_ns[label.to ? SENDER : RECEIVER], dial_ns = 0;
+    if (takes_calmly(world, route, &label, &dial_ns)) {
+        *arrives_ns = max_u64(*arrives_ns, world->now_ns + dial_ns + takes_ns);
+        queue_push(&world->queue, *arrives_ns, message->arrives);
+        return;
+    }
+    label.body_size = sizeof *message;
+    hand_over(world, route, packet_new(world, &label, message));
+}
+
+void transport_receive(struct world *world, struct packet *packet)
+{
+    struct route *route = route_of_connection(world, packet->connection);
+    if (route->awake)
+        route_receive(world, route, packet);
+    packet_free(world, packet);
+}
+
+void transport_handling(struct world *world, const struct packet *message)
+{
+    struct route *route = route_of_connection(world, message->connection);
+    if (route->awake && !is_reply(world, &message->label))
+        route_handling(route, message);
+}
+
+void transport_handled(struct world *world, const struct packet *message)
+{
+    struct route *route = route_of_connection(world, message->connection);
+    if (route->awake)
+        route_handled(world, route, message);
+}
+
+void transport_event(struct world *world, const struct event *event)
+{
+    if (world->routes[event->number].awake)
+        route_timer(world, &world->routes[event->number]);
+}
+
+const struct packet *transport_oldest(const struct world *world, uint32_t from, uint32_t to,
+                                      uint64_t kinds)
+{
+    uint64_t replies = world->scenario->connections.replies;
+    const struct route *there = route_of(world, from, to), *back = route_of(world, to, from);
+    const struct packet *request = there->awake ? route_oldest(there, kinds & ~replies) : NULL;
+    const struct packet *reply = back->awake ? route_oldest(back, kinds & replies) : NULL;
+    return !request || (reply && reply->sent_ns < request->sent_ns) ? reply : request;
+}
+
+/* ---- processes and faults ---- */
+
+/* Streams are dialed before any message is sent. A peer that never ran is left out until it does.
+ */
+void transport_start(struct world *world, uint32_t id)
+{
+    for (uint32_t peer = 1; world->scenario->connections.streams && peer < world->stride; peer++) {
+        struct route *routes[] = {route_of(world, id, peer), route_of(world, peer, id)};
+        for (size_t i = 0; i < 2 && peer != id && world->nodes[peer].incarnation > 0; i++) {
+            route_review(world, routes[i]);
+            if (routes[i]->awake)
+                route_poke(world, routes[i]);
+        }
+    }
+}
+
+/* Returns false for a route that was never used. */
+static bool wake(struct world *world, struct route *route)
+{
+    if (route->calm)
+        route_wake(world, route);
+    return route->awake != NULL;
+}
+
+void transport_stop(struct world *world, uint32_t id)
+{
+    world->nodes[id].exits++;
+    for (uint32_t row = 1; row < world->route_count / world->stride; row++) {
+        if (wake(world, route_of(world, row, id)))
+            route_stop(world, route_of(world, row, id), RECEIVER);
+        if (row < world->stride && wake(world, route_of(world, id, row)))
+            route_stop(world, route_of(world, id, row), SENDER);
+    }
+}
+
+void transport_move(struct world *world, uint32_t id)
+{
+    for (uint32_t row = 1; row < world->route_count / world->stride; row++) {
+        if (route_of(world, row, id)->awake)
+            route_move(route_of(world, row, id), RECEIVER);
+        if (row < world->stride && route_of(world, id, row)->awake)
+            route_move(route_of(world, id, row), SENDER);
+    }
+}
+
+void transport_reset(struct world *world, uint32_t from, uint32_t to, uint64_t kinds)
+{
+    if (wake(world, route_of(world, from, to)))
+        route_reset(world, route_of(world, from, to), SENDER, kinds);
+    if (wake(world, route_of(world, to, from)))
+        route_reset(world, route_of(world, to, from), RECEIVER, kinds);
+}

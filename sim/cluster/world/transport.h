@@ -1,0 +1,40 @@
+/* "transport": "tcp": the routes of all nodes and clients (route.h). But for the first two
+ * functions, all are only for scenarios that have it. */
+#ifndef SIM_CLUSTER_WORLD_TRANSPORT_H
+#define SIM_CLUSTER_WORLD_TRANSPORT_H
+
+#include "sim/cluster/world/net.h"
+
+/* Frees what the last run left, and prepares the next. */
+void transport_open(struct world *world);
+void transport_free(struct world *world);
+
+/* Returns true if the message's route is calm: the caller then sends it in order, *dial_ns late. */
+bool transport_is_calm(struct world *world, const struct raft_message *label, uint64_t *dial_ns);
+/* Takes a message whose route is not calm. */
+void transport_send(struct world *world, struct packet *message);
+/* `takes_ns`: its latency on a calm route. */
+void transport_send_client(struct world *world, const struct client_message *message,
+                           uint64_t takes_ns);
+/* Takes a packet that has arrived. */
+void transport_receive(struct world *world, struct packet *packet);
+/* Before and after a node handles a message that came by a connection. */
+void transport_handling(struct world *world, const struct packet *message);
+void transport_handled(struct world *world, const struct packet *message);
+/* EVENT_ROUTE. */
+void transport_event(struct world *world, const struct event *event);
+
+/* The node's process has started, or is gone. */
+void transport_start(struct world *world, uint32_t id);
+void transport_stop(struct world *world, uint32_t id);
+/* The node, which is down, leaves its address: its old connections get no more resets. */
+void transport_move(struct world *world, uint32_t id);
+/* Resets the connections that carry these kinds of message from one node to the other. */
+void transport_reset(struct world *world, uint32_t from, uint32_t to, uint64_t kinds);
+
+/* The oldest message of these kinds that one node has sent to the other and that waits in a
+ * connection or for one; NULL: none. A loan until the next event. See stall_record. */
+const struct packet *transport_oldest(const struct world *world, uint32_t from, uint32_t to,
+                                      uint64_t kinds);
+
+#endif

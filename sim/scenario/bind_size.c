@@ -1,0 +1,68 @@
+/* Sizes and bandwidths: "64KiB", "100Mbit/s". */
+#include <string.h>
+
+#include "sim/base/quantity.h"
+#include "sim/scenario/bind.h"
+
+#define MILLION UINT64_C(1000000)
+
+struct unit_row {
+    const char *name;
+    uint64_t bits;
+};
+
+static const struct unit_row prefixes[] = {
+    {"Ki", 1 << 10}, {"Mi", 1 << 20}, {"Gi", 1 << 30},       {"k", 1000},
+    {"K", 1000},     {"M", MILLION},  {"G", 1000 * MILLION}, {"", 1},
+};
+static const struct unit_row sizes[] = {{"B", 8}, {NULL, 0}};
+static const struct unit_row rates[] = {
+    {"bit/s", 1}, {"bit", 1}, {"bps", 1}, {"B/s", 8}, {NULL, 0}};
+
+/* 0: no number with one of these units, or too large. */
+static uint64_t bits_of(const cJSON *value, const struct unit_row *units)
+{
+    const char *rest = NULL;
+    struct decimal number;
+    uint64_t millionths = 0, product = 0;
+    if (!cJSON_IsString(value) || !decimal_parse(value->valuestring, &rest, &number) ||
+        !decimal_units(&number, MILLION, &millionths))
+        return 0;
+    rest += strspn(rest, " ");
+    const struct unit_row *prefix = prefixes;
+    while (strncmp(rest, prefix->name, strlen(prefix->name)) != 0)
+        prefix++;
+    while (units->name && strcmp(rest + strlen(prefix->name), units->name) != 0)
+        units++;
+    return __builtin_mul_overflow(millionths, prefix->bits * units->bits, &product)
+               ? 0
+               : product / MILLION;
+}
+
+bool bind_size(struct reader *reader, const cJSON *value, void *member)
+{
+    uint64_t bytes = bits_of(value, sizes) / 8;
+    *(uint64_t *)member = bytes;
+    return (bytes > 0 && bytes <= 1 << 30) ||
+           refuse_got(reader, value, "a size from 1B to 1GiB, such as \"64KiB\" or \"1.5MB\"");
+}
+
+bool bind_command_size(struct reader *reader, const cJSON *value, void *member)
+{
+    uint64_t *largest = &reader->scenario->command_bytes_max;
+    if (!bind_size(reader, value, member))
+        return false;
+    *largest = max_u64(*largest, *(uint64_t *)member);
+    return true;
+}
+
+bool bind_bandwidth(struct reader *reader, const cJSON *value, void *member)
+{
+    uint64_t bits = bits_of(value, rates);
+    *(uint64_t *)member = bits;
+    reader->scenario->any_bandwidth = true;
+    return (bits >= 1000 && bits <= MILLION * MILLION) ||
+           refuse_got(
+               reader, value,
+               "a bandwidth from 1kbit/s to 1000Gbit/s, such as \"100Mbit/s\" or \"12MB/s\"");
+}

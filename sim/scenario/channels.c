@@ -1,0 +1,127 @@
+/* The part "network.connections", and the channels that follow from it and from the preset. */
+#include "sim/scenario/read.h"
+
+struct given {
+    uint32_t like;
+    uint64_t dial_ns, timeout_ns;
+};
+
+static const char *const style_names[] = {
+#define ROW(id, ...) #id,
+#include "sim/scenario/connections.def"
+#undef ROW
+    NULL};
+
+static bool read_timeout(struct reader *reader, const cJSON *value, void *member)
+{
+    return bind_duration(reader, value, member) &&
+           ((*(uint64_t *)member >= NS_PER_MS && *(uint64_t *)member <= 3600 * NS_PER_S) ||
+            refuse_got(reader, value, "a duration from 1ms to 1h"));
+}
+
+const struct field connection_fields[] = {
+    {.name = "like",
+     .kind = FIELD_CHOICE,
+     .offset = offsetof(struct given, like),
+     .choices = style_names,
+     .help = "the system whose connections the nodes use; default: the preset's"},
+    {.name = "dial_timeout",
+     .kind = FIELD_SPECIAL,
+     .read = read_timeout,
+     .schema = "duration",
+     .offset = offsetof(struct given, dial_ns),
+     .help = "a dial without an answer fails after this time; default: the system's"},
+    {.name = "read_timeout",
+     .kind = FIELD_SPECIAL,
+     .read = read_timeout,
+     .schema = "duration",
+     .offset = offsetof(struct given, timeout_ns),
+     .help = "a stalled connection is closed after this time; default: the system's"},
+    {0},
+};
+
+bool read_connections(struct reader *reader, const cJSON *value, void *member)
+{
+    struct given given = {0};
+    (void)member;
+    if (!bind_has_tcp(reader, value) || !bind_fields(reader, value, connection_fields, &given))
+        return false;
+    reader->scenario->connections = (struct connections){
+        .style = json_member(value, "like") ? connection_style_at(given.like) : NULL,
+        .dial_ns = given.dial_ns,
+        .timeout_ns = given.timeout_ns};
+    return true;
+}
+
+bool bind_has_tcp(const struct reader *reader, const cJSON *value)
+{
+    return reader->scenario->tcp ||
+           refuse_value(reader, value,
+                        "this needs connections: add \"transport\": \"tcp\" to \"network\"");
+}
+
+static struct channel_rule with_settings(const struct scenario *scenario, struct channel_rule rule)
+{
+    const struct connections *given = &scenario->connections;
+    const struct node_plan *node = &scenario->nodes[1];
+    uint64_t percent_ns = node->options.election_min * timer_unit_ns(&node->options) / 100;
+    rule.dial_ns = given->dial_ns ? given->dial_ns : rule.dial_ns + rule.dial_percent * percent_ns;
+    rule.timeout_ns = given->timeout_ns ? given->timeout_ns : rule.timeout_ns;
+    rule.retry_max_ns += rule.retry_max_percent * percent_ns;
+    rule.beat_ns = node->backend.build ? 0 : rule.beat_percent * percent_ns; /* a library's job */
+    if (node->host.retry_max_ns && rule.mode != CHANNEL_STREAM &&
+        rule.requests & RAFT_MSG_BIT(APPEND)) {
+        rule.retry_min_ns = node->host.retry_min_ns;
+        rule.retry_max_ns = node->host.retry_max_ns;
+    }
+    return rule;
+}
+
+static void add_channel(struct connections *connections, struct channel_rule rule)
+{
+    rule.queue = rule.queue ? rule.queue : QUEUE_DEFAULT;
+    rule.retry_max_ns = max_u64(rule.retry_min_ns, rule.retry_max_ns);
+    connections->replies |= rule.replies;
+    connections->streams |= (uint8_t)((rule.mode == CHANNEL_STREAM) << connections->count);
+    connections->pooled |= (uint8_t)(rule.pooled << connections->count);
+    connections->channels[connections->count++] = rule;
+}
+
+/* Where commands have a size, an append without a limit could take longer than any timeout. */
+static void limit_appends(struct scenario *scenario)
+{
+    const struct connection_style *style = scenario->connections.style;
+    uint64_t entries = style->append_bytes
+                           ? max_u64(style->append_bytes / scenario->command_bytes_max, 1)
+                           : style->append_entries;
+    for (uint32_t id = 1; id <= scenario->node_count; id++)
+        if (!scenario->nodes[id].options.entries_max)
+            scenario->nodes[id].options.entries_max = entries;
+}
+
+void connections_complete(struct scenario *scenario)
+{
+    struct connections *connections = &scenario->connections;
+    if (!connections->style)
+        connections->style = connection_style_of(scenario->preset);
+    for (size_t i = 0; i < COMMON_CHANNELS; i++) {
+        struct channel_rule rule = common_channels[i];
+        if (rule.of_session && scenario->elector_options.timeout_ns)
+            rule.timeout_ns =
+                min_u64(rule.timeout_ns, scenario->elector_options.timeout_ns / 2 + 1);
+        add_channel(connections, rule);
+    }
+    for (const struct channel_rule *row = connections->style->channels; row->name; row++) {
+        struct channel_rule rule = with_settings(scenario, *row);
+        connections->recovery_ns =
+            max_u64(connections->recovery_ns,
+                    rule.dial_ns + rule.timeout_ns + max_u64(rule.retry_min_ns, rule.retry_max_ns));
+        add_channel(connections, rule);
+    }
+    for (uint32_t i = connections->count; i-- > 0;)
+        for (uint32_t kind = 0; kind < RAFT_MSG_KINDS; kind++)
+            if ((connections->channels[i].requests | connections->channels[i].replies) >> kind & 1)
+                connections->channel_of[kind] = (uint8_t)i;
+    if (scenario->command_bytes_max)
+        limit_appends(scenario);
+}

@@ -1,0 +1,55 @@
+#include "sim/scenario/connections.h"
+
+#include "sim/base/base.h"
+#include "sim/scenario/preset.h"
+
+#define MS(count) ((count)*NS_PER_MS)
+#define ALL_KINDS UINT64_MAX
+#define VOTES (RAFT_MSG_BIT(VOTE) | RAFT_MSG_BIT(PREVOTE))
+#define VOTE_REPLIES (RAFT_MSG_BIT(VOTE_REPLY) | RAFT_MSG_BIT(PREVOTE_REPLY))
+/* clang-format off */
+#define PLAIN_CHANNEL                                                                              \
+    {"messages", "assumed: dial and connection time out after 10 s; a dial each 100 ms",           \
+     .requests = ALL_KINDS, .dial_ns = MS(10000), .timeout_ns = MS(10000), .retry_min_ns = MS(100)}
+/* clang-format on */
+
+static const struct connection_style styles[] = {
+#define ROW(id, ...) {.name = #id, __VA_ARGS__},
+#include "sim/scenario/connections.def"
+#undef ROW
+};
+
+/* Kafka's dials time out by socket.connection.setup.timeout.ms. */
+const struct channel_rule common_channels[COMMON_CHANNELS] = {
+    {"client", "the client's own timeout", .requests = RAFT_MSG_BIT(CALL) | RAFT_MSG_BIT(PRODUCE),
+     .replies = RAFT_MSG_BIT(CALL_REPLY) | RAFT_MSG_BIT(PRODUCE_REPLY), .dial_ns = MS(10000)},
+    {"replica fetches", "request.timeout.ms = 30000 (BrokerBlockingSender.scala)",
+     .requests = RAFT_MSG_BIT(FETCH) | RAFT_MSG_BIT(REPLICATE),
+     .replies = RAFT_MSG_BIT(FETCH_REPLY) | RAFT_MSG_BIT(REPLICATE_REPLY), .dial_ns = MS(10000),
+     .timeout_ns = MS(30000)},
+    {"broker heartbeats", "half of broker.session.timeout.ms (BrokerServer.scala)",
+     .requests = RAFT_MSG_BIT(BROKER_HEARTBEAT), .of_session = true, .dial_ns = MS(10000),
+     .timeout_ns = MS(30000), .retry_min_ns = MS(50)},
+    {"ISR changes", "controller.socket.timeout.ms = 30000 (NodeToControllerChannelManager.scala)",
+     .requests = RAFT_MSG_BIT(ALTER_PARTITION), .replies = RAFT_MSG_BIT(ALTER_PARTITION_REPLY),
+     .dial_ns = MS(10000), .timeout_ns = MS(30000), .retry_min_ns = MS(50)},
+};
+
+size_t connection_style_count(void)
+{
+    return countof(styles);
+}
+
+const struct connection_style *connection_style_at(size_t index)
+{
+    must(index < countof(styles));
+    return &styles[index];
+}
+
+const struct connection_style *connection_style_of(const char *preset)
+{
+    for (size_t i = 0; preset && i < countof(styles); i++)
+        if (preset_is_of(styles[i].systems, preset))
+            return &styles[i];
+    return &styles[0];
+}
