@@ -87,6 +87,8 @@ static void weigh(const struct swarm *swarm, struct draw *draw, struct weights *
     must(swarm_fault_count() <= FAULTS_MAX);
     while (weights->sum == 0)
         for (size_t i = 0; i < swarm_fault_count(); i++) {
+            if (!swarm_fault_exists(draw->cluster, i))
+                continue;
             uint64_t power = dice_between(&draw->dice, 0, 2 * WEIGHTS - 1);
             if (!swarm->base && swarm_fault_matters(draw->cluster, i))
                 power = power < WEIGHTS ? WEIGHTS - 1 : power - WEIGHTS;

@@ -86,6 +86,17 @@ static void put_network(struct dice *dice, cJSON *plan, uint64_t slow_ns)
     cJSON_AddStringToObject(disk, "blocks", sync_blocks_names[dice_between(dice, 0, 2)]);
 }
 
+/* Mostly the connections of the preset's system, sometimes those of another. */
+static void put_tcp(struct dice *dice, cJSON *network)
+{
+    cJSON_AddStringToObject(network, "transport", "tcp");
+    if (!dice_once_in(dice, 3))
+        return;
+    size_t style = (size_t)dice_between(dice, 0, connection_style_count() - 1);
+    cJSON_AddStringToObject(cJSON_AddObjectToObject(network, "connections"), "like",
+                            connection_style_at(style)->name);
+}
+
 static void put_clients(struct dice *dice, cJSON *plan, uint64_t timeout_ns)
 {
     static const uint64_t every[] = {1, 2, 4, 16};
@@ -177,6 +188,9 @@ cJSON *swarm_cluster_draw(struct dice *dice)
         put_spares(dice, cluster, nodes);
     if (json_member(plan, "clients") && dice_once_in(dice, 4))
         put_reads(dice, plan, &options.raft);
+    /* The smaller share: messages that are lost and reordered one by one test safety harder. */
+    if (dice_once_in(dice, 5))
+        put_tcp(dice, json_member(plan, "network"));
     return plan;
 }
 

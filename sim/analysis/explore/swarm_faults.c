@@ -253,6 +253,24 @@ static void fill_newcomer(struct draw *draw, cJSON *item)
         cJSON_AddStringToObject(item, "as", "learner");
 }
 
+static void fill_block_dial(struct draw *draw, cJSON *item)
+{
+    fill_link(draw, item);
+    cJSON_AddStringToObject(item, "by", dice_once_in(&draw->dice, 2) ? "firewall" : "port");
+}
+
+/* Over TCP it matters whether the peers get a reset or hear nothing. Brokers keep their power:
+ * Kafka does not promise to keep records that no replica has on disk. */
+static void put_reset_or_silence(struct draw *draw, cJSON *item, const struct action *action)
+{
+    bool brokers = draw->cluster->layout.partition_count > 0;
+    for (const struct field *field = action->fields; field->name; field++)
+        if ((strcmp(field->name, "reset") == 0 ||
+             (strcmp(field->name, "power") == 0 && !brokers)) &&
+            dice_once_in(&draw->dice, 3))
+            cJSON_AddTrueToObject(item, field->name);
+}
+
 /* ---- the table ---- */
 
 static const struct fault {
@@ -262,22 +280,41 @@ static const struct fault {
     bool breaks_lease; /* voters forget their leader, or timers run ahead: another leader may be
                           elected while the old one still reads by its lease */
 } faults[] = {
-    {"crash", fill_node, false, true},          {"pause", fill_node, false, false},
-    {"isolate", fill_node, false, false},       {"restart", fill_node, false, true},
-    {"slow", fill_slow, false, false},          {"partition", fill_partition, false, false},
-    {"cut", fill_link, false, false},           {"loss", fill_share, false, false},
-    {"delay", fill_delay, false, false},        {"duplicate", fill_share, false, false},
-    {"reorder", fill_reorder, false, false},    {"hold", fill_link, false, false},
-    {"drop", fill_drop, false, false},          {"flap", fill_flap, false, false},
-    {"disk-stall", fill_stall, false, false},   {"disk-slow", fill_slow_disk, false, false},
-    {"disk-full", fill_node, false, true},      {"disk-lose", fill_node, false, false},
-    {"disk-tear", fill_node, false, false},     {"clock-jump", fill_jump, false, true},
-    {"clock-drift", fill_drift, false, true},   {"campaign", fill_node, false, true},
-    {"set-timeout", fill_timeout, false, true}, {"propose", fill_propose, false, false},
-    {"transfer", fill_transfer, false, false},  {"heartbeat-stop", fill_node, false, false},
-    {"add-node", fill_newcomer, false, false},  {"remove-node", fill_node, false, false},
-    {"replace-node", fill_node, false, false},  {"stop", fill_node, false, true},
-    {"disk-lie", fill_node, true, false},       {"wipe", fill_node, true, true},
+    {"crash", fill_node, false, true},
+    {"pause", fill_node, false, false},
+    {"isolate", fill_node, false, false},
+    {"restart", fill_node, false, true},
+    {"slow", fill_slow, false, false},
+    {"partition", fill_partition, false, false},
+    {"cut", fill_link, false, false},
+    {"loss", fill_share, false, false},
+    {"delay", fill_delay, false, false},
+    {"duplicate", fill_share, false, false},
+    {"reorder", fill_reorder, false, false},
+    {"hold", fill_link, false, false},
+    {"drop", fill_drop, false, false},
+    {"flap", fill_flap, false, false},
+    {"disk-stall", fill_stall, false, false},
+    {"disk-slow", fill_slow_disk, false, false},
+    {"disk-full", fill_node, false, true},
+    {"disk-lose", fill_node, false, false},
+    {"disk-tear", fill_node, false, false},
+    {"clock-jump", fill_jump, false, true},
+    {"clock-drift", fill_drift, false, true},
+    {"campaign", fill_node, false, true},
+    {"set-timeout", fill_timeout, false, true},
+    {"propose", fill_propose, false, false},
+    {"transfer", fill_transfer, false, false},
+    {"heartbeat-stop", fill_node, false, false},
+    {"add-node", fill_newcomer, false, false},
+    {"remove-node", fill_node, false, false},
+    {"replace-node", fill_node, false, false},
+    {"stop", fill_node, false, true},
+    {"disk-lie", fill_node, true, false},
+    {"wipe", fill_node, true, true},
+    {"block-dial", fill_block_dial, false, false},
+    {"new-address", fill_node, false, true},
+    {"reset-connection", fill_link, false, false},
 };
 
 size_t swarm_fault_count(void)
@@ -289,6 +326,11 @@ const char *swarm_fault_name(size_t index)
 {
     must(index < countof(faults));
     return faults[index].action;
+}
+
+bool swarm_fault_exists(const struct scenario *cluster, size_t index)
+{
+    return cluster->tcp || !(action_find(faults[index].action)->traits & ACTION_NEEDS_TCP);
 }
 
 bool swarm_fault_suits(const struct scenario *cluster, bool hosts, bool own, size_t index)
@@ -367,6 +409,8 @@ cJSON *swarm_fault_draw(struct draw *draw, size_t index)
     draw_begin(draw, item);
     cJSON_AddStringToObject(item, "do", fault->action);
     fault->fill(draw, item);
+    if (draw->cluster->tcp)
+        put_reset_or_silence(draw, item, action_find(fault->action));
     draw_length(draw, item, fault->action);
     cJSON_AddTrueToObject(item, "optional");
     return item;

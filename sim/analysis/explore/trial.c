@@ -46,12 +46,13 @@ static uint64_t calm_from_ns(const struct scenario *scenario)
 }
 
 /* Once a leader has served for as long as a few timeouts in the calm, the rest of the run would be
- * the same over and over. */
+ * the same over and over. Over TCP the calm begins only when stalled connections have recovered:
+ * until then old messages may arrive, and a node may return with a higher term. */
 static void run_until_settled(struct testbed *bed, const struct scenario *scenario)
 {
     struct run *run = bed->run;
     uint64_t rest_ns = 3 * swarm_timeout_ns(scenario);
-    uint64_t calm_ns = calm_from_ns(scenario);
+    uint64_t calm_ns = calm_from_ns(scenario) + scenario->connections.recovery_ns;
     while (run_step(run)) {
         const struct world *world = run->world;
         const struct health *health = health_of(world);

@@ -120,7 +120,7 @@ static bool prune_table(const struct naming *naming, cJSON *table)
 
 static bool prune_object(const struct naming *naming, cJSON *object)
 {
-    static const char *const others[] = {"id", "do", "topic", "record", "kinds", "set", NULL};
+    static const char *const others[] = {"id", "do", "topic", "record", "kinds", "set", "by", NULL};
     for (cJSON *child = object->child; child; child = child->next)
         if (!is_among(child->string, others) && prune(naming, child))
             return true;
@@ -181,8 +181,8 @@ static cJSON *without_nodes(const cJSON *plan, struct naming *naming)
     cJSON *copy = cJSON_Duplicate(plan, true), *topics = json_member(copy, "topics");
     name_anew(naming);
     prune_cluster(naming, json_member(copy, "cluster"));
-    if (json_member(copy, "network"))
-        prune_member(naming, json_member(copy, "network"), "links");
+    prune_member(naming, json_member(copy, "network"), "links");
+    prune_member(naming, json_member(copy, "network"), "interfaces");
     for (size_t i = 0; i < countof(parts); i++)
         prune_member(naming, copy, parts[i]);
     for (cJSON *topic = topics ? topics->child : NULL; topic; topic = topic->next) {

@@ -13,7 +13,8 @@ static bool is_fixed(const struct tree_spot *spot, bool top)
 {
     static const char *const whole[] = {"name",     "description", "seed",
                                         "duration", "expect",      "$schema"};
-    static const char *const anywhere[] = {"id", "preset", "rules", "do", "read_lease"};
+    static const char *const anywhere[] = {"id",        "preset", "rules",
+                                           "transport", "do",     "read_lease"};
     const char *key = spot->value->string;
     for (size_t i = 0; key && top && i < countof(whole); i++)
         if (strcmp(key, whole[i]) == 0)

@@ -109,8 +109,10 @@ static bool edit_remove(const struct shrink *shrink, struct walk *copy, size_t n
 {
     const cJSON *value = copy->spots[number].value;
     (void)shrink, (void)variant;
-    /* Which system it is stays, so that whoever runs it knows it again. */
-    if (copy->spots[number].fixed || json_member(value, "preset") || json_member(value, "rules"))
+    /* Which system it is stays, so that whoever runs it knows it again. So does the transport: a
+     * failure without connections may be one that the real system cannot have. */
+    if (copy->spots[number].fixed || json_member(value, "preset") || json_member(value, "rules") ||
+        json_member(value, "transport"))
         return false;
     spot_remove(copy, number);
     return true;

@@ -1,0 +1,34 @@
+# Connections in the scenarios that raftsim draws, shrinks, writes and tunes.
+. tests/cli/lib/claims.sh
+
+lacks() { [ -s "$folder/out" ] && ! said "$1"; }
+tcp_faults() { said block-dial && said new-address && said reset-connection; }
+in_file() # file, a Python expression about its JSON, `it`
+{
+    python3 -c "import json, sys; it = json.load(open(sys.argv[1])); sys.exit(None if $2 else str(it))" "$1"
+}
+
+# ---- explore ----
+
+expect "a cluster over tcp holds under drawn faults" 0 \
+    "$program" explore scenarios/leader-crash.json --set network.transport=tcp --seeds 1..60
+holds "among them those of connections" tcp_faults
+expect "so does one without connections" 0 "$program" explore scenarios/leader-crash.json --seeds 1..60
+holds "which meets none of these" lacks 'block-dial\|new-address\|reset-connection'
+expect "drawn clusters hold" 0 "$program" explore --swarm --seeds 1..200
+holds "and some of them have connections" said 'block-dial\|new-address\|reset-connection'
+
+# ---- shrink ----
+
+plan thin '{"duration": "10s", "cluster": {"nodes": 5, "raft": {"preset": "etcd-3.5"}},
+  "network": {"transport": "tcp", "latency": "1ms", "buffer": "1MB", "connections": {"read_timeout": "9s"},
+              "interfaces": [{"node": ["n4", "n5"], "bandwidth": "100Mbit/s"}]},
+  "timeline": [{"at": "3s", "do": "reset-connection", "from": "n1"},
+               {"at": "3s", "do": "block-dial", "from": "n2", "to": "n5", "by": "name", "for": "1s"},
+               {"at": "5s", "do": "isolate", "node": "leader", "reset": true}],
+  "expect": {"leaders.count": "<= 1"}}'
+expect "a failure over tcp is shrunk" 0 "$program" shrink "$folder/thin.json" --out "$folder/min.json"
+holds "to fewer nodes and one fault" \
+    in_file "$folder/min.json" "it['cluster']['nodes'] <= 3 and len(it['timeline']) == 1"
+holds "and of the network only the transport stays" \
+    in_file "$folder/min.json" "it['network'] == {'transport': 'tcp'}"
