@@ -55,8 +55,13 @@ plain    := all sim plot report regress install deb dist clean help $(BUILD)/raf
 stages   := asan mutants cli lint docs same test tidy golden gate transcripts conformance
 programs := $(addprefix $(BUILD)/,raftsim unit replay conformance)
 variants := build/asan build/same/gcc-O0 build/same/clang-O3
-# These test scripts and the Makefile, where the sanitizers have nothing to see.
+# Tests of scripts and the Makefile, where the sanitizers have nothing to see.
 scripted := $(patsubst %,tests/cli/%.sh,build install lint make tidy)
+# Tests of commands that repeat a run over many seeds. They get a program whose `hot` objects are
+# not sanitized; units, goldens and all other tests get one that is sanitized throughout.
+repeated := $(patsubst %,tests/cli/%.sh,baseline compare deployed diagnose explain field_reports \
+                report shrink suite sweep terminal tune)
+hot      := $(call below,raft) $(call folders,cluster/world cluster/brokers observe/judge observe/invariants)
 # A warning stops the checks, but not a user whose compiler is newer than ours.
 export WERROR ?= $(if $(filter check quick pages $(stages),$(goals)),1)
 # One goal is built on all processors, unless -j says otherwise; several keep their order.
@@ -112,7 +117,8 @@ golden: $(BUILD)/raftsim ## every scenario gives the run that was accepted
 cli: $(BUILD)/raftsim $(BUILD)/conformance ## tests of the command line: [TESTS="run sweep"]
 	@scripts/cli $< $(TESTS:%=tests/cli/%.sh)
 asan: build/asan ## units, transcripts, goldens and command line under the sanitizers
-	@SANITIZED=1 scripts/cli $</raftsim $(filter-out $(scripted),$(wildcard tests/cli/*.sh))
+	@SANITIZED=1 scripts/cli $</raftsim $(filter-out $(scripted) $(repeated),$(wildcard tests/cli/*.sh))
+	@SANITIZED=1 scripts/cli $</fast/raftsim $(repeated)
 	@CK_FORK=no $</unit
 	@$</replay tests/transcripts/*.txt
 	@scripts/golden $</raftsim compare
@@ -155,9 +161,9 @@ clean: ## remove what was built
 help: ## this list
 	@sed -nE 's/^([a-z-]+):.*## (.*)/\1\t\2/p' Makefile | expand -t 13
 
-build/asan:
-	@$(MAKE) --no-print-directory BUILD=$@ CC=gcc CFLAGS="$(sanitize)" \
-	    LDFLAGS="-static-libasan -static-libubsan" $@/raftsim $@/unit $@/replay
+build/asan: build/same/clang-O3
+	@$(MAKE) --no-print-directory BUILD=$@ CC=gcc CFLAGS="$(sanitize)" CPPFLAGS="$(CPPFLAGS) $(strings)" \
+	    LDFLAGS="-static-libasan -static-libubsan" $@/raftsim $@/fast/raftsim $@/unit $@/replay
 build/same/gcc-O0: $(rest)
 	@$(MAKE) --no-print-directory BUILD=$@ REST=$(BUILD) CC=gcc CFLAGS="-O0 -DRAFTSIM_POSIX" LDFLAGS=-no-pie
 build/same/clang-O3: $(rest)
@@ -171,6 +177,9 @@ build/same/clang-O3: $(rest)
 
 $(BUILD)/raftsim: $(product)
 	$(if $(V),,@echo "  $@: optimises and links the whole program, some 10 s";)$(link)
+$(BUILD)/fast/raftsim: $(filter-out $(hot),$(product)) $(hot:$(BUILD)/%=build/same/clang-O3/%)
+	@mkdir -p $(@D)
+	$(quiet)$(link)
 $(BUILD)/unit: $(library) $(unit)
 	$(quiet)$(link) $(shell pkg-config --libs check)
 $(BUILD)/conformance: $(call below,raft) $(conform)

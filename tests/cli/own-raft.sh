@@ -81,9 +81,9 @@ finds "a new leader cuts its own log" leader-append-only 's/append\(node, node->
 finds "an old leader is followed again" term-never-back 's/message->term < node->state.term/0/'
 finds "the commit index goes back" commit-never-back 's/if \(index > node->state.commit\)/if (index)/'
 finds "entries are applied before they are committed" applied-committed 's/^    \*state = .*/&\n    state->applied = ((const struct node *)self)->last;/'
-finds "votes of an earlier term are counted" elected-by-quorum \
+at_full_speed && finds "votes of an earlier term are counted" elected-by-quorum \
     's/ \|\| reply->term != node->state.term//'
-finds "a doubled message counts as two votes" election-safety \
+at_full_speed && finds "a doubled message counts as two votes" election-safety \
     's/granted\[reply->peer\] = 1/granted[node->granted[reply->peer] ? reply->peer % 5 + 1 : reply->peer] = 1/'
 finds "an old term is committed by counting" own-term-commit \
     's/ && at\(node, index\)->term == node->state.term//; s/^    propose\(node, .*RAFTSIM_EMPTY.*//'

@@ -39,8 +39,8 @@ static void pop_both(struct queue *queue, struct model *model)
     struct moment moment;
     struct event event;
     uint64_t wanted = model_pop(model);
-    ck_assert(queue_pop(queue, &moment, &event));
-    ck_assert_uint_eq(event.number, wanted);
+    assert_quietly(queue_pop(queue, &moment, &event));
+    assert_quietly(event.number == wanted);
 }
 
 static const struct {

@@ -22,11 +22,11 @@ static void note_draw(void *state, struct world *world, const struct record *rec
 {
     struct draws *draws = state;
     if (record->kind == RECORD_TERM) {
-        ck_assert_uint_lt(record->term, TERMS);
+        assert_quietly(record->term < TERMS);
         draws->timeout[record->node][record->term] = world->nodes[record->node].view->timeout;
         return;
     }
-    ck_assert_uint_lt(record->value, MESSAGES);
+    assert_quietly(record->value < MESSAGES);
     if (record->kind == RECORD_SENT) {
         draws->sent_at_ns[record->value] = record->at_ns;
         draws->number[record->value] = draws->sent[record->node][record->peer][record->message]++;

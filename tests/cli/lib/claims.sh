@@ -56,7 +56,7 @@ fits() # file, or what was said: 80 columns hold it, and there is something
 }
 replay() { python3 -c "import json; print(json.load(open('$folder/out'))['replay'])"; }
 
-# Guards a claim that needs thousands of runs of code that cheaper claims reach too: `make cli`
+# Guards a claim that needs many runs of code that cheaper claims reach too: `make cli`
 # checks it, and `make asan` does not check it a second time.
 at_full_speed() { [ -z "${SANITIZED-}" ]; }
 
