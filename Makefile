@@ -124,7 +124,7 @@ asan: build/asan ## units, transcripts, goldens and command line under the sanit
 	@scripts/golden $</raftsim compare
 same: $(BUILD)/raftsim $(filter build/same/%,$(variants)) ## one trace hash from two compilers, -O0 and -O3
 	@$(MAKE) --no-print-directory CC=clang CFLAGS= .syntax
-	@scripts/same
+	@scripts/same $<
 mutants: build/same/clang-O3 ## every planted bug breaks the rule that it names
 	@scripts/mutants
 gate: $(BUILD)/raftsim ## instructions an event, by callgrind, against tests/gate.txt
