@@ -50,6 +50,11 @@ static const struct channel_rule *rule_of(const struct world *world, uint32_t ch
     return &world->scenario->connections.channels[channel];
 }
 
+static enum end_name dialer_of(const struct world *world, uint32_t channel)
+{
+    return rule_of(world, channel)->receiver_dials ? RECEIVER : SENDER;
+}
+
 static const struct client_plan *client_of(const struct world *world, const struct route *route)
 {
     uint32_t row = route->number / world->stride;
@@ -89,7 +94,7 @@ static struct socket *socket_new(struct world *world, struct route *route, uint3
     struct socket *socket = allocate(1, sizeof *socket);
     socket->connection.id = (uint64_t)route->number << 32 | ++route->dials;
     socket->connection.near = awake->client ? &awake->client->near : NULL;
-    socket->connection.dialer = rule_of(world, channel)->receiver_dials ? RECEIVER : SENDER;
+    socket->connection.dialer = dialer_of(world, channel);
     socket->connection.ends[SENDER].node = awake->nodes[SENDER];
     socket->connection.ends[RECEIVER].node = awake->nodes[RECEIVER];
     socket->channel = channel;
@@ -173,18 +178,19 @@ static void write_message(struct world *world, struct socket *socket, enum end_n
 /* ---- the life of a socket ---- */
 
 /* A failure is recorded once, however often it repeats, and so is its end. */
-static void emit_change(struct world *world, struct awake *awake, const struct socket *socket,
+static void emit_change(struct world *world, struct awake *awake, uint32_t index,
                         enum disconnect failure)
 {
-    struct channel *channel = &awake->channels[socket->channel];
-    uint32_t dialer = awake->nodes[socket->connection.dialer];
+    struct channel *channel = &awake->channels[index];
+    enum end_name end = dialer_of(world, index);
+    uint32_t dialer = awake->nodes[end];
     if (channel->failure == failure || awake->client || !world->nodes[dialer].running)
         return;
     channel->failure = failure;
     world_emit(world, (struct record){.kind = failure ? RECORD_DISCONNECTED : RECORD_CONNECTED,
                                       .node = dialer,
-                                      .peer = awake->nodes[!socket->connection.dialer],
-                                      .index = socket->channel,
+                                      .peer = awake->nodes[!end],
+                                      .index = index,
                                       .detail = (uint8_t)failure});
 }
 
@@ -207,7 +213,7 @@ static void retire(struct world *world, struct awake *awake, struct socket *sock
     }
     socket->retired = true;
     socket->calling = false;
-    emit_change(world, awake, socket, socket->connection.failure);
+    emit_change(world, awake, socket->channel, socket->connection.failure);
 }
 
 /* When the dialer gives it up; NS_MAX: it waits for nothing. */
@@ -255,7 +261,7 @@ static void end_call(struct world *world, struct awake *awake, struct socket *so
     awake->channels[socket->channel].answered |= is_current_call(awake, socket);
     socket->calling = false;
     awake->channels[socket->channel].failures = 0;
-    emit_change(world, awake, socket, DISCONNECT_NONE);
+    emit_change(world, awake, socket->channel, DISCONNECT_NONE);
     if (idle >= POOL_MAX) {
         connection_close(world, &socket->connection, SENDER, DISCONNECT_RESET);
         socket->retired = true;
@@ -284,7 +290,7 @@ static void tend(struct world *world, struct awake *awake, struct socket *socket
         socket->since_ns = world->now_ns;
         if (rule->mode == CHANNEL_PLAIN)
             channel->failures = 0;
-        emit_change(world, awake, socket, DISCONNECT_NONE);
+        emit_change(world, awake, socket->channel, DISCONNECT_NONE);
     }
     if (rule->mode == CHANNEL_STREAM && !socket->attached && sender->received > 0)
         attach(world, channel, socket);
@@ -396,7 +402,7 @@ static uint64_t send_waiting(struct world *world, struct route *route, uint32_t 
         /* A leader's last words leave if they need not wait: they may commit its own removal. */
         bool deposed = rule->of_leader && !leads_in(world, awake, channel->term) &&
                        channel->waiting.last->sent_ns < world->now_ns;
-        if (deposed || (!socket && !net_listens(world, awake->nodes[rule->receiver_dials]))) {
+        if (deposed || (!socket && !net_listens(world, awake->nodes[dialer_of(world, index)]))) {
             lose_all(world, &channel->waiting);
             break;
         }
@@ -442,6 +448,16 @@ static uint64_t keep_beating(struct world *world, struct route *route, uint32_t 
 
 /* ---- calm and awake ---- */
 
+/* A route whose round trip comes near a timeout may fail without any fault. */
+static bool is_too_slow(const struct world *world, uint32_t from, uint32_t to)
+{
+    uint64_t rtt_ns = round_trip_ns(world->scenario, from, to);
+    for (uint32_t i = COMMON_CHANNELS; i < world->scenario->connections.count; i++)
+        if (2 * rtt_ns > min_u64(rule_of(world, i)->dial_ns, rule_of(world, i)->timeout_ns))
+            return true;
+    return false;
+}
+
 static bool is_healthy(const struct world *world, const struct route *route)
 {
     const struct client_plan *client = client_of(world, route);
@@ -449,7 +465,8 @@ static bool is_healthy(const struct world *world, const struct route *route)
     if (client)
         return world->nodes[to].unpowered == 0 && net_is_clean_for_client(world, &client->near, to);
     return world->nodes[from].running && world->nodes[to].running &&
-           net_is_clean(world, from, to) && net_is_clean(world, to, from);
+           net_is_clean(world, from, to) && net_is_clean(world, to, from) &&
+           !is_too_slow(world, from, to);
 }
 
 /* Makes the connection that a channel had while its route was calm. */
@@ -542,6 +559,8 @@ static void try_to_calm(struct world *world, struct route *route)
     }
     if (!is_healthy(world, route))
         return;
+    for (uint32_t i = 0; i < CHANNELS_MAX; i++)
+        emit_change(world, route->awake, i, DISCONNECT_NONE);
     route_clear(world, route);
     route->calm = true;
     route->open = open;
@@ -733,7 +752,7 @@ void route_stop(struct world *world, struct route *route, enum end_name name)
             lose_all(world, &channel->waiting);
             channel->writing = NULL;
         }
-        if (rule_of(world, i)->receiver_dials == (name == RECEIVER))
+        if (dialer_of(world, i) == name)
             channel->retry_ns = channel->failures = 0;
     }
     route_poke(world, route);

@@ -1,0 +1,237 @@
+/* TCP alone: two ends, and a wire that the test controls. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "raft/chance.h"
+#include "sim/base/file.h"
+#include "sim/base/text.h"
+#include "sim/cluster/world/tcp.h"
+#include "tests/unit/unit.h"
+
+#define RTT_NS (50 * NS_PER_US)
+
+struct pair {
+    struct tcp ends[2];
+    uint64_t now_ns;
+    uint64_t loss_percent[2]; /* of what each end sends */
+    uint64_t seed, draws;
+    struct text sent_ms; /* when end 0 sent a packet */
+};
+
+static struct pair established(void)
+{
+    struct pair pair = {0};
+    tcp_establish(&pair.ends[0], RTT_NS);
+    tcp_establish(&pair.ends[1], RTT_NS);
+    return pair;
+}
+
+static void close_pair(struct pair *pair)
+{
+    tcp_close(&pair->ends[0]);
+    tcp_close(&pair->ends[1]);
+    text_close(&pair->sent_ms);
+}
+
+static uint64_t draw(struct pair *pair, uint64_t below)
+{
+    return chance_draw(pair->seed, pair->draws++) % below;
+}
+
+static bool pass_one(struct pair *pair, int from)
+{
+    struct tcp_packet packet;
+    if (!tcp_output(&pair->ends[from], pair->now_ns, &packet))
+        return false;
+    if (from == 0 && pair->sent_ms.count < 200)
+        text_add(&pair->sent_ms, "%u ", (unsigned)(pair->now_ns / NS_PER_MS));
+    pair->now_ns += RTT_NS / 2;
+    if (draw(pair, 100) >= pair->loss_percent[from])
+        tcp_receive(&pair->ends[!from], pair->now_ns, &packet);
+    return true;
+}
+
+static void run_to(struct pair *pair, uint64_t ms)
+{
+    while (pair->now_ns < ms * NS_PER_MS) {
+        if (pass_one(pair, 1) || pass_one(pair, 0))
+            continue;
+        uint64_t next_ns =
+            min_u64(tcp_deadline_ns(&pair->ends[0]), tcp_deadline_ns(&pair->ends[1]));
+        must(next_ns > pair->now_ns);
+        pair->now_ns = min_u64(next_ns, ms * NS_PER_MS);
+    }
+}
+
+START_TEST(bytes_written_during_the_handshake_arrive_after_it)
+{
+    struct pair pair = {0};
+    tcp_dial(&pair.ends[0], 0);
+    tcp_listen(&pair.ends[1]);
+    tcp_write(&pair.ends[0], 5000);
+    run_to(&pair, 1);
+    ck_assert_uint_eq(pair.ends[1].received, 5000);
+    ck_assert_uint_eq(tcp_deadline_ns(&pair.ends[0]), NS_MAX);
+    close_pair(&pair);
+}
+END_TEST
+
+START_TEST(a_dial_repeats_each_second_then_backs_off_and_gives_up)
+{
+    struct pair pair = {.loss_percent = {100}};
+    tcp_dial(&pair.ends[0], 0);
+    run_to(&pair, 132000);
+    ck_assert_str_eq(text_of(&pair.sent_ms),
+                     "0 1000 2000 3000 4000 5000 7000 11000 19000 35000 67000 ");
+    ck_assert_int_eq(pair.ends[0].state, TCP_CLOSED);
+    close_pair(&pair);
+}
+END_TEST
+
+/* _i: the end whose packets are lost. */
+START_TEST(the_timeout_doubles_whether_the_packet_or_its_acknowledgement_is_lost)
+{
+    struct pair pair = established();
+    pair.loss_percent[_i] = 100;
+    tcp_write(&pair.ends[0], 64);
+    run_to(&pair, 7000);
+    ck_assert_str_eq(text_of(&pair.sent_ms), "0 204 408 816 1632 3264 6528 ");
+    run_to(&pair, 900000);
+    ck_assert_int_eq(pair.ends[0].state, TCP_OPEN);
+    run_to(&pair, 940000);
+    ck_assert_int_eq(pair.ends[0].state, TCP_CLOSED);
+    close_pair(&pair);
+}
+END_TEST
+
+START_TEST(without_acknowledgements_nothing_new_leaves_after_the_first_timeout)
+{
+    struct pair pair = established();
+    pair.loss_percent[1] = 100;
+    for (uint64_t ms = 100; ms <= 2000; ms += 100) {
+        tcp_write(&pair.ends[0], 1);
+        run_to(&pair, ms);
+    }
+    ck_assert_uint_eq(pair.ends[1].received, 3);
+    pair.loss_percent[1] = 0;
+    run_to(&pair, 3000);
+    ck_assert_uint_eq(pair.ends[1].received, 3);
+    run_to(&pair, 3100);
+    ck_assert_uint_eq(pair.ends[1].received, 20);
+    close_pair(&pair);
+}
+END_TEST
+
+START_TEST(a_lost_packet_holds_up_the_next_and_is_resent_when_that_is_acknowledged)
+{
+    struct pair pair = established();
+    pair.loss_percent[0] = 100;
+    tcp_write(&pair.ends[0], 10);
+    run_to(&pair, 50);
+    pair.loss_percent[0] = 0;
+    tcp_write(&pair.ends[0], 10);
+    ck_assert(pass_one(&pair, 0));
+    ck_assert_uint_eq(pair.ends[1].received, 0);
+    run_to(&pair, 51);
+    ck_assert_uint_eq(pair.ends[1].received, 20);
+    close_pair(&pair);
+}
+END_TEST
+
+START_TEST(an_end_that_replies_delays_its_acknowledgements)
+{
+    struct pair pair = established();
+    for (uint64_t turn = 0; turn < 3; turn++) {
+        tcp_write(&pair.ends[turn % 2], 10);
+        run_to(&pair, turn + 1);
+    }
+    run_to(&pair, 41);
+    ck_assert_uint_eq(pair.ends[0].acked, 10);
+    run_to(&pair, 43);
+    ck_assert_uint_eq(pair.ends[0].acked, 20);
+    close_pair(&pair);
+}
+END_TEST
+
+START_TEST(every_byte_arrives_once_however_packets_are_lost_repeated_and_reordered)
+{
+    for (uint64_t seed = 1; seed <= 100; seed++) {
+        struct pair pair = established();
+        struct tcp_packet wire[2][8] = {0};
+        bool in_order = true;
+        pair.seed = seed;
+        for (int step = 0; step < 1000; step++) {
+            uint64_t from = draw(&pair, 2);
+            struct tcp *sender = &pair.ends[from], *receiver = &pair.ends[!from];
+            pair.now_ns += draw(&pair, 20 * NS_PER_MS);
+            if (draw(&pair, 8) == 0)
+                tcp_write(sender, draw(&pair, seed % 2 ? 100 : 9000));
+            while (tcp_output(sender, pair.now_ns, &wire[from][draw(&pair, 8)]))
+                continue;
+            tcp_receive(receiver, pair.now_ns, &wire[from][draw(&pair, 8)]);
+            in_order &= sender->acked <= receiver->received && receiver->received <= sender->sent;
+        }
+        run_to(&pair, 300000);
+        ck_assert(in_order);
+        for (int from = 0; from < 2; from++) {
+            ck_assert_uint_eq(pair.ends[!from].received, pair.ends[from].written);
+            ck_assert_uint_eq(tcp_deadline_ns(&pair.ends[from]), NS_MAX);
+        }
+        close_pair(&pair);
+    }
+}
+END_TEST
+
+/* As scripts/measure-tcp: 200 messages, one each 100 ms. Returns the percentage that is late. */
+static double late_percent(uint64_t loss_percent, uint64_t late_ms)
+{
+    enum { CONNECTIONS = 300, MESSAGES = 200 };
+    uint64_t late = 0;
+    for (uint64_t seed = 0; seed < CONNECTIONS; seed++) {
+        struct pair pair = established();
+        pair.seed = seed;
+        pair.loss_percent[0] = pair.loss_percent[1] = loss_percent;
+        for (uint64_t ms = 0, due = 0; due < MESSAGES; ms += 50) {
+            run_to(&pair, ms);
+            if (ms == due * 100 + late_ms)
+                late += pair.ends[1].received < ++due * 64;
+            if (ms % 100 == 0 && ms / 100 < MESSAGES)
+                tcp_write(&pair.ends[0], 64);
+        }
+        close_pair(&pair);
+    }
+    return 100.0 * (double)late / CONNECTIONS / MESSAGES;
+}
+
+START_TEST(messages_are_as_late_as_over_the_tcp_of_linux)
+{
+    char *table = file_text("reports/data/network/linux-tcp.csv");
+    uint32_t rows = 0;
+    ck_assert_ptr_nonnull(table);
+    for (char *at = strchr(table, '\n'); at[1]; rows++) {
+        uint64_t loss = strtoull(at + 1, &at, 10), late_ms = strtoull(at + 1, &at, 10);
+        double real = strtod(at + 1, &at);
+        ck_assert_double_eq_tol(late_percent(loss, late_ms), real, loss <= 10 ? 1.5 : 7);
+    }
+    ck_assert_uint_eq(rows, 20);
+    free(table);
+}
+END_TEST
+
+Suite *suite_tcp(void)
+{
+    Suite *suite = suite_create("tcp");
+    TCase *each = tcase_create("tcp");
+    tcase_set_timeout(each, 60);
+    tcase_add_test(each, bytes_written_during_the_handshake_arrive_after_it);
+    tcase_add_test(each, a_dial_repeats_each_second_then_backs_off_and_gives_up);
+    tcase_add_loop_test(each, the_timeout_doubles_whether_the_packet_or_its_acknowledgement_is_lost,
+                        0, 2);
+    tcase_add_test(each, without_acknowledgements_nothing_new_leaves_after_the_first_timeout);
+    tcase_add_test(each, a_lost_packet_holds_up_the_next_and_is_resent_when_that_is_acknowledged);
+    tcase_add_test(each, an_end_that_replies_delays_its_acknowledgements);
+    tcase_add_test(each, every_byte_arrives_once_however_packets_are_lost_repeated_and_reordered);
+    tcase_add_test(each, messages_are_as_late_as_over_the_tcp_of_linux);
+    suite_add_tcase(suite, each);
+    return suite;
+}

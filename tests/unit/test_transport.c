@@ -1,0 +1,283 @@
+/* Connections in a cluster. n1 leads from 1 s on with a heartbeat each 100 ms, and nobody else
+ * campaigns; links take 1 ms. */
+#include "sim/cluster/brokers/broker.h"
+#include "tests/unit/quoted.h"
+#include "tests/unit/unit.h"
+
+#define LIKE(style) "'transport': 'tcp', 'connections': {'like': '" style "'}"
+#define CUT(more) "{'at': '2s', 'do': 'cut', 'from': 'n1', 'to': 'n2', " more "}"
+#define LARGE_COMMAND "{'at': '2s', 'do': 'propose', 'size': '1MB'}"
+
+/* What happened between n1 and n2 from 2 s on; times in ms. */
+struct seen {
+    uint64_t heard_ms, silence_ms; /* n2's last message from n1; its longest wait for one */
+    uint64_t appended_ms;          /* the last change of n2's log */
+    uint64_t last_id;
+    uint32_t lost, disordered;
+    struct record stall, disconnect, last_disconnect; /* the longest; the first; the last */
+    uint64_t failed_ms;                               /* the first call of a client that failed */
+};
+
+static void see(void *state, struct world *world, const struct record *record)
+{
+    struct seen *seen = state;
+    uint64_t ms = world->now_ns / NS_PER_MS;
+    bool there = record->node == 1 && record->peer == 2,
+         back = record->node == 2 && record->peer == 1;
+    bool heard = record->kind == RECORD_DELIVERED && back;
+    if (ms < 2000)
+        return;
+    if (heard || record->kind == RECORD_END) {
+        seen->silence_ms = max_u64(seen->silence_ms, ms - seen->heard_ms);
+        seen->heard_ms = ms;
+        seen->disordered += heard && record->value <= seen->last_id;
+        seen->last_id = record->value;
+    }
+    seen->lost += record->kind == RECORD_LOST && there;
+    if (record->kind == RECORD_LOG && record->node == 2)
+        seen->appended_ms = ms;
+    if (record->kind == RECORD_STALLED && there && record->value > seen->stall.value)
+        seen->stall = *record;
+    if (record->kind == RECORD_DISCONNECTED && (there || back)) {
+        seen->disconnect = seen->disconnect.at_ns ? seen->disconnect : *record;
+        seen->last_disconnect = *record;
+    }
+    if (record->kind == RECORD_ANSWERED && record->detail != CALL_OK && !seen->failed_ms)
+        seen->failed_ms = ms;
+}
+
+static struct seen run_with(const char *network, const char *timeline, const char *clients)
+{
+    struct seen seen = {.heard_ms = 2000};
+    struct scenario scenario;
+    struct text text = {0};
+    struct error error;
+    struct world *world = world_new(&broker_hooks);
+    text_add(&text,
+             "{'duration': '30s', 'cluster': {'nodes': 3, 'raft': {'election_timeout': ['50s', "
+             "'90s'], 'heartbeat': '100ms'}}, 'network': {%s}, 'clients': [%s], "
+             "'timeline': [{'at': '1s', 'do': 'campaign', 'node': 'n1'}, %s]}",
+             network, clients, timeline);
+    ck_assert_msg(quoted_read(text_of(&text), &scenario, &error), "%s", error.text);
+    world_open(world, &scenario, 1);
+    world_subscribe(world, record_all_kinds, (struct subscription){.observe = see, .state = &seen});
+    world_begin(world);
+    while (world_step(world) == RUN_GOES_ON)
+        continue;
+    world_free(world);
+    scenario_close(&scenario);
+    text_close(&text);
+    return seen;
+}
+
+static struct seen run(const char *network, const char *timeline)
+{
+    return run_with(network, timeline, "");
+}
+
+static void assert_near(uint64_t ms, uint64_t wanted_ms)
+{
+    ck_assert_double_eq_tol((double)ms, (double)wanted_ms, 150);
+}
+
+START_TEST(lost_repeated_and_reordered_packets_leave_messages_whole_and_in_order)
+{
+    struct seen seen = run(LIKE("plain") ", 'loss': 0.05",
+                           "{'at': '2s', 'do': 'duplicate', 'probability': 0.5, 'add': '150ms'},"
+                           "{'at': '2s', 'do': 'reorder', 'probability': 0.2, 'add': '250ms'}");
+    ck_assert_uint_gt(seen.silence_ms, 190);
+    ck_assert_uint_lt(seen.silence_ms, 3000);
+    ck_assert_uint_eq(seen.lost + seen.disordered, 0);
+}
+END_TEST
+
+START_TEST(a_cut_delays_messages_until_the_next_retransmission)
+{
+    struct seen seen = run(LIKE("plain"), CUT("'for': '4s'"));
+    assert_near(seen.silence_ms, 6330);
+    ck_assert_uint_eq(seen.lost, 0);
+    ck_assert_uint_eq(seen.stall.detail, STALL_PACKET);
+    ck_assert_uint_eq(seen.stall.index, 5);
+}
+END_TEST
+
+START_TEST(a_cut_of_the_way_back_stops_messages_too)
+{
+    struct seen seen =
+        run(LIKE("plain"), "{'at': '2s', 'do': 'cut', 'from': 'n2', 'to': 'n1', 'for': '4s'}");
+    assert_near(seen.silence_ms, 6130);
+    ck_assert_uint_eq(seen.stall.detail, STALL_ACK);
+}
+END_TEST
+
+START_TEST(a_cut_that_resets_is_over_as_soon_as_it_ends)
+{
+    struct seen seen = run(LIKE("plain"), CUT("'for': '4s', 'reset': true"));
+    assert_near(seen.silence_ms, 4050);
+    ck_assert_uint_eq(seen.disconnect.detail, DISCONNECT_RESET);
+}
+END_TEST
+
+static const struct {
+    const char *network;
+    uint64_t after_ms;
+    uint32_t dialer;
+} timeouts[] = {
+    {LIKE("plain"), 10000, 1},
+    {LIKE("hashicorp"), 10000, 1},
+    {LIKE("kafka"), 2000, 2},
+    {"'transport': 'tcp', 'connections': {'read_timeout': '3s'}", 3000, 1},
+};
+
+START_TEST(the_dialer_closes_a_stalled_connection_and_its_queue_is_lost)
+{
+    struct seen seen = run(timeouts[_i].network, CUT("'for': '15s'"));
+    assert_near(seen.disconnect.at_ns / NS_PER_MS, 2000 + timeouts[_i].after_ms);
+    ck_assert_uint_eq(seen.disconnect.node, timeouts[_i].dialer);
+    ck_assert_uint_eq(seen.disconnect.detail, DISCONNECT_TIMEOUT);
+    ck_assert_uint_gt(seen.lost, 15);
+    ck_assert_uint_lt(seen.silence_ms, 17500);
+}
+END_TEST
+
+START_TEST(keepalives_hold_the_idle_streams_of_etcd_open)
+{
+    struct seen seen = run(LIKE("etcd"), "{'at': '2s', 'do': 'delay', 'add': '1ms'}");
+    ck_assert_uint_eq(seen.disconnect.at_ns, 0);
+}
+END_TEST
+
+START_TEST(a_killed_process_resets_its_connections_and_a_machine_without_power_is_silent)
+{
+    struct seen killed =
+        run(LIKE("plain"), "{'at': '2s', 'do': 'crash', 'node': 'n2', 'for': '4s'}");
+    ck_assert_uint_eq(killed.disconnect.at_ns, 2001 * NS_PER_MS);
+    ck_assert_uint_eq(killed.last_disconnect.detail, DISCONNECT_REFUSED);
+    assert_near(killed.silence_ms, 4050);
+    struct seen dark =
+        run(LIKE("plain"), "{'at': '2s', 'do': 'crash', 'node': 'n2', 'for': '4s', 'power': true}");
+    assert_near(dark.disconnect.at_ns / NS_PER_MS, 8330);
+    ck_assert_uint_eq(dark.disconnect.detail, DISCONNECT_RESET);
+}
+END_TEST
+
+START_TEST(a_message_to_an_earlier_process_does_not_reach_the_next)
+{
+    struct seen seen =
+        run(LIKE("etcd") ", 'latency': '200ms'", "{'at': '3s', 'do': 'restart', 'node': 'n2'}");
+    ck_assert_uint_ge(seen.lost, 4); /* two under way, two before the reset arrives */
+}
+END_TEST
+
+#define NO_DIAL "{'at': '2s', 'do': 'block-dial', 'from': 'n1', 'to': 'n2', 'by': 'certificate'}"
+#define RESET ", {'at': '10s', 'do': 'reset-connection', 'from': 'n1', 'to': 'n2', 'both': true}"
+
+START_TEST(a_node_that_cannot_dial_keeps_its_connection_until_that_is_reset)
+{
+    ck_assert_uint_le(run(LIKE("plain"), NO_DIAL).silence_ms, 101);
+    struct seen seen = run(LIKE("plain"), NO_DIAL RESET);
+    assert_near(seen.silence_ms, 20000);
+    ck_assert_uint_eq(seen.last_disconnect.detail, DISCONNECT_CERTIFICATE);
+}
+END_TEST
+
+START_TEST(etcd_needs_only_one_of_two_members_to_dial)
+{
+    struct seen seen =
+        run_with(LIKE("etcd"), NO_DIAL RESET ", {'at': '2s', 'do': 'crash', 'node': 'n3'}",
+                 "{'propose': {'every': '1s', 'from': '2500ms'}, 'timeout': '1s'}");
+    ck_assert_uint_lt(seen.silence_ms, 250);
+    ck_assert_uint_eq(seen.failed_ms, 0);
+}
+END_TEST
+
+START_TEST(a_node_with_a_new_address_is_reached_only_over_what_it_dials_itself)
+{
+    const char *moves = "{'at': '2s', 'do': 'new-address', 'node': 'n2', 'for': '3s'}";
+    assert_near(run(LIKE("plain"), moves).silence_ms, 3100);
+    ck_assert_uint_lt(run(LIKE("etcd"), moves).silence_ms, 250);
+}
+END_TEST
+
+START_TEST(a_large_command_takes_its_size_over_the_bandwidth_and_heartbeats_wait_behind_it)
+{
+    const char *networks[] = {"'bandwidth': '1Mbit/s'", LIKE("plain") ", 'bandwidth': '1Mbit/s'"};
+    struct seen seen = run(networks[_i], LARGE_COMMAND);
+    assert_near(seen.silence_ms, _i ? 8000 * 1500 / 1448 : 8000);
+    ck_assert_uint_eq(seen.stall.detail, _i ? STALL_BANDWIDTH : STALL_NONE);
+}
+END_TEST
+
+START_TEST(the_followers_share_the_bandwidth_of_their_leader)
+{
+    struct seen seen =
+        run(LIKE("plain") ", 'interfaces': [{'node': 'n1', 'bandwidth': '1MB/s'}]", LARGE_COMMAND);
+    ck_assert_uint_gt(seen.appended_ms, 3900);
+    ck_assert_uint_lt(seen.appended_ms, 4100);
+}
+END_TEST
+
+START_TEST(a_transfer_fills_the_link_although_a_small_buffer_drops_packets)
+{
+    struct seen seen = run(LIKE("plain") ", 'bandwidth': '1MB/s', 'buffer': '30kB'", LARGE_COMMAND);
+    assert_near(seen.appended_ms, 3100);
+}
+END_TEST
+
+#define CLIENT "{'propose': {'every': '100ms', 'from': '1500ms'}, 'timeout': '3s', 'at': 'n3'}"
+
+START_TEST(the_commands_of_a_client_are_retransmitted)
+{
+    const char *cut = "{'at': '2s', 'do': 'isolate', 'node': 'n3', 'for': '1s'}";
+    ck_assert_uint_eq(run_with(LIKE("plain"), cut, CLIENT).failed_ms, 0);
+    assert_near(run_with("", cut, CLIENT).failed_ms, 5000);
+}
+END_TEST
+
+START_TEST(a_client_learns_of_a_reset_at_once_and_of_a_power_failure_by_its_timeout)
+{
+    const char *faults[] = {"{'at': '2s', 'do': 'crash', 'node': 'n1'}",
+                            "{'at': '2s', 'do': 'isolate', 'node': 'n1', 'reset': true}",
+                            "{'at': '2s', 'do': 'crash', 'node': 'n1', 'power': true}"};
+    assert_near(run_with(LIKE("plain"), faults[_i], CLIENT).failed_ms, _i < 2 ? 2000 : 5000);
+}
+END_TEST
+
+START_TEST(a_dial_timeout_below_the_round_trip_lets_nobody_connect)
+{
+    struct seen seen =
+        run("'transport': 'tcp', 'latency': '30ms', 'connections': {'dial_timeout': '50ms'}",
+            "{'at': '2s', 'do': 'campaign', 'node': 'n1'}");
+    ck_assert_uint_eq(seen.silence_ms, 28000);
+}
+END_TEST
+
+Suite *suite_transport(void)
+{
+    Suite *suite = suite_create("transport");
+    TCase *each = tcase_create("transport");
+    tcase_add_test(each, lost_repeated_and_reordered_packets_leave_messages_whole_and_in_order);
+    tcase_add_test(each, a_cut_delays_messages_until_the_next_retransmission);
+    tcase_add_test(each, a_cut_of_the_way_back_stops_messages_too);
+    tcase_add_test(each, a_cut_that_resets_is_over_as_soon_as_it_ends);
+    tcase_add_loop_test(each, the_dialer_closes_a_stalled_connection_and_its_queue_is_lost, 0,
+                        countof(timeouts));
+    tcase_add_test(each, keepalives_hold_the_idle_streams_of_etcd_open);
+    tcase_add_test(each,
+                   a_killed_process_resets_its_connections_and_a_machine_without_power_is_silent);
+    tcase_add_test(each, a_message_to_an_earlier_process_does_not_reach_the_next);
+    tcase_add_test(each, a_node_that_cannot_dial_keeps_its_connection_until_that_is_reset);
+    tcase_add_test(each, etcd_needs_only_one_of_two_members_to_dial);
+    tcase_add_test(each, a_node_with_a_new_address_is_reached_only_over_what_it_dials_itself);
+    tcase_add_loop_test(
+        each, a_large_command_takes_its_size_over_the_bandwidth_and_heartbeats_wait_behind_it, 0,
+        2);
+    tcase_add_test(each, the_followers_share_the_bandwidth_of_their_leader);
+    tcase_add_test(each, a_transfer_fills_the_link_although_a_small_buffer_drops_packets);
+    tcase_add_test(each, the_commands_of_a_client_are_retransmitted);
+    tcase_add_loop_test(
+        each, a_client_learns_of_a_reset_at_once_and_of_a_power_failure_by_its_timeout, 0, 3);
+    tcase_add_test(each, a_dial_timeout_below_the_round_trip_lets_nobody_connect);
+    suite_add_tcase(suite, each);
+    return suite;
+}
