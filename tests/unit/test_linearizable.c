@@ -74,6 +74,25 @@ START_TEST(a_known_history_has_an_order_or_none)
 }
 END_TEST
 
+/* A stalled connection lets many calls overlap. The first value is read last. */
+START_TEST(many_overlapping_calls_take_few_steps)
+{
+    enum { WRITES = 40 };
+    struct linear_call calls[2 * WRITES];
+    for (uint64_t i = 0; i < WRITES; i++) {
+        calls[2 * i] =
+            (struct linear_call){.called = i, .answered = 200 + i, .value = i + 1, .writes = true};
+        calls[2 * i + 1] = (struct linear_call){
+            .called = i ? 100 + i : 400, .answered = i ? 300 + i : 401, .seen = i + 1};
+    }
+    ck_assert_int_eq(linear_check(calls, countof(calls), &linear_register, 5000).verdict,
+                     LINEAR_HOLDS);
+    calls[2 * WRITES - 1].seen = 99;
+    ck_assert_int_eq(linear_check(calls, countof(calls), &linear_register, 5000).verdict,
+                     LINEAR_BROKEN);
+}
+END_TEST
+
 START_TEST(what_takes_more_steps_than_it_may_is_unknown)
 {
     struct linear_call calls[16];
@@ -213,6 +232,7 @@ Suite *suite_linearizable(void)
     Suite *suite = suite_create("linearizable");
     TCase *tests = tcase_create("linearizable");
     tcase_add_loop_test(tests, a_known_history_has_an_order_or_none, 0, countof(table));
+    tcase_add_test(tests, many_overlapping_calls_take_few_steps);
     tcase_add_test(tests, what_takes_more_steps_than_it_may_is_unknown);
     tcase_add_test(tests, the_search_and_the_rules_agree_on_random_histories);
     suite_add_tcase(suite, tests);

@@ -262,23 +262,36 @@ static uint32_t go_back(struct search *search, uint64_t *state)
     return search->instants[last.instant].next;
 }
 
+/* Could another call in place of the last one of the order lead further? Not in place of a read: it
+ * does no harm early. */
+static bool has_alternative(const struct search *search, const struct step *step)
+{
+    return search->calls[search->instants[step->instant].call].writes;
+}
+
+/* A write to a register and all its reads can be moved to the front of any order that exists. So
+ * once they are in the order, nothing up to there is taken back. */
 static enum linear_verdict run(struct search *search, uint64_t bound, uint64_t *steps)
 {
     uint64_t state = 0;
-    uint32_t at = search->instants[0].next;
+    uint32_t at = search->instants[0].next, settled = 0;
     while (search->left > 0) {
         if (++*steps > bound)
             return LINEAR_UNKNOWN;
         must(at > 0);
         if (!search->instants[at].answer) {
             at = go_on(search, at, &state) ? search->instants[0].next : search->instants[at].next;
+            if (search->object->forgets && search->readers[search->holder] == 0)
+                settled = search->depth;
             continue;
         }
         if (at > search->furthest)
             search->furthest = at;
-        if (search->depth == 0)
-            return LINEAR_BROKEN;
-        at = go_back(search, &state);
+        do {
+            if (search->depth == settled)
+                return LINEAR_BROKEN;
+            at = go_back(search, &state);
+        } while (!has_alternative(search, &search->steps[search->depth]));
     }
     return LINEAR_HOLDS;
 }
