@@ -23,6 +23,8 @@ CUTS = {  # the action, its lengths in s, what is compared
     "out-of-leader": ({"do": "cut", "from": "leader"}, (20,), [LEADS, REJOINS, ("terms", "terms")]),
     "into-follower": ({"do": "cut", "to": "follower"}, (20,), [REJOINS]),
 }
+KNOWN_MISSES = {("nomad", f"all {cut}: writes"): "Nomad takes writes up to 1 s after it is elected"
+                for cut in ("10 s", "30 s", "3 s, reset", "10 s, reset", "30 s, reset")}
 RECORD = re.compile(rb'\{"at_ns":(\d+),"record":"(action_begin|action_end|became_leader|term|applied|answered)",'
                     rb'"node":([^,]*),"term":(\d+)(?:,"index":(\d+))?(.*"ok")?')
 Sample = dict[str, float]
