@@ -59,8 +59,8 @@ variants := build/asan build/same/gcc-O0 build/same/clang-O3
 scripted := $(patsubst %,tests/cli/%.sh,build install lint make tidy)
 # Tests of commands that repeat a run over many seeds. They get a program whose `hot` objects are
 # not sanitized; units, goldens and all other tests get one that is sanitized throughout.
-repeated := $(patsubst %,tests/cli/%.sh,baseline compare deployed diagnose explain field_reports \
-                report shrink suite sweep terminal tune)
+repeated := $(patsubst %,tests/cli/%.sh,advice baseline compare deployed diagnose explain field_reports \
+                report shrink suite sweep tables terminal tune)
 hot      := $(call below,raft) $(call folders,cluster/world cluster/brokers observe/judge observe/invariants)
 # A warning stops the checks, but not a user whose compiler is newer than ours.
 export WERROR ?= $(if $(filter check quick pages $(stages),$(goals)),1)
