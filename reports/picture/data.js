@@ -92,11 +92,12 @@ function ignoredLeader({records, kinds, messages}, {node, heard, at}) {
 function findWaits(run) {
   const {facts} = run, name = node => facts.nodes[node - 1].name, last = [], waits = [];
   for (const campaign of facts.campaigns) {
-    const {node, at, heard, why} = campaign, before = last[node];
+    const {node, at, heard, why, silence} = campaign, before = last[node];
     last[node] = campaign;
     if (heard !== null) {
       const leader = ignoredLeader(run, campaign);
-      waits.push({node, from: heard, to: at, words: leader ? `in a newer term, ignores ${name(leader)} for` : 'hears no leader for'});
+      waits.push({node, from: heard, to: at, silence,
+        words: leader ? `in a newer term, ignores ${name(leader)} for` : 'hears no leader for'});
     } else if (why === 'earlier term failed' && before && !before.won) {
       waits.push({node, from: before.at, to: at, words: 'no majority: asks again after'});
     }

@@ -258,7 +258,7 @@ function drawWaits(scene) {
   const {g, ink, run} = scene, {waits} = run;
   g.font = PLAIN;
   for (let i = firstThat(waits, wait => wait.to >= scene.from); i < waits.length; i++) {
-    const {node, from, to, words} = waits[i], at = stretch(scene, from, to), y = laneOf(scene, node) - 13;
+    const {node, from, to, words, silence} = waits[i], at = stretch(scene, from, to), y = laneOf(scene, node) - 13;
     if (!at || at[1] - at[0] < 12) continue;
     g.strokeStyle = ink.ask;
     g.lineWidth = 1.2;
@@ -268,7 +268,8 @@ function drawWaits(scene) {
     g.lineTo(at[1], y);
     g.lineTo(at[1], y - 4);
     g.stroke();
-    const long = lasting(to - from), fits = fitting(g, [`${words} ${long}`, long], at[1] - at[0] - 6);
+    const long = lasting(to - from), why = silence ? [`${words} ${long}: ${silence}`, silence] : [];
+    const fits = fitting(g, [...why, `${words} ${long}`, long], at[1] - at[0] - 6);
     if (fits) [.5, .75, .25].some(part => label(scene, fits, at[0] + (at[1] - at[0]) * part, y - 4, 'ask'));
   }
 }
@@ -317,6 +318,14 @@ function drawMark(scene, i) {
     g.arc(x, y, 5.5, 0, 7);
     g.fill();
     g.stroke();
+  } else if (kind === kinds.disconnected) {
+    const words = `to ${facts.nodes[records.peer[i] - 1].name}: ${facts.words[records.word[i]]}`;
+    g.fillStyle = ink.no;
+    g.fillRect(x - 1, y + 7, 2, 12);
+    g.font = PLAIN;
+    label(scene, words, x + 4 + widthOf(g, words) / 2, y + 24, 'no');
+    scene.hits.push({box: [x - 7, y + 4, x + 9, y + 26], record: i});
+    return;
   } else if (kind === kinds.serving) {
     drawFlag(scene, x, y);
   } else if (kind === kinds.voted && records.peer[i] && records.peer[i] !== node) {

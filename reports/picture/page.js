@@ -44,12 +44,15 @@ function choose(scene, chosen) {
 }
 
 function listOf(scene, story) {
-  const {records, facts} = scene.run, list = element('ol');
+  const {records, kinds, facts} = scene.run, list = element('ol');
   for (const i of story) {
     const item = element('li', undefined, {className: i === scene.chosen ? 'chosen' : ''});
     item.append(element('time', clock(records.at[i])), ' ');
     item.append(element('button', facts.sentences[records.sentence[i]],
       {className: 'link', onclick: () => jump(scene, `record=${i}`)}));
+    const campaign = records.kind[i] === kinds.campaign &&
+      facts.campaigns.find(({node, at}) => node === records.node[i] && at === records.at[i]);
+    if (campaign?.silence) item.lastChild.append(`: ${campaign.silence}`);
     list.append(item);
   }
   return list;
@@ -301,7 +304,7 @@ async function main() {
   origin = facts.origin ?? null;
   const COMMANDS = [kinds.proposed, kinds.proposal_dropped], commands = [];
   const marked = ['campaign', 'voted', 'became_leader', 'crashed', 'started', 'paused', 'resumed',
-    'serving', 'action_begin', 'action_end'].map(name => kinds[name]);
+    'serving', 'disconnected', 'action_begin', 'action_end'].map(name => kinds[name]);
   const marks = [];
   for (let i = 0; i < records.count; i++) {
     if (marked.includes(records.kind[i]) || records.flags[i] & EVIDENCE) marks.push(i);

@@ -123,6 +123,38 @@ static cJSON *backend_row(size_t index)
     return new_row(backend_at(index)->name, backend_at(index)->help);
 }
 
+/* ---- connections ---- */
+
+static void add_channels(cJSON *row, const struct channel_rule *rules, size_t most)
+{
+    cJSON *lines = cJSON_AddArrayToObject(row, "channels");
+    for (size_t i = 0; i < most && rules[i].name; i++) {
+        struct text line = {0};
+        text_add(&line, "%s: %s", rules[i].name, rules[i].source);
+        cJSON_AddItemToArray(lines, cJSON_CreateString(text_of(&line)));
+        text_close(&line);
+    }
+}
+
+static size_t connection_count(void)
+{
+    return connection_style_count() + 1;
+}
+
+static cJSON *connection_row(size_t index)
+{
+    if (index == connection_style_count()) {
+        cJSON *common = new_row("common", "clients and brokers, in addition to any of the above");
+        add_channels(common, common_channels, COMMON_CHANNELS);
+        return common;
+    }
+    const struct connection_style *style = connection_style_at(index);
+    cJSON *row = new_row(style->name, style->help);
+    add(row, "systems", style->systems);
+    add_channels(row, style->channels, STYLE_CHANNELS_MAX);
+    return row;
+}
+
 /* ---- raft options and presets ---- */
 
 static cJSON *option_row(size_t index)
@@ -174,6 +206,10 @@ static cJSON *preset_row(size_t index)
     add_lines(row, "its_own_options", preset->names);
     add_hosts(row, preset->name);
     add(row, "source", preset->source);
+    const struct connection_style *style = connection_style_of(preset->name);
+    add(row, "connections", style->name);
+    add(row, "over_tcp", style->help);
+    add_channels(row, style->channels, STYLE_CHANNELS_MAX);
     return row;
 }
 
@@ -195,7 +231,9 @@ static cJSON *record_row(size_t index)
                                           [DETAIL_REASON] = "why",
                                           [DETAIL_ELECTOR] = "why",
                                           [DETAIL_CALL] = "a command, or a read",
-                                          [DETAIL_OUTCOME] = "how it ended"};
+                                          [DETAIL_OUTCOME] = "how it ended",
+                                          [DETAIL_STALL] = "why it waited",
+                                          [DETAIL_DISCONNECT] = "why"};
     const struct record_info *info = record_info((enum record_kind)index);
     cJSON *row = new_row(info->name, info->help);
     add(row, "peer", info->peer);
@@ -373,6 +411,10 @@ static const struct catalogue catalogues[] = {
      .help = "the settings of real systems",
      .count = preset_count,
      .row = preset_row},
+    {.name = "connections",
+     .help = "how systems connect over tcp",
+     .count = connection_count,
+     .row = connection_row},
     {.name = "options",
      .help = "raft options of a cluster or a node",
      .count = option_count,

@@ -54,6 +54,7 @@ void compare_markdown(const struct compare_report *report, FILE *out)
               short_count(runs->done).text, short_count(runs->last - runs->first + 1).text);
     for (uint32_t i = 0; i < (runs->side_count - 1) * report->metric_count; i++)
         add_comparison(report, &report->comparisons[i], &doc);
+    compare_caveat(report, doc_paragraph(&doc, "", 0));
     untested_text(&report->variants[0].scenario, doc_paragraph(&doc, "", 0));
     doc_write(&doc, out);
 }

@@ -4,6 +4,7 @@
 
 #include "sim/analysis/compare/report.h"
 #include "sim/show/terminal/page.h"
+#include "sim/show/transport.h"
 
 /* ---- who is compared ---- */
 
@@ -25,6 +26,15 @@ static void add_side(struct text *text, const struct compare_report *report, uin
         text_add(text, "%ssettings from %s", text->count ? ", " : "", variant->scenario.deployed);
 }
 
+void compare_caveat(const struct compare_report *report, struct text *text)
+{
+    for (uint32_t i = 0; i < report->runs->side_count; i++)
+        if (report->variants[i].scenario.tcp)
+            return;
+    for (uint32_t i = 0; i < report->runs->side_count && !text->count; i++)
+        transport_caveat(&report->variants[i].scenario, "--both", text);
+}
+
 static void print_sides(const struct compare_report *report, struct doc *doc)
 {
     const struct comparison *first = &report->comparisons[0];
@@ -34,6 +44,7 @@ static void print_sides(const struct compare_report *report, struct doc *doc)
              "%s seeds, each under %s with the same faults, timeouts and delays",
              short_count(first->seeds).text,
              report->axis_count ? "every setting" : "A and under B");
+    compare_caveat(report, doc_paragraph(doc, "", 0));
 }
 
 /* ---- what was found ---- */

@@ -636,7 +636,7 @@ void order_lines(const struct explain *explain, struct lines *lines)
     struct score before = score_of(shown, &aim);
     struct scenario scenario = {0};
     struct tried tried = {0};
-    if (!overtakes(explain->page.scenario) || before.broken)
+    if (explain->page.scenario->tcp || !overtakes(explain->page.scenario) || before.broken)
         return;
     if (read_changed(explain, &advice, &scenario))
         run_here(explain, &aim, &advice, 1, &tried);

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/analysis/explain/campaign.h"
+#include "sim/analysis/explain/connections.h"
 
 /* ---- what became of each vote ---- */
 
@@ -23,7 +24,11 @@ static enum answer of_loss(const struct ballot *ballot)
                                           [LOSS_PLAN] = ANSWER_PLAN,
                                           [LOSS_DOWN] = ANSWER_DOWN,
                                           [LOSS_NO_TRANSPORT] = ANSWER_NO_TRANSPORT,
-                                          [LOSS_DISCARDED] = ANSWER_DISCARDED};
+                                          [LOSS_DISCARDED] = ANSWER_DISCARDED,
+                                          [LOSS_BACKOFF] = ANSWER_UNSENT,
+                                          [LOSS_CONNECTION] = ANSWER_CONNECTION,
+                                          [LOSS_QUEUE] = ANSWER_UNSENT,
+                                          [LOSS_REPLACED] = ANSWER_UNSENT};
     return ballot->arrived_ns == NONE_NS ? answers[ballot->lost - 1] : ANSWER_REPLY_LOST;
 }
 
@@ -159,7 +164,7 @@ static void forced_text(const struct explain *explain, const struct campaign *ca
 /* A deed that had begun lasts up to its planned end. */
 static bool lasts(const struct deed *deed, uint64_t at_ns)
 {
-    return deed->action->end && deed->began_ns <= at_ns && deed->end_ns > at_ns;
+    return deed_is_lasting(deed) && deed->began_ns <= at_ns && deed->end_ns > at_ns;
 }
 
 void between_text(const struct explain *explain, uint32_t at, struct text *text)
@@ -263,6 +268,8 @@ static void group_text(const struct explain *explain, uint32_t at, const struct 
     text_add(text, " %s", answer_words(answer));
     reason_text(explain, at, first, &group, text);
     text_add(text, ".");
+    if (answer != ANSWER_CUT && answer != ANSWER_DOWN)
+        wait_text(explain, wait_of_ballot(explain, at, first), text);
 }
 
 static void refusals_text(const struct explain *explain, uint32_t at, struct text *text)
@@ -332,6 +339,19 @@ static void again_text(const struct explain *explain, uint32_t at, struct text *
     text_add(text, ")");
 }
 
+/* What held up the vote that completed the quorum. */
+static void deciding_text(const struct explain *explain, uint32_t at, struct text *text)
+{
+    const struct call *call = &explain->watch->calls[at];
+    for (uint32_t i = 0; i < call->count; i++) {
+        const struct ballot *ballot = &explain->watch->ballots[call->first + i];
+        if (ballot->heard_ns == explain->page.campaigns[at].ended_ns) {
+            wait_text(explain, wait_of_ballot(explain, at, ballot), text);
+            return;
+        }
+    }
+}
+
 void campaign_text(const struct explain *explain, uint32_t at, struct text *text)
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
@@ -345,6 +365,7 @@ void campaign_text(const struct explain *explain, uint32_t at, struct text *text
     if (campaign->won) {
         text_add(text, campaign->prevote ? " It becomes a candidate." : " It becomes leader at %s.",
                  short_at(campaign->ended_ns).text);
+        deciding_text(explain, at, text);
         return;
     }
     refusals_text(explain, at, text);

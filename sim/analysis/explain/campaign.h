@@ -20,6 +20,8 @@
     X(PLAN, "dropped by the scenario", "never got the request: the scenario dropped it")           \
     X(NO_TRANSPORT, "never sent: no transport", "never got the request: the host sends nothing")   \
     X(DISCARDED, "thrown away by the host", "never got the request: the host threw it away")       \
+    X(CONNECTION, "lost: no connection", "never got the request")                                  \
+    X(UNSENT, "dropped by the sender", "never got the request: the sender dropped it")             \
     X(REPLY_LOST, "granted, but the answer was lost", "granted it, but the answer got lost")       \
     X(HELD, "voter stood still", "hung")                                                           \
     X(DISK, "answer waited for a disk", "had not written its vote yet")                            \

@@ -6,6 +6,7 @@
 
 #include "sim/analysis/explain/campaign.h"
 #include "sim/analysis/explain/cause.h"
+#include "sim/analysis/explain/connections.h"
 #include "sim/analysis/explain/sections.h"
 
 enum { TOLD_FIRST = 2, TOLD_ALL = 6 };
@@ -67,7 +68,7 @@ static void scene_text(const struct explain *explain, uint32_t at, struct text *
 {
     const struct episode *episode = &explain->page.episodes[at];
     const struct scene *scene = &explain->watch->scenes[at];
-    if (!scene->runs)
+    if (!scene->runs || episode->cause == CAUSE_CRASH)
         return;
     if (episode->cause == CAUSE_REMOVAL && scene->role == RAFT_LEADER) {
         removed_text(explain, episode, text);
@@ -133,13 +134,14 @@ static void faults_line(const struct explain *explain, uint32_t at, struct lines
     for (uint32_t i = 0; i < world->deed_count; i++) {
         const struct deed *deed = &world->deeds[i];
         bool overlaps = deed->began_ns < episode->end_ns && deed->end_ns >= episode->begin_ns &&
-                        (deed->action->end || deed->began_ns >= episode->begin_ns);
+                        (deed_is_lasting(deed) || deed->began_ns >= episode->begin_ns);
         if (!overlaps || deed->item + 1 == episode->item || count++ >= TOLD)
             continue;
         text_add(&said, "%s", count > 1 ? ", " : "");
         deed_words(explain, deed, &said);
-        text_add(&said, deed->action->end ? " from %s" : " at %s", short_at(deed->began_ns).text);
-        if (deed->action->end && deed->end_ns < NS_MAX)
+        text_add(&said, deed_is_lasting(deed) ? " from %s" : " at %s",
+                 short_at(deed->began_ns).text);
+        if (deed_is_lasting(deed) && deed->end_ns < NS_MAX)
             text_add(&said, " to %s", short_at(deed->end_ns).text);
     }
     if (count > TOLD)
@@ -206,14 +208,15 @@ static void noticed_line(const struct explain *explain, uint32_t at, struct line
     bool before = at && campaign->at_ns <= episode->begin_ns;
     struct text *text = lines_add(lines, before ? "trigger" : "noticed");
     timeout_text(explain, first, text);
-    if (before) {
-        between_text(explain, first, text);
-        text_add(text, " Its campaign began a new term, and a node that receives a higher term "
-                       "stops following its leader.");
-    } else if (at) {
+    if (at && !before)
         text_add(text, " That is %s after the loss.",
                  length_text(campaign->at_ns - episode->begin_ns).text);
-    }
+    wait_text(explain, wait_before(explain, first), text);
+    if (before)
+        between_text(explain, first, text);
+    if (before && (!campaign->prevote || campaign->won))
+        text_add(text, " Its campaign began a new term, and a node that receives a higher term "
+                       "stops following its leader.");
 }
 
 /* ---- the campaigns ---- */
@@ -398,12 +401,14 @@ void episode_lines(const struct explain *explain, uint32_t at, struct lines *lin
 {
     lost_line(explain, at, lines);
     faults_line(explain, at, lines);
+    lost_leader_waits(explain, at, lines);
     earlier_line(explain, at, lines);
     noticed_line(explain, at, lines);
     campaign_lines(explain, at, lines);
     if (explain->page.episodes[at].outcome == OUTCOME_OPEN)
         missing_lines(explain, explain->page.episodes[at].campaign_first,
                       explain->page.episodes[at].campaign_count, lines);
+    new_leader_waits(explain, at, lines);
     ended_line(explain, at, lines);
     time_line(explain, at, lines);
 }
@@ -415,11 +420,13 @@ void idle_lines(const struct explain *explain, struct lines *lines)
     for (uint32_t id = 1; id <= explain->page.scenario->node_count; id++) {
         struct answers answers = {{0}, 0};
         uint64_t from_ns = 0, to_ns = 0, first_term = 0, last_term = 0;
+        const struct wait *wait = NULL;
         uint32_t count = 0;
         for (uint32_t i = 0; i < explain->page.campaign_count; i++) {
             const struct campaign *campaign = &explain->page.campaigns[i];
             if (campaign->node != id || campaign->episode != UINT32_MAX || campaign->won)
                 continue;
+            wait = wait ? wait : wait_before(explain, i);
             from_ns = count ? from_ns : campaign->at_ns;
             first_term = count++ ? first_term : campaign->term;
             to_ns = campaign->at_ns;
@@ -439,5 +446,6 @@ void idle_lines(const struct explain *explain, struct lines *lines)
         text_add(text, ". Of its %s requests: ", short_count(answers.all).text);
         answers_text(&answers, text);
         text_add(text, ".");
+        wait_text(explain, wait, text);
     }
 }

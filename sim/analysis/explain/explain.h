@@ -59,6 +59,8 @@ void told_campaign(const struct told *told, uint32_t campaign, struct text *text
 /* When the node of a campaign last heard from a leader, or started; UINT64_MAX: it campaigned
  * because its last campaign had failed, or was told to. */
 uint64_t told_heard_ns(const struct told *told, uint32_t campaign);
+/* "the heartbeat waited 1.5 s behind ..", if a connection kept the leader from that node. */
+void told_silence(const struct told *told, uint32_t campaign, struct text *text);
 void told_record(const struct told *told, const struct record *record, struct text *text);
 /* The records that contradict a broken rule; how many. */
 size_t told_evidence(const struct told *told, struct record found[EVIDENCE_MAX]);

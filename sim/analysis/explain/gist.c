@@ -4,6 +4,7 @@
 
 #include "sim/analysis/explain/campaign.h"
 #include "sim/analysis/explain/cause.h"
+#include "sim/analysis/explain/connections.h"
 #include "sim/analysis/explain/gist.h"
 #include "sim/analysis/explain/partitions.h"
 
@@ -184,6 +185,7 @@ static void episode_text(const struct explain *explain, uint32_t at, struct text
                  name_of(explain, episode->lost));
     heir_text(explain, at, text);
     phase_text(explain, at, text);
+    connections_gist(explain, at, text);
     failures_text(explain, at, text);
     host_text(explain, at ? episode->lost : 1, text);
 }
@@ -285,10 +287,12 @@ void gist_text(const struct explain *explain, struct text *text)
                         : "%s became leader %s after the start and stayed leader to the end.",
                  name_of(explain, first->leader),
                  length_text(lasted_ns(explain->page.report->run, first)).text);
-    if (count || first->outcome == OUTCOME_OPEN)
+    if (count || first->outcome == OUTCOME_OPEN) {
         episode_text(explain, at, text);
-    else
+    } else {
+        connections_gist(explain, 0, text);
         failures_text(explain, 0, text);
+    }
     if (!run->liveness_absent && strcmp(run->liveness_why, "holds") != 0)
         text_add(text, " Liveness is %s.", run->liveness_why);
     partition_gist(explain, told, text);

@@ -4,10 +4,12 @@
 
 #include "sim/analysis/explain/advice.h"
 #include "sim/analysis/explain/campaign.h"
+#include "sim/analysis/explain/connections.h"
 #include "sim/analysis/explain/gist.h"
 #include "sim/analysis/explain/partitions.h"
 #include "sim/analysis/explain/sections.h"
 #include "sim/show/json/tree.h"
+#include "sim/show/transport.h"
 
 static void add_text(cJSON *object, const char *name, const struct text *text)
 {
@@ -40,6 +42,27 @@ static void add_at(cJSON *object, const char *name, uint64_t at_ns)
         tree_add_ms(object, name, at_ns);
 }
 
+static void add_wait(const struct explain *explain, const struct wait *wait, cJSON *object)
+{
+    static const char *const ends[] = {
+        [WAIT_OPEN] = NULL, [WAIT_ARRIVED] = "arrived", [WAIT_LOST] = "lost"};
+    if (!wait)
+        return;
+    struct text text = {0};
+    cJSON *tree = cJSON_AddObjectToObject(object, "held_up");
+    tree_add_text(tree, "message", raft_message_name(wait->stall.message));
+    tree_add_text(tree, "from", name_of(explain, wait->stall.node));
+    tree_add_text(tree, "to", name_of(explain, wait->stall.peer));
+    tree_add_ms(tree, "at_ms", wait_sent_ns(wait));
+    tree_add_ms(tree, "waited_ms", wait->stall.value);
+    tree_add_text(tree, "why", wait->stall.detail ? record_detail_name(&wait->stall) : NULL);
+    tree_add_count(tree, "losses", wait->stall.index);
+    tree_add_text(tree, "end", ends[wait->end]);
+    wait_text(explain, wait, &text);
+    add_text(tree, "text", &text);
+    text_close(&text);
+}
+
 static cJSON *tree_of_campaign(const struct explain *explain, uint32_t at)
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
@@ -52,6 +75,7 @@ static cJSON *tree_of_campaign(const struct explain *explain, uint32_t at)
     cJSON_AddStringToObject(tree, "trigger", trigger_name(campaign->trigger));
     tree_add_ms(tree, "timeout_ms", call->drawn * call->unit_ns);
     add_at(tree, "heard_ms", call->heard ? call->heard_ns : NONE_NS);
+    add_wait(explain, wait_before(explain, at), tree);
     cJSON_AddBoolToObject(tree, "won", campaign->won);
     cJSON_AddStringToObject(tree, "failure", failure_name(campaign->failure));
     cJSON *ballots = cJSON_AddArrayToObject(tree, "ballots");
@@ -64,6 +88,7 @@ static cJSON *tree_of_campaign(const struct explain *explain, uint32_t at)
         add_at(item, "arrived_ms", ballot->arrived_ns);
         add_at(item, "answered_ms", ballot->answered_ns);
         add_at(item, "heard_ms", ballot->heard_ns);
+        add_wait(explain, wait_of_ballot(explain, at, ballot), item);
         cJSON_AddItemToArray(ballots, item);
     }
     return tree;
@@ -160,6 +185,9 @@ static void add_run(const struct explain *explain, cJSON *tree)
     text_clear(&text);
     gist_text(explain, &text);
     add_text(tree, "gist", &text);
+    text_clear(&text);
+    transport_caveat(explain->page.scenario, "--set", &text);
+    tree_add_text(tree, "caveat", text.count ? text_of(&text) : NULL);
     text_close(&text);
     violation_lines(explain, &lines);
     add_lines(tree, "violation", &lines);
@@ -173,6 +201,8 @@ static void add_run(const struct explain *explain, cJSON *tree)
     add_lines(tree, "slow_replica", &lines);
     records_lost_lines(explain, &lines);
     add_lines(tree, "records_lost", &lines);
+    connection_lines(explain, &lines);
+    add_lines(tree, "connections", &lines);
     recovery_lines(explain, &lines);
     add_lines(tree, "recovery", &lines);
     order_lines(explain, &lines);

@@ -2,9 +2,11 @@
 #include <inttypes.h>
 
 #include "sim/analysis/explain/advice.h"
+#include "sim/analysis/explain/connections.h"
 #include "sim/analysis/explain/gist.h"
 #include "sim/analysis/explain/partitions.h"
 #include "sim/analysis/explain/sections.h"
+#include "sim/show/transport.h"
 
 enum { EPISODES_TOLD = 3 };
 
@@ -112,6 +114,7 @@ static void head(const struct explain *explain)
     text_add(line, "%s, seed %" PRIu64 ": ", page->scenario->name, page->report->run->seed);
     headline_text(explain, line);
     gist_text(explain, doc_paragraph(page->doc, "\n", 2));
+    transport_caveat(page->scenario, "--set", doc_paragraph(page->doc, "\n", 2));
 }
 
 static void foot(const struct explain *explain)
@@ -151,6 +154,8 @@ static void raft_leaders(const struct explain *explain)
     episodes(explain);
     idle_lines(explain, &lines);
     section(page, "CAMPAIGNS WHILE A LEADER SERVED", &lines);
+    connection_lines(explain, &lines);
+    section(page, "CONNECTIONS", &lines);
     recovery_lines(explain, &lines);
     section(page, "HOW TO GET A QUORUM AGAIN", &lines);
     order_lines(explain, &lines);

@@ -2,6 +2,7 @@
  * another replica could lead, and why clients had to wait although there was a leader. */
 #include <string.h>
 
+#include "sim/analysis/explain/connections.h"
 #include "sim/analysis/explain/partitions.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_outage.h"
@@ -88,6 +89,33 @@ static void fault_text(struct loss *loss, const struct deed *deed, struct text *
     text_add(text, ".");
 }
 
+/* ---- connections ---- */
+
+static const struct wait *wait_of_fetch(const struct explain *explain, uint32_t follower,
+                                        uint32_t leader, const struct stall *when)
+{
+    return waits_find(&explain->watch->waits,
+                      (struct exchange){follower, leader,
+                                        RAFT_MSG_BIT(FETCH) | RAFT_MSG_BIT(REPLICATE_REPLY),
+                                        RAFT_MSG_BIT(FETCH_REPLY) | RAFT_MSG_BIT(REPLICATE),
+                                        when->from_ns, when->to_ns});
+}
+
+/* Why no heartbeat of the broker arrived in the session that ended then. */
+static void heartbeat_text(const struct loss *loss, uint32_t broker, uint64_t at_ns,
+                           struct text *text)
+{
+    const struct explain *explain = loss->explain;
+    uint64_t session_ns = min_u64(at_ns, explain->page.scenario->elector_options.timeout_ns);
+    struct exchange exchange = {broker,
+                                fenced_by(loss, broker, at_ns),
+                                RAFT_MSG_BIT(BROKER_HEARTBEAT),
+                                0,
+                                at_ns - session_ns,
+                                at_ns};
+    wait_text(explain, waits_find(&explain->watch->waits, exchange), text);
+}
+
 /* ---- the ISR ---- */
 
 /* The change that brought the replica into the ISR, or out of it, where it is in `change`. */
@@ -145,6 +173,14 @@ static void left_before_text(struct loss *loss, const struct isr_change *change,
                  short_at(left->at_ns).text);
         reason_text(loss, left, text);
         text_add(text, ".");
+        uint64_t lag_ns =
+            min_u64(left->at_ns, loss->explain->page.scenario->elector_options.lag_ns);
+        struct stall lagged = {left->at_ns - lag_ns, left->at_ns, false};
+        if (left->reason == METADATA_FENCED)
+            heartbeat_text(loss, broker, left->at_ns, text);
+        else if (left->reason == METADATA_ISR_SHRINK)
+            wait_text(loss->explain, wait_of_fetch(loss->explain, broker, left->leader, &lagged),
+                      text);
         fault_text(loss,
                    fault_of(loss->explain, broker, fenced_by(loss, broker, left->at_ns),
                             &(struct stall){left->at_ns, left->at_ns, false}),
@@ -180,7 +216,8 @@ static void isr_line(struct loss *loss, struct lines *lines)
 
 /* ---- a partition without a leader ---- */
 
-static const char *cause_words(enum partition_cause cause)
+static const char *cause_words(const struct explain *explain,
+                               const struct partition_episode *episode)
 {
     static const char *const words[PARTITION_CAUSE_COUNT] = {
         [PARTITION_LOST_START] = "had no leader yet",
@@ -197,7 +234,11 @@ static const char *cause_words(enum partition_cause cause)
         [PARTITION_LOST_UNPLANNED] = "stepped down",
         [PARTITION_LOST_STOP] = "got SIGTERM, and moved its leaderships first",
     };
-    return words[cause];
+    const struct deed *fault = fault_of(
+        explain, episode->lost, 0, &(struct stall){episode->begin_ns, episode->begin_ns, false});
+    if (episode->cause == PARTITION_LOST_CRASH && fault && fault->action == &action_new_address)
+        return "restarted under a new address";
+    return words[episode->cause];
 }
 
 static void lost_line(struct loss *loss, struct lines *lines)
@@ -217,8 +258,7 @@ static void lost_line(struct loss *loss, struct lines *lines)
     if (change)
         text_add(text, "%s had led since %s. ", name_of(explain, episode->lost),
                  short_at(change->at_ns).text);
-    text_add(text, "At %s it %s.", short_at(episode->begin_ns).text,
-             cause_words((enum partition_cause)episode->cause));
+    text_add(text, "At %s it %s.", short_at(episode->begin_ns).text, cause_words(explain, episode));
     fault_text(loss,
                fault_of(loss->explain, episode->lost,
                         fenced_by(loss, episode->lost, episode->begin_ns),
@@ -279,6 +319,7 @@ static void session_line(const struct loss *loss, const struct fencing *fencing,
                  "%s became the controller at %s, and a new controller begins the sessions of all "
                  "brokers anew.",
                  controller, short_at(fencing->office_ns).text);
+    heartbeat_text(loss, fencing->broker, fencing->at_ns, text);
     text_add(text,
              " A session lasts %s (%s). Only when that of %s had ended, at %s, did the controller "
              "look for another leader.",
@@ -458,7 +499,8 @@ static struct held held_by(const struct loss *loss, const struct stall *when)
         return held;
     for (uint16_t set = held.change->isr; set; set &= (uint16_t)(set - 1)) {
         uint32_t position = (uint32_t)__builtin_ctz(set), broker = replica_of(loss, position);
-        if (broker != held.leader && fault_of(loss->explain, broker, held.leader, when))
+        if (broker != held.leader && (fault_of(loss->explain, broker, held.leader, when) ||
+                                      wait_of_fetch(loss->explain, broker, held.leader, when)))
             held.followers |= metadata_at(position);
     }
     held.by = held.followers ? HOLD_FOLLOWER : HOLD_CLIENT;
@@ -507,6 +549,19 @@ static void held_text(const struct loss *loss, const struct held *held, struct t
     }
 }
 
+/* The longest wait of a fetch among the replicas that the leader waited for. */
+static void fetch_text(const struct loss *loss, const struct held *held, const struct stall *when,
+                       struct text *text)
+{
+    const struct wait *longest = NULL;
+    uint16_t set = held->by == HOLD_LEADER ? held->change->isr : held->followers;
+    for (; set; set &= (uint16_t)(set - 1)) {
+        uint32_t broker = replica_of(loss, (uint32_t)__builtin_ctz(set));
+        longest = longer_wait(longest, wait_of_fetch(loss->explain, broker, held->leader, when));
+    }
+    wait_text(loss->explain, longest, text);
+}
+
 static void stretch_line(struct loss *loss, uint64_t from_ns, uint64_t to_ns, struct lines *lines)
 {
     struct stall when = {from_ns, to_ns, false};
@@ -526,6 +581,7 @@ static void stretch_line(struct loss *loss, uint64_t from_ns, uint64_t to_ns, st
     } else if (held.by == HOLD_FOLLOWER) {
         text_add(text, " A record with acks=all waits for every replica in the ISR.");
     }
+    fetch_text(loss, &held, &when, text);
     for (uint16_t set = held.followers; set; set &= (uint16_t)(set - 1)) {
         uint32_t position = (uint32_t)__builtin_ctz(set);
         fault_text(loss, fault_of(loss->explain, replica_of(loss, position), held.leader, &when),
@@ -667,8 +723,7 @@ static void lost_gist(const struct loss *loss, struct text *text)
     const struct fencing *fencing = episode->lost ? fencing_of(loss) : NULL;
     if (episode->lost)
         text_add(text, "At %s %s %s. ", short_at(episode->begin_ns).text,
-                 name_of(explain, episode->lost),
-                 cause_words((enum partition_cause)episode->cause));
+                 name_of(explain, episode->lost), cause_words(explain, episode));
     who_text(explain, outage, text);
     text_add(text, " had no leader for %s%s.", length_text(outage->length_ns).text,
              outage->open ? ", to the end of the run" : "");
@@ -689,6 +744,7 @@ static void lost_gist(const struct loss *loss, struct text *text)
                  " The controller elects another leader only when the session of %s has ended, "
                  "%s after its last heartbeat (%s).",
                  name_of(explain, episode->lost), length.text, timeout);
+    heartbeat_text(loss, fencing->broker, fencing->at_ns, text);
 }
 
 uint32_t partition_outage_gist(const struct explain *explain, uint64_t least_ns, struct text *text)
@@ -707,5 +763,6 @@ uint32_t partition_outage_gist(const struct explain *explain, uint64_t least_ns,
     text_add(text, " acknowledged no record for %s: ", length_text(outages[0].length_ns).text);
     held_text(&loss, &held, text);
     text_add(text, ".");
+    fetch_text(&loss, &held, &(struct stall){outages[0].from_ns, outages[0].to_ns, false}, text);
     return 0;
 }

@@ -5,6 +5,7 @@
 
 #include "sim/analysis/explain/campaign.h"
 #include "sim/analysis/explain/cause.h"
+#include "sim/analysis/explain/connections.h"
 #include "sim/analysis/explain/sections.h"
 
 /* ---- the nodes ---- */
@@ -151,7 +152,7 @@ static void under_way_line(const struct explain *explain, struct lines *lines)
     const struct world *world = explain->page.report->run->world;
     struct text said = {0};
     for (uint32_t i = 0; i < world->deed_count; i++) {
-        if (!world->deeds[i].running || !world->deeds[i].action->end)
+        if (!world->deeds[i].running || !deed_is_lasting(&world->deeds[i]))
             continue;
         text_add(&said, "%s", said.count ? ", " : "");
         deed_words(explain, &world->deeds[i], &said);
@@ -270,6 +271,7 @@ void state_lines(const struct explain *explain, struct lines *lines)
     if (scenario->node_count > NODES_TOLD)
         text_add(lines_add(lines, ".."), "%u more nodes.", scenario->node_count - NODES_TOLD);
     messages_line(explain, lines);
+    waiting_lines(explain, lines);
     under_way_line(explain, lines);
 }
 

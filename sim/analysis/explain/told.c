@@ -3,9 +3,11 @@
 
 #include "sim/analysis/explain/campaign.h"
 #include "sim/analysis/explain/cause.h"
+#include "sim/analysis/explain/connections.h"
 #include "sim/analysis/explain/gist.h"
 #include "sim/analysis/explain/partitions.h"
 #include "sim/analysis/explain/sections.h"
+#include "sim/observe/judge/holdup.h"
 
 static struct explain explain_told(const struct told *told)
 {
@@ -50,6 +52,16 @@ uint64_t told_heard_ns(const struct told *told, uint32_t campaign)
         call->restart.how == RESTART_CAMPAIGN)
         return UINT64_MAX;
     return call->heard ? call->heard_ns : call->restart.at_ns;
+}
+
+void told_silence(const struct told *told, uint32_t campaign, struct text *text)
+{
+    struct explain explain = explain_told(told);
+    const struct wait *wait = wait_before(&explain, campaign);
+    if (!wait)
+        return;
+    text_add(text, "the %s ", message_noun(wait->stall.message).text);
+    wait_predicate(&explain, wait, text);
 }
 
 void told_record(const struct told *told, const struct record *record, struct text *text)

@@ -15,6 +15,7 @@ struct watch *watch_new(void)
 void watch_free(struct watch *watch)
 {
     map_close(&watch->by_term);
+    map_close(&watch->by_id);
     free(watch->nodes);
     free(watch->calls);
     free(watch->ballots);
@@ -27,6 +28,7 @@ void watch_free(struct watch *watch)
     free(watch->seen);
     evidence_free(watch->evidence);
     brokers_seen_close(&watch->brokers);
+    waits_close(&watch->waits);
     free(watch);
 }
 
@@ -124,6 +126,7 @@ static void begin_call(struct watch *watch, const struct world *world, const str
         .restart = node->restart,
         .heard = node->heard,
         .heard_ns = node->heard_ns,
+        .leader = node->restart.how == RESTART_HEARD ? node->heard : world_leader(world),
         .log_term = last_entry(world, record->node).term,
         .log_last = world->nodes[record->node].view->last,
     };
@@ -184,8 +187,12 @@ static void watch_ballot(struct watch *watch, const struct world *world,
     bool asks = is_request(record);
     if (!ballot)
         return;
+    /* A connection may lose a request long after a later pre-vote of the same term has begun. */
+    uint64_t sent = (uint64_t)(ballot - watch->ballots);
+    if (asks)
+        sent = *map_put(&watch->by_id, record->value, 0, sent);
     if (record->kind == RECORD_LOST) {
-        ballot->lost = (uint8_t)(1 + record->detail);
+        watch->ballots[sent].lost = (uint8_t)(1 + record->detail);
     } else if (record->kind == RECORD_SENT) {
         *(asks ? &ballot->sent_ns : &ballot->answered_ns) = record->at_ns;
         ballot->held |=
@@ -357,6 +364,7 @@ static void subscribe(void *context, struct world *world)
     watch->voters = world->members.voters;
     evidence_open(watch->evidence, world);
     brokers_seen_open(&watch->brokers, world);
+    waits_open(&watch->waits, world);
     world_subscribe(world, record_all_kinds,
                     (struct subscription){.observe = observe, .state = watch});
     if (watch->more)
@@ -376,6 +384,7 @@ void watch_begin(struct watch *watch, struct run *run, const struct scenario *sc
     watch->connected = true;
     watch->seen_count = watch->step = 0;
     map_clear(&watch->by_term);
+    map_clear(&watch->by_id);
     run_prepare(run, scenario, seed, &options);
 }
 

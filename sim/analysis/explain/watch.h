@@ -4,6 +4,7 @@
 
 #include "sim/analysis/explain/brokers.h"
 #include "sim/analysis/explain/explain.h"
+#include "sim/analysis/explain/waits.h"
 #include "sim/observe/judge/health.h"
 #include "sim/observe/measure/campaign.h"
 #include "sim/observe/measure/partition_episode.h"
@@ -45,6 +46,7 @@ struct call {
     struct restart restart;
     uint32_t heard; /* the leader that it last heard from; 0: none */
     uint64_t heard_ns;
+    uint32_t leader; /* whose heartbeats it missed; 0: none */
     uint64_t log_term, log_last;
 };
 
@@ -143,9 +145,11 @@ struct watch {
     size_t node_room, call_room, ballot_room, scene_room, decision_room, loss_room;
     size_t no_quorum_room, membership_room, slow_write_room;
     struct map by_term; /* (term, pre-vote or not), node -> position of its call */
+    struct map by_id;   /* message id of a vote request -> position of its ballot */
     uint64_t seen_count, step;
     struct evidence *evidence;
     struct brokers_seen brokers;
+    struct waits waits;
 };
 
 /* The ring's record at a position counted over the whole run; NULL: gone, or not there yet. */

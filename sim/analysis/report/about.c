@@ -4,6 +4,7 @@
 #include "sim/analysis/report/parts.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/terminal/page.h"
+#include "sim/show/transport.h"
 
 static void add_setting(void *doc, const char *path, const char *value)
 {
@@ -15,6 +16,7 @@ void part_plan(const struct leaf *leaf, struct doc *doc)
 {
     static const struct doc_column columns[] = {{.title = "key"}, {.title = "value"}, {0}};
     settings_words(&leaf->study->own.scenario, doc_paragraph(doc, "", 0));
+    transport_caveat(&leaf->study->own.scenario, "--set", doc_paragraph(doc, "", 0));
     doc_print(doc,
               "<details class=\"settings\">\n<summary>All settings of the scenario</summary>\n");
     doc_table(doc, columns);

@@ -7,6 +7,7 @@
 #include "sim/scenario/settings.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/terminal/page.h"
+#include "sim/show/transport.h"
 
 void sweep_command(const struct sweep_report *report, const char *command, struct text *text)
 {
@@ -52,6 +53,7 @@ static void print_head(const struct sweep *sweep, struct doc *doc)
         text_add(text, ", shard %" PRIu64 " of %" PRIu64, sweep->range.shard + 1,
                  sweep->range.shards);
     text_add(text, "; times in ms, [..] = 95 %% interval");
+    transport_caveat(scenario, "--set", doc_paragraph(doc, "", 0));
 }
 
 static void print_counts(const struct sweep_report *report, struct doc *doc)

@@ -4,6 +4,7 @@
 #include "sim/analysis/tune/report.h"
 #include "sim/scenario/system_settings.h"
 #include "sim/show/terminal/page.h"
+#include "sim/show/transport.h"
 
 /* Where the columns of the table begin. */
 enum { LABEL = 13, BEAT = 16, P50 = 22 };
@@ -234,6 +235,7 @@ void tune_page(const struct tune_report *report, FILE *out)
     struct text *head = doc_paragraph(&doc, "", 0);
     text_add(head, "%s: ", tune->scenario->name);
     settings_words(tune->scenario, head);
+    transport_caveat(tune->scenario, "--set", doc_paragraph(&doc, "", 0));
     print_advice(report, &doc);
     print_too_good(tune, &doc);
     print_table(tune, &doc);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/observe/judge/holdup.h"
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/judge/promise.h"
 
@@ -200,7 +201,8 @@ size_t evidence_find(const struct evidence *evidence, const struct judge *judge,
     return count;
 }
 
-/* $n: its node, $p: its peer, $t: term, $i: index, $v: value, $q: partition, $d: detail. After
+/* $n: its node, $p: its peer, $t: term, $i: index, $v: value, $q: partition, $d: detail, $m:
+ * message, $w: wait, $c: channel. After
  * "|": if it has no peer, for kinds that name one, no node or no value. */
 static const char *const sentences[RECORD_KINDS] = {
     [RECORD_TERM] = "$n is now in term $t",
@@ -251,7 +253,16 @@ static const char *const sentences[RECORD_KINDS] = {
     [RECORD_DISK_HUNG] = "a disk write of $n hangs|a disk write of $n that hung is done",
     [RECORD_TRANSFERRING] = "$n transfers leadership to $p|$n takes commands again",
     [RECORD_CACHE_LOST] = "$n loses records of $q that were only in its page cache",
+    [RECORD_STALLED] = "the $m from $n to $p waited $w",
+    [RECORD_DISCONNECTED] = "$n has no connection to $p ($c): $d",
+    [RECORD_CONNECTED] = "$n is connected to $p again ($c)",
 };
+
+static void add_wait(const struct record *stall, struct text *text)
+{
+    text_add(text, "%s ", short_at(stall->value).text);
+    stall_words(stall, text);
+}
 
 static void add_field(const struct scenario *scenario, const struct record *record, char field,
                       struct text *text)
@@ -263,6 +274,12 @@ static void add_field(const struct scenario *scenario, const struct record *reco
         text_add(text, "%s", record->peer ? scenario->nodes[record->peer].name : "nobody");
     else if (field == 'q')
         text_add(text, "%s", partition_name(scenario, (uint32_t)record->index).text);
+    else if (field == 'm')
+        text_add(text, "%s", message_noun(record->message).text);
+    else if (field == 'w')
+        add_wait(record, text);
+    else if (field == 'c')
+        text_add(text, "%s", scenario->connections.channels[record->index].name);
     else if (field == 'd')
         text_add(text, "%s", detail ? detail : "");
     else

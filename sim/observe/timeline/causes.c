@@ -51,6 +51,23 @@ static void note_deed(struct pass *pass, uint32_t at)
         }
 }
 
+static uint32_t fault_of_link(const struct pass *pass, uint32_t from, uint32_t to)
+{
+    for (size_t i = pass->deed_count; i-- > 0;) {
+        uint64_t number = pass->film->shots[pass->deeds[i] - 1].record.value;
+        if (deed_covers(&pass->world->deeds[number], from, to))
+            return pass->deeds[i];
+    }
+    return 0;
+}
+
+/* A connection needs both directions. */
+static uint32_t fault_of_connection(const struct pass *pass, const struct record *record)
+{
+    uint32_t there = fault_of_link(pass, record->node, record->peer);
+    return there ? there : fault_of_link(pass, record->peer, record->node);
+}
+
 /* The fault that lost a message: of its link, or of its receiver. */
 static uint32_t fault_behind(const struct pass *pass, const struct record *lost)
 {
@@ -58,12 +75,8 @@ static uint32_t fault_behind(const struct pass *pass, const struct record *lost)
         return pass->nodes[lost->peer].down;
     if (lost->detail == LOSS_CHANCE || lost->detail == LOSS_BACKOFF || !lost->node || !lost->peer)
         return 0;
-    for (size_t i = pass->deed_count; i-- > 0;) {
-        uint64_t number = pass->film->shots[pass->deeds[i] - 1].record.value;
-        if (deed_covers(&pass->world->deeds[number], lost->node, lost->peer))
-            return pass->deeds[i];
-    }
-    return 0;
+    return lost->detail == LOSS_CONNECTION ? fault_of_connection(pass, lost)
+                                           : fault_of_link(pass, lost->node, lost->peer);
 }
 
 /* ---- leaders that fall silent ---- */
@@ -195,6 +208,8 @@ static void find_cause(struct pass *pass, const struct event_range *event, uint3
             count_vote(pass, at);
         else if (kind == RECORD_LOST)
             shot->besides = fault_behind(pass, &shot->record);
+    } else if (kind == RECORD_STALLED || kind == RECORD_DISCONNECTED) {
+        shot->cause = fault_of_connection(pass, &shot->record);
     } else if (kind == RECORD_ACTION_BEGIN || kind == RECORD_ACTION_END) {
         note_deed(pass, at);
     } else {

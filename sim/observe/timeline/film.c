@@ -19,9 +19,10 @@ static const uint8_t *const unseen_kinds =
 static const uint8_t *const message_kinds = KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST);
 /* What happens all the time. */
 static const uint8_t *const routine_kinds =
-    KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST, RECORD_WRITE, RECORD_DURABLE, RECORD_PROPOSED,
-          RECORD_PROPOSAL_FORWARDED, RECORD_CALLED, RECORD_ANSWERED, RECORD_PARTITION_DECIDED,
-          RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_PARTITION_LEFT);
+    KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST, RECORD_STALLED, RECORD_WRITE, RECORD_DURABLE,
+          RECORD_PROPOSED, RECORD_PROPOSAL_FORWARDED, RECORD_CALLED, RECORD_ANSWERED,
+          RECORD_PARTITION_DECIDED, RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED,
+          RECORD_PARTITION_LEFT);
 static const uint8_t *const move_kinds =
     KINDS(RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_PARTITION_LEFT);
 /* A message that leads to one of these is worth an arrow. */
@@ -177,10 +178,23 @@ static void note_move(struct film *film, const struct world *world, const struct
     };
 }
 
+/* Of the messages that one connection releases at once, the first has waited longest. */
+static bool repeats_stall(const struct film *film, const struct record *record)
+{
+    for (size_t i = film->count; record->kind == RECORD_STALLED && i-- > 0;) {
+        const struct record *before = &film->shots[i].record;
+        if (before->kind != RECORD_LOST || before->at_ns != record->at_ns)
+            return before->kind == RECORD_STALLED && before->at_ns == record->at_ns &&
+                   before->node == record->node && before->peer == record->peer &&
+                   before->value >= record->value;
+    }
+    return false;
+}
+
 static void observe(void *state, struct world *world, const struct record *record)
 {
     struct film *film = state;
-    if (kinds_have(unseen_kinds, record->kind))
+    if (kinds_have(unseen_kinds, record->kind) || repeats_stall(film, record))
         return;
     bool begins = record->kind == RECORD_DELIVERED || record->kind == RECORD_DURABLE;
     if (film->popped != world->popped || begins)

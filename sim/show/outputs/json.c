@@ -5,6 +5,7 @@
 
 #include "sim/show/json/tree.h"
 #include "sim/show/output.h"
+#include "sim/show/transport.h"
 
 static const char *name_of(const struct scenario *scenario, uint32_t node)
 {
@@ -142,6 +143,21 @@ static void add_head(cJSON *object, const struct run *run)
     tree_add_count(object, "events", run->events);
 }
 
+static void add_network(cJSON *object, const struct scenario *scenario)
+{
+    struct text caveat = {0};
+    cJSON *network = cJSON_AddObjectToObject(object, "network");
+    tree_add_text(network, "transport", scenario->tcp ? "tcp" : "messages");
+    if (scenario->tcp)
+        tree_add_text(network, "connections", scenario->connections.style->name);
+    if (least_bandwidth(scenario))
+        tree_add_count(network, "least_bits_per_second", least_bandwidth(scenario));
+    transport_caveat(scenario, "--set", &caveat);
+    if (caveat.count)
+        tree_add_text(network, "caveat", text_of(&caveat));
+    text_close(&caveat);
+}
+
 static void write_json(const struct report *report, FILE *out)
 {
     const struct run *run = report->run;
@@ -149,6 +165,7 @@ static void write_json(const struct report *report, FILE *out)
     cJSON *object = cJSON_CreateObject();
     must(object != NULL);
     add_head(object, run);
+    add_network(object, run->scenario);
     add_violations(object, run);
     add_expectations(object, run);
     struct metrics_context context = {cJSON_AddObjectToObject(object, "metrics"), run->measures};

@@ -173,7 +173,8 @@ static void add_faults(struct trace *trace, struct track *track)
         .report = trace->report, .scenario = trace->scenario, .name_width = PAGE_NAME_WIDTH_MAX};
     for (size_t i = 0; i < count; i++) {
         const struct deed *deed = &trace->report->run->world->deeds[spans[i].number];
-        uint64_t end_ns = deed->action->end ? end_of(trace, spans[i].end_ns) : spans[i].begin_ns;
+        uint64_t end_ns =
+            deed_is_lasting(deed) ? end_of(trace, spans[i].end_ns) : spans[i].begin_ns;
         struct text name = {0};
         deed_text(&page, deed, &name);
         put_slice(trace, track, text_of(&name), (struct slice){spans[i].begin_ns, end_ns, NULL});
@@ -353,6 +354,24 @@ static void add_losses(struct trace *trace, struct track *track, uint32_t node)
     }
 }
 
+static void add_connections(struct trace *trace, struct track *track, uint32_t node)
+{
+    const uint8_t *kinds = KINDS(RECORD_STALLED, RECORD_DISCONNECTED, RECORD_CONNECTED);
+    for (size_t i = 0; i < trace->film->count; i++) {
+        const struct record *record = &trace->film->shots[i].record;
+        if (record->node != node || !kinds_have(kinds, record->kind))
+            continue;
+        struct text name = {0};
+        record_sentence(trace->scenario, record, &name);
+        if (record->kind == RECORD_STALLED)
+            put_slice(trace, track, text_of(&name),
+                      (struct slice){record->at_ns - record->value, record->at_ns, NULL});
+        else
+            add_instant(trace, track, text_of(&name), record->at_ns);
+        text_close(&name);
+    }
+}
+
 static void add_writes(struct trace *trace, struct track *track, uint32_t node)
 {
     for (size_t i = 0; i < trace->film->count; i++) {
@@ -374,6 +393,7 @@ static void add_node(struct trace *trace, uint32_t node)
                   {{"campaigns"}, add_campaigns},
                   {{"messages"}, add_steps},
                   {{"lost messages"}, add_losses},
+                  {{"connections"}, add_connections},
                   {{"disk"}, add_writes}};
     uint32_t process = SCENARIO_PROCESS + node;
     add_name(trace, &(struct thread){.process = process}, trace->scenario->nodes[node].name);

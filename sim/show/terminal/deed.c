@@ -31,6 +31,15 @@ static void add_partitions(const struct page *page, const struct deed *deed, str
         text_add(text, "/%u", first - layout->topics[topic].first);
 }
 
+const char *dial_obstacle(const struct deed *deed)
+{
+    const struct field *by = field_find(deed->action->fields, "by");
+    uint32_t choice = 0;
+    must(deed->action == &action_block_dial);
+    memcpy(&choice, (const char *)deed->params + by->offset, sizeof choice);
+    return by->choices[choice];
+}
+
 void deed_text(const struct page *page, const struct deed *deed, struct text *text)
 {
     text_add(text, "%s", deed->action->name);
@@ -47,4 +56,13 @@ void deed_text(const struct page *page, const struct deed *deed, struct text *te
         text_add(text, deed->both ? " <> " : " > ");
         add_nodes(page, &deed->to, text);
     }
+    if (deed->resets)
+        text_add(text, " with resets");
+    if (deed->action == &action_block_dial)
+        text_add(text, " by %s", dial_obstacle(deed));
+}
+
+bool deed_is_lasting(const struct deed *deed)
+{
+    return deed->action->end || deed->action->on_send;
 }

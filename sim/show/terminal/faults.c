@@ -13,7 +13,7 @@ static void add_until(const struct page *page, const struct span *span, struct t
 {
     const struct deed *deed = deed_of(page, span);
     uint64_t end_ns = span->end_ns != NS_MAX ? span->end_ns : deed->end_ns;
-    if (!deed->action->end)
+    if (!deed_is_lasting(deed))
         return;
     if (end_ns >= NS_MAX)
         text_add(text, " (to the end)");
@@ -76,7 +76,7 @@ static void fault_line(const struct page *page, size_t column, char mark, const 
 
 static bool in_scope(const struct page *page, const struct scope *scope, const struct span *span)
 {
-    bool lasting = deed_of(page, span)->action->end && span->end_ns > scope->from_ns;
+    bool lasting = deed_is_lasting(deed_of(page, span)) && span->end_ns > scope->from_ns;
     return span->begin_ns < scope_ns(scope, scope->columns) &&
            (span->begin_ns >= scope->from_ns || lasting);
 }

@@ -37,6 +37,10 @@ uint64_t episode_length(const struct episode *episode);
 
 /* What an item of the plan did: "crash n1", "partition n1 n2 | n3". */
 void deed_text(const struct page *page, const struct deed *deed, struct text *text);
+/* The "by" of a block-dial: "firewall", "certificate", .. */
+const char *dial_obstacle(const struct deed *deed);
+/* Does it act until it ends, and not at one instant? */
+bool deed_is_lasting(const struct deed *deed);
 /* Deeds of one kind, instant and end are one fault: a campaign of two nodes, a crash of three.
  * Returns how many spans the first of them joins; `joined` is about all their nodes. */
 size_t deeds_join(const struct world *world, const struct span *spans, size_t count,

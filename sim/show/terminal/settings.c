@@ -4,6 +4,7 @@
 #include "sim/backends/ability.h"
 #include "sim/base/quantity.h"
 #include "sim/show/terminal/page.h"
+#include "sim/show/transport.h"
 
 /* Four digits are enough to recognise a time by. */
 static struct short_text rounded(uint64_t ns)
@@ -149,6 +150,7 @@ static void add_network(struct text *text, const struct scenario *scenario)
     if (scenario->class_count > 1)
         text_add(text, ", %u kind%s of other links", scenario->class_count - 1,
                  scenario->class_count == 2 ? "" : "s");
+    transport_words(scenario, text);
     text_add(text, ", fsync ");
     add_distribution(text, &scenario->fsync);
 }
@@ -193,4 +195,5 @@ void page_settings(const struct page *page)
     text = doc_paragraph(page->doc, "", 0);
     settings_words(scenario, text);
     text_add(text, ", seed %" PRIu64, page->report->run->seed);
+    transport_caveat(scenario, "--set", doc_paragraph(page->doc, "", 0));
 }

@@ -106,7 +106,7 @@ static cJSON *tree_of_fault(const struct facts *facts, const struct span *span)
     deed_text(&page, deed, &words);
     add_text(item, "words", &words);
     add_us(item, "at", span->begin_ns);
-    add_us(item, "end", deed->action->end ? span->end_ns : span->begin_ns);
+    add_us(item, "end", deed_is_lasting(deed) ? span->end_ns : span->begin_ns);
     add_numbers(item, "nodes", &deed->nodes);
     return item;
 }
@@ -133,6 +133,9 @@ static cJSON *tree_of_campaign(const struct facts *facts, uint32_t at)
     cJSON_AddNumberToObject(item, "node", campaign->node);
     add_us(item, "at", campaign->at_ns);
     add_us(item, "heard", told_heard_ns(&told, at));
+    struct text silence = {0};
+    told_silence(&told, at, &silence);
+    add_text(item, "silence", &silence);
     tree_add_count(item, "term", campaign->term);
     if (campaign->episode != UINT32_MAX)
         cJSON_AddNumberToObject(item, "outage", campaign->episode);

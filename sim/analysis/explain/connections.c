@@ -1,0 +1,339 @@
+#include "sim/analysis/explain/connections.h"
+
+#include <string.h>
+
+#include "sim/cluster/world/bandwidth.h"
+#include "sim/observe/judge/holdup.h"
+
+enum { WAITS_TOLD = 4 };
+
+static const struct world *world_of(const struct explain *explain)
+{
+    return explain->page.report->run->world;
+}
+
+/* ---- one wait ---- */
+
+static const char *failure_reason(enum disconnect failure)
+{
+    return record_detail_name(
+        &(struct record){.kind = RECORD_DISCONNECTED, .detail = (uint8_t)failure});
+}
+
+static bool is_of_dial(enum disconnect failure)
+{
+    return failure != DISCONNECT_NONE && failure != DISCONNECT_RESET &&
+           failure != DISCONNECT_TIMEOUT;
+}
+
+static uint32_t dialed_of(const struct wait *wait)
+{
+    return wait->dialer == wait->stall.node ? wait->stall.peer : wait->stall.node;
+}
+
+void wait_predicate(const struct explain *explain, const struct wait *wait, struct text *text)
+{
+    const struct record *stall = &wait->stall;
+    if (stall->detail != STALL_NONE) {
+        text_add(text, "waited %s%s ", wait->end == WAIT_OPEN ? "at least " : "",
+                 length_text(stall->value).text);
+        stall_words(stall, text);
+    }
+    if (stall->detail == STALL_PACKET &&
+        bandwidth_is_limited(world_of(explain), stall->node, stall->peer))
+        text_add(text, ", on a path of limited bandwidth");
+    if (stall->detail == STALL_NONE)
+        text_add(text, "was lost at %s", short_at(stall->at_ns).text);
+    else if (wait->end == WAIT_LOST)
+        text_add(text, ", and never arrived");
+    if (wait->end != WAIT_LOST && stall->detail != STALL_BACKOFF)
+        return;
+    if (is_of_dial(wait->failure))
+        text_add(text, " (%s could not dial %s: %s)", name_of(explain, wait->dialer),
+                 name_of(explain, dialed_of(wait)), failure_reason(wait->failure));
+    else if (wait->failure)
+        text_add(text, " (%s)", failure_reason(wait->failure));
+    else if (stall->detail == STALL_NONE)
+        text_add(text, " with its connection");
+}
+
+void wait_text(const struct explain *explain, const struct wait *wait, struct text *text)
+{
+    if (!wait)
+        return;
+    text_add(text, "%sThe %s from %s to %s ", text->count ? " " : "",
+             message_noun(wait->stall.message).text, name_of(explain, wait->stall.node),
+             name_of(explain, wait->stall.peer));
+    if (wait->stall.detail != STALL_NONE)
+        text_add(text, "at %s ", short_at(wait_sent_ns(wait)).text);
+    wait_predicate(explain, wait, text);
+    text_add(text, ".");
+}
+
+/* ---- campaigns ---- */
+
+/* Where heartbeats are calls, the next one leaves only when the last was answered. */
+const struct wait *wait_before(const struct explain *explain, uint32_t campaign)
+{
+    const struct connections *connections = &explain->page.scenario->connections;
+    const struct campaign *begun = &explain->page.campaigns[campaign];
+    const struct call *call = &explain->watch->calls[campaign];
+    bool calls =
+        connections->channels[connections->channel_of[RAFT_MSG_HEARTBEAT]].mode == CHANNEL_CALLS;
+    if (begun->trigger == TRIGGER_FORCED || begun->trigger == TRIGGER_TRANSFER)
+        return NULL;
+    struct exchange exchange = {.node = call->leader,
+                                .peer = begun->node,
+                                .there = RAFT_MSG_BIT(HEARTBEAT),
+                                .back = calls ? RAFT_MSG_BIT(HEARTBEAT_REPLY) : 0,
+                                .from_ns = call->restart.at_ns,
+                                .to_ns = begun->at_ns};
+    const struct wait *heartbeat = waits_find(&explain->watch->waits, exchange);
+    exchange.there = LEADER_MESSAGES;
+    return heartbeat ? heartbeat : waits_find(&explain->watch->waits, exchange);
+}
+
+const struct wait *wait_of_ballot(const struct explain *explain, uint32_t campaign,
+                                  const struct ballot *ballot)
+{
+    const struct campaign *begun = &explain->page.campaigns[campaign];
+    uint64_t end_ns = begun->ended ? begun->ended_ns : world_of(explain)->now_ns;
+    struct exchange exchange = {.node = begun->node,
+                                .peer = ballot->voter,
+                                .from_ns = ballot->sent_ns,
+                                .to_ns = min_u64(end_ns, ballot->heard_ns)};
+    exchange.there = begun->prevote ? RAFT_MSG_BIT(PREVOTE) : RAFT_MSG_BIT(VOTE);
+    if (ballot->answered_ns < end_ns)
+        exchange.back = begun->prevote ? RAFT_MSG_BIT(PREVOTE_REPLY) : RAFT_MSG_BIT(VOTE_REPLY);
+    if (ballot->arrived_ns < exchange.to_ns &&
+        ballot->arrived_ns - ballot->sent_ns < exchange.to_ns - ballot->arrived_ns)
+        exchange.there = 0; /* most of the time passed after the request had arrived */
+    return waits_find(&explain->watch->waits, exchange);
+}
+
+/* ---- leaders ---- */
+
+struct found {
+    const struct wait *items[WAITS_TOLD];
+    uint32_t count;
+};
+
+/* One wait for each of the first voters that a leader could not exchange messages with. */
+static struct found waits_of_leader(const struct explain *explain, uint32_t leader,
+                                    uint64_t from_ns, uint64_t to_ns)
+{
+    struct found found = {0};
+    for (uint32_t id = 1; id <= explain->page.scenario->node_count && found.count < WAITS_TOLD;
+         id++) {
+        const struct wait *wait =
+            waits_find(&explain->watch->waits, (struct exchange){leader, id, LEADER_MESSAGES,
+                                                                 FOLLOWER_REPLIES, from_ns, to_ns});
+        if (wait &&
+            (is_voter(world_of(explain), id) || members_vote(&explain->page.scenario->members, id)))
+            found.items[found.count++] = wait;
+    }
+    return found;
+}
+
+static struct found waits_of_lost(const struct explain *explain, uint32_t at)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    uint64_t length_ns = lasted_ns(explain->page.report->run, episode);
+    if (!at || !explain->watch->scenes[at].runs)
+        return (struct found){0};
+    if (episode->outcome != OUTCOME_RESUMED)
+        length_ns = min_u64(length_ns, longest_timeout_ns(explain->page.scenario));
+    return waits_of_leader(explain, episode->lost, episode->begin_ns,
+                           episode->begin_ns + length_ns);
+}
+
+static struct found waits_of_new(const struct explain *explain, uint32_t at)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    if (episode->outcome != OUTCOME_ELECTED ||
+        episode->end_ns - episode->elected_ns < world_of(explain)->shortest_timeout_ns / 10)
+        return (struct found){0};
+    return waits_of_leader(explain, episode->leader, episode->elected_ns, episode->end_ns);
+}
+
+static void found_lines(const struct explain *explain, struct found found, struct lines *lines)
+{
+    for (uint32_t i = 0; i < found.count; i++)
+        wait_text(explain, found.items[i], lines_add(lines, i ? "" : "held up"));
+}
+
+void lost_leader_waits(const struct explain *explain, uint32_t episode, struct lines *lines)
+{
+    found_lines(explain, waits_of_lost(explain, episode), lines);
+}
+
+void new_leader_waits(const struct explain *explain, uint32_t episode, struct lines *lines)
+{
+    found_lines(explain, waits_of_new(explain, episode), lines);
+}
+
+/* ---- dials ---- */
+
+/* The fault that kept one node from dialing the other at some time between the two; NULL: none. */
+static const struct deed *dial_fault(const struct explain *explain, uint32_t dialer,
+                                     uint32_t dialed, uint64_t from_ns, uint64_t to_ns)
+{
+    const struct world *world = world_of(explain);
+    for (uint32_t i = world->deed_count; i-- > 0;) {
+        const struct deed *deed = &world->deeds[i];
+        if ((deed->action == &action_block_dial || deed->action == &action_new_address) &&
+            deed->began_ns <= to_ns && deed->end_ns > from_ns && deed_covers(deed, dialer, dialed))
+            return deed;
+    }
+    return NULL;
+}
+
+static void side_text(const struct explain *explain, const struct raft_set *side, const char *all,
+                      struct text *text)
+{
+    if (raft_set_count(side) == explain->page.scenario->node_count)
+        text_add(text, "%s", all);
+    else
+        names_text(explain, side, text);
+}
+
+static const char *obstacle_words(const struct deed *deed)
+{
+    static const struct {
+        const char *by, *words;
+    } obstacles[] = {{"firewall", "a firewall dropped the dials"},
+                     {"port", "the port refused the connection"},
+                     {"name", "the name did not resolve"},
+                     {"certificate", "the certificate was rejected"}};
+    if (deed->action == &action_new_address)
+        return "the dials went to the old address";
+    for (size_t i = 0; i < countof(obstacles); i++)
+        if (strcmp(obstacles[i].by, dial_obstacle(deed)) == 0)
+            return obstacles[i].words;
+    return dial_obstacle(deed);
+}
+
+/* "No node could dial any other: .." False: no fault of dials explains the wait. */
+static bool dial_gist(const struct explain *explain, const struct wait *wait, struct text *text)
+{
+    if (!wait || (wait->stall.detail != STALL_DIAL && !is_of_dial(wait->failure)))
+        return false;
+    const struct deed *deed =
+        dial_fault(explain, wait->dialer, dialed_of(wait), wait_sent_ns(wait), wait->stall.at_ns);
+    if (!deed)
+        return false;
+    bool all = raft_set_count(&deed->from) == explain->page.scenario->node_count;
+    text_add(text, " ");
+    side_text(explain, &deed->from, "No node", text);
+    text_add(text, all ? " could dial " : " could not dial ");
+    side_text(explain, &deed->to, "any other", text);
+    text_add(text, "%s: %s", deed->both ? ", nor the other way round" : "", obstacle_words(deed));
+    item_text(explain, deed->item + 1, text);
+    text_add(text, ".");
+    return true;
+}
+
+void connections_gist(const struct explain *explain, uint32_t episode, struct text *text)
+{
+    const struct episode *outage = &explain->page.episodes[episode];
+    const struct wait *vote = NULL, *first = NULL;
+    for (uint32_t i = outage->campaign_first; i < outage->campaign_first + outage->campaign_count;
+         i++) {
+        const struct call *call = &explain->watch->calls[i];
+        for (uint32_t k = 0; k < call->count && !explain->page.campaigns[i].won; k++) {
+            const struct wait *wait =
+                wait_of_ballot(explain, i, &explain->watch->ballots[call->first + k]);
+            if (dial_gist(explain, wait, text))
+                return;
+            vote = longer_wait(vote, wait);
+        }
+    }
+    if (outage->campaign_count)
+        first = wait_before(explain, outage->campaign_first);
+    first = first ? first : waits_of_lost(explain, episode).items[0];
+    first = first ? first : waits_of_new(explain, episode).items[0];
+    if (!dial_gist(explain, first, text))
+        wait_text(explain, first, text);
+    if (!first || (vote && outage->terms > 1 && vote->stall.value > first->stall.value))
+        wait_text(explain, vote, text);
+}
+
+/* ---- the whole run, and one instant ---- */
+
+/* "n1 could not dial n2 and n3, first at 1.000 s: bad certificate." */
+static void failure_text(const struct explain *explain, const struct record *first,
+                         struct text *text)
+{
+    const struct waits *waits = &explain->watch->waits;
+    bool dials = is_of_dial(first->detail);
+    struct raft_set peers = {{0}};
+    for (size_t i = 0; i < waits->disconnect_count; i++)
+        if (waits->disconnects[i].node == first->node &&
+            waits->disconnects[i].detail == first->detail)
+            raft_set_add(&peers, waits->disconnects[i].peer);
+    text_add(text, "%s %s ", name_of(explain, first->node),
+             dials ? "could not dial" : "lost a connection to");
+    names_text(explain, &peers, text);
+    text_add(text, ", first at %s: %s.", short_at(first->at_ns).text, record_detail_name(first));
+    const struct deed *deed =
+        dial_fault(explain, first->node, first->peer, first->at_ns, first->at_ns);
+    if (!dials || !deed)
+        return;
+    text_add(text, " The scenario: ");
+    deed_words(explain, deed, text);
+    text_add(text, ".");
+}
+
+static void failure_lines(const struct explain *explain, bool dials, struct lines *lines)
+{
+    const struct waits *waits = &explain->watch->waits;
+    const char *label = dials ? "dials" : "closed";
+    struct map told = {0};
+    uint32_t count = 0;
+    for (size_t i = 0; i < waits->disconnect_count; i++) {
+        const struct record *record = &waits->disconnects[i];
+        if (is_of_dial(record->detail) != dials ||
+            *map_put(&told, record->node, record->detail, i) != i)
+            continue;
+        if (count < WAITS_TOLD)
+            failure_text(explain, record, lines_add(lines, count ? "" : label));
+        count++;
+    }
+    if (count > WAITS_TOLD)
+        text_add(lines_add(lines, ".."), "%u more.", count - WAITS_TOLD);
+    map_close(&told);
+}
+
+void connection_lines(const struct explain *explain, struct lines *lines)
+{
+    const struct waits *waits = &explain->watch->waits;
+    const struct wait *longest = NULL;
+    failure_lines(explain, true, lines);
+    failure_lines(explain, false, lines);
+    for (size_t i = 0; i < waits->list_count; i++)
+        for (size_t k = 0; k < waits->lists[i].count; k++)
+            longest = longer_wait(longest, &waits->lists[i].items[k]);
+    if (longest && longest->stall.value > 0)
+        wait_text(explain, longest, lines_add(lines, "longest"));
+}
+
+void waiting_lines(const struct explain *explain, struct lines *lines)
+{
+    enum { LINKS_TOLD = 6 };
+    const struct world *world = world_of(explain);
+    uint32_t count = 0;
+    for (uint32_t from = 1; world->tcp && from <= world->node_count; from++) {
+        for (uint32_t to = 1; to <= world->node_count; to++) {
+            struct wait wait;
+            if (!waits_now(&explain->watch->waits, world, (uint32_t[]){from, to}, UINT64_MAX,
+                           &wait))
+                continue;
+            if (count < LINKS_TOLD)
+                wait_text(explain, &wait, lines_add(lines, count ? "" : "held up"));
+            count++;
+        }
+    }
+    if (count > LINKS_TOLD)
+        text_add(lines_add(lines, ".."), "%u more.", count - LINKS_TOLD);
+    failure_lines(explain, true, lines);
+}

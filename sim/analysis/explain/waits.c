@@ -1,0 +1,230 @@
+#include "sim/analysis/explain/waits.h"
+
+#include <stdlib.h>
+
+#include "sim/cluster/world/transport.h"
+
+static uint64_t link_key(uint32_t from, uint32_t to)
+{
+    return (uint64_t)from << 32 | to;
+}
+
+/* ---- watching ---- */
+
+static bool both_run(const struct world *world, const struct record *record)
+{
+    return record->node && record->peer && world->nodes[record->node].running &&
+           world->nodes[record->peer].running;
+}
+
+/* A message takes the next channel while a stream is down, so the last failed channel counts. No
+ * message waits for the dial of a stream. */
+static struct wait wait_of(const struct waits *waits, const struct world *world,
+                           struct record stall)
+{
+    const struct connections *connections = &world->scenario->connections;
+    bool reply = connections->replies >> stall.message & 1;
+    struct wait wait = {.stall = stall};
+    for (uint32_t i = connections->channel_of[stall.message];; i++) {
+        const struct channel_rule *rule = &connections->channels[i];
+        uint32_t dialer = rule->receiver_dials == reply ? stall.node : stall.peer;
+        uint32_t dialed = dialer == stall.node ? stall.peer : stall.node;
+        const uint64_t *found = map_find(&waits->failures, link_key(dialer, dialed), i);
+        enum disconnect failure = found ? (enum disconnect)found[0] : DISCONNECT_NONE;
+        if (failure || !wait.failure || stall.detail == STALL_DIAL) {
+            wait.failure = failure;
+            wait.dialer = dialer;
+        }
+        if (rule->mode != CHANNEL_STREAM)
+            return wait;
+    }
+}
+
+static struct wait_list *list_for(struct waits *waits, const struct record *record)
+{
+    uint64_t at = *map_put(&waits->list_of, link_key(record->node, record->peer), record->message,
+                           waits->list_count);
+    if (at == waits->list_count) {
+        waits->lists = make_room(waits->lists, &waits->list_room, at + 1, sizeof *waits->lists);
+        waits->lists[waits->list_count++] = (struct wait_list){0};
+    }
+    return &waits->lists[at];
+}
+
+/* A later look at a message replaces the earlier one. Of messages that stop waiting together, the
+ * first stands for all. */
+static void keep(struct waits *waits, struct wait wait)
+{
+    struct wait_list *list = list_for(waits, &wait.stall);
+    struct wait *last = list->count ? &list->items[list->count - 1] : NULL;
+    list->longest_ns = max_u64(list->longest_ns, wait.stall.value);
+    if (last && last->end == WAIT_OPEN && wait_sent_ns(last) == wait_sent_ns(&wait)) {
+        *last = wait;
+    } else if (last && last->end != WAIT_OPEN && last->stall.at_ns == wait.stall.at_ns &&
+               last->stall.value >= wait.stall.value) {
+        if (wait.end == WAIT_LOST) /* RECORD_LOST follows the message's RECORD_STALLED */
+            last->end = WAIT_LOST;
+    } else {
+        list->items = make_room(list->items, &list->room, list->count + 1, sizeof *list->items);
+        list->items[list->count++] = wait;
+    }
+}
+
+bool waits_now(const struct waits *waits, const struct world *world, const uint32_t link[2],
+               uint64_t kinds, struct wait *wait)
+{
+    const struct packet *oldest = transport_oldest(world, link[0], link[1], kinds);
+    if (!oldest || oldest->stall.reason == STALL_NONE ||
+        world->now_ns - oldest->sent_ns < world->shortest_timeout_ns / 10)
+        return false;
+    *wait = wait_of(waits, world, stall_record(world, oldest));
+    return both_run(world, &wait->stall);
+}
+
+/* A message that a cut loses in the end, or that outlasts the run, never gets a RECORD_STALLED. */
+static void look(struct waits *waits, const struct world *world, uint32_t from, uint32_t to)
+{
+    const uint32_t link[] = {from, to};
+    struct wait wait;
+    if (from == to || !transport_oldest(world, from, to, UINT64_MAX))
+        return;
+    for (uint32_t kind = 0; kind < RAFT_MSG_KINDS; kind++)
+        if (waits_now(waits, world, link, UINT64_C(1) << kind, &wait))
+            keep(waits, wait);
+}
+
+static void look_around(struct waits *waits, const struct world *world, uint32_t node)
+{
+    for (uint32_t other = 1; other <= world->node_count; other++) {
+        look(waits, world, node, other);
+        look(waits, world, other, node);
+    }
+}
+
+static void see_connection(struct waits *waits, const struct world *world,
+                           const struct record *record)
+{
+    *map_put(&waits->failures, link_key(record->node, record->peer), record->index, 0) =
+        record->detail;
+    if (record->kind == RECORD_CONNECTED || !both_run(world, record))
+        return;
+    waits->disconnects = make_room(waits->disconnects, &waits->disconnect_room,
+                                   waits->disconnect_count + 1, sizeof *waits->disconnects);
+    waits->disconnects[waits->disconnect_count++] = *record;
+    look(waits, world, record->node, record->peer);
+    look(waits, world, record->peer, record->node);
+}
+
+static void see_message(struct waits *waits, const struct world *world, const struct record *record)
+{
+    bool lost = record->kind == RECORD_LOST;
+    struct record stall = *record;
+    if (!both_run(world, record) || (lost && record->detail != LOSS_CONNECTION))
+        return;
+    if (lost) {
+        stall.kind = RECORD_STALLED;
+        stall.detail = STALL_NONE;
+        stall.index = stall.value = 0;
+    }
+    struct wait wait = wait_of(waits, world, stall);
+    wait.end = lost ? WAIT_LOST : WAIT_ARRIVED;
+    keep(waits, wait);
+}
+
+static void observe(void *state, struct world *world, const struct record *record)
+{
+    struct waits *waits = state;
+    if (record->kind == RECORD_STALLED || record->kind == RECORD_LOST)
+        see_message(waits, world, record);
+    else if (record->kind == RECORD_DISCONNECTED || record->kind == RECORD_CONNECTED)
+        see_connection(waits, world, record);
+    else if (record->kind == RECORD_END)
+        for (uint32_t node = 1; node <= world->node_count; node++)
+            look_around(waits, world, node);
+    else
+        look_around(waits, world, record->node);
+}
+
+void waits_open(struct waits *waits, struct world *world)
+{
+    waits_close(waits);
+    if (world->scenario->tcp)
+        world_subscribe(world,
+                        KINDS(RECORD_STALLED, RECORD_LOST, RECORD_DISCONNECTED, RECORD_CONNECTED,
+                              RECORD_CAMPAIGN, RECORD_STEPPED_DOWN, RECORD_BROKER_FENCED,
+                              RECORD_END),
+                        (struct subscription){.observe = observe, .state = waits});
+}
+
+void waits_close(struct waits *waits)
+{
+    for (size_t i = 0; i < waits->list_count; i++)
+        free(waits->lists[i].items);
+    free(waits->lists);
+    free(waits->disconnects);
+    map_close(&waits->list_of);
+    map_close(&waits->failures);
+    *waits = (struct waits){0};
+}
+
+/* ---- looking back ---- */
+
+static uint64_t overlap_ns(const struct wait *wait, const struct exchange *exchange)
+{
+    return min_u64(wait->stall.at_ns, exchange->to_ns) -
+           max_u64(wait_sent_ns(wait), exchange->from_ns);
+}
+
+/* A message that arrived after a small part of the time does not explain it. */
+static bool explains_more(const struct wait *wait, const struct wait *best,
+                          const struct exchange *exchange)
+{
+    enum { PART = 5 };
+    uint64_t ns = overlap_ns(wait, exchange);
+    if (wait->end == WAIT_ARRIVED && ns < (exchange->to_ns - exchange->from_ns) / PART)
+        return false;
+    if (!best || ns != overlap_ns(best, exchange))
+        return !best || ns > overlap_ns(best, exchange);
+    if (wait->stall.value == best->stall.value)
+        return wait->failure && !best->failure;
+    return wait->stall.value > best->stall.value;
+}
+
+static const struct wait *best_of(const struct wait_list *list, const struct exchange *exchange,
+                                  const struct wait *best)
+{
+    size_t low = 0, high = list->count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (list->items[middle].stall.at_ns <= exchange->from_ns)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    for (size_t i = low; i < list->count; i++) {
+        const struct wait *wait = &list->items[i];
+        if (wait->stall.at_ns > exchange->to_ns + list->longest_ns)
+            break;
+        if (wait_sent_ns(wait) < exchange->to_ns && explains_more(wait, best, exchange))
+            best = wait;
+    }
+    return best;
+}
+
+const struct wait *waits_find(const struct waits *waits, struct exchange exchange)
+{
+    const struct wait *best = NULL;
+    if (!waits->list_count || exchange.from_ns >= exchange.to_ns)
+        return NULL;
+    for (uint32_t kind = 0; kind < RAFT_MSG_KINDS; kind++) {
+        bool there = exchange.there >> kind & 1;
+        if (!there && !(exchange.back >> kind & 1))
+            continue;
+        uint64_t link =
+            there ? link_key(exchange.node, exchange.peer) : link_key(exchange.peer, exchange.node);
+        const uint64_t *at = map_find(&waits->list_of, link, kind);
+        if (at)
+            best = best_of(&waits->lists[*at], &exchange, best);
+    }
+    return best;
+}

@@ -1,0 +1,66 @@
+/* The messages that TCP connections held up or lost, and the dials that failed. An observer. */
+#ifndef SIM_ANALYSIS_EXPLAIN_WAITS_H
+#define SIM_ANALYSIS_EXPLAIN_WAITS_H
+
+#include "sim/base/map.h"
+#include "sim/cluster/world/world.h"
+
+#define LEADER_MESSAGES (RAFT_MSG_BIT(HEARTBEAT) | RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(SNAPSHOT))
+#define FOLLOWER_REPLIES (RAFT_MSG_BIT(HEARTBEAT_REPLY) | RAFT_MSG_BIT(APPEND_REPLY))
+
+enum wait_end { WAIT_OPEN, WAIT_ARRIVED, WAIT_LOST };
+
+/* One message between two running nodes. */
+struct wait {
+    struct record stall; /* RECORD_STALLED, when it was last seen; STALL_NONE: lost at once */
+    enum wait_end end;
+    enum disconnect failure; /* of its channel at that time */
+    uint32_t dialer;         /* the end that dials that channel */
+};
+
+static inline uint64_t wait_sent_ns(const struct wait *wait)
+{
+    return wait->stall.at_ns - wait->stall.value;
+}
+
+/* Either may be NULL. */
+static inline const struct wait *longer_wait(const struct wait *a, const struct wait *b)
+{
+    return !a || (b && b->stall.value > a->stall.value) ? b : a;
+}
+
+/* The waits of one kind of message from one node to another, in the order of stall.at_ns. */
+struct wait_list {
+    struct wait *items;
+    size_t count, room;
+    uint64_t longest_ns;
+};
+
+/* {0} is empty. */
+struct waits {
+    struct wait_list *lists;
+    struct map list_of;         /* link, kind of message -> position in lists */
+    struct map failures;        /* link from the dialer, channel -> enum disconnect */
+    struct record *disconnects; /* from peers that ran, oldest first */
+    size_t list_count, list_room, disconnect_count, disconnect_room;
+};
+
+/* Subscribes, if the scenario has connections. Forgets the run before. */
+void waits_open(struct waits *waits, struct world *world);
+void waits_close(struct waits *waits);
+
+/* The oldest message of these kinds that is held up now; false: none. */
+bool waits_now(const struct waits *waits, const struct world *world, const uint32_t link[2],
+               uint64_t kinds, struct wait *wait);
+
+/* What two nodes sent each other in a time: kinds of message from `node` to `peer`, and back. */
+struct exchange {
+    uint32_t node, peer;
+    uint64_t there, back;
+    uint64_t from_ns, to_ns;
+};
+
+/* The wait that fills most of that time, else a message that was lost in it; NULL: none. */
+const struct wait *waits_find(const struct waits *waits, struct exchange exchange);
+
+#endif

@@ -1,0 +1,126 @@
+#include "sim/show/transport.h"
+
+#include <string.h>
+
+#include "sim/base/quantity.h"
+
+static const struct link_class *class_of(const struct scenario *scenario, uint32_t from,
+                                         uint32_t to)
+{
+    return &scenario->classes[scenario->link_classes[from * (scenario->node_count + 1) + to]];
+}
+
+/* ---- settings ---- */
+
+static uint64_t tighter(uint64_t a, uint64_t b)
+{
+    return a && b ? min_u64(a, b) : max_u64(a, b);
+}
+
+uint64_t least_bandwidth(const struct scenario *scenario)
+{
+    uint64_t least = 0;
+    for (uint32_t from = 1; scenario->any_bandwidth && from <= scenario->node_count; from++) {
+        least = tighter(least, scenario->nodes[from].bandwidth);
+        for (uint32_t to = 1; to <= scenario->node_count; to++)
+            if (to != from)
+                least = tighter(least, class_of(scenario, from, to)->bandwidth);
+    }
+    return least;
+}
+
+static void add_bandwidth(const struct scenario *scenario, struct text *text)
+{
+    uint64_t least = least_bandwidth(scenario), unit = 1000;
+    const char *prefix = "kMG";
+    if (!least)
+        return;
+    for (; prefix[1] && least >= unit * 1000; prefix++)
+        unit *= 1000;
+    text_add(text, ", bandwidth %s%s %cbit/s",
+             least == scenario->classes[0].bandwidth ? "" : "down to ",
+             short_number((double)least / (double)unit, 3).text, *prefix);
+}
+
+static void add_connections(const struct scenario *scenario, struct text *text)
+{
+    const struct connections *connections = &scenario->connections;
+    if (connections->style == connection_style_of(NULL))
+        text_add(text, ", tcp (plain connections: a default, not read from any system");
+    else
+        text_add(text, ", tcp (connections like %s", connections->style->name);
+    if (connections->dial_ns)
+        text_add(text, ", dial timeout %s", short_duration(connections->dial_ns).text);
+    if (connections->timeout_ns)
+        text_add(text, ", read timeout %s", short_duration(connections->timeout_ns).text);
+    text_add(text, ")");
+}
+
+void transport_words(const struct scenario *scenario, struct text *text)
+{
+    if (scenario->tcp)
+        add_connections(scenario, text);
+    else if (scenario->transport_given)
+        text_add(text, ", messages without connections");
+    add_bandwidth(scenario, text);
+}
+
+/* ---- faults that act differently on TCP: each function returns their name, or NULL ---- */
+
+/* Real clusters elect as single messages do up to a loss of 10 %. */
+static const char *fault_of_loss(uint64_t loss, bool both_ways)
+{
+    if (loss == UINT64_MAX)
+        return both_ways ? NULL : "a one-way cut";
+    return probability_number(loss) > 0.1 ? "heavy loss" : NULL;
+}
+
+static const void *parameter(const struct item *item, const char *name)
+{
+    const struct field *field = field_find(item->action->fields, name);
+    must(field != NULL);
+    return (const char *)item->params + field->offset;
+}
+
+/* Without `from` and `to`, an action takes all links, or all those of its `node`. */
+static bool acts_both_ways(const struct item *item)
+{
+    const struct targets *from = parameter(item, "from"), *to = parameter(item, "to");
+    return *(const bool *)parameter(item, "both") ||
+           ((!from->count || from->items[0].kind == TARGET_ALL) &&
+            (!to->count || to->items[0].kind == TARGET_ALL));
+}
+
+static const char *fault_of_item(const struct item *item)
+{
+    if (item->action == &action_partition)
+        return fault_of_loss(UINT64_MAX, !*(const bool *)parameter(item, "one_way"));
+    if (item->action == &action_cut || item->action == &action_flap)
+        return fault_of_loss(UINT64_MAX, acts_both_ways(item));
+    if (item->action == &action_loss)
+        return fault_of_loss(*(const uint64_t *)parameter(item, "probability"),
+                             acts_both_ways(item));
+    return NULL;
+}
+
+static const char *fault_of_scenario(const struct scenario *scenario)
+{
+    const char *fault = NULL;
+    for (uint32_t i = 0; !fault && i < scenario->item_count; i++)
+        fault = fault_of_item(&scenario->items[i]);
+    for (uint32_t a = 1; a <= scenario->node_count; a++)
+        for (uint32_t b = 1; !fault && b <= scenario->node_count; b++)
+            if (a != b)
+                fault = fault_of_loss(class_of(scenario, a, b)->loss,
+                                      class_of(scenario, b, a)->loss == UINT64_MAX);
+    return fault;
+}
+
+void transport_caveat(const struct scenario *scenario, const char *flag, struct text *text)
+{
+    if (scenario->transport_given || !scenario->preset || strcmp(scenario->preset, "paper") == 0)
+        return;
+    const char *fault = fault_of_scenario(scenario);
+    if (fault)
+        text_add(text, "Real clusters differ under %s: use %s network.transport=tcp", fault, flag);
+}
