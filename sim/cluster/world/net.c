@@ -283,9 +283,11 @@ static bool is_dropped(struct world *world, const struct raft_message *label, ui
     return fate.copies == 0;
 }
 
-static void send_over_tcp(struct world *world, struct packet *message, uint64_t number)
+__attribute__((noinline)) static void send_over_tcp(struct world *world,
+                                                    const struct raft_message *label,
+                                                    const void *body, uint64_t number)
 {
-    const struct raft_message *label = &message->label;
+    struct packet *message = take_packet(world, label, body);
     uint64_t dial_ns = 0;
     message->id = world->message_ids;
     if (transport_is_calm(world, label, &dial_ns)) {
@@ -300,7 +302,20 @@ static void send_over_tcp(struct world *world, struct packet *message, uint64_t 
     }
 }
 
-/* Where nothing but the latency is drawn, as on most links at most times, that is all there is. */
+__attribute__((noinline)) static void send_through_faults(struct world *world,
+                                                          const struct raft_message *label,
+                                                          const void *body, uint64_t number)
+{
+    struct fate fate = {.copies = 1, .number = number};
+    enum loss_reason reason;
+    if (decide_fate(world, label, &fate, &reason))
+        launch_copies(world, label, body, &fate);
+    else
+        emit_lost(world, label, world->message_ids, reason);
+}
+
+/* Where nothing but the latency is drawn, as on most links at most times, that is all there is. The
+ * other cases are not inlined, which keeps this one short. */
 void net_send(struct world *world, const struct raft_message *label, const void *body)
 {
     must(label->to - 1 < world->node_count && label->to != label->from);
@@ -314,17 +329,12 @@ void net_send(struct world *world, const struct raft_message *label, const void 
     uint64_t id = ++world->message_ids;
     emit_message(world, RECORD_SENT, label, id);
     if (world->tcp) {
-        send_over_tcp(world, packet_new(world, label, body), number);
+        send_over_tcp(world, label, body, number);
         return;
     }
     if (world->cuts[link] > 0 || world->sender_count > 0 || world->any_bandwidth ||
         (class->loss | class->duplicate)) {
-        struct fate fate = {.copies = 1, .number = number};
-        enum loss_reason reason;
-        if (decide_fate(world, label, &fate, &reason))
-            launch_copies(world, label, body, &fate);
-        else
-            emit_lost(world, label, id, reason);
+        send_through_faults(world, label, body, number);
         return;
     }
     struct packet *packet = take_packet(world, label, body);
@@ -504,26 +514,24 @@ static inline void emit_delivered(struct world *world, const struct packet *pack
                       });
 }
 
-void net_deliver(struct world *world, struct event *event)
+/* Always inline, so that a run without TCP pays for none of its tests. */
+__attribute__((always_inline)) static inline void deliver(struct world *world, struct event *event,
+                                                          bool tcp)
 {
     struct packet *packet = event->packet;
     struct node *node = &world->nodes[event->node];
-    if (world->tcp && packet->id == PACKET_OF_TCP) {
-        transport_receive(world, packet);
-        return;
-    }
     if (node->starting) {
         node_keep(node, event);
         return;
     }
-    if (!node->running || (world->tcp && packet->exits != node->exits)) {
+    if (!node->running || (tcp && packet->exits != node->exits)) {
         net_lose(world, packet, LOSS_DOWN);
         return;
     }
     if (node_defers(world, node, event))
         return;
     const struct raft_message *label = &packet->label;
-    bool connected = world->tcp && packet->connection;
+    bool connected = tcp && packet->connection;
     emit_delivered(world, packet);
     if (connected)
         transport_handling(world, packet);
@@ -536,6 +544,22 @@ void net_deliver(struct world *world, struct event *event)
     if (connected)
         transport_handled(world, packet);
     packet_free(world, packet);
+}
+
+__attribute__((noinline)) static void deliver_over_tcp(struct world *world, struct event *event)
+{
+    if (event->packet->id == PACKET_OF_TCP)
+        transport_receive(world, event->packet);
+    else
+        deliver(world, event, true);
+}
+
+void net_deliver(struct world *world, struct event *event)
+{
+    if (world->tcp)
+        deliver_over_tcp(world, event);
+    else
+        deliver(world, event, false);
 }
 
 void link_cut(struct world *world, uint32_t from, uint32_t to, bool resets)
