@@ -42,7 +42,7 @@ TABLES = {
 BOUNDARY = "raft/raft.h raft/membership.h raft/must.h raft/chance.h raft/electors/elector.h raft/electors/metadata.h"
 PRODUCT = "raft/* sim/*"
 # What moves the world: nothing in here may be a floating-point number.
-EXACT = """raft/* sim/base/base.* sim/base/rng.* sim/base/distribution.* sim/record.* sim/scenario/action.*
+EXACT = """raft/* sim/base/base.* sim/base/rng.* sim/base/distribution.* sim/record.* sim/unanswered.h sim/scenario/action.*
     sim/cluster/world sim/cluster/brokers sim/cluster/actions"""
 REAL_TIME = """sim/base/workers.* sim/base/stopwatch.* sim/base/terminal.* sim/cluster/logs/read.c sim/observe/run
     sim/show/outputs sim/analysis/sweep/run.c sim/analysis/suite/work.c sim/cli/commands"""

@@ -130,7 +130,7 @@ static void take_episode(struct runs *runs, struct side *side, uint64_t job, uin
     struct episode_result one = unpack_episode(&runs->unpacking);
     struct source source = {side->columns.episode, side->columns.episode_count, one.values};
     struct episode episode = {.cause = one.cause};
-    side->facts[job].unplanned += one.cause == CAUSE_UNPLANNED;
+    side->facts[job].unplanned += is_unplanned_election(one.cause, one.outcome);
     for (uint32_t table = 0; table < runs->table_count; table++) {
         const struct metric_ref *group = &runs->tables[table].group;
         if (group->metric->kind != METRIC_EPISODE || !episode_counts(group, &episode, position))

@@ -17,18 +17,24 @@ static const struct deed *deed_on_write(const struct explain *explain, uint32_t 
     return NULL;
 }
 
-/* The deed that did it: the item's last before the loss. */
+/* The deed that did it: the item's last before the loss. If that was over, its next: a fault may
+ * hit a leader that is already waiting. */
 const struct deed *deed_behind(const struct explain *explain, const struct episode *episode)
 {
     const struct world *world = explain->page.report->run->world;
     size_t at = (size_t)(episode - explain->page.episodes);
     if (!episode->item && episode->cause == CAUSE_DISK)
         return deed_on_write(explain, episode->lost, explain->watch->scenes[at].write_from_ns);
-    for (uint32_t i = world->deed_count; i-- > 0;)
-        if (world->deeds[i].item + 1 == episode->item &&
-            world->deeds[i].began_ns <= episode->begin_ns)
-            return &world->deeds[i];
-    return NULL;
+    const struct deed *found = NULL;
+    for (uint32_t i = world->deed_count; i-- > 0;) {
+        const struct deed *deed = &world->deeds[i];
+        if (deed->item + 1 != episode->item || deed->began_ns > episode->noticed_ns)
+            continue;
+        if (deed->began_ns <= episode->begin_ns)
+            return !found || deed->running || deed->ended_ns > episode->begin_ns ? deed : found;
+        found = deed;
+    }
+    return found;
 }
 
 /* How long the write blocked the leader: up to the run's end if it never ended. */
@@ -142,6 +148,9 @@ static void quorum_cause_text(const struct explain *explain, const struct episod
     else if (is_by(deed, &action_isolate))
         text_add(text, "%s lost its quorum when %s was cut off", lost,
                  name_of(explain, episode->by));
+    else if (episode->awaited && scene->by_up && deed)
+        text_add(text, "%s lost its quorum when %s %s", lost, name_of(explain, episode->by),
+                 deed->action->cause == CAUSE_DISK ? "waited for its disk" : "stopped responding");
     else
         text_add(text, "%s lost its quorum when %s %s", lost, name_of(explain, episode->by),
                  !scene->by_up    ? "crashed"
@@ -161,6 +170,10 @@ void cause_text(const struct explain *explain, uint32_t at, struct text *text)
     bool apart = episode->cause == CAUSE_LINK || episode->cause == CAUSE_UNPLANNED;
     if (episode->cause == CAUSE_DISK)
         write_text(explain, episode, scene, text);
+    else if (episode->awaited == AWAITED_ANSWERS && apart)
+        text_add(text, "%s stopped getting answers from a quorum", lost);
+    else if (episode->awaited && episode->cause == CAUSE_CRASH)
+        text_add(text, "%s began to wait for a quorum, and later went down", lost);
     else if (episode->cause == CAUSE_PAUSE && !is_by(deed_behind(explain, episode), &action_pause))
         text_add(text, "%s was blocked by a step that took too long", lost);
     else if (episode->cause == CAUSE_CRASH && is_by(deed_behind(explain, episode), &action_stop))

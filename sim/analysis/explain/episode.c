@@ -74,7 +74,7 @@ static void scene_text(const struct explain *explain, uint32_t at, struct text *
         removed_text(explain, episode, text);
         return;
     }
-    if (scene->leads && !episode->campaign_count)
+    if (scene->leads && !episode->campaign_count && episode->awaited != AWAITED_ANSWERS)
         text_add(text, " Its heartbeats still arrive, so no follower campaigns.");
     else if (scene->quit)
         text_add(text, " It had no answers from a quorum for an election timeout, and stepped "
@@ -332,7 +332,7 @@ static void ended_line(const struct explain *explain, uint32_t at, struct lines 
     const struct episode *episode = &explain->page.episodes[at];
     struct text *text = lines_add(lines, "ended");
     const struct run *run = explain->page.report->run;
-    uint64_t timeout_ns = health_of(run->world)->patience_ns;
+    uint64_t timeout_ns = longest_timeout_ns(run->scenario);
     if (episode->outcome == OUTCOME_OPEN && run->end == RUN_DURATION &&
         run->simulated_ns - episode->begin_ns < timeout_ns)
         text_add(text,

@@ -180,7 +180,8 @@ static void episode_text(const struct explain *explain, uint32_t at, struct text
         quorum_text(explain, missing, text);
         return;
     }
-    if (at && explain->watch->scenes[at].leads && !episode->campaign_count)
+    if (at && explain->watch->scenes[at].leads && !episode->campaign_count &&
+        episode->awaited != AWAITED_ANSWERS)
         text_add(text, " %s still sends heartbeats, so no follower campaigns.",
                  name_of(explain, episode->lost));
     heir_text(explain, at, text);

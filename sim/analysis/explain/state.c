@@ -217,9 +217,12 @@ static void idle_leader_text(const struct explain *explain, uint32_t leader, str
                  short_at(node->disk.began_ns).text);
     } else if (!health_commits(explain->page.report->run->world, leader)) {
         text_add(text, "too few voters can write to their disks.");
-    } else if (health_of(explain->page.report->run->world)->stuck) {
-        text_add(text, "has committed nothing since %s, though commands wait.",
-                 short_at(health_of(explain->page.report->run->world)->waiting_ns).text);
+    } else if (health_is_stuck(explain->page.report->run->world, leader)) {
+        text_add(text,
+                 node->view->last > node->view->commit
+                     ? "has committed nothing since %s, though commands wait."
+                     : "has had no answers from a quorum since %s.",
+                 short_at(health_of(explain->page.report->run->world)->serving_since_ns).text);
     } else {
         text_add(text, "no entry of its term is committed yet.");
     }

@@ -246,13 +246,15 @@ static void set_scene(struct watch *watch, const struct world *world)
         return;
     const struct node *node = &world->nodes[lost];
     uint32_t by = episodes[count - 1].by;
+    bool challenged = health_of(world)->rival != 0; /* the scene is from before it stepped down */
+    uint64_t term = challenged ? health_of(world)->stall.term : node->view->term;
     *scene = (struct scene){
         .runs = node_runs(world, lost),
         .quorum = health_has_quorum(world, lost),
         .quit = watch->nodes[lost].quit_ns == world->now_ns,
-        .role = node->view->role,
-        .term = node->view->term,
-        .rival = cause_rival(world, lost, node->view->term),
+        .role = challenged ? RAFT_LEADER : node->view->role,
+        .term = term,
+        .rival = cause_rival(world, lost, term),
         .write_from_ns = node->running && node->disk.batch ? node->disk.began_ns : NONE_NS,
         .write_to_ns = NONE_NS,
         .heir = node->view->transferee,

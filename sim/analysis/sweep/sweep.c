@@ -119,7 +119,8 @@ static bool read_worst(struct sweep *sweep)
                            .open = sqlite3_column_int(row, 3) != 0};
     bool ok = read_all(sweep);
     sqlite3_finalize(row);
-    row = store_prepare(sweep->store, "SELECT count(*) FROM episode %s AND cause = '%s'",
+    row = store_prepare(sweep->store,
+                        "SELECT count(*) FROM episode %s AND cause = '%s' AND outcome != 'resumed'",
                         range_where(&sweep->range, &range), cause_name(CAUSE_UNPLANNED));
     sweep->unplanned = store_step(sweep->store, row) ? number_at(row, 0) : 0;
     sqlite3_finalize(row);

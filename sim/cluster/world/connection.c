@@ -48,12 +48,12 @@ void message_lose(struct world *world, struct packet *message, enum loss_reason 
         packet_free(world, message);
         return;
     }
+    if (reason == LOSS_CONNECTION)
+        emit_stall(world, message);
     if (reason == LOSS_CONNECTION && !world->nodes[label->to].running)
         reason = LOSS_DOWN;
     else if (reason == LOSS_CONNECTION && !link_up(world, label->from, label->to))
         reason = LOSS_CUT;
-    else if (reason == LOSS_CONNECTION)
-        emit_stall(world, message);
     net_lose(world, message, reason);
 }
 

@@ -274,6 +274,7 @@ void deed_end(struct world *world, uint32_t number)
     struct deed *deed = &world->deeds[number];
     must(deed->running);
     deed->running = false;
+    deed->ended_ns = world->now_ns;
     delist(world->senders, &world->sender_count, number);
     delist(world->writers, &world->writer_count, number);
     delist(world->steppers, &world->stepper_count, number);

@@ -449,6 +449,7 @@ static bool takes_time(struct world *world, struct node *node, struct event *eve
     if (cost_ns == 0 && node->busy_until_ns <= world->now_ns)
         return false;
     uint64_t from_ns = node->busy_until_ns > world->now_ns ? node->busy_until_ns : world->now_ns;
+    node->busy_since_ns = node->busy_until_ns < from_ns ? from_ns : node->busy_since_ns;
     node->busy_until_ns = from_ns + cost_ns;
     event->ready = true;
     queue_push(&world->queue, node->busy_until_ns, *event);

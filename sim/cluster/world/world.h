@@ -8,6 +8,7 @@
 #include "sim/cluster/world/queue.h"
 #include "sim/record.h"
 #include "sim/scenario/scenario.h"
+#include "sim/unanswered.h"
 
 struct holdup {
     uint8_t reason; /* enum stall_reason */
@@ -117,6 +118,7 @@ struct node {
     bool armed_any;              /* an entry of this node is in the queue and is the live one */
     struct moment wanted, armed; /* when the timer is due; which queue entry is the live one */
     uint64_t busy_until_ns, steps; /* slow nodes */
+    uint64_t busy_since_ns;        /* without a break */
     uint64_t step_from_ns;  /* steps longer than the shortest election timeout: since when, */
     uint64_t step_until_ns; /* and until when, they hold the node; 0: none did */
     uint64_t chance_key;
@@ -146,6 +148,7 @@ struct deed {
     const void *params;        /* item->params, const */
     uint64_t key;              /* of its chance */
     uint64_t began_ns, end_ns; /* end_ns: NS_MAX: not planned */
+    uint64_t ended_ns;         /* when it really ended; 0: not yet */
     bool running;              /* begun and not ended */
     struct raft_set nodes;     /* what it holds: nodes, */
     struct raft_set from, to;  /* or links from .. to .. (and back, if both) */
@@ -287,6 +290,7 @@ struct world {
     void *witness;           /* sim/observe/judge/witness.h: what clients were answered */
     struct judge damage[DAMAGE_MAX]; /* other rules that broke after `judge`, in that order */
     uint32_t damage_count;
+    struct unanswered unanswered; /* for sim/observe/judge/stall.h */
 };
 
 /* ---- life of a run ---- */
@@ -317,6 +321,7 @@ __attribute__((always_inline)) static inline void world_emit(struct world *world
         trace_hash_add(&world->hash, &record);
     if (record.kind < MESSAGE_RECORDS) /* counted here, for most messages have no observer */
         world->fates[record.message * MESSAGE_RECORDS + record.kind]++;
+    unanswered_add(&world->unanswered, &record);
     if (world->audience[audience_of(record.kind, record.message)] != 0) {
         struct record kept = record; /* a copy: else the record itself would have to be in memory */
         world_notify(world, &kept);

@@ -2,11 +2,15 @@
 
 #include <stdlib.h>
 
+/* In heartbeats: how long a leader has for its first answer after an outage, and how long it must
+ * have waited before another fault for the wait to be part of that fault's outage. */
+enum { ROUNDS_TO_RESUME = 2, ROUNDS_BEFORE_FAULT = 5 };
+
 static const uint8_t *const health_kinds =
     KINDS(RECORD_TERM, RECORD_BECAME_FOLLOWER, RECORD_BECAME_PRECANDIDATE, RECORD_BECAME_CANDIDATE,
           RECORD_BECAME_LEADER, RECORD_COMMITTED, RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED,
           RECORD_RESUMED, RECORD_LINKS, RECORD_MEMBERS, RECORD_DISK_HUNG, RECORD_TRANSFERRING,
-          RECORD_LOG);
+          RECORD_LOG, RECORD_ACTION_BEGIN, RECORD_ACTION_END);
 
 const struct raft_members *health_members(const struct world *world, uint32_t id)
 {
@@ -62,21 +66,18 @@ bool health_reaches_quorum(const struct world *world, uint32_t id)
 }
 
 /* A leader is effective while it runs, is one of its own members (a learner that was asked to
- * campaign may lead too), holds the highest term among running voters that it can reach, and can
- * exchange messages both ways with a quorum. */
+ * campaign may lead too), and can exchange messages both ways with a quorum of voters that are in
+ * no higher term. */
 static bool is_effective(const struct world *world, uint32_t id)
 {
     if (!node_runs(world, id) || !members_have(health_members(world, id), id))
         return false;
     struct raft_set reached;
-    health_reach(world, id, false, &reached);
+    health_reach(world, id, true, &reached);
     uint64_t term = world->nodes[id].view->term;
-    for (uint32_t to = raft_set_next(&reached, 0); to; to = raft_set_next(&reached, to)) {
-        if (world->nodes[to].view->term > term)
-            return false;
-        if (!link_up(world, to, id))
+    for (uint32_t to = 1; to <= world->node_count; to++)
+        if (raft_set_has(&reached, to) && world->nodes[to].view->term > term)
             raft_set_remove(&reached, to);
-    }
     return members_quorum(health_members(world, id), &reached);
 }
 
@@ -94,7 +95,7 @@ struct raft_set health_helpers(const struct world *world, uint32_t leader)
 {
     struct raft_set helpers;
     health_reach(world, leader, true, &helpers);
-    for (uint32_t id = raft_set_next(&helpers, 0); id; id = raft_set_next(&helpers, id))
+    for (uint32_t id = 1; id <= world->node_count; id++)
         if (world->nodes[id].disk.hung)
             raft_set_remove(&helpers, id);
     return helpers;
@@ -112,36 +113,9 @@ static bool takes_commands(const struct world *world, uint32_t id)
     const struct node *node = &world->nodes[id];
     if (node->view->transferee || (node->disk.hung && node->options.leader_writes_first))
         return false;
-    return health_commits(world, id);
-}
-
-/* ---- entries that wait to be committed ---- */
-
-uint64_t longest_timeout_ns(const struct scenario *scenario)
-{
-    uint64_t longest_ns = 0;
-    for (uint32_t id = 1; id <= scenario->node_count; id++) {
-        const struct raft_options *options = &scenario->nodes[id].options;
-        uint64_t timeout_ns = raft_longest_timeout(options) * timer_unit_ns(options);
-        longest_ns = timeout_ns > longest_ns ? timeout_ns : longest_ns;
-    }
-    return longest_ns;
-}
-
-static uint64_t patience_ns(const struct world *world)
-{
-    uint64_t own_ns = longest_timeout_ns(world->scenario);
-    uint64_t other_ns = world->yardstick ? longest_timeout_ns(world->yardstick) : NS_MAX;
-    return own_ns < other_ns ? own_ns : other_ns;
-}
-
-/* Each commit of the working leader starts the wait of what is left anew. */
-static void wait_anew(const struct world *world, struct health *health)
-{
-    const struct raft_view *view = world->nodes[health->serving].view;
-    bool any = view->last > view->commit;
-    health->waiting_ns = any ? world->now_ns : NS_MAX;
-    health->stuck_ns = any ? world->now_ns + health->patience_ns : NS_MAX;
+    const struct health *health = health_of(world);
+    return id == health->serving ? members_quorum(health_members(world, id), &health->helpers)
+                                 : health_commits(world, id);
 }
 
 /* ---- since when a leader has not worked ---- */
@@ -162,6 +136,35 @@ static void follow_helpers(struct world *world, struct health *health)
             health->gone_ns[id] = node->disk.began_ns;
     }
     health->helpers = helpers;
+}
+
+/* The voter of the highest term above `term` that the leader can reach; 0: none. */
+static uint32_t find_rival(const struct world *world, uint32_t leader, uint64_t term)
+{
+    uint32_t rival = 0;
+    for (uint32_t id = 1; id <= world->node_count; id++)
+        if (id != leader && node_runs(world, id) && world->nodes[id].view->term > term &&
+            members_vote(health_members(world, leader), id) && link_up(world, leader, id)) {
+            rival = id;
+            term = world->nodes[id].view->term;
+        }
+    return rival;
+}
+
+static void follow_rival(const struct world *world, struct health *health)
+{
+    uint32_t rival = find_rival(world, health->serving, health->serving_term);
+    uint64_t term = rival ? world->nodes[rival].view->term : health->serving_term;
+    if (term == health->rival_term)
+        return;
+    health->rival = rival;
+    health->rival_term = term;
+    health->rival_since_ns = world->now_ns;
+}
+
+static uint64_t waits_since_ns(const struct world *world, const struct stall_watch *stall)
+{
+    return stall_since_ns(stall, world, health_members(world, stall->leader));
 }
 
 /* The first time from which on too few have helped the leader; NS_MAX: enough do. */
@@ -196,8 +199,9 @@ uint64_t health_silent_since_ns(const struct world *world, uint32_t leader)
     return cost_it ? since_ns : NS_MAX;
 }
 
-/* When did the leader that worked until now stop working? */
-static uint64_t stopped_ns(struct world *world, struct health *health)
+/* Since when the state of nodes, disks and links has kept the leader from working; at the latest
+ * now. */
+static uint64_t hindered_ns(const struct world *world, const struct health *health)
 {
     const struct node *node = &world->nodes[health->serving];
     uint64_t since_ns = world->now_ns;
@@ -209,10 +213,27 @@ static uint64_t stopped_ns(struct world *world, struct health *health)
     if (node->disk.hung && node->options.leader_writes_first && node->disk.began_ns < since_ns)
         since_ns = node->disk.began_ns;
     uint64_t lost_ns = quorum_lost_ns(world, health);
-    if (lost_ns < since_ns)
-        since_ns = lost_ns;
-    if (health->stuck && health->waiting_ns < since_ns)
-        since_ns = health->waiting_ns;
+    return lost_ns < since_ns ? lost_ns : since_ns;
+}
+
+/* Dates the outage of the leader that worked until now. A higher term that deposed it within a
+ * heartbeat counts from its beginning, and so does a wait that was already unusually long. */
+static uint64_t date_outage(const struct world *world, struct health *health)
+{
+    const struct stall_watch *stall = &health->stall;
+    uint32_t leader = health->serving;
+    uint64_t since_ns = hindered_ns(world, health);
+    bool unharmed =
+        since_ns == world->now_ns && node_runs(world, leader) && takes_commands(world, leader);
+    if (unharmed && health->rival && since_ns - health->rival_since_ns <= stall_rounds_ns(stall, 1))
+        since_ns = health->rival_since_ns;
+    uint64_t waits_ns = waits_since_ns(world, stall);
+    uint64_t normal_ns = stall_rounds_ns(stall, unharmed ? 0 : ROUNDS_BEFORE_FAULT);
+    health->stalled = waits_ns < since_ns && (health->stuck || since_ns - waits_ns > normal_ns);
+    if (health->stalled)
+        since_ns = waits_ns;
+    if (since_ns < stall->committed_ns)
+        since_ns = stall->committed_ns;
     return since_ns > health->serving_since_ns ? since_ns : health->serving_since_ns;
 }
 
@@ -236,41 +257,65 @@ static void set_effective(struct world *world, uint32_t leader)
     health->effective = leader;
     health->effective_term = term;
     health->effective_since_ns = since_ns;
-    health->stuck = false;
     say(world, RECORD_EFFECTIVE, leader, since_ns);
 }
 
-static void set_serving(struct world *world, uint32_t leader)
+/* Would an outage from then on join the last one, with nothing new committed in between? */
+static bool continues_outage(const struct health *health, uint64_t since_ns)
 {
-    struct health *health = world->health;
-    uint64_t term = leader ? world->nodes[leader].view->term : 0, since_ns = world->now_ns;
-    if (health->serving == leader && health->serving_term == term)
-        return;
-    if (!leader)
-        since_ns = stopped_ns(world, health);
-    health->serving = leader;
-    health->serving_term = term;
+    return since_ns <= health->serving_since_ns && health->proved_ns < health->serving_since_ns;
+}
+
+static void stop_serving(struct world *world, struct health *health)
+{
+    const struct raft_view *view = world->nodes[health->serving].view;
+    uint64_t since_ns = date_outage(world, health);
+    if (!continues_outage(health, since_ns))
+        health->old_index = health->stall.appended_ns <= since_ns ? view->last : view->commit;
+    health->serving = 0;
+    health->serving_term = 0;
     health->serving_since_ns = since_ns;
-    health->stuck_ns = NS_MAX;
-    if (leader) {
-        wait_anew(world, health);
-        health->helpers = health_helpers(world, leader);
-        health->members_ns = world->now_ns;
-        for (uint32_t id = 1; id <= world->node_count; id++)
-            health->gone_ns[id] = world->now_ns;
+    say(world, RECORD_SERVING, 0, since_ns);
+}
+
+static void start_serving(struct world *world, struct health *health, uint32_t leader)
+{
+    if (!stall_watches(&health->stall, world, leader)) {
+        stall_follow(&health->stall, world, leader);
+        health->old_index = 0;
+        health->proved_ns = world->now_ns;
     }
-    say(world, RECORD_SERVING, leader, since_ns);
+    health->serving = leader;
+    health->serving_term = health->rival_term = world->nodes[leader].view->term;
+    health->serving_since_ns = health->members_ns = health->stuck_ns = world->now_ns;
+    health->stuck = false;
+    health->rival = 0;
+    health->helpers = health_helpers(world, leader);
+    for (uint32_t id = 1; id <= world->node_count; id++)
+        health->gone_ns[id] = world->now_ns;
+    follow_rival(world, health);
+    say(world, RECORD_SERVING, leader, world->now_ns);
 }
 
 /* Of two that seem effective, the one of the higher term is. */
 static uint32_t find_effective(const struct world *world, const struct raft_set *leaders)
 {
     uint32_t found = 0;
-    for (uint32_t id = raft_set_next(leaders, 0); id; id = raft_set_next(leaders, id))
-        if ((!found || world->nodes[id].view->term > world->nodes[found].view->term) &&
+    for (uint32_t id = 1; id <= world->node_count; id++)
+        if (raft_set_has(leaders, id) &&
+            (!found || world->nodes[id].view->term > world->nodes[found].view->term) &&
             is_effective(world, id))
             found = id;
     return found;
+}
+
+/* A new leader that already has a rival is usually deposed at once. It must outlast an election
+ * timeout, or commit a command. */
+static bool is_on_trial(const struct world *world, const struct health *health, uint32_t leader)
+{
+    return !stall_watches(&health->stall, world, leader) &&
+           world->now_ns <= health->effective_since_ns + health->stall.patience_ns &&
+           find_rival(world, leader, health->effective_term);
 }
 
 static void review(struct world *world)
@@ -279,20 +324,111 @@ static void review(struct world *world)
     uint32_t leader = find_effective(world, &health->leaders);
     bool kept = leader && leader == health->serving &&
                 world->nodes[leader].view->term == health->serving_term;
-    if (health->serving)
+    if (health->serving) {
         follow_helpers(world, health);
+        follow_rival(world, health);
+    }
     set_effective(world, leader);
-    bool works = leader && !health->stuck && (kept || has_committed(world, leader)) &&
-                 takes_commands(world, leader);
-    set_serving(world, works ? leader : 0);
+    bool works = leader && !health_is_stuck(world, leader) &&
+                 (kept || has_committed(world, leader)) && takes_commands(world, leader);
+    bool on_trial = works && !kept && is_on_trial(world, health, leader);
+    works = works && !on_trial;
+    if (works && !kept)
+        start_serving(world, health, leader);
+    else if (!works && health->serving)
+        stop_serving(world, health);
+    if (on_trial)
+        health->stuck_ns = health->effective_since_ns + health->stall.patience_ns;
+    else if (!works) /* any event may bring the answer that a stuck leader lacks */
+        health->stuck_ns = leader && health_is_stuck(world, leader) ? 0 : NS_MAX;
 }
 
+bool health_is_stuck(const struct world *world, uint32_t leader)
+{
+    const struct health *health = health_of(world);
+    return health->stuck && stall_watches(&health->stall, world, leader);
+}
+
+/* Answers end a stall only if no entries wait: otherwise it takes a commit. */
+static void maybe_resume(struct world *world, struct health *health)
+{
+    const struct stall_watch *stall = &health->stall;
+    if (stall->waiting_ns != NS_MAX ||
+        waits_since_ns(world, stall) + stall_rounds_ns(stall, ROUNDS_TO_RESUME) < world->now_ns)
+        return;
+    health->stuck = false;
+    review(world);
+}
+
+/* A wait that is left over from an outage gets less patience: the stall has outlived its fault. */
 void health_stuck(struct world *world)
 {
     struct health *health = world->health;
-    health->stuck = true;
-    health->stuck_ns = NS_MAX;
+    const struct stall_watch *stall = &health->stall;
+    if (!health->serving) {
+        if (health_is_stuck(world, health->effective))
+            maybe_resume(world, health);
+        else
+            review(world);
+        return;
+    }
+    uint64_t since_ns = waits_since_ns(world, stall);
+    if (continues_outage(health, since_ns))
+        health->stuck_ns = health->serving_since_ns + stall_rounds_ns(stall, ROUNDS_TO_RESUME);
+    else
+        health->stuck_ns = (since_ns == NS_MAX ? world->now_ns : since_ns) + stall->patience_ns;
+    health->stuck = world->now_ns > health->stuck_ns;
+    if (health->stuck)
+        review(world);
+}
+
+static bool commits_command(const struct node *node, const struct record *commit)
+{
+    for (uint64_t index = commit->index; index > commit->value && index >= node->view->first;
+         index--)
+        if (node_entry(node, index).id != 0)
+            return true;
+    return false;
+}
+
+/* A leader that commits an entry from within the outage works, whatever speaks against it. A new
+ * leader's empty entry alone proves nothing. */
+static void observe_commit(struct world *world, struct health *health, const struct record *record)
+{
+    uint32_t leader = record->node;
+    const struct node *node = &world->nodes[leader];
+    /* A leader that commits its own removal has stepped down by now, and follows nobody. */
+    bool leads =
+        node->view->role == RAFT_LEADER || (node->view->vote == leader && !node->view->lead);
+    bool watched = stall_watches(&health->stall, world, leader);
+    if (watched) {
+        stall_committed(&health->stall, world);
+        health->stuck = false;
+        if (record->index > health->old_index)
+            health->proved_ns = world->now_ns;
+    }
+    if (leader == health->serving || (!leads && !watched))
+        return;
     review(world);
+    if (health->serving)
+        return;
+    bool proved = watched ? record->index > health->old_index
+                          : record->term > health->stall.term && has_committed(world, leader) &&
+                                commits_command(node, record);
+    if (proved)
+        start_serving(world, health, leader);
+    if (leader != health->effective || node->view->transferee) /* the next outage begins */
+        review(world);
+}
+
+/* Another node's role is nothing to a leader, nor is a term up to its own. */
+static bool concerns_leaders(const struct health *health, const struct record *record)
+{
+    if (record->kind >= RECORD_BECAME_FOLLOWER && record->kind <= RECORD_BECAME_LEADER)
+        return false;
+    if (record->kind == RECORD_TERM && record->term <= health->effective_term)
+        return false;
+    return raft_set_next(&health->leaders, 0) != 0;
 }
 
 static void observe(void *state, struct world *world, const struct record *record)
@@ -300,18 +436,16 @@ static void observe(void *state, struct world *world, const struct record *recor
     struct health *health = state;
     const struct node *node = &world->nodes[record->node];
     if (record->kind == RECORD_LOG) {
-        if (record->node == health->serving && health->waiting_ns == NS_MAX)
-            wait_anew(world, health);
+        if (stall_watches(&health->stall, world, record->node))
+            stall_appended(&health->stall, world);
         return;
     }
     if (record->kind == RECORD_COMMITTED) {
-        if (record->node != health->effective)
-            return;
-        health->stuck = false;
-        if (health->serving == record->node)
-            wait_anew(world, health);
-        else
-            review(world);
+        observe_commit(world, health, record);
+        return;
+    }
+    if (record->kind == RECORD_ACTION_BEGIN || record->kind == RECORD_ACTION_END) {
+        stall_note_backlog(&health->stall, world);
         return;
     }
     if (record->kind == RECORD_MEMBERS && record->node == health->serving)
@@ -322,7 +456,7 @@ static void observe(void *state, struct world *world, const struct record *recor
         raft_set_add(&health->leaders, record->node);
     else if (led)
         raft_set_remove(&health->leaders, record->node);
-    if (leads || led || raft_set_next(&health->leaders, 0))
+    if (leads || led || concerns_leaders(health, record))
         review(world);
 }
 
@@ -331,14 +465,11 @@ void health_open(struct world *world)
     if (!world->health)
         world->health = allocate(1, sizeof(struct health));
     struct health *health = world->health, kept = *health;
-    *health = (struct health){.due_ns = NS_MAX,
-                              .waiting_ns = NS_MAX,
-                              .stuck_ns = NS_MAX,
-                              .patience_ns = patience_ns(world),
-                              .gone_ns = kept.gone_ns,
-                              .gone_room = kept.gone_room};
+    *health = (struct health){
+        .due_ns = NS_MAX, .stuck_ns = NS_MAX, .gone_ns = kept.gone_ns, .gone_room = kept.gone_room};
     health->gone_ns = make_room(health->gone_ns, &health->gone_room, world->node_count + 1u,
                                 sizeof *health->gone_ns);
+    stall_open(&health->stall, world);
     world_subscribe(world, health_kinds,
                     (struct subscription){.observe = observe, .state = health});
 }

@@ -4,6 +4,7 @@
 #define SIM_OBSERVE_JUDGE_HEALTH_H
 
 #include "sim/cluster/world/world.h"
+#include "sim/observe/judge/stall.h"
 
 struct health {
     uint32_t effective; /* the leader that is effective now; 0: none */
@@ -16,11 +17,16 @@ struct health {
     uint64_t *gone_ns;       /* since when each other voter has been none of them */
     size_t gone_room;
     uint64_t members_ns; /* since when the working leader has counted by its present members */
-    /* Entries that the working leader has not committed: */
-    uint64_t waiting_ns;  /* since its last commit, or since the first of them; NS_MAX: none */
-    uint64_t stuck_ns;    /* if it has committed none by then, it does not work; NS_MAX: none */
-    uint64_t patience_ns; /* how long that is: the longest election timeout */
-    bool stuck;           /* the effective leader does not work until it commits */
+    /* The voter of the highest term above the working leader's that the leader can reach: */
+    uint32_t rival; /* 0: none */
+    uint64_t rival_term, rival_since_ns;
+    struct stall_watch stall;
+    uint64_t stuck_ns; /* when to look again whether the leader is stuck; NS_MAX: never */
+    bool stuck;        /* stall.leader has waited too long, and does not work until the wait ends */
+    /* The last outage: */
+    bool stalled;       /* it began with a wait of the leader */
+    uint64_t old_index; /* the leader's entries up to here are older than it */
+    uint64_t proved_ns; /* when a later entry was last committed */
 };
 
 /* Subscribes after all other observers: the records `effective` and `serving` that it emits then
@@ -32,11 +38,10 @@ static inline const struct health *health_of(const struct world *world)
     return world->health;
 }
 
-/* The greatest election timeout of any node. */
-uint64_t longest_timeout_ns(const struct scenario *scenario);
-
 /* To be called when health->stuck_ns has passed. */
 void health_stuck(struct world *world);
+/* Has this leader waited too long for a commit, or for answers? */
+bool health_is_stuck(const struct world *world, uint32_t leader);
 
 /* The members as node `id` knows them; those last agreed on if it is down. */
 const struct raft_members *health_members(const struct world *world, uint32_t id);

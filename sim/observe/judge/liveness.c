@@ -239,7 +239,9 @@ static const char *objection(const struct world *world, uint64_t *within_ns)
     if (!is_quorum_to_all(world, &core))
         return "a change of members waits for voters that are down, disturbed or cut off";
     if (!all_linked(world, &core))
-        return "links among the voters are down, lossy or delayed";
+        return world->tcp || world->any_bandwidth
+                   ? "links among the voters are down, lossy, slow or cannot be dialed"
+                   : "links among the voters are down, lossy or delayed";
     if (!bears_outsiders(world->scenario) && !is_alone(world, &core))
         return "a voter outside the connected quorum can still reach into it";
     if (!bears_them(world, &core, &all))

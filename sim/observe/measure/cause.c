@@ -45,13 +45,18 @@ static bool bears(const struct deed *deed, enum cause cause, const struct pair *
     return false;
 }
 
-/* The last deed with one of these causes that bears on them and lasts, or began this instant. */
+static bool lasted_until(const struct deed *deed, uint64_t at_ns)
+{
+    return deed->running || deed->began_ns >= at_ns || deed->ended_ns > at_ns;
+}
+
+/* The last deed with one of these causes that bears on them and lasted into the outage. */
 static struct loss last_deed(const struct world *world, uint32_t wanted, const struct pair *pair)
 {
     for (uint32_t i = world->deed_count; i-- > 0;) {
         const struct deed *deed = &world->deeds[i];
         enum cause cause = deed->action->cause;
-        if (!(wanted >> cause & 1) || (!deed->running && deed->began_ns != world->now_ns))
+        if (!(wanted >> cause & 1) || !lasted_until(deed, health_of(world)->serving_since_ns))
             continue;
         if (bears(deed, cause, pair))
             return (struct loss){.cause = cause, .item = deed->item + 1};
@@ -140,20 +145,25 @@ uint32_t cause_rival(const struct world *world, uint32_t leader, uint64_t term)
 {
     uint32_t found = 0;
     for (uint32_t id = 1; id <= world->node_count; id++) {
-        if (id == leader || !node_runs(world, id) || world->nodes[id].view->term <= term ||
+        if (id == leader || !node_runs(world, id) ||
             (!link_up(world, id, leader) && !link_up(world, leader, id)))
             continue;
-        found = id;
-        term = world->nodes[id].view->term;
+        const struct raft_view *view = world->nodes[id].view;
+        if (view->term > term || (found && view->term == term && view->vote == id)) {
+            found = id;
+            term = view->term;
+        }
     }
     return found;
 }
 
 static struct loss forced_by_plan(const struct world *world, struct loss loss)
 {
+    const struct health *health = health_of(world);
+    uint64_t at_ns = health->rival ? health->rival_since_ns : world->now_ns;
     for (uint32_t i = world->deed_count; i-- > 0;) {
         const struct deed *deed = &world->deeds[i];
-        if (deed->began_ns == world->now_ns && raft_set_has(&deed->nodes, loss.node))
+        if (deed->began_ns == at_ns && raft_set_has(&deed->nodes, loss.node))
             loss.item = deed->item + 1;
     }
     return loss;
@@ -221,7 +231,7 @@ static struct loss cause_of_challenge(const struct world *world, const struct ca
     if (loss.cause != CAUSE_UNPLANNED)
         return loss;
     if (before && before->lost == pair->leader && before->outcome == OUTCOME_RESUMED &&
-        before->end_ns + campaigns->patience_ns >= world->now_ns)
+        before->end_ns + campaigns->patience_ns >= health_of(world)->serving_since_ns)
         return (struct loss){.cause = before->cause, .item = before->item, .node = before->by};
     return forced_by_plan(world, (struct loss){.cause = CAUSE_UNPLANNED, .node = pair->other});
 }
@@ -236,17 +246,86 @@ static struct loss cause_of_crash(const struct world *world, uint32_t leader)
     return loss;
 }
 
+/* ---- stalls ---- */
+
+enum awaited cause_awaited(const struct world *world)
+{
+    const struct health *health = health_of(world);
+    const struct stall_watch *stall = &health->stall;
+    if (!health->stalled)
+        return AWAITED_NOTHING;
+    uint64_t since_ns = stall_unanswered_ns(stall, world, health_members(world, stall->leader));
+    bool silent = since_ns <= health->serving_since_ns + stall_rounds_ns(stall, 1);
+    return silent ? AWAITED_ANSWERS : AWAITED_COMMIT;
+}
+
+/* The voters that may have held the leader up: not those that it did without before `from_ns`, nor
+ * those that answer when answers are what it lacks. */
+static struct raft_set suspects_of_stall(const struct world *world, uint32_t leader,
+                                         uint64_t from_ns)
+{
+    const struct stall_watch *stall = &health_of(world)->stall;
+    uint64_t to_ns =
+        cause_awaited(world) == AWAITED_ANSWERS ? world->now_ns - stall->usual_ns : ALL_ANSWERED;
+    struct raft_set suspects = {{0}};
+    for (uint32_t id = 1; id <= world->node_count; id++)
+        if (id != leader && members_vote(health_members(world, leader), id) &&
+            world->unanswered.since_ns[id] >= from_ns && world->unanswered.since_ns[id] <= to_ns)
+            raft_set_add(&suspects, id);
+    return suspects;
+}
+
+/* The loss, if the deed hit the leader, a suspect or a link between them; else its item is 0. */
+static struct loss blame(const struct deed *deed, uint32_t leader, const struct raft_set *suspects)
+{
+    const uint32_t stops =
+        CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE) | CAUSE_BIT(DISK) | CAUSE_BIT(ISOLATE);
+    struct loss loss = {.cause = deed->action->cause, .item = deed->item + 1};
+    bool of_nodes = stops >> loss.cause & 1;
+    if (of_nodes && raft_set_has(&deed->nodes, leader))
+        return loss;
+    for (uint32_t id = raft_set_next(suspects, 0); id; id = raft_set_next(suspects, id)) {
+        if (of_nodes && raft_set_has(&deed->nodes, id))
+            return (struct loss){.cause = CAUSE_QUORUM, .item = loss.item, .node = id};
+        if (loss.cause != CAUSE_START && on_links(deed, &(struct pair){leader, id}))
+            return loss;
+    }
+    return (struct loss){.cause = CAUSE_UNPLANNED};
+}
+
+/* The last fault on the way to a quorum when the wait began. It may have ended long before the
+ * stall was noticed. */
+static struct loss cause_of_stall(const struct world *world, uint32_t leader)
+{
+    const struct health *health = health_of(world);
+    uint64_t begin_ns = health->serving_since_ns, round_ns = stall_rounds_ns(&health->stall, 1);
+    uint64_t from_ns = begin_ns > round_ns ? begin_ns - round_ns : 0;
+    struct raft_set suspects = suspects_of_stall(world, leader, from_ns);
+    struct loss loss = {.cause = CAUSE_UNPLANNED};
+    for (uint32_t i = world->deed_count; i-- > 0 && !loss.item;) {
+        const struct deed *deed = &world->deeds[i];
+        if (deed->began_ns <= begin_ns + health->stall.usual_ns && lasted_until(deed, from_ns))
+            loss = blame(deed, leader, &suspects);
+    }
+    return loss;
+}
+
 struct loss cause_find(const struct world *world, const struct campaigns *campaigns,
                        uint32_t leader, uint64_t term, const struct episode *before)
 {
     const struct node *node = &world->nodes[leader];
+    const struct health *health = health_of(world);
+    struct loss loss = {.cause = CAUSE_UNPLANNED};
+    if (health->stalled)
+        loss = cause_of_stall(world, leader);
+    if (loss.cause != CAUSE_UNPLANNED)
+        return loss;
     if (!node->running)
         return cause_of_crash(world, leader);
     if (node->held || (node->disk.hung && node->options.leader_writes_first))
         return cause_of_hold(world, leader);
     if (node->view->role == RAFT_LEADER && node->view->transferee)
         return cause_of_transfer(world, leader);
-    struct loss loss = {.cause = CAUSE_UNPLANNED};
     if (!health_commits(world, leader))
         loss = cause_of_quorum(world, leader);
     if (loss.cause != CAUSE_UNPLANNED)

@@ -17,8 +17,11 @@ struct loss {
 struct loss cause_find(const struct world *world, const struct campaigns *campaigns,
                        uint32_t leader, uint64_t term, const struct episode *before);
 
-/* The running node of the highest term above `term` that has a link to or from the leader; 0: none.
- */
+/* What the leader that was lost just now had been waiting for. */
+enum awaited cause_awaited(const struct world *world);
+
+/* The running node of the highest term above `term` that has a link to or from the leader, and of
+ * several one that campaigned in it; 0: none. */
 uint32_t cause_rival(const struct world *world, uint32_t leader, uint64_t term);
 
 #endif

@@ -108,7 +108,8 @@ static void review_quorum(struct episodes *episodes, const struct world *world)
     }
 }
 
-/* A leader that steps down as soon as it resumes has not worked in between: it is one outage. */
+/* A leader that resumes, but commits nothing new before it stalls or steps down, has not worked in
+ * between: it is one outage. */
 static void reopen(struct episodes *episodes, const struct world *world)
 {
     struct episode *episode = last(episodes);
@@ -124,7 +125,8 @@ static void lose(struct episodes *episodes, const struct world *world, uint32_t 
                  uint64_t begin_ns)
 {
     const struct episode *before = episodes->count > 0 ? last(episodes) : NULL;
-    if (before && before->outcome == OUTCOME_RESUMED && before->end_ns >= begin_ns) {
+    if (before && before->outcome == OUTCOME_RESUMED && before->end_ns >= begin_ns &&
+        health_of(world)->proved_ns < before->end_ns) {
         reopen(episodes, world);
         return;
     }
@@ -133,6 +135,8 @@ static void lose(struct episodes *episodes, const struct world *world, uint32_t 
     struct episode *episode = add(episodes, begin_ns, loss.cause);
     episode->item = loss.item;
     episode->lost = leader;
+    episode->awaited = cause_awaited(world);
+    episode->noticed_ns = world->now_ns;
     episode->by = loss.node;
     attach_begun(episodes, world);
     if (!quorum_connected(world))
@@ -224,11 +228,13 @@ static void change_serving(struct episodes *episodes, const struct world *world,
 
 static bool all_follow(const struct world *world, uint32_t leader, uint64_t term)
 {
-    struct raft_set reached;
-    health_reach(world, leader, false, &reached);
-    for (uint32_t id = raft_set_next(&reached, 0); id; id = raft_set_next(&reached, id)) {
+    const struct raft_members *members = health_members(world, leader);
+    for (uint32_t id = 1; id <= world->node_count; id++) {
+        if (!node_runs(world, id))
+            continue;
         const struct raft_view *view = world->nodes[id].view;
-        if (view->lead != leader || view->term != term)
+        if ((view->lead != leader || view->term != term) && members_vote(members, id) &&
+            link_up(world, leader, id))
             return false;
     }
     return true;

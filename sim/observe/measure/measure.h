@@ -74,16 +74,27 @@ static inline bool term_failed(const struct term_begun *term)
 
 enum outcome { OUTCOME_OPEN, OUTCOME_ELECTED, OUTCOME_RESUMED };
 
+/* A stall that the leader outlasts is an outage, but no election. */
+static inline bool is_unplanned_election(enum cause cause, enum outcome outcome)
+{
+    return cause == CAUSE_UNPLANNED && outcome != OUTCOME_RESUMED;
+}
+
+/* What a leader waited for in vain when its outage began. */
+enum awaited { AWAITED_NOTHING, AWAITED_ANSWERS, AWAITED_COMMIT };
+
 /* A time without a working leader (sim/observe/judge/health.h): from the loss, or the start, until
  * any works again. All that prints outages reads these. UINT64_MAX: not reached. Phases are those
  * of a leader elected in it: all but the end are not reached when one resumed. */
 struct episode {
     enum cause cause;
     enum outcome outcome;
+    enum awaited awaited;
     uint32_t item; /* 1 + the item of the plan that took the leader away; 0: none */
     uint32_t lost; /* the leader that was lost; 0 at the start */
     uint64_t begin_ns, end_ns;
-    uint64_t quorum_ns; /* begin_ns + the time without a connected quorum of voters */
+    uint64_t noticed_ns; /* when it turned out to be an outage */
+    uint64_t quorum_ns;  /* begin_ns + the time without a connected quorum of voters */
     uint64_t detect_ns, prevote_ns, elected_ns, announced_ns, committed_ns; /* absolute times */
     uint32_t leader;                                                        /* who ended it */
     uint64_t term;

@@ -90,8 +90,8 @@ static uint32_t count_episodes(const struct measures *measures, const struct per
     for (uint32_t i = 0; i < all; i++) {
         if (period->window > 0 && !period_has(period, episodes[i].begin_ns))
             continue;
-        count +=
-            resumed ? episodes[i].outcome == OUTCOME_RESUMED : episodes[i].cause == CAUSE_UNPLANNED;
+        count += resumed ? episodes[i].outcome == OUTCOME_RESUMED
+                         : is_unplanned_election(episodes[i].cause, episodes[i].outcome);
     }
     return count;
 }

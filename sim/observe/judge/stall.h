@@ -1,0 +1,46 @@
+/* What one leader waits for: the commit of its entries, and answers to its appends and heartbeats.
+ * No action is looked at, so it does not matter what holds the messages up. */
+#ifndef SIM_OBSERVE_JUDGE_STALL_H
+#define SIM_OBSERVE_JUDGE_STALL_H
+
+#include "sim/cluster/world/world.h"
+
+struct stall_watch {
+    uint32_t leader; /* the last that worked, also during an outage; 0: none yet */
+    uint64_t term;
+    uint64_t appended_ns, committed_ns; /* when it last did so */
+    uint64_t waiting_ns; /* entries have waited since then without any commit; NS_MAX: none wait */
+    uint64_t behind_ns, noted_ns; /* since when it was behind with its work, as of noted_ns */
+    uint64_t heartbeat_ns;        /* between two of its heartbeats */
+    uint64_t usual_ns;    /* a wait up to this length is normal for the network and the disks */
+    uint64_t patience_ns; /* a longer wait is an outage */
+};
+
+void stall_open(struct stall_watch *stall, const struct world *world);
+/* Turns to a leader that has just committed. */
+void stall_follow(struct stall_watch *stall, struct world *world, uint32_t leader);
+/* Is this the watched leader, still in its term? */
+bool stall_watches(const struct stall_watch *stall, const struct world *world, uint32_t id);
+/* To be called before a crash, or the end of a fault, may clear the leader's backlog. */
+void stall_note_backlog(struct stall_watch *stall, const struct world *world);
+void stall_appended(struct stall_watch *stall, const struct world *world);
+void stall_committed(struct stall_watch *stall, const struct world *world);
+
+/* Since when too few voters for a quorum have answered; NS_MAX: enough have. */
+uint64_t stall_unanswered_ns(const struct stall_watch *stall, const struct world *world,
+                             const struct raft_members *members);
+/* Since when the leader has waited for that, for a commit or for its own backlog; NS_MAX: it does
+ * not. */
+uint64_t stall_since_ns(const struct stall_watch *stall, const struct world *world,
+                        const struct raft_members *members);
+
+/* How long a healthy leader may need to get an answer if it takes so many heartbeats. */
+static inline uint64_t stall_rounds_ns(const struct stall_watch *stall, uint32_t heartbeats)
+{
+    return heartbeats * stall->heartbeat_ns + stall->usual_ns;
+}
+
+/* The greatest election timeout of any node. */
+uint64_t longest_timeout_ns(const struct scenario *scenario);
+
+#endif

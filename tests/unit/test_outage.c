@@ -1,0 +1,370 @@
+/* An outage is what clients feel: single stalls with known lengths, and two properties of random
+ * runs over all actions. OUTAGE_SEEDS=N checks the properties on more seeds. */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/scenario/action.h"
+#include "tests/unit/quoted.h"
+#include "tests/unit/stage.h"
+#include "tests/unit/unit.h"
+
+/* ---- single stalls ---- */
+
+/* n1 leads three nodes with election timeouts of 6 to 11 s. Returns how many outages there were. */
+static uint32_t run_faults(struct stage *stage, bool clients, const char *faults,
+                           const struct episode **outages)
+{
+    struct text text = {0};
+    text_add(&text,
+             "'duration': '80s', 'cluster': {'nodes': 3, 'raft': {'preset': 'rabbitmq-silent'}}, "
+             "'disk': {'fsync': '2ms'}, %s "
+             "'timeline': [{'at': '1ms', 'do': 'campaign', 'node': 'n1'}, %s]",
+             clients ? "'clients': [{'propose': {'every': '100ms'}}]," : "", faults);
+    stage_open(stage, text_of(&text));
+    text_close(&text);
+    stage_run(stage);
+    uint32_t count = measures_episodes(stage->run->measures, outages);
+    ++*outages;
+    return count - 1;
+}
+
+/* The first fault of each begins the stall, at 20 s. */
+static const struct {
+    const char *faults;
+    enum cause cause;
+    uint64_t least_ms, most_ms;
+} stalls[] = {
+    {"{'at': '20s', 'do': 'hold', 'for': '9s'}", CAUSE_LINK, 8900, 9100},
+    {"{'at': '20s', 'do': 'hold', 'to': 'n1', 'for': '30s'}", CAUSE_LINK, 29900, 30100},
+    {"{'at': '20s', 'do': 'hold', 'from': 'n1', 'for': '30s'}", CAUSE_LINK, 5900, 11100},
+    {"{'at': '20s', 'do': 'delay', 'to': 'n1', 'add': '8s', 'for': '20s'}", CAUSE_LINK, 7900, 8100},
+    {"{'at': '20s', 'do': 'loss', 'to': 'n1', 'probability': 0.9999, 'for': '8s'}", CAUSE_LINK,
+     7900, 8200},
+    {"{'at': '20s', 'do': 'drop', 'kinds': ['append_reply', 'heartbeat_reply'], 'for': '8s'}",
+     CAUSE_LINK, 7900, 8200},
+    {"{'at': '20s', 'do': 'slow', 'node': ['n2', 'n3'], 'add': '9s', 'for': '8s'}", CAUSE_QUORUM,
+     7800, 8200},
+    /* The leader is lost before the stall has lasted an election timeout. */
+    {"{'at': '20s', 'do': 'hold', 'to': 'n1', 'for': '4s'}, "
+     "{'at': '23s', 'do': 'crash', 'node': 'n1'}",
+     CAUSE_LINK, 8800, 14100},
+    /* The stall goes on when the links are up again. */
+    {"{'at': '20s', 'do': 'isolate', 'node': 'n1', 'for': '2s'}, "
+     "{'at': '21s', 'do': 'hold', 'for': '3s'}",
+     CAUSE_ISOLATE, 4000, 4100},
+    /* Faults beside it are not blamed. */
+    {"{'at': '20s', 'do': 'hold', 'from': 'n2', 'for': '8s'}, "
+     "{'at': '10s', 'do': 'crash', 'node': 'n3'}, "
+     "{'at': '22s', 'do': 'disk-slow', 'node': 'n1', 'fsync': '5ms'}",
+     CAUSE_LINK, 7900, 8100},
+};
+
+START_TEST(a_stall_is_one_outage_from_its_beginning_with_or_without_clients)
+{
+    struct stage stage;
+    const struct episode *outage;
+    ck_assert_uint_eq(run_faults(&stage, _i % 2, stalls[_i / 2].faults, &outage), 1);
+    ck_assert_int_eq(outage->cause, stalls[_i / 2].cause);
+    ck_assert_uint_eq(outage->item, 2);
+    ck_assert_double_eq_tol((double)outage->begin_ns / NS_PER_MS, 20050, 60);
+    ck_assert_uint_ge(outage->end_ns - outage->begin_ns, stalls[_i / 2].least_ms * NS_PER_MS);
+    ck_assert_uint_le(outage->end_ns - outage->begin_ns, stalls[_i / 2].most_ms * NS_PER_MS);
+    stage_close(&stage);
+}
+END_TEST
+
+static const char *const harmless[] = {
+    "{'at': '20s', 'do': 'hold', 'from': 'n3', 'for': '30s'}",
+    "{'at': '20s', 'do': 'hold', 'for': '1s'}",
+    "{'at': '20s', 'do': 'delay', 'add': '500ms', 'for': '30s'}",
+};
+
+START_TEST(a_stall_that_is_short_or_spares_a_quorum_is_no_outage)
+{
+    struct stage stage;
+    const struct episode *outage;
+    ck_assert_uint_eq(run_faults(&stage, _i % 2, harmless[_i / 2], &outage), 0);
+    stage_close(&stage);
+}
+END_TEST
+
+START_TEST(each_congested_leader_that_is_deposed_costs_an_election_timeout)
+{
+    struct stage stage;
+    stage_open(
+        &stage,
+        "'duration': '400s', 'cluster': {'nodes': 3, 'raft': {'preset': 'rabbitmq-silent'}}, "
+        "'clients': [{'propose': {'every': '500ms'}}], 'chaos': [{'every': '40s', "
+        "'do': 'hold', 'from': 'leader', 'for': {'uniform': ['4s', '10s']}}]");
+    stage_run(&stage);
+    double deposed = run_metric(stage.run, "leaders.count") - 1;
+    ck_assert_double_ge(deposed, 4);
+    ck_assert_double_ge(run_metric(stage.run, "outage.total_ms"), deposed * 5900);
+    stage_close(&stage);
+}
+END_TEST
+
+START_TEST(a_leader_deposed_early_in_a_stall_is_lost_from_its_beginning)
+{
+    struct stage stage;
+    const struct episode *episodes;
+    stage_open_led(&stage, "",
+                   "{'at': '3s', 'do': 'hold', 'from': 'n1'}, "
+                   "{'at': '5s', 'do': 'campaign', 'node': 'n2'}");
+    stage_run(&stage);
+    ck_assert_uint_eq(measures_episodes(stage.run->measures, &episodes), 2);
+    ck_assert_int_eq(episodes[1].cause, CAUSE_LINK);
+    ck_assert_uint_eq(episodes[1].begin_ns, 3002 * NS_PER_MS);
+    stage_close(&stage);
+}
+END_TEST
+
+START_TEST(a_leader_works_beside_a_voter_whose_higher_term_nobody_takes)
+{
+    struct stage stage;
+    stage_open_led(&stage, _i ? "'clients': [{'propose': {'every': '2s'}}]," : "",
+                   "{'at': '2s', 'do': 'cut', 'from': 'n3'}, "
+                   "{'at': '3s', 'do': 'campaign', 'node': 'n3'}");
+    stage_run(&stage);
+    ck_assert_uint_gt(stage.run->world->nodes[3].term, stage.run->world->nodes[1].term);
+    ck_assert_double_eq(run_metric(stage.run, "outage.count"), 0);
+    ck_assert_str_eq(stage.run->liveness_why, "holds");
+    stage_close(&stage);
+}
+END_TEST
+
+START_TEST(a_stall_by_the_networks_own_loss_is_an_outage_but_no_election)
+{
+    struct stage stage = {.run = run_new()};
+    struct error error;
+    ck_assert_msg(quoted_read("{'duration': '60s', 'network': {'latency': '1ms', 'loss': 0.7}, "
+                              "'cluster': {'nodes': 3, 'raft': {'election_timeout': ['1s', '90s'], "
+                              "'heartbeat': '100ms'}}, 'chaos': [{'every': '1s', 'until': '10s', "
+                              "'do': 'campaign', 'node': 'n1'}]}",
+                              &stage.scenario, &error),
+                  "%s", error.text);
+    stage_run(&stage);
+    ck_assert_double_eq(run_metric(stage.run, "leaders.count"), 1);
+    ck_assert_double_ge(run_metric(stage.run, "outage.longest_ms"), 1000);
+    ck_assert_double_eq(run_metric(stage.run, "elections.unplanned"), 0);
+    stage_close(&stage);
+}
+END_TEST
+
+/* ---- random runs ---- */
+
+#define AWHILE "'for': {'uniform': ['100ms', '4s']}"
+
+/* Every action of the table needs a row. */
+static const char *const faults[] = {
+    "'crash', 'node': 'random', " AWHILE,
+    "'stop', 'node': 'leader', " AWHILE,
+    "'pause', 'node': 'random', " AWHILE,
+    "'isolate', 'node': 'random', " AWHILE,
+    "'restart', 'node': 'random'",
+    "'wipe', 'node': 'random'",
+    "'slow', 'node': 'leader', 'add': {'exponential': '300ms'}, " AWHILE,
+    "'slow', 'node': 'majority', 'add': {'exponential': '300ms'}, " AWHILE,
+    "'partition', 'sides': [['minority'], ['others']], " AWHILE,
+    "'cut', 'from': 'random', " AWHILE,
+    "'loss', 'probability': 0.8, " AWHILE,
+    "'delay', 'from': 'leader', 'add': {'uniform': ['1s', '3s']}, " AWHILE,
+    "'duplicate', 'probability': 0.3, " AWHILE,
+    "'reorder', 'probability': 0.9, 'add': {'uniform': ['0s', '3s']}, " AWHILE,
+    "'hold', 'from': 'leader', " AWHILE,
+    "'hold', 'to': 'leader', " AWHILE,
+    "'drop', 'kinds': ['append'], " AWHILE,
+    "'flap', 'from': 'leader', 'down': '300ms', 'up': '50ms', " AWHILE,
+    "'disk-stall', 'node': 'majority', " AWHILE,
+    "'disk-slow', 'node': 'majority', 'fsync': {'exponential': '700ms'}, " AWHILE,
+    "'disk-full', 'node': 'random', " AWHILE,
+    "'disk-lie', 'node': 'random', " AWHILE,
+    "'disk-lose', 'node': 'random'",
+    "'disk-tear', 'node': 'random'",
+    "'clock-jump', 'node': 'random', 'by': '2s'",
+    "'clock-drift', 'node': 'random', 'ppm': 300000, " AWHILE,
+    "'campaign', 'node': 'random'",
+    "'set-timeout', 'node': 'random', 'to': '1s'",
+    "'propose', 'node': 'random'",
+    "'transfer', 'to': 'random'",
+    "'add-node', 'node': 'random'",
+    "'remove-node', 'node': 'random'",
+    "'replace-node', 'node': 'random'",
+    "'heal'",
+    "'block-dial', 'from': 'random', " AWHILE,
+    "'new-address', 'node': 'random', " AWHILE,
+    "'reset-connection', 'from': 'leader'",
+    "'produce-stop', 'topic': 't', " AWHILE,
+    "'heartbeat-stop', 'node': 'random', " AWHILE,
+    "'elect', 'topic': 't', 'partition': 0",
+    "'reassign', 'topic': 't', 'to': ['n1', 'n2', 'n3']",
+};
+
+/* Each pass has election timeouts of 1 to 2 s and a heartbeat of 100 ms. */
+static const struct pass {
+    const char *raft;
+    const char *network; /* further keys, each after a comma */
+} passes[] = {
+    {"'preset': 'etcd-3.5'", ""},
+    {"'flavor': 'paper', 'election_timeout': ['1s', '2s'], 'heartbeat': '100ms'", ""},
+    {"'preset': 'etcd-3.5', 'pre_vote': false, 'check_quorum': false",
+     ", 'order': 'fifo', 'loss': 0.02"},
+    {"'preset': 'etcd-3.5'", ", 'transport': 'tcp'"},
+};
+
+enum {
+    SEEDS = 40,
+    LONG_WAIT_MS = 1200, /* the shortest election timeout and two heartbeats */
+    SLACK_MS = 700,      /* so much of a long wait may pass before its outage begins */
+    COMMANDS_MAX = 4096
+};
+
+static bool allows(const struct pass *pass, const struct action *action)
+{
+    return !(action->traits & ACTION_NEEDS_TCP) || strstr(pass->network, "'tcp'");
+}
+
+static const struct action *action_of(const char *fault)
+{
+    char name[32] = "";
+    memcpy(name, fault + 1, strcspn(fault + 1, "'"));
+    return action_find(name);
+}
+
+/* The client sends to all nodes in turn, and no fault hits its messages. */
+static void read_pass(struct scenario *scenario, const struct pass *pass)
+{
+    struct text text = {0};
+    struct error error;
+    text_add(
+        &text,
+        "{'duration': '30s', 'cluster': {'nodes': 5, 'voters': 3, 'learners': 1, 'raft': {%s}}, "
+        "'network': {'latency': {'uniform': ['1ms', '5ms']}%s}, 'disk': {'fsync': '2ms'}, "
+        "'topics': [{'name': 't', 'partitions': 1}], 'elector': {'rules': 'kraft'}, "
+        "'clients': [{'propose': {'every': '20ms', 'ask': 'any'}}], 'chaos': [",
+        pass->raft, pass->network);
+    for (size_t i = 0; i < countof(faults); i++)
+        if (allows(pass, action_of(faults[i])))
+            text_add(&text, "%s{'every': {'exponential': '70s'}, 'do': %s}", i ? ", " : "",
+                     faults[i]);
+    text_add(&text, "]}");
+    ck_assert_msg(quoted_read(text_of(&text), scenario, &error), "%s", error.text);
+    text_close(&text);
+}
+
+/* What became of the commands, read from the logs alone. */
+struct commands {
+    uint64_t proposed_ns[COMMANDS_MAX]; /* by command */
+    struct commit {
+        uint64_t proposed_ns, at_ns; /* proposed_ns: 0 if the entry is no client's */
+    } commits[COMMANDS_MAX];         /* by index - 1 */
+    uint64_t count;
+};
+
+static void observe(void *state, struct world *world, const struct record *record)
+{
+    struct commands *commands = state;
+    if (record->kind == RECORD_PROPOSED) {
+        must(record->value < COMMANDS_MAX);
+        commands->proposed_ns[record->value] = record->at_ns;
+        return;
+    }
+    must(record->index < COMMANDS_MAX);
+    for (; commands->count < record->index; commands->count++) {
+        uint64_t id = node_entry(&world->nodes[record->node], commands->count + 1).id;
+        commands->commits[commands->count] =
+            (struct commit){id < COMMANDS_MAX ? commands->proposed_ns[id] : 0, record->at_ns};
+    }
+}
+
+static void subscribe(void *context, struct world *world)
+{
+    memset(context, 0, sizeof(struct commands));
+    world_subscribe(world, KINDS(RECORD_PROPOSED, RECORD_COMMITTED),
+                    (struct subscription){.observe = observe, .state = context});
+}
+
+static void check_outside(const struct run *run, uint64_t from_ns, uint64_t to_ns, uint64_t most_ms)
+{
+    if (to_ns > from_ns && to_ns - from_ns > most_ms * NS_PER_MS)
+        ck_abort_msg("seed %" PRIu64 ": no commit from %" PRIu64 " to %" PRIu64
+                     " ns, and no outage",
+                     run->seed, from_ns, to_ns);
+}
+
+static void check_wait(const struct run *run, uint64_t from_ns, uint64_t to_ns)
+{
+    const struct episode *episodes;
+    uint32_t count = measures_episodes(run->measures, &episodes);
+    if (to_ns - from_ns <= LONG_WAIT_MS * NS_PER_MS)
+        return;
+    for (uint32_t i = 0; i < count && episodes[i].begin_ns < to_ns; i++) {
+        check_outside(run, from_ns, episodes[i].begin_ns, SLACK_MS);
+        from_ns = episodes[i].end_ns > from_ns ? episodes[i].end_ns : from_ns;
+    }
+    check_outside(run, from_ns, to_ns, LONG_WAIT_MS);
+}
+
+static void check_commit(const struct run *run, const struct commit *commit)
+{
+    const struct episode *episodes;
+    uint32_t count = measures_episodes(run->measures, &episodes);
+    for (uint32_t i = 0; i < count; i++)
+        if (episodes[i].begin_ns < commit->proposed_ns && commit->at_ns < episodes[i].end_ns)
+            ck_abort_msg("seed %" PRIu64 ": proposed at %" PRIu64 " and committed at %" PRIu64
+                         " ns, within an outage",
+                         run->seed, commit->proposed_ns, commit->at_ns);
+}
+
+START_TEST(long_waits_lie_in_outages_and_no_command_gets_through_in_one)
+{
+    const char *asked = getenv("OUTAGE_SEEDS");
+    uint64_t seeds = asked ? strtoull(asked, NULL, 10) : SEEDS;
+    struct stage stage = {.run = run_new()};
+    struct commands *commands = allocate(1, sizeof *commands);
+    bool *drawn = allocate(action_count(), sizeof *drawn);
+    read_pass(&stage.scenario, &passes[_i]);
+    for (uint64_t seed = 1; seed <= seeds; seed++) {
+        run_execute(stage.run, &stage.scenario, seed,
+                    &(struct run_options){.subscribe = subscribe, .context = commands});
+        uint64_t last_ns = 0;
+        for (uint64_t i = 0; i < commands->count; i++) {
+            check_commit(stage.run, &commands->commits[i]);
+            check_wait(stage.run, last_ns, commands->commits[i].at_ns);
+            last_ns = commands->commits[i].at_ns;
+        }
+        check_wait(stage.run, last_ns, stage.run->simulated_ns);
+        for (uint32_t deed = 0; deed < stage.run->world->deed_count; deed++)
+            for (size_t i = 0; i < action_count(); i++)
+                drawn[i] |= stage.run->world->deeds[deed].action == action_at(i);
+    }
+    for (size_t i = 0; i < action_count(); i++)
+        ck_assert_msg(drawn[i] || !allows(&passes[_i], action_at(i)),
+                      "no run drew \"%s\": add it to faults[]", action_at(i)->name);
+    free(drawn);
+    free(commands);
+    stage_close(&stage);
+}
+END_TEST
+
+Suite *suite_outage(void)
+{
+    TCase *single = tcase_create("stalls");
+    tcase_add_loop_test(single, a_stall_is_one_outage_from_its_beginning_with_or_without_clients, 0,
+                        2 * (int)countof(stalls));
+    tcase_add_loop_test(single, a_stall_that_is_short_or_spares_a_quorum_is_no_outage, 0,
+                        2 * (int)countof(harmless));
+    tcase_add_test(single, each_congested_leader_that_is_deposed_costs_an_election_timeout);
+    tcase_add_test(single, a_leader_deposed_early_in_a_stall_is_lost_from_its_beginning);
+    tcase_add_loop_test(single, a_leader_works_beside_a_voter_whose_higher_term_nobody_takes, 0, 2);
+    tcase_add_test(single, a_stall_by_the_networks_own_loss_is_an_outage_but_no_election);
+    TCase *random = tcase_create("random");
+    tcase_set_timeout(random, 0);
+    tcase_add_loop_test(random, long_waits_lie_in_outages_and_no_command_gets_through_in_one, 0,
+                        (int)countof(passes));
+    Suite *suite = suite_create("outage");
+    suite_add_tcase(suite, single);
+    suite_add_tcase(suite, random);
+    return suite;
+}
