@@ -535,12 +535,17 @@ __attribute__((always_inline)) static inline void deliver(struct world *world, s
     emit_delivered(world, packet);
     if (connected)
         transport_handling(world, packet);
+    struct raft_input input; /* not cleared as a whole: node_step sets the clocks and the key */
+    input.kind = RAFT_RECEIVE;
+    input.node = RAFT_NONE;
+    input.value = 0;
+    input.message = label;
+    input.body = packet->body;
+    input.write = NULL;
     if (raft_message_of_brokers(label->kind))
         world->broker_hooks->receive(world, node, packet);
     else
-        node_step(
-            world, node,
-            &(struct raft_input){.kind = RAFT_RECEIVE, .message = label, .body = packet->body});
+        node_step(world, node, &input);
     if (connected)
         transport_handled(world, packet);
     packet_free(world, packet);

@@ -128,21 +128,31 @@ void run_prepare(struct run *run, const struct scenario *scenario, uint64_t seed
     prepare(run, scenario, seed, options);
 }
 
-bool run_step(struct run *run)
+/* Runs until more than `last` events have happened; false: the run is over. Never inlined: the loop
+ * is here so that the whole world is inlined into one place, and a run pays for no call at each
+ * event. */
+__attribute__((noinline)) static bool run_events(struct run *run, uint64_t last)
 {
     struct world *world = run->world;
-    run->end = world_step(world);
-    if (run->end != RUN_GOES_ON)
-        return false;
-    if (world->now_ns >= run->edge_ns) {
-        measures_edge(run->measures);
-        run->edge_ns = measures_next_edge_ns(run->measures);
-    }
-    if (world->now_ns > health_of(world)->stuck_ns)
-        health_stuck(world);
-    if (world->now_ns >= health_of(world)->due_ns)
-        liveness_due(&run->liveness, world);
+    do {
+        run->end = world_step(world);
+        if (run->end != RUN_GOES_ON)
+            return false;
+        if (world->now_ns >= run->edge_ns) {
+            measures_edge(run->measures);
+            run->edge_ns = measures_next_edge_ns(run->measures);
+        }
+        if (world->now_ns > health_of(world)->stuck_ns)
+            health_stuck(world);
+        if (world->now_ns >= health_of(world)->due_ns)
+            liveness_due(&run->liveness, world);
+    } while (world->popped <= last);
     return true;
+}
+
+bool run_step(struct run *run)
+{
+    return run_events(run, run->world->popped);
 }
 
 void run_judge(struct run *run)
@@ -165,8 +175,7 @@ void run_execute(struct run *run, const struct scenario *scenario, uint64_t seed
 {
     double began_ms = wall_s() * 1e3;
     run_prepare(run, scenario, seed, options);
-    while (run_step(run))
-        ;
+    run_events(run, run->world->event_limit);
     run_judge(run);
     run->wall_ms = wall_s() * 1e3 - began_ms;
 }
