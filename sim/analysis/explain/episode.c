@@ -123,7 +123,8 @@ static void lost_line(const struct explain *explain, uint32_t at, struct lines *
 
 /* ---- what else the scenario did ---- */
 
-/* Faults that lasted in the episode, but for the one that caused it. */
+/* Faults that lasted in the episode, but for the one that caused it, and those that ended so
+ * shortly before that timers and connections had not recovered. */
 static void faults_line(const struct explain *explain, uint32_t at, struct lines *lines)
 {
     enum { TOLD = 4 };
@@ -131,9 +132,14 @@ static void faults_line(const struct explain *explain, uint32_t at, struct lines
     const struct episode *episode = &explain->page.episodes[at];
     uint32_t count = 0;
     struct text said = {0};
+    uint64_t lingers_ns =
+        longest_timeout_ns(world->scenario) + world->scenario->connections.recovery_ns;
+    uint64_t from_ns = episode->begin_ns;
+    if (episode->cause == CAUSE_UNPLANNED)
+        from_ns -= min_u64(from_ns, lingers_ns);
     for (uint32_t i = 0; i < world->deed_count; i++) {
         const struct deed *deed = &world->deeds[i];
-        bool overlaps = deed->began_ns < episode->end_ns && deed->end_ns >= episode->begin_ns &&
+        bool overlaps = deed->began_ns < episode->end_ns && deed->end_ns >= from_ns &&
                         (deed_is_lasting(deed) || deed->began_ns >= episode->begin_ns);
         if (!overlaps || deed->item + 1 == episode->item || count++ >= TOLD)
             continue;
