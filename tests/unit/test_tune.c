@@ -117,7 +117,8 @@ START_TEST(lost_heartbeats_run_timers_out_as_often_as_the_closed_form_says)
                                         .election_max = 300 * NS_PER_MS,
                                         .heartbeat = 75 * NS_PER_MS};
     const struct link_class link = {.loss = UINT64_MAX / 10};
-    ck_assert_double_eq_tol(86400 / timeouts_a_day(&link, &timers), 15.1, 0.1);
+    const struct heartbeat_path path = {.link = &link};
+    ck_assert_double_eq_tol(86400 / timeouts_a_day(&path, &timers), 15.1, 0.1);
 }
 END_TEST
 
@@ -125,9 +126,10 @@ START_TEST(a_late_message_holds_up_a_link_that_keeps_order)
 {
     const struct distribution rare = {.kind = DISTRIBUTION_EXPONENTIAL, .a = 10 * NS_PER_MS};
     struct link_class link = {.latency = rare};
-    double apart = silence_share(&link, 10e6, 100e6);
+    const struct heartbeat_path path = {.link = &link};
+    double apart = silence_share(&path, 10e6, 100e6);
     link.fifo = 1;
-    double in_order = silence_share(&link, 10e6, 100e6);
+    double in_order = silence_share(&path, 10e6, 100e6);
     ck_assert(apart > 0 && in_order > 1000 * apart && in_order < 1);
 }
 END_TEST

@@ -7,8 +7,12 @@
 
 /* Points at which a distribution is looked at, and below what share nothing counts. */
 enum { ARRIVALS = 4, TIMEOUTS = 32 };
+/* Over TCP the calculation is rough: at losses of 1 to 3 %, runs show about as many elections as it
+ * gives, and at higher losses fewer. This factor keeps it above them. */
+enum { TCP_MARGIN = 4 };
 #define NEGLIGIBLE 1e-40
 #define DAY_NS 86400e9
+#define RESEND_MARGIN_NS 244e6 /* Linux: tcp_rto_min_us, a delayed acknowledgement and a jiffy */
 
 /* The probability of a latency above `ns`. */
 static double above(const struct distribution *latency, double ns)
@@ -47,20 +51,36 @@ static double silence_after(const struct link_class *link, double heartbeat_ns, 
     return link->fifo ? none + late : none;
 }
 
-double silence_share(const struct link_class *link, double heartbeat_ns, double length_ns)
+/* Over TCP all heartbeats wait for the next one, which is sent again after a time that doubles.
+ * To err on the safe side, a lost acknowledgement counts as a lost packet, and of the repairs that
+ * come before the timeout only the first counts. */
+static double stall_after(const struct heartbeat_path *path, double left_ns)
+{
+    double none = 1, late = 0, wait_ns = path->repair_ns;
+    while (left_ns >= 0 && none > NEGLIGIBLE) {
+        late += none * (1 - path->unanswered) * above(&path->link->latency, left_ns);
+        none *= path->unanswered;
+        left_ns -= wait_ns;
+        wait_ns = wait_ns < path->resend_ns ? path->resend_ns : 2 * wait_ns;
+    }
+    return none + late;
+}
+
+double silence_share(const struct heartbeat_path *path, double heartbeat_ns, double length_ns)
 {
     double sum = 0;
     for (uint64_t i = 0; i < ARRIVALS; i++) {
         uint64_t bits = (2 * i + 1) * (UINT64_MAX / (2 * ARRIVALS));
-        double first_ns = (double)distribution_sample(&link->latency, bits);
-        sum += silence_after(link, heartbeat_ns, first_ns, length_ns);
+        double first_ns = (double)distribution_sample(&path->link->latency, bits);
+        sum += path->resend_ns > 0 ? stall_after(path, first_ns + length_ns - heartbeat_ns)
+                                   : silence_after(path->link, heartbeat_ns, first_ns, length_ns);
     }
     return sum / ARRIVALS;
 }
 
-static double heartbeats_a_day(const struct link_class *link, double heartbeat_ns)
+static double heartbeats_a_day(const struct heartbeat_path *path, double heartbeat_ns)
 {
-    return DAY_NS / heartbeat_ns * (1 - probability_number(link->loss));
+    return DAY_NS / heartbeat_ns * (1 - probability_number(path->link->loss));
 }
 
 /* A timer of n ticks begins within one, so it lasts n - 1 to n of them. */
@@ -69,29 +89,30 @@ static double least_ns(const struct raft_options *timers, uint64_t timeout)
     return timers->tick_ns ? (double)((timeout - 1) * timers->tick_ns) : (double)timeout;
 }
 
-double timeouts_a_day(const struct link_class *link, const struct raft_options *timers)
+double timeouts_a_day(const struct heartbeat_path *path, const struct raft_options *timers)
 {
     double unit_ns = (double)timer_unit_ns(timers), sum = 0;
     double heartbeat_ns = (double)timers->heartbeat * unit_ns;
     double from_ns = least_ns(timers, timers->election_min);
     double step_ns = ((double)timers->election_max * unit_ns - from_ns) / TIMEOUTS;
     for (int i = 0; i < TIMEOUTS; i++)
-        sum += silence_share(link, heartbeat_ns, from_ns + (i + 0.5) * step_ns);
-    return sum / TIMEOUTS * heartbeats_a_day(link, heartbeat_ns);
+        sum += silence_share(path, heartbeat_ns, from_ns + (i + 0.5) * step_ns);
+    return sum / TIMEOUTS * heartbeats_a_day(path, heartbeat_ns);
 }
 
-/* The share of time in which a voter has not heard its leader for so long that it votes again. */
-static double willing_share(const struct link_class *link, const struct raft_options *timers)
+/* The share of time in which nothing has arrived for as long as `timeout`. */
+static double silent_share(const struct heartbeat_path *path, const struct raft_options *timers,
+                           uint64_t timeout)
 {
     enum { STEPS_A_HEARTBEAT = 4, STEPS_MAX = 400 };
     double heartbeat_ns = (double)timers->heartbeat * (double)timer_unit_ns(timers);
     double step_ns = heartbeat_ns / STEPS_A_HEARTBEAT, sum = 0, share = 1;
-    double from_ns = least_ns(timers, timers->election_base);
+    double from_ns = least_ns(timers, timeout);
     for (int i = 0; i < STEPS_MAX && share > NEGLIGIBLE; i++) {
-        share = silence_share(link, heartbeat_ns, from_ns + (i + 0.5) * step_ns);
+        share = silence_share(path, heartbeat_ns, from_ns + (i + 0.5) * step_ns);
         sum += share * step_ns;
     }
-    return fmin(1, sum / DAY_NS * heartbeats_a_day(link, heartbeat_ns));
+    return fmin(1, sum / DAY_NS * heartbeats_a_day(path, heartbeat_ns));
 }
 
 /* The probability of at least `least` successes in `count` trials. */
@@ -108,8 +129,10 @@ static double at_least(uint32_t least, uint32_t count, double share)
 
 /* Of a kind of links, once calculated. */
 struct known {
-    bool is;
-    double timeouts, willing;
+    const struct link_class *back; /* with this way back; NULL: not calculated yet */
+    double timeouts;
+    double willing; /* share of time in which the follower would vote for another */
+    double missed;  /* how likely it seems gone to its leader */
 };
 
 struct calculation {
@@ -123,25 +146,53 @@ static const struct link_class *link_of(const struct scenario *scenario, uint32_
     return &scenario->classes[scenario->link_classes[from * (scenario->node_count + 1) + to]];
 }
 
-static const struct known *know(const struct calculation *about, const struct link_class *link)
+static uint64_t slow_ns(const struct link_class *link)
 {
-    struct known *one = &about->known[link - about->scenario->classes];
-    if (!one->is) {
-        one->is = true;
-        one->timeouts = timeouts_a_day(link, about->timers);
-        one->willing = one->timeouts > 0 ? willing_share(link, about->timers) : 0;
-    }
-    return one;
+    return distribution_sample(&link->latency, UINT64_MAX / 100 * 99);
 }
 
-/* How likely a follower seems gone to its leader: no heartbeat of a timeout and its answer both
- * arrive. */
-static double missed_share(const struct calculation *about, uint32_t leader, uint32_t id)
+/* TCP's timeout is a slow round trip and a margin. The acknowledgement of the next heartbeat shows
+ * a loss sooner, unless heartbeats are calls, of which each waits for the one before. */
+static void set_resends(const struct calculation *about, const struct link_class *back,
+                        struct heartbeat_path *path)
 {
-    double there = probability_number(link_of(about->scenario, leader, id)->loss);
-    double back = probability_number(link_of(about->scenario, id, leader)->loss);
-    double beats = (double)(about->timers->election_base / about->timers->heartbeat);
-    return pow(1 - (1 - there) * (1 - back), beats);
+    const struct connections *all = &about->scenario->connections;
+    const struct link_class *link = path->link;
+    bool calls = all->channels[all->channel_of[RAFT_MSG_HEARTBEAT]].mode == CHANNEL_CALLS;
+    double heartbeat_ns = (double)(about->timers->heartbeat * timer_unit_ns(about->timers));
+    uint64_t usual_ns = distribution_median(&link->latency) + distribution_median(&back->latency);
+    double trip_ns = (double)slow_ns(link) + (double)slow_ns(back);
+    path->resend_ns = trip_ns + fmax(RESEND_MARGIN_NS, trip_ns - (double)usual_ns);
+    path->repair_ns = calls ? path->resend_ns : fmin(path->resend_ns, heartbeat_ns + trip_ns);
+}
+
+/* No heartbeat of a timeout and its answer both arrive. Over TCP either of the two may stall. */
+static double missed_share(const struct heartbeat_path *path, const struct raft_options *timers)
+{
+    uint64_t timeout = timers->quorum_timeout ? timers->quorum_timeout : timers->election_base;
+    if (path->resend_ns > 0)
+        return fmin(1, 2 * silent_share(path, timers, timeout));
+    return pow(path->unanswered, (double)(timers->election_base / timers->heartbeat));
+}
+
+static const struct known *know(const struct calculation *about, uint32_t leader, uint32_t id)
+{
+    const struct raft_options *timers = about->timers;
+    const struct link_class *link = link_of(about->scenario, leader, id);
+    const struct link_class *back = link_of(about->scenario, id, leader);
+    struct known *one = &about->known[link - about->scenario->classes];
+    if (one->back == back)
+        return one;
+    struct heartbeat_path path = {.link = link,
+                                  .unanswered = 1 - (1 - probability_number(link->loss)) *
+                                                        (1 - probability_number(back->loss))};
+    if (about->scenario->tcp)
+        set_resends(about, back, &path);
+    one->back = back;
+    one->timeouts = timeouts_a_day(&path, timers);
+    one->willing = one->timeouts > 0 ? silent_share(&path, timers, timers->election_base) : 0;
+    one->missed = missed_share(&path, timers);
+    return one;
 }
 
 /* Elections a day because this leader and its followers do not hear each other. */
@@ -154,17 +205,20 @@ static double unplanned_of(const struct calculation *about, uint32_t leader)
     for (uint32_t id = 0; (id = raft_set_next(voters, id));) {
         if (id == leader)
             continue;
-        const struct known *one = know(about, link_of(about->scenario, leader, id));
+        const struct known *one = know(about, leader, id);
         timeouts += one->timeouts;
         willing = fmax(willing, one->willing);
-        missed = fmax(missed, missed_share(about, leader, id));
+        missed = fmax(missed, one->missed);
     }
     bool refused = timers->pre_vote &&
                    (timers->check_quorum || timers->sticky || timers->flavor == RAFT_PAPER);
     /* Beside the candidate and the leader, who refuses: half of all must be willing. */
     if (refused && count > 2)
         timeouts *= at_least(count / 2, count - 2, willing);
-    double checks_a_day = DAY_NS / ((double)timers->election_base * (double)timer_unit_ns(timers));
+    /* A leader with a timeout of its own for the quorum notices any stall that outlasts it. */
+    uint64_t period =
+        about->scenario->tcp && timers->quorum_timeout ? timers->heartbeat : timers->election_base;
+    double checks_a_day = DAY_NS / ((double)period * (double)timer_unit_ns(timers));
     if (timers->check_quorum && others > 0)
         timeouts += checks_a_day * at_least(others - count / 2 + 1, others, missed);
     return timeouts;
@@ -178,7 +232,7 @@ double unplanned_calculated(const struct scenario *scenario, const struct raft_o
     for (uint32_t leader = 0; (leader = raft_set_next(&scenario->members.voters, leader));)
         most = fmax(most, unplanned_of(&about, leader));
     free(about.known);
-    return most;
+    return scenario->tcp ? TCP_MARGIN * most : most;
 }
 
 uint64_t slow_message_ns(const struct scenario *scenario)
@@ -187,8 +241,7 @@ uint64_t slow_message_ns(const struct scenario *scenario)
     uint64_t slowest = 0;
     for (uint32_t from = 0; (from = raft_set_next(voters, from));)
         for (uint32_t to = 0; (to = raft_set_next(voters, to));) {
-            uint64_t ns =
-                distribution_sample(&link_of(scenario, from, to)->latency, UINT64_MAX / 100 * 99);
+            uint64_t ns = slow_ns(link_of(scenario, from, to));
             slowest = from != to && ns > slowest ? ns : slowest;
         }
     return slowest;

@@ -6,11 +6,19 @@
 
 #include "sim/scenario/scenario.h"
 
-/* The share of the heartbeats received after which the next is received later than `length_ns`. */
-double silence_share(const struct link_class *link, double heartbeat_ns, double length_ns);
+/* From a leader to one follower. */
+struct heartbeat_path {
+    const struct link_class *link;
+    double unanswered; /* probability that a packet or its answer is lost */
+    double resend_ns;  /* TCP's first retransmission timeout; 0: nothing is sent again */
+    double repair_ns;  /* until a lost heartbeat is first sent again; at most resend_ns */
+};
 
-/* How often a day a follower's timer runs out on such a link. */
-double timeouts_a_day(const struct link_class *link, const struct raft_options *timers);
+/* The share of the heartbeats received after which the next is received later than `length_ns`. */
+double silence_share(const struct heartbeat_path *path, double heartbeat_ns, double length_ns);
+
+/* How often a day a follower's timer runs out on such a path. */
+double timeouts_a_day(const struct heartbeat_path *path, const struct raft_options *timers);
 
 /* Elections a day that nobody planned, of the leader whose links are worst: followers hear too
  * little of it, or with check-quorum it hears too little of them. Where voters that hear a leader

@@ -195,7 +195,9 @@ static double cost_of(const struct tune *tune, const struct candidate *candidate
     must(ok);
     run_execute(run, &plan, tune->first, NULL);
     scenario_close(&plan);
-    return (double)(run->events + 1) / (double)run->simulated_ns;
+    /* Packets step no node, but take time to simulate. */
+    uint64_t events = tune->scenario->tcp ? run->world->popped : run->events;
+    return (double)(events + 1) / (double)run->simulated_ns;
 }
 
 /* All that is known of the candidates before they run; and how many crashes can be afforded. */

@@ -55,8 +55,10 @@ static void add_cause(const struct tune *tune, const struct candidate *candidate
         text_add(text, "the file has hosts stand still for up to %s",
                  short_duration(tune->demands.stall_ns).text);
     else if (candidate->calculated > tune->demands.a_day && links->loss)
-        text_add(text, "%s %% of the messages are lost, so heartbeats fail in a row",
-                 short_number(probability_number(links->loss) * 100, 3).text);
+        text_add(
+            text, "%s %% of the %s", short_number(probability_number(links->loss) * 100, 3).text,
+            tune->scenario->tcp ? "packets are lost, and heartbeats wait until TCP resends them"
+                                : "messages are lost, so heartbeats fail in a row");
     else
         text_add(text, "heartbeats come too late for it");
 }
@@ -81,8 +83,9 @@ void add_flaw(const struct tune *tune, const struct candidate *one, struct text 
     } else if (one->flaw == FLAW_STALL) {
         add_stall(tune, text);
     } else {
-        text_add(text,
-                 "there are %s unplanned elections a day: ", sweep_rate(unplanned_a_day(one)).text);
+        double a_day = unplanned_a_day(one);
+        text_add(text, "there are %s unplanned elections a day: ",
+                 (a_day < 1 ? short_number(a_day, 3) : sweep_rate(a_day)).text);
         add_cause(tune, one, text);
     }
     text_add(text, ".");
@@ -190,8 +193,8 @@ void add_jitter_flag(const struct tune *tune, struct text *text)
     uint64_t ns = distribution_median(&tune->scenario->classes[0].latency);
     if (tune->scenario->class_count == 1 && ns && !tune->scenario->invented_delays)
         text_add(text,
-                 "--set 'network={\"latency\": {\"lognormal\": [\"%s\", 0.2]}, \"loss\": 0.001}'",
-                 duration_write(ns).text);
+                 "--set 'network={%s\"latency\": {\"lognormal\": [\"%s\", 0.2]}, \"loss\": 0.001}'",
+                 tune->scenario->tcp ? "\"transport\": \"tcp\", " : "", duration_write(ns).text);
 }
 
 void add_basis(const struct tune *tune, struct text *text)
