@@ -7,6 +7,7 @@ lacks() { [ -s "$folder/out" ] && ! says "$1"; }
 grep '^etcd[123]  |' docs/logs.md >"$folder/etcd.log"
 night=$folder/night.json
 expect "diagnose writes a scenario" 0 "$program" diagnose "$folder/etcd.log" --scenario "$night"
+holds "whose members talk over tcp" grep -q '"transport": "tcp"' "$night"
 expect "explain takes it" 0 "$program" explain "$night"
 holds "and advises pre-vote" says "--set cluster.raft.pre_vote=true"
 holds "but tries no shorter timeout on its invented delays" lacks "election_ticks=5"

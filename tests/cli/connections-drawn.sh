@@ -32,3 +32,24 @@ holds "to fewer nodes and one fault" \
     in_file "$folder/min.json" "it['cluster']['nodes'] <= 3 and len(it['timeline']) == 1"
 holds "and of the network only the transport stays" \
     in_file "$folder/min.json" "it['network'] == {'transport': 'tcp'}"
+
+# ---- new ----
+
+"$program" new --preset paper >"$folder/paper.json"
+holds "the starter of the Raft paper has no connections" in_file "$folder/paper.json" "'transport' not in it['network']"
+"$program" new --preset etcd-3.4 --nodes 3 >"$folder/etcd.json"
+holds "that of a real system has" in_file "$folder/etcd.json" "it['network']['transport'] == 'tcp'"
+as_nomad() { "$program" run "$folder/etcd.json" --set cluster.raft.preset=nomad --format golden "$@" | grep trace; }
+holds "another preset brings its own connections" \
+    [ "$(as_nomad)" = "$(as_nomad --set network.connections.like=hashicorp)" ]
+holds "in place of the first one's" [ "$(as_nomad)" != "$(as_nomad --set network.connections.like=etcd)" ]
+
+# ---- tune ----
+
+tune() { "$program" tune "$folder/etcd.json" --runs 5 --budget 10ms --set 'clients=[]' "$@"; }
+expect "some timeout suits a loss of 5 % of the messages" 0 tune --set network.loss=0.05 --set network.transport=messages
+expect "none suits a loss of 5 % of the packets" 1 tune --set network.loss=0.05
+expect "nor one of 15 %" 1 tune --set network.loss=0.15 --format json
+holds "where the runs show unplanned elections, and no more than are calculated" in_file "$folder/out" "
+    (lambda seen: seen and all(u['a_day'] <= u['calculated_a_day'] for u in seen))(
+    [c['unplanned'] for c in it['candidates'] if c['unplanned']['a_day'] * c['unplanned']['days'] >= 5])"

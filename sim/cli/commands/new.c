@@ -125,14 +125,15 @@ static void add_histogram(struct text *text, const char *buckets)
 static void add_network(struct text *text, const struct new_flags *given)
 {
     bool first = true;
-    text_add(text, "  \"network\": {");
+    bool real = strcmp(given->preset->name, "paper") != 0;
+    text_add(text, "  \"network\": {%s, ", real ? "\"transport\": \"tcp\"" : "\"order\": \"fifo\"");
     if (given->metrics) {
         text_add(text, "\"rtt\": ");
         add_histogram(text, text_of(&given->rtt));
     } else {
         add_latency(text, given->rtt_ns);
     }
-    text_add(text, ", \"loss\": 0.001, \"order\": \"fifo\""); /* as TCP keeps it */
+    text_add(text, ", \"loss\": 0.001");
     for (uint64_t zone = 0; zone < given->zones && !given->metrics; zone++) {
         char name = (char)('a' + zone);
         if (zone + 1 + given->zones > given->nodes)
