@@ -46,6 +46,14 @@ ask run --format json
 holds "so does its JSON" \
     json 'it["network"] == {"transport": "tcp", "connections": "etcd", "least_bits_per_second": 1e6}'
 
+scenario kraft "$tcp" "$into_leader"
+ask explain
+holds "a message that a cut loses in the end never arrived" tells 'on the way back, and never arrived'
+
+scenario nomad "$tcp" '{"at": "4s", "do": "block-dial"}, {"at": "5s", "do": "reset-connection"}'
+ask explain --at 5.3s
+holds "--at does not call a leader working whose outage has begun" tells 'so n. leads, but has waited for answers'
+
 scenario etcd "$tcp" '{"at": "5s", "do": "crash", "node": "leader"}'
 ask explain
 holds "a crash is not blamed on connections" lacks 'waited|dial|CONNECTIONS'
@@ -65,6 +73,7 @@ holds "plain connections are called a default" tells 'a default, not read from a
 scenario nomad "$tcp" '{"at": "5s", "do": "new-address", "node": "all", "for": "4s"}'
 ask explain
 holds "dials to an old address are told" tells 'the dials went to the old address'
+holds "a new address is not called a crash" first_lines 'restarted under a new address'
 
 scenario paper "$tcp" '{"at": "5s", "do": "reset-connection"}'
 ask explain

@@ -330,9 +330,7 @@ static void again_text(const struct explain *explain, uint32_t at, struct text *
     uint32_t episode = campaign->episode;
     bool first = episode != UINT32_MAX && explain->page.episodes[episode].campaign_first == at;
     bool forced = campaign->trigger == TRIGGER_FORCED || campaign->trigger == TRIGGER_TRANSFER;
-    bool goes_on = at && explain->page.campaigns[at - 1].prevote && !campaign->prevote &&
-                   explain->page.campaigns[at - 1].node == campaign->node;
-    if (first || forced || goes_on)
+    if (first || forced || explain->watch->calls[at].after_prevote)
         return;
     text_add(text, " (timeout ");
     drawn_text(&explain->watch->calls[at], text);

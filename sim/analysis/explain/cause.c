@@ -145,6 +145,9 @@ static void quorum_cause_text(const struct explain *explain, const struct episod
         text_add(text, "%s lost its quorum when the members changed", lost);
     else if (!episode->by)
         text_add(text, "%s lost its quorum", lost);
+    else if (is_by(deed, &action_new_address))
+        text_add(text, "%s lost its quorum when %s restarted under a new address", lost,
+                 name_of(explain, episode->by));
     else if (is_by(deed, &action_isolate))
         text_add(text, "%s lost its quorum when %s was cut off", lost,
                  name_of(explain, episode->by));
@@ -178,6 +181,9 @@ void cause_text(const struct explain *explain, uint32_t at, struct text *text)
         text_add(text, "%s was blocked by a step that took too long", lost);
     else if (episode->cause == CAUSE_CRASH && is_by(deed_behind(explain, episode), &action_stop))
         text_add(text, "%s was shut down", lost);
+    else if (episode->cause == CAUSE_CRASH &&
+             is_by(deed_behind(explain, episode), &action_new_address))
+        text_add(text, "%s restarted under a new address", lost);
     else if (scene->leads && apart)
         text_add(text, "%s stopped committing, though it leads", lost);
     else if (episode->cause == CAUSE_TRANSFER)

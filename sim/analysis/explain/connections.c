@@ -182,7 +182,8 @@ static const struct deed *dial_fault(const struct explain *explain, uint32_t dia
     for (uint32_t i = world->deed_count; i-- > 0;) {
         const struct deed *deed = &world->deeds[i];
         if ((deed->action == &action_block_dial || deed->action == &action_new_address) &&
-            deed->began_ns <= to_ns && deed->end_ns > from_ns && deed_covers(deed, dialer, dialed))
+            deed->began_ns <= to_ns && (deed->running || deed->ended_ns > from_ns) &&
+            deed_covers(deed, dialer, dialed))
             return deed;
     }
     return NULL;

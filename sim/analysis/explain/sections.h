@@ -17,7 +17,8 @@ void violation_lines(const struct explain *explain, struct lines *lines);
 void seen_sentence(const struct explain *explain, const struct record *record, struct text *text);
 /* The state of each node at this instant, and why there is no working leader. */
 void state_lines(const struct explain *explain, struct lines *lines);
-/* The next campaign and the next working leader; call it when the run is over. */
+/* The next campaign and the next working leader; call it when the run is over, with the lines of
+ * state_lines, whose first it may correct. */
 void next_lines(const struct explain *explain, struct lines *lines);
 
 #endif

@@ -278,6 +278,18 @@ void state_lines(const struct explain *explain, struct lines *lines)
     under_way_line(explain, lines);
 }
 
+/* A wait counts as an outage only once it has lasted, but then from its beginning. */
+static void hindsight_text(const struct explain *explain, uint32_t at, struct text *summary)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    if (!episode->awaited)
+        return;
+    text_clear(summary);
+    text_add(summary, "%s leads, but has waited for %s since %s.", name_of(explain, episode->lost),
+             episode->awaited == AWAITED_ANSWERS ? "answers from a quorum" : "a commit",
+             short_at(episode->begin_ns).text);
+}
+
 void next_lines(const struct explain *explain, struct lines *lines)
 {
     const struct page *page = &explain->page;
@@ -295,6 +307,8 @@ void next_lines(const struct explain *explain, struct lines *lines)
         const struct episode *episode = &page->episodes[i];
         if (episode->end_ns < at_ns || episode->begin_ns > at_ns)
             continue;
+        if (i && episode->begin_ns < at_ns && episode->noticed_ns > at_ns)
+            hindsight_text(explain, i, &lines->items[0].text);
         text = text ? text : lines_add(lines, "next");
         if (episode->outcome == OUTCOME_OPEN)
             text_add(text, " No leader works until the end of the run.");

@@ -81,7 +81,7 @@ bool waits_now(const struct waits *waits, const struct world *world, const uint3
     return both_run(world, &wait->stall);
 }
 
-/* A message that a cut loses in the end, or that outlasts the run, never gets a RECORD_STALLED. */
+/* A message that outlasts the run, or one of its two nodes, is known only by looking. */
 static void look(struct waits *waits, const struct world *world, uint32_t from, uint32_t to)
 {
     const uint32_t link[] = {from, to};
@@ -119,7 +119,8 @@ static void see_message(struct waits *waits, const struct world *world, const st
 {
     bool lost = record->kind == RECORD_LOST;
     struct record stall = *record;
-    if (!both_run(world, record) || (lost && record->detail != LOSS_CONNECTION))
+    if (!both_run(world, record) ||
+        (lost && record->detail != LOSS_CONNECTION && record->detail != LOSS_CUT))
         return;
     if (lost) {
         stall.kind = RECORD_STALLED;

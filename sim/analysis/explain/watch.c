@@ -127,6 +127,7 @@ static void begin_call(struct watch *watch, const struct world *world, const str
         .heard = node->heard,
         .heard_ns = node->heard_ns,
         .leader = node->restart.how == RESTART_HEARD ? node->heard : world_leader(world),
+        .after_prevote = record->detail == RAFT_NOTE_CAMPAIGN_PREVOTE_WON,
         .log_term = last_entry(world, record->node).term,
         .log_last = world->nodes[record->node].view->last,
     };

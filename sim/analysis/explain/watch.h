@@ -46,7 +46,8 @@ struct call {
     struct restart restart;
     uint32_t heard; /* the leader that it last heard from; 0: none */
     uint64_t heard_ns;
-    uint32_t leader; /* whose heartbeats it missed; 0: none */
+    uint32_t leader;    /* whose heartbeats it missed; 0: none */
+    bool after_prevote; /* it began because a pre-vote was won, not by a timeout */
     uint64_t log_term, log_last;
 };
 

@@ -105,6 +105,14 @@ static bool lacks_ack(const struct connection_end *end, const struct connection_
     return end->tcp.acked < peer->tcp.received && end->tcp.sent == peer->tcp.received;
 }
 
+/* A packet behind others that are still on their way holds up only the messages from it on. */
+static void note_gap(struct connection_end *end, struct tcp_range data)
+{
+    for (struct packet *message = end->messages.first; message; message = message->next)
+        if (message->stream_end > data.from && message->stall.reason == STALL_NONE)
+            message->stall = (struct holdup){.reason = STALL_PACKET, .losses = 1};
+}
+
 static void note_loss(struct connection *connection, const struct wire *wire)
 {
     struct connection_end *from = &connection->ends[!wire->to], *to = &connection->ends[wire->to];
@@ -115,6 +123,8 @@ static void note_loss(struct connection *connection, const struct wire *wire)
         note_stall(from, data.to <= to->tcp.received || from->stall.reason == STALL_ACK
                              ? STALL_ACK
                              : STALL_PACKET);
+    else if (data.to > 0 && from->stall.reason == STALL_NONE)
+        note_gap(from, data);
     if (wire->tcp.kind == TCP_DATA && lacks_ack(to, from))
         note_stall(to, STALL_ACK);
 }
