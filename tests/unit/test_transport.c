@@ -14,6 +14,7 @@ struct seen {
     uint64_t appended_ms;          /* the last change of n2's log */
     uint64_t last_id;
     uint32_t lost, disordered;
+    uint32_t pauses;                                  /* waits above 4 ms */
     struct record stall, disconnect, last_disconnect; /* the longest; the first; the last */
     uint64_t failed_ms;                               /* the first call of a client that failed */
 };
@@ -29,6 +30,7 @@ static void see(void *state, struct world *world, const struct record *record)
         return;
     if (heard || record->kind == RECORD_END) {
         seen->silence_ms = max_u64(seen->silence_ms, ms - seen->heard_ms);
+        seen->pauses += ms - seen->heard_ms > 4;
         seen->heard_ms = ms;
         seen->disordered += heard && record->value <= seen->last_id;
         seen->last_id = record->value;
@@ -87,6 +89,18 @@ START_TEST(lost_repeated_and_reordered_packets_leave_messages_whole_and_in_order
                            "{'at': '2s', 'do': 'reorder', 'probability': 0.2, 'add': '250ms'}");
     ck_assert_uint_gt(seen.silence_ms, 190);
     ck_assert_uint_lt(seen.silence_ms, 3000);
+    ck_assert_uint_eq(seen.lost + seen.disordered, 0);
+}
+END_TEST
+
+/* The `delay` keeps the route awake, so that every packet is simulated. */
+START_TEST(a_rare_loss_delays_as_many_messages_on_a_calm_route)
+{
+    const char *timelines[] = {"{'at': '2s', 'do': 'heal'}",
+                               "{'at': '2s', 'do': 'delay', 'add': '1ns'}"};
+    struct seen seen =
+        run_with(LIKE("plain") ", 'loss': 0.004", timelines[_i], "{'propose': {'every': '3ms'}}");
+    ck_assert_double_eq_tol(seen.pauses, 0.004 * 28000 / 3, 18);
     ck_assert_uint_eq(seen.lost + seen.disordered, 0);
 }
 END_TEST
@@ -257,6 +271,7 @@ Suite *suite_transport(void)
     Suite *suite = suite_create("transport");
     TCase *each = tcase_create("transport");
     tcase_add_test(each, lost_repeated_and_reordered_packets_leave_messages_whole_and_in_order);
+    tcase_add_loop_test(each, a_rare_loss_delays_as_many_messages_on_a_calm_route, 0, 2);
     tcase_add_test(each, a_cut_delays_messages_until_the_next_retransmission);
     tcase_add_test(each, a_cut_of_the_way_back_stops_messages_too);
     tcase_add_test(each, a_cut_that_resets_is_over_as_soon_as_it_ends);

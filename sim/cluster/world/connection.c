@@ -84,6 +84,7 @@ void connection_write(struct connection *connection, enum end_name name, struct 
     tcp_write(&end->tcp, message->bytes);
     message->stream_end = end->tcp.written;
     message->connection = connection->id;
+    end->loses_next |= message->first_packet_lost;
     suffer(message, end->stall);
     messages_push(&end->messages, message);
 }
@@ -162,8 +163,11 @@ static void transmit(struct world *world, struct connection *connection, const s
                         .packet = true,
                         .dials = wire->tcp.kind == TCP_SYN,
                         .number = chance_draw(connection->id, from->packets++)};
-    if (net_packet(world, wrap(world, connection, wire), connection->near, &fate,
-                   &from->arrives_ns)) {
+    if (from->loses_next) {
+        from->loses_next = false;
+        note_loss(connection, wire);
+    } else if (net_packet(world, wrap(world, connection, wire), connection->near, &fate,
+                          &from->arrives_ns)) {
         if (fate.queued_ns > NS_PER_MS && wire->tcp.data.to > 0 && !from->stall.reason)
             note_stall(from, STALL_BANDWIDTH);
     } else if (fate.refusal == DISCONNECT_NONE) {

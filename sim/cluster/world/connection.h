@@ -28,6 +28,7 @@ struct connection_end {
     uint64_t packets;             /* sent so far */
     uint64_t arrives_ns;          /* when the last of them arrives */
     uint64_t read_ns;             /* when bytes last arrived here in order */
+    bool loses_next;              /* the loss of its next packet has been drawn already */
     bool moved;                   /* its node has another address now: packets to it vanish */
 };
 

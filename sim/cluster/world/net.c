@@ -11,6 +11,9 @@
 
 enum { CLASS_BYTES = 160 }; /* of the smallest block: a label without a body */
 
+/* Up to 0.5 %, TCP has recovered from one loss long before the next. */
+#define RARE_LOSS (UINT64_MAX / 200)
+
 void net_open(struct world *world)
 {
     uint32_t stride = world->node_count + 1;
@@ -290,15 +293,18 @@ __attribute__((noinline)) static void send_over_tcp(struct world *world,
     struct packet *message = take_packet(world, label, body);
     uint64_t dial_ns = 0;
     message->id = world->message_ids;
-    if (transport_is_calm(world, label, &dial_ns)) {
-        const struct link_class *class = class_of(world, link_of(world, label));
+    const struct link_class *class = class_of(world, link_of(world, label));
+    bool calm = transport_is_calm(world, label, &dial_ns);
+    bool lost =
+        calm && class->loss && rng_chance(link_draw(world->loss_base, label, number), class->loss);
+    if (calm && !lost) {
         message->connection = 0;
         message->exits = world->nodes[label->to].exits;
         launch(world, message, dial_ns + latency_ns(world, class, label, number), false);
     } else if (is_dropped(world, label, number)) {
         net_lose(world, message, LOSS_PLAN);
     } else {
-        transport_send(world, message);
+        transport_send(world, message, lost);
     }
 }
 
@@ -418,24 +424,25 @@ void net_client(struct world *world, const struct client_message *message, uint6
 
 /* ---- packets of connections ---- */
 
-static bool only_delays(const struct world *world, const struct raft_message *label)
+static bool only_delays(const struct world *world, const struct raft_message *label,
+                        uint64_t loss_max)
 {
     const struct link_class *class = class_of(world, link_of(world, label));
-    return class->fifo && !class->loss && !class->duplicate &&
+    return class->fifo && class->loss <= loss_max && !class->duplicate &&
            hindrance(world, label->from, label->to) == 0;
 }
 
 bool net_is_clean(const struct world *world, uint32_t from, uint32_t to)
 {
-    return only_delays(world, &(struct raft_message){.from = from, .to = to}) &&
+    return only_delays(world, &(struct raft_message){.from = from, .to = to}, RARE_LOSS) &&
            !bandwidth_is_limited(world, from, to);
 }
 
 bool net_is_clean_for_client(const struct world *world, const struct raft_set *near, uint32_t node)
 {
     struct raft_message there = {.to = node}, back = {.from = node};
-    return (!find_way(world, near, &there) || only_delays(world, &there)) &&
-           (!find_way(world, near, &back) || only_delays(world, &back));
+    return (!find_way(world, near, &there) || only_delays(world, &there, 0)) &&
+           (!find_way(world, near, &back) || only_delays(world, &back, 0));
 }
 
 bool net_listens(const struct world *world, uint32_t node)

@@ -45,9 +45,9 @@ void net_lose_client(struct world *world, const struct client_message *message,
  */
 bool net_packet(struct world *world, struct packet *packet, const struct raft_set *near,
                 struct fate *fate, uint64_t *last_ns);
-/* Does the link do nothing to packets but delay them by its latency? */
+/* Does the link do nothing to packets but delay them by its latency, and lose one rarely? */
 bool net_is_clean(const struct world *world, uint32_t from, uint32_t to);
-/* The same for both ways between a client and a node. */
+/* The same for both ways between a client and a node, and without any loss. */
 bool net_is_clean_for_client(const struct world *world, const struct raft_set *near, uint32_t node);
 /* Has the node a process? */
 bool net_listens(const struct world *world, uint32_t node);

@@ -1,9 +1,10 @@
 /* What a program does with its connections to one peer: it dials, queues, times out and dials
  * again, by the rules of its channels (sim/scenario/connections.h).
  *
- * While nothing is wrong with a route it is *calm*: no packet can be lost, so messages only have to
- * keep their order, and no connection is simulated. A fault wakes it: the connections that it had
- * are made, open and idle. It becomes calm again once the fault is over and all has arrived. */
+ * While nothing is wrong with a route it is *calm*: messages only have to
+ * keep their order, and no connection is simulated. A fault or a lost packet wakes it: the
+ * connections that it had are made, open and idle. It becomes calm again once the fault is over and
+ * all has arrived. */
 #ifndef SIM_CLUSTER_WORLD_ROUTE_H
 #define SIM_CLUSTER_WORLD_ROUTE_H
 

@@ -80,17 +80,19 @@ bool transport_is_calm(struct world *world, const struct raft_message *label, ui
     return takes_calmly(world, route_for(world, label), label, dial_ns);
 }
 
-static void hand_over(struct world *world, struct route *route, struct packet *message)
+static void hand_over(struct world *world, struct route *route, struct packet *message, bool lost)
 {
+    route_wake(world, route);
+    message->first_packet_lost = lost;
     message->sent_ns = world->now_ns;
     message->bytes = max_u64(message_bytes(world, &message->label), 1);
     message->stall = (struct holdup){0};
     route_send(world, route, message);
 }
 
-void transport_send(struct world *world, struct packet *message)
+void transport_send(struct world *world, struct packet *message, bool lost)
 {
-    hand_over(world, route_for(world, &message->label), message);
+    hand_over(world, route_for(world, &message->label), message, lost);
 }
 
 void transport_send_client(struct world *world, const struct client_message *message,
@@ -106,7 +108,7 @@ void transport_send_client(struct world *world, const struct client_message *mes
         return;
     }
     label.body_size = sizeof *message;
-    hand_over(world, route, packet_new(world, &label, message));
+    hand_over(world, route, packet_new(world, &label, message), false);
 }
 
 void transport_receive(struct world *world, struct packet *packet)

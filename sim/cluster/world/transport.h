@@ -11,8 +11,8 @@ void transport_free(struct world *world);
 
 /* Returns true if the message's route is calm: the caller then sends it in order, *dial_ns late. */
 bool transport_is_calm(struct world *world, const struct raft_message *label, uint64_t *dial_ns);
-/* Takes a message whose route is not calm. */
-void transport_send(struct world *world, struct packet *message);
+/* Takes a message whose route is not calm, or whose first packet is `lost`: that wakes it. */
+void transport_send(struct world *world, struct packet *message, bool lost);
 /* `takes_ns`: its latency on a calm route. */
 void transport_send_client(struct world *world, const struct client_message *message,
                            uint64_t takes_ns);
