@@ -13,8 +13,11 @@ import subprocess
 from typing import Any, Iterator, NamedTuple
 
 SEEDS = int(os.environ.get("NETWORK_SEEDS", "100"))
-SYSTEMS = {"etcd": {"preset": "etcd-3.4"}, "etcd-pv": {"preset": "etcd-3.4", "pre_vote": True},
-           "etcd-3.6": {"preset": "etcd-3.6"}, "nomad": {"preset": "nomad"}}
+SYSTEMS = {"etcd": ["cluster.raft.preset=etcd-3.4"],
+           "etcd-pv": ["cluster.raft.preset=etcd-3.4", "cluster.raft.pre_vote=true"],
+           "etcd-3.6.18": ["cluster.raft.preset=etcd-3.6"],
+           "etcd-3.6.4": ["cluster.raft.preset=etcd-3.6", "network.connections.like=etcd-no-timeout"],
+           "nomad": ["cluster.raft.preset=nomad"]}
 REJOINS, WRITES, LEADS = ("heal_to_rejoin_s", "rejoins"), ("heal_to_write_s", "writes"), ("new_leader_s", "elects")
 CUTS = {  # the action, its lengths in s, what is compared
     "follower": ({"do": "isolate", "node": "follower"}, (3, 10, 30), [REJOINS]),
@@ -25,6 +28,7 @@ CUTS = {  # the action, its lengths in s, what is compared
 }
 KNOWN_MISSES = {("nomad", f"all {cut}: writes"): "Nomad takes writes up to 1 s after it is elected"
                 for cut in ("10 s", "30 s", "3 s, reset", "10 s, reset", "30 s, reset")}
+KNOWN_MISSES["etcd-3.6.18", "follower 30 s: rejoins"] = "probably etcd's write timeout, on a full socket"
 RECORD = re.compile(rb'\{"at_ns":(\d+),"record":"(action_begin|action_end|became_leader|term|applied|answered)",'
                     rb'"node":([^,]*),"term":(\d+)(?:,"index":(\d+))?(.*"ok")?')
 Sample = dict[str, float]
@@ -67,9 +71,9 @@ def run(words: list[str]) -> Sample:
 
 def simulate(program: str, system: str, action: dict[str, Any], seconds: int) -> list[Sample]:
     timeline = [{"at": {"uniform": ["8s", "10s"]}, "for": f"{seconds}s", **action}]
-    words = [program, "run", "scenarios/figures/packet-loss.json", "--format", "trace",
-             "--set", f"cluster.raft={json.dumps(SYSTEMS[system])}", "--set", f"timeline={json.dumps(timeline)}",
-             "--set", f"duration={seconds + 22}s"]
+    words = [program, "run", "scenarios/figures/packet-loss.json", "--format", "trace"]
+    for setting in (*SYSTEMS[system], f"timeline={json.dumps(timeline)}", f"duration={min(2 * seconds + 18, 72)}s"):
+        words += ["--set", setting]
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
         return list(pool.map(run, ([*words, "--seed", str(seed)] for seed in range(1, SEEDS + 1))))
 

@@ -7,7 +7,7 @@ struct given {
 };
 
 static const char *const style_names[] = {
-#define ROW(id, ...) #id,
+#define ROW(id, ...) id,
 #include "sim/scenario/connections.def"
 #undef ROW
     NULL};
@@ -48,6 +48,7 @@ bool read_connections(struct reader *reader, const cJSON *value, void *member)
         return false;
     reader->scenario->connections = (struct connections){
         .style = json_member(value, "like") ? connection_style_at(given.like) : NULL,
+        .given = true,
         .dial_ns = given.dial_ns,
         .timeout_ns = given.timeout_ns};
     return true;
@@ -67,6 +68,7 @@ static struct channel_rule with_settings(const struct scenario *scenario, struct
     uint64_t percent_ns = node->options.election_min * timer_unit_ns(&node->options) / 100;
     rule.dial_ns = given->dial_ns ? given->dial_ns : rule.dial_ns + rule.dial_percent * percent_ns;
     rule.timeout_ns = given->timeout_ns ? given->timeout_ns : rule.timeout_ns;
+    rule.keepalive_ns = min_u64(rule.keepalive_ns, rule.timeout_ns / 3);
     rule.retry_max_ns += rule.retry_max_percent * percent_ns;
     rule.beat_ns = node->backend.build ? 0 : rule.beat_percent * percent_ns; /* a library's job */
     if (node->host.retry_max_ns && rule.mode != CHANNEL_STREAM &&

@@ -14,7 +14,7 @@
 /* clang-format on */
 
 static const struct connection_style styles[] = {
-#define ROW(id, ...) {.name = #id, __VA_ARGS__},
+#define ROW(id, ...) {.name = (id), __VA_ARGS__},
 #include "sim/scenario/connections.def"
 #undef ROW
 };

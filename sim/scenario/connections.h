@@ -9,7 +9,7 @@ enum channel_mode {
      * gets through. */
     CHANNEL_PLAIN,
     /* One connection, always kept open by the receiver. It times out when nothing arrives; the
-     * sender writes something three times a timeout. Without it, the next channel is used. */
+     * sender writes keep-alives. Without it, the next channel is used. */
     CHANNEL_STREAM,
     /* Each request has a connection to itself until it is answered or times out. */
     CHANNEL_CALLS,
@@ -28,7 +28,7 @@ struct channel_rule {
     bool of_session; /* times out after half a broker's session */
     uint32_t calls;  /* at one time; 0: no limit */
     uint32_t queue;  /* messages that may wait; 0: QUEUE_DEFAULT */
-    uint64_t dial_ns, timeout_ns;
+    uint64_t dial_ns, timeout_ns, keepalive_ns;
     uint64_t retry_min_ns, retry_max_ns; /* wait after a failure; doubles with each further one */
     uint64_t beat_ns; /* the leader sends a heartbeat here 1 to 2 times this after the last ended */
     /* Shares of the least election timeout, added to the times above when a scenario is read. */
@@ -49,7 +49,9 @@ extern const struct channel_rule common_channels[COMMON_CHANNELS];
 /* A row of connections.def. */
 struct connection_style {
     const char *name, *help;
-    const char *systems;                   /* see preset_is_of */
+    const char *systems; /* see preset_is_of */
+    /* Or only these versions of those systems connect so, and pages warn of it; else NULL. */
+    const char *versions, *versions_of;
     uint64_t append_bytes, append_entries; /* limits of one append; 0: none */
     struct channel_rule channels[STYLE_CHANNELS_MAX + 1];
 };
@@ -62,6 +64,7 @@ const struct connection_style *connection_style_of(const char *preset);
 /* The channels of one scenario: those of clients and brokers, then those of its style. */
 struct connections {
     const struct connection_style *style;
+    bool given;                   /* the scenario has "connections" */
     uint64_t dial_ns, timeout_ns; /* as the scenario gives them; 0: the style's */
     uint32_t count;
     struct channel_rule channels[CHANNELS_MAX];

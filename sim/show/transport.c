@@ -116,11 +116,35 @@ static const char *fault_of_scenario(const struct scenario *scenario)
     return fault;
 }
 
+static bool stalls_connections(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->item_count; i++)
+        if (scenario->items[i].action->traits &
+            (ACTION_TESTS_REJOINING | ACTION_TESTS_PARTIAL_LINKS))
+            return true;
+    return fault_of_scenario(scenario) != NULL;
+}
+
+static void add_slower_versions(const struct scenario *scenario, const char *flag,
+                                struct text *text)
+{
+    for (size_t i = 0; i < connection_style_count(); i++) {
+        const struct connection_style *style = connection_style_at(i);
+        if (style->versions && preset_is_of(style->versions_of, scenario->preset) &&
+            stalls_connections(scenario))
+            text_add(text,
+                     "%s can take much longer to reconnect: use %s network.connections.like=%s",
+                     style->versions, flag, style->name);
+    }
+}
+
 void transport_caveat(const struct scenario *scenario, const char *flag, struct text *text)
 {
-    if (scenario->transport_given || !scenario->preset || strcmp(scenario->preset, "paper") == 0)
+    if (!scenario->preset || strcmp(scenario->preset, "paper") == 0)
         return;
-    const char *fault = fault_of_scenario(scenario);
+    const char *fault = scenario->transport_given ? NULL : fault_of_scenario(scenario);
     if (fault)
         text_add(text, "Real clusters differ under %s: use %s network.transport=tcp", fault, flag);
+    if (scenario->tcp && !scenario->connections.given)
+        add_slower_versions(scenario, flag, text);
 }

@@ -10,7 +10,8 @@ void transport_words(const struct scenario *scenario, struct text *text);
 /* Of the slowest link or interface, in bits a second; 0: no limit. */
 uint64_t least_bandwidth(const struct scenario *scenario);
 /* One line if the scenario models a real system, chooses no transport, and has a fault that acts
- * differently on TCP; else nothing. `flag` is the command's flag that changes a key: "--set". */
+ * differently on TCP, or if some versions of the system would fare worse; else nothing. `flag` is
+ * the command's flag that changes a key: "--set". */
 void transport_caveat(const struct scenario *scenario, const char *flag, struct text *text);
 
 #endif

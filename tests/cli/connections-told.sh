@@ -123,3 +123,8 @@ holds "a preset lists its channels with their sources" tells 'replication: pool 
 holds "a preset without known connections says so" tells 'a default, not read from any system'
 "$program" list connections common >"$folder/out"
 holds "the channels of brokers are listed" tells 'broker heartbeats: half of broker.session.timeout.ms'
+
+older() { "$program" run scenarios/figures/packet-loss.json --set "cluster.raft.preset=$1" "${@:2}" | grep -c like=etcd-no-timeout; }
+holds "a page warns of the versions of etcd that lack the read timeout" [ "$(older etcd-3.6)" = 1 ]
+holds "but not for etcd 3.4, which has it" [ "$(older etcd-3.4)" = 0 ]
+holds "nor if the scenario says how nodes connect" [ "$(older etcd-3.6 --set network.connections.like=etcd)" = 0 ]

@@ -154,6 +154,13 @@ START_TEST(the_dialer_closes_a_stalled_connection_and_its_queue_is_lost)
 }
 END_TEST
 
+START_TEST(etcd_without_its_read_timeout_waits_for_the_next_retransmission)
+{
+    ck_assert_uint_lt(run(LIKE("etcd"), CUT("'for': '14s'")).silence_ms, 18200);
+    assert_near(run(LIKE("etcd-no-timeout"), CUT("'for': '14s'")).silence_ms, 25910);
+}
+END_TEST
+
 START_TEST(keepalives_hold_the_idle_streams_of_etcd_open)
 {
     struct seen seen = run(LIKE("etcd"), "{'at': '2s', 'do': 'delay', 'add': '1ms'}");
@@ -277,6 +284,7 @@ Suite *suite_transport(void)
     tcase_add_test(each, a_cut_that_resets_is_over_as_soon_as_it_ends);
     tcase_add_loop_test(each, the_dialer_closes_a_stalled_connection_and_its_queue_is_lost, 0,
                         countof(timeouts));
+    tcase_add_test(each, etcd_without_its_read_timeout_waits_for_the_next_retransmission);
     tcase_add_test(each, keepalives_hold_the_idle_streams_of_etcd_open);
     tcase_add_test(each,
                    a_killed_process_resets_its_connections_and_a_machine_without_power_is_silent);

@@ -321,7 +321,7 @@ static uint64_t gone_ns(const struct awake *awake, const struct socket *socket)
 /* The first keep-alive after now. They fall on a grid, so a calm route need not send them. */
 static uint64_t keepalive_ns(const struct world *world, const struct route *route, uint32_t channel)
 {
-    uint64_t period_ns = rule_of(world, channel)->timeout_ns / 3;
+    uint64_t period_ns = rule_of(world, channel)->keepalive_ns;
     uint64_t phase_ns = draw(world, route, channel, 0) % period_ns;
     return world->now_ns + period_ns - (world->now_ns + phase_ns) % period_ns;
 }
@@ -489,7 +489,7 @@ static void inherit(struct world *world, struct route *route, uint32_t index)
     channel->writing = socket;
     channel->beat_ns = keepalive_ns(world, route, index);
     socket->attached = true;
-    uint64_t beat_before_ns = channel->beat_ns - min_u64(channel->beat_ns, rule->timeout_ns / 3);
+    uint64_t beat_before_ns = channel->beat_ns - min_u64(channel->beat_ns, rule->keepalive_ns);
     socket->since_ns = max_u64(route->used_ns[index], beat_before_ns);
 }
 
