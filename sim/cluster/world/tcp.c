@@ -263,7 +263,8 @@ static void store(struct tcp *tcp, struct tcp_range data)
 static void receive_data(struct tcp *tcp, uint64_t now_ns, const struct tcp_packet *packet)
 {
     bool expected = packet->data.from == tcp->received && tcp->ahead_count == 0;
-    if (packet->data.from <= tcp->received && tcp->received < packet->data.to)
+    /* Linux also echoes a duplicate of the very last bytes, but not one of earlier bytes. */
+    if (packet->data.from <= tcp->received && tcp->received <= packet->data.to)
         tcp->echo_ns = max_u64(tcp->echo_ns, packet->sent_ns);
     store(tcp, packet->data);
     tcp->reply_by_ns = now_ns + ACK_DELAY_NS;
