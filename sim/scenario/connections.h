@@ -32,7 +32,7 @@ struct channel_rule {
     uint64_t retry_min_ns, retry_max_ns; /* wait after a failure; doubles with each further one */
     uint64_t beat_ns; /* the leader sends a heartbeat here 1 to 2 times this after the last ended */
     /* Shares of the least election timeout, added to the times above when a scenario is read. */
-    uint32_t dial_percent, retry_max_percent, beat_percent;
+    uint64_t dial_percent, retry_max_percent, beat_percent;
 };
 
 enum { QUEUE_DEFAULT = 4096, POOL_MAX = 3 };

@@ -131,6 +131,9 @@ static void noticed_text(const struct explain *explain, uint32_t at, struct text
         restart->at_ns > episode->quorum_ns + detect_ns / 2)
         text_add(text, "%s sent heartbeats until %s.", name_of(explain, episode->lost),
                  short_at(restart->at_ns).text);
+    else if (restart->at_ns > episode->quorum_ns + detect_ns / 2)
+        text_add(text, "the first election timeout to run out began only at %s.",
+                 short_at(restart->at_ns).text);
     else
         text_add(text, "the election timeout.");
 }

@@ -45,15 +45,15 @@ struct tcp {
     uint64_t acked, sent, written;
     struct tcp_segment *segments; /* [first, end) hold the bytes from acked to sent */
     size_t first, end, room;
-    uint32_t counts[SEGMENT_STATES];
     uint64_t transmissions;
+    uint32_t counts[SEGMENT_STATES];
     uint32_t window, threshold; /* congestion window and end of slow start, in packets */
     uint32_t credit;            /* packets acknowledged since the window last grew */
     bool window_was_full;
+    bool send_now;      /* one packet may leave although the window is full */
+    uint64_t probe_end; /* a tail loss probe is out until `acked` reaches this */
     uint64_t recover;   /* a loss is being repaired until `acked` reaches this */
     bool fast_recovery; /* and no timeout has happened since */
-    uint64_t probe_end; /* a tail loss probe is out until `acked` reaches this */
-    bool send_now;      /* one packet may leave although the window is full */
 
     /* The retransmission timer. */
     uint64_t rtt_ns, deviation_ns; /* smoothed */
