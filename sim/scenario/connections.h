@@ -24,7 +24,7 @@ struct channel_rule {
     bool receiver_dials;
     bool pooled;     /* shares idle connections with the other pooled channels */
     bool of_leader;  /* starts anew in each term, and sends all that waits in one call */
-    bool pipelined;  /* a second call may follow an unanswered one on its connection */
+    bool pipelined;  /* keeps its connection for the term; a second call may follow the first */
     bool of_session; /* times out after half a broker's session */
     uint32_t calls;  /* at one time; 0: no limit */
     uint32_t queue;  /* messages that may wait; 0: QUEUE_DEFAULT */

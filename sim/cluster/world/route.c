@@ -16,6 +16,7 @@ struct socket {
     bool opened;         /* the dial has succeeded */
     bool retired;        /* the dialer has given it up; the other end may not know */
     bool attached;       /* a stream: the sender has seen the request for it */
+    bool pipelines;      /* it has left the pool for good, and closes when its leader is deposed */
     bool calling;        /* a call is under way, */
     uint64_t term;       /* made in this term; */
     bool followed;       /* a second one was sent behind it, and stands for both; */
@@ -29,7 +30,6 @@ struct channel {
     struct socket *writing;      /* a stream: the sender writes here */
     struct socket *answering;    /* replies go here: the last request came by it */
     uint64_t term;               /* of a leader's channel */
-    bool answered;               /* a call of that term has ended */
     uint32_t failures;           /* in a row */
     enum disconnect failure;     /* the last that was recorded, until a dial succeeds */
     uint64_t retry_ns;           /* no dial and no call before this */
@@ -194,6 +194,12 @@ static void emit_change(struct world *world, struct awake *awake, uint32_t index
                                       .detail = (uint8_t)failure});
 }
 
+static bool leads_in(const struct world *world, const struct awake *awake, uint64_t term)
+{
+    const struct node *node = &world->nodes[awake->nodes[SENDER]];
+    return node->role == RAFT_LEADER && node->term == term;
+}
+
 /* Does its call count against the channel's limit? One of an earlier term runs out by itself. */
 static bool is_current_call(const struct awake *awake, const struct socket *socket)
 {
@@ -240,17 +246,26 @@ static uint64_t expires_ns(const struct world *world, const struct awake *awake,
 static bool is_free_for(const struct world *world, const struct socket *socket, uint32_t channel)
 {
     return !socket->retired && !socket->calling &&
-           (socket->channel == channel ||
-            (rule_of(world, channel)->pooled && rule_of(world, socket->channel)->pooled));
+           (socket->channel == channel || (!socket->pipelines && rule_of(world, channel)->pooled &&
+                                           rule_of(world, socket->channel)->pooled));
 }
 
 static struct socket *free_socket(const struct world *world, const struct awake *awake,
                                   uint32_t channel)
 {
-    struct socket *socket = awake->sockets;
-    while (socket && !is_free_for(world, socket, channel))
-        socket = socket->next;
-    return socket;
+    struct socket *found = NULL;
+    for (struct socket *socket = awake->sockets; socket; socket = socket->next)
+        if (is_free_for(world, socket, channel) && (!found || socket->pipelines))
+            found = socket;
+    return found;
+}
+
+/* The sender has no more use for it: that is no failure. */
+static void discard(struct world *world, struct socket *socket)
+{
+    connection_close(world, &socket->connection, SENDER, DISCONNECT_RESET);
+    socket->retired = true;
+    socket->calling = socket->pipelines = false;
 }
 
 static void end_call(struct world *world, struct awake *awake, struct socket *socket)
@@ -258,14 +273,13 @@ static void end_call(struct world *world, struct awake *awake, struct socket *so
     uint32_t idle = 0;
     for (const struct socket *other = awake->sockets; other; other = other->next)
         idle += is_free_for(world, other, socket->channel);
-    awake->channels[socket->channel].answered |= is_current_call(awake, socket);
+    socket->pipelines |=
+        rule_of(world, socket->channel)->pipelined && is_current_call(awake, socket);
     socket->calling = false;
     awake->channels[socket->channel].failures = 0;
     emit_change(world, awake, socket->channel, DISCONNECT_NONE);
-    if (idle >= POOL_MAX) {
-        connection_close(world, &socket->connection, SENDER, DISCONNECT_RESET);
-        socket->retired = true;
-    }
+    if (idle >= POOL_MAX && !socket->pipelines)
+        discard(world, socket);
 }
 
 /* The sender closes the stream that it had, and what waited there is lost. */
@@ -296,6 +310,8 @@ static void tend(struct world *world, struct awake *awake, struct socket *socket
         attach(world, channel, socket);
     if (socket->calling && socket->answer_end && sender->received >= socket->answer_end)
         end_call(world, awake, socket);
+    if (socket->pipelines && !leads_in(world, awake, socket->term))
+        discard(world, socket);
     if (expires_ns(world, awake, socket) <= world->now_ns)
         connection_close(world, connection, connection->dialer,
                          socket->opened ? DISCONNECT_TIMEOUT : DISCONNECT_DIAL_TIMEOUT);
@@ -352,12 +368,6 @@ static bool may_call(const struct world *world, const struct awake *awake, uint3
     return limit == 0 || calls < limit;
 }
 
-static bool leads_in(const struct world *world, const struct awake *awake, uint64_t term)
-{
-    const struct node *node = &world->nodes[awake->nodes[SENDER]];
-    return node->role == RAFT_LEADER && node->term == term;
-}
-
 static void begin_call(const struct world *world, struct awake *awake, struct socket *socket,
                        uint32_t channel)
 {
@@ -379,7 +389,7 @@ static void pipeline(struct world *world, struct awake *awake, uint32_t index)
     struct socket *socket = awake->sockets;
     while (socket && !(socket->channel == index && is_current_call(awake, socket)))
         socket = socket->next;
-    if (!socket || socket->followed || !channel->answered || channel->failures > 0)
+    if (!socket || socket->followed || !socket->pipelines)
         return;
     socket->followed = true;
     socket->owes_answer = false;
