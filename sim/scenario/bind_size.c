@@ -11,9 +11,10 @@ struct unit_row {
     uint64_t bits;
 };
 
+/* Small letters as tc(8) has them. */
 static const struct unit_row prefixes[] = {
-    {"Ki", 1 << 10}, {"Mi", 1 << 20}, {"Gi", 1 << 30},       {"k", 1000},
-    {"K", 1000},     {"M", MILLION},  {"G", 1000 * MILLION}, {"", 1},
+    {"Ki", 1 << 10}, {"Mi", 1 << 20},       {"Gi", 1 << 30}, {"k", 1000},           {"K", 1000},
+    {"M", MILLION},  {"G", 1000 * MILLION}, {"m", MILLION},  {"g", 1000 * MILLION}, {"", 1},
 };
 static const struct unit_row sizes[] = {{"B", 8}, {NULL, 0}};
 static const struct unit_row rates[] = {

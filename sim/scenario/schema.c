@@ -18,9 +18,9 @@ static const struct {
                                      {"$ref": "#/$defs/percent"}]})
     DEFINE("factor", {"anyOf": [{"type": "number", "exclusiveMinimum": 0},
                                 {"$ref": "#/$defs/percent"}]})
-    DEFINE("size", {"type": "string", "pattern": "^[0-9][0-9.eE+-]* *([KMG]i?|k)?B$"})
+    DEFINE("size", {"type": "string", "pattern": "^[0-9][0-9.eE+-]* *([KMG]i?|[kmg])?B$"})
     DEFINE("bandwidth", {"type": "string",
-                         "pattern": "^[0-9][0-9.eE+-]* *([KMG]i?|k)?(bit/s|bit|bps|B/s)$"})
+                         "pattern": "^[0-9][0-9.eE+-]* *([KMG]i?|[kmg])?(bit/s|bit|bps|B/s)$"})
     DEFINE("transport", {"enum": ["messages", "tcp"]})
     DEFINE("interfaces", {"type": "array", "items": {"$ref": "#/$defs/interface"}})
     DEFINE("positive", {"type": "integer", "minimum": 1, "maximum": 4294967295})

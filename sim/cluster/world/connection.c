@@ -11,6 +11,7 @@ void messages_push(struct message_list *list, struct packet *message)
     message->next = NULL;
     *(list->count++ ? &list->last->next : &list->first) = message;
     list->last = message;
+    list->body_bytes += message->label.body_size;
 }
 
 struct packet *messages_pop(struct message_list *list)
@@ -18,6 +19,7 @@ struct packet *messages_pop(struct message_list *list)
     struct packet *message = list->first;
     list->first = message->next;
     list->count--;
+    list->body_bytes -= message->label.body_size;
     return message;
 }
 

@@ -9,6 +9,7 @@
 struct message_list {
     struct packet *first, *last;
     uint32_t count;
+    uint64_t body_bytes;
 };
 
 void messages_push(struct message_list *list, struct packet *message);

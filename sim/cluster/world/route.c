@@ -159,6 +159,13 @@ static bool holds_messages(const struct socket *socket)
     return ends[SENDER].messages.count > 0 || ends[RECEIVER].messages.count > 0;
 }
 
+/* Real appends share their entries, but each one here is a copy: bound their memory too. */
+static bool is_full(const struct channel_rule *rule, const struct message_list *queue)
+{
+    enum { BODY_BYTES_MAX = 16 << 20 };
+    return queue->count >= rule->queue || queue->body_bytes >= BODY_BYTES_MAX;
+}
+
 static void write_message(struct world *world, struct socket *socket, enum end_name name,
                           struct packet *message)
 {
@@ -166,7 +173,7 @@ static void write_message(struct world *world, struct socket *socket, enum end_n
     const struct connection_end *end = &socket->connection.ends[name];
     if (end->tcp.state == TCP_CLOSED) {
         message_lose(world, message, LOSS_CONNECTION);
-    } else if (end->messages.count >= rule->queue && end->tcp.sent < end->tcp.written) {
+    } else if (is_full(rule, &end->messages) && end->tcp.sent < end->tcp.written) {
         message_lose(world, message, LOSS_QUEUE);
     } else {
         if (rule->mode == CHANNEL_PLAIN && socket->opened && !holds_messages(socket))
@@ -674,7 +681,7 @@ static void send_request(struct world *world, struct awake *awake, struct packet
         message->stall.reason = STALL_BACKOFF;
     else if (!may_call(world, awake, index))
         message->stall.reason = STALL_CALL;
-    if (channel->waiting.count >= rule->queue)
+    if (is_full(rule, &channel->waiting))
         message_lose(world, message, LOSS_QUEUE);
     else
         messages_push(&channel->waiting, message);
