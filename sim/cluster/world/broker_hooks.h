@@ -1,5 +1,6 @@
-/* What the world needs of Kafka's brokers. sim/brokers/ fills the table, so that the world does not
- * depend on it. All hooks but `open` and `close` are called only in scenarios with topics. */
+/* What the world needs of Kafka's brokers. sim/cluster/brokers/ fills the table, so that the world
+ * does not depend on it. All hooks but `open` and `close` are called only in scenarios with topics.
+ */
 #ifndef SIM_CLUSTER_WORLD_BROKER_HOOKS_H
 #define SIM_CLUSTER_WORLD_BROKER_HOOKS_H
 
