@@ -16,7 +16,7 @@ LAYERS = """
     raft/log.* raft/progress.* raft/quorum.* raft raft/electors
     sim/base sim sim/backends sim/scenario
     sim/cluster/world sim/cluster/brokers sim/cluster/actions sim/cluster/logs sim/cluster/logs/formats
-    sim/cluster/lab sim/cluster/systems
+    sim/cluster/lab sim/cluster/member sim/cluster/systems
     sim/observe/history sim/observe/judge sim/observe/invariants sim/observe/measure sim/observe/metrics
     sim/observe/run sim/observe/timeline
     sim/show sim/show/json sim/show/gnuplot sim/show/terminal sim/show/outputs sim/show/plot sim/show/browser

@@ -176,7 +176,9 @@ enum loss_reason {
     X(DIAL_TIMEOUT, "dial timeout")                                                                \
     X(REFUSED, "connection refused")                                                               \
     X(NAME, "name does not resolve")                                                               \
-    X(CERTIFICATE, "bad certificate")
+    X(CERTIFICATE, "bad certificate")                                                              \
+    X(CLUSTER, "another cluster id")                                                               \
+    X(VERSION, "another protocol version")
 
 #define X(id, name) STALL_##id,
 enum stall_reason { STALLS(X) };

@@ -19,12 +19,15 @@ struct deployment {
     const struct server *server;
     const struct scenario *scenario;
     struct lab *lab;
+    uint64_t seed;
     void *state; /* the system's own: state_size bytes, zeroed */
     /* Takes what a line says of `record.node`. `term` 0: the line has none. Kinds:
      * STARTED: its Raft runs. BECAME_*: also each further campaign in the same role; `term` is its
      * own. FOLLOWS, VOTED, REFUSED, STEPPED_DOWN, TRANSFERRING. DELIVERED: a vote_reply,
      * prevote_reply or timeout_now. COMMITTED: a leader committed in its term; index 0: unknown.
-     * With topics also those of partitions and brokers. */
+     * With topics: BROKER_FENCED, BROKER_UNFENCED, PARTITION_DECIDED, PARTITION_CHANGED,
+     * PARTITION_LED and PARTITION_LEFT, with the fields that the simulator gives them, except that
+     * `value` of PARTITION_CHANGED is the ISR: bit `id - 1` for each broker. */
     void (*tell)(void *context, struct record record);
     void *context;
 };
@@ -52,10 +55,15 @@ struct system {
     /* Client client_count + 1 is not the scenario's: it probes new leaders, or creates the topics
      * before it is ready. */
     bool (*start_client)(struct deployment *deployment, uint32_t number, struct error *error);
-    /* One line that the member printed, without its end. */
+    /* One line that the member printed, without its end. NULL, like start_client: members report
+     * their steps and take orders (sim/cluster/member/report.h). */
     void (*read)(struct deployment *deployment, uint32_t id, const char *line);
     void (*close)(struct deployment *deployment); /* frees what `state` owns; may be NULL */
 };
+
+#define ROW(name) extern const struct system system_##name;
+#include "sim/cluster/systems/systems.def"
+#undef ROW
 
 /* `choice` is NAME or NAME=PATH. */
 bool server_find(struct server *server, const char *choice, struct error *error);
