@@ -61,7 +61,8 @@ scripted := $(patsubst %,tests/cli/%.sh,build install lint make tidy)
 # not sanitized; units, goldens and all other tests get one that is sanitized throughout.
 repeated := $(patsubst %,tests/cli/%.sh,advice baseline compare deployed diagnose explain field_reports \
                 report shrink suite sweep tables terminal tune)
-hot      := $(call below,raft) $(call folders,cluster/world cluster/brokers observe/judge observe/invariants)
+hot      := $(call below,raft) $(call objects,sim/cluster/*.c) \
+            $(call folders,cluster/world cluster/brokers observe/judge observe/invariants)
 # A warning stops the checks, but not a user whose compiler is newer than ours.
 export WERROR ?= $(if $(filter check quick pages $(stages),$(goals)),1)
 # One goal is built on all processors, unless -j says otherwise; several keep their order.

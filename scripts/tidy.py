@@ -15,7 +15,7 @@ LAYERS = """
     raft/must.* raft/room.* raft/chance.* raft/raft.* raft/membership.*
     raft/log.* raft/progress.* raft/quorum.* raft raft/electors
     sim/base sim sim/backends sim/scenario
-    sim/cluster/world sim/cluster/brokers sim/cluster/actions sim/cluster/logs sim/cluster/logs/formats
+    sim/cluster sim/cluster/world sim/cluster/brokers sim/cluster/actions sim/cluster/logs sim/cluster/logs/formats
     sim/cluster/lab sim/cluster/member sim/cluster/systems
     sim/observe/history sim/observe/judge sim/observe/invariants sim/observe/measure sim/observe/metrics
     sim/observe/run sim/observe/timeline
@@ -44,7 +44,7 @@ BOUNDARY = "raft/raft.h raft/membership.h raft/must.h raft/chance.h raft/elector
 PRODUCT = "raft/* sim/*"
 # What moves the world: nothing in here may be a floating-point number.
 EXACT = """raft/* sim/base/base.* sim/base/rng.* sim/base/distribution.* sim/record.* sim/unanswered.h sim/scenario/action.*
-    sim/cluster/world sim/cluster/brokers sim/cluster/actions"""
+    sim/cluster sim/cluster/world sim/cluster/brokers sim/cluster/actions"""
 REAL_TIME = """sim/base/workers.* sim/base/stopwatch.* sim/base/terminal.* sim/cluster/logs/read.c sim/observe/run
     sim/show/outputs sim/analysis/sweep/run.c sim/analysis/suite/work.c sim/cli/commands"""
 BANNED = [  # words, files, where they are allowed, why
@@ -56,6 +56,7 @@ BANNED = [  # words, files, where they are allowed, why
     (r"\b(strcpy|strcat|sprintf|vsprintf|gets|strtok|atoi|atol|atof)\s*\(", "*", "", "use the bounded or checked form"),
     (r"\b(float|double)\b", EXACT, "", "what moves the world is exact"),
     (r"\b(printf|fprintf|puts|fputs|fopen|getenv|exit)\s*\(", "raft/*", "raft/must.c", "a backend performs no I/O"),
+    (r"\bworld\b", "sim/observe/* sim/show/*", "sim/observe/run/run.*", "observers read sim/cluster/state.h"),
     (r"\b(setlocale|srand|alloca)\s*\(", "*", "sim/backends/surroundings.c", "not here"),
 ]
 UNFINISHED = re.compile(r"\b(TODO|FIXME|XXX|HACK)\b")

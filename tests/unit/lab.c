@@ -50,10 +50,10 @@ void lab_open_led(struct lab *lab, const char *more, const char *timeline)
     lab_read_led(&lab->scenario, more, timeline);
 }
 
-static void tell(void *state, struct world *world, const struct record *record)
+static void tell(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct lab *lab = state;
-    (void)world;
+    (void)cluster;
     text_add(&lab->story, "%llu %s", (unsigned long long)(record->at_ns / NS_PER_MS),
              record_info(record->kind)->name);
     if (record->node)
@@ -68,14 +68,15 @@ void lab_begin(struct lab *lab, uint64_t seed, const uint8_t *kinds)
     text_clear(&lab->story);
     lab->end = RUN_GOES_ON;
     world_open(lab->world, &lab->scenario, seed);
-    world_subscribe(lab->world, kinds, (struct subscription){.observe = tell, .state = lab});
+    cluster_subscribe(&lab->world->state, kinds,
+                      (struct subscription){.observe = tell, .state = lab});
     world_begin(lab->world);
 }
 
 void lab_run_to(struct lab *lab, uint64_t at_ms)
 {
-    world_alarm(lab->world, at_ms * NS_PER_MS);
-    while (lab->end == RUN_GOES_ON && lab->world->now_ns < at_ms * NS_PER_MS)
+    cluster_alarm(&lab->world->state, at_ms * NS_PER_MS);
+    while (lab->end == RUN_GOES_ON && lab->world->state.now_ns < at_ms * NS_PER_MS)
         lab->end = world_step(lab->world);
 }
 

@@ -27,7 +27,7 @@ extern const struct raft_backend probe_backend;
 /* The probe of a node; it has one from its first start on. */
 static inline struct probe *probe_of(const struct world *world, uint32_t id)
 {
-    return world->nodes[id].raft;
+    return world->nodes[id].state.raft;
 }
 
 #endif

@@ -29,7 +29,7 @@ void stage_run(struct stage *stage)
 
 const char *stage_rule(const struct stage *stage)
 {
-    const struct judge *judge = &stage->run->world->judge;
+    const struct judge *judge = &stage->run->cluster->stream->judge;
     if (judge->broken)
         return judge->rule;
     return stage->run->liveness_absent ? "liveness" : "holds";

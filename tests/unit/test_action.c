@@ -70,12 +70,12 @@ START_TEST(a_lie_is_lost_in_a_crash_and_true_at_its_end)
                  "{'at': '3s', 'do': 'crash', 'node': 'n2', 'for': '5s'}");
     lab_begin(&lab, 1, KINDS(RECORD_WRITE_LOST));
     lab_run_to(&lab, 2000);
-    uint64_t before = lab.world->nodes[1].disk.durable.count;
+    uint64_t before = lab.world->nodes[1].state.disk.durable.count;
     lab_run_to(&lab, 3500);
-    ck_assert_uint_eq(lab.world->nodes[1].disk.durable.count, before);
+    ck_assert_uint_eq(lab.world->nodes[1].state.disk.durable.count, before);
     ck_assert_ptr_nonnull(strstr(text_of(&lab.story), "3000 write_lost n2\n"));
     lab_run_to(&lab, 4500);
-    ck_assert_uint_eq(lab.world->nodes[1].disk.durable.count, before + 1);
+    ck_assert_uint_eq(lab.world->nodes[1].state.disk.durable.count, before + 1);
     lab_close(&lab);
 }
 END_TEST
@@ -94,9 +94,9 @@ START_TEST(the_last_drift_that_runs_counts)
     lab_begin(&lab, 1, 0);
     for (size_t i = 0; i < countof(course); i++) {
         lab_run_to(&lab, course[i].at_ms);
-        ck_assert_int_eq(lab.world->nodes[2].clock.ppm, course[i].ppm);
+        ck_assert_int_eq(lab.world->nodes[2].state.clock.ppm, course[i].ppm);
     }
-    ck_assert_int_eq(lab.world->nodes[3].clock.ppm, 0);
+    ck_assert_int_eq(lab.world->nodes[3].state.clock.ppm, 0);
     lab_close(&lab);
 }
 END_TEST
@@ -110,11 +110,11 @@ START_TEST(a_clock_jumps_as_far_as_told)
     lab_begin(&lab, 1, 0);
     lab_run_to(&lab, 2500);
     const struct node *nodes = lab.world->nodes;
-    ck_assert_uint_eq(nodes[2].clock.base_own_ns - nodes[2].clock.base_ns -
-                          (nodes[1].clock.base_own_ns - nodes[1].clock.base_ns),
+    ck_assert_uint_eq(nodes[2].state.clock.base_own_ns - nodes[2].state.clock.base_ns -
+                          (nodes[1].state.clock.base_own_ns - nodes[1].state.clock.base_ns),
                       3 * NS_PER_S);
-    ck_assert_uint_eq(nodes[1].clock.base_own_ns - nodes[1].clock.base_ns -
-                          (nodes[3].clock.base_own_ns - nodes[3].clock.base_ns),
+    ck_assert_uint_eq(nodes[1].state.clock.base_own_ns - nodes[1].state.clock.base_ns -
+                          (nodes[3].state.clock.base_own_ns - nodes[3].state.clock.base_ns),
                       3 * NS_PER_MS);
     lab_close(&lab);
 }
@@ -128,11 +128,11 @@ START_TEST(a_wiped_node_has_forgotten_everything)
                  "{'at': '3s', 'do': 'wipe', 'node': 'n2'}");
     lab_begin(&lab, 1, 0);
     lab_run_to(&lab, 2500);
-    ck_assert_uint_gt(lab.world->nodes[2].disk.durable.term, 0);
-    ck_assert_uint_gt(lab.world->nodes[2].disk.durable.count, 0);
+    ck_assert_uint_gt(lab.world->nodes[2].state.disk.durable.term, 0);
+    ck_assert_uint_gt(lab.world->nodes[2].state.disk.durable.count, 0);
     lab_run_to(&lab, 3500);
-    ck_assert_uint_eq(lab.world->nodes[2].disk.durable.term, 0);
-    ck_assert_uint_eq(lab.world->nodes[2].disk.durable.count, 0);
+    ck_assert_uint_eq(lab.world->nodes[2].state.disk.durable.term, 0);
+    ck_assert_uint_eq(lab.world->nodes[2].state.disk.durable.count, 0);
     lab_close(&lab);
 }
 END_TEST
@@ -162,10 +162,10 @@ START_TEST(healing_forgives_a_disk_that_was_to_lose)
                  "{'at': '3s', 'do': 'heal', 'node': ['n1', 'n2']}");
     lab_begin(&lab, 1, 0);
     lab_run_to(&lab, 2500);
-    ck_assert(lab.world->nodes[2].disk.lose && lab.world->nodes[2].disk.tear);
+    ck_assert(lab.world->nodes[2].state.disk.lose && lab.world->nodes[2].state.disk.tear);
     lab_run_to(&lab, 3500);
-    ck_assert(!lab.world->nodes[2].disk.lose && !lab.world->nodes[2].disk.tear);
-    ck_assert(lab.world->nodes[3].disk.tear);
+    ck_assert(!lab.world->nodes[2].state.disk.lose && !lab.world->nodes[2].state.disk.tear);
+    ck_assert(lab.world->nodes[3].state.disk.tear);
     lab_close(&lab);
 }
 END_TEST
@@ -180,11 +180,11 @@ START_TEST(a_process_that_ends_itself_stays_down_until_it_is_restarted)
                          "{'at': '6s', 'do': 'restart', 'node': 'n2'}]");
     lab_begin(&lab, 1, 0);
     lab_run_to(&lab, 5000);
-    ck_assert(!lab.world->nodes[2].running);
-    ck_assert_uint_eq(lab.world->nodes[2].incarnation, 2);
+    ck_assert(!lab.world->nodes[2].state.running);
+    ck_assert_uint_eq(lab.world->nodes[2].state.incarnation, 2);
     lab_run_to(&lab, 9000);
-    ck_assert_uint_eq(lab.world->nodes[2].incarnation, 3);
-    ck_assert(!lab.world->nodes[2].running); /* its disk still lacks the log */
+    ck_assert_uint_eq(lab.world->nodes[2].state.incarnation, 3);
+    ck_assert(!lab.world->nodes[2].state.running); /* its disk still lacks the log */
     lab_close(&lab);
 }
 END_TEST
@@ -207,8 +207,8 @@ START_TEST(a_timeout_is_set_in_whole_ticks)
                          "{'at': '1s', 'do': 'set-timeout', 'node': 'n2', 'to': '2210ms'}]");
     lab_begin(&lab, 1, KINDS(RECORD_BECAME_CANDIDATE));
     lab_run_to(&lab, 1500);
-    ck_assert_uint_eq(lab.world->nodes[2].view->timeout, 23);
-    ck_assert_uint_ge(lab.world->nodes[1].view->timeout, 500);
+    ck_assert_uint_eq(lab.world->nodes[2].state.view->timeout, 23);
+    ck_assert_uint_ge(lab.world->nodes[1].state.view->timeout, 500);
     lab_run_to(&lab, 9000);
     ck_assert_ptr_nonnull(strstr(text_of(&lab.story), "became_candidate n2\n"));
     lab_close(&lab);
@@ -253,10 +253,11 @@ START_TEST(a_node_comes_back_with_what_was_set)
                  " 'set': {'check_quorum': true}}");
     lab_begin(&lab, 1, 0);
     lab_run_to(&lab, 2500);
-    ck_assert(lab.world->nodes[2].options.pre_vote);
-    ck_assert(!lab.world->nodes[3].options.check_quorum);
+    ck_assert(lab.world->nodes[2].state.options.pre_vote);
+    ck_assert(!lab.world->nodes[3].state.options.check_quorum);
     lab_run_to(&lab, 3500);
-    ck_assert(lab.world->nodes[3].options.check_quorum && !lab.world->nodes[1].options.pre_vote);
+    ck_assert(lab.world->nodes[3].state.options.check_quorum &&
+              !lab.world->nodes[1].state.options.pre_vote);
     lab_close(&lab);
 }
 END_TEST
@@ -312,11 +313,11 @@ START_TEST(a_node_that_panics_while_it_stops_starts_when_the_stop_ends)
     lab_run_to(&lab, 2000);
     const struct node *node = &lab.world->nodes[1];
     node_shut_down(lab.world, 1);
-    ck_assert(node->running);
+    ck_assert(node->state.running);
     node_panic(lab.world, 1);
-    ck_assert(!node->running);
+    ck_assert(!node->state.running);
     node_start_up(lab.world, 1, NULL);
-    ck_assert(node->running);
+    ck_assert(node->state.running);
     lab_close(&lab);
 }
 END_TEST
@@ -329,7 +330,7 @@ START_TEST(a_node_added_again_while_its_process_starts_starts_once)
                          "'timeline': [{'at': '8s', 'do': 'add-node', 'node': 'n4'}, "
                          "{'at': '9s', 'do': 'add-node', 'node': 'n4'}]");
     lab_run(&lab, 1, 0);
-    ck_assert_uint_eq(lab.world->nodes[4].incarnation, 1);
+    ck_assert_uint_eq(lab.world->nodes[4].state.incarnation, 1);
     lab_close(&lab);
 }
 END_TEST
@@ -342,7 +343,7 @@ START_TEST(two_nodes_replaced_at_once_are_replaced_by_two)
                          "{'at': '8s', 'do': 'replace-node', 'node': 'n1'}, "
                          "{'at': '8s', 'do': 'replace-node', 'node': 'n2'}]");
     lab_run(&lab, 1, 0);
-    ck_assert_uint_eq(lab.world->members.voters.bits[0], 1 << 3 | 1 << 4 | 1 << 5);
+    ck_assert_uint_eq(lab.world->state.members.voters.bits[0], 1 << 3 | 1 << 4 | 1 << 5);
     lab_close(&lab);
 }
 END_TEST
@@ -355,7 +356,7 @@ START_TEST(healing_forgets_no_change_of_members)
                          "{'at': '8s', 'do': 'remove-node', 'node': 'n4'}, "
                          "{'at': '8s', 'do': 'heal'}]");
     lab_run(&lab, 1, 0);
-    ck_assert_uint_eq(raft_set_count(&lab.world->members.voters), 3);
+    ck_assert_uint_eq(raft_set_count(&lab.world->state.members.voters), 3);
     lab_close(&lab);
 }
 END_TEST

@@ -72,7 +72,7 @@ START_TEST(whoever_reads_adds_no_draw_to_the_others)
         struct stage stage;
         stage_open_led(&stage, plans[i], "");
         stage_run(&stage);
-        commits[i] = stage.run->world->nodes[1].commit;
+        commits[i] = stage.run->cluster->nodes[1]->view->commit;
         stage_close(&stage);
     }
     ck_assert_uint_gt(commits[0], 50);
@@ -161,7 +161,7 @@ START_TEST(a_node_that_stops_at_a_command_takes_none_of_those_behind_it)
                "{'at': '1s', 'do': 'campaign', 'node': 'n1'}, "
                "{'at': '1015ms', 'do': 'disk-full', 'node': 'n1', 'for': '1s'}]");
     stage_run(&stage);
-    ck_assert_uint_eq(stage.run->world->nodes[1].incarnation, 2);
+    ck_assert_uint_eq(stage.run->cluster->nodes[1]->incarnation, 2);
     stage_close(&stage);
 }
 END_TEST

@@ -35,25 +35,26 @@
 
 static void expect_whole_node(const struct node *node)
 {
-    ck_assert(node->running);
+    ck_assert(node->state.running);
     ck_assert_uint_eq(node->downs, 0);
-    ck_assert_uint_eq(node->holds, node->disk.holds_node);
-    ck_assert_uint_eq(node->disk.stalls + node->disk.full + node->disk.lies, 0);
-    ck_assert_uint_eq(node->disk.blocks + node->disk.unblocks, 0);
-    ck_assert_int_eq(node->clock.ppm, 0);
+    ck_assert_uint_eq(node->state.holds, node->state.disk.holds_node);
+    ck_assert_uint_eq(node->state.disk.stalls + node->state.disk.full + node->state.disk.lies, 0);
+    ck_assert_uint_eq(node->state.disk.blocks + node->state.disk.unblocks, 0);
+    ck_assert_int_eq(node->state.clock.ppm, 0);
 }
 
 /* Nothing is left of any fault: every count is what it was at the start. */
 static void expect_whole(const struct world *world)
 {
-    for (uint32_t from = 1; from <= world->node_count; from++) {
+    for (uint32_t from = 1; from <= world->state.node_count; from++) {
         expect_whole_node(&world->nodes[from]);
-        for (uint32_t to = 1; to <= world->node_count; to++)
-            ck_assert(link_up(world, from, to));
+        for (uint32_t to = 1; to <= world->state.node_count; to++)
+            ck_assert(link_up(&world->state, from, to));
     }
-    for (uint32_t i = 0; i < world->deed_count; i++)
-        ck_assert(!world->deeds[i].running && !world->deeds[i].held);
-    ck_assert_uint_eq(world->sender_count + world->writer_count + world->stepper_count, 0);
+    for (uint32_t i = 0; i < world->state.deed_count; i++)
+        ck_assert(!world->state.deeds[i].running && !world->state.deeds[i].held);
+    ck_assert_uint_eq(
+        world->state.sender_count + world->state.writer_count + world->state.stepper_count, 0);
 }
 
 START_TEST(healing_everything_leaves_nothing_broken)
@@ -62,7 +63,7 @@ START_TEST(healing_everything_leaves_nothing_broken)
     lab_open(&lab, FAULTS("{'at': '20s', 'do': 'heal'}"));
     lab_begin(&lab, (uint64_t)_i, 0);
     lab_run_to(&lab, 20001);
-    ck_assert_uint_gt(lab.world->deed_count, 20);
+    ck_assert_uint_gt(lab.world->state.deed_count, 20);
     expect_whole(lab.world);
     lab_run_to(&lab, 26000);
     ck_assert_int_eq(lab.end, RUN_DURATION);
@@ -90,12 +91,12 @@ START_TEST(a_healed_core_is_whole_among_itself)
     lab_open(&lab, FAULTS("{'at': '19s', 'do': 'heal', 'node': ['n1', 'n3', 'n5']}"));
     lab_begin(&lab, (uint64_t)_i, 0);
     lab_run_to(&lab, 19000);
-    while (lab.world->deeds[lab.world->deed_count - 1].action != action_find("heal"))
+    while (lab.world->state.deeds[lab.world->state.deed_count - 1].action != action_find("heal"))
         ck_assert_int_eq(world_step(lab.world), RUN_GOES_ON);
     for (uint32_t id = 1; id <= 5; id += 2) {
         expect_whole_node(&lab.world->nodes[id]);
         for (uint32_t to = 1; to <= 5; to += 2)
-            ck_assert(link_up(lab.world, id, to));
+            ck_assert(link_up(&lab.world->state, id, to));
     }
     lab_close(&lab);
 }
@@ -106,10 +107,10 @@ struct toll {
     uint32_t down, most, begun, skipped;
 };
 
-static void count(void *state, struct world *world, const struct record *record)
+static void count(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct toll *toll = state;
-    (void)world;
+    (void)cluster;
     toll->begun += record->kind == RECORD_ACTION_BEGIN;
     toll->skipped += record->kind == RECORD_ACTION_SKIPPED;
     if (record->kind == RECORD_CRASHED && ++toll->down > toll->most)
@@ -124,7 +125,8 @@ static struct toll toll_of(const char *plan, uint64_t seed)
     struct toll toll = {0};
     lab_open(&lab, plan);
     lab_begin(&lab, seed, 0);
-    world_subscribe(lab.world, LAB_DEEDS, (struct subscription){.observe = count, .state = &toll});
+    cluster_subscribe(&lab.world->state, LAB_DEEDS,
+                      (struct subscription){.observe = count, .state = &toll});
     lab_run_to(&lab, 100000);
     lab_close(&lab);
     return toll;
@@ -190,7 +192,7 @@ START_TEST(a_miss_in_the_timeline_ends_the_run)
                                    RECORD_PAUSED, RECORD_LINKS)),
                      "10 action_skipped 1\n");
     ck_assert_int_eq(lab.end, RUN_MISSED_TARGET);
-    ck_assert_uint_eq(lab.world->missed_item, 2);
+    ck_assert_uint_eq(lab.world->state.missed_item, 2);
     lab_close(&lab);
 }
 END_TEST
@@ -201,7 +203,7 @@ START_TEST(until_ends_the_run)
     lab_open(&lab, "'duration': '9s', 'until': {'record': 'became_leader'}");
     lab_run(&lab, 1, KINDS(RECORD_BECAME_LEADER));
     ck_assert_int_eq(lab.end, RUN_UNTIL);
-    ck_assert_uint_lt(lab.world->now_ns, 4 * NS_PER_S);
+    ck_assert_uint_lt(lab.world->state.now_ns, 4 * NS_PER_S);
     lab_close(&lab);
 }
 END_TEST

@@ -13,10 +13,10 @@ struct tally {
     uint32_t clients; /* a bit for each that was heard of */
 };
 
-static void count(void *state, struct world *world, const struct record *record)
+static void count(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct tally *tally = state;
-    (void)world;
+    (void)cluster;
     if (record->kind == RECORD_PROPOSAL_DROPPED) {
         tally->dropped++;
         return;
@@ -40,10 +40,10 @@ static struct tally tallied(const char *cluster, const char *rest)
              cluster, rest);
     lab_open_whole(&lab, text_of(&plan));
     lab_begin(&lab, 1, 0);
-    world_subscribe(lab.world, KINDS(RECORD_PROPOSED, RECORD_PROPOSAL_DROPPED),
-                    (struct subscription){.observe = count, .state = &tally});
+    cluster_subscribe(&lab.world->state, KINDS(RECORD_PROPOSED, RECORD_PROPOSAL_DROPPED),
+                      (struct subscription){.observe = count, .state = &tally});
     lab_run_to(&lab, 30000);
-    uint32_t leader = world_leader(lab.world);
+    uint32_t leader = cluster_leader(&lab.world->state);
     ck_assert_uint_ne(leader, RAFT_NONE);
     tally.committed = (uint32_t)lab.world->nodes[leader].commit;
     text_close(&plan);
@@ -119,10 +119,11 @@ struct produced_tally {
     uint32_t cut, dropped, acked_by[4];
 };
 
-static void count_produced(void *state, struct world *world, const struct record *record)
+static void count_produced(void *state, const struct cluster_state *cluster,
+                           const struct record *record)
 {
     struct produced_tally *tally = state;
-    (void)world;
+    (void)cluster;
     if (record->kind == RECORD_ACKED)
         tally->acked_by[record->node]++;
     else if (record->message == RAFT_MSG_PRODUCE || record->message == RAFT_MSG_PRODUCE_REPLY)
@@ -143,8 +144,8 @@ static struct produced_tally produced(const char *client, const char *timeline)
              client, timeline);
     lab_open_whole(&lab, text_of(&plan));
     lab_begin(&lab, 1, 0);
-    world_subscribe(lab.world, KINDS(RECORD_LOST, RECORD_ACKED),
-                    (struct subscription){.observe = count_produced, .state = &tally});
+    cluster_subscribe(&lab.world->state, KINDS(RECORD_LOST, RECORD_ACKED),
+                      (struct subscription){.observe = count_produced, .state = &tally});
     lab_run_to(&lab, 30000);
     text_close(&plan);
     lab_close(&lab);

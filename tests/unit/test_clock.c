@@ -50,9 +50,9 @@ START_TEST(a_deadline_comes_when_the_own_clock_shows_it)
     clock_drift(lab.world, 1, drifts[_i].ppm);
     uint64_t wanted = clock_own(lab.world, node) + 1234567891;
     uint64_t at_ns = clock_when(lab.world, node, wanted);
-    lab.world->now_ns = at_ns - 1;
+    lab.world->state.now_ns = at_ns - 1;
     ck_assert_uint_lt(clock_own(lab.world, node), wanted);
-    lab.world->now_ns = at_ns;
+    lab.world->state.now_ns = at_ns;
     ck_assert_uint_ge(clock_own(lab.world, node), wanted);
     lab_close(&lab);
 }
@@ -82,7 +82,7 @@ START_TEST(a_clock_set_forward_brings_the_deadline_nearer_if_ticks_are_made_up)
     struct lab lab;
     struct node *node = begin(&lab, "");
     node->burst = leaps[_i].burst;
-    node->host.monotonic = leaps[_i].monotonic;
+    node->state.host.monotonic = leaps[_i].monotonic;
     lab_run_to(&lab, 1);
     struct probe *probe = probe_of(lab.world, 1);
     probe->deadline_own_ns = probe->last_ns + 10 * NS_PER_S;

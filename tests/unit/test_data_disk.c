@@ -23,7 +23,7 @@ static double after(const char *timeline, const char *metric, bool flushes)
              flushes ? "true" : "false", timeline);
     ck_assert_msg(quoted_read(text_of(&plan), &scenario, &error), "%s", error.text);
     run_execute(run, &scenario, 1, NULL);
-    ck_assert_msg(!run->world->judge.broken, "%s", timeline);
+    ck_assert_msg(!run->cluster->stream->judge.broken, "%s", timeline);
     ck_assert_msg(metric_resolve(metric, &ref, NULL), "%s", metric);
     double number = measure_value(run->measures, &ref, 0).number;
     run_free(run);

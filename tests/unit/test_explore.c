@@ -225,8 +225,8 @@ START_TEST(a_leadership_that_a_crash_undid_need_not_match)
         lab_read(&scenario, plan);
         for (uint64_t seed = 1; seed <= 50; seed++) {
             run_execute(run, &scenario, seed, NULL);
-            ck_assert_msg(!run->world->judge.broken, "seed %d: %s", (int)seed,
-                          run->world->judge.detail);
+            ck_assert_msg(!run->cluster->stream->judge.broken, "seed %d: %s", (int)seed,
+                          run->cluster->stream->judge.detail);
         }
         scenario_close(&scenario);
     }
@@ -247,8 +247,8 @@ START_TEST(an_election_that_a_crash_undid_leaves_its_term_to_another)
         " {'when': {'record': 'started', 'count': 3}, 'do': 'campaign', 'node': 'n2'}]");
     stage_run(&stage);
     ck_assert_str_eq(stage_rule(&stage), "holds");
-    ck_assert_uint_eq(stage.run->world->nodes[2].role, RAFT_LEADER);
-    ck_assert_uint_eq(stage.run->world->nodes[2].term, 1);
+    ck_assert_uint_eq(stage.run->cluster->nodes[2]->role, RAFT_LEADER);
+    ck_assert_uint_eq(stage.run->cluster->nodes[2]->term, 1);
     stage_close(&stage);
 }
 END_TEST
@@ -271,7 +271,7 @@ START_TEST(a_candidate_that_learns_of_its_removal_is_not_elected)
                " {'at': '1s', 'do': 'campaign', 'node': ['n1', 'n2']}]");
     stage_run(&stage);
     ck_assert_str_eq(stage_rule(&stage), "holds");
-    ck_assert_int_ne(stage.run->world->nodes[1].role, RAFT_LEADER);
+    ck_assert_int_ne(stage.run->cluster->nodes[1]->role, RAFT_LEADER);
     stage_close(&stage);
 }
 END_TEST
@@ -290,7 +290,7 @@ START_TEST(a_core_in_which_few_can_win_is_given_more_time)
                        " {'at': '1s', 'do': 'crash', 'node': 'n1'}]");
     stage_run(&stage);
     ck_assert_str_eq(stage_rule(&stage), "holds");
-    ck_assert_uint_gt(stage.run->world->nodes[2].term, 15);
+    ck_assert_uint_gt(stage.run->cluster->nodes[2]->term, 15);
     stage_close(&stage);
 }
 END_TEST

@@ -30,7 +30,7 @@ static struct figures figures_of(const char *latency, const char *every, const c
              latency, every, timeline);
     ck_assert_msg(quoted_read(text_of(&plan), &scenario, &error), "%s", error.text);
     run_execute(run, &scenario, 1, NULL);
-    ck_assert(!run->world->judge.broken);
+    ck_assert(!run->cluster->stream->judge.broken);
     struct figures figures = {
         metric_of(run, "partition.isr_shrinks"), metric_of(run, "partition.isr_expands"),
         metric_of(run, "partition.under_replicated_ms"), metric_of(run, "produce.unknown")};

@@ -24,10 +24,10 @@ static void see_sent(struct seen *seen, const struct record *record)
     seen->last_sent_ns = record->at_ns;
 }
 
-static void see(void *state, struct world *world, const struct record *record)
+static void see(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct seen *seen = state;
-    (void)world;
+    (void)cluster;
     seen->counts[record->kind][record->node]++;
     if (record->kind == RECORD_SENT)
         see_sent(seen, record);
@@ -47,8 +47,8 @@ static void run(struct lab *lab, struct seen *seen, const char *cluster, const c
     lab_open_whole(lab, text_of(&plan));
     text_close(&plan);
     lab_begin(lab, 1, 0);
-    world_subscribe(lab->world, record_all_kinds,
-                    (struct subscription){.observe = see, .state = seen});
+    cluster_subscribe(&lab->world->state, record_all_kinds,
+                      (struct subscription){.observe = see, .state = seen});
     while (lab->end == RUN_GOES_ON)
         lab->end = world_step(lab->world);
     ck_assert_int_eq(lab->end, RUN_DURATION);
@@ -140,7 +140,7 @@ START_TEST(a_lone_voter_that_discards_its_light_ready_commits_and_applies_nothin
         run(&lab, &seen, rows[i].cluster,
             "'timeline': [{'at': '5s', 'do': 'propose', 'node': 'n1', 'count': 30}]");
         ck_assert_uint_eq(lab.world->nodes[1].commit, 31);
-        ck_assert_uint_eq(lab.world->nodes[1].view->applied, 31);
+        ck_assert_uint_eq(lab.world->nodes[1].state.view->applied, 31);
         ck_assert_uint_eq(seen.applied, rows[i].applied);
         ck_assert_uint_eq(seen.discarded, rows[i].discarded);
         lab_close(&lab);
@@ -156,7 +156,7 @@ START_TEST(a_follower_that_discards_its_light_ready_catches_up_and_applies_nothi
         "{'nodes': 3, 'raft': {'preset': 'chronik-2.2.3'}, 'overrides': {'n3': {'start': '10s', "
         "'discard_light_ready': true}}}",
         "'timeline': [{'at': '5s', 'do': 'propose', 'node': 'leader', 'count': 50}]");
-    ck_assert_uint_eq(lab.world->nodes[3].view->applied, 51);
+    ck_assert_uint_eq(lab.world->nodes[3].state.view->applied, 51);
     ck_assert_uint_eq(seen.counts[RECORD_APPLIED][3], 0);
     ck_assert_uint_eq(seen.discarded, 51);
     ck_assert_uint_eq(seen.applied, 2 * 51);
@@ -366,7 +366,7 @@ START_TEST(a_removed_leader_exits_if_its_host_does_and_starts_again_when_it_is_a
                  "{'at': '9s', 'do': 'add-node', 'node': 'n1'}");
         lab_open_whole(&lab, text_of(&plan));
         ck_assert_str_eq(lab_run(&lab, 1, KINDS(RECORD_BECAME_LEADER, RECORD_CRASHED)), rows[i][1]);
-        ck_assert(lab.world->nodes[1].running);
+        ck_assert(lab.world->nodes[1].state.running);
         lab_close(&lab);
         text_close(&plan);
     }

@@ -26,10 +26,10 @@ static void tally_delivered(struct tally *tally, const struct record *record)
         tally->most_ns = took_ns;
 }
 
-static void count(void *state, struct world *world, const struct record *record)
+static void count(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct tally *tally = state;
-    (void)world;
+    (void)cluster;
     ck_assert_uint_lt(record->value, countof(tally->sent_at_ns));
     if (record->kind == RECORD_DELIVERED) {
         if (record->node == 2 && record->peer == 1)
@@ -53,8 +53,9 @@ static struct tally tallied(const char *plan)
     struct tally tally = {0};
     lab_open_led(&lab, "'clients': [{'propose': {'every': '20ms'}}],", plan);
     lab_begin(&lab, 1, 0);
-    world_subscribe(lab.world, KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST, RECORD_DUPLICATED),
-                    (struct subscription){.observe = count, .state = &tally});
+    cluster_subscribe(&lab.world->state,
+                      KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST, RECORD_DUPLICATED),
+                      (struct subscription){.observe = count, .state = &tally});
     lab_run_to(&lab, 20000);
     ck_assert_uint_gt(tally.sent, 300);
     lab_close(&lab);
@@ -149,11 +150,12 @@ START_TEST(a_cut_link_is_down_until_its_last_cut_ends)
                  "{'at': '3s', 'do': 'isolate', 'node': 'n2', 'for': '2s'}");
     lab_begin(&lab, 1, 0);
     lab_run_to(&lab, 2500);
-    ck_assert(!link_up(lab.world, 1, 2) && link_up(lab.world, 2, 1));
+    ck_assert(!link_up(&lab.world->state, 1, 2) && link_up(&lab.world->state, 2, 1));
     lab_run_to(&lab, 4500);
-    ck_assert(!link_up(lab.world, 1, 2) && !link_up(lab.world, 3, 2) && link_up(lab.world, 1, 3));
+    ck_assert(!link_up(&lab.world->state, 1, 2) && !link_up(&lab.world->state, 3, 2) &&
+              link_up(&lab.world->state, 1, 3));
     lab_run_to(&lab, 5500);
-    ck_assert(link_up(lab.world, 1, 2) && link_up(lab.world, 2, 3));
+    ck_assert(link_up(&lab.world->state, 1, 2) && link_up(&lab.world->state, 2, 3));
     lab_close(&lab);
 }
 END_TEST

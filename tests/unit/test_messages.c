@@ -10,17 +10,17 @@ struct recount {
     uint64_t of_kind[RAFT_MSG_KINDS][4]; /* sent, delivered, lost, duplicated */
 };
 
-static void recount(void *state, struct world *world, const struct record *record)
+static void recount(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct recount *counted = state;
-    (void)world;
+    (void)cluster;
     counted->of_kind[record->message][record->kind - RECORD_SENT]++;
 }
 
-static void subscribe_recount(void *context, struct world *world)
+static void subscribe_recount(void *context, const struct cluster_state *cluster)
 {
-    world_subscribe(world, KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST, RECORD_DUPLICATED),
-                    (struct subscription){.observe = recount, .state = context});
+    cluster_subscribe(cluster, KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST, RECORD_DUPLICATED),
+                      (struct subscription){.observe = recount, .state = context});
 }
 
 static uint64_t count_of(const struct stage *stage, const char *kind, const char *fate)

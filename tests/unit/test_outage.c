@@ -127,7 +127,7 @@ START_TEST(a_leader_works_beside_a_voter_whose_higher_term_nobody_takes)
                    "{'at': '2s', 'do': 'cut', 'from': 'n3'}, "
                    "{'at': '3s', 'do': 'campaign', 'node': 'n3'}");
     stage_run(&stage);
-    ck_assert_uint_gt(stage.run->world->nodes[3].term, stage.run->world->nodes[1].term);
+    ck_assert_uint_gt(stage.run->cluster->nodes[3]->term, stage.run->cluster->nodes[1]->term);
     ck_assert_double_eq(run_metric(stage.run, "outage.count"), 0);
     ck_assert_str_eq(stage.run->liveness_why, "holds");
     stage_close(&stage);
@@ -262,7 +262,7 @@ struct commands {
     uint64_t count;
 };
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct commands *commands = state;
     if (record->kind == RECORD_PROPOSED) {
@@ -272,17 +272,17 @@ static void observe(void *state, struct world *world, const struct record *recor
     }
     must(record->index < COMMANDS_MAX);
     for (; commands->count < record->index; commands->count++) {
-        uint64_t id = node_entry(&world->nodes[record->node], commands->count + 1).id;
+        uint64_t id = node_entry(cluster->nodes[record->node], commands->count + 1).id;
         commands->commits[commands->count] =
             (struct commit){id < COMMANDS_MAX ? commands->proposed_ns[id] : 0, record->at_ns};
     }
 }
 
-static void subscribe(void *context, struct world *world)
+static void subscribe(void *context, const struct cluster_state *cluster)
 {
     memset(context, 0, sizeof(struct commands));
-    world_subscribe(world, KINDS(RECORD_PROPOSED, RECORD_COMMITTED),
-                    (struct subscription){.observe = observe, .state = context});
+    cluster_subscribe(cluster, KINDS(RECORD_PROPOSED, RECORD_COMMITTED),
+                      (struct subscription){.observe = observe, .state = context});
 }
 
 static void check_outside(const struct run *run, uint64_t from_ns, uint64_t to_ns, uint64_t most_ms)
@@ -335,9 +335,9 @@ START_TEST(long_waits_lie_in_outages_and_no_command_gets_through_in_one)
             last_ns = commands->commits[i].at_ns;
         }
         check_wait(stage.run, last_ns, stage.run->simulated_ns);
-        for (uint32_t deed = 0; deed < stage.run->world->deed_count; deed++)
+        for (uint32_t deed = 0; deed < stage.run->cluster->deed_count; deed++)
             for (size_t i = 0; i < action_count(); i++)
-                drawn[i] |= stage.run->world->deeds[deed].action == action_at(i);
+                drawn[i] |= stage.run->cluster->deeds[deed].action == action_at(i);
     }
     for (size_t i = 0; i < action_count(); i++)
         ck_assert_msg(drawn[i] || !allows(&passes[_i], action_at(i)),

@@ -18,12 +18,12 @@ struct draws {
     uint64_t hash;
 };
 
-static void note_draw(void *state, struct world *world, const struct record *record)
+static void note_draw(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct draws *draws = state;
     if (record->kind == RECORD_TERM) {
         assert_quietly(record->term < TERMS);
-        draws->timeout[record->node][record->term] = world->nodes[record->node].view->timeout;
+        draws->timeout[record->node][record->term] = cluster->nodes[record->node]->view->timeout;
         return;
     }
     assert_quietly(record->value < MESSAGES);
@@ -51,10 +51,10 @@ static struct draws *drawn(const char *nodes, const char *rest)
              nodes, rest);
     lab_open_whole(&lab, text_of(&plan));
     lab_begin(&lab, 3, 0);
-    world_subscribe(lab.world, KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_TERM),
-                    (struct subscription){.observe = note_draw, .state = draws});
+    cluster_subscribe(&lab.world->state, KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_TERM),
+                      (struct subscription){.observe = note_draw, .state = draws});
     lab_run_to(&lab, 30000);
-    draws->hash = trace_hash_value(&lab.world->hash);
+    draws->hash = trace_hash_value(&lab.world->stream.hash);
     text_close(&plan);
     lab_close(&lab);
     return draws;
@@ -107,11 +107,11 @@ START_TEST(another_seed_moves_the_draws)
     struct lab lab;
     lab_open(&lab, "'duration': '5s'");
     lab_run(&lab, 1, 0);
-    uint64_t first = trace_hash_value(&lab.world->hash);
+    uint64_t first = trace_hash_value(&lab.world->stream.hash);
     lab_run(&lab, 2, 0);
-    ck_assert_uint_ne(first, trace_hash_value(&lab.world->hash));
+    ck_assert_uint_ne(first, trace_hash_value(&lab.world->stream.hash));
     lab_run(&lab, 1, 0);
-    ck_assert_uint_eq(first, trace_hash_value(&lab.world->hash));
+    ck_assert_uint_eq(first, trace_hash_value(&lab.world->stream.hash));
     lab_close(&lab);
 }
 END_TEST
@@ -121,9 +121,9 @@ START_TEST(watching_changes_no_run)
     struct lab lab;
     lab_open(&lab, "'duration': '5s', 'timeline': [{'at': '3s', 'do': 'crash', 'node': 'leader'}]");
     lab_run(&lab, 1, 0);
-    uint64_t blind = trace_hash_value(&lab.world->hash);
+    uint64_t blind = trace_hash_value(&lab.world->stream.hash);
     lab_run(&lab, 1, record_all_kinds);
-    ck_assert_uint_eq(blind, trace_hash_value(&lab.world->hash));
+    ck_assert_uint_eq(blind, trace_hash_value(&lab.world->stream.hash));
     lab_close(&lab);
 }
 END_TEST
@@ -142,8 +142,8 @@ START_TEST(measuring_and_judging_change_no_run)
     lab_run(&lab, 4, 0);
     stage_open(&stage, plan);
     stage_run(&stage);
-    ck_assert_uint_eq(trace_hash_value(&lab.world->hash), stage.run->trace_hash);
-    ck_assert_uint_eq(lab.world->events, stage.run->events);
+    ck_assert_uint_eq(trace_hash_value(&lab.world->stream.hash), stage.run->trace_hash);
+    ck_assert_uint_eq(lab.world->state.events, stage.run->events);
     lab_close(&lab);
     stage_close(&stage);
 }

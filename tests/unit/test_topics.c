@@ -226,9 +226,10 @@ START_TEST(a_partitions_leader_is_a_target_by_its_number_over_all_topics)
 END_TEST
 
 /* Which partitions got a record between 5.5 and 6.5 s, a bit each. */
-static void see_appended(void *state, struct world *world, const struct record *record)
+static void see_appended(void *state, const struct cluster_state *cluster,
+                         const struct record *record)
 {
-    (void)world;
+    (void)cluster;
     if (record->at_ns > 5500 * NS_PER_MS && record->at_ns < 6500 * NS_PER_MS)
         *(uint32_t *)state |= UINT32_C(1) << record->index;
 }
@@ -262,8 +263,8 @@ START_TEST(produce_stop_silences_a_partition_a_topic_or_what_a_broker_leads)
                  rows[i].what);
         lab_open_whole(&lab, text_of(&plan));
         lab_begin(&lab, 1, 0);
-        world_subscribe(lab.world, KINDS(RECORD_APPENDED),
-                        (struct subscription){.observe = see_appended, .state = &producing});
+        cluster_subscribe(&lab.world->state, KINDS(RECORD_APPENDED),
+                          (struct subscription){.observe = see_appended, .state = &producing});
         lab_run_to(&lab, 15000);
         ck_assert_msg(producing == rows[i].producing, "%s: %x", rows[i].what, producing);
         ck_assert_int_ne(lab.end, RUN_MISSED_TARGET);

@@ -19,10 +19,10 @@ struct seen {
     uint64_t failed_ms;                               /* the first call of a client that failed */
 };
 
-static void see(void *state, struct world *world, const struct record *record)
+static void see(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct seen *seen = state;
-    uint64_t ms = world->now_ns / NS_PER_MS;
+    uint64_t ms = cluster->now_ns / NS_PER_MS;
     bool there = record->node == 1 && record->peer == 2,
          back = record->node == 2 && record->peer == 1;
     bool heard = record->kind == RECORD_DELIVERED && back;
@@ -62,7 +62,8 @@ static struct seen run_with(const char *network, const char *timeline, const cha
              network, clients, timeline);
     ck_assert_msg(quoted_read(text_of(&text), &scenario, &error), "%s", error.text);
     world_open(world, &scenario, 1);
-    world_subscribe(world, record_all_kinds, (struct subscription){.observe = see, .state = &seen});
+    cluster_subscribe(&world->state, record_all_kinds,
+                      (struct subscription){.observe = see, .state = &seen});
     world_begin(world);
     while (world_step(world) == RUN_GOES_ON)
         continue;

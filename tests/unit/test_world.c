@@ -70,7 +70,7 @@ START_TEST(a_disk_that_takes_no_time_is_durable_before_anything_leaves)
     write_and_send(&lab, probe, true);
     expect_story(&lab, "1 durable n1\n1 sent n1\n");
     ck_assert_uint_eq(probe->heard[RAFT_PERSISTED], 1);
-    ck_assert_uint_eq(lab.world->nodes[1].disk.durable.count, 2);
+    ck_assert_uint_eq(lab.world->nodes[1].state.disk.durable.count, 2);
     lab_close(&lab);
 }
 END_TEST
@@ -124,7 +124,7 @@ START_TEST(a_lying_disk_forgets_at_a_crash_what_it_called_durable)
 {
     struct lab lab;
     struct probe *probe = begin(&lab, THREE "'disk': {'fsync': '10ms'}", TELL);
-    lab.world->nodes[1].disk.lies++;
+    lab.world->nodes[1].state.disk.lies++;
     disk_changed(lab.world, 1);
     write_and_send(&lab, probe, true);
     node_take_down(lab.world, 1);
@@ -139,10 +139,10 @@ START_TEST(a_lie_that_ends_in_time_has_done_no_harm)
 {
     struct lab lab;
     struct probe *probe = begin(&lab, THREE "'disk': {'fsync': '10ms'}", 0);
-    lab.world->nodes[1].disk.lies++;
+    lab.world->nodes[1].state.disk.lies++;
     disk_changed(lab.world, 1);
     write_and_send(&lab, probe, true);
-    lab.world->nodes[1].disk.lies--;
+    lab.world->nodes[1].state.disk.lies--;
     disk_settle(lab.world, 1);
     disk_changed(lab.world, 1);
     node_take_down(lab.world, 1);
@@ -157,7 +157,7 @@ START_TEST(a_torn_write_keeps_part_of_its_entries)
 {
     struct lab lab;
     struct probe *probe = begin(&lab, THREE "'disk': {'fsync': '10ms'}", 0);
-    lab.world->nodes[1].disk.tear = true;
+    lab.world->nodes[1].state.disk.tear = true;
     write_and_send(&lab, probe, true);
     node_take_down(lab.world, 1);
     node_let_up(lab.world, 1);
@@ -254,7 +254,7 @@ START_TEST(what_waits_for_a_node_is_not_gone_through_each_time_that_its_disk_hol
                  "'clients': [{'propose': {'every': '5ms'}}],",
                  "{'at': '2s', 'do': 'pause', 'node': 'n2', 'for': '3s'}");
     lab_run(&lab, 1, 0);
-    ck_assert_uint_lt(lab.world->popped, 2 * lab.world->events);
+    ck_assert_uint_lt(lab.world->state.popped, 2 * lab.world->state.events);
     lab_close(&lab);
 }
 END_TEST

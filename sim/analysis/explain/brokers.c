@@ -3,11 +3,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cluster/brokers/broker.h"
+#include "sim/cluster/brokers/state.h"
 
-static void fence(struct brokers_seen *seen, const struct world *world, const struct record *record)
+static void fence(struct brokers_seen *seen, const struct cluster_state *cluster,
+                  const struct record *record)
 {
-    const struct metadata_command *command = &brokers_of(world)->commands[record->index - 1];
+    const struct metadata_command *command = &brokers_of(cluster)->commands[record->index - 1];
     if (command->kind != METADATA_FENCE)
         return;
     const struct contact *contact = &seen->contacts[command->broker];
@@ -16,115 +17,116 @@ static void fence(struct brokers_seen *seen, const struct world *world, const st
     seen->fencings = make_room(seen->fencings, &seen->fencing_room, seen->fencing_count + 1,
                                sizeof *seen->fencings);
     seen->fencings[seen->fencing_count++] =
-        (struct fencing){.at_ns = world->now_ns,
+        (struct fencing){.at_ns = cluster->now_ns,
                          .heard_ns = heard ? contact->at_ns : NS_MAX,
                          .office_ns = seen->elected_ns[record->node],
                          .started_ns = seen->started_ns[command->broker],
                          .broker = (uint16_t)command->broker,
                          .controller = (uint16_t)record->node,
                          .reason = record->detail,
-                         .ran = node_runs(world, command->broker)};
+                         .ran = node_runs(cluster, command->broker)};
 }
 
-static void hear(struct brokers_seen *seen, const struct world *world, const struct record *record)
+static void hear(struct brokers_seen *seen, const struct cluster_state *cluster,
+                 const struct record *record)
 {
-    const struct broker *controller = &brokers_of(world)->items[record->node];
+    const struct broker *controller = &brokers_of(cluster)->items[record->node];
     if (controller->metadata.brokers[record->peer].incarnation ==
-        world->nodes[record->peer].incarnation)
-        seen->contacts[record->peer] = (struct contact){world->now_ns, record->node};
+        cluster->nodes[record->peer]->incarnation)
+        seen->contacts[record->peer] = (struct contact){cluster->now_ns, record->node};
 }
 
-static size_t pair_of(const struct world *world, uint32_t leader, uint32_t follower)
+static size_t pair_of(const struct cluster_state *cluster, uint32_t leader, uint32_t follower)
 {
-    return (size_t)leader * (world->node_count + 1) + follower;
+    return (size_t)leader * (cluster->node_count + 1) + follower;
 }
 
-static void see_fetch(struct brokers_seen *seen, const struct world *world,
+static void see_fetch(struct brokers_seen *seen, const struct cluster_state *cluster,
                       const struct record *record)
 {
-    uint64_t answered_ns = seen->answered_ns[pair_of(world, record->node, record->peer)];
-    seen->fetch.at_ns = world->now_ns;
-    seen->fetch.took_ns = answered_ns ? world->now_ns - answered_ns : 0;
+    uint64_t answered_ns = seen->answered_ns[pair_of(cluster, record->node, record->peer)];
+    seen->fetch.at_ns = cluster->now_ns;
+    seen->fetch.took_ns = answered_ns ? cluster->now_ns - answered_ns : 0;
     seen->fetch.leader = record->node;
     seen->fetch.follower = record->peer;
 }
 
-static void note_slow(struct brokers_seen *seen, const struct world *world, uint32_t broker,
-                      uint32_t leader, uint64_t took_ns)
+static void note_slow(struct brokers_seen *seen, const struct cluster_state *cluster,
+                      uint32_t broker, uint32_t leader, uint64_t took_ns)
 {
     struct slowness *slow = &seen->slow[broker];
-    if (took_ns < SLOW_NS || took_ns >= NS_PER_S || slow->to_ns == world->now_ns)
+    if (took_ns < SLOW_NS || took_ns >= NS_PER_S || slow->to_ns == cluster->now_ns)
         return;
     if (!slow->count++)
-        slow->from_ns = world->now_ns - took_ns;
-    slow->to_ns = world->now_ns;
+        slow->from_ns = cluster->now_ns - took_ns;
+    slow->to_ns = cluster->now_ns;
     slow->sum_ns += took_ns;
     slow->leader = leader;
 }
 
-static void see_produce(struct brokers_seen *seen, const struct world *world,
+static void see_produce(struct brokers_seen *seen, const struct cluster_state *cluster,
                         const struct record *record)
 {
     seen->arrived_ns = make_room(seen->arrived_ns, &seen->arrived_room, (size_t)record->value,
                                  sizeof *seen->arrived_ns);
-    seen->arrived_ns[record->value - 1] = world->now_ns;
+    seen->arrived_ns[record->value - 1] = cluster->now_ns;
 }
 
-static void see_append(struct brokers_seen *seen, const struct world *world,
+static void see_append(struct brokers_seen *seen, const struct cluster_state *cluster,
                        const struct record *record)
 {
-    const struct replica *replica = broker_replica(world, record->node, (uint32_t)record->index);
+    const struct replica *replica = broker_replica(cluster, record->node, (uint32_t)record->index);
     uint64_t arrived_ns = seen->arrived_ns[replica->log[record->value].record - 1];
-    note_slow(seen, world, record->node, record->node, world->now_ns - arrived_ns);
+    note_slow(seen, cluster, record->node, record->node, cluster->now_ns - arrived_ns);
 }
 
 /* The high watermark rises when the last replica in the ISR fetches. */
-static void see_high_watermark(struct brokers_seen *seen, const struct world *world,
+static void see_high_watermark(struct brokers_seen *seen, const struct cluster_state *cluster,
                                const struct record *record)
 {
-    if (seen->fetch.leader == record->node && seen->fetch.at_ns == world->now_ns)
-        note_slow(seen, world, seen->fetch.follower, record->node, seen->fetch.took_ns);
+    if (seen->fetch.leader == record->node && seen->fetch.at_ns == cluster->now_ns)
+        note_slow(seen, cluster, seen->fetch.follower, record->node, seen->fetch.took_ns);
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct brokers_seen *seen = state;
     if (record->kind == RECORD_SENT) {
         if (record->message == RAFT_MSG_FETCH_REPLY)
-            seen->answered_ns[pair_of(world, record->node, record->peer)] = world->now_ns;
+            seen->answered_ns[pair_of(cluster, record->node, record->peer)] = cluster->now_ns;
     } else if (record->kind == RECORD_DELIVERED && record->message == RAFT_MSG_FETCH) {
-        see_fetch(seen, world, record);
+        see_fetch(seen, cluster, record);
     } else if (record->kind == RECORD_DELIVERED && record->message == RAFT_MSG_PRODUCE) {
-        see_produce(seen, world, record);
+        see_produce(seen, cluster, record);
     } else if (record->kind == RECORD_APPENDED) {
-        see_append(seen, world, record);
+        see_append(seen, cluster, record);
     } else if (record->kind == RECORD_HIGH_WATERMARK) {
-        see_high_watermark(seen, world, record);
+        see_high_watermark(seen, cluster, record);
     } else if (record->kind == RECORD_DELIVERED) {
         if (record->message == RAFT_MSG_BROKER_HEARTBEAT)
-            hear(seen, world, record);
+            hear(seen, cluster, record);
     } else if (record->kind == RECORD_BECAME_LEADER) {
-        seen->elected_ns[record->node] = world->now_ns;
+        seen->elected_ns[record->node] = cluster->now_ns;
     } else if (record->kind == RECORD_STARTED) {
-        seen->started_ns[record->node] = world->now_ns;
+        seen->started_ns[record->node] = cluster->now_ns;
     } else if (record->kind == RECORD_CACHE_LOST) {
         seen->caches =
             make_room(seen->caches, &seen->cache_room, seen->cache_count + 1, sizeof *seen->caches);
         seen->caches[seen->cache_count++] =
-            (struct cache_lost){world->now_ns, record->node, (uint32_t)record->index};
+            (struct cache_lost){cluster->now_ns, record->node, (uint32_t)record->index};
     } else {
-        fence(seen, world, record);
+        fence(seen, cluster, record);
     }
 }
 
-void brokers_seen_open(struct brokers_seen *seen, struct world *world)
+void brokers_seen_open(struct brokers_seen *seen, const struct cluster_state *cluster)
 {
-    size_t count = (size_t)world->node_count + 1;
+    size_t count = (size_t)cluster->node_count + 1;
     if (!seen->isr)
         seen->isr = isr_history_new();
-    isr_history_open(seen->isr, world);
+    isr_history_open(seen->isr, cluster);
     seen->fencing_count = seen->cache_count = 0;
-    if (!world->brokers)
+    if (!cluster->brokers)
         return;
     seen->contacts = make_room(seen->contacts, &seen->contact_room, count, sizeof *seen->contacts);
     seen->elected_ns =
@@ -140,8 +142,8 @@ void brokers_seen_open(struct brokers_seen *seen, struct world *world)
         seen->contacts[id] = (struct contact){0};
         seen->elected_ns[id] = seen->started_ns[id] = 0;
     }
-    world_subscribe(
-        world,
+    cluster_subscribe(
+        cluster,
         KINDS(RECORD_DELIVERED, RECORD_BECAME_LEADER, RECORD_METADATA_PROPOSED, RECORD_STARTED,
               RECORD_CACHE_LOST, RECORD_SENT, RECORD_HIGH_WATERMARK, RECORD_APPENDED),
         (struct subscription){.observe = observe,

@@ -61,7 +61,7 @@ struct brokers_seen {
 };
 
 /* Subscribes, if the scenario has topics. Forgets the run before. */
-void brokers_seen_open(struct brokers_seen *seen, struct world *world);
+void brokers_seen_open(struct brokers_seen *seen, const struct cluster_state *cluster);
 void brokers_seen_close(struct brokers_seen *seen);
 
 #endif

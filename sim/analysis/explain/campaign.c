@@ -151,12 +151,12 @@ static void restart_text(const struct explain *explain, const struct call *call,
 static void forced_text(const struct explain *explain, const struct campaign *campaign,
                         struct text *text)
 {
-    const struct world *world = explain->page.report->run->world;
-    for (uint32_t i = 0; i < world->deed_count; i++)
-        if (world->deeds[i].began_ns == campaign->at_ns &&
-            world->deeds[i].action == &action_campaign &&
-            raft_set_has(&world->deeds[i].nodes, campaign->node)) {
-            item_text(explain, world->deeds[i].item + 1, text);
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    for (uint32_t i = 0; i < cluster->deed_count; i++)
+        if (cluster->deeds[i].began_ns == campaign->at_ns &&
+            cluster->deeds[i].action == &action_campaign &&
+            raft_set_has(&cluster->deeds[i].nodes, campaign->node)) {
+            item_text(explain, cluster->deeds[i].item + 1, text);
             return;
         }
 }
@@ -169,11 +169,11 @@ static bool lasts(const struct deed *deed, uint64_t at_ns)
 
 void between_text(const struct explain *explain, uint32_t at, struct text *text)
 {
-    const struct world *world = explain->page.report->run->world;
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
     const struct campaign *campaign = &explain->page.campaigns[at];
     uint32_t node = campaign->node, leader = explain->watch->calls[at].heard;
-    for (uint32_t i = world->deed_count; leader && i-- > 0;) {
-        const struct deed *deed = &world->deeds[i];
+    for (uint32_t i = cluster->deed_count; leader && i-- > 0;) {
+        const struct deed *deed = &cluster->deeds[i];
         if (!lasts(deed, campaign->at_ns) ||
             !(deed_covers(deed, leader, node) || raft_set_has(&deed->nodes, node)))
             continue;

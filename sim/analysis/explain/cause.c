@@ -7,9 +7,9 @@
 static const struct deed *deed_on_write(const struct explain *explain, uint32_t node,
                                         uint64_t from_ns)
 {
-    const struct world *world = explain->page.report->run->world;
-    for (uint32_t i = world->deed_count; from_ns != NONE_NS && i-- > 0;) {
-        const struct deed *deed = &world->deeds[i];
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    for (uint32_t i = cluster->deed_count; from_ns != NONE_NS && i-- > 0;) {
+        const struct deed *deed = &cluster->deeds[i];
         if (deed->action->traits & ACTION_OF_DISK && raft_set_has(&deed->nodes, node) &&
             deed->began_ns <= from_ns && deed->end_ns > from_ns)
             return deed;
@@ -21,13 +21,13 @@ static const struct deed *deed_on_write(const struct explain *explain, uint32_t 
  * hit a leader that is already waiting. */
 const struct deed *deed_behind(const struct explain *explain, const struct episode *episode)
 {
-    const struct world *world = explain->page.report->run->world;
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
     size_t at = (size_t)(episode - explain->page.episodes);
     if (!episode->item && episode->cause == CAUSE_DISK)
         return deed_on_write(explain, episode->lost, explain->watch->scenes[at].write_from_ns);
     const struct deed *found = NULL;
-    for (uint32_t i = world->deed_count; i-- > 0;) {
-        const struct deed *deed = &world->deeds[i];
+    for (uint32_t i = cluster->deed_count; i-- > 0;) {
+        const struct deed *deed = &cluster->deeds[i];
         if (deed->item + 1 != episode->item || deed->began_ns > episode->noticed_ns)
             continue;
         if (deed->began_ns <= episode->begin_ns)
@@ -94,7 +94,7 @@ static void transfer_text(const struct explain *explain, const struct episode *e
 
 void heir_text(const struct explain *explain, uint32_t at, struct text *text)
 {
-    const struct world *world = explain->page.report->run->world;
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
     const struct episode *episode = &explain->page.episodes[at];
     uint32_t dropped = 0;
     if (episode->cause != CAUSE_TRANSFER)
@@ -102,8 +102,8 @@ void heir_text(const struct explain *explain, uint32_t at, struct text *text)
     uint32_t heir = explain->watch->scenes[at].heir;
     if (!heir || episode->leader == heir)
         return;
-    for (uint32_t i = world->deed_count; i-- > 0;) {
-        const struct deed *deed = &world->deeds[i];
+    for (uint32_t i = cluster->deed_count; i-- > 0;) {
+        const struct deed *deed = &cluster->deeds[i];
         if (!deed->action->end || deed->began_ns > episode->begin_ns ||
             deed->end_ns <= episode->begin_ns ||
             !(raft_set_has(&deed->nodes, heir) || deed_covers(deed, episode->lost, heir)))

@@ -2,14 +2,13 @@
 
 #include <string.h>
 
-#include "sim/cluster/world/bandwidth.h"
 #include "sim/observe/judge/holdup.h"
 
 enum { WAITS_TOLD = 4 };
 
-static const struct world *world_of(const struct explain *explain)
+static const struct cluster_state *world_of(const struct explain *explain)
 {
-    return explain->page.report->run->world;
+    return explain->page.report->run->cluster;
 }
 
 /* ---- one wait ---- */
@@ -178,9 +177,9 @@ void new_leader_waits(const struct explain *explain, uint32_t episode, struct li
 static const struct deed *dial_fault(const struct explain *explain, uint32_t dialer,
                                      uint32_t dialed, uint64_t from_ns, uint64_t to_ns)
 {
-    const struct world *world = world_of(explain);
-    for (uint32_t i = world->deed_count; i-- > 0;) {
-        const struct deed *deed = &world->deeds[i];
+    const struct cluster_state *cluster = world_of(explain);
+    for (uint32_t i = cluster->deed_count; i-- > 0;) {
+        const struct deed *deed = &cluster->deeds[i];
         if ((deed->action == &action_block_dial || deed->action == &action_new_address) &&
             deed->began_ns <= to_ns && (deed->running || deed->ended_ns > from_ns) &&
             deed_covers(deed, dialer, dialed))
@@ -321,12 +320,12 @@ void connection_lines(const struct explain *explain, struct lines *lines)
 void waiting_lines(const struct explain *explain, struct lines *lines)
 {
     enum { LINKS_TOLD = 6 };
-    const struct world *world = world_of(explain);
+    const struct cluster_state *cluster = world_of(explain);
     uint32_t count = 0;
-    for (uint32_t from = 1; world->tcp && from <= world->node_count; from++) {
-        for (uint32_t to = 1; to <= world->node_count; to++) {
+    for (uint32_t from = 1; cluster->tcp && from <= cluster->node_count; from++) {
+        for (uint32_t to = 1; to <= cluster->node_count; to++) {
             struct wait wait;
-            if (!waits_now(&explain->watch->waits, world, (uint32_t[]){from, to}, UINT64_MAX,
+            if (!waits_now(&explain->watch->waits, cluster, (uint32_t[]){from, to}, UINT64_MAX,
                            &wait))
                 continue;
             if (count < LINKS_TOLD)

@@ -53,7 +53,8 @@ static void deposed_text(const struct explain *explain, const struct episode *ep
 static void removed_text(const struct explain *explain, const struct episode *episode,
                          struct text *text)
 {
-    const struct host_options *host = &explain->page.report->run->world->nodes[episode->lost].host;
+    const struct host_options *host =
+        &explain->page.report->run->cluster->nodes[episode->lost]->host;
     if (host->exits)
         text_add(text,
                  " Its heartbeats kept the others from campaigning until its process exited, %s "
@@ -128,17 +129,17 @@ static void lost_line(const struct explain *explain, uint32_t at, struct lines *
 static void faults_line(const struct explain *explain, uint32_t at, struct lines *lines)
 {
     enum { TOLD = 4 };
-    const struct world *world = explain->page.report->run->world;
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
     const struct episode *episode = &explain->page.episodes[at];
     uint32_t count = 0;
     struct text said = {0};
     uint64_t lingers_ns =
-        longest_timeout_ns(world->scenario) + world->scenario->connections.recovery_ns;
+        longest_timeout_ns(cluster->scenario) + cluster->scenario->connections.recovery_ns;
     uint64_t from_ns = episode->begin_ns;
     if (episode->cause == CAUSE_UNPLANNED)
         from_ns -= min_u64(from_ns, lingers_ns);
-    for (uint32_t i = 0; i < world->deed_count; i++) {
-        const struct deed *deed = &world->deeds[i];
+    for (uint32_t i = 0; i < cluster->deed_count; i++) {
+        const struct deed *deed = &cluster->deeds[i];
         bool overlaps = deed->began_ns < episode->end_ns && deed->end_ns >= from_ns &&
                         (deed_is_lasting(deed) || deed->began_ns >= episode->begin_ns);
         if (!overlaps || deed->item + 1 == episode->item || count++ >= TOLD)

@@ -41,7 +41,7 @@ static uint64_t raft_harm_ns(const struct explain *explain)
 
 bool partitions_are_worst(const struct explain *explain)
 {
-    return !explain->page.report->run->world->judge.broken &&
+    return !explain->page.report->run->cluster->stream->judge.broken &&
            explain->page.episodes[0].outcome != OUTCOME_OPEN &&
            (records_lost_gist(explain, NULL) ||
             partition_headline(explain, raft_harm_ns(explain), NULL));
@@ -52,9 +52,10 @@ void headline_text(const struct explain *explain, struct text *text)
     const struct run *run = explain->page.report->run;
     uint32_t count = explain->page.episode_count - 1;
     bool open = explain->page.episodes[count].outcome == OUTCOME_OPEN;
-    if (run->world->judge.broken)
-        text_add(text, "SAFETY BROKEN at %s: %s", short_instant(run->world->judge.at_ns).text,
-                 run->world->judge.rule);
+    if (run->cluster->stream->judge.broken)
+        text_add(text, "SAFETY BROKEN at %s: %s",
+                 short_instant(run->cluster->stream->judge.at_ns).text,
+                 run->cluster->stream->judge.rule);
     else if (run->liveness_absent)
         text_add(text, "LIVENESS ABSENT");
     else if (latency_missed(run) != UINT32_MAX)
@@ -209,10 +210,11 @@ static uint64_t led_from_ns(const struct explain *explain, uint32_t leader, uint
 /* How a node came to answer a read that it should not have answered. */
 static void read_text(const struct explain *explain, struct text *text)
 {
-    const struct world *world = explain->page.report->run->world;
-    uint32_t node = raft_set_next(&world->judge.nodes, 0), leader = world_leader(world);
-    enum raft_read_way way = node ? world->nodes[node].options.read : RAFT_READ_INDEX;
-    if (strncmp(world->judge.rule, "read", 4) != 0 || way == RAFT_READ_INDEX)
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    uint32_t node = raft_set_next(&cluster->stream->judge.nodes, 0),
+             leader = cluster_leader(cluster);
+    enum raft_read_way way = node ? cluster->nodes[node]->options.read : RAFT_READ_INDEX;
+    if (strncmp(cluster->stream->judge.rule, "read", 4) != 0 || way == RAFT_READ_INDEX)
         return;
     if (way == RAFT_READ_LOCAL)
         text_add(text, "%s answered from what it had applied, and asked no other node. ",
@@ -221,19 +223,21 @@ static void read_text(const struct explain *explain, struct text *text)
         text_add(text,
                  "%s answered by its lease as the leader of term %" PRIu64
                  ", though %s had led term %" PRIu64 " since %s. ",
-                 name_of(explain, node), world->nodes[node].view->term, name_of(explain, leader),
-                 world->nodes[leader].view->term,
-                 short_at(led_from_ns(explain, leader, world->nodes[leader].view->term)).text);
+                 name_of(explain, node), cluster->nodes[node]->view->term, name_of(explain, leader),
+                 cluster->nodes[leader]->view->term,
+                 short_at(led_from_ns(explain, leader, cluster->nodes[leader]->view->term)).text);
 }
 
 /* Only a scenario with "continue_after" goes on. */
-static void damage_text(const struct world *world, struct text *text)
+static void damage_text(const struct cluster_state *cluster, struct text *text)
 {
-    for (uint32_t i = 0; i < world->damage_count; i++)
-        text_add(text, "%s%s broke at %s: %s.", i > 0 ? " " : "Then ", world->damage[i].rule,
-                 short_instant(world->damage[i].at_ns).text, world->damage[i].detail);
-    if (world->damage_count == 0)
-        text_add(text, world->now_ns == world->judge.at_ns
+    for (uint32_t i = 0; i < cluster->stream->damage_count; i++)
+        text_add(text, "%s%s broke at %s: %s.", i > 0 ? " " : "Then ",
+                 cluster->stream->damage[i].rule,
+                 short_instant(cluster->stream->damage[i].at_ns).text,
+                 cluster->stream->damage[i].detail);
+    if (cluster->stream->damage_count == 0)
+        text_add(text, cluster->now_ns == cluster->stream->judge.at_ns
                            ? "The run ends there."
                            : "The run continued, and no other rule broke.");
 }
@@ -241,7 +245,7 @@ static void damage_text(const struct world *world, struct text *text)
 static void broken_text(const struct explain *explain, struct text *text)
 {
     struct forgotten forgotten;
-    text_add(text, "%s. ", explain->page.report->run->world->judge.detail);
+    text_add(text, "%s. ", explain->page.report->run->cluster->stream->judge.detail);
     read_text(explain, text);
     if (memory_find(explain, &forgotten)) {
         memory_text(explain, &forgotten, text);
@@ -249,7 +253,7 @@ static void broken_text(const struct explain *explain, struct text *text)
     }
     if (measures_of_topics(explain->page.report->run->measures))
         records_lost_gist(explain, text);
-    damage_text(explain->page.report->run->world, text);
+    damage_text(explain->page.report->run->cluster, text);
 }
 
 void gist_text(const struct explain *explain, struct text *text)
@@ -257,7 +261,7 @@ void gist_text(const struct explain *explain, struct text *text)
     const struct run *run = explain->page.report->run;
     uint32_t at = longest_episode(explain), count = explain->page.episode_count - 1;
     const struct episode *first = &explain->page.episodes[0];
-    if (run->world->judge.broken) {
+    if (run->cluster->stream->judge.broken) {
         broken_text(explain, text);
         return;
     }

@@ -24,10 +24,10 @@ static const struct no_quorum *lost_quorum(const struct usual *usual)
 static const struct deed *next_change(const struct usual *usual, const struct action *action,
                                       const struct raft_set *nodes, const struct deed *last)
 {
-    const struct world *world = usual->explain->page.report->run->world;
+    const struct cluster_state *cluster = usual->explain->page.report->run->cluster;
     uint64_t lost_ns = lost_quorum(usual)->from_ns;
-    for (uint32_t i = last ? last->number + 1 : 0; i < world->deed_count; i++) {
-        const struct deed *deed = &world->deeds[i];
+    for (uint32_t i = last ? last->number + 1 : 0; i < cluster->deed_count; i++) {
+        const struct deed *deed = &cluster->deeds[i];
         const struct item *item = &usual->scenario->items[deed->item];
         if (deed->action != action || deed->began_ns > lost_ns || item->chaos ||
             strncmp(item->place.path, "$.", 2) != 0)
@@ -95,9 +95,9 @@ bool idea_remove_dead(const struct usual *usual, struct advice *advice)
 /* The last deed that took the node down for good, well before the quorum was lost; NULL: none. */
 static const struct deed *gone_by(const struct usual *usual, uint32_t node, uint64_t before_ns)
 {
-    const struct world *world = usual->explain->page.report->run->world;
-    for (uint32_t i = world->deed_count; i-- > 0;) {
-        const struct deed *deed = &world->deeds[i];
+    const struct cluster_state *cluster = usual->explain->page.report->run->cluster;
+    for (uint32_t i = cluster->deed_count; i-- > 0;) {
+        const struct deed *deed = &cluster->deeds[i];
         if (deed->action == &action_crash && raft_set_has(&deed->nodes, node) &&
             deed->began_ns < before_ns && deed->end_ns > before_ns)
             return deed;

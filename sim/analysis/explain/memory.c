@@ -8,7 +8,8 @@
 
 /* ---- what nodes acknowledged and granted ---- */
 
-void memory_watch(struct watch *watch, const struct world *world, const struct record *record)
+void memory_watch(struct watch *watch, const struct cluster_state *cluster,
+                  const struct record *record)
 {
     struct promised *promised = &watch->nodes[record->node].promised;
     bool stores =
@@ -20,7 +21,7 @@ void memory_watch(struct watch *watch, const struct world *world, const struct r
     } else if (record->kind == RECORD_VOTED) {
         promised->term = record->term;
     } else if (record->kind == RECORD_STARTED) {
-        const struct raft_view *view = world->nodes[record->node].view;
+        const struct raft_view *view = cluster->nodes[record->node]->view;
         if (view->last < promised->last || view->term < promised->term) {
             watch->losses = make_room(watch->losses, &watch->loss_room, watch->loss_count + 1u,
                                       sizeof *watch->losses);
@@ -38,12 +39,12 @@ void memory_watch(struct watch *watch, const struct world *world, const struct r
 /* ---- the loss that broke a rule ---- */
 
 /* The last committed entry that the log of a leader lacks; 0: none. */
-static uint64_t missing_entry(const struct world *world, uint32_t leader)
+static uint64_t missing_entry(const struct cluster_state *cluster, uint32_t leader)
 {
-    const struct chains *chains = chains_of(world);
+    const struct chains *chains = chains_of(cluster);
     uint64_t index = chains->committed_last;
-    while (index > 0 && (chains->committed[index].by_term >= world->nodes[leader].term ||
-                         chain_at(world, leader, index) == chains->committed[index].chain))
+    while (index > 0 && (chains->committed[index].by_term >= cluster->nodes[leader]->term ||
+                         chain_at(cluster, leader, index) == chains->committed[index].chain))
         index--;
     return index;
 }
@@ -61,12 +62,13 @@ static uint32_t won_by(const struct explain *explain, uint32_t leader)
 /* A judged node voted again in a term in which it had voted. */
 static bool voted_twice(const struct explain *explain, struct forgotten *forgotten)
 {
-    const struct world *world = explain->page.report->run->world;
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
     for (uint32_t i = explain->watch->loss_count; i-- > 0;) {
         const struct memory_loss *loss = &explain->watch->losses[i];
-        const struct node *node = &world->nodes[loss->node];
-        if (!node->running || !raft_set_has(&world->judge.nodes, loss->node) || !node->view->vote ||
-            loss->before.term < node->view->term || loss->after.term >= node->view->term)
+        const struct node_state *node = cluster->nodes[loss->node];
+        if (!node->running || !raft_set_has(&cluster->stream->judge.nodes, loss->node) ||
+            !node->view->vote || loss->before.term < node->view->term ||
+            loss->after.term >= node->view->term)
             continue;
         *forgotten = (struct forgotten){loss, node->view->vote, 0, node->view->term};
         return true;
@@ -77,12 +79,12 @@ static bool voted_twice(const struct explain *explain, struct forgotten *forgott
 bool memory_find(const struct explain *explain, struct forgotten *forgotten)
 {
     const struct watch *watch = explain->watch;
-    const struct world *world = explain->page.report->run->world;
-    const struct judge *judge = &world->judge;
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct judge *judge = &cluster->stream->judge;
     for (uint32_t leader = raft_set_next(&judge->nodes, 0); leader;
          leader = raft_set_next(&judge->nodes, leader)) {
         uint32_t won = won_by(explain, leader);
-        uint64_t entry = won < UINT32_MAX ? missing_entry(world, leader) : 0;
+        uint64_t entry = won < UINT32_MAX ? missing_entry(cluster, leader) : 0;
         for (uint32_t i = watch->loss_count; won < UINT32_MAX && i-- > 0;) {
             const struct memory_loss *loss = &watch->losses[i];
             const struct campaign *campaign = &explain->page.campaigns[won];
@@ -105,9 +107,9 @@ bool memory_find(const struct explain *explain, struct forgotten *forgotten)
 static const struct deed *deed_on(const struct explain *explain, const struct memory_loss *loss,
                                   bool disk)
 {
-    const struct world *world = explain->page.report->run->world;
-    for (uint32_t i = world->deed_count; i-- > 0;) {
-        const struct deed *deed = &world->deeds[i];
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    for (uint32_t i = cluster->deed_count; i-- > 0;) {
+        const struct deed *deed = &cluster->deeds[i];
         bool of_disk = deed->action->traits & ACTION_OF_DISK;
         if (raft_set_has(&deed->nodes, loss->node) && deed->began_ns <= loss->at_ns &&
             of_disk == disk)

@@ -128,15 +128,15 @@ bool idea_stop_hung(const struct usual *usual, struct advice *advice)
 {
     enum { ALERT_S = 10 };
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
-    const struct world *world = usual->explain->page.report->run->world;
+    const struct cluster_state *cluster = usual->explain->page.report->run->cluster;
     uint32_t count =
         measures_partition_outages(usual->explain->page.report->run->measures, outages);
     if (!count || outages[0].episode)
         return false;
     const struct isr_change *is =
         isr_at(usual->explain->watch->brokers.isr, outages[0].partition, outages[0].from_ns);
-    for (uint32_t i = 0; is && i < world->deed_count; i++) {
-        const struct deed *deed = &world->deeds[i];
+    for (uint32_t i = 0; is && i < cluster->deed_count; i++) {
+        const struct deed *deed = &cluster->deeds[i];
         if (deed->action != &action_disk_stall || !raft_set_has(&deed->nodes, is->leader) ||
             deed->end_ns < deed->began_ns + ALERT_S * NS_PER_S)
             continue;
@@ -152,11 +152,11 @@ bool idea_stop_hung(const struct usual *usual, struct advice *advice)
 /* Brokers that crash one after the other and come back are restarted by somebody. */
 bool idea_stop_cleanly(const struct usual *usual, struct advice *advice)
 {
-    const struct world *world = usual->explain->page.report->run->world;
+    const struct cluster_state *cluster = usual->explain->page.report->run->cluster;
     struct raft_set crashed = {0};
     uint64_t free_ns = 0;
-    for (uint32_t i = 0; i < world->deed_count; i++) {
-        const struct deed *deed = &world->deeds[i];
+    for (uint32_t i = 0; i < cluster->deed_count; i++) {
+        const struct deed *deed = &cluster->deeds[i];
         const struct item *item = &usual->scenario->items[deed->item];
         uint32_t broker = raft_set_next(&deed->nodes, 0);
         if (deed->action != &action_crash || !raft_set_has(&usual->scenario->brokers, broker))

@@ -55,9 +55,9 @@ static bool affects(const struct deed *deed, uint32_t node, uint32_t other)
 const struct deed *fault_of(const struct explain *explain, uint32_t node, uint32_t other,
                             const struct stall *when)
 {
-    const struct world *world = explain->page.report->run->world;
-    for (uint32_t i = world->deed_count; i-- > 0;) {
-        const struct deed *deed = &world->deeds[i];
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    for (uint32_t i = cluster->deed_count; i-- > 0;) {
+        const struct deed *deed = &cluster->deeds[i];
         if (deed->action->ends_by && deed->began_ns <= when->to_ns &&
             deed->end_ns > when->from_ns && affects(deed, node, other))
             return deed;

@@ -2,23 +2,25 @@
 #include <string.h>
 
 #include "sim/analysis/explain/cause.h"
+#include "sim/cluster/world/world.h"
 
 /* ---- watching ---- */
 
 /* The most running voters that one of them exchanges messages with. True: some voter reaches a
  * quorum, as in `quorum_ns` of an episode. */
-static bool find_most(const struct world *world, struct raft_set *running, struct raft_set *most)
+static bool find_most(const struct cluster_state *cluster, struct raft_set *running,
+                      struct raft_set *most)
 {
     uint32_t count = 0;
     bool connected = false;
     *running = *most = (struct raft_set){{0}};
-    for (uint32_t id = 1; id <= world->node_count; id++) {
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
         struct raft_set reached;
-        if (!is_voter(world, id) || !node_runs(world, id))
+        if (!is_voter(cluster, id) || !node_runs(cluster, id))
             continue;
         raft_set_add(running, id);
-        uint32_t reaches = health_reach(world, id, true, &reached);
-        connected |= members_quorum(health_members(world, id), &reached);
+        uint32_t reaches = health_reach(cluster, id, true, &reached);
+        connected |= members_quorum(health_members(cluster, id), &reached);
         if (reaches <= count)
             continue;
         count = reaches;
@@ -27,47 +29,48 @@ static bool find_most(const struct world *world, struct raft_set *running, struc
     return connected;
 }
 
-static void watch_members(struct watch *watch, const struct world *world)
+static void watch_members(struct watch *watch, const struct cluster_state *cluster)
 {
-    if (world->members_from == watch->members_from)
+    if (cluster->members_from == watch->members_from)
         return;
-    watch->members_from = world->members_from;
-    for (uint32_t id = 1; id <= world->node_count; id++) {
-        bool votes = is_voter(world, id);
+    watch->members_from = cluster->members_from;
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        bool votes = is_voter(cluster, id);
         if (votes == raft_set_has(&watch->voters, id))
             continue;
         (votes ? raft_set_add : raft_set_remove)(&watch->voters, id);
         watch->memberships = make_room(watch->memberships, &watch->membership_room,
                                        watch->membership_count + 1u, sizeof *watch->memberships);
         watch->memberships[watch->membership_count++] =
-            (struct membership){.node = id, .at_ns = world->now_ns, .votes = votes};
+            (struct membership){.node = id, .at_ns = cluster->now_ns, .votes = votes};
     }
 }
 
 /* Only a write that outlasts the shortest election timeout hangs. */
-static void watch_write(struct watch *watch, const struct world *world, uint32_t node)
+static void watch_write(struct watch *watch, const struct cluster_state *cluster, uint32_t node)
 {
-    const struct disk *disk = &world->nodes[node].disk;
+    const struct disk *disk = &cluster->nodes[node]->disk;
     if (!disk->hung)
         return;
     watch->slow_writes = make_room(watch->slow_writes, &watch->slow_write_room,
                                    watch->slow_write_count + 1u, sizeof *watch->slow_writes);
     watch->slow_writes[watch->slow_write_count++] =
-        (struct slow_write){.node = node, .from_ns = disk->began_ns, .to_ns = world->now_ns};
+        (struct slow_write){.node = node, .from_ns = disk->began_ns, .to_ns = cluster->now_ns};
 }
 
 /* What happens at one instant is told together. */
-void quorum_watch(struct watch *watch, const struct world *world, const struct record *record)
+void quorum_watch(struct watch *watch, const struct cluster_state *cluster,
+                  const struct record *record)
 {
     const uint8_t *kinds = KINDS(RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED,
                                  RECORD_LINKS, RECORD_MEMBERS, RECORD_SERVING);
     struct raft_set running, most;
-    watch_members(watch, world);
+    watch_members(watch, cluster);
     if (record->kind == RECORD_DURABLE)
-        watch_write(watch, world, record->node);
+        watch_write(watch, cluster, record->node);
     if (!kinds_have(kinds, record->kind))
         return;
-    bool connected = find_most(world, &running, &most), was = watch->connected;
+    bool connected = find_most(cluster, &running, &most), was = watch->connected;
     struct no_quorum *missing =
         watch->no_quorum_count ? &watch->no_quorums[watch->no_quorum_count - 1] : NULL;
     watch->connected = connected;
@@ -82,13 +85,14 @@ void quorum_watch(struct watch *watch, const struct world *world, const struct r
     }
     *missing = (struct no_quorum){.from_ns = record->at_ns,
                                   .to_ns = NONE_NS,
-                                  .members = world->members,
+                                  .members = cluster->members,
                                   .running = running,
                                   .most = most};
-    for (uint32_t id = 1; id <= world->node_count; id++) {
-        if (world->nodes[id].running || world->nodes[id].exited) /* it ran until it was removed */
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        if (cluster->nodes[id]->running ||
+            world_of(cluster)->nodes[id].exited) /* it ran until it was removed */
             raft_set_add(&missing->up, id);
-        if (world->nodes[id].disk.holds_node || world->nodes[id].blocked)
+        if (cluster->nodes[id]->disk.holds_node || cluster->nodes[id]->blocked)
             raft_set_add(&missing->writing, id);
     }
 }
@@ -122,11 +126,11 @@ const struct no_quorum *quorum_missing(const struct explain *explain, uint32_t a
 static const struct deed *deed_between(const struct explain *explain,
                                        const struct no_quorum *missing, uint32_t voter)
 {
-    const struct world *world = explain->page.report->run->world;
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
     uint32_t other = raft_set_next(&missing->most, 0);
     bool runs = raft_set_has(&missing->running, voter);
-    for (uint32_t i = world->deed_count; i-- > 0;) {
-        const struct deed *deed = &world->deeds[i];
+    for (uint32_t i = cluster->deed_count; i-- > 0;) {
+        const struct deed *deed = &cluster->deeds[i];
         bool lasts = deed->began_ns <= missing->from_ns && deed->end_ns > missing->from_ns;
         bool parts = deed_covers(deed, voter, other) || deed_covers(deed, other, voter);
         if (deed->action->end && lasts && (runs ? parts : raft_set_has(&deed->nodes, voter)))
@@ -139,11 +143,12 @@ static const struct deed *deed_between(const struct explain *explain,
 static const struct deed *deed_removing(const struct explain *explain,
                                         const struct membership *membership)
 {
-    const struct world *world = explain->page.report->run->world;
-    for (uint32_t i = world->deed_count; i-- > 0;)
-        if (world->deeds[i].action->of_members && world->deeds[i].began_ns <= membership->at_ns &&
-            raft_set_has(&world->deeds[i].nodes, membership->node))
-            return &world->deeds[i];
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    for (uint32_t i = cluster->deed_count; i-- > 0;)
+        if (cluster->deeds[i].action->of_members &&
+            cluster->deeds[i].began_ns <= membership->at_ns &&
+            raft_set_has(&cluster->deeds[i].nodes, membership->node))
+            return &cluster->deeds[i];
     return NULL;
 }
 
@@ -201,10 +206,10 @@ struct absence {
 static struct absence absence_of(const struct explain *explain, const struct no_quorum *missing,
                                  uint32_t id)
 {
-    const struct node *node = &explain->page.report->run->world->nodes[id];
+    const struct node *node = &world_of(explain->page.report->run->cluster)->nodes[id];
     bool up = raft_set_has(&missing->up, id);
     return (struct absence){
-        .how = node->incarnation == 0  ? "never started"
+        .how = node->state.incarnation == 0 ? "never started"
                : !up && node->panicked ? "down: its log lacks committed entries, so it panicked"
                : !up                   ? "down"
                : raft_set_has(&missing->running, id) ? "cut off"

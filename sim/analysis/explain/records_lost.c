@@ -22,11 +22,11 @@ static const struct cache_lost *cache_of(const struct explain *explain,
 /* Had its disk been wiped? */
 static const struct deed *wipe_of(const struct explain *explain, const struct records_lost *lost)
 {
-    const struct world *world = explain->page.report->run->world;
-    for (uint32_t i = world->deed_count; i-- > 0;)
-        if (world->deeds[i].action == &action_wipe && world->deeds[i].began_ns <= lost->at_ns &&
-            raft_set_has(&world->deeds[i].nodes, lost->to))
-            return &world->deeds[i];
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    for (uint32_t i = cluster->deed_count; i-- > 0;)
+        if (cluster->deeds[i].action == &action_wipe && cluster->deeds[i].began_ns <= lost->at_ns &&
+            raft_set_has(&cluster->deeds[i].nodes, lost->to))
+            return &cluster->deeds[i];
     return NULL;
 }
 

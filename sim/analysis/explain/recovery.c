@@ -100,7 +100,7 @@ static bool all_returned(const struct explain *explain, const struct no_quorum *
 {
     struct raft_set absent = absent_of(missing);
     for (uint32_t id = raft_set_next(&absent, 0); id; id = raft_set_next(&absent, id))
-        if (!explain->page.report->run->world->nodes[id].running)
+        if (!explain->page.report->run->cluster->nodes[id]->running)
             return false;
     return explain->page.episodes[explain->page.episode_count - 1].outcome != OUTCOME_OPEN;
 }

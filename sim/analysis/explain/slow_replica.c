@@ -8,10 +8,10 @@
 uint32_t slow_replica(const struct explain *explain)
 {
     const struct brokers_seen *seen = &explain->watch->brokers;
-    const struct world *world = explain->page.report->run->world;
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
     uint64_t all_ns = 0;
     uint32_t slowest = 0;
-    for (uint32_t id = 1; world->brokers && id <= world->node_count; id++) {
+    for (uint32_t id = 1; cluster->brokers && id <= cluster->node_count; id++) {
         all_ns += seen->slow[id].sum_ns;
         slowest = seen->slow[id].sum_ns > seen->slow[slowest].sum_ns ? id : slowest;
     }

@@ -7,24 +7,25 @@
 #include "sim/analysis/explain/cause.h"
 #include "sim/analysis/explain/connections.h"
 #include "sim/analysis/explain/sections.h"
+#include "sim/cluster/world/world.h"
 
 /* ---- the nodes ---- */
 
 /* The last deed under way that holds this node. */
-static const struct deed *deed_on(const struct world *world, uint32_t node)
+static const struct deed *deed_on(const struct cluster_state *cluster, uint32_t node)
 {
-    for (uint32_t i = world->deed_count; i-- > 0;)
-        if (world->deeds[i].running && raft_set_has(&world->deeds[i].nodes, node))
-            return &world->deeds[i];
+    for (uint32_t i = cluster->deed_count; i-- > 0;)
+        if (cluster->deeds[i].running && raft_set_has(&cluster->deeds[i].nodes, node))
+            return &cluster->deeds[i];
     return NULL;
 }
 
 static void stopped_text(const struct explain *explain, uint32_t id, struct text *text)
 {
-    const struct world *world = explain->page.report->run->world;
-    const struct deed *deed = deed_on(world, id);
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct deed *deed = deed_on(cluster, id);
     uint64_t since_ns = explain->watch->nodes[id].stopped_ns;
-    text_add(text, world->nodes[id].running ? "blocked" : "down");
+    text_add(text, cluster->nodes[id]->running ? "blocked" : "down");
     if (since_ns != NONE_NS)
         text_add(text, " since %s", short_at(since_ns).text);
     if (deed) {
@@ -36,12 +37,12 @@ static void stopped_text(const struct explain *explain, uint32_t id, struct text
 
 static void timer_text(const struct explain *explain, uint32_t id, struct text *text)
 {
-    const struct world *world = explain->page.report->run->world;
-    const struct node *node = &world->nodes[id];
-    if (node->timed && node->wanted.at_ns >= world->now_ns)
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct node *node = &world_of(cluster)->nodes[id];
+    if (node->timed && node->wanted.at_ns >= cluster->now_ns)
         text_add(text, " Its election timer is due at %s, in %s.",
                  short_at(node->wanted.at_ns).text,
-                 length_text(node->wanted.at_ns - world->now_ns).text);
+                 length_text(node->wanted.at_ns - cluster->now_ns).text);
 }
 
 static void votes_text(const struct explain *explain, uint32_t id, struct text *text)
@@ -61,7 +62,7 @@ static void votes_text(const struct explain *explain, uint32_t id, struct text *
 
 static void follower_text(const struct explain *explain, uint32_t id, struct text *text)
 {
-    const struct raft_view *view = explain->page.report->run->world->nodes[id].view;
+    const struct raft_view *view = explain->page.report->run->cluster->nodes[id]->view;
     const struct watched_node *node = &explain->watch->nodes[id];
     if (view->lead)
         text_add(text, ", follows %s", name_of(explain, view->lead));
@@ -78,13 +79,13 @@ static void follower_text(const struct explain *explain, uint32_t id, struct tex
 
 static void node_text(const struct explain *explain, uint32_t id, struct text *text)
 {
-    const struct world *world = explain->page.report->run->world;
-    const struct node *node = &world->nodes[id];
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct node_state *node = cluster->nodes[id];
     if (!node->running && !node->incarnation) {
         text_add(text, "has not started.");
         return;
     }
-    if (!node_runs(world, id)) {
+    if (!node_runs(cluster, id)) {
         stopped_text(explain, id, text);
         if (node->running)
             text_add(text, " It was %s in term %" PRIu64 ".", raft_role_name(node->view->role),
@@ -98,11 +99,11 @@ static void node_text(const struct explain *explain, uint32_t id, struct text *t
         text_add(text, ".");
     if (node->view->role == RAFT_CANDIDATE || node->view->role == RAFT_PRE_CANDIDATE)
         votes_text(explain, id, text);
-    if (!members_have(&world->members, id))
+    if (!members_have(&cluster->members, id))
         text_add(text, " It is not a member.");
-    else if (!members_vote(&world->members, id))
+    else if (!members_vote(&cluster->members, id))
         text_add(text, " It is a learner: it has no vote.");
-    else if (node->view->role == RAFT_LEADER && !health_has_quorum(world, id))
+    else if (node->view->role == RAFT_LEADER && !health_has_quorum(cluster, id))
         text_add(text, " It reaches no quorum.");
     if (node->view->role != RAFT_LEADER)
         timer_text(explain, id, text);
@@ -149,14 +150,14 @@ static void messages_line(const struct explain *explain, struct lines *lines)
 
 static void under_way_line(const struct explain *explain, struct lines *lines)
 {
-    const struct world *world = explain->page.report->run->world;
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
     struct text said = {0};
-    for (uint32_t i = 0; i < world->deed_count; i++) {
-        if (!world->deeds[i].running || !deed_is_lasting(&world->deeds[i]))
+    for (uint32_t i = 0; i < cluster->deed_count; i++) {
+        if (!cluster->deeds[i].running || !deed_is_lasting(&cluster->deeds[i]))
             continue;
         text_add(&said, "%s", said.count ? ", " : "");
-        deed_words(explain, &world->deeds[i], &said);
-        text_add(&said, " since %s", short_at(world->deeds[i].began_ns).text);
+        deed_words(explain, &cluster->deeds[i], &said);
+        text_add(&said, " since %s", short_at(cluster->deeds[i].began_ns).text);
     }
     if (said.count)
         text_add(lines_add(lines, "faults"), "%s.", text_of(&said));
@@ -165,31 +166,32 @@ static void under_way_line(const struct explain *explain, struct lines *lines)
 
 /* ---- why nothing happens ---- */
 
-static uint32_t first_of_role(const struct world *world, enum raft_role role)
+static uint32_t first_of_role(const struct cluster_state *cluster, enum raft_role role)
 {
-    for (uint32_t id = 1; id <= world->node_count; id++)
-        if (node_runs(world, id) && world->nodes[id].view->role == role)
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        if (node_runs(cluster, id) && cluster->nodes[id]->view->role == role)
             return id;
     return 0;
 }
 
 /* A leader that was removed, and whose heartbeats still keep the members quiet. */
-static uint32_t removed_leader(const struct world *world)
+static uint32_t removed_leader(const struct cluster_state *cluster)
 {
-    uint32_t leader = first_of_role(world, RAFT_LEADER);
-    return leader && !members_have(&world->members, leader) ? leader : 0;
+    uint32_t leader = first_of_role(cluster, RAFT_LEADER);
+    return leader && !members_have(&cluster->members, leader) ? leader : 0;
 }
 
 /* The node whose timer is due first. */
-static uint32_t first_due(const struct world *world)
+static uint32_t first_due(const struct cluster_state *cluster)
 {
+    const struct node *nodes = world_of(cluster)->nodes;
     uint32_t first = 0;
-    for (uint32_t id = 1; id <= world->node_count; id++) {
-        const struct node *node = &world->nodes[id];
-        if (!node_runs(world, id) || !node->timed || node->view->role == RAFT_LEADER ||
-            !is_voter(world, id))
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        const struct node *node = &nodes[id];
+        if (!node_runs(cluster, id) || !node->timed || node->state.view->role == RAFT_LEADER ||
+            !is_voter(cluster, id))
             continue;
-        if (!first || node->wanted.at_ns < world->nodes[first].wanted.at_ns)
+        if (!first || node->wanted.at_ns < nodes[first].wanted.at_ns)
             first = id;
     }
     return first;
@@ -198,11 +200,11 @@ static uint32_t first_due(const struct world *world)
 /* It is elected and reaches a quorum, and yet does not work. */
 static void idle_leader_text(const struct explain *explain, uint32_t leader, struct text *text)
 {
-    const struct node *node = &explain->page.report->run->world->nodes[leader];
+    const struct node_state *node = explain->page.report->run->cluster->nodes[leader];
     const struct deed *deed;
     text_add(text, "%s leads, but ", name_of(explain, leader));
     if (node->view->transferee) {
-        deed = deed_on(explain->page.report->run->world, node->view->transferee);
+        deed = deed_on(explain->page.report->run->cluster, node->view->transferee);
         text_add(text, "takes no commands while it transfers leadership to %s",
                  name_of(explain, node->view->transferee));
         if (deed) {
@@ -215,14 +217,14 @@ static void idle_leader_text(const struct explain *explain, uint32_t leader, str
                  "its disk write has hung since %s, and it sends entries only once they are on "
                  "disk. Its heartbeats go on.",
                  short_at(node->disk.began_ns).text);
-    } else if (!health_commits(explain->page.report->run->world, leader)) {
+    } else if (!health_commits(explain->page.report->run->cluster, leader)) {
         text_add(text, "too few voters can write to their disks.");
-    } else if (health_is_stuck(explain->page.report->run->world, leader)) {
+    } else if (health_is_stuck(explain->page.report->run->cluster, leader)) {
         text_add(text,
                  node->view->last > node->view->commit
                      ? "has committed nothing since %s, though commands wait."
                      : "has had no answers from a quorum since %s.",
-                 short_at(health_of(explain->page.report->run->world)->serving_since_ns).text);
+                 short_at(health_of(explain->page.report->run->cluster)->serving_since_ns).text);
     } else {
         text_add(text, "no entry of its term is committed yet.");
     }
@@ -230,11 +232,11 @@ static void idle_leader_text(const struct explain *explain, uint32_t leader, str
 
 static void why_text(const struct explain *explain, struct text *text)
 {
-    const struct world *world = explain->page.report->run->world;
-    const struct health *health = health_of(world);
-    const struct disk *disk = &world->nodes[health->serving].disk;
-    uint32_t candidate = first_of_role(world, RAFT_CANDIDATE), due = first_due(world);
-    candidate = candidate ? candidate : first_of_role(world, RAFT_PRE_CANDIDATE);
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct health *health = health_of(cluster);
+    const struct disk *disk = &cluster->nodes[health->serving]->disk;
+    uint32_t candidate = first_of_role(cluster, RAFT_CANDIDATE), due = first_due(cluster);
+    candidate = candidate ? candidate : first_of_role(cluster, RAFT_PRE_CANDIDATE);
     if (health->serving && disk->holds_node)
         text_add(text, "%s leads, but has waited for a disk write since %s.",
                  name_of(explain, health->serving), short_at(disk->began_ns).text);
@@ -250,16 +252,16 @@ static void why_text(const struct explain *explain, struct text *text)
                  "There is no leader. %s campaigns: it waits for a majority of the votes, or for "
                  "its next timeout.",
                  name_of(explain, candidate));
-    else if (removed_leader(world))
+    else if (removed_leader(cluster))
         text_add(text,
                  "There is no working leader. %s was removed from the cluster but still sends "
                  "heartbeats, so no follower campaigns.",
-                 name_of(explain, removed_leader(world)));
+                 name_of(explain, removed_leader(cluster)));
     else if (due)
         text_add(text,
                  "There is no leader, and no node campaigns yet: the next election timeout is "
                  "that of %s, at %s.",
-                 name_of(explain, due), short_at(world->nodes[due].wanted.at_ns).text);
+                 name_of(explain, due), short_at(world_of(cluster)->nodes[due].wanted.at_ns).text);
     else
         text_add(text, "There is no leader, and no election timer is set.");
 }

@@ -72,7 +72,7 @@ void told_record(const struct told *told, const struct record *record, struct te
 
 size_t told_evidence(const struct told *told, struct record found[EVIDENCE_MAX])
 {
-    const struct judge *judge = &told->report->run->world->judge;
+    const struct judge *judge = &told->report->run->cluster->stream->judge;
     return judge->broken ? evidence_find(told->watch->evidence, judge, found) : 0;
 }
 

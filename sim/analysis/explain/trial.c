@@ -3,12 +3,13 @@
 
 #include "sim/analysis/explain/trial.h"
 #include "sim/analysis/explain/words.h"
+#include "sim/base/rng.h"
 
 /* ---- faults ---- */
 
-static uint8_t leader_met(const struct world *world, const struct deed *deed)
+static uint8_t leader_met(const struct cluster_state *cluster, const struct deed *deed)
 {
-    uint32_t leader = world_leader(world);
+    uint32_t leader = cluster_leader(cluster);
     if (!leader)
         return MET_NOBODY;
     uint8_t where = raft_set_has(&deed->nodes, leader) ? MET_NODES : 0;
@@ -31,36 +32,36 @@ static bool is_drawn(const struct item *item)
 }
 
 /* An action says that it begins before it changes anything. */
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct faults *faults = state;
     bool begins = record->kind == RECORD_ACTION_BEGIN;
-    const struct deed *deed = begins ? &world->deeds[record->value] : NULL;
+    const struct deed *deed = begins ? &cluster->deeds[record->value] : NULL;
     struct met *met = &faults->items[record->index];
-    if (world->scenario->items[record->index].chaos) {
+    if (cluster->scenario->items[record->index].chaos) {
         faults->drawn += begins;
         return;
     }
     *met = (struct met){.state = begins ? ITEM_BEGAN : ITEM_SKIPPED,
                         .where = MET_NOBODY,
-                        .drawn = is_drawn(&world->scenario->items[record->index])};
+                        .drawn = is_drawn(&cluster->scenario->items[record->index])};
     if (deed) {
-        met->where = leader_met(world, deed);
+        met->where = leader_met(cluster, deed);
         met->nodes = deed->nodes;
     }
 }
 
-static void subscribe(void *context, struct world *world)
+static void subscribe(void *context, const struct cluster_state *cluster)
 {
     struct faults *faults = context;
-    uint32_t count = world->scenario->item_count;
+    uint32_t count = cluster->scenario->item_count;
     faults->items = make_room(faults->items, &faults->room, count + 1u, sizeof *faults->items);
     for (uint32_t i = 0; i < count; i++)
         faults->items[i] = (struct met){.state = ITEM_WAITS, .where = MET_NOBODY};
     faults->count = count;
     faults->drawn = 0;
-    world_subscribe(world, KINDS(RECORD_ACTION_BEGIN, RECORD_ACTION_SKIPPED),
-                    (struct subscription){.observe = observe, .state = faults});
+    cluster_subscribe(cluster, KINDS(RECORD_ACTION_BEGIN, RECORD_ACTION_SKIPPED),
+                      (struct subscription){.observe = observe, .state = faults});
 }
 
 /* A node was moved out of the zone that fails: that the fault spares it is the cure, not luck. */
@@ -130,7 +131,7 @@ struct score score_of(const struct run *run, const struct aim *aim)
     const struct term_begun *terms;
     uint32_t count = measures_episodes(run->measures, &episodes);
     struct score score = {
-        .broken = run->world->judge.broken,
+        .broken = run->cluster->stream->judge.broken,
         .decided = run->end != RUN_LIMIT && run->end != RUN_MISSED_TARGET,
         .missed = run->missed_count > 0,
         .terms = measures_terms(run->measures, &terms),

@@ -11,18 +11,18 @@ static uint64_t link_key(uint32_t from, uint32_t to)
 
 /* ---- watching ---- */
 
-static bool both_run(const struct world *world, const struct record *record)
+static bool both_run(const struct cluster_state *cluster, const struct record *record)
 {
-    return record->node && record->peer && world->nodes[record->node].running &&
-           world->nodes[record->peer].running;
+    return record->node && record->peer && cluster->nodes[record->node]->running &&
+           cluster->nodes[record->peer]->running;
 }
 
 /* A message takes the next channel while a stream is down, so the last failed channel counts. No
  * message waits for the dial of a stream. */
-static struct wait wait_of(const struct waits *waits, const struct world *world,
+static struct wait wait_of(const struct waits *waits, const struct cluster_state *cluster,
                            struct record stall)
 {
-    const struct connections *connections = &world->scenario->connections;
+    const struct connections *connections = &cluster->scenario->connections;
     bool reply = connections->replies >> stall.message & 1;
     struct wait wait = {.stall = stall};
     for (uint32_t i = connections->channel_of[stall.message];; i++) {
@@ -70,56 +70,58 @@ static void keep(struct waits *waits, struct wait wait)
     }
 }
 
-bool waits_now(const struct waits *waits, const struct world *world, const uint32_t link[2],
-               uint64_t kinds, struct wait *wait)
+bool waits_now(const struct waits *waits, const struct cluster_state *cluster,
+               const uint32_t link[2], uint64_t kinds, struct wait *wait)
 {
-    const struct packet *oldest = transport_oldest(world, link[0], link[1], kinds);
+    const struct packet *oldest = transport_oldest(world_of(cluster), link[0], link[1], kinds);
     if (!oldest || oldest->stall.reason == STALL_NONE ||
-        world->now_ns - oldest->sent_ns < world->shortest_timeout_ns / 10)
+        cluster->now_ns - oldest->sent_ns < cluster->shortest_timeout_ns / 10)
         return false;
-    *wait = wait_of(waits, world, stall_record(world, oldest));
-    return both_run(world, &wait->stall);
+    *wait = wait_of(waits, cluster, stall_record(world_of(cluster), oldest));
+    return both_run(cluster, &wait->stall);
 }
 
 /* A message that outlasts the run, or one of its two nodes, is known only by looking. */
-static void look(struct waits *waits, const struct world *world, uint32_t from, uint32_t to)
+static void look(struct waits *waits, const struct cluster_state *cluster, uint32_t from,
+                 uint32_t to)
 {
     const uint32_t link[] = {from, to};
     struct wait wait;
-    if (from == to || !transport_oldest(world, from, to, UINT64_MAX))
+    if (from == to || !transport_oldest(world_of(cluster), from, to, UINT64_MAX))
         return;
     for (uint32_t kind = 0; kind < RAFT_MSG_KINDS; kind++)
-        if (waits_now(waits, world, link, UINT64_C(1) << kind, &wait))
+        if (waits_now(waits, cluster, link, UINT64_C(1) << kind, &wait))
             keep(waits, wait);
 }
 
-static void look_around(struct waits *waits, const struct world *world, uint32_t node)
+static void look_around(struct waits *waits, const struct cluster_state *cluster, uint32_t node)
 {
-    for (uint32_t other = 1; other <= world->node_count; other++) {
-        look(waits, world, node, other);
-        look(waits, world, other, node);
+    for (uint32_t other = 1; other <= cluster->node_count; other++) {
+        look(waits, cluster, node, other);
+        look(waits, cluster, other, node);
     }
 }
 
-static void see_connection(struct waits *waits, const struct world *world,
+static void see_connection(struct waits *waits, const struct cluster_state *cluster,
                            const struct record *record)
 {
     *map_put(&waits->failures, link_key(record->node, record->peer), record->index, 0) =
         record->detail;
-    if (record->kind == RECORD_CONNECTED || !both_run(world, record))
+    if (record->kind == RECORD_CONNECTED || !both_run(cluster, record))
         return;
     waits->disconnects = make_room(waits->disconnects, &waits->disconnect_room,
                                    waits->disconnect_count + 1, sizeof *waits->disconnects);
     waits->disconnects[waits->disconnect_count++] = *record;
-    look(waits, world, record->node, record->peer);
-    look(waits, world, record->peer, record->node);
+    look(waits, cluster, record->node, record->peer);
+    look(waits, cluster, record->peer, record->node);
 }
 
-static void see_message(struct waits *waits, const struct world *world, const struct record *record)
+static void see_message(struct waits *waits, const struct cluster_state *cluster,
+                        const struct record *record)
 {
     bool lost = record->kind == RECORD_LOST;
     struct record stall = *record;
-    if (!both_run(world, record) ||
+    if (!both_run(cluster, record) ||
         (lost && record->detail != LOSS_CONNECTION && record->detail != LOSS_CUT))
         return;
     if (lost) {
@@ -127,34 +129,34 @@ static void see_message(struct waits *waits, const struct world *world, const st
         stall.detail = STALL_NONE;
         stall.index = stall.value = 0;
     }
-    struct wait wait = wait_of(waits, world, stall);
+    struct wait wait = wait_of(waits, cluster, stall);
     wait.end = lost ? WAIT_LOST : WAIT_ARRIVED;
     keep(waits, wait);
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct waits *waits = state;
     if (record->kind == RECORD_STALLED || record->kind == RECORD_LOST)
-        see_message(waits, world, record);
+        see_message(waits, cluster, record);
     else if (record->kind == RECORD_DISCONNECTED || record->kind == RECORD_CONNECTED)
-        see_connection(waits, world, record);
+        see_connection(waits, cluster, record);
     else if (record->kind == RECORD_END)
-        for (uint32_t node = 1; node <= world->node_count; node++)
-            look_around(waits, world, node);
+        for (uint32_t node = 1; node <= cluster->node_count; node++)
+            look_around(waits, cluster, node);
     else
-        look_around(waits, world, record->node);
+        look_around(waits, cluster, record->node);
 }
 
-void waits_open(struct waits *waits, struct world *world)
+void waits_open(struct waits *waits, const struct cluster_state *cluster)
 {
     waits_close(waits);
-    if (world->scenario->tcp)
-        world_subscribe(world,
-                        KINDS(RECORD_STALLED, RECORD_LOST, RECORD_DISCONNECTED, RECORD_CONNECTED,
-                              RECORD_CAMPAIGN, RECORD_STEPPED_DOWN, RECORD_BROKER_FENCED,
-                              RECORD_END),
-                        (struct subscription){.observe = observe, .state = waits});
+    if (cluster->scenario->tcp)
+        cluster_subscribe(cluster,
+                          KINDS(RECORD_STALLED, RECORD_LOST, RECORD_DISCONNECTED, RECORD_CONNECTED,
+                                RECORD_CAMPAIGN, RECORD_STEPPED_DOWN, RECORD_BROKER_FENCED,
+                                RECORD_END),
+                          (struct subscription){.observe = observe, .state = waits});
 }
 
 void waits_close(struct waits *waits)

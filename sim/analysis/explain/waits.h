@@ -3,7 +3,7 @@
 #define SIM_ANALYSIS_EXPLAIN_WAITS_H
 
 #include "sim/base/map.h"
-#include "sim/cluster/world/world.h"
+#include "sim/cluster/stream.h"
 
 #define LEADER_MESSAGES (RAFT_MSG_BIT(HEARTBEAT) | RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(SNAPSHOT))
 #define FOLLOWER_REPLIES (RAFT_MSG_BIT(HEARTBEAT_REPLY) | RAFT_MSG_BIT(APPEND_REPLY))
@@ -46,12 +46,12 @@ struct waits {
 };
 
 /* Subscribes, if the scenario has connections. Forgets the run before. */
-void waits_open(struct waits *waits, struct world *world);
+void waits_open(struct waits *waits, const struct cluster_state *cluster);
 void waits_close(struct waits *waits);
 
 /* The oldest message of these kinds that is held up now; false: none. */
-bool waits_now(const struct waits *waits, const struct world *world, const uint32_t link[2],
-               uint64_t kinds, struct wait *wait);
+bool waits_now(const struct waits *waits, const struct cluster_state *cluster,
+               const uint32_t link[2], uint64_t kinds, struct wait *wait);
 
 /* What two nodes sent each other in a time: kinds of message from `node` to `peer`, and back. */
 struct exchange {

@@ -47,17 +47,19 @@ static void restart(struct watch *watch, const struct record *record, enum resta
 }
 
 /* A message of an older term sets no timer. It is heard before the step that it causes. */
-static void hear(struct watch *watch, const struct world *world, const struct record *record)
+static void hear(struct watch *watch, const struct cluster_state *cluster,
+                 const struct record *record)
 {
     struct watched_node *node = &watch->nodes[record->node];
-    if (!record_is_heartbeat(record) || record->term < world->nodes[record->node].view->term)
+    if (!record_is_heartbeat(record) || record->term < cluster->nodes[record->node]->view->term)
         return;
     node->heard = record->peer;
     node->heard_ns = record->at_ns;
     restart(watch, record, RESTART_HEARD);
 }
 
-static void watch_timer(struct watch *watch, const struct world *world, const struct record *record)
+static void watch_timer(struct watch *watch, const struct cluster_state *cluster,
+                        const struct record *record)
 {
     struct watched_node *node = &watch->nodes[record->node];
     if (record->kind == RECORD_STARTED) {
@@ -67,7 +69,7 @@ static void watch_timer(struct watch *watch, const struct world *world, const st
     } else if (record->kind == RECORD_VOTED && record->peer != record->node) {
         restart(watch, record, RESTART_VOTED);
     } else if (record->kind == RECORD_TERM &&
-               world->nodes[record->node].options.flavor != RAFT_PAPER) {
+               cluster->nodes[record->node]->options.flavor != RAFT_PAPER) {
         restart(watch, record, RESTART_TERM);
     } else if (record->kind == RECORD_STEPPED_DOWN) {
         node->quit_ns = record->at_ns;
@@ -81,18 +83,19 @@ static void watch_timer(struct watch *watch, const struct world *world, const st
 
 /* ---- campaigns and their ballots ---- */
 
-static struct raft_entry last_entry(const struct world *world, uint32_t id)
+static struct raft_entry last_entry(const struct cluster_state *cluster, uint32_t id)
 {
-    const struct node *node = &world->nodes[id];
+    const struct node_state *node = cluster->nodes[id];
     if (node->view->last < node->view->first)
         return (struct raft_entry){0};
     return node_entry(node, node->view->last);
 }
 
-static void add_ballots(struct watch *watch, const struct world *world, uint32_t candidate)
+static void add_ballots(struct watch *watch, const struct cluster_state *cluster,
+                        uint32_t candidate)
 {
-    const struct raft_members *members = health_members(world, candidate);
-    for (uint32_t id = 1; id <= world->node_count; id++) {
+    const struct raft_members *members = health_members(cluster, candidate);
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
         if (id == candidate || !members_vote(members, id))
             continue;
         watch->ballots = make_room(watch->ballots, &watch->ballot_room, watch->ballot_count + 1,
@@ -109,10 +112,11 @@ static void add_ballots(struct watch *watch, const struct world *world, uint32_t
 
 /* The note comes after the step: what was drawn for the timeout that ran out is what was so before
  * it. A candidate's range may be its own. */
-static void begin_call(struct watch *watch, const struct world *world, const struct record *record)
+static void begin_call(struct watch *watch, const struct cluster_state *cluster,
+                       const struct record *record)
 {
     struct watched_node *node = &watch->nodes[record->node];
-    const struct raft_options *options = &world->nodes[record->node].options;
+    const struct raft_options *options = &cluster->nodes[record->node]->options;
     bool retries = options->candidate_max && node->restart.how == RESTART_CAMPAIGN;
     watch->calls =
         make_room(watch->calls, &watch->call_room, watch->call_count + 1, sizeof *watch->calls);
@@ -126,12 +130,12 @@ static void begin_call(struct watch *watch, const struct world *world, const str
         .restart = node->restart,
         .heard = node->heard,
         .heard_ns = node->heard_ns,
-        .leader = node->restart.how == RESTART_HEARD ? node->heard : world_leader(world),
+        .leader = node->restart.how == RESTART_HEARD ? node->heard : cluster_leader(cluster),
         .after_prevote = record->detail == RAFT_NOTE_CAMPAIGN_PREVOTE_WON,
-        .log_term = last_entry(world, record->node).term,
-        .log_last = world->nodes[record->node].view->last,
+        .log_term = last_entry(cluster, record->node).term,
+        .log_last = cluster->nodes[record->node]->view->last,
     };
-    add_ballots(watch, world, record->node);
+    add_ballots(watch, cluster, record->node);
     call->count = watch->ballot_count - call->first;
     *map_put(&watch->by_term, record->term << 1 | record->prevote, record->node, 0) =
         watch->call_count - 1;
@@ -181,7 +185,7 @@ static struct ballot *ballot_of(const struct watch *watch, const struct record *
                        record->term);
 }
 
-static void watch_ballot(struct watch *watch, const struct world *world,
+static void watch_ballot(struct watch *watch, const struct cluster_state *cluster,
                          const struct record *record)
 {
     struct ballot *ballot = ballot_of(watch, record);
@@ -197,7 +201,7 @@ static void watch_ballot(struct watch *watch, const struct world *world,
     } else if (record->kind == RECORD_SENT) {
         *(asks ? &ballot->sent_ns : &ballot->answered_ns) = record->at_ns;
         ballot->held |=
-            asks && world->nodes[record->peer].running && !node_runs(world, record->peer);
+            asks && cluster->nodes[record->peer]->running && !node_runs(cluster, record->peer);
     } else if (record->kind == RECORD_DELIVERED) {
         *(asks ? &ballot->arrived_ns : &ballot->heard_ns) = record->at_ns;
     }
@@ -205,12 +209,12 @@ static void watch_ballot(struct watch *watch, const struct world *world,
         ballot->granted = !record->reject;
 }
 
-static void watch_refusal(struct watch *watch, const struct world *world,
+static void watch_refusal(struct watch *watch, const struct cluster_state *cluster,
                           const struct record *record)
 {
     struct ballot *ballot =
         find_ballot(watch, record->peer, record->node, record->prevote, record->term);
-    const struct node *node = &world->nodes[record->node];
+    const struct node_state *node = cluster->nodes[record->node];
     if (!record->peer || !ballot)
         return;
     ballot->refused = true;
@@ -218,7 +222,7 @@ static void watch_refusal(struct watch *watch, const struct world *world,
     if (record->detail == RAFT_NOTE_REFUSED_VOTED) {
         ballot->a = node->view->vote;
     } else if (record->detail == RAFT_NOTE_REFUSED_LOG) {
-        ballot->a = last_entry(world, record->node).term;
+        ballot->a = last_entry(cluster, record->node).term;
         ballot->b = node->view->last;
     } else if (record->detail == RAFT_NOTE_REFUSED_PRIORITY) {
         ballot->a = (uint64_t)node->options.priority;
@@ -232,7 +236,7 @@ static void watch_refusal(struct watch *watch, const struct world *world,
 
 /* ---- episodes ---- */
 
-static void set_scene(struct watch *watch, const struct world *world)
+static void set_scene(struct watch *watch, const struct cluster_state *cluster)
 {
     const struct episode *episodes;
     uint32_t count = measures_episodes(watch->run->measures, &episodes);
@@ -245,40 +249,40 @@ static void set_scene(struct watch *watch, const struct world *world)
     struct scene *scene = &watch->scenes[count - 1];
     if (!lost)
         return;
-    const struct node *node = &world->nodes[lost];
+    const struct node_state *node = cluster->nodes[lost];
     uint32_t by = episodes[count - 1].by;
-    bool challenged = health_of(world)->rival != 0; /* the scene is from before it stepped down */
-    uint64_t term = challenged ? health_of(world)->stall.term : node->view->term;
+    bool challenged = health_of(cluster)->rival != 0; /* the scene is from before it stepped down */
+    uint64_t term = challenged ? health_of(cluster)->stall.term : node->view->term;
     *scene = (struct scene){
-        .runs = node_runs(world, lost),
-        .quorum = health_has_quorum(world, lost),
-        .quit = watch->nodes[lost].quit_ns == world->now_ns,
+        .runs = node_runs(cluster, lost),
+        .quorum = health_has_quorum(cluster, lost),
+        .quit = watch->nodes[lost].quit_ns == cluster->now_ns,
         .role = challenged ? RAFT_LEADER : node->view->role,
         .term = term,
-        .rival = cause_rival(world, lost, term),
+        .rival = cause_rival(cluster, lost, term),
         .write_from_ns = node->running && node->disk.batch ? node->disk.began_ns : NONE_NS,
         .write_to_ns = NONE_NS,
         .heir = node->view->transferee,
-        .by_up = by && world->nodes[by].running,
-        .by_held = by && world->nodes[by].held && !world->nodes[by].disk.hung,
-        .leads = health_of(world)->effective == lost && !node->view->transferee,
+        .by_up = by && cluster->nodes[by]->running,
+        .by_held = by && cluster->nodes[by]->held && !cluster->nodes[by]->disk.hung,
+        .leads = health_of(cluster)->effective == lost && !node->view->transferee,
     };
-    for (uint32_t id = 1; id <= world->node_count; id++)
-        if (is_voter(world, id) && world->nodes[id].disk.hung)
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        if (is_voter(cluster, id) && cluster->nodes[id]->disk.hung)
             raft_set_add(&scene->hung, id);
     watch->nodes[lost].writing = scene->write_from_ns == NONE_NS ? 0 : count;
-    scene->rival_term = scene->rival ? world->nodes[scene->rival].view->term : 0;
+    scene->rival_term = scene->rival ? cluster->nodes[scene->rival]->view->term : 0;
 }
 
 /* An outage that took no time is none, and its scene goes with it. */
-static void drop_scene(struct watch *watch, const struct world *world)
+static void drop_scene(struct watch *watch, const struct cluster_state *cluster)
 {
     const struct episode *episodes;
     uint32_t count = measures_episodes(watch->run->measures, &episodes);
     if (watch->scene_count <= count)
         return;
     watch->scene_count = count;
-    for (uint32_t id = 1; id <= world->node_count; id++)
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
         if (watch->nodes[id].writing > count)
             watch->nodes[id].writing = 0;
 }
@@ -320,58 +324,58 @@ static bool is_kept(const struct record *record)
             record->message != RAFT_MSG_BROKER_HEARTBEAT);
 }
 
-static void observe_message(struct watch *watch, const struct world *world,
+static void observe_message(struct watch *watch, const struct cluster_state *cluster,
                             const struct record *record)
 {
     if (is_request(record) || record->message == RAFT_MSG_VOTE_REPLY ||
         record->message == RAFT_MSG_PREVOTE_REPLY)
-        watch_ballot(watch, world, record);
+        watch_ballot(watch, cluster, record);
     else if (record->kind == RECORD_DELIVERED && record->message < RAFT_MSG_REPLICATE)
-        hear(watch, world, record);
+        hear(watch, cluster, record);
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct watch *watch = state;
     if (is_kept(record))
         watch->seen[watch->seen_count++ % SEEN_MAX] = (struct seen){*record, watch->step};
     if (record->node) {
-        memory_watch(watch, world, record);
+        memory_watch(watch, cluster, record);
         end_write(watch, record);
     }
-    quorum_watch(watch, world, record);
+    quorum_watch(watch, cluster, record);
     if (record->kind <= RECORD_LOST)
-        observe_message(watch, world, record);
+        observe_message(watch, cluster, record);
     else if (record->kind == RECORD_CAMPAIGN)
-        begin_call(watch, world, record);
+        begin_call(watch, cluster, record);
     else if (record->kind == RECORD_REFUSED)
-        watch_refusal(watch, world, record);
+        watch_refusal(watch, cluster, record);
     else if (record->kind == RECORD_SERVING && record->node)
-        drop_scene(watch, world);
+        drop_scene(watch, cluster);
     else if (record->kind == RECORD_SERVING)
-        set_scene(watch, world);
+        set_scene(watch, cluster);
     else if (record->kind == RECORD_PARTITION_DECIDED || record->kind == RECORD_ELECTOR_NOTE)
         add_decision(watch, record);
     else if (record->node)
-        watch_timer(watch, world, record);
+        watch_timer(watch, cluster, record);
 }
 
-static void subscribe(void *context, struct world *world)
+static void subscribe(void *context, const struct cluster_state *cluster)
 {
     struct watch *watch = context;
-    size_t count = (size_t)world->node_count + 1;
+    size_t count = (size_t)cluster->node_count + 1;
     watch->nodes = make_room(watch->nodes, &watch->node_room, count, sizeof *watch->nodes);
     for (size_t id = 0; id < count; id++)
         watch->nodes[id] =
             (struct watched_node){.heard_ns = NONE_NS, .quit_ns = NONE_NS, .stopped_ns = NONE_NS};
-    watch->voters = world->members.voters;
-    evidence_open(watch->evidence, world);
-    brokers_seen_open(&watch->brokers, world);
-    waits_open(&watch->waits, world);
-    world_subscribe(world, record_all_kinds,
-                    (struct subscription){.observe = observe, .state = watch});
+    watch->voters = cluster->members.voters;
+    evidence_open(watch->evidence, cluster);
+    brokers_seen_open(&watch->brokers, cluster);
+    waits_open(&watch->waits, cluster);
+    cluster_subscribe(cluster, record_all_kinds,
+                      (struct subscription){.observe = observe, .state = watch});
     if (watch->more)
-        watch->more->subscribe(watch->more->context, world);
+        watch->more->subscribe(watch->more->context, cluster);
 }
 
 void watch_begin(struct watch *watch, struct run *run, const struct scenario *scenario,
@@ -394,18 +398,18 @@ void watch_begin(struct watch *watch, struct run *run, const struct scenario *sc
 /* A step may draw a new timeout before it says that the old one ran out. */
 static void note_timeouts(struct watch *watch)
 {
-    const struct world *world = watch->run->world;
-    for (uint32_t id = 1; id <= world->node_count; id++)
-        if (world->nodes[id].running)
-            watch->nodes[id].timeout = world->nodes[id].view->timeout;
+    const struct cluster_state *cluster = watch->run->cluster;
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        if (cluster->nodes[id]->running)
+            watch->nodes[id].timeout = cluster->nodes[id]->view->timeout;
 }
 
 bool watch_go(struct watch *watch, uint64_t until_ns)
 {
-    struct world *world = watch->run->world;
+    const struct cluster_state *cluster = watch->run->cluster;
     if (until_ns < NS_MAX)
-        world_alarm(world, until_ns);
-    while (world->now_ns < until_ns) {
+        cluster_alarm(cluster, until_ns);
+    while (cluster->now_ns < until_ns) {
         watch->step++;
         if (!run_step(watch->run)) {
             run_judge(watch->run);

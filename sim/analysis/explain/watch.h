@@ -155,7 +155,9 @@ struct watch {
 
 /* The ring's record at a position counted over the whole run; NULL: gone, or not there yet. */
 const struct seen *watch_seen(const struct watch *watch, uint64_t position);
-void quorum_watch(struct watch *watch, const struct world *world, const struct record *record);
-void memory_watch(struct watch *watch, const struct world *world, const struct record *record);
+void quorum_watch(struct watch *watch, const struct cluster_state *cluster,
+                  const struct record *record);
+void memory_watch(struct watch *watch, const struct cluster_state *cluster,
+                  const struct record *record);
 
 #endif

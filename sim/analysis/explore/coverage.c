@@ -61,10 +61,10 @@ static uint32_t index_of(const struct action *action)
     return index;
 }
 
-static void note_deed(struct coverage_watch *watch, const struct world *world,
+static void note_deed(struct coverage_watch *watch, const struct cluster_state *cluster,
                       const struct record *record)
 {
-    const struct action *action = world->deeds[record->value].action;
+    const struct action *action = cluster->deeds[record->value].action;
     uint32_t index = index_of(action);
     bool begins = record->kind == RECORD_ACTION_BEGIN;
     watch->latest = UINT64_C(1) << index;
@@ -77,18 +77,18 @@ static void note_deed(struct coverage_watch *watch, const struct world *world,
         watch->active &= ~(UINT64_C(1) << index);
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct coverage_watch *watch = state;
     if (record->kind == RECORD_ACTION_BEGIN || record->kind == RECORD_ACTION_END)
-        note_deed(watch, world, record);
+        note_deed(watch, cluster, record);
     else if (record->kind == RECORD_DELIVERED)
-        note_message(watch, world->nodes[record->node].role, record->message);
+        note_message(watch, cluster->nodes[record->node]->role, record->message);
     else
-        note_role(watch, record->detail, world->nodes[record->node].role);
+        note_role(watch, record->detail, cluster->nodes[record->node]->role);
 }
 
-void coverage_open(struct coverage_watch *watch, struct world *world)
+void coverage_open(struct coverage_watch *watch, const struct cluster_state *cluster)
 {
     const uint8_t *kinds =
         KINDS(RECORD_DELIVERED, RECORD_ACTION_BEGIN, RECORD_ACTION_END, RECORD_BECAME_FOLLOWER,
@@ -98,7 +98,7 @@ void coverage_open(struct coverage_watch *watch, struct world *world)
     memset(watch->running, 0, sizeof watch->running);
     watch->fresh_count = 0;
     watch->active = watch->latest = 0;
-    world_subscribe(world, kinds, (struct subscription){.observe = observe, .state = watch});
+    cluster_subscribe(cluster, kinds, (struct subscription){.observe = observe, .state = watch});
 }
 
 /* ---- what is there ---- */

@@ -3,7 +3,7 @@
 #ifndef SIM_ANALYSIS_EXPLORE_COVERAGE_H
 #define SIM_ANALYSIS_EXPLORE_COVERAGE_H
 
-#include "sim/cluster/world/world.h"
+#include "sim/cluster/stream.h"
 
 enum {
     COVERAGE_ROLES = RAFT_LEADER + 1,
@@ -31,7 +31,7 @@ struct coverage_watch {
 };
 
 /* Clears `seen` of the last run, and subscribes to the world. */
-void coverage_open(struct coverage_watch *watch, struct world *world);
+void coverage_open(struct coverage_watch *watch, const struct cluster_state *cluster);
 /* True: it was not there. */
 bool coverage_add(struct coverage *coverage, uint32_t state);
 static inline bool coverage_has(const struct coverage *coverage, uint32_t state)

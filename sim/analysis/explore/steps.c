@@ -46,10 +46,10 @@ struct steps {
 
 /* ---- the steps ---- */
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct steps *steps = state;
-    (void)world;
+    (void)cluster;
     if (!trace_hashes[record->kind] ||
         (steps->count > 0 && steps->times_ns[steps->count - 1] == record->at_ns))
         return;
@@ -58,10 +58,10 @@ static void observe(void *state, struct world *world, const struct record *recor
     steps->times_ns[steps->count++] = record->at_ns;
 }
 
-static void subscribe(void *context, struct world *world)
+static void subscribe(void *context, const struct cluster_state *cluster)
 {
-    world_subscribe(world, record_all_kinds,
-                    (struct subscription){.observe = observe, .state = context});
+    cluster_subscribe(cluster, record_all_kinds,
+                      (struct subscription){.observe = observe, .state = context});
 }
 
 /* The first failover that ended; if there was none, the cold start. */
@@ -166,7 +166,7 @@ void steps_text(const struct steps *steps, char *text, size_t size)
 
 /* ---- a schedule ---- */
 
-static const char *node_name(const struct steps *steps, uint64_t id)
+static const char *name_of(const struct steps *steps, uint64_t id)
 {
     return steps->scenario.nodes[id].name;
 }
@@ -183,7 +183,7 @@ static cJSON *item_at(const char *action, uint64_t at_ns)
 static void add_lose(const struct steps *steps, cJSON *timeline, uint64_t id, uint64_t at_ns)
 {
     cJSON *item = item_at("disk-lose", at_ns);
-    cJSON_AddStringToObject(item, "node", node_name(steps, id));
+    cJSON_AddStringToObject(item, "node", name_of(steps, id));
     cJSON_AddItemToArray(timeline, item);
 }
 
@@ -191,8 +191,8 @@ static void add_link(const struct steps *steps, cJSON *item, uint64_t link)
 {
     uint64_t others = steps->scenario.node_count - 1;
     uint64_t from = link / others + 1, to = link % others + 1;
-    cJSON_AddStringToObject(item, "from", node_name(steps, from));
-    cJSON_AddStringToObject(item, "to", node_name(steps, to + (to >= from)));
+    cJSON_AddStringToObject(item, "from", name_of(steps, from));
+    cJSON_AddStringToObject(item, "to", name_of(steps, to + (to >= from)));
 }
 
 /* Number 0 .. singles - 1: the step, then the harm, then whom. */
@@ -206,7 +206,7 @@ static void add_single(const struct steps *steps, cJSON *timeline, uint64_t numb
     const struct harm *harm = of_node ? &node_harms[which / nodes] : &link_harms[of_links / links];
     cJSON *item = item_at(harm->action, at_ns);
     if (of_node)
-        cJSON_AddStringToObject(item, "node", node_name(steps, which % nodes + 1));
+        cJSON_AddStringToObject(item, "node", name_of(steps, which % nodes + 1));
     else
         add_link(steps, item, of_links % links);
     if (strcmp(harm->action, "duplicate") == 0)

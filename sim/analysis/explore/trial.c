@@ -54,41 +54,41 @@ static void run_until_settled(struct testbed *bed, const struct scenario *scenar
     uint64_t rest_ns = 3 * swarm_timeout_ns(scenario);
     uint64_t calm_ns = calm_from_ns(scenario) + scenario->connections.recovery_ns;
     while (run_step(run)) {
-        const struct world *world = run->world;
-        const struct health *health = health_of(world);
-        if (world->now_ns >= calm_ns + rest_ns && health->serving &&
-            world->now_ns >= health->serving_since_ns + rest_ns)
+        const struct cluster_state *cluster = run->cluster;
+        const struct health *health = health_of(cluster);
+        if (cluster->now_ns >= calm_ns + rest_ns && health->serving &&
+            cluster->now_ns >= health->serving_since_ns + rest_ns)
             break;
         if (run->liveness.absent)
             break;
     }
 }
 
-static void subscribe(void *context, struct world *world)
+static void subscribe(void *context, const struct cluster_state *cluster)
 {
-    coverage_open(context, world);
+    coverage_open(context, cluster);
 }
 
 static void judge(struct testbed *bed, struct trial *trial)
 {
     const struct run *run = bed->run;
-    const struct world *world = run->world;
-    trial->events = world->events;
-    trial->simulated_ns = world->now_ns;
-    if (world->judge.broken) {
+    const struct cluster_state *cluster = run->cluster;
+    trial->events = cluster->events;
+    trial->simulated_ns = cluster->now_ns;
+    if (cluster->stream->judge.broken) {
         trial->end = EXPLORE_SAFETY;
-        snprintf(trial->rule, sizeof trial->rule, "%s", world->judge.rule);
-        snprintf(trial->detail, sizeof trial->detail, "%s", world->judge.detail);
+        snprintf(trial->rule, sizeof trial->rule, "%s", cluster->stream->judge.rule);
+        snprintf(trial->detail, sizeof trial->detail, "%s", cluster->stream->judge.detail);
     } else if (run->liveness.absent) {
         trial->end = EXPLORE_LIVENESS;
         snprintf(trial->rule, sizeof trial->rule, "liveness");
-        liveness_text(&run->liveness, world, trial->detail, sizeof trial->detail);
+        liveness_text(&run->liveness, cluster, trial->detail, sizeof trial->detail);
     } else if (run->end == RUN_LIMIT) {
         trial->end = EXPLORE_UNDECIDED;
         snprintf(trial->rule, sizeof trial->rule, "limit of events");
         snprintf(trial->cause, sizeof trial->cause, "this schedule");
         snprintf(trial->detail, sizeof trial->detail, "%s events were over at %s: undecided",
-                 short_count(world->popped).text, short_at(world->now_ns).text);
+                 short_count(cluster->popped).text, short_at(cluster->now_ns).text);
     }
 }
 

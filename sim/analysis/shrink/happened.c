@@ -6,6 +6,7 @@
 
 #include "sim/analysis/shrink/parts.h"
 #include "sim/base/quantity.h"
+#include "sim/cluster/world/world.h"
 
 /* One deed as an item of the timeline. */
 struct happening {
@@ -49,22 +50,22 @@ static bool draws_targets(const cJSON *item)
     return false;
 }
 
-static cJSON *names_of(const struct world *world, const struct raft_set *set)
+static cJSON *names_of(const struct cluster_state *cluster, const struct raft_set *set)
 {
     uint32_t first = raft_set_next(set, 0);
     if (raft_set_count(set) == 1)
-        return cJSON_CreateString(world_name(world, first));
+        return cJSON_CreateString(node_name(cluster, first));
     cJSON *list = cJSON_CreateArray();
     for (uint32_t id = first; id; id = raft_set_next(set, id))
-        cJSON_AddItemToArray(list, cJSON_CreateString(world_name(world, id)));
+        cJSON_AddItemToArray(list, cJSON_CreateString(node_name(cluster, id)));
     return list;
 }
 
-static cJSON *sides_of(const struct world *world, const struct deed *deed)
+static cJSON *sides_of(const struct cluster_state *cluster, const struct deed *deed)
 {
     cJSON *list = cJSON_CreateArray();
     for (uint32_t i = 0; i < deed->side_count; i++) {
-        cJSON *names = names_of(world, &deed->sides[i]), *side = names;
+        cJSON *names = names_of(cluster, &deed->sides[i]), *side = names;
         if (cJSON_IsString(names)) {
             side = cJSON_CreateArray();
             cJSON_AddItemToArray(side, names);
@@ -75,16 +76,17 @@ static cJSON *sides_of(const struct world *world, const struct deed *deed)
 }
 
 /* A link's ends are `from` and `to`; the new leader of a transfer is its node. */
-static cJSON *targets_of(const struct world *world, const struct deed *deed, const char *key)
+static cJSON *targets_of(const struct cluster_state *cluster, const struct deed *deed,
+                         const char *key)
 {
     const struct raft_set *from = &deed->from, *to = &deed->to;
     if (strcmp(key, "sides") == 0)
-        return sides_of(world, deed);
+        return sides_of(cluster, deed);
     if (strcmp(key, "from") == 0)
-        return names_of(world, from);
+        return names_of(cluster, from);
     if (strcmp(key, "to") == 0 && raft_set_count(to) > 0)
-        return names_of(world, to);
-    return names_of(world, &deed->nodes);
+        return names_of(cluster, to);
+    return names_of(cluster, &deed->nodes);
 }
 
 /* ---- an item ---- */
@@ -112,17 +114,18 @@ static void put_id(cJSON *value, const cJSON *item, uint32_t turn)
     text_close(&id);
 }
 
-static cJSON *happened(const struct world *world, const cJSON *item, const struct deed *deed)
+static cJSON *happened(const struct cluster_state *cluster, const cJSON *item,
+                       const struct deed *deed)
 {
     cJSON *value = cJSON_CreateObject();
     bool drawn = draws_targets(item);
-    put_id(value, item, world->item_turns[deed->item] - 1);
+    put_id(value, item, world_of(cluster)->item_turns[deed->item] - 1);
     if (!json_member(item, "when"))
         tree_put(value, "at", duration_write(deed->began_ns).text);
     for (const cJSON *member = item->child; member; member = member->next) {
         if (is_timing(item, member))
             continue;
-        cJSON *copy = drawn && is_target(member->string) ? targets_of(world, deed, member->string)
+        cJSON *copy = drawn && is_target(member->string) ? targets_of(cluster, deed, member->string)
                                                          : cJSON_Duplicate(member, true);
         cJSON_AddItemToObject(value, member->string, copy);
     }
@@ -131,21 +134,21 @@ static cJSON *happened(const struct world *world, const cJSON *item, const struc
     return value;
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct history *history = state;
     const cJSON *item = items_at(history->shrink->plan, (size_t)record->index);
-    const struct deed *deed = &world->deeds[record->value];
+    const struct deed *deed = &cluster->deeds[record->value];
     history->happenings = make_room(history->happenings, &history->room, history->count + 1,
                                     sizeof *history->happenings);
     history->happenings[history->count++] =
-        (struct happening){(size_t)record->index, happened(world, item, deed)};
+        (struct happening){(size_t)record->index, happened(cluster, item, deed)};
 }
 
-static void subscribe(void *context, struct world *world)
+static void subscribe(void *context, const struct cluster_state *cluster)
 {
-    world_subscribe(world, KINDS(RECORD_ACTION_BEGIN),
-                    (struct subscription){.observe = observe, .state = context});
+    cluster_subscribe(cluster, KINDS(RECORD_ACTION_BEGIN),
+                      (struct subscription){.observe = observe, .state = context});
 }
 
 /* The plan's run, which has ended well before, once more. */

@@ -66,22 +66,22 @@ static void note_missed(const struct run *run, struct shrink_trial *outcome)
 
 static void note(const struct run *run, struct shrink_trial *outcome)
 {
-    const struct world *world = run->world;
+    const struct cluster_state *cluster = run->cluster;
     outcome->verdict = run->verdict;
     outcome->end = run->end;
-    outcome->faults = world->deed_count;
-    outcome->nodes = world->node_count;
+    outcome->faults = cluster->deed_count;
+    outcome->nodes = cluster->node_count;
     outcome->events = run->events;
-    outcome->popped = world->popped;
+    outcome->popped = cluster->popped;
     outcome->simulated_ns = run->simulated_ns;
     outcome->absent = run->liveness_absent;
     snprintf(outcome->why, sizeof outcome->why, "%s",
              run->verdict == VERDICT_UNDECIDED ? run->why : run->liveness_why);
-    if (world->missed_item > 0)
-        outcome->missed = run->scenario->items[world->missed_item - 1].key | 1;
-    if (world->judge.broken) {
-        snprintf(outcome->rule, SHRINK_WORD, "%s", world->judge.rule);
-        outcome->broken_ns = world->judge.at_ns;
+    if (cluster->missed_item > 0)
+        outcome->missed = run->scenario->items[cluster->missed_item - 1].key | 1;
+    if (cluster->stream->judge.broken) {
+        snprintf(outcome->rule, SHRINK_WORD, "%s", cluster->stream->judge.rule);
+        outcome->broken_ns = cluster->stream->judge.at_ns;
     }
     note_missed(run, outcome);
 }

@@ -131,7 +131,7 @@ static const char *detail_of(const struct run *run)
 {
     switch (run->verdict) {
     case VERDICT_SAFETY:
-        return run->world->judge.detail;
+        return run->cluster->stream->judge.detail;
     case VERDICT_LIVENESS:
         return run->liveness_why;
     case VERDICT_EXPECTATION:
@@ -153,7 +153,7 @@ void columns_pack(const struct columns *columns, struct run *run, struct bytes *
 {
     const struct episode *episodes;
     const struct partition_episode *partitions;
-    const char *rule = run->verdict == VERDICT_SAFETY ? run->world->judge.rule : "";
+    const char *rule = run->verdict == VERDICT_SAFETY ? run->cluster->stream->judge.rule : "";
     const char *detail = detail_of(run);
     size_t at = out->size;
     struct head head = {.seed = run->seed,
@@ -165,7 +165,7 @@ void columns_pack(const struct columns *columns, struct run *run, struct bytes *
                         .detail_size = (uint32_t)strlen(detail) + 1,
                         .episode_count = measures_episodes(run->measures, &episodes),
                         .partition_count = measures_partitions(run->measures, &partitions),
-                        .broken = run->world->judge.broken,
+                        .broken = run->cluster->stream->judge.broken,
                         .absent = run->liveness_absent};
     bytes_add(out, &head, sizeof head);
     bytes_add(out, rule, head.rule_size);

@@ -117,11 +117,11 @@ static void write_all_missed(const struct page *page)
 /* Who had which role when the run ended. */
 static void add_roles(const struct page *page, struct text *text)
 {
-    const struct world *world = page->report->run->world;
+    const struct cluster_state *cluster = page->report->run->cluster;
     struct raft_set leaders = {{0}}, candidates = {{0}}, stopped = {{0}};
-    for (uint32_t id = 1; id <= world->node_count; id++) {
-        enum raft_role role = world->nodes[id].role;
-        if (!node_runs(world, id))
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        enum raft_role role = cluster->nodes[id]->role;
+        if (!node_runs(cluster, id))
             raft_set_add(&stopped, id);
         else if (role == RAFT_LEADER)
             raft_set_add(&leaders, id);
@@ -145,7 +145,7 @@ static void write_undecided(const struct page *page)
 {
     const struct run *run = page->report->run;
     if (run->end == RUN_MISSED_TARGET) {
-        suite_write_place(run->scenario, &run->scenario->items[run->world->missed_item - 1].place,
+        suite_write_place(run->scenario, &run->scenario->items[run->cluster->missed_item - 1].place,
                           page->doc);
         doc_print(page->doc, "\n");
     }

@@ -51,7 +51,7 @@ static const char *key_of(const struct run *run)
 {
     switch (run->verdict) {
     case VERDICT_SAFETY:
-        return run->world->judge.rule;
+        return run->cluster->stream->judge.rule;
     case VERDICT_EXPECTATION:
         for (uint32_t i = 0; i < run->finding_count; i++)
             if (!run->findings[i].held)
@@ -59,7 +59,7 @@ static const char *key_of(const struct run *run)
         return "";
     case VERDICT_UNDECIDED:
         if (run->end == RUN_MISSED_TARGET)
-            return run->scenario->items[run->world->missed_item - 1].place.path;
+            return run->scenario->items[run->cluster->missed_item - 1].place.path;
         return run->end == RUN_DURATION && strcmp(run->linearizable, "unknown") != 0
                    ? "no leader was elected"
                    : "a limit";
@@ -80,7 +80,7 @@ static uint32_t line_of(const struct run *run)
             if (!run->findings[i].held)
                 return run->findings[i].expectation->place.line;
     if (run->verdict == VERDICT_UNDECIDED && run->end == RUN_MISSED_TARGET)
-        return run->scenario->items[run->world->missed_item - 1].place.line;
+        return run->scenario->items[run->cluster->missed_item - 1].place.line;
     return 0;
 }
 
@@ -111,10 +111,10 @@ static char *words_for(const struct suite *suite, const struct report *report, e
     return doc_take(&doc);
 }
 
-static void watch(void *context, struct world *world)
+static void watch(void *context, const struct cluster_state *cluster)
 {
     struct worker_state *state = context;
-    evidence_open(state->evidence, world);
+    evidence_open(state->evidence, cluster);
 }
 
 /* The own seed runs twice, side by side, and is compared with the accepted run. */

@@ -196,7 +196,7 @@ static double cost_of(const struct tune *tune, const struct candidate *candidate
     run_execute(run, &plan, tune->first, NULL);
     scenario_close(&plan);
     /* Packets step no node, but take time to simulate. */
-    uint64_t events = tune->scenario->tcp ? run->world->popped : run->events;
+    uint64_t events = tune->scenario->tcp ? run->cluster->popped : run->events;
     return (double)(events + 1) / (double)run->simulated_ns;
 }
 

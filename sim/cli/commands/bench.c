@@ -123,7 +123,7 @@ static uint64_t leaders_changed(struct run *run)
 {
     struct metric_ref ref;
     bool known = metric_resolve("partition.leader_changes", &ref, NULL);
-    must(known && !run->world->judge.broken);
+    must(known && !run->cluster->stream->judge.broken);
     return (uint64_t)measure_value(run->measures, &ref, 0).number;
 }
 
@@ -298,7 +298,7 @@ static struct figures run_steady(struct run *run, uint64_t nodes, uint64_t secon
                               .events = run->events,
                               .seconds = processor_s() - from_s,
                               .simulated_s = (double)run->simulated_ns / 1e9};
-    must(!run->world->judge.broken && metric_resolve("leaders.count", &failovers, NULL));
+    must(!run->cluster->stream->judge.broken && metric_resolve("leaders.count", &failovers, NULL));
     double elected = measure_value(run->measures, &failovers, 0).number;
     figures.failovers = elected > 0 ? (uint64_t)elected - 1 : 0;
     scenario_close(&scenario);

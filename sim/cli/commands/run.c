@@ -63,26 +63,27 @@ struct watch {
     bool films;
 };
 
-static void write_line(void *state, struct world *world, const struct record *record)
+static void write_line(void *state, const struct cluster_state *cluster,
+                       const struct record *record)
 {
     const struct watch *watch = state;
-    (void)world;
+    (void)cluster;
     if (watch->trace.stream)
         output_trace.record(watch->scenario, record, watch->trace.stream);
     if (watch->lines)
         output_trace.record(watch->scenario, record, watch->lines);
 }
 
-static void subscribe(void *context, struct world *world)
+static void subscribe(void *context, const struct cluster_state *cluster)
 {
     struct watch *watch = context;
-    strip_open(watch->strip, world);
-    evidence_open(watch->evidence, world);
+    strip_open(watch->strip, cluster);
+    evidence_open(watch->evidence, cluster);
     if (watch->films)
-        film_open(&watch->film, world);
+        film_open(&watch->film, cluster);
     if (watch->trace.stream || watch->lines)
-        world_subscribe(world, record_all_kinds,
-                        (struct subscription){.observe = write_line, .state = watch});
+        cluster_subscribe(cluster, record_all_kinds,
+                          (struct subscription){.observe = write_line, .state = watch});
 }
 
 static bool is_coloured(const struct run_flags *given, bool *coloured, struct error *error)

@@ -23,7 +23,7 @@ static const struct field fields[] = {
 static bool next(const struct world *world, const struct deed *deed, struct raft_change *change)
 {
     bool learns = ((const struct add *)deed->params)->as == AS_LEARNER;
-    const struct raft_members *now = &world->members;
+    const struct raft_members *now = &world->state.members;
     const struct raft_set *there = learns ? &now->learners : &now->voters;
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
         if (raft_set_has(there, id))
@@ -46,7 +46,7 @@ static bool begin(struct world *world, struct deed *deed)
     if (!deed_aim(world, deed, &add->node) || !deed_begin(world, deed, HARMS_NOBODY))
         return false;
     deed_each(world, deed, members_start);
-    deed_wake_at(world, deed, world->now_ns);
+    deed_wake_at(world, deed, world->state.now_ns);
     return true;
 }
 

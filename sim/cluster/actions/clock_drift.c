@@ -20,9 +20,9 @@ static const struct field fields[] = {
 /* A node drifts as the last of the running deeds says that holds it, else as the plan says. */
 static void set_drift(struct world *world, uint32_t id)
 {
-    int64_t ppm = world->scenario->nodes[id].drift_ppm;
-    for (uint32_t i = world->deed_count; i-- > 0;) {
-        const struct deed *deed = &world->deeds[i];
+    int64_t ppm = world->state.scenario->nodes[id].drift_ppm;
+    for (uint32_t i = world->state.deed_count; i-- > 0;) {
+        const struct deed *deed = &world->state.deeds[i];
         if (deed->action != &action_clock_drift || !deed->running ||
             !raft_set_has(&deed->nodes, id))
             continue;

@@ -33,7 +33,7 @@ static bool begin(struct world *world, struct deed *deed)
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
         world->nodes[id].unpowered += crash->power;
     deed_each(world, deed, node_take_down);
-    if (crash->power && world->brokers)
+    if (crash->power && world->state.brokers)
         deed_each(world, deed, lose_power);
     return true;
 }

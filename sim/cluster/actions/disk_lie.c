@@ -12,7 +12,7 @@ static bool begin(struct world *world, struct deed *deed)
     if (!deed_aim(world, deed, &lie->node) || !deed_begin(world, deed, HARMS_NOBODY))
         return false;
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
-        world->nodes[id].disk.lies++;
+        world->nodes[id].state.disk.lies++;
         disk_changed(world, id);
     }
     return true;
@@ -21,7 +21,7 @@ static bool begin(struct world *world, struct deed *deed)
 static void end(struct world *world, struct deed *deed)
 {
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
-        if (--world->nodes[id].disk.lies == 0)
+        if (--world->nodes[id].state.disk.lies == 0)
             disk_settle(world, id);
         disk_changed(world, id);
     }

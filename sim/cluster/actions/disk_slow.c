@@ -23,7 +23,7 @@ static bool begin(struct world *world, struct deed *deed)
     if (!deed_aim(world, deed, &slow->node) || !deed_begin(world, deed, HARMS_NOBODY))
         return false;
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
-        blocking_begin(&slow->blocking, &world->nodes[id].disk);
+        blocking_begin(&slow->blocking, &world->nodes[id].state.disk);
         disk_changed(world, id);
     }
     return true;
@@ -33,7 +33,7 @@ static void end(struct world *world, struct deed *deed)
 {
     const struct disk_slow *slow = deed->params;
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
-        blocking_end(&slow->blocking, &world->nodes[id].disk);
+        blocking_end(&slow->blocking, &world->nodes[id].state.disk);
         disk_changed(world, id);
     }
 }

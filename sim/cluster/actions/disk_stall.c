@@ -17,8 +17,8 @@ static bool begin(struct world *world, struct deed *deed)
     if (!deed_aim(world, deed, &stall->node) || !deed_begin(world, deed, STOPS_NODES))
         return false;
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
-        world->nodes[id].disk.stalls++;
-        blocking_begin(&stall->blocking, &world->nodes[id].disk);
+        world->nodes[id].state.disk.stalls++;
+        blocking_begin(&stall->blocking, &world->nodes[id].state.disk);
         disk_changed(world, id);
     }
     return true;
@@ -28,8 +28,8 @@ static void end(struct world *world, struct deed *deed)
 {
     const struct disk_stall *stall = deed->params;
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
-        world->nodes[id].disk.stalls--;
-        blocking_end(&stall->blocking, &world->nodes[id].disk);
+        world->nodes[id].state.disk.stalls--;
+        blocking_end(&stall->blocking, &world->nodes[id].state.disk);
         disk_changed(world, id);
     }
 }

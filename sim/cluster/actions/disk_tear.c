@@ -12,7 +12,7 @@ static bool begin(struct world *world, struct deed *deed)
     if (!deed_aim(world, deed, &tear->node) || !deed_begin(world, deed, HARMS_NOBODY))
         return false;
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
-        world->nodes[id].disk.tear = true;
+        world->nodes[id].state.disk.tear = true;
     return true;
 }
 

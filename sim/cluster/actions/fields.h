@@ -96,7 +96,7 @@ static inline void deed_add_partition(struct deed *deed, uint32_t partition)
 static inline void deed_aim_topic(const struct world *world, struct deed *deed,
                                   const struct partitions *partitions)
 {
-    const struct metadata_topic *topic = &world->scenario->topics[partitions->topic];
+    const struct metadata_topic *topic = &world->state.scenario->topics[partitions->topic];
     for (uint32_t number = 0; number < topic->count; number++)
         if (!partitions->number_given || partitions->number == number)
             deed_add_partition(deed, topic->first + number);

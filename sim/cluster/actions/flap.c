@@ -33,7 +33,7 @@ static void wake_later(struct world *world, struct deed *deed)
     const struct flap *flap = deed->params;
     uint64_t bits = deed_draw(deed, 0, DRAW_TURN, deed->turns);
     uint64_t wait_ns = distribution_sample(deed->turns & 1 ? &flap->down : &flap->up, bits);
-    deed_wake_at(world, deed, world->now_ns + (wait_ns > 0 ? wait_ns : 1));
+    deed_wake_at(world, deed, world->state.now_ns + (wait_ns > 0 ? wait_ns : 1));
 }
 
 static bool aim(struct world *world, struct deed *deed)

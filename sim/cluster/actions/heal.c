@@ -24,16 +24,16 @@ static bool heals(const struct deed *deed, const struct deed *other)
 static void heal_links(struct world *world, const struct deed *heal)
 {
     bool changed = false;
-    for (uint32_t i = 0; i < world->deed_count; i++)
-        if (heals(heal, &world->deeds[i]))
-            changed |= deed_mend_core(world, &world->deeds[i], &heal->nodes);
+    for (uint32_t i = 0; i < world->state.deed_count; i++)
+        if (heals(heal, &world->state.deeds[i]))
+            changed |= deed_mend_core(world, &world->state.deeds[i], &heal->nodes);
     if (changed)
         world_emit(world, (struct record){.kind = RECORD_LINKS});
 }
 
 static void forgive_disk(struct world *world, uint32_t id)
 {
-    world->nodes[id].disk.lose = world->nodes[id].disk.tear = false;
+    world->nodes[id].state.disk.lose = world->nodes[id].state.disk.tear = false;
 }
 
 static bool begin(struct world *world, struct deed *deed)
@@ -45,9 +45,9 @@ static bool begin(struct world *world, struct deed *deed)
         !deed_begin(world, deed, HARMS_NOBODY))
         return false;
     heal_links(world, deed);
-    for (uint32_t i = 0; i < world->deed_count; i++)
-        if (heals(deed, &world->deeds[i]))
-            deed_heal(world, &world->deeds[i], &deed->nodes);
+    for (uint32_t i = 0; i < world->state.deed_count; i++)
+        if (heals(deed, &world->state.deeds[i]))
+            deed_heal(world, &world->state.deeds[i], &deed->nodes);
     deed_each(world, deed, forgive_disk);
     return true;
 }

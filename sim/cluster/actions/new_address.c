@@ -13,7 +13,7 @@ static bool begin(struct world *world, struct deed *deed)
     if (!deed_aim(world, deed, &address->node))
         return false;
     deed->to = deed->nodes;
-    for (uint32_t id = 1; id <= world->node_count; id++)
+    for (uint32_t id = 1; id <= world->state.node_count; id++)
         raft_set_add(&deed->from, id);
     if (!deed_begin(world, deed, STOPS_NODES))
         return false;

@@ -27,8 +27,9 @@ static bool check(const struct reader *reader, const cJSON *item, const void *pa
 
 static void add_led(const struct world *world, struct deed *deed)
 {
-    for (uint32_t partition = 0; partition < world->scenario->layout.partition_count; partition++) {
-        uint32_t leader = partition_leader(world, partition);
+    for (uint32_t partition = 0; partition < world->state.scenario->layout.partition_count;
+         partition++) {
+        uint32_t leader = partition_leader(&world->state, partition);
         if (leader && raft_set_has(&deed->nodes, leader))
             deed_add_partition(deed, partition);
     }

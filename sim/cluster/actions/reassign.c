@@ -21,8 +21,9 @@ static bool check(const struct reader *reader, const cJSON *item, const void *pa
 
 static const struct metadata_partition *agreed(const struct world *world, uint32_t partition)
 {
-    uint32_t controller = world_leader(world);
-    return controller ? &brokers_of(world)->items[controller].metadata.partitions[partition] : NULL;
+    uint32_t controller = cluster_leader(&world->state);
+    return controller ? &brokers_of(&world->state)->items[controller].metadata.partitions[partition]
+                      : NULL;
 }
 
 /* Moves the partitions that the controller has taken up to the front of the list: deed->turns
@@ -45,7 +46,7 @@ static void ask(struct world *world, struct deed *deed, uint8_t number)
 
 static bool goes_on(const struct world *world, const struct deed *deed, uint8_t number)
 {
-    const struct metadata_layout *layout = &world->scenario->layout;
+    const struct metadata_layout *layout = &world->state.scenario->layout;
     if (deed->turns < deed->partition_count)
         return true;
     for (size_t i = 0; i < deed->partition_count; i++) {
@@ -62,7 +63,7 @@ static void wake(struct world *world, struct deed *deed)
     uint8_t number = ((const struct reassignment *)deed->params)->number;
     ask(world, deed, number);
     if (goes_on(world, deed, number))
-        deed_wake_at(world, deed, world->now_ns + 100 * NS_PER_MS);
+        deed_wake_at(world, deed, world->state.now_ns + 100 * NS_PER_MS);
     else
         deed_end(world, deed->number);
 }
@@ -70,7 +71,7 @@ static void wake(struct world *world, struct deed *deed)
 static bool moves(const struct world *world, const struct partitions *partitions,
                   uint32_t partition)
 {
-    const struct metadata_topic *topic = &world->scenario->topics[partitions->topic];
+    const struct metadata_topic *topic = &world->state.scenario->topics[partitions->topic];
     uint64_t number = (uint64_t)partition - topic->first;
     return partition >= topic->first && number < topic->count &&
            (!partitions->number_given || partitions->number == number);
@@ -98,11 +99,11 @@ static bool begin(struct world *world, struct deed *deed)
     deed_aim_topic(world, deed, &reassignment->partitions);
     if (!deed_begin(world, deed, HARMS_NOBODY))
         return false;
-    for (uint32_t i = 0; i < world->deed_count; i++)
-        if (&world->deeds[i] != deed && world->deeds[i].running &&
-            world->deeds[i].action == deed->action)
-            give_up(world, &world->deeds[i], &reassignment->partitions);
-    deed_wake_at(world, deed, world->now_ns);
+    for (uint32_t i = 0; i < world->state.deed_count; i++)
+        if (&world->state.deeds[i] != deed && world->state.deeds[i].running &&
+            world->state.deeds[i].action == deed->action)
+            give_up(world, &world->state.deeds[i], &reassignment->partitions);
+    deed_wake_at(world, deed, world->state.now_ns);
     return true;
 }
 

@@ -10,7 +10,7 @@ static const struct field fields[] = {NODE_FIELD(struct removal), {0}};
 static bool next(const struct world *world, const struct deed *deed, struct raft_change *change)
 {
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
-        if (!members_have(&world->members, id))
+        if (!members_have(&world->state.members, id))
             continue;
         change->steps[change->count++] = (struct raft_step){RAFT_REMOVE, id};
         return true;
@@ -28,7 +28,7 @@ static bool begin(struct world *world, struct deed *deed)
     const struct removal *removal = deed->params;
     if (!deed_aim(world, deed, &removal->node) || !deed_begin(world, deed, HARMS_NOBODY))
         return false;
-    deed_wake_at(world, deed, world->now_ns);
+    deed_wake_at(world, deed, world->state.now_ns);
     return true;
 }
 

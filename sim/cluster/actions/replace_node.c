@@ -18,7 +18,7 @@ static const struct field fields[] = {
 /* deed->nodes: who leaves; deed->to: who comes. Both at once, through a joint configuration. */
 static bool next(const struct world *world, const struct deed *deed, struct raft_change *change)
 {
-    const struct raft_members *now = &world->members;
+    const struct raft_members *now = &world->state.members;
     uint32_t leaves = raft_set_next(&deed->nodes, 0), comes = raft_set_next(&deed->to, 0);
     if (!members_have(now, leaves) && raft_set_has(&now->voters, comes))
         return false;
@@ -36,9 +36,9 @@ static void wake(struct world *world, struct deed *deed)
 static struct raft_set coming(const struct world *world)
 {
     struct raft_set all = {{0}};
-    for (uint32_t i = 0; i < world->deed_count; i++)
-        if (world->deeds[i].running && world->deeds[i].action == &action_replace_node)
-            set_join(&all, &world->deeds[i].to);
+    for (uint32_t i = 0; i < world->state.deed_count; i++)
+        if (world->state.deeds[i].running && world->state.deeds[i].action == &action_replace_node)
+            set_join(&all, &world->state.deeds[i].to);
     return all;
 }
 
@@ -46,8 +46,8 @@ static struct raft_set coming(const struct world *world)
 static uint32_t find_newcomer(const struct world *world, const struct raft_set *named)
 {
     struct raft_set taken = coming(world);
-    for (uint32_t id = 1; id <= world->node_count; id++)
-        if (!members_have(&world->members, id) && !raft_set_has(&taken, id) &&
+    for (uint32_t id = 1; id <= world->state.node_count; id++)
+        if (!members_have(&world->state.members, id) && !raft_set_has(&taken, id) &&
             (set_empty(named) || raft_set_has(named, id)))
             return id;
     return RAFT_NONE;
@@ -77,7 +77,7 @@ static bool begin(struct world *world, struct deed *deed)
         return false;
     raft_set_add(&deed->to, comes);
     members_start(world, comes);
-    deed_wake_at(world, deed, world->now_ns);
+    deed_wake_at(world, deed, world->state.now_ns);
     return true;
 }
 

@@ -20,8 +20,8 @@ static bool begin(struct world *world, struct deed *deed)
     const struct reset_connection *reset = deed->params;
     if (!deed_aim_links(world, deed, &reset->link) || !deed_begin(world, deed, HARMS_NOBODY))
         return false;
-    for (uint32_t from = 1; from <= world->node_count; from++)
-        for (uint32_t to = 1; to <= world->node_count; to++)
+    for (uint32_t from = 1; from <= world->state.node_count; from++)
+        for (uint32_t to = 1; to <= world->state.node_count; to++)
             if (deed_covers(deed, from, to))
                 transport_reset(world, from, to, reset->kinds ? reset->kinds : UINT64_MAX);
     return true;

@@ -21,7 +21,7 @@ static bool begin(struct world *world, struct deed *deed)
     if (!deed_aim_running(world, deed, &timeout->node) || !deed_begin(world, deed, HARMS_NOBODY))
         return false;
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
-        uint64_t unit_ns = world->nodes[id].options.tick_ns;
+        uint64_t unit_ns = world->nodes[id].state.options.tick_ns;
         uint64_t units = unit_ns ? (timeout->to_ns + unit_ns - 1) / unit_ns : timeout->to_ns;
         node_input(world, id, (struct raft_input){.kind = RAFT_SET_TIMEOUT, .value = units});
     }

@@ -16,7 +16,7 @@ static const struct field fields[] = {
 static bool begin(struct world *world, struct deed *deed)
 {
     const struct transfer *transfer = deed->params;
-    uint32_t leader = world_leader(world);
+    uint32_t leader = cluster_leader(&world->state);
     if (!leader || !deed_aim(world, deed, &transfer->to))
         return false;
     uint32_t to = raft_set_next(&deed->nodes, 0);

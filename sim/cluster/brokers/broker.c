@@ -10,7 +10,7 @@
 
 static void free_brokers(struct world *world)
 {
-    struct brokers *brokers = world->brokers;
+    struct brokers *brokers = world->state.brokers;
     for (uint32_t id = 1; id <= brokers->broker_room; id++) {
         struct broker *broker = &brokers->items[id];
         metadata_close(&broker->metadata);
@@ -60,7 +60,7 @@ static void list_held(struct brokers *brokers)
 
 static struct brokers *new_brokers(const struct world *world)
 {
-    const struct scenario *scenario = world->scenario;
+    const struct scenario *scenario = world->state.scenario;
     struct brokers *brokers = allocate(1, sizeof *brokers);
     size_t replicas = (size_t)scenario->layout.partition_count * scenario->layout.stride;
     *brokers = (struct brokers){
@@ -68,16 +68,16 @@ static struct brokers *new_brokers(const struct world *world)
         .layout = &scenario->layout,
         .rules = scenario->elector,
         .options = scenario->elector_options,
-        .items = allocate(world->node_count + 1, sizeof *brokers->items),
-        .broker_room = world->node_count,
+        .items = allocate(world->state.node_count + 1, sizeof *brokers->items),
+        .broker_room = world->state.node_count,
         .replicas = allocate(replicas, sizeof *brokers->replicas),
         .replica_room = replicas,
         .stopped = allocate(scenario->layout.partition_count, sizeof *brokers->stopped),
     };
-    for (uint32_t id = 1; id <= world->node_count; id++) {
+    for (uint32_t id = 1; id <= world->state.node_count; id++) {
         struct broker *broker = &brokers->items[id];
-        broker->fetchers = allocate(world->node_count + 1, sizeof(struct fetcher *));
-        broker->sessions = allocate(world->node_count + 1, sizeof(struct fetch_session *));
+        broker->fetchers = allocate(world->state.node_count + 1, sizeof(struct fetcher *));
+        broker->sessions = allocate(world->state.node_count + 1, sizeof(struct fetch_session *));
     }
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++)
         brokers->flushes |= scenario->layout.topics[i].flushes;
@@ -88,7 +88,7 @@ static struct brokers *new_brokers(const struct world *world)
 /* The next run of the same plan finds its memory as large as the last one left it. */
 static void reset(struct world *world)
 {
-    struct brokers *brokers = world->brokers;
+    struct brokers *brokers = world->state.brokers;
     for (size_t i = 0; i < brokers->replica_room; i++)
         replica_reset(&brokers->replicas[i]);
     for (size_t i = 0; i < brokers->command_count; i++)
@@ -110,18 +110,18 @@ static void reset(struct world *world)
 
 static void brokers_open(struct world *world)
 {
-    const struct scenario *scenario = world->scenario;
-    struct brokers *brokers = world->brokers;
+    const struct scenario *scenario = world->state.scenario;
+    struct brokers *brokers = world->state.brokers;
     if (brokers && (brokers->layout != &scenario->layout || brokers->scenario != scenario->digest ||
-                    brokers->broker_room != world->node_count)) {
+                    brokers->broker_room != world->state.node_count)) {
         producers_free(world);
         free_brokers(world);
-        brokers = world->brokers = NULL;
+        brokers = world->state.brokers = NULL;
     }
     if (scenario->layout.partition_count == 0)
         return;
     if (!brokers)
-        world->brokers = new_brokers(world);
+        world->state.brokers = new_brokers(world);
     else
         reset(world);
     producers_open(world);
@@ -129,11 +129,11 @@ static void brokers_open(struct world *world)
 
 static void brokers_free(struct world *world)
 {
-    if (!world->brokers)
+    if (!world->state.brokers)
         return;
     producers_free(world);
     free_brokers(world);
-    world->brokers = NULL;
+    world->state.brokers = NULL;
 }
 
 /* ---- its life ---- */
@@ -141,25 +141,26 @@ static void brokers_free(struct world *world)
 /* Brokers' heartbeats do not fall together. */
 static uint64_t first_beat_ns(const struct world *world, const struct node *node, uint64_t gap_ns)
 {
-    uint64_t key = rng_key(world->seed, RNG_BEAT, node->id, 0);
-    return world->now_ns + chance_between(chance_draw(key, node->incarnation), 1, gap_ns);
+    uint64_t key = rng_key(world->seed, RNG_BEAT, node->state.id, 0);
+    return world->state.now_ns +
+           chance_between(chance_draw(key, node->state.incarnation), 1, gap_ns);
 }
 
 /* The other nodes are controllers only: they register no broker. */
 static bool holds_partitions(const struct world *world, const struct node *node)
 {
-    return raft_set_has(&world->scenario->brokers, node->id);
+    return raft_set_has(&world->state.scenario->brokers, node->state.id);
 }
 
 static void broker_start(struct world *world, struct node *node)
 {
-    struct brokers *brokers = world->brokers;
-    struct broker *broker = broker_of(world, node->id);
+    struct brokers *brokers = world->state.brokers;
+    struct broker *broker = broker_of(world, node->state.id);
     metadata_open(&broker->metadata, brokers->layout);
     broker->elector = brokers->rules->open(broker->elector, &(struct elector_config){
                                                                 .rules = brokers->rules,
                                                                 .options = brokers->options,
-                                                                .id = node->id,
+                                                                .id = node->state.id,
                                                                 .metadata = &broker->metadata,
                                                             });
     broker->role_leads = broker->sweeping = false;
@@ -178,35 +179,36 @@ static void broker_start(struct world *world, struct node *node)
         return;
     fetch_again(world, node);
     if (brokers->options.lag_ns > 0)
-        broker_timer(world, node, BROKER_LAG, world->now_ns + brokers->options.lag_ns / 2,
-                     node->incarnation);
+        broker_timer(world, node, BROKER_LAG, world->state.now_ns + brokers->options.lag_ns / 2,
+                     node->state.incarnation);
 }
 
 /* What it knew of Raft's metadata is gone with the process; its logs are not. Those that it closed
  * are on disk. */
 static void broker_stop(struct world *world, struct node *node)
 {
-    struct brokers *brokers = world->brokers;
-    struct broker *broker = broker_of(world, node->id);
+    struct brokers *brokers = world->state.brokers;
+    struct broker *broker = broker_of(world, node->state.id);
     broker->timer++;
     broker->beat++;
     broker->sweep++;
     broker->decided_count = 0;
     /* A controlled shutdown that times out still closes the logs (BrokerServer.shutdown). */
-    bool closed = broker->closes || (broker->stops && world->now_ns >= node->stops_by_ns);
+    bool closed = broker->closes || (broker->stops && world->state.now_ns >= node->stops_by_ns);
     /* An earlier unclean shutdown counts until the controller has registered the broker again. */
-    const struct metadata_broker *self = &broker->metadata.brokers[node->id];
-    broker->clean = closed && (broker->clean || self->incarnation == node->incarnation);
+    const struct metadata_broker *self = &broker->metadata.brokers[node->state.id];
+    broker->clean = closed && (broker->clean || self->incarnation == node->state.incarnation);
     for (size_t i = 0; i < broker->held.count; i++) {
-        struct replica *replica = broker_replica(world, node->id, broker->held.items[i]);
+        struct replica *replica =
+            broker_replica(&world->state, node->state.id, broker->held.items[i]);
         if (replica->leads)
             replica_resign(world, node, broker->held.items[i]);
         replica->source = RAFT_NONE;
         if (closed)
             replica->cache.synced = replica->cache.aged = replica->end;
     }
-    fetch_forget(brokers, node->id);
-    data_disk_stop(world, node->id);
+    fetch_forget(brokers, node->state.id);
+    data_disk_stop(world, node->state.id);
 }
 
 static void broker_wipe(struct world *world, uint32_t id)
@@ -214,7 +216,7 @@ static void broker_wipe(struct world *world, uint32_t id)
     struct broker *broker = broker_of(world, id);
     broker->clean = false;
     for (size_t i = 0; i < broker->held.count; i++)
-        replica_reset(broker_replica(world, id, broker->held.items[i]));
+        replica_reset(broker_replica(&world->state, id, broker->held.items[i]));
 }
 
 bool broker_active(const struct world *world, uint32_t knower, uint32_t broker)
@@ -225,27 +227,28 @@ bool broker_active(const struct world *world, uint32_t knower, uint32_t broker)
 
 static bool broker_leaves(struct world *world, struct node *node)
 {
-    struct broker *broker = broker_of(world, node->id);
-    const struct metadata_broker *self = &broker->metadata.brokers[node->id];
-    bool takes_part = self->epoch > 0 && !self->fenced && self->incarnation == node->incarnation;
-    broker->closes = world->brokers->rules->liveness != ELECTOR_BY_HEARTBEAT || !takes_part;
+    struct broker *broker = broker_of(world, node->state.id);
+    const struct metadata_broker *self = &broker->metadata.brokers[node->state.id];
+    bool takes_part =
+        self->epoch > 0 && !self->fenced && self->incarnation == node->state.incarnation;
+    broker->closes = world->state.brokers->rules->liveness != ELECTOR_BY_HEARTBEAT || !takes_part;
     if (broker->closes)
         return false;
     broker->stops = true;
-    broker_timer(world, node, BROKER_BEAT, world->now_ns, 0);
+    broker_timer(world, node, BROKER_BEAT, world->state.now_ns, 0);
     return true;
 }
 
 static void broker_stays(struct world *world, struct node *node)
 {
-    broker_of(world, node->id)->stops = broker_of(world, node->id)->closes = false;
+    broker_of(world, node->state.id)->stops = broker_of(world, node->state.id)->closes = false;
 }
 
 /* ---- events ---- */
 
 static void elector_due(struct world *world, struct node *node, uint64_t number)
 {
-    struct broker *broker = broker_of(world, node->id);
+    struct broker *broker = broker_of(world, node->state.id);
     if (number != broker->timer)
         return;
     if (clock_own(world, node) < broker->deadline_own_ns) {
@@ -260,12 +263,12 @@ static void elector_due(struct world *world, struct node *node, uint64_t number)
 /* Number 0 is one beat more, and no series of them. */
 static void beat_due(struct world *world, struct node *node, uint64_t number)
 {
-    struct broker *broker = broker_of(world, node->id);
+    struct broker *broker = broker_of(world, node->state.id);
     if (number != broker->beat && number != 0)
         return;
     if (number != 0)
-        broker_timer(world, node, BROKER_BEAT, world->now_ns + world->brokers->options.heartbeat_ns,
-                     number);
+        broker_timer(world, node, BROKER_BEAT,
+                     world->state.now_ns + world->state.brokers->options.heartbeat_ns, number);
     if (broker->silenced == 0 && holds_partitions(world, node))
         broker_beat(world, node, NULL, 0);
 }
@@ -274,7 +277,7 @@ static void beat_due(struct world *world, struct node *node, uint64_t number)
  * come to its later events first. */
 static void propose_next(struct world *world, struct node *node)
 {
-    struct broker *broker = broker_of(world, node->id);
+    struct broker *broker = broker_of(world, node->state.id);
     if (broker->decided_count == 0)
         return;
     uint64_t id = broker->decided[0];
@@ -293,14 +296,14 @@ static void happen(struct world *world, struct node *node, const struct event *e
         beat_due(world, node, event->number);
         break;
     case BROKER_SWEEP:
-        if (event->number == broker_of(world, node->id)->sweep)
+        if (event->number == broker_of(world, node->state.id)->sweep)
             replicate_sweep(world, node);
         break;
     case BROKER_PROPOSE:
         propose_next(world, node);
         break;
     case BROKER_FETCH:
-        if (event->number == node->incarnation)
+        if (event->number == node->state.incarnation)
             fetch_again(world, node);
         break;
     case BROKER_PARKED:
@@ -310,7 +313,7 @@ static void happen(struct world *world, struct node *node, const struct event *e
         data_disk_written(world, node, event->number);
         break;
     case BROKER_LAG:
-        if (event->number == node->incarnation)
+        if (event->number == node->state.incarnation)
             in_sync_lag(world, node);
         break;
     }
@@ -333,9 +336,9 @@ static void broker_event(struct world *world, struct event *event)
     if (!event->node)
         fetch_take_parked(world, event);
     struct node *node = &world->nodes[event->node];
-    if (!node->running || node_defers(world, node, event))
+    if (!node->state.running || node_defers(world, node, event))
         return;
-    world->events++;
+    world->state.events++;
     happen(world, node, event);
 }
 
@@ -343,7 +346,7 @@ static void broker_event(struct world *world, struct event *event)
 static void hear(struct world *world, struct node *node, const struct packet *packet)
 {
     const struct broker_body *body = (const void *)packet->body;
-    if (world->brokers->rules->liveness == ELECTOR_BY_STREAM)
+    if (world->state.brokers->rules->liveness == ELECTOR_BY_STREAM)
         broker_tell(world, node,
                     (struct elector_input){.kind = ELECTOR_STREAM,
                                            .broker = packet->label.from,
@@ -354,7 +357,7 @@ static void hear(struct world *world, struct node *node, const struct packet *pa
 
 static void broker_receive(struct world *world, struct node *node, const struct packet *packet)
 {
-    world->events++;
+    world->state.events++;
     uint8_t kind = packet->label.kind;
     if (kind == RAFT_MSG_BROKER_HEARTBEAT || kind == RAFT_MSG_ALTER_PARTITION)
         hear(world, node, packet);
@@ -367,28 +370,6 @@ static void broker_receive(struct world *world, struct node *node, const struct 
 }
 
 /* ---- what is so, and what actions do ---- */
-
-struct replica *broker_replica(const struct world *world, uint32_t broker, uint32_t partition)
-{
-    uint16_t bit = metadata_bit(world->brokers->layout, partition, broker);
-    return bit ? replica_at(world->brokers, partition, (uint32_t)__builtin_ctz(bit)) : NULL;
-}
-
-uint32_t partition_leader(const struct world *world, uint32_t partition)
-{
-    const struct brokers *brokers = world->brokers;
-    const struct replica *best = NULL;
-    uint32_t leader = RAFT_NONE;
-    for (uint32_t position = 0; brokers && position < brokers->layout->stride; position++) {
-        const struct replica *replica = replica_at(brokers, partition, position);
-        uint32_t id = metadata_replica(brokers->layout, partition, position);
-        if (!replica->leads || !node_runs(world, id) || (best && best->epoch >= replica->epoch))
-            continue;
-        best = replica;
-        leader = id;
-    }
-    return leader;
-}
 
 void broker_silence(struct world *world, uint32_t id)
 {
@@ -403,18 +384,18 @@ void broker_unsilence(struct world *world, uint32_t id)
 
 void partition_stop(struct world *world, uint32_t partition)
 {
-    world->brokers->stopped[partition]++;
+    world->state.brokers->stopped[partition]++;
 }
 
 void partition_resume(struct world *world, uint32_t partition)
 {
-    must(world->brokers->stopped[partition] > 0);
-    world->brokers->stopped[partition]--;
+    must(world->state.brokers->stopped[partition] > 0);
+    world->state.brokers->stopped[partition]--;
 }
 
 void partition_ask(struct world *world, struct elector_input input)
 {
-    uint32_t leader = world_leader(world);
+    uint32_t leader = cluster_leader(&world->state);
     if (leader)
         broker_tell(world, &world->nodes[leader], input);
 }

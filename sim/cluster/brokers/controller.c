@@ -10,16 +10,17 @@
 void broker_timer(struct world *world, const struct node *node, enum broker_timer timer,
                   uint64_t at_ns, uint64_t number)
 {
-    queue_push(
-        &world->queue, at_ns,
-        (struct event){
-            .kind = EVENT_BROKER, .input = (uint8_t)timer, .node = node->id, .number = number});
+    queue_push(&world->queue, at_ns,
+               (struct event){.kind = EVENT_BROKER,
+                              .input = (uint8_t)timer,
+                              .node = node->state.id,
+                              .number = number});
 }
 
 static void say_note(struct world *world, const struct node *node, const struct elector_note *note)
 {
     world_emit(world, (struct record){.kind = RECORD_ELECTOR_NOTE,
-                                      .node = node->id,
+                                      .node = node->state.id,
                                       .peer = note->broker,
                                       .index = note->partition,
                                       .value = note->reason,
@@ -30,7 +31,7 @@ static void say_decided(struct world *world, const struct node *node,
                         const struct metadata_command *command, uint64_t id)
 {
     struct record record = {.kind = RECORD_PARTITION_DECIDED,
-                            .node = node->id,
+                            .node = node->state.id,
                             .value = id - COMMAND_FIRST + 1,
                             .detail = (uint8_t)command->reason};
     if (command->kind == METADATA_LEADER) {
@@ -50,22 +51,22 @@ static void say_decided(struct world *world, const struct node *node,
 /* The command gets its number for good; Raft is given it as soon as this event is over. */
 static void decide(struct world *world, struct node *node, const struct metadata_command *command)
 {
-    struct brokers *brokers = world->brokers;
+    struct brokers *brokers = world->state.brokers;
     brokers->commands = make_room(brokers->commands, &brokers->command_room,
                                   brokers->command_count + 1, sizeof *brokers->commands);
     brokers->commands[brokers->command_count] = *command;
     uint64_t id = COMMAND_FIRST + brokers->command_count++;
     say_decided(world, node, command, id);
-    struct broker *broker = broker_of(world, node->id);
+    struct broker *broker = broker_of(world, node->state.id);
     broker->decided = make_room(broker->decided, &broker->decided_room, broker->decided_count + 1,
                                 sizeof *broker->decided);
     broker->decided[broker->decided_count++] = id;
-    broker_timer(world, node, BROKER_PROPOSE, world->now_ns, 0);
+    broker_timer(world, node, BROKER_PROPOSE, world->state.now_ns, 0);
 }
 
 static void arm_elector(struct world *world, struct node *node, uint64_t deadline_own_ns)
 {
-    struct broker *broker = broker_of(world, node->id);
+    struct broker *broker = broker_of(world, node->state.id);
     if (broker->deadline_own_ns == deadline_own_ns && deadline_own_ns != UINT64_MAX)
         return;
     broker->deadline_own_ns = deadline_own_ns;
@@ -77,11 +78,11 @@ static void arm_elector(struct world *world, struct node *node, uint64_t deadlin
 
 void broker_tell(struct world *world, struct node *node, struct elector_input input)
 {
-    struct brokers *brokers = world->brokers;
+    struct brokers *brokers = world->state.brokers;
     struct elector_output *output = &brokers->output;
     elector_output_clear(output);
     input.now_ns = clock_own(world, node);
-    brokers->rules->step(brokers->items[node->id].elector, &input, output);
+    brokers->rules->step(brokers->items[node->state.id].elector, &input, output);
     for (uint32_t i = 0; i < output->note_count; i++)
         say_note(world, node, &output->notes[i]);
     for (uint32_t i = 0; i < output->command_count; i++)
@@ -92,14 +93,14 @@ void broker_tell(struct world *world, struct node *node, struct elector_input in
 /* Its host gives Raft no proposal but at the leader: Raft itself would forward it. */
 void broker_propose(struct world *world, struct node *node, uint64_t id)
 {
-    const struct metadata_command *command = &world->brokers->commands[id - COMMAND_FIRST];
-    if (node->role != RAFT_LEADER) {
+    const struct metadata_command *command = &world->state.brokers->commands[id - COMMAND_FIRST];
+    if (node->state.role != RAFT_LEADER) {
         broker_dropped(world, node, id);
         return;
     }
     world_emit(world, (struct record){.kind = RECORD_METADATA_PROPOSED,
-                                      .node = node->id,
-                                      .term = node->term,
+                                      .node = node->state.id,
+                                      .term = node->state.term,
                                       .index = id - COMMAND_FIRST + 1,
                                       .value = command->change_count,
                                       .detail = (uint8_t)command->reason});
@@ -109,11 +110,11 @@ void broker_propose(struct world *world, struct node *node, uint64_t id)
 /* A controller's later commands build on the one that was dropped, so they are dropped with it. */
 void broker_dropped(struct world *world, struct node *node, uint64_t command)
 {
-    struct broker *broker = broker_of(world, node->id);
+    struct broker *broker = broker_of(world, node->state.id);
     if (!is_metadata_command(command))
         return;
     broker_tell(world, node, (struct elector_input){.kind = ELECTOR_DROPPED, .command = command});
-    while (world->brokers->rules->epochs && broker->decided_count > 0)
+    while (world->state.brokers->rules->epochs && broker->decided_count > 0)
         broker_tell(world, node,
                     (struct elector_input){.kind = ELECTOR_DROPPED,
                                            .command = broker->decided[--broker->decided_count]});
@@ -121,24 +122,24 @@ void broker_dropped(struct world *world, struct node *node, uint64_t command)
 
 void broker_role(struct world *world, struct node *node)
 {
-    struct broker *broker = broker_of(world, node->id);
-    bool leads = node->role == RAFT_LEADER;
-    uint32_t leader = leads ? node->id : node->lead;
+    struct broker *broker = broker_of(world, node->state.id);
+    bool leads = node->state.role == RAFT_LEADER;
+    uint32_t leader = leads ? node->state.id : node->lead;
     if (broker->role_leads == leads && broker->role_leader == leader &&
-        broker->role_term == node->term)
+        broker->role_term == node->state.term)
         return;
     bool another = leader && leader != broker->role_leader;
     broker->role_leads = leads;
     broker->role_leader = leader;
-    broker->role_term = node->term;
+    broker->role_term = node->state.term;
     broker_tell(world, node,
                 (struct elector_input){.kind = ELECTOR_ROLE,
                                        .leads = leads,
                                        .leader = leader,
-                                       .term = node->term,
-                                       .applied = leads ? node->view->last : 0});
-    if (another && world->brokers->rules->liveness == ELECTOR_BY_HEARTBEAT)
-        broker_timer(world, node, BROKER_BEAT, world->now_ns, 0);
+                                       .term = node->state.term,
+                                       .applied = leads ? node->state.view->last : 0});
+    if (another && world->state.brokers->rules->liveness == ELECTOR_BY_HEARTBEAT)
+        broker_timer(world, node, BROKER_BEAT, world->state.now_ns, 0);
 }
 
 /* ---- metadata ---- */
@@ -154,7 +155,7 @@ struct application {
  * brought it (Partition.handleAlterPartitionUpdate). */
 static void answer_ask(struct world *world, const struct node *node, uint32_t partition)
 {
-    const struct metadata_partition *now = partition_known(world, node->id, partition);
+    const struct metadata_partition *now = partition_known(world, node->state.id, partition);
     struct broker_body body = {
         .partition = partition, .partition_epoch = now->partition_epoch, .isr = now->isr};
     struct raft_message label =
@@ -167,7 +168,7 @@ static void note_change(void *context, uint32_t partition, const struct metadata
 {
     struct application *application = context;
     struct world *world = application->world;
-    uint32_t id = application->node->id;
+    uint32_t id = application->node->state.id;
     const struct metadata_partition *now = partition_known(world, id, partition);
     (void)before;
     if (application->first)
@@ -178,12 +179,12 @@ static void note_change(void *context, uint32_t partition, const struct metadata
                                           .index = partition,
                                           .value = now->partition_epoch,
                                           .detail = (uint8_t)application->reason});
-    if (application->node->role == RAFT_LEADER && now->leader && now->leader != id &&
+    if (application->node->state.role == RAFT_LEADER && now->leader && now->leader != id &&
         (application->reason == METADATA_ISR_SHRINK || application->reason == METADATA_ISR_EXPAND ||
          application->reason == METADATA_ISR_KEPT))
         answer_ask(world, application->node, partition);
     struct broker *broker = broker_of(world, id);
-    if (!metadata_bit(world->brokers->layout, partition, id))
+    if (!metadata_bit(world->state.brokers->layout, partition, id))
         return;
     broker->touched = make_room(broker->touched, &broker->touched_room, broker->touched_count + 1,
                                 sizeof *broker->touched);
@@ -196,21 +197,22 @@ static void say_fence(struct world *world, const struct node *node,
     enum record_kind kind =
         command->kind == METADATA_FENCE ? RECORD_BROKER_FENCED : RECORD_BROKER_UNFENCED;
     if (command->kind == METADATA_FENCE || command->kind == METADATA_UNFENCE)
-        world_emit(world, (struct record){
-                              .kind = (uint8_t)kind, .node = node->id, .peer = command->broker});
+        world_emit(world, (struct record){.kind = (uint8_t)kind,
+                                          .node = node->state.id,
+                                          .peer = command->broker});
 }
 
 static const struct metadata_command *command_of(const struct world *world, const struct node *node,
                                                  uint64_t index)
 {
-    uint64_t id = node_entry(node, index).id;
-    return is_metadata_command(id) ? &world->brokers->commands[id - COMMAND_FIRST] : NULL;
+    uint64_t id = node_entry(&node->state, index).id;
+    return is_metadata_command(id) ? &world->state.brokers->commands[id - COMMAND_FIRST] : NULL;
 }
 
 /* Returns true if another broker may join ISRs, as it might not before. */
 static bool apply_entry(struct world *world, struct node *node, uint64_t index, bool discarded)
 {
-    struct brokers *brokers = world->brokers;
+    struct brokers *brokers = world->state.brokers;
     const struct metadata_command *command = discarded ? NULL : command_of(world, node, index);
     struct application application = {world, node, index > brokers->applied,
                                       command ? command->reason : METADATA_INITIAL};
@@ -218,24 +220,24 @@ static bool apply_entry(struct world *world, struct node *node, uint64_t index, 
         brokers->applied = index;
     if (command && application.first)
         say_fence(world, node, command);
-    metadata_apply(&broker_of(world, node->id)->metadata, command, index, note_change,
+    metadata_apply(&broker_of(world, node->state.id)->metadata, command, index, note_change,
                    &application);
-    return command && command->kind == METADATA_UNFENCE && command->broker != node->id;
+    return command && command->kind == METADATA_UNFENCE && command->broker != node->state.id;
 }
 
 /* Followers that are no longer fenced may join. */
 static void list_all(struct world *world, struct node *node)
 {
-    const struct partition_list *held = &broker_of(world, node->id)->held;
+    const struct partition_list *held = &broker_of(world, node->state.id)->held;
     for (size_t i = 0; i < held->count; i++)
-        if (broker_replica(world, node->id, held->items[i])->leads)
+        if (broker_replica(&world->state, node->state.id, held->items[i])->leads)
             replicate_list(world, node, held->items[i]);
 }
 
 /* A broker that is registered as it now runs, or fenced, leads what it may and nothing else. */
 static void see_own_state(struct world *world, struct node *node)
 {
-    const struct partition_list *held = &broker_of(world, node->id)->held;
+    const struct partition_list *held = &broker_of(world, node->state.id)->held;
     for (size_t i = 0; i < held->count; i++)
         replica_follow_metadata(world, node, held->items[i]);
 }
@@ -245,15 +247,15 @@ static void see_own_state(struct world *world, struct node *node)
 void broker_apply(struct world *world, struct node *node, uint64_t from, uint64_t to,
                   bool discarded)
 {
-    struct broker *broker = broker_of(world, node->id);
-    struct metadata_broker before = broker->metadata.brokers[node->id];
+    struct broker *broker = broker_of(world, node->state.id);
+    struct metadata_broker before = broker->metadata.brokers[node->state.id];
     bool others_back = false;
     broker->touched_count = 0;
     for (uint64_t index = from + 1; index <= to; index++)
         others_back = apply_entry(world, node, index, discarded) || others_back;
-    world_emit(world,
-               (struct record){.kind = RECORD_METADATA_APPLIED, .node = node->id, .index = to});
-    const struct metadata_broker *now = &broker->metadata.brokers[node->id];
+    world_emit(world, (struct record){
+                          .kind = RECORD_METADATA_APPLIED, .node = node->state.id, .index = to});
+    const struct metadata_broker *now = &broker->metadata.brokers[node->state.id];
     if (now->epoch != before.epoch || now->fenced != before.fenced)
         see_own_state(world, node);
     else
@@ -262,8 +264,8 @@ void broker_apply(struct world *world, struct node *node, uint64_t from, uint64_
     if (others_back)
         list_all(world, node);
     fetch_begin(world, node);
-    if (now->epoch != before.epoch && now->incarnation == node->incarnation)
-        broker_timer(world, node, BROKER_BEAT, world->now_ns, 0);
+    if (now->epoch != before.epoch && now->incarnation == node->state.incarnation)
+        broker_timer(world, node, BROKER_BEAT, world->state.now_ns, 0);
     broker_tell(world, node, (struct elector_input){.kind = ELECTOR_APPLIED});
 }
 
@@ -299,17 +301,17 @@ void broker_beat(struct world *world, struct node *node, const struct broker_bod
                  uint64_t leader_epoch)
 {
     struct broker_body body = alter ? *alter : (struct broker_body){0};
-    uint32_t controller = node->role == RAFT_LEADER ? node->id : node->lead;
-    body.incarnation = node->incarnation;
-    body.stops = broker_of(world, node->id)->stops;
-    body.clean = broker_of(world, node->id)->clean;
-    body.applied = broker_of(world, node->id)->metadata.applied;
-    if (world->brokers->rules->liveness == ELECTOR_BY_STREAM) {
-        for (uint32_t id = 1; id <= world->node_count; id++)
-            if (id != node->id)
+    uint32_t controller = node->state.role == RAFT_LEADER ? node->state.id : node->lead;
+    body.incarnation = node->state.incarnation;
+    body.stops = broker_of(world, node->state.id)->stops;
+    body.clean = broker_of(world, node->state.id)->clean;
+    body.applied = broker_of(world, node->state.id)->metadata.applied;
+    if (world->state.brokers->rules->liveness == ELECTOR_BY_STREAM) {
+        for (uint32_t id = 1; id <= world->state.node_count; id++)
+            if (id != node->state.id)
                 beat_to(world, node, id, &body, 0);
-    } else if (controller == node->id) {
-        controller_hear(world, node, node->id, &body, leader_epoch);
+    } else if (controller == node->state.id) {
+        controller_hear(world, node, node->state.id, &body, leader_epoch);
     } else if (controller) {
         beat_to(world, node, controller, &body, leader_epoch);
     }

@@ -20,29 +20,30 @@
 static uint64_t write_ns(struct world *world, const struct node *node, uint64_t number)
 {
     uint64_t fsync_ns = 0;
-    if (world->brokers->flushes)
+    if (world->state.brokers->flushes)
         fsync_ns = distribution_sample(
-            &world->scenario->fsync,
-            chance_draw(rng_key(world->seed, RNG_DISK, node->id, 0), DATA_DRAWS + number));
-    return world->writer_count > 0 ? plan_write_ns(world, node->id, DATA_DRAWS + number, fsync_ns)
-                                   : fsync_ns;
+            &world->state.scenario->fsync,
+            chance_draw(rng_key(world->seed, RNG_DISK, node->state.id, 0), DATA_DRAWS + number));
+    return world->state.writer_count > 0
+               ? plan_write_ns(world, node->state.id, DATA_DRAWS + number, fsync_ns)
+               : fsync_ns;
 }
 
 /* One write takes all that waits. */
 static void begin_write(struct world *world, struct node *node)
 {
-    struct data_disk *disk = &broker_of(world, node->id)->disk;
+    struct data_disk *disk = &broker_of(world, node->state.id)->disk;
     disk->batch = disk->count;
     disk->overdue = false;
     if (disk->batch == 0)
         return;
     uint64_t took_ns = write_ns(world, node, disk->writes);
-    broker_timer(world, node, BROKER_WRITTEN, world->now_ns + took_ns, ++disk->writes);
+    broker_timer(world, node, BROKER_WRITTEN, world->state.now_ns + took_ns, ++disk->writes);
 }
 
 static void end_write(struct world *world, struct node *node)
 {
-    struct data_disk *disk = &broker_of(world, node->id)->disk;
+    struct data_disk *disk = &broker_of(world, node->state.id)->disk;
     for (size_t i = 0; i < disk->batch; i++) {
         struct held_write held = disk->items[i];
         if (held.packet) {
@@ -60,19 +61,21 @@ static void end_write(struct world *world, struct node *node)
 bool data_disk_holds(struct world *world, struct node *node, uint32_t record,
                      const struct packet *packet)
 {
-    struct data_disk *disk = &broker_of(world, node->id)->disk;
+    struct data_disk *disk = &broker_of(world, node->state.id)->disk;
     const struct replica *replica =
         packet ? NULL
-               : broker_replica(world, node->id, world->brokers->records[record - 1].partition);
-    if (!world->brokers->rules->epochs || (!packet && !(replica && replica->leads)))
+               : broker_replica(&world->state, node->state.id,
+                                world->state.brokers->records[record - 1].partition);
+    if (!world->state.brokers->rules->epochs || (!packet && !(replica && replica->leads)))
         return false;
-    if (node->disk.full > 0) {
+    if (node->state.disk.full > 0) {
         disk_fail(world, node);
         if (!packet)
-            producer_answer(world, record, node->id, ANSWER_NOTHING, RAFT_NONE);
+            producer_answer(world, record, node->state.id, ANSWER_NOTHING, RAFT_NONE);
         return true;
     }
-    if (disk->count == 0 && node->disk.stalls == 0 && write_ns(world, node, disk->writes) == 0)
+    if (disk->count == 0 && node->state.disk.stalls == 0 &&
+        write_ns(world, node, disk->writes) == 0)
         return false;
     disk->items = make_room(disk->items, &disk->room, disk->count + 1, sizeof *disk->items);
     disk->items[disk->count++] = (struct held_write){
@@ -84,10 +87,10 @@ bool data_disk_holds(struct world *world, struct node *node, uint32_t record,
 
 void data_disk_written(struct world *world, struct node *node, uint64_t number)
 {
-    struct data_disk *disk = &broker_of(world, node->id)->disk;
+    struct data_disk *disk = &broker_of(world, node->state.id)->disk;
     if (number != disk->writes || disk->batch == 0)
         return;
-    if (node->disk.stalls > 0)
+    if (node->state.disk.stalls > 0)
         disk->overdue = true;
     else
         end_write(world, node);
@@ -95,11 +98,11 @@ void data_disk_written(struct world *world, struct node *node, uint64_t number)
 
 void broker_disk_changed(struct world *world, struct node *node)
 {
-    struct data_disk *disk = &broker_of(world, node->id)->disk;
-    if (!disk->overdue || node->disk.stalls > 0)
+    struct data_disk *disk = &broker_of(world, node->state.id)->disk;
+    if (!disk->overdue || node->state.disk.stalls > 0)
         return;
     disk->overdue = false;
-    broker_timer(world, node, BROKER_WRITTEN, world->now_ns, disk->writes);
+    broker_timer(world, node, BROKER_WRITTEN, world->state.now_ns, disk->writes);
 }
 
 void data_disk_stop(struct world *world, uint32_t id)
@@ -148,7 +151,7 @@ void page_cache_store(struct replica *replica, uint64_t now_ns)
 
 void page_cache_flush(struct world *world, struct replica *replica, uint32_t partition)
 {
-    if (metadata_topic(world->brokers->layout, partition)->flushes)
+    if (metadata_topic(world->state.brokers->layout, partition)->flushes)
         replica->cache.synced = replica->cache.aged = replica->end;
 }
 
@@ -156,22 +159,22 @@ void page_cache_flush(struct world *world, struct replica *replica, uint32_t par
 static uint64_t what_remains(const struct world *world, const struct node *node, uint32_t partition,
                              enum cache_loss loss)
 {
-    const struct replica *replica = broker_replica(world, node->id, partition);
+    const struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     uint64_t synced = replica->cache.synced;
     if (loss == CACHE_LOST || synced == replica->end)
         return synced;
-    uint64_t key = rng_key(world->seed, RNG_CACHE, node->id, partition);
-    return chance_between(chance_draw(key, node->incarnation), synced, replica->end - 1);
+    uint64_t key = rng_key(world->seed, RNG_CACHE, node->state.id, partition);
+    return chance_between(chance_draw(key, node->state.incarnation), synced, replica->end - 1);
 }
 
 void broker_lose_cache(struct world *world, uint32_t id, enum cache_loss loss)
 {
     struct node *node = &world->nodes[id];
     const struct partition_list *held = &broker_of(world, id)->held;
-    for (size_t i = 0; world->brokers->rules->epochs && i < held->count; i++) {
+    for (size_t i = 0; world->state.brokers->rules->epochs && i < held->count; i++) {
         uint32_t partition = held->items[i];
-        struct replica *replica = broker_replica(world, id, partition);
-        write_back(replica, world->now_ns);
+        struct replica *replica = broker_replica(&world->state, id, partition);
+        write_back(replica, world->state.now_ns);
         uint64_t was = replica->end, end = what_remains(world, node, partition, loss);
         if (end == was)
             continue;

@@ -67,7 +67,7 @@ static void begin_message(struct brokers *brokers)
 static void send_message(struct world *world, struct node *node, uint32_t to,
                          enum raft_message_kind kind, struct fetch_head head)
 {
-    struct brokers *brokers = world->brokers;
+    struct brokers *brokers = world->state.brokers;
     memcpy(brokers->message, &head, sizeof head);
     struct raft_message label = broker_label(node, to, kind, (uint32_t)brokers->message_size);
     label.entry_count = head.count;
@@ -87,7 +87,7 @@ static void *of_broker(void *slot, size_t size)
 
 static struct fetcher *fetcher_of(struct world *world, const struct node *node, uint32_t leader)
 {
-    return of_broker(&broker_of(world, node->id)->fetchers[leader], sizeof(struct fetcher));
+    return of_broker(&broker_of(world, node->state.id)->fetchers[leader], sizeof(struct fetcher));
 }
 
 static void mention(struct fetcher *fetcher, struct replica *replica, uint32_t partition)
@@ -106,13 +106,13 @@ static void fetch(struct world *world, struct node *node, uint32_t leader)
     uint32_t count = 0;
     if (fetcher->following == 0)
         return;
-    begin_message(world->brokers);
+    begin_message(world->state.brokers);
     for (size_t i = 0; i < fetcher->mention.count; i++) {
         uint32_t partition = fetcher->mention.items[i];
-        struct replica *replica = broker_replica(world, node->id, partition);
+        struct replica *replica = broker_replica(&world->state, node->state.id, partition);
         if (replica->source != leader || !replica->mention)
             continue;
-        if (replica->retry_ns > world->now_ns) {
+        if (replica->retry_ns > world->state.now_ns) {
             fetcher->mention.items[kept++] = partition;
             continue;
         }
@@ -121,22 +121,23 @@ static void fetch(struct world *world, struct node *node, uint32_t leader)
                                       .leader_epoch = replica->epoch,
                                       .end = replica->end,
                                       .last_epoch = replica_epoch_before(replica, replica->end)};
-        write_bytes(world->brokers, &offset, sizeof offset);
+        write_bytes(world->state.brokers, &offset, sizeof offset);
         count++;
     }
     fetcher->mention.count = kept;
     fetcher->waiting = true;
-    fetcher->sent_ns = world->now_ns;
+    fetcher->sent_ns = world->state.now_ns;
     send_message(world, node, leader, RAFT_MSG_FETCH,
-                 (struct fetch_head){++fetcher->number, node->incarnation, count, 0});
+                 (struct fetch_head){++fetcher->number, node->state.incarnation, count, 0});
 }
 
 void fetch_follow(struct world *world, struct node *node, uint32_t partition, bool anew)
 {
-    struct replica *replica = broker_replica(world, node->id, partition);
-    const struct metadata_partition *known = partition_known(world, node->id, partition);
-    bool holds = known->replicas & metadata_bit(world->brokers->layout, partition, node->id);
-    uint16_t source = !holds || known->leader == node->id ? RAFT_NONE : known->leader;
+    struct replica *replica = broker_replica(&world->state, node->state.id, partition);
+    const struct metadata_partition *known = partition_known(world, node->state.id, partition);
+    bool holds =
+        known->replicas & metadata_bit(world->state.brokers->layout, partition, node->state.id);
+    uint16_t source = !holds || known->leader == node->state.id ? RAFT_NONE : known->leader;
     if (replica->source == source && !anew)
         return;
     if (replica->source)
@@ -150,13 +151,13 @@ void fetch_follow(struct world *world, struct node *node, uint32_t partition, bo
     fetcher->following++;
     list_add(&fetcher->followed, partition);
     mention(fetcher, replica, partition);
-    broker_of(world, node->id)->fetches_more = true;
+    broker_of(world, node->state.id)->fetches_more = true;
 }
 
 void fetch_begin(struct world *world, struct node *node)
 {
-    struct broker *broker = broker_of(world, node->id);
-    for (uint32_t id = 1; broker->fetches_more && id <= world->node_count; id++)
+    struct broker *broker = broker_of(world, node->state.id);
+    for (uint32_t id = 1; broker->fetches_more && id <= world->state.node_count; id++)
         if (broker->fetchers[id] && !broker->fetchers[id]->waiting)
             fetch(world, node, id);
     broker->fetches_more = false;
@@ -168,13 +169,14 @@ static void begin_anew(struct world *world, struct node *node, uint32_t leader)
     struct fetcher *fetcher = fetcher_of(world, node, leader);
     size_t kept = 0;
     for (size_t i = 0; i < fetcher->followed.count; i++) {
-        struct replica *replica = broker_replica(world, node->id, fetcher->followed.items[i]);
+        struct replica *replica =
+            broker_replica(&world->state, node->state.id, fetcher->followed.items[i]);
         replica->mention = replica->mention && replica->source != leader;
     }
     fetcher->mention.count = 0;
     for (size_t i = 0; i < fetcher->followed.count; i++) {
         uint32_t partition = fetcher->followed.items[i];
-        struct replica *replica = broker_replica(world, node->id, partition);
+        struct replica *replica = broker_replica(&world->state, node->state.id, partition);
         if (replica->source != leader || replica->mention)
             continue;
         mention(fetcher, replica, partition);
@@ -188,27 +190,29 @@ static void begin_anew(struct world *world, struct node *node, uint32_t leader)
 /* Over TCP a fetch fails only with its connection. */
 static bool is_under_way(const struct world *world, uint32_t follower, uint32_t leader)
 {
-    return world->tcp && (transport_oldest(world, follower, leader, RAFT_MSG_BIT(FETCH)) ||
-                          transport_oldest(world, leader, follower, RAFT_MSG_BIT(FETCH_REPLY)));
+    return world->state.tcp &&
+           (transport_oldest(world, follower, leader, RAFT_MSG_BIT(FETCH)) ||
+            transport_oldest(world, leader, follower, RAFT_MSG_BIT(FETCH_REPLY)));
 }
 
 void fetch_again(struct world *world, struct node *node)
 {
-    for (uint32_t id = 1; id <= world->node_count; id++) {
-        const struct fetcher *fetcher = broker_of(world, node->id)->fetchers[id];
-        if (fetcher && fetcher->waiting && fetcher->sent_ns + LOST_NS <= world->now_ns &&
-            !is_under_way(world, node->id, id))
+    for (uint32_t id = 1; id <= world->state.node_count; id++) {
+        const struct fetcher *fetcher = broker_of(world, node->state.id)->fetchers[id];
+        if (fetcher && fetcher->waiting && fetcher->sent_ns + LOST_NS <= world->state.now_ns &&
+            !is_under_way(world, node->state.id, id))
             begin_anew(world, node, id);
     }
-    broker_timer(world, node, BROKER_FETCH, world->now_ns + WAIT_MAX_NS, node->incarnation);
+    broker_timer(world, node, BROKER_FETCH, world->state.now_ns + WAIT_MAX_NS,
+                 node->state.incarnation);
 }
 
 static void take_records(struct world *world, struct node *node, const struct fetched *fetched,
                          const struct replica_record *records)
 {
-    struct replica *replica = broker_replica(world, node->id, fetched->partition);
+    struct replica *replica = broker_replica(&world->state, node->state.id, fetched->partition);
     if (fetched->count > 0)
-        page_cache_store(replica, world->now_ns);
+        page_cache_store(replica, world->state.now_ns);
     for (uint32_t i = 0; i < fetched->count; i++)
         replica_append(replica, records[i].record, records[i].epoch);
     page_cache_flush(world, replica, fetched->partition);
@@ -221,7 +225,8 @@ static void take_records(struct world *world, struct node *node, const struct fe
 /* The log is cut back to where both logs hold the same epoch (KIP-101, KIP-279). */
 static void cut_back(struct world *world, struct node *node, const struct fetched *fetched)
 {
-    const struct replica *replica = broker_replica(world, node->id, fetched->partition);
+    const struct replica *replica =
+        broker_replica(&world->state, node->state.id, fetched->partition);
     uint64_t end = replica_epoch_end(replica, fetched->epoch);
     end = end < fetched->offset ? end : fetched->offset;
     if (end < replica->end)
@@ -232,11 +237,11 @@ static void take_fetched(struct world *world, struct node *node, uint32_t leader
                          const struct fetched *fetched)
 {
     struct fetcher *fetcher = fetcher_of(world, node, leader);
-    struct replica *replica = broker_replica(world, node->id, fetched->partition);
+    struct replica *replica = broker_replica(&world->state, node->state.id, fetched->partition);
     if (replica->source != leader || replica->epoch != fetched->leader_epoch)
         return;
     if (fetched->kind == FETCHED_NOT_LEADER)
-        replica->retry_ns = world->now_ns + BACKOFF_NS;
+        replica->retry_ns = world->state.now_ns + BACKOFF_NS;
     else if (fetched->kind == FETCHED_DIVERGED)
         cut_back(world, node, fetched);
     else if (fetched->offset == replica->end)
@@ -265,12 +270,13 @@ void fetch_take(struct world *world, struct node *node, const struct packet *pac
 static struct fetch_session *session_of(struct world *world, const struct node *node,
                                         uint32_t follower)
 {
-    return of_broker(&broker_of(world, node->id)->sessions[follower], sizeof(struct fetch_session));
+    return of_broker(&broker_of(world, node->state.id)->sessions[follower],
+                     sizeof(struct fetch_session));
 }
 
 uint64_t fetch_incarnation(const struct world *world, const struct node *node, uint32_t follower)
 {
-    const struct fetch_session *session = broker_of(world, node->id)->sessions[follower];
+    const struct fetch_session *session = broker_of(world, node->state.id)->sessions[follower];
     return session ? session->incarnation : 0;
 }
 
@@ -303,7 +309,7 @@ static void add_news(struct fetch_session *session, struct follower *follower, u
 static bool add_partition(struct world *world, struct node *node, struct fetch_session *session,
                           uint32_t partition, uint32_t position)
 {
-    const struct replica *replica = broker_replica(world, node->id, partition);
+    const struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     if (!replica->leads)
         return false;
     struct follower *follower = &replica->leadership->followers[position];
@@ -315,16 +321,16 @@ static bool add_partition(struct world *world, struct node *node, struct fetch_s
                            session->parked ? follower->end : replica->end);
     uint64_t count = replica->end - follower->end;
     count = count < RECORDS_MAX ? count : RECORDS_MAX;
-    world->brokers->message_payload += records_bytes(world, replica, follower->end, &count);
+    world->state.brokers->message_payload += records_bytes(world, replica, follower->end, &count);
     struct fetched fetched = {.partition = partition,
                               .leader_epoch = replica->epoch,
                               .kind = FETCHED_RECORDS,
                               .count = (uint32_t)count,
                               .offset = follower->end,
                               .high_watermark = replica->high_watermark};
-    write_bytes(world->brokers, &fetched, sizeof fetched);
+    write_bytes(world->state.brokers, &fetched, sizeof fetched);
     if (count > 0)
-        write_bytes(world->brokers, replica->log + follower->end,
+        write_bytes(world->state.brokers, replica->log + follower->end,
                     (size_t)count * sizeof *replica->log);
     return true;
 }
@@ -335,7 +341,7 @@ static void answer(struct world *world, struct node *node, uint32_t follower, ui
     struct fetch_session *session = session_of(world, node, follower);
     for (size_t i = 0; i < session->news.count; i++) {
         uint32_t partition = session->news.items[i];
-        uint16_t bit = metadata_bit(world->brokers->layout, partition, follower);
+        uint16_t bit = metadata_bit(world->state.brokers->layout, partition, follower);
         count += add_partition(world, node, session, partition, (uint32_t)__builtin_ctz(bit));
     }
     session->news.count = 0;
@@ -346,7 +352,7 @@ static void answer(struct world *world, struct node *node, uint32_t follower, ui
 
 static void answer_parked(struct world *world, struct node *node, uint32_t follower)
 {
-    begin_message(world->brokers);
+    begin_message(world->state.brokers);
     answer(world, node, follower, 0);
 }
 
@@ -360,7 +366,7 @@ static bool is_parked(const struct world *world, const struct parked_fetch *park
 
 static void plan_next_parked(struct world *world)
 {
-    struct parked_fetches *all = &world->brokers->parked;
+    struct parked_fetches *all = &world->state.brokers->parked;
     while (all->count > 0 && !is_parked(world, &all->items[all->first])) {
         all->first++;
         all->count--;
@@ -373,7 +379,7 @@ static void plan_next_parked(struct world *world)
 
 static void park(struct world *world, struct node *node, uint32_t follower)
 {
-    struct parked_fetches *all = &world->brokers->parked;
+    struct parked_fetches *all = &world->state.brokers->parked;
     session_of(world, node, follower)->parked = true;
     if (all->first > 0 && all->first >= all->count) {
         memcpy(all->items, all->items + all->first, all->count * sizeof *all->items);
@@ -382,8 +388,8 @@ static void park(struct world *world, struct node *node, uint32_t follower)
     size_t at = all->first + all->count++;
     all->items = make_room(all->items, &all->room, at + 1, sizeof *all->items);
     all->items[at] =
-        (struct parked_fetch){{world->now_ns + WAIT_MAX_NS, queue_order(&world->queue)},
-                              (uint16_t)node->id,
+        (struct parked_fetch){{world->state.now_ns + WAIT_MAX_NS, queue_order(&world->queue)},
+                              (uint16_t)node->state.id,
                               (uint16_t)follower};
     if (!all->planned)
         plan_next_parked(world);
@@ -391,7 +397,7 @@ static void park(struct world *world, struct node *node, uint32_t follower)
 
 void fetch_take_parked(struct world *world, struct event *event)
 {
-    struct parked_fetches *all = &world->brokers->parked;
+    struct parked_fetches *all = &world->state.brokers->parked;
     const struct parked_fetch *first = &all->items[all->first++];
     all->count--;
     event->node = first->leader;
@@ -402,20 +408,20 @@ void fetch_take_parked(struct world *world, struct event *event)
 void fetch_parked(struct world *world, struct node *node, uint32_t follower)
 {
     const struct fetch_session *session = session_of(world, node, follower);
-    if (session->parked && session->received_ns + WAIT_MAX_NS <= world->now_ns)
+    if (session->parked && session->received_ns + WAIT_MAX_NS <= world->state.now_ns)
         answer_parked(world, node, follower);
 }
 
 void fetch_tell(struct world *world, struct node *node, uint32_t partition, bool records)
 {
-    const struct metadata_layout *layout = world->brokers->layout;
-    const struct replica *replica = broker_replica(world, node->id, partition);
-    for (uint16_t set = partition_known(world, node->id, partition)->replicas; set;
+    const struct metadata_layout *layout = world->state.brokers->layout;
+    const struct replica *replica = broker_replica(&world->state, node->state.id, partition);
+    for (uint16_t set = partition_known(world, node->state.id, partition)->replicas; set;
          set &= (uint16_t)(set - 1)) {
         uint32_t position = (uint32_t)__builtin_ctz(set);
         struct follower *follower = &replica->leadership->followers[position];
         uint32_t id = metadata_replica(layout, partition, position);
-        if (id == node->id || !follower->known)
+        if (id == node->state.id || !follower->known)
             continue;
         struct fetch_session *session = session_of(world, node, id);
         add_news(session, follower, partition, records);
@@ -429,13 +435,13 @@ void fetch_tell(struct world *world, struct node *node, uint32_t partition, bool
 static bool reject(struct world *world, const struct node *node, uint32_t from,
                    const struct fetch_offset *asked)
 {
-    const struct replica *replica = broker_replica(world, node->id, asked->partition);
-    uint16_t replicas = partition_known(world, node->id, asked->partition)->replicas;
+    const struct replica *replica = broker_replica(&world->state, node->state.id, asked->partition);
+    uint16_t replicas = partition_known(world, node->state.id, asked->partition)->replicas;
     struct fetched fetched = {.partition = asked->partition,
                               .leader_epoch = asked->leader_epoch,
                               .kind = FETCHED_RECORDS};
     if (!replica->leads || replica->epoch != asked->leader_epoch ||
-        !(replicas & metadata_bit(world->brokers->layout, asked->partition, from))) {
+        !(replicas & metadata_bit(world->state.brokers->layout, asked->partition, from))) {
         fetched.kind = FETCHED_NOT_LEADER;
     } else if (asked->end > 0) {
         fetched.offset = replica_epoch_end(replica, asked->last_epoch);
@@ -445,18 +451,18 @@ static bool reject(struct world *world, const struct node *node, uint32_t from,
     }
     if (fetched.kind == FETCHED_RECORDS)
         return false;
-    write_bytes(world->brokers, &fetched, sizeof fetched);
+    write_bytes(world->state.brokers, &fetched, sizeof fetched);
     return true;
 }
 
 static void take_offset(struct world *world, struct node *node, uint32_t from,
                         const struct fetch_offset *asked)
 {
-    const struct replica *replica = broker_replica(world, node->id, asked->partition);
+    const struct replica *replica = broker_replica(&world->state, node->state.id, asked->partition);
     uint32_t position =
-        (uint32_t)__builtin_ctz(metadata_bit(world->brokers->layout, asked->partition, from));
+        (uint32_t)__builtin_ctz(metadata_bit(world->state.brokers->layout, asked->partition, from));
     struct follower *follower = &replica->leadership->followers[position];
-    update_fetch_state(follower, asked->end, world->now_ns, replica->end);
+    update_fetch_state(follower, asked->end, world->state.now_ns, replica->end);
     if (asked->end < replica->end)
         add_news(session_of(world, node, from), follower, asked->partition, true);
     replica_advance(world, node, asked->partition);
@@ -474,9 +480,9 @@ static void serve(struct world *world, struct node *node, const struct packet *p
         return;
     session->number = head->number;
     session->incarnation = head->incarnation;
-    session->received_ns = world->now_ns;
+    session->received_ns = world->state.now_ns;
     session->parked = false;
-    begin_message(world->brokers);
+    begin_message(world->state.brokers);
     for (uint32_t i = 0; i < head->count; i++) {
         if (reject(world, node, from, &asked[i]))
             rejected++;
@@ -496,11 +502,11 @@ static void receive_answer(struct world *world, struct node *node, const struct 
     const struct fetch_head *head = (const void *)packet->body;
     struct fetcher *fetcher = fetcher_of(world, node, packet->label.from);
     if (!fetcher->waiting || fetcher->sent_ns == NS_MAX || head->number != fetcher->number ||
-        head->incarnation != node->incarnation)
+        head->incarnation != node->state.incarnation)
         return;
     if (packet->label.entry_count == 0 || !data_disk_holds(world, node, 0, packet))
         fetch_take(world, node, packet);
-    else if (node->running)
+    else if (node->state.running)
         fetcher->sent_ns = NS_MAX;
 }
 

@@ -7,9 +7,9 @@
 /* Asks the controller for another ISR; asked again by each sweep until the partition changes. */
 static void ask(struct world *world, struct node *node, uint32_t partition, uint16_t isr)
 {
-    struct replica *replica = broker_replica(world, node->id, partition);
+    struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     replica->leadership->asked_isr |= isr;
-    replica->leadership->asked_ns = world->now_ns;
+    replica->leadership->asked_ns = world->state.now_ns;
     struct broker_body body = {.partition = partition,
                                .partition_epoch = replica->leadership->partition_epoch,
                                .isr = isr};
@@ -20,8 +20,8 @@ static void ask(struct world *world, struct node *node, uint32_t partition, uint
 /* Is it registered as the process that fetched last, and not fenced (isReplicaIsrEligible)? */
 static bool is_eligible(const struct world *world, const struct node *node, uint32_t broker)
 {
-    return broker_active(world, node->id, broker) &&
-           broker_of(world, node->id)->metadata.brokers[broker].incarnation ==
+    return broker_active(world, node->state.id, broker) &&
+           broker_of(world, node->state.id)->metadata.brokers[broker].incarnation ==
                fetch_incarnation(world, node, broker);
 }
 
@@ -30,15 +30,16 @@ static bool lags(const struct world *world, const struct replica *replica, uint3
     const struct follower *follower = &replica->leadership->followers[position];
     return follower->end < replica->end &&
            (follower->caught_up_ns == 0 ||
-            world->now_ns - follower->caught_up_ns > world->brokers->options.lag_ns);
+            world->state.now_ns - follower->caught_up_ns > world->state.brokers->options.lag_ns);
 }
 
 bool in_sync_joins(const struct world *world, const struct node *node, uint32_t partition,
                    uint32_t position)
 {
-    const struct replica *replica = broker_replica(world, node->id, partition);
+    const struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     return replica->leadership->followers[position].known && !lags(world, replica, position) &&
-           is_eligible(world, node, metadata_replica(world->brokers->layout, partition, position));
+           is_eligible(world, node,
+                       metadata_replica(world->state.brokers->layout, partition, position));
 }
 
 /* A follower joins when it holds all that is acknowledged and all that the leader had when its
@@ -46,14 +47,15 @@ bool in_sync_joins(const struct world *world, const struct node *node, uint32_t 
 static uint16_t wanted_isr(const struct world *world, const struct node *node, uint32_t partition,
                            bool shrinks)
 {
-    const struct metadata_layout *layout = world->brokers->layout;
-    const struct replica *replica = broker_replica(world, node->id, partition);
+    const struct metadata_layout *layout = world->state.brokers->layout;
+    const struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     const struct leadership *leadership = replica->leadership;
-    uint16_t isr = leadership->isr, own = metadata_bit(layout, partition, node->id);
+    uint16_t isr = leadership->isr, own = metadata_bit(layout, partition, node->state.id);
     uint64_t needed =
         leadership->start > replica->high_watermark ? leadership->start : replica->high_watermark;
-    for (uint16_t set = partition_known(world, node->id, partition)->replicas & (uint16_t)~own; set;
-         set &= (uint16_t)(set - 1)) {
+    for (uint16_t set =
+             partition_known(world, node->state.id, partition)->replicas & (uint16_t)~own;
+         set; set &= (uint16_t)(set - 1)) {
         uint32_t position = (uint32_t)__builtin_ctz(set);
         const struct follower *follower = &leadership->followers[position];
         if (isr & metadata_at(position))
@@ -70,10 +72,11 @@ static uint16_t wanted_isr(const struct world *world, const struct node *node, u
  * that can no longer be granted, the present ISR is asked for, which voids it. */
 void in_sync_look(struct world *world, struct node *node, uint32_t partition, bool shrinks)
 {
-    if (world->brokers->options.lag_ns == 0)
+    if (world->state.brokers->options.lag_ns == 0)
         return;
-    const struct leadership *leadership = broker_replica(world, node->id, partition)->leadership;
-    if (leadership->asked_isr && world->now_ns - leadership->asked_ns < AGAIN_NS)
+    const struct leadership *leadership =
+        broker_replica(&world->state, node->state.id, partition)->leadership;
+    if (leadership->asked_isr && world->state.now_ns - leadership->asked_ns < AGAIN_NS)
         return;
     uint16_t wanted = wanted_isr(world, node, partition, shrinks || leadership->asked_isr);
     if (wanted != leadership->isr || leadership->asked_isr)
@@ -84,18 +87,19 @@ void in_sync_look(struct world *world, struct node *node, uint32_t partition, bo
  * the ISR after one to one and a half of it. */
 void in_sync_lag(struct world *world, struct node *node)
 {
-    const struct partition_list *held = &broker_of(world, node->id)->held;
+    const struct partition_list *held = &broker_of(world, node->state.id)->held;
     for (size_t i = 0; i < held->count; i++)
-        if (broker_replica(world, node->id, held->items[i])->leads)
+        if (broker_replica(&world->state, node->state.id, held->items[i])->leads)
             in_sync_look(world, node, held->items[i], true);
-    broker_timer(world, node, BROKER_LAG, world->now_ns + world->brokers->options.lag_ns / 2,
-                 node->incarnation);
+    broker_timer(world, node, BROKER_LAG,
+                 world->state.now_ns + world->state.brokers->options.lag_ns / 2,
+                 node->state.incarnation);
 }
 
 void in_sync_answered(struct world *world, struct node *node, const struct packet *packet)
 {
     const struct broker_body *body = (const void *)packet->body;
-    const struct replica *replica = broker_replica(world, node->id, body->partition);
+    const struct replica *replica = broker_replica(&world->state, node->state.id, body->partition);
     if (replica->leads && replica->epoch == packet->label.term)
         replica_set_isr(world, node, body->partition, body->isr, body->partition_epoch);
 }

@@ -52,7 +52,7 @@ static inline struct raft_message broker_label(const struct node *node, uint32_t
 {
     enum { HEADER_BYTES = 60 };
     return (struct raft_message){.kind = (uint8_t)kind,
-                                 .from = node->id,
+                                 .from = node->state.id,
                                  .to = to,
                                  .bytes = HEADER_BYTES + body_size,
                                  .body_size = body_size};
@@ -60,13 +60,13 @@ static inline struct raft_message broker_label(const struct node *node, uint32_t
 
 static inline struct broker *broker_of(const struct world *world, uint32_t id)
 {
-    return &world->brokers->items[id];
+    return &world->state.brokers->items[id];
 }
 
 static inline const struct metadata_partition *partition_known(const struct world *world,
                                                                uint32_t broker, uint32_t partition)
 {
-    return &world->brokers->items[broker].metadata.partitions[partition];
+    return &world->state.brokers->items[broker].metadata.partitions[partition];
 }
 
 /* ---- sim/cluster/brokers/broker.c, sim/cluster/brokers/controller.c ---- */

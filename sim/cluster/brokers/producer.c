@@ -35,23 +35,23 @@ struct producers {
 
 static struct producer *producer_of(const struct world *world, uint32_t number)
 {
-    return &world->brokers->producers->items[number - 1];
+    return &world->state.brokers->producers->items[number - 1];
 }
 
 static const struct client_plan *plan_of(const struct world *world, uint32_t number)
 {
-    return &world->scenario->clients[number - 1];
+    return &world->state.scenario->clients[number - 1];
 }
 
 static const struct metadata_topic *topic_of(const struct world *world, uint32_t number)
 {
-    return &world->scenario->layout.topics[plan_of(world, number)->topic];
+    return &world->state.scenario->layout.topics[plan_of(world, number)->topic];
 }
 
 void producers_open(struct world *world)
 {
-    struct brokers *brokers = world->brokers;
-    uint32_t count = world->scenario->client_count;
+    struct brokers *brokers = world->state.brokers;
+    uint32_t count = world->state.scenario->client_count;
     if (!brokers->producers) {
         brokers->producers = allocate(1, sizeof *brokers->producers);
         brokers->producers->items = allocate(count, sizeof *brokers->producers->items);
@@ -75,7 +75,7 @@ void producers_open(struct world *world)
 
 void producers_free(struct world *world)
 {
-    struct producers *producers = world->brokers->producers;
+    struct producers *producers = world->state.brokers->producers;
     if (!producers)
         return;
     for (size_t i = 0; i < producers->room; i++) {
@@ -84,12 +84,12 @@ void producers_free(struct world *world)
     }
     free(producers->items);
     free(producers);
-    world->brokers->producers = NULL;
+    world->state.brokers->producers = NULL;
 }
 
 static struct produced *record_of(const struct world *world, uint32_t record)
 {
-    return &world->brokers->records[record - 1];
+    return &world->state.brokers->records[record - 1];
 }
 
 uint64_t records_bytes(const struct world *world, const struct replica *replica, uint64_t offset,
@@ -97,7 +97,7 @@ uint64_t records_bytes(const struct world *world, const struct replica *replica,
 {
     enum { BYTES_MAX = 1 << 20 }; /* replica.fetch.max.bytes; the first record may be larger */
     uint64_t bytes = 0;
-    for (uint64_t i = 0; i < *count && (world->tcp || world->any_bandwidth); i++) {
+    for (uint64_t i = 0; i < *count && (world->state.tcp || world->any_bandwidth); i++) {
         uint32_t client = record_of(world, replica->log[offset + i].record)->client;
         if (i > 0 && bytes + plan_of(world, client)->bytes > BYTES_MAX)
             *count = i;
@@ -183,14 +183,14 @@ static void add_try(struct world *world, uint32_t record, uint32_t broker)
     producer->tries = make_room(producer->tries, &producer->room, at + 1, sizeof *producer->tries);
     producer->tries[at] =
         (struct pending_try){record, produced->tries, broker,
-                             world->now_ns + plan_of(world, produced->client)->timeout_ns};
+                             world->state.now_ns + plan_of(world, produced->client)->timeout_ns};
     watch(world, produced->client);
 }
 
 /* A client that knows no leader asks the brokers in turn. */
 static uint32_t next_broker(const struct world *world, const struct produced *produced)
 {
-    const struct raft_set *brokers = &world->scenario->brokers;
+    const struct raft_set *brokers = &world->state.scenario->brokers;
     uint32_t skipped = (produced->sequence + produced->tries) % raft_set_count(brokers);
     uint32_t id = raft_set_next(brokers, 0);
     while (skipped-- > 0)
@@ -217,7 +217,7 @@ static void try_once(struct world *world, uint32_t record)
 
 void producer_tick(struct world *world, uint32_t number)
 {
-    struct brokers *brokers = world->brokers;
+    struct brokers *brokers = world->state.brokers;
     struct producer *producer = producer_of(world, number);
     const struct metadata_topic *topic = topic_of(world, number);
     uint32_t partition = topic->first + producer->sequence % topic->count;
@@ -231,7 +231,7 @@ void producer_tick(struct world *world, uint32_t number)
                           .client = number,
                           .sequence = sequence,
                           .acks = (uint8_t)plan_of(world, number)->acks,
-                          .first_ns = world->now_ns};
+                          .first_ns = world->state.now_ns};
     try_once(world, brokers->record_count);
 }
 
@@ -242,17 +242,17 @@ void producer_arrive(struct world *world, struct event *event)
     struct node *node = &world->nodes[event->node];
     uint32_t record = (uint32_t)event->number;
     struct record message = {.index = record_of(world, record)->partition, .value = record};
-    if (!node->running) {
-        message.peer = node->id;
+    if (!node->state.running) {
+        message.peer = node->state.id;
         message.detail = LOSS_DOWN;
         emit_message(world, RECORD_LOST, RAFT_MSG_PRODUCE, RAFT_NONE, message);
-        producer_answer(world, record, node->id, ANSWER_NOTHING, RAFT_NONE);
+        producer_answer(world, record, node->state.id, ANSWER_NOTHING, RAFT_NONE);
         return;
     }
     if (node_defers(world, node, event))
         return;
-    emit_message(world, RECORD_DELIVERED, RAFT_MSG_PRODUCE, node->id, message);
-    world->events++;
+    emit_message(world, RECORD_DELIVERED, RAFT_MSG_PRODUCE, node->state.id, message);
+    world->state.events++;
     if (!data_disk_holds(world, node, record, NULL))
         replica_produce(world, node, record);
 }
@@ -298,7 +298,7 @@ static uint64_t backoff_ns(const struct world *world, const struct produced *pro
 static void fail(struct world *world, uint32_t record, uint32_t hint)
 {
     struct produced *produced = record_of(world, record);
-    uint64_t at_ns = world->now_ns + backoff_ns(world, produced);
+    uint64_t at_ns = world->state.now_ns + backoff_ns(world, produced);
     *belief(world, produced) = hint;
     if (at_ns - produced->first_ns > plan_of(world, produced->client)->give_up_ns) {
         give_up(world, record);
@@ -330,7 +330,7 @@ static void look_for_late(struct world *world, uint32_t number)
         struct pending_try oldest = producer->tries[producer->first];
         const struct produced *produced = record_of(world, oldest.record);
         bool open = produced->outcome == PRODUCE_PENDING && produced->tries == oldest.number;
-        if (open && oldest.expires_ns > world->now_ns)
+        if (open && oldest.expires_ns > world->state.now_ns)
             break;
         producer->first++;
         producer->count--;

@@ -36,7 +36,7 @@ void replica_append(struct replica *replica, uint32_t record, uint32_t epoch)
 
 void replica_truncate(struct world *world, struct node *node, uint32_t partition, uint64_t end)
 {
-    struct replica *replica = broker_replica(world, node->id, partition);
+    struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     must(end < replica->end);
     replica->end = end;
     replica->cache.synced = replica->cache.synced < end ? replica->cache.synced : end;
@@ -44,7 +44,7 @@ void replica_truncate(struct world *world, struct node *node, uint32_t partition
     if (replica->high_watermark > end)
         replica->high_watermark = end;
     world_emit(world, (struct record){.kind = RECORD_TRUNCATED,
-                                      .node = node->id,
+                                      .node = node->state.id,
                                       .term = replica->epoch,
                                       .index = partition,
                                       .value = end});
@@ -92,19 +92,19 @@ static void open_leadership(struct replica *replica, uint32_t stride, uint64_t n
 
 void replica_lead(struct world *world, struct node *node, uint32_t partition, uint32_t epoch)
 {
-    struct replica *replica = broker_replica(world, node->id, partition);
+    struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     must(replica != NULL);
     replica->leads = true;
     replica->epoch = epoch;
-    replica->leader = (uint16_t)node->id;
-    open_leadership(replica, world->brokers->layout->stride, world->now_ns,
-                    partition_known(world, node->id, partition));
+    replica->leader = (uint16_t)node->state.id;
+    open_leadership(replica, world->state.brokers->layout->stride, world->state.now_ns,
+                    partition_known(world, node->state.id, partition));
     world_emit(world, (struct record){.kind = RECORD_PARTITION_LED,
-                                      .node = node->id,
+                                      .node = node->state.id,
                                       .term = epoch,
                                       .index = partition,
                                       .value = replica->end});
-    if (!world->brokers->rules->epochs) {
+    if (!world->state.brokers->rules->epochs) {
         replica->high_watermark = replica->end;
         return;
     }
@@ -113,19 +113,19 @@ void replica_lead(struct world *world, struct node *node, uint32_t partition, ui
 
 void replica_resign(struct world *world, struct node *node, uint32_t partition)
 {
-    struct replica *replica = broker_replica(world, node->id, partition);
+    struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     struct leadership *leadership = replica->leadership;
     must(replica->leads);
     replica->leads = false;
     world_emit(world, (struct record){.kind = RECORD_PARTITION_LEFT,
-                                      .node = node->id,
+                                      .node = node->state.id,
                                       .term = replica->epoch,
                                       .index = partition,
                                       .value = replica->end});
-    enum produce_answer answer = node->running ? ANSWER_REFUSED : ANSWER_NOTHING;
+    enum produce_answer answer = node->state.running ? ANSWER_REFUSED : ANSWER_NOTHING;
     for (size_t i = 0; i < leadership->waiting_count; i++)
-        producer_answer(world, leadership->waiting[leadership->waiting_first + i].record, node->id,
-                        answer, RAFT_NONE);
+        producer_answer(world, leadership->waiting[leadership->waiting_first + i].record,
+                        node->state.id, answer, RAFT_NONE);
     leadership->waiting_count = leadership->waiting_first = 0;
 }
 
@@ -133,16 +133,18 @@ void replica_resign(struct world *world, struct node *node, uint32_t partition)
  * fenced (BrokerRegistration). */
 static bool may_lead(const struct world *world, const struct node *node)
 {
-    if (world->brokers->rules->liveness != ELECTOR_BY_HEARTBEAT)
+    if (world->state.brokers->rules->liveness != ELECTOR_BY_HEARTBEAT)
         return true;
-    const struct metadata_broker *self = &broker_of(world, node->id)->metadata.brokers[node->id];
-    return self->epoch > 0 && !self->fenced && self->incarnation == node->incarnation;
+    const struct metadata_broker *self =
+        &broker_of(world, node->state.id)->metadata.brokers[node->state.id];
+    return self->epoch > 0 && !self->fenced && self->incarnation == node->state.incarnation;
 }
 
 void replica_set_isr(struct world *world, struct node *node, uint32_t partition, uint16_t isr,
                      uint32_t partition_epoch)
 {
-    struct leadership *leadership = broker_replica(world, node->id, partition)->leadership;
+    struct leadership *leadership =
+        broker_replica(&world->state, node->state.id, partition)->leadership;
     if (partition_epoch <= leadership->partition_epoch)
         return;
     leadership->partition_epoch = partition_epoch;
@@ -157,9 +159,9 @@ void replica_set_isr(struct world *world, struct node *node, uint32_t partition,
  * now runs may be reading metadata of the time before it got the partition. */
 static void review_log(struct world *world, struct node *node, uint32_t partition)
 {
-    struct replica *replica = broker_replica(world, node->id, partition);
-    uint16_t replicas = partition_known(world, node->id, partition)->replicas;
-    bool holds = replicas & metadata_bit(world->brokers->layout, partition, node->id);
+    struct replica *replica = broker_replica(&world->state, node->state.id, partition);
+    uint16_t replicas = partition_known(world, node->state.id, partition)->replicas;
+    bool holds = replicas & metadata_bit(world->state.brokers->layout, partition, node->state.id);
     if (!holds) {
         replica->stray = replica->stray || may_lead(world, node);
         return;
@@ -171,23 +173,23 @@ static void review_log(struct world *world, struct node *node, uint32_t partitio
 
 void replica_follow_metadata(struct world *world, struct node *node, uint32_t partition)
 {
-    struct replica *replica = broker_replica(world, node->id, partition);
-    const struct metadata_partition *known = partition_known(world, node->id, partition);
+    struct replica *replica = broker_replica(&world->state, node->state.id, partition);
+    const struct metadata_partition *known = partition_known(world, node->state.id, partition);
     if (known->reassignment)
         review_log(world, node, partition);
-    bool leads = known->assigned && known->leader == node->id && may_lead(world, node);
-    bool same =
-        replica->leads && (!world->brokers->rules->epochs || replica->epoch == known->leader_epoch);
+    bool leads = known->assigned && known->leader == node->state.id && may_lead(world, node);
+    bool same = replica->leads &&
+                (!world->state.brokers->rules->epochs || replica->epoch == known->leader_epoch);
     if (leads && same) {
         replica->epoch = known->leader_epoch;
-        if (world->brokers->rules->epochs)
+        if (world->state.brokers->rules->epochs)
             replica_set_isr(world, node, partition, known->isr, known->partition_epoch);
         else
             replica_advance(world, node, partition);
         return;
     }
     uint32_t epoch = replica->epoch;
-    bool leads_on = leads && world->brokers->rules->epochs && known->leader_epoch > epoch;
+    bool leads_on = leads && world->state.brokers->rules->epochs && known->leader_epoch > epoch;
     if (replica->leads && known->assigned && !leads_on)
         replica_resign(world, node, partition);
     if (leads && known->leader_epoch >= replica->epoch)
@@ -196,7 +198,7 @@ void replica_follow_metadata(struct world *world, struct node *node, uint32_t pa
         replica->epoch = known->leader_epoch;
         replica->leader = known->leader;
     }
-    if (world->brokers->rules->epochs)
+    if (world->state.brokers->rules->epochs)
         fetch_follow(world, node, partition, replica->epoch != epoch);
 }
 
@@ -204,7 +206,7 @@ void replica_follow_metadata(struct world *world, struct node *node, uint32_t pa
 
 uint16_t replica_maximal_isr(const struct world *world, const struct node *node, uint32_t partition)
 {
-    const struct replica *replica = broker_replica(world, node->id, partition);
+    const struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     return replica->leadership->isr | replica->leadership->asked_isr;
 }
 
@@ -213,36 +215,38 @@ static uint32_t least_in_sync(const struct world *world, const struct node *node
                               uint32_t partition)
 {
     return metadata_min_insync(
-        world->brokers->layout, partition,
-        metadata_count(partition_known(world, node->id, partition)->replicas));
+        world->state.brokers->layout, partition,
+        metadata_count(partition_known(world, node->state.id, partition)->replicas));
 }
 
 static void set_high_watermark(struct world *world, struct node *node, uint32_t partition,
                                uint64_t offset)
 {
-    struct replica *replica = broker_replica(world, node->id, partition);
+    struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     replica->high_watermark = offset;
     world_emit(world, (struct record){.kind = RECORD_HIGH_WATERMARK,
-                                      .node = node->id,
+                                      .node = node->state.id,
                                       .term = replica->epoch,
                                       .index = partition,
                                       .value = offset});
-    if (world->brokers->rules->epochs)
+    if (world->state.brokers->rules->epochs)
         fetch_tell(world, node, partition, false);
 }
 
 static void acknowledge(struct world *world, struct node *node, uint32_t partition, uint32_t record)
 {
-    producer_answer(world, record, node->id, ANSWER_ACKED, node->id);
-    if (world->brokers->rules->liveness == ELECTOR_BY_PRODUCE)
+    producer_answer(world, record, node->state.id, ANSWER_ACKED, node->state.id);
+    if (world->state.brokers->rules->liveness == ELECTOR_BY_PRODUCE)
         broker_tell(world, node,
-                    (struct elector_input){
-                        .kind = ELECTOR_PRODUCED, .broker = node->id, .partition = partition});
+                    (struct elector_input){.kind = ELECTOR_PRODUCED,
+                                           .broker = node->state.id,
+                                           .partition = partition});
 }
 
 static void answer_waiting(struct world *world, struct node *node, uint32_t partition, uint64_t end)
 {
-    struct leadership *leadership = broker_replica(world, node->id, partition)->leadership;
+    struct leadership *leadership =
+        broker_replica(&world->state, node->state.id, partition)->leadership;
     while (leadership->waiting_count > 0 &&
            leadership->waiting[leadership->waiting_first].end <= end) {
         uint32_t record = leadership->waiting[leadership->waiting_first++].record;
@@ -257,13 +261,14 @@ static void answer_waiting(struct world *world, struct node *node, uint32_t part
  * ahead of a joiner, it could never reach it under load (Partition.maybeIncrementLeaderHW). */
 static uint64_t least_end(const struct world *world, const struct node *node, uint32_t partition)
 {
-    const struct replica *replica = broker_replica(world, node->id, partition);
-    const struct metadata_layout *layout = world->brokers->layout;
+    const struct replica *replica = broker_replica(&world->state, node->state.id, partition);
+    const struct metadata_layout *layout = world->state.brokers->layout;
     uint16_t isr = replica_maximal_isr(world, node, partition);
-    uint16_t own = metadata_bit(layout, partition, node->id);
+    uint16_t own = metadata_bit(layout, partition, node->state.id);
     uint64_t end = replica->end;
-    for (uint16_t set = partition_known(world, node->id, partition)->replicas & (uint16_t)~own; set;
-         set &= (uint16_t)(set - 1)) {
+    for (uint16_t set =
+             partition_known(world, node->state.id, partition)->replicas & (uint16_t)~own;
+         set; set &= (uint16_t)(set - 1)) {
         uint32_t position = (uint32_t)__builtin_ctz(set);
         uint64_t theirs = replica->leadership->followers[position].end;
         if (theirs < end &&
@@ -276,8 +281,8 @@ static uint64_t least_end(const struct world *world, const struct node *node, ui
 /* Chronik counts followers, and never itself. */
 static uint64_t chronik_end(const struct world *world, const struct node *node, uint32_t partition)
 {
-    const struct replica *replica = broker_replica(world, node->id, partition);
-    uint32_t replicas = metadata_topic(world->brokers->layout, partition)->replication_factor;
+    const struct replica *replica = broker_replica(&world->state, node->state.id, partition);
+    uint32_t replicas = metadata_topic(world->state.brokers->layout, partition)->replication_factor;
     uint32_t quorum = replicas > CHRONIK_QUORUM ? CHRONIK_QUORUM : replicas - 1;
     uint64_t best = replica->high_watermark;
     for (uint64_t end = replica->end; end > best; end--) {
@@ -293,9 +298,9 @@ static uint64_t chronik_end(const struct world *world, const struct node *node, 
 /* The high watermark stands still while too few replicas are in sync (KAFKA-15583). */
 void replica_advance(struct world *world, struct node *node, uint32_t partition)
 {
-    struct replica *replica = broker_replica(world, node->id, partition);
+    struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     uint64_t end;
-    if (world->brokers->rules->epochs) {
+    if (world->state.brokers->rules->epochs) {
         if (metadata_count(replica->leadership->isr) < least_in_sync(world, node, partition))
             return;
         end = least_end(world, node, partition);
@@ -329,18 +334,18 @@ static void await(const struct world *world, const struct replica *replica, uint
                                     sizeof *leadership->waiting);
     for (; at > leadership->waiting_first && leadership->waiting[at - 1].end > end; at--)
         leadership->waiting[at] = leadership->waiting[at - 1];
-    leadership->waiting[at] = (struct waiting){end, record, world->now_ns + CHRONIK_WAIT_NS};
+    leadership->waiting[at] = (struct waiting){end, record, world->state.now_ns + CHRONIK_WAIT_NS};
     leadership->waiting_count++;
 }
 
 /* Is it this broker's to take? Chronik's brokers that know no leader think that they lead. */
 static bool takes(struct world *world, struct node *node, uint32_t partition)
 {
-    struct replica *replica = broker_replica(world, node->id, partition);
-    const struct metadata_partition *known = partition_known(world, node->id, partition);
+    struct replica *replica = broker_replica(&world->state, node->state.id, partition);
+    const struct metadata_partition *known = partition_known(world, node->state.id, partition);
     if (!replica)
         return false;
-    if (!replica->leads && world->brokers->rules->local_fallback && known->leader == 0)
+    if (!replica->leads && world->state.brokers->rules->local_fallback && known->leader == 0)
         replica_lead(world, node, partition, known->leader_epoch);
     return replica->leads;
 }
@@ -348,24 +353,25 @@ static bool takes(struct world *world, struct node *node, uint32_t partition)
 static bool enough_in_sync(const struct world *world, const struct node *node,
                            const struct produced *produced)
 {
-    if (!world->brokers->rules->epochs || produced->acks != ACKS_ALL)
+    if (!world->state.brokers->rules->epochs || produced->acks != ACKS_ALL)
         return true;
-    uint16_t isr = broker_replica(world, node->id, produced->partition)->leadership->isr;
+    uint16_t isr =
+        broker_replica(&world->state, node->state.id, produced->partition)->leadership->isr;
     return metadata_count(isr) >= least_in_sync(world, node, produced->partition);
 }
 
 static uint64_t store(struct world *world, struct node *node, uint32_t record)
 {
-    const struct produced *produced = &world->brokers->records[record - 1];
-    struct replica *replica = broker_replica(world, node->id, produced->partition);
+    const struct produced *produced = &world->state.brokers->records[record - 1];
+    struct replica *replica = broker_replica(&world->state, node->state.id, produced->partition);
     uint64_t end;
     if (produced->tries > 1 && find_record(replica, record, &end))
         return end;
-    page_cache_store(replica, world->now_ns);
+    page_cache_store(replica, world->state.now_ns);
     replica_append(replica, record, replica->epoch);
     page_cache_flush(world, replica, produced->partition);
     world_emit(world, (struct record){.kind = RECORD_APPENDED,
-                                      .node = node->id,
+                                      .node = node->state.id,
                                       .term = replica->epoch,
                                       .index = produced->partition,
                                       .value = replica->end - 1});
@@ -374,23 +380,23 @@ static uint64_t store(struct world *world, struct node *node, uint32_t record)
 
 void replica_produce(struct world *world, struct node *node, uint32_t record)
 {
-    struct produced produced = world->brokers->records[record - 1];
+    struct produced produced = world->state.brokers->records[record - 1];
     uint32_t partition = produced.partition;
     if (!takes(world, node, partition) || !enough_in_sync(world, node, &produced)) {
-        producer_answer(world, record, node->id, ANSWER_REFUSED,
-                        partition_known(world, node->id, partition)->leader);
+        producer_answer(world, record, node->state.id, ANSWER_REFUSED,
+                        partition_known(world, node->state.id, partition)->leader);
         return;
     }
-    struct replica *replica = broker_replica(world, node->id, partition);
+    struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     uint64_t end = store(world, node, record);
     if (produced.acks == ACKS_ALL)
         await(world, replica, end, record);
-    else if (!world->brokers->rules->epochs && end > replica->high_watermark)
+    else if (!world->state.brokers->rules->epochs && end > replica->high_watermark)
         set_high_watermark(world, node, partition, end);
     replica_advance(world, node, partition);
     if (produced.acks != ACKS_ALL)
         acknowledge(world, node, partition, record);
-    if (world->brokers->rules->epochs)
+    if (world->state.brokers->rules->epochs)
         fetch_tell(world, node, partition, true);
     else
         replicate(world, node, partition);
@@ -398,11 +404,12 @@ void replica_produce(struct world *world, struct node *node, uint32_t record)
 
 void replica_expire(struct world *world, struct node *node, uint32_t partition)
 {
-    struct leadership *leadership = broker_replica(world, node->id, partition)->leadership;
+    struct leadership *leadership =
+        broker_replica(&world->state, node->state.id, partition)->leadership;
     while (leadership->waiting_count > 0 &&
-           leadership->waiting[leadership->waiting_first].expires_ns <= world->now_ns) {
+           leadership->waiting[leadership->waiting_first].expires_ns <= world->state.now_ns) {
         uint32_t record = leadership->waiting[leadership->waiting_first++].record;
         leadership->waiting_count--;
-        producer_answer(world, record, node->id, ANSWER_ACKED, node->id);
+        producer_answer(world, record, node->state.id, ANSWER_ACKED, node->state.id);
     }
 }

@@ -13,7 +13,7 @@ enum { BATCH_MAX = 500 }; /* records in one message */
 static void send_records(struct world *world, struct node *node, uint32_t partition,
                          uint32_t position)
 {
-    const struct replica *replica = broker_replica(world, node->id, partition);
+    const struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     struct follower *follower = &replica->leadership->followers[position];
     uint64_t begin = follower->sent, count = replica->end - begin;
     if (count > BATCH_MAX)
@@ -27,8 +27,8 @@ static void send_records(struct world *world, struct node *node, uint32_t partit
         (struct broker_body){.partition = partition, .count = (uint32_t)count, .end = replica->end};
     memcpy(full.records, replica->log + begin, (size_t)count * sizeof *full.records);
     struct raft_message label = broker_label(
-        node, metadata_replica(world->brokers->layout, partition, position), RAFT_MSG_REPLICATE,
-        (uint32_t)(sizeof full.body + count * sizeof *full.records));
+        node, metadata_replica(world->state.brokers->layout, partition, position),
+        RAFT_MSG_REPLICATE, (uint32_t)(sizeof full.body + count * sizeof *full.records));
     label.term = replica->epoch;
     label.bytes += (uint32_t)payload;
     label.index = begin;
@@ -41,11 +41,11 @@ static void send_records(struct world *world, struct node *node, uint32_t partit
 
 void replicate(struct world *world, struct node *node, uint32_t partition)
 {
-    const struct metadata_layout *layout = world->brokers->layout;
-    const struct replica *replica = broker_replica(world, node->id, partition);
+    const struct metadata_layout *layout = world->state.brokers->layout;
+    const struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     uint32_t count = metadata_topic(layout, partition)->replication_factor;
     for (uint32_t position = 0; position < count; position++)
-        if (metadata_replica(layout, partition, position) != node->id &&
+        if (metadata_replica(layout, partition, position) != node->state.id &&
             replica->leadership->followers[position].sent < replica->end)
             send_records(world, node, partition, position);
     replicate_list(world, node, partition);
@@ -54,9 +54,9 @@ void replicate(struct world *world, struct node *node, uint32_t partition)
 static void take_answer(struct world *world, struct node *node, uint32_t partition,
                         const struct raft_message *label)
 {
-    struct replica *replica = broker_replica(world, node->id, partition);
+    struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     uint32_t position =
-        (uint32_t)__builtin_ctz(metadata_bit(world->brokers->layout, partition, label->from));
+        (uint32_t)__builtin_ctz(metadata_bit(world->state.brokers->layout, partition, label->from));
     struct follower *follower = &replica->leadership->followers[position];
     if (label->index > follower->end)
         follower->end = label->index;
@@ -85,8 +85,8 @@ static void follow(struct world *world, struct node *node, const struct packet *
     const struct raft_message *label = &packet->label;
     const struct broker_body *body = (const void *)packet->body;
     const struct replica_record *records = (const void *)(body + 1);
-    struct replica *replica = broker_replica(world, node->id, body->partition);
-    if (!partition_known(world, node->id, body->partition)->assigned)
+    struct replica *replica = broker_replica(&world->state, node->state.id, body->partition);
+    if (!partition_known(world, node->state.id, body->partition)->assigned)
         return;
     while (replica->end < label->index)
         replica_append(replica, 0, (uint32_t)label->term);
@@ -96,7 +96,7 @@ static void follow(struct world *world, struct node *node, const struct packet *
     if (replica->end > replica->high_watermark && !replica->leads)
         replica->high_watermark = replica->end;
     answer(world, node, label, body);
-    if (world->brokers->rules->liveness == ELECTOR_BY_STREAM)
+    if (world->state.brokers->rules->liveness == ELECTOR_BY_STREAM)
         broker_tell(world, node,
                     (struct elector_input){.kind = ELECTOR_STREAM,
                                            .broker = label->from,
@@ -107,7 +107,7 @@ void replicate_receive(struct world *world, struct node *node, const struct pack
 {
     const struct broker_body *body = (const void *)packet->body;
     const struct raft_message *label = &packet->label;
-    const struct replica *replica = broker_replica(world, node->id, body->partition);
+    const struct replica *replica = broker_replica(&world->state, node->state.id, body->partition);
     must(replica != NULL);
     if (label->kind != RAFT_MSG_REPLICATE_REPLY)
         follow(world, node, packet);
@@ -121,18 +121,18 @@ void replicate_receive(struct world *world, struct node *node, const struct pack
  * brokers of the partition are there. */
 static bool unfinished(const struct world *world, const struct node *node, uint32_t partition)
 {
-    const struct metadata_layout *layout = world->brokers->layout;
-    const struct replica *replica = broker_replica(world, node->id, partition);
+    const struct metadata_layout *layout = world->state.brokers->layout;
+    const struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     if (!replica->leads)
         return false;
-    if (!world->brokers->rules->epochs)
+    if (!world->state.brokers->rules->epochs)
         return replica->leadership->waiting_count > 0;
-    uint16_t replicas = partition_known(world, node->id, partition)->replicas;
+    uint16_t replicas = partition_known(world, node->state.id, partition)->replicas;
     for (uint16_t set = replicas & (uint16_t)~replica->leadership->isr; set;
          set &= (uint16_t)(set - 1)) {
         uint32_t position = (uint32_t)__builtin_ctz(set);
         if (replica->leadership->followers[position].known &&
-            broker_active(world, node->id, metadata_replica(layout, partition, position)))
+            broker_active(world, node->state.id, metadata_replica(layout, partition, position)))
             return true;
     }
     return replica->leadership->asked_isr != 0;
@@ -140,8 +140,9 @@ static bool unfinished(const struct world *world, const struct node *node, uint3
 
 void replicate_list(struct world *world, struct node *node, uint32_t partition)
 {
-    struct broker *broker = broker_of(world, node->id);
-    struct leadership *leadership = broker_replica(world, node->id, partition)->leadership;
+    struct broker *broker = broker_of(world, node->state.id);
+    struct leadership *leadership =
+        broker_replica(&world->state, node->state.id, partition)->leadership;
     if (leadership->listed || !unfinished(world, node, partition))
         return;
     leadership->listed = true;
@@ -151,18 +152,19 @@ void replicate_list(struct world *world, struct node *node, uint32_t partition)
     if (broker->sweeping)
         return;
     broker->sweeping = true;
-    broker_timer(world, node, BROKER_SWEEP, world->now_ns + SWEEP_NS, ++broker->sweep);
+    broker_timer(world, node, BROKER_SWEEP, world->state.now_ns + SWEEP_NS, ++broker->sweep);
 }
 
 /* Those that are done leave the list; the others keep their order. */
 void replicate_sweep(struct world *world, struct node *node)
 {
-    struct broker *broker = broker_of(world, node->id);
+    struct broker *broker = broker_of(world, node->state.id);
     size_t count = broker->busy_count, kept = 0;
     broker->sweeping = false;
     for (size_t i = 0; i < count; i++) {
         uint32_t partition = broker->busy[i];
-        struct leadership *leadership = broker_replica(world, node->id, partition)->leadership;
+        struct leadership *leadership =
+            broker_replica(&world->state, node->state.id, partition)->leadership;
         bool goes_on = unfinished(world, node, partition);
         leadership->listed = goes_on;
         if (goes_on)
@@ -170,12 +172,12 @@ void replicate_sweep(struct world *world, struct node *node)
     }
     broker->busy_count = kept;
     for (size_t i = 0; i < kept; i++)
-        if (world->brokers->rules->epochs)
+        if (world->state.brokers->rules->epochs)
             in_sync_look(world, node, broker->busy[i], false);
         else
             replica_expire(world, node, broker->busy[i]);
     if (kept == 0)
         return;
     broker->sweeping = true;
-    broker_timer(world, node, BROKER_SWEEP, world->now_ns + SWEEP_NS, ++broker->sweep);
+    broker_timer(world, node, BROKER_SWEEP, world->state.now_ns + SWEEP_NS, ++broker->sweep);
 }

@@ -50,7 +50,8 @@ struct member_report {
 };
 
 enum member_order_kind {
-    /* PROPOSE, CAMPAIGN, TRANSFER or SET_TIMEOUT, with `node` and `value` as raft_input has them. */
+    /* PROPOSE, CAMPAIGN, TRANSFER or SET_TIMEOUT, with `node` and `value` as raft_input has them.
+     */
     MEMBER_INPUT,
     /* From now on the node dials `node` with a certificate of another authority, or another cluster
      * id or version. `value`: DISCONNECT_CERTIFICATE, _CLUSTER, _VERSION; _NONE: as it should. */

@@ -6,9 +6,9 @@
 void bandwidth_open(struct world *world)
 {
     struct bandwidth *bandwidth = &world->bandwidth;
-    size_t links = (size_t)world->stride * world->stride;
+    size_t links = (size_t)world->state.stride * world->state.stride;
     bandwidth->command_count = 0;
-    if (!world->scenario->any_bandwidth)
+    if (!world->state.scenario->any_bandwidth)
         return;
     bandwidth->idle_ns =
         make_room(bandwidth->idle_ns, &bandwidth->idle_room, links, sizeof *bandwidth->idle_ns);
@@ -27,8 +27,8 @@ void command_has_size(struct world *world, uint64_t bytes)
     if (bytes == 0)
         return;
     bandwidth->command_bytes = make_room(bandwidth->command_bytes, &bandwidth->command_room,
-                                         (size_t)world->commands + 1, sizeof(uint32_t));
-    while (bandwidth->command_count < world->commands)
+                                         (size_t)world->state.commands + 1, sizeof(uint32_t));
+    while (bandwidth->command_count < world->state.commands)
         bandwidth->command_bytes[bandwidth->command_count++] = 0;
     bandwidth->command_bytes[bandwidth->command_count++] = (uint32_t)bytes;
 }
@@ -41,9 +41,10 @@ uint64_t message_bytes(const struct world *world, const struct raft_message *lab
     if (label->kind != RAFT_MSG_APPEND || bandwidth->command_count == 0)
         return bytes;
     const struct node *node = &world->nodes[label->from];
-    uint64_t last = min_u64(label->index + label->entry_count, node->view->last);
-    for (uint64_t index = max_u64(label->index + 1, node->view->first); index <= last; index++) {
-        uint64_t id = node_entry(node, index).id;
+    uint64_t last = min_u64(label->index + label->entry_count, node->state.view->last);
+    for (uint64_t index = max_u64(label->index + 1, node->state.view->first); index <= last;
+         index++) {
+        uint64_t id = node_entry(&node->state, index).id;
         bytes += id < bandwidth->command_count ? bandwidth->command_bytes[id] : 0;
     }
     return bytes;
@@ -51,14 +52,7 @@ uint64_t message_bytes(const struct world *world, const struct raft_message *lab
 
 static uint64_t link_rate(const struct world *world, size_t link)
 {
-    return world->scenario->classes[world->scenario->link_classes[link]].bandwidth;
-}
-
-bool bandwidth_is_limited(const struct world *world, uint32_t from, uint32_t to)
-{
-    const struct scenario *scenario = world->scenario;
-    return scenario->nodes[from].bandwidth || scenario->nodes[to].bandwidth ||
-           link_rate(world, (size_t)from * world->stride + to);
+    return world->state.scenario->classes[world->state.scenario->link_classes[link]].bandwidth;
 }
 
 /* Rates are 10^3 to 10^12 bits a second, so the remainder is scaled in two steps. */
@@ -73,8 +67,8 @@ static uint64_t sending_ns(uint64_t bytes, uint64_t rate)
 bool bandwidth_take(struct world *world, const struct raft_message *label, uint64_t bytes,
                     struct fate *fate)
 {
-    const struct scenario *scenario = world->scenario;
-    size_t row = (size_t)label->from * world->stride;
+    const struct scenario *scenario = world->state.scenario;
+    size_t row = (size_t)label->from * world->state.stride;
     const struct {
         uint64_t rate, *idle_ns;
     } queues[] = {
@@ -85,11 +79,11 @@ bool bandwidth_take(struct world *world, const struct raft_message *label, uint6
     for (size_t i = 0; i < countof(queues); i++) {
         if (!queues[i].rate)
             continue;
-        uint64_t wait_ns = max_u64(*queues[i].idle_ns, world->now_ns) - world->now_ns;
+        uint64_t wait_ns = max_u64(*queues[i].idle_ns, world->state.now_ns) - world->state.now_ns;
         if (fate->packet && wait_ns > sending_ns(scenario->buffer_bytes, queues[i].rate))
             return false;
         wait_ns = min_u64(wait_ns + sending_ns(bytes, queues[i].rate), NS_MAX);
-        *queues[i].idle_ns = world->now_ns + wait_ns;
+        *queues[i].idle_ns = world->state.now_ns + wait_ns;
         fate->queued_ns = max_u64(fate->queued_ns, wait_ns);
     }
     return true;

@@ -12,7 +12,6 @@ void command_has_size(struct world *world, uint64_t bytes);
 /* The size of a message that leaves its node now, with the commands in it. */
 uint64_t message_bytes(const struct world *world, const struct raft_message *label);
 
-bool bandwidth_is_limited(const struct world *world, uint32_t from, uint32_t to);
 /* Queues the bytes at the sender, on the link and at the receiver, and sets fate->queued_ns. False:
  * it is a packet, and one of the three buffers is full. */
 bool bandwidth_take(struct world *world, const struct raft_message *label, uint64_t bytes,

@@ -6,13 +6,10 @@
 
 #include "sim/cluster/world/world.h"
 
-/* Ids of Raft entries that carry metadata, apart from those of clients' commands. */
-#define COMMAND_FIRST (UINT64_C(1) << 56)
-
 enum cache_loss { CACHE_LOST, CACHE_LOSES_PART };
 
 struct broker_hooks {
-    /* Sets world->brokers for the next run. */
+    /* Sets world->state.brokers for the next run. */
     void (*open)(struct world *world);
     void (*close)(struct world *world);
     void (*start)(struct world *world, struct node *node);
@@ -39,7 +36,7 @@ struct broker_hooks {
     void (*receive)(struct world *world, struct node *node, const struct packet *packet);
     /* EVENT_BROKER: a timer of the broker; EVENT_PRODUCE: a client's record reaches it. */
     void (*event)(struct world *world, struct event *event);
-    uint32_t (*partition_leader)(const struct world *world, uint32_t partition);
+    uint32_t (*partition_leader)(const struct cluster_state *cluster, uint32_t partition);
 };
 
 #endif

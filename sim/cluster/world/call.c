@@ -11,20 +11,20 @@ enum call_draw { CALL_GAP, CALL_THERE, CALL_BACK, CALL_KEY, CALL_DRAWS };
 
 static uint64_t draw(const struct world *world, const struct call *call, enum call_draw which)
 {
-    return chance_draw(world->calls->callers[call->client].keys[call->kind],
+    return chance_draw(world->state.calls->callers[call->client].keys[call->kind],
                        (uint64_t)call->sequence * CALL_DRAWS + which);
 }
 
 static const struct client_plan *plan_of(const struct world *world, uint32_t client)
 {
-    return &world->scenario->clients[client - 1];
+    return &world->state.scenario->clients[client - 1];
 }
 
 /* ---- a run's memory ---- */
 
 void calls_free(struct world *world)
 {
-    struct calls *calls = world->calls;
+    struct calls *calls = world->state.calls;
     if (!calls)
         return;
     for (uint32_t i = 0; i < calls->caller_room; i++)
@@ -38,13 +38,13 @@ void calls_free(struct world *world)
     free(calls->callers);
     free(calls->machines);
     free(calls);
-    world->calls = NULL;
+    world->state.calls = NULL;
 }
 
 static void make_calls(struct world *world)
 {
-    const struct scenario *scenario = world->scenario;
-    struct calls *calls = world->calls = allocate(1, sizeof *calls);
+    const struct scenario *scenario = world->state.scenario;
+    struct calls *calls = world->state.calls = allocate(1, sizeof *calls);
     calls->caller_room = scenario->client_count + 1;
     calls->machine_room = scenario->node_count + 1;
     calls->callers = allocate(calls->caller_room, sizeof *calls->callers);
@@ -54,16 +54,16 @@ static void make_calls(struct world *world)
 /* The next run of a plan of the same size finds its memory as the last one left it. */
 void calls_open(struct world *world)
 {
-    const struct scenario *scenario = world->scenario;
-    struct calls *calls = world->calls;
+    const struct scenario *scenario = world->state.scenario;
+    struct calls *calls = world->state.calls;
     if (calls && (!scenario->any_calls || calls->caller_room != scenario->client_count + 1 ||
                   calls->machine_room != scenario->node_count + 1))
         calls_free(world);
     if (!scenario->any_calls)
         return;
-    if (!world->calls)
+    if (!world->state.calls)
         make_calls(world);
-    calls = world->calls;
+    calls = world->state.calls;
     calls->arriving = 0;
     prefixes_clear(&calls->prefixes);
     for (uint32_t i = 0; i < calls->caller_room; i++) {
@@ -87,18 +87,18 @@ static void emit_call(struct world *world, enum record_kind kind, uint64_t id, s
 
 static void watch(struct world *world, uint32_t client)
 {
-    struct caller *caller = &world->calls->callers[client];
+    struct caller *caller = &world->state.calls->callers[client];
     if (caller->watching || caller->count == caller->first)
         return;
     caller->watching = true;
-    queue_push(&world->queue, call_at(world, caller->open[caller->first])->expires_ns,
+    queue_push(&world->queue, call_at(&world->state, caller->open[caller->first])->expires_ns,
                (struct event){.kind = EVENT_CALL, .input = CALL_LATE, .number = client});
 }
 
 /* Memory of the queue is used again from the start once half of it has gone by. */
 static void expect_answer(struct world *world, uint64_t id, uint32_t client)
 {
-    struct caller *caller = &world->calls->callers[client];
+    struct caller *caller = &world->state.calls->callers[client];
     if (caller->first > 0 && caller->first >= caller->count / 2) {
         for (size_t i = caller->first; i < caller->count; i++)
             caller->open[i - caller->first] = caller->open[i];
@@ -113,16 +113,16 @@ static void expect_answer(struct world *world, uint64_t id, uint32_t client)
 static struct call *make_call(struct world *world, uint64_t id, uint32_t client,
                               enum call_kind kind)
 {
-    struct calls *calls = world->calls;
+    struct calls *calls = world->state.calls;
     calls->items = make_room(calls->items, &calls->room, (size_t)id, sizeof *calls->items);
-    struct call *call = call_at(world, id);
+    struct call *call = call_at(&world->state, id);
     *call = (struct call){.client = client, .kind = (uint8_t)kind};
     call->sequence = calls->callers[client].counts[kind]++;
     call->expires_ns = NS_MAX;
     if (client) {
         const struct client_plan *plan = plan_of(world, client);
         call->key = (uint32_t)chance_between(draw(world, call, CALL_KEY), 0, plan->keys - 1);
-        call->expires_ns = world->now_ns + plan->timeout_ns;
+        call->expires_ns = world->state.now_ns + plan->timeout_ns;
     }
     return call;
 }
@@ -140,8 +140,9 @@ void call_command(struct world *world, uint64_t id, uint32_t client, uint32_t to
 static void schedule(struct world *world, uint32_t client, uint64_t from_ns)
 {
     const struct read_plan *plan = &plan_of(world, client)->read;
-    const struct call next = {
-        .client = client, .kind = CALL_READ, .sequence = world->calls->callers[client].counts[1]};
+    const struct call next = {.client = client,
+                              .kind = CALL_READ,
+                              .sequence = world->state.calls->callers[client].counts[1]};
     uint64_t gap_ns = distribution_sample(&plan->every, draw(world, &next, CALL_GAP));
     uint64_t at_ns = from_ns + (gap_ns > 0 ? gap_ns : 1);
     if (at_ns < plan->until_ns)
@@ -149,22 +150,26 @@ static void schedule(struct world *world, uint32_t client, uint64_t from_ns)
                    (struct event){.kind = EVENT_CALL, .input = CALL_NEXT, .number = client});
 }
 
-static void see_leader(void *state, struct world *world, const struct record *record)
+static void see_leader(void *state, const struct cluster_state *cluster,
+                       const struct record *record)
 {
-    (void)state;
-    if (record->peer && world->calls->machines[record->node].leaderless_count > 0)
-        queue_push(&world->queue, world->now_ns,
+    struct world *world = state;
+    (void)cluster;
+    if (record->peer && world->state.calls->machines[record->node].leaderless_count > 0)
+        queue_push(&world->queue, world->state.now_ns,
                    (struct event){.kind = EVENT_CALL,
                                   .input = CALL_LED,
                                   .node = record->node,
-                                  .number = world->nodes[record->node].incarnation});
+                                  .number = world->nodes[record->node].state.incarnation});
 }
 
 void calls_begin(struct world *world)
 {
-    if (world->calls)
-        world_subscribe(world, KINDS(RECORD_FOLLOWS), (struct subscription){.observe = see_leader});
-    for (uint32_t client = 1; world->calls && client <= world->scenario->client_count; client++)
+    if (world->state.calls)
+        cluster_subscribe(&world->state, KINDS(RECORD_FOLLOWS),
+                          (struct subscription){.observe = see_leader, .state = world});
+    for (uint32_t client = 1; world->state.calls && client <= world->state.scenario->client_count;
+         client++)
         if (plan_of(world, client)->read.given)
             schedule(world, client, plan_of(world, client)->read.from_ns);
 }
@@ -172,7 +177,7 @@ void calls_begin(struct world *world)
 static void read(struct world *world, uint32_t client)
 {
     const struct client_plan *plan = plan_of(world, client);
-    uint64_t id = ++world->commands;
+    uint64_t id = ++world->state.commands;
     struct call *call = make_call(world, id, client, CALL_READ);
     uint32_t to = call->to = client_asks(world, client, plan->read.ask, call->sequence);
     uint64_t bits = draw(world, call, CALL_THERE);
@@ -182,19 +187,19 @@ static void read(struct world *world, uint32_t client)
         world, client, (struct raft_message){.kind = RAFT_MSG_CALL, .to = to, .index = id}, bits,
         (struct event){.kind = EVENT_CALL, .input = CALL_ARRIVES, .node = to, .number = id});
     expect_answer(world, id, client);
-    schedule(world, client, world->now_ns);
+    schedule(world, client, world->state.now_ns);
 }
 
 static void end(struct world *world, uint64_t id, enum call_outcome outcome)
 {
-    struct call *call = call_at(world, id);
+    struct call *call = call_at(&world->state, id);
     bool ok = outcome == CALL_OK;
     call->outcome = (uint8_t)outcome;
-    emit_call(
-        world, RECORD_ANSWERED, id,
-        (struct record){.peer = call->node,
-                        .index = ok ? prefix_length(&world->calls->prefixes, call->prefix) : 0,
-                        .detail = (uint8_t)outcome});
+    emit_call(world, RECORD_ANSWERED, id,
+              (struct record){
+                  .peer = call->node,
+                  .index = ok ? prefix_length(&world->state.calls->prefixes, call->prefix) : 0,
+                  .detail = (uint8_t)outcome});
     const struct client_plan *plan = plan_of(world, call->client);
     if (plan->listens)
         client_learns(world, call);
@@ -205,14 +210,14 @@ static void end(struct world *world, uint64_t id, enum call_outcome outcome)
 /* What is too late counts as lost; its node, if it led, is believed to lead no more. */
 static void look_for_late(struct world *world, uint32_t client)
 {
-    struct caller *caller = &world->calls->callers[client];
+    struct caller *caller = &world->state.calls->callers[client];
     caller->watching = false;
     for (; caller->first < caller->count; caller->first++) {
         uint64_t id = caller->open[caller->first];
-        const struct call *call = call_at(world, id);
+        const struct call *call = call_at(&world->state, id);
         if (call->outcome != CALL_OPEN)
             continue;
-        if (call->expires_ns > world->now_ns)
+        if (call->expires_ns > world->state.now_ns)
             break;
         if (call->kind == CALL_READ && !plan_of(world, client)->listens)
             world->clients[client - 1].believed = RAFT_NONE;
@@ -223,7 +228,7 @@ static void look_for_late(struct world *world, uint32_t client)
 
 static void hear(struct world *world, uint64_t id)
 {
-    const struct call *call = call_at(world, id);
+    const struct call *call = call_at(&world->state, id);
     client_carried(
         world, call->client,
         &(struct raft_message){.kind = RAFT_MSG_CALL_REPLY, .from = call->node, .index = id});
@@ -250,43 +255,44 @@ static void answer(struct world *world, struct call *call, uint64_t id, enum cal
 
 static void serve(struct world *world, struct node *node, uint64_t id, bool refused)
 {
-    struct call *call = call_at(world, id);
-    must(call->node == node->id);
+    struct call *call = call_at(&world->state, id);
+    must(call->node == node->state.id);
     call->hint = node->lead;
-    call->prefix = refused ? 0 : world->calls->machines[node->id].prefix;
+    call->prefix = refused ? 0 : world->state.calls->machines[node->state.id].prefix;
     if (!refused)
-        emit_call(world, RECORD_SERVED, id,
-                  (struct record){.node = node->id,
-                                  .term = node->term,
-                                  .index = prefix_length(&world->calls->prefixes, call->prefix),
-                                  .detail = call->kind});
+        emit_call(
+            world, RECORD_SERVED, id,
+            (struct record){.node = node->state.id,
+                            .term = node->state.term,
+                            .index = prefix_length(&world->state.calls->prefixes, call->prefix),
+                            .detail = call->kind});
     answer(world, call, id, refused ? CALL_REFUSED : CALL_OK);
 }
 
 /* Is it this node, as it now runs, that owes an answer? */
 static bool owes(const struct node *node, const struct call *call)
 {
-    return call->client && call->node == node->id && call->incarnation == node->incarnation &&
-           call->answer == CALL_OPEN;
+    return call->client && call->node == node->state.id &&
+           call->incarnation == node->state.incarnation && call->answer == CALL_OPEN;
 }
 
 /* A machine without the node refuses connections, so that a client that listens knows at once that
  * its call was not taken. */
 void call_turned_away(struct world *world, const struct node *node, uint64_t id)
 {
-    struct call *call = call_at(world, id);
+    struct call *call = call_at(&world->state, id);
     if (!call->client || !plan_of(world, call->client)->listens)
         return;
-    call->node = node->id;
+    call->node = node->state.id;
     answer(world, call, id, CALL_REFUSED);
 }
 
 /* Open calls of one client, at most as many as have not expired. */
 static void close_connection(struct world *world, const struct node *node, uint32_t client)
 {
-    const struct caller *caller = &world->calls->callers[client];
+    const struct caller *caller = &world->state.calls->callers[client];
     for (size_t i = caller->first; i < caller->count; i++) {
-        struct call *call = call_at(world, caller->open[i]);
+        struct call *call = call_at(&world->state, caller->open[i]);
         if (call->outcome == CALL_OPEN && owes(node, call))
             answer(world, call, caller->open[i], CALL_UNKNOWN);
     }
@@ -294,38 +300,38 @@ static void close_connection(struct world *world, const struct node *node, uint3
 
 void call_stop(struct world *world, const struct node *node)
 {
-    for (uint32_t client = 1; client <= world->scenario->client_count; client++)
+    for (uint32_t client = 1; client <= world->state.scenario->client_count; client++)
         if (plan_of(world, client)->listens)
             close_connection(world, node, client);
 }
 
 void call_reach(struct world *world, const struct node *node, uint64_t id)
 {
-    struct call *call = call_at(world, id);
-    call->node = node->id;
-    call->incarnation = node->incarnation;
-    world->calls->arriving = id;
+    struct call *call = call_at(&world->state, id);
+    call->node = node->state.id;
+    call->incarnation = node->state.incarnation;
+    world->state.calls->arriving = id;
 }
 
 void call_reached(struct world *world)
 {
-    world->calls->arriving = 0;
+    world->state.calls->arriving = 0;
 }
 
 /* What was sent on to a leader and dropped there, or was doubled on its way, may be taken still:
  * only what was dropped at once is known not to be. */
 void call_dropped(struct world *world, struct node *node, uint64_t id)
 {
-    if (world->calls->arriving == id && owes(node, call_at(world, id)))
+    if (world->state.calls->arriving == id && owes(node, call_at(&world->state, id)))
         serve(world, node, id, true);
 }
 
 /* Whoever gives up before the node does needs no answer. */
 static void limit(struct world *world, const struct node *node, uint64_t id)
 {
-    const struct call *call = call_at(world, id);
-    uint64_t limit_ns = request_limit_ns(&node->host, &node->options);
-    uint64_t at_ns = world->now_ns + limit_ns;
+    const struct call *call = call_at(&world->state, id);
+    uint64_t limit_ns = request_limit_ns(&node->state.host, &node->state.options);
+    uint64_t at_ns = world->state.now_ns + limit_ns;
     if (limit_ns && plan_of(world, call->client)->listens && at_ns < call->expires_ns)
         queue_push(&world->queue, at_ns,
                    (struct event){.kind = EVENT_CALL, .input = CALL_OVERDUE, .number = id});
@@ -333,7 +339,7 @@ static void limit(struct world *world, const struct node *node, uint64_t id)
 
 static void give_up(struct world *world, uint64_t id)
 {
-    struct call *call = call_at(world, id);
+    struct call *call = call_at(&world->state, id);
     if (!owes(&world->nodes[call->node], call))
         return;
     call->hint = RAFT_NONE;
@@ -342,18 +348,18 @@ static void give_up(struct world *world, uint64_t id)
 
 bool call_intercepted(struct world *world, struct node *node, uint64_t id)
 {
-    struct call *call = call_at(world, id);
-    struct machine *machine = &world->calls->machines[node->id];
+    struct call *call = call_at(&world->state, id);
+    struct machine *machine = &world->state.calls->machines[node->state.id];
     if (!call->client || !plan_of(world, call->client)->listens)
         return false;
-    call->node = node->id;
-    call->incarnation = node->incarnation;
-    if (node->host.refuses && node->role != RAFT_LEADER) {
+    call->node = node->state.id;
+    call->incarnation = node->state.incarnation;
+    if (node->state.host.refuses && node->state.role != RAFT_LEADER) {
         serve(world, node, id, true);
         return true;
     }
     limit(world, node, id);
-    if (node->host.request_ns == 0 || node->lead != RAFT_NONE)
+    if (node->state.host.request_ns == 0 || node->lead != RAFT_NONE)
         return false;
     machine->leaderless = make_room(machine->leaderless, &machine->leaderless_room,
                                     machine->leaderless_count + 1, sizeof *machine->leaderless);
@@ -366,13 +372,14 @@ bool call_intercepted(struct world *world, struct node *node, uint64_t id)
 static void hand_in(struct world *world, struct event *event)
 {
     struct node *node = &world->nodes[event->node];
-    struct machine *machine = &world->calls->machines[node->id];
-    if (!node->running || node->incarnation != event->number || node_defers(world, node, event))
+    struct machine *machine = &world->state.calls->machines[node->state.id];
+    if (!node->state.running || node->state.incarnation != event->number ||
+        node_defers(world, node, event))
         return;
-    for (size_t i = 0; i < machine->leaderless_count && node->running; i++) {
+    for (size_t i = 0; i < machine->leaderless_count && node->state.running; i++) {
         uint64_t id = machine->leaderless[i];
-        if (call_at(world, id)->outcome == CALL_OPEN)
-            client_propose(world, node, call_at(world, id)->client, id);
+        if (call_at(&world->state, id)->outcome == CALL_OPEN)
+            client_propose(world, node, call_at(&world->state, id)->client, id);
     }
     machine->leaderless_count = 0;
 }
@@ -384,23 +391,23 @@ static void arrive(struct world *world, struct event *event)
         node_keep(node, event);
         return;
     }
-    if (!node->running)
+    if (!node->state.running)
         call_turned_away(world, node, event->number);
-    if (!node->running || node_defers(world, node, event))
+    if (!node->state.running || node_defers(world, node, event))
         return;
-    struct call *call = call_at(world, event->number);
-    client_carried(
-        world, call->client,
-        &(struct raft_message){.kind = RAFT_MSG_CALL, .to = node->id, .index = event->number});
-    call->node = node->id;
-    call->incarnation = node->incarnation;
+    struct call *call = call_at(&world->state, event->number);
+    client_carried(world, call->client,
+                   &(struct raft_message){
+                       .kind = RAFT_MSG_CALL, .to = node->state.id, .index = event->number});
+    call->node = node->state.id;
+    call->incarnation = node->state.incarnation;
     limit(world, node, event->number);
     node_step(world, node, &(struct raft_input){.kind = RAFT_READ, .value = event->number});
 }
 
 void call_start(struct world *world, const struct node *node)
 {
-    struct machine *machine = &world->calls->machines[node->id];
+    struct machine *machine = &world->state.calls->machines[node->state.id];
     machine->prefix = 0;
     machine->count = machine->leaderless_count = 0;
 }
@@ -416,25 +423,25 @@ void call_reads(struct world *world, struct node *node)
 {
     for (uint32_t i = 0; i < world->output.read_count; i++) {
         const struct raft_read *read = &world->output.reads[i];
-        struct call *call = call_at(world, read->id);
+        struct call *call = call_at(&world->state, read->id);
         if (!owes(node, call))
             continue;
         call->index = read->index;
-        if (read->dropped || read->index <= node->applied)
+        if (read->dropped || read->index <= node->state.applied)
             serve(world, node, read->id, read->dropped);
         else
-            wait_for(&world->calls->machines[node->id], read->id);
+            wait_for(&world->state.calls->machines[node->state.id], read->id);
     }
 }
 
 static void serve_waiting(struct world *world, struct node *node)
 {
-    struct machine *machine = &world->calls->machines[node->id];
+    struct machine *machine = &world->state.calls->machines[node->state.id];
     size_t left = 0;
     for (size_t i = 0; i < machine->count; i++) {
         uint64_t id = machine->waiting[i];
-        const struct call *call = call_at(world, id);
-        if (call->index > node->applied)
+        const struct call *call = call_at(&world->state, id);
+        if (call->index > node->state.applied)
             machine->waiting[left++] = id;
         else if (call->answer == CALL_OPEN)
             serve(world, node, id, false);
@@ -444,28 +451,18 @@ static void serve_waiting(struct world *world, struct node *node)
 
 void call_apply(struct world *world, struct node *node, uint64_t from, uint64_t to)
 {
-    struct calls *calls = world->calls;
-    struct machine *machine = &calls->machines[node->id];
+    struct calls *calls = world->state.calls;
+    struct machine *machine = &calls->machines[node->state.id];
     for (uint64_t index = from + 1; index <= to; index++) {
-        uint64_t id = node_entry(node, index).id;
+        uint64_t id = node_entry(&node->state, index).id;
         if (id == 0 || id >= COMMAND_FIRST)
             continue;
         machine->prefix = prefix_extend(&calls->prefixes, machine->prefix, id);
-        if (id <= world->commands && owes(node, call_at(world, id)))
+        if (id <= world->state.commands && owes(node, call_at(&world->state, id)))
             serve(world, node, id, false);
     }
     if (machine->count > 0)
         serve_waiting(world, node);
-}
-
-uint64_t call_value(const struct world *world, const struct call *call)
-{
-    const struct prefix *items = world->calls->prefixes.items;
-    uint32_t at = call->prefix;
-    while (at && (items[at].command > world->commands ||
-                  call_at(world, items[at].command)->key != call->key))
-        at = items[at].parent;
-    return at ? items[at].command : 0;
 }
 
 void call_event(struct world *world, struct event *event)
@@ -481,7 +478,7 @@ void call_event(struct world *world, struct event *event)
         hear(world, event->number);
         break;
     case CALL_FAILS:
-        if (call_at(world, event->number)->outcome == CALL_OPEN)
+        if (call_at(&world->state, event->number)->outcome == CALL_OPEN)
             end(world, event->number, CALL_UNKNOWN);
         break;
     case CALL_LATE:

@@ -21,7 +21,7 @@ static uint64_t draw(const struct client *client, enum client_draw which)
 
 void clients_open(struct world *world)
 {
-    uint32_t count = world->scenario->client_count;
+    uint32_t count = world->state.scenario->client_count;
     size_t room = world->client_room;
     world->clients = make_room(world->clients, &room, count, sizeof *world->clients);
     world->client_room = (uint32_t)room;
@@ -35,7 +35,7 @@ void clients_open(struct world *world)
 /* A gap of 0 ns would stop time. */
 static void schedule(struct world *world, uint32_t number, uint64_t from_ns)
 {
-    const struct client_plan *plan = &world->scenario->clients[number - 1];
+    const struct client_plan *plan = &world->state.scenario->clients[number - 1];
     uint64_t gap_ns =
         distribution_sample(&plan->every, draw(&world->clients[number - 1], CLIENT_GAP));
     uint64_t at_ns = from_ns + (gap_ns > 0 ? gap_ns : 1);
@@ -45,15 +45,15 @@ static void schedule(struct world *world, uint32_t number, uint64_t from_ns)
 
 void clients_begin(struct world *world)
 {
-    for (uint32_t i = 0; i < world->scenario->client_count; i++)
-        if (world->scenario->clients[i].kind != CLIENT_READS)
-            schedule(world, i + 1, world->scenario->clients[i].from_ns);
+    for (uint32_t i = 0; i < world->state.scenario->client_count; i++)
+        if (world->state.scenario->clients[i].kind != CLIENT_READS)
+            schedule(world, i + 1, world->state.scenario->clients[i].from_ns);
     calls_begin(world);
 }
 
 void client_goes_on(struct world *world, uint32_t number)
 {
-    schedule(world, number, world->now_ns);
+    schedule(world, number, world->state.now_ns);
 }
 
 /* ---- whom it asks ---- */
@@ -63,9 +63,9 @@ static uint32_t take_turns(const struct world *world, const struct client_plan *
                            uint64_t turn)
 {
     uint32_t beside = raft_set_count(&plan->near);
-    turn %= ask == ASK_ANY && beside ? beside : world->node_count;
+    turn %= ask == ASK_ANY && beside ? beside : world->state.node_count;
     for (int near = 1; near >= 0; near--)
-        for (uint32_t id = 1; id <= world->node_count; id++) {
+        for (uint32_t id = 1; id <= world->state.node_count; id++) {
             bool same = raft_set_has(&plan->near, id);
             if (same == (bool)near && turn-- == 0)
                 return id;
@@ -75,7 +75,7 @@ static uint32_t take_turns(const struct world *world, const struct client_plan *
 
 uint32_t client_asks(struct world *world, uint32_t number, enum ask ask, uint64_t turn)
 {
-    const struct client_plan *plan = &world->scenario->clients[number - 1];
+    const struct client_plan *plan = &world->state.scenario->clients[number - 1];
     struct client *client = &world->clients[number - 1];
     if (ask == ASK_ANY)
         return take_turns(world, plan, ask, turn);
@@ -89,7 +89,7 @@ uint32_t client_asks(struct world *world, uint32_t number, enum ask ask, uint64_
 /* What it asked of a node before it turned to another says nothing about the other. */
 void client_learns(struct world *world, const struct call *call)
 {
-    const struct client_plan *plan = &world->scenario->clients[call->client - 1];
+    const struct client_plan *plan = &world->state.scenario->clients[call->client - 1];
     struct client *client = &world->clients[call->client - 1];
     enum ask ask = call->kind == CALL_READ ? plan->read.ask : plan->ask;
     bool ok = call->outcome == CALL_OK;
@@ -97,7 +97,7 @@ void client_learns(struct world *world, const struct call *call)
         return;
     if (call->outcome != CALL_UNKNOWN && call->hint)
         client->believed = call->hint;
-    while (!ok && client->believed == call->to && world->node_count > 1)
+    while (!ok && client->believed == call->to && world->state.node_count > 1)
         client->believed = take_turns(world, plan, ASK_LEADER, ++client->turns);
 }
 
@@ -124,7 +124,7 @@ void client_carry(struct world *world, uint32_t number, struct raft_message mess
         .label = message,
         .arrives = event,
         .fails = {.kind = EVENT_CALL, .input = CALL_FAILS, .number = message.index}};
-    if (world->scenario->clients[number - 1].placed) {
+    if (world->state.scenario->clients[number - 1].placed) {
         world_emit(world, message_record(RECORD_SENT, number, &message));
         carried.lost = message_record(RECORD_LOST, number, &message);
     }
@@ -133,7 +133,7 @@ void client_carry(struct world *world, uint32_t number, struct raft_message mess
 
 void client_carried(struct world *world, uint32_t number, const struct raft_message *message)
 {
-    if (world->scenario->clients[number - 1].placed)
+    if (world->state.scenario->clients[number - 1].placed)
         world_emit(world, message_record(RECORD_DELIVERED, number, message));
 }
 
@@ -141,13 +141,13 @@ void client_carried(struct world *world, uint32_t number, const struct raft_mess
 
 static void propose(struct world *world, uint32_t number)
 {
-    const struct client_plan *plan = &world->scenario->clients[number - 1];
+    const struct client_plan *plan = &world->state.scenario->clients[number - 1];
     struct client *client = &world->clients[number - 1];
     uint32_t to = client_asks(world, number, plan->ask, client->ticks);
-    uint64_t bits = draw(client, CLIENT_LATENCY), command = ++world->commands;
+    uint64_t bits = draw(client, CLIENT_LATENCY), command = ++world->state.commands;
     client->ticks++;
     command_has_size(world, plan->bytes);
-    if (world->calls)
+    if (world->state.calls)
         call_command(world, command, number, to);
     client_carry(world, number,
                  (struct raft_message){.kind = RAFT_MSG_CALL, .to = to, .index = command}, bits,
@@ -155,14 +155,14 @@ static void propose(struct world *world, uint32_t number)
                                 .node = to,
                                 .number = command | (uint64_t)number << CLIENT_SHIFT});
     if (!plan->one_at_a_time)
-        schedule(world, number, world->now_ns);
+        schedule(world, number, world->state.now_ns);
 }
 
 /* One that does not listen knows at once what the node would answer: that it leads, who does, or
  * that it does not know; and that it does not answer. */
 static void learn(struct world *world, uint32_t number, uint32_t leader)
 {
-    if (number > 0 && !world->scenario->clients[number - 1].listens)
+    if (number > 0 && !world->state.scenario->clients[number - 1].listens)
         world->clients[number - 1].believed = leader;
 }
 
@@ -175,33 +175,33 @@ static void arrive(struct world *world, struct event *event)
         node_keep(node, event);
         return;
     }
-    if (!node_runs(world, node->id))
+    if (!node_runs(&world->state, node->state.id))
         learn(world, number, RAFT_NONE);
-    if (!node->running && world->calls)
+    if (!node->state.running && world->state.calls)
         call_turned_away(world, node, command);
-    if (!node->running || node_defers(world, node, event))
+    if (!node->state.running || node_defers(world, node, event))
         return;
     if (number > 0)
         client_carried(
             world, number,
-            &(struct raft_message){.kind = RAFT_MSG_CALL, .to = node->id, .index = command});
-    if (!world->calls || !call_intercepted(world, node, command))
+            &(struct raft_message){.kind = RAFT_MSG_CALL, .to = node->state.id, .index = command});
+    if (!world->state.calls || !call_intercepted(world, node, command))
         client_propose(world, node, number, command);
 }
 
 void client_propose(struct world *world, struct node *node, uint32_t number, uint64_t command)
 {
     world_emit(world, (struct record){.kind = RECORD_PROPOSED,
-                                      .node = node->id,
-                                      .term = node->term,
+                                      .node = node->state.id,
+                                      .term = node->state.term,
                                       .index = number,
                                       .value = command});
-    if (world->calls)
+    if (world->state.calls)
         call_reach(world, node, command);
     node_step(world, node, &(struct raft_input){.kind = RAFT_PROPOSE, .value = command});
-    if (world->calls)
+    if (world->state.calls)
         call_reached(world);
-    learn(world, number, node->role == RAFT_LEADER ? node->id : node->lead);
+    learn(world, number, node->state.role == RAFT_LEADER ? node->state.id : node->lead);
 }
 
 /* Its next record is due; brokers know what to do with it. */
@@ -210,14 +210,14 @@ static void produce(struct world *world, struct event *event)
     uint32_t number = (uint32_t)event->number;
     world->broker_hooks->event(world, event);
     world->clients[number - 1].ticks++;
-    schedule(world, number, world->now_ns);
+    schedule(world, number, world->state.now_ns);
 }
 
 void client_event(struct world *world, struct event *event)
 {
     if (event->kind != EVENT_CLIENT)
         arrive(world, event);
-    else if (world->scenario->clients[event->number - 1].kind == CLIENT_PRODUCES)
+    else if (world->state.scenario->clients[event->number - 1].kind == CLIENT_PRODUCES)
         produce(world, event);
     else
         propose(world, (uint32_t)event->number);
@@ -225,9 +225,10 @@ void client_event(struct world *world, struct event *event)
 
 void node_propose(struct world *world, uint32_t id, uint64_t bytes)
 {
-    queue_push(&world->queue, world->now_ns,
-               (struct event){.kind = EVENT_PROPOSE, .node = id, .number = ++world->commands});
+    queue_push(
+        &world->queue, world->state.now_ns,
+        (struct event){.kind = EVENT_PROPOSE, .node = id, .number = ++world->state.commands});
     command_has_size(world, bytes);
-    if (world->calls)
-        call_command(world, world->commands, 0, id);
+    if (world->state.calls)
+        call_command(world, world->state.commands, 0, id);
 }

@@ -7,9 +7,9 @@ enum { MILLION = 1000000, BURST_MAX = 150000 };
 
 void clock_open(struct world *world, struct node *node)
 {
-    const struct node_plan *plan = &world->scenario->nodes[node->id];
+    const struct node_plan *plan = &world->state.scenario->nodes[node->state.id];
     must(plan->clock_offset_ns > -(int64_t)EPOCH_NS);
-    node->clock = (struct clock){
+    node->state.clock = (struct clock){
         .base_own_ns = EPOCH_NS + (uint64_t)plan->clock_offset_ns,
         .ppm = plan->drift_ppm,
     };
@@ -25,15 +25,15 @@ static uint64_t scale(uint64_t a, uint64_t factor, uint64_t divisor)
 
 uint64_t clock_drifted(const struct world *world, const struct clock *clock)
 {
-    uint64_t passed = world->now_ns - clock->base_ns;
+    uint64_t passed = world->state.now_ns - clock->base_ns;
     return clock->base_own_ns + scale(passed, (uint64_t)(MILLION + clock->ppm), MILLION);
 }
 
 uint64_t clock_when(const struct world *world, const struct node *node, uint64_t own_ns)
 {
-    const struct clock *clock = &node->clock;
+    const struct clock *clock = &node->state.clock;
     if (own_ns <= clock->base_own_ns || own_ns <= clock->highest_own_ns)
-        return world->now_ns;
+        return world->state.now_ns;
     uint64_t wait = own_ns - clock->base_own_ns;
     if (wait >= NS_MAX)
         return NS_MAX;
@@ -46,7 +46,7 @@ uint64_t clock_when(const struct world *world, const struct node *node, uint64_t
             wait++;
     }
     uint64_t at_ns = clock->base_ns + wait;
-    return at_ns < world->now_ns ? world->now_ns : at_ns < NS_MAX ? at_ns : NS_MAX;
+    return at_ns < world->state.now_ns ? world->state.now_ns : at_ns < NS_MAX ? at_ns : NS_MAX;
 }
 
 uint64_t clock_phase(uint64_t phase_ns, uint64_t tick_ns)
@@ -56,13 +56,13 @@ uint64_t clock_phase(uint64_t phase_ns, uint64_t tick_ns)
 
 static void rebase(struct world *world, struct node *node)
 {
-    node->clock.base_own_ns = clock_drifted(world, &node->clock);
-    node->clock.base_ns = world->now_ns;
+    node->state.clock.base_own_ns = clock_drifted(world, &node->state.clock);
+    node->state.clock.base_ns = world->state.now_ns;
 }
 
 uint64_t clock_missed_ticks(struct world *world, struct node *node, uint64_t own_ns)
 {
-    uint64_t tick_ns = node->options.tick_ns, phase = node->tick_phase_ns;
+    uint64_t tick_ns = node->state.options.tick_ns, phase = node->tick_phase_ns;
     uint64_t kept = node->burst ? BURST_MAX : 1;
     if (tick_ns == 0)
         return 0;
@@ -76,9 +76,9 @@ void clock_skip_ticks(struct world *world, struct node *node, uint64_t own_ns)
     if (missed == 0)
         return;
     rebase(world, node);
-    node->clock.base_own_ns -= missed * node->options.tick_ns;
-    node->clock.skipped_ns += missed * node->options.tick_ns;
-    node->clock.highest_own_ns = own_ns;
+    node->state.clock.base_own_ns -= missed * node->state.options.tick_ns;
+    node->state.clock.skipped_ns += missed * node->state.options.tick_ns;
+    node->state.clock.highest_own_ns = own_ns;
 }
 
 /* Never below 0, where a clock set back stands still all the same, and forward to NS_MAX at most.
@@ -96,13 +96,13 @@ static uint64_t jumped(uint64_t own_ns, int64_t by_ns)
 void clock_jump(struct world *world, uint32_t id, int64_t by_ns)
 {
     struct node *node = &world->nodes[id];
-    if (node->host.monotonic)
+    if (node->state.host.monotonic)
         return;
     uint64_t before_ns = clock_own(world, node);
     rebase(world, node);
-    node->clock.base_own_ns = jumped(node->clock.base_own_ns, by_ns);
+    node->state.clock.base_own_ns = jumped(node->state.clock.base_own_ns, by_ns);
     clock_own(world, node);
-    if (node->running && node->holds == 0)
+    if (node->state.running && node->state.holds == 0)
         clock_skip_ticks(world, node, before_ns);
     node_rearm(world, id);
 }
@@ -113,6 +113,6 @@ void clock_drift(struct world *world, uint32_t id, int64_t ppm)
     must(ppm > -MILLION);
     clock_own(world, node);
     rebase(world, node);
-    node->clock.ppm = ppm;
+    node->state.clock.ppm = ppm;
     node_rearm(world, id);
 }

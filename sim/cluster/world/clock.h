@@ -13,8 +13,8 @@ uint64_t clock_drifted(const struct world *world, const struct clock *clock);
 /* What the node's clock shows now. */
 static inline uint64_t clock_own(struct world *world, struct node *node)
 {
-    struct clock *clock = &node->clock;
-    uint64_t own = clock->ppm == 0 ? clock->base_own_ns + (world->now_ns - clock->base_ns)
+    struct clock *clock = &node->state.clock;
+    uint64_t own = clock->ppm == 0 ? clock->base_own_ns + (world->state.now_ns - clock->base_ns)
                                    : clock_drifted(world, clock);
     if (own > clock->highest_own_ns)
         clock->highest_own_ns = own;
@@ -24,14 +24,14 @@ static inline uint64_t clock_own(struct world *world, struct node *node)
 /* What the node's Raft sees: no time passes while its host's loop is blocked. */
 static inline uint64_t clock_raft(struct world *world, struct node *node)
 {
-    uint64_t own = node->blocked ? node->blocked_own_ns : clock_own(world, node);
+    uint64_t own = node->state.blocked ? node->blocked_own_ns : clock_own(world, node);
     return own + node->raft_ahead_ns;
 }
 
 /* What the machine's clock shows, which runs on while the process is paused. */
 static inline uint64_t clock_machine(struct world *world, struct node *node)
 {
-    return clock_own(world, node) + node->clock.skipped_ns;
+    return clock_own(world, node) + node->state.clock.skipped_ns;
 }
 
 /* The first simulated time, not before now, at which the clock shows `own_ns`; at most NS_MAX. */

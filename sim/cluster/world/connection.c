@@ -26,8 +26,8 @@ struct packet *messages_pop(struct message_list *list)
 /* A wait that is short beside the election timeout is only latency. */
 static void emit_stall(struct world *world, const struct packet *message)
 {
-    uint64_t waited_ns = world->now_ns - message->sent_ns;
-    if (message->stall.reason != STALL_NONE && waited_ns >= world->shortest_timeout_ns / 10)
+    uint64_t waited_ns = world->state.now_ns - message->sent_ns;
+    if (message->stall.reason != STALL_NONE && waited_ns >= world->state.shortest_timeout_ns / 10)
         world_emit(world, stall_record(world, message));
 }
 
@@ -46,15 +46,15 @@ void message_lose(struct world *world, struct packet *message, enum loss_reason 
     if (is_of_client(message, &client)) {
         net_lose_client(world, &client, reason);
         if (label->to)
-            queue_push(&world->queue, world->now_ns, client.fails);
+            queue_push(&world->queue, world->state.now_ns, client.fails);
         packet_free(world, message);
         return;
     }
     if (reason == LOSS_CONNECTION)
         emit_stall(world, message);
-    if (reason == LOSS_CONNECTION && !world->nodes[label->to].running)
+    if (reason == LOSS_CONNECTION && !world->nodes[label->to].state.running)
         reason = LOSS_DOWN;
-    else if (reason == LOSS_CONNECTION && !link_up(world, label->from, label->to))
+    else if (reason == LOSS_CONNECTION && !link_up(&world->state, label->from, label->to))
         reason = LOSS_CUT;
     net_lose(world, message, reason);
 }
@@ -63,13 +63,13 @@ static void deliver(struct world *world, struct packet *message)
 {
     struct client_message client;
     if (is_of_client(message, &client)) {
-        queue_push(&world->queue, world->now_ns, client.arrives);
+        queue_push(&world->queue, world->state.now_ns, client.arrives);
         packet_free(world, message);
         return;
     }
     emit_stall(world, message);
     message->exits = world->nodes[message->label.to].exits;
-    queue_push(&world->queue, world->now_ns,
+    queue_push(&world->queue, world->state.now_ns,
                (struct event){.kind = EVENT_DELIVER, .node = message->label.to, .packet = message});
 }
 
@@ -147,7 +147,7 @@ static struct packet *wrap(struct world *world, const struct connection *connect
 {
     const struct connection_end *from = &connection->ends[!wire->to];
     struct raft_message label = {
-        .kind = world->sender_count ? kind_in(from, wire->tcp.data) : RAFT_MSG_KINDS,
+        .kind = world->state.sender_count ? kind_in(from, wire->tcp.data) : RAFT_MSG_KINDS,
         .from = from->node,
         .to = connection->ends[wire->to].node,
         .bytes = (uint32_t)(TCP_HEADER_BYTES + wire->tcp.data.to - wire->tcp.data.from),
@@ -177,9 +177,9 @@ static void transmit(struct world *world, struct connection *connection, const s
     } else if (wire->tcp.kind != TCP_RESET) {
         struct wire reset = {.to = !wire->to, .failure = fate.refusal, .tcp.kind = TCP_RESET};
         uint64_t rtt_ns =
-            round_trip_ns(world->scenario, from->node, connection->ends[wire->to].node);
+            round_trip_ns(world->state.scenario, from->node, connection->ends[wire->to].node);
         queue_push(
-            &world->queue, world->now_ns + rtt_ns,
+            &world->queue, world->state.now_ns + rtt_ns,
             (struct event){.kind = EVENT_DELIVER, .packet = wrap(world, connection, &reset)});
     }
 }
@@ -198,11 +198,12 @@ uint64_t connection_flush(struct world *world, struct connection *connection)
         struct wire wire = {.to = !name};
         if (tcp->state == TCP_CLOSED)
             continue;
-        while (tcp_output(tcp, world->now_ns, &wire.tcp))
+        while (tcp_output(tcp, world->state.now_ns, &wire.tcp))
             transmit(world, connection, &wire);
         if (tcp->state == TCP_CLOSED)
             note_failure(connection, DISCONNECT_TIMEOUT);
-        next_ns = min_u64(next_ns, tcp->state == TCP_CLOSED ? world->now_ns : tcp_deadline_ns(tcp));
+        next_ns =
+            min_u64(next_ns, tcp->state == TCP_CLOSED ? world->state.now_ns : tcp_deadline_ns(tcp));
     }
     return next_ns;
 }
@@ -234,12 +235,12 @@ void connection_receive(struct world *world, struct connection *connection, cons
                    wire->tcp.kind == TCP_SYN ? DISCONNECT_REFUSED : DISCONNECT_RESET);
         return;
     }
-    tcp_receive(&end->tcp, world->now_ns, &wire->tcp);
+    tcp_receive(&end->tcp, world->state.now_ns, &wire->tcp);
     if (end->tcp.acked > acked && end->stall.reason == STALL_ACK)
         end->stall = (struct holdup){0};
     if (end->tcp.received == received)
         return;
-    end->read_ns = world->now_ns;
+    end->read_ns = world->state.now_ns;
     while (peer->messages.first && peer->messages.first->stream_end <= end->tcp.received)
         deliver(world, messages_pop(&peer->messages));
     if (peer->stall.reason != STALL_BANDWIDTH || !peer->messages.first)

@@ -23,51 +23,6 @@ void deed_each(struct world *world, const struct deed *deed,
 
 /* ---- links ---- */
 
-/* A link is lost if both its ends are in some side, and no side has both. */
-static struct raft_set across(const struct deed *deed, uint32_t from)
-{
-    struct raft_set far = {0}, near = {0};
-    for (uint32_t i = 0; i < deed->side_count; i++) {
-        if (raft_set_has(&deed->sides[i], from))
-            set_join(&near, &deed->sides[i]);
-        if (i > 0 || deed->both)
-            set_join(&far, &deed->sides[i]);
-    }
-    if (set_empty(&near) || (!deed->both && !raft_set_has(&deed->sides[0], from)))
-        return (struct raft_set){0};
-    set_cut(&far, &near);
-    return far;
-}
-
-struct raft_set deed_peers(const struct deed *deed, uint32_t from)
-{
-    struct raft_set peers = {0};
-    if (deed->side_count > 0)
-        peers = across(deed, from);
-    if (raft_set_has(&deed->from, from))
-        set_join(&peers, &deed->to);
-    if (deed->both && raft_set_has(&deed->to, from))
-        set_join(&peers, &deed->from);
-    if (raft_set_has(&deed->healed, from))
-        set_cut(&peers, &deed->healed);
-    raft_set_remove(&peers, from);
-    return peers;
-}
-
-bool deed_covers(const struct deed *deed, uint32_t from, uint32_t to)
-{
-    if (from == to || (raft_set_has(&deed->healed, from) && raft_set_has(&deed->healed, to)))
-        return false;
-    if (raft_set_has(&deed->from, from) && raft_set_has(&deed->to, to))
-        return true;
-    if (deed->both && raft_set_has(&deed->to, from) && raft_set_has(&deed->from, to))
-        return true;
-    if (deed->side_count == 0)
-        return false;
-    struct raft_set far = across(deed, from);
-    return raft_set_has(&far, to);
-}
-
 /* Does `change` to each link from a node of `among` (NULL: any) to another one that the deed
  * covers. True: there was one. */
 static bool change_links(struct world *world, const struct deed *deed, const struct raft_set *among,
@@ -75,7 +30,7 @@ static bool change_links(struct world *world, const struct deed *deed, const str
                                         bool resets))
 {
     bool changed = false;
-    for (uint32_t from = 1; from <= world->node_count; from++) {
+    for (uint32_t from = 1; from <= world->state.node_count; from++) {
         if (among && !raft_set_has(among, from))
             continue;
         struct raft_set peers = deed_peers(deed, from);
@@ -143,8 +98,8 @@ void deed_let_go(struct world *world, struct deed *deed, const struct raft_set *
 
 static bool works(const struct world *world, uint32_t id, const struct raft_set *stopped)
 {
-    const struct disk *disk = &world->nodes[id].disk;
-    return node_runs(world, id) && disk->stalls == 0 && disk->full == 0 &&
+    const struct disk *disk = &world->nodes[id].state.disk;
+    return node_runs(&world->state, id) && disk->stalls == 0 && disk->full == 0 &&
            !raft_set_has(stopped, id);
 }
 
@@ -156,7 +111,7 @@ static uint32_t reach(const struct world *world, const struct deed *deed, uint32
     uint32_t count = 0;
     set_cut(&near, &lost);
     for (uint32_t to = raft_set_next(&near, 0); to; to = raft_set_next(&near, to))
-        count += link_up(world, id, to) && link_up(world, to, id) &&
+        count += link_up(&world->state, id, to) && link_up(&world->state, to, id) &&
                  (deed->both || !deed_covers(deed, to, id));
     return count;
 }
@@ -164,14 +119,14 @@ static uint32_t reach(const struct world *world, const struct deed *deed, uint32
 /* Down or cut off are all nodes but those of the best connected one's circle. */
 static bool exceeds(const struct world *world, const struct deed *deed, enum deed_harm harm)
 {
-    const struct item *item = &world->scenario->items[deed->item];
+    const struct item *item = &world->state.scenario->items[deed->item];
     struct raft_set working = {0}, stopped = {0};
     uint32_t best = 0;
     if (!item->chaos || item->max_down == 0 || harm == HARMS_NOBODY)
         return false;
     if (harm == STOPS_NODES)
         stopped = deed->nodes;
-    for (uint32_t id = 1; id <= world->node_count; id++)
+    for (uint32_t id = 1; id <= world->state.node_count; id++)
         if (works(world, id, &stopped))
             raft_set_add(&working, id);
     for (uint32_t id = raft_set_next(&working, 0); id; id = raft_set_next(&working, id)) {
@@ -179,7 +134,7 @@ static bool exceeds(const struct world *world, const struct deed *deed, enum dee
         if (count > best)
             best = count;
     }
-    return world->node_count - best > item->max_down;
+    return world->state.node_count - best > item->max_down;
 }
 
 /* ---- life ---- */
@@ -187,18 +142,20 @@ static bool exceeds(const struct world *world, const struct deed *deed, enum dee
 struct deed *deed_new(struct world *world, uint32_t item, uint32_t turn)
 {
     size_t room = world->deed_room;
-    world->deeds = make_room(world->deeds, &room, world->deed_count + 1u, sizeof *world->deeds);
-    memset(world->deeds + world->deed_room, 0, (room - world->deed_room) * sizeof *world->deeds);
+    world->state.deeds = make_room(world->state.deeds, &room, world->state.deed_count + 1u,
+                                   sizeof *world->state.deeds);
+    memset(world->state.deeds + world->deed_room, 0,
+           (room - world->deed_room) * sizeof *world->state.deeds);
     world->deed_room = (uint32_t)room;
-    const struct item *plan = &world->scenario->items[item];
-    struct deed *deed = &world->deeds[world->deed_count], kept = *deed;
+    const struct item *plan = &world->state.scenario->items[item];
+    struct deed *deed = &world->state.deeds[world->state.deed_count], kept = *deed;
     *deed = (struct deed){
-        .number = world->deed_count++,
+        .number = world->state.deed_count++,
         .item = item,
         .action = plan->action,
         .params = plan->params,
         .key = rng_key(world->seed, RNG_ACTION, plan->key, turn),
-        .began_ns = world->now_ns,
+        .began_ns = world->state.now_ns,
         .end_ns = NS_MAX,
         .sides = kept.sides,
         .side_room = kept.side_room,
@@ -219,11 +176,12 @@ static void make_active_room(struct world *world)
 {
     uint32_t room = world->active_room;
     size_t grown = room;
-    if (world->sender_count < room && world->writer_count < room && world->stepper_count < room)
+    if (world->state.sender_count < room && world->state.writer_count < room &&
+        world->state.stepper_count < room)
         return;
-    world->senders = longer(world->senders, room, &grown);
-    world->writers = longer(world->writers, room, &grown);
-    world->steppers = longer(world->steppers, room, &grown);
+    world->state.senders = longer(world->state.senders, room, &grown);
+    world->state.writers = longer(world->state.writers, room, &grown);
+    world->state.steppers = longer(world->state.steppers, room, &grown);
     world->active_room = (uint32_t)grown;
 }
 
@@ -231,11 +189,11 @@ static void enlist(struct world *world, const struct deed *deed)
 {
     make_active_room(world);
     if (deed->action->on_send)
-        world->senders[world->sender_count++] = deed->number;
+        world->state.senders[world->state.sender_count++] = deed->number;
     if (deed->action->on_write)
-        world->writers[world->writer_count++] = deed->number;
+        world->state.writers[world->state.writer_count++] = deed->number;
     if (deed->action->on_step)
-        world->steppers[world->stepper_count++] = deed->number;
+        world->state.steppers[world->state.stepper_count++] = deed->number;
 }
 
 static void delist(uint32_t *list, uint32_t *count, uint32_t number)
@@ -270,14 +228,14 @@ bool deed_begin(struct world *world, struct deed *deed, enum deed_harm harm)
 
 void deed_end(struct world *world, uint32_t number)
 {
-    must(number < world->deed_count);
-    struct deed *deed = &world->deeds[number];
+    must(number < world->state.deed_count);
+    struct deed *deed = &world->state.deeds[number];
     must(deed->running);
     deed->running = false;
-    deed->ended_ns = world->now_ns;
-    delist(world->senders, &world->sender_count, number);
-    delist(world->writers, &world->writer_count, number);
-    delist(world->steppers, &world->stepper_count, number);
+    deed->ended_ns = world->state.now_ns;
+    delist(world->state.senders, &world->state.sender_count, number);
+    delist(world->state.writers, &world->state.writer_count, number);
+    delist(world->state.steppers, &world->state.stepper_count, number);
     emit(world, deed, RECORD_ACTION_END);
     if (deed->action->end)
         deed->action->end(world, deed);
@@ -307,7 +265,7 @@ static bool holds_besides(const struct world *world, const struct deed *deed,
     set_cut(&nodes, core);
     if (!set_empty(&nodes))
         return true;
-    for (uint32_t from = 1; from <= world->node_count; from++) {
+    for (uint32_t from = 1; from <= world->state.node_count; from++) {
         struct raft_set peers = deed_peers(deed, from);
         if (!set_empty(&peers))
             return true;

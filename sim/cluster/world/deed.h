@@ -3,6 +3,7 @@
 #ifndef SIM_CLUSTER_WORLD_DEED_H
 #define SIM_CLUSTER_WORLD_DEED_H
 
+#include "sim/cluster/sets.h"
 #include "sim/cluster/world/world.h"
 
 /* Links as an item of the plan gives them; an absent list means all nodes. */
@@ -34,7 +35,7 @@ bool deed_aim_sides(struct world *world, struct deed *deed, const struct sides *
 /* ---- its life (sim/cluster/world/deed.c) ---- */
 
 /* The next deed of the table, not yet begun: occurrence `turn` of an item of the plan. A loan
- * until the next deed; the deed is given back by lowering world->deed_count. */
+ * until the next deed; the deed is given back by lowering world->state.deed_count. */
 struct deed *deed_new(struct world *world, uint32_t item, uint32_t turn);
 /* Its targets are known: it takes effect, and says so, before the world changes. False: that
  * would bring more nodes down, or cut off, than the item allows. */
@@ -54,9 +55,6 @@ bool deed_mend_core(struct world *world, struct deed *deed, const struct raft_se
 /* Sends on what it held back, in order: all of it, or what goes from and to nodes in `core`. */
 void deed_let_go(struct world *world, struct deed *deed, const struct raft_set *core);
 
-/* The nodes `to` for which the deed covers the link from .. to. */
-struct raft_set deed_peers(const struct deed *deed, uint32_t from);
-
 /* A draw for the number-th message of its kind on its link. */
 uint64_t deed_draw_message(const struct deed *deed, const struct raft_message *message,
                            uint64_t number, enum deed_purpose purpose);
@@ -64,32 +62,5 @@ uint64_t deed_draw_message(const struct deed *deed, const struct raft_message *m
 /* Calls `run` for each node that it holds, least id first. */
 void deed_each(struct world *world, const struct deed *deed,
                void (*run)(struct world *world, uint32_t id));
-
-/* ---- sets of nodes ---- */
-
-enum { SET_WORDS = sizeof(struct raft_set) / sizeof(uint64_t) };
-
-static inline void set_join(struct raft_set *set, const struct raft_set *more)
-{
-    for (int i = 0; i < SET_WORDS; i++)
-        set->bits[i] |= more->bits[i];
-}
-
-static inline void set_cut(struct raft_set *set, const struct raft_set *less)
-{
-    for (int i = 0; i < SET_WORDS; i++)
-        set->bits[i] &= ~less->bits[i];
-}
-
-static inline void set_keep(struct raft_set *set, const struct raft_set *kept)
-{
-    for (int i = 0; i < SET_WORDS; i++)
-        set->bits[i] &= kept->bits[i];
-}
-
-static inline bool set_empty(const struct raft_set *set)
-{
-    return raft_set_next(set, 0) == RAFT_NONE;
-}
 
 #endif

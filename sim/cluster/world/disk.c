@@ -43,8 +43,8 @@ static void lose(struct disk *disk, const struct raft_write *write)
 
 void disk_open(struct world *world, struct node *node)
 {
-    const struct node_plan *plan = &world->scenario->nodes[node->id];
-    struct disk *disk = &node->disk, kept = *disk;
+    const struct node_plan *plan = &world->state.scenario->nodes[node->state.id];
+    struct disk *disk = &node->state.disk, kept = *disk;
     *disk = (struct disk){.log = kept.log,
                           .log_room = kept.log_room,
                           .queue = kept.queue,
@@ -112,7 +112,7 @@ static void emit_write(struct world *world, const struct node *node, enum record
 {
     world_emit(world, (struct record){
                           .kind = (uint8_t)kind,
-                          .node = node->id,
+                          .node = node->state.id,
                           .peer = kind == RECORD_WRITE_LOST ? 0 : write->vote,
                           .term = write->term,
                           .index = kind == RECORD_DURABLE ? write->last_index : write->from,
@@ -122,77 +122,78 @@ static void emit_write(struct world *world, const struct node *node, enum record
 
 static uint64_t sync_ns(struct world *world, const struct node *node, uint64_t number)
 {
-    uint64_t bits = chance_draw(rng_key(world->seed, RNG_DISK, node->id, 0), number);
-    uint64_t fsync_ns = distribution_sample(&world->scenario->fsync, bits);
-    return world->writer_count > 0 ? plan_write_ns(world, node->id, number, fsync_ns) : fsync_ns;
+    uint64_t bits = chance_draw(rng_key(world->seed, RNG_DISK, node->state.id, 0), number);
+    uint64_t fsync_ns = distribution_sample(&world->state.scenario->fsync, bits);
+    return world->state.writer_count > 0 ? plan_write_ns(world, node->state.id, number, fsync_ns)
+                                         : fsync_ns;
 }
 
 /* What waits for a write in progress: an action may say it, or the plan's disk, or the node's host.
  */
 static enum sync_blocks blocks(const struct world *world, const struct node *node)
 {
-    if (!node->running || node->disk.batch == 0)
+    if (!node->state.running || node->state.disk.batch == 0)
         return SYNC_BLOCKS_WRITES;
-    if (node->disk.blocks > 0)
+    if (node->state.disk.blocks > 0)
         return SYNC_BLOCKS_NODE;
-    if (node->disk.unblocks > 0)
+    if (node->state.disk.unblocks > 0)
         return SYNC_BLOCKS_WRITES;
-    return sync_blocks_of(world->scenario, &node->host);
+    return sync_blocks_of(world->state.scenario, &node->state.host);
 }
 
 static void hold_node(struct world *world, struct node *node)
 {
-    struct disk *disk = &node->disk;
+    struct disk *disk = &node->state.disk;
     enum sync_blocks what = blocks(world, node);
     bool holds = what == SYNC_BLOCKS_NODE;
-    if (node->blocked != (what == SYNC_BLOCKS_LOOP))
-        host_block(world, node, !node->blocked);
+    if (node->state.blocked != (what == SYNC_BLOCKS_LOOP))
+        host_block(world, node, !node->state.blocked);
     if (holds == disk->holds_node)
         return;
     disk->holds_node = holds;
     if (holds)
-        node_hold(world, node->id);
+        node_hold(world, node->state.id);
     else
-        node_release(world, node->id);
+        node_release(world, node->state.id);
 }
 
 /* Looks at the sync in progress again when it has taken as long as the shortest election timeout.
  * Most are done before, and cost nothing here. */
 static void watch_sync(struct world *world, struct node *node)
 {
-    struct disk *disk = &node->disk;
-    uint64_t hangs_ns = disk->began_ns + world->shortest_timeout_ns;
+    struct disk *disk = &node->state.disk;
+    uint64_t hangs_ns = disk->began_ns + world->state.shortest_timeout_ns;
     if (disk->batch == 0 || disk->watched || (disk->stalls == 0 && disk->due_ns <= hangs_ns))
         return;
     disk->watched = true;
-    queue_push(&world->queue, hangs_ns > world->now_ns ? hangs_ns : world->now_ns,
-               (struct event){.kind = EVENT_HANGS, .node = node->id, .number = disk->sync});
+    queue_push(&world->queue, hangs_ns > world->state.now_ns ? hangs_ns : world->state.now_ns,
+               (struct event){.kind = EVENT_HANGS, .node = node->state.id, .number = disk->sync});
 }
 
 static void say_hung(struct world *world, struct node *node, bool hung)
 {
-    struct disk *disk = &node->disk;
+    struct disk *disk = &node->state.disk;
     if (disk->hung == hung)
         return;
     disk->hung = hung;
     world_emit(world, (struct record){.kind = RECORD_DISK_HUNG,
-                                      .node = node->id,
-                                      .term = node->term,
-                                      .value = hung ? world->now_ns - disk->began_ns : 0});
+                                      .node = node->state.id,
+                                      .term = node->state.term,
+                                      .value = hung ? world->state.now_ns - disk->began_ns : 0});
     node_review_held(world, node);
 }
 
 void disk_hangs(struct world *world, const struct event *event)
 {
     struct node *node = &world->nodes[event->node];
-    if (event->number == node->disk.sync && node->disk.batch > 0)
+    if (event->number == node->state.disk.sync && node->state.disk.batch > 0)
         say_hung(world, node, true);
 }
 
 /* One sync makes durable all writes issued before it began (group commit). */
 static void begin_sync(struct world *world, struct node *node)
 {
-    struct disk *disk = &node->disk;
+    struct disk *disk = &node->state.disk;
     size_t first = 0;
     while (first < disk->count && at(disk, first)->done)
         first++;
@@ -200,16 +201,17 @@ static void begin_sync(struct world *world, struct node *node)
     disk->overdue = disk->watched = false;
     if (disk->batch == 0)
         return;
-    disk->began_ns = world->now_ns;
-    disk->due_ns = world->now_ns + sync_ns(world, node, at(disk, first)->number);
-    queue_push(&world->queue, disk->due_ns,
-               (struct event){.kind = EVENT_DURABLE, .node = node->id, .number = ++disk->sync});
+    disk->began_ns = world->state.now_ns;
+    disk->due_ns = world->state.now_ns + sync_ns(world, node, at(disk, first)->number);
+    queue_push(
+        &world->queue, disk->due_ns,
+        (struct event){.kind = EVENT_DURABLE, .node = node->state.id, .number = ++disk->sync});
     watch_sync(world, node);
 }
 
 static void end_sync(struct world *world, struct node *node)
 {
-    struct disk *disk = &node->disk;
+    struct disk *disk = &node->state.disk;
     for (size_t i = 0; i < disk->count && disk->batch > 0; i++) {
         struct pending *pending = at(disk, i);
         if (pending->done)
@@ -219,7 +221,7 @@ static void end_sync(struct world *world, struct node *node)
         disk->batch--;
         emit_write(world, node, RECORD_DURABLE, &pending->write);
     }
-    if (node->blocked) { /* the loop goes on before it saves what came meanwhile */
+    if (node->state.blocked) { /* the loop goes on before it saves what came meanwhile */
         hold_node(world, node);
         node_persisted(world, node);
     }
@@ -233,25 +235,25 @@ static void end_sync(struct world *world, struct node *node)
 void disk_event(struct world *world, const struct event *event)
 {
     struct node *node = &world->nodes[event->node];
-    if (event->number != node->disk.sync || node->disk.batch == 0)
+    if (event->number != node->state.disk.sync || node->state.disk.batch == 0)
         return;
-    world->events++;
-    if (node->disk.stalls > 0)
-        node->disk.overdue = true;
+    world->state.events++;
+    if (node->state.disk.stalls > 0)
+        node->state.disk.overdue = true;
     else
         end_sync(world, node);
 }
 
 void disk_fail(struct world *world, struct node *node)
 {
-    node->disk.full_down = true;
-    node_take_down(world, node->id);
+    node->state.disk.full_down = true;
+    node_take_down(world, node->state.id);
 }
 
 /* A disk that is full fails the write, and the node stops rather than go on unsafely. */
 static void stop_full(struct world *world, struct node *node, const struct raft_write *write)
 {
-    lose(&node->disk, write);
+    lose(&node->state.disk, write);
     emit_write(world, node, RECORD_WRITE_LOST, write);
     disk_fail(world, node);
 }
@@ -267,7 +269,7 @@ static void lie(struct disk *disk, const struct raft_write *write, uint64_t numb
 
 bool disk_write(struct world *world, struct node *node, const struct raft_write *write)
 {
-    struct disk *disk = &node->disk;
+    struct disk *disk = &node->state.disk;
     emit_write(world, node, RECORD_WRITE, write);
     uint64_t number = disk->writes++;
     if (disk->full > 0) {
@@ -324,7 +326,7 @@ void disk_wait(struct disk *disk, uint64_t ticket, struct packet *packet)
 /* What was on its way is now said to be durable too, so that what is durable stays in order. */
 static void lie_of_pending(struct world *world, struct node *node)
 {
-    struct disk *disk = &node->disk;
+    struct disk *disk = &node->state.disk;
     for (size_t i = 0; i < disk->count; i++) {
         struct pending *pending = at(disk, i);
         if (pending->done)
@@ -340,7 +342,7 @@ static void lie_of_pending(struct world *world, struct node *node)
 void disk_changed(struct world *world, uint32_t id)
 {
     struct node *node = &world->nodes[id];
-    struct disk *disk = &node->disk;
+    struct disk *disk = &node->state.disk;
     if (disk->lies > 0 && disk->count > 0) {
         lie_of_pending(world, node);
     } else if (disk->overdue && disk->stalls == 0) {
@@ -351,7 +353,7 @@ void disk_changed(struct world *world, uint32_t id)
     hold_node(world, node);
     watch_sync(world, node);
     node_persisted(world, node);
-    if (world->brokers)
+    if (world->state.brokers)
         world->broker_hooks->disk_changed(world, node);
     if (disk->full == 0 && disk->full_down) {
         disk->full_down = false;
@@ -361,7 +363,7 @@ void disk_changed(struct world *world, uint32_t id)
 
 void disk_settle(struct world *world, uint32_t id)
 {
-    struct disk *disk = &world->nodes[id].disk;
+    struct disk *disk = &world->nodes[id].state.disk;
     for (size_t i = 0; i < disk->lied_count; i++)
         make_durable(disk, &disk->lied[i].write);
     disk->lied_count = 0;
@@ -387,10 +389,10 @@ static void drop_waiting(struct world *world, struct pending *pending)
 
 void disk_crash(struct world *world, struct node *node)
 {
-    struct disk *disk = &node->disk;
+    struct disk *disk = &node->state.disk;
     size_t first = 0, survive = 0;
-    uint64_t key = rng_key(world->seed, RNG_DISK, node->id, 0);
-    uint64_t number = CRASH_DRAWS + 2 * (uint64_t)node->incarnation;
+    uint64_t key = rng_key(world->seed, RNG_DISK, node->state.id, 0);
+    uint64_t number = CRASH_DRAWS + 2 * (uint64_t)node->state.incarnation;
     while (first < disk->count && at(disk, first)->done)
         first++;
     if ((disk->lose || disk->tear) && disk->count > first)

@@ -25,9 +25,9 @@ void host_discard(struct world *world)
 /* The node's next tick, which may be now. A step of its timer is taken at a tick. */
 static uint64_t next_tick(struct world *world, struct node *node, enum raft_input_kind input)
 {
-    uint64_t tick_ns = node->options.tick_ns;
+    uint64_t tick_ns = node->state.options.tick_ns;
     if (input == RAFT_TIMEOUT || tick_ns == 0)
-        return world->now_ns;
+        return world->state.now_ns;
     uint64_t since = clock_own(world, node) - node->tick_phase_ns;
     uint64_t ticks = since / tick_ns + (since % tick_ns > 0);
     return clock_when(world, node, node->tick_phase_ns + ticks * tick_ns);
@@ -35,18 +35,19 @@ static uint64_t next_tick(struct world *world, struct node *node, enum raft_inpu
 
 static bool is_reached(const struct world *world, const struct raft_message *message)
 {
-    return world->nodes[message->to].running && link_up(world, message->from, message->to);
+    return world->nodes[message->to].state.running &&
+           link_up(&world->state, message->from, message->to);
 }
 
 /* Its sender's first message is tried; it keeps the sender busy if its peer does not answer. */
 static void send_first(struct world *world, struct node *node)
 {
-    struct packet *packet = node->queued;
-    node->queued = packet->next;
-    if (host_has(node, HOST_SHARED_SEND_QUEUE) && !is_reached(world, &packet->label)) {
-        node->sender_free_ns = world->now_ns + TRIES_NS;
+    struct packet *packet = node->state.queued;
+    node->state.queued = packet->next;
+    if (host_has(&node->state, HOST_SHARED_SEND_QUEUE) && !is_reached(world, &packet->label)) {
+        node->sender_free_ns = world->state.now_ns + TRIES_NS;
         net_never_sent(world, &packet->label,
-                       world->nodes[packet->label.to].running ? LOSS_CUT : LOSS_DOWN);
+                       world->nodes[packet->label.to].state.running ? LOSS_CUT : LOSS_DOWN);
     } else {
         net_send(world, &packet->label, packet->body);
     }
@@ -55,21 +56,23 @@ static void send_first(struct world *world, struct node *node)
 
 static void send_due(struct world *world, struct node *node)
 {
-    while (node->queued && !node->blocked && node->queued->id <= world->now_ns &&
-           node->sender_free_ns <= world->now_ns)
+    while (node->state.queued && !node->state.blocked &&
+           node->state.queued->id <= world->state.now_ns &&
+           node->sender_free_ns <= world->state.now_ns)
         send_first(world, node);
-    if (!node->queued || node->blocked)
+    if (!node->state.queued || node->state.blocked)
         return;
-    uint64_t due_ns = node->queued->id;
+    uint64_t due_ns = node->state.queued->id;
     queue_push(&world->queue, due_ns > node->sender_free_ns ? due_ns : node->sender_free_ns,
-               (struct event){.kind = EVENT_SEND, .node = node->id, .number = node->incarnation});
+               (struct event){
+                   .kind = EVENT_SEND, .node = node->state.id, .number = node->state.incarnation});
 }
 
 static void enqueue(struct world *world, struct node *node, struct packet *packet)
 {
-    bool alone = !node->queued;
+    bool alone = !node->state.queued;
     if (alone)
-        node->queued_end = &node->queued;
+        node->queued_end = &node->state.queued;
     packet->next = NULL;
     *node->queued_end = packet;
     node->queued_end = &packet->next;
@@ -80,8 +83,8 @@ static void enqueue(struct world *world, struct node *node, struct packet *packe
 void host_event(struct world *world, struct event *event)
 {
     struct node *node = &world->nodes[event->node];
-    if (node->running && node->incarnation == event->number &&
-        (node->holds == 0 || !node_put_off(world, node, event)))
+    if (node->state.running && node->state.incarnation == event->number &&
+        (node->state.holds == 0 || !node_put_off(world, node, event)))
         send_due(world, node);
 }
 
@@ -94,7 +97,7 @@ void host_release(struct world *world, struct node *node, struct packet *packet)
 
 void host_go_on(struct world *world, struct node *node)
 {
-    if (node->queued)
+    if (node->state.queued)
         send_due(world, node);
 }
 
@@ -104,9 +107,9 @@ void host_block(struct world *world, struct node *node, bool blocked)
         node->blocked_own_ns = clock_own(world, node);
     else
         node->raft_ahead_ns -=
-            clock_missed_ticks(world, node, node->blocked_own_ns) * node->options.tick_ns;
-    node->blocked = blocked;
-    if (blocked || !node->running || node->holds > 0)
+            clock_missed_ticks(world, node, node->blocked_own_ns) * node->state.options.tick_ns;
+    node->state.blocked = blocked;
+    if (blocked || !node->state.running || node->state.holds > 0)
         return;
     host_go_on(world, node);
     node_catch_up(world, node);
@@ -120,17 +123,18 @@ enum { LOOKS = 100 };
 
 static void skip_ticks(struct world *world, struct node *node, uint64_t left)
 {
-    uint64_t ticks = node->options.election_base;
-    node->raft_ahead_ns += (ticks > left ? ticks - left : 0) * node->options.tick_ns;
-    node_rearm(world, node->id);
+    uint64_t ticks = node->state.options.election_base;
+    node->raft_ahead_ns += (ticks > left ? ticks - left : 0) * node->state.options.tick_ns;
+    node_rearm(world, node->state.id);
 }
 
 static void look_later(struct world *world, const struct node *node, uint8_t looks)
 {
-    queue_push(
-        &world->queue, world->now_ns + LOOK_NS,
-        (struct event){
-            .kind = EVENT_PEERS, .input = looks, .node = node->id, .number = node->incarnation});
+    queue_push(&world->queue, world->state.now_ns + LOOK_NS,
+               (struct event){.kind = EVENT_PEERS,
+                              .input = looks,
+                              .node = node->state.id,
+                              .number = node->state.incarnation});
 }
 
 /* rafthttp dials a peer that does not answer every 100 ms, from its own start on. */
@@ -140,14 +144,14 @@ static bool is_connected(const struct world *world, uint32_t id, uint32_t peer)
 {
     uint64_t from_ns = world->nodes[id].started_ns, to_ns = world->nodes[peer].started_ns;
     uint64_t dials = to_ns > from_ns ? (to_ns - from_ns + DIAL_NS - 1) / DIAL_NS : 0;
-    return id != peer && world->nodes[peer].running && link_up(world, id, peer) &&
-           link_up(world, peer, id) && world->now_ns >= from_ns + dials * DIAL_NS;
+    return id != peer && world->nodes[peer].state.running && link_up(&world->state, id, peer) &&
+           link_up(&world->state, peer, id) && world->state.now_ns >= from_ns + dials * DIAL_NS;
 }
 
 void host_started(struct world *world, struct node *node)
 {
-    const struct raft_members *members = node->view->members;
-    if (!node->host.skip_first_ticks)
+    const struct raft_members *members = node->state.view->members;
+    if (!node->state.host.skip_first_ticks)
         return;
     if (raft_set_count(&members->voters) + raft_set_count(&members->learners) == 1)
         skip_ticks(world, node, 1);
@@ -159,13 +163,13 @@ void host_look(struct world *world, struct event *event)
 {
     struct node *node = &world->nodes[event->node];
     uint32_t connected = 0;
-    if (!node->running || node->incarnation != event->number)
+    if (!node->state.running || node->state.incarnation != event->number)
         return;
-    for (uint32_t peer = 1; peer <= world->node_count; peer++)
-        connected += (raft_set_has(&node->view->members->voters, peer) ||
-                      raft_set_has(&node->view->members->learners, peer)) &&
-                     is_connected(world, node->id, peer);
-    if (connected >= 2 && node->holds == 0)
+    for (uint32_t peer = 1; peer <= world->state.node_count; peer++)
+        connected += (raft_set_has(&node->state.view->members->voters, peer) ||
+                      raft_set_has(&node->state.view->members->learners, peer)) &&
+                     is_connected(world, node->state.id, peer);
+    if (connected >= 2 && node->state.holds == 0)
         skip_ticks(world, node, 2);
     else if (event->input + 1 < LOOKS)
         look_later(world, node, (uint8_t)(event->input + 1));
@@ -177,34 +181,37 @@ void host_look(struct world *world, struct event *event)
 static uint32_t successor(const struct world *world, const struct node *node)
 {
     uint32_t best = RAFT_NONE;
-    for (uint32_t id = 1; id <= world->node_count; id++)
-        if (raft_set_has(&node->view->members->voters, id) && is_connected(world, node->id, id) &&
-            (!best || world->nodes[id].view->last > world->nodes[best].view->last))
+    for (uint32_t id = 1; id <= world->state.node_count; id++)
+        if (raft_set_has(&node->state.view->members->voters, id) &&
+            is_connected(world, node->state.id, id) &&
+            (!best || world->nodes[id].state.view->last > world->nodes[best].state.view->last))
             best = id;
     return best;
 }
 
 static void look_again(struct world *world, const struct node *node)
 {
-    uint64_t beat_ns = node->options.heartbeat * timer_unit_ns(&node->options);
-    queue_push(&world->queue, world->now_ns + beat_ns,
-               (struct event){.kind = EVENT_STOP, .node = node->id, .number = node->incarnation});
+    uint64_t beat_ns = node->state.options.heartbeat * timer_unit_ns(&node->state.options);
+    queue_push(&world->queue, world->state.now_ns + beat_ns,
+               (struct event){
+                   .kind = EVENT_STOP, .node = node->state.id, .number = node->state.incarnation});
 }
 
 /* Returns true while a node that got SIGTERM has to run on: a broker first moves the
  * partitions that it leads, then a leader of Raft its leadership. */
 static bool prepares_to_stop(struct world *world, struct node *node)
 {
-    if (world->brokers && world->broker_hooks->leaves(world, node))
+    if (world->state.brokers && world->broker_hooks->leaves(world, node))
         return true;
-    if (node->hands_over)
-        return node->role == RAFT_LEADER || node->lead == RAFT_NONE;
-    uint32_t to =
-        node->host.hands_over && node->role == RAFT_LEADER ? successor(world, node) : RAFT_NONE;
+    if (node->state.hands_over)
+        return node->state.role == RAFT_LEADER || node->lead == RAFT_NONE;
+    uint32_t to = node->state.host.hands_over && node->state.role == RAFT_LEADER
+                      ? successor(world, node)
+                      : RAFT_NONE;
     if (!to)
         return false;
-    node->hands_over = true;
-    node_input(world, node->id, (struct raft_input){.kind = RAFT_TRANSFER, .node = to});
+    node->state.hands_over = true;
+    node_input(world, node->state.id, (struct raft_input){.kind = RAFT_TRANSFER, .node = to});
     return true;
 }
 
@@ -212,41 +219,41 @@ static bool prepares_to_stop(struct world *world, struct node *node)
 void node_shut_down(struct world *world, uint32_t id)
 {
     struct node *node = &world->nodes[id];
-    uint64_t limit_ns = request_limit_ns(&node->host, &node->options);
+    uint64_t limit_ns = request_limit_ns(&node->state.host, &node->state.options);
     if (!limit_ns)
-        limit_ns = 2 * node->options.election_base * timer_unit_ns(&node->options);
+        limit_ns = 2 * node->state.options.election_base * timer_unit_ns(&node->state.options);
     if (node->stops > 0) {
         node->stops++;
         return;
     }
-    node->hands_over = false;
-    if (!node->running || !prepares_to_stop(world, node)) {
+    node->state.hands_over = false;
+    if (!node->state.running || !prepares_to_stop(world, node)) {
         node_take_down(world, id);
         return;
     }
     node->stops++;
-    node->stops_by_ns = world->now_ns + limit_ns;
+    node->stops_by_ns = world->state.now_ns + limit_ns;
     look_again(world, node);
 }
 
 void host_stopping(struct world *world, const struct event *event)
 {
     struct node *node = &world->nodes[event->node];
-    if (!node->running || node->incarnation != event->number || node->stops == 0)
+    if (!node->state.running || node->state.incarnation != event->number || node->stops == 0)
         return;
-    if (world->now_ns < node->stops_by_ns && prepares_to_stop(world, node)) {
+    if (world->state.now_ns < node->stops_by_ns && prepares_to_stop(world, node)) {
         look_again(world, node);
         return;
     }
     node->stops--; /* the others become reasons to be down with it */
-    node_take_down(world, node->id);
+    node_take_down(world, node->state.id);
 }
 
 void node_start_up(struct world *world, uint32_t id, const struct option_changes *changes)
 {
     struct node *node = &world->nodes[id];
     if (node->stops > 0) {
-        if (--node->stops == 0 && world->brokers)
+        if (--node->stops == 0 && world->state.brokers)
             world->broker_hooks->stays(world, node);
         return;
     }
@@ -258,27 +265,28 @@ void node_start_up(struct world *world, uint32_t id, const struct option_changes
 
 void host_removed(struct world *world, struct node *node)
 {
-    if (node->host.exits)
-        queue_push(
-            &world->queue, world->now_ns + node->host.exit_ns,
-            (struct event){.kind = EVENT_EXIT, .node = node->id, .number = node->incarnation});
+    if (node->state.host.exits)
+        queue_push(&world->queue, world->state.now_ns + node->state.host.exit_ns,
+                   (struct event){.kind = EVENT_EXIT,
+                                  .node = node->state.id,
+                                  .number = node->state.incarnation});
 }
 
 void host_exit(struct world *world, struct event *event)
 {
     struct node *node = &world->nodes[event->node];
-    if (node->running && node->incarnation == event->number && !node->member &&
-        (node->holds == 0 || !node_put_off(world, node, event)))
-        node_exit(world, node->id);
+    if (node->state.running && node->state.incarnation == event->number && !node->member &&
+        (node->state.holds == 0 || !node_put_off(world, node, event)))
+        node_exit(world, node->state.id);
 }
 
 void host_stop(struct world *world, struct node *node)
 {
-    for (struct packet *packet = node->queued, *next; packet; packet = next) {
+    for (struct packet *packet = node->state.queued, *next; packet; packet = next) {
         next = packet->next;
         packet_free(world, packet);
     }
-    node->queued = NULL;
+    node->state.queued = NULL;
     node->sender_free_ns = 0;
 }
 
@@ -290,8 +298,9 @@ static void send_one(struct world *world, struct node *node, const struct raft_m
 {
     struct packet *packet = packet_new(world, message, world->output.bodies + message->body);
     packet->id = due_ns;
-    if (message->wait > node->disk.durable_ticket && !host_has(node, HOST_PERSIST_AFTER_SEND))
-        disk_wait(&node->disk, message->wait, packet);
+    if (message->wait > node->state.disk.durable_ticket &&
+        !host_has(&node->state, HOST_PERSIST_AFTER_SEND))
+        disk_wait(&node->state.disk, message->wait, packet);
     else
         enqueue(world, node, packet);
 }
@@ -299,12 +308,12 @@ static void send_one(struct world *world, struct node *node, const struct raft_m
 void host_send(struct world *world, struct node *node, enum raft_input_kind input)
 {
     const struct raft_output *output = &world->output;
-    uint64_t due_ns = world->now_ns;
-    if (host_has(node, HOST_NO_TRANSPORT)) {
+    uint64_t due_ns = world->state.now_ns;
+    if (host_has(&node->state, HOST_NO_TRANSPORT)) {
         lose_all(world, LOSS_NO_TRANSPORT);
         return;
     }
-    if (host_has(node, HOST_OUTPUT_AT_TICKS))
+    if (host_has(&node->state, HOST_OUTPUT_AT_TICKS))
         due_ns = next_tick(world, node, input);
     for (uint32_t i = 0; i < output->message_count; i++)
         send_one(world, node, &output->messages[i], due_ns);

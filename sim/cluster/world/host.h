@@ -5,11 +5,6 @@
 
 #include "sim/cluster/world/world.h"
 
-static inline bool host_has(const struct node *node, enum host_fault fault)
-{
-    return node->host.faults >> fault & 1;
-}
-
 /* The messages of the step that the node has just taken, in world->output, at its host's mercy. */
 void host_send(struct world *world, struct node *node, enum raft_input_kind input);
 /* The step's messages are thrown away. */

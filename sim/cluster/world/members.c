@@ -14,13 +14,13 @@ void members_ask(struct world *world, struct deed *deed,
         deed_end(world, deed->number);
         return;
     }
-    uint32_t leader = world_leader(world);
+    uint32_t leader = cluster_leader(&world->state);
     if (deed->turns % LOOKS_AN_ASKING == 0 && leader)
         node_input(world, leader,
                    (struct raft_input){.kind = RAFT_PROPOSE, .value = raft_change_id(&change)});
     if (deed->turns % LOOKS_AN_ASKING != 0 || leader)
         deed->turns++;
-    deed_wake_at(world, deed, world->now_ns + LOOK_NS);
+    deed_wake_at(world, deed, world->state.now_ns + LOOK_NS);
 }
 
 void members_start(struct world *world, uint32_t id)
@@ -30,16 +30,8 @@ void members_start(struct world *world, uint32_t id)
         node->exited = false;
         node_let_up(world, id);
     }
-    if (world->scenario->nodes[id].start != NODE_NEVER || node->added)
+    if (world->state.scenario->nodes[id].start != NODE_NEVER || node->added)
         return;
     node->added = true;
     node_let_up(world, id);
-}
-
-bool members_changed(const struct world *world, uint64_t *seen)
-{
-    if (world->members_from == *seen || members_joint(&world->members))
-        return false;
-    *seen = world->members_from;
-    return true;
 }

@@ -14,10 +14,4 @@ void members_ask(struct world *world, struct deed *deed,
  * because it had been removed. */
 void members_start(struct world *world, uint32_t id);
 
-/* The records with which the members that are agreed on may have changed. */
-#define MEMBERS_RECORDS (KINDS(RECORD_COMMITTED, RECORD_MEMBERS))
-/* Are others agreed on than at *seen, which then is moved on? It is an index of the log, at first
- * 0. Those of a joint configuration are on their way, and count once it has ended. */
-bool members_changed(const struct world *world, uint64_t *seen);
-
 #endif

@@ -16,33 +16,32 @@ enum { CLASS_BYTES = 160 }; /* of the smallest block: a label without a body */
 
 void net_open(struct world *world)
 {
-    uint32_t stride = world->node_count + 1;
+    uint32_t stride = world->state.node_count + 1;
     size_t links = (size_t)stride * stride;
     if (links > world->link_room) {
-        free(world->cuts);
+        free(world->state.cuts);
         free(world->resets);
         free(world->link_sent);
         free(world->link_last_ns);
-        world->cuts = allocate(links, sizeof *world->cuts);
+        world->state.cuts = allocate(links, sizeof *world->state.cuts);
         world->resets = allocate(links, sizeof *world->resets);
         world->link_sent = allocate(links * RAFT_MSG_KINDS, sizeof *world->link_sent);
         world->link_last_ns = allocate(links, sizeof *world->link_last_ns);
         world->link_room = links;
     }
-    memset(world->cuts, 0, links * sizeof *world->cuts);
+    memset(world->state.cuts, 0, links * sizeof *world->state.cuts);
     memset(world->resets, 0, links * sizeof *world->resets);
     memset(world->link_sent, 0, links * RAFT_MSG_KINDS * sizeof *world->link_sent);
-    if (world->scenario->any_fifo)
+    if (world->state.scenario->any_fifo)
         memset(world->link_last_ns, 0, links * sizeof *world->link_last_ns);
-    world->stride = stride;
+    world->state.stride = stride;
     world->message_ids = 0;
     world->any_retries = false;
-    memset(world->fates, 0, sizeof world->fates);
     world->latency_base = rng_base(world->seed, RNG_LATENCY);
     world->loss_base = rng_base(world->seed, RNG_LOSS);
     world->duplicate_base = rng_base(world->seed, RNG_DUPLICATE);
-    world->tcp = world->scenario->tcp;
-    world->any_bandwidth = world->scenario->any_bandwidth;
+    world->state.tcp = world->state.scenario->tcp;
+    world->any_bandwidth = world->state.scenario->any_bandwidth;
     bandwidth_open(world);
     transport_open(world);
 }
@@ -56,7 +55,7 @@ void net_free(struct world *world)
             next = packet->next;
             free(packet);
         }
-    free(world->cuts);
+    free(world->state.cuts);
     free(world->link_sent);
     free(world->link_last_ns);
     free(world->resets);
@@ -151,12 +150,12 @@ static inline uint64_t link_draw(uint64_t base, const struct raft_message *label
 
 static inline size_t link_of(const struct world *world, const struct raft_message *label)
 {
-    return (size_t)label->from * world->stride + label->to;
+    return (size_t)label->from * world->state.stride + label->to;
 }
 
 static inline const struct link_class *class_of(const struct world *world, size_t link)
 {
-    const struct scenario *scenario = world->scenario;
+    const struct scenario *scenario = world->state.scenario;
     return &scenario->classes[scenario->link_classes[link]];
 }
 
@@ -164,8 +163,8 @@ static inline void launch(struct world *world, struct packet *packet, uint64_t d
                           bool unordered)
 {
     const struct raft_message *label = &packet->label;
-    uint64_t at_ns = world->now_ns + (delay_ns < NS_MAX ? delay_ns : NS_MAX);
-    if (world->scenario->any_fifo && !unordered) {
+    uint64_t at_ns = world->state.now_ns + (delay_ns < NS_MAX ? delay_ns : NS_MAX);
+    if (world->state.scenario->any_fifo && !unordered) {
         size_t link = link_of(world, label);
         if (class_of(world, link)->fifo) {
             if (at_ns < world->link_last_ns[link])
@@ -179,7 +178,7 @@ static inline void launch(struct world *world, struct packet *packet, uint64_t d
 
 static void hold_back(struct world *world, struct deed *deed, struct packet *packet)
 {
-    must(deed->running && deed->number < world->deed_count);
+    must(deed->running && deed->number < world->state.deed_count);
     if (!deed->held)
         deed->held_end = &deed->held;
     *deed->held_end = packet;
@@ -193,14 +192,14 @@ static bool decide_fate(struct world *world, const struct raft_message *label, s
     size_t link = link_of(world, label);
     const struct link_class *class = class_of(world, link);
     uint64_t number = fate->number;
-    fate->cut = world->cuts[link] > 0;
+    fate->cut = world->state.cuts[link] > 0;
     if (class->loss && rng_chance(link_draw(world->loss_base, label, number), class->loss))
         fate->copies = 0;
     else if (class->duplicate &&
              rng_chance(link_draw(world->duplicate_base, label, number), class->duplicate))
         fate->copies = 2;
     bool by_chance = fate->copies == 0;
-    if (world->sender_count > 0)
+    if (world->state.sender_count > 0)
         plan_send(world, label, fate);
     *reason = fate->cut ? LOSS_CUT : by_chance ? LOSS_CHANCE : LOSS_PLAN;
     return !fate->cut && fate->copies > 0;
@@ -226,7 +225,7 @@ static void launch_copies(struct world *world, const struct raft_message *label,
         if (copy > 0)
             emit_message(world, RECORD_DUPLICATED, label, world->message_ids);
         if (fate->held)
-            hold_back(world, &world->deeds[fate->held - 1], packet);
+            hold_back(world, &world->state.deeds[fate->held - 1], packet);
         else
             launch(world, packet,
                    latency_ns(world, class, label, fate->number) + fate->delay_ns +
@@ -240,7 +239,7 @@ static void launch_copies(struct world *world, const struct raft_message *label,
 
 void net_keep_retries(struct world *world)
 {
-    size_t links = (size_t)world->stride * world->stride;
+    size_t links = (size_t)world->state.stride * world->state.stride;
     if (world->any_retries)
         return;
     world->any_retries = true;
@@ -251,8 +250,8 @@ void net_keep_retries(struct world *world)
 static bool is_reached(const struct world *world, uint32_t from, uint32_t to)
 {
     const struct node *peer = &world->nodes[to];
-    return (peer->running || peer->starting) && link_up(world, from, to) &&
-           link_up(world, to, from);
+    return (peer->state.running || peer->starting) && link_up(&world->state, from, to) &&
+           link_up(&world->state, to, from);
 }
 
 /* A try that fails makes the leader wait; each further one twice as long. */
@@ -260,11 +259,11 @@ static bool backs_off(struct world *world, const struct raft_message *label)
 {
     const uint64_t contacts =
         RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(HEARTBEAT) | RAFT_MSG_BIT(SNAPSHOT);
-    const struct host_options *host = &world->nodes[label->from].host;
+    const struct host_options *host = &world->nodes[label->from].state.host;
     struct retry *retry = &world->retries[link_of(world, label)];
     if (host->retry_max_ns == 0 || !(contacts >> label->kind & 1))
         return false;
-    if (retry->term == label->term && world->now_ns < retry->until_ns)
+    if (retry->term == label->term && world->state.now_ns < retry->until_ns)
         return true;
     if (retry->term != label->term || is_reached(world, label->from, label->to))
         *retry = (struct retry){.term = label->term};
@@ -274,7 +273,8 @@ static bool backs_off(struct world *world, const struct raft_message *label)
     for (uint32_t i = 0; i < retry->failures && wait_ns < host->retry_max_ns; i++)
         wait_ns *= 2;
     retry->failures++;
-    retry->until_ns = world->now_ns + (wait_ns < host->retry_max_ns ? wait_ns : host->retry_max_ns);
+    retry->until_ns =
+        world->state.now_ns + (wait_ns < host->retry_max_ns ? wait_ns : host->retry_max_ns);
     return false;
 }
 
@@ -324,7 +324,7 @@ __attribute__((noinline)) static void send_through_faults(struct world *world,
  * other cases are not inlined, which keeps this one short. */
 void net_send(struct world *world, const struct raft_message *label, const void *body)
 {
-    must(label->to - 1 < world->node_count && label->to != label->from);
+    must(label->to - 1 < world->state.node_count && label->to != label->from);
     if (world->any_retries && backs_off(world, label)) {
         net_never_sent(world, label, LOSS_BACKOFF);
         return;
@@ -334,11 +334,11 @@ void net_send(struct world *world, const struct raft_message *label, const void 
     uint64_t number = world->link_sent[link * RAFT_MSG_KINDS + label->kind]++;
     uint64_t id = ++world->message_ids;
     emit_message(world, RECORD_SENT, label, id);
-    if (world->tcp) {
+    if (world->state.tcp) {
         send_over_tcp(world, label, body, number);
         return;
     }
-    if (world->cuts[link] > 0 || world->sender_count > 0 || world->any_bandwidth ||
+    if (world->state.cuts[link] > 0 || world->state.sender_count > 0 || world->any_bandwidth ||
         (class->loss | class->duplicate)) {
         send_through_faults(world, label, body, number);
         return;
@@ -354,10 +354,10 @@ void net_send(struct world *world, const struct raft_message *label, const void 
  */
 static uint32_t hindrance(const struct world *world, uint32_t from, uint32_t to)
 {
-    if (!link_up(world, from, to))
+    if (!link_up(&world->state, from, to))
         return 2;
-    for (uint32_t i = 0; i < world->sender_count; i++)
-        if (deed_covers(&world->deeds[world->senders[i]], from, to))
+    for (uint32_t i = 0; i < world->state.sender_count; i++)
+        if (deed_covers(&world->state.deeds[world->state.senders[i]], from, to))
             return 1;
     return 0;
 }
@@ -392,8 +392,8 @@ void net_lose_client(struct world *world, const struct client_message *message,
 
 void net_client(struct world *world, const struct client_message *message, uint64_t bits)
 {
-    const struct client_plan *plan = &world->scenario->clients[message->client - 1];
-    const struct link_class *class = &world->scenario->classes[0];
+    const struct client_plan *plan = &world->state.scenario->clients[message->client - 1];
+    const struct link_class *class = &world->state.scenario->classes[0];
     struct raft_message label = message->label;
     struct fate fate = {.copies = 1};
     enum loss_reason reason = LOSS_PLAN;
@@ -401,9 +401,9 @@ void net_client(struct world *world, const struct client_message *message, uint6
     /* A client that does not listen learns without messages, so it has no connection. What a node
      * answers while it is down stands for the reset of its machine: one packet, never repeated. */
     const struct node *sender = &world->nodes[label.from];
-    bool resets = label.from && !sender->running && sender->unpowered == 0;
-    bool connects = world->tcp && !resets && (plan->listens || plan->kind == CLIENT_PRODUCES);
-    fate.packet = world->tcp;
+    bool resets = label.from && !sender->state.running && sender->unpowered == 0;
+    bool connects = world->state.tcp && !resets && (plan->listens || plan->kind == CLIENT_PRODUCES);
+    fate.packet = world->state.tcp;
     if (find_way(world, &plan->near, &label)) {
         size_t link = link_of(world, &label);
         class = class_of(world, link);
@@ -411,15 +411,15 @@ void net_client(struct world *world, const struct client_message *message, uint6
         lost = connects ? is_dropped(world, &label, fate.number)
                         : !decide_fate(world, &label, &fate, &reason);
     }
-    if (fate.held && fate.held_to_ns > world->now_ns)
-        fate.delay_ns += fate.held_to_ns - world->now_ns;
+    if (fate.held && fate.held_to_ns > world->state.now_ns)
+        fate.delay_ns += fate.held_to_ns - world->state.now_ns;
     uint64_t takes_ns = min_u64(distribution_sample(&class->latency, bits) + fate.delay_ns, NS_MAX);
     if (lost)
         net_lose_client(world, message, reason);
     else if (connects)
         transport_send_client(world, message, takes_ns);
     else
-        queue_push(&world->queue, world->now_ns + takes_ns, message->arrives);
+        queue_push(&world->queue, world->state.now_ns + takes_ns, message->arrives);
 }
 
 /* ---- packets of connections ---- */
@@ -435,7 +435,7 @@ static bool only_delays(const struct world *world, const struct raft_message *la
 bool net_is_clean(const struct world *world, uint32_t from, uint32_t to)
 {
     return only_delays(world, &(struct raft_message){.from = from, .to = to}, RARE_LOSS) &&
-           !bandwidth_is_limited(world, from, to);
+           !bandwidth_is_limited(&world->state, from, to);
 }
 
 bool net_is_clean_for_client(const struct world *world, const struct raft_set *near, uint32_t node)
@@ -447,19 +447,19 @@ bool net_is_clean_for_client(const struct world *world, const struct raft_set *n
 
 bool net_listens(const struct world *world, uint32_t node)
 {
-    return !node || world->nodes[node].running || world->nodes[node].starting;
+    return !node || world->nodes[node].state.running || world->nodes[node].starting;
 }
 
 struct record stall_record(const struct world *world, const struct packet *message)
 {
     return (struct record){.kind = RECORD_STALLED,
-                           .at_ns = world->now_ns,
+                           .at_ns = world->state.now_ns,
                            .node = message->label.from,
                            .peer = message->label.to,
                            .term = message->label.term,
                            .message = message->label.kind,
                            .index = message->stall.losses,
-                           .value = world->now_ns - message->sent_ns,
+                           .value = world->state.now_ns - message->sent_ns,
                            .detail = message->stall.reason};
 }
 
@@ -479,14 +479,14 @@ bool net_packet(struct world *world, struct packet *packet, const struct raft_se
         return false;
     }
     if (fate->held) {
-        hold_back(world, &world->deeds[fate->held - 1], packet);
+        hold_back(world, &world->state.deeds[fate->held - 1], packet);
         return true;
     }
     uint64_t takes_ns = latency_ns(world, class, label, fate->number) + fate->delay_ns;
     takes_ns = min_u64(takes_ns + fate->queued_ns, NS_MAX);
     if (class->fifo && !fate->unordered) {
-        *last_ns = max_u64(*last_ns, world->now_ns + takes_ns);
-        takes_ns = *last_ns - world->now_ns;
+        *last_ns = max_u64(*last_ns, world->state.now_ns + takes_ns);
+        takes_ns = *last_ns - world->state.now_ns;
     }
     launch(world, packet, takes_ns, true);
     for (uint32_t i = 1; i < fate->copies; i++) {
@@ -531,7 +531,7 @@ __attribute__((always_inline)) static inline void deliver(struct world *world, s
         node_keep(node, event);
         return;
     }
-    if (!node->running || (tcp && packet->exits != node->exits)) {
+    if (!node->state.running || (tcp && packet->exits != node->exits)) {
         net_lose(world, packet, LOSS_DOWN);
         return;
     }
@@ -568,7 +568,7 @@ __attribute__((noinline)) static void deliver_over_tcp(struct world *world, stru
 
 void net_deliver(struct world *world, struct event *event)
 {
-    if (world->tcp)
+    if (world->state.tcp)
         deliver_over_tcp(world, event);
     else
         deliver(world, event, false);
@@ -576,20 +576,14 @@ void net_deliver(struct world *world, struct event *event)
 
 void link_cut(struct world *world, uint32_t from, uint32_t to, bool resets)
 {
-    world->resets[(size_t)from * world->stride + to] += resets;
-    world->cuts[(size_t)from * world->stride + to]++;
+    world->resets[(size_t)from * world->state.stride + to] += resets;
+    world->state.cuts[(size_t)from * world->state.stride + to]++;
 }
 
 void link_mend(struct world *world, uint32_t from, uint32_t to, bool resets)
 {
-    size_t link = (size_t)from * world->stride + to;
-    must(world->cuts[link] > 0);
-    world->cuts[link]--;
+    size_t link = (size_t)from * world->state.stride + to;
+    must(world->state.cuts[link] > 0);
+    world->state.cuts[link]--;
     world->resets[link] -= resets;
-}
-
-bool link_up(const struct world *world, uint32_t from, uint32_t to)
-{
-    return from == to || (world->cuts[(size_t)from * world->stride + to] == 0 &&
-                          (!world->tcp || world->cuts[(size_t)to * world->stride + from] == 0));
 }

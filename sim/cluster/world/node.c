@@ -21,87 +21,88 @@ static enum record_kind role_record(enum raft_role role)
 
 static void emit_term(struct world *world, struct node *node)
 {
-    uint64_t before = node->term;
-    node->term = node->view->term;
-    world_emit(world,
-               (struct record){
-                   .kind = RECORD_TERM, .node = node->id, .term = node->term, .value = before});
+    uint64_t before = node->state.term;
+    node->state.term = node->state.view->term;
+    world_emit(world, (struct record){.kind = RECORD_TERM,
+                                      .node = node->state.id,
+                                      .term = node->state.term,
+                                      .value = before});
 }
 
 static void emit_role(struct world *world, struct node *node)
 {
-    enum raft_role before = node->role;
-    node->role = node->view->role;
-    world_emit(world, (struct record){.kind = (uint8_t)role_record(node->role),
-                                      .node = node->id,
-                                      .term = node->term,
-                                      .peer = node->view->lead,
-                                      .index = node->view->last,
+    enum raft_role before = node->state.role;
+    node->state.role = node->state.view->role;
+    world_emit(world, (struct record){.kind = (uint8_t)role_record(node->state.role),
+                                      .node = node->state.id,
+                                      .term = node->state.term,
+                                      .peer = node->state.view->lead,
+                                      .index = node->state.view->last,
                                       .detail = (uint8_t)before});
 }
 
 static void emit_election(struct world *world, struct node *node)
 {
-    const struct raft_view *view = node->view;
-    bool new_term = view->term != node->term;
-    bool new_role = new_term || view->role != node->role || view->lead != node->lead;
+    const struct raft_view *view = node->state.view;
+    bool new_term = view->term != node->state.term;
+    bool new_role = new_term || view->role != node->state.role || view->lead != node->lead;
     if (new_term)
         emit_term(world, node);
-    if (view->role != node->role)
+    if (view->role != node->state.role)
         emit_role(world, node);
     if (view->lead != node->lead) {
         node->lead = view->lead;
         world_emit(world, (struct record){.kind = RECORD_FOLLOWS,
-                                          .node = node->id,
-                                          .term = node->term,
+                                          .node = node->state.id,
+                                          .term = node->state.term,
                                           .peer = node->lead});
     }
     if (view->vote != node->vote || new_term) {
         node->vote = view->vote;
         if (node->vote)
             world_emit(world, (struct record){.kind = RECORD_VOTED,
-                                              .node = node->id,
-                                              .term = node->term,
+                                              .node = node->state.id,
+                                              .term = node->state.term,
                                               .peer = node->vote});
     }
-    if (new_role && world->brokers)
+    if (new_role && world->state.brokers)
         world->broker_hooks->role(world, node);
 }
 
 /* The libraries' nodes count by a change once it is applied, the paper's before it is committed. */
 static void agree(struct world *world, struct node *node)
 {
-    const struct raft_view *view = node->view;
+    const struct raft_view *view = node->state.view;
     if (view->configured > view->commit)
         return;
     bool was_member = node->member;
-    node->member = members_have(view->members, node->id);
+    node->member = members_have(view->members, node->state.id);
     if (was_member && !node->member)
         host_removed(world, node);
-    if (view->configured <= world->members_from)
+    if (view->configured <= world->state.members_from)
         return;
-    world->members = *view->members;
-    world->members_from = view->configured;
+    world->state.members = *view->members;
+    world->state.members_from = view->configured;
 }
 
 static void emit_members(struct world *world, struct node *node)
 {
-    node->configured = node->view->configured;
+    node->configured = node->state.view->configured;
     agree(world, node);
     world_emit(world, (struct record){.kind = RECORD_MEMBERS,
-                                      .node = node->id,
-                                      .term = node->term,
+                                      .node = node->state.id,
+                                      .term = node->state.term,
                                       .index = node->configured,
-                                      .value = raft_set_count(&node->view->members->voters)});
+                                      .value = raft_set_count(&node->state.view->members->voters)});
 }
 
 static void emit_log(struct world *world, struct node *node)
 {
-    const struct raft_view *view = node->view;
+    const struct raft_view *view = node->state.view;
     if (view->changed_from != 0)
         world_emit(world, (struct record){.kind = RECORD_LOG,
-                                          .node = node->id,
-                                          .term = node_entry(node, view->last).term,
+                                          .node = node->state.id,
+                                          .term = node_entry(&node->state, view->last).term,
                                           .index = view->changed_from,
                                           .value = view->last});
     if (view->commit != node->commit) {
@@ -109,7 +110,7 @@ static void emit_log(struct world *world, struct node *node)
         node->commit = view->commit;
         agree(world, node);
         world_emit(world, (struct record){.kind = RECORD_COMMITTED,
-                                          .node = node->id,
+                                          .node = node->state.id,
                                           .term = view->term,
                                           .index = view->commit,
                                           .value = before});
@@ -120,7 +121,7 @@ static void emit_log(struct world *world, struct node *node)
 static void emit_note(struct world *world, struct node *node, const struct raft_note *note)
 {
     struct record record = {
-        .node = node->id,
+        .node = node->state.id,
         .peer = note->peer,
         .term = note->term,
         .value = note->value,
@@ -161,20 +162,20 @@ static void emit_note(struct world *world, struct node *node, const struct raft_
         must(false);
     }
     world_emit(world, record);
-    if (record.kind == RECORD_PROPOSAL_DROPPED && world->brokers)
+    if (record.kind == RECORD_PROPOSAL_DROPPED && world->state.brokers)
         world->broker_hooks->dropped(world, node, note->value);
-    if (record.kind == RECORD_PROPOSAL_DROPPED && world->calls && note->value < COMMAND_FIRST)
+    if (record.kind == RECORD_PROPOSAL_DROPPED && world->state.calls && note->value < COMMAND_FIRST)
         call_dropped(world, node, note->value);
 }
 
 /* What the step changed, in a fixed order. Most steps change nothing that is a record. */
 static void emit_changes(struct world *world, struct node *node)
 {
-    const struct raft_view *view = node->view;
+    const struct raft_view *view = node->state.view;
     for (uint32_t i = 0; i < world->output.note_count; i++)
         emit_note(world, node, &world->output.notes[i]);
-    if (view->term != node->term || view->role != node->role || view->lead != node->lead ||
-        view->vote != node->vote)
+    if (view->term != node->state.term || view->role != node->state.role ||
+        view->lead != node->lead || view->vote != node->vote)
         emit_election(world, node);
     if (view->changed_from != 0 || view->commit != node->commit)
         emit_log(world, node);
@@ -183,8 +184,8 @@ static void emit_changes(struct world *world, struct node *node)
     if (view->transferee != node->transferee) {
         node->transferee = view->transferee;
         world_emit(world, (struct record){.kind = RECORD_TRANSFERRING,
-                                          .node = node->id,
-                                          .term = node->term,
+                                          .node = node->state.id,
+                                          .term = node->state.term,
                                           .peer = node->transferee});
     }
 }
@@ -195,11 +196,11 @@ static void send_messages(struct world *world, struct node *node)
     for (uint32_t i = 0; i < output->message_count; i++) {
         const struct raft_message *message = &output->messages[i];
         const void *body = output->bodies + message->body;
-        must(message->from == node->id);
-        if (message->wait <= node->disk.durable_ticket)
+        must(message->from == node->state.id);
+        if (message->wait <= node->state.disk.durable_ticket)
             net_send(world, message, body);
         else
-            disk_wait(&node->disk, message->wait, packet_new(world, message, body));
+            disk_wait(&node->state.disk, message->wait, packet_new(world, message, body));
     }
 }
 
@@ -213,21 +214,22 @@ static void arm(struct world *world, struct node *node, uint64_t at_ns)
         return;
     node->armed_any = true;
     node->armed = wanted;
-    queue_push_at(&world->queue, wanted, (struct event){.kind = EVENT_TIMER, .node = node->id});
+    queue_push_at(&world->queue, wanted,
+                  (struct event){.kind = EVENT_TIMER, .node = node->state.id});
 }
 
 static void set_timer(struct world *world, struct node *node, uint64_t deadline_ns)
 {
     node->timed = deadline_ns != UINT64_MAX;
     node->deadline_ns = deadline_ns;
-    if (node->timed && !node->blocked)
+    if (node->timed && !node->state.blocked)
         arm(world, node, clock_when(world, node, deadline_ns - node->raft_ahead_ns));
 }
 
 void node_rearm(struct world *world, uint32_t id)
 {
     struct node *node = &world->nodes[id];
-    if (!node->running || node->holds > 0 || node->blocked || !node->timed)
+    if (!node->state.running || node->state.holds > 0 || node->state.blocked || !node->timed)
         return;
     uint64_t at_ns = clock_when(world, node, node->deadline_ns - node->raft_ahead_ns);
     if (node->armed_any && node->wanted.at_ns == at_ns)
@@ -259,7 +261,7 @@ static void carry_out_later(struct world *world, struct node *node, enum raft_in
     const struct raft_output *output = &world->output;
     if (output->has_write)
         issue_write(world, node, follow);
-    if (!node->running)
+    if (!node->state.running)
         return;
     host_send(world, node, input);
     set_timer(world, node, output->deadline_ns);
@@ -273,24 +275,24 @@ static void carry_out_badly(struct world *world, struct node *node, enum raft_in
                             struct follow *follow)
 {
     struct raft_output *output = &world->output;
-    bool discards = input == RAFT_PERSISTED && host_has(node, HOST_DISCARD_LIGHT_READY);
-    bool was_blocked = node->blocked;
-    if (host_has(node, HOST_NO_LOOP)) {
+    bool discards = input == RAFT_PERSISTED && host_has(&node->state, HOST_DISCARD_LIGHT_READY);
+    bool was_blocked = node->state.blocked;
+    if (host_has(&node->state, HOST_NO_LOOP)) {
         host_discard(world);
         return;
     }
     if (output->has_write)
         issue_write(world, node, follow);
-    if (!node->running)
+    if (!node->state.running)
         return;
     /* The write that the step begins blocks the loop only after the step's messages have left. */
-    bool is_blocked = node->blocked;
-    node->blocked = was_blocked;
+    bool is_blocked = node->state.blocked;
+    node->state.blocked = was_blocked;
     if (discards)
         host_discard(world);
     else
         host_send(world, node, input);
-    node->blocked = is_blocked;
+    node->state.blocked = is_blocked;
     if (!node->armed_any || node->deadline_ns != output->deadline_ns)
         set_timer(world, node, output->deadline_ns);
     if (output->apply_to > follow->apply_to) {
@@ -308,25 +310,26 @@ static inline void step_once(struct world *world, struct node *node, struct raft
     input->now_ns = clock_raft(world, node);
     input->behind_ns = clock_machine(world, node) - input->now_ns;
     input->chance_key = node->chance_key;
-    node->backend.step(node->raft, input, output);
+    node->state.backend.step(node->state.raft, input, output);
     emit_changes(world, node);
     if (output->end != RAFT_GOES_ON) {
         if (output->end == RAFT_PANICKED)
-            node_panic(world, node->id);
+            node_panic(world, node->state.id);
         else
-            world_break(world, LIBRARY_FAILED, node->id, 0, "%s %s", world_name(world, node->id),
-                        output->failure);
+            cluster_break(&world->state, LIBRARY_FAILED, node->state.id, 0, "%s %s",
+                          node_name(&world->state, node->state.id), output->failure);
         return;
     }
-    if (output->read_count > 0 && !host_has(node, HOST_NO_LOOP))
+    if (output->read_count > 0 && !host_has(&node->state, HOST_NO_LOOP))
         call_reads(world, node);
-    if (node->host.faults | node->blocked) {
-        (node->host.faults ? carry_out_badly : carry_out_later)(world, node, input->kind, follow);
+    if (node->state.host.faults | node->state.blocked) {
+        (node->state.host.faults ? carry_out_badly : carry_out_later)(world, node, input->kind,
+                                                                      follow);
         return;
     }
     if (output->has_write)
         issue_write(world, node, follow);
-    if (!node->running)
+    if (!node->state.running)
         return;
     send_messages(world, node);
     if (!node->armed_any || node->deadline_ns != output->deadline_ns)
@@ -339,18 +342,19 @@ static inline void step_once(struct world *world, struct node *node, struct raft
 
 static void apply(struct world *world, struct node *node, const struct follow *follow)
 {
-    uint64_t before = node->applied;
-    node->applied = follow->apply_to;
+    uint64_t before = node->state.applied;
+    node->state.applied = follow->apply_to;
     world_emit(world,
                (struct record){.kind = follow->discards ? RECORD_APPLY_DISCARDED : RECORD_APPLIED,
-                               .node = node->id,
-                               .term = node->term,
-                               .index = node->applied,
+                               .node = node->state.id,
+                               .term = node->state.term,
+                               .index = node->state.applied,
                                .value = before});
-    if (world->brokers)
-        world->broker_hooks->apply(world, node, before, node->applied, follow->discards);
-    if (world->calls)
-        call_apply(world, node, follow->discards ? node->applied : before, node->applied);
+    if (world->state.brokers)
+        world->broker_hooks->apply(world, node, before, node->state.applied, follow->discards);
+    if (world->state.calls)
+        call_apply(world, node, follow->discards ? node->state.applied : before,
+                   node->state.applied);
 }
 
 static void send_waiting(struct world *world, struct node *node, struct pending *pending)
@@ -359,7 +363,7 @@ static void send_waiting(struct world *world, struct node *node, struct pending 
     pending->waiting = NULL;
     for (; packet; packet = next) {
         next = packet->next;
-        if (node->host.faults) {
+        if (node->state.host.faults) {
             host_release(world, node, packet);
             continue;
         }
@@ -373,9 +377,9 @@ static bool next_input(struct world *world, struct node *node, struct follow *fo
                        struct raft_input *input)
 {
     struct pending *pending;
-    if (!node->running)
+    if (!node->state.running)
         return false;
-    if (follow->apply_to > node->applied) {
+    if (follow->apply_to > node->state.applied) {
         apply(world, node, follow);
         *input = (struct raft_input){.kind = RAFT_APPLIED, .value = follow->apply_to};
         return true;
@@ -383,11 +387,11 @@ static bool next_input(struct world *world, struct node *node, struct follow *fo
     if (follow->instant) {
         follow->instant = false;
         follow->told = follow->write;
-    } else if (node->holds == 0 && (pending = disk_untold(&node->disk))) {
-        node->disk.durable_ticket = pending->write.ticket;
+    } else if (node->state.holds == 0 && (pending = disk_untold(&node->state.disk))) {
+        node->state.disk.durable_ticket = pending->write.ticket;
         send_waiting(world, node, pending);
         follow->told = pending->write;
-        disk_told(&node->disk);
+        disk_told(&node->state.disk);
     } else {
         return false;
     }
@@ -409,7 +413,7 @@ void node_step(struct world *world, struct node *node, struct raft_input *input)
     struct follow follow;
     follow.apply_to = 0;
     follow.more = follow.instant = follow.discards = false;
-    world->events++;
+    world->state.events++;
     step_on(world, node, &follow, input);
 }
 
@@ -420,7 +424,7 @@ void node_persisted(struct world *world, struct node *node)
     follow.apply_to = node->apply_later;
     follow.more = true;
     follow.instant = follow.discards = false;
-    if (node->holds == 0 && next_input(world, node, &follow, &input))
+    if (node->state.holds == 0 && next_input(world, node, &follow, &input))
         step_on(world, node, &follow, &input);
 }
 
@@ -428,13 +432,14 @@ void node_persisted(struct world *world, struct node *node)
  * once continues the hold. */
 static void watch_step(struct world *world, struct node *node, uint64_t from_ns)
 {
-    struct event look = {.kind = EVENT_HANGS, .node = node->id};
-    if (node->step_until_ns != from_ns)
-        node->step_from_ns = from_ns;
-    node->step_until_ns = node->busy_until_ns;
-    uint64_t hangs_ns = node->step_from_ns + world->shortest_timeout_ns;
-    queue_push(&world->queue, hangs_ns > world->now_ns ? hangs_ns : world->now_ns, look);
-    queue_push(&world->queue, node->step_until_ns, look);
+    struct event look = {.kind = EVENT_HANGS, .node = node->state.id};
+    if (node->state.step_until_ns != from_ns)
+        node->state.step_from_ns = from_ns;
+    node->state.step_until_ns = node->state.busy_until_ns;
+    uint64_t hangs_ns = node->state.step_from_ns + world->state.shortest_timeout_ns;
+    queue_push(&world->queue, hangs_ns > world->state.now_ns ? hangs_ns : world->state.now_ns,
+               look);
+    queue_push(&world->queue, node->state.step_until_ns, look);
 }
 
 /* A slow node works on one thing at a time, in order of arrival: each is looked at again when
@@ -442,18 +447,20 @@ static void watch_step(struct world *world, struct node *node, uint64_t from_ns)
 static bool takes_time(struct world *world, struct node *node, struct event *event)
 {
     uint64_t number = node->steps++;
-    uint64_t bits = chance_draw(rng_key(world->seed, RNG_STEP_TIME, node->id, 0), number);
-    uint64_t cost_ns = distribution_sample(&world->scenario->step_time, bits);
-    if (world->stepper_count > 0)
-        cost_ns = plan_step_ns(world, node->id, number, cost_ns);
-    if (cost_ns == 0 && node->busy_until_ns <= world->now_ns)
+    uint64_t bits = chance_draw(rng_key(world->seed, RNG_STEP_TIME, node->state.id, 0), number);
+    uint64_t cost_ns = distribution_sample(&world->state.scenario->step_time, bits);
+    if (world->state.stepper_count > 0)
+        cost_ns = plan_step_ns(world, node->state.id, number, cost_ns);
+    if (cost_ns == 0 && node->state.busy_until_ns <= world->state.now_ns)
         return false;
-    uint64_t from_ns = node->busy_until_ns > world->now_ns ? node->busy_until_ns : world->now_ns;
-    node->busy_since_ns = node->busy_until_ns < from_ns ? from_ns : node->busy_since_ns;
-    node->busy_until_ns = from_ns + cost_ns;
+    uint64_t from_ns = node->state.busy_until_ns > world->state.now_ns ? node->state.busy_until_ns
+                                                                       : world->state.now_ns;
+    node->state.busy_since_ns =
+        node->state.busy_until_ns < from_ns ? from_ns : node->state.busy_since_ns;
+    node->state.busy_until_ns = from_ns + cost_ns;
     event->ready = true;
-    queue_push(&world->queue, node->busy_until_ns, *event);
-    if (cost_ns > world->shortest_timeout_ns)
+    queue_push(&world->queue, node->state.busy_until_ns, *event);
+    if (cost_ns > world->state.shortest_timeout_ns)
         watch_step(world, node, from_ns);
     return true;
 }
@@ -467,7 +474,7 @@ void node_keep(struct node *node, const struct event *event)
 
 bool node_put_off(struct world *world, struct node *node, struct event *event)
 {
-    if (node->holds > 0) {
+    if (node->state.holds > 0) {
         node_keep(node, event);
         return true;
     }
@@ -483,21 +490,22 @@ static void fire(struct world *world, struct node *node)
 void node_catch_up(struct world *world, struct node *node)
 {
     fire(world, node);
-    node_rearm(world, node->id);
+    node_rearm(world, node->state.id);
 }
 
 void node_timer(struct world *world, struct event *event, struct moment moment)
 {
     struct node *node = &world->nodes[event->node];
     if (event->ready) {
-        if (node->running && node->incarnation == event->number && !node_defers(world, node, event))
+        if (node->state.running && node->state.incarnation == event->number &&
+            !node_defers(world, node, event))
             fire(world, node);
         return;
     }
     if (!node->armed_any || moment.at_ns != node->armed.at_ns || moment.order != node->armed.order)
         return;
     node->armed_any = false;
-    if (!node->running || node->holds > 0 || node->blocked || !node->timed)
+    if (!node->state.running || node->state.holds > 0 || node->state.blocked || !node->timed)
         return;
     if (node->wanted.at_ns > moment.at_ns || node->wanted.order != moment.order) {
         node->armed_any = true;
@@ -505,7 +513,7 @@ void node_timer(struct world *world, struct event *event, struct moment moment)
         queue_push_at(&world->queue, node->wanted, *event);
         return;
     }
-    event->number = node->incarnation;
+    event->number = node->state.incarnation;
     if (!node_defers(world, node, event))
         fire(world, node);
 }

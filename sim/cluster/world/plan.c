@@ -34,9 +34,9 @@ static void wait_for(uint8_t *kinds, enum record_kind kind)
 
 void plan_open(struct world *world)
 {
-    const struct scenario *scenario = world->scenario;
-    world->deed_count = 0;
-    world->sender_count = world->writer_count = world->stepper_count = 0;
+    const struct scenario *scenario = world->state.scenario;
+    world->state.deed_count = 0;
+    world->state.sender_count = world->state.writer_count = world->state.stepper_count = 0;
     world->item_turns = zeroed(world->item_turns, scenario->item_count);
     world->item_seen = zeroed(world->item_seen, scenario->item_count);
     world->when_kinds[0] = RECORD_KINDS;
@@ -50,13 +50,13 @@ void plan_open(struct world *world)
 void plan_free(struct world *world)
 {
     for (uint32_t i = 0; i < world->deed_room; i++) {
-        free(world->deeds[i].sides);
-        free(world->deeds[i].partitions);
+        free(world->state.deeds[i].sides);
+        free(world->state.deeds[i].partitions);
     }
-    free(world->deeds);
-    free(world->senders);
-    free(world->writers);
-    free(world->steppers);
+    free(world->state.deeds);
+    free(world->state.senders);
+    free(world->state.writers);
+    free(world->state.steppers);
     free(world->item_turns);
     free(world->item_seen);
 }
@@ -70,7 +70,7 @@ static void schedule(struct world *world, uint32_t item, uint64_t at_ns)
  * never get there. */
 static void schedule_chaos(struct world *world, uint32_t index, uint64_t from_ns)
 {
-    const struct item *item = &world->scenario->items[index];
+    const struct item *item = &world->state.scenario->items[index];
     uint64_t wait_ns = sample(world, &item->every, item, world->item_turns[index], ITEM_EVERY);
     uint64_t at_ns = from_ns + (wait_ns > 0 ? wait_ns : 1);
     if (item->until_ns == 0 || at_ns < item->until_ns)
@@ -79,8 +79,8 @@ static void schedule_chaos(struct world *world, uint32_t index, uint64_t from_ns
 
 void plan_begin(struct world *world)
 {
-    for (uint32_t i = 0; i < world->scenario->item_count; i++) {
-        const struct item *item = &world->scenario->items[i];
+    for (uint32_t i = 0; i < world->state.scenario->item_count; i++) {
+        const struct item *item = &world->state.scenario->items[i];
         if (item->chaos)
             schedule_chaos(world, i, item->from_ns);
         else if (!item->when.given)
@@ -92,31 +92,31 @@ void plan_begin(struct world *world)
 
 static void miss(struct world *world, uint32_t index)
 {
-    const struct item *item = &world->scenario->items[index];
+    const struct item *item = &world->state.scenario->items[index];
     world_emit(world, (struct record){.kind = RECORD_ACTION_SKIPPED, .index = index});
-    if (item->chaos || item->optional || world->missed_item > 0)
+    if (item->chaos || item->optional || world->state.missed_item > 0)
         return;
-    world->missed_item = index + 1;
-    world->stopped = true;
+    world->state.missed_item = index + 1;
+    world->stream.stopped = true;
 }
 
 static void begin_item(struct world *world, uint32_t index)
 {
-    const struct item *item = &world->scenario->items[index];
+    const struct item *item = &world->state.scenario->items[index];
     uint32_t turn = world->item_turns[index]++;
     if (item->chaos)
-        schedule_chaos(world, index, world->now_ns);
+        schedule_chaos(world, index, world->state.now_ns);
     struct deed *deed = deed_new(world, index, turn);
     if (item->for_given)
-        deed->end_ns = world->now_ns + sample(world, &item->length, item, turn, ITEM_LENGTH);
+        deed->end_ns = world->state.now_ns + sample(world, &item->length, item, turn, ITEM_LENGTH);
     if (!item->action->begin(world, deed)) {
         must(!deed->running);
-        world->deed_count--;
+        world->state.deed_count--;
         miss(world, index);
         return;
     }
     must(deed->running);
-    world->events++;
+    world->state.events++;
     deed->running = item->action->ends_by != NULL;
     if (item->for_given)
         queue_push(&world->queue, deed->end_ns,
@@ -129,11 +129,11 @@ void plan_event(struct world *world, const struct event *event)
         begin_item(world, (uint32_t)event->number);
         return;
     }
-    must(event->number < world->deed_count);
-    struct deed *deed = &world->deeds[event->number];
+    must(event->number < world->state.deed_count);
+    struct deed *deed = &world->state.deeds[event->number];
     if (!deed->running)
         return;
-    world->events++;
+    world->state.events++;
     if (event->kind == EVENT_END)
         deed_end(world, deed->number);
     else
@@ -152,23 +152,24 @@ static bool fires(const struct condition *condition, const struct record *record
 
 void plan_observe(struct world *world, const struct record *record)
 {
-    const struct scenario *scenario = world->scenario;
+    const struct scenario *scenario = world->state.scenario;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *item = &scenario->items[i];
         if (!item->chaos && fires(&item->when, record, &world->item_seen[i]))
-            schedule(world, i, world->now_ns + sample(world, &item->after, item, 0, ITEM_AFTER));
+            schedule(world, i,
+                     world->state.now_ns + sample(world, &item->after, item, 0, ITEM_AFTER));
     }
     if (fires(&scenario->until, record, &world->item_seen[scenario->item_count]))
-        world->until_met = world->stopped = true;
+        world->until_met = world->stream.stopped = true;
 }
 
 void plan_send(struct world *world, const struct raft_message *message, struct fate *fate)
 {
-    for (uint32_t i = 0; i < world->sender_count; i++) {
-        const struct deed *deed = &world->deeds[world->senders[i]];
+    for (uint32_t i = 0; i < world->state.sender_count; i++) {
+        const struct deed *deed = &world->state.deeds[world->state.senders[i]];
         if (fate->cut || fate->copies == 0)
             return;
-        if (world->tcp && fate->packet == !!(deed->action->traits & ACTION_ON_MESSAGES))
+        if (world->state.tcp && fate->packet == !!(deed->action->traits & ACTION_ON_MESSAGES))
             continue;
         if (deed_covers(deed, message->from, message->to))
             deed->action->on_send(deed, message, fate);
@@ -177,8 +178,8 @@ void plan_send(struct world *world, const struct raft_message *message, struct f
 
 uint64_t plan_write_ns(struct world *world, uint32_t node, uint64_t number, uint64_t fsync_ns)
 {
-    for (uint32_t i = 0; i < world->writer_count; i++) {
-        const struct deed *deed = &world->deeds[world->writers[i]];
+    for (uint32_t i = 0; i < world->state.writer_count; i++) {
+        const struct deed *deed = &world->state.deeds[world->state.writers[i]];
         if (raft_set_has(&deed->nodes, node))
             fsync_ns = deed->action->on_write(deed, node, number, fsync_ns);
     }
@@ -187,8 +188,8 @@ uint64_t plan_write_ns(struct world *world, uint32_t node, uint64_t number, uint
 
 uint64_t plan_step_ns(struct world *world, uint32_t node, uint64_t number, uint64_t step_ns)
 {
-    for (uint32_t i = 0; i < world->stepper_count; i++) {
-        const struct deed *deed = &world->deeds[world->steppers[i]];
+    for (uint32_t i = 0; i < world->state.stepper_count; i++) {
+        const struct deed *deed = &world->state.deeds[world->state.steppers[i]];
         if (raft_set_has(&deed->nodes, node))
             step_ns = deed->action->on_step(deed, node, number, step_ns);
     }

@@ -9,51 +9,30 @@
 #include "sim/cluster/world/node.h"
 #include "sim/cluster/world/transport.h"
 
-bool node_runs(const struct world *world, uint32_t id)
-{
-    const struct node *node = &world->nodes[id];
-    return node->running && !node->held;
-}
-
-bool is_voter(const struct world *world, uint32_t id)
-{
-    return members_vote(&world->members, id);
-}
-
-uint32_t world_leader(const struct world *world)
-{
-    uint32_t leader = RAFT_NONE;
-    for (uint32_t id = 1; id <= world->node_count; id++)
-        if (world->nodes[id].role == RAFT_LEADER && node_runs(world, id) &&
-            (!leader || world->nodes[id].term > world->nodes[leader].term))
-            leader = id;
-    return leader;
-}
-
 void node_choose_backend(struct node *node, const struct raft_backend *backend)
 {
-    if (node->raft && (!backend || backend->open != node->backend.open ||
-                       backend->context != node->backend.context)) {
-        node->backend.close(node->raft);
-        node->raft = NULL;
+    if (node->state.raft && (!backend || backend->open != node->state.backend.open ||
+                             backend->context != node->state.backend.context)) {
+        node->state.backend.close(node->state.raft);
+        node->state.raft = NULL;
     }
-    node->backend = backend ? *backend : (struct raft_backend){0};
+    node->state.backend = backend ? *backend : (struct raft_backend){0};
 }
 
 void node_open(struct world *world, uint32_t id)
 {
     struct node *node = &world->nodes[id], kept = *node;
-    const struct node_plan *plan = &world->scenario->nodes[id];
-    *node = (struct node){.id = id,
+    const struct node_plan *plan = &world->state.scenario->nodes[id];
+    *node = (struct node){.state = {.id = id,
+                                    .backend = kept.state.backend,
+                                    .raft = kept.state.raft,
+                                    .disk = kept.state.disk,
+                                    .options = plan->options,
+                                    .host = plan->host},
                           .downs = 1,
-                          .backend = kept.backend,
-                          .raft = kept.raft,
-                          .disk = kept.disk,
                           .inbox = kept.inbox,
                           .inbox_room = kept.inbox_room,
-                          .options = plan->options,
                           .burst = plan->burst,
-                          .host = plan->host,
                           .chance_key = rng_key(world->seed, RNG_ELECTION, id, 0)};
     clock_open(world, node);
     disk_open(world, node);
@@ -62,69 +41,71 @@ void node_open(struct world *world, uint32_t id)
 /* A process started again falls on another phase of its ticks, unless the plan fixes it. */
 static uint64_t tick_phase(const struct world *world, const struct node *node)
 {
-    const struct node_plan *plan = &world->scenario->nodes[node->id];
-    if (node->options.tick_ns == 0)
+    const struct node_plan *plan = &world->state.scenario->nodes[node->state.id];
+    if (node->state.options.tick_ns == 0)
         return 0;
     if (plan->tick_phase_given)
-        return clock_phase(plan->tick_phase_ns, node->options.tick_ns);
-    uint64_t key = rng_key(world->seed, RNG_TICK_PHASE, node->id, 0);
-    return chance_between(chance_draw(key, node->incarnation), 0, node->options.tick_ns - 1);
+        return clock_phase(plan->tick_phase_ns, node->state.options.tick_ns);
+    uint64_t key = rng_key(world->seed, RNG_TICK_PHASE, node->state.id, 0);
+    return chance_between(chance_draw(key, node->state.incarnation), 0,
+                          node->state.options.tick_ns - 1);
 }
 
 static void see(struct node *node)
 {
-    node->term = node->view->term;
-    node->role = node->view->role;
-    node->vote = node->view->vote;
-    node->lead = node->view->lead;
-    node->transferee = node->view->transferee;
-    node->commit = node->view->commit;
-    node->applied = node->view->applied;
-    node->configured = node->view->configured;
-    node->member = members_have(node->view->members, node->id);
+    node->state.term = node->state.view->term;
+    node->state.role = node->state.view->role;
+    node->vote = node->state.view->vote;
+    node->lead = node->state.view->lead;
+    node->transferee = node->state.view->transferee;
+    node->commit = node->state.view->commit;
+    node->state.applied = node->state.view->applied;
+    node->configured = node->state.view->configured;
+    node->member = members_have(node->state.view->members, node->state.id);
 }
 
 static void start(struct world *world, struct node *node)
 {
     static const struct raft_members nobody = {0};
-    enum start_how how = node->disk.wiped        ? START_WIPED
-                         : node->incarnation > 0 ? START_AGAIN
-                                                 : START_FIRST;
-    node->disk.wiped = false;
+    enum start_how how = node->state.disk.wiped        ? START_WIPED
+                         : node->state.incarnation > 0 ? START_AGAIN
+                                                       : START_FIRST;
+    node->state.disk.wiped = false;
     node->tick_phase_ns = tick_phase(world, node);
-    node->raft = node->backend.open(
-        node->raft,
+    node->state.raft = node->state.backend.open(
+        node->state.raft,
         &(struct raft_config){
-            .id = node->id,
-            .nodes = world->node_count,
-            .context = node->backend.context,
+            .id = node->state.id,
+            .nodes = world->state.node_count,
+            .context = node->state.backend.context,
             .tick_phase_ns = node->tick_phase_ns,
-            .options = node->options,
-            .members = host_has(node, HOST_NO_VOTERS) ? &nobody : &world->scenario->members,
+            .options = node->state.options,
+            .members =
+                host_has(&node->state, HOST_NO_VOTERS) ? &nobody : &world->state.scenario->members,
         },
-        &node->disk.durable);
-    node->view = node->backend.view(node->raft);
-    node->disk.durable.unchanged = UINT64_MAX;
-    node->running = true;
-    node->incarnation++;
-    node->started_ns = world->now_ns;
+        &node->state.disk.durable);
+    node->state.view = node->state.backend.view(node->state.raft);
+    node->state.disk.durable.unchanged = UINT64_MAX;
+    node->state.running = true;
+    node->state.incarnation++;
+    node->started_ns = world->state.now_ns;
     node->timed = false;
-    node->disk.durable_ticket = 0;
+    node->state.disk.durable_ticket = 0;
     node->raft_ahead_ns = node->apply_later = 0;
-    if (world->tcp)
-        transport_start(world, node->id);
-    else if (node->host.retry_max_ns)
+    if (world->state.tcp)
+        transport_start(world, node->state.id);
+    else if (node->state.host.retry_max_ns)
         net_keep_retries(world);
     see(node);
     world_emit(world, (struct record){.kind = RECORD_STARTED,
-                                      .node = node->id,
-                                      .term = node->term,
+                                      .node = node->state.id,
+                                      .term = node->state.term,
                                       .detail = (uint8_t)how});
     node_review_held(world, node);
-    node->awaits_start = node->holds > 0;
-    if (world->brokers)
+    node->awaits_start = node->state.holds > 0;
+    if (world->state.brokers)
         world->broker_hooks->start(world, node);
-    if (world->calls)
+    if (world->state.calls)
         call_start(world, node);
     if (!node->awaits_start)
         node_step(world, node, &(struct raft_input){.kind = RAFT_START});
@@ -141,31 +122,32 @@ static void lose_inbox(struct world *world, struct node *node)
 
 static void stop(struct world *world, struct node *node, enum crash_how how)
 {
-    node->running = node->awaits_start = false;
+    node->state.running = node->awaits_start = false;
     node->downs += node->stops;
     node->stops = 0;
     node->armed_any = node->timed = false;
-    node->busy_until_ns = node->step_until_ns = 0;
-    node->role = RAFT_FOLLOWER;
+    node->state.busy_until_ns = node->state.step_until_ns = 0;
+    node->state.role = RAFT_FOLLOWER;
     node->lead = RAFT_NONE;
-    bool lies = node->disk.lies > 0, loses = node->disk.lose || node->disk.tear;
-    if (node->backend.crash)
-        node->backend.crash(node->raft);
+    bool lies = node->state.disk.lies > 0, loses = node->state.disk.lose || node->state.disk.tear;
+    if (node->state.backend.crash)
+        node->state.backend.crash(node->state.raft);
     disk_crash(world, node);
     host_stop(world, node);
     world_emit(world, (struct record){.kind = RECORD_CRASHED,
-                                      .node = node->id,
-                                      .term = node->term,
+                                      .node = node->state.id,
+                                      .term = node->state.term,
                                       .detail = (uint8_t)how});
     lose_inbox(world, node);
-    if (world->tcp)
-        transport_stop(world, node->id);
+    if (world->state.tcp)
+        transport_stop(world, node->state.id);
     node_review_held(world, node);
-    if (world->brokers)
+    if (world->state.brokers)
         world->broker_hooks->stop(world, node);
-    if (world->brokers && (lies || loses))
-        world->broker_hooks->lose_cache(world, node->id, lies ? CACHE_LOST : CACHE_LOSES_PART);
-    if (world->calls)
+    if (world->state.brokers && (lies || loses))
+        world->broker_hooks->lose_cache(world, node->state.id,
+                                        lies ? CACHE_LOST : CACHE_LOSES_PART);
+    if (world->state.calls)
         call_stop(world, node);
 }
 
@@ -182,22 +164,24 @@ static void open_inbox(struct world *world, struct node *node)
         node->inbox_count = count;
     }
     queue_push_at(
-        &world->queue, (struct moment){world->now_ns, queue_orders(&world->queue, count)},
-        (struct event){.kind = EVENT_INBOX, .node = node->id, .number = ++node->releases});
+        &world->queue, (struct moment){world->state.now_ns, queue_orders(&world->queue, count)},
+        (struct event){.kind = EVENT_INBOX, .node = node->state.id, .number = ++node->releases});
 }
 
 /* A process that takes time to start listens meanwhile: what reaches it waits. */
 static void start_process(struct world *world, struct node *node)
 {
-    uint64_t bits = chance_draw(rng_key(world->seed, RNG_STARTUP, node->id, 0), node->incarnation);
-    uint64_t takes_ns = distribution_sample(&world->scenario->startup, bits);
+    uint64_t bits =
+        chance_draw(rng_key(world->seed, RNG_STARTUP, node->state.id, 0), node->state.incarnation);
+    uint64_t takes_ns = distribution_sample(&world->state.scenario->startup, bits);
     if (takes_ns == 0) {
         start(world, node);
         return;
     }
     node->starting = true;
-    queue_push(&world->queue, world->now_ns + takes_ns,
-               (struct event){.kind = EVENT_START, .node = node->id, .number = ++node->processes});
+    queue_push(
+        &world->queue, world->state.now_ns + takes_ns,
+        (struct event){.kind = EVENT_START, .node = node->state.id, .number = ++node->processes});
 }
 
 void node_take_down(struct world *world, uint32_t id)
@@ -206,9 +190,9 @@ void node_take_down(struct world *world, uint32_t id)
     if (!node->panicked)
         node->downs++;
     node->panicked = false;
-    if (node->running)
+    if (node->state.running)
         stop(world, node, CRASH_PLAN);
-    else if (world->tcp)
+    else if (world->state.tcp)
         transport_stop(world, id); /* it may be starting, or lose power now */
     if (node->starting)
         lose_inbox(world, node);
@@ -218,7 +202,7 @@ void node_take_down(struct world *world, uint32_t id)
 void node_panic(struct world *world, uint32_t id)
 {
     struct node *node = &world->nodes[id];
-    must(node->running && !node->panicked);
+    must(node->state.running && !node->panicked);
     node->panicked = node->stops == 0; /* else the action that stopped it starts it again */
     node->downs += node->panicked;
     stop(world, node, CRASH_PANIC);
@@ -227,7 +211,7 @@ void node_panic(struct world *world, uint32_t id)
 void node_exit(struct world *world, uint32_t id)
 {
     struct node *node = &world->nodes[id];
-    must(node->running && !node->exited);
+    must(node->state.running && !node->exited);
     node->exited = true;
     node->downs++;
     stop(world, node, CRASH_REMOVED);
@@ -245,11 +229,11 @@ void node_started(struct world *world, const struct event *event)
 {
     struct node *node = &world->nodes[event->node];
     if (event->number == 0) {
-        node_let_up(world, node->id);
+        node_let_up(world, node->state.id);
     } else if (node->starting && event->number == node->processes) {
         node->starting = false;
         start(world, node);
-        if (node->holds == 0)
+        if (node->state.holds == 0)
             open_inbox(world, node);
     }
 }
@@ -257,53 +241,56 @@ void node_started(struct world *world, const struct event *event)
 void node_change(struct world *world, uint32_t id, const struct option_changes *changes)
 {
     struct node *node = &world->nodes[id];
-    struct node_options options = {.raft = node->options, .burst = node->burst, .host = node->host};
-    must(!node->running);
+    struct node_options options = {
+        .raft = node->state.options, .burst = node->burst, .host = node->state.host};
+    must(!node->state.running);
     if (!changes)
         return;
     options_apply(&options, changes);
-    node->options = options.raft;
+    node->state.options = options.raft;
     node->burst = options.burst;
-    node->host = options.host;
+    node->state.host = options.host;
     world_find_shortest_timeout(world);
 }
 
 void node_wipe(struct world *world, uint32_t id)
 {
-    struct disk *disk = &world->nodes[id].disk;
-    must(!world->nodes[id].running);
+    struct disk *disk = &world->nodes[id].state.disk;
+    must(!world->nodes[id].state.running);
     disk->durable = (struct raft_durable){.first = 1};
-    disk->wiped = world->nodes[id].incarnation > 0;
-    if (world->brokers)
+    disk->wiped = world->nodes[id].state.incarnation > 0;
+    if (world->state.brokers)
         world->broker_hooks->wipe(world, id);
 }
 
 /* Since when a write or a step has held the node; NS_MAX: neither does. */
 static uint64_t hung_since_ns(const struct world *world, const struct node *node)
 {
-    bool by_step = world->now_ns < node->step_until_ns &&
-                   world->now_ns >= node->step_from_ns + world->shortest_timeout_ns;
-    uint64_t since_ns = by_step ? node->step_from_ns : NS_MAX;
-    if ((node->disk.holds_node || node->blocked) && node->disk.hung &&
-        node->disk.began_ns < since_ns)
-        since_ns = node->disk.began_ns;
+    bool by_step =
+        world->state.now_ns < node->state.step_until_ns &&
+        world->state.now_ns >= node->state.step_from_ns + world->state.shortest_timeout_ns;
+    uint64_t since_ns = by_step ? node->state.step_from_ns : NS_MAX;
+    if ((node->state.disk.holds_node || node->state.blocked) && node->state.disk.hung &&
+        node->state.disk.began_ns < since_ns)
+        since_ns = node->state.disk.began_ns;
     return since_ns;
 }
 
 void node_review_held(struct world *world, struct node *node)
 {
-    bool paused = node->holds > (node->disk.holds_node ? 1 : 0);
+    bool paused = node->state.holds > (node->state.disk.holds_node ? 1 : 0);
     uint64_t since_ns = hung_since_ns(world, node);
-    bool held = node->running && (paused || since_ns != NS_MAX);
-    if (held == node->held)
+    bool held = node->state.running && (paused || since_ns != NS_MAX);
+    if (held == node->state.held)
         return;
-    node->held = held;
-    node->held_since_ns = held && !paused ? since_ns : world->now_ns;
-    if (node->running)
-        world_emit(world, (struct record){.kind = held ? RECORD_PAUSED : RECORD_RESUMED,
-                                          .node = node->id,
-                                          .term = node->term,
-                                          .value = world->now_ns - node->held_since_ns});
+    node->state.held = held;
+    node->state.held_since_ns = held && !paused ? since_ns : world->state.now_ns;
+    if (node->state.running)
+        world_emit(world,
+                   (struct record){.kind = held ? RECORD_PAUSED : RECORD_RESUMED,
+                                   .node = node->state.id,
+                                   .term = node->state.term,
+                                   .value = world->state.now_ns - node->state.held_since_ns});
 }
 
 static bool awaits_step(const struct event *event, uint32_t node)
@@ -314,28 +301,28 @@ static bool awaits_step(const struct event *event, uint32_t node)
 void node_speed_up(struct world *world, uint32_t id)
 {
     struct node *node = &world->nodes[id];
-    for (uint32_t i = 0; i < world->stepper_count; i++)
-        if (raft_set_has(&world->deeds[world->steppers[i]].nodes, id))
+    for (uint32_t i = 0; i < world->state.stepper_count; i++)
+        if (raft_set_has(&world->state.deeds[world->state.steppers[i]].nodes, id))
             return;
-    if (node->busy_until_ns > world->now_ns)
-        queue_bring_forward(&world->queue, world->now_ns, awaits_step, id);
-    node->busy_until_ns = node->step_until_ns = world->now_ns;
+    if (node->state.busy_until_ns > world->state.now_ns)
+        queue_bring_forward(&world->queue, world->state.now_ns, awaits_step, id);
+    node->state.busy_until_ns = node->state.step_until_ns = world->state.now_ns;
     node_review_held(world, node);
 }
 
 static void shorten_to(struct world *world, const struct raft_options *options)
 {
     uint64_t timeout_ns = options->election_min * timer_unit_ns(options);
-    if (timeout_ns < world->shortest_timeout_ns)
-        world->shortest_timeout_ns = timeout_ns;
+    if (timeout_ns < world->state.shortest_timeout_ns)
+        world->state.shortest_timeout_ns = timeout_ns;
 }
 
 void world_find_shortest_timeout(struct world *world)
 {
-    const struct scenario *yardstick = world->yardstick;
-    world->shortest_timeout_ns = NS_MAX;
-    for (uint32_t id = 1; id <= world->node_count; id++)
-        shorten_to(world, &world->nodes[id].options);
+    const struct scenario *yardstick = world->state.yardstick;
+    world->state.shortest_timeout_ns = NS_MAX;
+    for (uint32_t id = 1; id <= world->state.node_count; id++)
+        shorten_to(world, &world->nodes[id].state.options);
     for (uint32_t id = 1; yardstick && id <= yardstick->node_count; id++)
         shorten_to(world, &yardstick->nodes[id].options);
 }
@@ -343,7 +330,7 @@ void world_find_shortest_timeout(struct world *world)
 void node_hold(struct world *world, uint32_t id)
 {
     struct node *node = &world->nodes[id];
-    if (node->holds++ == 0)
+    if (node->state.holds++ == 0)
         node->held_own_ns = clock_own(world, node);
     node_review_held(world, node);
 }
@@ -351,7 +338,7 @@ void node_hold(struct world *world, uint32_t id)
 bool node_take_up(struct world *world, struct event *event, struct moment moment)
 {
     struct node *node = &world->nodes[event->node];
-    if (event->number != node->releases || node->holds > 0 ||
+    if (event->number != node->releases || node->state.holds > 0 ||
         node->inbox_first == node->inbox_count)
         return false;
     if (node->inbox_first + 1 < node->inbox_count)
@@ -363,10 +350,10 @@ bool node_take_up(struct world *world, struct event *event, struct moment moment
 void node_release(struct world *world, uint32_t id)
 {
     struct node *node = &world->nodes[id];
-    must(node->holds > 0);
-    node->holds--;
+    must(node->state.holds > 0);
+    node->state.holds--;
     node_review_held(world, node);
-    if (node->holds > 0 || !node->running)
+    if (node->state.holds > 0 || !node->state.running)
         return;
     clock_skip_ticks(world, node, node->held_own_ns);
     if (node->awaits_start)
@@ -381,7 +368,7 @@ void node_release(struct world *world, uint32_t id)
 void node_late_input(struct world *world, struct event *event)
 {
     struct node *node = &world->nodes[event->node];
-    if (!node->running || node_defers(world, node, event))
+    if (!node->state.running || node_defers(world, node, event))
         return;
     node_step(world, node,
               &(struct raft_input){

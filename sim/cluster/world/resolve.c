@@ -11,15 +11,15 @@ struct lists {
 static struct raft_set everyone(const struct world *world)
 {
     struct raft_set all = {0};
-    for (uint32_t id = 1; id <= world->node_count; id++)
+    for (uint32_t id = 1; id <= world->state.node_count; id++)
         raft_set_add(&all, id);
     return all;
 }
 
 static bool fits(const struct world *world, enum target_kind kind, uint32_t id)
 {
-    enum raft_role role = world->nodes[id].role;
-    if (!node_runs(world, id))
+    enum raft_role role = world->nodes[id].state.role;
+    if (!node_runs(&world->state, id))
         return false;
     if (kind == TARGET_FOLLOWER)
         return role == RAFT_FOLLOWER;
@@ -40,7 +40,7 @@ static void draw_one(const struct world *world, const struct deed *deed, enum ta
 {
     uint32_t chosen = RAFT_NONE;
     uint64_t least = UINT64_MAX;
-    for (uint32_t id = 1; id <= world->node_count; id++) {
+    for (uint32_t id = 1; id <= world->state.node_count; id++) {
         if (raft_set_has(named, id) || !fits(world, kind, id))
             continue;
         uint64_t rank = rank_of(deed, id);
@@ -58,8 +58,8 @@ static void draw_one(const struct world *world, const struct deed *deed, enum ta
 static struct raft_set draw_share(const struct world *world, const struct deed *deed, bool minority)
 {
     struct raft_set voters = {0}, few = {0};
-    for (uint32_t id = 1; id <= world->node_count; id++)
-        if (is_voter(world, id))
+    for (uint32_t id = 1; id <= world->state.node_count; id++)
+        if (is_voter(&world->state, id))
             raft_set_add(&voters, id);
     uint32_t wanted = raft_set_count(&voters);
     for (wanted = wanted > 0 ? (wanted - 1) / 2 : 0; wanted > 0; wanted--) {
@@ -85,8 +85,8 @@ static bool find_target(struct world *world, const struct deed *deed, const stru
         *more = target->nodes;
         break;
     case TARGET_LEADER:
-        if (world_leader(world))
-            raft_set_add(more, world_leader(world));
+        if (cluster_leader(&world->state))
+            raft_set_add(more, cluster_leader(&world->state));
         break;
     case TARGET_FOLLOWER:
     case TARGET_CANDIDATE:
@@ -103,8 +103,9 @@ static bool find_target(struct world *world, const struct deed *deed, const stru
     case TARGET_OTHERS:
         return true;
     case TARGET_PARTITION_LEADER:
-        if (world->broker_hooks->partition_leader(world, target->partition))
-            raft_set_add(more, world->broker_hooks->partition_leader(world, target->partition));
+        if (world->broker_hooks->partition_leader(&world->state, target->partition))
+            raft_set_add(more,
+                         world->broker_hooks->partition_leader(&world->state, target->partition));
         break;
     }
     return !set_empty(more);
@@ -173,14 +174,14 @@ bool deed_aim_running(struct world *world, struct deed *deed, const struct targe
     if (!deed_aim(world, deed, node))
         return false;
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
-        if (!node_runs(world, id))
+        if (!node_runs(&world->state, id))
             raft_set_remove(&deed->nodes, id);
     return !set_empty(&deed->nodes);
 }
 
 static bool covers_any(const struct world *world, const struct deed *deed)
 {
-    for (uint32_t from = 1; from <= world->node_count; from++) {
+    for (uint32_t from = 1; from <= world->state.node_count; from++) {
         struct raft_set peers = deed_peers(deed, from);
         if (!set_empty(&peers))
             return true;

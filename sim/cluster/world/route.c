@@ -47,7 +47,7 @@ struct awake {
 
 static const struct channel_rule *rule_of(const struct world *world, uint32_t channel)
 {
-    return &world->scenario->connections.channels[channel];
+    return &world->state.scenario->connections.channels[channel];
 }
 
 static enum end_name dialer_of(const struct world *world, uint32_t channel)
@@ -57,14 +57,15 @@ static enum end_name dialer_of(const struct world *world, uint32_t channel)
 
 static const struct client_plan *client_of(const struct world *world, const struct route *route)
 {
-    uint32_t row = route->number / world->stride;
-    return row < world->stride ? NULL : &world->scenario->clients[row - world->stride];
+    uint32_t row = route->number / world->state.stride;
+    return row < world->state.stride ? NULL
+                                     : &world->state.scenario->clients[row - world->state.stride];
 }
 
 static uint64_t draw(const struct world *world, const struct route *route, uint32_t channel,
                      uint64_t number)
 {
-    uint64_t from = route->number / world->stride, to = route->number % world->stride;
+    uint64_t from = route->number / world->state.stride, to = route->number % world->state.stride;
     return chance_draw(rng_key(world->seed, RNG_CHANNEL, from << 8 | channel, to), number);
 }
 
@@ -78,7 +79,7 @@ static void arm(struct world *world, struct route *route, uint64_t at_ns)
 
 void route_poke(struct world *world, struct route *route)
 {
-    arm(world, route, world->now_ns);
+    arm(world, route, world->state.now_ns);
 }
 
 /* ---- sockets ---- */
@@ -98,7 +99,7 @@ static struct socket *socket_new(struct world *world, struct route *route, uint3
     socket->connection.ends[SENDER].node = awake->nodes[SENDER];
     socket->connection.ends[RECEIVER].node = awake->nodes[RECEIVER];
     socket->channel = channel;
-    socket->since_ns = world->now_ns;
+    socket->since_ns = world->state.now_ns;
     socket->next = awake->sockets;
     awake->sockets = socket;
     return socket;
@@ -107,7 +108,7 @@ static struct socket *socket_new(struct world *world, struct route *route, uint3
 static struct socket *dial(struct world *world, struct route *route, uint32_t channel)
 {
     struct socket *socket = socket_new(world, route, channel);
-    tcp_dial(tcp_of(socket, socket->connection.dialer), world->now_ns);
+    tcp_dial(tcp_of(socket, socket->connection.dialer), world->state.now_ns);
     tcp_listen(tcp_of(socket, !socket->connection.dialer));
     return socket;
 }
@@ -177,7 +178,7 @@ static void write_message(struct world *world, struct socket *socket, enum end_n
         message_lose(world, message, LOSS_QUEUE);
     } else {
         if (rule->mode == CHANNEL_PLAIN && socket->opened && !holds_messages(socket))
-            socket->since_ns = world->now_ns;
+            socket->since_ns = world->state.now_ns;
         connection_write(&socket->connection, name, message);
     }
 }
@@ -191,7 +192,7 @@ static void emit_change(struct world *world, struct awake *awake, uint32_t index
     struct channel *channel = &awake->channels[index];
     enum end_name end = dialer_of(world, index);
     uint32_t dialer = awake->nodes[end];
-    if (channel->failure == failure || awake->client || !world->nodes[dialer].running)
+    if (channel->failure == failure || awake->client || !world->nodes[dialer].state.running)
         return;
     channel->failure = failure;
     world_emit(world, (struct record){.kind = failure ? RECORD_DISCONNECTED : RECORD_CONNECTED,
@@ -204,7 +205,7 @@ static void emit_change(struct world *world, struct awake *awake, uint32_t index
 static bool leads_in(const struct world *world, const struct awake *awake, uint64_t term)
 {
     const struct node *node = &world->nodes[awake->nodes[SENDER]];
-    return node->role == RAFT_LEADER && node->term == term;
+    return node->state.role == RAFT_LEADER && node->state.term == term;
 }
 
 /* Does its call count against the channel's limit? One of an earlier term runs out by itself. */
@@ -222,7 +223,7 @@ static void retire(struct world *world, struct awake *awake, struct socket *sock
         for (uint32_t i = 0; i < channel->failures && wait_ns < rule->retry_max_ns; i++)
             wait_ns *= 2;
         channel->failures++;
-        channel->retry_ns = world->now_ns + min_u64(wait_ns, rule->retry_max_ns);
+        channel->retry_ns = world->state.now_ns + min_u64(wait_ns, rule->retry_max_ns);
     }
     socket->retired = true;
     socket->calling = false;
@@ -308,7 +309,7 @@ static void tend(struct world *world, struct awake *awake, struct socket *socket
     const struct tcp *sender = tcp_of(socket, SENDER);
     if (!socket->opened && tcp_of(socket, connection->dialer)->state == TCP_OPEN) {
         socket->opened = true;
-        socket->since_ns = world->now_ns;
+        socket->since_ns = world->state.now_ns;
         if (rule->mode == CHANNEL_PLAIN)
             channel->failures = 0;
         emit_change(world, awake, socket->channel, DISCONNECT_NONE);
@@ -319,7 +320,7 @@ static void tend(struct world *world, struct awake *awake, struct socket *socket
         end_call(world, awake, socket);
     if (socket->pipelines && !leads_in(world, awake, socket->term))
         discard(world, socket);
-    if (expires_ns(world, awake, socket) <= world->now_ns)
+    if (expires_ns(world, awake, socket) <= world->state.now_ns)
         connection_close(world, connection, connection->dialer,
                          socket->opened ? DISCONNECT_TIMEOUT : DISCONNECT_DIAL_TIMEOUT);
     if (channel->writing == socket && sender->state == TCP_CLOSED)
@@ -346,24 +347,24 @@ static uint64_t keepalive_ns(const struct world *world, const struct route *rout
 {
     uint64_t period_ns = rule_of(world, channel)->keepalive_ns;
     uint64_t phase_ns = draw(world, route, channel, 0) % period_ns;
-    return world->now_ns + period_ns - (world->now_ns + phase_ns) % period_ns;
+    return world->state.now_ns + period_ns - (world->state.now_ns + phase_ns) % period_ns;
 }
 
 static uint64_t keep_stream(struct world *world, struct route *route, uint32_t index)
 {
     struct awake *awake = route->awake;
     struct channel *channel = &awake->channels[index];
-    if (channel->writing && channel->beat_ns <= world->now_ns) {
+    if (channel->writing && channel->beat_ns <= world->state.now_ns) {
         tcp_write(tcp_of(channel->writing, SENDER), NOTICE_BYTES);
         channel->beat_ns = keepalive_ns(world, route, index);
     }
     uint64_t next_ns = channel->writing ? channel->beat_ns : NS_MAX;
-    if (free_socket(world, awake, index) || !world->nodes[awake->nodes[RECEIVER]].running)
+    if (free_socket(world, awake, index) || !world->nodes[awake->nodes[RECEIVER]].state.running)
         return next_ns;
-    if (world->now_ns < channel->retry_ns)
+    if (world->state.now_ns < channel->retry_ns)
         return min_u64(next_ns, channel->retry_ns);
     tcp_write(tcp_of(dial(world, route, index), RECEIVER), NOTICE_BYTES);
-    channel->retry_ns = world->now_ns + rule_of(world, index)->retry_min_ns;
+    channel->retry_ns = world->state.now_ns + rule_of(world, index)->retry_min_ns;
     return next_ns;
 }
 
@@ -386,7 +387,7 @@ static void begin_call(const struct world *world, struct awake *awake, struct so
     socket->followed = false;
     socket->term = awake->channels[channel].term;
     socket->answer_end = 0;
-    socket->since_ns = world->now_ns;
+    socket->since_ns = world->state.now_ns;
 }
 
 /* The leader pipelines only to a follower that has answered in this term. */
@@ -413,12 +414,12 @@ static uint64_t send_waiting(struct world *world, struct route *route, uint32_t 
     if (rule->pipelined && channel->waiting.count > 0)
         pipeline(world, awake, index);
     while (channel->waiting.count > 0 && may_call(world, awake, index)) {
-        if (world->now_ns < channel->retry_ns)
+        if (world->state.now_ns < channel->retry_ns)
             return channel->retry_ns;
         struct socket *socket = free_socket(world, awake, index);
         /* A leader's last words leave if they need not wait: they may commit its own removal. */
         bool deposed = rule->of_leader && !leads_in(world, awake, channel->term) &&
-                       channel->waiting.last->sent_ns < world->now_ns;
+                       channel->waiting.last->sent_ns < world->state.now_ns;
         if (deposed || (!socket && !net_listens(world, awake->nodes[dialer_of(world, index)]))) {
             lose_all(world, &channel->waiting);
             break;
@@ -442,23 +443,23 @@ static uint64_t keep_beating(struct world *world, struct route *route, uint32_t 
     struct channel *channel = &awake->channels[index];
     const struct node *node = &world->nodes[awake->nodes[SENDER]];
     uint64_t beat_ns = rule_of(world, index)->beat_ns;
-    if (!leads_in(world, awake, channel->term) || node->holds > 0 || node->blocked ||
-        !members_have(node->view->members, awake->nodes[RECEIVER]) || channel->waiting.count > 0 ||
-        !may_call(world, awake, index))
+    if (!leads_in(world, awake, channel->term) || node->state.holds > 0 || node->state.blocked ||
+        !members_have(node->state.view->members, awake->nodes[RECEIVER]) ||
+        channel->waiting.count > 0 || !may_call(world, awake, index))
         return NS_MAX;
     if (channel->beat_ns == 0)
         channel->beat_ns =
-            max_u64(world->now_ns, channel->retry_ns) +
-            chance_between(draw(world, route, index, world->now_ns), beat_ns, 2 * beat_ns);
-    if (world->now_ns < channel->beat_ns)
+            max_u64(world->state.now_ns, channel->retry_ns) +
+            chance_between(draw(world, route, index, world->state.now_ns), beat_ns, 2 * beat_ns);
+    if (world->state.now_ns < channel->beat_ns)
         return channel->beat_ns;
     channel->beat_ns = 0;
     net_send(world,
              &(struct raft_message){.kind = RAFT_MSG_HEARTBEAT,
-                                    .from = node->id,
+                                    .from = node->state.id,
                                     .to = awake->nodes[RECEIVER],
                                     .bytes = NOTICE_BYTES,
-                                    .term = node->term},
+                                    .term = node->state.term},
              "");
     return NS_MAX;
 }
@@ -468,8 +469,8 @@ static uint64_t keep_beating(struct world *world, struct route *route, uint32_t 
 /* A route whose round trip comes near a timeout may fail without any fault. */
 static bool is_too_slow(const struct world *world, uint32_t from, uint32_t to)
 {
-    uint64_t rtt_ns = round_trip_ns(world->scenario, from, to);
-    for (uint32_t i = COMMON_CHANNELS; i < world->scenario->connections.count; i++)
+    uint64_t rtt_ns = round_trip_ns(world->state.scenario, from, to);
+    for (uint32_t i = COMMON_CHANNELS; i < world->state.scenario->connections.count; i++)
         if (2 * rtt_ns > min_u64(rule_of(world, i)->dial_ns, rule_of(world, i)->timeout_ns))
             return true;
     return false;
@@ -478,10 +479,10 @@ static bool is_too_slow(const struct world *world, uint32_t from, uint32_t to)
 static bool is_healthy(const struct world *world, const struct route *route)
 {
     const struct client_plan *client = client_of(world, route);
-    uint32_t from = route->number / world->stride, to = route->number % world->stride;
+    uint32_t from = route->number / world->state.stride, to = route->number % world->state.stride;
     if (client)
         return world->nodes[to].unpowered == 0 && net_is_clean_for_client(world, &client->near, to);
-    return world->nodes[from].running && world->nodes[to].running &&
+    return world->nodes[from].state.running && world->nodes[to].state.running &&
            net_is_clean(world, from, to) && net_is_clean(world, to, from) &&
            !is_too_slow(world, from, to);
 }
@@ -496,10 +497,10 @@ static void inherit(struct world *world, struct route *route, uint32_t index)
     socket->opened = true;
     for (enum end_name name = SENDER; name <= RECEIVER; name++) {
         uint32_t from = awake->nodes[name], to = awake->nodes[!name];
-        tcp_establish(tcp_of(socket, name), round_trip_ns(world->scenario, from, to));
+        tcp_establish(tcp_of(socket, name), round_trip_ns(world->state.scenario, from, to));
         socket->connection.ends[name].arrives_ns =
             awake->client ? route->arrives_ns[name]
-                          : world->link_last_ns[from * world->stride + to];
+                          : world->link_last_ns[from * world->state.stride + to];
     }
     if (rule->mode != CHANNEL_STREAM)
         return;
@@ -518,8 +519,8 @@ void route_wake(struct world *world, struct route *route)
     route->calm = false;
     struct awake *awake = route->awake = allocate(1, sizeof *awake);
     awake->client = client_of(world, route);
-    awake->nodes[SENDER] = awake->client ? RAFT_NONE : route->number / world->stride;
-    awake->nodes[RECEIVER] = route->number % world->stride;
+    awake->nodes[SENDER] = awake->client ? RAFT_NONE : route->number / world->state.stride;
+    awake->nodes[RECEIVER] = route->number % world->state.stride;
     awake->timer_ns = NS_MAX;
     for (uint32_t i = 0; i < CHANNELS_MAX; i++)
         if (route->open >> i & 1)
@@ -536,7 +537,7 @@ void route_review(struct world *world, struct route *route)
     if (!route->calm)
         route_wake(world, route);
     else if (!client_of(world, route))
-        route->open |= world->scenario->connections.streams;
+        route->open |= world->state.scenario->connections.streams;
 }
 
 void route_clear(struct world *world, struct route *route)
@@ -571,7 +572,7 @@ static void try_to_calm(struct world *world, struct route *route)
         const struct channel *channel = &awake->channels[i];
         bool streams = !awake->client && rule_of(world, i)->mode == CHANNEL_STREAM;
         if (channel->waiting.count > 0 ||
-            (streams ? !channel->writing : channel->retry_ns > world->now_ns))
+            (streams ? !channel->writing : channel->retry_ns > world->state.now_ns))
             return;
     }
     if (!is_healthy(world, route))
@@ -590,7 +591,7 @@ static void service(struct world *world, struct route *route)
     uint64_t next_ns = NS_MAX;
     for (struct socket *socket = awake->sockets; socket; socket = socket->next)
         tend(world, awake, socket);
-    for (uint32_t i = 0; i < world->scenario->connections.count; i++) {
+    for (uint32_t i = 0; i < world->state.scenario->connections.count; i++) {
         const struct channel_rule *rule = rule_of(world, i);
         if (rule->mode == CHANNEL_STREAM && !awake->client)
             next_ns = min_u64(next_ns, keep_stream(world, route, i));
@@ -600,7 +601,7 @@ static void service(struct world *world, struct route *route)
     }
     for (struct socket *socket = awake->sockets, *next = NULL; socket; socket = next) {
         next = socket->next;
-        if (gone_ns(awake, socket) <= world->now_ns) {
+        if (gone_ns(awake, socket) <= world->state.now_ns) {
             lose_all(world, &socket->connection.ends[SENDER].messages);
             lose_all(world, &socket->connection.ends[RECEIVER].messages);
             socket_free(world, awake, socket);
@@ -617,7 +618,7 @@ static void service(struct world *world, struct route *route)
 
 void route_timer(struct world *world, struct route *route)
 {
-    if (route->awake->timer_ns != world->now_ns)
+    if (route->awake->timer_ns != world->state.now_ns)
         return;
     route->awake->timer_ns = NS_MAX;
     service(world, route);
@@ -664,7 +665,7 @@ static void drop_outdated(struct world *world, struct message_list *waiting, str
 
 static void send_request(struct world *world, struct awake *awake, struct packet *message)
 {
-    uint32_t index = world->scenario->connections.channel_of[message->label.kind];
+    uint32_t index = world->state.scenario->connections.channel_of[message->label.kind];
     while (rule_of(world, index)->mode == CHANNEL_STREAM && !awake->channels[index].writing)
         index++;
     const struct channel_rule *rule = rule_of(world, index);
@@ -677,7 +678,7 @@ static void send_request(struct world *world, struct awake *awake, struct packet
         begin_term(world, awake, message->label.term);
     if (rule->of_leader)
         drop_outdated(world, &channel->waiting, message);
-    if (world->now_ns < channel->retry_ns)
+    if (world->state.now_ns < channel->retry_ns)
         message->stall.reason = STALL_BACKOFF;
     else if (!may_call(world, awake, index))
         message->stall.reason = STALL_CALL;
@@ -689,7 +690,7 @@ static void send_request(struct world *world, struct awake *awake, struct packet
 
 static void send_reply(struct world *world, struct awake *awake, struct packet *message)
 {
-    uint32_t index = world->scenario->connections.channel_of[message->label.kind];
+    uint32_t index = world->state.scenario->connections.channel_of[message->label.kind];
     struct socket *socket = awake->channels[index].answering;
     if (awake->handling && rule_of(world, index)->pooled)
         socket = awake->handling;
@@ -704,7 +705,7 @@ static void send_reply(struct world *world, struct awake *awake, struct packet *
 /* Messages of one instant leave in one packet. */
 void route_send(struct world *world, struct route *route, struct packet *message)
 {
-    if (world->scenario->connections.replies >> message->label.kind & 1)
+    if (world->state.scenario->connections.replies >> message->label.kind & 1)
         send_reply(world, route->awake, message);
     else
         send_request(world, route->awake, message);
@@ -742,7 +743,8 @@ void route_handled(struct world *world, struct route *route, const struct packet
     route->awake->handling = NULL;
     if (!socket || !socket->owes_answer)
         return;
-    if (rule_of(world, socket->channel)->replies && (node->disk.count > 0 || node->queued))
+    if (rule_of(world, socket->channel)->replies &&
+        (node->state.disk.count > 0 || node->state.queued))
         return; /* the reply waits for the disk or the host */
     tcp_write(tcp_of(socket, RECEIVER), NOTICE_BYTES);
     answer_call(socket);
@@ -783,7 +785,7 @@ void route_move(struct route *route, enum end_name name)
 
 void route_reset(struct world *world, struct route *route, enum end_name name, uint64_t kinds)
 {
-    const struct connections *connections = &world->scenario->connections;
+    const struct connections *connections = &world->state.scenario->connections;
     uint32_t channels = 0;
     kinds &= name == SENDER ? ~connections->replies : connections->replies;
     for (uint32_t kind = 0; kind < RAFT_MSG_KINDS; kind++)

@@ -24,7 +24,7 @@ struct route {
 /* Rows of world->routes: nodes by their ids, then clients. */
 static inline struct route *route_of(const struct world *world, uint32_t row, uint32_t to)
 {
-    return &world->routes[(size_t)row * world->stride + to];
+    return &world->routes[(size_t)row * world->state.stride + to];
 }
 
 static inline struct route *route_of_connection(const struct world *world, uint64_t id)

@@ -13,10 +13,12 @@ static void clear_routes(struct world *world)
     world->route_count = 0;
 }
 
-static void wake_disturbed(void *state, struct world *world, const struct record *record)
+static void wake_disturbed(void *state, const struct cluster_state *cluster,
+                           const struct record *record)
 {
-    (void)state;
-    if (record->kind == RECORD_ACTION_BEGIN && !world->deeds[record->value].action->on_send)
+    struct world *world = state;
+    (void)cluster;
+    if (record->kind == RECORD_ACTION_BEGIN && !world->state.deeds[record->value].action->on_send)
         return;
     for (size_t i = 0; i < world->route_count; i++)
         if (world->routes[i].calm)
@@ -26,14 +28,15 @@ static void wake_disturbed(void *state, struct world *world, const struct record
 void transport_open(struct world *world)
 {
     clear_routes(world);
-    if (!world->tcp)
+    if (!world->state.tcp)
         return;
-    world->route_count = (size_t)(world->stride + world->scenario->client_count) * world->stride;
+    world->route_count =
+        (size_t)(world->state.stride + world->state.scenario->client_count) * world->state.stride;
     world->routes =
         make_room(world->routes, &world->route_room, world->route_count, sizeof *world->routes);
     memset(world->routes, 0, world->route_count * sizeof *world->routes);
-    world_subscribe(world, KINDS(RECORD_ACTION_BEGIN, RECORD_LINKS),
-                    (struct subscription){.observe = wake_disturbed});
+    cluster_subscribe(&world->state, KINDS(RECORD_ACTION_BEGIN, RECORD_LINKS),
+                      (struct subscription){.observe = wake_disturbed, .state = world});
 }
 
 void transport_free(struct world *world)
@@ -46,7 +49,7 @@ void transport_free(struct world *world)
 
 static bool is_reply(const struct world *world, const struct raft_message *label)
 {
-    return world->scenario->connections.replies >> label->kind & 1;
+    return world->state.scenario->connections.replies >> label->kind & 1;
 }
 
 static struct route *route_for(const struct world *world, const struct raft_message *label)
@@ -59,18 +62,18 @@ static struct route *route_for(const struct world *world, const struct raft_mess
 static bool takes_calmly(struct world *world, struct route *route, const struct raft_message *label,
                          uint64_t *dial_ns)
 {
-    const struct connections *connections = &world->scenario->connections;
+    const struct connections *connections = &world->state.scenario->connections;
     uint32_t channel = connections->channel_of[label->kind];
     if (!route->calm)
         route_review(world, route);
     if (!route->calm)
         return false;
-    route->used_ns[channel] = world->now_ns;
+    route->used_ns[channel] = world->state.now_ns;
     if (route->open >> channel & 1)
         return true;
     if (!is_reply(world, label) &&
         !(connections->channels[channel].pooled && route->open & connections->pooled))
-        *dial_ns = round_trip_ns(world->scenario, label->from, label->to);
+        *dial_ns = round_trip_ns(world->state.scenario, label->from, label->to);
     route->open |= (uint8_t)(1U << channel);
     return true;
 }
@@ -84,7 +87,7 @@ static void hand_over(struct world *world, struct route *route, struct packet *m
 {
     route_wake(world, route);
     message->first_packet_lost = lost;
-    message->sent_ns = world->now_ns;
+    message->sent_ns = world->state.now_ns;
     message->bytes = max_u64(message_bytes(world, &message->label), 1);
     message->stall = (struct holdup){0};
     route_send(world, route, message);
@@ -100,10 +103,10 @@ void transport_send_client(struct world *world, const struct client_message *mes
 {
     struct raft_message label = message->label;
     uint32_t node = label.to ? label.to : label.from;
-    struct route *route = route_of(world, world->node_count + message->client, node);
+    struct route *route = route_of(world, world->state.node_count + message->client, node);
     uint64_t *arrives_ns = &route->arrives_ns[label.to ? SENDER : RECEIVER], dial_ns = 0;
     if (takes_calmly(world, route, &label, &dial_ns)) {
-        *arrives_ns = max_u64(*arrives_ns, world->now_ns + dial_ns + takes_ns);
+        *arrives_ns = max_u64(*arrives_ns, world->state.now_ns + dial_ns + takes_ns);
         queue_push(&world->queue, *arrives_ns, message->arrives);
         return;
     }
@@ -142,7 +145,7 @@ void transport_event(struct world *world, const struct event *event)
 const struct packet *transport_oldest(const struct world *world, uint32_t from, uint32_t to,
                                       uint64_t kinds)
 {
-    uint64_t replies = world->scenario->connections.replies;
+    uint64_t replies = world->state.scenario->connections.replies;
     const struct route *there = route_of(world, from, to), *back = route_of(world, to, from);
     const struct packet *request = there->awake ? route_oldest(there, kinds & ~replies) : NULL;
     const struct packet *reply = back->awake ? route_oldest(back, kinds & replies) : NULL;
@@ -155,9 +158,10 @@ const struct packet *transport_oldest(const struct world *world, uint32_t from, 
  */
 void transport_start(struct world *world, uint32_t id)
 {
-    for (uint32_t peer = 1; world->scenario->connections.streams && peer < world->stride; peer++) {
+    for (uint32_t peer = 1;
+         world->state.scenario->connections.streams && peer < world->state.stride; peer++) {
         struct route *routes[] = {route_of(world, id, peer), route_of(world, peer, id)};
-        for (size_t i = 0; i < 2 && peer != id && world->nodes[peer].incarnation > 0; i++) {
+        for (size_t i = 0; i < 2 && peer != id && world->nodes[peer].state.incarnation > 0; i++) {
             route_review(world, routes[i]);
             if (routes[i]->awake)
                 route_poke(world, routes[i]);
@@ -176,20 +180,20 @@ static bool wake(struct world *world, struct route *route)
 void transport_stop(struct world *world, uint32_t id)
 {
     world->nodes[id].exits++;
-    for (uint32_t row = 1; row < world->route_count / world->stride; row++) {
+    for (uint32_t row = 1; row < world->route_count / world->state.stride; row++) {
         if (wake(world, route_of(world, row, id)))
             route_stop(world, route_of(world, row, id), RECEIVER);
-        if (row < world->stride && wake(world, route_of(world, id, row)))
+        if (row < world->state.stride && wake(world, route_of(world, id, row)))
             route_stop(world, route_of(world, id, row), SENDER);
     }
 }
 
 void transport_move(struct world *world, uint32_t id)
 {
-    for (uint32_t row = 1; row < world->route_count / world->stride; row++) {
+    for (uint32_t row = 1; row < world->route_count / world->state.stride; row++) {
         if (route_of(world, row, id)->awake)
             route_move(route_of(world, row, id), RECEIVER);
-        if (row < world->stride && route_of(world, id, row)->awake)
+        if (row < world->state.stride && route_of(world, id, row)->awake)
             route_move(route_of(world, id, row), SENDER);
     }
 }

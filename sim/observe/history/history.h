@@ -7,7 +7,7 @@
 #ifndef SIM_OBSERVE_HISTORY_HISTORY_H
 #define SIM_OBSERVE_HISTORY_HISTORY_H
 
-#include "sim/cluster/world/prefix.h"
+#include "sim/cluster/prefix.h"
 
 /* A call: a command, or a read. Calls have ids of their own, those of commands are the commands'.
  */

@@ -15,11 +15,11 @@ struct acked {
     size_t count, room;
 };
 
-static void open(void *state, const struct world *world)
+static void open(void *state, const struct cluster_state *cluster)
 {
     struct acked *acked = state;
     acked->count = 0;
-    promise_book_open(&acked->book, world);
+    promise_book_open(&acked->book, cluster);
 }
 
 static struct said *said_of(struct acked *acked, uint64_t record)
@@ -30,16 +30,16 @@ static struct said *said_of(struct acked *acked, uint64_t record)
     return &acked->said[record - 1];
 }
 
-static void tell(struct world *world, uint32_t partition, uint32_t node,
+static void tell(const struct cluster_state *cluster, uint32_t partition, uint32_t node,
                  const struct promise *promise)
 {
-    const struct replica *replica = broker_replica(world, node, partition);
-    world_break(world, invariant_acked_never_lost.name, node, promise->node,
-                "%s leads %s in epoch %u without record %u at offset %llu, which %s acknowledged "
-                "with acks all in epoch %u",
-                world_name(world, node), partition_name(world->scenario, partition).text,
-                replica->epoch, promise->record, (unsigned long long)promise->end - 1,
-                world_name(world, promise->node), promise->epoch);
+    const struct replica *replica = broker_replica(cluster, node, partition);
+    cluster_break(cluster, invariant_acked_never_lost.name, node, promise->node,
+                  "%s leads %s in epoch %u without record %u at offset %llu, which %s acknowledged "
+                  "with acks all in epoch %u",
+                  node_name(cluster, node), partition_name(cluster->scenario, partition).text,
+                  replica->epoch, promise->record, (unsigned long long)promise->end - 1,
+                  node_name(cluster, promise->node), promise->epoch);
 }
 
 /* It is there, though what is before it may be other records, which nobody acknowledged. */
@@ -49,10 +49,11 @@ static bool has_record(const struct replica *replica, const struct promise *prom
 }
 
 /* One chain that is the same vouches for all before it; only where logs part they are walked. */
-static void judge(struct acked *acked, struct world *world, uint32_t partition, uint32_t node)
+static void judge(struct acked *acked, const struct cluster_state *cluster, uint32_t partition,
+                  uint32_t node)
 {
     const struct promises *promises = &acked->book.partitions[partition];
-    const struct replica *replica = broker_replica(world, node, partition);
+    const struct replica *replica = broker_replica(cluster, node, partition);
     for (size_t i = promises->count; i > 0; i--) {
         const struct promise *promise = &promises->items[i - 1];
         if (promise->epoch > replica->epoch)
@@ -60,15 +61,15 @@ static void judge(struct acked *acked, struct world *world, uint32_t partition, 
         if (promise_kept(replica, promise))
             return;
         if (!has_record(replica, promise) && !promise_void(promises, promise)) {
-            tell(world, partition, node, promise);
+            tell(cluster, partition, node, promise);
             return;
         }
     }
 }
 
-static bool enough_in_sync(const struct world *world, uint32_t node, uint32_t partition)
+static bool enough_in_sync(const struct cluster_state *cluster, uint32_t node, uint32_t partition)
 {
-    const struct metadata *metadata = &brokers_of(world)->items[node].metadata;
+    const struct metadata *metadata = &brokers_of(cluster)->items[node].metadata;
     uint16_t isr = metadata->partitions[partition].isr;
     return metadata_count(isr) >= metadata_topic(metadata->layout, partition)->min_insync;
 }
@@ -86,25 +87,27 @@ static uint64_t end_of(const struct replica *replica, uint64_t record, uint64_t 
 
 /* The leader says that it is stored. What it says twice, of two offsets, it owes as said last; if
  * it does not have the record, it owes what nobody can keep. */
-static void on_sent(struct acked *acked, const struct world *world, const struct record *record)
+static void on_sent(struct acked *acked, const struct cluster_state *cluster,
+                    const struct record *record)
 {
     uint32_t partition = (uint32_t)record->index;
-    const struct replica *replica = broker_replica(world, record->node, partition);
-    bool all = brokers_of(world)->records[record->value - 1].acks == ACKS_ALL;
-    if (record->reject || !all || !enough_in_sync(world, record->node, partition))
+    const struct replica *replica = broker_replica(cluster, record->node, partition);
+    bool all = brokers_of(cluster)->records[record->value - 1].acks == ACKS_ALL;
+    if (record->reject || !all || !enough_in_sync(cluster, record->node, partition))
         return;
     struct said *said = said_of(acked, record->value);
     uint64_t end = end_of(replica, record->value, said->stored);
-    said->promise = end > 0 ? promise_of(world, record->node, partition, end)
+    said->promise = end > 0 ? promise_of(cluster, record->node, partition, end)
                             : (struct promise){.end = replica->end + 1,
                                                .epoch = replica->epoch,
                                                .record = (uint32_t)record->value,
                                                .node = record->node};
 }
 
-static void on_appended(struct acked *acked, const struct world *world, const struct record *record)
+static void on_appended(struct acked *acked, const struct cluster_state *cluster,
+                        const struct record *record)
 {
-    const struct replica *replica = broker_replica(world, record->node, (uint32_t)record->index);
+    const struct replica *replica = broker_replica(cluster, record->node, (uint32_t)record->index);
     said_of(acked, replica->log[record->value].record)->stored = record->value + 1;
 }
 
@@ -118,45 +121,46 @@ static void keep(struct promises *promises, struct promise promise)
     promises->items[at] = promise;
 }
 
-static void on_acked(struct acked *acked, struct world *world, const struct record *record)
+static void on_acked(struct acked *acked, const struct cluster_state *cluster,
+                     const struct record *record)
 {
     uint32_t partition = (uint32_t)record->index;
     struct promise promise = said_of(acked, record->value)->promise;
     if (promise.end == 0)
         return;
     keep(&acked->book.partitions[partition], promise);
-    uint32_t forgetful = promise_forgotten_by(world, partition, &promise);
+    uint32_t forgetful = promise_forgotten_by(cluster, partition, &promise);
     if (forgetful && !promise_void(&acked->book.partitions[partition], &promise) &&
-        !has_record(broker_replica(world, forgetful, partition), &promise))
-        tell(world, partition, forgetful, &promise);
+        !has_record(broker_replica(cluster, forgetful, partition), &promise))
+        tell(cluster, partition, forgetful, &promise);
 }
 
-static void on_end(struct acked *acked, struct world *world)
+static void on_end(struct acked *acked, const struct cluster_state *cluster)
 {
-    for (uint32_t i = 0; i < world->scenario->layout.partition_count; i++) {
-        uint32_t leader = partition_leader(world, i);
+    for (uint32_t i = 0; i < cluster->scenario->layout.partition_count; i++) {
+        uint32_t leader = partition_leader(cluster, i);
         if (leader && !acked->book.partitions[i].unclean)
-            judge(acked, world, i, leader);
+            judge(acked, cluster, i, leader);
     }
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct acked *acked = state;
-    promise_book_observe(&acked->book, world, record);
+    promise_book_observe(&acked->book, cluster, record);
     if (record->kind == RECORD_END)
-        on_end(acked, world);
+        on_end(acked, cluster);
     else if (record->kind == RECORD_PARTITION_CHANGED || record->kind == RECORD_CACHE_LOST ||
              acked->book.partitions[record->index].unclean)
         return;
     else if (record->kind == RECORD_PARTITION_LED)
-        judge(acked, world, (uint32_t)record->index, record->node);
+        judge(acked, cluster, (uint32_t)record->index, record->node);
     else if (record->kind == RECORD_APPENDED)
-        on_appended(acked, world, record);
+        on_appended(acked, cluster, record);
     else if (record->kind == RECORD_SENT)
-        on_sent(acked, world, record);
+        on_sent(acked, cluster, record);
     else
-        on_acked(acked, world, record);
+        on_acked(acked, cluster, record);
 }
 
 static void close(void *state)

@@ -6,28 +6,28 @@ struct losses {
     struct raft_set brokers;
 };
 
-static void open(void *state, const struct world *world)
+static void open(void *state, const struct cluster_state *cluster)
 {
-    (void)world;
+    (void)cluster;
     *(struct losses *)state = (struct losses){{{0}}};
 }
 
-static uint32_t count_holders(const struct losses *losses, const struct world *world,
+static uint32_t count_holders(const struct losses *losses, const struct cluster_state *cluster,
                               uint32_t partition, uint16_t replicas, const struct promise *promise)
 {
-    const struct metadata_layout *layout = &world->scenario->layout;
+    const struct metadata_layout *layout = &cluster->scenario->layout;
     uint32_t count = 0;
     for (; replicas; replicas &= (uint16_t)(replicas - 1)) {
         uint32_t position = (uint32_t)__builtin_ctz(replicas);
         uint32_t broker = metadata_replica(layout, partition, position);
         count += raft_set_has(&losses->brokers, broker) ||
-                 promise_kept(replica_at(brokers_of(world), partition, position), promise);
+                 promise_kept(replica_at(brokers_of(cluster), partition, position), promise);
     }
     return count;
 }
 
 /* Chronik reads min_insync_replicas and never enforces it. */
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct losses *losses = state;
     if (record->kind == RECORD_CACHE_LOST ||
@@ -37,19 +37,19 @@ static void observe(void *state, struct world *world, const struct record *recor
         return;
     uint32_t partition = (uint32_t)record->index;
     const struct metadata_partition *known =
-        &brokers_of(world)->items[record->node].metadata.partitions[partition];
+        &brokers_of(cluster)->items[record->node].metadata.partitions[partition];
     uint32_t least =
-        metadata_min_insync(&world->scenario->layout, partition, metadata_count(known->replicas));
-    if (!brokers_of(world)->rules->epochs || least < 2 || record->value == 0)
+        metadata_min_insync(&cluster->scenario->layout, partition, metadata_count(known->replicas));
+    if (!brokers_of(cluster)->rules->epochs || least < 2 || record->value == 0)
         return;
-    struct promise promise = promise_of(world, record->node, partition, record->value);
-    uint32_t holders = count_holders(losses, world, partition, known->replicas, &promise);
+    struct promise promise = promise_of(cluster, record->node, partition, record->value);
+    uint32_t holders = count_holders(losses, cluster, partition, known->replicas, &promise);
     if (holders < least)
-        world_break(
-            world, invariant_committed_by_min_insync.name, record->node, 0,
+        cluster_break(
+            cluster, invariant_committed_by_min_insync.name, record->node, 0,
             "%s raised the high watermark of %s to %llu in leader epoch %llu; "
             "min_insync_replicas is %u, and %u hold the records",
-            world_name(world, record->node), partition_name(world->scenario, partition).text,
+            node_name(cluster, record->node), partition_name(cluster->scenario, partition).text,
             (unsigned long long)record->value, (unsigned long long)record->term, least, holders);
 }
 

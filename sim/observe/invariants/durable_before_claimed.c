@@ -19,66 +19,67 @@ static struct belief believe(const struct disk *disk)
 
 /* A follower acknowledges to the leader of its term, whose log only grows, even if it has crashed
  * since: up to the entry theirs are the same. */
-static void judge_match(struct world *world, const struct record *record)
+static void judge_match(const struct cluster_state *cluster, const struct record *record)
 {
-    const struct node *leader = &world->nodes[record->peer];
+    const struct node_state *leader = cluster->nodes[record->peer];
     if (leader->role != RAFT_LEADER || leader->term != record->term ||
-        world->nodes[record->node].term != record->term ||
-        chain_at(world, record->node, record->index) ==
-            chain_at(world, record->peer, record->index))
+        cluster->nodes[record->node]->term != record->term ||
+        chain_at(cluster, record->node, record->index) ==
+            chain_at(cluster, record->peer, record->index))
         return;
-    world_break(world, invariant_durable_before_claimed.name, record->node, record->peer,
-                "%s acknowledged entry %llu to %s in term %llu, but their logs differ up to there",
-                world_name(world, record->node), (unsigned long long)record->index,
-                world_name(world, record->peer), (unsigned long long)record->term);
+    cluster_break(
+        cluster, invariant_durable_before_claimed.name, record->node, record->peer,
+        "%s acknowledged entry %llu to %s in term %llu, but their logs differ up to there",
+        node_name(cluster, record->node), (unsigned long long)record->index,
+        node_name(cluster, record->peer), (unsigned long long)record->term);
 }
 
 /* Is the acknowledged entry itself on the disk, and not one of an older term that it replaces? Once
  * the node is in a later term its new leader may have replaced the entry, so nothing is judged. */
-static bool holds_entry(const struct world *world, const struct record *record)
+static bool holds_entry(const struct cluster_state *cluster, const struct record *record)
 {
-    const struct node *node = &world->nodes[record->node];
+    const struct node_state *node = cluster->nodes[record->node];
     if (record->index == 0 || node->term != record->term || record->index > node->view->last)
         return true;
     uint64_t term = node_entry(node, record->index).term;
-    return disk_holds(world, record->node, record->index, term);
+    return disk_holds(cluster, record->node, record->index, term);
 }
 
-static void judge(struct world *world, const struct record *record)
+static void judge(const struct cluster_state *cluster, const struct record *record)
 {
-    struct belief disk = believe(&world->nodes[record->node].disk);
+    struct belief disk = believe(&cluster->nodes[record->node]->disk);
     if (disk.term > record->term) /* an old claim, whose write others have replaced since */
         return;
     bool vote = record->message == RAFT_MSG_VOTE_REPLY;
     if (disk.term == record->term && vote && disk.vote == record->peer)
         return;
     if (vote)
-        world_break(world, invariant_durable_before_claimed.name, record->node, record->peer,
-                    "%s sent %s its vote in term %llu before the vote was on disk",
-                    world_name(world, record->node), world_name(world, record->peer),
-                    (unsigned long long)record->term);
+        cluster_break(cluster, invariant_durable_before_claimed.name, record->node, record->peer,
+                      "%s sent %s its vote in term %llu before the vote was on disk",
+                      node_name(cluster, record->node), node_name(cluster, record->peer),
+                      (unsigned long long)record->term);
     else if (disk.term < record->term || disk.last < record->index)
-        world_break(world, invariant_durable_before_claimed.name, record->node, record->peer,
-                    "%s acknowledged entry %llu to %s in term %llu; its disk holds entries to "
-                    "%llu of term %llu",
-                    world_name(world, record->node), (unsigned long long)record->index,
-                    world_name(world, record->peer), (unsigned long long)record->term,
-                    (unsigned long long)disk.last, (unsigned long long)disk.term);
-    else if (!holds_entry(world, record))
-        world_break(world, invariant_durable_before_claimed.name, record->node, record->peer,
-                    "%s acknowledged entry %llu to %s in term %llu; its disk still holds an "
-                    "entry of an older term at that index",
-                    world_name(world, record->node), (unsigned long long)record->index,
-                    world_name(world, record->peer), (unsigned long long)record->term);
+        cluster_break(cluster, invariant_durable_before_claimed.name, record->node, record->peer,
+                      "%s acknowledged entry %llu to %s in term %llu; its disk holds entries to "
+                      "%llu of term %llu",
+                      node_name(cluster, record->node), (unsigned long long)record->index,
+                      node_name(cluster, record->peer), (unsigned long long)record->term,
+                      (unsigned long long)disk.last, (unsigned long long)disk.term);
+    else if (!holds_entry(cluster, record))
+        cluster_break(cluster, invariant_durable_before_claimed.name, record->node, record->peer,
+                      "%s acknowledged entry %llu to %s in term %llu; its disk still holds an "
+                      "entry of an older term at that index",
+                      node_name(cluster, record->node), (unsigned long long)record->index,
+                      node_name(cluster, record->peer), (unsigned long long)record->term);
     else
-        judge_match(world, record);
+        judge_match(cluster, record);
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     (void)state;
     if (!record->reject)
-        judge(world, record);
+        judge(cluster, record);
 }
 
 const struct invariant invariant_durable_before_claimed = {

@@ -8,10 +8,10 @@ struct electorate {
     struct map awaited; /* (leader, term): elected with its own vote, which is not durable yet */
 };
 
-static void open(void *state, const struct world *world)
+static void open(void *state, const struct cluster_state *cluster)
 {
     struct electorate *electorate = state;
-    (void)world;
+    (void)cluster;
     map_clear(&electorate->votes);
     map_clear(&electorate->awaited);
 }
@@ -25,21 +25,21 @@ static bool has_voted(const struct electorate *electorate, uint32_t id, uint64_t
 
 /* The configuration that a candidate must use: in the paper the latest in its log, in the libraries
  * the latest that it knows to be committed. A library of the user's own says which of them. */
-static const struct raft_members *members_to_count(const struct world *world, uint32_t id)
+static const struct raft_members *members_to_count(const struct cluster_state *cluster, uint32_t id)
 {
-    const struct node *node = &world->nodes[id];
+    const struct node_state *node = cluster->nodes[id];
     bool latest = node->backend.build ? node->view->configured > node->view->commit
                                       : node->options.flavor == RAFT_PAPER;
-    return members_at(world, id, latest ? node->view->last : node->view->commit);
+    return members_at(cluster, id, latest ? node->view->last : node->view->commit);
 }
 
 /* A candidate may win before its own vote is durable, as long as it tells no other node. */
-static void on_election(struct electorate *electorate, struct world *world,
+static void on_election(struct electorate *electorate, const struct cluster_state *cluster,
                         const struct record *record)
 {
-    const struct raft_members *members = members_to_count(world, record->node);
+    const struct raft_members *members = members_to_count(cluster, record->node);
     struct raft_set voters = {{0}};
-    for (uint32_t id = 1; id <= world->node_count; id++)
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
         if (has_voted(electorate, id, record->term, record->node))
             raft_set_add(&voters, id);
     if (members_quorum(members, &voters))
@@ -49,33 +49,34 @@ static void on_election(struct electorate *electorate, struct world *world,
         map_put(&electorate->awaited, record->node, record->term, 1);
         return;
     }
-    world_break(world, invariant_elected_by_quorum.name, record->node, 0,
-                "%s became leader of term %llu with %u vote%s, no majority of %s",
-                world_name(world, record->node), (unsigned long long)record->term,
-                raft_set_count(&voters), raft_set_count(&voters) == 1 ? "" : "s",
-                members_joint(members) ? "both halves of its joint configuration"
-                                       : "its configuration");
+    cluster_break(cluster, invariant_elected_by_quorum.name, record->node, 0,
+                  "%s became leader of term %llu with %u vote%s, no majority of %s",
+                  node_name(cluster, record->node), (unsigned long long)record->term,
+                  raft_set_count(&voters), raft_set_count(&voters) == 1 ? "" : "s",
+                  members_joint(members) ? "both halves of its joint configuration"
+                                         : "its configuration");
 }
 
-static void on_followed(const struct electorate *electorate, struct world *world,
+static void on_followed(const struct electorate *electorate, const struct cluster_state *cluster,
                         const struct record *record)
 {
     if (map_find(&electorate->awaited, record->peer, record->term) &&
         !has_voted(electorate, record->peer, record->term, record->peer))
-        world_break(world, invariant_elected_by_quorum.name, record->peer, record->node,
-                    "%s follows %s, elected in term %llu by its own vote, which is not on its disk",
-                    world_name(world, record->node), world_name(world, record->peer),
-                    (unsigned long long)record->term);
+        cluster_break(
+            cluster, invariant_elected_by_quorum.name, record->peer, record->node,
+            "%s follows %s, elected in term %llu by its own vote, which is not on its disk",
+            node_name(cluster, record->node), node_name(cluster, record->peer),
+            (unsigned long long)record->term);
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct electorate *electorate = state;
     bool own = record->peer == record->node;
     if (record->kind == RECORD_BECAME_LEADER)
-        on_election(electorate, world, record);
+        on_election(electorate, cluster, record);
     else if (record->kind == RECORD_FOLLOWS && !own)
-        on_followed(electorate, world, record);
+        on_followed(electorate, cluster, record);
     else if (record->kind == RECORD_DURABLE ? own : record->kind == RECORD_SENT && !record->reject)
         *map_put(&electorate->votes, record->node, record->term, 0) = record->peer;
 }

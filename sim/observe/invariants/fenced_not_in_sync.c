@@ -5,43 +5,43 @@ struct fences {
     bool fresh; /* a broker is being fenced: judge all partitions once the entry is applied */
 };
 
-static void open(void *state, const struct world *world)
+static void open(void *state, const struct cluster_state *cluster)
 {
-    (void)world;
+    (void)cluster;
     *(struct fences *)state = (struct fences){false};
 }
 
 /* The last replica in sync stays in the ISR when it is fenced, without leading: nobody else may
  * lead later (without eligible leader replicas, KIP-966). */
-static void judge(struct world *world, uint32_t node, uint32_t partition)
+static void judge(const struct cluster_state *cluster, uint32_t node, uint32_t partition)
 {
-    const struct metadata *metadata = &brokers_of(world)->items[node].metadata;
+    const struct metadata *metadata = &brokers_of(cluster)->items[node].metadata;
     const struct metadata_partition *is = &metadata->partitions[partition];
     for (uint16_t left = is->isr; left; left &= (uint16_t)(left - 1)) {
         uint32_t broker =
             metadata_replica(metadata->layout, partition, (uint32_t)__builtin_ctz(left));
         if (!metadata->brokers[broker].fenced || (metadata_count(is->isr) == 1 && !is->leader))
             continue;
-        world_break(world, invariant_fenced_not_in_sync.name, broker, 0,
-                    "%s is fenced and still in the ISR of %s in partition epoch %u",
-                    world_name(world, broker), partition_name(world->scenario, partition).text,
-                    is->partition_epoch);
+        cluster_break(cluster, invariant_fenced_not_in_sync.name, broker, 0,
+                      "%s is fenced and still in the ISR of %s in partition epoch %u",
+                      node_name(cluster, broker), partition_name(cluster->scenario, partition).text,
+                      is->partition_epoch);
         return;
     }
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct fences *fences = state;
     if (record->kind == RECORD_PARTITION_CHANGED) {
-        judge(world, record->node, (uint32_t)record->index);
+        judge(cluster, record->node, (uint32_t)record->index);
     } else if (record->kind == RECORD_BROKER_FENCED) {
         fences->fresh = true;
     } else if (fences->fresh) {
-        const struct metadata_layout *layout = &world->scenario->layout;
+        const struct metadata_layout *layout = &cluster->scenario->layout;
         for (uint32_t i = 0; i < layout->partition_count; i++)
             if (!metadata_topic(layout, i)->unclean) /* its election is the next command */
-                judge(world, record->node, i);
+                judge(cluster, record->node, i);
         fences->fresh = false;
     }
 }

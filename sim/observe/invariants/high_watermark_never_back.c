@@ -9,10 +9,10 @@ struct watermarks {
     size_t room;
 };
 
-static void open(void *state, const struct world *world)
+static void open(void *state, const struct cluster_state *cluster)
 {
     struct watermarks *watermarks = state;
-    const struct metadata_layout *layout = &world->scenario->layout;
+    const struct metadata_layout *layout = &cluster->scenario->layout;
     size_t count = (size_t)layout->partition_count * layout->stride;
     watermarks->last =
         make_room(watermarks->last, &watermarks->room, count, sizeof *watermarks->last);
@@ -20,37 +20,38 @@ static void open(void *state, const struct world *world)
         memset(watermarks->last, 0, count * sizeof *watermarks->last);
 }
 
-static void judge(struct world *world, const struct record *record, uint64_t before)
+static void judge(const struct cluster_state *cluster, const struct record *record, uint64_t before)
 {
     uint32_t partition = (uint32_t)record->index;
-    const struct replica *replica = broker_replica(world, record->node, partition);
+    const struct replica *replica = broker_replica(cluster, record->node, partition);
     uint64_t now = replica->high_watermark;
     if (now < before || now > replica->end)
-        world_break(world, invariant_high_watermark_never_back.name, record->node, 0,
-                    "%s leads %s in epoch %llu and its high watermark was %llu and is %llu; its "
-                    "log ends at %llu",
-                    world_name(world, record->node),
-                    partition_name(world->scenario, partition).text,
-                    (unsigned long long)record->term, (unsigned long long)before,
-                    (unsigned long long)now, (unsigned long long)replica->end);
+        cluster_break(cluster, invariant_high_watermark_never_back.name, record->node, 0,
+                      "%s leads %s in epoch %llu and its high watermark was %llu and is %llu; its "
+                      "log ends at %llu",
+                      node_name(cluster, record->node),
+                      partition_name(cluster->scenario, partition).text,
+                      (unsigned long long)record->term, (unsigned long long)before,
+                      (unsigned long long)now, (unsigned long long)replica->end);
 }
 
-static void forget(struct watermarks *watermarks, const struct world *world, uint32_t node)
+static void forget(struct watermarks *watermarks, const struct cluster_state *cluster,
+                   uint32_t node)
 {
-    const struct metadata_layout *layout = &world->scenario->layout;
+    const struct metadata_layout *layout = &cluster->scenario->layout;
     size_t count = (size_t)layout->partition_count * layout->stride;
     for (size_t i = 0; i < count; i++)
         if (layout->replicas[i] == node)
             watermarks->last[i] = 0;
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct watermarks *watermarks = state;
-    const struct metadata_layout *layout = &world->scenario->layout;
+    const struct metadata_layout *layout = &cluster->scenario->layout;
     if (record->kind == RECORD_STARTED) {
         if (record->detail == START_WIPED)
-            forget(watermarks, world, record->node);
+            forget(watermarks, cluster, record->node);
         return;
     }
     uint16_t bit = metadata_bit(layout, (uint32_t)record->index, record->node);
@@ -60,8 +61,8 @@ static void observe(void *state, struct world *world, const struct record *recor
             *last = record->value;
         return;
     }
-    judge(world, record, *last);
-    *last = broker_replica(world, record->node, (uint32_t)record->index)->high_watermark;
+    judge(cluster, record, *last);
+    *last = broker_replica(cluster, record->node, (uint32_t)record->index)->high_watermark;
 }
 
 static void close(void *state)

@@ -1,18 +1,18 @@
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/judge/promise.h"
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     (void)state;
     uint32_t partition = (uint32_t)record->index;
-    const struct metadata *metadata = &brokers_of(world)->items[record->node].metadata;
+    const struct metadata *metadata = &brokers_of(cluster)->items[record->node].metadata;
     const struct metadata_partition *is = &metadata->partitions[partition];
     if (((is->isr | is->elr) & ~is->replicas) || (is->isr & is->elr))
-        world_break(world, invariant_isr_within_replicas.name, record->node, 0,
-                    "%s in partition epoch %u: of its replicas (bits %#x), in sync are %#x, and "
-                    "eligible besides %#x",
-                    partition_name(world->scenario, partition).text, is->partition_epoch,
-                    is->replicas, is->isr, is->elr);
+        cluster_break(cluster, invariant_isr_within_replicas.name, record->node, 0,
+                      "%s in partition epoch %u: of its replicas (bits %#x), in sync are %#x, and "
+                      "eligible besides %#x",
+                      partition_name(cluster->scenario, partition).text, is->partition_epoch,
+                      is->replicas, is->isr, is->elr);
 }
 
 const struct invariant invariant_isr_within_replicas = {

@@ -1,17 +1,17 @@
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/judge/observer.h"
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     (void)state;
-    const struct log_chain *log = &chains_of(world)->logs[record->node];
-    if (world->nodes[record->node].role != RAFT_LEADER || record->index > log->last_before)
+    const struct log_chain *log = &chains_of(cluster)->logs[record->node];
+    if (cluster->nodes[record->node]->role != RAFT_LEADER || record->index > log->last_before)
         return;
-    world_break(world, invariant_leader_append_only.name, record->node, 0,
-                "%s, leader of term %llu, changed its log from entry %llu on; it ended at %llu",
-                world_name(world, record->node),
-                (unsigned long long)world->nodes[record->node].term,
-                (unsigned long long)record->index, (unsigned long long)log->last_before);
+    cluster_break(cluster, invariant_leader_append_only.name, record->node, 0,
+                  "%s, leader of term %llu, changed its log from entry %llu on; it ended at %llu",
+                  node_name(cluster, record->node),
+                  (unsigned long long)cluster->nodes[record->node]->term,
+                  (unsigned long long)record->index, (unsigned long long)log->last_before);
 }
 
 const struct invariant invariant_leader_append_only = {

@@ -15,31 +15,31 @@ struct heirs {
     size_t room;
 };
 
-static void open(void *state, const struct world *world)
+static void open(void *state, const struct cluster_state *cluster)
 {
     struct heirs *heirs = state;
-    size_t count = world->scenario->layout.partition_count;
+    size_t count = cluster->scenario->layout.partition_count;
     heirs->items = make_room(heirs->items, &heirs->room, count, sizeof *heirs->items);
     if (count > 0)
         memset(heirs->items, 0, count * sizeof *heirs->items);
 }
 
-static void blame(struct world *world, uint32_t partition, const struct metadata_partition *is,
-                  const char *what)
+static void blame(const struct cluster_state *cluster, uint32_t partition,
+                  const struct metadata_partition *is, const char *what)
 {
-    world_break(world, invariant_leader_in_isr.name, is->leader, 0,
-                "%s leads %s from leader epoch %u on and %s", world_name(world, is->leader),
-                partition_name(world->scenario, partition).text, is->leader_epoch, what);
+    cluster_break(cluster, invariant_leader_in_isr.name, is->leader, 0,
+                  "%s leads %s from leader epoch %u on and %s", node_name(cluster, is->leader),
+                  partition_name(cluster->scenario, partition).text, is->leader_epoch, what);
 }
 
 /* Until the ISR of a new partition is written, nobody can say who is in it. A leader that is alone
  * in sync may have been put there by its own election: what was agreed before it tells. A new
  * replica may lead as soon as it is in sync, for that may complete a reassignment. */
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct heirs *heirs = state;
     uint32_t partition = (uint32_t)record->index;
-    const struct metadata *metadata = &brokers_of(world)->items[record->node].metadata;
+    const struct metadata *metadata = &brokers_of(cluster)->items[record->node].metadata;
     const struct metadata_partition *is = &metadata->partitions[partition];
     struct heir before = heirs->items[partition];
     heirs->items[partition] =
@@ -50,11 +50,11 @@ static void observe(void *state, struct world *world, const struct record *recor
         return;
     uint16_t leader = metadata_bit(metadata->layout, partition, is->leader);
     if (!(leader & is->isr))
-        blame(world, partition, is, "is not among its replicas in sync");
+        blame(cluster, partition, is, "is not among its replicas in sync");
     else if (before.eligible && !(leader & before.eligible) &&
              record->detail != METADATA_REASSIGNED &&
              !(record->detail == METADATA_UNCLEAN && leader & before.last_leader))
-        blame(world, partition, is, "was not in sync when it was chosen");
+        blame(cluster, partition, is, "was not in sync when it was chosen");
 }
 
 static void close(void *state)

@@ -1,4 +1,3 @@
-#include "sim/cluster/world/host.h"
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/judge/observer.h"
 
@@ -13,19 +12,19 @@ static bool are_same(const struct raft_members *a, const struct raft_members *b)
 
 /* Judged at elections too: a node that keeps a configuration whose entry was cut off its log emits
  * no `members` record. */
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     (void)state;
-    const struct node *node = &world->nodes[record->node];
+    const struct node_state *node = cluster->nodes[record->node];
     uint64_t from = node->view->configured;
-    const struct raft_members *logged = members_at(world, record->node, from);
+    const struct raft_members *logged = members_at(cluster, record->node, from);
     if (host_has(node, HOST_NO_VOTERS) || are_same(node->view->members, logged))
         return;
-    world_break(world, invariant_members_as_logged.name, record->node, 0,
-                "%s uses a configuration of %u voters; the changes in its log up to index %llu "
-                "give another, of %u",
-                world_name(world, record->node), raft_set_count(&node->view->members->voters),
-                (unsigned long long)from, raft_set_count(&logged->voters));
+    cluster_break(cluster, invariant_members_as_logged.name, record->node, 0,
+                  "%s uses a configuration of %u voters; the changes in its log up to index %llu "
+                  "give another, of %u",
+                  node_name(cluster, record->node), raft_set_count(&node->view->members->voters),
+                  (unsigned long long)from, raft_set_count(&logged->voters));
 }
 
 const struct invariant invariant_members_as_logged = {

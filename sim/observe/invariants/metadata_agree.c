@@ -14,10 +14,10 @@ struct agreement {
     size_t count, room;
 };
 
-static void open(void *state, const struct world *world)
+static void open(void *state, const struct cluster_state *cluster)
 {
     struct agreement *agreement = state;
-    (void)world;
+    (void)cluster;
     agreement->count = 0;
 }
 
@@ -30,17 +30,17 @@ static struct agreed *agreed_at(struct agreement *agreement, uint64_t index)
     return &agreement->at[index];
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
-    uint64_t digest = brokers_of(world)->items[record->node].metadata.digest;
+    uint64_t digest = brokers_of(cluster)->items[record->node].metadata.digest;
     struct agreed *agreed = agreed_at(state, record->index);
     if (!agreed->broker)
         *agreed = (struct agreed){digest, record->node};
     if (agreed->digest != digest)
-        world_break(world, invariant_metadata_agree.name, record->node, agreed->broker,
-                    "%s and %s have applied the log up to index %llu and know different metadata",
-                    world_name(world, record->node), world_name(world, agreed->broker),
-                    (unsigned long long)record->index);
+        cluster_break(cluster, invariant_metadata_agree.name, record->node, agreed->broker,
+                      "%s and %s have applied the log up to index %llu and know different metadata",
+                      node_name(cluster, record->node), node_name(cluster, agreed->broker),
+                      (unsigned long long)record->index);
 }
 
 static void close(void *state)

@@ -5,31 +5,32 @@ struct votes {
     struct map given; /* (node, term) -> candidate, across restarts, for ever */
 };
 
-static void open(void *state, const struct world *world)
+static void open(void *state, const struct cluster_state *cluster)
 {
     struct votes *votes = state;
-    (void)world;
+    (void)cluster;
     map_clear(&votes->given);
 }
 
 /* A vote exists when it was sent, or when a candidate's own is durable: before that a crash may
  * forget it and nobody can tell. */
-static void count(struct votes *votes, struct world *world, const struct record *record)
+static void count(struct votes *votes, const struct cluster_state *cluster,
+                  const struct record *record)
 {
     uint64_t first = *map_put(&votes->given, record->node, record->term, record->peer);
     if (first != record->peer)
-        world_break(world, invariant_one_vote_per_term.name, record->node, 0,
-                    "%s voted in term %llu for %s, and before that for %s",
-                    world_name(world, record->node), (unsigned long long)record->term,
-                    world_name(world, record->peer), world_name(world, (uint32_t)first));
+        cluster_break(cluster, invariant_one_vote_per_term.name, record->node, 0,
+                      "%s voted in term %llu for %s, and before that for %s",
+                      node_name(cluster, record->node), (unsigned long long)record->term,
+                      node_name(cluster, record->peer), node_name(cluster, (uint32_t)first));
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     bool grant = record->kind == RECORD_SENT && !record->reject;
     bool own = record->kind == RECORD_DURABLE && record->peer == record->node;
     if (grant || own)
-        count(state, world, record);
+        count(state, cluster, record);
 }
 
 static void close(void *state)

@@ -6,24 +6,24 @@ struct writers {
     struct map first; /* (partition, leader epoch) -> broker */
 };
 
-static void open(void *state, const struct world *world)
+static void open(void *state, const struct cluster_state *cluster)
 {
     struct writers *writers = state;
-    (void)world;
+    (void)cluster;
     map_clear(&writers->first);
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct writers *writers = state;
     uint32_t partition = (uint32_t)record->index;
     uint64_t first = *map_put(&writers->first, partition, record->term, record->node);
     if (first != record->node)
-        world_break(world, invariant_one_writer_per_epoch.name, record->node, (uint32_t)first,
-                    "%s stores a client's record in %s in leader epoch %llu, in which %s did too",
-                    world_name(world, record->node),
-                    partition_name(world->scenario, partition).text,
-                    (unsigned long long)record->term, world_name(world, (uint32_t)first));
+        cluster_break(cluster, invariant_one_writer_per_epoch.name, record->node, (uint32_t)first,
+                      "%s stores a client's record in %s in leader epoch %llu, in which %s did too",
+                      node_name(cluster, record->node),
+                      partition_name(cluster->scenario, partition).text,
+                      (unsigned long long)record->term, node_name(cluster, (uint32_t)first));
 }
 
 static void close(void *state)

@@ -14,10 +14,10 @@ struct history {
     size_t room;
 };
 
-static void open(void *state, const struct world *world)
+static void open(void *state, const struct cluster_state *cluster)
 {
     struct history *history = state;
-    const struct metadata_layout *layout = &world->scenario->layout;
+    const struct metadata_layout *layout = &cluster->scenario->layout;
     size_t count = (size_t)layout->partition_count * (layout->stride + 1);
     history->items = make_room(history->items, &history->room, count, sizeof *history->items);
     if (count > 0)
@@ -25,29 +25,29 @@ static void open(void *state, const struct world *world)
 }
 
 /* A process that starts anew applies the log from its beginning. */
-static void compare(struct world *world, struct epochs *before, uint32_t node, uint32_t partition,
-                    struct epochs now)
+static void compare(const struct cluster_state *cluster, struct epochs *before, uint32_t node,
+                    uint32_t partition, struct epochs now)
 {
     bool same = before->incarnation == now.incarnation;
     if (same &&
         (now.leader_epoch < before->leader_epoch || now.partition_epoch < before->partition_epoch))
-        world_break(world, invariant_partition_epoch_never_back.name, node, 0,
-                    "%s: in the metadata of %s, leader epoch %u and partition epoch %u become %u "
-                    "and %u",
-                    partition_name(world->scenario, partition).text, world_name(world, node),
-                    before->leader_epoch, before->partition_epoch, now.leader_epoch,
-                    now.partition_epoch);
+        cluster_break(cluster, invariant_partition_epoch_never_back.name, node, 0,
+                      "%s: in the metadata of %s, leader epoch %u and partition epoch %u become %u "
+                      "and %u",
+                      partition_name(cluster->scenario, partition).text, node_name(cluster, node),
+                      before->leader_epoch, before->partition_epoch, now.leader_epoch,
+                      now.partition_epoch);
     *before = now;
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct history *history = state;
-    const struct metadata_layout *layout = &world->scenario->layout;
-    const struct broker *broker = &brokers_of(world)->items[record->node];
+    const struct metadata_layout *layout = &cluster->scenario->layout;
+    const struct broker *broker = &brokers_of(cluster)->items[record->node];
     if (record->kind == RECORD_PARTITION_CHANGED) {
         size_t said = (size_t)record->index * (layout->stride + 1) + layout->stride;
-        compare(world, &history->items[said], record->node, (uint32_t)record->index,
+        compare(cluster, &history->items[said], record->node, (uint32_t)record->index,
                 (struct epochs){0, (uint32_t)record->term, (uint32_t)record->value});
         return;
     }
@@ -55,9 +55,9 @@ static void observe(void *state, struct world *world, const struct record *recor
         uint32_t partition = broker->touched[i];
         uint32_t position = (uint32_t)__builtin_ctz(metadata_bit(layout, partition, record->node));
         const struct metadata_partition *known = &broker->metadata.partitions[partition];
-        compare(world, &history->items[(size_t)partition * (layout->stride + 1) + position],
+        compare(cluster, &history->items[(size_t)partition * (layout->stride + 1) + position],
                 record->node, partition,
-                (struct epochs){world->nodes[record->node].incarnation, known->leader_epoch,
+                (struct epochs){cluster->nodes[record->node]->incarnation, known->leader_epoch,
                                 known->partition_epoch});
     }
 }

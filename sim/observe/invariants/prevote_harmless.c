@@ -5,26 +5,26 @@ struct asked {
     uint64_t event; /* which event that is */
 };
 
-static void open(void *state, const struct world *world)
+static void open(void *state, const struct cluster_state *cluster)
 {
     struct asked *asked = state;
-    (void)world;
+    (void)cluster;
     asked->node = 0;
 }
 
 /* A node whose own timeout fell due at that instant campaigns first: that is not the request's
  * doing. */
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct asked *asked = state;
     if (record->kind == RECORD_DELIVERED)
-        *asked = (struct asked){record->node, world->popped};
+        *asked = (struct asked){record->node, cluster->popped};
     else if (record->kind == RECORD_CAMPAIGN)
         asked->node = 0;
-    else if (record->node == asked->node && world->popped == asked->event)
-        world_break(world, invariant_prevote_harmless.name, record->node, 0,
-                    "a pre-vote request changed the term or the vote of %s, in term %llu",
-                    world_name(world, record->node), (unsigned long long)record->term);
+    else if (record->node == asked->node && cluster->popped == asked->event)
+        cluster_break(cluster, invariant_prevote_harmless.name, record->node, 0,
+                      "a pre-vote request changed the term or the vote of %s, in term %llu",
+                      node_name(cluster, record->node), (unsigned long long)record->term);
 }
 
 const struct invariant invariant_prevote_harmless = {

@@ -1,9 +1,9 @@
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/judge/promise.h"
 
-static void open(void *state, const struct world *world)
+static void open(void *state, const struct cluster_state *cluster)
 {
-    promise_book_open(state, world);
+    promise_book_open(state, cluster);
 }
 
 /* What could be read in this epoch, or one before it; NULL: nothing. One a leader epoch. */
@@ -15,25 +15,26 @@ static const struct promise *readable(const struct promises *promises, uint64_t 
     return count > 0 ? &promises->items[count - 1] : NULL;
 }
 
-static void tell(struct world *world, uint32_t partition, uint32_t node,
+static void tell(const struct cluster_state *cluster, uint32_t partition, uint32_t node,
                  const struct promise *promise)
 {
-    const struct replica *replica = broker_replica(world, node, partition);
-    world_break(world, invariant_read_never_lost.name, node, promise->node,
-                "%s leads %s in epoch %u without the records before offset %llu that could be "
-                "read at %s in epoch %u",
-                world_name(world, node), partition_name(world->scenario, partition).text,
-                replica->epoch, (unsigned long long)promise->end, world_name(world, promise->node),
-                promise->epoch);
+    const struct replica *replica = broker_replica(cluster, node, partition);
+    cluster_break(cluster, invariant_read_never_lost.name, node, promise->node,
+                  "%s leads %s in epoch %u without the records before offset %llu that could be "
+                  "read at %s in epoch %u",
+                  node_name(cluster, node), partition_name(cluster->scenario, partition).text,
+                  replica->epoch, (unsigned long long)promise->end,
+                  node_name(cluster, promise->node), promise->epoch);
 }
 
-static void on_led(struct promises *promises, struct world *world, const struct record *record)
+static void on_led(struct promises *promises, const struct cluster_state *cluster,
+                   const struct record *record)
 {
     uint32_t partition = (uint32_t)record->index;
     const struct promise *promise = readable(promises, record->term);
-    if (promise && !promise_kept(broker_replica(world, record->node, partition), promise) &&
+    if (promise && !promise_kept(broker_replica(cluster, record->node, partition), promise) &&
         !promise_void(promises, promise))
-        tell(world, partition, record->node, promise);
+        tell(cluster, partition, record->node, promise);
 }
 
 /* A new epoch begins with what could be read before it: its leader was seen to hold that. */
@@ -57,32 +58,32 @@ static void keep(struct promises *promises, struct promise promise)
     promises->items[at] = promise;
 }
 
-static void on_high_watermark(struct promises *promises, struct world *world,
+static void on_high_watermark(struct promises *promises, const struct cluster_state *cluster,
                               const struct record *record)
 {
     uint32_t partition = (uint32_t)record->index;
-    const struct replica *replica = broker_replica(world, record->node, partition);
+    const struct replica *replica = broker_replica(cluster, record->node, partition);
     if (record->value == 0 || record->value > replica->end)
         return;
-    struct promise promise = promise_of(world, record->node, partition, record->value);
-    uint32_t forgetful = promise_forgotten_by(world, partition, &promise);
+    struct promise promise = promise_of(cluster, record->node, partition, record->value);
+    uint32_t forgetful = promise_forgotten_by(cluster, partition, &promise);
     if (forgetful && !promise_void(promises, &promise))
-        tell(world, partition, forgetful, &promise);
+        tell(cluster, partition, forgetful, &promise);
     keep(promises, promise);
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct promise_book *book = state;
     struct promises *promises = &book->partitions[record->index];
-    promise_book_observe(book, world, record);
+    promise_book_observe(book, cluster, record);
     if (record->kind == RECORD_PARTITION_CHANGED || record->kind == RECORD_CACHE_LOST ||
         promises->unclean)
         return;
     if (record->kind == RECORD_PARTITION_LED)
-        on_led(promises, world, record);
+        on_led(promises, cluster, record);
     else
-        on_high_watermark(promises, world, record);
+        on_high_watermark(promises, cluster, record);
 }
 
 static void close(void *state)

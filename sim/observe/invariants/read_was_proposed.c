@@ -1,17 +1,17 @@
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/judge/witness.h"
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     (void)state;
-    const struct history_fault *fault = &witness_of(world)->last;
-    const struct call *call = witness_call(world, record);
+    const struct history_fault *fault = &witness_of(cluster)->last;
+    const struct call *call = witness_call(cluster, record);
     if (fault->phantom)
-        world_break(world, invariant_read_was_proposed.name, record->peer, 0,
-                    "%s answered client %u with command %llu, which %s",
-                    world_name(world, record->peer), call->client,
-                    (unsigned long long)fault->phantom,
-                    fault->phantom > world->commands ? "no client had sent" : "had been rejected");
+        cluster_break(
+            cluster, invariant_read_was_proposed.name, record->peer, 0,
+            "%s answered client %u with command %llu, which %s", node_name(cluster, record->peer),
+            call->client, (unsigned long long)fault->phantom,
+            fault->phantom > cluster->commands ? "no client had sent" : "had been rejected");
 }
 
 const struct invariant invariant_read_was_proposed = {

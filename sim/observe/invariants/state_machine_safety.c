@@ -1,17 +1,17 @@
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/judge/observer.h"
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     (void)state;
-    const struct chains *chains = chains_of(world);
+    const struct chains *chains = chains_of(cluster);
     uint64_t known = chains->fresh_from - 1;
     uint64_t index = record->index < known ? record->index : known;
-    if (index == 0 || chain_at(world, record->node, index) == chains->committed[index].chain)
+    if (index == 0 || chain_at(cluster, record->node, index) == chains->committed[index].chain)
         return;
-    world_break(world, invariant_state_machine_safety.name, record->node, 0,
-                "%s committed other entries up to index %llu than were committed before",
-                world_name(world, record->node), (unsigned long long)index);
+    cluster_break(cluster, invariant_state_machine_safety.name, record->node, 0,
+                  "%s committed other entries up to index %llu than were committed before",
+                  node_name(cluster, record->node), (unsigned long long)index);
 }
 
 const struct invariant invariant_state_machine_safety = {

@@ -1,17 +1,17 @@
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/judge/witness.h"
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     (void)state;
-    const struct history_fault *fault = &witness_of(world)->last;
-    const struct call *call = witness_call(world, record);
+    const struct history_fault *fault = &witness_of(cluster)->last;
+    const struct call *call = witness_call(cluster, record);
     if (fault->lost)
-        world_break(
-            world, invariant_write_never_lost.name, record->peer, 0,
+        cluster_break(
+            cluster, invariant_write_never_lost.name, record->peer, 0,
             "%s answered client %u with %u command%s, and command %llu is not among them, which "
             "was acknowledged",
-            world_name(world, record->peer), call->client, fault->shown,
+            node_name(cluster, record->peer), call->client, fault->shown,
             fault->shown == 1 ? "" : "s", (unsigned long long)fault->lost);
 }
 

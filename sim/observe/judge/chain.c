@@ -12,19 +12,20 @@ static uint64_t link_entry(uint64_t chain, const struct raft_entry *entry)
     return chance_mix(chance_mix(chain ^ entry->term) + entry->id + 1);
 }
 
-uint64_t chain_at(const struct world *world, uint32_t node, uint64_t index)
+uint64_t chain_at(const struct cluster_state *cluster, uint32_t node, uint64_t index)
 {
-    const struct log_chain *log = &chains_of(world)->logs[node];
+    const struct log_chain *log = &chains_of(cluster)->logs[node];
     return index <= log->last ? log->chains[index] : 0;
 }
 
-const struct raft_members *members_at(const struct world *world, uint32_t node, uint64_t index)
+const struct raft_members *members_at(const struct cluster_state *cluster, uint32_t node,
+                                      uint64_t index)
 {
-    const struct log_chain *log = &chains_of(world)->logs[node];
+    const struct log_chain *log = &chains_of(cluster)->logs[node];
     size_t count = log->change_count;
     while (count > 0 && log->changes[count - 1].index > index)
         count--;
-    return count > 0 ? &log->changes[count - 1].members : &world->scenario->members;
+    return count > 0 ? &log->changes[count - 1].members : &cluster->scenario->members;
 }
 
 /* Does the write replace or cut off the entry at the index? `term` is the term of the entry there,
@@ -41,9 +42,9 @@ static bool replaces(const struct raft_write *write, uint64_t index, uint64_t *t
 
 /* If one write cuts the entry off and a later one restores it, a crash may come between them: then
  * the disk does not hold it. */
-bool disk_holds(const struct world *world, uint32_t node, uint64_t index, uint64_t term)
+bool disk_holds(const struct cluster_state *cluster, uint32_t node, uint64_t index, uint64_t term)
 {
-    const struct disk *disk = &world->nodes[node].disk;
+    const struct disk *disk = &cluster->nodes[node]->disk;
     const struct raft_durable *durable = &disk->durable;
     bool reaches = index >= durable->first && index < durable->first + durable->count;
     uint64_t now = reaches ? durable->entries[index - durable->first].term : 0;
@@ -60,12 +61,12 @@ bool disk_holds(const struct world *world, uint32_t node, uint64_t index, uint64
 }
 
 /* A change that is not valid at its place in the log has no effect, as in the core. */
-static void add_change(struct log_chain *log, const struct world *world, uint32_t node,
+static void add_change(struct log_chain *log, const struct cluster_state *cluster, uint32_t node,
                        uint64_t index, uint64_t id)
 {
     struct raft_set fresh = {{0}};
     struct raft_change change = raft_change_of(id);
-    struct raft_members members = *members_at(world, node, index);
+    struct raft_members members = *members_at(cluster, node, index);
     members_change(&members, &change, &fresh);
     log->changes =
         make_room(log->changes, &log->change_room, log->change_count + 1, sizeof *log->changes);
@@ -74,10 +75,11 @@ static void add_change(struct log_chain *log, const struct world *world, uint32_
 
 /* Chains again what a step cut or wrote. An entry of some index and term has one chain in all
  * logs; the first that has another is where logs fail to match. */
-static void extend(struct chains *chains, const struct world *world, uint32_t node, uint64_t from)
+static void extend(struct chains *chains, const struct cluster_state *cluster, uint32_t node,
+                   uint64_t from)
 {
     struct log_chain *log = &chains->logs[node];
-    const struct node *owner = &world->nodes[node];
+    const struct node_state *owner = cluster->nodes[node];
     uint64_t last = owner->view->last;
     must(from >= 1 && from <= log->last + 1);
     log->chains = make_room(log->chains, &log->room, (size_t)last + 1, sizeof *log->chains);
@@ -97,24 +99,25 @@ static void extend(struct chains *chains, const struct world *world, uint32_t no
         if (*first != chain && !log->conflict)
             log->conflict = index;
         if (raft_is_change(entry.id))
-            add_change(log, world, node, index, entry.id);
+            add_change(log, cluster, node, index, entry.id);
     }
     log->last_before = log->last;
     log->last = last;
 }
 
 /* Who commits first says what is committed; the judges compare all others with it. */
-static void commit(struct chains *chains, const struct world *world, const struct record *record)
+static void commit(struct chains *chains, const struct cluster_state *cluster,
+                   const struct record *record)
 {
     chains->fresh_from = chains->committed_last + 1;
     if (record->index <= chains->committed_last)
         return;
     chains->committed = make_room(chains->committed, &chains->committed_room,
                                   (size_t)record->index + 1, sizeof *chains->committed);
-    const struct node *node = &world->nodes[record->node];
+    const struct node_state *node = cluster->nodes[record->node];
     for (uint64_t index = chains->fresh_from; index <= record->index; index++)
         chains->committed[index] = (struct committed){
-            .chain = chain_at(world, record->node, index),
+            .chain = chain_at(cluster, record->node, index),
             .term = node_entry(node, index).term,
             .by_term = record->term,
             .by = record->node,
@@ -122,39 +125,41 @@ static void commit(struct chains *chains, const struct world *world, const struc
     chains->committed_last = record->index;
 }
 
-static bool is_elsewhere(const struct world *world, uint32_t node, uint64_t index, uint64_t chain)
+static bool is_elsewhere(const struct cluster_state *cluster, uint32_t node, uint64_t index,
+                         uint64_t chain)
 {
-    for (uint32_t id = 1; id <= world->node_count; id++)
-        if (id != node && chain_at(world, id, index) == chain)
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        if (id != node && chain_at(cluster, id, index) == chain)
             return true;
     return false;
 }
 
 /* The only voter leads before its term is on its disk. A crash may undo that, and it leads the same
  * term again with other entries: what nobody else holds of the first is no log that must match. */
-static void forget_leadership(struct chains *chains, const struct world *world, uint32_t node)
+static void forget_leadership(struct chains *chains, const struct cluster_state *cluster,
+                              uint32_t node)
 {
     struct log_chain *log = &chains->logs[node];
-    if (world->nodes[node].view->term >= log->led_term || !log->lost_from)
+    if (cluster->nodes[node]->view->term >= log->led_term || !log->lost_from)
         return;
     for (uint64_t index = log->lost_from; index <= log->last; index++) {
         uint64_t *first = map_find(&chains->entries, index, log->led_term);
-        if (first && !is_elsewhere(world, node, index, *first))
+        if (first && !is_elsewhere(cluster, node, index, *first))
             *first = FORGOTTEN;
     }
 }
 
 /* What the disk gave back begins as the log ended, but for what the crash lost: only from there on
  * it must be chained again, so that a restart costs no more as the log grows. */
-static void restart(struct chains *chains, const struct world *world, uint32_t node)
+static void restart(struct chains *chains, const struct cluster_state *cluster, uint32_t node)
 {
     struct log_chain *log = &chains->logs[node];
-    uint64_t last = world->nodes[node].view->last;
-    forget_leadership(chains, world, node);
+    uint64_t last = cluster->nodes[node]->view->last;
+    forget_leadership(chains, cluster, node);
     uint64_t from = log->lost_from ? log->lost_from : log->last + 1;
     if (from > last + 1) /* a wiped disk, or one that lied */
         from = last + 1;
-    extend(chains, world, node, from);
+    extend(chains, cluster, node, from);
     log->lost_from = 0;
 }
 
@@ -165,15 +170,15 @@ static void lose(struct chains *chains, const struct record *record)
         log->lost_from = record->index;
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct chains *chains = state;
     if (record->kind == RECORD_LOG)
-        extend(chains, world, record->node, record->index);
+        extend(chains, cluster, record->node, record->index);
     else if (record->kind == RECORD_COMMITTED)
-        commit(chains, world, record);
+        commit(chains, cluster, record);
     else if (record->kind == RECORD_STARTED)
-        restart(chains, world, record->node);
+        restart(chains, cluster, record->node);
     else
         lose(chains, record);
 }
@@ -195,22 +200,23 @@ static void make_logs(struct chains *chains, uint32_t nodes)
                                               .change_room = chains->logs[id].change_room};
 }
 
-void chains_open(struct world *world)
+void chains_open(const struct cluster_state *cluster)
 {
-    if (!world->chains)
-        world->chains = allocate(1, sizeof(struct chains));
-    struct chains *chains = world->chains;
-    make_logs(chains, world->node_count);
+    if (!cluster->observers->chains)
+        cluster->observers->chains = allocate(1, sizeof(struct chains));
+    struct chains *chains = cluster->observers->chains;
+    make_logs(chains, cluster->node_count);
     map_clear(&chains->entries);
     chains->committed_last = 0;
     chains->fresh_from = 1;
-    world_subscribe(world, KINDS(RECORD_LOG, RECORD_COMMITTED, RECORD_STARTED, RECORD_WRITE_LOST),
-                    (struct subscription){.observe = observe, .state = chains});
+    cluster_subscribe(cluster,
+                      KINDS(RECORD_LOG, RECORD_COMMITTED, RECORD_STARTED, RECORD_WRITE_LOST),
+                      (struct subscription){.observe = observe, .state = chains});
 }
 
-void chains_close(struct world *world)
+void chains_close(struct observers *observers)
 {
-    struct chains *chains = world->chains;
+    struct chains *chains = observers->chains;
     if (!chains)
         return;
     for (uint32_t id = 1; id < chains->log_room; id++) {
@@ -221,5 +227,5 @@ void chains_close(struct world *world)
     free(chains->committed);
     map_close(&chains->entries);
     free(chains);
-    world->chains = NULL;
+    observers->chains = NULL;
 }

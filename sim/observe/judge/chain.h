@@ -6,7 +6,7 @@
 #define SIM_OBSERVE_JUDGE_CHAIN_H
 
 #include "sim/base/map.h"
-#include "sim/cluster/world/world.h"
+#include "sim/observe/judge/observers.h"
 
 /* A membership change in a log, and the configuration that follows from it. */
 struct log_change {
@@ -46,20 +46,21 @@ struct chains {
 };
 
 /* Subscribes; before the invariants, which look at what it keeps. */
-void chains_open(struct world *world);
-void chains_close(struct world *world);
-static inline const struct chains *chains_of(const struct world *world)
+void chains_open(const struct cluster_state *cluster);
+void chains_close(struct observers *observers);
+static inline const struct chains *chains_of(const struct cluster_state *cluster)
 {
-    return world->chains;
+    return cluster->observers->chains;
 }
 
 /* The chain of a node's log at an index; 0: the log does not reach it. */
-uint64_t chain_at(const struct world *world, uint32_t node, uint64_t index);
+uint64_t chain_at(const struct cluster_state *cluster, uint32_t node, uint64_t index);
 /* The configuration that follows from the changes in a node's log up to an index. The pointer is
  * valid until the log changes. */
-const struct raft_members *members_at(const struct world *world, uint32_t node, uint64_t index);
+const struct raft_members *members_at(const struct cluster_state *cluster, uint32_t node,
+                                      uint64_t index);
 /* Is the entry of this index and term on a node's disk, and will it still be there when all pending
  * writes are done? Writes that a disk falsely reported as durable count as durable. */
-bool disk_holds(const struct world *world, uint32_t node, uint64_t index, uint64_t term);
+bool disk_holds(const struct cluster_state *cluster, uint32_t node, uint64_t index, uint64_t term);
 
 #endif

@@ -35,34 +35,37 @@ static const uint8_t *const partition_kinds =
           RECORD_HIGH_WATERMARK, RECORD_ACKED);
 
 /* Judges see a record first: the one that breaks a rule is still kept. */
-static void keep_in(struct evidence *evidence, struct ring *ring, const struct world *world,
-                    const struct record *record)
+static void keep_in(struct evidence *evidence, struct ring *ring,
+                    const struct cluster_state *cluster, const struct record *record)
 {
     if (evidence->over)
         return;
-    evidence->over = world->judge.broken;
+    evidence->over = cluster->stream->judge.broken;
     ring->items[ring->count++ % RING] = *record;
 }
 
-static void observe_rare(void *context, struct world *world, const struct record *record)
+static void observe_rare(void *context, const struct cluster_state *cluster,
+                         const struct record *record)
 {
     struct evidence *evidence = context;
-    keep_in(evidence, &evidence->rare, world, record);
+    keep_in(evidence, &evidence->rare, cluster, record);
 }
 
-static void observe_frequent(void *context, struct world *world, const struct record *record)
+static void observe_frequent(void *context, const struct cluster_state *cluster,
+                             const struct record *record)
 {
     struct evidence *evidence = context;
-    keep_in(evidence, &evidence->frequent, world, record);
+    keep_in(evidence, &evidence->frequent, cluster, record);
 }
 
 /* A message of the judged node is evidence only if it grants or acknowledges something. */
-static void observe_sent(void *context, struct world *world, const struct record *record)
+static void observe_sent(void *context, const struct cluster_state *cluster,
+                         const struct record *record)
 {
     bool claims =
         record->message == RAFT_MSG_VOTE_REPLY || record->message == RAFT_MSG_APPEND_REPLY;
     if (claims && !record->reject)
-        observe_frequent(context, world, record);
+        observe_frequent(context, cluster, record);
 }
 
 struct evidence *evidence_new(void)
@@ -70,17 +73,17 @@ struct evidence *evidence_new(void)
     return allocate(1, sizeof(struct evidence));
 }
 
-void evidence_open(void *context, struct world *world)
+void evidence_open(void *context, const struct cluster_state *cluster)
 {
     struct evidence *evidence = context;
     evidence->rare.count = evidence->frequent.count = 0;
     evidence->over = false;
-    world_subscribe(world, rare_kinds,
-                    (struct subscription){.observe = observe_rare, .state = evidence});
-    world_subscribe(world, frequent_kinds,
-                    (struct subscription){.observe = observe_frequent, .state = evidence});
-    world_subscribe(world, KINDS(RECORD_SENT),
-                    (struct subscription){.observe = observe_sent, .state = evidence});
+    cluster_subscribe(cluster, rare_kinds,
+                      (struct subscription){.observe = observe_rare, .state = evidence});
+    cluster_subscribe(cluster, frequent_kinds,
+                      (struct subscription){.observe = observe_frequent, .state = evidence});
+    cluster_subscribe(cluster, KINDS(RECORD_SENT),
+                      (struct subscription){.observe = observe_sent, .state = evidence});
 }
 
 void evidence_free(struct evidence *evidence)

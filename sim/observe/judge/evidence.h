@@ -4,7 +4,7 @@
 #define SIM_OBSERVE_JUDGE_EVIDENCE_H
 
 #include "sim/base/text.h"
-#include "sim/cluster/world/world.h"
+#include "sim/cluster/stream.h"
 
 enum { EVIDENCE_MAX = 3 };
 
@@ -12,7 +12,7 @@ struct evidence;
 
 struct evidence *evidence_new(void);
 /* Subscribes; the signature is that of run_options.subscribe. Forgets the run before. */
-void evidence_open(void *evidence, struct world *world);
+void evidence_open(void *evidence, const struct cluster_state *cluster);
 void evidence_free(struct evidence *evidence);
 
 /* The records of the judged nodes that the broken rule looks at, oldest first: the one that broke

@@ -12,10 +12,10 @@ static const uint8_t *const health_kinds =
           RECORD_RESUMED, RECORD_LINKS, RECORD_MEMBERS, RECORD_DISK_HUNG, RECORD_TRANSFERRING,
           RECORD_LOG, RECORD_ACTION_BEGIN, RECORD_ACTION_END);
 
-const struct raft_members *health_members(const struct world *world, uint32_t id)
+const struct raft_members *health_members(const struct cluster_state *cluster, uint32_t id)
 {
-    const struct node *node = &world->nodes[id];
-    return node->running && node->view->members ? node->view->members : &world->members;
+    const struct node_state *node = cluster->nodes[id];
+    return node->running && node->view->members ? node->view->members : &cluster->members;
 }
 
 static bool is_majority(const struct raft_set *voters, const struct raft_set *set)
@@ -35,15 +35,17 @@ bool members_quorum(const struct raft_members *members, const struct raft_set *s
     return is_majority(&members->voters, set) && is_majority(&members->outgoing, set);
 }
 
-uint32_t health_reach(const struct world *world, uint32_t id, bool both, struct raft_set *reached)
+uint32_t health_reach(const struct cluster_state *cluster, uint32_t id, bool both,
+                      struct raft_set *reached)
 {
-    const struct raft_members *members = health_members(world, id);
+    const struct raft_members *members = health_members(cluster, id);
     uint32_t count = 0;
     *reached = (struct raft_set){{0}};
-    for (uint32_t to = 1; to <= world->node_count; to++) {
+    for (uint32_t to = 1; to <= cluster->node_count; to++) {
         if (!members_vote(members, to))
             continue;
-        if (!node_runs(world, to) || !link_up(world, id, to) || (both && !link_up(world, to, id)))
+        if (!node_runs(cluster, to) || !link_up(cluster, id, to) ||
+            (both && !link_up(cluster, to, id)))
             continue;
         raft_set_add(reached, to);
         count++;
@@ -51,85 +53,85 @@ uint32_t health_reach(const struct world *world, uint32_t id, bool both, struct 
     return count;
 }
 
-bool health_has_quorum(const struct world *world, uint32_t id)
+bool health_has_quorum(const struct cluster_state *cluster, uint32_t id)
 {
     struct raft_set reached;
-    health_reach(world, id, true, &reached);
-    return members_quorum(health_members(world, id), &reached);
+    health_reach(cluster, id, true, &reached);
+    return members_quorum(health_members(cluster, id), &reached);
 }
 
-bool health_reaches_quorum(const struct world *world, uint32_t id)
+bool health_reaches_quorum(const struct cluster_state *cluster, uint32_t id)
 {
     struct raft_set reached;
-    health_reach(world, id, false, &reached);
-    return members_quorum(health_members(world, id), &reached);
+    health_reach(cluster, id, false, &reached);
+    return members_quorum(health_members(cluster, id), &reached);
 }
 
 /* A leader is effective while it runs, is one of its own members (a learner that was asked to
  * campaign may lead too), and can exchange messages both ways with a quorum of voters that are in
  * no higher term. */
-static bool is_effective(const struct world *world, uint32_t id)
+static bool is_effective(const struct cluster_state *cluster, uint32_t id)
 {
-    if (!node_runs(world, id) || !members_have(health_members(world, id), id))
+    if (!node_runs(cluster, id) || !members_have(health_members(cluster, id), id))
         return false;
     struct raft_set reached;
-    health_reach(world, id, true, &reached);
-    uint64_t term = world->nodes[id].view->term;
-    for (uint32_t to = 1; to <= world->node_count; to++)
-        if (raft_set_has(&reached, to) && world->nodes[to].view->term > term)
+    health_reach(cluster, id, true, &reached);
+    uint64_t term = cluster->nodes[id]->view->term;
+    for (uint32_t to = 1; to <= cluster->node_count; to++)
+        if (raft_set_has(&reached, to) && cluster->nodes[to]->view->term > term)
             raft_set_remove(&reached, to);
-    return members_quorum(health_members(world, id), &reached);
+    return members_quorum(health_members(cluster, id), &reached);
 }
 
 /* Its own term's first entry is committed: terms never fall along a log (figure 8 of the paper
  * shows why older entries do not count). */
-static bool has_committed(const struct world *world, uint32_t id)
+static bool has_committed(const struct cluster_state *cluster, uint32_t id)
 {
-    const struct node *node = &world->nodes[id];
+    const struct node_state *node = cluster->nodes[id];
     if (node->view->commit + 1 < node->view->first || node->view->commit == 0)
         return false;
     return node_entry(node, node->view->commit).term == node->view->term;
 }
 
-struct raft_set health_helpers(const struct world *world, uint32_t leader)
+struct raft_set health_helpers(const struct cluster_state *cluster, uint32_t leader)
 {
     struct raft_set helpers;
-    health_reach(world, leader, true, &helpers);
-    for (uint32_t id = 1; id <= world->node_count; id++)
-        if (world->nodes[id].disk.hung)
+    health_reach(cluster, leader, true, &helpers);
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        if (cluster->nodes[id]->disk.hung)
             raft_set_remove(&helpers, id);
     return helpers;
 }
 
-bool health_commits(const struct world *world, uint32_t leader)
+bool health_commits(const struct cluster_state *cluster, uint32_t leader)
 {
-    struct raft_set helpers = health_helpers(world, leader);
-    return members_quorum(health_members(world, leader), &helpers);
+    struct raft_set helpers = health_helpers(cluster, leader);
+    return members_quorum(health_members(cluster, leader), &helpers);
 }
 
 /* Does an effective leader take commands, and can they be committed? */
-static bool takes_commands(const struct world *world, uint32_t id)
+static bool takes_commands(const struct cluster_state *cluster, uint32_t id)
 {
-    const struct node *node = &world->nodes[id];
+    const struct node_state *node = cluster->nodes[id];
     if (node->view->transferee || (node->disk.hung && node->options.leader_writes_first))
         return false;
-    const struct health *health = health_of(world);
-    return id == health->serving ? members_quorum(health_members(world, id), &health->helpers)
-                                 : health_commits(world, id);
+    const struct health *health = health_of(cluster);
+    return id == health->serving ? members_quorum(health_members(cluster, id), &health->helpers)
+                                 : health_commits(cluster, id);
 }
 
 /* ---- since when a leader has not worked ---- */
 
 /* Keeps when each voter stopped helping the working leader: a hold or a hanging write began before
  * it was noticed. */
-static void follow_helpers(struct world *world, struct health *health)
+static void follow_helpers(const struct cluster_state *cluster, struct health *health)
 {
-    struct raft_set helpers = health_helpers(world, health->serving);
-    for (uint32_t id = 1; id <= world->node_count; id++) {
-        const struct node *node = &world->nodes[id];
+    struct raft_set helpers = health_helpers(cluster, health->serving);
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        const struct node_state *node = cluster->nodes[id];
         if (!raft_set_has(&health->helpers, id) || raft_set_has(&helpers, id))
             continue;
-        health->gone_ns[id] = world->now_ns;
+        health->gone_ns[id] = cluster->now_ns;
         if (node->running && node->held)
             health->gone_ns[id] = node->held_since_ns;
         else if (node->running && node->disk.hung)
@@ -139,44 +141,44 @@ static void follow_helpers(struct world *world, struct health *health)
 }
 
 /* The voter of the highest term above `term` that the leader can reach; 0: none. */
-static uint32_t find_rival(const struct world *world, uint32_t leader, uint64_t term)
+static uint32_t find_rival(const struct cluster_state *cluster, uint32_t leader, uint64_t term)
 {
     uint32_t rival = 0;
-    for (uint32_t id = 1; id <= world->node_count; id++)
-        if (id != leader && node_runs(world, id) && world->nodes[id].view->term > term &&
-            members_vote(health_members(world, leader), id) && link_up(world, leader, id)) {
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        if (id != leader && node_runs(cluster, id) && cluster->nodes[id]->view->term > term &&
+            members_vote(health_members(cluster, leader), id) && link_up(cluster, leader, id)) {
             rival = id;
-            term = world->nodes[id].view->term;
+            term = cluster->nodes[id]->view->term;
         }
     return rival;
 }
 
-static void follow_rival(const struct world *world, struct health *health)
+static void follow_rival(const struct cluster_state *cluster, struct health *health)
 {
-    uint32_t rival = find_rival(world, health->serving, health->serving_term);
-    uint64_t term = rival ? world->nodes[rival].view->term : health->serving_term;
+    uint32_t rival = find_rival(cluster, health->serving, health->serving_term);
+    uint64_t term = rival ? cluster->nodes[rival]->view->term : health->serving_term;
     if (term == health->rival_term)
         return;
     health->rival = rival;
     health->rival_term = term;
-    health->rival_since_ns = world->now_ns;
+    health->rival_since_ns = cluster->now_ns;
 }
 
-static uint64_t waits_since_ns(const struct world *world, const struct stall_watch *stall)
+static uint64_t waits_since_ns(const struct cluster_state *cluster, const struct stall_watch *stall)
 {
-    return stall_since_ns(stall, world, health_members(world, stall->leader));
+    return stall_since_ns(stall, cluster, health_members(cluster, stall->leader));
 }
 
 /* The first time from which on too few have helped the leader; NS_MAX: enough do. */
-static uint64_t quorum_lost_ns(const struct world *world, const struct health *health)
+static uint64_t quorum_lost_ns(const struct cluster_state *cluster, const struct health *health)
 {
-    const struct raft_members *members = health_members(world, health->serving);
+    const struct raft_members *members = health_members(cluster, health->serving);
     uint64_t lost_ns = NS_MAX;
-    for (uint32_t gone = 1; gone <= world->node_count; gone++) {
+    for (uint32_t gone = 1; gone <= cluster->node_count; gone++) {
         if (raft_set_has(&health->helpers, gone) || health->gone_ns[gone] >= lost_ns)
             continue;
         struct raft_set with = health->helpers;
-        for (uint32_t id = 1; id <= world->node_count; id++)
+        for (uint32_t id = 1; id <= cluster->node_count; id++)
             if (!raft_set_has(&with, id) && health->gone_ns[id] > health->gone_ns[gone])
                 raft_set_add(&with, id);
         if (!members_quorum(members, &with))
@@ -185,49 +187,50 @@ static uint64_t quorum_lost_ns(const struct world *world, const struct health *h
     return lost_ns > health->members_ns ? lost_ns : health->members_ns;
 }
 
-uint64_t health_silent_since_ns(const struct world *world, uint32_t leader)
+uint64_t health_silent_since_ns(const struct cluster_state *cluster, uint32_t leader)
 {
-    const struct node *node = &world->nodes[leader];
+    const struct node_state *node = cluster->nodes[leader];
     const struct raft_options *options = &node->options;
     bool waits = node->disk.holds_node || node->blocked;
     uint64_t since_ns = waits ? node->disk.began_ns : NS_MAX;
-    if (node->step_until_ns > world->now_ns && node->step_from_ns < since_ns)
+    if (node->step_until_ns > cluster->now_ns && node->step_from_ns < since_ns)
         since_ns = node->step_from_ns;
     uint64_t beat_ns = options->heartbeat * timer_unit_ns(options);
     bool cost_it =
-        since_ns != NS_MAX && world->now_ns - since_ns + beat_ns >= world->shortest_timeout_ns;
+        since_ns != NS_MAX && cluster->now_ns - since_ns + beat_ns >= cluster->shortest_timeout_ns;
     return cost_it ? since_ns : NS_MAX;
 }
 
 /* Since when the state of nodes, disks and links has kept the leader from working; at the latest
  * now. */
-static uint64_t hindered_ns(const struct world *world, const struct health *health)
+static uint64_t hindered_ns(const struct cluster_state *cluster, const struct health *health)
 {
-    const struct node *node = &world->nodes[health->serving];
-    uint64_t since_ns = world->now_ns;
+    const struct node_state *node = cluster->nodes[health->serving];
+    uint64_t since_ns = cluster->now_ns;
     if (!node->running)
         return since_ns;
-    uint64_t silent_ns = node->held ? node->held_since_ns : health_silent_since_ns(world, node->id);
+    uint64_t silent_ns =
+        node->held ? node->held_since_ns : health_silent_since_ns(cluster, node->id);
     if (silent_ns < since_ns)
         since_ns = silent_ns;
     if (node->disk.hung && node->options.leader_writes_first && node->disk.began_ns < since_ns)
         since_ns = node->disk.began_ns;
-    uint64_t lost_ns = quorum_lost_ns(world, health);
+    uint64_t lost_ns = quorum_lost_ns(cluster, health);
     return lost_ns < since_ns ? lost_ns : since_ns;
 }
 
 /* Dates the outage of the leader that worked until now. A higher term that deposed it within a
  * heartbeat counts from its beginning, and so does a wait that was already unusually long. */
-static uint64_t date_outage(const struct world *world, struct health *health)
+static uint64_t date_outage(const struct cluster_state *cluster, struct health *health)
 {
     const struct stall_watch *stall = &health->stall;
     uint32_t leader = health->serving;
-    uint64_t since_ns = hindered_ns(world, health);
-    bool unharmed =
-        since_ns == world->now_ns && node_runs(world, leader) && takes_commands(world, leader);
+    uint64_t since_ns = hindered_ns(cluster, health);
+    bool unharmed = since_ns == cluster->now_ns && node_runs(cluster, leader) &&
+                    takes_commands(cluster, leader);
     if (unharmed && health->rival && since_ns - health->rival_since_ns <= stall_rounds_ns(stall, 1))
         since_ns = health->rival_since_ns;
-    uint64_t waits_ns = waits_since_ns(world, stall);
+    uint64_t waits_ns = waits_since_ns(cluster, stall);
     uint64_t normal_ns = stall_rounds_ns(stall, unharmed ? 0 : ROUNDS_BEFORE_FAULT);
     health->stalled = waits_ns < since_ns && (health->stuck || since_ns - waits_ns > normal_ns);
     if (health->stalled)
@@ -237,27 +240,29 @@ static uint64_t date_outage(const struct world *world, struct health *health)
     return since_ns > health->serving_since_ns ? since_ns : health->serving_since_ns;
 }
 
-static void say(struct world *world, enum record_kind kind, uint32_t leader, uint64_t since_ns)
+static void say(const struct cluster_state *cluster, enum record_kind kind, uint32_t leader,
+                uint64_t since_ns)
 {
-    world_emit(world, (struct record){.kind = (uint8_t)kind,
-                                      .node = leader,
-                                      .term = leader ? world->nodes[leader].view->term : 0,
-                                      .value = world->now_ns - since_ns});
+    stream_emit(cluster->stream, cluster,
+                (struct record){.kind = (uint8_t)kind,
+                                .node = leader,
+                                .term = leader ? cluster->nodes[leader]->view->term : 0,
+                                .value = cluster->now_ns - since_ns});
 }
 
-static void set_effective(struct world *world, uint32_t leader)
+static void set_effective(const struct cluster_state *cluster, uint32_t leader)
 {
-    struct health *health = world->health;
-    uint64_t term = leader ? world->nodes[leader].view->term : 0;
+    struct health *health = cluster->observers->health;
+    uint64_t term = leader ? cluster->nodes[leader]->view->term : 0;
     if (health->effective == leader && health->effective_term == term)
         return;
-    uint64_t since_ns = world->now_ns;
-    if (!leader && world->nodes[health->effective].held)
-        since_ns = world->nodes[health->effective].held_since_ns;
+    uint64_t since_ns = cluster->now_ns;
+    if (!leader && cluster->nodes[health->effective]->held)
+        since_ns = cluster->nodes[health->effective]->held_since_ns;
     health->effective = leader;
     health->effective_term = term;
     health->effective_since_ns = since_ns;
-    say(world, RECORD_EFFECTIVE, leader, since_ns);
+    say(cluster, RECORD_EFFECTIVE, leader, since_ns);
 }
 
 /* Would an outage from then on join the last one, with nothing new committed in between? */
@@ -266,123 +271,125 @@ static bool continues_outage(const struct health *health, uint64_t since_ns)
     return since_ns <= health->serving_since_ns && health->proved_ns < health->serving_since_ns;
 }
 
-static void stop_serving(struct world *world, struct health *health)
+static void stop_serving(const struct cluster_state *cluster, struct health *health)
 {
-    const struct raft_view *view = world->nodes[health->serving].view;
-    uint64_t since_ns = date_outage(world, health);
+    const struct raft_view *view = cluster->nodes[health->serving]->view;
+    uint64_t since_ns = date_outage(cluster, health);
     if (!continues_outage(health, since_ns))
         health->old_index = health->stall.appended_ns <= since_ns ? view->last : view->commit;
     health->serving = 0;
     health->serving_term = 0;
     health->serving_since_ns = since_ns;
-    say(world, RECORD_SERVING, 0, since_ns);
+    say(cluster, RECORD_SERVING, 0, since_ns);
 }
 
-static void start_serving(struct world *world, struct health *health, uint32_t leader)
+static void start_serving(const struct cluster_state *cluster, struct health *health,
+                          uint32_t leader)
 {
-    if (!stall_watches(&health->stall, world, leader)) {
-        stall_follow(&health->stall, world, leader);
+    if (!stall_watches(&health->stall, cluster, leader)) {
+        stall_follow(&health->stall, cluster, leader);
         health->old_index = 0;
-        health->proved_ns = world->now_ns;
+        health->proved_ns = cluster->now_ns;
     }
     health->serving = leader;
-    health->serving_term = health->rival_term = world->nodes[leader].view->term;
-    health->serving_since_ns = health->members_ns = health->stuck_ns = world->now_ns;
+    health->serving_term = health->rival_term = cluster->nodes[leader]->view->term;
+    health->serving_since_ns = health->members_ns = health->stuck_ns = cluster->now_ns;
     health->stuck = false;
     health->rival = 0;
-    health->helpers = health_helpers(world, leader);
-    for (uint32_t id = 1; id <= world->node_count; id++)
-        health->gone_ns[id] = world->now_ns;
-    follow_rival(world, health);
-    say(world, RECORD_SERVING, leader, world->now_ns);
+    health->helpers = health_helpers(cluster, leader);
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        health->gone_ns[id] = cluster->now_ns;
+    follow_rival(cluster, health);
+    say(cluster, RECORD_SERVING, leader, cluster->now_ns);
 }
 
 /* Of two that seem effective, the one of the higher term is. */
-static uint32_t find_effective(const struct world *world, const struct raft_set *leaders)
+static uint32_t find_effective(const struct cluster_state *cluster, const struct raft_set *leaders)
 {
     uint32_t found = 0;
-    for (uint32_t id = 1; id <= world->node_count; id++)
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
         if (raft_set_has(leaders, id) &&
-            (!found || world->nodes[id].view->term > world->nodes[found].view->term) &&
-            is_effective(world, id))
+            (!found || cluster->nodes[id]->view->term > cluster->nodes[found]->view->term) &&
+            is_effective(cluster, id))
             found = id;
     return found;
 }
 
 /* A new leader that already has a rival is usually deposed at once. It must outlast an election
  * timeout, or commit a command. */
-static bool is_on_trial(const struct world *world, const struct health *health, uint32_t leader)
+static bool is_on_trial(const struct cluster_state *cluster, const struct health *health,
+                        uint32_t leader)
 {
-    return !stall_watches(&health->stall, world, leader) &&
-           world->now_ns <= health->effective_since_ns + health->stall.patience_ns &&
-           find_rival(world, leader, health->effective_term);
+    return !stall_watches(&health->stall, cluster, leader) &&
+           cluster->now_ns <= health->effective_since_ns + health->stall.patience_ns &&
+           find_rival(cluster, leader, health->effective_term);
 }
 
-static void review(struct world *world)
+static void review(const struct cluster_state *cluster)
 {
-    struct health *health = world->health;
-    uint32_t leader = find_effective(world, &health->leaders);
+    struct health *health = cluster->observers->health;
+    uint32_t leader = find_effective(cluster, &health->leaders);
     bool kept = leader && leader == health->serving &&
-                world->nodes[leader].view->term == health->serving_term;
+                cluster->nodes[leader]->view->term == health->serving_term;
     if (health->serving) {
-        follow_helpers(world, health);
-        follow_rival(world, health);
+        follow_helpers(cluster, health);
+        follow_rival(cluster, health);
     }
-    set_effective(world, leader);
-    bool works = leader && !health_is_stuck(world, leader) &&
-                 (kept || has_committed(world, leader)) && takes_commands(world, leader);
-    bool on_trial = works && !kept && is_on_trial(world, health, leader);
+    set_effective(cluster, leader);
+    bool works = leader && !health_is_stuck(cluster, leader) &&
+                 (kept || has_committed(cluster, leader)) && takes_commands(cluster, leader);
+    bool on_trial = works && !kept && is_on_trial(cluster, health, leader);
     works = works && !on_trial;
     if (works && !kept)
-        start_serving(world, health, leader);
+        start_serving(cluster, health, leader);
     else if (!works && health->serving)
-        stop_serving(world, health);
+        stop_serving(cluster, health);
     if (on_trial)
         health->stuck_ns = health->effective_since_ns + health->stall.patience_ns;
     else if (!works) /* any event may bring the answer that a stuck leader lacks */
-        health->stuck_ns = leader && health_is_stuck(world, leader) ? 0 : NS_MAX;
+        health->stuck_ns = leader && health_is_stuck(cluster, leader) ? 0 : NS_MAX;
 }
 
-bool health_is_stuck(const struct world *world, uint32_t leader)
+bool health_is_stuck(const struct cluster_state *cluster, uint32_t leader)
 {
-    const struct health *health = health_of(world);
-    return health->stuck && stall_watches(&health->stall, world, leader);
+    const struct health *health = health_of(cluster);
+    return health->stuck && stall_watches(&health->stall, cluster, leader);
 }
 
 /* Answers end a stall only if no entries wait: otherwise it takes a commit. */
-static void maybe_resume(struct world *world, struct health *health)
+static void maybe_resume(const struct cluster_state *cluster, struct health *health)
 {
     const struct stall_watch *stall = &health->stall;
     if (stall->waiting_ns != NS_MAX ||
-        waits_since_ns(world, stall) + stall_rounds_ns(stall, ROUNDS_TO_RESUME) < world->now_ns)
+        waits_since_ns(cluster, stall) + stall_rounds_ns(stall, ROUNDS_TO_RESUME) < cluster->now_ns)
         return;
     health->stuck = false;
-    review(world);
+    review(cluster);
 }
 
 /* A wait that is left over from an outage gets less patience: the stall has outlived its fault. */
-void health_stuck(struct world *world)
+void health_stuck(const struct cluster_state *cluster)
 {
-    struct health *health = world->health;
+    struct health *health = cluster->observers->health;
     const struct stall_watch *stall = &health->stall;
     if (!health->serving) {
-        if (health_is_stuck(world, health->effective))
-            maybe_resume(world, health);
+        if (health_is_stuck(cluster, health->effective))
+            maybe_resume(cluster, health);
         else
-            review(world);
+            review(cluster);
         return;
     }
-    uint64_t since_ns = waits_since_ns(world, stall);
+    uint64_t since_ns = waits_since_ns(cluster, stall);
     if (continues_outage(health, since_ns))
         health->stuck_ns = health->serving_since_ns + stall_rounds_ns(stall, ROUNDS_TO_RESUME);
     else
-        health->stuck_ns = (since_ns == NS_MAX ? world->now_ns : since_ns) + stall->patience_ns;
-    health->stuck = world->now_ns > health->stuck_ns;
+        health->stuck_ns = (since_ns == NS_MAX ? cluster->now_ns : since_ns) + stall->patience_ns;
+    health->stuck = cluster->now_ns > health->stuck_ns;
     if (health->stuck)
-        review(world);
+        review(cluster);
 }
 
-static bool commits_command(const struct node *node, const struct record *commit)
+static bool commits_command(const struct node_state *node, const struct record *commit)
 {
     for (uint64_t index = commit->index; index > commit->value && index >= node->view->first;
          index--)
@@ -393,32 +400,33 @@ static bool commits_command(const struct node *node, const struct record *commit
 
 /* A leader that commits an entry from within the outage works, whatever speaks against it. A new
  * leader's empty entry alone proves nothing. */
-static void observe_commit(struct world *world, struct health *health, const struct record *record)
+static void observe_commit(const struct cluster_state *cluster, struct health *health,
+                           const struct record *record)
 {
     uint32_t leader = record->node;
-    const struct node *node = &world->nodes[leader];
+    const struct node_state *node = cluster->nodes[leader];
     /* A leader that commits its own removal has stepped down by now, and follows nobody. */
     bool leads =
         node->view->role == RAFT_LEADER || (node->view->vote == leader && !node->view->lead);
-    bool watched = stall_watches(&health->stall, world, leader);
+    bool watched = stall_watches(&health->stall, cluster, leader);
     if (watched) {
-        stall_committed(&health->stall, world);
+        stall_committed(&health->stall, cluster);
         health->stuck = false;
         if (record->index > health->old_index)
-            health->proved_ns = world->now_ns;
+            health->proved_ns = cluster->now_ns;
     }
     if (leader == health->serving || (!leads && !watched))
         return;
-    review(world);
+    review(cluster);
     if (health->serving)
         return;
     bool proved = watched ? record->index > health->old_index
-                          : record->term > health->stall.term && has_committed(world, leader) &&
+                          : record->term > health->stall.term && has_committed(cluster, leader) &&
                                 commits_command(node, record);
     if (proved)
-        start_serving(world, health, leader);
+        start_serving(cluster, health, leader);
     if (leader != health->effective || node->view->transferee) /* the next outage begins */
-        review(world);
+        review(cluster);
 }
 
 /* Another node's role is nothing to a leader, nor is a term up to its own. */
@@ -431,25 +439,25 @@ static bool concerns_leaders(const struct health *health, const struct record *r
     return raft_set_next(&health->leaders, 0) != 0;
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct health *health = state;
-    const struct node *node = &world->nodes[record->node];
+    const struct node_state *node = cluster->nodes[record->node];
     if (record->kind == RECORD_LOG) {
-        if (stall_watches(&health->stall, world, record->node))
-            stall_appended(&health->stall, world);
+        if (stall_watches(&health->stall, cluster, record->node))
+            stall_appended(&health->stall, cluster);
         return;
     }
     if (record->kind == RECORD_COMMITTED) {
-        observe_commit(world, health, record);
+        observe_commit(cluster, health, record);
         return;
     }
     if (record->kind == RECORD_ACTION_BEGIN || record->kind == RECORD_ACTION_END) {
-        stall_note_backlog(&health->stall, world);
+        stall_note_backlog(&health->stall, cluster);
         return;
     }
     if (record->kind == RECORD_MEMBERS && record->node == health->serving)
-        health->members_ns = world->now_ns;
+        health->members_ns = cluster->now_ns;
     bool leads = record->node && node->running && node->view->role == RAFT_LEADER;
     bool led = record->node && raft_set_has(&health->leaders, record->node);
     if (leads)
@@ -457,28 +465,28 @@ static void observe(void *state, struct world *world, const struct record *recor
     else if (led)
         raft_set_remove(&health->leaders, record->node);
     if (leads || led || concerns_leaders(health, record))
-        review(world);
+        review(cluster);
 }
 
-void health_open(struct world *world)
+void health_open(const struct cluster_state *cluster)
 {
-    if (!world->health)
-        world->health = allocate(1, sizeof(struct health));
-    struct health *health = world->health, kept = *health;
+    if (!cluster->observers->health)
+        cluster->observers->health = allocate(1, sizeof(struct health));
+    struct health *health = cluster->observers->health, kept = *health;
     *health = (struct health){
         .due_ns = NS_MAX, .stuck_ns = NS_MAX, .gone_ns = kept.gone_ns, .gone_room = kept.gone_room};
-    health->gone_ns = make_room(health->gone_ns, &health->gone_room, world->node_count + 1u,
+    health->gone_ns = make_room(health->gone_ns, &health->gone_room, cluster->node_count + 1u,
                                 sizeof *health->gone_ns);
-    stall_open(&health->stall, world);
-    world_subscribe(world, health_kinds,
-                    (struct subscription){.observe = observe, .state = health});
+    stall_open(&health->stall, cluster);
+    cluster_subscribe(cluster, health_kinds,
+                      (struct subscription){.observe = observe, .state = health});
 }
 
-void health_close(struct world *world)
+void health_close(struct observers *observers)
 {
-    struct health *health = world->health;
+    struct health *health = observers->health;
     if (health)
         free(health->gone_ns);
     free(health);
-    world->health = NULL;
+    observers->health = NULL;
 }

@@ -3,7 +3,7 @@
 #ifndef SIM_OBSERVE_JUDGE_HEALTH_H
 #define SIM_OBSERVE_JUDGE_HEALTH_H
 
-#include "sim/cluster/world/world.h"
+#include "sim/observe/judge/observers.h"
 #include "sim/observe/judge/stall.h"
 
 struct health {
@@ -31,36 +31,37 @@ struct health {
 
 /* Subscribes after all other observers: the records `effective` and `serving` that it emits then
  * follow the record that they come from, for every observer. Before: as the last step left it. */
-void health_open(struct world *world);
-void health_close(struct world *world);
-static inline const struct health *health_of(const struct world *world)
+void health_open(const struct cluster_state *cluster);
+void health_close(struct observers *observers);
+static inline const struct health *health_of(const struct cluster_state *cluster)
 {
-    return world->health;
+    return cluster->observers->health;
 }
 
 /* To be called when health->stuck_ns has passed. */
-void health_stuck(struct world *world);
+void health_stuck(const struct cluster_state *cluster);
 /* Has this leader waited too long for a commit, or for answers? */
-bool health_is_stuck(const struct world *world, uint32_t leader);
+bool health_is_stuck(const struct cluster_state *cluster, uint32_t leader);
 
 /* The members as node `id` knows them; those last agreed on if it is down. */
-const struct raft_members *health_members(const struct world *world, uint32_t id);
+const struct raft_members *health_members(const struct cluster_state *cluster, uint32_t id);
 /* Is it a majority of the voters, of both halves of a joint configuration? */
 bool members_quorum(const struct raft_members *members, const struct raft_set *set);
 /* Voters that run and that `id` can reach, `both`: and that can reach it; itself included. */
-uint32_t health_reach(const struct world *world, uint32_t id, bool both, struct raft_set *reached);
+uint32_t health_reach(const struct cluster_state *cluster, uint32_t id, bool both,
+                      struct raft_set *reached);
 /* The voters with which a leader commits: those with which it exchanges messages both ways and
  * whose disks take writes. */
-struct raft_set health_helpers(const struct world *world, uint32_t leader);
+struct raft_set health_helpers(const struct cluster_state *cluster, uint32_t leader);
 /* Are they a quorum? */
-bool health_commits(const struct world *world, uint32_t leader);
+bool health_commits(const struct cluster_state *cluster, uint32_t leader);
 /* Since when a write or step that has not ended has kept the leader from sending, if that is long
  * enough to cost it its leadership: with the heartbeat that was due, as long as the shortest
  * election timeout. NS_MAX: nothing has. */
-uint64_t health_silent_since_ns(const struct world *world, uint32_t leader);
+uint64_t health_silent_since_ns(const struct cluster_state *cluster, uint32_t leader);
 /* Can `id` exchange messages both ways with a quorum of voters that run? */
-bool health_has_quorum(const struct world *world, uint32_t id);
+bool health_has_quorum(const struct cluster_state *cluster, uint32_t id);
 /* Can `id` reach a quorum of voters that run, whether or not they can answer? */
-bool health_reaches_quorum(const struct world *world, uint32_t id);
+bool health_reaches_quorum(const struct cluster_state *cluster, uint32_t id);
 
 #endif

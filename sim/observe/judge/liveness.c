@@ -1,5 +1,4 @@
 #include "sim/observe/judge/liveness.h"
-#include "sim/cluster/world/bandwidth.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -17,68 +16,70 @@ static const uint8_t *const liveness_kinds =
 
 /* ---- is a voter well? ---- */
 
-static bool touched(const struct world *world, const uint32_t *deeds, uint32_t count, uint32_t id)
+static bool touched(const struct cluster_state *cluster, const uint32_t *deeds, uint32_t count,
+                    uint32_t id)
 {
     for (uint32_t i = 0; i < count; i++)
-        if (raft_set_has(&world->deeds[deeds[i]].nodes, id))
+        if (raft_set_has(&cluster->deeds[deeds[i]].nodes, id))
             return true;
     return false;
 }
 
-static bool is_well(const struct world *world, uint32_t id)
+static bool is_well(const struct cluster_state *cluster, uint32_t id)
 {
-    const struct node *node = &world->nodes[id];
+    const struct node_state *node = cluster->nodes[id];
     const struct disk *disk = &node->disk;
     int64_t ppm = node->clock.ppm;
-    return node_runs(world, id) && disk->stalls == 0 && disk->full == 0 && disk->lies == 0 &&
+    return node_runs(cluster, id) && disk->stalls == 0 && disk->full == 0 && disk->lies == 0 &&
            ppm <= DRIFT_PPM_MAX && ppm >= -DRIFT_PPM_MAX &&
-           !touched(world, world->writers, world->writer_count, id) &&
-           !touched(world, world->steppers, world->stepper_count, id);
+           !touched(cluster, cluster->writers, cluster->writer_count, id) &&
+           !touched(cluster, cluster->steppers, cluster->stepper_count, id);
 }
 
-static bool is_disturbed(const struct world *world, uint32_t from, uint32_t to)
+static bool is_disturbed(const struct cluster_state *cluster, uint32_t from, uint32_t to)
 {
-    const struct scenario *scenario = world->scenario;
-    size_t link = (size_t)from * world->stride + to;
+    const struct scenario *scenario = cluster->scenario;
+    size_t link = (size_t)from * cluster->stride + to;
     if (scenario->classes[scenario->link_classes[link]].loss > 0 ||
-        bandwidth_is_limited(world, from, to))
+        bandwidth_is_limited(cluster, from, to))
         return true;
-    for (uint32_t i = 0; i < world->sender_count; i++)
-        if (deed_covers(&world->deeds[world->senders[i]], from, to))
+    for (uint32_t i = 0; i < cluster->sender_count; i++)
+        if (deed_covers(&cluster->deeds[cluster->senders[i]], from, to))
             return true;
     return false;
 }
 
-static bool linked(const struct world *world, uint32_t a, uint32_t b)
+static bool linked(const struct cluster_state *cluster, uint32_t a, uint32_t b)
 {
-    return link_up(world, a, b) && link_up(world, b, a);
+    return link_up(cluster, a, b) && link_up(cluster, b, a);
 }
 
 /* ---- the core: a quorum that nothing stands in the way of ---- */
 
-static void well_around(const struct world *world, uint32_t id, struct raft_set *core)
+static void well_around(const struct cluster_state *cluster, uint32_t id, struct raft_set *core)
 {
     *core = (struct raft_set){{0}};
-    for (uint32_t other = 1; other <= world->node_count; other++)
-        if (is_voter(world, other) && is_well(world, other) && linked(world, id, other))
+    for (uint32_t other = 1; other <= cluster->node_count; other++)
+        if (is_voter(cluster, other) && is_well(cluster, other) && linked(cluster, id, other))
             raft_set_add(core, other);
 }
 
-static bool all_linked(const struct world *world, const struct raft_set *core)
+static bool all_linked(const struct cluster_state *cluster, const struct raft_set *core)
 {
     for (uint32_t a = raft_set_next(core, 0); a; a = raft_set_next(core, a))
         for (uint32_t b = raft_set_next(core, a); b; b = raft_set_next(core, b))
-            if (!linked(world, a, b) || is_disturbed(world, a, b) || is_disturbed(world, b, a))
+            if (!linked(cluster, a, b) || is_disturbed(cluster, a, b) ||
+                is_disturbed(cluster, b, a))
                 return false;
     return true;
 }
 
 /* A change of members counts for whoever has heard of it, agreed on or not: it may need voters that
  * are not well. */
-static bool is_quorum_to_all(const struct world *world, const struct raft_set *core)
+static bool is_quorum_to_all(const struct cluster_state *cluster, const struct raft_set *core)
 {
     for (uint32_t id = raft_set_next(core, 0); id; id = raft_set_next(core, id))
-        if (!members_quorum(health_members(world, id), core))
+        if (!members_quorum(health_members(cluster, id), core))
             return false;
     return true;
 }
@@ -96,20 +97,20 @@ static bool bears_outsiders(const struct scenario *scenario)
 
 /* May it lead or campaign? Also who has been removed and does not know it, or knows it before that
  * is committed (thesis sections 4.2.2, 4.2.3). */
-static bool takes_part(const struct world *world, uint32_t id)
+static bool takes_part(const struct cluster_state *cluster, uint32_t id)
 {
-    return is_voter(world, id) || members_vote(health_members(world, id), id);
+    return is_voter(cluster, id) || members_vote(health_members(cluster, id), id);
 }
 
 /* Who runs outside the core and can be heard in it may depose leaders for ever, as plain Raft
  * allows (Howard and Abraham): then nobody owes progress. A node that is down or paused cannot. */
-static bool is_alone(const struct world *world, const struct raft_set *core)
+static bool is_alone(const struct cluster_state *cluster, const struct raft_set *core)
 {
-    for (uint32_t id = 1; id <= world->node_count; id++) {
-        if (raft_set_has(core, id) || !node_runs(world, id) || !takes_part(world, id))
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        if (raft_set_has(core, id) || !node_runs(cluster, id) || !takes_part(cluster, id))
             continue;
         for (uint32_t in = raft_set_next(core, 0); in; in = raft_set_next(core, in))
-            if (link_up(world, id, in) || link_up(world, in, id))
+            if (link_up(cluster, id, in) || link_up(cluster, in, id))
                 return false;
     }
     return true;
@@ -118,16 +119,18 @@ static bool is_alone(const struct world *world, const struct raft_set *core)
 /* Both extensions bear an outsider that keeps up with them. One of whose messages some are lost or
  * late may be granted votes again and again and never win: each grant sets back the core's timers.
  * Those who are heard in the core join `all`, for their timeouts count too. */
-static bool bears_them(const struct world *world, const struct raft_set *core, struct raft_set *all)
+static bool bears_them(const struct cluster_state *cluster, const struct raft_set *core,
+                       struct raft_set *all)
 {
     *all = *core;
-    for (uint32_t id = 1; id <= world->node_count; id++) {
-        if (raft_set_has(core, id) || !node_runs(world, id) || !takes_part(world, id))
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        if (raft_set_has(core, id) || !node_runs(cluster, id) || !takes_part(cluster, id))
             continue;
         for (uint32_t in = raft_set_next(core, 0); in; in = raft_set_next(core, in)) {
-            if (!link_up(world, id, in))
+            if (!link_up(cluster, id, in))
                 continue;
-            if (!is_well(world, id) || is_disturbed(world, id, in) || is_disturbed(world, in, id))
+            if (!is_well(cluster, id) || is_disturbed(cluster, id, in) ||
+                is_disturbed(cluster, in, id))
                 return false;
             raft_set_add(all, id);
         }
@@ -163,13 +166,13 @@ static void widen(struct timing *timing, const struct raft_options *options)
         timing->greatest_ns = greatest_ns;
 }
 
-static uint64_t longest_latency_ns(const struct world *world, const struct raft_set *core)
+static uint64_t longest_latency_ns(const struct cluster_state *cluster, const struct raft_set *core)
 {
-    const struct scenario *scenario = world->scenario;
+    const struct scenario *scenario = cluster->scenario;
     uint64_t longest_ns = 0;
     for (uint32_t a = raft_set_next(core, 0); a; a = raft_set_next(core, a))
         for (uint32_t b = raft_set_next(core, 0); b; b = raft_set_next(core, b)) {
-            size_t link = (size_t)a * world->stride + b;
+            size_t link = (size_t)a * cluster->stride + b;
             const struct link_class *class = &scenario->classes[scenario->link_classes[link]];
             uint64_t high_ns = distribution_high(&class->latency);
             if (a != b && high_ns > longest_ns)
@@ -178,89 +181,89 @@ static uint64_t longest_latency_ns(const struct world *world, const struct raft_
     return longest_ns;
 }
 
-static struct timing measure(const struct world *world, const struct raft_set *core)
+static struct timing measure(const struct cluster_state *cluster, const struct raft_set *core)
 {
     struct timing timing = {.least_ns = NS_MAX, .spread_ns = NS_MAX};
     for (uint32_t id = raft_set_next(core, 0); id; id = raft_set_next(core, id))
-        widen(&timing, &world->nodes[id].options);
-    timing.trip_ns = 2 * longest_latency_ns(world, core) +
-                     distribution_high(&world->scenario->fsync) +
-                     2 * distribution_high(&world->scenario->step_time);
+        widen(&timing, &cluster->nodes[id]->options);
+    timing.trip_ns = 2 * longest_latency_ns(cluster, core) +
+                     distribution_high(&cluster->scenario->fsync) +
+                     2 * distribution_high(&cluster->scenario->step_time);
     return timing;
 }
 
 /* ---- who can win ---- */
 
-static bool is_newer(const struct world *world, uint32_t id, uint32_t than)
+static bool is_newer(const struct cluster_state *cluster, uint32_t id, uint32_t than)
 {
-    const struct node *one = &world->nodes[id], *other = &world->nodes[than];
+    const struct node_state *one = cluster->nodes[id], *other = cluster->nodes[than];
     uint64_t term = node_entry(one, one->view->last).term;
     uint64_t than_term = node_entry(other, other->view->last).term;
     return term > than_term || (term == than_term && one->view->last > other->view->last);
 }
 
 /* Can it be elected by those of the core whose logs are no newer? */
-static bool can_win(const struct world *world, const struct raft_set *core, uint32_t id)
+static bool can_win(const struct cluster_state *cluster, const struct raft_set *core, uint32_t id)
 {
     struct raft_set for_it = {{0}};
     for (uint32_t voter = raft_set_next(core, 0); voter; voter = raft_set_next(core, voter))
-        if (!is_newer(world, voter, id))
+        if (!is_newer(cluster, voter, id))
             raft_set_add(&for_it, voter);
-    return members_quorum(&world->members, &for_it);
+    return members_quorum(&cluster->members, &for_it);
 }
 
 /* When one in n of the core can win, a term fails with a probability of 1 - (1 - p) / n at most: 2n
  * times as many terms in a row are as improbable as where all can. */
-static uint64_t times_as_patient(const struct world *world, const struct raft_set *core)
+static uint64_t times_as_patient(const struct cluster_state *cluster, const struct raft_set *core)
 {
     uint32_t all = raft_set_count(core), some = 0;
     for (uint32_t id = raft_set_next(core, 0); id; id = raft_set_next(core, id))
-        some += can_win(world, core, id);
+        some += can_win(cluster, core, id);
     return some > 0 && some < all ? (2 * all + some - 1) / some : 1;
 }
 
 /* ---- owed? ---- */
 
 /* Why progress is not owed, or NULL: then within_ns says how long it may take. */
-static const char *objection(const struct world *world, uint64_t *within_ns)
+static const char *objection(const struct cluster_state *cluster, uint64_t *within_ns)
 {
     struct raft_set core = {{0}}, all;
-    const struct raft_members *members = &world->members;
+    const struct raft_members *members = &cluster->members;
     uint32_t id = 1;
-    for (; id <= world->node_count; id++) {
-        if (!is_voter(world, id) || !is_well(world, id))
+    for (; id <= cluster->node_count; id++) {
+        if (!is_voter(cluster, id) || !is_well(cluster, id))
             continue;
-        well_around(world, id, &core);
+        well_around(cluster, id, &core);
         if (members_quorum(members, &core))
             break;
     }
-    if (id > world->node_count)
+    if (id > cluster->node_count)
         return "no quorum of voters runs, undisturbed and connected";
-    if (!is_quorum_to_all(world, &core))
+    if (!is_quorum_to_all(cluster, &core))
         return "a change of members waits for voters that are down, disturbed or cut off";
-    if (!all_linked(world, &core))
-        return world->tcp || world->any_bandwidth
+    if (!all_linked(cluster, &core))
+        return cluster->tcp || cluster->scenario->any_bandwidth
                    ? "links among the voters are down, lossy, slow or cannot be dialed"
                    : "links among the voters are down, lossy or delayed";
-    if (!bears_outsiders(world->scenario) && !is_alone(world, &core))
+    if (!bears_outsiders(cluster->scenario) && !is_alone(cluster, &core))
         return "a voter outside the connected quorum can still reach into it";
-    if (!bears_them(world, &core, &all))
+    if (!bears_them(cluster, &core, &all))
         return "of what a voter outside the connected quorum says there, some is lost or late";
-    struct timing timing = measure(world, &all);
+    struct timing timing = measure(cluster, &all);
     if (timing.trip_ns >= timing.least_ns || timing.trip_ns >= timing.spread_ns)
         return "a round trip and a write take as long as the timeouts or their spread";
     uint64_t patience = timing.trip_ns * 4 <= timing.spread_ns ? PATIENCE : LONG_PATIENCE;
-    *within_ns = patience * times_as_patient(world, &core) * timing.greatest_ns +
-                 world->scenario->connections.recovery_ns;
+    *within_ns = patience * times_as_patient(cluster, &core) * timing.greatest_ns +
+                 cluster->scenario->connections.recovery_ns;
     return NULL;
 }
 
-static uint64_t patience_ns(const struct world *world)
+static uint64_t patience_ns(const struct cluster_state *cluster)
 {
     struct timing timing = {.least_ns = NS_MAX, .spread_ns = NS_MAX};
-    for (uint32_t id = 1; id <= world->node_count; id++)
-        if (is_voter(world, id))
-            widen(&timing, &world->nodes[id].options);
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        if (is_voter(cluster, id))
+            widen(&timing, &cluster->nodes[id]->options);
     return PATIENCE * timing.greatest_ns;
 }
 
@@ -274,68 +277,68 @@ uint64_t liveness_longest_ns(const struct scenario *scenario)
            scenario->connections.recovery_ns;
 }
 
-static void look_again_at(struct world *world, uint64_t at_ns)
+static void look_again_at(const struct cluster_state *cluster, uint64_t at_ns)
 {
-    struct health *health = world->health;
+    struct health *health = cluster->observers->health;
     health->due_ns = at_ns;
-    world_alarm(world, at_ns);
+    cluster_alarm(cluster, at_ns);
 }
 
 /* A change starts the wait anew. It is looked into only when the wait is over, for until then
  * nothing has changed: so a run that is well pays nothing for this. */
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct liveness *liveness = state;
-    struct health *health = world->health;
+    struct health *health = cluster->observers->health;
     if (record->kind != RECORD_SERVING)
-        liveness->quiet_since_ns = world->now_ns;
+        liveness->quiet_since_ns = cluster->now_ns;
     else if (record->node && liveness->absent && liveness->absent_until_ns == NS_MAX)
-        liveness->absent_until_ns = world->now_ns;
+        liveness->absent_until_ns = cluster->now_ns;
     if (!health->serving && health->due_ns == NS_MAX && !liveness->absent)
-        look_again_at(world, world->now_ns + patience_ns(world));
+        look_again_at(cluster, cluster->now_ns + patience_ns(cluster));
 }
 
-void liveness_open(struct liveness *liveness, struct world *world)
+void liveness_open(struct liveness *liveness, const struct cluster_state *cluster)
 {
     *liveness = (struct liveness){0};
-    world_subscribe(world, liveness_kinds,
-                    (struct subscription){.observe = observe, .state = liveness});
+    cluster_subscribe(cluster, liveness_kinds,
+                      (struct subscription){.observe = observe, .state = liveness});
 }
 
 /* A leader with a quorum of followers in its term gets things done, though a voter that it can
  * reach is in a later term and keeps it to itself: for all else it is not effective then. */
-static bool is_led(const struct world *world)
+static bool is_led(const struct cluster_state *cluster)
 {
-    for (uint32_t id = 1; id <= world->node_count; id++) {
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
         struct raft_set led = {{0}};
-        const struct node *leader = &world->nodes[id];
-        if (leader->role != RAFT_LEADER || !node_runs(world, id))
+        const struct node_state *leader = cluster->nodes[id];
+        if (leader->role != RAFT_LEADER || !node_runs(cluster, id))
             continue;
-        for (uint32_t other = 1; other <= world->node_count; other++)
-            if (node_runs(world, other) && linked(world, id, other) &&
-                world->nodes[other].term == leader->term)
+        for (uint32_t other = 1; other <= cluster->node_count; other++)
+            if (node_runs(cluster, other) && linked(cluster, id, other) &&
+                cluster->nodes[other]->term == leader->term)
                 raft_set_add(&led, other);
-        if (members_quorum(&world->members, &led))
+        if (members_quorum(&cluster->members, &led))
             return true;
     }
     return false;
 }
 
-void liveness_due(struct liveness *liveness, struct world *world)
+void liveness_due(struct liveness *liveness, const struct cluster_state *cluster)
 {
-    struct health *health = world->health;
-    uint64_t within_ns = patience_ns(world);
+    struct health *health = cluster->observers->health;
+    uint64_t within_ns = patience_ns(cluster);
     uint64_t since_ns = liveness->quiet_since_ns > health->serving_since_ns
                             ? liveness->quiet_since_ns
                             : health->serving_since_ns;
     health->due_ns = NS_MAX;
     if (health->serving || liveness->absent)
         return;
-    if (world->now_ns >= since_ns + within_ns && objection(world, &within_ns))
+    if (cluster->now_ns >= since_ns + within_ns && objection(cluster, &within_ns))
         return;
-    bool led = bears_outsiders(world->scenario) && is_led(world);
-    if (led || world->now_ns < since_ns + within_ns) {
-        look_again_at(world, led ? world->now_ns + within_ns : since_ns + within_ns);
+    bool led = bears_outsiders(cluster->scenario) && is_led(cluster);
+    if (led || cluster->now_ns < since_ns + within_ns) {
+        look_again_at(cluster, led ? cluster->now_ns + within_ns : since_ns + within_ns);
         return;
     }
     liveness->absent = true;
@@ -343,7 +346,7 @@ void liveness_due(struct liveness *liveness, struct world *world)
     liveness->absent_until_ns = NS_MAX;
 }
 
-void liveness_text(const struct liveness *liveness, const struct world *world, char *text,
+void liveness_text(const struct liveness *liveness, const struct cluster_state *cluster, char *text,
                    size_t size)
 {
     uint64_t until_ns = liveness->absent_until_ns, within_ns = 0;
@@ -352,12 +355,13 @@ void liveness_text(const struct liveness *liveness, const struct world *world, c
                  "absent: no leader worked from %.3f s to %.3f s, although a healthy quorum was "
                  "connected%s",
                  (double)liveness->absent_from_ns / (double)NS_PER_S,
-                 (double)(until_ns == NS_MAX ? world->now_ns : until_ns) / (double)NS_PER_S,
-                 bears_outsiders(world->scenario) ? ", with voters outside it" : "");
+                 (double)(until_ns == NS_MAX ? cluster->now_ns : until_ns) / (double)NS_PER_S,
+                 bears_outsiders(cluster->scenario) ? ", with voters outside it" : "");
         return;
     }
-    bool served = health_of(world)->serving || (bears_outsiders(world->scenario) && is_led(world));
-    const char *why = served ? NULL : objection(world, &within_ns);
+    bool served =
+        health_of(cluster)->serving || (bears_outsiders(cluster->scenario) && is_led(cluster));
+    const char *why = served ? NULL : objection(cluster, &within_ns);
     if (why)
         snprintf(text, size, "not required: %s", why);
     else if (served)
@@ -368,11 +372,11 @@ void liveness_text(const struct liveness *liveness, const struct world *world, c
                  (double)within_ns / (double)NS_PER_S);
 }
 
-const char *liveness_needs(const struct liveness *liveness, const struct world *world,
+const char *liveness_needs(const struct liveness *liveness, const struct cluster_state *cluster,
                            uint64_t *until_ns)
 {
     uint64_t within_ns = 0;
-    const char *why = objection(world, &within_ns);
+    const char *why = objection(cluster, &within_ns);
     *until_ns = liveness->quiet_since_ns + within_ns;
     return why;
 }

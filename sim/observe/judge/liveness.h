@@ -13,19 +13,19 @@ struct liveness {
 };
 
 /* Subscribes; call after health_open. */
-void liveness_open(struct liveness *liveness, struct world *world);
+void liveness_open(struct liveness *liveness, const struct cluster_state *cluster);
 /* To be called when health->due_ns has come: an alarm of the world's makes that an event. */
-void liveness_due(struct liveness *liveness, struct world *world);
+void liveness_due(struct liveness *liveness, const struct cluster_state *cluster);
 /* So long may progress that is owed take in this cluster; longer only where round trips are near
  * the spread of the timeouts and few can win. */
 uint64_t liveness_longest_ns(const struct scenario *scenario);
 /* "holds", "not required: ..", "absent: ..": written to `text`. */
-void liveness_text(const struct liveness *liveness, const struct world *world, char *text,
+void liveness_text(const struct liveness *liveness, const struct cluster_state *cluster, char *text,
                    size_t size);
 
 /* In a run without a leader so far: why progress cannot be judged as things stand, or NULL; then a
  * run up to *until_ns would judge it. */
-const char *liveness_needs(const struct liveness *liveness, const struct world *world,
+const char *liveness_needs(const struct liveness *liveness, const struct cluster_state *cluster,
                            uint64_t *until_ns);
 
 #endif

@@ -2,7 +2,7 @@
 #ifndef SIM_OBSERVE_JUDGE_OBSERVER_H
 #define SIM_OBSERVE_JUDGE_OBSERVER_H
 
-#include "sim/cluster/world/world.h"
+#include "sim/cluster/stream.h"
 
 /* One invariant: a row and a file in sim/invariants/. */
 struct invariant {
@@ -15,8 +15,8 @@ struct invariant {
     uint64_t messages;    /* and of which messages, a bit each; 0: of all */
     size_t state_size;
     /* `state` is zeroed memory the first time, and what the last run left in it later. */
-    void (*open)(void *state, const struct world *world);
-    void (*observe)(void *state, struct world *world, const struct record *record);
+    void (*open)(void *state, const struct cluster_state *cluster);
+    void (*observe)(void *state, const struct cluster_state *cluster, const struct record *record);
     void (*close)(void *state); /* frees what the state owns */
 };
 

@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-void promise_book_open(struct promise_book *book, const struct world *world)
+void promise_book_open(struct promise_book *book, const struct cluster_state *cluster)
 {
-    size_t count = world->scenario->layout.partition_count, before = book->room;
+    size_t count = cluster->scenario->layout.partition_count, before = book->room;
     book->partitions = make_room(book->partitions, &book->room, count, sizeof *book->partitions);
     if (book->room > before)
         memset(book->partitions + before, 0, (book->room - before) * sizeof *book->partitions);
@@ -26,10 +26,10 @@ void promise_book_close(struct promise_book *book)
     free(book->held);
 }
 
-struct promise promise_of(const struct world *world, uint32_t node, uint32_t partition,
+struct promise promise_of(const struct cluster_state *cluster, uint32_t node, uint32_t partition,
                           uint64_t end)
 {
-    const struct replica *replica = broker_replica(world, node, partition);
+    const struct replica *replica = broker_replica(cluster, node, partition);
     must(end > 0 && end <= replica->end);
     const struct replica_record *last = &replica->log[end - 1];
     return (struct promise){.end = end,
@@ -44,50 +44,50 @@ bool promise_kept(const struct replica *replica, const struct promise *promise)
     return promise->end <= replica->end && replica->log[promise->end - 1].chain == promise->chain;
 }
 
-uint32_t promise_forgotten_by(const struct world *world, uint32_t partition,
+uint32_t promise_forgotten_by(const struct cluster_state *cluster, uint32_t partition,
                               const struct promise *promise)
 {
-    const struct metadata_layout *layout = &world->scenario->layout;
+    const struct metadata_layout *layout = &cluster->scenario->layout;
     for (uint32_t i = 0; i < layout->stride; i++) {
-        const struct replica *replica = replica_at(brokers_of(world), partition, i);
+        const struct replica *replica = replica_at(brokers_of(cluster), partition, i);
         if (replica->leads && replica->epoch > promise->epoch && !promise_kept(replica, promise))
             return metadata_replica(layout, partition, i);
     }
     return RAFT_NONE;
 }
 
-static uint64_t *held_by(const struct promise_book *book, const struct world *world,
+static uint64_t *held_by(const struct promise_book *book, const struct cluster_state *cluster,
                          const struct record *record)
 {
-    const struct metadata_layout *layout = &world->scenario->layout;
+    const struct metadata_layout *layout = &cluster->scenario->layout;
     uint32_t partition = (uint32_t)record->index;
     uint16_t bit = metadata_bit(layout, partition, record->node);
     return &book->held[(size_t)partition * layout->stride + (size_t)__builtin_ctz(bit)];
 }
 
-static void on_cache_lost(struct promise_book *book, const struct world *world,
+static void on_cache_lost(struct promise_book *book, const struct cluster_state *cluster,
                           const struct record *record)
 {
-    const struct metadata_layout *layout = &world->scenario->layout;
+    const struct metadata_layout *layout = &cluster->scenario->layout;
     size_t count = (size_t)layout->partition_count * layout->stride;
     if (!book->power) {
         book->held = make_room(book->held, &book->held_room, count, sizeof *book->held);
         memset(book->held, 0, count * sizeof *book->held);
         book->power = true;
     }
-    uint64_t *held = held_by(book, world, record);
+    uint64_t *held = held_by(book, cluster, record);
     uint64_t end =
-        broker_replica(world, record->node, (uint32_t)record->index)->end + record->value;
+        broker_replica(cluster, record->node, (uint32_t)record->index)->end + record->value;
     if (*held < end)
         *held = end;
 }
 
 /* A replica that has fetched again all that it had lost is as good as any other. */
-static void on_led(struct promise_book *book, const struct world *world,
+static void on_led(struct promise_book *book, const struct cluster_state *cluster,
                    const struct record *record)
 {
     struct promises *promises = &book->partitions[record->index];
-    uint64_t *held = held_by(book, world, record);
+    uint64_t *held = held_by(book, cluster, record);
     if (record->value < *held) {
         if (promises->void_epoch == 0 || record->value < promises->void_end)
             promises->void_end = record->value;
@@ -96,13 +96,13 @@ static void on_led(struct promise_book *book, const struct world *world,
     *held = 0;
 }
 
-void promise_book_observe(struct promise_book *book, const struct world *world,
+void promise_book_observe(struct promise_book *book, const struct cluster_state *cluster,
                           const struct record *record)
 {
     if (record->kind == RECORD_CACHE_LOST)
-        on_cache_lost(book, world, record);
+        on_cache_lost(book, cluster, record);
     else if (record->kind == RECORD_PARTITION_LED && book->power)
-        on_led(book, world, record);
+        on_led(book, cluster, record);
     else if (record->kind == RECORD_PARTITION_CHANGED && metadata_reason_unclean(record->detail))
         book->partitions[record->index].unclean = true;
 }

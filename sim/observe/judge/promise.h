@@ -3,7 +3,7 @@
 #define SIM_OBSERVE_JUDGE_PROMISE_H
 
 #include "sim/base/text.h"
-#include "sim/cluster/brokers/broker.h"
+#include "sim/cluster/brokers/state.h"
 
 /* A beginning of a log, by hash, and the leader epoch in which it was promised. */
 struct promise {
@@ -35,21 +35,21 @@ struct promise_book {
 };
 
 /* Forgets all and keeps the memory, which grows to what the world's plan needs. */
-void promise_book_open(struct promise_book *book, const struct world *world);
+void promise_book_open(struct promise_book *book, const struct cluster_state *cluster);
 void promise_book_close(struct promise_book *book);
 
 /* The promise of a replica's first `end` records, as they are now; end > 0. */
-struct promise promise_of(const struct world *world, uint32_t node, uint32_t partition,
+struct promise promise_of(const struct cluster_state *cluster, uint32_t node, uint32_t partition,
                           uint64_t end);
 /* Does the replica hold them all? */
 bool promise_kept(const struct replica *replica, const struct promise *promise);
 /* A later leader that now leads without it, or 0. */
-uint32_t promise_forgotten_by(const struct world *world, uint32_t partition,
+uint32_t promise_forgotten_by(const struct cluster_state *cluster, uint32_t partition,
                               const struct promise *promise);
 /* PARTITION_CHANGED: after an unclean election nothing is owed any more. CACHE_LOST, PARTITION_LED:
  * nor are records that a leader lost to a power failure, as Kafka acknowledges from the page cache.
  */
-void promise_book_observe(struct promise_book *book, const struct world *world,
+void promise_book_observe(struct promise_book *book, const struct cluster_state *cluster,
                           const struct record *record);
 /* Did a power failure take what was promised? */
 static inline bool promise_void(const struct promises *promises, const struct promise *promise)

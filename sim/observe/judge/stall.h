@@ -3,7 +3,7 @@
 #ifndef SIM_OBSERVE_JUDGE_STALL_H
 #define SIM_OBSERVE_JUDGE_STALL_H
 
-#include "sim/cluster/world/world.h"
+#include "sim/cluster/stream.h"
 
 struct stall_watch {
     uint32_t leader; /* the last that worked, also during an outage; 0: none yet */
@@ -16,22 +16,23 @@ struct stall_watch {
     uint64_t patience_ns; /* a longer wait is an outage */
 };
 
-void stall_open(struct stall_watch *stall, const struct world *world);
+void stall_open(struct stall_watch *stall, const struct cluster_state *cluster);
 /* Turns to a leader that has just committed. */
-void stall_follow(struct stall_watch *stall, struct world *world, uint32_t leader);
+void stall_follow(struct stall_watch *stall, const struct cluster_state *cluster, uint32_t leader);
 /* Is this the watched leader, still in its term? */
-bool stall_watches(const struct stall_watch *stall, const struct world *world, uint32_t id);
+bool stall_watches(const struct stall_watch *stall, const struct cluster_state *cluster,
+                   uint32_t id);
 /* To be called before a crash, or the end of a fault, may clear the leader's backlog. */
-void stall_note_backlog(struct stall_watch *stall, const struct world *world);
-void stall_appended(struct stall_watch *stall, const struct world *world);
-void stall_committed(struct stall_watch *stall, const struct world *world);
+void stall_note_backlog(struct stall_watch *stall, const struct cluster_state *cluster);
+void stall_appended(struct stall_watch *stall, const struct cluster_state *cluster);
+void stall_committed(struct stall_watch *stall, const struct cluster_state *cluster);
 
 /* Since when too few voters for a quorum have answered; NS_MAX: enough have. */
-uint64_t stall_unanswered_ns(const struct stall_watch *stall, const struct world *world,
+uint64_t stall_unanswered_ns(const struct stall_watch *stall, const struct cluster_state *cluster,
                              const struct raft_members *members);
 /* Since when the leader has waited for that, for a commit or for its own backlog; NS_MAX: it does
  * not. */
-uint64_t stall_since_ns(const struct stall_watch *stall, const struct world *world,
+uint64_t stall_since_ns(const struct stall_watch *stall, const struct cluster_state *cluster,
                         const struct raft_members *members);
 
 /* How long a healthy leader may need to get an answer if it takes so many heartbeats. */

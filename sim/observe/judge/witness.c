@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct witness *witness = state;
     struct history *history = &witness->history;
@@ -11,31 +11,31 @@ static void observe(void *state, struct world *world, const struct record *recor
                        record->detail == CALL_READ);
     else if (record->detail == CALL_OK)
         witness->last =
-            history_answered(history, record->value, witness_call(world, record)->prefix);
+            history_answered(history, record->value, witness_call(cluster, record)->prefix);
     else if (record->detail == CALL_REFUSED)
         witness->last = history_refused(history, record->value);
     else
         witness->last = (struct history_fault){0};
 }
 
-void witness_open(struct world *world)
+void witness_open(const struct cluster_state *cluster)
 {
-    if (!world->calls)
+    if (!cluster->calls)
         return;
-    if (!world->witness)
-        world->witness = allocate(1, sizeof(struct witness));
-    struct witness *witness = world->witness;
-    history_open(&witness->history, &world->calls->prefixes);
-    world_subscribe(world, KINDS(RECORD_CALLED, RECORD_ANSWERED),
-                    (struct subscription){.observe = observe, .state = witness});
+    if (!cluster->observers->witness)
+        cluster->observers->witness = allocate(1, sizeof(struct witness));
+    struct witness *witness = cluster->observers->witness;
+    history_open(&witness->history, &cluster->calls->prefixes);
+    cluster_subscribe(cluster, KINDS(RECORD_CALLED, RECORD_ANSWERED),
+                      (struct subscription){.observe = observe, .state = witness});
 }
 
-void witness_close(struct world *world)
+void witness_close(struct observers *observers)
 {
-    struct witness *witness = world->witness;
+    struct witness *witness = observers->witness;
     if (!witness)
         return;
     history_close(&witness->history);
     free(witness);
-    world->witness = NULL;
+    observers->witness = NULL;
 }

@@ -3,8 +3,9 @@
 #ifndef SIM_OBSERVE_JUDGE_WITNESS_H
 #define SIM_OBSERVE_JUDGE_WITNESS_H
 
-#include "sim/cluster/world/call.h"
+#include "sim/cluster/calls.h"
 #include "sim/observe/history/history.h"
+#include "sim/observe/judge/observers.h"
 
 struct witness {
     struct history history;
@@ -12,24 +13,24 @@ struct witness {
 };
 
 /* Subscribes; before those who look at it. */
-void witness_open(struct world *world);
-void witness_close(struct world *world);
+void witness_open(const struct cluster_state *cluster);
+void witness_close(struct observers *observers);
 
-static inline const struct witness *witness_of(const struct world *world)
+static inline const struct witness *witness_of(const struct cluster_state *cluster)
 {
-    return world->witness;
+    return cluster->observers->witness;
 }
 
 /* What the call of an `answered` record was, and the plan of its client. */
-static inline const struct call *witness_call(const struct world *world,
+static inline const struct call *witness_call(const struct cluster_state *cluster,
                                               const struct record *record)
 {
-    return call_at(world, record->value);
+    return call_at(cluster, record->value);
 }
-static inline const struct client_plan *witness_plan(const struct world *world,
+static inline const struct client_plan *witness_plan(const struct cluster_state *cluster,
                                                      const struct call *call)
 {
-    return &world->scenario->clients[call->client - 1];
+    return &cluster->scenario->clients[call->client - 1];
 }
 
 #endif

@@ -5,20 +5,20 @@
 
 #include "sim/observe/measure/cause.h"
 
-static uint64_t patience(const struct world *world)
+static uint64_t patience(const struct cluster_state *cluster)
 {
     uint64_t most = 0;
-    for (uint32_t id = 1; id <= world->node_count; id++) {
-        const struct raft_options *options = &world->scenario->nodes[id].options;
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        const struct raft_options *options = &cluster->scenario->nodes[id].options;
         uint64_t wait = raft_longest_wait(options) * timer_unit_ns(options);
         most = wait > most ? wait : most;
     }
     return 2 * most;
 }
 
-void campaigns_open(struct campaigns *campaigns, const struct world *world)
+void campaigns_open(struct campaigns *campaigns, const struct cluster_state *cluster)
 {
-    size_t count = (size_t)world->node_count + 1;
+    size_t count = (size_t)cluster->node_count + 1;
     campaigns->callers =
         make_room(campaigns->callers, &campaigns->caller_room, count, sizeof *campaigns->callers);
     memset(campaigns->callers, 0, count * sizeof *campaigns->callers);
@@ -26,7 +26,7 @@ void campaigns_open(struct campaigns *campaigns, const struct world *world)
                                     sizeof *campaigns->refusals);
     campaigns->count = campaigns->term_count = 0;
     campaigns->led = false;
-    campaigns->patience_ns = patience(world);
+    campaigns->patience_ns = patience(cluster);
     map_clear(&campaigns->by_term);
 }
 
@@ -46,21 +46,22 @@ struct term_begun *campaigns_term(const struct campaigns *campaigns, uint64_t te
     return position ? &campaigns->terms[*position] : NULL;
 }
 
-bool campaigns_clock(const struct campaigns *campaigns, const struct world *world, uint32_t node)
+bool campaigns_clock(const struct campaigns *campaigns, const struct cluster_state *cluster,
+                     uint32_t node)
 {
     uint32_t deed = campaigns->callers[node].deed;
     if (!deed)
         return false;
-    const struct deed *clock = &world->deeds[deed - 1];
-    return clock->running || clock->began_ns + campaigns->patience_ns >= world->now_ns;
+    const struct deed *clock = &cluster->deeds[deed - 1];
+    return clock->running || clock->began_ns + campaigns->patience_ns >= cluster->now_ns;
 }
 
 /* ---- why it campaigns ---- */
 
-static bool rejoined_lately(const struct campaigns *campaigns, const struct world *world,
+static bool rejoined_lately(const struct campaigns *campaigns, const struct cluster_state *cluster,
                             const struct caller *caller)
 {
-    return caller->rejoined && caller->rejoined_ns + campaigns->patience_ns >= world->now_ns;
+    return caller->rejoined && caller->rejoined_ns + campaigns->patience_ns >= cluster->now_ns;
 }
 
 /* Nobody was elected in the term that the node now gives up. */
@@ -70,23 +71,23 @@ static bool earlier_failed(const struct campaigns *campaigns, const struct recor
     return before && !before->leader;
 }
 
-static enum trigger after_timeout(const struct campaigns *campaigns, const struct world *world,
-                                  const struct record *record)
+static enum trigger after_timeout(const struct campaigns *campaigns,
+                                  const struct cluster_state *cluster, const struct record *record)
 {
     const struct caller *caller = &campaigns->callers[record->node];
     if (caller->failed || earlier_failed(campaigns, record))
         return TRIGGER_TERM_FAILED;
     if (!campaigns->led)
         return TRIGGER_FIRST;
-    if (!health_of(world)->effective)
+    if (!health_of(cluster)->effective)
         return TRIGGER_LEADER_LOST;
-    if (campaigns_clock(campaigns, world, record->node))
+    if (campaigns_clock(campaigns, cluster, record->node))
         return TRIGGER_CLOCK;
-    return rejoined_lately(campaigns, world, caller) ? TRIGGER_REJOINED : TRIGGER_HEARTBEATS_LATE;
+    return rejoined_lately(campaigns, cluster, caller) ? TRIGGER_REJOINED : TRIGGER_HEARTBEATS_LATE;
 }
 
-static enum trigger trigger_of(const struct campaigns *campaigns, const struct world *world,
-                               const struct record *record)
+static enum trigger trigger_of(const struct campaigns *campaigns,
+                               const struct cluster_state *cluster, const struct record *record)
 {
     switch ((enum raft_note_kind)record->detail) {
     case RAFT_NOTE_CAMPAIGN_TRANSFER:
@@ -110,7 +111,7 @@ static enum trigger trigger_of(const struct campaigns *campaigns, const struct w
     case RAFT_NOTE_KINDS:
         break;
     }
-    return after_timeout(campaigns, world, record);
+    return after_timeout(campaigns, cluster, record);
 }
 
 /* ---- why it failed ---- */
@@ -173,10 +174,10 @@ static enum failure refusal_of(const struct campaign *campaign, const struct ref
     return members_quorum(members, &all) ? most : FAILURE_NONE;
 }
 
-static enum failure failure_of(const struct campaigns *campaigns, const struct world *world,
-                               const struct campaign *campaign)
+static enum failure failure_of(const struct campaigns *campaigns,
+                               const struct cluster_state *cluster, const struct campaign *campaign)
 {
-    const struct node *node = &world->nodes[campaign->node];
+    const struct node_state *node = cluster->nodes[campaign->node];
     const struct term_begun *term = campaigns_term(campaigns, campaign->term);
     if (!node->running || campaigns->callers[campaign->node].paused)
         return FAILURE_STOPPED;
@@ -185,7 +186,7 @@ static enum failure failure_of(const struct campaigns *campaigns, const struct w
     enum failure refusal = FAILURE_NONE;
     if (campaigns->callers[campaign->node].refused)
         refusal = refusal_of(campaign, &campaigns->refusals[campaign->node],
-                             health_members(world, campaign->node));
+                             health_members(cluster, campaign->node));
     if (refusal != FAILURE_NONE)
         return refusal;
     bool overtaken = node->view->term > campaign->term ||
@@ -206,7 +207,8 @@ static void blame_term(struct term_begun *term, const struct campaign *campaign)
     term->votes = votes;
 }
 
-static void end(struct campaigns *campaigns, const struct world *world, uint32_t node, bool won)
+static void end(struct campaigns *campaigns, const struct cluster_state *cluster, uint32_t node,
+                bool won)
 {
     struct caller *caller = &campaigns->callers[node];
     if (!caller->open)
@@ -215,9 +217,9 @@ static void end(struct campaigns *campaigns, const struct world *world, uint32_t
     struct term_begun *term = campaign->prevote ? NULL : campaigns_term(campaigns, campaign->term);
     campaign->ended = true;
     campaign->won = won;
-    campaign->ended_ns = world->now_ns;
+    campaign->ended_ns = cluster->now_ns;
     if (!won)
-        campaign->failure = failure_of(campaigns, world, campaign);
+        campaign->failure = failure_of(campaigns, cluster, campaign);
     if (term)
         term->open--;
     if (term && !won && !term->leader)
@@ -227,7 +229,8 @@ static void end(struct campaigns *campaigns, const struct world *world, uint32_t
     caller->open = 0;
 }
 
-static void enter_term(struct campaigns *campaigns, const struct world *world, uint64_t term)
+static void enter_term(struct campaigns *campaigns, const struct cluster_state *cluster,
+                       uint64_t term)
 {
     uint64_t position = *map_put(&campaigns->by_term, term, 0, campaigns->term_count);
     if (position == campaigns->term_count) {
@@ -235,7 +238,7 @@ static void enter_term(struct campaigns *campaigns, const struct world *world, u
                                      campaigns->term_count + 1, sizeof *campaigns->terms);
         campaigns->terms[campaigns->term_count++] = (struct term_begun){
             .term = term,
-            .at_ns = world->now_ns,
+            .at_ns = cluster->now_ns,
             .elected_ns = UINT64_MAX,
             .episode = UINT32_MAX,
         };
@@ -244,26 +247,26 @@ static void enter_term(struct campaigns *campaigns, const struct world *world, u
     campaigns->terms[position].open++;
 }
 
-static void begin(struct campaigns *campaigns, const struct world *world,
+static void begin(struct campaigns *campaigns, const struct cluster_state *cluster,
                   const struct record *record)
 {
     struct caller *caller = &campaigns->callers[record->node];
-    end(campaigns, world, record->node, record->detail == RAFT_NOTE_CAMPAIGN_PREVOTE_WON);
-    caller->trigger = trigger_of(campaigns, world, record);
+    end(campaigns, cluster, record->node, record->detail == RAFT_NOTE_CAMPAIGN_PREVOTE_WON);
+    caller->trigger = trigger_of(campaigns, cluster, record);
     if (!record->prevote)
-        enter_term(campaigns, world, record->term);
+        enter_term(campaigns, cluster, record->term);
     campaigns->items = make_room(campaigns->items, &campaigns->room, campaigns->count + 1,
                                  sizeof *campaigns->items);
     struct campaign *campaign = &campaigns->items[campaigns->count++];
     *campaign = (struct campaign){
-        .at_ns = world->now_ns,
+        .at_ns = cluster->now_ns,
         .term = record->term,
         .node = record->node,
-        .voters = raft_set_count(&health_members(world, record->node)->voters),
+        .voters = raft_set_count(&health_members(cluster, record->node)->voters),
         .prevote = record->prevote,
         .trigger = caller->trigger,
         .episode = UINT32_MAX,
-        .reached = health_reaches_quorum(world, record->node),
+        .reached = health_reaches_quorum(cluster, record->node),
     };
     raft_set_add(&campaign->votes, record->node);
     caller->open = campaigns->count;
@@ -280,20 +283,21 @@ static void forgive(struct campaigns *campaigns, const struct term_begun *term)
     }
 }
 
-static void win(struct campaigns *campaigns, const struct world *world, const struct record *record)
+static void win(struct campaigns *campaigns, const struct cluster_state *cluster,
+                const struct record *record)
 {
     struct caller *caller = &campaigns->callers[record->node];
     struct term_begun *term = campaigns_term(campaigns, record->term);
-    caller->elected_ns = world->now_ns;
+    caller->elected_ns = cluster->now_ns;
     caller->elected_term = record->term;
     campaigns->led = true;
     if (term && !term->leader) {
         term->leader = record->node;
-        term->elected_ns = world->now_ns;
+        term->elected_ns = cluster->now_ns;
         term->failure = FAILURE_NONE;
         forgive(campaigns, term);
     }
-    end(campaigns, world, record->node, true);
+    end(campaigns, cluster, record->node, true);
 }
 
 /* ---- what is heard meanwhile ---- */
@@ -327,29 +331,29 @@ static void count_refusal(const struct campaigns *campaigns, const struct record
     raft_set_add(&refusals->by[failure], record->node);
 }
 
-static void rejoin(struct campaigns *campaigns, const struct world *world, uint32_t node)
+static void rejoin(struct campaigns *campaigns, const struct cluster_state *cluster, uint32_t node)
 {
     campaigns->callers[node].rejoined = true;
-    campaigns->callers[node].rejoined_ns = world->now_ns;
+    campaigns->callers[node].rejoined_ns = cluster->now_ns;
 }
 
-static void review_links(struct campaigns *campaigns, const struct world *world)
+static void review_links(struct campaigns *campaigns, const struct cluster_state *cluster)
 {
-    for (uint32_t id = 1; id <= world->node_count; id++) {
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
         struct caller *caller = &campaigns->callers[id];
-        if (!is_voter(world, id))
+        if (!is_voter(cluster, id))
             continue;
-        bool cut = !health_has_quorum(world, id);
+        bool cut = !health_has_quorum(cluster, id);
         if (caller->cut && !cut)
-            rejoin(campaigns, world, id);
+            rejoin(campaigns, cluster, id);
         caller->cut = cut;
     }
 }
 
-static void note_deed(struct campaigns *campaigns, const struct world *world,
+static void note_deed(struct campaigns *campaigns, const struct cluster_state *cluster,
                       const struct record *record)
 {
-    const struct deed *deed = &world->deeds[record->value];
+    const struct deed *deed = &cluster->deeds[record->value];
     if (deed->action->cause != CAUSE_CLOCK)
         return;
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
@@ -361,35 +365,36 @@ const uint8_t *const campaigns_kinds =
           RECORD_BECAME_FOLLOWER, RECORD_FOLLOWS, RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED,
           RECORD_RESUMED, RECORD_LINKS, RECORD_ACTION_BEGIN);
 
-static void observe_change(struct campaigns *campaigns, const struct world *world,
+static void observe_change(struct campaigns *campaigns, const struct cluster_state *cluster,
                            const struct record *record)
 {
     struct caller *caller = &campaigns->callers[record->node];
     if (record->kind == RECORD_CAMPAIGN)
-        begin(campaigns, world, record);
+        begin(campaigns, cluster, record);
     else if (record->kind == RECORD_REFUSED)
         count_refusal(campaigns, record);
     else if (record->kind == RECORD_BECAME_LEADER)
-        win(campaigns, world, record);
+        win(campaigns, cluster, record);
     else if (record->kind == RECORD_BECAME_FOLLOWER || record->kind == RECORD_CRASHED)
-        end(campaigns, world, record->node, false);
+        end(campaigns, cluster, record->node, false);
     else if (record->kind == RECORD_FOLLOWS && record->peer)
         caller->failed = false;
     else if (record->kind == RECORD_PAUSED)
         caller->paused = caller->open != 0;
     else if (record->kind == RECORD_RESUMED ||
              (record->kind == RECORD_STARTED && record->detail != START_FIRST))
-        rejoin(campaigns, world, record->node);
+        rejoin(campaigns, cluster, record->node);
     else if (record->kind == RECORD_LINKS)
-        review_links(campaigns, world);
+        review_links(campaigns, cluster);
     else if (record->kind == RECORD_ACTION_BEGIN)
-        note_deed(campaigns, world, record);
+        note_deed(campaigns, cluster, record);
 }
 
-void campaigns_observe(void *state, struct world *world, const struct record *record)
+void campaigns_observe(void *state, const struct cluster_state *cluster,
+                       const struct record *record)
 {
     if (record->kind != RECORD_DELIVERED)
-        observe_change(state, world, record);
+        observe_change(state, cluster, record);
     else if (record->message == RAFT_MSG_VOTE_REPLY || record->message == RAFT_MSG_PREVOTE_REPLY)
         count_vote(state, record);
 }

@@ -36,14 +36,16 @@ struct campaigns {
     uint64_t patience_ns; /* twice the largest election timeout: how long a deed is felt */
 };
 
-void campaigns_open(struct campaigns *campaigns, const struct world *world);
+void campaigns_open(struct campaigns *campaigns, const struct cluster_state *cluster);
 extern const uint8_t *const campaigns_kinds;
-void campaigns_observe(void *campaigns, struct world *world, const struct record *record);
+void campaigns_observe(void *campaigns, const struct cluster_state *cluster,
+                       const struct record *record);
 void campaigns_close(struct campaigns *campaigns);
 
 /* The term's entry, or NULL. */
 struct term_begun *campaigns_term(const struct campaigns *campaigns, uint64_t term);
 /* Is a clock of the plan at work on this node, or was it set lately? */
-bool campaigns_clock(const struct campaigns *campaigns, const struct world *world, uint32_t node);
+bool campaigns_clock(const struct campaigns *campaigns, const struct cluster_state *cluster,
+                     uint32_t node);
 
 #endif

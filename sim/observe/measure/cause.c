@@ -51,12 +51,13 @@ static bool lasted_until(const struct deed *deed, uint64_t at_ns)
 }
 
 /* The last deed with one of these causes that bears on them and lasted into the outage. */
-static struct loss last_deed(const struct world *world, uint32_t wanted, const struct pair *pair)
+static struct loss last_deed(const struct cluster_state *cluster, uint32_t wanted,
+                             const struct pair *pair)
 {
-    for (uint32_t i = world->deed_count; i-- > 0;) {
-        const struct deed *deed = &world->deeds[i];
+    for (uint32_t i = cluster->deed_count; i-- > 0;) {
+        const struct deed *deed = &cluster->deeds[i];
         enum cause cause = deed->action->cause;
-        if (!(wanted >> cause & 1) || !lasted_until(deed, health_of(world)->serving_since_ns))
+        if (!(wanted >> cause & 1) || !lasted_until(deed, health_of(cluster)->serving_since_ns))
             continue;
         if (bears(deed, cause, pair))
             return (struct loss){.cause = cause, .item = deed->item + 1};
@@ -65,11 +66,11 @@ static struct loss last_deed(const struct world *world, uint32_t wanted, const s
 }
 
 /* Is it a follower that the action cut off, and not the leader? */
-static bool isolates_follower(const struct world *world, const struct loss *loss, uint32_t leader,
-                              uint32_t id)
+static bool isolates_follower(const struct cluster_state *cluster, const struct loss *loss,
+                              uint32_t leader, uint32_t id)
 {
-    for (uint32_t i = world->deed_count; i-- > 0 && loss->cause == CAUSE_ISOLATE;) {
-        const struct deed *deed = &world->deeds[i];
+    for (uint32_t i = cluster->deed_count; i-- > 0 && loss->cause == CAUSE_ISOLATE;) {
+        const struct deed *deed = &cluster->deeds[i];
         if (deed->item + 1 == loss->item && deed->running && raft_set_has(&deed->nodes, id))
             return !raft_set_has(&deed->nodes, leader);
     }
@@ -78,18 +79,19 @@ static bool isolates_follower(const struct world *world, const struct loss *loss
 
 /* Why a voter does not help the leader any more: it is down, held or its disk hangs, or they are
  * apart. */
-static struct loss cause_of_absence(const struct world *world, uint32_t leader, uint32_t id)
+static struct loss cause_of_absence(const struct cluster_state *cluster, uint32_t leader,
+                                    uint32_t id)
 {
     struct pair alone = {.leader = id}, apart = {.leader = leader, .other = id};
     const uint32_t stops = CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE) | CAUSE_BIT(DISK);
-    if (node_runs(world, id) && !world->nodes[id].disk.hung) {
+    if (node_runs(cluster, id) && !cluster->nodes[id]->disk.hung) {
         const uint32_t parts = CAUSE_BIT(ISOLATE) | CAUSE_BIT(PARTITION) | CAUSE_BIT(LINK);
-        struct loss loss = last_deed(world, parts, &apart);
-        if (isolates_follower(world, &loss, leader, id))
+        struct loss loss = last_deed(cluster, parts, &apart);
+        if (isolates_follower(cluster, &loss, leader, id))
             loss = (struct loss){.cause = CAUSE_QUORUM, .item = loss.item, .node = id};
         return loss;
     }
-    struct loss loss = last_deed(world, stops, &alone);
+    struct loss loss = last_deed(cluster, stops, &alone);
     loss.cause = id == leader ? CAUSE_DISK : CAUSE_QUORUM;
     loss.node = id == leader ? 0 : id;
     return loss;
@@ -97,12 +99,12 @@ static struct loss cause_of_absence(const struct world *world, uint32_t leader, 
 
 /* The change of members that was applied now, if it began after the fault: without it the leader
  * would still have a quorum. Else the fault. */
-static struct loss cause_of_change(const struct world *world, struct loss fault)
+static struct loss cause_of_change(const struct cluster_state *cluster, struct loss fault)
 {
-    if (health_of(world)->members_ns != world->now_ns)
+    if (health_of(cluster)->members_ns != cluster->now_ns)
         return fault;
-    for (uint32_t i = world->deed_count; i-- > 0 && world->deeds[i].item + 1 != fault.item;) {
-        const struct deed *deed = &world->deeds[i];
+    for (uint32_t i = cluster->deed_count; i-- > 0 && cluster->deeds[i].item + 1 != fault.item;) {
+        const struct deed *deed = &cluster->deeds[i];
         if (deed->action->of_members)
             return (struct loss){.cause = CAUSE_QUORUM,
                                  .item = deed->item + 1,
@@ -114,18 +116,18 @@ static struct loss cause_of_change(const struct world *world, struct loss fault)
 /* The leader runs, but too few voters exchange messages with it and store what it sends: what took
  * away the one that left last. If that same action stops the leader too, as when all machines lose
  * power and the followers' come first, the leader's own stop is the cause. */
-static struct loss cause_of_quorum(const struct world *world, uint32_t leader)
+static struct loss cause_of_quorum(const struct cluster_state *cluster, uint32_t leader)
 {
-    struct raft_set helpers = health_helpers(world, leader);
-    const struct raft_members *members = health_members(world, leader);
-    const uint64_t *gone_ns = health_of(world)->gone_ns;
+    struct raft_set helpers = health_helpers(cluster, leader);
+    const struct raft_members *members = health_members(cluster, leader);
+    const uint64_t *gone_ns = health_of(cluster)->gone_ns;
     struct loss found = {.cause = CAUSE_UNPLANNED};
     uint64_t latest_ns = 0;
     for (uint32_t id = raft_set_next(&members->voters, 0); id;
          id = raft_set_next(&members->voters, id)) {
         if (raft_set_has(&helpers, id))
             continue;
-        struct loss loss = cause_of_absence(world, leader, id);
+        struct loss loss = cause_of_absence(cluster, leader, id);
         bool later =
             gone_ns[id] > latest_ns || (gone_ns[id] == latest_ns && loss.item >= found.item);
         if (loss.cause != CAUSE_UNPLANNED && later) {
@@ -135,20 +137,20 @@ static struct loss cause_of_quorum(const struct world *world, uint32_t leader)
     }
     struct pair alone = {.leader = leader};
     struct loss own =
-        last_deed(world, CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE) | CAUSE_BIT(DISK), &alone);
+        last_deed(cluster, CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE) | CAUSE_BIT(DISK), &alone);
     if (own.cause != CAUSE_UNPLANNED && own.item == found.item)
         return own;
-    return cause_of_change(world, found);
+    return cause_of_change(cluster, found);
 }
 
-uint32_t cause_rival(const struct world *world, uint32_t leader, uint64_t term)
+uint32_t cause_rival(const struct cluster_state *cluster, uint32_t leader, uint64_t term)
 {
     uint32_t found = 0;
-    for (uint32_t id = 1; id <= world->node_count; id++) {
-        if (id == leader || !node_runs(world, id) ||
-            (!link_up(world, id, leader) && !link_up(world, leader, id)))
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        if (id == leader || !node_runs(cluster, id) ||
+            (!link_up(cluster, id, leader) && !link_up(cluster, leader, id)))
             continue;
-        const struct raft_view *view = world->nodes[id].view;
+        const struct raft_view *view = cluster->nodes[id]->view;
         if (view->term > term || (found && view->term == term && view->vote == id)) {
             found = id;
             term = view->term;
@@ -157,26 +159,26 @@ uint32_t cause_rival(const struct world *world, uint32_t leader, uint64_t term)
     return found;
 }
 
-static struct loss forced_by_plan(const struct world *world, struct loss loss)
+static struct loss forced_by_plan(const struct cluster_state *cluster, struct loss loss)
 {
-    const struct health *health = health_of(world);
-    uint64_t at_ns = health->rival ? health->rival_since_ns : world->now_ns;
-    for (uint32_t i = world->deed_count; i-- > 0;) {
-        const struct deed *deed = &world->deeds[i];
+    const struct health *health = health_of(cluster);
+    uint64_t at_ns = health->rival ? health->rival_since_ns : cluster->now_ns;
+    for (uint32_t i = cluster->deed_count; i-- > 0;) {
+        const struct deed *deed = &cluster->deeds[i];
         if (deed->began_ns == at_ns && raft_set_has(&deed->nodes, loss.node))
             loss.item = deed->item + 1;
     }
     return loss;
 }
 
-static struct loss cause_of_clock(const struct world *world, const struct campaigns *campaigns,
-                                  const struct pair *pair)
+static struct loss cause_of_clock(const struct cluster_state *cluster,
+                                  const struct campaigns *campaigns, const struct pair *pair)
 {
-    uint32_t node = campaigns_clock(campaigns, world, pair->leader) ? pair->leader : pair->other;
-    if (!node || !campaigns_clock(campaigns, world, node))
+    uint32_t node = campaigns_clock(campaigns, cluster, pair->leader) ? pair->leader : pair->other;
+    if (!node || !campaigns_clock(campaigns, cluster, node))
         return (struct loss){.cause = CAUSE_UNPLANNED};
     uint32_t deed = campaigns->callers[node].deed - 1;
-    return (struct loss){.cause = CAUSE_CLOCK, .item = world->deeds[deed].item + 1};
+    return (struct loss){.cause = CAUSE_CLOCK, .item = cluster->deeds[deed].item + 1};
 }
 
 static bool is_transfer(const struct campaigns *campaigns, uint32_t node)
@@ -186,26 +188,26 @@ static bool is_transfer(const struct campaigns *campaigns, uint32_t node)
 }
 
 /* A pause, a disk write or a step holds the leader, whether or not the scenario slowed it. */
-static struct loss cause_of_hold(const struct world *world, uint32_t leader)
+static struct loss cause_of_hold(const struct cluster_state *cluster, uint32_t leader)
 {
     struct pair alone = {.leader = leader};
-    const struct node *node = &world->nodes[leader];
-    struct loss loss = last_deed(world, CAUSE_BIT(PAUSE), &alone);
+    const struct node_state *node = cluster->nodes[leader];
+    struct loss loss = last_deed(cluster, CAUSE_BIT(PAUSE), &alone);
     bool waits = node->disk.holds_node || node->blocked;
     bool by_disk = node->disk.hung ? waits || !node->held : waits && loss.cause == CAUSE_UNPLANNED;
     if (by_disk)
-        loss = last_deed(world, CAUSE_BIT(DISK), &alone);
+        loss = last_deed(cluster, CAUSE_BIT(DISK), &alone);
     if (loss.cause == CAUSE_UNPLANNED)
         loss.cause = by_disk ? CAUSE_DISK : CAUSE_PAUSE;
     return loss;
 }
 
 /* The scenario asked for it, or sent the leader SIGTERM, which then hands over first. */
-static struct loss cause_of_transfer(const struct world *world, uint32_t leader)
+static struct loss cause_of_transfer(const struct cluster_state *cluster, uint32_t leader)
 {
-    for (uint32_t i = world->deed_count; i-- > 0;) {
-        const struct deed *deed = &world->deeds[i];
-        bool stops = world->nodes[leader].hands_over && deed->running &&
+    for (uint32_t i = cluster->deed_count; i-- > 0;) {
+        const struct deed *deed = &cluster->deeds[i];
+        bool stops = cluster->nodes[leader]->hands_over && deed->running &&
                      raft_set_has(&deed->nodes, leader) && deed->action == &action_stop;
         if (stops || deed->action->cause == CAUSE_TRANSFER)
             return (struct loss){.cause = CAUSE_TRANSFER, .item = deed->item + 1};
@@ -214,33 +216,34 @@ static struct loss cause_of_transfer(const struct world *world, uint32_t leader)
 }
 
 /* It runs and could go on, but a higher term, or too few answers in time, ended it. */
-static struct loss cause_of_challenge(const struct world *world, const struct campaigns *campaigns,
-                                      const struct pair *pair, const struct episode *before)
+static struct loss cause_of_challenge(const struct cluster_state *cluster,
+                                      const struct campaigns *campaigns, const struct pair *pair,
+                                      const struct episode *before)
 {
     if (is_transfer(campaigns, pair->other))
         return (struct loss){.cause = CAUSE_TRANSFER};
-    if (health_silent_since_ns(world, pair->leader) != NS_MAX)
-        return cause_of_hold(world, pair->leader);
+    if (health_silent_since_ns(cluster, pair->leader) != NS_MAX)
+        return cause_of_hold(cluster, pair->leader);
     struct pair alone = {pair->leader, 0};
     uint32_t own = CAUSE_BIT(DISK) | CAUSE_BIT(PAUSE) | CAUSE_BIT(REMOVAL);
-    struct loss loss = last_deed(world, own, &alone);
+    struct loss loss = last_deed(cluster, own, &alone);
     if (loss.cause == CAUSE_UNPLANNED)
-        loss = cause_of_clock(world, campaigns, pair);
+        loss = cause_of_clock(cluster, campaigns, pair);
     if (loss.cause == CAUSE_UNPLANNED)
-        loss = last_deed(world, CAUSE_BIT(LINK), pair);
+        loss = last_deed(cluster, CAUSE_BIT(LINK), pair);
     if (loss.cause != CAUSE_UNPLANNED)
         return loss;
     if (before && before->lost == pair->leader && before->outcome == OUTCOME_RESUMED &&
-        before->end_ns + campaigns->patience_ns >= health_of(world)->serving_since_ns)
+        before->end_ns + campaigns->patience_ns >= health_of(cluster)->serving_since_ns)
         return (struct loss){.cause = before->cause, .item = before->item, .node = before->by};
-    return forced_by_plan(world, (struct loss){.cause = CAUSE_UNPLANNED, .node = pair->other});
+    return forced_by_plan(cluster, (struct loss){.cause = CAUSE_UNPLANNED, .node = pair->other});
 }
 
-static struct loss cause_of_crash(const struct world *world, uint32_t leader)
+static struct loss cause_of_crash(const struct cluster_state *cluster, uint32_t leader)
 {
     struct pair alone = {.leader = leader};
     uint32_t stops = CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE) | CAUSE_BIT(DISK);
-    struct loss loss = last_deed(world, stops, &alone);
+    struct loss loss = last_deed(cluster, stops, &alone);
     if (loss.cause == CAUSE_UNPLANNED)
         loss.cause = CAUSE_CRASH;
     return loss;
@@ -248,29 +251,30 @@ static struct loss cause_of_crash(const struct world *world, uint32_t leader)
 
 /* ---- stalls ---- */
 
-enum awaited cause_awaited(const struct world *world)
+enum awaited cause_awaited(const struct cluster_state *cluster)
 {
-    const struct health *health = health_of(world);
+    const struct health *health = health_of(cluster);
     const struct stall_watch *stall = &health->stall;
     if (!health->stalled)
         return AWAITED_NOTHING;
-    uint64_t since_ns = stall_unanswered_ns(stall, world, health_members(world, stall->leader));
+    uint64_t since_ns = stall_unanswered_ns(stall, cluster, health_members(cluster, stall->leader));
     bool silent = since_ns <= health->serving_since_ns + stall_rounds_ns(stall, 1);
     return silent ? AWAITED_ANSWERS : AWAITED_COMMIT;
 }
 
 /* The voters that may have held the leader up: not those that it did without before `from_ns`, nor
  * those that answer when answers are what it lacks. */
-static struct raft_set suspects_of_stall(const struct world *world, uint32_t leader,
+static struct raft_set suspects_of_stall(const struct cluster_state *cluster, uint32_t leader,
                                          uint64_t from_ns)
 {
-    const struct stall_watch *stall = &health_of(world)->stall;
-    uint64_t to_ns =
-        cause_awaited(world) == AWAITED_ANSWERS ? world->now_ns - stall->usual_ns : ALL_ANSWERED;
+    const struct stall_watch *stall = &health_of(cluster)->stall;
+    uint64_t to_ns = cause_awaited(cluster) == AWAITED_ANSWERS ? cluster->now_ns - stall->usual_ns
+                                                               : ALL_ANSWERED;
     struct raft_set suspects = {{0}};
-    for (uint32_t id = 1; id <= world->node_count; id++)
-        if (id != leader && members_vote(health_members(world, leader), id) &&
-            world->unanswered.since_ns[id] >= from_ns && world->unanswered.since_ns[id] <= to_ns)
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        if (id != leader && members_vote(health_members(cluster, leader), id) &&
+            cluster->stream->unanswered.since_ns[id] >= from_ns &&
+            cluster->stream->unanswered.since_ns[id] <= to_ns)
             raft_set_add(&suspects, id);
     return suspects;
 }
@@ -295,41 +299,41 @@ static struct loss blame(const struct deed *deed, uint32_t leader, const struct 
 
 /* The last fault on the way to a quorum when the wait began. It may have ended long before the
  * stall was noticed. */
-static struct loss cause_of_stall(const struct world *world, uint32_t leader)
+static struct loss cause_of_stall(const struct cluster_state *cluster, uint32_t leader)
 {
-    const struct health *health = health_of(world);
+    const struct health *health = health_of(cluster);
     uint64_t begin_ns = health->serving_since_ns, round_ns = stall_rounds_ns(&health->stall, 1);
     uint64_t from_ns = begin_ns > round_ns ? begin_ns - round_ns : 0;
-    struct raft_set suspects = suspects_of_stall(world, leader, from_ns);
+    struct raft_set suspects = suspects_of_stall(cluster, leader, from_ns);
     struct loss loss = {.cause = CAUSE_UNPLANNED};
-    for (uint32_t i = world->deed_count; i-- > 0 && !loss.item;) {
-        const struct deed *deed = &world->deeds[i];
+    for (uint32_t i = cluster->deed_count; i-- > 0 && !loss.item;) {
+        const struct deed *deed = &cluster->deeds[i];
         if (deed->began_ns <= begin_ns + health->stall.usual_ns && lasted_until(deed, from_ns))
             loss = blame(deed, leader, &suspects);
     }
     return loss;
 }
 
-struct loss cause_find(const struct world *world, const struct campaigns *campaigns,
+struct loss cause_find(const struct cluster_state *cluster, const struct campaigns *campaigns,
                        uint32_t leader, uint64_t term, const struct episode *before)
 {
-    const struct node *node = &world->nodes[leader];
-    const struct health *health = health_of(world);
+    const struct node_state *node = cluster->nodes[leader];
+    const struct health *health = health_of(cluster);
     struct loss loss = {.cause = CAUSE_UNPLANNED};
     if (health->stalled)
-        loss = cause_of_stall(world, leader);
+        loss = cause_of_stall(cluster, leader);
     if (loss.cause != CAUSE_UNPLANNED)
         return loss;
     if (!node->running)
-        return cause_of_crash(world, leader);
+        return cause_of_crash(cluster, leader);
     if (node->held || (node->disk.hung && node->options.leader_writes_first))
-        return cause_of_hold(world, leader);
+        return cause_of_hold(cluster, leader);
     if (node->view->role == RAFT_LEADER && node->view->transferee)
-        return cause_of_transfer(world, leader);
-    if (!health_commits(world, leader))
-        loss = cause_of_quorum(world, leader);
+        return cause_of_transfer(cluster, leader);
+    if (!health_commits(cluster, leader))
+        loss = cause_of_quorum(cluster, leader);
     if (loss.cause != CAUSE_UNPLANNED)
         return loss;
-    struct pair pair = {leader, cause_rival(world, leader, term)};
-    return cause_of_challenge(world, campaigns, &pair, before);
+    struct pair pair = {leader, cause_rival(cluster, leader, term)};
+    return cause_of_challenge(cluster, campaigns, &pair, before);
 }

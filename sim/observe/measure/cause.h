@@ -14,14 +14,14 @@ struct loss {
 
 /* Why `leader`, who served in `term` until now, serves no longer. `before` is the last episode,
  * or NULL: a leader deposed soon after it resumed was taken away by what made it pause. */
-struct loss cause_find(const struct world *world, const struct campaigns *campaigns,
+struct loss cause_find(const struct cluster_state *cluster, const struct campaigns *campaigns,
                        uint32_t leader, uint64_t term, const struct episode *before);
 
 /* What the leader that was lost just now had been waiting for. */
-enum awaited cause_awaited(const struct world *world);
+enum awaited cause_awaited(const struct cluster_state *cluster);
 
 /* The running node of the highest term above `term` that has a link to or from the leader, and of
  * several one that campaigned in it; 0: none. */
-uint32_t cause_rival(const struct world *world, uint32_t leader, uint64_t term);
+uint32_t cause_rival(const struct cluster_state *cluster, uint32_t leader, uint64_t term);
 
 #endif

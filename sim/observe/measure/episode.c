@@ -58,7 +58,7 @@ static void attach(struct episodes *episodes, struct campaign *campaign)
 
 /* A campaign that is under way, and can win, has detected the loss at once: often it is the cause.
  * One that began since the loss, which may have been noticed late, belongs to it too. */
-static void attach_begun(struct episodes *episodes, const struct world *world)
+static void attach_begun(struct episodes *episodes, const struct cluster_state *cluster)
 {
     struct campaigns *campaigns = episodes->campaigns;
     struct episode *episode = last(episodes);
@@ -66,9 +66,9 @@ static void attach_begun(struct episodes *episodes, const struct world *world)
     while (first > 0 && campaigns->items[first - 1].at_ns > episode->begin_ns &&
            campaigns->items[first - 1].episode == UINT32_MAX)
         first--;
-    for (uint32_t id = 1; id <= world->node_count; id++) {
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
         uint32_t open = campaigns->callers[id].open;
-        if (!open || !node_runs(world, id) || !health_reaches_quorum(world, id))
+        if (!open || !node_runs(cluster, id) || !health_reaches_quorum(cluster, id))
             continue;
         campaigns->items[open - 1].reached = true;
         first = open - 1 < first ? open - 1 : first;
@@ -85,61 +85,61 @@ static void attach_begun(struct episodes *episodes, const struct world *world)
 
 /* ---- is there a quorum at all? ---- */
 
-static bool quorum_connected(const struct world *world)
+static bool quorum_connected(const struct cluster_state *cluster)
 {
-    for (uint32_t id = 1; id <= world->node_count; id++)
-        if (node_runs(world, id) && is_voter(world, id) && health_has_quorum(world, id))
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        if (node_runs(cluster, id) && is_voter(cluster, id) && health_has_quorum(cluster, id))
             return true;
     return false;
 }
 
 /* A campaign from before the quorum was lost has elected nobody, so detection begins anew. The time
  * with a quorum before that counts as detection, not as time without a quorum. */
-static void review_quorum(struct episodes *episodes, const struct world *world)
+static void review_quorum(struct episodes *episodes, const struct cluster_state *cluster)
 {
     struct episode *episode = last(episodes);
-    bool connected = quorum_connected(world);
+    bool connected = quorum_connected(cluster);
     if (!connected && episode->quorum_ns != UINT64_MAX) {
-        episodes->connected_ns = world->now_ns - episode->quorum_ns;
+        episodes->connected_ns = cluster->now_ns - episode->quorum_ns;
         episode->quorum_ns = UINT64_MAX;
     } else if (connected && episode->quorum_ns == UINT64_MAX) {
-        episode->quorum_ns = world->now_ns - episodes->connected_ns;
+        episode->quorum_ns = cluster->now_ns - episodes->connected_ns;
         episode->detect_ns = episode->prevote_ns = UINT64_MAX;
     }
 }
 
 /* A leader that resumes, but commits nothing new before it stalls or steps down, has not worked in
  * between: it is one outage. */
-static void reopen(struct episodes *episodes, const struct world *world)
+static void reopen(struct episodes *episodes, const struct cluster_state *cluster)
 {
     struct episode *episode = last(episodes);
     *episode = episodes->resumed;
     episodes->open = true;
-    attach_begun(episodes, world);
+    attach_begun(episodes, cluster);
     if (episodes->resumed.campaign_first < episode->campaign_first)
         episode->campaign_first = episodes->resumed.campaign_first;
-    review_quorum(episodes, world);
+    review_quorum(episodes, cluster);
 }
 
-static void lose(struct episodes *episodes, const struct world *world, uint32_t leader,
+static void lose(struct episodes *episodes, const struct cluster_state *cluster, uint32_t leader,
                  uint64_t begin_ns)
 {
     const struct episode *before = episodes->count > 0 ? last(episodes) : NULL;
     if (before && before->outcome == OUTCOME_RESUMED && before->end_ns >= begin_ns &&
-        health_of(world)->proved_ns < before->end_ns) {
-        reopen(episodes, world);
+        health_of(cluster)->proved_ns < before->end_ns) {
+        reopen(episodes, cluster);
         return;
     }
     struct loss loss =
-        cause_find(world, episodes->campaigns, leader, episodes->served_term[leader], before);
+        cause_find(cluster, episodes->campaigns, leader, episodes->served_term[leader], before);
     struct episode *episode = add(episodes, begin_ns, loss.cause);
     episode->item = loss.item;
     episode->lost = leader;
-    episode->awaited = cause_awaited(world);
-    episode->noticed_ns = world->now_ns;
+    episode->awaited = cause_awaited(cluster);
+    episode->noticed_ns = cluster->now_ns;
     episode->by = loss.node;
-    attach_begun(episodes, world);
-    if (!quorum_connected(world))
+    attach_begun(episodes, cluster);
+    if (!quorum_connected(cluster))
         episode->quorum_ns = UINT64_MAX;
 }
 
@@ -150,7 +150,7 @@ static uint64_t between(uint64_t at_ns, uint64_t low_ns, uint64_t high_ns)
 
 /* The phases add up: each begins where the one before ends, whatever else campaigned. Those before
  * the election are as they were then: the quorum may have been lost and found again since. */
-static void set_phases(struct episodes *episodes, const struct world *world,
+static void set_phases(struct episodes *episodes, const struct cluster_state *cluster,
                        struct episode *episode)
 {
     const struct caller *winner = &episodes->campaigns->callers[episode->leader];
@@ -162,8 +162,8 @@ static void set_phases(struct episodes *episodes, const struct world *world,
         episode->prevote_ns = then->prevote_ns;
     }
     episode->outcome = OUTCOME_ELECTED;
-    episode->committed_ns = world->now_ns;
-    episode->elected_ns = between(winner->elected_ns, episode->begin_ns, world->now_ns);
+    episode->committed_ns = cluster->now_ns;
+    episode->elected_ns = between(winner->elected_ns, episode->begin_ns, cluster->now_ns);
     episode->quorum_ns = between(episode->quorum_ns, episode->begin_ns, episode->elected_ns);
     episode->detect_ns = between(episode->detect_ns, episode->quorum_ns, episode->elected_ns);
     episode->prevote_ns = between(episode->prevote_ns, episode->detect_ns, episode->elected_ns);
@@ -189,14 +189,15 @@ static void remove_last(struct episodes *episodes)
     episodes->open = false;
 }
 
-static void serve(struct episodes *episodes, const struct world *world, const struct record *record)
+static void serve(struct episodes *episodes, const struct cluster_state *cluster,
+                  const struct record *record)
 {
     bool resumed = episodes->served_term[record->node] == record->term;
     episodes->served_term[record->node] = record->term;
     if (!episodes->open)
         return;
     struct episode *episode = last(episodes);
-    if (resumed && episode->begin_ns == world->now_ns) { /* a transfer was cancelled at once */
+    if (resumed && episode->begin_ns == cluster->now_ns) { /* a transfer was cancelled at once */
         remove_last(episodes);
         return;
     }
@@ -204,57 +205,57 @@ static void serve(struct episodes *episodes, const struct world *world, const st
     episodes->open = false;
     episode->leader = record->node;
     episode->term = record->term;
-    episode->end_ns = world->now_ns;
+    episode->end_ns = cluster->now_ns;
     episode->campaign_count = episodes->campaigns->count - episode->campaign_first;
     episode->outcome = OUTCOME_RESUMED;
     if (resumed)
         episode->quorum_ns = episode->detect_ns = episode->prevote_ns = UINT64_MAX;
     else
-        set_phases(episodes, world, episode);
+        set_phases(episodes, cluster, episode);
 }
 
-static void change_serving(struct episodes *episodes, const struct world *world,
+static void change_serving(struct episodes *episodes, const struct cluster_state *cluster,
                            const struct record *record)
 {
     uint32_t before = episodes->serving;
     episodes->serving = record->node;
     if (record->node)
-        serve(episodes, world, record);
+        serve(episodes, cluster, record);
     else
-        lose(episodes, world, before, record->at_ns - record->value);
+        lose(episodes, cluster, before, record->at_ns - record->value);
 }
 
 /* ---- announcement: every running voter that the leader can reach follows it ---- */
 
-static bool all_follow(const struct world *world, uint32_t leader, uint64_t term)
+static bool all_follow(const struct cluster_state *cluster, uint32_t leader, uint64_t term)
 {
-    const struct raft_members *members = health_members(world, leader);
-    for (uint32_t id = 1; id <= world->node_count; id++) {
-        if (!node_runs(world, id))
+    const struct raft_members *members = health_members(cluster, leader);
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        if (!node_runs(cluster, id))
             continue;
-        const struct raft_view *view = world->nodes[id].view;
+        const struct raft_view *view = cluster->nodes[id]->view;
         if ((view->lead != leader || view->term != term) && members_vote(members, id) &&
-            link_up(world, leader, id))
+            link_up(cluster, leader, id))
             return false;
     }
     return true;
 }
 
-static void review_announcement(struct episodes *episodes, const struct world *world)
+static void review_announcement(struct episodes *episodes, const struct cluster_state *cluster)
 {
     uint32_t leader = episodes->announcing;
-    const struct node *node = &world->nodes[leader];
+    const struct node_state *node = cluster->nodes[leader];
     if (!node->running || node->view->role != RAFT_LEADER ||
         node->view->term != episodes->announcing_term) {
         episodes->announcing = 0;
         return;
     }
-    if (!node_runs(world, leader) || !all_follow(world, leader, episodes->announcing_term))
+    if (!node_runs(cluster, leader) || !all_follow(cluster, leader, episodes->announcing_term))
         return;
-    episodes->announced_ns = world->now_ns;
+    episodes->announced_ns = cluster->now_ns;
     if (!episodes->announced_in)
         return;
-    episodes->items[episodes->announced_in - 1].announced_ns = world->now_ns;
+    episodes->items[episodes->announced_in - 1].announced_ns = cluster->now_ns;
     episodes->announcing = 0;
 }
 
@@ -278,25 +279,25 @@ static void announce(struct episodes *episodes, const struct record *record)
 const uint8_t *const episodes_kinds = KINDS(RECORD_SERVING, RECORD_CAMPAIGN, RECORD_BECAME_LEADER,
                                             RECORD_BECAME_FOLLOWER, RECORD_FOLLOWS, QUORUM_KINDS);
 
-void episodes_observe(void *state, struct world *world, const struct record *record)
+void episodes_observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct episodes *episodes = state;
     if (record->kind == RECORD_SERVING)
-        change_serving(episodes, world, record);
+        change_serving(episodes, cluster, record);
     else if (record->kind == RECORD_CAMPAIGN && episodes->open)
         attach(episodes, &episodes->campaigns->items[episodes->campaigns->count - 1]);
     else if (record->kind == RECORD_BECAME_LEADER)
         announce(episodes, record);
     else if (episodes->open && kinds_have(KINDS(QUORUM_KINDS), record->kind))
-        review_quorum(episodes, world);
+        review_quorum(episodes, cluster);
     if (episodes->announcing && episodes->announced_ns == UINT64_MAX)
-        review_announcement(episodes, world);
+        review_announcement(episodes, cluster);
 }
 
 void episodes_open(struct episodes *episodes, struct campaigns *campaigns,
-                   const struct world *world)
+                   const struct cluster_state *cluster)
 {
-    size_t count = (size_t)world->node_count + 1;
+    size_t count = (size_t)cluster->node_count + 1;
     episodes->campaigns = campaigns;
     episodes->count = 0;
     episodes->serving = episodes->announcing = 0;

@@ -26,9 +26,10 @@ struct episodes {
 };
 
 void episodes_open(struct episodes *episodes, struct campaigns *campaigns,
-                   const struct world *world);
+                   const struct cluster_state *cluster);
 extern const uint8_t *const episodes_kinds;
-void episodes_observe(void *episodes, struct world *world, const struct record *record);
+void episodes_observe(void *episodes, const struct cluster_state *cluster,
+                      const struct record *record);
 void episodes_finish(struct episodes *episodes);
 void episodes_close(struct episodes *episodes);
 

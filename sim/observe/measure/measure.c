@@ -16,7 +16,7 @@ struct edge {
 };
 
 struct measures {
-    struct world *world;
+    const struct cluster_state *cluster;
     struct campaigns campaigns;
     struct episodes episodes;
     void **states; /* of the families */
@@ -54,12 +54,12 @@ void measures_free(struct measures *measures)
 
 bool measures_of_topics(const struct measures *measures)
 {
-    return measures->world->brokers != NULL;
+    return measures->cluster->brokers != NULL;
 }
 
 bool measures_of_calls(const struct measures *measures)
 {
-    return measures->world->calls != NULL;
+    return measures->cluster->calls != NULL;
 }
 
 bool family_takes_part(const struct family *family, const struct measures *measures)
@@ -83,14 +83,14 @@ static void add_edge(struct measures *measures, struct edge edge)
 
 static void open_windows(struct measures *measures)
 {
-    const struct scenario *scenario = measures->world->scenario;
+    const struct scenario *scenario = measures->cluster->scenario;
     measures->edge_count = measures->edge_next = 0;
     for (uint32_t i = 0; i < scenario->window_count; i++) {
         const struct window *window = &scenario->windows[i];
         add_edge(measures, (struct edge){window->from_ns, i, false});
         add_edge(measures, (struct edge){window->to_ns, i, true});
-        world_alarm(measures->world, window->from_ns);
-        world_alarm(measures->world, window->to_ns);
+        cluster_alarm(measures->cluster, window->from_ns);
+        cluster_alarm(measures->cluster, window->to_ns);
     }
 }
 
@@ -104,12 +104,12 @@ static void mark(struct measures *measures, uint32_t number)
 {
     for (size_t i = 0; i < family_count(); i++)
         if (family_at(i)->mark && family_takes_part(family_at(i), measures))
-            family_at(i)->mark(measures->states[i], measures->world, number);
+            family_at(i)->mark(measures->states[i], measures->cluster, number);
 }
 
 void measures_edge(struct measures *measures)
 {
-    while (measures_next_edge_ns(measures) <= measures->world->now_ns)
+    while (measures_next_edge_ns(measures) <= measures->cluster->now_ns)
         mark(measures, measures->edge_next++);
 }
 
@@ -117,7 +117,7 @@ static struct period period_of(const struct measures *measures, uint32_t window)
 {
     if (window == 0)
         return (struct period){0, measures->end_ns, 0};
-    const struct window *asked = &measures->world->scenario->windows[window - 1];
+    const struct window *asked = &measures->cluster->scenario->windows[window - 1];
     uint64_t to_ns = asked->to_ns < measures->end_ns ? asked->to_ns : measures->end_ns;
     return (struct period){asked->from_ns, to_ns, window};
 }
@@ -139,43 +139,43 @@ void measures_marks(const struct measures *measures, const struct period *period
 
 /* ---- a run ---- */
 
-void measures_open(struct measures *measures, struct world *world)
+void measures_open(struct measures *measures, const struct cluster_state *cluster)
 {
-    measures->world = world;
+    measures->cluster = cluster;
     measures->end_ns = 0;
     open_windows(measures);
-    campaigns_open(&measures->campaigns, world);
-    episodes_open(&measures->episodes, &measures->campaigns, world);
-    world_subscribe(
-        world, campaigns_kinds,
+    campaigns_open(&measures->campaigns, cluster);
+    episodes_open(&measures->episodes, &measures->campaigns, cluster);
+    cluster_subscribe(
+        cluster, campaigns_kinds,
         (struct subscription){.observe = campaigns_observe,
                               .state = &measures->campaigns,
                               .messages = RAFT_MSG_BIT(VOTE_REPLY) | RAFT_MSG_BIT(PREVOTE_REPLY)});
-    world_subscribe(
-        world, episodes_kinds,
+    cluster_subscribe(
+        cluster, episodes_kinds,
         (struct subscription){.observe = episodes_observe, .state = &measures->episodes});
     for (size_t i = 0; i < family_count(); i++) {
         const struct family *family = family_at(i);
         if (!family_takes_part(family, measures))
             continue;
         if (family->open)
-            family->open(measures->states[i], world);
+            family->open(measures->states[i], cluster);
         if (family->observe)
-            world_subscribe(world, family->kinds,
-                            (struct subscription){.observe = family->observe,
-                                                  .state = measures->states[i],
-                                                  .messages = family->messages});
+            cluster_subscribe(cluster, family->kinds,
+                              (struct subscription){.observe = family->observe,
+                                                    .state = measures->states[i],
+                                                    .messages = family->messages});
     }
 }
 
-void measures_finish(struct measures *measures, struct world *world)
+void measures_finish(struct measures *measures, const struct cluster_state *cluster)
 {
-    must(measures->world == world);
-    measures->end_ns = world->now_ns;
+    must(measures->cluster == cluster);
+    measures->end_ns = cluster->now_ns;
     measures_edge(measures);
     for (size_t i = 0; i < family_count(); i++)
         if (family_at(i)->finish && family_takes_part(family_at(i), measures))
-            family_at(i)->finish(measures->states[i], world);
+            family_at(i)->finish(measures->states[i], cluster);
     while (measures->edge_next <= measures->edge_count)
         mark(measures, measures->edge_next++);
     episodes_finish(&measures->episodes);

@@ -3,7 +3,7 @@
 #define SIM_OBSERVE_MEASURE_MEASURE_H
 
 #include "sim/base/suggest.h"
-#include "sim/cluster/world/world.h"
+#include "sim/cluster/stream.h"
 #include "sim/observe/judge/health.h"
 
 #define TRIGGERS(X)                                                                                \
@@ -165,13 +165,13 @@ struct measures;          /* the state of all metrics of one run; kept for the n
 
 struct measures *measures_new(void);
 /* Subscribes; call between world_open and world_begin. */
-void measures_open(struct measures *measures, struct world *world);
+void measures_open(struct measures *measures, const struct cluster_state *cluster);
 /* An edge of a window, or the time of none: NS_MAX. Then measures_edge must be called, before
  * anything else happens at that time; an alarm of the world's makes it an event. */
 uint64_t measures_next_edge_ns(const struct measures *measures);
 void measures_edge(struct measures *measures);
 /* The run is over: what is still open ends unended. */
-void measures_finish(struct measures *measures, struct world *world);
+void measures_finish(struct measures *measures, const struct cluster_state *cluster);
 void measures_free(struct measures *measures);
 
 uint32_t measures_episodes(const struct measures *measures, const struct episode **episodes);

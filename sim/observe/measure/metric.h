@@ -20,12 +20,12 @@ struct family {
     uint64_t messages;    /* of records of messages: only these kinds, a bit each; 0: all */
     size_t state_size;
     /* `state` is zeroed memory the first time, and what the last run left in it later. */
-    void (*open)(void *state, const struct world *world);
-    void (*observe)(void *state, struct world *world, const struct record *record);
+    void (*open)(void *state, const struct cluster_state *cluster);
+    void (*observe)(void *state, const struct cluster_state *cluster, const struct record *record);
     /* The run is over, and the last mark is still to come. */
-    void (*finish)(void *state, const struct world *world);
+    void (*finish)(void *state, const struct cluster_state *cluster);
     /* Window edges and the run's end are marks, counted from 0 in the order of time. */
-    void (*mark)(void *state, const struct world *world, uint32_t mark);
+    void (*mark)(void *state, const struct cluster_state *cluster, uint32_t mark);
     struct value (*value)(const void *state, const struct measures *measures, uint32_t row,
                           const struct period *period);
     /* Of one episode; only families of METRIC_EPISODE have it. */

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "sim/cluster/brokers/broker.h"
+#include "sim/cluster/brokers/state.h"
 
 /* ---- episodes ---- */
 
@@ -96,10 +96,11 @@ static void end(struct partition_episodes *episodes, uint32_t partition, uint64_
 /* ---- what happens ---- */
 
 /* A decision about a leader that serves. */
-static enum partition_cause cause_of_decision(const struct world *world, uint32_t leader,
+static enum partition_cause cause_of_decision(const struct cluster_state *cluster, uint32_t leader,
                                               const struct record *decided)
 {
-    bool reached = link_up(world, leader, decided->node) && link_up(world, decided->node, leader);
+    bool reached =
+        link_up(cluster, leader, decided->node) && link_up(cluster, decided->node, leader);
     switch ((enum metadata_reason)decided->detail) {
     case METADATA_PREFERRED:
         return PARTITION_LOST_PREFERRED;
@@ -150,7 +151,7 @@ static void count_spurious(struct partition_episodes *episodes, struct partition
     state->spurious_ns = now_ns;
 }
 
-static void decided(struct partition_episodes *episodes, const struct world *world,
+static void decided(struct partition_episodes *episodes, const struct cluster_state *cluster,
                     const struct record *record)
 {
     uint32_t partition = (uint32_t)record->index;
@@ -160,15 +161,15 @@ static void decided(struct partition_episodes *episodes, const struct world *wor
     if (state->stopped) {
         struct partition_episode *episode = last(episodes, partition);
         if (episode->decided_ns == UINT64_MAX)
-            episode->decided_ns = world->now_ns;
+            episode->decided_ns = cluster->now_ns;
         return;
     }
-    enum partition_cause cause = cause_of_decision(world, state->leader, record);
+    enum partition_cause cause = cause_of_decision(cluster, state->leader, record);
     if (is_spurious(cause))
-        count_spurious(episodes, state, world->now_ns);
+        count_spurious(episodes, state, cluster->now_ns);
     if (state->open)
         return;
-    state->decided_ns = world->now_ns;
+    state->decided_ns = cluster->now_ns;
     state->decided_cause = (uint8_t)cause;
 }
 
@@ -189,11 +190,11 @@ static void turn(bool *is, bool now, uint64_t *count, uint64_t *total_ns, uint64
     *total_ns += now ? -now_ns : now_ns;
 }
 
-static void metadata_changed(struct partition_episodes *episodes, const struct world *world,
-                             const struct record *record)
+static void metadata_changed(struct partition_episodes *episodes,
+                             const struct cluster_state *cluster, const struct record *record)
 {
     uint32_t partition = (uint32_t)record->index;
-    const struct brokers *brokers = brokers_of(world);
+    const struct brokers *brokers = brokers_of(cluster);
     const struct metadata_partition *is =
         &brokers->items[record->node].metadata.partitions[partition];
     uint32_t count = metadata_count(is->isr), factor = metadata_factor(is);
@@ -203,25 +204,25 @@ static void metadata_changed(struct partition_episodes *episodes, const struct w
     now[COUNT_ISR_SHRINKS] += record->detail == METADATA_ISR_SHRINK;
     now[COUNT_ISR_EXPANDS] += record->detail == METADATA_ISR_EXPAND;
     turn(&state->under_replicated, count < factor, &episodes->under_replicated,
-         &now[COUNT_UNDER_REPLICATED_NS], world->now_ns);
+         &now[COUNT_UNDER_REPLICATED_NS], cluster->now_ns);
     turn(&state->under_min_isr, count < least, &episodes->under_min_isr,
-         &now[COUNT_UNDER_MIN_ISR_NS], world->now_ns);
+         &now[COUNT_UNDER_MIN_ISR_NS], cluster->now_ns);
     turn(&state->offline, record->peer == 0, &episodes->offline, &now[COUNT_OFFLINE_NS],
-         world->now_ns);
+         cluster->now_ns);
 }
 
-static void changed(struct partition_episodes *episodes, const struct world *world,
+static void changed(struct partition_episodes *episodes, const struct cluster_state *cluster,
                     const struct record *record)
 {
     uint32_t partition = (uint32_t)record->index;
     struct partition_state *state = &episodes->states[partition];
-    metadata_changed(episodes, world, record);
+    metadata_changed(episodes, cluster, record);
     if (record->term == state->agreed_epoch && record->peer == state->agreed)
         return;
     state->agreed_epoch = (uint32_t)record->term;
     state->agreed = (uint16_t)record->peer;
     if (!state->open)
-        begin_decided(episodes, partition, world->now_ns);
+        begin_decided(episodes, partition, cluster->now_ns);
     struct partition_episode *episode = last(episodes, partition);
     if (episode->decided_ns == UINT64_MAX)
         episode->decided_ns = state->decided_ns;
@@ -230,17 +231,17 @@ static void changed(struct partition_episodes *episodes, const struct world *wor
         return;
     bool first = episode->elected_ns == UINT64_MAX;
     if (first)
-        episode->elected_ns = world->now_ns;
+        episode->elected_ns = cluster->now_ns;
     if (is_kept(state, record->peer)) {
         state->epoch = state->agreed_epoch;
-        end(episodes, partition, world->now_ns, PARTITION_KEPT);
+        end(episodes, partition, cluster->now_ns, PARTITION_KEPT);
     }
     if (first)
-        partition_publish(episodes, world, state->episode);
+        partition_publish(episodes, cluster, state->episode);
 }
 
 /* A broker that takes over in an epoch that is past is not the leader. */
-static void led(struct partition_episodes *episodes, const struct world *world,
+static void led(struct partition_episodes *episodes, const struct cluster_state *cluster,
                 const struct record *record)
 {
     uint32_t partition = (uint32_t)record->index;
@@ -255,10 +256,10 @@ static void led(struct partition_episodes *episodes, const struct world *world,
     if (!state->open)
         return;
     bool resumed = same && last(episodes, partition)->elected_ns == UINT64_MAX;
-    end(episodes, partition, world->now_ns, resumed ? PARTITION_RESUMED : PARTITION_ELECTED);
+    end(episodes, partition, cluster->now_ns, resumed ? PARTITION_RESUMED : PARTITION_ELECTED);
 }
 
-static void left(struct partition_episodes *episodes, const struct world *world,
+static void left(struct partition_episodes *episodes, const struct cluster_state *cluster,
                  const struct record *record)
 {
     uint32_t partition = (uint32_t)record->index;
@@ -266,47 +267,49 @@ static void left(struct partition_episodes *episodes, const struct world *world,
     if (!state->led || state->leader != record->node)
         return;
     state->led = false;
-    if (!state->open && !world->nodes[record->node].running)
-        begin(episodes, partition, PARTITION_LOST_CRASH, world->now_ns);
+    if (!state->open && !cluster->nodes[record->node]->running)
+        begin(episodes, partition, PARTITION_LOST_CRASH, cluster->now_ns);
     else if (!state->open)
-        begin_decided(episodes, partition, world->now_ns);
-    stop(episodes, partition, world->now_ns);
+        begin_decided(episodes, partition, cluster->now_ns);
+    stop(episodes, partition, cluster->now_ns);
 }
 
-static void paused(struct partition_episodes *episodes, const struct world *world, uint32_t node)
+static void paused(struct partition_episodes *episodes, const struct cluster_state *cluster,
+                   uint32_t node)
 {
     for (uint32_t partition = 0; partition < episodes->partition_count; partition++) {
         struct partition_state *state = &episodes->states[partition];
         if (state->leader != node || !state->led || state->stopped)
             continue;
         if (!state->open)
-            begin(episodes, partition, PARTITION_LOST_PAUSE, world->now_ns);
-        stop(episodes, partition, world->now_ns);
+            begin(episodes, partition, PARTITION_LOST_PAUSE, cluster->now_ns);
+        stop(episodes, partition, cluster->now_ns);
     }
 }
 
 /* It leads on until it hears that another was agreed on. */
-static void resumed(struct partition_episodes *episodes, const struct world *world, uint32_t node)
+static void resumed(struct partition_episodes *episodes, const struct cluster_state *cluster,
+                    uint32_t node)
 {
     for (uint32_t partition = 0; partition < episodes->partition_count; partition++) {
         struct partition_state *state = &episodes->states[partition];
         if (state->leader != node || !state->led || !state->stopped)
             continue;
         if (state->agreed == node)
-            end(episodes, partition, world->now_ns, PARTITION_RESUMED);
+            end(episodes, partition, cluster->now_ns, PARTITION_RESUMED);
         else
-            go_on(episodes, partition, world->now_ns);
+            go_on(episodes, partition, cluster->now_ns);
     }
 }
 
-static void appended(struct partition_episodes *episodes, const struct world *world,
+static void appended(struct partition_episodes *episodes, const struct cluster_state *cluster,
                      const struct record *record)
 {
     uint32_t partition = (uint32_t)record->index;
     const struct partition_state *state = &episodes->states[partition];
     struct partition_episode *episode = last(episodes, partition);
     if (!state->open && state->leader == record->node && episode->produced_ns == UINT64_MAX)
-        episode->produced_ns = world->now_ns;
+        episode->produced_ns = cluster->now_ns;
 }
 
 /* What is only counted. */
@@ -321,42 +324,43 @@ static void count(struct partition_episodes *episodes, const struct record *reco
 }
 
 /* A hung write to the metadata log blocks the Raft loop alone: the broker still leads. */
-static bool is_loop_only(const struct node *node)
+static bool is_loop_only(const struct node_state *node)
 {
     return node->blocked && node->holds == 0;
 }
 
-void partition_episodes_observe(void *state, struct world *world, const struct record *record)
+void partition_episodes_observe(void *state, const struct cluster_state *cluster,
+                                const struct record *record)
 {
     struct partition_episodes *episodes = state;
     if (record->kind == RECORD_APPENDED)
-        appended(episodes, world, record);
+        appended(episodes, cluster, record);
     else if (record->kind == RECORD_PARTITION_DECIDED)
-        decided(episodes, world, record);
+        decided(episodes, cluster, record);
     else if (record->kind == RECORD_PARTITION_CHANGED)
-        changed(episodes, world, record);
+        changed(episodes, cluster, record);
     else if (record->kind == RECORD_PARTITION_LED)
-        led(episodes, world, record);
+        led(episodes, cluster, record);
     else if (record->kind == RECORD_PARTITION_LEFT)
-        left(episodes, world, record);
-    else if (record->kind == RECORD_PAUSED && !is_loop_only(&world->nodes[record->node]))
-        paused(episodes, world, record->node);
+        left(episodes, cluster, record);
+    else if (record->kind == RECORD_PAUSED && !is_loop_only(cluster->nodes[record->node]))
+        paused(episodes, cluster, record->node);
     else if (record->kind == RECORD_RESUMED)
-        resumed(episodes, world, record->node);
+        resumed(episodes, cluster, record->node);
     else
         count(episodes, record);
     if (episodes->queue_count > 0)
-        partition_publish_review(episodes, world);
+        partition_publish_review(episodes, cluster);
 }
 
-void partition_episodes_mark(void *state, const struct world *world, uint32_t mark)
+void partition_episodes_mark(void *state, const struct cluster_state *cluster, uint32_t mark)
 {
     struct partition_episodes *episodes = state;
     uint64_t *now = episodes->tally.now, ended_ns = now[COUNT_UNAVAILABLE_NS];
-    uint64_t replicated_ns = episodes->under_replicated * world->now_ns;
-    uint64_t min_isr_ns = episodes->under_min_isr * world->now_ns;
-    uint64_t offline_ns = episodes->offline * world->now_ns;
-    now[COUNT_UNAVAILABLE_NS] += episodes->stopped_count * world->now_ns - episodes->stopped_ns;
+    uint64_t replicated_ns = episodes->under_replicated * cluster->now_ns;
+    uint64_t min_isr_ns = episodes->under_min_isr * cluster->now_ns;
+    uint64_t offline_ns = episodes->offline * cluster->now_ns;
+    now[COUNT_UNAVAILABLE_NS] += episodes->stopped_count * cluster->now_ns - episodes->stopped_ns;
     now[COUNT_UNDER_REPLICATED_NS] += replicated_ns;
     now[COUNT_UNDER_MIN_ISR_NS] += min_isr_ns;
     now[COUNT_OFFLINE_NS] += offline_ns;
@@ -368,10 +372,10 @@ void partition_episodes_mark(void *state, const struct world *world, uint32_t ma
 }
 
 /* Every partition is in its first episode: it has no leader yet. */
-void partition_episodes_open(void *state, const struct world *world)
+void partition_episodes_open(void *state, const struct cluster_state *cluster)
 {
     struct partition_episodes *episodes = state;
-    uint32_t partitions = world->scenario->layout.partition_count;
+    uint32_t partitions = cluster->scenario->layout.partition_count;
     tally_open(&episodes->tally, PARTITION_COUNTS);
     episodes->tally.now[COUNT_LEADERLESS] = partitions;
     episodes->states =

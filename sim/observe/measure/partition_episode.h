@@ -112,15 +112,17 @@ struct partition_episodes {
     struct spurious spurious;
 };
 
-void partition_episodes_open(void *episodes, const struct world *world);
-void partition_episodes_observe(void *episodes, struct world *world, const struct record *record);
-void partition_episodes_mark(void *episodes, const struct world *world, uint32_t mark);
+void partition_episodes_open(void *episodes, const struct cluster_state *cluster);
+void partition_episodes_observe(void *episodes, const struct cluster_state *cluster,
+                                const struct record *record);
+void partition_episodes_mark(void *episodes, const struct cluster_state *cluster, uint32_t mark);
 void partition_episodes_close(void *episodes);
 
 /* The episode's change was applied somewhere now: waits until all running brokers have. */
-void partition_publish(struct partition_episodes *episodes, const struct world *world,
+void partition_publish(struct partition_episodes *episodes, const struct cluster_state *cluster,
                        uint32_t episode);
 /* A broker has applied something, or stopped. */
-void partition_publish_review(struct partition_episodes *episodes, const struct world *world);
+void partition_publish_review(struct partition_episodes *episodes,
+                              const struct cluster_state *cluster);
 
 #endif

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cluster/brokers/broker.h"
+#include "sim/cluster/brokers/state.h"
 
 static struct acked *acked_of(struct partition_logs *logs, uint32_t record)
 {
@@ -78,17 +78,17 @@ static void look_for_lost(struct partition_logs *logs, const struct replica *rep
     }
 }
 
-static void taken_over(struct partition_logs *logs, const struct world *world,
+static void taken_over(struct partition_logs *logs, const struct cluster_state *cluster,
                        const struct record *record)
 {
     uint32_t partition = (uint32_t)record->index;
     struct partition_log *log = &logs->items[partition];
     if (log->leader && record->term < log->epoch)
         return;
-    const struct replica *now = broker_replica(world, record->node, partition);
+    const struct replica *now = broker_replica(cluster, record->node, partition);
     if (log->leader && log->newest)
-        look_for_lost(logs, now, common_end(broker_replica(world, log->leader, partition), now),
-                      (struct records_lost){.at_ns = world->now_ns,
+        look_for_lost(logs, now, common_end(broker_replica(cluster, log->leader, partition), now),
+                      (struct records_lost){.at_ns = cluster->now_ns,
                                             .partition = partition,
                                             .from = log->leader,
                                             .to = (uint16_t)record->node});
@@ -98,12 +98,12 @@ static void taken_over(struct partition_logs *logs, const struct world *world,
 
 /* The leader's log. A leader that lost power has lost its end, but until another one takes over,
  * the records live on in the longest log that continues it. */
-static const struct replica *best_replica(const struct world *world, uint32_t partition,
+static const struct replica *best_replica(const struct cluster_state *cluster, uint32_t partition,
                                           uint32_t leader)
 {
-    const struct replica *last = broker_replica(world, leader, partition), *best = last;
-    for (uint32_t i = 0; !last->leads && i < world->scenario->layout.stride; i++) {
-        const struct replica *other = replica_at(brokers_of(world), partition, i);
+    const struct replica *last = broker_replica(cluster, leader, partition), *best = last;
+    for (uint32_t i = 0; !last->leads && i < cluster->scenario->layout.stride; i++) {
+        const struct replica *other = replica_at(brokers_of(cluster), partition, i);
         if (other->end > best->end && common_end(last, other) == last->end)
             best = other;
     }
@@ -111,7 +111,7 @@ static const struct replica *best_replica(const struct world *world, uint32_t pa
 }
 
 /* A leader that is none any more may have said so. */
-static void acknowledged(struct partition_logs *logs, const struct world *world,
+static void acknowledged(struct partition_logs *logs, const struct cluster_state *cluster,
                          const struct record *record)
 {
     uint32_t number = (uint32_t)record->value;
@@ -119,10 +119,10 @@ static void acknowledged(struct partition_logs *logs, const struct world *world,
     struct acked *acked = acked_of(logs, number);
     logs->tally.now[COUNT_ACKED]++;
     logs->tally.now[COUNT_WAITED_NS] +=
-        world->now_ns - brokers_of(world)->records[number - 1].first_ns;
+        cluster->now_ns - brokers_of(cluster)->records[number - 1].first_ns;
     must(log->leader != 0);
-    if (!holds(logs, best_replica(world, (uint32_t)record->index, log->leader), number)) {
-        count_lost(logs, (struct records_lost){.at_ns = world->now_ns,
+    if (!holds(logs, best_replica(cluster, (uint32_t)record->index, log->leader), number)) {
+        count_lost(logs, (struct records_lost){.at_ns = cluster->now_ns,
                                                .partition = (uint32_t)record->index,
                                                .from = (uint16_t)record->node,
                                                .to = log->leader});
@@ -135,11 +135,11 @@ static void acknowledged(struct partition_logs *logs, const struct world *world,
 }
 
 /* Two brokers stored different records at one offset, each as the leader. */
-static void stored(struct partition_logs *logs, const struct world *world,
+static void stored(struct partition_logs *logs, const struct cluster_state *cluster,
                    const struct record *record)
 {
     const uint64_t reported = UINT64_C(1) << 63;
-    const struct replica *replica = broker_replica(world, record->node, (uint32_t)record->index);
+    const struct replica *replica = broker_replica(cluster, record->node, (uint32_t)record->index);
     uint32_t number = replica->log[record->value].record;
     uint64_t own = number | (uint64_t)record->node << 32;
     acked_of(logs, number)->offset = (uint32_t)record->value;
@@ -150,37 +150,38 @@ static void stored(struct partition_logs *logs, const struct world *world,
     logs->tally.now[COUNT_CONFLICTING]++;
 }
 
-void partition_logs_observe(void *state, struct world *world, const struct record *record)
+void partition_logs_observe(void *state, const struct cluster_state *cluster,
+                            const struct record *record)
 {
     struct partition_logs *logs = state;
     if (record->kind == RECORD_APPENDED)
-        stored(logs, world, record);
+        stored(logs, cluster, record);
     else if (record->kind == RECORD_ACKED)
-        acknowledged(logs, world, record);
+        acknowledged(logs, cluster, record);
     else if (record->kind == RECORD_PARTITION_LED)
-        taken_over(logs, world, record);
+        taken_over(logs, cluster, record);
     else
         logs->tally.now[COUNT_UNKNOWN]++;
 }
 
-void partition_logs_finish(void *state, const struct world *world)
+void partition_logs_finish(void *state, const struct cluster_state *cluster)
 {
     struct partition_logs *logs = state;
     for (uint32_t partition = 0; partition < logs->partition_count; partition++) {
         struct partition_log *log = &logs->items[partition];
         if (log->newest)
-            look_for_lost(logs, best_replica(world, partition, log->leader), 0,
-                          (struct records_lost){.at_ns = world->now_ns,
+            look_for_lost(logs, best_replica(cluster, partition, log->leader), 0,
+                          (struct records_lost){.at_ns = cluster->now_ns,
                                                 .partition = partition,
                                                 .from = log->leader,
                                                 .to = log->leader});
     }
 }
 
-void partition_logs_open(void *state, const struct world *world)
+void partition_logs_open(void *state, const struct cluster_state *cluster)
 {
     struct partition_logs *logs = state;
-    uint32_t partitions = world->scenario->layout.partition_count;
+    uint32_t partitions = cluster->scenario->layout.partition_count;
     tally_open(&logs->tally, PRODUCE_COUNTS);
     logs->items = make_room(logs->items, &logs->room, partitions, sizeof *logs->items);
     memset(logs->items, 0, partitions * sizeof *logs->items);

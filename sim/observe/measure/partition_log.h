@@ -50,10 +50,11 @@ struct partition_logs {
     size_t loss_count, loss_room;
 };
 
-void partition_logs_open(void *logs, const struct world *world);
-void partition_logs_observe(void *logs, struct world *world, const struct record *record);
+void partition_logs_open(void *logs, const struct cluster_state *cluster);
+void partition_logs_observe(void *logs, const struct cluster_state *cluster,
+                            const struct record *record);
 /* Looks once more for what the leaders do not hold. */
-void partition_logs_finish(void *logs, const struct world *world);
+void partition_logs_finish(void *logs, const struct cluster_state *cluster);
 void partition_logs_close(void *logs);
 
 /* Returns how many there are. */

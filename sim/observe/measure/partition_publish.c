@@ -1,5 +1,5 @@
 /* When a change of a leader is known everywhere; the words for what took leaders away. */
-#include "sim/cluster/brokers/broker.h"
+#include "sim/cluster/brokers/state.h"
 #include "sim/observe/measure/partition_episode.h"
 
 const char *partition_cause_name(enum partition_cause cause)
@@ -28,42 +28,43 @@ const char *partition_cause_help(enum partition_cause cause)
 
 /* ---- published: every running broker has applied the change ---- */
 
-static bool lags(const struct world *world, uint32_t id, uint64_t index)
+static bool lags(const struct cluster_state *cluster, uint32_t id, uint64_t index)
 {
-    return id && node_runs(world, id) && world->nodes[id].applied < index;
+    return id && node_runs(cluster, id) && cluster->nodes[id]->applied < index;
 }
 
-static uint32_t find_lagging(const struct world *world, uint64_t index)
+static uint32_t find_lagging(const struct cluster_state *cluster, uint64_t index)
 {
-    for (uint32_t id = 1; id <= world->node_count; id++)
-        if (lags(world, id, index))
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        if (lags(cluster, id, index))
             return id;
     return RAFT_NONE;
 }
 
 /* One broker that lags is enough to know that nothing in the queue is published. */
-void partition_publish_review(struct partition_episodes *episodes, const struct world *world)
+void partition_publish_review(struct partition_episodes *episodes,
+                              const struct cluster_state *cluster)
 {
     while (episodes->queue_count > 0) {
         const struct unpublished *first = &episodes->queue[episodes->queue_first];
-        if (lags(world, episodes->witness, first->index))
+        if (lags(cluster, episodes->witness, first->index))
             return;
-        episodes->witness = find_lagging(world, first->index);
+        episodes->witness = find_lagging(cluster, first->index);
         if (episodes->witness)
             return;
-        episodes->items[first->episode].published_ns = world->now_ns;
+        episodes->items[first->episode].published_ns = cluster->now_ns;
         episodes->queue_first++;
         episodes->queue_count--;
     }
     episodes->queue_first = 0;
 }
 
-void partition_publish(struct partition_episodes *episodes, const struct world *world,
+void partition_publish(struct partition_episodes *episodes, const struct cluster_state *cluster,
                        uint32_t episode)
 {
     size_t at = episodes->queue_first + episodes->queue_count++;
     episodes->queue =
         make_room(episodes->queue, &episodes->queue_room, at + 1, sizeof *episodes->queue);
-    episodes->queue[at] = (struct unpublished){brokers_of(world)->applied, episode};
-    partition_publish_review(episodes, world);
+    episodes->queue[at] = (struct unpublished){brokers_of(cluster)->applied, episode};
+    partition_publish_review(episodes, cluster);
 }

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "sim/cluster/brokers/broker.h"
+#include "sim/cluster/brokers/state.h"
 
 static void keep_longest(uint64_t *longest_ns, uint64_t from_ns, uint64_t to_ns)
 {
@@ -41,46 +41,47 @@ static void sent(struct produce_waits *waits, const struct produced *produced, u
     waits->records[number - 1].sent_ns = produced->first_ns;
 }
 
-void produce_waits_observe(void *state, struct world *world, const struct record *record)
+void produce_waits_observe(void *state, const struct cluster_state *cluster,
+                           const struct record *record)
 {
     struct produce_waits *waits = state;
-    const struct produced *produced = &brokers_of(world)->records[record->value - 1];
+    const struct produced *produced = &brokers_of(cluster)->records[record->value - 1];
     struct stalled *stalled = &waits->partitions[record->index];
     if (record->kind == RECORD_SENT) {
         sent(waits, produced, record->value);
         return;
     }
     struct produce_wait *wait = &waits->records[record->value - 1];
-    wait->took_ns = world->now_ns - wait->sent_ns;
+    wait->took_ns = cluster->now_ns - wait->sent_ns;
     wait->acked = record->kind == RECORD_ACKED;
     stalled->waiting--;
     if (wait->acked && !stalled->acked)
-        stalled->since_ns = world->now_ns;
+        stalled->since_ns = cluster->now_ns;
     else if (wait->acked || !stalled->waiting)
-        end_stall(waits, stalled, world->now_ns);
+        end_stall(waits, stalled, cluster->now_ns);
     stalled->acked |= wait->acked;
 }
 
-void produce_waits_finish(void *state, const struct world *world)
+void produce_waits_finish(void *state, const struct cluster_state *cluster)
 {
     struct produce_waits *waits = state;
     for (uint32_t partition = 0; partition < waits->partition_count; partition++) {
         struct stalled *stalled = &waits->partitions[partition];
         if (!stalled->waiting)
             continue;
-        end_stall(waits, stalled, world->now_ns);
-        stalled->longest.open = stalled->longest.to_ns == world->now_ns;
+        end_stall(waits, stalled, cluster->now_ns);
+        stalled->longest.open = stalled->longest.to_ns == cluster->now_ns;
     }
     for (size_t i = 0; i < waits->record_count; i++)
         if (waits->records[i].sent_ns < NS_MAX &&
-            brokers_of(world)->records[i].outcome == PRODUCE_PENDING)
-            waits->records[i].took_ns = world->now_ns - waits->records[i].sent_ns;
+            brokers_of(cluster)->records[i].outcome == PRODUCE_PENDING)
+            waits->records[i].took_ns = cluster->now_ns - waits->records[i].sent_ns;
 }
 
-void produce_waits_open(void *state, const struct world *world)
+void produce_waits_open(void *state, const struct cluster_state *cluster)
 {
     struct produce_waits *waits = state;
-    const struct scenario *scenario = world->scenario;
+    const struct scenario *scenario = cluster->scenario;
     waits->scenario = scenario;
     waits->partition_count = scenario->layout.partition_count;
     waits->partitions = make_room(waits->partitions, &waits->partition_room, waits->partition_count,

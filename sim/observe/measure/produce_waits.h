@@ -36,10 +36,11 @@ struct produce_waits {
     size_t longest_room;
 };
 
-void produce_waits_open(void *waits, const struct world *world);
-void produce_waits_observe(void *waits, struct world *world, const struct record *record);
+void produce_waits_open(void *waits, const struct cluster_state *cluster);
+void produce_waits_observe(void *waits, const struct cluster_state *cluster,
+                           const struct record *record);
 /* Records that still wait have waited until now. */
-void produce_waits_finish(void *waits, const struct world *world);
+void produce_waits_finish(void *waits, const struct cluster_state *cluster);
 void produce_waits_close(void *waits);
 
 /* Of each partition; returns how many there are. */

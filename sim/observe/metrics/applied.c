@@ -14,22 +14,22 @@ struct applied {
     struct tally tally;
 };
 
-static void open(void *state, const struct world *world)
+static void open(void *state, const struct cluster_state *cluster)
 {
-    (void)world;
+    (void)cluster;
     tally_open(&((struct applied *)state)->tally, ROWS);
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     enum row row = record->kind == RECORD_APPLIED ? APPLIED : DISCARDED;
-    (void)world;
+    (void)cluster;
     ((struct applied *)state)->tally.now[row] += record->index - record->value;
 }
 
-static void mark(void *state, const struct world *world, uint32_t mark)
+static void mark(void *state, const struct cluster_state *cluster, uint32_t mark)
 {
-    (void)world;
+    (void)cluster;
     tally_mark(&((struct applied *)state)->tally, mark);
 }
 

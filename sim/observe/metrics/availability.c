@@ -30,10 +30,10 @@ struct availability {
     size_t gap_room;
 };
 
-static void open(void *state, const struct world *world)
+static void open(void *state, const struct cluster_state *cluster)
 {
     struct availability *availability = state;
-    size_t count = (size_t)world->scenario->window_count + 1;
+    size_t count = (size_t)cluster->scenario->window_count + 1;
     availability->proposed = availability->waiting = false;
     availability->committed = 0;
     availability->gaps_ns = make_room(availability->gaps_ns, &availability->gap_room, count,
@@ -48,10 +48,10 @@ static void keep_longest(uint64_t *gap_ns, uint64_t from_ns, uint64_t to_ns)
         *gap_ns = to_ns - from_ns;
 }
 
-static void end_gap(struct availability *availability, const struct world *world)
+static void end_gap(struct availability *availability, const struct cluster_state *cluster)
 {
-    const struct scenario *scenario = world->scenario;
-    uint64_t from_ns = availability->since_ns, to_ns = world->now_ns;
+    const struct scenario *scenario = cluster->scenario;
+    uint64_t from_ns = availability->since_ns, to_ns = cluster->now_ns;
     keep_longest(&availability->gaps_ns[0], from_ns, to_ns);
     for (uint32_t i = 0; i < scenario->window_count; i++) {
         const struct window *window = &scenario->windows[i];
@@ -61,7 +61,7 @@ static void end_gap(struct availability *availability, const struct world *world
     }
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct availability *availability = state;
     if (record->kind == RECORD_PROPOSED) {
@@ -70,11 +70,11 @@ static void observe(void *state, struct world *world, const struct record *recor
         availability->waiting = availability->proposed = true;
     } else if (record->kind == RECORD_END) {
         if (availability->waiting)
-            end_gap(availability, world);
+            end_gap(availability, cluster);
     } else if (record->index > availability->committed) {
         availability->committed = record->index;
         if (availability->waiting)
-            end_gap(availability, world);
+            end_gap(availability, cluster);
         availability->waiting = false;
     }
 }

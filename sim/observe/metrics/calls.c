@@ -45,13 +45,14 @@ struct totals {
     size_t room;
 };
 
-static void open(void *state, const struct world *world)
+static void open(void *state, const struct cluster_state *cluster)
 {
-    (void)world;
+    (void)cluster;
     tally_open(&((struct totals *)state)->tally, ROWS);
 }
 
-static void on_answer(struct totals *totals, const struct world *world, const struct record *record)
+static void on_answer(struct totals *totals, const struct cluster_state *cluster,
+                      const struct record *record)
 {
     static const enum row rows[2][4] = {
         [CALL_COMMAND] = {[CALL_OK] = COMMANDS,
@@ -60,22 +61,22 @@ static void on_answer(struct totals *totals, const struct world *world, const st
         [CALL_READ] = {
             [CALL_OK] = READS, [CALL_REFUSED] = READS_REFUSED, [CALL_UNKNOWN] = READS_UNKNOWN}};
     uint64_t *now = totals->tally.now;
-    bool reads = witness_call(world, record)->kind == CALL_READ;
+    bool reads = witness_call(cluster, record)->kind == CALL_READ;
     uint64_t took_ns = record->at_ns - totals->sent_ns[record->value - 1];
     now[rows[reads][record->detail]]++;
     if (record->detail != CALL_OK)
         return;
     now[reads ? READ_LATENCY : COMMAND_LATENCY] += took_ns;
-    now[READS_STALE] += reads && witness_of(world)->last.stale;
+    now[READS_STALE] += reads && witness_of(cluster)->last.stale;
     if (reads && took_ns > now[READ_SLOWEST])
         now[READ_SLOWEST] = took_ns;
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct totals *totals = state;
     if (record->kind == RECORD_ANSWERED) {
-        on_answer(totals, world, record);
+        on_answer(totals, cluster, record);
         return;
     }
     totals->sent_ns =
@@ -83,9 +84,9 @@ static void observe(void *state, struct world *world, const struct record *recor
     totals->sent_ns[record->value - 1] = record->at_ns;
 }
 
-static void mark(void *state, const struct world *world, uint32_t mark)
+static void mark(void *state, const struct cluster_state *cluster, uint32_t mark)
 {
-    (void)world;
+    (void)cluster;
     tally_mark(&((struct totals *)state)->tally, mark);
 }
 

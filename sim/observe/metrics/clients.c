@@ -1,7 +1,7 @@
 /* What an outage is to a client: it goes on until one of its own commands succeeds. */
 #include <stdlib.h>
 
-#include "sim/cluster/brokers/broker.h"
+#include "sim/cluster/brokers/state.h"
 #include "sim/observe/judge/witness.h"
 #include "sim/observe/measure/metric.h"
 
@@ -32,10 +32,10 @@ struct clients {
     size_t longest_room;
 };
 
-static void open(void *state, const struct world *world)
+static void open(void *state, const struct cluster_state *cluster)
 {
     struct clients *clients = state;
-    const struct scenario *scenario = world->scenario;
+    const struct scenario *scenario = cluster->scenario;
     clients->items = make_room(clients->items, &clients->room, scenario->client_count + 1u,
                                sizeof *clients->items);
     clients->longest_ns = make_room(clients->longest_ns, &clients->longest_room,
@@ -67,11 +67,11 @@ static void keep_longest(uint64_t *longest_ns, uint64_t from_ns, uint64_t to_ns)
         *longest_ns = to_ns - from_ns;
 }
 
-static void end_waiting(struct clients *clients, const struct world *world, uint32_t client,
-                        uint64_t to_ns)
+static void end_waiting(struct clients *clients, const struct cluster_state *cluster,
+                        uint32_t client, uint64_t to_ns)
 {
     struct patient *patient = &clients->items[client];
-    const struct scenario *scenario = world->scenario;
+    const struct scenario *scenario = cluster->scenario;
     uint64_t from_ns = patient->since_ns;
     if (!patient->waits)
         return;
@@ -86,13 +86,13 @@ static void end_waiting(struct clients *clients, const struct world *world, uint
 }
 
 /* A client waits for its last command no longer than until it gives up. */
-static void on_end(struct clients *clients, const struct world *world)
+static void on_end(struct clients *clients, const struct cluster_state *cluster)
 {
-    for (uint32_t client = 1; client <= world->scenario->client_count; client++) {
-        const struct client_plan *plan = &world->scenario->clients[client - 1];
+    for (uint32_t client = 1; client <= cluster->scenario->client_count; client++) {
+        const struct client_plan *plan = &cluster->scenario->clients[client - 1];
         uint64_t patience_ns = plan->kind == CLIENT_PRODUCES ? plan->give_up_ns : plan->timeout_ns;
         uint64_t to_ns = clients->items[client].last_ns + patience_ns;
-        end_waiting(clients, world, client, to_ns < world->now_ns ? to_ns : world->now_ns);
+        end_waiting(clients, cluster, client, to_ns < cluster->now_ns ? to_ns : cluster->now_ns);
     }
 }
 
@@ -108,43 +108,44 @@ static void on_proposed(struct clients *clients, const struct record *record)
     on_sent(clients, (uint32_t)record->index, record->at_ns);
 }
 
-static void on_committed(struct clients *clients, const struct world *world,
+static void on_committed(struct clients *clients, const struct cluster_state *cluster,
                          const struct record *record)
 {
-    const struct node *node = &world->nodes[record->node];
+    const struct node_state *node = cluster->nodes[record->node];
     for (; clients->committed < record->index; clients->committed++) {
         uint64_t index = clients->committed + 1;
         uint64_t id = index < node->view->first ? 0 : node_entry(node, index).id;
         if (id > 0 && id <= clients->commands)
-            end_waiting(clients, world, clients->owners[id - 1], world->now_ns);
+            end_waiting(clients, cluster, clients->owners[id - 1], cluster->now_ns);
     }
 }
 
 /* ---- all that it is told ---- */
 
-static const struct produced *produced_of(const struct world *world, const struct record *record)
+static const struct produced *produced_of(const struct cluster_state *cluster,
+                                          const struct record *record)
 {
-    return &world->brokers->records[record->value - 1];
+    return &cluster->brokers->records[record->value - 1];
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct clients *clients = state;
     if (record->kind == RECORD_END)
-        on_end(clients, world);
-    else if (record->kind == RECORD_SENT && produced_of(world, record)->acks != ACKS_NONE)
-        on_sent(clients, produced_of(world, record)->client, record->at_ns);
+        on_end(clients, cluster);
+    else if (record->kind == RECORD_SENT && produced_of(cluster, record)->acks != ACKS_NONE)
+        on_sent(clients, produced_of(cluster, record)->client, record->at_ns);
     else if (record->kind == RECORD_ACKED)
-        end_waiting(clients, world, produced_of(world, record)->client, world->now_ns);
+        end_waiting(clients, cluster, produced_of(cluster, record)->client, cluster->now_ns);
     else if (record->kind == RECORD_CALLED && record->detail == CALL_COMMAND)
         on_sent(clients, (uint32_t)record->index, record->at_ns);
     else if (record->kind == RECORD_ANSWERED && record->detail == CALL_OK &&
-             witness_call(world, record)->kind == CALL_COMMAND)
-        end_waiting(clients, world, witness_call(world, record)->client, world->now_ns);
-    else if (record->kind == RECORD_PROPOSED && !world->calls)
+             witness_call(cluster, record)->kind == CALL_COMMAND)
+        end_waiting(clients, cluster, witness_call(cluster, record)->client, cluster->now_ns);
+    else if (record->kind == RECORD_PROPOSED && !cluster->calls)
         on_proposed(clients, record);
-    else if (record->kind == RECORD_COMMITTED && !world->calls)
-        on_committed(clients, world, record);
+    else if (record->kind == RECORD_COMMITTED && !cluster->calls)
+        on_committed(clients, cluster, record);
 }
 
 static struct value value(const void *state, const struct measures *measures, uint32_t row,

@@ -22,10 +22,10 @@ struct leaders {
     bool by_transfer; /* the effective leader hands its leadership over */
 };
 
-static void open(void *state, const struct world *world)
+static void open(void *state, const struct cluster_state *cluster)
 {
     struct leaders *leaders = state;
-    (void)world;
+    (void)cluster;
     tally_open(&leaders->tally, DISRUPTED + 1);
     intervals_clear(&leaders->two);
     leaders->leaders = (struct raft_set){{0}};
@@ -34,38 +34,39 @@ static void open(void *state, const struct world *world)
 }
 
 /* It runs and has its quorum, so that only a higher term or its own step can have ended it. */
-static bool was_deposed(const struct leaders *leaders, const struct world *world)
+static bool was_deposed(const struct leaders *leaders, const struct cluster_state *cluster)
 {
     uint32_t leader = leaders->effective;
-    return leader && !leaders->by_transfer && node_runs(world, leader) &&
-           health_has_quorum(world, leader);
+    return leader && !leaders->by_transfer && node_runs(cluster, leader) &&
+           health_has_quorum(cluster, leader);
 }
 
-static void change_effective(struct leaders *leaders, const struct world *world,
+static void change_effective(struct leaders *leaders, const struct cluster_state *cluster,
                              const struct record *record)
 {
-    if (was_deposed(leaders, world))
+    if (was_deposed(leaders, cluster))
         leaders->tally.now[DISRUPTED]++;
     leaders->effective = record->node;
     leaders->by_transfer = false;
 }
 
-static void review(struct leaders *leaders, const struct world *world, const struct record *record)
+static void review(struct leaders *leaders, const struct cluster_state *cluster,
+                   const struct record *record)
 {
-    const struct node *node = &world->nodes[record->node];
+    const struct node_state *node = cluster->nodes[record->node];
     raft_set_remove(&leaders->leaders, record->node);
-    if (node_runs(world, record->node) && node->view->role == RAFT_LEADER)
+    if (node_runs(cluster, record->node) && node->view->role == RAFT_LEADER)
         raft_set_add(&leaders->leaders, record->node);
     uint32_t first = raft_set_next(&leaders->leaders, 0);
     bool two = first && raft_set_next(&leaders->leaders, first);
     intervals_set(&leaders->two, two, record->at_ns);
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct leaders *leaders = state;
     if (record->kind == RECORD_EFFECTIVE) {
-        change_effective(leaders, world, record);
+        change_effective(leaders, cluster, record);
         return;
     }
     if (record->kind == RECORD_CAMPAIGN) {
@@ -73,12 +74,12 @@ static void observe(void *state, struct world *world, const struct record *recor
         return;
     }
     leaders->tally.now[COUNT] += record->kind == RECORD_BECAME_LEADER;
-    review(leaders, world, record);
+    review(leaders, cluster, record);
 }
 
-static void mark(void *state, const struct world *world, uint32_t mark)
+static void mark(void *state, const struct cluster_state *cluster, uint32_t mark)
 {
-    (void)world;
+    (void)cluster;
     tally_mark(&((struct leaders *)state)->tally, mark);
 }
 

@@ -1,4 +1,3 @@
-#include "sim/cluster/world/members.h"
 #include "sim/observe/measure/metric.h"
 
 enum row { CHANGED, ROWS };
@@ -14,24 +13,24 @@ struct members {
     uint64_t seen; /* as members_changed has it */
 };
 
-static void open(void *state, const struct world *world)
+static void open(void *state, const struct cluster_state *cluster)
 {
     struct members *members = state;
-    (void)world;
+    (void)cluster;
     tally_open(&members->tally, ROWS);
     members->seen = 0;
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct members *members = state;
     (void)record;
-    members->tally.now[CHANGED] += members_changed(world, &members->seen);
+    members->tally.now[CHANGED] += members_changed(cluster, &members->seen);
 }
 
-static void mark(void *state, const struct world *world, uint32_t mark)
+static void mark(void *state, const struct cluster_state *cluster, uint32_t mark)
 {
-    (void)world;
+    (void)cluster;
     tally_mark(&((struct members *)state)->tally, mark);
 }
 

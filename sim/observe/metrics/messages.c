@@ -44,16 +44,16 @@ struct messages {
     struct tally tally;
 };
 
-static void open(void *state, const struct world *world)
+static void open(void *state, const struct cluster_state *cluster)
 {
-    (void)world;
+    (void)cluster;
     tally_open(&((struct messages *)state)->tally, WIDTH);
 }
 
-static void mark(void *state, const struct world *world, uint32_t mark)
+static void mark(void *state, const struct cluster_state *cluster, uint32_t mark)
 {
     struct tally *tally = &((struct messages *)state)->tally;
-    memcpy(tally->now, world->fates, sizeof world->fates);
+    memcpy(tally->now, cluster->stream->fates, sizeof cluster->stream->fates);
     tally_mark(tally, mark);
 }
 

@@ -17,9 +17,9 @@ static const struct metric metrics[] = {
                  METRIC_RUN},
 };
 
-static void mark(void *state, const struct world *world, uint32_t mark)
+static void mark(void *state, const struct cluster_state *cluster, uint32_t mark)
 {
-    (void)world;
+    (void)cluster;
     tally_mark(&((struct partition_logs *)state)->tally, mark);
 }
 

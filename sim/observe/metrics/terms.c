@@ -62,17 +62,17 @@ static void grow(struct terms *terms, uint64_t at_ns, uint64_t term)
     terms->items[terms->count++] = (struct growth){at_ns, term};
 }
 
-static void open(void *state, const struct world *world)
+static void open(void *state, const struct cluster_state *cluster)
 {
     struct terms *terms = state;
-    (void)world;
+    (void)cluster;
     terms->count = 0;
     grow(terms, 0, 0);
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
-    (void)world;
+    (void)cluster;
     grow(state, record->at_ns, record->term);
 }
 

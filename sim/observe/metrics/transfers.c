@@ -15,25 +15,25 @@ struct transfers {
     struct tally tally;
 };
 
-static void open(void *state, const struct world *world)
+static void open(void *state, const struct cluster_state *cluster)
 {
-    (void)world;
+    (void)cluster;
     tally_open(&((struct transfers *)state)->tally, ROWS);
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct transfers *transfers = state;
-    (void)world;
+    (void)cluster;
     if (record->kind == RECORD_TRANSFER_ABORTED)
         transfers->tally.now[ABORTED]++;
     else if (record->detail == RAFT_NOTE_CAMPAIGN_TRANSFER)
         transfers->tally.now[BEGUN]++;
 }
 
-static void mark(void *state, const struct world *world, uint32_t mark)
+static void mark(void *state, const struct cluster_state *cluster, uint32_t mark)
 {
-    (void)world;
+    (void)cluster;
     tally_mark(&((struct transfers *)state)->tally, mark);
 }
 

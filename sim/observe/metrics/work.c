@@ -14,26 +14,26 @@ struct work {
     struct tally tally;
 };
 
-static void open(void *state, const struct world *world)
+static void open(void *state, const struct cluster_state *cluster)
 {
-    (void)world;
+    (void)cluster;
     tally_open(&((struct work *)state)->tally, ROWS);
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     uint64_t *now = ((struct work *)state)->tally.now;
-    (void)world;
+    (void)cluster;
     if (record->kind == RECORD_PROPOSED)
         now[PROPOSALS]++;
     else if (record->index > now[COMMITS])
         now[COMMITS] = record->index;
 }
 
-static void mark(void *state, const struct world *world, uint32_t mark)
+static void mark(void *state, const struct cluster_state *cluster, uint32_t mark)
 {
     struct work *work = state;
-    work->tally.now[EVENTS] = world->events;
+    work->tally.now[EVENTS] = cluster->events;
     tally_mark(&work->tally, mark);
 }
 

@@ -21,13 +21,13 @@ static const struct expectation *asked(const struct run *run)
 }
 
 /* Instants are twice the order of calls and answers: there is room between them. */
-static size_t collect(const struct world *world, struct linear_call *calls)
+static size_t collect(const struct cluster_state *cluster, struct linear_call *calls)
 {
-    const struct history *history = &witness_of(world)->history;
+    const struct history *history = &witness_of(cluster)->history;
     size_t count = 0;
     for (uint64_t id = 1; id <= history->call_count; id++) {
         const struct history_call *known = &history->calls[id - 1];
-        const struct call *call = call_at(world, id);
+        const struct call *call = call_at(cluster, id);
         bool ended = known->answered > 0;
         if (known->refused || (known->reads && !ended))
             continue;
@@ -37,7 +37,7 @@ static size_t collect(const struct world *world, struct linear_call *calls)
             .called = 2 * known->called,
             .answered = ended ? 2 * known->answered : UINT64_MAX,
             .value = known->reads ? 0 : id,
-            .seen = known->reads ? call_value(world, call) : 0,
+            .seen = known->reads ? call_value(cluster, call) : 0,
             .writes = !known->reads,
         };
     }
@@ -46,30 +46,30 @@ static size_t collect(const struct world *world, struct linear_call *calls)
 
 static void say(struct run *run, const struct linear_result *result)
 {
-    struct world *world = run->world;
+    const struct cluster_state *cluster = run->cluster;
     if (result->verdict == LINEAR_UNKNOWN)
         snprintf(run->why, sizeof run->why,
                  "whether register %llu is linearizable is unknown after %llu steps",
                  (unsigned long long)result->key, (unsigned long long)STEPS_MAX);
     if (result->verdict == LINEAR_BROKEN && strcmp(asked(run)->word, "holds") == 0)
-        world_break(world, "linearizable", 0, 0,
-                    "no order of the calls on register %llu explains the answers that client %u "
-                    "got up to call %llu",
-                    (unsigned long long)result->key, call_at(world, result->id)->client,
-                    (unsigned long long)result->id);
+        cluster_break(cluster, "linearizable", 0, 0,
+                      "no order of the calls on register %llu explains the answers that client %u "
+                      "got up to call %llu",
+                      (unsigned long long)result->key, call_at(cluster, result->id)->client,
+                      (unsigned long long)result->id);
 }
 
 void run_check_linearizable(struct run *run)
 {
-    const struct world *world = run->world;
+    const struct cluster_state *cluster = run->cluster;
     run->linearizable = "holds";
-    if (!asked(run) || !world->calls)
+    if (!asked(run) || !cluster->calls)
         return;
     static const char *const words[] = {
         [LINEAR_HOLDS] = "holds", [LINEAR_BROKEN] = "broken", [LINEAR_UNKNOWN] = "unknown"};
     struct linear_call *calls =
-        allocate((size_t)witness_of(world)->history.call_count, sizeof *calls);
-    size_t count = linear_settle(calls, collect(world, calls));
+        allocate((size_t)witness_of(cluster)->history.call_count, sizeof *calls);
+    size_t count = linear_settle(calls, collect(cluster, calls));
     struct linear_result result = linear_check(calls, count, &linear_register, STEPS_MAX);
     free(calls);
     run->linearizable = words[result.verdict];

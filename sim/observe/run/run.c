@@ -49,9 +49,9 @@ void run_free(struct run *run)
     free(run->findings);
     free(run->asked);
     measures_free(run->measures);
-    health_close(run->world);
-    chains_close(run->world);
-    witness_close(run->world);
+    health_close(&run->observers);
+    chains_close(&run->observers);
+    witness_close(&run->observers);
     world_free(run->world);
     free(run);
 }
@@ -63,39 +63,47 @@ static void subscribe_invariants(struct run *run)
         if (!invariant_judges(invariant, run->scenario))
             continue;
         if (invariant->open)
-            invariant->open(run->invariant_states[i], run->world);
-        world_subscribe(run->world, invariant->kinds,
-                        (struct subscription){.observe = invariant->observe,
-                                              .state = run->invariant_states[i],
-                                              .messages = invariant->messages});
+            invariant->open(run->invariant_states[i], run->cluster);
+        cluster_subscribe(run->cluster, invariant->kinds,
+                          (struct subscription){.observe = invariant->observe,
+                                                .state = run->invariant_states[i],
+                                                .messages = invariant->messages});
     }
 }
 
 /* Each observer may lean on those before it; health is among the last because the records that it
  * emits follow the one that they come from. */
+static void subscribe(struct run *run, struct cluster_state *cluster, uint64_t seed,
+                      const struct run_options *options)
+{
+    cluster->observers = &run->observers;
+    run->cluster = cluster;
+    run->scenario = cluster->scenario;
+    run->seed = seed;
+    run->why[0] = '\0';
+    chains_open(cluster);
+    witness_open(cluster);
+    subscribe_invariants(run);
+    measures_open(run->measures, cluster);
+    run->edge_ns = measures_next_edge_ns(run->measures);
+    if (options && options->subscribe)
+        options->subscribe(options->context, cluster);
+    health_open(cluster);
+    liveness_open(&run->liveness, cluster);
+}
+
 static void prepare(struct run *run, const struct scenario *scenario, uint64_t seed,
                     const struct run_options *options)
 {
     struct world *world = run->world;
-    run->scenario = scenario;
-    run->seed = seed;
-    run->why[0] = '\0';
     world->forced_backend = options ? options->backend : NULL;
-    world->yardstick = options ? options->yardstick : NULL;
+    world->state.yardstick = options ? options->yardstick : NULL;
     world_open(world, scenario, seed);
     if (options && options->event_limit)
-        world->event_limit = options->event_limit;
+        world->state.event_limit = options->event_limit;
     if (options && options->time_limit_ns)
         world->time_limit_ns = options->time_limit_ns;
-    chains_open(world);
-    witness_open(world);
-    subscribe_invariants(run);
-    measures_open(run->measures, world);
-    run->edge_ns = measures_next_edge_ns(run->measures);
-    if (options && options->subscribe)
-        options->subscribe(options->context, world);
-    health_open(world);
-    liveness_open(&run->liveness, world);
+    subscribe(run, &world->state, seed, options);
     world_begin(world);
 }
 
@@ -128,6 +136,20 @@ void run_prepare(struct run *run, const struct scenario *scenario, uint64_t seed
     prepare(run, scenario, seed, options);
 }
 
+/* Observers' deadlines, after each step of the driver. */
+static inline void keep_deadlines(struct run *run, const struct cluster_state *cluster)
+{
+    const struct health *health = run->observers.health;
+    if (cluster->now_ns >= run->edge_ns) {
+        measures_edge(run->measures);
+        run->edge_ns = measures_next_edge_ns(run->measures);
+    }
+    if (cluster->now_ns > health->stuck_ns)
+        health_stuck(cluster);
+    if (cluster->now_ns >= health->due_ns)
+        liveness_due(&run->liveness, cluster);
+}
+
 /* Runs until more than `last` events have happened; false: the run is over. Never inlined: the loop
  * is here so that the whole world is inlined into one place, and a run pays for no call at each
  * event. */
@@ -138,32 +160,35 @@ __attribute__((noinline)) static bool run_events(struct run *run, uint64_t last)
         run->end = world_step(world);
         if (run->end != RUN_GOES_ON)
             return false;
-        if (world->now_ns >= run->edge_ns) {
-            measures_edge(run->measures);
-            run->edge_ns = measures_next_edge_ns(run->measures);
-        }
-        if (world->now_ns > health_of(world)->stuck_ns)
-            health_stuck(world);
-        if (world->now_ns >= health_of(world)->due_ns)
-            liveness_due(&run->liveness, world);
-    } while (world->popped <= last);
+        keep_deadlines(run, &world->state);
+    } while (world->state.popped <= last);
     return true;
 }
 
 bool run_step(struct run *run)
 {
-    return run_events(run, run->world->popped);
+    return run_events(run, run->cluster->popped);
+}
+
+static void drive(struct run *run, const struct scenario *scenario, uint64_t seed,
+                  const struct run_options *options)
+{
+    const struct driver *driver = options->driver;
+    subscribe(run, driver->open(driver->self, scenario, seed), seed, options);
+    driver->begin(driver->self);
+    while ((run->end = driver->step(driver->self)) == RUN_GOES_ON)
+        keep_deadlines(run, run->cluster);
 }
 
 void run_judge(struct run *run)
 {
-    struct world *world = run->world;
-    measures_finish(run->measures, world);
-    run->trace_hash = trace_hash_value(&world->hash);
-    run->events = world->events;
-    run->simulated_ns = world->now_ns;
+    const struct cluster_state *cluster = run->cluster;
+    measures_finish(run->measures, cluster);
+    run->trace_hash = trace_hash_value(&cluster->stream->hash);
+    run->events = cluster->events;
+    run->simulated_ns = cluster->now_ns;
     run->liveness_absent = run->liveness.absent;
-    liveness_text(&run->liveness, world, run->liveness_why, sizeof run->liveness_why);
+    liveness_text(&run->liveness, cluster, run->liveness_why, sizeof run->liveness_why);
     run_check_linearizable(run);
     verdict_find(run);
     if (library_shares_process(&run->scenario->nodes[1].backend))
@@ -174,8 +199,12 @@ void run_execute(struct run *run, const struct scenario *scenario, uint64_t seed
                  const struct run_options *options)
 {
     double began_ms = wall_s() * 1e3;
-    run_prepare(run, scenario, seed, options);
-    run_events(run, run->world->event_limit);
+    if (options && options->driver) {
+        drive(run, scenario, seed, options);
+    } else {
+        run_prepare(run, scenario, seed, options);
+        run_events(run, run->cluster->event_limit);
+    }
     run_judge(run);
     run->wall_ms = wall_s() * 1e3 - began_ms;
 }

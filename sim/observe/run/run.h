@@ -2,6 +2,7 @@
 #ifndef SIM_OBSERVE_RUN_RUN_H
 #define SIM_OBSERVE_RUN_RUN_H
 
+#include "sim/cluster/driver.h"
 #include "sim/observe/judge/liveness.h"
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/measure/measure.h"
@@ -39,7 +40,9 @@ struct asked {
 
 /* A run's machinery: world, observers, measures. Kept and reused from run to run. */
 struct run {
-    struct world *world;
+    struct world *world;                 /* simulates the runs that have no other driver */
+    const struct cluster_state *cluster; /* of the last run */
+    struct observers observers;
     struct measures *measures;
     void **invariant_states;
     struct liveness liveness;
@@ -67,9 +70,10 @@ struct run_options {
     uint64_t event_limit;               /* 0: the default, 50 million */
     uint64_t time_limit_ns;             /* simulated, when the plan has no duration; 0: one hour */
     const struct raft_backend *backend; /* NULL: the scenario's */
-    const struct scenario *yardstick;   /* see struct world; a loan until the run is over */
+    const struct scenario *yardstick;   /* see struct cluster_state; a loan until the run is over */
+    const struct driver *driver;        /* NULL: the simulation; only for run_execute */
     /* More observers (traces, strips): called after the invariants are subscribed. */
-    void (*subscribe)(void *context, struct world *world);
+    void (*subscribe)(void *context, const struct cluster_state *cluster);
     void *context;
 };
 

@@ -212,7 +212,7 @@ static struct finding *add_finding(struct run *run, const struct expectation *ex
 
 static void judge_word(struct run *run, const struct expectation *expectation)
 {
-    const struct judge *judge = &run->world->judge;
+    const struct judge *judge = &run->cluster->stream->judge;
     struct finding *finding = add_finding(run, expectation);
     bool safety = strcmp(expectation->metric, "safety") == 0;
     const char *wanted = strncmp(expectation->word, broken, strlen(broken)) == 0
@@ -342,7 +342,7 @@ static bool nobody_led(struct run *run)
     for (uint32_t i = 0; i < run->finding_count; i++)
         if (expects_no_leader(&run->findings[i]))
             return false;
-    const char *why = liveness_needs(&run->liveness, run->world, &until_ns);
+    const char *why = liveness_needs(&run->liveness, run->cluster, &until_ns);
     struct short_text whole = short_duration(run->simulated_ns);
     if (why)
         snprintf(run->why, sizeof run->why,
@@ -357,22 +357,22 @@ static bool nobody_led(struct run *run)
 
 static bool is_undecided(struct run *run)
 {
-    const struct world *world = run->world;
+    const struct cluster_state *cluster = run->cluster;
     if (run->end == RUN_MISSED_TARGET) {
-        const struct item *item = &run->scenario->items[world->missed_item - 1];
+        const struct item *item = &run->scenario->items[cluster->missed_item - 1];
         snprintf(run->why, sizeof run->why, "%s, %s at %s, hit nothing", item->place.path,
-                 item->action->name, short_at(world->now_ns).text);
+                 item->action->name, short_at(cluster->now_ns).text);
         return true;
     }
     if (run->end != RUN_LIMIT)
         return run->end == RUN_DURATION && nobody_led(run);
-    if (world->popped >= world->event_limit)
+    if (cluster->popped >= cluster->event_limit)
         snprintf(run->why, sizeof run->why, "the limit of %s events was reached at %s",
-                 short_count(world->event_limit).text, short_at(world->now_ns).text);
+                 short_count(cluster->event_limit).text, short_at(cluster->now_ns).text);
     else
         snprintf(run->why, sizeof run->why,
                  "the scenario has no duration, and the limit of %s simulated was reached",
-                 short_duration(world->end_ns).text);
+                 short_duration(cluster->end_ns).text);
     return true;
 }
 
@@ -380,7 +380,7 @@ void verdict_find(struct run *run)
 {
     judge_expectations(run);
     bool undecided = is_undecided(run);
-    if (run->world->judge.broken && !is_expected(run, "safety"))
+    if (run->cluster->stream->judge.broken && !is_expected(run, "safety"))
         run->verdict = VERDICT_SAFETY;
     else if (run->liveness_absent && !is_expected(run, "liveness"))
         run->verdict = VERDICT_LIVENESS;

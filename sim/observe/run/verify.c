@@ -7,28 +7,28 @@
 #include "sim/observe/run/run.h"
 
 /* What one event emitted. */
-struct stream {
+struct emitted {
     struct record *items;
     size_t count, room;
     const struct run_options *options; /* of the run that is kept, with its own observers */
 };
 
-static void keep(void *state, struct world *world, const struct record *record)
+static void keep(void *state, const struct cluster_state *cluster, const struct record *record)
 {
-    struct stream *stream = state;
-    (void)world;
-    stream->items =
-        make_room(stream->items, &stream->room, stream->count + 1, sizeof *stream->items);
-    stream->items[stream->count++] = *record;
+    struct emitted *emitted = state;
+    (void)cluster;
+    emitted->items =
+        make_room(emitted->items, &emitted->room, emitted->count + 1, sizeof *emitted->items);
+    emitted->items[emitted->count++] = *record;
 }
 
-static void subscribe(void *context, struct world *world)
+static void subscribe(void *context, const struct cluster_state *cluster)
 {
-    struct stream *stream = context;
-    if (stream->options && stream->options->subscribe)
-        stream->options->subscribe(stream->options->context, world);
-    world_subscribe(world, record_all_kinds,
-                    (struct subscription){.observe = keep, .state = stream});
+    struct emitted *emitted = context;
+    if (emitted->options && emitted->options->subscribe)
+        emitted->options->subscribe(emitted->options->context, cluster);
+    cluster_subscribe(cluster, record_all_kinds,
+                      (struct subscription){.observe = keep, .state = emitted});
 }
 
 static bool same(const struct record *a, const struct record *b)
@@ -39,13 +39,13 @@ static bool same(const struct record *a, const struct record *b)
            a->prevote == b->prevote;
 }
 
-static const char *describe(char *text, size_t size, const struct stream *stream, size_t at)
+static const char *describe(char *text, size_t size, const struct emitted *emitted, size_t at)
 {
-    if (at >= stream->count) {
+    if (at >= emitted->count) {
         snprintf(text, size, "nothing");
         return text;
     }
-    const struct record *record = &stream->items[at];
+    const struct record *record = &emitted->items[at];
     snprintf(text, size, "%s of node %u in term %llu at %s",
              record_info((enum record_kind)record->kind)->name, record->node,
              (unsigned long long)record->term, short_instant(record->at_ns).text);
@@ -53,7 +53,7 @@ static const char *describe(char *text, size_t size, const struct stream *stream
 }
 
 /* Compares what the last event emitted; false: `why` says where they part. */
-static bool agree(struct stream *a, struct stream *b, uint64_t *passed, char *why, size_t size)
+static bool agree(struct emitted *a, struct emitted *b, uint64_t *passed, char *why, size_t size)
 {
     size_t at = 0;
     while (at < a->count && at < b->count && same(&a->items[at], &b->items[at]))
@@ -73,11 +73,11 @@ static bool agree(struct stream *a, struct stream *b, uint64_t *passed, char *wh
 }
 
 /* Derived options: the second run must watch the world only as the first does. */
-static struct run_options watched(const struct run_options *options, struct stream *stream)
+static struct run_options watched(const struct run_options *options, struct emitted *emitted)
 {
     struct run_options watching = options ? *options : (struct run_options){0};
     watching.subscribe = subscribe;
-    watching.context = stream;
+    watching.context = emitted;
     return watching;
 }
 
@@ -85,7 +85,7 @@ void run_verify(struct run *run, const struct scenario *scenario, uint64_t seed,
                 const struct run_options *options)
 {
     struct run *again = run_new();
-    struct stream first = {.options = options}, second = {0};
+    struct emitted first = {.options = options}, second = {0};
     struct run_options watch_first = watched(options, &first);
     struct run_options watch_second = watched(options, &second);
     char why[sizeof run->why] = "";
@@ -99,7 +99,7 @@ void run_verify(struct run *run, const struct scenario *scenario, uint64_t seed,
         same_so_far = agree(&first, &second, &passed, why, sizeof why);
         if (same_so_far && !both) {
             snprintf(why, sizeof why, "one run ended at %s, the other did not",
-                     short_instant(run->world->now_ns).text);
+                     short_instant(run->cluster->now_ns).text);
             same_so_far = false;
         }
     }

@@ -19,7 +19,7 @@ struct hearing {
 
 struct pass {
     struct film *film;
-    const struct world *world;
+    const struct cluster_state *cluster;
     struct hearing *nodes; /* [0 .. node_count] */
     struct map sent, writes, refusals;
     uint32_t *deeds; /* those under way */
@@ -55,7 +55,7 @@ static uint32_t fault_of_link(const struct pass *pass, uint32_t from, uint32_t t
 {
     for (size_t i = pass->deed_count; i-- > 0;) {
         uint64_t number = pass->film->shots[pass->deeds[i] - 1].record.value;
-        if (deed_covers(&pass->world->deeds[number], from, to))
+        if (deed_covers(&pass->cluster->deeds[number], from, to))
             return pass->deeds[i];
     }
     return 0;
@@ -83,7 +83,7 @@ static uint32_t fault_behind(const struct pass *pass, const struct record *lost)
 
 static void silence(struct pass *pass, uint32_t leader, uint32_t at)
 {
-    for (uint32_t id = 1; id <= pass->world->node_count; id++)
+    for (uint32_t id = 1; id <= pass->cluster->node_count; id++)
         if (pass->nodes[id].leader == leader && !pass->nodes[id].silenced)
             pass->nodes[id].silenced = at;
 }
@@ -230,8 +230,8 @@ static void find_cause(struct pass *pass, const struct event_range *event, uint3
 
 void film_causes(struct film *film)
 {
-    struct pass pass = {.film = film, .world = film->run->world};
-    pass.nodes = allocate(pass.world->node_count + 1, sizeof *pass.nodes);
+    struct pass pass = {.film = film, .cluster = film->run->cluster};
+    pass.nodes = allocate(pass.cluster->node_count + 1, sizeof *pass.nodes);
     for (uint32_t first = 1; first <= film->count;) {
         struct event_range event = range_from(film, first);
         for (uint32_t at = first; at < event.end; at++)

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cluster/brokers/broker.h"
+#include "sim/cluster/brokers/state.h"
 #include "sim/observe/measure/partition_episode.h"
 
 enum { FULL = 1 << 19, PAGE_MAX = 200000, EXCERPTS_MAX = 50 };
@@ -89,7 +89,7 @@ static uint64_t length_of(const struct excerpt *excerpt)
 static void add_excerpt(struct excerpts *excerpts, const struct film *film, uint64_t from_ns,
                         uint64_t to_ns)
 {
-    struct excerpt excerpt = {from_ns, to_ns == UINT64_MAX ? film->run->world->now_ns : to_ns};
+    struct excerpt excerpt = {from_ns, to_ns == UINT64_MAX ? film->run->cluster->now_ns : to_ns};
     uint32_t at = excerpts->count;
     while (at > 0 && length_of(&excerpt) > length_of(&excerpts->items[at - 1]))
         at--;
@@ -163,10 +163,11 @@ static void thin(struct film *film, uint32_t most, size_t until)
 
 /* ---- its life ---- */
 
-static void note_move(struct film *film, const struct world *world, const struct record *record)
+static void note_move(struct film *film, const struct cluster_state *cluster,
+                      const struct record *record)
 {
     bool changed = record->kind == RECORD_PARTITION_CHANGED;
-    const struct metadata *metadata = &brokers_of(world)->items[record->node].metadata;
+    const struct metadata *metadata = &brokers_of(cluster)->items[record->node].metadata;
     film->moves =
         make_room(film->moves, &film->move_room, film->move_count + 1, sizeof *film->moves);
     film->moves[film->move_count++] = (struct move){
@@ -191,18 +192,18 @@ static bool repeats_stall(const struct film *film, const struct record *record)
     return false;
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct film *film = state;
     if (kinds_have(unseen_kinds, record->kind) || repeats_stall(film, record))
         return;
     bool begins = record->kind == RECORD_DELIVERED || record->kind == RECORD_DURABLE;
-    if (film->popped != world->popped || begins)
+    if (film->popped != cluster->popped || begins)
         film->event++;
-    film->popped = world->popped;
+    film->popped = cluster->popped;
     film->seen++;
     if (kinds_have(move_kinds, record->kind))
-        note_move(film, world, record);
+        note_move(film, cluster, record);
     if (film->count == film->full) {
         thin(film, EXCERPTS_MAX, film->count / 4 * 3); /* an outage may have begun in the rest */
         film->full = film->count * 2 > FULL ? film->count * 2 : FULL;
@@ -216,12 +217,12 @@ static void observe(void *state, struct world *world, const struct record *recor
     };
 }
 
-void film_open(void *state, struct world *world)
+void film_open(void *state, const struct cluster_state *cluster)
 {
     struct film *film = state;
     film->full = FULL;
-    world_subscribe(world, record_all_kinds,
-                    (struct subscription){.observe = observe, .state = film});
+    cluster_subscribe(cluster, record_all_kinds,
+                      (struct subscription){.observe = observe, .state = film});
 }
 
 void film_finish(struct film *film, const struct record *evidence, size_t count)

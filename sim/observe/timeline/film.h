@@ -42,7 +42,7 @@ struct film {
 };
 
 /* Subscribes; the signature is that of run_options.subscribe. */
-void film_open(void *film, struct world *world);
+void film_open(void *film, const struct cluster_state *cluster);
 /* The run is over: marks the evidence, leaves out what the page has no room for, finds causes. */
 void film_finish(struct film *film, const struct record *evidence, size_t count);
 void film_close(struct film *film);

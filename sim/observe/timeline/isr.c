@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "sim/cluster/brokers/broker.h"
+#include "sim/cluster/brokers/state.h"
 
 struct latest {
     uint32_t change; /* 1 + position of the partition's latest; 0: none */
@@ -53,35 +53,35 @@ static struct isr_change *change_now(struct isr_history *history, uint32_t parti
     return &history->changes[history->count - 1];
 }
 
-static void agreed(struct isr_change *change, const struct world *world,
+static void agreed(struct isr_change *change, const struct cluster_state *cluster,
                    const struct record *record)
 {
     const struct metadata_partition *is =
-        &brokers_of(world)->items[record->node].metadata.partitions[change->partition];
+        &brokers_of(cluster)->items[record->node].metadata.partitions[change->partition];
     change->isr =
-        is->has_isr ? is->isr : metadata_all(brokers_of(world)->layout, change->partition);
+        is->has_isr ? is->isr : metadata_all(brokers_of(cluster)->layout, change->partition);
     change->elr = is->elr;
     change->agreed = is->leader;
     change->reason = record->detail;
     change->metadata = true;
 }
 
-static void set_leader(struct isr_history *history, const struct world *world,
+static void set_leader(struct isr_history *history, const struct cluster_state *cluster,
                        struct isr_change *change)
 {
     uint16_t taker = history->partitions[change->partition].taker;
     bool leads =
-        change->leading & metadata_bit(brokers_of(world)->layout, change->partition, taker);
-    change->leader = leads && node_runs(world, taker) ? taker : 0;
+        change->leading & metadata_bit(brokers_of(cluster)->layout, change->partition, taker);
+    change->leader = leads && node_runs(cluster, taker) ? taker : 0;
 }
 
-static void led_or_left(struct isr_history *history, const struct world *world,
+static void led_or_left(struct isr_history *history, const struct cluster_state *cluster,
                         const struct record *record)
 {
     uint32_t partition = (uint32_t)record->index;
     struct latest *latest = &history->partitions[partition];
-    struct isr_change *change = change_now(history, partition, world->now_ns);
-    uint16_t bit = metadata_bit(brokers_of(world)->layout, partition, record->node);
+    struct isr_change *change = change_now(history, partition, cluster->now_ns);
+    uint16_t bit = metadata_bit(brokers_of(cluster)->layout, partition, record->node);
     if (record->kind == RECORD_PARTITION_LEFT) {
         change->leading &= (uint16_t)~bit;
     } else {
@@ -91,31 +91,32 @@ static void led_or_left(struct isr_history *history, const struct world *world,
             latest->taker = (uint16_t)record->node;
         }
     }
-    set_leader(history, world, change);
+    set_leader(history, cluster, change);
 }
 
 /* A broker is blocked, or goes on: so do the partitions that it leads. */
-static void paused_or_resumed(struct isr_history *history, const struct world *world, uint32_t node)
+static void paused_or_resumed(struct isr_history *history, const struct cluster_state *cluster,
+                              uint32_t node)
 {
     for (uint32_t i = 0; i < history->partition_count; i++)
         if (history->partitions[i].taker == node)
-            set_leader(history, world, change_now(history, i, world->now_ns));
+            set_leader(history, cluster, change_now(history, i, cluster->now_ns));
 }
 
-static void observe(void *state, struct world *world, const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct isr_history *history = state;
     if (record->kind == RECORD_PARTITION_CHANGED)
-        agreed(change_now(history, (uint32_t)record->index, world->now_ns), world, record);
+        agreed(change_now(history, (uint32_t)record->index, cluster->now_ns), cluster, record);
     else if (record->kind == RECORD_PARTITION_LED || record->kind == RECORD_PARTITION_LEFT)
-        led_or_left(history, world, record);
+        led_or_left(history, cluster, record);
     else
-        paused_or_resumed(history, world, record->node);
+        paused_or_resumed(history, cluster, record->node);
 }
 
-void isr_history_open(struct isr_history *history, struct world *world)
+void isr_history_open(struct isr_history *history, const struct cluster_state *cluster)
 {
-    uint32_t partitions = world->scenario->layout.partition_count;
+    uint32_t partitions = cluster->scenario->layout.partition_count;
     history->count = 0;
     history->partition_count = partitions;
     if (partitions == 0)
@@ -124,10 +125,10 @@ void isr_history_open(struct isr_history *history, struct world *world)
                                     sizeof *history->partitions);
     for (uint32_t i = 0; i < partitions; i++)
         history->partitions[i] = (struct latest){0};
-    world_subscribe(world,
-                    KINDS(RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_PARTITION_LEFT,
-                          RECORD_PAUSED, RECORD_RESUMED),
-                    (struct subscription){.observe = observe, .state = history});
+    cluster_subscribe(cluster,
+                      KINDS(RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_PARTITION_LEFT,
+                            RECORD_PAUSED, RECORD_RESUMED),
+                      (struct subscription){.observe = observe, .state = history});
 }
 
 const struct isr_change *isr_at(const struct isr_history *history, uint32_t partition,

@@ -3,7 +3,7 @@
 #ifndef SIM_OBSERVE_TIMELINE_ISR_H
 #define SIM_OBSERVE_TIMELINE_ISR_H
 
-#include "sim/cluster/world/world.h"
+#include "sim/cluster/stream.h"
 
 /* A partition from an instant on. */
 struct isr_change {
@@ -25,7 +25,7 @@ struct isr_history;
 
 struct isr_history *isr_history_new(void);
 /* Subscribes, if the scenario has topics. Forgets the run before. */
-void isr_history_open(struct isr_history *history, struct world *world);
+void isr_history_open(struct isr_history *history, const struct cluster_state *cluster);
 void isr_history_free(struct isr_history *history);
 
 /* The change in force at that time; NULL: the partition had none yet. A loan until the next. */

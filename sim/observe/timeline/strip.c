@@ -3,8 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cluster/world/members.h"
-
 /* Isolation is found by asking about every link: not for more nodes than a picture could show. */
 enum { ISOLATION_NODES_MAX = 100 };
 
@@ -86,17 +84,18 @@ static void note(struct strip *strip, uint32_t node, uint64_t at_ns)
     lane->items[lane->count++] = change;
 }
 
-static void find_isolated(struct strip *strip, const struct world *world)
+static void find_isolated(struct strip *strip, const struct cluster_state *cluster)
 {
     if (strip->node_count > ISOLATION_NODES_MAX)
         return;
     for (uint32_t node = 1; node <= strip->node_count; node++) {
         bool isolated = strip->node_count > 1;
         for (uint32_t peer = 1; isolated && peer <= strip->node_count; peer++)
-            isolated = peer == node || !link_up(world, node, peer) || !link_up(world, peer, node);
+            isolated =
+                peer == node || !link_up(cluster, node, peer) || !link_up(cluster, peer, node);
         strip->states[node].isolated = isolated;
         if (strip->states[node].started)
-            note(strip, node, world->now_ns);
+            note(strip, node, cluster->now_ns);
     }
 }
 
@@ -159,10 +158,11 @@ static void forget_since(struct lane *lane, uint64_t since_ns)
         lane->count--;
 }
 
-static void observe_node(void *context, struct world *world, const struct record *record)
+static void observe_node(void *context, const struct cluster_state *cluster,
+                         const struct record *record)
 {
     struct strip *strip = context;
-    (void)world;
+    (void)cluster;
     struct lane *lane = &strip->lanes[record->node];
     observe_process(&strip->states[record->node], record);
     if (record->kind == RECORD_CRASHED && record->detail == CRASH_PANIC && lane->panics++ == 0)
@@ -182,16 +182,18 @@ static enum raft_role role_of(uint8_t kind)
     return kind == RECORD_BECAME_PRECANDIDATE ? RAFT_PRE_CANDIDATE : RAFT_FOLLOWER;
 }
 
-static void observe_role(void *context, struct world *world, const struct record *record)
+static void observe_role(void *context, const struct cluster_state *cluster,
+                         const struct record *record)
 {
     struct strip *strip = context;
-    (void)world;
+    (void)cluster;
     strip->states[record->node].role = role_of(record->kind);
     strip->states[record->node].term = record->term;
     note(strip, record->node, record->at_ns);
 }
 
-static void observe_plan(void *context, struct world *world, const struct record *record)
+static void observe_plan(void *context, const struct cluster_state *cluster,
+                         const struct record *record)
 {
     struct strip *strip = context;
     if (record->kind == RECORD_ACTION_BEGIN)
@@ -199,15 +201,16 @@ static void observe_plan(void *context, struct world *world, const struct record
     else if (record->kind == RECORD_ACTION_END)
         end_span(strip, record);
     else if (record->kind == RECORD_LINKS)
-        find_isolated(strip, world);
+        find_isolated(strip, cluster);
     else
         move_effective(strip, record);
 }
 
-static void observe_answer(void *context, struct world *world, const struct record *record)
+static void observe_answer(void *context, const struct cluster_state *cluster,
+                           const struct record *record)
 {
     struct strip *strip = context;
-    (void)world;
+    (void)cluster;
     if (!record->peer || record->peer == record->node)
         return;
     strip->answers = make_room(strip->answers, &strip->answer_room, strip->answer_count + 1,
@@ -221,14 +224,16 @@ static void observe_answer(void *context, struct world *world, const struct reco
                              .refused = record->kind == RECORD_REFUSED};
 }
 
-static void observe_members(void *context, struct world *world, const struct record *record)
+static void observe_members(void *context, const struct cluster_state *cluster,
+                            const struct record *record)
 {
     struct strip *strip = context;
-    if (!members_changed(world, &strip->members_seen))
+    if (!members_changed(cluster, &strip->members_seen))
         return;
     strip->members = make_room(strip->members, &strip->member_room, strip->member_count + 1,
                                sizeof *strip->members);
-    strip->members[strip->member_count++] = (struct members_change){record->at_ns, world->members};
+    strip->members[strip->member_count++] =
+        (struct members_change){record->at_ns, cluster->members};
 }
 
 struct strip *strip_new(void)
@@ -257,28 +262,28 @@ static void make_lanes(struct strip *strip, uint32_t node_count)
     }
 }
 
-void strip_open(void *context, struct world *world)
+void strip_open(void *context, const struct cluster_state *cluster)
 {
     struct strip *strip = context;
-    make_lanes(strip, world->scenario->node_count);
+    make_lanes(strip, cluster->scenario->node_count);
     strip->term_count = strip->span_count = strip->answer_count = strip->member_count = 0;
     strip->members_seen = 0;
     strip->effective = 0;
-    world_subscribe(
-        world, KINDS(RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED, RECORD_TERM),
+    cluster_subscribe(
+        cluster, KINDS(RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED, RECORD_TERM),
         (struct subscription){.observe = observe_node, .state = strip});
-    world_subscribe(world,
-                    KINDS(RECORD_BECAME_FOLLOWER, RECORD_BECAME_PRECANDIDATE,
-                          RECORD_BECAME_CANDIDATE, RECORD_BECAME_LEADER),
-                    (struct subscription){.observe = observe_role, .state = strip});
-    world_subscribe(world,
-                    KINDS(RECORD_ACTION_BEGIN, RECORD_ACTION_END, RECORD_LINKS, RECORD_EFFECTIVE),
-                    (struct subscription){.observe = observe_plan, .state = strip});
-    world_subscribe(world, KINDS(RECORD_VOTED, RECORD_REFUSED),
-                    (struct subscription){.observe = observe_answer, .state = strip});
-    world_subscribe(world, MEMBERS_RECORDS,
-                    (struct subscription){.observe = observe_members, .state = strip});
-    isr_history_open(strip->isr, world);
+    cluster_subscribe(cluster,
+                      KINDS(RECORD_BECAME_FOLLOWER, RECORD_BECAME_PRECANDIDATE,
+                            RECORD_BECAME_CANDIDATE, RECORD_BECAME_LEADER),
+                      (struct subscription){.observe = observe_role, .state = strip});
+    cluster_subscribe(cluster,
+                      KINDS(RECORD_ACTION_BEGIN, RECORD_ACTION_END, RECORD_LINKS, RECORD_EFFECTIVE),
+                      (struct subscription){.observe = observe_plan, .state = strip});
+    cluster_subscribe(cluster, KINDS(RECORD_VOTED, RECORD_REFUSED),
+                      (struct subscription){.observe = observe_answer, .state = strip});
+    cluster_subscribe(cluster, MEMBERS_RECORDS,
+                      (struct subscription){.observe = observe_members, .state = strip});
+    isr_history_open(strip->isr, cluster);
 }
 
 void strip_free(struct strip *strip)

@@ -70,7 +70,7 @@ struct strip;
 
 struct strip *strip_new(void);
 /* Subscribes; the signature is that of run_options.subscribe. Forgets the run before. */
-void strip_open(void *strip, struct world *world);
+void strip_open(void *strip, const struct cluster_state *cluster);
 void strip_free(struct strip *strip);
 
 /* All loans until the next run. */

@@ -2,7 +2,7 @@
 
 #include "sim/show/output.h"
 
-static const char *node_name(const struct report *report, uint32_t node)
+static const char *name_of(const struct report *report, uint32_t node)
 {
     return node ? report->run->scenario->nodes[node].name : "nobody";
 }
@@ -16,8 +16,8 @@ static void write_episodes(const struct report *report, FILE *out)
     for (uint32_t i = 0; i < count; i++) {
         const struct episode *episode = &episodes[i];
         fprintf(out, "%s %s, lost by %s: %s, %s", short_instant(episode->begin_ns).text,
-                node_name(report, episode->lost), cause_name(episode->cause),
-                outcomes[episode->outcome], node_name(report, episode->leader));
+                name_of(report, episode->lost), cause_name(episode->cause),
+                outcomes[episode->outcome], name_of(report, episode->leader));
         if (episode->end_ns != UINT64_MAX)
             fprintf(out, " at %s", short_instant(episode->end_ns).text);
         fputc('\n', out);
@@ -33,7 +33,7 @@ static void write_terms(const struct report *report, FILE *out)
         fprintf(out, "term %" PRIu64 " at %s, candidates %u: ", term->term,
                 short_instant(term->at_ns).text, term->candidates);
         if (term->leader)
-            fprintf(out, "%s leads\n", node_name(report, term->leader));
+            fprintf(out, "%s leads\n", name_of(report, term->leader));
         else
             fprintf(out, "%s\n", term->open ? "not ended" : failure_name(term->failure));
     }
@@ -46,8 +46,9 @@ static void write_golden(const struct report *report, FILE *out)
             TRACE_HASH_VERSION);
     fprintf(out, "%s, %" PRIu64 " events in %s\n", verdict_name(run->verdict), run->events,
             short_instant(run->simulated_ns).text);
-    if (run->world->judge.broken)
-        fprintf(out, "%s: %s\n", run->world->judge.rule, run->world->judge.detail);
+    if (run->cluster->stream->judge.broken)
+        fprintf(out, "%s: %s\n", run->cluster->stream->judge.rule,
+                run->cluster->stream->judge.detail);
     write_episodes(report, out);
     write_terms(report, out);
 }

@@ -32,12 +32,12 @@ static void add_violation(cJSON *list, const struct run *run, const struct judge
 
 static void add_violations(cJSON *object, const struct run *run)
 {
-    const struct world *world = run->world;
+    const struct cluster_state *cluster = run->cluster;
     cJSON *list = cJSON_AddArrayToObject(object, "violations");
-    if (world->judge.broken)
-        add_violation(list, run, &world->judge);
-    for (uint32_t i = 0; i < world->damage_count; i++)
-        add_violation(list, run, &world->damage[i]);
+    if (cluster->stream->judge.broken)
+        add_violation(list, run, &cluster->stream->judge);
+    for (uint32_t i = 0; i < cluster->stream->damage_count; i++)
+        add_violation(list, run, &cluster->stream->damage[i]);
 }
 
 static void add_expectations(cJSON *object, const struct run *run)
@@ -130,9 +130,9 @@ static void add_head(cJSON *object, const struct run *run)
     cJSON_AddStringToObject(object, "schema", "raftsim-run/1");
     cJSON_AddStringToObject(object, "scenario", run->scenario->given_name);
     tree_add_count(object, "seed", run->seed);
-    cJSON_AddStringToObject(object, "backend", run->world->nodes[1].backend.name);
-    if (run->world->nodes[1].backend.build)
-        tree_add_hash(object, "backend_build", run->world->nodes[1].backend.build);
+    cJSON_AddStringToObject(object, "backend", run->cluster->nodes[1]->backend.name);
+    if (run->cluster->nodes[1]->backend.build)
+        tree_add_hash(object, "backend_build", run->cluster->nodes[1]->backend.build);
     tree_add_hash(object, "trace_hash", run->trace_hash);
     cJSON_AddStringToObject(object, "verdict", verdict_name(run->verdict));
     cJSON_AddNumberToObject(object, "exit_status", verdict_status(run->verdict));

@@ -172,7 +172,7 @@ static void add_faults(struct trace *trace, struct track *track)
     struct page page = {
         .report = trace->report, .scenario = trace->scenario, .name_width = PAGE_NAME_WIDTH_MAX};
     for (size_t i = 0; i < count; i++) {
-        const struct deed *deed = &trace->report->run->world->deeds[spans[i].number];
+        const struct deed *deed = &trace->report->run->cluster->deeds[spans[i].number];
         uint64_t end_ns =
             deed_is_lasting(deed) ? end_of(trace, spans[i].end_ns) : spans[i].begin_ns;
         struct text name = {0};
@@ -185,7 +185,7 @@ static void add_faults(struct trace *trace, struct track *track)
 static void add_scenario(struct trace *trace)
 {
     const struct run *run = trace->report->run;
-    const struct judge *judge = &run->world->judge;
+    const struct judge *judge = &run->cluster->stream->judge;
     const struct episode *episodes;
     uint32_t count = measures_episodes(run->measures, &episodes);
     struct track outages = {.name = {"outages"}, .process = SCENARIO_PROCESS};

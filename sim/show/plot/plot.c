@@ -54,7 +54,7 @@ static void choose_lanes(struct plot *plot)
 
 static const struct deed *deed_of(const struct plot *plot, const struct span *span)
 {
-    return &plot->report->run->world->deeds[span->number];
+    return &plot->report->run->cluster->deeds[span->number];
 }
 
 /* Adds the first span and those that join it; returns how many they are. */
@@ -64,7 +64,7 @@ static size_t add_fault(struct plot *plot, const struct span *spans, size_t coun
                         .scenario = plot->report->run->scenario,
                         .name_width = PAGE_NAME_WIDTH_MAX};
     struct deed joined;
-    size_t used = deeds_join(plot->report->run->world, spans, count, &joined);
+    size_t used = deeds_join(plot->report->run->cluster, spans, count, &joined);
     plot->faults =
         make_room(plot->faults, &plot->fault_room, plot->fault_count + 1, sizeof *plot->faults);
     struct plot_fault *fault = &plot->faults[plot->fault_count++];

@@ -6,7 +6,7 @@ enum { LINES_MAX = 8 };
 
 static const struct deed *deed_of(const struct page *page, const struct span *span)
 {
-    return &page->report->run->world->deeds[span->number];
+    return &page->report->run->cluster->deeds[span->number];
 }
 
 static void add_until(const struct page *page, const struct span *span, struct text *text)
@@ -21,21 +21,21 @@ static void add_until(const struct page *page, const struct span *span, struct t
         text_add(text, " (until %s)", short_duration(end_ns / NS_PER_MS * NS_PER_MS).text);
 }
 
-static bool joins(const struct world *world, const struct span *a, const struct span *b)
+static bool joins(const struct cluster_state *cluster, const struct span *a, const struct span *b)
 {
-    const struct deed *first = &world->deeds[a->number], *second = &world->deeds[b->number];
+    const struct deed *first = &cluster->deeds[a->number], *second = &cluster->deeds[b->number];
     return a->begin_ns == b->begin_ns && a->end_ns == b->end_ns &&
            first->action == second->action && !first->side_count && !second->side_count &&
            raft_set_count(&first->nodes) && raft_set_count(&second->nodes);
 }
 
-size_t deeds_join(const struct world *world, const struct span *spans, size_t count,
+size_t deeds_join(const struct cluster_state *cluster, const struct span *spans, size_t count,
                   struct deed *joined)
 {
     size_t used = 1;
-    *joined = world->deeds[spans[0].number];
-    for (; used < count && joins(world, &spans[0], &spans[used]); used++) {
-        const struct raft_set *nodes = &world->deeds[spans[used].number].nodes;
+    *joined = cluster->deeds[spans[0].number];
+    for (; used < count && joins(cluster, &spans[0], &spans[used]); used++) {
+        const struct raft_set *nodes = &cluster->deeds[spans[used].number].nodes;
         for (uint32_t id = raft_set_next(nodes, 0); id; id = raft_set_next(nodes, id))
             raft_set_add(&joined->nodes, id);
     }
@@ -47,7 +47,7 @@ static size_t add_joined(const struct page *page, const struct span *spans, size
                          struct text *text)
 {
     struct deed joined;
-    size_t used = deeds_join(page->report->run->world, spans, count, &joined);
+    size_t used = deeds_join(page->report->run->cluster, spans, count, &joined);
     deed_text(page, &joined, text);
     add_until(page, &spans[0], text);
     return used;

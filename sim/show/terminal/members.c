@@ -33,8 +33,8 @@ static void change_row(const struct page *page, const struct raft_members *befor
 /* What was asked for and has not come to be by the end of the run. */
 static void open_row(const struct page *page, const struct deed *deed)
 {
-    const struct world *world = page->report->run->world;
-    struct raft_set left = world->members.voters;
+    const struct cluster_state *cluster = page->report->run->cluster;
+    struct raft_set left = cluster->members.voters;
     struct text *what = page_event(page, deed->began_ns);
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
         raft_set_remove(&left, id);
@@ -64,9 +64,9 @@ void page_members(const struct page *page)
         change_row(page, i ? &changes[i - 1].members : &page->scenario->members, &changes[i]);
     if (count > ROWS_MAX)
         doc_print(page->doc, "%*s.. %s more\n", AT_COLUMN, "", short_count(count - ROWS_MAX).text);
-    const struct world *world = page->report->run->world;
-    for (uint32_t i = 0, rows = 0; i < world->deed_count && rows < ROWS_MAX; i++) {
-        const struct deed *deed = &world->deeds[i];
+    const struct cluster_state *cluster = page->report->run->cluster;
+    for (uint32_t i = 0, rows = 0; i < cluster->deed_count && rows < ROWS_MAX; i++) {
+        const struct deed *deed = &cluster->deeds[i];
         if (!deed->running || !deed->action->of_members)
             continue;
         open_row(page, deed);

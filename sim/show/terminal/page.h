@@ -43,7 +43,7 @@ const char *dial_obstacle(const struct deed *deed);
 bool deed_is_lasting(const struct deed *deed);
 /* Deeds of one kind, instant and end are one fault: a campaign of two nodes, a crash of three.
  * Returns how many spans the first of them joins; `joined` is about all their nodes. */
-size_t deeds_join(const struct world *world, const struct span *spans, size_t count,
+size_t deeds_join(const struct cluster_state *cluster, const struct span *spans, size_t count,
                   struct deed *joined);
 
 /* "5 nodes, preset etcd-3.5 (tick 100 ms, ..), one-way 1-5 ms, .." */

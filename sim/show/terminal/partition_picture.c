@@ -43,7 +43,7 @@ static bool disk_hangs(const struct page *page, uint32_t node, uint64_t at_ns)
     const struct span *spans;
     size_t count = strip_spans(page->report->strip, &spans);
     for (size_t i = 0; i < count; i++) {
-        const struct deed *deed = &page->report->run->world->deeds[spans[i].number];
+        const struct deed *deed = &page->report->run->cluster->deeds[spans[i].number];
         if (deed->action == &action_disk_stall && raft_set_has(&deed->nodes, node) &&
             spans[i].begin_ns <= at_ns && spans[i].end_ns > at_ns)
             return true;

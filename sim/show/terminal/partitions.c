@@ -117,10 +117,10 @@ static void watched_row(const struct page *page)
 
 static void reassignments_row(const struct page *page)
 {
-    const struct world *world = page->report->run->world;
+    const struct cluster_state *cluster = page->report->run->cluster;
     struct text *text = doc_paragraph(page->doc, "", 2);
-    for (uint32_t i = 0; i < world->deed_count; i++) {
-        const struct deed *deed = &world->deeds[i];
+    for (uint32_t i = 0; i < cluster->deed_count; i++) {
+        const struct deed *deed = &cluster->deeds[i];
         if (!deed->action->reassigns || !deed->running || !deed->partition_count)
             continue;
         text_add(text, text->count ? ", " : "not complete when the run ended: ");

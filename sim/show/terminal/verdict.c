@@ -8,7 +8,8 @@
 /* No rule is broken: the library that is tested cannot go on. */
 static bool library_failed(const struct run *run)
 {
-    return run->world->judge.broken && strcmp(run->world->judge.rule, LIBRARY_FAILED) == 0;
+    return run->cluster->stream->judge.broken &&
+           strcmp(run->cluster->stream->judge.rule, LIBRARY_FAILED) == 0;
 }
 
 const char *verdict_headline(const struct run *run)
@@ -107,8 +108,8 @@ void verdict_text(const struct run *run, struct text *text)
 {
     run_outages_text(run, text);
     text_add(text, "%ssafety %s", text->count ? ", " : "",
-             run->world->judge.broken && !library_failed(run) ? "broken" : "held");
-    if (run->world->judge.broken && !library_failed(run) && run->verdict == VERDICT_PASS)
+             run->cluster->stream->judge.broken && !library_failed(run) ? "broken" : "held");
+    if (run->cluster->stream->judge.broken && !library_failed(run) && run->verdict == VERDICT_PASS)
         text_add(text, " as expected");
     text_add(text, ", liveness %s",
              strcmp(run->liveness_why, "holds") == 0 ? "held" : run->liveness_why);

@@ -27,12 +27,12 @@ static void rule_lines(const struct page *page, const char *head, const struct j
 
 void page_violation(const struct page *page)
 {
-    const struct world *world = page->report->run->world;
-    if (!world->judge.broken)
+    const struct cluster_state *cluster = page->report->run->cluster;
+    if (!cluster->stream->judge.broken)
         return;
-    rule_lines(page, "rule", &world->judge);
-    evidence_rows(page, &world->judge);
-    for (uint32_t i = 0; i < world->damage_count; i++)
-        rule_lines(page, "then rule", &world->damage[i]);
+    rule_lines(page, "rule", &cluster->stream->judge);
+    evidence_rows(page, &cluster->stream->judge);
+    for (uint32_t i = 0; i < cluster->stream->damage_count; i++)
+        rule_lines(page, "then rule", &cluster->stream->damage[i]);
     report_replay(page->report, page_command(page, "    again"));
 }

@@ -98,7 +98,7 @@ static void add_nodes(const struct facts *facts, cJSON *tree)
 
 static cJSON *tree_of_fault(const struct facts *facts, const struct span *span)
 {
-    const struct deed *deed = &facts->report->run->world->deeds[span->number];
+    const struct deed *deed = &facts->report->run->cluster->deeds[span->number];
     struct page page = {
         .report = facts->report, .scenario = scenario_of(facts), .name_width = PAGE_NAME_WIDTH_MAX};
     struct text words = {0};
@@ -226,11 +226,11 @@ static void add_broken(const struct facts *facts, cJSON *tree)
 {
     const struct run *run = facts->report->run;
     struct told told = told_of(facts);
-    if (!run->world->judge.broken)
+    if (!run->cluster->stream->judge.broken)
         return;
     cJSON *broken = cJSON_AddObjectToObject(tree, "broken");
-    add_us(broken, "at", run->world->judge.at_ns);
-    cJSON_AddStringToObject(broken, "rule", run->world->judge.rule);
+    add_us(broken, "at", run->cluster->stream->judge.at_ns);
+    cJSON_AddStringToObject(broken, "rule", run->cluster->stream->judge.rule);
     cJSON_AddItemToObject(broken, "told", told_violation(&told));
 }
 

@@ -7,7 +7,7 @@
 #include "sim/analysis/explain/picture/parts.h"
 #include "sim/base/file.h"
 
-struct observers {
+struct picture_observers {
     struct strip *strip;
     struct film *film;
 };
@@ -27,11 +27,11 @@ static bool write_run(const struct facts *facts, const char *path, struct error 
     return ok;
 }
 
-static void subscribe(void *context, struct world *world)
+static void subscribe(void *context, const struct cluster_state *cluster)
 {
-    struct observers *observers = context;
-    strip_open(observers->strip, world);
-    film_open(observers->film, world);
+    struct picture_observers *observers = context;
+    strip_open(observers->strip, cluster);
+    film_open(observers->film, cluster);
 }
 
 bool picture_write(const struct picture_plan *picture, struct text *name, struct error *error)
@@ -39,7 +39,7 @@ bool picture_write(const struct picture_plan *picture, struct text *name, struct
     struct run *run = run_new();
     struct watch *watch = watch_new();
     struct film film = {.run = run};
-    struct observers observers = {strip_new(), &film};
+    struct picture_observers observers = {strip_new(), &film};
     struct run_options options = {.subscribe = subscribe, .context = &observers};
     struct record evidence[EVIDENCE_MAX];
     struct text path = {0};

@@ -1,4 +1,4 @@
-#include "sim/cluster/world/prefix.h"
+#include "sim/cluster/prefix.h"
 
 #include <stdlib.h>
 

@@ -1,7 +1,7 @@
 /* Sequences of commands, as state machines hold them: each sequence is a number, kept once for all
  * who hold it, so that two are compared by their numbers and cost what is new in them. */
-#ifndef SIM_CLUSTER_WORLD_PREFIX_H
-#define SIM_CLUSTER_WORLD_PREFIX_H
+#ifndef SIM_CLUSTER_PREFIX_H
+#define SIM_CLUSTER_PREFIX_H
 
 #include "sim/base/map.h"
 

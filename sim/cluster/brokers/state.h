@@ -1,0 +1,216 @@
+/* What brokers hold: the applied metadata, replicas of partitions, and the records of producers. */
+#ifndef SIM_CLUSTER_BROKERS_STATE_H
+#define SIM_CLUSTER_BROKERS_STATE_H
+
+#include "raft/electors/elector.h"
+#include "sim/cluster/state.h"
+#include "sim/cluster/world/queue.h"
+
+/* One record of a partition, as a replica holds it. */
+struct replica_record {
+    uint32_t record; /* number in brokers.records, from 1; 0: a hole (Chronik) */
+    uint32_t epoch;  /* leader epoch in which it was appended */
+    uint64_t chain;  /* hash of the chain before it and of the record: two logs with the same chain
+                        at an offset are the same up to there */
+};
+
+/* What a leader knows of one of its partition's replicas. */
+struct follower {
+    uint64_t end;          /* log end offset, as of its latest fetch */
+    uint64_t sent;         /* Chronik: records below were pushed */
+    uint64_t fetched_ns;   /* its latest fetch ... */
+    uint64_t fetched_end;  /* ... and where the leader's log ended then */
+    uint64_t caught_up_ns; /* when it last held all that the leader held; 0: never in this epoch */
+    bool known;            /* it has fetched in this leader epoch */
+    bool news;             /* the next answer to it includes this partition */
+};
+
+struct partition_list {
+    uint32_t *items;
+    size_t count, room;
+};
+
+/* A follower's side of its fetches from one other broker: one is under way at a time. */
+struct fetcher {
+    uint64_t number; /* of the latest fetch; never reset in a run, so that late answers show */
+    uint64_t sent_ns;
+    uint32_t following;             /* partitions */
+    bool waiting;                   /* the latest fetch is unanswered */
+    struct partition_list followed; /* partitions led there; may hold some that moved away */
+    struct partition_list mention;  /* those whose offset the next fetch tells */
+};
+
+/* A leader's side: the latest fetch of one other broker. */
+struct fetch_session {
+    uint64_t number, received_ns;
+    uint64_t incarnation;       /* of the follower that sent it */
+    bool parked;                /* it waits for records */
+    bool due;                   /* some of `news` has records */
+    struct partition_list news; /* partitions that the next answer includes */
+};
+
+/* A fetch that a leader answers at this moment if no record comes before. */
+struct parked_fetch {
+    struct moment due;
+    uint16_t leader, follower;
+};
+
+/* The parked fetches of all brokers. Each may wait equally long, so they are due in the order in
+ * which they came, and only the first needs a place among the events. */
+struct parked_fetches {
+    struct parked_fetch *items; /* from `first` on */
+    size_t first, count, room;
+    bool planned; /* the first is among the events */
+};
+
+/* A produce that waits for its acknowledgement. */
+struct waiting {
+    uint64_t end; /* acknowledged when the high watermark (Chronik: enough followers) reaches it */
+    uint32_t record;
+    uint64_t expires_ns; /* Chronik: answered then, as if all were well; NS_MAX: never */
+};
+
+/* The state that only a leader has. */
+struct leadership {
+    uint64_t start;          /* of its epoch: where its log ended when it took over */
+    struct waiting *waiting; /* ascending by `end`, from waiting_first on */
+    size_t waiting_first, waiting_count, waiting_room;
+    uint32_t partition_epoch; /* of `isr` */
+    uint16_t isr;             /* as the controller last answered, or as the metadata log has it */
+    uint16_t asked_isr; /* what was asked for since the last change of the partition; 0: nothing */
+    uint64_t asked_ns;
+    bool listed;                 /* among the broker's leaderships that have unfinished work */
+    struct follower followers[]; /* [layout->stride], by position among the replicas */
+};
+
+/* How much of a log has left the page cache of its machine for the disk. */
+struct page_cache {
+    uint64_t synced; /* the disk holds the log up to this offset */
+    uint64_t aged;   /* the log's end at aged_ns: synced 30 s after that */
+    uint64_t aged_ns;
+    uint64_t stored_ns; /* when the latest record was appended */
+};
+
+/* One broker's copy of one partition. The log survives a crash of the process. If the machine loses
+ * power, the records that are not synced are lost. */
+struct replica {
+    struct replica_record *log;
+    size_t room;
+    uint64_t end; /* log end offset */
+    uint64_t high_watermark;
+    uint32_t epoch;  /* leader epoch that it follows or leads */
+    uint16_t leader; /* of that epoch */
+    uint16_t source; /* the broker that it fetches from; 0: none */
+    bool leads;
+    bool stray;        /* a reassignment took the partition from this broker */
+    bool mention;      /* the next fetch from its source tells its offset ... */
+    uint64_t retry_ns; /* ... but not before this */
+    struct page_cache cache;
+    struct leadership *leadership; /* kept once made */
+};
+
+/* What waits for the data disk: the answer to a fetch, or a client's record. */
+struct held_write {
+    struct packet *packet; /* NULL: a client's record */
+    uint32_t record;
+};
+
+/* The disk of a broker's partition logs. */
+struct data_disk {
+    struct held_write *items; /* oldest first */
+    size_t count, room;
+    size_t batch;    /* items of the write in progress; 0: idle */
+    uint64_t writes; /* number of the latest write */
+    bool overdue;    /* the write in progress would be done, but the disk hangs */
+};
+
+struct broker {
+    struct partition_list held; /* partitions that it may ever replicate, ascending */
+    struct metadata metadata;
+    void *elector;
+    uint64_t deadline_own_ns; /* of its elector, by the node's clock; UINT64_MAX: none */
+    uint64_t timer;           /* number of the live elector timer: older ones are stale */
+    uint64_t beat, sweep;     /* the same for its heartbeats and its retries */
+    bool sweeping;            /* a retry is planned */
+    uint32_t *touched;        /* partitions that what is being applied changes, and it replicates */
+    size_t touched_count, touched_room;
+    uint32_t *busy; /* partitions that it leads with unfinished work */
+    size_t busy_count, busy_room;
+    bool fetches_more;               /* it follows partitions that no fetch has told of */
+    struct fetcher **fetchers;       /* [broker fetched from]; NULL: never any */
+    struct fetch_session **sessions; /* [broker that fetches]; NULL: never any */
+    struct data_disk disk;
+    uint64_t *decided; /* commands of its elector that Raft has not been given yet, oldest first */
+    size_t decided_count, decided_room;
+    uint32_t silenced; /* deeds under way that stop its heartbeats */
+    bool stops;        /* told to stop: its heartbeats ask the controller to fence it */
+    bool closes;       /* the controller has fenced it: it closes its logs and exits */
+    bool clean;        /* its process before this one did so */
+    bool role_leads;   /* what its elector was last told */
+    uint32_t role_leader;
+    uint64_t role_term;
+};
+
+/* What became of a produced record, as its client knows it. UNKNOWN stays unknown. */
+enum produce_outcome { PRODUCE_PENDING, PRODUCE_ACKED, PRODUCE_UNKNOWN };
+
+/* A record that a client wants to have stored. */
+struct produced {
+    uint32_t partition, client; /* client: number, from 1 */
+    uint32_t sequence;          /* among its client's records, from 0 */
+    uint32_t tries;
+    uint8_t acks, outcome;
+    uint64_t first_ns; /* when it was first sent */
+};
+
+struct brokers {
+    uint64_t scenario; /* digest of the plan that this memory is for */
+    const struct metadata_layout *layout;
+    struct producers *producers; /* sim/cluster/brokers/producer.c */
+    const struct elector_rules *rules;
+    struct elector_options options;
+    struct broker *items; /* [1 .. node_count] */
+    uint32_t broker_room;
+    struct replica *replicas; /* [partition * stride + position] */
+    size_t replica_room;
+    struct produced *records; /* [number - 1] */
+    uint32_t record_count;
+    size_t record_room;
+    struct metadata_command *commands; /* [id - COMMAND_FIRST]: what entries of the Raft log mean */
+    size_t command_count, command_room;
+    struct parked_fetches parked;
+    bool flushes;     /* some topic does, so writes to partition logs take disk.fsync */
+    uint64_t applied; /* the highest index that any node has applied, in this run */
+    struct elector_output output;
+    unsigned char *message; /* the body of a fetch or its answer while it is written */
+    size_t message_size, message_room;
+    uint64_t message_payload; /* the size of the records in it */
+    uint32_t *stopped;        /* [partition]: deeds under way that stop produces to it */
+    size_t stopped_room;
+};
+
+/* Does the Raft entry carry metadata, and neither a client's command nor the backend's own? */
+static inline bool is_metadata_command(uint64_t id)
+{
+    return id >= COMMAND_FIRST && id < RAFT_OWN;
+}
+
+static inline struct brokers *brokers_of(const struct cluster_state *cluster)
+{
+    return cluster->brokers;
+}
+
+/* The copy of a partition at a position of its replicas. */
+static inline struct replica *replica_at(const struct brokers *brokers, uint32_t partition,
+                                         uint32_t position)
+{
+    return &brokers->replicas[(size_t)partition * brokers->layout->stride + position];
+}
+
+/* Who leads the partition now: the running broker that took it over last; 0: none. */
+uint32_t partition_leader(const struct cluster_state *cluster, uint32_t partition);
+/* The broker's copy, or NULL: it has none. */
+struct replica *broker_replica(const struct cluster_state *cluster, uint32_t broker,
+                               uint32_t partition);
+
+#endif

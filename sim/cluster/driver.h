@@ -1,0 +1,26 @@
+/* What moves a cluster forward in place of the simulation. */
+#ifndef SIM_CLUSTER_DRIVER_H
+#define SIM_CLUSTER_DRIVER_H
+
+#include "sim/cluster/state.h"
+
+enum run_end {
+    RUN_GOES_ON,
+    RUN_DURATION,
+    RUN_UNTIL,
+    RUN_BROKEN,
+    RUN_NOTHING_LEFT,
+    RUN_LIMIT,
+    RUN_MISSED_TARGET
+};
+
+struct driver {
+    void *self;
+    /* Prepares a run. Observers subscribe between this and `begin`. */
+    struct cluster_state *(*open)(void *self, const struct scenario *scenario, uint64_t seed);
+    void (*begin)(void *self);
+    /* The next thing happens. Anything but RUN_GOES_ON: the run is over. */
+    enum run_end (*step)(void *self);
+};
+
+#endif

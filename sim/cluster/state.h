@@ -1,0 +1,165 @@
+/* All that observers may read of a cluster. Its driver keeps it current: the simulated world, or
+ * real processes. Observers get it as a constant, and speak only through its stream (stream.h). */
+#ifndef SIM_CLUSTER_STATE_H
+#define SIM_CLUSTER_STATE_H
+
+#include "raft/membership.h"
+#include "sim/cluster/disk.h"
+#include "sim/scenario/scenario.h"
+
+/* What a driver can see beyond terms, roles and its own faults. A rule that needs more is not
+ * checked, and such a metric is null. */
+enum knowledge {
+    KNOWS_VOTES = 1 << 0,    /* who granted and who refused each vote */
+    KNOWS_MESSAGES = 1 << 1, /* every message */
+    KNOWS_LOGS = 1 << 2,     /* the entries of each Raft log, and which are committed and applied */
+    KNOWS_DISKS = 1 << 3,    /* what is durable */
+    KNOWS_REPLICAS = 1 << 4, /* the logs of partitions, and each broker's metadata */
+    KNOWS_START = 1 << 5,    /* how long the first election took */
+    KNOWS_EVENTS = 1 << 6,   /* the events of a simulation, and so the hash that repeats it */
+    KNOWS_ALL = (1 << 7) - 1
+};
+
+/* The node's own clock: own = base_own + (now - base_ns) * (1 + ppm / 10^6). */
+struct clock {
+    uint64_t base_ns, base_own_ns;
+    int64_t ppm;
+    uint64_t highest_own_ns; /* a clock set back stands still until it has caught up */
+    uint64_t skipped_ns;     /* of missed ticks: the machine's clock is ahead by it */
+};
+
+struct node_state {
+    uint32_t id;
+    bool running;           /* started and not crashed; it may still be held */
+    bool held;              /* last said to be held: see node_runs */
+    bool hands_over;        /* it has begun to transfer its leadership before it stops */
+    uint32_t incarnation;   /* starts so far */
+    uint64_t held_since_ns; /* before it was said, if a write or step holds it */
+    const struct raft_view *view;
+    /* As the records have told them so far: */
+    enum raft_role role;
+    uint64_t term, applied;
+    struct raft_options options; /* now in force */
+    struct host_options host;    /* now in force */
+    /* KNOWS_LOGS: see node_entry. */
+    struct raft_backend backend; /* a copy: those of a scenario end with it */
+    void *raft;
+    /* What keeps it from working. A real process shows none of this but its pauses. */
+    uint32_t holds;        /* reasons to stand still: pauses, and a disk that blocks it */
+    bool blocked;          /* its host's loop waits for the disk: no ticks, nothing is sent */
+    struct packet *queued; /* what its host is about to send, in order */
+    uint64_t busy_since_ns, busy_until_ns; /* of a slow node, without a break */
+    uint64_t step_from_ns;  /* steps longer than the shortest election timeout: since when, */
+    uint64_t step_until_ns; /* and until when, they hold the node; 0: none did */
+    struct clock clock;
+    struct disk disk; /* KNOWS_DISKS */
+};
+
+/* An item of the plan that took effect. */
+struct deed {
+    uint32_t number; /* in the world's table */
+    uint32_t item;   /* position in the scenario's items */
+    const struct action *action;
+    const void *params;        /* item->params, const */
+    uint64_t key;              /* of its chance */
+    uint64_t began_ns, end_ns; /* end_ns: NS_MAX: not planned */
+    uint64_t ended_ns;         /* when it really ended; 0: not yet */
+    bool running;              /* begun and not ended */
+    struct raft_set nodes;     /* what it holds: nodes, */
+    struct raft_set from, to;  /* or links from .. to .. (and back, if both) */
+    bool both;
+    bool resets;            /* links that it cuts answer each packet with a reset */
+    struct raft_set healed; /* links with both ends in here are no longer its business */
+    uint32_t side_count;    /* partition */
+    struct raft_set *sides; /* memory kept for the next run */
+    uint32_t side_room;
+    uint32_t *partitions; /* whose produces it stops, or leaders it elects; memory kept as sides' */
+    size_t partition_count, partition_room;
+    uint64_t turns;                  /* how often its links were cut or mended; odd: cut now */
+    struct packet *held, **held_end; /* hold: messages kept back */
+};
+
+struct cluster_state {
+    const struct scenario *scenario;
+    const struct scenario *yardstick; /* outages are what they would be with its election timeouts,
+                                         if these are shorter; NULL: none */
+    uint64_t now_ns, end_ns;
+    uint64_t
+        shortest_timeout_ns; /* of all nodes' election timeouts: a longer write or step holds */
+    uint32_t knows;          /* enum knowledge */
+    uint32_t node_count;
+    const struct node_state **nodes; /* [1 .. node_count]; [0] never runs */
+    struct raft_members members;     /* as of the latest committed change; at first the plan's */
+    uint64_t members_from;           /* its index; 0: of the plan */
+    /* Links: [from * stride + to]. */
+    uint32_t stride;
+    uint16_t *cuts; /* deeds that lose all on the link; up at 0 */
+    bool tcp;       /* as in the scenario */
+    /* The scenario's items. */
+    struct deed *deeds; /* all that began; a number never changes */
+    uint32_t deed_count;
+    uint32_t *senders, *writers, *steppers; /* running deeds with on_send, on_write, on_step */
+    uint32_t sender_count, writer_count, stepper_count;
+    uint32_t missed_item; /* 1 + the item that hit nothing and had to; 0: none */
+    /* Clients. */
+    uint64_t commands;       /* ids of proposals given out */
+    struct calls *calls;     /* sim/cluster/calls.h; NULL: no client waits for answers */
+    struct brokers *brokers; /* sim/cluster/brokers/state.h; NULL: the plan has no topics */
+    /* Work. */
+    uint64_t events;              /* that stepped a node or changed the world */
+    uint64_t popped, event_limit; /* steps of the driver, and how many it may take */
+    /* The two that observers change. */
+    struct stream *stream;
+    struct observers *observers; /* sim/observe/judge/observers.h */
+};
+
+/* Ids of Raft entries that carry metadata, apart from those of clients' commands. */
+#define COMMAND_FIRST (UINT64_C(1) << 56)
+
+static inline bool cluster_knows(const struct cluster_state *cluster, uint32_t needs)
+{
+    return (cluster->knows & needs) == needs;
+}
+
+/* Started, not crashed, not held. A pause holds a node from its beginning. A disk write or a step
+ * that the node waits for holds it only once it outlasts the shortest election timeout: a shorter
+ * one is latency. */
+static inline bool node_runs(const struct cluster_state *cluster, uint32_t id)
+{
+    return cluster->nodes[id]->running && !cluster->nodes[id]->held;
+}
+
+/* The entry at an index of the node's log, as raft_backend.entry has it. */
+static inline struct raft_entry node_entry(const struct node_state *node, uint64_t index)
+{
+    return node->backend.entry(node->raft, index);
+}
+
+static inline bool host_has(const struct node_state *node, enum host_fault fault)
+{
+    return node->host.faults >> fault & 1;
+}
+
+/* Its name in the plan; "nobody" for 0. */
+const char *node_name(const struct cluster_state *cluster, uint32_t id);
+/* Up: no deed loses everything on it, nor, over TCP, on the way back, which the acknowledgements
+ * take. A node always reaches itself. */
+bool link_up(const struct cluster_state *cluster, uint32_t from, uint32_t to);
+bool bandwidth_is_limited(const struct cluster_state *cluster, uint32_t from, uint32_t to);
+/* The running leader of the highest term; 0: none. */
+uint32_t cluster_leader(const struct cluster_state *cluster);
+/* Does it vote, by the latest change that is committed? */
+bool is_voter(const struct cluster_state *cluster, uint32_t id);
+
+/* The records with which the members that are agreed on may have changed. */
+#define MEMBERS_RECORDS (KINDS(RECORD_COMMITTED, RECORD_MEMBERS))
+/* Are others agreed on than at *seen, which then is moved on? It is an index of the log, at first
+ * 0. Those of a joint configuration are on their way, and count once it has ended. */
+bool members_changed(const struct cluster_state *cluster, uint64_t *seen);
+
+/* Does the deed cover this link? */
+bool deed_covers(const struct deed *deed, uint32_t from, uint32_t to);
+/* The nodes `to` for which the deed covers the link from .. to. */
+struct raft_set deed_peers(const struct deed *deed, uint32_t from);
+
+#endif

@@ -1,0 +1,79 @@
+#include "sim/cluster/stream.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+void stream_open(struct stream *stream)
+{
+    stream->judge.broken = stream->stopped = false;
+    stream->damage_count = stream->subscription_count = 0;
+    memset(stream->audience, 0, sizeof stream->audience);
+    memset(stream->fates, 0, sizeof stream->fates);
+    trace_hash_open(&stream->hash);
+}
+
+void cluster_subscribe(const struct cluster_state *cluster, const uint8_t *kinds,
+                       struct subscription subscription)
+{
+    struct stream *stream = cluster->stream;
+    must(stream->subscription_count < SUBSCRIPTIONS_MAX);
+    uint64_t bit = UINT64_C(1) << stream->subscription_count;
+    stream->subscriptions[stream->subscription_count++] = subscription;
+    for (; kinds && *kinds != RECORD_KINDS; kinds++) {
+        uint8_t kind = *kinds;
+        uint8_t count = kind < MESSAGE_RECORDS ? RAFT_MSG_KINDS : 1;
+        for (uint8_t message = 0; message < count; message++)
+            if (count == 1 || !subscription.messages || subscription.messages >> message & 1)
+                stream->audience[audience_of(kind, message)] |= bit;
+    }
+}
+
+void stream_notify(const struct cluster_state *cluster, const struct record *record)
+{
+    const struct stream *stream = cluster->stream;
+    uint64_t left = stream->audience[audience_of(record->kind, record->message)];
+    for (; left; left &= left - 1) {
+        const struct subscription *next = &stream->subscriptions[__builtin_ctzll(left)];
+        next->observe(next->state, cluster, record);
+    }
+}
+
+static bool continues_after(const struct scenario *scenario, const char *rule)
+{
+    for (uint32_t i = 0; i < scenario->continue_count; i++)
+        if (strcmp(scenario->continue_after[i].name, rule) == 0)
+            return true;
+    return false;
+}
+
+/* A rule is recorded once, however often it breaks. */
+static bool is_broken(const struct stream *stream, const char *rule)
+{
+    for (uint32_t i = 0; i < stream->damage_count; i++)
+        if (strcmp(stream->damage[i].rule, rule) == 0)
+            return true;
+    return strcmp(stream->judge.rule, rule) == 0;
+}
+
+void cluster_break(const struct cluster_state *cluster, const char *rule, uint32_t a, uint32_t b,
+                   const char *format, ...)
+{
+    struct stream *stream = cluster->stream;
+    struct judge *judge = &stream->judge;
+    if (judge->broken && (stream->stopped || is_broken(stream, rule)))
+        return;
+    if (judge->broken)
+        judge = &stream->damage[stream->damage_count++];
+    *judge = (struct judge){.broken = true, .rule = rule, .at_ns = cluster->now_ns};
+    if (!continues_after(cluster->scenario, rule) || stream->damage_count == DAMAGE_MAX)
+        stream->stopped = true;
+    if (a)
+        raft_set_add(&judge->nodes, a);
+    if (b)
+        raft_set_add(&judge->nodes, b);
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(judge->detail, sizeof judge->detail, format, arguments);
+    va_end(arguments);
+}

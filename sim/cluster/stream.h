@@ -1,0 +1,97 @@
+/* The records of a run on their way to its observers, and what observers say back. */
+#ifndef SIM_CLUSTER_STREAM_H
+#define SIM_CLUSTER_STREAM_H
+
+#include "sim/cluster/state.h"
+#include "sim/record.h"
+#include "sim/unanswered.h"
+
+/* The rule that is broken when an implementation cannot go on (RAFT_FAILED): no invariant judges
+ * it, the node's output says so. */
+#define LIBRARY_FAILED "library-failed"
+
+/* The verdict of an invariant. The first ends the run, unless the scenario continues after it. */
+struct judge {
+    bool broken;
+    const char *rule;
+    uint64_t at_ns;
+    struct raft_set nodes;
+    char detail[240];
+};
+
+enum { DAMAGE_MAX = 8 }; /* rules broken in one run, after the first */
+
+/* Who wants to see records. */
+struct subscription {
+    void (*observe)(void *state, const struct cluster_state *cluster, const struct record *record);
+    void *state;
+    uint64_t messages; /* of sent, delivered, lost, duplicated: only these kinds of message, a bit
+                          each; 0: all */
+};
+enum { SUBSCRIPTIONS_MAX = 64 };
+
+/* Records of messages, the first kinds, have an audience for each kind of message. */
+enum {
+    MESSAGE_RECORDS = RECORD_DUPLICATED + 1,
+    AUDIENCES = MESSAGE_RECORDS * (RAFT_MSG_KINDS - 1) + RECORD_KINDS
+};
+static inline size_t audience_of(uint8_t kind, uint8_t message)
+{
+    return kind < MESSAGE_RECORDS ? (size_t)kind * RAFT_MSG_KINDS + message
+                                  : (size_t)MESSAGE_RECORDS * (RAFT_MSG_KINDS - 1) + kind;
+}
+
+struct stream {
+    bool stopped; /* a rule is broken, `until` is met or a target was missed: no more events */
+    struct trace_hash hash;
+    /* How many records of messages: [message * MESSAGE_RECORDS + kind of record]. */
+    uint64_t fates[RAFT_MSG_KINDS * MESSAGE_RECORDS];
+    struct unanswered unanswered; /* for sim/observe/judge/stall.h */
+    uint64_t audience[AUDIENCES]; /* see audience_of: which subscriptions, a bit each */
+    struct subscription subscriptions[SUBSCRIPTIONS_MAX];
+    uint32_t subscription_count;
+    struct judge judge;
+    struct judge damage[DAMAGE_MAX]; /* other rules that broke after `judge`, in that order */
+    uint32_t damage_count;
+    /* The driver takes a step at that time. */
+    void (*alarm)(void *driver, uint64_t at_ns);
+    void *driver;
+};
+
+/* Forgets the last run and its observers. */
+void stream_open(struct stream *stream);
+void stream_notify(const struct cluster_state *cluster, const struct record *record);
+
+/* Something has happened now. All its observers have seen it when this returns. Always inline: of
+ * a record that nobody wants, as most messages' are, only the words of its hash are made. `stream`
+ * is that of the cluster; a driver that embeds it saves the load. */
+__attribute__((always_inline)) static inline void
+stream_emit(struct stream *stream, const struct cluster_state *cluster, struct record record)
+{
+    record.at_ns = cluster->now_ns;
+    if (trace_hashes[record.kind])
+        trace_hash_add(&stream->hash, &record);
+    if (record.kind < MESSAGE_RECORDS) /* counted here, for most messages have no observer */
+        stream->fates[record.message * MESSAGE_RECORDS + record.kind]++;
+    unanswered_add(&stream->unanswered, &record);
+    if (stream->audience[audience_of(record.kind, record.message)] != 0) {
+        struct record kept = record; /* a copy: else the record itself would have to be in memory */
+        stream_notify(cluster, &kept);
+    }
+}
+
+/* Observers are called in the order in which they subscribed. `kinds`: see KINDS; NULL: none. */
+void cluster_subscribe(const struct cluster_state *cluster, const uint8_t *kinds,
+                       struct subscription subscription);
+/* An invariant is broken: the run ends after this event, unless the scenario continues after that
+ * rule. `a` and `b` are ids of nodes, 0 = none. */
+void cluster_break(const struct cluster_state *cluster, const char *rule, uint32_t a, uint32_t b,
+                   const char *format, ...) __attribute__((format(printf, 5, 6)));
+
+/* So that an observer's deadline ends a silence. */
+static inline void cluster_alarm(const struct cluster_state *cluster, uint64_t at_ns)
+{
+    cluster->stream->alarm(cluster->stream->driver, at_ns);
+}
+
+#endif
