@@ -193,8 +193,9 @@ enum call_kind { CALL_COMMAND, CALL_READ };
  */
 enum call_outcome { CALL_OPEN, CALL_OK, CALL_REFUSED, CALL_UNKNOWN };
 
-/* PANIC: the node ended itself, for its log lacks what it once acknowledged. */
-enum crash_how { CRASH_PLAN, CRASH_PANIC, CRASH_REMOVED };
+/* PANIC: the node ended itself, for its log lacks what it once acknowledged. EXITED: a real
+ * process ended by itself. */
+enum crash_how { CRASH_PLAN, CRASH_PANIC, CRASH_REMOVED, CRASH_EXITED };
 
 enum start_how { START_FIRST, START_AGAIN, START_WIPED };
 

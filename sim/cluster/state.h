@@ -17,7 +17,8 @@ enum knowledge {
     KNOWS_REPLICAS = 1 << 4, /* the logs of partitions, and each broker's metadata */
     KNOWS_START = 1 << 5,    /* how long the first election took */
     KNOWS_EVENTS = 1 << 6,   /* the events of a simulation, and so the hash that repeats it */
-    KNOWS_ALL = (1 << 7) - 1
+    KNOWS_ANSWERS = 1 << 7, /* which commands a node had applied when it answered a client */
+    KNOWS_ALL = (1 << 8) - 1
 };
 
 /* The node's own clock: own = base_own + (now - base_ns) * (1 + ppm / 10^6). */

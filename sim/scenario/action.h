@@ -109,6 +109,16 @@ enum action_trait {
     ACTION_TESTS_CLOCKS = 1 << 8,
     ACTION_NEEDS_TCP = 1 << 9,
     ACTION_ON_MESSAGES = 1 << 10, /* over TCP, on_send gets whole messages instead of packets */
+    ACTION_LIVE = 1 << 11, /* can be done to real processes */
+};
+
+/* What an action does to all packets of a real link. */
+struct link_effect {
+    const struct distribution *delay; /* or NULL */
+    uint64_t loss; /* share of 2^64 */
+    bool blocks_dials;
+    uint8_t refusal; /* enum disconnect: how a blocked dial fails; NONE: it times out */
+    const char *choosy; /* the key by which it picks messages, as no real link can; or NULL */
 };
 
 struct action {
@@ -131,6 +141,8 @@ struct action {
     void (*wake)(struct world *world, struct deed *deed);
     /* Changes what becomes of a message sent on a link that the deed covers. */
     void (*on_send)(const struct deed *deed, const struct raft_message *message, struct fate *fate);
+    /* The same on a real link; every ACTION_LIVE with on_send has it. */
+    struct link_effect (*link_effect)(const void *params);
     /* Changes how long a write takes that `node` begins now. */
     uint64_t (*on_write)(const struct deed *deed, uint32_t node, uint64_t number,
                          uint64_t fsync_ns);

@@ -29,7 +29,7 @@ void report_command(const struct report *report, const char *command, struct tex
 
 void report_replay(const struct report *report, struct text *text)
 {
-    report_command(report, "run", text);
+    report_command(report, report->live ? "live" : "run", text);
     text_add(text, " --seed %" PRIu64 "%s", report->run->seed, report->flags);
 }
 

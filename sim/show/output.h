@@ -9,6 +9,7 @@
 #include "sim/observe/timeline/strip.h"
 
 struct evidence;
+struct live_facts; /* sim/cluster/live/facts.h */
 struct film; /* sim/observe/timeline/film.h */
 
 struct report {
@@ -16,6 +17,7 @@ struct report {
     const struct strip *strip;
     const struct evidence *evidence;
     const struct film *film;         /* for an output that needs it */
+    const struct live_facts *live; /* NULL: the run was simulated */
     const char *program;             /* as it was called */
     const struct settings *settings; /* changes made by --set */
     const char *flags;               /* others that the replay needs: " --max-events 5"; or "" */
@@ -43,7 +45,7 @@ const struct output *output_find(const char *name);
 
 /* Adds "PROGRAM COMMAND FILE", then the changes made by --set: what every replay begins with. */
 void report_command(const struct report *report, const char *command, struct text *text);
-/* Adds the whole command that gives this run again. */
+/* Adds the whole command that gives this run again; of a live run, one like it. */
 void report_replay(const struct report *report, struct text *text);
 
 /* Where the accepted run of this plan is kept: tests/golden/NAME.txt; the caller frees it. */

@@ -314,7 +314,7 @@ START_TEST(a_node_that_panics_while_it_stops_starts_when_the_stop_ends)
     const struct node *node = &lab.world->nodes[1];
     node_shut_down(lab.world, 1);
     ck_assert(node->state.running);
-    node_panic(lab.world, 1);
+    node_panic(lab.world, 1, CRASH_PANIC);
     ck_assert(!node->state.running);
     node_start_up(lab.world, 1, NULL);
     ck_assert(node->state.running);

@@ -5,9 +5,9 @@ struct block_dial {
     uint32_t by;
 };
 
-static const char *const obstacles[] = {"firewall", "port", "name", "certificate", NULL};
+static const char *const obstacles[] = {"firewall", "port", "name", "certificate", "cluster-id", "version", NULL};
 static const enum disconnect refusals[] = {DISCONNECT_NONE, DISCONNECT_REFUSED, DISCONNECT_NAME,
-                                           DISCONNECT_CERTIFICATE};
+                                           DISCONNECT_CERTIFICATE, DISCONNECT_CLUSTER, DISCONNECT_VERSION};
 
 static const struct field fields[] = {
     LINK_FIELDS(struct block_dial),
@@ -16,8 +16,7 @@ static const struct field fields[] = {
      .offset = offsetof(struct block_dial, by),
      .choices = obstacles,
      .help =
-         "\"firewall\": dials time out; a wrong \"port\", \"name\" or \"certificate\": they fail "
-         "at once; default: firewall"},
+         "\"firewall\": dials time out; a wrong \"port\", \"name\", \"certificate\", \"cluster-id\" or \"version\": they fail at once; default: firewall"},
     {0},
 };
 
@@ -37,14 +36,21 @@ static void on_send(const struct deed *deed, const struct raft_message *message,
     fate->refusal = (uint8_t)refusals[block->by];
 }
 
+static struct link_effect link_effect(const void *params)
+{
+    const struct block_dial *block = params;
+    return (struct link_effect){.blocks_dials = true, .refusal = (uint8_t)refusals[block->by]};
+}
+
 const struct action action_block_dial = {
     .name = "block-dial",
     .help = "tcp: these nodes cannot open connections to those; open ones keep working",
     .ends_by = "removal",
     .cause = CAUSE_LINK,
-    .traits = ACTION_NEEDS_TCP | ACTION_TESTS_PARTIAL_LINKS,
+    .traits = ACTION_LIVE | ACTION_NEEDS_TCP | ACTION_TESTS_PARTIAL_LINKS,
     .fields = fields,
     .params_size = sizeof(struct block_dial),
     .begin = begin,
     .on_send = on_send,
+    .link_effect = link_effect,
 };

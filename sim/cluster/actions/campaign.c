@@ -24,6 +24,7 @@ const struct action action_campaign = {
     .name = "campaign",
     .help = "the node's election timer fires now",
     .inputs = 1u << RAFT_CAMPAIGN,
+    .traits = ACTION_LIVE,
     .fields = fields,
     .params_size = sizeof(struct forced),
     .begin = begin,

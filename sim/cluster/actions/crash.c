@@ -53,6 +53,7 @@ const struct action action_crash = {
     .help = "the node stops and loses what is not on its disk",
     .ends_by = "starting from its disk",
     .cause = CAUSE_CRASH,
+    .traits = ACTION_LIVE,
     .fields = fields,
     .params_size = sizeof(struct crash),
     .begin = begin,

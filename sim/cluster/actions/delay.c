@@ -32,14 +32,21 @@ static void on_send(const struct deed *deed, const struct raft_message *message,
     fate->delay_ns += distribution_sample(&delay->add, bits);
 }
 
+static struct link_effect link_effect(const void *params)
+{
+    const struct delay *delay = params;
+    return (struct link_effect){.delay = &delay->add, .choosy = delay->choice.kinds ? "kinds" : delay->choice.probability_given ? "probability" : NULL};
+}
+
 const struct action action_delay = {
     .name = "delay",
     .help = "messages on the links take longer",
     .ends_by = "removal",
     .cause = CAUSE_LINK,
-    .traits = ACTION_BACKGROUND | ACTION_TESTS_LOSS,
+    .traits = ACTION_LIVE | ACTION_BACKGROUND | ACTION_TESTS_LOSS,
     .fields = fields,
     .params_size = sizeof(struct delay),
     .begin = begin,
     .on_send = on_send,
+    .link_effect = link_effect,
 };

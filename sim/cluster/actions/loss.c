@@ -44,15 +44,22 @@ static void on_send(const struct deed *deed, const struct raft_message *message,
         fate->copies = 0;
 }
 
+static struct link_effect link_effect(const void *params)
+{
+    const struct loss *loss = params;
+    return (struct link_effect){.loss = loss->choice.probability, .choosy = loss->choice.kinds ? "kinds" : NULL};
+}
+
 const struct action action_loss = {
     .name = "loss",
     .help = "the links lose each message with this probability",
     .ends_by = "removal",
     .cause = CAUSE_LINK,
-    .traits = ACTION_BACKGROUND | ACTION_TESTS_LOSS,
+    .traits = ACTION_LIVE | ACTION_BACKGROUND | ACTION_TESTS_LOSS,
     .fields = fields,
     .params_size = sizeof(struct loss),
     .begin = begin,
     .end = deed_mend,
     .on_send = on_send,
+    .link_effect = link_effect,
 };

@@ -32,6 +32,7 @@ const struct action action_restart = {
     .name = "restart",
     .help = "the node stops and restarts at once from its disk",
     .cause = CAUSE_CRASH,
+    .traits = ACTION_LIVE,
     .fields = fields,
     .params_size = sizeof(struct restart),
     .begin = begin,

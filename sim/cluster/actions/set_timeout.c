@@ -32,6 +32,7 @@ const struct action action_set_timeout = {
     .name = "set-timeout",
     .help = "sets the election timeout that the node is waiting for",
     .inputs = 1u << RAFT_SET_TIMEOUT,
+    .traits = ACTION_LIVE,
     .fields = fields,
     .params_size = sizeof(struct set_timeout),
     .begin = begin,

@@ -36,6 +36,7 @@ const struct action action_stop = {
             "and a leader hands over if stop_hands_over is set",
     .ends_by = "starting from its disk",
     .cause = CAUSE_CRASH,
+    .traits = ACTION_LIVE,
     .fields = fields,
     .params_size = sizeof(struct stop),
     .begin = begin,

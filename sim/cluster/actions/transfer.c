@@ -33,6 +33,7 @@ const struct action action_transfer = {
     .help = "the leader transfers its leadership to another node",
     .inputs = 1u << RAFT_TRANSFER,
     .cause = CAUSE_TRANSFER,
+    .traits = ACTION_LIVE,
     .fields = fields,
     .params_size = sizeof(struct transfer),
     .begin = begin,

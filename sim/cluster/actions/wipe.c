@@ -32,6 +32,7 @@ const struct action action_wipe = {
     .name = "wipe",
     .help = "the node stops, loses its disk, and restarts at once with an empty one",
     .cause = CAUSE_CRASH,
+    .traits = ACTION_LIVE,
     .fields = fields,
     .params_size = sizeof(struct wipe),
     .begin = begin,

@@ -239,6 +239,17 @@ static void hear(struct world *world, uint64_t id)
     end(world, id, call->answer);
 }
 
+void call_answered(struct world *world, uint64_t id, enum call_outcome outcome)
+{
+    struct call *call = call_at(&world->state, id);
+    if (call->outcome != CALL_OPEN || !call->client)
+        return;
+    call->node = call->to;
+    call->hint = world->nodes[call->to].lead;
+    call->answer = (uint8_t)outcome;
+    end(world, id, outcome);
+}
+
 /* ---- at the node ---- */
 
 /* The client hears of it later, if the answer arrives. */

@@ -47,6 +47,8 @@ void call_start(struct world *world, const struct node *node);
 void call_reads(struct world *world, struct node *node);
 /* Raft applied the entries after `from` up to `to`. */
 void call_apply(struct world *world, struct node *node, uint64_t from, uint64_t to);
+/* A real node has answered it, or its connection failed. Nothing happens if it has ended. */
+void call_answered(struct world *world, uint64_t id, enum call_outcome outcome);
 /* EVENT_CALL. */
 void call_event(struct world *world, struct event *event);
 

@@ -149,6 +149,9 @@ static void propose(struct world *world, uint32_t number)
     command_has_size(world, plan->bytes);
     if (world->state.calls)
         call_command(world, command, number, to);
+    if (world->processes)
+        world->processes->propose(world->processes->self, to, number, command);
+    else
     client_carry(world, number,
                  (struct raft_message){.kind = RAFT_MSG_CALL, .to = to, .index = command}, bits,
                  (struct event){.kind = EVENT_PROPOSE,

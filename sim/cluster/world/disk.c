@@ -107,6 +107,14 @@ static void keep_write(struct pending *pending, const struct raft_write *write, 
     pending->waiting_end = &pending->waiting;
 }
 
+static inline void enqueue(struct disk *disk, const struct raft_write *write, uint64_t number)
+{
+    if (disk->count == disk->room)
+        grow(disk);
+    disk->count++;
+    keep_write(at(disk, disk->count - 1), write, number);
+}
+
 static void emit_write(struct world *world, const struct node *node, enum record_kind kind,
                        const struct raft_write *write)
 {
@@ -288,10 +296,7 @@ bool disk_write(struct world *world, struct node *node, const struct raft_write 
         emit_write(world, node, RECORD_DURABLE, write);
         return true;
     }
-    if (disk->count == disk->room)
-        grow(disk);
-    disk->count++;
-    keep_write(at(disk, disk->count - 1), write, number);
+    enqueue(disk, write, number);
     if (disk->batch == 0)
         begin_sync(world, node);
     hold_node(world, node);
@@ -420,4 +425,29 @@ void disk_crash(struct world *world, struct node *node)
     disk->overdue = disk->lose = disk->tear = false;
     say_hung(world, node, false);
     hold_node(world, node);
+}
+
+/* ---- the disk of a real process ---- */
+
+void disk_requested(struct world *world, struct node *node, const struct raft_write *write)
+{
+    emit_write(world, node, RECORD_WRITE, write);
+    enqueue(&node->state.disk, write, node->state.disk.writes++);
+}
+
+void disk_synced(struct world *world, struct node *node, uint64_t ticket)
+{
+    struct disk *disk = &node->state.disk;
+    while (disk->count > 0 && at(disk, 0)->write.ticket <= ticket) {
+        struct raft_write write = at(disk, 0)->write;
+        make_durable(disk, &write);
+        disk_told(disk);
+        emit_write(world, node, RECORD_DURABLE, &write);
+    }
+}
+
+void disk_found(struct disk *disk, const struct raft_write *file)
+{
+    must(file->from == 1);
+    make_durable(disk, file);
 }

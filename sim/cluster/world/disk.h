@@ -30,4 +30,10 @@ void disk_hangs(struct world *world, const struct event *event);
 /* The node crashes: what is not durable is lost, or torn, as the disk's state says. */
 void disk_crash(struct world *world, struct node *node);
 
+/* The disk of a real process follows its reports: it asked for a write; all writes up to a ticket
+ * are durable; its file held this when it started. */
+void disk_requested(struct world *world, struct node *node, const struct raft_write *write);
+void disk_synced(struct world *world, struct node *node, uint64_t ticket);
+void disk_found(struct disk *disk, const struct raft_write *file);
+
 #endif

@@ -227,6 +227,11 @@ void node_shut_down(struct world *world, uint32_t id)
         return;
     }
     node->state.hands_over = false;
+    if (world->processes && node->state.running) { /* its driver sends the signal */
+        node->state.hands_over = true;
+        node->stops++;
+        return;
+    }
     if (!node->state.running || !prepares_to_stop(world, node)) {
         node_take_down(world, id);
         return;

@@ -314,7 +314,7 @@ static inline void step_once(struct world *world, struct node *node, struct raft
     emit_changes(world, node);
     if (output->end != RAFT_GOES_ON) {
         if (output->end == RAFT_PANICKED)
-            node_panic(world, node->state.id);
+            node_panic(world, node->state.id, CRASH_PANIC);
         else
             cluster_break(&world->state, LIBRARY_FAILED, node->state.id, 0, "%s %s",
                           node_name(&world->state, node->state.id), output->failure);

@@ -36,6 +36,8 @@ void node_persisted(struct world *world, struct node *node);
 
 /* EVENT_START. */
 void node_started(struct world *world, const struct event *event);
+/* Of its next start, on its own clock. */
+uint64_t node_tick_phase(const struct world *world, const struct node *node);
 /* EVENT_INPUT. */
 void node_late_input(struct world *world, struct event *event);
 

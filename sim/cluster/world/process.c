@@ -39,7 +39,7 @@ void node_open(struct world *world, uint32_t id)
 }
 
 /* A process started again falls on another phase of its ticks, unless the plan fixes it. */
-static uint64_t tick_phase(const struct world *world, const struct node *node)
+uint64_t node_tick_phase(const struct world *world, const struct node *node)
 {
     const struct node_plan *plan = &world->state.scenario->nodes[node->state.id];
     if (node->state.options.tick_ns == 0)
@@ -71,7 +71,7 @@ static void start(struct world *world, struct node *node)
                          : node->state.incarnation > 0 ? START_AGAIN
                                                        : START_FIRST;
     node->state.disk.wiped = false;
-    node->tick_phase_ns = tick_phase(world, node);
+    node->tick_phase_ns = node_tick_phase(world, node);
     node->state.raft = node->state.backend.open(
         node->state.raft,
         &(struct raft_config){
@@ -92,7 +92,7 @@ static void start(struct world *world, struct node *node)
     node->timed = false;
     node->state.disk.durable_ticket = 0;
     node->raft_ahead_ns = node->apply_later = 0;
-    if (world->state.tcp)
+    if (world->route_count > 0)
         transport_start(world, node->state.id);
     else if (node->state.host.retry_max_ns)
         net_keep_retries(world);
@@ -171,6 +171,11 @@ static void open_inbox(struct world *world, struct node *node)
 /* A process that takes time to start listens meanwhile: what reaches it waits. */
 static void start_process(struct world *world, struct node *node)
 {
+    if (world->processes) { /* its driver says when it has started */
+        node->starting = true;
+        node->processes++;
+        return;
+    }
     uint64_t bits =
         chance_draw(rng_key(world->seed, RNG_STARTUP, node->state.id, 0), node->state.incarnation);
     uint64_t takes_ns = distribution_sample(&world->state.scenario->startup, bits);
@@ -187,6 +192,8 @@ static void start_process(struct world *world, struct node *node)
 void node_take_down(struct world *world, uint32_t id)
 {
     struct node *node = &world->nodes[id];
+    if (world->processes)
+        world->processes->kill(world->processes->self, id);
     if (!node->panicked)
         node->downs++;
     node->panicked = false;
@@ -199,13 +206,15 @@ void node_take_down(struct world *world, uint32_t id)
     node->starting = false;
 }
 
-void node_panic(struct world *world, uint32_t id)
+void node_panic(struct world *world, uint32_t id, enum crash_how how)
 {
     struct node *node = &world->nodes[id];
-    must(node->state.running && !node->panicked);
+    must((node->state.running || node->starting) && !node->panicked);
     node->panicked = node->stops == 0; /* else the action that stopped it starts it again */
     node->downs += node->panicked;
-    stop(world, node, CRASH_PANIC);
+    node->starting = false;
+    if (node->state.running)
+        stop(world, node, how);
 }
 
 void node_exit(struct world *world, uint32_t id)

@@ -201,6 +201,16 @@ bool queue_pop(struct queue *queue, struct moment *moment, struct event *event)
     return take(queue, moment, event);
 }
 
+uint64_t queue_next_ns(struct queue *queue)
+{
+    if (queue->open_root)
+        close_root(queue);
+    uint64_t near_ns = queue->filled ? queue->links[*first_near(queue) - 1].key.at_ns : UINT64_MAX;
+    if (queue->count == 0)
+        return near_ns;
+    return min_u64(near_ns, queue->keys[queue->is_heap ? 0 : queue->count - 1].at_ns);
+}
+
 void queue_bring_forward(struct queue *queue, uint64_t at_ns,
                          bool (*which)(const struct event *event, uint32_t node), uint32_t node)
 {

@@ -90,6 +90,9 @@ struct queue {
 /* Takes out the earliest event; false: there is none. */
 bool queue_pop(struct queue *queue, struct moment *moment, struct event *event);
 
+/* The time of the earliest event; UINT64_MAX: there is none. */
+uint64_t queue_next_ns(struct queue *queue);
+
 /* Brings all later events that `which` picks forward to that time, where they happen in their order
  * after what is there already. Costs as much as taking out everything. */
 void queue_bring_forward(struct queue *queue, uint64_t at_ns,

@@ -28,7 +28,7 @@ static void wake_disturbed(void *state, const struct cluster_state *cluster,
 void transport_open(struct world *world)
 {
     clear_routes(world);
-    if (!world->state.tcp)
+    if (!world->state.tcp || world->processes)
         return;
     world->route_count =
         (size_t)(world->state.stride + world->state.scenario->client_count) * world->state.stride;

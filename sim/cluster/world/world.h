@@ -91,6 +91,16 @@ struct bandwidth {
     size_t command_count, command_room;
 };
 
+/* Real processes in place of simulated nodes (sim/cluster/live/). The world still times the
+ * scenario's actions and clients, and keeps what they want of each node and link. */
+struct processes {
+    void *self;
+    /* Returns when all that the process did before has become records. */
+    void (*kill)(void *self, uint32_t id);
+    /* A command of a client (0: of the scenario) leaves for a node. */
+    void (*propose)(void *self, uint32_t id, uint32_t client, uint64_t command);
+};
+
 struct world {
     struct cluster_state state;
     const struct raft_backend *forced_backend; /* instead of the scenario's; NULL: the scenario's */
@@ -126,6 +136,7 @@ struct world {
     struct client *clients;
     uint32_t client_room;
     const struct broker_hooks *broker_hooks;
+    const struct processes *processes; /* NULL: the nodes are simulated */
     struct stream stream;
 };
 
@@ -155,7 +166,7 @@ __attribute__((always_inline)) static inline void world_emit(struct world *world
 /* Counted: a node is down while anything keeps it down. First reason: a crash. */
 void node_take_down(struct world *world, uint32_t id);
 /* Its process ends itself, and stays down until somebody restarts it. */
-void node_panic(struct world *world, uint32_t id);
+void node_panic(struct world *world, uint32_t id, enum crash_how how);
 /* It was removed from the cluster, and exits until it is added again. */
 void node_exit(struct world *world, uint32_t id);
 void node_let_up(struct world *world, uint32_t id);

@@ -177,6 +177,7 @@ const struct invariant invariant_acked_never_lost = {
             "power failure takes it",
     .source = "Kafka documentation, 4.7: Replication",
     .of_topics = true,
+    .needs = KNOWS_REPLICAS,
     .kinds = KINDS(RECORD_APPENDED, RECORD_SENT, RECORD_ACKED, RECORD_PARTITION_LED,
                    RECORD_PARTITION_CHANGED, RECORD_CACHE_LOST, RECORD_END),
     .messages = RAFT_MSG_BIT(PRODUCE_REPLY),

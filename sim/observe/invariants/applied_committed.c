@@ -16,6 +16,7 @@ const struct invariant invariant_applied_committed = {
     .name = "applied-committed",
     .help = "entries are applied in order, and only when they are committed",
     .source = "Raft paper, figure 2: rules for all servers",
+    .needs = KNOWS_LOGS,
     .kinds = KINDS(RECORD_APPLIED),
     .observe = observe,
 };

@@ -14,6 +14,7 @@ const struct invariant invariant_commit_never_back = {
     .name = "commit-never-back",
     .help = "a running node's commit index never falls",
     .source = "Raft paper, figure 2: commitIndex increases monotonically",
+    .needs = KNOWS_LOGS,
     .kinds = KINDS(RECORD_COMMITTED),
     .observe = observe,
 };

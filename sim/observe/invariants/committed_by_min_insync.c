@@ -58,6 +58,7 @@ const struct invariant invariant_committed_by_min_insync = {
     .help = "records become readable only when min_insync_replicas brokers hold them (Kafka)",
     .source = "Kafka, Partition.java: maybeIncrementLeaderHW; KIP-966",
     .of_topics = true,
+    .needs = KNOWS_REPLICAS,
     .kinds = KINDS(RECORD_HIGH_WATERMARK, RECORD_STARTED, RECORD_CACHE_LOST),
     .state_size = sizeof(struct losses),
     .open = open,

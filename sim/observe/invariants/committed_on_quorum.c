@@ -25,6 +25,7 @@ const struct invariant invariant_committed_on_quorum = {
     .name = "committed-on-quorum",
     .help = "what is committed is on the disks of a quorum",
     .source = "Raft paper, section 5.4; etcd's QuorumLogInv",
+    .needs = KNOWS_LOGS | KNOWS_DISKS,
     .kinds = KINDS(RECORD_COMMITTED),
     .observe = observe,
 };

@@ -86,6 +86,7 @@ const struct invariant invariant_durable_before_claimed = {
     .name = "durable-before-claimed",
     .help = "no vote and no acknowledgement leaves before the disk holds it",
     .source = "Raft paper, figure 2: updated on stable storage before responding",
+    .needs = KNOWS_MESSAGES | KNOWS_LOGS | KNOWS_DISKS,
     .kinds = KINDS(RECORD_SENT),
     .messages = RAFT_MSG_BIT(VOTE_REPLY) | RAFT_MSG_BIT(APPEND_REPLY),
     .observe = observe,

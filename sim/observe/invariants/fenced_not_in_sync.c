@@ -51,6 +51,7 @@ const struct invariant invariant_fenced_not_in_sync = {
     .help = "a broker whose session has ended is in no ISR, except alone and without leading",
     .source = "KIP-841: Fenced replicas should not be allowed to join the ISR in KRaft",
     .of_topics = true,
+    .needs = KNOWS_REPLICAS,
     .kinds = KINDS(RECORD_PARTITION_CHANGED, RECORD_BROKER_FENCED, RECORD_METADATA_APPLIED),
     .state_size = sizeof(struct fences),
     .open = open,

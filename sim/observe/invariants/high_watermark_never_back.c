@@ -77,6 +77,7 @@ const struct invariant invariant_high_watermark_never_back = {
             "in it",
     .source = "Kafka, Partition.java: maybeIncrementLeaderHW",
     .of_topics = true,
+    .needs = KNOWS_REPLICAS,
     .kinds = KINDS(RECORD_HIGH_WATERMARK, RECORD_PARTITION_LED, RECORD_TRUNCATED, RECORD_STARTED),
     .state_size = sizeof(struct watermarks),
     .open = open,

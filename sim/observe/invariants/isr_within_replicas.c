@@ -20,6 +20,7 @@ const struct invariant invariant_isr_within_replicas = {
     .help = "in-sync and eligible leader replicas are replicas, and none is both",
     .source = "KIP-966: Eligible Leader Replicas",
     .of_topics = true,
+    .needs = KNOWS_REPLICAS,
     .kinds = KINDS(RECORD_PARTITION_CHANGED),
     .observe = observe,
 };

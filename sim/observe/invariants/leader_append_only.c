@@ -18,6 +18,7 @@ const struct invariant invariant_leader_append_only = {
     .name = "leader-append-only",
     .help = "a leader never overwrites or deletes entries of its log",
     .source = "Raft paper, figure 3: Leader Append-Only",
+    .needs = KNOWS_LOGS,
     .kinds = KINDS(RECORD_LOG),
     .observe = observe,
 };

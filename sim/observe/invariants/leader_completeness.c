@@ -50,6 +50,7 @@ const struct invariant invariant_leader_completeness = {
     .name = "leader-completeness",
     .help = "what was committed in a term is in the log of every leader of a later term",
     .source = "Raft paper, figure 3: Leader Completeness",
+    .needs = KNOWS_LOGS,
     .kinds = KINDS(RECORD_BECAME_LEADER, RECORD_COMMITTED),
     .observe = observe,
 };

@@ -69,6 +69,7 @@ const struct invariant invariant_leader_in_isr = {
             "elections or an operator requested one",
     .source = "KIP-497: AlterIsr",
     .of_topics = true,
+    .needs = KNOWS_REPLICAS,
     .kinds = KINDS(RECORD_PARTITION_CHANGED),
     .state_size = sizeof(struct heirs),
     .open = open,

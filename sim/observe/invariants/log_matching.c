@@ -19,6 +19,7 @@ const struct invariant invariant_log_matching = {
     .name = "log-matching",
     .help = "logs that share an entry of some index and term are the same up to it",
     .source = "Raft paper, figure 3: Log Matching",
+    .needs = KNOWS_LOGS,
     .kinds = KINDS(RECORD_LOG),
     .observe = observe,
 };

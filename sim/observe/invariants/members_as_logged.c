@@ -31,6 +31,7 @@ const struct invariant invariant_members_as_logged = {
     .name = "members-as-logged",
     .help = "a node uses the configuration that the changes in its log give",
     .source = "Ongaro's thesis, section 4.1",
+    .needs = KNOWS_LOGS,
     .kinds = KINDS(RECORD_MEMBERS, RECORD_BECAME_CANDIDATE, RECORD_BECAME_LEADER),
     .observe = observe,
 };

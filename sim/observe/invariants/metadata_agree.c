@@ -54,6 +54,7 @@ const struct invariant invariant_metadata_agree = {
     .help = "brokers that have applied the log up to the same index know the same metadata",
     .source = "Raft paper, figure 3: State Machine Safety",
     .of_topics = true,
+    .needs = KNOWS_REPLICAS,
     .kinds = KINDS(RECORD_METADATA_APPLIED),
     .state_size = sizeof(struct agreement),
     .open = open,

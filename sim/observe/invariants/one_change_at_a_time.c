@@ -23,6 +23,7 @@ const struct invariant invariant_one_change_at_a_time = {
     .name = "one-change-at-a-time",
     .help = "a leader appends a membership change only when the last one is committed",
     .source = "Ongaro's thesis, section 4.1",
+    .needs = KNOWS_LOGS,
     .kinds = KINDS(RECORD_LOG),
     .observe = observe,
 };

@@ -43,6 +43,7 @@ const struct invariant invariant_one_vote_per_term = {
     .name = "one-vote-per-term",
     .help = "a node votes for at most one candidate in a term, across restarts too",
     .source = "Raft paper, section 5.2",
+    .needs = KNOWS_MESSAGES | KNOWS_DISKS,
     .kinds = KINDS(RECORD_SENT, RECORD_DURABLE),
     .messages = RAFT_MSG_BIT(VOTE_REPLY),
     .state_size = sizeof(struct votes),

@@ -37,6 +37,7 @@ const struct invariant invariant_one_writer_per_epoch = {
     .help = "in one leader epoch of a partition one broker alone stores clients' records",
     .source = "KIP-101: leader epochs",
     .of_topics = true,
+    .needs = KNOWS_REPLICAS,
     .kinds = KINDS(RECORD_APPENDED),
     .state_size = sizeof(struct writers),
     .open = open,

@@ -18,6 +18,7 @@ const struct invariant invariant_own_term_commit = {
     .name = "own-term-commit",
     .help = "a leader commits by counting only entries of its own term",
     .source = "Raft paper, section 5.4.2 and figure 8",
+    .needs = KNOWS_LOGS,
     .kinds = KINDS(RECORD_COMMITTED),
     .observe = observe,
 };

@@ -73,6 +73,7 @@ const struct invariant invariant_partition_epoch_never_back = {
     .help = "leader epochs and partition epochs never fall, as agreed and as each broker knows",
     .source = "Kafka, PartitionRegistration.java: merge",
     .of_topics = true,
+    .needs = KNOWS_REPLICAS,
     .kinds = KINDS(RECORD_METADATA_APPLIED, RECORD_PARTITION_CHANGED),
     .state_size = sizeof(struct history),
     .open = open,

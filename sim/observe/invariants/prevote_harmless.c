@@ -31,6 +31,7 @@ const struct invariant invariant_prevote_harmless = {
     .name = "prevote-harmless",
     .help = "a pre-vote request changes neither the term nor the vote of who is asked",
     .source = "Ongaro's thesis, section 9.6",
+    .needs = KNOWS_EVENTS,
     .kinds = KINDS(RECORD_DELIVERED, RECORD_CAMPAIGN, RECORD_TERM, RECORD_VOTED),
     .messages = RAFT_MSG_BIT(PREVOTE),
     .state_size = sizeof(struct asked),

@@ -21,6 +21,7 @@ const struct invariant invariant_read_never_back = {
         "a read shows no less than an earlier read of the same client did, unless it asks for less",
     .source = "Terry et al. 1994, Session guarantees: monotonic reads",
     .of_reads = true,
+    .needs = KNOWS_ANSWERS,
     .kinds = KINDS(RECORD_ANSWERED),
     .observe = observe,
 };

@@ -97,6 +97,7 @@ const struct invariant invariant_read_never_lost = {
             "unclean election of it or a power failure takes it",
     .source = "KIP-101: the high watermark",
     .of_topics = true,
+    .needs = KNOWS_REPLICAS,
     .kinds = KINDS(RECORD_HIGH_WATERMARK, RECORD_PARTITION_LED, RECORD_PARTITION_CHANGED,
                    RECORD_CACHE_LOST),
     .state_size = sizeof(struct promise_book),

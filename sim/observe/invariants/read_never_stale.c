@@ -20,6 +20,7 @@ const struct invariant invariant_read_never_stale = {
     .help = "a read shows all that any answer had shown when it was sent, unless it asks for less",
     .source = "Raft thesis, section 6.4",
     .of_reads = true,
+    .needs = KNOWS_ANSWERS,
     .kinds = KINDS(RECORD_ANSWERED),
     .observe = observe,
 };

@@ -19,6 +19,7 @@ const struct invariant invariant_read_was_proposed = {
     .help = "an answer shows only commands that clients had sent, and none that was rejected",
     .source = "Herlihy and Wing 1990: linearizability",
     .of_reads = true,
+    .needs = KNOWS_ANSWERS,
     .kinds = KINDS(RECORD_ANSWERED),
     .observe = observe,
 };

@@ -23,6 +23,7 @@ const struct invariant invariant_read_your_writes = {
             "it asks for less",
     .source = "Terry et al. 1994, Session guarantees",
     .of_reads = true,
+    .needs = KNOWS_ANSWERS,
     .kinds = KINDS(RECORD_ANSWERED),
     .observe = observe,
 };

@@ -20,6 +20,7 @@ const struct invariant invariant_reads_agree = {
     .help = "all answers show the same order: of two, one is the beginning of the other",
     .source = "Raft paper, section 5.4.3: state machine safety",
     .of_reads = true,
+    .needs = KNOWS_ANSWERS,
     .kinds = KINDS(RECORD_ANSWERED),
     .observe = observe,
 };

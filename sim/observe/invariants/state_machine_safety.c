@@ -18,6 +18,7 @@ const struct invariant invariant_state_machine_safety = {
     .name = "state-machine-safety",
     .help = "no two nodes commit different entries at the same index",
     .source = "Raft paper, figure 3: State Machine Safety",
+    .needs = KNOWS_LOGS,
     .kinds = KINDS(RECORD_COMMITTED),
     .observe = observe,
 };

@@ -22,6 +22,7 @@ const struct invariant invariant_write_never_lost = {
         "its place",
     .source = "Raft paper, section 8",
     .of_reads = true,
+    .needs = KNOWS_ANSWERS,
     .kinds = KINDS(RECORD_ANSWERED),
     .observe = observe,
 };

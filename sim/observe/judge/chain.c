@@ -202,6 +202,8 @@ static void make_logs(struct chains *chains, uint32_t nodes)
 
 void chains_open(const struct cluster_state *cluster)
 {
+    if (!cluster_knows(cluster, KNOWS_LOGS))
+        return;
     if (!cluster->observers->chains)
         cluster->observers->chains = allocate(1, sizeof(struct chains));
     struct chains *chains = cluster->observers->chains;

@@ -91,15 +91,6 @@ void evidence_free(struct evidence *evidence)
     free(evidence);
 }
 
-/* NULL: a rule that is no invariant. */
-static const struct invariant *find_rule(const char *rule)
-{
-    for (size_t i = 0; i < invariant_count(); i++)
-        if (strcmp(invariant_at(i)->name, rule) == 0)
-            return invariant_at(i);
-    return NULL;
-}
-
 static bool of_partition(const struct record *record)
 {
     return kinds_have(partition_kinds, record->kind);
@@ -192,7 +183,7 @@ static const struct record *latest(const struct evidence *evidence, uint64_t *le
 size_t evidence_find(const struct evidence *evidence, const struct judge *judge,
                      struct record found[EVIDENCE_MAX])
 {
-    const struct invariant *rule = find_rule(judge->rule);
+    const struct invariant *rule = invariant_find(judge->rule);
     uint64_t left[] = {evidence->rare.count, evidence->frequent.count};
     const struct record *record;
     size_t count = 0;

@@ -1,5 +1,7 @@
 #include "sim/observe/judge/observer.h"
 
+#include <string.h>
+
 static const struct invariant *const invariants[] = {
 #define ROW(name) &invariant_##name,
 #include "sim/observe/judge/invariants.def"
@@ -29,4 +31,25 @@ size_t invariants_judging(const struct scenario *scenario)
     for (size_t i = 0; i < countof(invariants); i++)
         count += invariant_judges(invariants[i], scenario);
     return count;
+}
+
+bool invariant_checks(const struct invariant *invariant, const struct cluster_state *cluster)
+{
+    return invariant_judges(invariant, cluster->scenario) && cluster_knows(cluster, invariant->needs);
+}
+
+size_t invariants_checking(const struct cluster_state *cluster)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < countof(invariants); i++)
+        count += invariant_checks(invariants[i], cluster);
+    return count;
+}
+
+const struct invariant *invariant_find(const char *name)
+{
+    for (size_t i = 0; i < countof(invariants); i++)
+        if (strcmp(invariants[i]->name, name) == 0)
+            return invariants[i];
+    return NULL;
 }

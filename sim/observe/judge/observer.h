@@ -11,6 +11,7 @@ struct invariant {
     const char *source;   /* where the rule is stated: "Raft paper, figure 3" */
     bool of_topics;       /* a plan without topics is not judged by it, and pays nothing for it */
     bool of_reads;        /* the same of a plan in which no client reads */
+    uint32_t needs; /* enum knowledge: a driver that lacks any of it leaves the rule unchecked */
     const uint8_t *kinds; /* records that it wants to see */
     uint64_t messages;    /* and of which messages, a bit each; 0: of all */
     size_t state_size;
@@ -30,5 +31,10 @@ const struct invariant *invariant_at(size_t index);
 bool invariant_judges(const struct invariant *invariant, const struct scenario *scenario);
 /* How many judge this plan; NULL: one without topics and reads. */
 size_t invariants_judging(const struct scenario *scenario);
+/* Does it judge the scenario, and can the driver see what it needs? */
+bool invariant_checks(const struct invariant *invariant, const struct cluster_state *cluster);
+size_t invariants_checking(const struct cluster_state *cluster);
+/* NULL: no invariant has that name. */
+const struct invariant *invariant_find(const char *name);
 
 #endif

@@ -20,7 +20,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 
 void witness_open(const struct cluster_state *cluster)
 {
-    if (!cluster->calls)
+    if (!cluster->calls || !cluster_knows(cluster, KNOWS_ANSWERS))
         return;
     if (!cluster->observers->witness)
         cluster->observers->witness = allocate(1, sizeof(struct witness));

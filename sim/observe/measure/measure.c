@@ -244,6 +244,16 @@ size_t measures_records_lost(const struct measures *measures, const struct recor
 
 /* ---- values ---- */
 
+bool measure_is_seen(const struct measures *measures, const struct metric_ref *ref)
+{
+    if (measures->cluster->knows == KNOWS_ALL)
+        return true;
+    uint32_t row;
+    const struct family *family = family_of(ref->index, &row);
+    bool of_start = ref->metric->kind == METRIC_PARTITION ? ref->one_cause && ref->cause == PARTITION_LOST_START : ref->startup;
+    return cluster_knows(measures->cluster, family->needs | (family->row_needs ? family->row_needs[row] : 0) | (of_start ? KNOWS_START : 0));
+}
+
 struct value measure_value(struct measures *measures, const struct metric_ref *ref, uint32_t window)
 {
     uint32_t row;
@@ -254,7 +264,7 @@ struct value measure_value(struct measures *measures, const struct metric_ref *r
         return sample_statistic(&samples, NULL);
     }
     /* A window that the run did not reach has no value, not even 0. */
-    if (!family_takes_part(family, measures) || (window > 0 && period.from_ns >= measures->end_ns))
+    if (!family_takes_part(family, measures) || !measure_is_seen(measures, ref) || (window > 0 && period.from_ns >= measures->end_ns))
         return (struct value){0};
     return family->value(state_of(measures, family), measures, row, &period);
 }
@@ -317,6 +327,8 @@ struct samples measure_samples(struct measures *measures, const struct metric_re
 {
     struct samples samples = {0};
     struct period period = period_of(measures, window);
+    if (!measure_is_seen(measures, ref))
+        return samples;
     if (ref->metric->kind == METRIC_RUN) {
         struct value value = measure_value(measures, ref, window);
         if (value.known)

@@ -207,6 +207,8 @@ void metric_each(const struct measures *measures,
                  void (*each)(void *context, const char *name, const struct metric_ref *ref),
                  void *context);
 
+/* Can the driver see what the metric needs? If not, it is null and has no samples. */
+bool measure_is_seen(const struct measures *measures, const struct metric_ref *ref);
 /* window: 1 + position in the scenario's windows; 0: the whole run. An episode belongs to the
  * windows in which it began; a metric with one value a run has one sample, or none. */
 struct value measure_value(struct measures *measures, const struct metric_ref *ref,

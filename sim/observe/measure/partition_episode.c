@@ -236,7 +236,7 @@ static void changed(struct partition_episodes *episodes, const struct cluster_st
         state->epoch = state->agreed_epoch;
         end(episodes, partition, cluster->now_ns, PARTITION_KEPT);
     }
-    if (first)
+    if (first && cluster_knows(cluster, KNOWS_REPLICAS))
         partition_publish(episodes, cluster, state->episode);
 }
 

@@ -120,6 +120,8 @@ static void acknowledged(struct partition_logs *logs, const struct cluster_state
     logs->tally.now[COUNT_ACKED]++;
     logs->tally.now[COUNT_WAITED_NS] +=
         cluster->now_ns - brokers_of(cluster)->records[number - 1].first_ns;
+    if (!cluster_knows(cluster, KNOWS_REPLICAS))
+        return;
     must(log->leader != 0);
     if (!holds(logs, best_replica(cluster, (uint32_t)record->index, log->leader), number)) {
         count_lost(logs, (struct records_lost){.at_ns = cluster->now_ns,

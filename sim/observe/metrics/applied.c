@@ -48,6 +48,7 @@ const struct family family_applied = {
     .metrics = metrics,
     .count = ROWS,
     .kinds = KINDS(RECORD_APPLIED, RECORD_APPLY_DISCARDED),
+    .needs = KNOWS_LOGS,
     .state_size = sizeof(struct applied),
     .open = open,
     .observe = observe,

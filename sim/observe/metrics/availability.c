@@ -145,9 +145,12 @@ static void close(void *state)
     free(availability->gaps_ns);
 }
 
+static const uint32_t row_needs[ROWS] = {[COMMIT_GAP] = KNOWS_LOGS};
+
 const struct family family_availability = {
     .metrics = metrics,
     .count = ROWS,
+    .row_needs = row_needs,
     .kinds = KINDS(RECORD_PROPOSED, RECORD_COMMITTED, RECORD_END),
     .state_size = sizeof(struct availability),
     .open = open,

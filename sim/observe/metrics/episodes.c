@@ -81,8 +81,11 @@ static struct value episode(const struct episode *episode, uint32_t row)
     return (struct value){0};
 }
 
+static const uint32_t row_needs[ROWS] = {[SPLIT_VOTES] = KNOWS_VOTES, [ANNOUNCE] = KNOWS_VOTES};
+
 const struct family family_episodes = {
     .metrics = metrics,
     .count = ROWS,
+    .row_needs = row_needs,
     .episode = episode,
 };

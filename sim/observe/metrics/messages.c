@@ -77,6 +77,7 @@ static void close(void *state)
 const struct family family_messages = {
     .metrics = metrics,
     .count = countof(metrics),
+    .needs = KNOWS_MESSAGES,
     .state_size = sizeof(struct messages),
     .open = open,
     .mark = mark,

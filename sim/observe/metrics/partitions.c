@@ -158,9 +158,12 @@ static struct value value(const void *state, const struct measures *measures, ui
     return value;
 }
 
+static const uint32_t row_needs[ROWS] = {[PUBLISH] = KNOWS_REPLICAS, [PRODUCE] = KNOWS_REPLICAS, [REFUSED] = KNOWS_REPLICAS, [PROPOSALS] = KNOWS_REPLICAS, [PROPOSAL_RATE] = KNOWS_REPLICAS};
+
 const struct family family_partitions = {
     .metrics = metrics,
     .count = ROWS,
+    .row_needs = row_needs,
     .of_topics = true,
     .kinds = KINDS(RECORD_PARTITION_DECIDED, RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED,
                    RECORD_PARTITION_LEFT, RECORD_ELECTOR_NOTE, RECORD_METADATA_PROPOSED,

@@ -39,9 +39,12 @@ static struct value value(const void *state, const struct measures *measures, ui
     return acked > 0 ? value_of(value.number / acked / (double)NS_PER_MS) : (struct value){0};
 }
 
+static const uint32_t row_needs[ROWS] = {[LOST] = KNOWS_REPLICAS, [CONFLICTING] = KNOWS_REPLICAS};
+
 const struct family family_produce = {
     .metrics = metrics,
     .count = ROWS,
+    .row_needs = row_needs,
     .of_topics = true,
     .kinds = KINDS(RECORD_APPENDED, RECORD_ACKED, RECORD_PRODUCE_GIVEN_UP, RECORD_PARTITION_LED),
     .state_size = sizeof(struct partition_logs),

@@ -65,6 +65,7 @@ const struct family family_transfers = {
     .metrics = metrics,
     .count = ROWS,
     .kinds = KINDS(RECORD_CAMPAIGN, RECORD_TRANSFER_ABORTED),
+    .needs = KNOWS_MESSAGES,
     .state_size = sizeof(struct transfers),
     .open = open,
     .observe = observe,

@@ -48,9 +48,12 @@ static void close(void *state)
     tally_close(&((struct work *)state)->tally);
 }
 
+static const uint32_t row_needs[ROWS] = {[EVENTS] = KNOWS_EVENTS, [COMMITS] = KNOWS_LOGS};
+
 const struct family family_work = {
     .metrics = metrics,
     .count = ROWS,
+    .row_needs = row_needs,
     .kinds = KINDS(RECORD_PROPOSED, RECORD_COMMITTED),
     .state_size = sizeof(struct work),
     .open = open,

@@ -63,7 +63,7 @@ void run_check_linearizable(struct run *run)
 {
     const struct cluster_state *cluster = run->cluster;
     run->linearizable = "holds";
-    if (!asked(run) || !cluster->calls)
+    if (!asked(run) || !cluster->calls || !cluster_knows(cluster, KNOWS_ANSWERS))
         return;
     static const char *const words[] = {
         [LINEAR_HOLDS] = "holds", [LINEAR_BROKEN] = "broken", [LINEAR_UNKNOWN] = "unknown"};

@@ -60,7 +60,7 @@ static void subscribe_invariants(struct run *run)
 {
     for (size_t i = 0; i < invariant_count(); i++) {
         const struct invariant *invariant = invariant_at(i);
-        if (!invariant_judges(invariant, run->scenario))
+        if (!invariant_checks(invariant, run->cluster))
             continue;
         if (invariant->open)
             invariant->open(run->invariant_states[i], run->cluster);

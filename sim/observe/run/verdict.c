@@ -210,6 +210,12 @@ static struct finding *add_finding(struct run *run, const struct expectation *ex
     return finding;
 }
 
+static void leave_unchecked(struct finding *finding)
+{
+    finding->unchecked = true;
+    snprintf(finding->got_text, sizeof finding->got_text, "not checked");
+}
+
 static void judge_word(struct run *run, const struct expectation *expectation)
 {
     const struct judge *judge = &run->cluster->stream->judge;
@@ -218,13 +224,19 @@ static void judge_word(struct run *run, const struct expectation *expectation)
     const char *wanted = strncmp(expectation->word, broken, strlen(broken)) == 0
                              ? expectation->word + strlen(broken)
                              : NULL;
+    const struct invariant *rule = safety && wanted ? invariant_find(wanted) : NULL;
+    bool linearizable = strcmp(expectation->metric, "linearizable") == 0;
+    if (!cluster_knows(run->cluster, linearizable ? KNOWS_ANSWERS : rule ? rule->needs : 0)) {
+        leave_unchecked(finding);
+        return;
+    }
     if (safety) {
         finding->held = wanted ? judge->broken && strcmp(judge->rule, wanted) == 0 : !judge->broken;
         snprintf(finding->got_text, sizeof finding->got_text, "%s%s",
                  judge->broken ? broken : "holds", judge->broken ? judge->rule : "");
         return;
     }
-    if (strcmp(expectation->metric, "linearizable") == 0) {
+    if (linearizable) {
         finding->held = strcmp(expectation->word, run->linearizable) == 0;
         snprintf(finding->got_text, sizeof finding->got_text, "%s", run->linearizable);
         return;
@@ -276,6 +288,10 @@ static void judge_bounds(struct run *run, const struct expectation *expectation)
     for (uint32_t i = 0; i < expectation->bound_count; i++) {
         struct finding *finding = add_finding(run, expectation);
         finding->bound = &expectation->bounds[i];
+        if (!measure_is_seen(run->measures, &asked->ref)) {
+            leave_unchecked(finding);
+            continue;
+        }
         finding->got = value;
         finding->held = bound_holds(finding->bound, value);
         if (value.known)
@@ -294,7 +310,7 @@ static void judge_expectations(struct run *run)
     for (uint32_t i = 0; i < expect->count; i++)
         (expect->items[i].word ? judge_word : judge_bounds)(run, &expect->items[i]);
     for (uint32_t i = 0; i < run->finding_count; i++)
-        run->missed_count += !run->findings[i].held;
+        run->missed_count += !run->findings[i].held && !run->findings[i].unchecked;
 }
 
 /* A known failure that is expected, and that came, is none. */
@@ -355,6 +371,16 @@ static bool nobody_led(struct run *run)
     return true;
 }
 
+static bool has_unchecked(struct run *run)
+{
+    for (uint32_t i = 0; i < run->finding_count; i++)
+        if (run->findings[i].unchecked) {
+            snprintf(run->why, sizeof run->why, "%.120s was not checked: these processes do not show it", run->findings[i].expectation->text);
+            return true;
+        }
+    return false;
+}
+
 static bool is_undecided(struct run *run)
 {
     const struct cluster_state *cluster = run->cluster;
@@ -365,7 +391,7 @@ static bool is_undecided(struct run *run)
         return true;
     }
     if (run->end != RUN_LIMIT)
-        return run->end == RUN_DURATION && nobody_led(run);
+        return has_unchecked(run) || (run->end == RUN_DURATION && nobody_led(run));
     if (cluster->popped >= cluster->event_limit)
         snprintf(run->why, sizeof run->why, "the limit of %s events was reached at %s",
                  short_count(cluster->event_limit).text, short_at(cluster->now_ns).text);

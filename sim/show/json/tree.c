@@ -87,7 +87,10 @@ cJSON *tree_of_finding(const struct finding *finding)
         cJSON_AddStringToObject(object, "want", finding->expectation->word);
         cJSON_AddStringToObject(object, "got", finding->got_text);
     }
-    cJSON_AddBoolToObject(object, "held", finding->held);
+    if (finding->unchecked)
+        cJSON_AddNullToObject(object, "held");
+    else
+        cJSON_AddBoolToObject(object, "held", finding->held);
     return object;
 }
 

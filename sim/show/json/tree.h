@@ -35,4 +35,8 @@ void tree_write_plan(const cJSON *plan, struct text *text);
 /* Adds "partitions", with the first 1,000 episodes; nothing to a plan without topics. */
 void tree_add_partitions(cJSON *object, const struct run *run);
 
+struct live_facts;
+/* Adds "live": what ran, what was not checked, how late the machine was. */
+void tree_add_live(cJSON *object, const struct run *run, const struct live_facts *facts);
+
 #endif

@@ -70,30 +70,36 @@ static const char *result_of(const struct campaign *campaign)
     return campaign->ended ? failure_name(campaign->failure) : "not ended";
 }
 
-static cJSON *tree_of_campaign(const struct scenario *scenario, const struct campaign *campaign)
+static cJSON *tree_of_campaign(const struct run *run, const struct campaign *campaign)
 {
+    const struct scenario *scenario = run->scenario;
+    bool votes = cluster_knows(run->cluster, KNOWS_VOTES);
     cJSON *item = cJSON_CreateObject();
     tree_add_ms(item, "at_ms", campaign->at_ns);
     cJSON_AddStringToObject(item, "node", name_of(scenario, campaign->node));
     tree_add_count(item, "term", campaign->term);
     cJSON_AddBoolToObject(item, "prevote", campaign->prevote);
     cJSON_AddStringToObject(item, "trigger", trigger_name(campaign->trigger));
-    add_nodes(item, "votes", scenario, &campaign->votes);
-    cJSON_AddStringToObject(item, "result", result_of(campaign));
+    if (votes)
+        add_nodes(item, "votes", scenario, &campaign->votes);
+    else
+        cJSON_AddNullToObject(item, "votes");
+    cJSON_AddStringToObject(item, "result", votes || campaign->won || !campaign->ended ? result_of(campaign) : "not elected");
     return item;
 }
 
-static void add_phases(cJSON *item, const struct episode *episode)
+static void add_phases(cJSON *item, const struct episode *episode, bool timed)
 {
+    uint64_t unknown = timed ? 0 : UINT64_MAX; /* as a time that was not reached */
     for (enum phase phase = 0; phase < PHASE_COUNT; phase++) {
         char name[32];
         snprintf(name, sizeof name, "%s_ms", phase_name(phase));
-        tree_add_between(item, name, phase_begins_ns(episode, phase),
+        tree_add_between(item, name, phase_begins_ns(episode, phase) | unknown,
                          phase_begins_ns(episode, phase + 1));
     }
-    tree_add_between(item, "announce_ms", episode->elected_ns, episode->announced_ns);
-    tree_add_between(item, "elected_ms", episode->begin_ns, episode->elected_ns);
-    tree_add_between(item, "total_ms", episode->begin_ns, episode->committed_ns);
+    tree_add_between(item, "announce_ms", episode->elected_ns | unknown, episode->announced_ns);
+    tree_add_between(item, "elected_ms", episode->begin_ns | unknown, episode->elected_ns);
+    tree_add_between(item, "total_ms", episode->begin_ns | unknown, episode->committed_ns);
 }
 
 static cJSON *tree_of_episode(const struct run *run, const struct episode *episode)
@@ -111,8 +117,8 @@ static cJSON *tree_of_episode(const struct run *run, const struct episode *episo
     cJSON *list = cJSON_AddArrayToObject(item, "campaigns");
     for (uint32_t i = 0; i < episode->campaign_count; i++)
         cJSON_AddItemToArray(
-            list, tree_of_campaign(run->scenario, &campaigns[episode->campaign_first + i]));
-    add_phases(item, episode);
+            list, tree_of_campaign(run, &campaigns[episode->campaign_first + i]));
+    add_phases(item, episode, episode->cause != CAUSE_START || cluster_knows(run->cluster, KNOWS_START));
     return item;
 }
 
@@ -127,20 +133,27 @@ static void add_episodes(cJSON *object, const struct run *run)
 
 static void add_head(cJSON *object, const struct run *run)
 {
+    bool simulated = cluster_knows(run->cluster, KNOWS_EVENTS);
     cJSON_AddStringToObject(object, "schema", "raftsim-run/1");
     cJSON_AddStringToObject(object, "scenario", run->scenario->given_name);
     tree_add_count(object, "seed", run->seed);
     cJSON_AddStringToObject(object, "backend", run->cluster->nodes[1]->backend.name);
     if (run->cluster->nodes[1]->backend.build)
         tree_add_hash(object, "backend_build", run->cluster->nodes[1]->backend.build);
-    tree_add_hash(object, "trace_hash", run->trace_hash);
+    if (simulated)
+        tree_add_hash(object, "trace_hash", run->trace_hash);
+    else
+        cJSON_AddNullToObject(object, "trace_hash");
     cJSON_AddStringToObject(object, "verdict", verdict_name(run->verdict));
     cJSON_AddNumberToObject(object, "exit_status", verdict_status(run->verdict));
     if (run->why[0])
         cJSON_AddStringToObject(object, "why", run->why);
     cJSON_AddStringToObject(object, "liveness", run->liveness_why);
     tree_add_ms(object, "simulated_ms", run->simulated_ns);
-    tree_add_count(object, "events", run->events);
+    if (simulated)
+        tree_add_count(object, "events", run->events);
+    else
+        cJSON_AddNullToObject(object, "events");
 }
 
 static void add_network(cJSON *object, const struct scenario *scenario)
@@ -165,6 +178,8 @@ static void write_json(const struct report *report, FILE *out)
     cJSON *object = cJSON_CreateObject();
     must(object != NULL);
     add_head(object, run);
+    if (report->live)
+        tree_add_live(object, run, report->live);
     add_network(object, run->scenario);
     add_violations(object, run);
     add_expectations(object, run);

@@ -46,17 +46,20 @@ static void write_page(const struct report *report, FILE *out)
     page.name_width = widest_name(page.scenario);
     choose_shown(&page);
     page_settings(&page);
+    page_live(&page);
     page_verdict(&page);
+    page_lateness(&page);
     page_violation(&page);
     page_elections(&page);
     page_terms(&page);
     page_members(&page);
     page_panics(&page);
+    page_processes(&page);
     page_partitions(&page);
     if (!page_partition_picture(&page) || page.episode_count > 1)
         page_picture(&page);
     page_expected(&page);
-    page_foot(&page);
+    (report->live ? page_live_foot : page_foot)(&page);
     doc_write(&doc, out);
 }
 

@@ -70,9 +70,10 @@ static void election_row(const struct page *page, uint32_t number)
                              .total = {"open"},
                              .cause = text_of(&cause),
                              .resumed = episode->outcome == OUTCOME_RESUMED};
+    bool timed = number > 0 || cluster_knows(page->report->run->cluster, KNOWS_START);
     if (episode->outcome != OUTCOME_OPEN)
-        row.total = phase_text(phases.total);
-    for (enum phase phase = PHASE_DETECT; phase < PHASE_COUNT; phase++) {
+        row.total = timed ? phase_text(phases.total) : (struct short_text){"?"};
+    for (enum phase phase = PHASE_DETECT; timed && phase < PHASE_COUNT; phase++) {
         if (!phases.known[phase] || episode->outcome != OUTCOME_ELECTED)
             continue;
         row.phases[phase] = phase_text(phases.tenths[phase]);
@@ -176,6 +177,10 @@ static struct campaign_row row_of(const struct page *page, const struct campaign
     page_set(page, &campaign->votes, CAMPAIGN_VOTES_WIDTH, &votes);
     snprintf(row.votes, sizeof row.votes, "%s", text_of(&votes));
     text_close(&votes);
+    if (!cluster_knows(page->report->run->cluster, KNOWS_VOTES)) {
+        snprintf(row.votes, sizeof row.votes, "?");
+        row.unsure = campaign->ended ? "not elected" : row.unsure;
+    }
     return row;
 }
 

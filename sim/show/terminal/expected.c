@@ -4,7 +4,7 @@
 
 struct text *finding_cells(const struct finding *finding, struct doc *doc)
 {
-    doc_row(doc, finding->held ? "held" : "MISSED");
+    doc_row(doc, finding->held ? "held" : finding->unchecked ? "?" : "MISSED");
     doc_paint(doc, finding->held ? PAINT_GOOD : PAINT_BAD);
     doc_cell(doc, finding->expectation->text);
     doc_cell(doc, finding->bound ? finding->bound->text : finding->expectation->word);
@@ -15,8 +15,13 @@ static void finding_row(const struct page *page, const struct finding *finding)
 {
     struct text *got = finding_cells(finding, page->doc);
     bool safety = !finding->bound && strcmp(finding->expectation->text, "safety") == 0;
-    if (safety && strcmp(finding->got_text, "holds") == 0 && !doc_is_narrow(page->doc))
-        text_add(got, " (%zu rules)", invariants_judging(page->scenario));
+    if (!safety || strcmp(finding->got_text, "holds") != 0 || doc_is_narrow(page->doc))
+        return;
+    size_t rules = invariants_judging(page->scenario), checked = invariants_checking(page->report->run->cluster);
+    if (checked < rules)
+        text_add(got, " (%zu of %zu rules)", checked, rules);
+    else
+        text_add(got, " (%zu rules)", rules);
 }
 
 /* What was missed stands first: it is what the reader looks for. */

@@ -74,6 +74,11 @@ bool page_partition_picture(const struct page *page);
 void page_picture(const struct page *page);
 void page_expected(const struct page *page);
 void page_foot(const struct page *page);
+/* Of a live run; nothing of a simulated one. */
+void page_live(const struct page *page);
+void page_lateness(const struct page *page);
+void page_processes(const struct page *page);
+void page_live_foot(const struct page *page);
 
 /* The settings of the preset that the node's library does not support: "pre-vote", or "". */
 const char *ignored_settings(const struct scenario *scenario, uint32_t id);

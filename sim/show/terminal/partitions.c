@@ -234,6 +234,12 @@ static void episode_row(const struct page *page, const struct partition_episode 
     doc_row(doc, short_at(episode->begin_ns).text);
     add_partition(page->scenario, episode->partition, doc_cell(doc, ""));
     add_lost_by(page, episode, doc_cell(doc, ""));
+    if (episode->cause == PARTITION_LOST_START && episode->outcome != PARTITION_OPEN && !cluster_knows(page->report->run->cluster, KNOWS_START)) {
+        for (int i = 0; i < PARTS; i++)
+            doc_cell(doc, "?");
+        add_leader(page, episode, doc_cell(doc, ""));
+        return;
+    }
     add_phase(doc, before ? UINT64_MAX : episode->begin_ns, episode->decided_ns, 7);
     add_phase(doc, episode->decided_ns, episode->elected_ns, 6);
     add_phase(doc, episode->elected_ns, episode->published_ns, 6);
@@ -288,8 +294,12 @@ static void produce_row(const struct page *page)
     uint64_t conflicting = count_of(page, "produce.conflicting");
     add_count(text, count_of(page, "produce.acked"), "acknowledged", "acknowledged");
     add_count(text, count_of(page, "produce.unknown"), "unknown", "unknown");
-    add_count(text, lost, "lost", "lost");
-    add_count(text, conflicting, "conflicting", "conflicting");
+    if (metric(page, "produce.lost").known) {
+        add_count(text, lost, "lost", "lost");
+        add_count(text, conflicting, "conflicting", "conflicting");
+    } else {
+        text_add(text, "; not checked whether any were lost");
+    }
     doc_paint(page->doc, lost || conflicting ? PAINT_BAD : PAINT_NONE);
     add_waits(page, doc_paragraph(page->doc, "", 2));
 }
