@@ -29,13 +29,14 @@ static bool remove_tree(const char *path)
     return !nftw(path, remove_entry, 16, FTW_DEPTH | FTW_PHYS | FTW_MOUNT) || errno == ENOENT;
 }
 
-static char *mount_tmpfs(struct error *error)
+/* Not a tmpfs: there fallocate takes memory, and etcd asks for 128 MB a member. */
+static char *mount_memory(struct error *error)
 {
     /* Without MS_PRIVATE the mount would spread to the machine's namespace. */
     if (!mount("none", "/proc", NULL, MS_REC | MS_PRIVATE, NULL) &&
-        !mount("raftsim", MOUNT_POINT, "tmpfs", MS_NOSUID | MS_NODEV, "mode=700"))
+        !mount("raftsim", MOUNT_POINT, "ramfs", MS_NOSUID | MS_NODEV, "mode=700"))
         return copy_text(MOUNT_POINT);
-    refuse(error, "cannot mount a private tmpfs (%s): allow mounts, or name a folder for the data",
+    refuse(error, "cannot mount a private ramfs (%s): allow mounts, or name a folder for the data",
            strerror(errno));
     return NULL;
 }
@@ -43,7 +44,7 @@ static char *mount_tmpfs(struct error *error)
 char *folders_open(const char *data, struct error *error)
 {
     if (!data)
-        return mount_tmpfs(error);
+        return mount_memory(error);
     if (!directories_make(data, error))
         return NULL;
     struct text root = {0};

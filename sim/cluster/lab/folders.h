@@ -4,7 +4,7 @@
 
 #include "sim/base/base.h"
 
-/* Makes a new folder in `data`; NULL: mounts a tmpfs, for which the caller must have a mount
+/* Makes a new folder in `data`; NULL: mounts a ramfs, for which the caller must have a mount
  * namespace of its own. Returns the absolute path, or NULL. */
 char *folders_open(const char *data, struct error *error);
 /* Removes the folder with all in it, and frees the path. */

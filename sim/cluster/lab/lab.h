@@ -11,7 +11,7 @@ enum { LAB_HOSTS_MAX = 32, LINK_DELAYS_MAX = 4, LAB_MESSAGE_MAX = 65536 };
 
 struct lab_plan {
     uint64_t seed;       /* of the delays */
-    const char *data;    /* folder on a real disk for the hosts' files; NULL: a private tmpfs */
+    const char *data;    /* folder on a real disk for the hosts' files; NULL: in memory */
     uint32_t host_count; /* hosts are 1 .. host_count */
     bool delays;         /* some link will have a delay */
 };
@@ -28,7 +28,8 @@ struct lab_link {
 };
 
 /* A program, or a function that runs in a copy of the caller and returns the exit status. Its
- * standard input, output and error are a socket that keeps the bounds of each write. */
+ * standard input, output and error are a socket that keeps the bounds of each write: a read that is
+ * too short for one loses the rest. */
 struct lab_process {
     char *const *argv;
     char *const *environment; /* NAME=VALUE beside PATH and HOME; nothing else is inherited */
@@ -41,7 +42,7 @@ enum lab_event_kind { LAB_TIME, LAB_OUTPUT, LAB_EXIT, LAB_INTERRUPT };
 struct lab_event {
     uint64_t at_ns;    /* by wall_ns; of output: when it was written, not when it was read */
     const void *bytes; /* one write, 8-byte aligned; good until the next event */
-    size_t size;
+    size_t size;       /* a write of more than LAB_MESSAGE_MAX comes in pieces */
     enum lab_event_kind kind;
     uint32_t host;
     int status; /* LAB_EXIT: as waitpid gives it */
@@ -55,7 +56,8 @@ struct lateness {
 struct lab;
 
 /* Moves the calling process into new namespaces, so it works once in a process. NULL: `error` names
- * the missing program or the kernel setting that forbids it. */
+ * the kernel setting that forbids it. From here on SIGINT and SIGTERM are only noted: after one,
+ * each lab_wait returns LAB_INTERRUPT. */
 struct lab *lab_open(const struct lab_plan *plan, struct error *error);
 void lab_close(struct lab *lab);
 

@@ -11,13 +11,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include <linux/ethtool.h>
 #include <linux/rtnetlink.h>
-#include <linux/sockios.h>
 #include <linux/veth.h>
 
 #include "sim/base/file.h"
@@ -161,19 +158,6 @@ static bool configure(struct netlink *request)
     return done;
 }
 
-/* A veth leaves checksums unfinished, and the relay's copies would be discarded as damaged. */
-static bool disable_offload(void)
-{
-    struct ethtool_value off = {.cmd = ETHTOOL_STXCSUM};
-    struct ifreq device = {.ifr_name = "eth0", .ifr_data = (void *)&off};
-    int any = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-    if (any < 0)
-        return false;
-    bool done = !ioctl(any, SIOCETHTOOL, &device);
-    close(any);
-    return done;
-}
-
 static bool configure_host(uint32_t host, int hub)
 {
     struct netlink request = {0};
@@ -183,7 +167,7 @@ static bool configure_host(uint32_t host, int hub)
     add_address(&request, LAB_SUBNET + host);
     add_neighbour(&request, HOST_PORT, GATEWAY);
     add_route(&request, HOST_PORT, LAB_SUBNET);
-    return configure(&request) && disable_offload();
+    return configure(&request);
 }
 
 static bool configure_hub(const struct lab_plan *plan)

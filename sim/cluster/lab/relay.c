@@ -6,6 +6,8 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <netinet/ip.h>
+#include <netinet/tcp.h>
+#include <netinet/udp.h>
 #include <poll.h>
 #include <stdatomic.h>
 #include <stdlib.h>
@@ -56,6 +58,21 @@ static uint32_t link_index(const struct relay *relay, uint32_t from, uint32_t to
     return (from - 1) * relay->host_count + to - 1;
 }
 
+/* The sender has summed the addresses only, and left the rest to a network card (RFC 1071). */
+static void finish_checksum(struct packet *packet, const struct iphdr *header)
+{
+    size_t start = header->ihl * sizeof(uint32_t);
+    size_t field = start + (header->protocol == IPPROTO_TCP ? offsetof(struct tcphdr, check)
+                                                            : offsetof(struct udphdr, check));
+    if (field + sizeof(uint16_t) > packet->size)
+        return;
+    uint32_t sum = 0;
+    for (size_t i = start; i < packet->size; i++)
+        sum += (uint32_t)packet->bytes[i] << (i % 2 ? 0 : 8);
+    uint16_t checksum = htons((uint16_t)(0xffff - sum % 0xffff));
+    memcpy(packet->bytes + field, &checksum, sizeof checksum);
+}
+
 static void enqueue(struct relay *relay, struct queue *queues, const struct tpacket2_hdr *frame,
                     uint64_t sent_ns)
 {
@@ -75,6 +92,8 @@ static void enqueue(struct relay *relay, struct queue *queues, const struct tpac
     struct packet *packet = allocate(1, sizeof *packet + frame->tp_snaplen);
     packet->size = frame->tp_snaplen;
     memcpy(packet->bytes, bytes, packet->size);
+    if (frame->tp_status & TP_STATUS_CSUMNOTREADY)
+        finish_checksum(packet, &header);
     packet->due_ns = sent_ns;
     uint64_t key = rng_key(relay->seed, RNG_LATENCY, from << 8, to);
     const struct distribution *delay;
