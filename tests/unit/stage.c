@@ -1,6 +1,6 @@
 #include "tests/unit/stage.h"
 
-#include "tests/unit/lab.h"
+#include "tests/unit/rig.h"
 #include "tests/unit/unit.h"
 
 static void set_up(struct stage *stage)
@@ -12,13 +12,13 @@ static void set_up(struct stage *stage)
 
 void stage_open(struct stage *stage, const char *plan)
 {
-    lab_read(&stage->scenario, plan);
+    rig_read(&stage->scenario, plan);
     set_up(stage);
 }
 
 void stage_open_led(struct stage *stage, const char *more, const char *timeline)
 {
-    lab_read_led(&stage->scenario, more, timeline);
+    rig_read_led(&stage->scenario, more, timeline);
     set_up(stage);
 }
 

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "sim/cluster/world/deed.h"
-#include "tests/unit/lab.h"
+#include "tests/unit/rig.h"
 #include "tests/unit/unit.h"
 
 /* Faults of every kind until 20 s; `rest` may end them. */
@@ -58,46 +58,46 @@ static void expect_whole(const struct world *world)
 
 START_TEST(healing_everything_leaves_nothing_broken)
 {
-    struct lab lab;
-    lab_open(&lab, FAULTS("{'at': '20s', 'do': 'heal'}"));
-    lab_begin(&lab, (uint64_t)_i, 0);
-    lab_run_to(&lab, 20001);
-    ck_assert_uint_gt(lab.world->deed_count, 20);
-    expect_whole(lab.world);
-    lab_run_to(&lab, 26000);
-    ck_assert_int_eq(lab.end, RUN_DURATION);
-    lab_close(&lab);
+    struct rig rig;
+    rig_open(&rig, FAULTS("{'at': '20s', 'do': 'heal'}"));
+    rig_begin(&rig, (uint64_t)_i, 0);
+    rig_run_to(&rig, 20001);
+    ck_assert_uint_gt(rig.world->deed_count, 20);
+    expect_whole(rig.world);
+    rig_run_to(&rig, 26000);
+    ck_assert_int_eq(rig.end, RUN_DURATION);
+    rig_close(&rig);
 }
 END_TEST
 
 START_TEST(healing_some_and_then_all_leaves_nothing_broken)
 {
-    struct lab lab;
-    lab_open(&lab, FAULTS("{'at': '5s', 'do': 'heal', 'node': 'majority'},"
+    struct rig rig;
+    rig_open(&rig, FAULTS("{'at': '5s', 'do': 'heal', 'node': 'majority'},"
                           "{'at': '9s', 'do': 'heal', 'node': ['n1', 'n2']},"
                           "{'at': '12s', 'do': 'heal', 'node': ['n2', 'n3', 'n4']},"
                           "{'at': '20s', 'do': 'heal'}"));
-    lab_begin(&lab, (uint64_t)_i, 0);
-    lab_run_to(&lab, 20001);
-    expect_whole(lab.world);
-    lab_close(&lab);
+    rig_begin(&rig, (uint64_t)_i, 0);
+    rig_run_to(&rig, 20001);
+    expect_whole(rig.world);
+    rig_close(&rig);
 }
 END_TEST
 
 START_TEST(a_healed_core_is_whole_among_itself)
 {
-    struct lab lab;
-    lab_open(&lab, FAULTS("{'at': '19s', 'do': 'heal', 'node': ['n1', 'n3', 'n5']}"));
-    lab_begin(&lab, (uint64_t)_i, 0);
-    lab_run_to(&lab, 19000);
-    while (lab.world->deeds[lab.world->deed_count - 1].action != action_find("heal"))
-        ck_assert_int_eq(world_step(lab.world), RUN_GOES_ON);
+    struct rig rig;
+    rig_open(&rig, FAULTS("{'at': '19s', 'do': 'heal', 'node': ['n1', 'n3', 'n5']}"));
+    rig_begin(&rig, (uint64_t)_i, 0);
+    rig_run_to(&rig, 19000);
+    while (rig.world->deeds[rig.world->deed_count - 1].action != action_find("heal"))
+        ck_assert_int_eq(world_step(rig.world), RUN_GOES_ON);
     for (uint32_t id = 1; id <= 5; id += 2) {
-        expect_whole_node(&lab.world->nodes[id]);
+        expect_whole_node(&rig.world->nodes[id]);
         for (uint32_t to = 1; to <= 5; to += 2)
-            ck_assert(link_up(lab.world, id, to));
+            ck_assert(link_up(rig.world, id, to));
     }
-    lab_close(&lab);
+    rig_close(&rig);
 }
 END_TEST
 
@@ -120,13 +120,13 @@ static void count(void *state, struct world *world, const struct record *record)
 
 static struct toll toll_of(const char *plan, uint64_t seed)
 {
-    struct lab lab;
+    struct rig rig;
     struct toll toll = {0};
-    lab_open(&lab, plan);
-    lab_begin(&lab, seed, 0);
-    world_subscribe(lab.world, LAB_DEEDS, (struct subscription){.observe = count, .state = &toll});
-    lab_run_to(&lab, 100000);
-    lab_close(&lab);
+    rig_open(&rig, plan);
+    rig_begin(&rig, seed, 0);
+    world_subscribe(rig.world, RIG_DEEDS, (struct subscription){.observe = count, .state = &toll});
+    rig_run_to(&rig, 100000);
+    rig_close(&rig);
     return toll;
 }
 
@@ -171,38 +171,38 @@ END_TEST
 
 START_TEST(chaos_comes_every_so_often_between_from_and_until)
 {
-    struct lab lab;
-    lab_open(&lab, "'duration': '9s', 'chaos': [{'every': '1s', 'from': '2s', 'until': '6s',"
+    struct rig rig;
+    rig_open(&rig, "'duration': '9s', 'chaos': [{'every': '1s', 'from': '2s', 'until': '6s',"
                    "'do': 'heal'}]");
-    ck_assert_str_eq(lab_run(&lab, 1, KINDS(RECORD_ACTION_BEGIN)),
+    ck_assert_str_eq(rig_run(&rig, 1, KINDS(RECORD_ACTION_BEGIN)),
                      "3000 action_begin n1\n4000 action_begin n1\n5000 action_begin n1\n");
-    lab_close(&lab);
+    rig_close(&rig);
 }
 END_TEST
 
 START_TEST(a_miss_in_the_timeline_ends_the_run)
 {
-    struct lab lab;
-    lab_open(&lab, "'duration': '9s', 'timeline': [{'at': '5s', 'do': 'disk-lose', 'node': 'n1'},"
+    struct rig rig;
+    rig_open(&rig, "'duration': '9s', 'timeline': [{'at': '5s', 'do': 'disk-lose', 'node': 'n1'},"
                    "{'at': '10ms', 'do': 'pause', 'node': 'leader'}]");
-    ck_assert_str_eq(lab_run(&lab, 1,
+    ck_assert_str_eq(rig_run(&rig, 1,
                              KINDS(RECORD_ACTION_BEGIN, RECORD_ACTION_SKIPPED, RECORD_CRASHED,
                                    RECORD_PAUSED, RECORD_LINKS)),
                      "10 action_skipped 1\n");
-    ck_assert_int_eq(lab.end, RUN_MISSED_TARGET);
-    ck_assert_uint_eq(lab.world->missed_item, 2);
-    lab_close(&lab);
+    ck_assert_int_eq(rig.end, RUN_MISSED_TARGET);
+    ck_assert_uint_eq(rig.world->missed_item, 2);
+    rig_close(&rig);
 }
 END_TEST
 
 START_TEST(until_ends_the_run)
 {
-    struct lab lab;
-    lab_open(&lab, "'duration': '9s', 'until': {'record': 'became_leader'}");
-    lab_run(&lab, 1, KINDS(RECORD_BECAME_LEADER));
-    ck_assert_int_eq(lab.end, RUN_UNTIL);
-    ck_assert_uint_lt(lab.world->now_ns, 4 * NS_PER_S);
-    lab_close(&lab);
+    struct rig rig;
+    rig_open(&rig, "'duration': '9s', 'until': {'record': 'became_leader'}");
+    rig_run(&rig, 1, KINDS(RECORD_BECAME_LEADER));
+    ck_assert_int_eq(rig.end, RUN_UNTIL);
+    ck_assert_uint_lt(rig.world->now_ns, 4 * NS_PER_S);
+    rig_close(&rig);
 }
 END_TEST
 

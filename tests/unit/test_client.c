@@ -1,7 +1,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tests/unit/lab.h"
+#include "tests/unit/rig.h"
 #include "tests/unit/unit.h"
 
 /* What clients' commands met with. */
@@ -31,23 +31,23 @@ static void count(void *state, struct world *world, const struct record *record)
 
 static struct tally tallied(const char *cluster, const char *rest)
 {
-    struct lab lab;
+    struct rig rig;
     struct text plan = {0};
     struct tally tally = {0};
     text_add(&plan,
              "'duration': '20s', 'cluster': {%s 'raft': {'election_timeout': ['150ms', '300ms'],"
              "'heartbeat': '50ms'}}, %s",
              cluster, rest);
-    lab_open_whole(&lab, text_of(&plan));
-    lab_begin(&lab, 1, 0);
-    world_subscribe(lab.world, KINDS(RECORD_PROPOSED, RECORD_PROPOSAL_DROPPED),
+    rig_open_whole(&rig, text_of(&plan));
+    rig_begin(&rig, 1, 0);
+    world_subscribe(rig.world, KINDS(RECORD_PROPOSED, RECORD_PROPOSAL_DROPPED),
                     (struct subscription){.observe = count, .state = &tally});
-    lab_run_to(&lab, 30000);
-    uint32_t leader = world_leader(lab.world);
+    rig_run_to(&rig, 30000);
+    uint32_t leader = world_leader(rig.world);
     ck_assert_uint_ne(leader, RAFT_NONE);
-    tally.committed = (uint32_t)lab.world->nodes[leader].commit;
+    tally.committed = (uint32_t)rig.world->nodes[leader].commit;
     text_close(&plan);
-    lab_close(&lab);
+    rig_close(&rig);
     return tally;
 }
 
@@ -131,7 +131,7 @@ static void count_produced(void *state, struct world *world, const struct record
 
 static struct produced_tally produced(const char *client, const char *timeline)
 {
-    struct lab lab;
+    struct rig rig;
     struct text plan = {0};
     struct produced_tally tally = {0};
     text_add(&plan,
@@ -141,13 +141,13 @@ static struct produced_tally produced(const char *client, const char *timeline)
              "'clients': [{'produce': {'topic': 't', 'every': '50ms', 'from': '5s', 'acks': 1,"
              "'timeout': '1s'}%s}], 'timeline': [%s]",
              client, timeline);
-    lab_open_whole(&lab, text_of(&plan));
-    lab_begin(&lab, 1, 0);
-    world_subscribe(lab.world, KINDS(RECORD_LOST, RECORD_ACKED),
+    rig_open_whole(&rig, text_of(&plan));
+    rig_begin(&rig, 1, 0);
+    world_subscribe(rig.world, KINDS(RECORD_LOST, RECORD_ACKED),
                     (struct subscription){.observe = count_produced, .state = &tally});
-    lab_run_to(&lab, 30000);
+    rig_run_to(&rig, 30000);
     text_close(&plan);
-    lab_close(&lab);
+    rig_close(&rig);
     return tally;
 }
 

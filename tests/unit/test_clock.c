@@ -2,29 +2,29 @@
 
 #include <string.h>
 
-#include "tests/unit/lab.h"
 #include "tests/unit/probe.h"
+#include "tests/unit/rig.h"
 #include "tests/unit/unit.h"
 
-static struct node *begin(struct lab *lab, const char *clock)
+static struct node *begin(struct rig *rig, const char *clock)
 {
     struct text plan = {0};
     text_add(&plan,
              "'cluster': {'nodes': 1, 'raft': {'tick': '100ms', 'election_ticks': 10, "
              "'heartbeat_ticks': 1, 'tick_phase': '0ms'}}, 'duration': '1000s'%s",
              clock);
-    lab_open_whole(lab, text_of(&plan));
+    rig_open_whole(rig, text_of(&plan));
     text_close(&plan);
-    lab->world->forced_backend = &probe_backend;
-    lab_begin(lab, 1, 0);
-    return &lab->world->nodes[1];
+    rig->world->forced_backend = &probe_backend;
+    rig_begin(rig, 1, 0);
+    return &rig->world->nodes[1];
 }
 
-static uint64_t own_after(struct lab *lab, struct node *node, uint64_t to_ms)
+static uint64_t own_after(struct rig *rig, struct node *node, uint64_t to_ms)
 {
-    uint64_t from = clock_own(lab->world, node);
-    lab_run_to(lab, to_ms);
-    return clock_own(lab->world, node) - from;
+    uint64_t from = clock_own(rig->world, node);
+    rig_run_to(rig, to_ms);
+    return clock_own(rig->world, node) - from;
 }
 
 static const struct {
@@ -34,39 +34,39 @@ static const struct {
 
 START_TEST(a_clock_that_drifts_gains_or_loses_its_share)
 {
-    struct lab lab;
-    struct node *node = begin(&lab, "");
-    clock_drift(lab.world, 1, drifts[_i].ppm);
-    ck_assert_uint_eq(own_after(&lab, node, 1000000), drifts[_i].own_ms * NS_PER_MS);
-    lab_close(&lab);
+    struct rig rig;
+    struct node *node = begin(&rig, "");
+    clock_drift(rig.world, 1, drifts[_i].ppm);
+    ck_assert_uint_eq(own_after(&rig, node, 1000000), drifts[_i].own_ms * NS_PER_MS);
+    rig_close(&rig);
 }
 END_TEST
 
 /* The first instant at which the clock shows a time, and not a nanosecond sooner. */
 START_TEST(a_deadline_comes_when_the_own_clock_shows_it)
 {
-    struct lab lab;
-    struct node *node = begin(&lab, "");
-    clock_drift(lab.world, 1, drifts[_i].ppm);
-    uint64_t wanted = clock_own(lab.world, node) + 1234567891;
-    uint64_t at_ns = clock_when(lab.world, node, wanted);
-    lab.world->now_ns = at_ns - 1;
-    ck_assert_uint_lt(clock_own(lab.world, node), wanted);
-    lab.world->now_ns = at_ns;
-    ck_assert_uint_ge(clock_own(lab.world, node), wanted);
-    lab_close(&lab);
+    struct rig rig;
+    struct node *node = begin(&rig, "");
+    clock_drift(rig.world, 1, drifts[_i].ppm);
+    uint64_t wanted = clock_own(rig.world, node) + 1234567891;
+    uint64_t at_ns = clock_when(rig.world, node, wanted);
+    rig.world->now_ns = at_ns - 1;
+    ck_assert_uint_lt(clock_own(rig.world, node), wanted);
+    rig.world->now_ns = at_ns;
+    ck_assert_uint_ge(clock_own(rig.world, node), wanted);
+    rig_close(&rig);
 }
 END_TEST
 
 START_TEST(a_clock_set_back_stands_still_until_it_has_caught_up)
 {
-    struct lab lab;
-    struct node *node = begin(&lab, "");
-    lab_run_to(&lab, 1000);
-    clock_jump(lab.world, 1, -300 * (int64_t)NS_PER_MS);
-    ck_assert_uint_eq(own_after(&lab, node, 1300), 0);
-    ck_assert_uint_eq(own_after(&lab, node, 1400), 100 * NS_PER_MS);
-    lab_close(&lab);
+    struct rig rig;
+    struct node *node = begin(&rig, "");
+    rig_run_to(&rig, 1000);
+    clock_jump(rig.world, 1, -300 * (int64_t)NS_PER_MS);
+    ck_assert_uint_eq(own_after(&rig, node, 1300), 0);
+    ck_assert_uint_eq(own_after(&rig, node, 1400), 100 * NS_PER_MS);
+    rig_close(&rig);
 }
 END_TEST
 
@@ -79,52 +79,52 @@ static const struct {
 
 START_TEST(a_clock_set_forward_brings_the_deadline_nearer_if_ticks_are_made_up)
 {
-    struct lab lab;
-    struct node *node = begin(&lab, "");
+    struct rig rig;
+    struct node *node = begin(&rig, "");
     node->burst = leaps[_i].burst;
     node->host.monotonic = leaps[_i].monotonic;
-    lab_run_to(&lab, 1);
-    struct probe *probe = probe_of(lab.world, 1);
+    rig_run_to(&rig, 1);
+    struct probe *probe = probe_of(rig.world, 1);
     probe->deadline_own_ns = probe->last_ns + 10 * NS_PER_S;
-    node_input(lab.world, 1, (struct raft_input){.kind = RAFT_CAMPAIGN});
-    uint64_t before = clock_own(lab.world, node);
-    clock_jump(lab.world, 1, (int64_t)(9 * NS_PER_S));
-    ck_assert_uint_eq(clock_own(lab.world, node) - before, leaps[_i].own_ms * NS_PER_MS);
-    lab_run_to(&lab, 1100);
+    node_input(rig.world, 1, (struct raft_input){.kind = RAFT_CAMPAIGN});
+    uint64_t before = clock_own(rig.world, node);
+    clock_jump(rig.world, 1, (int64_t)(9 * NS_PER_S));
+    ck_assert_uint_eq(clock_own(rig.world, node) - before, leaps[_i].own_ms * NS_PER_MS);
+    rig_run_to(&rig, 1100);
     ck_assert_uint_eq(probe->heard[RAFT_TIMEOUT], leaps[_i].fired);
-    lab_close(&lab);
+    rig_close(&rig);
 }
 END_TEST
 
 /* The farthest that a plan can say, twice, and back. */
 START_TEST(a_clock_set_as_far_as_can_be_runs_on)
 {
-    struct lab lab;
-    lab_open(&lab, "'duration': '5s'");
-    lab_begin(&lab, 1, 0);
-    struct node *node = &lab.world->nodes[1];
-    lab_run_to(&lab, 1000);
-    clock_jump(lab.world, 1, -(int64_t)NS_MAX);
-    ck_assert_uint_eq(own_after(&lab, node, 1100), 0);
+    struct rig rig;
+    rig_open(&rig, "'duration': '5s'");
+    rig_begin(&rig, 1, 0);
+    struct node *node = &rig.world->nodes[1];
+    rig_run_to(&rig, 1000);
+    clock_jump(rig.world, 1, -(int64_t)NS_MAX);
+    ck_assert_uint_eq(own_after(&rig, node, 1100), 0);
     for (uint64_t i = 0; i < 3; i++) {
-        clock_jump(lab.world, 1, (int64_t)NS_MAX);
-        ck_assert_uint_ge(clock_own(lab.world, node), NS_MAX);
-        ck_assert_uint_eq(own_after(&lab, node, 1200 + 100 * i), 100 * NS_PER_MS);
+        clock_jump(rig.world, 1, (int64_t)NS_MAX);
+        ck_assert_uint_ge(clock_own(rig.world, node), NS_MAX);
+        ck_assert_uint_eq(own_after(&rig, node, 1200 + 100 * i), 100 * NS_PER_MS);
     }
-    lab_close(&lab);
+    rig_close(&rig);
 }
 END_TEST
 
 /* etcd's leader would make up for 46 thousand million ticks. */
 START_TEST(a_leader_makes_up_for_a_century_in_no_time)
 {
-    struct lab lab;
-    lab_open_whole(&lab, "'duration': '5s', 'cluster': {'nodes': 1, 'raft': {'preset': 'etcd', "
+    struct rig rig;
+    rig_open_whole(&rig, "'duration': '5s', 'cluster': {'nodes': 1, 'raft': {'preset': 'etcd', "
                          "'timer_clock': 'wall', 'missed_ticks': 'burst'}}, 'timeline': ["
                          "{'at': '3s', 'do': 'clock-jump', 'node': 'n1', 'by': '1277500h'}]");
-    lab_run(&lab, 1, 0);
-    ck_assert_int_eq(lab.end, RUN_DURATION);
-    lab_close(&lab);
+    rig_run(&rig, 1, 0);
+    ck_assert_int_eq(rig.end, RUN_DURATION);
+    rig_close(&rig);
 }
 END_TEST
 
@@ -136,27 +136,27 @@ static const struct {
 
 START_TEST(ticks_missed_in_a_pause_never_happened_or_are_made_up)
 {
-    struct lab lab;
-    struct node *node = begin(&lab, "");
+    struct rig rig;
+    struct node *node = begin(&rig, "");
     node->burst = strcmp(pauses[_i].missed_ticks, "burst") == 0;
-    lab_run_to(&lab, 1050);
-    uint64_t from = clock_own(lab.world, node);
-    node_hold(lab.world, 1);
-    lab_run_to(&lab, 3050);
-    node_release(lab.world, 1);
-    ck_assert_uint_eq(clock_own(lab.world, node) - from, pauses[_i].own_ms * NS_PER_MS);
-    lab_close(&lab);
+    rig_run_to(&rig, 1050);
+    uint64_t from = clock_own(rig.world, node);
+    node_hold(rig.world, 1);
+    rig_run_to(&rig, 3050);
+    node_release(rig.world, 1);
+    ck_assert_uint_eq(clock_own(rig.world, node) - from, pauses[_i].own_ms * NS_PER_MS);
+    rig_close(&rig);
 }
 END_TEST
 
 START_TEST(an_offset_shows_from_the_start)
 {
-    struct lab lab, other;
-    struct node *node = begin(&lab, ", 'clock': {'n1': {'offset': '-3ms'}}");
+    struct rig rig, other;
+    struct node *node = begin(&rig, ", 'clock': {'n1': {'offset': '-3ms'}}");
     struct node *plain = begin(&other, "");
-    ck_assert_uint_eq(clock_own(other.world, plain) - clock_own(lab.world, node), 3 * NS_PER_MS);
-    lab_close(&lab);
-    lab_close(&other);
+    ck_assert_uint_eq(clock_own(other.world, plain) - clock_own(rig.world, node), 3 * NS_PER_MS);
+    rig_close(&rig);
+    rig_close(&other);
 }
 END_TEST
 

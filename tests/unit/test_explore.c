@@ -5,7 +5,7 @@
 #include "sim/analysis/explore/explore.h"
 #include "sim/analysis/explore/swarm_draw.h"
 #include "sim/base/json.h"
-#include "tests/unit/lab.h"
+#include "tests/unit/rig.h"
 #include "tests/unit/stage.h"
 #include "tests/unit/unit.h"
 
@@ -222,7 +222,7 @@ START_TEST(a_leadership_that_a_crash_undid_need_not_match)
                  "'duration': '20s', 'cluster': {'nodes': 1, 'raft': {'preset': 'kraft-3.9'}},"
                  " 'clients': [{'propose': {'every': '1s'}}], 'timeline': [%s]",
                  undone[i]);
-        lab_read(&scenario, plan);
+        rig_read(&scenario, plan);
         for (uint64_t seed = 1; seed <= 50; seed++) {
             run_execute(run, &scenario, seed, NULL);
             ck_assert_msg(!run->world->judge.broken, "seed %d: %s", (int)seed,

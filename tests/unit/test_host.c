@@ -1,4 +1,4 @@
-#include "tests/unit/lab.h"
+#include "tests/unit/rig.h"
 #include "tests/unit/unit.h"
 
 enum { NODES = 3 };
@@ -40,18 +40,18 @@ static void see(void *state, struct world *world, const struct record *record)
 }
 
 /* Runs a plan of 20 s to its end. */
-static void run(struct lab *lab, struct seen *seen, const char *cluster, const char *more)
+static void run(struct rig *rig, struct seen *seen, const char *cluster, const char *more)
 {
     struct text plan = {0};
     text_add(&plan, "'duration': '20s', 'cluster': %s, %s", cluster, more);
-    lab_open_whole(lab, text_of(&plan));
+    rig_open_whole(rig, text_of(&plan));
     text_close(&plan);
-    lab_begin(lab, 1, 0);
-    world_subscribe(lab->world, record_all_kinds,
+    rig_begin(rig, 1, 0);
+    world_subscribe(rig->world, record_all_kinds,
                     (struct subscription){.observe = see, .state = seen});
-    while (lab->end == RUN_GOES_ON)
-        lab->end = world_step(lab->world);
-    ck_assert_int_eq(lab->end, RUN_DURATION);
+    while (rig->end == RUN_GOES_ON)
+        rig->end = world_step(rig->world);
+    ck_assert_int_eq(rig->end, RUN_DURATION);
 }
 
 static uint64_t count(const struct seen *seen, enum record_kind kind)
@@ -69,33 +69,33 @@ static uint64_t count(const struct seen *seen, enum record_kind kind)
 
 START_TEST(without_transport_nothing_is_sent_and_nobody_is_elected)
 {
-    struct lab lab;
+    struct rig rig;
     struct seen seen = {0};
-    run(&lab, &seen, LED(", 'no_transport': true"), "'timeline': [" CAMPAIGN "]");
+    run(&rig, &seen, LED(", 'no_transport': true"), "'timeline': [" CAMPAIGN "]");
     ck_assert_uint_eq(count(&seen, RECORD_SENT), 0);
     ck_assert_uint_eq(seen.counts[RECORD_LOST][1], 2);
     ck_assert_uint_eq(count(&seen, RECORD_BECAME_LEADER), 0);
-    lab_close(&lab);
+    rig_close(&rig);
 }
 END_TEST
 
 START_TEST(a_restart_may_bring_the_transport_back)
 {
-    struct lab lab;
+    struct rig rig;
     struct seen seen = {0};
-    run(&lab, &seen, LED(", 'no_transport': true"),
+    run(&rig, &seen, LED(", 'no_transport': true"),
         "'timeline': [" CAMPAIGN ", {'at': '2s', 'do': 'restart', 'node': 'all', 'set': "
         "{'no_transport': false}}, {'at': '3s', 'do': 'campaign', 'node': 'n1'}]");
     ck_assert_uint_eq(seen.counts[RECORD_BECAME_LEADER][1], 1);
-    lab_close(&lab);
+    rig_close(&rig);
 }
 END_TEST
 
 START_TEST(without_its_loop_a_node_never_asks_answers_or_takes_a_proposal)
 {
-    struct lab lab;
+    struct rig rig;
     struct seen seen = {0};
-    run(&lab, &seen,
+    run(&rig, &seen,
         "{'nodes': 3, 'raft': {'election_timeout': ['1s', '2s'], 'heartbeat': '100ms'}, "
         "'overrides': {'n1': {'no_loop': true}}}",
         "'timeline': [{'at': '5s', 'do': 'propose', 'node': 'n1', 'count': 7}]");
@@ -104,16 +104,16 @@ START_TEST(without_its_loop_a_node_never_asks_answers_or_takes_a_proposal)
     ck_assert_uint_eq(seen.counts[RECORD_WRITE][1], 0);
     ck_assert_uint_eq(seen.counts[RECORD_PROPOSED][1], 7);
     ck_assert_uint_eq(count(&seen, RECORD_BECAME_LEADER), 1);
-    ck_assert_uint_eq(lab.world->nodes[2].commit, 1);
-    lab_close(&lab);
+    ck_assert_uint_eq(rig.world->nodes[2].commit, 1);
+    rig_close(&rig);
 }
 END_TEST
 
 START_TEST(without_voters_the_term_stays_zero_and_proposals_are_dropped)
 {
-    struct lab lab;
+    struct rig rig;
     struct seen seen = {0};
-    run(&lab, &seen,
+    run(&rig, &seen,
         "{'nodes': 3, 'raft': {'election_timeout': ['1s', '2s'], 'heartbeat': '100ms', "
         "'no_voters': true}}",
         "'timeline': [{'at': '1s', 'do': 'campaign', 'node': 'all'}, "
@@ -121,7 +121,7 @@ START_TEST(without_voters_the_term_stays_zero_and_proposals_are_dropped)
     ck_assert_uint_eq(count(&seen, RECORD_TERM), 0);
     ck_assert_uint_eq(count(&seen, RECORD_SENT), 0);
     ck_assert_uint_eq(seen.counts[RECORD_PROPOSAL_DROPPED][2], 7);
-    lab_close(&lab);
+    rig_close(&rig);
 }
 END_TEST
 
@@ -135,32 +135,32 @@ START_TEST(a_lone_voter_that_discards_its_light_ready_commits_and_applies_nothin
         {"{'nodes': 1, 'raft': {'preset': 'chronik-2.2.3', 'discard_light_ready': true}}", 0, 31},
     };
     for (size_t i = 0; i < countof(rows); i++) {
-        struct lab lab;
+        struct rig rig;
         struct seen seen = {0};
-        run(&lab, &seen, rows[i].cluster,
+        run(&rig, &seen, rows[i].cluster,
             "'timeline': [{'at': '5s', 'do': 'propose', 'node': 'n1', 'count': 30}]");
-        ck_assert_uint_eq(lab.world->nodes[1].commit, 31);
-        ck_assert_uint_eq(lab.world->nodes[1].view->applied, 31);
+        ck_assert_uint_eq(rig.world->nodes[1].commit, 31);
+        ck_assert_uint_eq(rig.world->nodes[1].view->applied, 31);
         ck_assert_uint_eq(seen.applied, rows[i].applied);
         ck_assert_uint_eq(seen.discarded, rows[i].discarded);
-        lab_close(&lab);
+        rig_close(&rig);
     }
 }
 END_TEST
 
 START_TEST(a_follower_that_discards_its_light_ready_catches_up_and_applies_nothing)
 {
-    struct lab lab;
+    struct rig rig;
     struct seen seen = {0};
-    run(&lab, &seen,
+    run(&rig, &seen,
         "{'nodes': 3, 'raft': {'preset': 'chronik-2.2.3'}, 'overrides': {'n3': {'start': '10s', "
         "'discard_light_ready': true}}}",
         "'timeline': [{'at': '5s', 'do': 'propose', 'node': 'leader', 'count': 50}]");
-    ck_assert_uint_eq(lab.world->nodes[3].view->applied, 51);
+    ck_assert_uint_eq(rig.world->nodes[3].view->applied, 51);
     ck_assert_uint_eq(seen.counts[RECORD_APPLIED][3], 0);
     ck_assert_uint_eq(seen.discarded, 51);
     ck_assert_uint_eq(seen.applied, 2 * 51);
-    lab_close(&lab);
+    rig_close(&rig);
 }
 END_TEST
 
@@ -173,11 +173,11 @@ START_TEST(a_host_that_persists_after_it_sends_does_not_wait_for_its_disk)
                 {LED(", 'persist_after_send': true"), 1000},
                 {LED(", 'persist_after_send': true, 'sync_blocks': 'loop'"), 1000}};
     for (size_t i = 0; i < countof(rows); i++) {
-        struct lab lab;
+        struct rig rig;
         struct seen seen = {0};
-        run(&lab, &seen, rows[i].cluster, "'disk': {'fsync': '50ms'}, 'timeline': [" CAMPAIGN "]");
+        run(&rig, &seen, rows[i].cluster, "'disk': {'fsync': '50ms'}, 'timeline': [" CAMPAIGN "]");
         ck_assert_uint_eq(seen.first_sent_ns, rows[i].sent_ms * NS_PER_MS);
-        lab_close(&lab);
+        rig_close(&rig);
     }
 }
 END_TEST
@@ -189,25 +189,25 @@ START_TEST(a_dead_peer_holds_up_a_shared_send_queue_for_6550_ms_a_message)
         uint64_t silence_ms;
     } rows[] = {{LED(""), 100}, {LED(", 'shared_send_queue': true"), 6550}};
     for (size_t i = 0; i < countof(rows); i++) {
-        struct lab lab;
+        struct rig rig;
         struct seen seen = {0};
-        run(&lab, &seen, rows[i].cluster,
+        run(&rig, &seen, rows[i].cluster,
             "'timeline': [" CAMPAIGN ", {'at': '5s', 'do': 'crash', 'node': 'n2'}]");
         ck_assert_uint_ge(seen.silence_ns, rows[i].silence_ms * NS_PER_MS);
         ck_assert_uint_lt(seen.silence_ns, (rows[i].silence_ms + 110) * NS_PER_MS);
-        lab_close(&lab);
+        rig_close(&rig);
     }
 }
 END_TEST
 
 START_TEST(a_peer_that_is_cut_off_holds_up_a_shared_send_queue_too)
 {
-    struct lab lab;
+    struct rig rig;
     struct seen seen = {0};
-    run(&lab, &seen, LED(", 'shared_send_queue': true"),
+    run(&rig, &seen, LED(", 'shared_send_queue': true"),
         "'timeline': [" CAMPAIGN ", {'at': '5s', 'do': 'isolate', 'node': 'n2', 'for': '1s'}]");
     ck_assert_uint_ge(seen.silence_ns, 6550 * NS_PER_MS);
-    lab_close(&lab);
+    rig_close(&rig);
 }
 END_TEST
 
@@ -218,17 +218,17 @@ START_TEST(output_at_ticks_leaves_only_on_the_nodes_own_grid)
         bool off_grid;
     } rows[] = {{"", true}, {", 'output_at_ticks': true", false}};
     for (size_t i = 0; i < countof(rows); i++) {
-        struct lab lab;
+        struct rig rig;
         struct text cluster = {0};
         struct seen seen = {.phase_ns = 30 * NS_PER_MS};
         text_add(&cluster,
                  "{'nodes': 3, 'raft': {'preset': 'chronik-2.2.3', 'tick_phase': '30ms'%s}}",
                  rows[i].fault);
-        run(&lab, &seen, text_of(&cluster), "'seed': 1");
+        run(&rig, &seen, text_of(&cluster), "'seed': 1");
         ck_assert_uint_eq(count(&seen, RECORD_BECAME_LEADER), 1);
         ck_assert_uint_eq(seen.off_grid > 0, rows[i].off_grid);
         text_close(&cluster);
-        lab_close(&lab);
+        rig_close(&rig);
     }
 }
 END_TEST
@@ -246,14 +246,14 @@ START_TEST(a_loop_that_waits_for_its_disk_sends_no_heartbeats)
                                            TICKS(", 'sync_blocks': 'loop'")};
     static const uint64_t silence_ms[] = {100, 2000};
     for (size_t i = 0; i < countof(clusters); i++) {
-        struct lab lab;
+        struct rig rig;
         struct seen seen = {0};
-        run(&lab, &seen, clusters[i],
+        run(&rig, &seen, clusters[i],
             "'timeline': [" CAMPAIGN ", {'at': '4s', 'do': 'disk-slow', 'node': 'n1', 'fsync': "
             "'2s'}, {'at': '5s', 'do': 'propose', 'node': 'n1'}]");
         ck_assert_uint_eq(seen.silence_ns / (100 * NS_PER_MS), silence_ms[i] / 100);
-        ck_assert_uint_eq(lab.world->nodes[2].commit, 2);
-        lab_close(&lab);
+        ck_assert_uint_eq(rig.world->nodes[2].commit, 2);
+        rig_close(&rig);
     }
 }
 END_TEST
@@ -261,22 +261,22 @@ END_TEST
 /* Nine commands come during each sync: one after the other they would take minutes. */
 START_TEST(what_comes_while_a_loop_waits_is_saved_in_one_go)
 {
-    struct lab lab;
+    struct rig rig;
     struct seen seen = {0};
-    run(&lab, &seen, TICKS(", 'sync_blocks': 'loop'"),
+    run(&rig, &seen, TICKS(", 'sync_blocks': 'loop'"),
         "'disk': {'fsync': '900ms'}, 'clients': [{'propose': {'every': '100ms', 'from': '3s'}}],"
         "'timeline': [" CAMPAIGN "]");
-    ck_assert_uint_gt(lab.world->nodes[1].commit, 130);
-    lab_close(&lab);
+    ck_assert_uint_gt(rig.world->nodes[1].commit, 130);
+    rig_close(&rig);
 }
 END_TEST
 
 static uint64_t first_campaign_ms(const char *cluster)
 {
-    struct lab lab;
+    struct rig rig;
     struct seen seen = {0};
-    run(&lab, &seen, cluster, "'seed': 1");
-    lab_close(&lab);
+    run(&rig, &seen, cluster, "'seed': 1");
+    rig_close(&rig);
     return seen.first_campaign_ns / NS_PER_MS;
 }
 
@@ -300,17 +300,17 @@ END_TEST
 /* n3 is down for 1 s, and its process starts for 2 s: 10 heartbeats are lost, 20 wait. */
 START_TEST(what_reaches_a_process_that_is_starting_waits)
 {
-    struct lab lab;
+    struct rig rig;
     struct seen seen = {0};
-    run(&lab, &seen,
+    run(&rig, &seen,
         "{'nodes': 3, 'startup': '2s', 'raft': {'election_timeout': ['50s', '90s'], 'heartbeat': "
         "'100ms'}}",
         "'timeline': [{'at': '3s', 'do': 'campaign', 'node': 'n1'}, {'at': '5s', 'do': 'crash', "
         "'node': 'n3', 'for': '1s'}]");
     ck_assert_uint_eq(seen.counts[RECORD_STARTED][3], 2);
     ck_assert_uint_eq(seen.counts[RECORD_LOST][1], 10);
-    ck_assert_uint_eq(lab.world->nodes[3].lead, 1);
-    lab_close(&lab);
+    ck_assert_uint_eq(rig.world->nodes[3].lead, 1);
+    rig_close(&rig);
 }
 END_TEST
 
@@ -319,14 +319,14 @@ START_TEST(a_leader_may_wait_longer_and_longer_for_a_dead_peer)
     static const char *const clusters[] = {LED(""), LED(", 'peer_backoff': ['10ms', '4s']")};
     static const uint64_t silence_ms[] = {100, 4000};
     for (size_t i = 0; i < countof(clusters); i++) {
-        struct lab lab;
+        struct rig rig;
         struct seen seen = {0};
-        run(&lab, &seen, clusters[i],
+        run(&rig, &seen, clusters[i],
             "'timeline': [" CAMPAIGN ", {'at': '2s', 'do': 'crash', 'node': 'n3', 'for': '15s'}]");
         ck_assert_uint_ge(seen.silence_ns / NS_PER_MS, silence_ms[i]);
         ck_assert_uint_le(seen.silence_ns / NS_PER_MS, silence_ms[i] + 100);
-        ck_assert_uint_eq(lab.world->nodes[3].lead, 1);
-        lab_close(&lab);
+        ck_assert_uint_eq(rig.world->nodes[3].lead, 1);
+        rig_close(&rig);
     }
 }
 END_TEST
@@ -338,14 +338,14 @@ START_TEST(a_leader_that_is_told_to_stop_hands_over_if_its_host_does)
         {LED(", 'stop_hands_over': true"),
          "1002 became_leader n1\n5003 became_leader n2\n5100 crashed n1\n"}};
     for (size_t i = 0; i < countof(rows); i++) {
-        struct lab lab;
+        struct rig rig;
         struct text plan = {0};
         text_add(&plan, "'duration': '9s', 'cluster': %s, 'timeline': [%s, %s]", rows[i][0],
                  CAMPAIGN, "{'at': '5s', 'do': 'stop', 'node': 'leader'}");
-        lab_open_whole(&lab, text_of(&plan));
-        ck_assert_str_eq(lab_run(&lab, 1, KINDS(RECORD_BECAME_LEADER, RECORD_CRASHED)), rows[i][1]);
+        rig_open_whole(&rig, text_of(&plan));
+        ck_assert_str_eq(rig_run(&rig, 1, KINDS(RECORD_BECAME_LEADER, RECORD_CRASHED)), rows[i][1]);
         text_close(&plan);
-        lab_close(&lab);
+        rig_close(&rig);
     }
 }
 END_TEST
@@ -357,17 +357,17 @@ START_TEST(a_removed_leader_exits_if_its_host_does_and_starts_again_when_it_is_a
         {LED(", 'exit_on_removal': '1s'"),
          "1002 became_leader n1\n6002 crashed n1\n7002 became_leader n2\n"}};
     for (size_t i = 0; i < countof(rows); i++) {
-        struct lab lab;
+        struct rig rig;
         struct text plan = {0};
         text_add(&plan, "'duration': '12s', 'cluster': %s, 'timeline': [%s, %s]", rows[i][0],
                  CAMPAIGN,
                  "{'at': '5s', 'do': 'remove-node', 'node': 'n1'}, "
                  "{'at': '7s', 'do': 'campaign', 'node': 'n2', 'optional': true}, "
                  "{'at': '9s', 'do': 'add-node', 'node': 'n1'}");
-        lab_open_whole(&lab, text_of(&plan));
-        ck_assert_str_eq(lab_run(&lab, 1, KINDS(RECORD_BECAME_LEADER, RECORD_CRASHED)), rows[i][1]);
-        ck_assert(lab.world->nodes[1].running);
-        lab_close(&lab);
+        rig_open_whole(&rig, text_of(&plan));
+        ck_assert_str_eq(rig_run(&rig, 1, KINDS(RECORD_BECAME_LEADER, RECORD_CRASHED)), rows[i][1]);
+        ck_assert(rig.world->nodes[1].running);
+        rig_close(&rig);
         text_close(&plan);
     }
 }

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "sim/cluster/world/deed.h"
-#include "tests/unit/lab.h"
+#include "tests/unit/rig.h"
 #include "tests/unit/unit.h"
 
 /* Messages from node 1 to node 2 that were sent from 2 s on: what became of them. */
@@ -49,15 +49,15 @@ static void count(void *state, struct world *world, const struct record *record)
 
 static struct tally tallied(const char *plan)
 {
-    struct lab lab;
+    struct rig rig;
     struct tally tally = {0};
-    lab_open_led(&lab, "'clients': [{'propose': {'every': '20ms'}}],", plan);
-    lab_begin(&lab, 1, 0);
-    world_subscribe(lab.world, KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST, RECORD_DUPLICATED),
+    rig_open_led(&rig, "'clients': [{'propose': {'every': '20ms'}}],", plan);
+    rig_begin(&rig, 1, 0);
+    world_subscribe(rig.world, KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST, RECORD_DUPLICATED),
                     (struct subscription){.observe = count, .state = &tally});
-    lab_run_to(&lab, 20000);
+    rig_run_to(&rig, 20000);
     ck_assert_uint_gt(tally.sent, 300);
-    lab_close(&lab);
+    rig_close(&rig);
     return tally;
 }
 
@@ -143,18 +143,18 @@ END_TEST
 
 START_TEST(a_cut_link_is_down_until_its_last_cut_ends)
 {
-    struct lab lab;
-    lab_open_led(&lab, "",
+    struct rig rig;
+    rig_open_led(&rig, "",
                  "{'at': '2s', 'do': 'cut', 'from': 'n1', 'to': 'n2', 'for': '2s'},"
                  "{'at': '3s', 'do': 'isolate', 'node': 'n2', 'for': '2s'}");
-    lab_begin(&lab, 1, 0);
-    lab_run_to(&lab, 2500);
-    ck_assert(!link_up(lab.world, 1, 2) && link_up(lab.world, 2, 1));
-    lab_run_to(&lab, 4500);
-    ck_assert(!link_up(lab.world, 1, 2) && !link_up(lab.world, 3, 2) && link_up(lab.world, 1, 3));
-    lab_run_to(&lab, 5500);
-    ck_assert(link_up(lab.world, 1, 2) && link_up(lab.world, 2, 3));
-    lab_close(&lab);
+    rig_begin(&rig, 1, 0);
+    rig_run_to(&rig, 2500);
+    ck_assert(!link_up(rig.world, 1, 2) && link_up(rig.world, 2, 1));
+    rig_run_to(&rig, 4500);
+    ck_assert(!link_up(rig.world, 1, 2) && !link_up(rig.world, 3, 2) && link_up(rig.world, 1, 3));
+    rig_run_to(&rig, 5500);
+    ck_assert(link_up(rig.world, 1, 2) && link_up(rig.world, 2, 3));
+    rig_close(&rig);
 }
 END_TEST
 

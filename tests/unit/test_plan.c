@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "sim/cluster/world/deed.h"
-#include "tests/unit/lab.h"
+#include "tests/unit/rig.h"
 #include "tests/unit/unit.h"
 
 /* All five nodes start at 0; stories begin after that. */
@@ -72,15 +72,15 @@ static const struct story {
 
 START_TEST(an_action_begins_acts_and_ends)
 {
-    struct lab lab;
+    struct rig rig;
     struct text plan = {0}, told = {0};
     text_add(&plan, QUIET "'timeline': [%s]", stories[_i].plan);
-    lab_open_whole(&lab, text_of(&plan));
+    rig_open_whole(&rig, text_of(&plan));
     text_add(&told, STARTS "%s", stories[_i].told);
-    ck_assert_str_eq(lab_run(&lab, 1, LAB_DEEDS), text_of(&told));
+    ck_assert_str_eq(rig_run(&rig, 1, RIG_DEEDS), text_of(&told));
     text_close(&plan);
     text_close(&told);
-    lab_close(&lab);
+    rig_close(&rig);
 }
 END_TEST
 

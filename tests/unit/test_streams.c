@@ -1,7 +1,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tests/unit/lab.h"
+#include "tests/unit/rig.h"
 #include "tests/unit/stage.h"
 #include "tests/unit/unit.h"
 
@@ -41,7 +41,7 @@ static void note_draw(void *state, struct world *world, const struct record *rec
 /* A plan in parts, so that a test changes one. */
 static struct draws *drawn(const char *nodes, const char *rest)
 {
-    struct lab lab;
+    struct rig rig;
     struct text plan = {0};
     struct draws *draws = allocate(1, sizeof *draws);
     text_add(&plan,
@@ -49,14 +49,14 @@ static struct draws *drawn(const char *nodes, const char *rest)
              "['150ms', '300ms'], 'heartbeat': '50ms'}}, 'disk': {'fsync': {'uniform': ['1ms', "
              "'4ms']}}, 'clients': [{'propose': {'every': '100ms'}}], %s",
              nodes, rest);
-    lab_open_whole(&lab, text_of(&plan));
-    lab_begin(&lab, 3, 0);
-    world_subscribe(lab.world, KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_TERM),
+    rig_open_whole(&rig, text_of(&plan));
+    rig_begin(&rig, 3, 0);
+    world_subscribe(rig.world, KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_TERM),
                     (struct subscription){.observe = note_draw, .state = draws});
-    lab_run_to(&lab, 30000);
-    draws->hash = trace_hash_value(&lab.world->hash);
+    rig_run_to(&rig, 30000);
+    draws->hash = trace_hash_value(&rig.world->hash);
     text_close(&plan);
-    lab_close(&lab);
+    rig_close(&rig);
     return draws;
 }
 
@@ -104,27 +104,27 @@ END_TEST
 
 START_TEST(another_seed_moves_the_draws)
 {
-    struct lab lab;
-    lab_open(&lab, "'duration': '5s'");
-    lab_run(&lab, 1, 0);
-    uint64_t first = trace_hash_value(&lab.world->hash);
-    lab_run(&lab, 2, 0);
-    ck_assert_uint_ne(first, trace_hash_value(&lab.world->hash));
-    lab_run(&lab, 1, 0);
-    ck_assert_uint_eq(first, trace_hash_value(&lab.world->hash));
-    lab_close(&lab);
+    struct rig rig;
+    rig_open(&rig, "'duration': '5s'");
+    rig_run(&rig, 1, 0);
+    uint64_t first = trace_hash_value(&rig.world->hash);
+    rig_run(&rig, 2, 0);
+    ck_assert_uint_ne(first, trace_hash_value(&rig.world->hash));
+    rig_run(&rig, 1, 0);
+    ck_assert_uint_eq(first, trace_hash_value(&rig.world->hash));
+    rig_close(&rig);
 }
 END_TEST
 
 START_TEST(watching_changes_no_run)
 {
-    struct lab lab;
-    lab_open(&lab, "'duration': '5s', 'timeline': [{'at': '3s', 'do': 'crash', 'node': 'leader'}]");
-    lab_run(&lab, 1, 0);
-    uint64_t blind = trace_hash_value(&lab.world->hash);
-    lab_run(&lab, 1, record_all_kinds);
-    ck_assert_uint_eq(blind, trace_hash_value(&lab.world->hash));
-    lab_close(&lab);
+    struct rig rig;
+    rig_open(&rig, "'duration': '5s', 'timeline': [{'at': '3s', 'do': 'crash', 'node': 'leader'}]");
+    rig_run(&rig, 1, 0);
+    uint64_t blind = trace_hash_value(&rig.world->hash);
+    rig_run(&rig, 1, record_all_kinds);
+    ck_assert_uint_eq(blind, trace_hash_value(&rig.world->hash));
+    rig_close(&rig);
 }
 END_TEST
 
@@ -136,34 +136,34 @@ START_TEST(measuring_and_judging_change_no_run)
         "'> 0'}, 'cluster': {'nodes': 5, 'raft': {'preset': 'paper'}}, 'timeline': [{'at': '3s', "
         "'do': 'crash', 'node': 'leader', 'for': '5s'}], 'clients': [{'propose': {'every': "
         "'70ms'}}]";
-    struct lab lab;
+    struct rig rig;
     struct stage stage;
-    lab_open_whole(&lab, plan);
-    lab_run(&lab, 4, 0);
+    rig_open_whole(&rig, plan);
+    rig_run(&rig, 4, 0);
     stage_open(&stage, plan);
     stage_run(&stage);
-    ck_assert_uint_eq(trace_hash_value(&lab.world->hash), stage.run->trace_hash);
-    ck_assert_uint_eq(lab.world->events, stage.run->events);
-    lab_close(&lab);
+    ck_assert_uint_eq(trace_hash_value(&rig.world->hash), stage.run->trace_hash);
+    ck_assert_uint_eq(rig.world->events, stage.run->events);
+    rig_close(&rig);
     stage_close(&stage);
 }
 END_TEST
 
-static const char *crash_of(struct lab *lab, const char *others)
+static const char *crash_of(struct rig *rig, const char *others)
 {
     struct text plan = {0};
     text_add(&plan,
              "'duration': '20s', 'timeline': [%s{'id': 'x', 'at': {'uniform': ['5s', "
              "'10s']}, 'do': 'crash', 'node': 'random', 'for': {'exponential': '1s'}}]",
              others);
-    lab_open(lab, text_of(&plan));
+    rig_open(rig, text_of(&plan));
     text_close(&plan);
-    return lab_run(lab, 5, KINDS(RECORD_CRASHED, RECORD_ACTION_END));
+    return rig_run(rig, 5, KINDS(RECORD_CRASHED, RECORD_ACTION_END));
 }
 
 START_TEST(an_item_with_an_id_keeps_its_draws_wherever_it_stands)
 {
-    struct lab alone, among;
+    struct rig alone, among;
     const char *first = crash_of(&alone, "");
     const char *second =
         crash_of(&among, "{'at': '1s', 'do': 'loss', 'probability': 0.1}, "
@@ -171,8 +171,8 @@ START_TEST(an_item_with_an_id_keeps_its_draws_wherever_it_stands)
     second = strstr(second, "crashed n2\n");
     ck_assert_ptr_nonnull(second);
     ck_assert_str_eq(first, second + strlen("crashed n2\n"));
-    lab_close(&alone);
-    lab_close(&among);
+    rig_close(&alone);
+    rig_close(&among);
 }
 END_TEST
 

@@ -2,8 +2,8 @@
 
 #include "sim/base/text.h"
 #include "sim/scenario/scenario.h"
-#include "tests/unit/lab.h"
 #include "tests/unit/quoted.h"
+#include "tests/unit/rig.h"
 #include "tests/unit/unit.h"
 
 static void read_topics_of(const char *cluster, const char *members, struct scenario *scenario)
@@ -250,7 +250,7 @@ START_TEST(produce_stop_silences_a_partition_a_topic_or_what_a_broker_leads)
         {"'do': 'heartbeat-stop', 'node': 'partition-leader:b/0', 'for': '1s'", 0xf},
     };
     for (size_t i = 0; i < countof(rows); i++) {
-        struct lab lab;
+        struct rig rig;
         struct text plan = {0};
         uint32_t producing = 0;
         text_add(&plan,
@@ -260,15 +260,15 @@ START_TEST(produce_stop_silences_a_partition_a_topic_or_what_a_broker_leads)
                  "{'produce': {'topic': 'b', 'every': '20ms'}}], "
                  "'timeline': [{'at': '5s', %s}]",
                  rows[i].what);
-        lab_open_whole(&lab, text_of(&plan));
-        lab_begin(&lab, 1, 0);
-        world_subscribe(lab.world, KINDS(RECORD_APPENDED),
+        rig_open_whole(&rig, text_of(&plan));
+        rig_begin(&rig, 1, 0);
+        world_subscribe(rig.world, KINDS(RECORD_APPENDED),
                         (struct subscription){.observe = see_appended, .state = &producing});
-        lab_run_to(&lab, 15000);
+        rig_run_to(&rig, 15000);
         ck_assert_msg(producing == rows[i].producing, "%s: %x", rows[i].what, producing);
-        ck_assert_int_ne(lab.end, RUN_MISSED_TARGET);
+        ck_assert_int_ne(rig.end, RUN_MISSED_TARGET);
         text_close(&plan);
-        lab_close(&lab);
+        rig_close(&rig);
     }
 }
 END_TEST
