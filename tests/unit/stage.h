@@ -10,9 +10,9 @@ struct stage {
     struct run *run;
 };
 
-/* A plan as lab_read has it; what it expects must be known. */
+/* A plan as rig_read has it; what it expects must be known. */
 void stage_open(struct stage *stage, const char *plan);
-/* A plan as lab_read_led has it. */
+/* A plan as rig_read_led has it. */
 void stage_open_led(struct stage *stage, const char *more, const char *timeline);
 /* Runs it with its own seed to its end. */
 void stage_run(struct stage *stage);
