@@ -1,0 +1,680 @@
+#include "tests/unit/unit.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <glob.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "sim/base/stopwatch.h"
+#include "sim/cluster/lab/lab.h"
+
+enum { HOSTS = 3, PORT = 7000, HOPS = 300, LARGE = 200000, WRITES = 5000 };
+
+#define PATIENCE_NS (30 * NS_PER_S)
+
+static const struct distribution millisecond = {.a = NS_PER_MS};
+static const struct distribution jitter = {.kind = DISTRIBUTION_UNIFORM, .b = 5 * NS_PER_MS};
+static const struct distribution long_way = {.a = 20 * NS_PER_MS};
+
+/* The agent: the process of a host, which obeys the commands on its standard input. */
+
+enum { COMMANDS, DATAGRAMS, LISTENER, ACCEPTED, DIALLED, SOCKETS };
+
+struct agent {
+    struct pollfd sockets[SOCKETS];
+    uint32_t host;
+    long received, last;
+    bool reordered;
+};
+
+static struct sockaddr_in address_of(uint32_t host)
+{
+    struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(PORT)};
+    inet_pton(AF_INET, lab_address(host).text, &address.sin_addr);
+    return address;
+}
+
+static int bound_socket(uint32_t host, int type)
+{
+    struct sockaddr_in address = address_of(host);
+    int bound = socket(AF_INET, type, 0);
+    must(!bind(bound, (struct sockaddr *)&address, sizeof address));
+    return bound;
+}
+
+/* `kind`: 'm' is printed, 'h' is printed and passed on, 'c' is counted. */
+static void send_datagram(const struct agent *agent, uint32_t to, char kind, long number)
+{
+    struct sockaddr_in address = address_of(to);
+    long datagram[] = {kind, number};
+    sendto(agent->sockets[DATAGRAMS].fd, datagram, sizeof datagram, 0, (struct sockaddr *)&address,
+           sizeof address);
+}
+
+static void receive_datagram(struct agent *agent)
+{
+    long datagram[2];
+    must(read(agent->sockets[DATAGRAMS].fd, datagram, sizeof datagram) == sizeof datagram);
+    if (datagram[0] == 'c') {
+        agent->received++;
+        agent->reordered |= datagram[1] < agent->last;
+        agent->last = datagram[1];
+        return;
+    }
+    dprintf(1, "got %ld", datagram[1]);
+    if (datagram[0] == 'h' && datagram[1] < HOPS)
+        send_datagram(agent, agent->host % HOSTS + 1, 'h', datagram[1] + 1);
+}
+
+static void dial(struct agent *agent, uint32_t to)
+{
+    struct sockaddr_in address = address_of(to);
+    int dialled = socket(AF_INET, SOCK_STREAM, 0);
+    fcntl(dialled, F_SETFL, O_NONBLOCK);
+    must(!connect(dialled, (struct sockaddr *)&address, sizeof address) || errno == EINPROGRESS);
+    agent->sockets[DIALLED] = (struct pollfd){.fd = dialled, .events = POLLOUT};
+}
+
+static void report_connection(struct pollfd *dialled)
+{
+    int failure = 0;
+    getsockopt(dialled->fd, SOL_SOCKET, SO_ERROR, &failure, &(socklen_t){sizeof failure});
+    dprintf(1, "%s", !failure ? "connected" : failure == ECONNREFUSED ? "refused" : "reset");
+    *dialled = (struct pollfd){.fd = failure ? -1 : dialled->fd, .events = POLLIN};
+}
+
+enum verb { SEND, HOP, BURST, COUNT, DIAL, WRITE };
+
+struct command {
+    enum verb verb;
+    uint32_t to;
+    long number;
+};
+
+static void obey(struct agent *agent)
+{
+    struct command command;
+    must(read(0, &command, sizeof command) == sizeof command);
+    switch (command.verb) {
+    case SEND:
+    case HOP:
+        send_datagram(agent, command.to, command.verb == HOP ? 'h' : 'm', command.number);
+        break;
+    case BURST:
+        for (long i = 0; i < command.number; i++)
+            send_datagram(agent, command.to, 'c', i);
+        break;
+    case COUNT:
+        dprintf(1, "%ld%s", agent->received, agent->reordered ? " reordered" : "");
+        break;
+    case DIAL:
+        dial(agent, command.to);
+        break;
+    case WRITE:
+        must(write(agent->sockets[DIALLED].fd, "odd", 3) == 3);
+        break;
+    }
+}
+
+static int run_agent(void *context, uint32_t host)
+{
+    (void)context;
+    struct agent agent = {.host = host,
+                          .sockets = {[COMMANDS] = {0, POLLIN, 0},
+                                      [DATAGRAMS] = {bound_socket(host, SOCK_DGRAM), POLLIN, 0},
+                                      [LISTENER] = {bound_socket(host, SOCK_STREAM), POLLIN, 0},
+                                      [ACCEPTED] = {-1, POLLIN, 0},
+                                      [DIALLED] = {-1, 0, 0}}};
+    struct pollfd *sockets = agent.sockets;
+    listen(sockets[LISTENER].fd, 4);
+    dprintf(1, "ready");
+    while (poll(sockets, SOCKETS, -1) > 0) {
+        char word[8] = "";
+        if (sockets[DATAGRAMS].revents)
+            receive_datagram(&agent);
+        else if (sockets[LISTENER].revents)
+            sockets[ACCEPTED].fd = accept(sockets[LISTENER].fd, NULL, NULL);
+        else if (sockets[ACCEPTED].revents && read(sockets[ACCEPTED].fd, word, 3) > 0)
+            dprintf(1, "read %s", word);
+        else if (sockets[DIALLED].revents)
+            report_connection(&sockets[DIALLED]);
+        else if (sockets[COMMANDS].revents)
+            obey(&agent);
+    }
+    return 1;
+}
+
+/* A story runs in a child, since a process can open only one lab, and writes a transcript. */
+
+struct story {
+    struct lab *lab;
+    struct lab_link links[HOSTS + 1][HOSTS + 1];
+    int transcript;
+};
+
+static struct lab_event next(struct story *story)
+{
+    return lab_wait(story->lab, wall_ns() + PATIENCE_NS);
+}
+
+static struct short_text text_in(struct lab_event event)
+{
+    struct short_text text = {""};
+    if (event.kind == LAB_OUTPUT)
+        memcpy(text.text, event.bytes, min_u64(event.size, sizeof text.text - 1));
+    return text;
+}
+
+static void note(struct story *story, struct lab_event event)
+{
+    if (event.kind == LAB_OUTPUT)
+        dprintf(story->transcript, "n%u %s; ", event.host, text_in(event).text);
+    else if (event.kind != LAB_EXIT)
+        dprintf(story->transcript, "%s; ", event.kind == LAB_TIME ? "time" : "interrupt");
+    else if (WIFEXITED(event.status))
+        dprintf(story->transcript, "n%u exit %d; ", event.host, WEXITSTATUS(event.status));
+    else
+        dprintf(story->transcript, "n%u signal %d; ", event.host, WTERMSIG(event.status));
+}
+
+static void claim(struct story *story, bool holds, const char *what)
+{
+    dprintf(story->transcript, "%s%s; ", holds ? "" : "NOT ", what);
+}
+
+static void order(struct story *story, uint32_t host, struct command command)
+{
+    must(lab_send(story->lab, host, &command, sizeof command));
+}
+
+/* Gives the order, and notes the next event. */
+static void try(struct story *story, uint32_t host, struct command command)
+{
+    order(story, host, command);
+    note(story, next(story));
+}
+
+/* Returns when all that the host has sent has arrived or is lost: n3 is never cut off. */
+static void settle(struct story *story, uint32_t host)
+{
+    order(story, host, (struct command){SEND, 3, 0});
+    for (struct lab_event event; (event = next(story)).host != 3 && event.kind != LAB_TIME;)
+        note(story, event);
+}
+
+static void set_links(struct story *story)
+{
+    struct error error;
+    uint64_t since_ns = 0, before_ns = wall_ns();
+    must(lab_set_links(story->lab, (struct lab_link *)story->links, &since_ns, &error));
+    must(since_ns >= before_ns && since_ns <= wall_ns());
+}
+
+static void start(struct story *story, uint32_t host, struct lab_process process)
+{
+    struct error error;
+    if (!lab_start(story->lab, host, &process, &error))
+        dprintf(story->transcript, "%s; ", error.text);
+}
+
+static void start_agents(struct story *story)
+{
+    for (uint32_t host = 1; host <= HOSTS; host++) {
+        start(story, host, (struct lab_process){.function = run_agent});
+        must(!strcmp(text_in(next(story)).text, "ready"));
+    }
+}
+
+/* Notes all events of a shell command on n1. */
+static void run_shell(struct story *story, const char *command)
+{
+    char *argv[] = {(char[]){"sh"}, (char[]){"-c"}, copy_text(command), NULL};
+    char *environment[] = {(char[]){"GIVEN=yes"}, NULL};
+    start(story, 1, (struct lab_process){.argv = argv, .environment = environment});
+    free(argv[2]);
+    struct lab_event event;
+    do
+        note(story, event = next(story));
+    while (event.kind == LAB_OUTPUT);
+}
+
+static _Noreturn void play(void (*tell)(struct story *), struct lab_plan plan, int transcript)
+{
+    struct error error;
+    plan.host_count = HOSTS;
+    struct story story = {.lab = lab_open(&plan, &error), .transcript = transcript};
+    if (!story.lab) {
+        fprintf(stderr, "a test of the lab was NOT RUN: %s\n", error.text);
+        _exit(0);
+    }
+    dprintf(transcript, ">");
+    for (uint32_t from = 1; from <= HOSTS; from++)
+        for (uint32_t to = 1; to <= HOSTS; to++)
+            story.links[from][to].delays[0] = plan.delays ? &millisecond : NULL;
+    set_links(&story);
+    tell(&story);
+    lab_close(story.lab);
+    _exit(0);
+}
+
+/* Returns the child's transcript as it is written; NULL: this machine allows no lab. */
+static FILE *begin(void (*tell)(struct story *), struct lab_plan plan, pid_t *child)
+{
+    int ends[2];
+    ck_assert(!pipe(ends));
+    *child = fork();
+    ck_assert_int_ge(*child, 0);
+    if (!*child)
+        play(tell, plan, ends[1]);
+    close(ends[1]);
+    FILE *transcript = fdopen(ends[0], "r");
+    if (fgetc(transcript) == '>')
+        return transcript;
+    int status = -1;
+    fclose(transcript);
+    waitpid(*child, &status, 0);
+    ck_assert_int_eq(status, 0);
+    return NULL;
+}
+
+static void expect(void (*tell)(struct story *), struct lab_plan plan, const char *expected)
+{
+    pid_t child;
+    FILE *transcript = begin(tell, plan, &child);
+    if (!transcript)
+        return;
+    char told[1000] = "";
+    int status = -1;
+    told[fread(told, 1, sizeof told - 1, transcript)] = '\0';
+    fclose(transcript);
+    waitpid(child, &status, 0);
+    ck_assert_str_eq(told, expected);
+    ck_assert_int_eq(status, 0);
+}
+
+/* The tests of links run twice: without the relay and with it. */
+
+static void cut_and_heal(struct story *story)
+{
+    start_agents(story);
+    story->links[1][2].packets = LINK_DROPS;
+    set_links(story);
+    order(story, 1, (struct command){SEND, 2, 1});
+    settle(story, 1);
+    try(story, 2, (struct command){SEND, 1, 2});
+    story->links[2][1].packets = LINK_DROPS;
+    set_links(story);
+    order(story, 2, (struct command){SEND, 1, 3});
+    settle(story, 2);
+    story->links[1][2].packets = story->links[2][1].packets = LINK_PASSES;
+    set_links(story);
+    try(story, 1, (struct command){SEND, 2, 4});
+    try(story, 2, (struct command){SEND, 1, 5});
+}
+
+START_TEST(a_cut_drops_the_packets_of_its_direction_until_it_heals)
+{
+    expect(cut_and_heal, (struct lab_plan){.delays = _i}, "n1 got 2; n2 got 4; n1 got 5; ");
+}
+END_TEST
+
+static void reset_connection(struct story *story)
+{
+    start_agents(story);
+    try(story, 1, (struct command){DIAL, 2, 0});
+    try(story, 1, (struct command){WRITE, 0, 0});
+    story->links[1][2].packets = LINK_RESETS;
+    story->links[2][1].packets = LINK_DROPS;
+    set_links(story);
+    try(story, 1, (struct command){WRITE, 0, 0});
+    try(story, 1, (struct command){DIAL, 2, 0});
+}
+
+START_TEST(a_reset_reaches_the_sender_although_the_way_back_is_cut)
+{
+    expect(reset_connection, (struct lab_plan){.delays = _i},
+           "n1 connected; n2 read odd; n1 reset; n1 refused; ");
+}
+END_TEST
+
+static void block_dials(struct story *story)
+{
+    start_agents(story);
+    try(story, 1, (struct command){DIAL, 2, 0});
+    story->links[1][2].dials = LINK_RESETS;
+    set_links(story);
+    try(story, 1, (struct command){WRITE, 0, 0});
+    try(story, 1, (struct command){DIAL, 2, 0});
+    try(story, 2, (struct command){DIAL, 1, 0});
+    story->links[1][2].dials = LINK_DROPS;
+    set_links(story);
+    order(story, 1, (struct command){DIAL, 2, 0});
+    settle(story, 1);
+    try(story, 2, (struct command){WRITE, 0, 0}); /* would follow an answer to the dial */
+    settle(story, 1);
+}
+
+START_TEST(blocked_dials_spare_open_connections_and_the_other_direction)
+{
+    expect(block_dials, (struct lab_plan){.delays = _i},
+           "n1 connected; n2 read odd; n1 refused; n2 connected; n1 read odd; ");
+}
+END_TEST
+
+static void lose_a_quarter(struct story *story)
+{
+    start_agents(story);
+    story->links[1][2].loss = UINT64_MAX / 4;
+    set_links(story);
+    long received = 0;
+    for (int burst = 0; burst < 10; burst++) {
+        order(story, 1, (struct command){BURST, 2, 100});
+        settle(story, 1);
+        order(story, 2, (struct command){COUNT, 0, 0});
+        received = strtol(text_in(next(story)).text, NULL, 10);
+    }
+    claim(story, received > 650 && received < 850, "about 750 of 1000"); /* 7 standard deviations */
+}
+
+START_TEST(a_lossy_link_loses_its_share)
+{
+    expect(lose_a_quarter, (struct lab_plan){.delays = _i}, "about 750 of 1000; ");
+}
+END_TEST
+
+static void delay_packets(struct story *story)
+{
+    start_agents(story);
+    story->links[1][2] = (struct lab_link){.delays = {&long_way, &jitter, &long_way}};
+    set_links(story);
+    uint64_t sent_ns = wall_ns();
+    order(story, 1, (struct command){SEND, 2, 1});
+    claim(story, next(story).at_ns >= sent_ns + 2 * long_way.a, "delayed");
+    order(story, 1, (struct command){BURST, 2, 100});
+    try(story, 1, (struct command){SEND, 2, 2});
+    try(story, 2, (struct command){COUNT, 0, 0});
+}
+
+START_TEST(delays_add_up_and_keep_the_order_of_a_link)
+{
+    expect(delay_packets, (struct lab_plan){.delays = true}, "delayed; n2 got 2; n2 100; ");
+}
+END_TEST
+
+static void list_routes(struct story *story)
+{
+    run_shell(story,
+              "while read -r device to gateway _ _ _ _ mask _; do "
+              "[ $device = Iface ] || printf %s \"$device $to/$mask\"; done </proc/net/route");
+    char line[256];
+    FILE *routes = fopen("/proc/self/net/route", "r");
+    int count = -1;
+    while (fgets(line, sizeof line, routes))
+        count++;
+    fclose(routes);
+    claim(story, count == HOSTS, "a route to each host");
+}
+
+START_TEST(no_route_leads_out)
+{
+    char expected[100];
+    snprintf(expected, sizeof expected, "n1 eth0 %08X/%08X; n1 exit 0; a route to each host; ",
+             address_of(0).sin_addr.s_addr, htonl(0xffffff00));
+    expect(list_routes, (struct lab_plan){.delays = _i}, expected);
+}
+END_TEST
+
+static void pass_a_token(struct story *story)
+{
+    start_agents(story);
+    order(story, 1, (struct command){HOP, 2, 1});
+    poll(NULL, 0, 5); /* output piles up in all sockets */
+    long hops = 0;
+    while (hops < HOPS && strtol(text_in(next(story)).text + strlen("got "), NULL, 10) == hops + 1)
+        hops++;
+    claim(story, hops == HOPS, "in order");
+}
+
+START_TEST(output_of_all_hosts_comes_in_the_order_of_cause_and_effect)
+{
+    expect(pass_a_token, (struct lab_plan){0}, "in order; ");
+}
+END_TEST
+
+static void send_signals(struct story *story)
+{
+    start_agents(story);
+    lab_signal(story->lab, 1, SIGSTOP);
+    order(story, 1, (struct command){COUNT, 0, 0});
+    note(story, lab_wait(story->lab, wall_ns() + 20 * NS_PER_MS));
+    lab_signal(story->lab, 1, SIGCONT);
+    note(story, next(story));
+    lab_signal(story->lab, 1, SIGTERM);
+    note(story, next(story));
+    claim(story, !lab_send(story->lab, 1, "x", 1), "gone");
+    start(story, 1, (struct lab_process){.function = run_agent});
+    note(story, next(story));
+}
+
+START_TEST(a_process_stops_continues_ends_and_starts_again)
+{
+    expect(send_signals, (struct lab_plan){0}, "time; n1 0; n1 signal 15; gone; n1 ready; ");
+}
+END_TEST
+
+static int write_then_wait(void *context, uint32_t host)
+{
+    (void)host;
+    dprintf(1, "%s", (const char *)context);
+    must(!write(2, "", 0));
+    dprintf(2, "%s", fcntl(3, F_GETFD) < 0 && fcntl(4, F_GETFD) < 0 ? "alone" : "descriptors");
+    mkdir("written", 0700);
+    return pause();
+}
+
+static void kill_a_writer(struct story *story)
+{
+    char word[] = "copied", path[100];
+    start(story, 1, (struct lab_process){.function = write_then_wait, .context = word});
+    snprintf(path, sizeof path, "%s/written", lab_folder(story->lab, 1));
+    while (access(path, F_OK))
+        poll(NULL, 0, 1);
+    must(lab_send(story->lab, 1, "never read", 10));
+    uint64_t killed_ns = wall_ns();
+    lab_signal(story->lab, 1, SIGKILL);
+    for (int i = 0; i < 4; i++) {
+        struct lab_event event = lab_wait(story->lab, killed_ns);
+        note(story, event);
+        if (i == 1)
+            claim(story, event.at_ns < killed_ns, "stamped when written");
+    }
+}
+
+START_TEST(what_a_killed_process_wrote_comes_before_its_exit_and_the_time)
+{
+    expect(kill_a_writer, (struct lab_plan){0},
+           "n1 copied; n1 alone; stamped when written; n1 signal 9; time; ");
+}
+END_TEST
+
+static int write_much(void *context, uint32_t host)
+{
+    (void)context, (void)host;
+    char *bytes = allocate(LARGE, 1);
+    bool written = write(1, bytes, LARGE) == LARGE;
+    for (int i = 0; i < WRITES; i++)
+        written &= write(1, bytes, 1000) == 1000;
+    free(bytes);
+    return !written;
+}
+
+static void read_slowly(struct story *story)
+{
+    start(story, 1, (struct lab_process){.function = write_much});
+    poll(NULL, 0, 20);
+    size_t size = 0;
+    struct lab_event event;
+    while ((event = next(story)).kind == LAB_OUTPUT && event.size <= LAB_MESSAGE_MAX)
+        size += event.size;
+    note(story, event);
+    claim(story, size == LARGE + WRITES * 1000, "whole");
+}
+
+START_TEST(large_writes_and_a_slow_reader_lose_no_output)
+{
+    expect(read_slowly, (struct lab_plan){0}, "n1 exit 0; whole; ");
+}
+END_TEST
+
+static void run_programs(struct story *story)
+{
+    setenv("INHERITED", "yes", 1);
+    start(story, 1, (struct lab_process){.argv = (char *[]){(char[]){"/no/server"}, NULL}});
+    run_shell(story, "[ \"$HOME\" = \"$PWD\" ] && printf %s \"$GIVEN,$INHERITED\"; exit 3");
+}
+
+START_TEST(a_program_gets_only_its_own_environment_and_a_missing_one_is_refused)
+{
+    expect(run_programs, (struct lab_plan){0},
+           "cannot start /no/server: No such file or directory; n1 yes,; n1 exit 3; ");
+}
+END_TEST
+
+static void wipe_a_folder(struct story *story)
+{
+    struct error error;
+    run_shell(story, "mkdir log && : >log/1");
+    run_shell(story, "printf %s */*");
+    must(lab_empty_folder(story->lab, 1, &error));
+    run_shell(story, "printf %s *; : >left");
+}
+
+START_TEST(a_folder_lasts_until_it_is_emptied_or_the_lab_closes)
+{
+    char data[] = "/tmp/raftsim-test-XXXXXX";
+    ck_assert(mkdtemp(data));
+    expect(wipe_a_folder, (struct lab_plan){.data = _i ? data : NULL},
+           "n1 exit 0; n1 log/1; n1 exit 0; n1 *; n1 exit 0; ");
+    ck_assert(!rmdir(data));
+}
+END_TEST
+
+static void press_ctrl_c(struct story *story)
+{
+    must(!setpgid(0, 0));
+    start_agents(story);
+    kill(0, SIGINT);
+    note(story, next(story));
+    poll(NULL, 0, 20);
+    claim(story, lab_send(story->lab, 1, &(struct command){COUNT, 0, 0}, sizeof(struct command)),
+          "n1 runs");
+}
+
+START_TEST(ctrl_c_is_an_event_and_spares_the_hosts)
+{
+    expect(press_ctrl_c, (struct lab_plan){0}, "interrupt; n1 runs; ");
+}
+END_TEST
+
+static void measure_lateness(struct story *story)
+{
+    struct lateness lateness = {0};
+    for (uint64_t end_ns = wall_ns() + PATIENCE_NS; !lateness.max_ns && wall_ns() < end_ns;) {
+        uint64_t until_ns = wall_ns() + 20 * NS_PER_MS;
+        must(lab_wait(story->lab, until_ns).at_ns >= until_ns);
+        lateness = lab_lateness(story->lab);
+    }
+    claim(story, lateness.max_ns && lateness.p99_ns <= lateness.max_ns, "measured");
+}
+
+START_TEST(the_lateness_of_the_machine_is_measured)
+{
+    expect(measure_lateness, (struct lab_plan){0}, "measured; ");
+}
+END_TEST
+
+static int become_a_daemon(void *context, uint32_t host)
+{
+    (void)context, (void)host;
+    if (!fork() && setsid() > 0)
+        dprintf(1, "detached");
+    return pause();
+}
+
+static void wait_to_be_killed(struct story *story)
+{
+    start(story, 1, (struct lab_process){.function = become_a_daemon});
+    next(story);
+    lab_signal(story->lab, 1, SIGSTOP);
+    dprintf(story->transcript, "!");
+    next(story);
+}
+
+/* A namespace ends with its last process, and the mounts and devices in it too. */
+static int processes_in(int namespace)
+{
+    struct stat wanted, found;
+    glob_t all;
+    int count = 0;
+    ck_assert(!fstat(namespace, &wanted) && !glob("/proc/[0-9]*/ns/mnt", 0, NULL, &all));
+    for (size_t i = 0; i < all.gl_pathc; i++)
+        count += !stat(all.gl_pathv[i], &found) && found.st_ino == wanted.st_ino;
+    globfree(&all);
+    return count;
+}
+
+START_TEST(no_process_outlives_a_killed_caller)
+{
+    pid_t child;
+    FILE *transcript = begin(wait_to_be_killed, (struct lab_plan){.delays = true}, &child);
+    if (!transcript)
+        return;
+    ck_assert_int_eq(fgetc(transcript), '!');
+    fclose(transcript);
+    char path[40];
+    snprintf(path, sizeof path, "/proc/%d/ns/mnt", (int)child);
+    int namespace = open(path, O_RDONLY);
+    /* The caller, the relay, the sleeper, a keeper, its process and the daemon. */
+    ck_assert_int_eq(processes_in(namespace), 6);
+    kill(child, SIGKILL);
+    waitpid(child, NULL, 0);
+    for (uint64_t end_ns = wall_ns() + PATIENCE_NS; processes_in(namespace) && wall_ns() < end_ns;)
+        poll(NULL, 0, 5);
+    ck_assert_int_eq(processes_in(namespace), 0);
+    close(namespace);
+}
+END_TEST
+
+Suite *suite_lab(void)
+{
+    Suite *suite = suite_create("lab");
+    TCase *links = tcase_create("links");
+    tcase_add_loop_test(links, a_cut_drops_the_packets_of_its_direction_until_it_heals, 0, 2);
+    tcase_add_loop_test(links, a_reset_reaches_the_sender_although_the_way_back_is_cut, 0, 2);
+    tcase_add_loop_test(links, blocked_dials_spare_open_connections_and_the_other_direction, 0, 2);
+    tcase_add_loop_test(links, a_lossy_link_loses_its_share, 0, 2);
+    tcase_add_test(links, delays_add_up_and_keep_the_order_of_a_link);
+    tcase_add_loop_test(links, no_route_leads_out, 0, 2);
+    suite_add_tcase(suite, links);
+    TCase *hosts = tcase_create("hosts");
+    tcase_add_test(hosts, output_of_all_hosts_comes_in_the_order_of_cause_and_effect);
+    tcase_add_test(hosts, a_process_stops_continues_ends_and_starts_again);
+    tcase_add_test(hosts, what_a_killed_process_wrote_comes_before_its_exit_and_the_time);
+    tcase_add_test(hosts, large_writes_and_a_slow_reader_lose_no_output);
+    tcase_add_test(hosts, a_program_gets_only_its_own_environment_and_a_missing_one_is_refused);
+    tcase_add_loop_test(hosts, a_folder_lasts_until_it_is_emptied_or_the_lab_closes, 0, 2);
+    tcase_add_test(hosts, ctrl_c_is_an_event_and_spares_the_hosts);
+    tcase_add_test(hosts, the_lateness_of_the_machine_is_measured);
+    tcase_add_test(hosts, no_process_outlives_a_killed_caller);
+    suite_add_tcase(suite, hosts);
+    return suite;
+}
