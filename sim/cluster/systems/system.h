@@ -65,6 +65,10 @@ struct system {
 #include "sim/cluster/systems/systems.def"
 #undef ROW
 
+/* The rows of systems.def. */
+size_t system_count(void);
+const struct system *system_at(size_t index);
+
 /* `choice` is NAME or NAME=PATH. */
 bool server_find(struct server *server, const char *choice, struct error *error);
 

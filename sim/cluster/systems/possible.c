@@ -1,0 +1,68 @@
+#include "sim/cluster/systems/possible.h"
+
+#include "sim/scenario/bind.h"
+
+struct node_options server_options(const struct server *server)
+{
+    const struct preset *preset = preset_find(server->preset);
+    must(preset != NULL);
+    return preset_options(preset);
+}
+
+const char *option_that_differs(const struct node_options *a, const struct node_options *b)
+{
+#define DIFFERS(member) (a->member != b->member)
+    bool ticks = a->raft.tick_ns > 0;
+    const struct {
+        const char *key;
+        bool differs;
+    } options[] = {
+        {"flavor", DIFFERS(raft.flavor)},
+        {ticks ? "tick" : "election_timeout", DIFFERS(raft.tick_ns)},
+        {ticks ? "election_ticks" : "election_timeout", DIFFERS(raft.election_base)},
+        {ticks ? "min_election_ticks" : "election_timeout", DIFFERS(raft.election_min)},
+        {ticks ? "max_election_ticks" : "election_timeout", DIFFERS(raft.election_max)},
+        {ticks ? "heartbeat_ticks" : "heartbeat", DIFFERS(raft.heartbeat)},
+        {"candidate_timeout", DIFFERS(raft.candidate_min) || DIFFERS(raft.candidate_max)},
+        {"election_timer", DIFFERS(raft.election_timer)},
+        {"timeout_grain", DIFFERS(raft.grain)},
+        {"backoff", DIFFERS(raft.backoff)},
+        {"pre_vote", DIFFERS(raft.pre_vote)},
+        {"check_quorum", DIFFERS(raft.check_quorum)},
+        {"quorum_timeout", DIFFERS(raft.quorum_timeout)},
+        {"sticky", DIFFERS(raft.sticky)},
+        {"refuse_until_timeout", DIFFERS(raft.refuse_until_timeout)},
+        {"candidates_refuse", DIFFERS(raft.candidates_refuse)},
+        {"priority", DIFFERS(raft.priority)},
+        {"read", DIFFERS(raft.read)},
+        {"read_lease", DIFFERS(raft.read_lease_ns)},
+        {"async_storage", DIFFERS(raft.async_storage)},
+        {"self_vote", DIFFERS(raft.self_vote_durable)},
+        {"leader_writes_first", DIFFERS(raft.leader_writes_first)},
+        {"max_inflight", DIFFERS(raft.inflight_max)},
+        {"max_entries", DIFFERS(raft.entries_max)},
+        {"missed_ticks", DIFFERS(burst)},
+        {"sync_blocks", DIFFERS(host.sync_blocks)},
+        {"skip_first_ticks", DIFFERS(host.skip_first_ticks)},
+        {"peer_backoff", DIFFERS(host.retry_min_ns) || DIFFERS(host.retry_max_ns)},
+        {"stop_hands_over", DIFFERS(host.hands_over)},
+        {"followers", DIFFERS(host.refuses)},
+        {"request_timeout", DIFFERS(host.request_ns)},
+    };
+#undef DIFFERS
+    for (size_t i = 0; i < countof(options); i++)
+        if (options[i].differs)
+            return options[i].key;
+    for (enum host_fault fault = 0; fault < HOST_FAULT_COUNT; fault++)
+        if ((a->host.faults ^ b->host.faults) >> fault & 1)
+            return host_fault_key(fault);
+    return NULL;
+}
+
+bool refuse_impossible(const struct server *server, const char *key, const char *settable,
+                       struct error *error)
+{
+    return refuse(error,
+                  "%s %s cannot be set to this \"%s\": use \"preset\": \"%s\" and change only %s",
+                  server->system->name, server->version, key, server->preset, settable);
+}

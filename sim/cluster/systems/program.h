@@ -1,0 +1,30 @@
+/* Programs that are installed here: where they are, and which version. */
+#ifndef SIM_CLUSTER_SYSTEMS_PROGRAM_H
+#define SIM_CLUSTER_SYSTEMS_PROGRAM_H
+
+#include "sim/base/text.h"
+
+/* The absolute path of `path`, with its links kept. False: it does not fit into `size`. */
+bool path_absolute(char *absolute, size_t size, const char *path);
+
+/* The absolute path of the program `name`. `given` is its file or its folder; NULL: search PATH. */
+bool program_find(char *path, size_t size, const char *name, const char *given,
+                  struct error *error);
+
+/* Runs `argv`, whose first is a path, without input, and adds the first 64 KiB of its output and
+ * errors to `output`. False: it failed, or was killed with its children after `limit_ns`. */
+bool program_output(char *const *argv, uint64_t limit_ns, struct text *output, struct error *error);
+
+struct version {
+    uint32_t major, minor;
+    char text[32]; /* "3.7.0-rc.1"; "": there is none */
+};
+
+/* The version that follows the first `label` in `text`; "" reads it from the beginning. */
+struct version version_after(const char *text, const char *label);
+
+/* Runs `path argument` and reads the version after `label`. */
+bool program_version(char *path, const char *argument, const char *label, struct version *version,
+                     struct error *error);
+
+#endif
