@@ -112,6 +112,9 @@ struct log_format {
     const char *help; /* whose logs these are, for people */
     enum log_ids ids;
     const struct log_text *texts;
+    /* Further texts, or NULL: those that can only be used where all members' logs are complete and
+     * on one clock, as in a live run. They are tried before `texts`. */
+    const struct log_text *live_texts;
     /* Flags of the system, or NULL: what turns pre-votes on, and what makes a member wait for a
      * whole election timeout after its start. */
     const char *prevote, *full_timeout;

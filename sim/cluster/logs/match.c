@@ -127,13 +127,33 @@ static void add_text(struct matcher *matcher, const struct log_format *format,
     matcher->needles[matcher->count] = needle;
 }
 
-struct matcher *matcher_new(void)
+static void add_texts(struct matcher *matcher, const struct log_format *format,
+                      const struct log_text *texts)
+{
+    for (const struct log_text *text = texts; text && text->text; text++)
+        add_text(matcher, format, text);
+}
+
+static struct matcher *empty_matcher(void)
 {
     struct matcher *matcher = allocate(1, sizeof *matcher);
     memset(matcher->shift, HEAD - 1, sizeof matcher->shift);
+    return matcher;
+}
+
+struct matcher *matcher_new(void)
+{
+    struct matcher *matcher = empty_matcher();
     for (size_t i = 0; i < log_format_count(); i++)
-        for (const struct log_text *text = log_format_at(i)->texts; text->text; text++)
-            add_text(matcher, log_format_at(i), text);
+        add_texts(matcher, log_format_at(i), log_format_at(i)->texts);
+    return matcher;
+}
+
+struct matcher *matcher_new_live(const struct log_format *format)
+{
+    struct matcher *matcher = empty_matcher();
+    add_texts(matcher, format, format->live_texts);
+    add_texts(matcher, format, format->texts);
     return matcher;
 }
 

@@ -27,6 +27,8 @@ struct short_text log_phrase(const struct log_format *format, enum fact_kind kin
 struct matcher;
 
 struct matcher *matcher_new(void);
+/* For one format, with its `live_texts`. */
+struct matcher *matcher_new_live(const struct log_format *format);
 void matcher_free(struct matcher *matcher);
 
 /* The first place from `at` on where a known text may be, or NULL. */

@@ -19,9 +19,9 @@ static const struct log_text texts[] = {
      false},
     {"{node} " LOG ", vote: {}] cast MsgPreVote for {peer} " PEER " at term {term}", FACT_VOTED,
      NULL, true},
-    {"{node} " LOG ", vote: {}] rejected MsgVote from {peer} " PEER " at term {term}",
+    {"{node} " LOG ", vote: {word}] rejected MsgVote from {peer} " PEER " at term {term}",
      FACT_REJECTED, NULL, false},
-    {"{node} " LOG ", vote: {}] rejected MsgPreVote from {peer} " PEER " at term {term}",
+    {"{node} " LOG ", vote: {word}] rejected MsgPreVote from {peer} " PEER " at term {term}",
      FACT_REJECTED, NULL, true},
     {"{node} " LOG ", vote: {}] rejected vote from {peer} " PEER " at term {term}", FACT_REJECTED,
      NULL, false},
@@ -102,6 +102,14 @@ static const struct log_text texts[] = {
     {NULL, FACT_COUNT, NULL, false},
 };
 
+/* A request of an older term; `old_term` is that of the request. */
+static const struct log_text live_texts[] = {
+    {"{node} [term: {term}] ignored a MsgVote message with lower term from {peer} "
+     "[term: {old_term}]",
+     FACT_REJECTED, NULL, false},
+    {NULL, FACT_COUNT, NULL, false},
+};
+
 static const struct log_program programs[] = {
     {NULL, "etcd", "etcd-3.5", 100 * NS_PER_MS, NS_PER_S},
 };
@@ -111,6 +119,7 @@ const struct log_format log_etcd = {
     .help = "etcd",
     .ids = IDS_HEXADECIMAL,
     .texts = texts,
+    .live_texts = live_texts,
     .programs = programs,
     .silence_ns = 5 * NS_PER_S,
     .checks_quorum = true,

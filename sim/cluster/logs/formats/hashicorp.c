@@ -60,6 +60,20 @@ static const struct log_text texts[] = {
     {NULL, FACT_COUNT, NULL, false},
 };
 
+/* Most are logged at the level "debug" only. Answers name the voter by its id, not its address. */
+static const struct log_text live_texts[] = {
+    {"raft: asking for vote: term={term}", FACT_ASKED, NULL, false},
+    {"raft: vote granted: from={peer} term={term}", FACT_GRANT, NULL, false},
+    {"pre-vote granted: from={peer} term={term}", FACT_GRANT, NULL, true},
+    {"pre-vote denied: from={peer} term={term}", FACT_REFUSAL, NULL, true},
+    {"election won: term={term}", FACT_LEADER, NULL, false},
+    {"duplicate requestVote for same term: term={term}", FACT_REJECTED, NULL, false},
+    {"received a requestVote with a newer term", FACT_FOLLOWER, NULL, false},
+    {"newer term discovered, fallback to follower", FACT_FOLLOWER, "term=term", false},
+    {"found newer term, falling back to follower", FACT_FOLLOWER, "term=term", false},
+    {NULL, FACT_COUNT, NULL, false},
+};
+
 static const struct log_program programs[] = {
     {"nomad.raft: ", "Nomad", "nomad", 100 * NS_PER_MS, NS_PER_S},
     {"storage.raft: ", "Vault", "vault", 500 * NS_PER_MS, 5 * NS_PER_S},
@@ -72,6 +86,7 @@ const struct log_format log_hashicorp = {
     .help = "Consul, Vault and Nomad (hashicorp/raft)",
     .ids = IDS_NAMES,
     .texts = texts,
+    .live_texts = live_texts,
     .programs = programs,
     .silence_ns = 10 * NS_PER_S,
     .checks_quorum = true,
