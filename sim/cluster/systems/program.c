@@ -131,6 +131,28 @@ bool program_output(char *const *argv, uint64_t limit_ns, struct text *output, s
                   *said ? " with " : "", (int)min_u64(strcspn(said, "\n"), 200), said);
 }
 
+void arguments_add(struct arguments *arguments, const char *format, ...)
+{
+    struct text word = {0};
+    va_list values;
+    va_start(values, format);
+    text_add_list(&word, format, values);
+    va_end(values);
+    arguments->items = make_room(arguments->items, &arguments->room, arguments->count + 2,
+                                 sizeof *arguments->items);
+    arguments->items[arguments->count++] = copy_text(text_of(&word));
+    arguments->items[arguments->count] = NULL;
+    text_close(&word);
+}
+
+void arguments_close(struct arguments *arguments)
+{
+    for (size_t i = 0; i < arguments->count; i++)
+        free(arguments->items[i]);
+    free(arguments->items);
+    *arguments = (struct arguments){0};
+}
+
 static bool take_number(const char **at, uint32_t *number)
 {
     size_t digits = strspn(*at, "0123456789");

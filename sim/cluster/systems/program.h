@@ -15,6 +15,16 @@ bool program_find(char *path, size_t size, const char *name, const char *given,
  * errors to `output`. False: it failed, or was killed with its children after `limit_ns`. */
 bool program_output(char *const *argv, uint64_t limit_ns, struct text *output, struct error *error);
 
+/* The words of a command, ended by NULL. {0} is the empty one. It owns the words. */
+struct arguments {
+    char **items;
+    size_t count, room;
+};
+
+void arguments_add(struct arguments *arguments, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+void arguments_close(struct arguments *arguments);
+
 struct version {
     uint32_t major, minor;
     char text[32]; /* "3.7.0-rc.1"; "": there is none */
