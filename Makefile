@@ -17,14 +17,23 @@ warnings  = -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Wvla -Wstrict-protot
 language := -std=c11 -D_POSIX_C_SOURCE=200809L -D_DARWIN_C_SOURCE -I.
 compile   = $(CC) $(language) $(warnings) $(CPPFLAGS) $(CFLAGS)
 link      = $(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(LDLIBS) $(libs)
-libs     := -lcjson -lsqlite3 -lz -lm
+libs      = -lcjson -lsqlite3 -lz -lm $(if $(io),$(io_libs))
 sanitize := -g1 -O1 -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=all
 
-objects   = $(patsubst %.c,$(BUILD)/%.o,$(wildcard $(1)))
+# Live nodes need Linux, libuv and OpenSSL 3. Where this program does not link, no_io.c stands in.
+io_libs  := -luv -lssl -lcrypto
+io       := $(shell echo 'int main(void) { return OPENSSL_VERSION_MAJOR; }' | \
+                $(CC) $(language) $(CPPFLAGS) $(filter -L%,$(LDFLAGS)) -o /dev/null -x c - $(io_libs) \
+                $(addprefix -include ,sys/timerfd.h uv.h openssl/opensslv.h) 2>/dev/null && echo yes)
+with_io  := $(wildcard sim/cluster/member/io/* tests/unit/test_mesh.c tests/unit/test_member.c)
+no_io    := sim/cluster/member/no_io.c tests/unit/no_io.c
+
+objects   = $(patsubst %.c,$(BUILD)/%.o,$(filter-out $(if $(io),$(no_io),$(with_io)),$(wildcard $(1))))
 below     = $(call objects,$(sort $(shell find $(1) -name '*.c')))
 folders   = $(call below,$(addprefix sim/,$(1)))
 # What no run depends on. A variant with REST=FOLDER takes these objects from that build.
-rest     := $(call folders,cluster/logs show analysis cli) $(BUILD)/reports/templates.o
+rest     := $(call folders,$(addprefix cluster/,logs lab member systems live) show analysis cli) \
+            $(BUILD)/reports/templates.o
 product  := $(filter-out $(rest),$(call below,raft sim)) $(rest:$(BUILD)/%=$(or $(REST),$(BUILD))/%)
 library  := $(filter-out $(BUILD)/sim/cli/main.o,$(product))
 unit     := $(call objects,tests/unit/*.c)
@@ -103,7 +112,7 @@ quick: $(programs) ## the stages that take seconds: run it after each change
 tidy: ## layers, include rings, banned words, tables and files
 	@scripts/tidy.py
 lint: ## clang-tidy, shellcheck and mypy, except on exempt files
-	@scripts/lint $(language) $(CPPFLAGS)
+	@UNBUILT='$(if $(io),,$(with_io))' scripts/lint $(language) $(CPPFLAGS)
 docs: $(BUILD)/raftsim ## the docs show what the program prints
 	@scripts/readme $< compare
 test: $(BUILD)/unit ## unit tests
@@ -196,6 +205,10 @@ $(BUILD)/%.o: %.c | $(setup)
 ifneq ($(WERROR),)
 $(basename $(wildcard $(addsuffix .unchecked,$(product) $(tests)))): FORCE
 endif
+# When libuv and OpenSSL come or go, the other files are compiled, so the programs are linked again.
+$(call objects,$(filter %.c,$(with_io) $(no_io))): $(BUILD)/io.$(or $(io),no)
+$(BUILD)/io.$(or $(io),no): $(if $(wildcard $(BUILD)/io.$(or $(io),no)),,FORCE)
+	@mkdir -p $(@D) && rm -f $(@D)/io.* && : >$@
 $(BUILD)/reports/templates.o: scripts/embed $(wildcard reports/page.* reports/picture/*) | $(setup)
 	@mkdir -p $(@D) && scripts/embed >$(@:.o=.c)
 	$(quiet)$(CC) -c -o $@ $(@:.o=.c)

@@ -17,7 +17,9 @@ enum member_report_kind {
     /* A step changed the view, made a note or asked for a write. */
     MEMBER_STEPPED,
     /* SENT, DELIVERED, LOST, PROPOSED, APPLIED, CONNECTED or DISCONNECTED, with the fields that the
-     * simulator gives them; or DURABLE, with only `value`: all writes up to this ticket are. */
+     * simulator gives them; or DURABLE, with only `value`: all writes up to this ticket are; or
+     * PROPOSAL_DROPPED without a PROPOSED: a follower refused an awaited command, and names its
+     * leader in `peer`. Ids of messages are unique in the run, and below 2^53. */
     MEMBER_RECORD,
 };
 
@@ -50,7 +52,8 @@ struct member_report {
 };
 
 enum member_order_kind {
-    /* PROPOSE, CAMPAIGN, TRANSFER or SET_TIMEOUT, with `node` and `value` as raft_input has them. */
+    /* PROPOSE, CAMPAIGN, TRANSFER or SET_TIMEOUT, with `node` and `value` as raft_input has them.
+     * The `node` of PROPOSE is the number of the client, or 0. */
     MEMBER_INPUT,
     /* From now on the node dials `node` with a certificate of another authority, or another cluster
      * id or version. `value`: DISCONNECT_CERTIFICATE, _CLUSTER, _VERSION; _NONE: as it should. */
@@ -60,6 +63,7 @@ enum member_order_kind {
 struct member_order {
     uint8_t kind;  /* enum member_order_kind */
     uint8_t input; /* enum raft_input_kind */
+    bool awaited;  /* PROPOSE: the client listens for the answer */
     uint32_t node;
     uint64_t value;
 };
