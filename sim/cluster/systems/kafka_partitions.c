@@ -1,0 +1,289 @@
+#include "sim/cluster/systems/kafka_partitions.h"
+
+#include "sim/base/paths.h"
+#include "sim/cluster/systems/kafka_line.h"
+
+/* A position in the metadata log. */
+struct position {
+    uint64_t epoch, offset;
+};
+
+/* BROKER_FENCED, BROKER_UNFENCED or PARTITION_CHANGED, with the fields that the controller set. */
+struct kafka_change {
+    struct record record;
+    struct position written; /* the end of its operation */
+    bool sets_leader, sets_isr, unclean;
+};
+
+/* How the name of a controller's operation, or of a step of one, begins. */
+struct kafka_cause {
+    const char *name;
+    enum metadata_reason reason;
+};
+
+static const struct kafka_cause causes[] = {
+    {"createTopics", METADATA_INITIAL},
+    {"handleBrokerFenced", METADATA_FENCED},
+    {"handleBrokerUnfenced", METADATA_UNFENCED},
+    {"enterControlledShutdown", METADATA_SHUTDOWN},
+    {"registerBroker", METADATA_REGISTERED},
+    {"maybeBalancePartitionLeaders", METADATA_PREFERRED}, /* 3.9 */
+    {"electPreferred", METADATA_PREFERRED},
+    {"maybeElectUncleanLeaders", METADATA_UNCLEAN}, /* 3.9 */
+    {"electUnclean", METADATA_UNCLEAN},
+};
+
+static const struct kafka_cause *cause_named(const char *text)
+{
+    for (size_t i = 0; i < countof(causes); i++)
+        if (starts_with(text, causes[i].name))
+            return &causes[i];
+    return NULL;
+}
+
+static void add_change(struct kafka_changes *changes, const struct kafka_change *change)
+{
+    changes->items =
+        make_room(changes->items, &changes->room, changes->count + 1, sizeof *changes->items);
+    changes->items[changes->count++] = *change;
+}
+
+/* ---- values ---- */
+
+/* `text` begins with a partition as Kafka names it: "t1-0". */
+static bool read_partition(const struct deployment *deployment, const char *text,
+                           uint64_t *partition)
+{
+    const struct metadata_layout *layout = &deployment->scenario->layout;
+    uint64_t topic, within;
+    if (!text || *text != 't' || !kafka_number(text, "t", &topic) || topic >= layout->topic_count ||
+        !kafka_number(text, "-", &within) || within >= layout->topics[topic].count)
+        return false;
+    *partition = layout->topics[topic].first + within;
+    return true;
+}
+
+/* `text` begins with a list of brokers: "[1, 3]". */
+static uint64_t read_isr(const struct deployment *deployment, const char *text)
+{
+    uint64_t isr = 0;
+    while (*text && *text != ']') {
+        text += strspn(text, "[, ");
+        uint32_t broker = kafka_node(deployment, text, "");
+        isr |= broker ? UINT64_C(1) << (broker - 1) : 0;
+        text += strcspn(text, ",]");
+    }
+    return isr;
+}
+
+/* A new partition has "name=VALUE" for each field; a changed one has "name: OLD -> VALUE" for those
+ * that change. */
+static const char *new_value(const char *text, const char *name)
+{
+    for (const char *at = kafka_after(text, name); at; at = kafka_after(at, name))
+        if (*at == '=' || *at == ':')
+            return *at == '=' ? at + 1 : kafka_after(at, " -> ");
+    return NULL;
+}
+
+/* ---- changes take effect ---- */
+
+static void apply(struct kafka_partitions *partitions, const struct deployment *deployment,
+                  uint32_t id, const struct kafka_change *change)
+{
+    struct record record = change->record;
+    record.node = id;
+    if (record.kind == RECORD_PARTITION_CHANGED) {
+        struct record *agreed = &partitions->agreed[record.index];
+        if (!change->sets_leader) {
+            record.peer = agreed->peer;
+            record.term = max_u64(record.term, agreed->term);
+        }
+        if (!change->sets_isr)
+            record.value = agreed->value;
+        /* Without another reason, the partition's leader asked for it. */
+        if (record.detail == METADATA_ISR_KEPT && record.value != agreed->value)
+            record.detail =
+                agreed->value & ~record.value ? METADATA_ISR_SHRINK : METADATA_ISR_EXPAND;
+        *agreed = record;
+    }
+    deployment->tell(deployment->context, record);
+}
+
+/* Controllers log each committed batch in order. So a change of an earlier epoch that is still
+ * uncommitted was cut from the log. */
+static void commit(struct kafka_partitions *partitions, const struct deployment *deployment,
+                   uint32_t id, struct position to)
+{
+    struct kafka_changes *changes = &partitions->uncommitted;
+    size_t kept = 0;
+    for (size_t i = 0; i < changes->count; i++) {
+        const struct kafka_change *change = &changes->items[i];
+        if (change->written.epoch == to.epoch && change->written.offset <= to.offset)
+            apply(partitions, deployment, id, change);
+        else if (change->written.epoch >= to.epoch)
+            changes->items[kept++] = *change;
+    }
+    changes->count = kept;
+}
+
+/* ---- controllers ---- */
+
+static void read_partition_change(struct kafka_controller *controller,
+                                  const struct deployment *deployment, const char *name,
+                                  bool unclean)
+{
+    struct kafka_change change = {.record.kind = RECORD_PARTITION_CHANGED};
+    if (!read_partition(deployment, name, &change.record.index))
+        return;
+    const char *leader = new_value(name, " leader"), *isr = new_value(name, " isr");
+    change.sets_leader = leader;
+    change.sets_isr = isr;
+    change.record.peer = kafka_node(deployment, leader, "");
+    change.record.value = isr ? read_isr(deployment, isr) : 0;
+    change.unclean = unclean && change.record.peer;
+    kafka_number(new_value(name, " leaderEpoch"), "", &change.record.term);
+    add_change(&controller->operation, &change);
+}
+
+static void read_fencing(struct kafka_controller *controller, const struct deployment *deployment,
+                         const char *text)
+{
+    bool fenced = strstr(text, " fenced=1,");
+    struct kafka_change change = {
+        .record = {.kind = fenced ? RECORD_BROKER_FENCED : RECORD_BROKER_UNFENCED,
+                   .peer = kafka_node(deployment, text, "(brokerId=")}};
+    if (change.record.peer && (fenced || strstr(text, " fenced=-1,")))
+        add_change(&controller->operation, &change);
+}
+
+/* `text` is "NAME(HASH) will be completed when the log reaches offset N". */
+static void end_operation(struct kafka_partitions *partitions, const struct deployment *deployment,
+                          uint32_t id, const char *text)
+{
+    struct kafka_controller *controller = &partitions->controllers[id];
+    const struct kafka_cause *cause = controller->cause ? controller->cause : cause_named(text);
+    struct position written = {.epoch = controller->epoch};
+    size_t count = controller->operation.count;
+    controller->operation.count = 0;
+    controller->cause = NULL;
+    if (count == 0 || !kafka_number(text, " reaches offset ", &written.offset))
+        return;
+    partitions->operations++;
+    for (size_t i = 0; i < count; i++) {
+        struct kafka_change *change = &controller->operation.items[i];
+        change->written = written;
+        if (change->record.kind == RECORD_PARTITION_CHANGED)
+            change->record.detail = (uint8_t)(change->unclean ? METADATA_UNCLEAN
+                                              : cause         ? cause->reason
+                                                              : METADATA_ISR_KEPT);
+        add_change(&partitions->uncommitted, change);
+        if (!change->sets_leader || (!cause && !change->unclean))
+            continue;
+        deployment->tell(deployment->context, (struct record){.kind = RECORD_PARTITION_DECIDED,
+                                                              .node = id,
+                                                              .peer = change->record.peer,
+                                                              .index = change->record.index,
+                                                              .value = partitions->operations,
+                                                              .detail = change->record.detail});
+    }
+}
+
+static void read_active(struct kafka_partitions *partitions, const struct deployment *deployment,
+                        uint32_t id, const char *text)
+{
+    struct kafka_controller *controller = &partitions->controllers[id];
+    bool unclean = starts_with(text, "UNCLEAN partition change for ");
+    if (unclean || starts_with(text, "partition change for "))
+        read_partition_change(controller, deployment, kafka_after(text, " for "), unclean);
+    else if (starts_with(text, "Replayed PartitionRecord for new partition "))
+        read_partition_change(controller, deployment, kafka_after(text, " partition "), false);
+    else if (starts_with(text, "Replayed BrokerRegistrationChangeRecord "))
+        read_fencing(controller, deployment, text);
+    else if (starts_with(text, "Read-write operation "))
+        end_operation(partitions, deployment, id, kafka_after(text, " operation "));
+    else if (strstr(text, ": changing partition(s): "))
+        controller->cause = cause_named(text);
+}
+
+static void set_active(struct kafka_controller *controller, uint64_t epoch)
+{
+    controller->epoch = epoch;
+    controller->operation.count = 0;
+    controller->cause = NULL;
+}
+
+static void read_controller(struct kafka_partitions *partitions,
+                            const struct deployment *deployment, uint32_t id, const char *text)
+{
+    struct kafka_controller *controller = &partitions->controllers[id];
+    struct position at;
+    /* A standby logs the changes that it replays in the words of an active controller. */
+    bool replays = starts_with(text, "Replaying commits from the active node ");
+    if (replays || starts_with(text, "Starting to load snapshot "))
+        set_active(controller, 0);
+    if (replays || starts_with(text, "Completing purgatory items ")) {
+        if (kafka_number(text, " offset ", &at.offset) && kafka_number(text, " epoch ", &at.epoch))
+            commit(partitions, deployment, id, at);
+    } else if (kafka_number(text, "Becoming the active controller at epoch ", &at.epoch))
+        set_active(controller, at.epoch);
+    else if (controller->epoch)
+        read_active(partitions, deployment, id, text);
+}
+
+/* ---- brokers ---- */
+
+/* A broker may log that it leads before a controller logs the commit that made it the leader. */
+static void commit_election(struct kafka_partitions *partitions,
+                            const struct deployment *deployment, const struct record *led)
+{
+    for (size_t i = partitions->uncommitted.count; i-- > 0;) {
+        const struct kafka_change *change = &partitions->uncommitted.items[i];
+        if (change->sets_leader && change->record.index == led->index &&
+            change->record.peer == led->node && change->record.term == led->term) {
+            commit(partitions, deployment, led->node, change->written);
+            return;
+        }
+    }
+}
+
+static void read_broker(struct kafka_partitions *partitions, const struct deployment *deployment,
+                        uint32_t id, const char *text)
+{
+    bool leads = starts_with(text, "Leader ");
+    struct record record = {.kind = leads ? RECORD_PARTITION_LED : RECORD_PARTITION_LEFT,
+                            .node = id};
+    bool leaves = starts_with(text, "Follower ") &&
+                  kafka_node(deployment, text, " Previous leader Some(") == id;
+    const char *epoch = leads ? " starts at leader epoch " : " previous leader epoch was ";
+    if ((!leads && !leaves) || !read_partition(deployment, kafka_after(text, " "), &record.index) ||
+        !kafka_number(text, epoch, &record.term) ||
+        !kafka_number(text, " from offset ", &record.value))
+        return;
+    if (leads)
+        commit_election(partitions, deployment, &record);
+    deployment->tell(deployment->context, record);
+}
+
+void kafka_partitions_read(struct kafka_partitions *partitions, const struct deployment *deployment,
+                           uint32_t id, const char *line)
+{
+    if (!partitions->agreed)
+        partitions->agreed =
+            allocate(deployment->scenario->layout.partition_count, sizeof *partitions->agreed);
+    const char *controller = kafka_after(kafka_after(line, " [QuorumController id="), "] ");
+    const char *broker = kafka_after(kafka_after(line, " [Broker id="), "] ");
+    if (controller)
+        read_controller(partitions, deployment, id, controller);
+    else if (broker)
+        read_broker(partitions, deployment, id, broker);
+}
+
+void kafka_partitions_close(struct kafka_partitions *partitions)
+{
+    for (size_t id = 0; id < countof(partitions->controllers); id++)
+        free(partitions->controllers[id].operation.items);
+    free(partitions->uncommitted.items);
+    free(partitions->agreed);
+    *partitions = (struct kafka_partitions){0};
+}
