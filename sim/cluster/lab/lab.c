@@ -80,7 +80,7 @@ struct lab *lab_open(const struct lab_plan *plan, struct error *error)
     lab->host_count = plan->host_count;
     for (uint32_t host = 1; host <= lab->host_count; host++)
         lab->networks[host] = -1;
-    lab->timer = timer_open();
+    lab->timer = alarm_open();
     if (build(lab, plan, error))
         return lab;
     lab_close(lab);
@@ -174,7 +174,8 @@ static uint32_t read_events(struct lab *lab)
 {
     struct pollfd sockets[LAB_HOSTS_MAX + 1];
     list_sockets(lab, sockets);
-    TEMP_FAILURE_RETRY(poll(sockets + 1, lab->host_count, 0));
+    while (poll(sockets + 1, lab->host_count, 0) < 0 && errno == EINTR)
+        continue;
     uint32_t first = 0;
     for (uint32_t host = 1; host <= lab->host_count; host++) {
         struct process *process = &lab->processes[host];
@@ -190,7 +191,7 @@ static void sleep_until(const struct lab *lab, uint64_t until_ns)
 {
     struct pollfd awaited[LAB_HOSTS_MAX + 1] = {{.fd = lab->timer, .events = POLLIN}};
     list_sockets(lab, awaited);
-    timer_set(lab->timer, until_ns);
+    alarm_set(lab->timer, until_ns);
     /* A signal between the test and the sleep must end the sleep too. */
     sigset_t all, before;
     sigfillset(&all);

@@ -57,7 +57,7 @@ static bool refuse_namespaces(struct error *error)
     }
     return refuse(error, "cannot make a private network (%s): %s", strerror(cause),
                   cause == ENOSPC
-                      ? "raise the sysctls user.max_user_namespaces and user.max_net_namespaces"
+                      ? "raise the sysctls user.max_{user,net,mnt}_namespaces"
                       : "in a chroot, run as root with /proc mounted; a container needs a seccomp "
                         "profile that allows namespaces, as with --privileged");
 }

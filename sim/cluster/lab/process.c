@@ -17,7 +17,7 @@
 
 #include "sim/base/stopwatch.h"
 #include "sim/base/system.h"
-#include "sim/cluster/lab/child.h"
+#include "sim/cluster/lab/isolate.h"
 #include "sim/cluster/lab/timing.h"
 
 /* The keeper's descriptors beside the standard ones. */
@@ -110,7 +110,7 @@ bool process_start(struct process *process, const struct lab_process *what,
 
     int descriptors[] = {ends[1], ends[1],
                          ends[1], [REPORT] = reports[1], [NETWORK] = place.network};
-    pid_t keeper = child_fork(descriptors, countof(descriptors), error);
+    pid_t keeper = isolate_fork(descriptors, countof(descriptors), error);
     if (keeper == 0)
         keep(what, place);
     close(ends[1]);
@@ -121,7 +121,9 @@ bool process_start(struct process *process, const struct lab_process *what,
                                 .report = reports[0],
                                 .buffer = allocate(WRITE_MAX, 1)};
     int failure = ECHILD;
-    if (TEMP_FAILURE_RETRY(read(process->report, &failure, sizeof failure)) > 0 && !failure) {
+    while (read(process->report, &failure, sizeof failure) < 0 && errno == EINTR)
+        continue;
+    if (!failure) {
         fcntl(process->report, F_SETFL, O_NONBLOCK);
         return true;
     }
@@ -147,7 +149,7 @@ static struct lab_event exit_event(const struct process *process)
     struct lab_event event = {.kind = LAB_EXIT, .at_ns = wall_ns()};
     /* A keeper reports the status unless it was killed, and its process with it. */
     if (read(process->report, &event.status, sizeof event.status) != sizeof event.status)
-        event.status = W_EXITCODE(0, SIGKILL);
+        event.status = SIGKILL; /* the status of a process that a signal ended is its number */
     kill(process->keeper, SIGKILL);
     return event;
 }
@@ -204,7 +206,7 @@ struct lab_event process_take(struct process *process)
 
 void process_close(struct process *process)
 {
-    child_end(process->keeper);
+    isolate_end(process->keeper);
     if (process->open)
         close_descriptors(process);
     free(process->buffer);

@@ -21,7 +21,7 @@
 
 #include "sim/base/rng.h"
 #include "sim/base/stopwatch.h"
-#include "sim/cluster/lab/child.h"
+#include "sim/cluster/lab/isolate.h"
 #include "sim/cluster/lab/network.h"
 #include "sim/cluster/lab/timing.h"
 
@@ -164,7 +164,7 @@ static _Noreturn void run(struct relay *relay, void *ring)
         if (!due_ns)
             continue;
         if (due_ns != timer_ns)
-            timer_set(TIMER, timer_ns = due_ns);
+            alarm_set(TIMER, timer_ns = due_ns);
         poll((struct pollfd[]){{ARRIVALS, POLLIN, 0}, {TIMER, POLLIN, 0}}, 2, -1);
     }
 }
@@ -192,7 +192,7 @@ static bool start(struct relay *relay, const int *descriptors, struct error *err
     if (ring == MAP_FAILED)
         return refuse(error, "cannot delay packets (%s): allow packet sockets and raw sockets",
                       strerror(errno));
-    pid_t process = child_fork(descriptors, DESCRIPTORS, error);
+    pid_t process = isolate_fork(descriptors, DESCRIPTORS, error);
     if (process == 0)
         run(relay, ring);
     munmap(ring, RING_SIZE);
@@ -202,13 +202,13 @@ static bool start(struct relay *relay, const int *descriptors, struct error *err
 
 struct relay *relay_open(const struct lab_plan *plan, struct error *error)
 {
-    struct relay *relay = child_share(sizeof *relay);
+    struct relay *relay = isolate_share(sizeof *relay);
     relay->host_count = plan->host_count;
     relay->seed = plan->seed;
     int descriptors[DESCRIPTORS] = {[ARRIVALS] = socket(AF_PACKET, SOCK_DGRAM, 0),
                                     [DEPARTURES] = socket(AF_INET, SOCK_RAW, IPPROTO_RAW),
                                     [ERRORS] = dup(STDERR_FILENO),
-                                    [TIMER] = timer_open()};
+                                    [TIMER] = alarm_open()};
     bool started = start(relay, descriptors, error);
     for (size_t i = 0; i < DESCRIPTORS; i++)
         if (descriptors[i] >= 0)
@@ -232,7 +232,7 @@ void relay_close(struct relay *relay)
 {
     if (!relay)
         return;
-    child_end(relay->process);
+    isolate_end(relay->process);
     munmap(relay, sizeof *relay);
 }
 #endif

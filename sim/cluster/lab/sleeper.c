@@ -10,7 +10,7 @@
 
 #include "sim/base/statistics.h"
 #include "sim/base/stopwatch.h"
-#include "sim/cluster/lab/child.h"
+#include "sim/cluster/lab/isolate.h"
 
 enum { SLEEP_NS = 5000000, FIRST_BOUND_NS = 1000, BUCKETS = 320 };
 
@@ -45,8 +45,8 @@ static _Noreturn void run(struct sleeper *sleeper)
 
 struct sleeper *sleeper_open(struct error *error)
 {
-    struct sleeper *sleeper = child_share(sizeof *sleeper);
-    pid_t process = child_fork(NULL, 0, error);
+    struct sleeper *sleeper = isolate_share(sizeof *sleeper);
+    pid_t process = isolate_fork(NULL, 0, error);
     if (process == 0)
         run(sleeper);
     sleeper->process = process;
@@ -78,7 +78,7 @@ void sleeper_close(struct sleeper *sleeper)
 {
     if (!sleeper)
         return;
-    child_end(sleeper->process);
+    isolate_end(sleeper->process);
     munmap(sleeper, sizeof *sleeper);
 }
 #endif

@@ -26,12 +26,12 @@ uint64_t stamp_to_wall(uint64_t *offset_ns, struct timespec stamp)
     }
 }
 
-int timer_open(void)
+int alarm_open(void)
 {
     return timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
 }
 
-void timer_set(int timer, uint64_t at_ns)
+void alarm_set(int timer, uint64_t at_ns)
 {
     at_ns = max_u64(at_ns, 1); /* 0 would disarm it */
     struct itimerspec when = {.it_value = {.tv_sec = (time_t)min_u64(at_ns / NS_PER_S, INT32_MAX),

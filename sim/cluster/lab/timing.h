@@ -12,7 +12,7 @@ uint64_t stamp_to_wall(uint64_t *offset_ns, struct timespec stamp);
 
 /* A descriptor that becomes readable at a set time, or -1. The timeout of poll would not do: the
  * kernel lets it be late by a thousandth. */
-int timer_open(void);
-void timer_set(int timer, uint64_t at_ns);
+int alarm_open(void);
+void alarm_set(int timer, uint64_t at_ns);
 
 #endif

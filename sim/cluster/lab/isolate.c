@@ -1,6 +1,6 @@
 #include "sim/cluster/lab/linux.h"
 
-#include "sim/cluster/lab/child.h"
+#include "sim/cluster/lab/isolate.h"
 
 #ifdef LAB_LINUX
 #include <errno.h>
@@ -29,7 +29,7 @@ static pid_t fork_into_namespace(void)
 
 static void keep_descriptors(const int *descriptors, int count)
 {
-    int copies[CHILD_DESCRIPTORS_MAX];
+    int copies[ISOLATE_DESCRIPTORS_MAX];
     for (int i = 0; i < count; i++)
         copies[i] = fcntl(descriptors[i], F_DUPFD, count);
     for (int i = 0; i < count; i++)
@@ -47,9 +47,9 @@ static void reset_signals(void)
     sigprocmask(SIG_SETMASK, &none, NULL);
 }
 
-pid_t child_fork(const int *descriptors, int count, struct error *error)
+pid_t isolate_fork(const int *descriptors, int count, struct error *error)
 {
-    must(count <= CHILD_DESCRIPTORS_MAX);
+    must(count <= ISOLATE_DESCRIPTORS_MAX);
     int ends[2];
     char byte = 0;
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends)) {
@@ -61,7 +61,7 @@ pid_t child_fork(const int *descriptors, int count, struct error *error)
         close(ends[0]);
         system_die_with_parent();
         setsid();
-        /* Only an answer shows that the parent did not die too early for its death to kill us. */
+        /* The parent may have died before that took effect. Its answer shows that it has not. */
         if (send(ends[1], &byte, 1, MSG_NOSIGNAL) != 1 || read(ends[1], &byte, 1) != 1)
             _exit(0);
         reset_signals();
@@ -72,21 +72,23 @@ pid_t child_fork(const int *descriptors, int count, struct error *error)
         refuse(error, "cannot start a process (%s): check ulimit -u and user.max_pid_namespaces",
                strerror(errno));
     close(ends[1]);
-    if (TEMP_FAILURE_RETRY(read(ends[0], &byte, 1)) == 1)
-        send(ends[0], &byte, 1, MSG_NOSIGNAL);
+    while (read(ends[0], &byte, 1) < 0 && errno == EINTR)
+        continue;
+    send(ends[0], &byte, 1, MSG_NOSIGNAL);
     close(ends[0]);
     return child;
 }
 
-void child_end(pid_t child)
+void isolate_end(pid_t child)
 {
     if (child <= 0)
         return;
     kill(child, SIGKILL);
-    TEMP_FAILURE_RETRY(waitpid(child, NULL, 0));
+    while (waitpid(child, NULL, 0) < 0 && errno == EINTR)
+        continue;
 }
 
-void *child_share(size_t size)
+void *isolate_share(size_t size)
 {
     void *memory = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     must(memory != MAP_FAILED);
