@@ -210,7 +210,8 @@ endif
 $(call objects,$(filter %.c,$(with_io) $(no_io))): $(BUILD)/io.$(or $(io),no)
 $(BUILD)/io.$(or $(io),no): $(if $(wildcard $(BUILD)/io.$(or $(io),no)),,FORCE)
 	@mkdir -p $(@D) && rm -f $(@D)/io.* && : >$@
-$(BUILD)/reports/templates.o: scripts/embed $(wildcard reports/page.* reports/picture/*) | $(setup)
+$(BUILD)/reports/templates.o: scripts/embed $(wildcard reports/page.* reports/picture/*) \
+    sim/cluster/systems/kafka_client.java | $(setup)
 	@mkdir -p $(@D) && scripts/embed >$(@:.o=.c)
 	$(quiet)$(CC) -c -o $@ $(@:.o=.c)
 

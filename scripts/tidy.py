@@ -16,20 +16,21 @@ LAYERS = """
     raft/log.* raft/progress.* raft/quorum.* raft raft/electors
     sim/base sim sim/backends sim/scenario
     sim/cluster sim/cluster/world sim/cluster/brokers sim/cluster/actions sim/cluster/logs sim/cluster/logs/formats
-    sim/cluster/lab sim/cluster/member sim/cluster/systems
+    sim/cluster/lab sim/cluster/member sim/cluster/member/io sim/cluster/systems sim/cluster/live
     sim/observe/history sim/observe/judge sim/observe/invariants sim/observe/measure sim/observe/metrics
     sim/observe/run sim/observe/timeline
     sim/show sim/show/json sim/show/gnuplot sim/show/terminal sim/show/outputs sim/show/plot sim/show/browser
     sim/analysis/store sim/analysis/batch sim/analysis/explain sim/analysis/explain/picture
     sim/analysis/diagnose sim/analysis/sweep sim/analysis/compare sim/analysis/tune sim/analysis/baseline
     sim/analysis/suite sim/analysis/shrink sim/analysis/explore sim/analysis/report sim/analysis/report/charts
-    sim/cli sim/cli/commands
+    sim/analysis/live sim/cli sim/cli/commands
     tests/*
 """.split()
 # Folders whose files share one struct and may include each other.
 MODULES = """
     sim/cluster/world sim/cluster/brokers sim/observe/measure sim/observe/run sim/show/plot sim/show/gnuplot
     sim/analysis/store sim/analysis/sweep sim/analysis/suite sim/analysis/shrink sim/analysis/report
+    sim/cluster/lab sim/cluster/live sim/analysis/live
 """.split()
 # Each row of the table is a file of the folder, and the other way round.
 TABLES = {
@@ -46,12 +47,14 @@ PRODUCT = "raft/* sim/*"
 EXACT = """raft/* sim/base/base.* sim/base/rng.* sim/base/distribution.* sim/record.* sim/unanswered.h sim/scenario/action.*
     sim/cluster sim/cluster/world sim/cluster/brokers sim/cluster/actions"""
 REAL_TIME = """sim/base/workers.* sim/base/stopwatch.* sim/base/terminal.* sim/cluster/logs/read.c sim/observe/run
-    sim/show/outputs sim/analysis/sweep/run.c sim/analysis/suite/work.c sim/cli/commands"""
+    sim/show/outputs sim/analysis/sweep/run.c sim/analysis/suite/work.c sim/cli/commands
+    sim/cluster/lab sim/cluster/member/io sim/cluster/systems sim/cluster/live sim/analysis/live"""
 BANNED = [  # words, files, where they are allowed, why
     (r"\b(s?rand|random|drand48|rand_r)\s*\(", PRODUCT, "", "chance is drawn from keyed streams"),
     (r"\b(time|clock|gettimeofday|localtime|gmtime)\s*\(", PRODUCT, "", "time comes from the world"),
-    (r"\bclock_gettime\s*\(", PRODUCT, "sim/base/stopwatch.c", "real time is in sim/base/stopwatch.h"),
-    (r"\b(wall_n?s|date_s|processor_s)\s*\(", PRODUCT, REAL_TIME, "time comes from the world"),
+    (r"\bclock_gettime\s*\(", PRODUCT, "sim/base/stopwatch.c sim/cluster/lab/timing.c",
+     "real time is in sim/base/stopwatch.h"),
+    (r"\b(wall_n?s|date_n?s|processor_s)\s*\(", PRODUCT, REAL_TIME, "time comes from the world"),
     (r"\b(malloc|calloc|realloc)\s*\(", "sim/*", "sim/base/base.c", "use allocate, make_room"),
     (r"\b(strcpy|strcat|sprintf|vsprintf|gets|strtok|atoi|atol|atof)\s*\(", "*", "", "use the bounded or checked form"),
     (r"\b(float|double)\b", EXACT, "", "what moves the world is exact"),

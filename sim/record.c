@@ -74,7 +74,7 @@ const char *record_detail_name(const struct record *record)
     case DETAIL_CRASH:
         return record->detail == CRASH_PANIC     ? "panic: its log lacks committed entries"
                : record->detail == CRASH_REMOVED ? "exited: it was removed from the cluster"
- : record->detail == CRASH_EXITED ? "its process ended by itself"
+               : record->detail == CRASH_EXITED  ? "its process ended by itself"
                                                  : "stopped by the scenario";
     case DETAIL_REASON:
         return metadata_reason_name(record->detail);

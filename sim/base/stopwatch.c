@@ -16,6 +16,11 @@ uint64_t wall_ns(void)
     return clock_ns(CLOCK_MONOTONIC);
 }
 
+uint64_t date_ns(void)
+{
+    return clock_ns(CLOCK_REALTIME);
+}
+
 double wall_s(void)
 {
     return (double)wall_ns() / 1e9;

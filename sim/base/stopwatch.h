@@ -9,6 +9,7 @@ uint64_t wall_ns(void);
 double wall_s(void);
 /* Seconds since 1970, for the date of a report. */
 int64_t date_s(void);
+uint64_t date_ns(void);
 /* Processor time of this process. */
 double processor_s(void);
 

@@ -27,6 +27,38 @@ uint32_t system_processors(void)
     return online > 0 ? (uint32_t)online : 1;
 }
 
+#ifdef LINUX
+/* The text after `label` in a line of the file; "" without one. */
+static char *find_line(const char *path, const char *label, char *line, int size)
+{
+    FILE *file = fopen(path, "r");
+    bool found = false;
+    while (file && !found && fgets(line, size, file))
+        found = strncmp(line, label, strlen(label)) == 0;
+    if (file)
+        fclose(file);
+    line[0] = '\0';
+    return found ? line + strlen(label) : line;
+}
+#endif
+
+struct system_load system_load(void)
+{
+    struct system_load load = {0};
+#ifdef LINUX
+    enum { IDLE = 3, FIELDS = 8 }; /* proc_stat(5) */
+    char line[256], *at = find_line("/proc/stat", "cpu ", line, sizeof line);
+    for (int field = 0; field < FIELDS; field++) {
+        uint64_t ticks = strtoull(at, &at, 10);
+        load.ticks += ticks;
+        load.idle_ticks += field == IDLE ? ticks : 0;
+    }
+    load.free_bytes =
+        1024 * strtoull(find_line("/proc/meminfo", "MemAvailable:", line, sizeof line), NULL, 10);
+#endif
+    return load;
+}
+
 bool system_program_path(char *path, size_t size)
 {
 #ifdef LINUX

@@ -9,6 +9,12 @@
 
 /* The processors that this process may use. Fallback: all that are online. */
 uint32_t system_processors(void);
+/* Of the whole machine: its processors' time so far, and the memory that is free. Fallback: all 0.
+ */
+struct system_load {
+    uint64_t ticks, idle_ticks, free_bytes;
+};
+struct system_load system_load(void);
 /* The file of this program; false if unknown. Fallback: the first raftsim in PATH. */
 bool system_program_path(char *path, size_t size);
 /* Closes this descriptor and all above it. Fallback: those below 65536. */

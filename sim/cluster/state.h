@@ -10,14 +10,14 @@
 /* What a driver can see beyond terms, roles and its own faults. A rule that needs more is not
  * checked, and such a metric is null. */
 enum knowledge {
-    KNOWS_VOTES = 1 << 0,    /* who granted and who refused each vote */
+    KNOWS_GRANTS = 1 << 0,   /* which votes and pre-votes reached a candidate */
     KNOWS_MESSAGES = 1 << 1, /* every message */
     KNOWS_LOGS = 1 << 2,     /* the entries of each Raft log, and which are committed and applied */
     KNOWS_DISKS = 1 << 3,    /* what is durable */
     KNOWS_REPLICAS = 1 << 4, /* the logs of partitions, and each broker's metadata */
     KNOWS_START = 1 << 5,    /* how long the first election took */
     KNOWS_EVENTS = 1 << 6,   /* the events of a simulation, and so the hash that repeats it */
-    KNOWS_ANSWERS = 1 << 7, /* which commands a node had applied when it answered a client */
+    KNOWS_ANSWERS = 1 << 7,  /* which commands a node had applied when it answered a client */
     KNOWS_ALL = (1 << 8) - 1
 };
 

@@ -109,15 +109,15 @@ enum action_trait {
     ACTION_TESTS_CLOCKS = 1 << 8,
     ACTION_NEEDS_TCP = 1 << 9,
     ACTION_ON_MESSAGES = 1 << 10, /* over TCP, on_send gets whole messages instead of packets */
-    ACTION_LIVE = 1 << 11, /* can be done to real processes */
+    ACTION_LIVE = 1 << 11,        /* can be done to real processes */
 };
 
 /* What an action does to all packets of a real link. */
 struct link_effect {
     const struct distribution *delay; /* or NULL */
-    uint64_t loss; /* share of 2^64 */
+    uint64_t loss;                    /* share of 2^64 */
     bool blocks_dials;
-    uint8_t refusal; /* enum disconnect: how a blocked dial fails; NONE: it times out */
+    uint8_t refusal;    /* enum disconnect: how a blocked dial fails; NONE: it times out */
     const char *choosy; /* the key by which it picks messages, as no real link can; or NULL */
 };
 

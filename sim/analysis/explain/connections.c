@@ -204,7 +204,9 @@ static const char *obstacle_words(const struct deed *deed)
     } obstacles[] = {{"firewall", "a firewall dropped the dials"},
                      {"port", "the port refused the connection"},
                      {"name", "the name did not resolve"},
-                     {"certificate", "the certificate was rejected"}};
+                     {"certificate", "the certificate was rejected"},
+                     {"cluster-id", "the cluster id was rejected"},
+                     {"version", "the protocol version was rejected"}};
     if (deed->action == &action_new_address)
         return "the dials went to the old address";
     for (size_t i = 0; i < countof(obstacles); i++)

@@ -182,7 +182,10 @@ static uint32_t find_bounds(const struct sweep *sweep, uint32_t number, struct f
     const struct summary *total = sweep_find(sweep, episodes_metric(expectation->metric).name);
     for (uint32_t i = 0; i < expectation->bound_count; i++) {
         const struct bound *bound = &expectation->bounds[i];
-        findings[i] = (struct finding){expectation, bound, got, bound_holds(bound, got), ""};
+        findings[i] = (struct finding){.expectation = expectation,
+                                       .bound = bound,
+                                       .got = got,
+                                       .held = bound_holds(bound, got)};
         if (got.known)
             value_text(findings[i].got_text, sizeof findings[i].got_text, ref.metric, statistic,
                        got);

@@ -5,9 +5,11 @@ struct block_dial {
     uint32_t by;
 };
 
-static const char *const obstacles[] = {"firewall", "port", "name", "certificate", "cluster-id", "version", NULL};
-static const enum disconnect refusals[] = {DISCONNECT_NONE, DISCONNECT_REFUSED, DISCONNECT_NAME,
-                                           DISCONNECT_CERTIFICATE, DISCONNECT_CLUSTER, DISCONNECT_VERSION};
+static const char *const obstacles[] = {"firewall",   "port",    "name", "certificate",
+                                        "cluster-id", "version", NULL};
+static const enum disconnect refusals[] = {DISCONNECT_NONE,    DISCONNECT_REFUSED,
+                                           DISCONNECT_NAME,    DISCONNECT_CERTIFICATE,
+                                           DISCONNECT_CLUSTER, DISCONNECT_VERSION};
 
 static const struct field fields[] = {
     LINK_FIELDS(struct block_dial),
@@ -15,8 +17,8 @@ static const struct field fields[] = {
      .kind = FIELD_CHOICE,
      .offset = offsetof(struct block_dial, by),
      .choices = obstacles,
-     .help =
-         "\"firewall\": dials time out; a wrong \"port\", \"name\", \"certificate\", \"cluster-id\" or \"version\": they fail at once; default: firewall"},
+     .help = "\"firewall\": dials time out; a wrong \"port\", \"name\", \"certificate\", "
+             "\"cluster-id\" or \"version\": they fail at once; default: firewall"},
     {0},
 };
 

@@ -35,7 +35,10 @@ static void on_send(const struct deed *deed, const struct raft_message *message,
 static struct link_effect link_effect(const void *params)
 {
     const struct delay *delay = params;
-    return (struct link_effect){.delay = &delay->add, .choosy = delay->choice.kinds ? "kinds" : delay->choice.probability_given ? "probability" : NULL};
+    return (struct link_effect){.delay = &delay->add,
+                                .choosy = delay->choice.kinds               ? "kinds"
+                                          : delay->choice.probability_given ? "probability"
+                                                                            : NULL};
 }
 
 const struct action action_delay = {

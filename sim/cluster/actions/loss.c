@@ -47,7 +47,8 @@ static void on_send(const struct deed *deed, const struct raft_message *message,
 static struct link_effect link_effect(const void *params)
 {
     const struct loss *loss = params;
-    return (struct link_effect){.loss = loss->choice.probability, .choosy = loss->choice.kinds ? "kinds" : NULL};
+    return (struct link_effect){.loss = loss->choice.probability,
+                                .choosy = loss->choice.kinds ? "kinds" : NULL};
 }
 
 const struct action action_loss = {

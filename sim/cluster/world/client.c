@@ -152,11 +152,11 @@ static void propose(struct world *world, uint32_t number)
     if (world->processes)
         world->processes->propose(world->processes->self, to, number, command);
     else
-    client_carry(world, number,
-                 (struct raft_message){.kind = RAFT_MSG_CALL, .to = to, .index = command}, bits,
-                 (struct event){.kind = EVENT_PROPOSE,
-                                .node = to,
-                                .number = command | (uint64_t)number << CLIENT_SHIFT});
+        client_carry(world, number,
+                     (struct raft_message){.kind = RAFT_MSG_CALL, .to = to, .index = command}, bits,
+                     (struct event){.kind = EVENT_PROPOSE,
+                                    .node = to,
+                                    .number = command | (uint64_t)number << CLIENT_SHIFT});
     if (!plan->one_at_a_time)
         schedule(world, number, world->state.now_ns);
 }

@@ -469,7 +469,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 }
 
 /* Where logs cannot be seen, a command that is sent to the leader stands for its entry. */
-static void observe_proposed(void *state, const struct cluster_state *cluster, const struct record *record)
+static void observe_proposed(void *state, const struct cluster_state *cluster,
+                             const struct record *record)
 {
     struct health *health = state;
     if (stall_watches(&health->stall, cluster, record->node))
@@ -489,7 +490,8 @@ void health_open(const struct cluster_state *cluster)
     cluster_subscribe(cluster, health_kinds,
                       (struct subscription){.observe = observe, .state = health});
     if (!cluster_knows(cluster, KNOWS_LOGS))
-        cluster_subscribe(cluster, KINDS(RECORD_PROPOSED), (struct subscription){.observe = observe_proposed, .state = health});
+        cluster_subscribe(cluster, KINDS(RECORD_PROPOSED),
+                          (struct subscription){.observe = observe_proposed, .state = health});
 }
 
 void health_close(struct observers *observers)

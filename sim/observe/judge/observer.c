@@ -35,7 +35,8 @@ size_t invariants_judging(const struct scenario *scenario)
 
 bool invariant_checks(const struct invariant *invariant, const struct cluster_state *cluster)
 {
-    return invariant_judges(invariant, cluster->scenario) && cluster_knows(cluster, invariant->needs);
+    return invariant_judges(invariant, cluster->scenario) &&
+           cluster_knows(cluster, invariant->needs);
 }
 
 size_t invariants_checking(const struct cluster_state *cluster)

@@ -6,11 +6,11 @@
 
 /* One invariant: a row and a file in sim/invariants/. */
 struct invariant {
-    const char *name;     /* the rule, as verdicts name it: "one-vote-per-term" */
-    const char *help;     /* the claim, one sentence */
-    const char *source;   /* where the rule is stated: "Raft paper, figure 3" */
-    bool of_topics;       /* a plan without topics is not judged by it, and pays nothing for it */
-    bool of_reads;        /* the same of a plan in which no client reads */
+    const char *name;   /* the rule, as verdicts name it: "one-vote-per-term" */
+    const char *help;   /* the claim, one sentence */
+    const char *source; /* where the rule is stated: "Raft paper, figure 3" */
+    bool of_topics;     /* a plan without topics is not judged by it, and pays nothing for it */
+    bool of_reads;      /* the same of a plan in which no client reads */
     uint32_t needs; /* enum knowledge: a driver that lacks any of it leaves the rule unchecked */
     const uint8_t *kinds; /* records that it wants to see */
     uint64_t messages;    /* and of which messages, a bit each; 0: of all */

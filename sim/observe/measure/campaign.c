@@ -398,3 +398,13 @@ void campaigns_observe(void *state, const struct cluster_state *cluster,
     else if (record->message == RAFT_MSG_VOTE_REPLY || record->message == RAFT_MSG_PREVOTE_REPLY)
         count_vote(state, record);
 }
+
+void campaigns_observe_voter(void *state, const struct cluster_state *cluster,
+                             const struct record *record)
+{
+    (void)cluster;
+    count_vote(state, &(struct record){.node = record->peer,
+                                       .peer = record->node,
+                                       .term = record->term,
+                                       .message = RAFT_MSG_VOTE_REPLY});
+}

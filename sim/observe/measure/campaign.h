@@ -47,5 +47,8 @@ struct term_begun *campaigns_term(const struct campaigns *campaigns, uint64_t te
 /* Is a clock of the plan at work on this node, or was it set lately? */
 bool campaigns_clock(const struct campaigns *campaigns, const struct cluster_state *cluster,
                      uint32_t node);
+/* VOTED, where it is not seen whether a vote arrived: it counts when it is cast. */
+void campaigns_observe_voter(void *state, const struct cluster_state *cluster,
+                             const struct record *record);
 
 #endif

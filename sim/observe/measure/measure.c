@@ -151,6 +151,10 @@ void measures_open(struct measures *measures, const struct cluster_state *cluste
         (struct subscription){.observe = campaigns_observe,
                               .state = &measures->campaigns,
                               .messages = RAFT_MSG_BIT(VOTE_REPLY) | RAFT_MSG_BIT(PREVOTE_REPLY)});
+    if (!cluster_knows(cluster, KNOWS_GRANTS))
+        cluster_subscribe(cluster, KINDS(RECORD_VOTED),
+                          (struct subscription){.observe = campaigns_observe_voter,
+                                                .state = &measures->campaigns});
     cluster_subscribe(
         cluster, episodes_kinds,
         (struct subscription){.observe = episodes_observe, .state = &measures->episodes});
@@ -250,8 +254,12 @@ bool measure_is_seen(const struct measures *measures, const struct metric_ref *r
         return true;
     uint32_t row;
     const struct family *family = family_of(ref->index, &row);
-    bool of_start = ref->metric->kind == METRIC_PARTITION ? ref->one_cause && ref->cause == PARTITION_LOST_START : ref->startup;
-    return cluster_knows(measures->cluster, family->needs | (family->row_needs ? family->row_needs[row] : 0) | (of_start ? KNOWS_START : 0));
+    bool of_start = ref->metric->kind == METRIC_PARTITION
+                        ? ref->one_cause && ref->cause == PARTITION_LOST_START
+                        : ref->startup;
+    return cluster_knows(measures->cluster, family->needs |
+                                                (family->row_needs ? family->row_needs[row] : 0) |
+                                                (of_start ? KNOWS_START : 0));
 }
 
 struct value measure_value(struct measures *measures, const struct metric_ref *ref, uint32_t window)
@@ -264,7 +272,8 @@ struct value measure_value(struct measures *measures, const struct metric_ref *r
         return sample_statistic(&samples, NULL);
     }
     /* A window that the run did not reach has no value, not even 0. */
-    if (!family_takes_part(family, measures) || !measure_is_seen(measures, ref) || (window > 0 && period.from_ns >= measures->end_ns))
+    if (!family_takes_part(family, measures) || !measure_is_seen(measures, ref) ||
+        (window > 0 && period.from_ns >= measures->end_ns))
         return (struct value){0};
     return family->value(state_of(measures, family), measures, row, &period);
 }

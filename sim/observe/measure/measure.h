@@ -53,6 +53,14 @@ struct campaign {
     bool reached;         /* when it began, its node could reach a quorum */
 };
 
+/* Are its votes known, and so why it failed? Without the candidate's side, voters show their votes
+ * but not their pre-votes. */
+static inline bool campaign_is_seen(const struct cluster_state *cluster,
+                                    const struct campaign *campaign)
+{
+    return !campaign->prevote || cluster_knows(cluster, KNOWS_GRANTS);
+}
+
 /* A term that some node began: it became a candidate in it (pre-votes begin no term). */
 struct term_begun {
     uint64_t term;

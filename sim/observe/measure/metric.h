@@ -18,8 +18,8 @@ struct family {
     bool of_calls;  /* the same of a plan in which no client waits for answers */
     uint32_t needs; /* enum knowledge: without it, all its metrics are null */
     const uint32_t *row_needs; /* [count]: what single metrics need besides; or NULL */
-    const uint8_t *kinds; /* records that it wants to see */
-    uint64_t messages;    /* of records of messages: only these kinds, a bit each; 0: all */
+    const uint8_t *kinds;      /* records that it wants to see */
+    uint64_t messages;         /* of records of messages: only these kinds, a bit each; 0: all */
     size_t state_size;
     /* `state` is zeroed memory the first time, and what the last run left in it later. */
     void (*open)(void *state, const struct cluster_state *cluster);

@@ -81,7 +81,7 @@ static struct value episode(const struct episode *episode, uint32_t row)
     return (struct value){0};
 }
 
-static const uint32_t row_needs[ROWS] = {[SPLIT_VOTES] = KNOWS_VOTES, [ANNOUNCE] = KNOWS_VOTES};
+static const uint32_t row_needs[ROWS] = {[ANNOUNCE] = KNOWS_MESSAGES};
 
 const struct family family_episodes = {
     .metrics = metrics,

@@ -158,7 +158,11 @@ static struct value value(const void *state, const struct measures *measures, ui
     return value;
 }
 
-static const uint32_t row_needs[ROWS] = {[PUBLISH] = KNOWS_REPLICAS, [PRODUCE] = KNOWS_REPLICAS, [REFUSED] = KNOWS_REPLICAS, [PROPOSALS] = KNOWS_REPLICAS, [PROPOSAL_RATE] = KNOWS_REPLICAS};
+static const uint32_t row_needs[ROWS] = {[PUBLISH] = KNOWS_REPLICAS,
+                                         [PRODUCE] = KNOWS_REPLICAS,
+                                         [REFUSED] = KNOWS_REPLICAS,
+                                         [PROPOSALS] = KNOWS_REPLICAS,
+                                         [PROPOSAL_RATE] = KNOWS_REPLICAS};
 
 const struct family family_partitions = {
     .metrics = metrics,

@@ -125,16 +125,9 @@ static void close(void *state)
     free(((struct terms *)state)->items);
 }
 
-static const uint32_t row_needs[ROWS] = {[SPLIT_VOTES] = KNOWS_VOTES,
-#define X(id, name, help) [FAILED_##id] = KNOWS_VOTES,
-FAILURE_METRICS(X)
-#undef X
-};
-
 const struct family family_terms = {
     .metrics = metrics,
     .count = ROWS,
-    .row_needs = row_needs,
     .kinds = KINDS(RECORD_TERM, RECORD_STARTED),
     .state_size = sizeof(struct terms),
     .open = open,

@@ -29,7 +29,7 @@ struct finding {
     const struct bound *bound; /* NULL: safety or liveness */
     struct value got;
     bool held;
-    bool unchecked; /* the driver cannot see it: neither held nor missed */
+    bool unchecked;    /* the driver cannot see it: neither held nor missed */
     char got_text[48]; /* "326.4 ms", "holds", "no failover happened" */
 };
 

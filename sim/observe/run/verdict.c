@@ -375,7 +375,9 @@ static bool has_unchecked(struct run *run)
 {
     for (uint32_t i = 0; i < run->finding_count; i++)
         if (run->findings[i].unchecked) {
-            snprintf(run->why, sizeof run->why, "%.120s was not checked: these processes do not show it", run->findings[i].expectation->text);
+            snprintf(run->why, sizeof run->why,
+                     "%.120s was not checked: these processes do not show it",
+                     run->findings[i].expectation->text);
             return true;
         }
     return false;

@@ -36,6 +36,9 @@ void tree_write_plan(const cJSON *plan, struct text *text);
 void tree_add_partitions(cJSON *object, const struct run *run);
 
 struct live_facts;
+struct server;
+/* {name, version}. The caller owns it. */
+cJSON *tree_of_server(const struct server *server);
 /* Adds "live": what ran, what was not checked, how late the machine was. */
 void tree_add_live(cJSON *object, const struct run *run, const struct live_facts *facts);
 

@@ -73,7 +73,7 @@ static const char *result_of(const struct campaign *campaign)
 static cJSON *tree_of_campaign(const struct run *run, const struct campaign *campaign)
 {
     const struct scenario *scenario = run->scenario;
-    bool votes = cluster_knows(run->cluster, KNOWS_VOTES);
+    bool votes = campaign_is_seen(run->cluster, campaign);
     cJSON *item = cJSON_CreateObject();
     tree_add_ms(item, "at_ms", campaign->at_ns);
     cJSON_AddStringToObject(item, "node", name_of(scenario, campaign->node));
@@ -84,7 +84,9 @@ static cJSON *tree_of_campaign(const struct run *run, const struct campaign *cam
         add_nodes(item, "votes", scenario, &campaign->votes);
     else
         cJSON_AddNullToObject(item, "votes");
-    cJSON_AddStringToObject(item, "result", votes || campaign->won || !campaign->ended ? result_of(campaign) : "not elected");
+    cJSON_AddStringToObject(item, "result",
+                            votes || campaign->won || !campaign->ended ? result_of(campaign)
+                                                                       : "not elected");
     return item;
 }
 
@@ -116,9 +118,9 @@ static cJSON *tree_of_episode(const struct run *run, const struct episode *episo
     tree_add_count(item, "term", episode->term);
     cJSON *list = cJSON_AddArrayToObject(item, "campaigns");
     for (uint32_t i = 0; i < episode->campaign_count; i++)
-        cJSON_AddItemToArray(
-            list, tree_of_campaign(run, &campaigns[episode->campaign_first + i]));
-    add_phases(item, episode, episode->cause != CAUSE_START || cluster_knows(run->cluster, KNOWS_START));
+        cJSON_AddItemToArray(list, tree_of_campaign(run, &campaigns[episode->campaign_first + i]));
+    add_phases(item, episode,
+               episode->cause != CAUSE_START || cluster_knows(run->cluster, KNOWS_START));
     return item;
 }
 

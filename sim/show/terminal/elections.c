@@ -177,7 +177,7 @@ static struct campaign_row row_of(const struct page *page, const struct campaign
     page_set(page, &campaign->votes, CAMPAIGN_VOTES_WIDTH, &votes);
     snprintf(row.votes, sizeof row.votes, "%s", text_of(&votes));
     text_close(&votes);
-    if (!cluster_knows(page->report->run->cluster, KNOWS_VOTES)) {
+    if (!campaign_is_seen(page->report->run->cluster, campaign)) {
         snprintf(row.votes, sizeof row.votes, "?");
         row.unsure = campaign->ended ? "not elected" : row.unsure;
     }

@@ -17,7 +17,8 @@ static void finding_row(const struct page *page, const struct finding *finding)
     bool safety = !finding->bound && strcmp(finding->expectation->text, "safety") == 0;
     if (!safety || strcmp(finding->got_text, "holds") != 0 || doc_is_narrow(page->doc))
         return;
-    size_t rules = invariants_judging(page->scenario), checked = invariants_checking(page->report->run->cluster);
+    size_t rules = invariants_judging(page->scenario),
+           checked = invariants_checking(page->report->run->cluster);
     if (checked < rules)
         text_add(got, " (%zu of %zu rules)", checked, rules);
     else

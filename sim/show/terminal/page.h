@@ -74,6 +74,12 @@ bool page_partition_picture(const struct page *page);
 void page_picture(const struct page *page);
 void page_expected(const struct page *page);
 void page_foot(const struct page *page);
+struct server;
+struct lateness;
+/* "etcd 3.6.18" */
+void server_words(const struct server *server, struct text *text);
+/* "the machine was late by up to 3 ms (p99 0.2 ms)" */
+void lateness_words(const struct lateness *lateness, struct text *text);
 /* Of a live run; nothing of a simulated one. */
 void page_live(const struct page *page);
 void page_lateness(const struct page *page);

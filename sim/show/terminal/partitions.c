@@ -234,7 +234,8 @@ static void episode_row(const struct page *page, const struct partition_episode 
     doc_row(doc, short_at(episode->begin_ns).text);
     add_partition(page->scenario, episode->partition, doc_cell(doc, ""));
     add_lost_by(page, episode, doc_cell(doc, ""));
-    if (episode->cause == PARTITION_LOST_START && episode->outcome != PARTITION_OPEN && !cluster_knows(page->report->run->cluster, KNOWS_START)) {
+    if (episode->cause == PARTITION_LOST_START && episode->outcome != PARTITION_OPEN &&
+        !cluster_knows(page->report->run->cluster, KNOWS_START)) {
         for (int i = 0; i < PARTS; i++)
             doc_cell(doc, "?");
         add_leader(page, episode, doc_cell(doc, ""));

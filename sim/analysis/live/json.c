@@ -1,0 +1,75 @@
+#include "sim/analysis/live/page.h"
+#include "sim/show/json/tree.h"
+
+static void add_value(cJSON *object, const char *name, struct figure_value value)
+{
+    cJSON *item = cJSON_AddObjectToObject(object, name);
+    tree_add_number(item, "value", value.value);
+    tree_add_number(item, "low", value.interval.low);
+    tree_add_number(item, "high", value.interval.high);
+}
+
+static cJSON *add_side(cJSON *object, const char *name, const struct figure_samples *samples)
+{
+    cJSON *side = cJSON_AddObjectToObject(object, name);
+    tree_add_count(side, "count", samples->count);
+    add_value(side, "mean", figure_mean(samples));
+    add_value(side, "p50", figure_quantile(samples, 50));
+    add_value(side, "p90", figure_quantile(samples, 90));
+    return side;
+}
+
+static cJSON *tree_of_figure(const struct live_study *study, size_t at)
+{
+    const struct figure_samples *real = &study->real[at];
+    cJSON *object = cJSON_CreateObject();
+    tree_add_number(object, "ks", study->distances[at].ks);
+    tree_add_number(object, "ks_limit", study->distances[at].critical);
+    cJSON_AddBoolToObject(object, "differs", study->distances[at].differs);
+    cJSON *list = cJSON_AddArrayToObject(add_side(object, "real", real), "samples");
+    for (size_t i = 0; i < real->count; i++)
+        cJSON_AddItemToArray(
+            list, tree_of_value((struct value){.known = true, .number = real->items[i]}));
+    add_side(object, "simulated", &study->simulated[at]);
+    return object;
+}
+
+static void add_runs(cJSON *object, const struct live_study *study)
+{
+    cJSON *runs = cJSON_AddObjectToObject(object, "runs");
+    tree_add_count(runs, "asked", study->runs);
+    tree_add_count(runs, "real", study->done);
+    tree_add_count(runs, "spoiled", study->spoiled);
+    tree_add_count(runs, "simulated", study->simulated_runs);
+    tree_add_count(runs, "at_once", study->most_at_once);
+    cJSON *verdicts = cJSON_AddObjectToObject(runs, "verdicts");
+    for (enum verdict verdict = VERDICT_SAFETY; verdict < VERDICT_COUNT; verdict++)
+        tree_add_count(verdicts, verdict_name(verdict), study->verdicts[verdict]);
+    tree_add_ms(runs, "late_p99_ms", study->lateness.p99_ns);
+    tree_add_ms(runs, "late_max_ms", study->lateness.max_ns);
+}
+
+void live_study_json(const struct live_study *study, FILE *out)
+{
+    struct text reason = {0};
+    cJSON *object = cJSON_CreateObject();
+    live_study_reason(study, &reason);
+    tree_add_text(object, "schema", "raftsim-live/1");
+    tree_add_text(object, "scenario", study->scenario->given_name);
+    tree_add_text(object, "preset", study->scenario->preset);
+    cJSON_AddItemToObject(object, "server", tree_of_server(study->plan.server));
+    tree_add_text(object, "verdict", agreement_name(study->agreement));
+    cJSON_AddNumberToObject(object, "exit_status", agreement_status(study->agreement));
+    tree_add_text(object, "why", text_of(&reason));
+    tree_add_text(object, "differs_in",
+                  study->agreement == AGREEMENT_DIFFERS ? figure_at(study->culprit)->name : NULL);
+    tree_add_number(object, "slack_ms", study->slack_ms);
+    add_runs(object, study);
+    cJSON *figures = cJSON_AddObjectToObject(object, "figures");
+    for (size_t i = 0; i < FIGURES; i++)
+        if (live_study_has(study, i))
+            cJSON_AddItemToObject(figures, figure_at(i)->name, tree_of_figure(study, i));
+    tree_print(object, out);
+    cJSON_Delete(object);
+    text_close(&reason);
+}

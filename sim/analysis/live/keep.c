@@ -1,0 +1,115 @@
+#include "sim/analysis/live/keep.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/base/stopwatch.h"
+#include "sim/observe/judge/evidence.h"
+#include "sim/show/output.h"
+
+static bool open_file(struct file_out *file, const char *folder, const char *name,
+                      struct error *error)
+{
+    struct text path = {0};
+    text_add(&path, "%s/%s", folder, name);
+    bool ok = file_out_open(file, text_of(&path), error);
+    text_close(&path);
+    return ok;
+}
+
+/* Two names may give one file name; then the later node's id tells them apart. */
+static bool open_log(struct keep *keep, const char *folder, uint32_t id, struct error *error)
+{
+    struct text name = {0};
+    text_file_name(&name, keep->scenario->nodes[id].name);
+    if (strcmp(text_of(&name), keep->scenario->nodes[id].name) != 0)
+        text_add(&name, "~%u", id);
+    text_add(&name, ".log");
+    bool ok = open_file(&keep->logs[id], folder, text_of(&name), error);
+    text_close(&name);
+    return ok;
+}
+
+bool keep_open(struct keep *keep, const char *folder, const struct scenario *scenario,
+               struct error *error)
+{
+    *keep = (struct keep){.scenario = scenario};
+    bool ok = directories_make(folder, error) &&
+              open_file(&keep->faults, folder, "faults.tsv", error) &&
+              open_file(&keep->trace, folder, "trace.jsonl", error);
+    for (uint32_t id = 1; ok && id <= scenario->node_count; id++)
+        ok = open_log(keep, folder, id, error);
+    if (ok)
+        fputs("unix_time\trun_time\tevent\taction\tnodes\tlinks\n", keep->faults.stream);
+    return ok;
+}
+
+void keep_line(void *context, uint32_t id, const char *line)
+{
+    const struct keep *keep = context;
+    if (keep->logs[id].stream)
+        fprintf(keep->logs[id].stream, "%s\n", line);
+}
+
+static void write_fault(FILE *out, const struct cluster_state *cluster, const struct record *record)
+{
+    const struct deed *deed = &cluster->deeds[record->value];
+    const char *gap = "";
+    fprintf(out, "%.3f\t%.3f\t%s\t%s\t", (double)date_ns() / (double)NS_PER_S,
+            (double)record->at_ns / (double)NS_PER_S,
+            record->kind == RECORD_ACTION_BEGIN ? "begin" : "end", deed->action->name);
+    for (uint32_t id = 0; (id = raft_set_next(&deed->nodes, id)); gap = " ")
+        fprintf(out, "%s%s", gap, node_name(cluster, id));
+    gap = "";
+    fputc('\t', out);
+    for (uint32_t from = 1; from <= cluster->node_count; from++) {
+        struct raft_set peers = deed_peers(deed, from);
+        for (uint32_t to = 0; (to = raft_set_next(&peers, to)); gap = " ")
+            fprintf(out, "%s%s>%s", gap, node_name(cluster, from), node_name(cluster, to));
+    }
+    fputc('\n', out);
+}
+
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    const uint8_t *logged =
+        KINDS(RECORD_STARTED, RECORD_CRASHED, RECORD_TERM, RECORD_BECAME_FOLLOWER,
+              RECORD_BECAME_PRECANDIDATE, RECORD_BECAME_CANDIDATE, RECORD_BECAME_LEADER,
+              RECORD_FOLLOWS, RECORD_VOTED, RECORD_REFUSED, RECORD_STEPPED_DOWN,
+              RECORD_TRANSFERRING, RECORD_CONNECTED, RECORD_DISCONNECTED);
+    const struct keep *keep = state;
+    output_trace.record(keep->scenario, record, keep->trace.stream);
+    if (record->kind == RECORD_ACTION_BEGIN || record->kind == RECORD_ACTION_END)
+        write_fault(keep->faults.stream, cluster, record);
+    if (!keep->narrates || !kinds_have(logged, record->kind))
+        return;
+    struct text sentence = {0};
+    record_sentence(keep->scenario, record, &sentence);
+    fprintf(keep->logs[record->node].stream, "%s  %s\n", short_at(record->at_ns).text,
+            text_of(&sentence));
+    text_close(&sentence);
+}
+
+void keep_subscribe(struct keep *keep, const struct cluster_state *cluster)
+{
+    keep->narrates = cluster_knows(cluster, KNOWS_MESSAGES);
+    if (keep->scenario)
+        cluster_subscribe(cluster, record_all_kinds,
+                          (struct subscription){.observe = observe, .state = keep});
+}
+
+/* After a failure the other files are dropped. */
+static bool close_file(struct file_out *file, bool ok, struct error *error)
+{
+    ok = ok && (!file->stream || file_out_keep(file, error));
+    file_out_drop(file);
+    return ok;
+}
+
+bool keep_close(struct keep *keep, struct error *error)
+{
+    bool ok = close_file(&keep->trace, close_file(&keep->faults, true, error), error);
+    for (size_t id = 1; id < countof(keep->logs); id++)
+        ok = close_file(&keep->logs[id], ok, error);
+    return ok;
+}

@@ -1,0 +1,25 @@
+/* `live --keep`: each node's log, the faults as they happened, and all records. */
+#ifndef SIM_ANALYSIS_LIVE_KEEP_H
+#define SIM_ANALYSIS_LIVE_KEEP_H
+
+#include "sim/base/file.h"
+#include "sim/cluster/live/facts.h"
+#include "sim/cluster/stream.h"
+
+/* {0} keeps nothing. */
+struct keep {
+    const struct scenario *scenario;
+    struct file_out logs[LAB_HOSTS_MAX + 1], faults, trace;
+    bool narrates; /* the nodes print no log, so their records are written as sentences */
+};
+
+/* Makes the folder. Close it whatever came of it. */
+bool keep_open(struct keep *keep, const char *folder, const struct scenario *scenario,
+               struct error *error);
+void keep_subscribe(struct keep *keep, const struct cluster_state *cluster);
+/* live_plan.line */
+void keep_line(void *keep, uint32_t id, const char *line);
+/* Puts the files in their places. */
+bool keep_close(struct keep *keep, struct error *error);
+
+#endif

@@ -1,0 +1,172 @@
+#include "sim/analysis/live/page.h"
+
+#include <inttypes.h>
+#include <math.h>
+
+#include "sim/show/terminal/page.h"
+
+static struct short_text number_text(const struct figure *figure, double number)
+{
+    if (isinf(number))
+        return (struct short_text){"open"};
+    if (figure->kind == FIGURE_COUNT)
+        return short_number(number, number < 10 ? 2 : 1);
+    return number < 100 ? short_number(number, 1) : short_count((uint64_t)(number + 0.5));
+}
+
+static struct figure_value value_at(const struct figure *figure,
+                                    const struct figure_samples *samples, uint64_t percent)
+{
+    return figure->kind == FIGURE_COUNT ? figure_mean(samples) : figure_quantile(samples, percent);
+}
+
+/* ---- the verdict ---- */
+
+static void add_difference(const struct live_study *study, struct text *text)
+{
+    size_t at = study->culprit;
+    const struct figure *figure = figure_at(at);
+    const char *unit = figure->kind == FIGURE_COUNT ? "" : " ms";
+    uint64_t percent = 50;
+    for (uint64_t other = 10; other < 100; other += 80) { /* the medians may well agree */
+        double off = value_at(figure, &study->real[at], percent).value -
+                     value_at(figure, &study->simulated[at], percent).value;
+        if (figure->kind != FIGURE_COUNT && fabs(off) <= study->slack_ms)
+            percent = other;
+    }
+    text_add(text, "in %s\"%s\": the ", figure->kind == FIGURE_PHASE ? "the phase " : "",
+             figure->words);
+    if (figure->kind == FIGURE_COUNT || percent == 50)
+        text_add(text, figure->kind == FIGURE_COUNT ? "mean" : "median");
+    else
+        text_add(text, "p%" PRIu64, percent);
+    text_add(text, " is %s%s, simulated %s%s",
+             number_text(figure, value_at(figure, &study->real[at], percent).value).text, unit,
+             number_text(figure, value_at(figure, &study->simulated[at], percent).value).text,
+             unit);
+}
+
+void live_study_reason(const struct live_study *study, struct text *text)
+{
+    switch (study->agreement) {
+    case AGREEMENT_UNSAFE:
+        text_add(text, "in %s of the real runs, first at %s",
+                 short_count(study->verdicts[VERDICT_SAFETY]).text, text_of(&study->unsafe));
+        break;
+    case AGREEMENT_LATE:
+        text_add(text,
+                 "in %s of %s runs, so their times prove nothing: use a quiet machine, or a lower "
+                 "--jobs",
+                 short_count(study->spoiled).text, short_count(study->done).text);
+        break;
+    case AGREEMENT_DIFFERS:
+        add_difference(study, text);
+        break;
+    case AGREEMENT_TOO_FEW:
+        text_add(text, "no figure differs yet, but it takes %d runs or failovers to tell",
+                 SAMPLES_ENOUGH);
+        break;
+    case AGREEMENT_AGREES:
+        text_add(text, "no figure differs by more than chance and %s ms explain",
+                 short_number(study->slack_ms, 1).text);
+        break;
+    }
+}
+
+/* ---- the table ---- */
+
+static void add_value(struct doc *doc, const struct figure *figure, struct figure_value value)
+{
+    doc_cell(doc, number_text(figure, value.value).text);
+    if (!isnan(value.interval.low))
+        doc_interval(doc, number_text(figure, value.interval.low).text,
+                     number_text(figure, value.interval.high).text);
+}
+
+static void add_row(const struct live_study *study, size_t at, struct doc *doc)
+{
+    const struct figure *figure = figure_at(at);
+    const struct distance *distance = &study->distances[at];
+    text_add(doc_row(doc, ""), "%s%s", figure->kind == FIGURE_PHASE ? "  " : "", figure->words);
+    doc_cell(doc, short_count(study->real[at].count).text);
+    add_value(doc, figure, value_at(figure, &study->real[at], 50));
+    add_value(doc, figure, value_at(figure, &study->simulated[at], 50));
+    text_add(doc_cell(doc, ""), "%.2f", distance->ks);
+    text_add(doc_cell(doc, ""), "%.2f", fmin(distance->critical, 1));
+    doc_cell(doc, distance->differs ? "differs" : distance->ks > distance->critical ? "near" : "");
+    doc_paint(doc, distance->differs ? PAINT_BAD : PAINT_NONE);
+    if (figure->kind != FIGURE_WHOLE)
+        return;
+    doc_row(doc, "  its p90");
+    doc_cell(doc, "");
+    add_value(doc, figure, figure_quantile(&study->real[at], 90));
+    add_value(doc, figure, figure_quantile(&study->simulated[at], 90));
+}
+
+static void add_table(const struct live_study *study, struct doc *doc)
+{
+    static const struct doc_column columns[] = {
+        {"FIGURES", .at = 2, .heading = true},
+        {"n", .at = 28, .narrow = DOC_HIDDEN, .right = true},
+        {"real", .at = 43, .narrow = 32, .right = true},
+        {"simulated", .at = 59, .narrow = 43, .right = true},
+        {"KS", .at = 65, .narrow = 49, .right = true},
+        {"limit", .at = 71, .narrow = DOC_HIDDEN, .right = true},
+        {"", .at = 73, .narrow = 51},
+        {0}};
+    if (study->spoiled == study->done)
+        return;
+    doc_print(doc, "\n");
+    doc_table(doc, columns);
+    for (size_t i = 0; i < FIGURES; i++)
+        if (live_study_has(study, i))
+            add_row(study, i, doc);
+    doc_print(doc, "\n");
+    text_add(
+        doc_paragraph(doc, "", 0),
+        "Times are medians in ms and counts are means, with 95 %% intervals. KS is how far the two "
+        "distributions are apart; chance exceeds the limit once in 100 times. Near: above "
+        "the limit, but within %s ms.",
+        short_number(study->slack_ms, 1).text);
+}
+
+static void add_runs(const struct live_study *study, struct text *text)
+{
+    static const char *const words[VERDICT_COUNT] = {
+        [VERDICT_SAFETY] = "broke safety",
+        [VERDICT_LIVENESS] = "elected no leader although they could",
+        [VERDICT_EXPECTATION] = "missed an expectation",
+        [VERDICT_UNDECIDED] = "stayed undecided",
+        [VERDICT_PASS] = "passed"};
+    const char *gap = "Of the real runs, ";
+    for (enum verdict verdict = VERDICT_PASS; verdict >= VERDICT_SAFETY; verdict--)
+        if (study->verdicts[verdict]) {
+            text_add(text, "%s%s %s", gap, short_count(study->verdicts[verdict]).text,
+                     words[verdict]);
+            gap = ", ";
+        }
+    text_add(text, ". Up to %u ran side by side; ", study->most_at_once);
+    lateness_words(&study->lateness, text);
+    if (study->spoiled && study->spoiled < study->done)
+        text_add(text, ", not counting %s that are left out because it was later",
+                 short_count(study->spoiled).text);
+    text_add(text, ".");
+}
+
+void live_study_page(const struct live_study *study, struct doc *doc)
+{
+    struct text *text = doc_paragraph(doc, "", 0);
+    text_add(text, "%s: %s", study->scenario->name, short_count(study->done).text);
+    if (study->done < study->runs)
+        text_add(text, " of %s", short_count(study->runs).text);
+    text_add(text, " real run%s of ", study->runs == 1 ? "" : "s");
+    server_words(study->plan.server, text);
+    text_add(text, " beside %s simulated ones", short_count(study->simulated_runs).text);
+    settings_words(study->scenario, doc_paragraph(doc, "", 0));
+    doc_print(doc, "\n%s%s%s",
+              doc_colour(doc, study->agreement == AGREEMENT_AGREES ? PAINT_GOOD : PAINT_BAD),
+              agreement_headline(study->agreement), doc_colour(doc, PAINT_NONE));
+    live_study_reason(study, doc_paragraph(doc, "   ", 0));
+    add_table(study, doc);
+    add_runs(study, doc_paragraph(doc, "", 0));
+}

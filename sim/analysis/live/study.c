@@ -1,0 +1,134 @@
+#include "sim/analysis/live/study.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+#include "sim/analysis/batch/batch.h"
+#include "sim/base/interrupt.h"
+
+enum { SIMULATED_RUNS_MIN = 1000 };
+/* Real processes need time for a step, which the simulation leaves out. A fiftieth of the election
+ * timeout covers that, and is too little to matter to anybody. */
+enum { SLACK_OF_TIMEOUT = 50 };
+
+#define X(id, name, headline, status) {name, headline, status},
+static const struct {
+    const char *name, *headline;
+    int status;
+} agreements[] = {AGREEMENTS(X)};
+#undef X
+
+const char *agreement_name(enum agreement agreement)
+{
+    return agreements[agreement].name;
+}
+
+const char *agreement_headline(enum agreement agreement)
+{
+    return agreements[agreement].headline;
+}
+
+int agreement_status(enum agreement agreement)
+{
+    return agreements[agreement].status;
+}
+
+static void simulate(void *context, struct run **worlds, uint64_t job, struct bytes *result)
+{
+    const struct live_study *study = context;
+    run_execute(worlds[0], study->scenario, study->first_seed + job, NULL);
+    figures_pack(worlds[0], result);
+}
+
+static bool take_simulated(void *context, uint64_t job, const struct bytes *result)
+{
+    struct live_study *study = context;
+    (void)job;
+    figures_unpack(result->data, study->simulated);
+    study->simulated_runs++;
+    return true;
+}
+
+enum live_end live_study_run(struct live_study *study)
+{
+    interrupt_watch();
+    batch_run_in_order(&(struct batch){.what = "simulated runs",
+                                       .count = max_u64(SIMULATED_RUNS_MIN, 4 * study->runs),
+                                       .context = study,
+                                       .work = simulate,
+                                       .take = take_simulated});
+    return live_study_run_real(study);
+}
+
+bool live_study_has(const struct live_study *study, size_t figure)
+{
+    const struct figure_samples *real = &study->real[figure],
+                                *simulated = &study->simulated[figure];
+    if (!real->count || !simulated->count ||
+        (figure_at(figure)->by_commit && !study->plan.server->system->shows_commits))
+        return false;
+    return figure_at(figure)->count || real->items[real->count - 1] > 0 ||
+           simulated->items[simulated->count - 1] > 0;
+}
+
+/* Of the phases that differ, the one whose mean is farthest off; without any, the whole. */
+static size_t blame_phase(const struct live_study *study, size_t whole)
+{
+    size_t culprit = whole;
+    double most = 0;
+    for (size_t i = whole + 1; i < FIGURES && figure_at(i)->kind == FIGURE_PHASE; i++) {
+        if (!study->distances[i].differs)
+            continue;
+        double off =
+            fabs(figure_mean(&study->real[i]).value - figure_mean(&study->simulated[i]).value);
+        culprit = off >= most ? i : culprit;
+        most = fmax(most, off);
+    }
+    return culprit;
+}
+
+static double slack_ms(const struct scenario *scenario)
+{
+    uint64_t timeout_ns = NS_MAX;
+    for (uint32_t id = 1; id <= scenario->node_count; id++) {
+        const struct raft_options *options = &scenario->nodes[id].options;
+        timeout_ns = min_u64(timeout_ns, options->election_min * timer_unit_ns(options));
+    }
+    return (double)timeout_ns / SLACK_OF_TIMEOUT / (double)NS_PER_MS;
+}
+
+void live_study_judge(struct live_study *study)
+{
+    size_t first = FIGURES, most_samples = 0;
+    study->slack_ms = slack_ms(study->scenario);
+    for (size_t i = 0; i < FIGURES; i++) {
+        statistics_sort(study->real[i].items, study->real[i].count);
+        statistics_sort(study->simulated[i].items, study->simulated[i].count);
+        if (!live_study_has(study, i))
+            continue;
+        study->distances[i] =
+            figure_distance(&study->real[i], &study->simulated[i],
+                            figure_at(i)->kind == FIGURE_COUNT ? 0 : study->slack_ms);
+        if (study->distances[i].differs && first == FIGURES)
+            first = i;
+        if (study->real[i].count > most_samples)
+            most_samples = study->real[i].count;
+    }
+    if (first < FIGURES)
+        study->culprit = figure_at(first)->kind == FIGURE_WHOLE ? blame_phase(study, first) : first;
+    study->agreement = study->unsafe.count                ? AGREEMENT_UNSAFE
+                       : 4 * study->spoiled > study->done ? AGREEMENT_LATE
+                       : first < FIGURES                  ? AGREEMENT_DIFFERS
+                       : most_samples < SAMPLES_ENOUGH    ? AGREEMENT_TOO_FEW
+                                                          : AGREEMENT_AGREES;
+}
+
+void live_study_close(struct live_study *study)
+{
+    for (size_t i = 0; i < FIGURES; i++) {
+        free(study->real[i].items);
+        free(study->simulated[i].items);
+    }
+    text_close(&study->unsafe);
+    text_close(&study->trouble);
+}

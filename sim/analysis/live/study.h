@@ -1,0 +1,61 @@
+/* `live --runs`: many real runs of a scenario beside many simulated ones. */
+#ifndef SIM_ANALYSIS_LIVE_STUDY_H
+#define SIM_ANALYSIS_LIVE_STUDY_H
+
+#include "sim/analysis/live/figures.h"
+#include "sim/analysis/live/trial.h"
+
+/* X(id, name, headline, exit status). The first that applies. */
+#define AGREEMENTS(X)                                                                              \
+    X(UNSAFE, "safety", "SAFETY BROKEN", 3)                                                        \
+    X(LATE, "machine late", "MACHINE TOO LATE", 6)                                                 \
+    X(DIFFERS, "differs", "DIFFERS", 1)                                                            \
+    X(TOO_FEW, "too few runs", "TOO FEW RUNS", 6)                                                  \
+    X(AGREES, "agrees", "AGREES", 0)
+
+#define X(id, name, headline, status) AGREEMENT_##id,
+enum agreement { AGREEMENTS(X) };
+#undef X
+
+/* With fewer samples the test would miss curves that are a third apart. */
+enum { SAMPLES_ENOUGH = 20 };
+
+struct live_study {
+    /* Set by the caller; all else begins as zero. */
+    struct live_plan plan;
+    const struct scenario *scenario;
+    uint64_t first_seed, runs;
+    uint32_t jobs;      /* real runs at one time, at most */
+    const char *folder; /* keeps each real run in FOLDER/seed-N; or NULL */
+    /* Real runs. Those that the machine's lateness spoiled give no samples. */
+    uint64_t done, spoiled, verdicts[VERDICT_COUNT];
+    uint32_t most_at_once;
+    struct lateness lateness; /* the worst of those that are not spoiled, or of all if all are */
+    struct text unsafe;       /* "seed 7: RULE: DETAIL", of the first that broke a rule */
+    struct text trouble;      /* why they did not end with LIVE_RAN */
+    uint64_t simulated_runs;
+    struct figure_samples real[FIGURES], simulated[FIGURES];
+    /* Set by study_judge. */
+    struct distance distances[FIGURES];
+    double slack_ms; /* times that are closer count as equal */
+    enum agreement agreement;
+    size_t culprit; /* DIFFERS: the figure that says most about it */
+};
+
+/* Runs the simulation first, so that it disturbs no real run. After LIVE_INTERRUPTED the runs so
+ * far can be judged. */
+enum live_end live_study_run(struct live_study *study);
+void live_study_judge(struct live_study *study);
+/* Is the figure measured on both sides, and not 0 in all samples? */
+bool live_study_has(const struct live_study *study, size_t figure);
+void live_study_close(struct live_study *study);
+
+const char *agreement_name(enum agreement agreement);
+const char *agreement_headline(enum agreement agreement);
+int agreement_status(enum agreement agreement);
+
+/* ---- runs.c ---- */
+
+enum live_end live_study_run_real(struct live_study *study);
+
+#endif

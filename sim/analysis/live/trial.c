@@ -1,0 +1,51 @@
+#include "sim/analysis/live/trial.h"
+
+#include "sim/base/interrupt.h"
+
+static void subscribe(void *context, const struct cluster_state *cluster)
+{
+    struct live_trial *trial = context;
+    strip_open(trial->strip, cluster);
+    evidence_open(trial->evidence, cluster);
+    keep_subscribe(&trial->keep, cluster);
+}
+
+static enum live_end execute(struct live_trial *trial)
+{
+    trial->plan.line = keep_line;
+    trial->plan.context = &trial->keep;
+    trial->live = live_new(&trial->plan);
+    struct driver driver = live_driver(trial->live);
+    run_execute(trial->run, trial->scenario, trial->seed,
+                &(struct run_options){.driver = &driver, .subscribe = subscribe, .context = trial});
+    const struct live_facts *facts = trial->facts = live_finish(trial->live);
+    if (!facts->failed)
+        return LIVE_RAN;
+    text_add(&trial->trouble, "%s%s\n%s", facts->failure.text,
+             facts->last_lines.count ? "; its last lines:" : "", text_of(&facts->last_lines));
+    return interrupt_signal() ? LIVE_INTERRUPTED : LIVE_FAILED;
+}
+
+enum live_end live_trial_run(struct live_trial *trial)
+{
+    struct error error, later;
+    trial->run = run_new();
+    trial->strip = strip_new();
+    trial->evidence = evidence_new();
+    bool opened = !trial->folder || keep_open(&trial->keep, trial->folder, trial->scenario, &error);
+    enum live_end end = opened ? execute(trial) : LIVE_NOT_KEPT;
+    if (keep_close(&trial->keep, opened ? &error : &later) && opened)
+        return end;
+    text_add(&trial->trouble, "%s\n", error.text);
+    return LIVE_NOT_KEPT;
+}
+
+void live_trial_close(struct live_trial *trial)
+{
+    run_free(trial->run);
+    strip_free(trial->strip);
+    evidence_free(trial->evidence);
+    if (trial->live)
+        live_free(trial->live);
+    text_close(&trial->trouble);
+}

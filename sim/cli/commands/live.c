@@ -1,0 +1,239 @@
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/batch/batch.h"
+#include "sim/analysis/live/page.h"
+#include "sim/base/interrupt.h"
+#include "sim/base/system.h"
+#include "sim/base/terminal.h"
+#include "sim/cli/command.h"
+#include "sim/cli/flags.h"
+#include "sim/cluster/live/accept.h"
+#include "sim/scenario/settings.h"
+#include "sim/show/output.h"
+
+enum { RUNS_MAX = 100000, JOBS_MAX = 256, JOBS_A_PROCESSOR = 8 };
+
+struct live_flags {
+    struct seed_flag seed;
+    struct settings_flag settings;
+    const char *server, *keep, *data, *out;
+    uint64_t runs, jobs;
+    bool json;
+};
+
+static const struct flag flags[] = {
+    {"server", "NAME[=PATH]", "etcd, nomad or kafka, from PATH or the given one (default: builtin)",
+     take_text, offsetof(struct live_flags, server)},
+    {"runs", "N", "run it N times, and hold the result against the simulation", take_count,
+     offsetof(struct live_flags, runs)},
+    {"jobs", "N",
+     "at most so many runs side by side (default: 8 for each processor, while half of their time "
+     "is idle)",
+     take_count, offsetof(struct live_flags, jobs)},
+    {"seed", "N", "use this seed instead of the scenario's; with --runs, the first", take_seed,
+     offsetof(struct live_flags, seed)},
+    {"set", "PATH=VALUE", "change a key of the scenario, such as cluster.raft.pre_vote=true",
+     take_setting, offsetof(struct live_flags, settings)},
+    {"format", "NAME", "text (the default) or json", take_json, offsetof(struct live_flags, json)},
+    {"keep", "DIR", "keep each node's log, the faults as they happened, and the trace there",
+     take_text, offsetof(struct live_flags, keep)},
+    {"data", "DIR", "put the nodes' files on the disk of this folder, not in memory", take_text,
+     offsetof(struct live_flags, data)},
+    {"out", "DIR", "with --runs: draw the chart there (default: reports/out)", take_text,
+     offsetof(struct live_flags, out)},
+    {0},
+};
+
+static const struct usage usage = {
+    .command = "live",
+    .operands = "FILE",
+    .help = "Runs a scenario on real processes in real time, in network namespaces of its own, and "
+            "prints the page of `run`.",
+    .examples = "  raftsim live leader-crash\n"
+                "  raftsim live leader-crash --server etcd --runs 30\n\n"
+                "exit status: as of `run`; 2 also if a server does not start. With --runs:\n"
+                "  0 agrees, 1 differs, 3 safety broken, 6 too few runs or the machine was late\n",
+    .flags = flags,
+    .least = 1,
+    .most = 1,
+};
+
+/* A scenario made ready for real processes. */
+struct prepared {
+    const struct live_flags *given;
+    const char *program;
+    struct server server;
+    struct live_plan plan;
+    struct text added;        /* see live_changes */
+    const char **items;       /* the user's changes, then those */
+    struct settings settings; /* of all items */
+    struct scenario scenario;
+};
+
+static int complain(const char *lines, int status)
+{
+    fprintf(stderr, "raftsim live: %s%s", lines, strchr(lines, '\n') ? "" : "\n");
+    return status;
+}
+
+static int status_of(enum live_end end, const struct text *trouble)
+{
+    if (end == LIVE_INTERRUPTED)
+        return complain("interrupted",
+                        STATUS_SIGNAL + (interrupt_signal() ? interrupt_signal() : SIGINT));
+    return complain(text_of(trouble), end == LIVE_FAILED     ? STATUS_USAGE
+                                      : end == LIVE_NOT_KEPT ? STATUS_OUTPUT
+                                                             : STATUS_OWN_FAULT);
+}
+
+static void add_flag(struct text *text, const char *name, const char *value)
+{
+    if (!value)
+        return;
+    text_add(text, " --%s ", name);
+    text_shell(text, value);
+}
+
+static int run_once(const struct prepared *prepared)
+{
+    const struct live_flags *given = prepared->given;
+    struct text replay_flags = {0};
+    struct live_trial trial = {.plan = prepared->plan,
+                               .scenario = &prepared->scenario,
+                               .seed = seed_of(&given->seed, &prepared->scenario),
+                               .folder = given->keep};
+    if (terminal_rewrites())
+        fprintf(stderr, "running for %s of real time ..\r",
+                short_duration(prepared->scenario.duration_ns).text);
+    enum live_end end = live_trial_run(&trial);
+    if (terminal_rewrites())
+        fputs("\033[K", stderr);
+    add_flag(&replay_flags, "server", given->server);
+    add_flag(&replay_flags, "data", given->data);
+    struct report report = {.run = trial.run,
+                            .strip = trial.strip,
+                            .evidence = trial.evidence,
+                            .live = trial.facts,
+                            .simulated = &prepared->settings,
+                            .program = prepared->program,
+                            .settings = &given->settings.settings,
+                            .flags = text_of(&replay_flags),
+                            .columns = (uint32_t)terminal_columns(),
+                            .colour = terminal_has_colours()};
+    if (end == LIVE_RAN)
+        (given->json ? &output_json : &output_page)->write(&report, stdout);
+    int status =
+        end == LIVE_RAN ? verdict_status(trial.run->verdict) : status_of(end, &trial.trouble);
+    live_trial_close(&trial);
+    text_close(&replay_flags);
+    return status;
+}
+
+static int show_study(struct live_study *study, const struct live_flags *given)
+{
+    struct doc doc = doc_terminal();
+    struct text suffix = {0};
+    doc.colour = terminal_has_colours();
+    live_study_judge(study);
+    if (given->json)
+        live_study_json(study, stdout);
+    else
+        live_study_page(study, &doc);
+    doc_write(&doc, stdout);
+    text_add(&suffix, "-live-%s", study->plan.server->system->name);
+    bool drawn =
+        live_study_drawn(study) == FIGURES || (given->json && !given->out) ||
+        draw_wanted(&(struct drawing_wanted){.command = "live",
+                                             .folder = given->out ? given->out : "reports/out",
+                                             .scenario = study->scenario->given_name,
+                                             .suffix = text_of(&suffix),
+                                             .of = study,
+                                             .of_folder = live_study_draw});
+    text_close(&suffix);
+    return drawn ? agreement_status(study->agreement) : STATUS_OUTPUT;
+}
+
+/* Runs that were done before Ctrl-C or a failure are still shown. */
+static int run_many(const struct prepared *prepared)
+{
+    const struct live_flags *given = prepared->given;
+    uint64_t jobs = given->jobs ? given->jobs : (uint64_t)JOBS_A_PROCESSOR * system_processors();
+    struct live_study study = {.plan = prepared->plan,
+                               .scenario = &prepared->scenario,
+                               .first_seed = given->seed.given ? given->seed.seed : 1,
+                               .runs = given->runs,
+                               .jobs = (uint32_t)min_u64(jobs, JOBS_MAX),
+                               .folder = given->keep};
+    enum live_end end = live_study_run(&study);
+    int status = study.done > 0 ? show_study(&study, given) : STATUS_HELD;
+    fflush(stdout);
+    if (end != LIVE_RAN)
+        status = status_of(end, &study.trouble);
+    live_study_close(&study);
+    return status;
+}
+
+static bool check_flags(const struct live_flags *given, struct error *error)
+{
+    if (given->runs > RUNS_MAX)
+        return refuse(error, "--runs: expected at most %s", short_count(RUNS_MAX).text);
+    if (!given->runs && (given->out || given->jobs))
+        return refuse(error, "%s needs --runs", given->out ? "--out" : "--jobs");
+    return true;
+}
+
+static bool prepare(struct prepared *prepared, const struct scenario *scenario, struct error *error)
+{
+    const struct settings *own = &prepared->given->settings.settings;
+    struct json tree;
+    bool ok = scenario_tree(&tree, scenario->file, own, NULL, error) &&
+              live_accepts(&prepared->plan, scenario, &tree, error);
+    json_close(&tree);
+    if (!ok)
+        return false;
+    uint32_t count = own->count + live_changes(&prepared->plan, scenario, &prepared->added);
+    const char *next = text_of(&prepared->added);
+    prepared->items = allocate(count + 1u, sizeof *prepared->items);
+    for (uint32_t i = 0; i < count; i++) {
+        prepared->items[i] = i < own->count ? own->items[i] : next;
+        next += i < own->count ? 0 : strlen(next) + 1;
+    }
+    prepared->settings = (struct settings){count, prepared->items};
+    return variant_read(&prepared->scenario, scenario->file, NULL, &prepared->settings, error);
+}
+
+static int work(const char *program, const struct scenario *scenario, const void *context)
+{
+    const struct live_flags *given = context;
+    struct prepared prepared = {.given = given,
+                                .program = program,
+                                .plan = {.server = &prepared.server, .data = given->data}};
+    struct error error;
+    int status = STATUS_USAGE;
+    if (!check_flags(given, &error) ||
+        !server_find(&prepared.server, given->server ? given->server : system_builtin.name, &error))
+        return complain(error.text, STATUS_USAGE);
+    if (prepare(&prepared, scenario, &error))
+        status = given->runs ? run_many(&prepared) : run_once(&prepared);
+    else
+        fprintf(stderr, "%s\n", error.text);
+    scenario_close(&prepared.scenario);
+    text_close(&prepared.added);
+    free(prepared.items);
+    return status;
+}
+
+static int command(int argc, char **argv)
+{
+    struct live_flags given = {.seed = {0}};
+    const struct scenario_command about = {&usage, &given, &given.settings.settings, work};
+    return scenario_command(&about, argc, argv);
+}
+
+const struct command command_live = {
+    .name = "live",
+    .help = "run a scenario on real processes: built-in, etcd, Nomad or Kafka",
+    .run = command,
+};

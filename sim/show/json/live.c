@@ -1,0 +1,40 @@
+#include "sim/cluster/live/facts.h"
+#include "sim/show/json/tree.h"
+
+cJSON *tree_of_server(const struct server *server)
+{
+    cJSON *object = cJSON_CreateObject();
+    tree_add_text(object, "name", server->system->name);
+    tree_add_text(object, "version", server->version);
+    return object;
+}
+
+static cJSON *tree_of_incident(const struct cluster_state *cluster, const struct incident *incident)
+{
+    struct record refused = {.kind = RECORD_DISCONNECTED, .detail = incident->refusal};
+    cJSON *object = cJSON_CreateObject();
+    tree_add_ms(object, "at_ms", incident->at_ns);
+    tree_add_text(object, "node", node_name(cluster, incident->node));
+    tree_add_text(object, "refused_by", incident->peer ? node_name(cluster, incident->peer) : NULL);
+    tree_add_text(object, "what", incident->peer ? record_detail_name(&refused) : incident->words);
+    tree_add_count(object, "count", incident->count);
+    return object;
+}
+
+void tree_add_live(cJSON *object, const struct run *run, const struct live_facts *facts)
+{
+    cJSON *live = cJSON_AddObjectToObject(object, "live");
+    cJSON_AddItemToObject(live, "server", tree_of_server(facts->server));
+    tree_add_ms(live, "warm_up_ms", facts->warm_up_ns);
+    tree_add_ms(live, "late_p99_ms", facts->lateness.p99_ns);
+    tree_add_ms(live, "late_max_ms", facts->lateness.max_ns);
+    cJSON_AddBoolToObject(live, "spoiled", facts->spoiled);
+    cJSON *list = cJSON_AddArrayToObject(live, "rules_not_checked");
+    for (size_t i = 0; i < invariant_count(); i++)
+        if (invariant_judges(invariant_at(i), run->scenario) &&
+            !invariant_checks(invariant_at(i), run->cluster))
+            cJSON_AddItemToArray(list, cJSON_CreateString(invariant_at(i)->name));
+    list = cJSON_AddArrayToObject(live, "incidents");
+    for (size_t i = 0; i < facts->incident_count; i++)
+        cJSON_AddItemToArray(list, tree_of_incident(run->cluster, &facts->incidents[i]));
+}
