@@ -55,6 +55,8 @@ static bool accepts(const struct server *server, const struct scenario *scenario
         possible.raft.election_base = possible.raft.election_min = options->raft.election_base;
         possible.raft.election_max = 2 * options->raft.election_base - 1;
     }
+    /* The version fixes this, but it moves an election by one fsync at most. */
+    possible.raft.self_vote_durable = options->raft.self_vote_durable;
     possible.raft.pre_vote = options->raft.pre_vote;
     possible.host.skip_first_ticks = options->host.skip_first_ticks;
     *key = option_that_differs(options, &possible);

@@ -42,7 +42,7 @@ static uint64_t multiplier_of(const struct server *server, const struct node_opt
 static bool accepts_starts(const struct scenario *scenario, const char **key, struct error *error)
 {
     const struct raft_set *voters = &scenario->members.voters;
-    *key = "cluster.nodes";
+    *key = "cluster.overrides";
     for (uint32_t id = raft_set_next(voters, 0); id; id = raft_set_next(voters, id))
         if (scenario->nodes[id].start == NODE_NEVER || scenario->nodes[id].start_ns > 0)
             return refuse(error,
@@ -211,7 +211,7 @@ static void take_follower(struct deployment *deployment, uint32_t id, uint32_t l
 /* A campaign is logged before its kind is, but the version decides that. */
 static void take_campaign(struct deployment *deployment, uint32_t id, uint64_t term)
 {
-    if (term > 0 && strcmp(deployment->server->preset, "nomad-1.8") != 0)
+    if (term > 0 && server_options(deployment->server).raft.pre_vote)
         tell(deployment, RECORD_BECAME_PRECANDIDATE, id, 0, term - 1);
     else
         tell(deployment, RECORD_BECAME_CANDIDATE, id, 0, term);

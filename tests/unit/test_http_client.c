@@ -1,0 +1,272 @@
+/* The client of etcd and Nomad, in a child process, against a server that the test plays on
+ * loopback. */
+#include <arpa/inet.h>
+#include <netinet/in.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "sim/cluster/systems/http_client.h"
+#include "tests/unit/unit.h"
+
+#define FOR_EVER_NS (1000 * NS_PER_S)
+#define OK "HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\n{}"
+
+struct mock {
+    int listener, orders;
+    pid_t client;
+};
+
+static struct short_text loopback(uint32_t node)
+{
+    (void)node;
+    return (struct short_text){"127.0.0.1"};
+}
+
+static void put(int to, const char *text)
+{
+    ck_assert_int_eq(send(to, text, strlen(text), MSG_NOSIGNAL), (ssize_t)strlen(text));
+}
+
+/* Reads up to and including `end`. The caller closes the text. */
+static struct text read_until(int from, const char *end)
+{
+    struct text text = {0};
+    size_t size = strlen(end);
+    while (text.count < size || strcmp(text_of(&text) + text.count - size, end) != 0) {
+        char byte;
+        assert_quietly(read(from, &byte, 1) == 1);
+        text_bytes(&text, &byte, 1);
+    }
+    return text;
+}
+
+static void expect(const struct mock *mock, const char *line)
+{
+    struct text got = read_until(mock->orders, "\n");
+    ck_assert_str_eq(got.data, line);
+    text_close(&got);
+}
+
+static void expect_request(int connection, const char *ending)
+{
+    struct text got = read_until(connection, ">");
+    ck_assert_uint_ge(got.count, strlen(ending));
+    ck_assert_str_eq(got.data + got.count - strlen(ending), ending);
+    ck_assert_ptr_eq(strstr(got.data, "POST /put HTTP/1.1\r\nHost: 127.0.0.1:"), got.data);
+    text_close(&got);
+}
+
+static int accept_request(const struct mock *mock, const char *ending)
+{
+    int connection = accept(mock->listener, NULL, NULL);
+    ck_assert_int_ge(connection, 0);
+    expect_request(connection, ending);
+    return connection;
+}
+
+static void expect_closed(int connection)
+{
+    char byte;
+    ck_assert_int_le(read(connection, &byte, 1), 0);
+    close(connection);
+}
+
+/* The port is bound, but refuses connections unless the mock `listens`. */
+static struct mock mock_open(uint64_t timeout_ns, bool base64, bool listens)
+{
+    struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(0x7f000001)};
+    socklen_t size = sizeof address;
+    int ends[2], listener = socket(AF_INET, SOCK_STREAM, 0);
+    ck_assert(listener >= 0 && bind(listener, (struct sockaddr *)&address, size) == 0);
+    ck_assert(getsockname(listener, (struct sockaddr *)&address, &size) == 0);
+    ck_assert(!listens || listen(listener, 16) == 0);
+    ck_assert(socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == 0);
+    struct http_client client = {
+        .write = {"POST", "/put", "<", ">", base64, ntohs(address.sin_port)},
+        .address = loopback,
+        .timeout_ns = timeout_ns,
+        .node_count = 3,
+    };
+    struct mock mock = {.listener = listener, .orders = ends[0], .client = fork()};
+    if (mock.client == 0) {
+        close(ends[0]);
+        _exit(http_client_run(&client, ends[1], ends[1]));
+    }
+    ck_assert_int_gt(mock.client, 0);
+    close(ends[1]);
+    expect(&mock, "ready\n");
+    return mock;
+}
+
+/* The client must exit at the end of its input, with no further answer. */
+static void mock_close(const struct mock *mock)
+{
+    int status = -1;
+    shutdown(mock->orders, SHUT_WR);
+    expect_closed(mock->orders);
+    ck_assert(waitpid(mock->client, &status, 0) == mock->client && status == 0);
+    close(mock->listener);
+}
+
+START_TEST(writes_run_at_once_and_are_answered_in_any_order)
+{
+    struct mock mock = mock_open(FOR_EVER_NS, false, true);
+    put(mock.orders, "write 1 1 3\nwri");
+    int first = accept_request(&mock, "Content-Length: 5\r\n\r\n<AAA>");
+    put(mock.orders, "te 2 1 0\n");
+    int second = accept_request(&mock, "<A>");
+    put(second, OK);
+    expect(&mock, "ok 2\n");
+    put(first, "HTTP/1.1 200 OK\r\nContent-");
+    put(first, "Length: 0\r\n\r\n");
+    expect(&mock, "ok 1\n");
+    mock_close(&mock);
+    expect_closed(first);
+    expect_closed(second);
+}
+END_TEST
+
+START_TEST(a_connection_is_kept_for_the_next_write_to_its_node)
+{
+    struct mock mock = mock_open(FOR_EVER_NS, true, true);
+    put(mock.orders, "write 1 1 1\n");
+    int connection = accept_request(&mock, "<AA==>");
+    put(connection, "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 4\r\n\r\nbusy");
+    expect(&mock, "unknown 1\n");
+    put(mock.orders, "write 2 2 5\n");
+    int other = accept_request(&mock, "<AAAAAAA=>");
+    put(mock.orders, "write 3 1 3\n");
+    expect_request(connection, "<AAAA>");
+    put(connection, OK);
+    expect(&mock, "ok 3\n");
+    mock_close(&mock);
+    expect_closed(connection);
+    expect_closed(other);
+}
+END_TEST
+
+START_TEST(a_connection_that_cannot_be_reused_is_closed)
+{
+    static const struct {
+        const char *response, *answer;
+    } rows[] = {
+        {"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n", "ok 7\n"},
+        {"HTTP/1.1 200 OK\r\nContent-Length: 0\r\nConnection: close\r\n\r\n", "ok 7\n"},
+        {OK "more than was announced", "ok 7\n"},
+        {"SSH-2.0\r\n\r\n", "unknown 7\n"},
+    };
+    struct mock mock = mock_open(FOR_EVER_NS, false, true);
+    for (size_t i = 0; i < countof(rows); i++) {
+        put(mock.orders, "write 7 1 0\n");
+        int connection = accept_request(&mock, "<A>");
+        put(connection, rows[i].response);
+        expect(&mock, rows[i].answer);
+        expect_closed(connection);
+    }
+    mock_close(&mock);
+}
+END_TEST
+
+START_TEST(a_write_that_was_sent_but_not_answered_is_unknown)
+{
+    struct mock mock = mock_open(FOR_EVER_NS, false, true);
+    put(mock.orders, "write 1 1 0\n");
+    close(accept_request(&mock, "<A>"));
+    expect(&mock, "unknown 1\n");
+    put(mock.orders, "write 2 1 0\n");
+    int endless = accept_request(&mock, "<A>");
+    char head[5000] = "HTTP/1.1 200 ";
+    memset(head + strlen(head), 'x', sizeof head - strlen(head) - 1);
+    put(endless, head);
+    expect(&mock, "unknown 2\n");
+    expect_closed(endless);
+    mock_close(&mock);
+}
+END_TEST
+
+START_TEST(a_write_is_given_up_after_the_timeout)
+{
+    struct mock mock = mock_open(20 * NS_PER_MS, false, true);
+    put(mock.orders, "write 1 1 0\n");
+    expect(&mock, "unknown 1\n");
+    mock_close(&mock);
+}
+END_TEST
+
+START_TEST(a_large_value_arrives_whole)
+{
+    struct mock mock = mock_open(FOR_EVER_NS, false, true);
+    put(mock.orders, "write 1 1 1048576\n");
+    int connection = accept(mock.listener, NULL, NULL);
+    struct text head = read_until(connection, "\r\n\r\n");
+    ck_assert_ptr_nonnull(strstr(head.data, "Content-Length: 1048578\r\n"));
+    char *body = allocate(HTTP_VALUE_MAX + 3, 1);
+    ck_assert_int_eq(recv(connection, body, HTTP_VALUE_MAX + 2, MSG_WAITALL), HTTP_VALUE_MAX + 2);
+    ck_assert_str_eq(body + 1 + strspn(body + 1, "A"), ">");
+    put(connection, OK);
+    expect(&mock, "ok 1\n");
+    free(body);
+    text_close(&head);
+    mock_close(&mock);
+    expect_closed(connection);
+}
+END_TEST
+
+START_TEST(a_write_that_was_never_sent_is_refused)
+{
+    struct mock mock = mock_open(FOR_EVER_NS, false, false);
+    put(mock.orders, "write 1 1 0\n");
+    expect(&mock, "refused 1\n");
+    mock_close(&mock);
+
+    mock = mock_open(FOR_EVER_NS, false, true);
+    put(mock.orders, "write 2 4 0\nwrite 3 1 1048577\n");
+    expect(&mock, "refused 2\n");
+    expect(&mock, "refused 3\n");
+    struct text orders = {0};
+    for (int i = 0; i < HTTP_WRITES_MAX; i++)
+        text_add(&orders, "write 4 1 0\n");
+    put(mock.orders, orders.data);
+    put(mock.orders, "write 5 1 0\n");
+    struct text answer = read_until(mock.orders, " 5\n");
+    ck_assert_ptr_nonnull(strstr(answer.data, "refused 5\n"));
+    text_close(&answer);
+    text_close(&orders);
+    mock_close(&mock);
+}
+END_TEST
+
+START_TEST(a_line_that_is_no_order_is_ignored_aloud)
+{
+    char endless[300] = "write 1 1 ";
+    memset(endless + strlen(endless), '0', sizeof endless - strlen(endless) - 1);
+    const char *lines[] = {"", "read 1 1 0", "write 1 1", "write 1 -1 0", "write 1 1 0 0", endless};
+    struct mock mock = mock_open(FOR_EVER_NS, false, true);
+    for (size_t i = 0; i < countof(lines); i++) {
+        put(mock.orders, lines[i]);
+        put(mock.orders, "\n");
+        expect(&mock, "ignored a line that is not \"write ID NODE BYTES\"\n");
+    }
+    mock_close(&mock);
+}
+END_TEST
+
+Suite *suite_http_client(void)
+{
+    Suite *suite = suite_create("http_client");
+    TCase *tests = tcase_create("http_client");
+    tcase_add_test(tests, writes_run_at_once_and_are_answered_in_any_order);
+    tcase_add_test(tests, a_connection_is_kept_for_the_next_write_to_its_node);
+    tcase_add_test(tests, a_connection_that_cannot_be_reused_is_closed);
+    tcase_add_test(tests, a_write_that_was_sent_but_not_answered_is_unknown);
+    tcase_add_test(tests, a_write_is_given_up_after_the_timeout);
+    tcase_add_test(tests, a_large_value_arrives_whole);
+    tcase_add_test(tests, a_write_that_was_never_sent_is_refused);
+    tcase_add_test(tests, a_line_that_is_no_order_is_ignored_aloud);
+    suite_add_tcase(suite, tests);
+    return suite;
+}

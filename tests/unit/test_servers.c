@@ -1,0 +1,579 @@
+/* etcd and Nomad without the real programs: finding them, their settings, and their log lines. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "sim/base/stopwatch.h"
+#include "sim/cluster/systems/possible.h"
+#include "sim/cluster/systems/program.h"
+#include "tests/unit/unit.h"
+
+static void assert_has(const char *text, const char *part)
+{
+    ck_assert_msg(strstr(text, part), "no \"%s\" in \"%s\"", part, text);
+}
+
+/* ---- finding ---- */
+
+/* A shell script in a folder of its own. */
+struct fake {
+    char folder[32], path[64];
+};
+
+static struct fake fake_new(const char *name, const char *script)
+{
+    struct fake fake = {.folder = "/tmp/raftsim-XXXXXX"};
+    ck_assert_ptr_nonnull(mkdtemp(fake.folder));
+    snprintf(fake.path, sizeof fake.path, "%s/%s", fake.folder, name);
+    FILE *file = fopen(fake.path, "w");
+    ck_assert_ptr_nonnull(file);
+    fprintf(file, "#!/bin/sh\n%s\n", script);
+    ck_assert(fclose(file) == 0 && chmod(fake.path, 0755) == 0);
+    return fake;
+}
+
+static void fake_remove(const struct fake *fake)
+{
+    ck_assert(remove(fake->path) == 0 && remove(fake->folder) == 0);
+}
+
+static bool find_at(struct server *server, const char *name, const char *path, struct error *error)
+{
+    char choice[128];
+    snprintf(choice, sizeof choice, "%s=%s", name, path);
+    return server_find(server, choice, error);
+}
+
+START_TEST(a_server_has_the_preset_of_the_version_that_it_prints)
+{
+    static const struct {
+        const char *name, *script, *version, *preset;
+    } rows[] = {
+        {"etcd", "[ $1 = --version ] && echo 'etcd Version: 3.4.23'", "3.4.23", "etcd-3.4"},
+        {"etcd", "echo warning >&2; echo 'etcd Version: 3.7.0-rc.1'", "3.7.0-rc.1", "etcd-3.7"},
+        {"nomad", "[ $1 = version ] && echo 'Nomad v1.8.4 (22ab32e)'", "1.8.4", "nomad-1.8"},
+        {"nomad", "echo 'Nomad v1.11.3+ent'", "1.11.3+ent", "nomad"},
+    };
+    for (size_t i = 0; i < countof(rows); i++) {
+        struct fake fake = fake_new(rows[i].name, rows[i].script);
+        struct server server;
+        struct error error = {""};
+        ck_assert_msg(find_at(&server, rows[i].name, i % 2 ? fake.folder : fake.path, &error), "%s",
+                      error.text);
+        ck_assert_str_eq(server.system->name, rows[i].name);
+        ck_assert_str_eq(server.path, fake.path);
+        ck_assert_str_eq(server.version, rows[i].version);
+        ck_assert_str_eq(server.preset, rows[i].preset);
+        fake_remove(&fake);
+    }
+}
+END_TEST
+
+START_TEST(a_program_that_is_not_a_known_version_of_the_server_is_refused)
+{
+    static const struct {
+        const char *name, *script, *why;
+    } rows[] = {
+        {"etcd", "echo 'etcd Version: 3.3.27'", "is etcd 3.3.27: use a version that"},
+        {"nomad", "echo 'Nomad v0.12.0'", "is Nomad 0.12.0: use 1.3 or later"},
+        {"nomad", "echo 'Consul v1.20.0'", "did not print \"Nomad v\" and a number"},
+        {"etcd", "echo 'etcd Version: 3'", "did not print"},
+        {"etcd", "echo 'no libc' >&2; echo more; exit 1", "failed with no libc: check"},
+    };
+    for (size_t i = 0; i < countof(rows); i++) {
+        struct fake fake = fake_new(rows[i].name, rows[i].script);
+        struct server server;
+        struct error error = {""};
+        ck_assert(!find_at(&server, rows[i].name, fake.path, &error));
+        assert_has(error.text, rows[i].why);
+        fake_remove(&fake);
+    }
+}
+END_TEST
+
+START_TEST(a_server_without_a_path_is_found_in_path)
+{
+    struct fake fake = fake_new("etcd", "echo 'etcd Version: 3.6.18'");
+    struct server etcd, nomad;
+    struct error error = {""};
+    char *before = copy_text(getenv("PATH") ? getenv("PATH") : ""), folders[96];
+    snprintf(folders, sizeof folders, "%s/none::%s", fake.folder, fake.folder);
+    setenv("PATH", folders, 1);
+    bool has_etcd = server_find(&etcd, "etcd", &error);
+    bool has_nomad = server_find(&nomad, "nomad", &error);
+    setenv("PATH", before, 1);
+    free(before);
+    ck_assert(has_etcd && !has_nomad);
+    ck_assert_str_eq(etcd.path, fake.path);
+    assert_has(error.text, "nomad is not in PATH");
+    ck_assert(!find_at(&nomad, "nomad", fake.folder, &error));
+    assert_has(error.text, "give the path of the program nomad");
+    fake_remove(&fake);
+}
+END_TEST
+
+START_TEST(an_unknown_server_gets_the_nearest_name)
+{
+    struct server server;
+    struct error error = {""};
+    ck_assert(!server_find(&server, "ectd=/usr/bin/etcd", &error));
+    assert_has(error.text, "unknown server \"ectd\"");
+    assert_has(error.text, "did you mean \"etcd\"?");
+    for (size_t i = 0; i < system_count(); i++)
+        assert_has(error.text, system_at(i)->name);
+    ck_assert(!server_find(&server, "etcd=", &error));
+    assert_has(error.text, "expected a path after etcd=");
+}
+END_TEST
+
+START_TEST(a_program_that_does_not_finish_is_killed)
+{
+    struct fake fake = fake_new("endless", "while :; do echo more; done");
+    struct text output = {0};
+    struct error error = {""};
+    ck_assert(!program_output((char *[]){fake.path, NULL}, 50 * NS_PER_MS, &output, &error));
+    assert_has(error.text, "did not finish within 50 ms");
+    ck_assert_uint_le(output.count, 65536);
+    text_close(&output);
+    fake_remove(&fake);
+}
+END_TEST
+
+START_TEST(a_child_that_keeps_the_output_open_does_not_hold_up_the_result)
+{
+    struct fake fake = fake_new("wrapper", "sleep 600 & echo done");
+    struct text output = {0};
+    struct error error = {""};
+    ck_assert(program_output((char *[]){fake.path, NULL}, 500 * NS_PER_S, &output, &error));
+    ck_assert_str_eq(text_of(&output), "done\n");
+    text_close(&output);
+    fake_remove(&fake);
+}
+END_TEST
+
+/* ---- settings ---- */
+
+/* Three nodes of a server, and the records that its lines have told. */
+struct run {
+    struct server server;
+    struct scenario scenario;
+    struct node_options options;
+    struct deployment deployment;
+    struct text told;
+};
+
+static void note_record(void *told, struct record record)
+{
+    text_add(told, "n%" PRIu32 " %s", record.node,
+             record.kind == RECORD_DELIVERED ? raft_message_name(record.message)
+                                             : record_info(record.kind)->name);
+    if (record.peer)
+        text_add(told, " n%" PRIu32, record.peer);
+    if (record.term)
+        text_add(told, " %" PRIu64, record.term);
+    if (record.kind == RECORD_REFUSED)
+        text_add(told, " (%s%s)", record.prevote ? "pre-vote: " : "", record_detail_name(&record));
+    text_add(told, "%s; ", record.reject ? " no" : "");
+}
+
+/* `cluster` and `more` are members of JSON objects, in single quotes. */
+static struct run *run_of(const char *preset, const char *cluster, const char *more)
+{
+    struct run *run = allocate(1, sizeof *run);
+    struct text text = {0};
+    struct error error = {""};
+    text_add(&text, "{'cluster': {%s}%s}", cluster, more);
+    for (char *at = text.data; (at = strchr(at, '\'')) != NULL;)
+        *at = '"';
+    ck_assert_msg(scenario_parse(&run->scenario, "test", text.data, text.count, &error), "%s",
+                  error.text);
+    text_close(&text);
+    const struct node_plan *node = &run->scenario.nodes[1];
+    run->options = (struct node_options){.raft = node->options, .host = node->host};
+    run->server = (struct server){preset[0] == 'e' ? &system_etcd : &system_nomad, "", "1.2.3", ""};
+    snprintf(run->server.preset, sizeof run->server.preset, "%s", preset);
+    run->deployment = (struct deployment){.server = &run->server,
+                                          .scenario = &run->scenario,
+                                          .state = allocate(1, run->server.system->state_size),
+                                          .tell = note_record,
+                                          .context = &run->told};
+    return run;
+}
+
+static struct run *run_with(const char *preset, const char *raft)
+{
+    char cluster[256];
+    snprintf(cluster, sizeof cluster, "'nodes': 3, 'raft': {%s}", raft);
+    return run_of(preset, cluster, "");
+}
+
+static void run_free(struct run *run)
+{
+    run->server.system->close(&run->deployment);
+    free(run->deployment.state);
+    scenario_close(&run->scenario);
+    text_close(&run->told);
+    free(run);
+}
+
+/* Frees the run. Returns the key that is refused, or "". */
+static const char *refused_key(struct run *run)
+{
+    const char *key = NULL;
+    struct error error = {""};
+    bool accepted =
+        run->server.system->accepts(&run->server, &run->scenario, &run->options, &key, &error);
+    ck_assert(accepted || (key && error.text[0]));
+    run_free(run);
+    return accepted ? "" : key;
+}
+
+#define NOMAD_TIMES_3                                                                              \
+    "'preset': 'nomad', 'election_timeout': ['3s', '6s'], 'candidate_timeout': ['3s', '6s'], "     \
+    "'quorum_timeout': '1500ms'"
+
+START_TEST(a_server_accepts_only_the_options_that_it_can_be_set_to)
+{
+    static const struct {
+        const char *preset, *raft, *key;
+    } rows[] = {
+        {"etcd-3.4", "'preset': 'etcd-3.5'", ""},
+        {"etcd-3.6", "'preset': 'kubespray', 'pre_vote': false, 'skip_first_ticks': false", ""},
+        {"etcd-3.6", "'preset': 'etcd-3.7', 'tick_phase': '1ms', 'election_ticks': 500", ""},
+        {"etcd-3.6", "'preset': 'etcd-3.4'", ""},
+        {"etcd-3.6", "'preset': 'paper'", "flavor"},
+        {"etcd-3.6", "'preset': 'etcd-3.6', 'check_quorum': false", "check_quorum"},
+        {"etcd-3.6", "'preset': 'etcd-3.6', 'heartbeat_ticks': 2", "heartbeat_ticks"},
+        {"etcd-3.6", "'preset': 'etcd-3.6', 'max_election_ticks': 15", "max_election_ticks"},
+        {"etcd-3.6", "'preset': 'etcd-3.6', 'no_transport': true", "no_transport"},
+        {"etcd-3.6", "'preset': 'etcd-3.6', 'tick': '1500us'", "tick"},
+        {"etcd-3.6", "'preset': 'etcd-3.6', 'election_ticks': 4", "election_ticks"},
+        {"etcd-3.6", "'preset': 'etcd-3.6', 'election_ticks': 501", "election_ticks"},
+        {"etcd-3.6", "'preset': 'etcd-3.6', 'election_timeout': ['1s', '2s'], 'heartbeat': '9ms'",
+         "election_timeout"},
+        {"nomad", "'preset': 'nomad'", ""},
+        {"nomad", NOMAD_TIMES_3 ", 'heartbeat': '225ms'", ""},
+        {"nomad", NOMAD_TIMES_3, "heartbeat"},
+        {"nomad", "'preset': 'nomad', 'election_timeout': ['1500ms', '3s']", "election_timeout"},
+        {"nomad", "'preset': 'nomad', 'election_timeout': ['11s', '22s']", "election_timeout"},
+        {"nomad-1.8", "'preset': 'nomad'", "pre_vote"},
+    };
+    for (size_t i = 0; i < countof(rows); i++) {
+        const char *key = refused_key(run_with(rows[i].preset, rows[i].raft));
+        ck_assert_msg(strcmp(key, rows[i].key) == 0, "%s: got \"%s\"", rows[i].raft, key);
+    }
+}
+END_TEST
+
+START_TEST(a_server_refuses_late_starts_and_commands_that_it_cannot_take)
+{
+    ck_assert_str_eq(refused_key(run_of("nomad",
+                                        "'nodes': 3, 'overrides': {'n2': {'start': 'never'}}, "
+                                        "'raft': {'preset': 'nomad'}",
+                                        "")),
+                     "cluster.overrides");
+    ck_assert_str_eq(refused_key(run_of("etcd-3.6", "'nodes': 3, 'raft': {'preset': 'etcd-3.6'}",
+                                        ", 'clients': [{'propose': {'every': '1s', "
+                                        "'size': '2MB'}}]")),
+                     "clients");
+}
+END_TEST
+
+static struct node_options options_with(const struct field *field, uint64_t value)
+{
+    struct node_options options = {.burst = false};
+    struct option_change change = {.field = field, .bits = value, .high = value};
+    options_apply(&options, &(struct option_changes){.count = 1, .items = &change});
+    return options;
+}
+
+/* A new option must be compared, or be added here. */
+START_TEST(every_option_that_matters_to_a_live_run_is_compared)
+{
+    const char *idle = "tick_phase timer_clock exit_on_removal step_down_on_removal "
+                       "unchecked_changes";
+    for (size_t i = 0; i < option_count(); i++) {
+        struct node_options a = options_with(option_at(i), 0), b = options_with(option_at(i), 1);
+        char name[64], list[128];
+        snprintf(name, sizeof name, " %s ", option_at(i)->name);
+        snprintf(list, sizeof list, " %s ", idle);
+        ck_assert_msg(!option_that_differs(&a, &b) == !!strstr(list, name), "%s", name);
+    }
+}
+END_TEST
+
+/* ---- starting ---- */
+
+enum { NO_LAB = 77 };
+
+/* Starts node 2 in a lab, and copies what it prints to `output`. Returns an exit status. */
+static int print_member(struct run *run, int output)
+{
+    struct error error = {""};
+    struct lab *lab = run->deployment.lab = lab_open(&(struct lab_plan){.host_count = 3}, &error);
+    if (!lab || !run->server.system->start_member(&run->deployment, 2, &run->options, &error)) {
+        dprintf(output, "%s", error.text);
+        return lab ? 1 : NO_LAB;
+    }
+    uint64_t until_ns = wall_ns() + 50 * NS_PER_S;
+    for (struct lab_event event; (event = lab_wait(lab, until_ns)).kind == LAB_OUTPUT;)
+        dprintf(output, "%.*s", (int)event.size, (const char *)event.bytes);
+    lab_close(lab);
+    return 0;
+}
+
+/* Frees the run. `script` stands for the server, and must print each of `parts`. */
+static void assert_start(struct run *run, const char *script, const char *const *parts)
+{
+    struct fake fake = fake_new("server", script);
+    snprintf(run->server.path, sizeof run->server.path, "%s", fake.path);
+    FILE *file = tmpfile();
+    ck_assert_ptr_nonnull(file);
+    int status = -1;
+    pid_t child = fork();
+    if (child == 0)
+        _exit(print_member(run, fileno(file)));
+    ck_assert(child > 0 && waitpid(child, &status, 0) == child && WIFEXITED(status));
+    char printed[4096] = "";
+    ck_assert_int_gt(pread(fileno(file), printed, sizeof printed - 1, 0), 0);
+    if (WEXITSTATUS(status) == NO_LAB)
+        fprintf(stderr, "SKIPPED the start of %s: %s\n", run->server.system->name, printed);
+    else
+        for (; *parts; parts++)
+            assert_has(printed, *parts);
+    fclose(file);
+    fake_remove(&fake);
+    run_free(run);
+}
+
+START_TEST(etcd_starts_with_the_timers_of_its_node)
+{
+    assert_start(
+        run_with("etcd-3.6", "'preset': 'kubespray', 'pre_vote': false"), "echo \"$@\"",
+        (const char *[]){"--name=n2 ", "--heartbeat-interval=250 ", "--election-timeout=5000 ",
+                         "--pre-vote=false ", "--initial-election-tick-advance=true",
+                         "--listen-peer-urls=http://10.77.0.2:2380 ",
+                         "=n1=http://10.77.0.1:2380,n2=http://10.77.0.2:2380,n3=http", NULL});
+}
+END_TEST
+
+START_TEST(nomad_starts_with_the_multiplier_of_its_node_and_a_fixed_id)
+{
+    assert_start(run_with("nomad", NOMAD_TIMES_3 ", 'heartbeat': '225ms'"),
+                 "cat \"${2#*=}\" \"${3#*=}/server/node-id\"",
+                 (const char *[]){"raft_multiplier = 3\n", "bootstrap_expect = 3\n",
+                                  "retry_join = [\"10.77.0.1\", \"10.77.0.3\", ]",
+                                  "00000000-0000-4000-8000-000000000002", NULL});
+}
+END_TEST
+
+/* ---- lines ---- */
+
+struct line {
+    uint32_t id;
+    const char *text, *told;
+};
+
+/* `before` and `after` surround each text. */
+static void assert_lines(struct run *run, const char *before, const char *after,
+                         const struct line *lines)
+{
+    for (const struct line *line = lines; line->id; line++) {
+        char whole[512];
+        snprintf(whole, sizeof whole, "%s%s%s", before, line->text, after);
+        text_clear(&run->told);
+        run->server.system->read(&run->deployment, line->id, whole);
+        ck_assert_msg(strcmp(text_of(&run->told), line->told) == 0, "%s: told \"%s\"", line->text,
+                      text_of(&run->told));
+    }
+}
+
+#define E1 "69d88a3f5ae88b6f"
+#define E2 "79c4fb063b06262a"
+#define E3 "69613aab7e17b22b"
+#define NEW_RAFT(id)                                                                               \
+    "newRaft " id " [peers: [], term: 4, commit: 9, applied: 0, lastindex: 9, lastterm: 4]"
+#define VOTER(id, vote) id " [logterm: 4, index: 9, vote: " vote "] "
+#define AS_LONG " [logterm: 4, index: 9] at term "
+
+static void assert_etcd_lines(const struct line *lines)
+{
+    static const struct line starts[] = {
+        {1, E1 " became follower at term 4", ""},
+        {1, NEW_RAFT(E1), "n1 started 4; "},
+        {2, NEW_RAFT(E2), "n2 started 4; "},
+        {3, NEW_RAFT(E3), "n3 started 4; "},
+        {0, NULL, NULL},
+    };
+    const char *before = "{\"level\":\"info\",\"ts\":\"2026-12-25T18:29:11.858Z\",\"msg\":\"";
+    struct run *run = run_with("etcd-3.6", "'preset': 'etcd-3.6'");
+    assert_lines(run, before, "\"}", starts);
+    assert_lines(run, before, "\"}", lines);
+    run_free(run);
+}
+
+START_TEST(the_lines_of_etcd_tell_an_election_and_a_transfer)
+{
+    assert_etcd_lines((const struct line[]){
+        {1, E1 " became pre-candidate at term 4", "n1 became_precandidate 4; "},
+        {1, "raft.node: " E1 " lost leader " E2 " at term 4", "n1 follows 4; "},
+        {1, E1 " received MsgPreVoteResp from " E1 " at term 4", ""},
+        {3, VOTER(E3, E2) "cast MsgPreVote for " E1 AS_LONG "4", ""},
+        {1, E1 " received MsgPreVoteResp from " E3 " at term 4", "n1 prevote_reply n3 5; "},
+        {1, E1 " became candidate at term 5", "n1 became_candidate 5; "},
+        {3, E3 " became follower at term 5", "n3 became_follower 5; "},
+        {3, VOTER(E3, "0") "cast MsgVote for " E1 AS_LONG "5", "n3 voted n1 5; "},
+        {1, E1 " received MsgVoteResp rejection from " E2 " at term 5", "n1 vote_reply n2 5 no; "},
+        {1, E1 " received MsgVoteResp from " E3 " at term 5", "n1 vote_reply n3 5; "},
+        {1, E1 " became leader at term 5", "n1 became_leader 5; "},
+        {3, "raft.node: " E3 " elected leader " E1 " at term 5", "n3 follows n1 5; "},
+        {1, E1 " [term 5] starts to transfer leadership to " E3, "n1 transferring n3 5; "},
+        {3, E3 " [term 5] received MsgTimeoutNow from " E1 " and starts an election",
+         "n3 timeout_now n1 5; "},
+        {1, E1 " stepped down to follower since quorum is not active", "n1 stepped_down; "},
+        {2, "raft.node: " E2 " elected leader abcdef at term 9", ""},
+        {0, NULL, NULL},
+    });
+}
+END_TEST
+
+START_TEST(a_refusal_of_etcd_has_its_reason_and_the_term_of_the_campaign)
+{
+    assert_etcd_lines((const struct line[]){
+        {2, VOTER(E2, E2) "ignored MsgPreVote from " E1 AS_LONG "4: lease is not expired", ""},
+        {1, E1 " became pre-candidate at term 4", "n1 became_precandidate 4; "},
+        {2, VOTER(E2, E2) "ignored MsgPreVote from " E1 AS_LONG "4: lease is not expired",
+         "n2 refused n1 5 (pre-vote: leader lease); "},
+        {3, VOTER(E3, E2) "rejected MsgPreVote from " E1 " [logterm: 4, index: 8] at term 4",
+         "n3 refused n1 5 (pre-vote: log older); "},
+        {3, VOTER(E3, E2) "rejected MsgPreVote from " E1 AS_LONG "7",
+         "n3 refused n1 5 (pre-vote: term older); "},
+        {1, E1 " became candidate at term 5", "n1 became_candidate 5; "},
+        {3, VOTER(E3, E2) "rejected MsgVote from " E1 AS_LONG "5",
+         "n3 refused n1 5 (voted already); "},
+        {3, VOTER(E3, "0") "rejected MsgVote from " E1 AS_LONG "5",
+         "n3 refused n1 5 (knows a leader); "},
+        {3, E3 " [term: 7] ignored a MsgVote message with lower term from " E1 " [term: 5]",
+         "n3 refused n1 5 (term older); "},
+        {3, E3 " [term: 7] ignored a MsgVote message with lower term from " E1 " [term: 3]", ""},
+        {3, VOTER(E3, E2) "rejected MsgVote from " E1 AS_LONG "4", ""},
+        {0, NULL, NULL},
+    });
+}
+END_TEST
+
+#define ID(n) "00000000-0000-4000-8000-00000000000" #n
+#define AT(n) "10.77.0." #n ":4647"
+#define PEER(n) "\"{Voter " ID(n) " " AT(n) "}\""
+#define CAMPAIGN(n, term)                                                                          \
+    "entering candidate state: node=\"Node at " AT(n) " [Candidate]\" term=" #term
+#define FOLLOWER(n) "entering follower state: follower=\"Node at " AT(n) " [Follower]\" "
+
+static void assert_nomad_lines(const char *preset, const struct line *lines)
+{
+    static const struct line starts[] = {
+        {1, "initial configuration: index=0 servers=[]", "n1 started; "},
+        {2, "initial configuration: index=0 servers=[]", "n2 started; "},
+        {3, "initial configuration: index=0 servers=[]", "n3 started; "},
+        {0, NULL, NULL},
+    };
+    const char *before = "    2026-12-25T18:29:12.648Z [INFO]  nomad.raft: ";
+    struct run *run = run_with(preset, "'preset': 'nomad'");
+    assert_lines(run, before, "", starts);
+    assert_lines(run, before, "", lines);
+    run_free(run);
+}
+
+START_TEST(the_lines_of_a_nomad_candidate_also_tell_of_its_voters)
+{
+    const struct line lines[] = {
+        {1, "heartbeat timeout reached, starting election: last-leader-addr=" AT(2),
+         "n1 follows; "},
+        {1, CAMPAIGN(1, 3), "n1 became_precandidate 2; "},
+        {1, "pre-vote granted: from=" ID(1) " term=3 tally=1", ""},
+        {1, "pre-vote granted: from=" ID(3) " term=3 tally=2", "n1 prevote_reply n3 3; "},
+        {1, "pre-vote successful, starting election: term=3 tally=2", "n1 became_candidate 3; "},
+        {1, "asking for vote: term=3 from=" ID(3) " address=" AT(3), ""},
+        {3, "lost leadership because received a requestVote with a newer term",
+         "n3 became_follower; n3 follows; "},
+        {1, "vote granted: from=" ID(1) " term=3 tally=1", ""},
+        {1, "vote granted: from=" ID(3) " term=3 tally=2", "n3 voted n1 3; n1 vote_reply n3 3; "},
+        {1, "election won: term=3 tally=2", "n1 became_leader 3; "},
+        {1, "entering leader state: leader=\"Node at " AT(1) " [Leader]\"", ""},
+        {1, "pipelining replication: peer=" PEER(3), "n3 follows n1 3; "},
+        {2, FOLLOWER(2) "leader-address=" AT(1) " leader-id=" ID(1),
+         "n2 became_follower 3; n2 follows n1 3; "},
+        {2, CAMPAIGN(2, 4), "n2 became_precandidate 3; "},
+        {1, "pipelining replication: peer=" PEER(2), ""},
+        {1, "pipelining replication: peer=" PEER(9), ""},
+        {1, "failed to contact quorum of nodes, stepping down", "n1 stepped_down; "},
+        {1, FOLLOWER(1) "leader-address= leader-id=", "n1 became_follower; n1 follows; "},
+        {2, "pre-vote denied: found newer term, falling back to follower: term=7",
+         "n2 became_follower 7; n2 follows 7; "},
+        {0, NULL, NULL},
+    };
+    assert_nomad_lines("nomad", lines);
+}
+END_TEST
+
+START_TEST(a_request_that_failed_is_no_refusal_of_nomad)
+{
+    const struct line lines[] = {
+        {1, CAMPAIGN(1, 3), "n1 became_precandidate 2; "},
+        {1, "failed to make requestVote RPC: target=" PEER(2) " error=EOF term=3", ""},
+        {1, "pre-vote denied: from=" ID(2) " term=3 tally=1", ""},
+        {3, "rejecting pre-vote request since we have a leader: from=" AT(1) " leader=" AT(2),
+         "n3 refused n1 3 (pre-vote: leader lease); "},
+        {1, "pre-vote denied: from=" ID(3) " term=2 tally=1", "n1 prevote_reply n3 3 no; "},
+        {1, CAMPAIGN(1, 3), "n1 became_precandidate 2; "},
+        {2, "rejecting pre-vote request since our last index is greater: candidate=" AT(1),
+         "n2 refused n1 3 (pre-vote: log older); "},
+        {1, "pre-vote denied: from=" ID(2) " term=3 tally=1", "n1 prevote_reply n2 3 no; "},
+        {0, NULL, NULL},
+    };
+    assert_nomad_lines("nomad", lines);
+}
+END_TEST
+
+START_TEST(a_split_vote_of_nomad_is_told_only_if_the_candidate_is_certain)
+{
+    const struct line lines[] = {
+        {1, CAMPAIGN(1, 3), "n1 became_candidate 3; "},
+        {2, CAMPAIGN(2, 3), "n2 became_candidate 3; "},
+        {1, "duplicate requestVote for same term: term=3", "n1 refused n2 3 (voted already); "},
+        {3, "duplicate requestVote for same term: term=3", ""},
+        {3, CAMPAIGN(3, 3), "n3 became_candidate 3; "},
+        {2, "duplicate requestVote for same term: term=3", ""},
+        {0, NULL, NULL},
+    };
+    assert_nomad_lines("nomad-1.8", lines);
+}
+END_TEST
+
+Suite *suite_servers(void)
+{
+    Suite *suite = suite_create("servers");
+    TCase *tests = tcase_create("servers");
+    tcase_add_test(tests, a_server_has_the_preset_of_the_version_that_it_prints);
+    tcase_add_test(tests, a_program_that_is_not_a_known_version_of_the_server_is_refused);
+    tcase_add_test(tests, a_server_without_a_path_is_found_in_path);
+    tcase_add_test(tests, an_unknown_server_gets_the_nearest_name);
+    tcase_add_test(tests, a_program_that_does_not_finish_is_killed);
+    tcase_add_test(tests, a_child_that_keeps_the_output_open_does_not_hold_up_the_result);
+    tcase_add_test(tests, a_server_accepts_only_the_options_that_it_can_be_set_to);
+    tcase_add_test(tests, a_server_refuses_late_starts_and_commands_that_it_cannot_take);
+    tcase_add_test(tests, every_option_that_matters_to_a_live_run_is_compared);
+    tcase_add_test(tests, etcd_starts_with_the_timers_of_its_node);
+    tcase_add_test(tests, nomad_starts_with_the_multiplier_of_its_node_and_a_fixed_id);
+    tcase_add_test(tests, the_lines_of_etcd_tell_an_election_and_a_transfer);
+    tcase_add_test(tests, a_refusal_of_etcd_has_its_reason_and_the_term_of_the_campaign);
+    tcase_add_test(tests, the_lines_of_a_nomad_candidate_also_tell_of_its_voters);
+    tcase_add_test(tests, a_request_that_failed_is_no_refusal_of_nomad);
+    tcase_add_test(tests, a_split_vote_of_nomad_is_told_only_if_the_candidate_is_certain);
+    suite_add_tcase(suite, tests);
+    return suite;
+}
