@@ -154,8 +154,8 @@ packages: $(BUILD)/raftsim ## install package, archive and clone in a bare Debia
 	@tests/packages/run $< $(ROOT)
 same-arch: ## one trace hash on i686, aarch64 and s390x; not in check
 	@scripts/same-arch
-fuzz: ## fuzz what reads input: [FUZZ_SECONDS=60]; not in check
-	@scripts/fuzz
+fuzz: ## fuzz input: [FUZZ_SECONDS=60] [TESTS="frame wal"]; not in check
+	@scripts/fuzz $(TESTS)
 format: ## put every C file in the one format
 	clang-format -i $$(find raft sim tests -name '*.[ch]')
 install: $(BUILD)/raftsim ## program, manual, completions and scenarios, under PREFIX=/usr/local

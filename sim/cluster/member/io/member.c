@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/signalfd.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
 
@@ -57,7 +58,7 @@ struct member {
     struct bytes encoded;
     struct letter received;
 
-    uv_signal_t sigterm;
+    uv_poll_t sigterm_poll;
     uv_timer_t start_timer, stop_timer;
     uint64_t started_ns, stop_by_ns;
     uint64_t *acknowledged; /* [1 .. node_count]: how long each peer's log was when it last said */
@@ -412,14 +413,14 @@ static void exit_if_replaced(uv_timer_t *timer)
 }
 
 /* stop_hands_over: a leader tries for as long as a request may take, or two election timeouts. */
-static void on_sigterm(uv_signal_t *handle, int number)
+static void on_sigterm(uv_poll_t *poll, int status, int events)
 {
-    struct member *member = handle->loop->data;
+    struct member *member = poll->loop->data;
     const struct raft_options *options = &member->plan->options->raft;
     uint64_t unit_ns = timer_unit_ns(options);
-    (void)number;
-    if (member->stop_by_ns)
-        return;
+    (void)events;
+    must(status == 0);
+    uv_poll_stop(poll);
     uint32_t to = successor(member);
     if (!member->host->hands_over || member->view->role != RAFT_LEADER || !to)
         _exit(0);
@@ -521,19 +522,34 @@ static void open_mesh(struct member *member)
         fail(error.text);
 }
 
+static bool watch(uv_loop_t *loop, uv_poll_t *poll, int descriptor, uv_poll_cb on_readable)
+{
+    return descriptor >= 0 && uv_poll_init(loop, poll, descriptor) == 0 &&
+           uv_poll_start(poll, UV_READABLE, on_readable) == 0;
+}
+
+/* Not uv_signal_t: it relies on a pipe of the whole process, which may have been closed after the
+ * fork that made this one. */
+static int open_sigterm(void)
+{
+    sigset_t set;
+    sigemptyset(&set);
+    sigaddset(&set, SIGTERM);
+    sigprocmask(SIG_BLOCK, &set, NULL);
+    return signalfd(-1, &set, SFD_CLOEXEC);
+}
+
 static void open_loop(struct member *member)
 {
     uv_loop_t *loop = &member->loop;
     int flags = fcntl(STDIN_FILENO, F_GETFL);
     member->alarm = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
-    if (uv_loop_init(loop) || uv_timer_init(loop, &member->start_timer) ||
-        uv_timer_init(loop, &member->stop_timer) || uv_signal_init(loop, &member->sigterm) ||
-        uv_signal_start(&member->sigterm, on_sigterm, SIGTERM) ||
-        uv_poll_init(loop, &member->alarm_poll, member->alarm) ||
-        uv_poll_start(&member->alarm_poll, UV_READABLE, on_alarm) ||
-        uv_poll_init(loop, &member->order_poll, STDIN_FILENO) ||
-        uv_poll_start(&member->order_poll, UV_READABLE, on_order))
+    if (uv_loop_init(loop) != 0 || !watch(loop, &member->alarm_poll, member->alarm, on_alarm) ||
+        !watch(loop, &member->order_poll, STDIN_FILENO, on_order) ||
+        !watch(loop, &member->sigterm_poll, open_sigterm(), on_sigterm))
         fail("cannot open an event loop: raise the limit of open files (ulimit -n)");
+    uv_timer_init(loop, &member->start_timer);
+    uv_timer_init(loop, &member->stop_timer);
     loop->data = member;
     /* libuv has made standard input non-blocking, and with it the output, which is the same socket.
      * Reports must wait for room. */

@@ -1,0 +1,58 @@
+/* No bytes make the decoders of frames and messages read out of bounds, and what they accept is
+ * encoded to the same bytes again. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/cluster/member/codec.h"
+#include "sim/cluster/member/frame.h"
+#include "tests/fuzz/checksum.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+static void check_message(const uint8_t *bytes, size_t size)
+{
+    struct letter letter = {0};
+    struct bytes again = {0};
+    if (codec_decode(bytes, size, &letter)) {
+        const struct raft_message *message = &letter.message;
+        must(message->kind != RAFT_MSG_APPEND ||
+             (uint64_t)message->entry_count * sizeof(struct raft_entry) <= message->body_size);
+        codec_encode(&again, letter.id, message, letter.body);
+        must(again.size == size && memcmp(again.data, bytes, size) == 0);
+    }
+    free(letter.body);
+    free(again.data);
+}
+
+static void check_frames(const uint8_t *bytes, size_t size)
+{
+    struct frame frame, part;
+    struct bytes again = {0};
+    while (frame_decode(bytes, size, FRAME_VERSION, &frame) == FRAME_WHOLE) {
+        size_t length = frame_length(&frame);
+        again.size = 0;
+        frame_encode(&again, &frame);
+        must(length <= size && again.size == length && memcmp(again.data, bytes, length) == 0);
+        must(frame_decode(bytes, length - 1, FRAME_VERSION, &part) == FRAME_INCOMPLETE);
+        check_message(frame.payload, frame.size);
+        bytes += length;
+        size -= length;
+    }
+    free(again.data);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    uint8_t *mended = memcpy(allocate(size, 1), data, size);
+    for (uint64_t at = 0; mend_checksum(mended, size, at, FRAME_HEADER - 4);) {
+        const uint8_t *field = mended + at + FRAME_HEADER - 8;
+        uint64_t payload = take_u32(&field);
+        mend_checksum(mended, size, at + FRAME_HEADER, payload);
+        at += FRAME_HEADER + payload + FRAME_TRAILER;
+    }
+    check_message(data, size);
+    check_frames(data, size);
+    check_frames(mended, size);
+    free(mended);
+    return 0;
+}

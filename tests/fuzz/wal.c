@@ -1,0 +1,48 @@
+/* No bytes make the decoder of the write-ahead log read out of bounds. A file that is cut where the
+ * decoder says is whole, holds the same, and can be appended to. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/cluster/member/wal.h"
+#include "tests/fuzz/checksum.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+enum { HEADER = 8, FIELDS = 32, ENTRY = 16 };
+
+static void check(const uint8_t *bytes, size_t size)
+{
+    struct wal wal, again;
+    struct bytes file = {0};
+    const struct raft_durable *found = &wal.durable;
+    enum wal_status status = wal_decode(bytes, size, &wal);
+    must(wal.sound <= size && (size == 0 || (status == WAL_WHOLE) == (wal.sound == size)));
+    bytes_add(&file, bytes, wal.sound);
+    if (wal.sound == 0)
+        wal_encode_header(&file);
+    wal_encode(&file, &(struct raft_write){.term = found->term,
+                                           .from = found->count + 1,
+                                           .entries = &(struct raft_entry){.id = 42},
+                                           .entry_count = 1});
+    must(wal_decode(file.data, file.size, &again) == WAL_WHOLE);
+    must(again.durable.count == found->count + 1 && again.entries[found->count].id == 42);
+    must(found->count == 0 || memcmp(again.entries, found->entries, found->count * ENTRY) == 0);
+    free(wal.entries);
+    free(again.entries);
+    free(file.data);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    uint8_t *mended = memcpy(allocate(size, 1), data, size);
+    for (uint64_t at = HEADER; mend_checksum(mended, size, at, FIELDS);) {
+        const uint8_t *field = mended + at + FIELDS - 4;
+        uint64_t entries = (uint64_t)take_u32(&field) * ENTRY;
+        mend_checksum(mended, size, at + FIELDS + 4, entries);
+        at += FIELDS + 4 + entries + 5;
+    }
+    check(data, size);
+    check(mended, size);
+    free(mended);
+    return 0;
+}

@@ -1,0 +1,494 @@
+/* Live nodes as processes on loopback. Most have timeouts of an hour and campaign when they are
+ * told to, so a busy machine changes no outcome. */
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "sim/base/stopwatch.h"
+#include "sim/base/system.h"
+#include "sim/cluster/member/member.h"
+#include "sim/cluster/member/report.h"
+#include "sim/cluster/systems/system.h"
+#include "tests/unit/loopback.h"
+#include "tests/unit/quoted.h"
+
+enum { NODES = 3, LOG_MAX = 2 * MEMBER_ENTRIES_MAX, TICKETS_MAX = 4096 };
+
+#define PATIENT "'election_timeout': ['1h', '1h'], 'heartbeat': '10ms'"
+#define HASTY "'tick': '1ms', 'election_ticks': 2, 'heartbeat_ticks': 1"
+
+/* What the reports of one start add up to. */
+struct seen {
+    bool opened, panicked, exited;
+    int status;
+    char complaint[200];
+    struct raft_view view;
+    struct raft_entry log[1 + LOG_MAX];
+    uint64_t last, applied, campaigns;
+    struct raft_write writes[TICKETS_MAX], durable;
+    uint32_t counts[RECORD_KINDS];
+    struct record latest[RECORD_KINDS];
+};
+
+static struct process {
+    pid_t pid;
+    int listener, socket;
+    uint32_t starts;
+    char file[64];
+    struct seen seen;
+} nodes[NODES + 1];
+
+static struct scenario scenario;
+static struct member_keys *keys;
+static struct sockaddr_in addresses[NODES + 1];
+static char folder[32];
+static uint64_t give_up_ns;
+
+static struct seen *seen(uint32_t id)
+{
+    return &nodes[id].seen;
+}
+
+static struct node_options options_of(uint32_t id)
+{
+    const struct node_plan *node = &scenario.nodes[id];
+    return (struct node_options){.raft = node->options, .burst = node->burst, .host = node->host};
+}
+
+static void set_up(void)
+{
+    snprintf(folder, sizeof folder, "/tmp/raftsim-member-XXXXXX");
+    ck_assert_ptr_nonnull(mkdtemp(folder));
+    keys = member_keys_new(NODES);
+    give_up_ns = wall_ns() + 30 * NS_PER_S;
+    memset(nodes, 0, sizeof nodes);
+    for (uint32_t id = 1; id <= NODES; id++) {
+        nodes[id].listener = loopback_socket(&addresses[id]);
+        snprintf(nodes[id].file, sizeof nodes[id].file, "%s/%u", folder, id);
+    }
+}
+
+static void reap(struct process *node)
+{
+    ck_assert_int_eq(waitpid(node->pid, &node->seen.status, 0), node->pid);
+    close(node->socket);
+    node->pid = 0;
+    node->seen.exited = true;
+}
+
+static void crash(uint32_t id)
+{
+    if (nodes[id].pid && kill(nodes[id].pid, SIGKILL) == 0)
+        reap(&nodes[id]);
+}
+
+static void tear_down(void)
+{
+    for (uint32_t id = 1; id <= NODES; id++) {
+        crash(id);
+        close(nodes[id].listener);
+        remove(nodes[id].file);
+    }
+    remove(folder);
+    member_keys_free(keys);
+    scenario_close(&scenario);
+}
+
+/* A granted vote and an acknowledgement must follow the report that makes them durable. */
+static void take_record(struct seen *seen, const struct record *record)
+{
+    bool promises = record->kind == RECORD_SENT && !record->reject;
+    seen->counts[record->kind]++;
+    seen->latest[record->kind] = *record;
+    if (record->kind == RECORD_DURABLE)
+        seen->durable = seen->writes[record->value % TICKETS_MAX];
+    if (promises && record->message == RAFT_MSG_VOTE_REPLY)
+        assert_quietly(seen->durable.term == record->term && seen->durable.vote == record->peer);
+    if (promises && record->message == RAFT_MSG_APPEND_REPLY)
+        assert_quietly(seen->durable.last_index >= record->index);
+    if (record->kind == RECORD_APPLIED) {
+        assert_quietly(record->value == seen->applied && record->index <= seen->view.commit);
+        seen->applied = record->index;
+    }
+}
+
+static void take_step(struct seen *seen, const struct member_step *step)
+{
+    assert_quietly(step->view.last == seen->last && step->view.applied == seen->applied);
+    seen->view = step->view;
+    seen->panicked = step->panicked;
+    if (step->has_write)
+        seen->writes[step->write.ticket % TICKETS_MAX] = step->write;
+    if (!seen->opened)
+        seen->durable = (struct raft_write){
+            .term = step->view.term, .vote = step->view.vote, .last_index = step->view.last};
+    for (uint32_t i = 0; i < step->note_count; i++)
+        seen->campaigns += step->notes[i].kind == RAFT_NOTE_CAMPAIGN_TIMEOUT;
+    seen->opened = true;
+}
+
+static void take_report(struct process *node)
+{
+    struct member_report report;
+    struct seen *seen = &node->seen;
+    const struct member_entries *entries = &report.entries;
+    ssize_t size = read(node->socket, &report, sizeof report);
+    if (size <= 0) {
+        reap(node);
+    } else if (report.zero != 0) {
+        snprintf(seen->complaint, sizeof seen->complaint, "%.*s", (int)size, (char *)&report);
+    } else if (report.kind == MEMBER_RECORD) {
+        take_record(seen, &report.record);
+    } else if (report.kind == MEMBER_ENTRIES) {
+        assert_quietly(entries->from <= seen->last + 1);
+        seen->last = entries->from - 1 + entries->count;
+        assert_quietly(seen->last <= LOG_MAX);
+        memcpy(seen->log + entries->from, entries->items, entries->count * sizeof *seen->log);
+    } else {
+        assert_quietly(seen->opened == (report.kind == MEMBER_STEPPED));
+        take_step(seen, &report.step);
+    }
+}
+
+static void turn(void)
+{
+    struct pollfd sockets[NODES];
+    assert_quietly(wall_ns() < give_up_ns);
+    for (uint32_t id = 1; id <= NODES; id++)
+        sockets[id - 1] =
+            (struct pollfd){.fd = nodes[id].pid ? nodes[id].socket : -1, .events = POLLIN};
+    poll(sockets, NODES, 100);
+    for (uint32_t id = 1; id <= NODES; id++)
+        if (sockets[id - 1].revents)
+            take_report(&nodes[id]);
+}
+
+#define RUN_UNTIL(condition)                                                                       \
+    while (!(condition))                                                                           \
+    turn()
+
+static void start(uint32_t id)
+{
+    struct process *node = &nodes[id];
+    const struct node_options options = options_of(id);
+    const struct member_plan plan = {.scenario = &scenario,
+                                     .options = &options,
+                                     .keys = keys,
+                                     .addresses = addresses,
+                                     .file = node->file,
+                                     .origin_ns = wall_ns(),
+                                     .id = id,
+                                     .start = node->starts++,
+                                     .listener = STDERR_FILENO + 1};
+    int pair[2];
+    ck_assert_int_eq(socketpair(AF_UNIX, SOCK_SEQPACKET, 0, pair), 0);
+    memset(&node->seen, 0, sizeof node->seen);
+    node->pid = fork();
+    if (node->pid == 0) {
+        for (int standard = 0; standard <= STDERR_FILENO; standard++)
+            dup2(pair[1], standard);
+        dup2(node->listener, plan.listener);
+        system_close_from(plan.listener + 1);
+        member_run(&plan);
+    }
+    ck_assert_int_gt(node->pid, 0);
+    close(pair[1]);
+    node->socket = pair[0];
+    RUN_UNTIL(node->seen.opened || node->seen.exited);
+}
+
+static void read_plan(uint32_t count, const char *raft, const char *more)
+{
+    struct text plan = {0};
+    struct error error;
+    text_add(&plan, "{'cluster': {'nodes': %u, 'raft': {%s}%s}, 'disk': {'fsync': '1ms'}}", count,
+             raft, more);
+    ck_assert_msg(quoted_read(text_of(&plan), &scenario, &error), "%s", error.text);
+    text_close(&plan);
+}
+
+static void start_all(uint32_t count, const char *raft, const char *more)
+{
+    read_plan(count, raft, more);
+    for (uint32_t id = 1; id <= count; id++)
+        start(id);
+}
+
+static void order(uint32_t id, struct member_order order)
+{
+    assert_quietly(send(nodes[id].socket, &order, sizeof order, MSG_NOSIGNAL) == sizeof order);
+}
+
+static void elect(uint32_t id)
+{
+    order(id, (struct member_order){.input = RAFT_CAMPAIGN});
+    RUN_UNTIL(seen(id)->view.role == RAFT_LEADER);
+    for (uint32_t other = 1; other <= scenario.node_count; other++)
+        RUN_UNTIL(!nodes[other].pid || seen(other)->applied == seen(id)->last);
+}
+
+static void commit(uint32_t id, uint64_t command)
+{
+    order(id, (struct member_order){.input = RAFT_PROPOSE, .node = 7, .value = command});
+    RUN_UNTIL(seen(id)->log[seen(id)->applied].id == command);
+}
+
+static bool has_exited_with(uint32_t id, int status)
+{
+    RUN_UNTIL(seen(id)->exited);
+    return WIFEXITED(seen(id)->status) && WEXITSTATUS(seen(id)->status) == status;
+}
+
+static const char *const hosts[] = {
+    PATIENT ", 'flavor': 'paper'",
+    PATIENT ", 'flavor': 'etcd', 'sync_blocks': 'loop'",
+    PATIENT ", 'flavor': 'raft-rs', 'sync_blocks': 'node', 'pre_vote': true",
+};
+
+START_TEST(a_command_outlives_the_leader_that_committed_it)
+{
+    start_all(3, hosts[_i], "");
+    elect(1);
+    commit(2, 42);
+    const struct record *proposed = &seen(2)->latest[RECORD_PROPOSED];
+    ck_assert(proposed->node == 2 && proposed->index == 7 && proposed->value == 42);
+    crash(1);
+    elect(2);
+    commit(2, 43);
+    start(1);
+    RUN_UNTIL(seen(1)->applied == 4);
+    ck_assert(seen(1)->log[2].id == 42 && seen(1)->log[4].id == 43 && seen(1)->view.lead == 2);
+}
+END_TEST
+
+START_TEST(sender_and_receiver_report_a_message_alike)
+{
+    start_all(2, "'election_timeout': ['1h', '1h'], 'heartbeat': '30min', 'flavor': 'etcd'", "");
+    elect(1);
+    RUN_UNTIL(seen(2)->counts[RECORD_DELIVERED] == seen(1)->counts[RECORD_SENT]);
+    const struct record *sent = &seen(1)->latest[RECORD_SENT];
+    const struct record *got = &seen(2)->latest[RECORD_DELIVERED];
+    ck_assert(sent->node == 1 && sent->peer == 2 && got->node == 2 && got->peer == 1);
+    ck_assert(got->value == sent->value && got->message == sent->message && got->term == 1);
+    ck_assert_uint_ne(seen(2)->latest[RECORD_SENT].value, sent->value);
+}
+END_TEST
+
+START_TEST(a_restart_reports_term_vote_and_a_long_log)
+{
+    start_all(1, PATIENT, "");
+    elect(1);
+    for (uint64_t command = 1; command <= MEMBER_ENTRIES_MAX; command++) {
+        order(1, (struct member_order){.input = RAFT_PROPOSE, .value = command});
+        RUN_UNTIL(seen(1)->last > command);
+    }
+    commit(1, 5000);
+    crash(1);
+    start(1);
+    ck_assert(seen(1)->view.term == 1 && seen(1)->view.vote == 1);
+    ck_assert_uint_eq(seen(1)->last, MEMBER_ENTRIES_MAX + 2);
+    ck_assert_uint_eq(seen(1)->log[seen(1)->last].id, 5000);
+}
+END_TEST
+
+START_TEST(the_planned_log_is_there_at_first_and_gone_after_a_wipe)
+{
+    start_all(1, PATIENT, ", 'overrides': {'n1': {'start': {'term': 5, 'log': [1, 4]}}}");
+    for (int again = 0; again <= 1; again++) {
+        ck_assert(seen(1)->view.term == 5 && seen(1)->last == 2 && seen(1)->log[2].term == 4);
+        crash(1);
+        if (again)
+            remove(nodes[1].file);
+        start(1);
+    }
+    ck_assert(seen(1)->opened && seen(1)->view.term == 0 && seen(1)->last == 0);
+}
+END_TEST
+
+START_TEST(a_torn_tail_is_cut_so_that_later_records_can_be_read)
+{
+    start_all(1, PATIENT, "");
+    elect(1);
+    commit(1, 42);
+    crash(1);
+    int file = open(nodes[1].file, O_WRONLY);
+    ck_assert_int_eq(ftruncate(file, lseek(file, 0, SEEK_END) - 3), 0);
+    close(file);
+    start(1);
+    ck_assert_uint_eq(seen(1)->last, 1);
+    elect(1);
+    commit(1, 43);
+    crash(1);
+    start(1);
+    ck_assert(seen(1)->last == 3 && seen(1)->log[3].id == 43);
+}
+END_TEST
+
+START_TEST(damage_stops_the_start_with_its_offset)
+{
+    start_all(1, PATIENT, "");
+    elect(1);
+    crash(1);
+    int file = open(nodes[1].file, O_WRONLY);
+    ck_assert_int_eq(pwrite(file, "!", 1, 50), 1);
+    close(file);
+    start(1);
+    ck_assert(has_exited_with(1, 1) && !seen(1)->opened);
+    ck_assert_ptr_nonnull(strstr(seen(1)->complaint, "is damaged at byte 49"));
+}
+END_TEST
+
+START_TEST(a_follower_that_lost_acknowledged_entries_panics)
+{
+    start_all(2, PATIENT ", 'flavor': 'etcd'", "");
+    elect(1);
+    crash(2);
+    remove(nodes[2].file);
+    start(2);
+    ck_assert(has_exited_with(2, 1) && seen(2)->panicked);
+}
+END_TEST
+
+START_TEST(a_spoiled_dial_is_reported_with_its_reason_until_it_is_mended)
+{
+    start_all(3, PATIENT, "");
+    order(1, (struct member_order){.kind = MEMBER_SPOIL_DIALS, .node = 3, .value = (uint64_t)_i});
+    order(1, (struct member_order){.input = RAFT_CAMPAIGN});
+    RUN_UNTIL(seen(1)->counts[RECORD_DISCONNECTED] > 0);
+    const struct record *record = &seen(1)->latest[RECORD_DISCONNECTED];
+    ck_assert(record->node == 1 && record->peer == 3 && record->detail == _i);
+    ck_assert_uint_eq(seen(3)->counts[RECORD_DELIVERED], 0);
+    order(1, (struct member_order){.kind = MEMBER_SPOIL_DIALS, .node = 3});
+    RUN_UNTIL(seen(1)->counts[RECORD_CONNECTED] > 0 && seen(3)->view.lead == 1);
+    ck_assert_uint_eq(seen(1)->counts[RECORD_DISCONNECTED], 1);
+}
+END_TEST
+
+START_TEST(a_follower_refuses_only_a_client_that_waits)
+{
+    start_all(2, PATIENT ", 'followers': 'refuse'", "");
+    elect(1);
+    order(2, (struct member_order){.input = RAFT_PROPOSE, .awaited = true, .value = 41});
+    commit(2, 42);
+    const struct record *dropped = &seen(2)->latest[RECORD_PROPOSAL_DROPPED];
+    ck_assert(dropped->value == 41 && dropped->peer == 1 && seen(2)->last == 2);
+}
+END_TEST
+
+START_TEST(a_leader_that_is_stopped_hands_over_if_its_host_does)
+{
+    start_all(3, _i ? PATIENT ", 'stop_hands_over': true" : PATIENT, "");
+    elect(1);
+    commit(1, 42);
+    kill(nodes[1].pid, SIGTERM);
+    ck_assert(has_exited_with(1, 0));
+    ck_assert_int_eq(seen(1)->view.lead != 1, _i);
+}
+END_TEST
+
+START_TEST(a_node_exits_at_the_end_of_its_input)
+{
+    start_all(1, PATIENT, "");
+    shutdown(nodes[1].socket, SHUT_WR);
+    ck_assert(has_exited_with(1, 0));
+}
+END_TEST
+
+/* Without the skip it would take 100 s. */
+START_TEST(a_single_member_skips_its_first_ticks)
+{
+    start_all(1,
+              "'tick': '10ms', 'election_ticks': 10000, 'max_election_ticks': 10001, "
+              "'heartbeat_ticks': 1, 'skip_first_ticks': true",
+              "");
+    RUN_UNTIL(seen(1)->view.role == RAFT_LEADER);
+    ck_assert_uint_eq(seen(1)->campaigns, 1);
+}
+END_TEST
+
+START_TEST(one_of_three_skips_its_first_ticks_once_both_peers_are_up)
+{
+    start_all(3,
+              "'tick': '10ms', 'election_ticks': 10000, 'max_election_ticks': 10001, "
+              "'heartbeat_ticks': 1",
+              ", 'overrides': {'n1': {'skip_first_ticks': true}}");
+    RUN_UNTIL(seen(1)->view.role == RAFT_LEADER);
+    ck_assert_uint_eq(seen(1)->campaigns, 1);
+}
+END_TEST
+
+/* The pause makes a burst with more campaigns than one report holds. */
+START_TEST(without_a_transport_terms_rise_and_each_campaign_is_reported)
+{
+    read_plan(2, HASTY ", 'no_transport': true, 'missed_ticks': 'burst'", "");
+    start(1);
+    RUN_UNTIL(seen(1)->view.term > 0);
+    kill(nodes[1].pid, SIGSTOP);
+    poll(NULL, 0, 50);
+    kill(nodes[1].pid, SIGCONT);
+    RUN_UNTIL(seen(1)->view.term >= 30);
+    ck_assert_uint_eq(seen(1)->campaigns, seen(1)->view.term);
+    ck_assert_uint_eq(seen(1)->counts[RECORD_SENT], 0);
+    ck_assert_int_eq(seen(1)->latest[RECORD_LOST].detail, LOSS_NO_TRANSPORT);
+}
+END_TEST
+
+START_TEST(a_node_without_loop_or_voters_neither_sends_nor_writes)
+{
+    read_plan(2, _i ? HASTY ", 'no_loop': true" : HASTY ", 'no_voters': true", "");
+    start(1);
+    order(1, (struct member_order){.input = RAFT_CAMPAIGN});
+    poll(NULL, 0, 20);
+    order(1, (struct member_order){.input = RAFT_PROPOSE, .value = 1});
+    RUN_UNTIL(seen(1)->counts[RECORD_PROPOSED] > 0);
+    ck_assert(seen(1)->counts[RECORD_SENT] == 0 && seen(1)->writes[1].ticket == 0);
+    ck_assert_int_eq(seen(1)->latest[RECORD_LOST].detail == LOSS_DISCARDED, _i);
+}
+END_TEST
+
+START_TEST(host_faults_that_a_live_node_lacks_are_refused_by_their_key)
+{
+    const char *key = NULL;
+    struct error error;
+    read_plan(1, PATIENT, "");
+    for (enum host_fault fault = 0; fault < HOST_FAULT_COUNT; fault++) {
+        struct node_options options = options_of(1);
+        bool has = fault == HOST_NO_TRANSPORT || fault == HOST_NO_LOOP || fault == HOST_NO_VOTERS;
+        options.host.faults = 1u << fault;
+        ck_assert_int_eq(system_builtin.accepts(NULL, &scenario, &options, &key, &error), has);
+        if (!has)
+            ck_assert_str_eq(key, host_fault_key(fault));
+    }
+}
+END_TEST
+
+Suite *suite_member(void)
+{
+    Suite *suite = suite_create("member");
+    TCase *each = tcase_create("processes");
+    tcase_add_checked_fixture(each, set_up, tear_down);
+    tcase_add_loop_test(each, a_command_outlives_the_leader_that_committed_it, 0, countof(hosts));
+    tcase_add_test(each, sender_and_receiver_report_a_message_alike);
+    tcase_add_test(each, a_restart_reports_term_vote_and_a_long_log);
+    tcase_add_test(each, the_planned_log_is_there_at_first_and_gone_after_a_wipe);
+    tcase_add_test(each, a_torn_tail_is_cut_so_that_later_records_can_be_read);
+    tcase_add_test(each, damage_stops_the_start_with_its_offset);
+    tcase_add_test(each, a_follower_that_lost_acknowledged_entries_panics);
+    tcase_add_loop_test(each, a_spoiled_dial_is_reported_with_its_reason_until_it_is_mended,
+                        DISCONNECT_CERTIFICATE, DISCONNECT_VERSION + 1);
+    tcase_add_test(each, a_follower_refuses_only_a_client_that_waits);
+    tcase_add_loop_test(each, a_leader_that_is_stopped_hands_over_if_its_host_does, 0, 2);
+    tcase_add_test(each, a_node_exits_at_the_end_of_its_input);
+    tcase_add_test(each, a_single_member_skips_its_first_ticks);
+    tcase_add_test(each, one_of_three_skips_its_first_ticks_once_both_peers_are_up);
+    tcase_add_test(each, without_a_transport_terms_rise_and_each_campaign_is_reported);
+    tcase_add_loop_test(each, a_node_without_loop_or_voters_neither_sends_nor_writes, 0, 2);
+    tcase_add_test(each, host_faults_that_a_live_node_lacks_are_refused_by_their_key);
+    suite_add_tcase(suite, each);
+    return suite;
+}

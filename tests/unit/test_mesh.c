@@ -1,0 +1,343 @@
+/* Node 1 sends to node 2 over loopback. Each has its own loop, so that a test can stall one. */
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "sim/base/stopwatch.h"
+#include "sim/cluster/member/frame.h"
+#include "sim/cluster/member/io/keys.h"
+#include "sim/cluster/member/io/mesh.h"
+#include "tests/unit/loopback.h"
+
+enum { NODES = 3, QUEUE = 8 };
+
+struct end {
+    uv_loop_t loop;
+    struct mesh *mesh;
+    int socket; /* the mesh listens on a copy */
+    bool stalled, rejects;
+    struct bytes received;
+    uint32_t sender, changes, lost_in_queue, lost_with_connection;
+    enum disconnect failure;
+};
+
+static struct end ends[3];
+static struct end *const sender = &ends[1], *const receiver = &ends[2];
+static struct sockaddr_in addresses[NODES + 1];
+static struct member_keys *keys;
+static struct mesh_limits limits;
+static uint64_t give_up_ns;
+static void (*sigpipe_before)(int);
+
+static bool on_received(void *context, const struct mesh_message *message)
+{
+    struct end *end = context;
+    end->sender = message->peer;
+    bytes_add(&end->received, message->bytes, message->size);
+    return !end->rejects;
+}
+
+static void on_lost(void *context, const struct mesh_message *message, enum loss_reason why)
+{
+    struct end *end = context;
+    assert_quietly(message->peer == 2);
+    end->lost_in_queue += why == LOSS_QUEUE;
+    end->lost_with_connection += why == LOSS_CONNECTION;
+}
+
+static void on_changed(void *context, uint32_t peer, enum disconnect why)
+{
+    struct end *end = context;
+    ck_assert_uint_eq(peer, 2);
+    end->changes++;
+    end->failure = why;
+}
+
+static void set_up(void)
+{
+    sigpipe_before = signal(SIGPIPE, SIG_IGN);
+    keys = member_keys_new(NODES);
+    give_up_ns = wall_ns() + 30 * NS_PER_S;
+    limits = (struct mesh_limits){.dial_ns = 60 * NS_PER_S,
+                                  .timeout_ns = 60 * NS_PER_S,
+                                  .retry_min_ns = NS_PER_MS,
+                                  .queue_count = QUEUE,
+                                  .queue_bytes = 2 * (size_t)FRAME_PAYLOAD_MAX};
+    for (uint32_t id = 1; id < countof(ends); id++) {
+        ends[id] = (struct end){.socket = loopback_socket(&addresses[id])};
+        ck_assert_int_eq(uv_loop_init(&ends[id].loop), 0);
+    }
+}
+
+static void tear_down(void)
+{
+    for (struct end *end = sender; end <= receiver; end++) {
+        if (end->mesh)
+            mesh_close(end->mesh);
+        close(end->socket);
+        uv_run(&end->loop, UV_RUN_DEFAULT);
+        ck_assert_int_eq(uv_loop_close(&end->loop), 0);
+        free(end->received.data);
+    }
+    member_keys_free(keys);
+    signal(SIGPIPE, sigpipe_before);
+}
+
+static void open_as(struct end *end, uint32_t id)
+{
+    const struct mesh_plan plan = {.self = keys_identity(keys, id, DISCONNECT_NONE),
+                                   .limits = limits,
+                                   .addresses = addresses,
+                                   .node_count = NODES,
+                                   .listener = dup(end->socket),
+                                   .context = end,
+                                   .received = on_received,
+                                   .lost = on_lost,
+                                   .changed = on_changed};
+    end->mesh = mesh_open(&end->loop, &plan, &(struct error){""});
+    ck_assert_ptr_nonnull(end->mesh);
+}
+
+static void open_both(void)
+{
+    open_as(sender, 1);
+    open_as(receiver, 2);
+}
+
+static void turn(void)
+{
+    struct pollfd loops[2];
+    nfds_t count = 0;
+    assert_quietly(wall_ns() < give_up_ns);
+    for (struct end *end = sender; end <= receiver; end++)
+        if (!end->stalled) {
+            uv_run(&end->loop, UV_RUN_NOWAIT);
+            loops[count++] = (struct pollfd){.fd = uv_backend_fd(&end->loop), .events = POLLIN};
+        }
+    poll(loops, count, 1);
+}
+
+#define RUN_UNTIL(condition)                                                                       \
+    while (!(condition))                                                                           \
+    turn()
+
+static void send_text(const char *text)
+{
+    mesh_send(sender->mesh, &(struct mesh_message){2, (const uint8_t *)text, strlen(text)});
+}
+
+static void expect_delivery(void)
+{
+    receiver->received.size = 0;
+    send_text("again");
+    RUN_UNTIL(receiver->received.size >= 5 && mesh_is_connected(sender->mesh, 2));
+    ck_assert_mem_eq(receiver->received.data, "again", 5);
+    ck_assert_int_eq(sender->failure, DISCONNECT_NONE);
+}
+
+START_TEST(messages_of_any_size_arrive_in_order_and_name_their_sender)
+{
+    uint8_t *large = allocate(FRAME_PAYLOAD_MAX, 1);
+    for (size_t i = 0; i < FRAME_PAYLOAD_MAX; i++)
+        large[i] = (uint8_t)(i % 251);
+    open_both();
+    send_text("a");
+    mesh_send(sender->mesh, &(struct mesh_message){2, large, FRAME_PAYLOAD_MAX});
+    send_text("z");
+    RUN_UNTIL(receiver->received.size == FRAME_PAYLOAD_MAX + 2);
+    const uint8_t *got = receiver->received.data;
+    ck_assert(got[0] == 'a' && got[FRAME_PAYLOAD_MAX + 1] == 'z');
+    ck_assert(memcmp(got + 1, large, FRAME_PAYLOAD_MAX) == 0);
+    ck_assert(receiver->sender == 1 && sender->changes == 0);
+    free(large);
+}
+END_TEST
+
+static void expect_refusal(const struct identity *shown, enum disconnect why)
+{
+    const struct identity own = keys_identity(keys, 1, DISCONNECT_NONE);
+    open_both();
+    mesh_dial_as(sender->mesh, 2, shown);
+    send_text("refused");
+    RUN_UNTIL(sender->changes > 0);
+    ck_assert_int_eq(sender->failure, why);
+    mesh_dial_as(sender->mesh, 2, &own);
+    ck_assert_uint_eq(receiver->received.size, 0);
+    expect_delivery();
+}
+
+START_TEST(a_dialer_learns_why_it_is_refused)
+{
+    const struct identity shown = keys_identity(keys, 1, (enum disconnect)_i);
+    expect_refusal(&shown, (enum disconnect)_i);
+}
+END_TEST
+
+START_TEST(a_node_cannot_send_with_the_certificate_of_another)
+{
+    struct identity shown = keys_identity(keys, 3, DISCONNECT_NONE);
+    shown.id = 1;
+    expect_refusal(&shown, DISCONNECT_CERTIFICATE);
+}
+END_TEST
+
+/* The second time it is the right node, of another cluster's authority. */
+START_TEST(nothing_is_sent_to_another_node_at_the_address)
+{
+    struct member_keys *own = keys, *other = member_keys_new(NODES);
+    open_as(sender, 1);
+    keys = _i ? other : own;
+    open_as(receiver, _i ? 2 : 3);
+    keys = own;
+    send_text("secret");
+    RUN_UNTIL(sender->changes > 0);
+    ck_assert_int_eq(sender->failure, DISCONNECT_CERTIFICATE);
+    ck_assert_uint_eq(sender->lost_with_connection, 1);
+    mesh_close(receiver->mesh);
+    receiver->mesh = NULL;
+    member_keys_free(other);
+}
+END_TEST
+
+START_TEST(a_peer_that_is_down_is_reported_once_and_reached_when_it_is_up)
+{
+    open_as(sender, 1);
+    for (uint32_t tries = 1; tries <= 3; tries++) {
+        send_text("lost");
+        RUN_UNTIL(sender->lost_with_connection == tries);
+    }
+    ck_assert(sender->changes == 1 && sender->failure == DISCONNECT_REFUSED);
+    open_as(receiver, 2);
+    expect_delivery();
+    ck_assert_uint_eq(sender->changes, 2);
+}
+END_TEST
+
+START_TEST(no_dial_is_made_during_the_back_off)
+{
+    limits.retry_min_ns = 3600 * NS_PER_S;
+    open_as(sender, 1);
+    send_text("lost");
+    RUN_UNTIL(sender->changes > 0);
+    ck_assert_int_eq(listen(receiver->socket, 1), 0);
+    send_text("waits");
+    turn();
+    ck_assert_int_eq(poll(&(struct pollfd){.fd = receiver->socket, .events = POLLIN}, 1, 10), 0);
+    ck_assert_uint_eq(sender->lost_with_connection, 1);
+}
+END_TEST
+
+START_TEST(a_peer_that_restarts_is_dialed_again)
+{
+    open_both();
+    expect_delivery();
+    mesh_close(receiver->mesh);
+    RUN_UNTIL(sender->changes > 0);
+    ck_assert_int_eq(sender->failure, DISCONNECT_RESET);
+    open_as(receiver, 2);
+    expect_delivery();
+}
+END_TEST
+
+START_TEST(a_silent_peer_fills_the_queue_and_the_dial_times_out)
+{
+    limits.dial_ns = 20 * NS_PER_MS;
+    open_both();
+    receiver->stalled = true;
+    for (int i = 0; i < QUEUE + 3; i++)
+        send_text("x");
+    ck_assert_uint_eq(sender->lost_in_queue, 3);
+    RUN_UNTIL(sender->changes > 0);
+    ck_assert_int_eq(sender->failure, DISCONNECT_DIAL_TIMEOUT);
+    ck_assert_uint_eq(sender->lost_with_connection, QUEUE);
+}
+END_TEST
+
+START_TEST(a_peer_that_stops_reading_fills_the_queue_and_times_out)
+{
+    uint8_t *large = allocate(FRAME_PAYLOAD_MAX, 1);
+    limits.timeout_ns = 100 * NS_PER_MS;
+    open_both();
+    expect_delivery();
+    receiver->stalled = true;
+    while (sender->lost_in_queue == 0)
+        mesh_send(sender->mesh, &(struct mesh_message){2, large, FRAME_PAYLOAD_MAX});
+    RUN_UNTIL(sender->changes > 0);
+    ck_assert_int_eq(sender->failure, DISCONNECT_TIMEOUT);
+    ck_assert_uint_eq(sender->lost_with_connection, 2);
+    free(large);
+}
+END_TEST
+
+START_TEST(a_message_that_makes_no_sense_ends_its_connection)
+{
+    open_both();
+    receiver->rejects = true;
+    send_text("1");
+    send_text("2");
+    RUN_UNTIL(sender->failure == DISCONNECT_RESET);
+    ck_assert_uint_eq(receiver->received.size, 1);
+}
+END_TEST
+
+static int connect_plainly(void)
+{
+    int client = socket(AF_INET, SOCK_STREAM, 0);
+    assert_quietly(connect(client, (struct sockaddr *)&addresses[2], sizeof *addresses) == 0);
+    return client;
+}
+
+static bool is_closed(int client)
+{
+    char block[256];
+    return poll(&(struct pollfd){.fd = client, .events = POLLIN}, 1, 0) == 1 &&
+           read(client, block, sizeof block) <= 0;
+}
+
+START_TEST(a_client_without_tls_is_closed)
+{
+    open_both();
+    int client = connect_plainly();
+    ck_assert_int_eq(write(client, "GET / HTTP/1.0\r\n\r\n", 18), 18);
+    RUN_UNTIL(is_closed(client));
+    ck_assert_uint_eq(receiver->received.size, 0);
+    close(client);
+}
+END_TEST
+
+START_TEST(silent_clients_do_not_keep_a_peer_out)
+{
+    int clients[70];
+    open_both();
+    for (size_t i = 0; i < countof(clients); i++)
+        clients[i] = connect_plainly();
+    expect_delivery();
+    RUN_UNTIL(is_closed(clients[0]));
+    ck_assert(!is_closed(clients[countof(clients) - 1]));
+    for (size_t i = 0; i < countof(clients); i++)
+        close(clients[i]);
+}
+END_TEST
+
+Suite *suite_mesh(void)
+{
+    Suite *suite = suite_create("mesh");
+    TCase *each = tcase_create("loopback");
+    tcase_add_checked_fixture(each, set_up, tear_down);
+    tcase_add_test(each, messages_of_any_size_arrive_in_order_and_name_their_sender);
+    tcase_add_loop_test(each, a_dialer_learns_why_it_is_refused, DISCONNECT_CERTIFICATE,
+                        DISCONNECT_VERSION + 1);
+    tcase_add_test(each, a_node_cannot_send_with_the_certificate_of_another);
+    tcase_add_loop_test(each, nothing_is_sent_to_another_node_at_the_address, 0, 2);
+    tcase_add_test(each, a_peer_that_is_down_is_reported_once_and_reached_when_it_is_up);
+    tcase_add_test(each, no_dial_is_made_during_the_back_off);
+    tcase_add_test(each, a_peer_that_restarts_is_dialed_again);
+    tcase_add_test(each, a_silent_peer_fills_the_queue_and_the_dial_times_out);
+    tcase_add_test(each, a_peer_that_stops_reading_fills_the_queue_and_times_out);
+    tcase_add_test(each, a_message_that_makes_no_sense_ends_its_connection);
+    tcase_add_test(each, a_client_without_tls_is_closed);
+    tcase_add_test(each, silent_clients_do_not_keep_a_peer_out);
+    suite_add_tcase(suite, each);
+    return suite;
+}

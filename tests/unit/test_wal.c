@@ -1,0 +1,142 @@
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/cluster/member/wal.h"
+#include "tests/unit/unit.h"
+
+static const struct raft_entry first[] = {{1, 0}, {1, 10}, {1, 11}}, later[] = {{2, 0}};
+
+/* A vote, three entries, a new term, and a new leader that overwrites two entries. */
+static const struct raft_write writes[] = {
+    {.term = 1, .vote = 3},
+    {.term = 1, .vote = 3, .from = 1, .entries = first, .entry_count = 3},
+    {.term = 2, .commit = 1},
+    {.term = 2, .commit = 1, .from = 2, .entries = later, .entry_count = 1},
+};
+/* By the number of records. */
+static const uint64_t terms[] = {0, 1, 1, 2, 2}, counts[] = {0, 0, 3, 3, 2};
+
+struct example {
+    struct bytes file;
+    size_t ends[1 + countof(writes)]; /* of the header, then of each record */
+};
+
+static struct example example(void)
+{
+    struct example example = {0};
+    wal_encode_header(&example.file);
+    example.ends[0] = example.file.size;
+    for (size_t i = 0; i < countof(writes); i++) {
+        wal_encode(&example.file, &writes[i]);
+        example.ends[i + 1] = example.file.size;
+    }
+    return example;
+}
+
+/* How many records end within `size` bytes. */
+static size_t records_within(const struct example *example, size_t size)
+{
+    size_t count = 0;
+    while (count < countof(writes) && example->ends[count + 1] <= size)
+        count++;
+    return count;
+}
+
+static size_t sound_within(const struct example *example, size_t size)
+{
+    return size < example->ends[0] ? 0 : example->ends[records_within(example, size)];
+}
+
+START_TEST(records_add_up_to_the_last_state)
+{
+    struct example whole = example();
+    struct wal wal;
+    const struct raft_durable *durable = &wal.durable;
+    ck_assert_int_eq(wal_decode(whole.file.data, whole.file.size, &wal), WAL_WHOLE);
+    ck_assert(durable->term == 2 && durable->vote == 0 && durable->commit == 1);
+    ck_assert(durable->first == 1 && durable->count == 2);
+    ck_assert_mem_eq(durable->entries, ((struct raft_entry[]){{1, 0}, {2, 0}}), 2 * sizeof *first);
+    free(wal.entries);
+    ck_assert_int_eq(wal_decode(whole.file.data, whole.ends[1], &wal), WAL_WHOLE);
+    ck_assert_uint_eq(durable->vote, 3);
+    free(whole.file.data);
+}
+END_TEST
+
+/* The second time, zeros follow the cut. */
+START_TEST(a_file_cut_anywhere_keeps_its_whole_records)
+{
+    struct example whole = example();
+    size_t zeros = _i ? 512 : 0;
+    for (size_t size = 0; size <= whole.file.size; size++) {
+        struct wal wal;
+        uint8_t *copy = memcpy(allocate(size + zeros, 1), whole.file.data, size);
+        size_t records = records_within(&whole, size);
+        bool torn = zeros > 0 || size != whole.ends[records];
+        assert_quietly(wal_decode(copy, size + zeros, &wal) == (torn ? WAL_TORN : WAL_WHOLE));
+        assert_quietly(wal.sound == sound_within(&whole, size));
+        assert_quietly(wal.durable.term == terms[records] && wal.durable.count == counts[records]);
+        free(wal.entries);
+        free(copy);
+    }
+    free(whole.file.data);
+}
+END_TEST
+
+/* But for the last byte becoming 0, which looks exactly like a write that was cut there. */
+START_TEST(any_change_of_any_byte_is_damage_at_its_record)
+{
+    struct example whole = example();
+    uint8_t *bytes = whole.file.data;
+    for (size_t at = 0; at < whole.file.size; at++)
+        for (unsigned flip = 1; flip <= UINT8_MAX; flip++) {
+            struct wal wal;
+            bytes[at] ^= (uint8_t)flip;
+            bool cut = at == whole.file.size - 1 && bytes[at] == 0;
+            assert_quietly(wal_decode(bytes, whole.file.size, &wal) ==
+                           (cut ? WAL_TORN : WAL_DAMAGED));
+            assert_quietly(wal.sound == sound_within(&whole, at));
+            bytes[at] ^= (uint8_t)flip;
+            free(wal.entries);
+        }
+    free(bytes);
+}
+END_TEST
+
+START_TEST(zeros_before_a_good_record_are_damage)
+{
+    struct example whole = example();
+    struct wal wal;
+    memset(whole.file.data + whole.ends[2], 0, whole.ends[3] - whole.ends[2]);
+    ck_assert_int_eq(wal_decode(whole.file.data, whole.file.size, &wal), WAL_DAMAGED);
+    ck_assert_uint_eq(wal.sound, whole.ends[2]);
+    free(wal.entries);
+    free(whole.file.data);
+}
+END_TEST
+
+START_TEST(entries_that_leave_a_gap_are_damage)
+{
+    struct example whole = example();
+    struct wal wal;
+    wal_encode(&whole.file,
+               &(struct raft_write){.term = 2, .from = 4, .entries = later, .entry_count = 1});
+    ck_assert_int_eq(wal_decode(whole.file.data, whole.file.size, &wal), WAL_DAMAGED);
+    ck_assert_uint_eq(wal.sound, whole.ends[countof(writes)]);
+    free(wal.entries);
+    free(whole.file.data);
+}
+END_TEST
+
+Suite *suite_wal(void)
+{
+    Suite *suite = suite_create("wal");
+    TCase *each = tcase_create("records");
+    tcase_add_test(each, records_add_up_to_the_last_state);
+    tcase_add_loop_test(each, a_file_cut_anywhere_keeps_its_whole_records, 0, 2);
+    tcase_add_test(each, any_change_of_any_byte_is_damage_at_its_record);
+    tcase_add_test(each, zeros_before_a_good_record_are_damage);
+    tcase_add_test(each, entries_that_leave_a_gap_are_damage);
+    suite_add_tcase(suite, each);
+    return suite;
+}
