@@ -176,6 +176,8 @@ static bool write_logging(const struct deployment *deployment, const char *folde
         /* These repeat themselves many times a second while a node is down. */
         {"org.apache.kafka.clients.NetworkClient", "ERROR", false},
         {"org.apache.kafka.image.loader.MetadataLoader", "WARN", false},
+        /* A broker would list all its settings five times. */
+        {"org.apache.kafka.common.config.AbstractConfig", "WARN", true},
     };
     bool two = is_kafka_4(deployment->server);
     struct text text = {0};

@@ -62,7 +62,8 @@ final class Client {
                 if (condition.call())
                     return;
             } catch (ExecutionException | RetriableException e) {
-                if (!(e instanceof RetriableException || e.getCause() instanceof RetriableException))
+                Throwable failure = e instanceof ExecutionException ? e.getCause() : e;
+                if (!(failure instanceof RetriableException))
                     throw e;
             }
         }
@@ -79,8 +80,11 @@ final class Client {
         for (String line; (line = input.readLine()) != null;) {
             String[] words = line.split(" ");
             int partition = Integer.parseInt(words[2]) - first, size = Integer.parseInt(words[3]);
-            sender.execute(() -> send(producer, words[1],
-                                      new ProducerRecord<>(topic, partition, null, new byte[size])));
+            // The value is made when it is sent: records that wait take no memory.
+            sender.execute(() -> {
+                byte[] value = new byte[size];
+                send(producer, words[1], new ProducerRecord<>(topic, partition, null, value));
+            });
         }
     }
 

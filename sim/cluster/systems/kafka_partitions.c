@@ -15,6 +15,16 @@ struct kafka_change {
     bool sets_leader, sets_isr, unclean;
 };
 
+struct leadership {
+    uint64_t epoch;
+    bool leads;
+};
+
+struct kafka_partition {
+    struct record agreed;                     /* its last PARTITION_CHANGED */
+    struct leadership led[LAB_HOSTS_MAX + 1]; /* as each broker believes */
+};
+
 /* How the name of a controller's operation, or of a step of one, begins. */
 struct kafka_cause {
     const char *name;
@@ -94,7 +104,7 @@ static void apply(struct kafka_partitions *partitions, const struct deployment *
     struct record record = change->record;
     record.node = id;
     if (record.kind == RECORD_PARTITION_CHANGED) {
-        struct record *agreed = &partitions->agreed[record.index];
+        struct record *agreed = &partitions->items[record.index].agreed;
         if (!change->sets_leader) {
             record.peer = agreed->peer;
             record.term = max_u64(record.term, agreed->term);
@@ -247,30 +257,38 @@ static void commit_election(struct kafka_partitions *partitions,
     }
 }
 
+/* The line of a new follower does not show whether it led: Kafka 3.9 names the new leader as the
+ * previous one. */
 static void read_broker(struct kafka_partitions *partitions, const struct deployment *deployment,
                         uint32_t id, const char *text)
 {
-    bool leads = starts_with(text, "Leader ");
-    struct record record = {.kind = leads ? RECORD_PARTITION_LED : RECORD_PARTITION_LEFT,
-                            .node = id};
-    bool leaves = starts_with(text, "Follower ") &&
-                  kafka_node(deployment, text, " Previous leader Some(") == id;
-    const char *epoch = leads ? " starts at leader epoch " : " previous leader epoch was ";
-    if ((!leads && !leaves) || !read_partition(deployment, kafka_after(text, " "), &record.index) ||
-        !kafka_number(text, epoch, &record.term) ||
-        !kafka_number(text, " from offset ", &record.value))
+    bool leads = starts_with(text, "Leader "), follows = starts_with(text, "Follower ");
+    const char *name =
+        leads || follows ? kafka_after(text, " ") : kafka_after(text, "Creating new partition ");
+    struct record record = {.node = id};
+    if (!read_partition(deployment, name, &record.index))
         return;
-    if (leads)
+    struct leadership *led = &partitions->items[record.index].led[id];
+    kafka_number(text, " from offset ", &record.value);
+    if (leads && kafka_number(text, " starts at leader epoch ", &record.term)) {
+        record.kind = RECORD_PARTITION_LED;
         commit_election(partitions, deployment, &record);
-    deployment->tell(deployment->context, record);
+        deployment->tell(deployment->context, record);
+    } else if (follows && led->leads) {
+        record.kind = RECORD_PARTITION_LEFT;
+        record.term = led->epoch;
+        deployment->tell(deployment->context, record);
+    }
+    /* Each process creates its partitions anew, so this forgets what the last one led. */
+    *led = (struct leadership){.epoch = record.term, .leads = leads};
 }
 
 void kafka_partitions_read(struct kafka_partitions *partitions, const struct deployment *deployment,
                            uint32_t id, const char *line)
 {
-    if (!partitions->agreed)
-        partitions->agreed =
-            allocate(deployment->scenario->layout.partition_count, sizeof *partitions->agreed);
+    if (!partitions->items)
+        partitions->items =
+            allocate(deployment->scenario->layout.partition_count, sizeof *partitions->items);
     const char *controller = kafka_after(kafka_after(line, " [QuorumController id="), "] ");
     const char *broker = kafka_after(kafka_after(line, " [Broker id="), "] ");
     if (controller)
@@ -284,6 +302,6 @@ void kafka_partitions_close(struct kafka_partitions *partitions)
     for (size_t id = 0; id < countof(partitions->controllers); id++)
         free(partitions->controllers[id].operation.items);
     free(partitions->uncommitted.items);
-    free(partitions->agreed);
+    free(partitions->items);
     *partitions = (struct kafka_partitions){0};
 }

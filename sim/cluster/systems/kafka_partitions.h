@@ -23,7 +23,7 @@ struct kafka_controller {
 struct kafka_partitions {
     struct kafka_controller controllers[LAB_HOSTS_MAX + 1];
     struct kafka_changes uncommitted; /* in the order in which they were written */
-    struct record *agreed;            /* [partition]: its last PARTITION_CHANGED */
+    struct kafka_partition *items;    /* [partition_count] */
     uint64_t operations;              /* that changed something */
 };
 
