@@ -245,26 +245,23 @@ static bool start_java(const struct deployment *deployment, uint32_t host,
         "-Djava.net.preferIPv4Stack=true",
         /* Log4j 2 would stop before Kafka has logged its shutdown. */
         "-Dlog4j2.shutdownHookEnabled=false", "-Dlog4j2.disableJmx=true"};
-    char java[PATH_SIZE], jars[PATH_SIZE];
+    char java[PATH_SIZE];
     if (!need_java(java, error) || !write_hosts(deployment, host, error))
         return false;
-    snprintf(jars, sizeof jars, "%s/*", deployment->server->path);
-    struct paths argv = {0};
-    paths_add(&argv, java);
+    struct arguments argv = {0};
+    arguments_add(&argv, "%s", java);
     for (size_t i = 0; i < countof(options); i++)
-        paths_add(&argv, options[i]);
-    paths_add(&argv, is_kafka_4(deployment->server)
-                         ? "-Dlog4j2.configurationFile=logging.properties"
-                         : "-Dlog4j.configuration=file:logging.properties");
-    paths_add(&argv, "-cp");
-    paths_add(&argv, jars);
+        arguments_add(&argv, "%s", options[i]);
+    arguments_add(&argv, "-D%slogging.properties",
+                  is_kafka_4(deployment->server) ? "log4j2.configurationFile="
+                                                 : "log4j.configuration=file:");
+    arguments_add(&argv, "-cp");
+    arguments_add(&argv, "%s/*", deployment->server->path);
     while (*arguments)
-        paths_add(&argv, *arguments++);
-    argv.items = make_room(argv.items, &argv.room, argv.count + 1, sizeof *argv.items);
-    argv.items[argv.count] = NULL;
+        arguments_add(&argv, "%s", *arguments++);
     bool started =
         lab_start(deployment->lab, host, &(struct lab_process){.argv = argv.items}, error);
-    paths_close(&argv);
+    arguments_close(&argv);
     return started;
 }
 
