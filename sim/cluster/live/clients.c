@@ -106,7 +106,7 @@ static void take_answer(struct live *live, struct write write, enum call_outcome
     bool same =
         write.leader && write.leader == latest_leader(live) && leader->view.term == write.term;
     if (same && outcome == CALL_OK)
-        told_commit(leader, write.index);
+        server_commits(leader, write.index);
     else if (same && !write.command && leader->committed_term != write.term)
         leader->probe_ns = live->world->state.now_ns + PROBE_AGAIN_NS;
     if (write.command)

@@ -110,7 +110,7 @@ static struct cluster_state *open_run(void *self, const struct scenario *scenari
                                            .lab = live->lab,
                                            .seed = seed,
                                            .state = allocate(1, server->system->state_size),
-                                           .tell = told_record,
+                                           .tell = server_tells,
                                            .context = live};
     if (!live->lab)
         live_fail(live, 0);

@@ -102,12 +102,12 @@ void mirror_take_report(struct mirror *mirror, const struct member_report *repor
 /* The process is gone. Its file will show what became of its last writes. */
 void mirror_forget_writes(struct mirror *mirror);
 
-/* ---- told.c ---- */
+/* ---- server.c ---- */
 
 /* deployment.tell */
-void told_record(void *live, struct record record);
+void server_tells(void *live, struct record record);
 /* The leader has committed in its term, as far as `index`. */
-void told_commit(struct mirror *leader, uint64_t index);
+void server_commits(struct mirror *leader, uint64_t index);
 
 /* ---- clients.c ---- */
 

@@ -72,7 +72,7 @@ static void follow(struct mirror *mirror, const struct record *record)
     mirror_tell(mirror, NULL, 0);
 }
 
-void told_commit(struct mirror *leader, uint64_t index)
+void server_commits(struct mirror *leader, uint64_t index)
 {
     struct raft_view *view = &leader->view;
     view->commit = max_u64(view->commit + 1, index);
@@ -110,13 +110,13 @@ static void take_other(struct mirror *mirror, struct record record)
         view->transferee = record.peer;
         mirror_tell(mirror, NULL, 0);
     } else if (record.kind == RECORD_COMMITTED && leads) {
-        told_commit(mirror, 0);
+        server_commits(mirror, 0);
     }
 }
 
 /* A node's role is taken with whatever term its line has, so that the rules see a term that goes
  * back. Other lines may come from its peers and be out of date. */
-void told_record(void *self, struct record record)
+void server_tells(void *self, struct record record)
 {
     struct live *live = self;
     struct mirror *mirror = &live->mirrors[record.node];
