@@ -65,7 +65,7 @@ stages   := asan mutants cli lint docs same test tidy golden gate transcripts co
 programs := $(addprefix $(BUILD)/,raftsim unit replay conformance)
 variants := build/asan build/same/gcc-O0 build/same/clang-O3
 # Tests of scripts and the Makefile, where the sanitizers have nothing to see.
-scripted := $(patsubst %,tests/cli/%.sh,build install lint make tidy)
+scripted := $(patsubst %,tests/cli/%.sh,build install lint make servers tidy)
 # Tests of commands that repeat a run over many seeds. They get a program whose `hot` objects are
 # not sanitized; units, goldens and all other tests get one that is sanitized throughout.
 repeated := $(patsubst %,tests/cli/%.sh,advice baseline compare deployed diagnose explain field_reports \
