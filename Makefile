@@ -94,8 +94,8 @@ plot: $(BUILD)/raftsim ## draw the run of SCENARIO=split-vote.json [SEED=7] into
 	@$< plot $(scenario) $(SEED:%=--seed %)
 report: $(BUILD)/raftsim ## a sweep as a page: SCENARIO=split-vote.json [SEEDS=1..10000]
 	@$< report $(scenario) $(SEEDS:%=--seeds %)
-figures: $(BUILD)/raftsim ## reproduce published elections, and say how far off they are
-	@scripts/figures $<
+figures: $(BUILD)/raftsim ## reproduce published elections, and say how far off they are [ONLY=kafka]
+	@scripts/figures $< reports/out/figures $(ONLY)
 images: $(BUILD)/raftsim ## draw the images of the README and docs again; needs Chromium
 	@scripts/images $<
 libraries: $(BUILD)/raftsim ## the same scenarios over the Raft libraries found here

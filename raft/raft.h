@@ -86,7 +86,9 @@ enum raft_role {
     X(FETCH, "fetch")                                                                              \
     X(FETCH_REPLY, "fetch_reply")                                                                  \
     X(ALTER_PARTITION, "alter_partition")                                                          \
-    X(ALTER_PARTITION_REPLY, "alter_partition_reply")
+    X(ALTER_PARTITION_REPLY, "alter_partition_reply")                                              \
+    X(METADATA, "metadata")                                                                        \
+    X(METADATA_REPLY, "metadata_reply")
 
 enum raft_message_kind {
 #define X(id, name) RAFT_MSG_##id,
@@ -102,7 +104,7 @@ _Static_assert(RAFT_MSG_KINDS <= 64, "a set of message kinds is a uint64_t");
 static inline bool raft_message_of_brokers(uint8_t kind)
 {
     return (kind >= RAFT_MSG_REPLICATE && kind <= RAFT_MSG_BROKER_HEARTBEAT) ||
-           (kind >= RAFT_MSG_FETCH && kind <= RAFT_MSG_ALTER_PARTITION_REPLY);
+           (kind >= RAFT_MSG_FETCH && kind <= RAFT_MSG_METADATA_REPLY);
 }
 
 /* Who takes part. In a joint configuration `outgoing` are the voters before the change: a majority

@@ -145,6 +145,8 @@ static void request(struct core *core, const struct raft_message *message)
     case RAFT_MSG_FETCH_REPLY:
     case RAFT_MSG_ALTER_PARTITION:
     case RAFT_MSG_ALTER_PARTITION_REPLY:
+    case RAFT_MSG_METADATA:
+    case RAFT_MSG_METADATA_REPLY:
     case RAFT_MSG_KINDS:
         return;
     }

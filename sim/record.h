@@ -103,7 +103,9 @@
       "tcp: a message that arrives or is lost now was held up, and why")                           \
     X(DISCONNECTED, "disconnected", 0, "peer", "channel", "", DISCONNECT,                          \
       "tcp: a node lost a connection that it dialed, or its dial failed; not repeated")            \
-    X(CONNECTED, "connected", 0, "peer", "channel", "", NONE, "tcp: a node is connected again")
+    X(CONNECTED, "connected", 0, "peer", "channel", "", NONE, "tcp: a node is connected again")    \
+    X(PRODUCED, "produced", 0, "", "partition", "produced", NONE,                                  \
+      "a client handed a record to its producer, which sends it as soon as it can")
 
 enum record_kind {
 #define X(id, name, hashed, peer, index, value, detail, help) RECORD_##id,

@@ -92,6 +92,7 @@ static void take_office(struct controller *controller)
     controller->outstanding = 0;
     controller->preferring = controller->late = false;
     controller->new_due_ns = now_ns + options->timeout_ns;
+    controller->check_due_ns = now_ns + options->check_ns;
     controller->prefer_due_ns =
         options->rebalance_ns ? now_ns + options->rebalance_ns : CONTROLLER_NEVER;
     copy_ahead(controller);
@@ -250,7 +251,7 @@ static uint64_t deadline(const struct controller *controller)
         return CONTROLLER_NEVER;
     if (controller->stuck)
         return controller->outstanding ? CONTROLLER_NEVER : controller->retry_due_ns;
-    uint64_t due_ns = earlier(controller_session_end(controller), controller->prefer_due_ns);
+    uint64_t due_ns = earlier(controller_fence_due(controller), controller->prefer_due_ns);
     return controller->unassigned ? earlier(due_ns, controller->new_due_ns) : due_ns;
 }
 

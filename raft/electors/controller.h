@@ -10,6 +10,8 @@
 #include "raft/electors/silence.h"
 
 #define CONTROLLER_NEVER UINT64_MAX
+/* A periodic task that may have more to do runs again after so long (PeriodicTask). */
+#define CONTROLLER_AGAIN_NS UINT64_C(10000000)
 
 /* ReplicationControlManager's MAX_ELECTIONS_PER_IMBALANCE; also of any command without a broker. */
 enum { CONTROLLER_CHANGES_MAX = 1000 };
@@ -39,6 +41,7 @@ struct controller {
     bool stuck;                 /* a proposal was not taken: no more until `ahead` is made anew */
     uint64_t retry_due_ns;      /* stuck: not before then */
     uint64_t new_due_ns;        /* new partitions wait for all their brokers until then */
+    uint64_t check_due_ns;      /* stale brokers are looked for then, and each check_ns after */
     uint64_t prefer_due_ns;     /* the next look for preferred leaders */
     uint32_t unassigned;        /* partitions of `ahead` without replicas */
     uint32_t leaderless;        /* and those assigned that nobody leads */
@@ -112,9 +115,9 @@ bool controller_heard(const struct controller *controller, uint32_t broker);
 void controller_hear_again(struct controller *controller);
 /* Sessions that this controller has no contact of begin in full. */
 void controller_open_sessions(struct controller *controller);
-/* When the oldest session ends; CONTROLLER_NEVER: there is none. */
-uint64_t controller_session_end(const struct controller *controller);
-/* Fences the broker whose session ended first, if one did. */
+/* When the controller will find the oldest session ended; CONTROLLER_NEVER: there is none. */
+uint64_t controller_fence_due(const struct controller *controller);
+/* Fences the broker whose session ended first, if that is due. */
 void controller_expire(struct controller *controller);
 void controller_fence(struct controller *controller, uint32_t broker, enum metadata_reason reason);
 

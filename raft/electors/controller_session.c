@@ -29,11 +29,19 @@ static void register_broker(struct controller *controller, uint32_t broker)
     controller_propose(controller, command, &(struct draft){0});
 }
 
-/* DUPLICATE_BROKER_REGISTRATION: a restarted broker waits until its old session has ended. */
+/* A session holds as long as last contact + timeout >= now. */
+static uint64_t session_end(const struct controller *controller, uint32_t broker)
+{
+    return silence_since(&controller->contact, broker) + controller->config.options.timeout_ns + 1;
+}
+
+/* DUPLICATE_BROKER_REGISTRATION: a restarted broker waits until its old session has ended, but not
+ * for the check that would find it so. */
 static void on_stranger(struct controller *controller, uint32_t broker)
 {
     if (controller->live[broker]) {
-        if (!controller->config.rules->takes_over)
+        if (!controller->config.rules->takes_over &&
+            controller->input->now_ns < session_end(controller, broker))
             return;
         controller_fence(controller, broker, METADATA_FENCED);
     }
@@ -123,18 +131,27 @@ void controller_open_sessions(struct controller *controller)
     }
 }
 
-/* A session holds as long as last contact + timeout >= now. */
-uint64_t controller_session_end(const struct controller *controller)
+/* Without rounds of checks a timer fires when the session ends, as up to Kafka 3.9. Checks that
+ * would find nothing need no timer. */
+uint64_t controller_fence_due(const struct controller *controller)
 {
     uint32_t oldest = silence_first(&controller->contact, 0);
     if (oldest == SILENCE_NONE)
         return CONTROLLER_NEVER;
-    return silence_since(&controller->contact, oldest) + controller->config.options.timeout_ns + 1;
+    uint64_t end_ns = session_end(controller, oldest), first_ns = controller->check_due_ns;
+    uint64_t period_ns = controller->config.options.check_ns;
+    if (period_ns == 0)
+        return end_ns;
+    if (end_ns <= first_ns)
+        return first_ns;
+    return first_ns + (end_ns - first_ns + period_ns - 1) / period_ns * period_ns;
 }
 
 /* KAFKA-13173: one an event. */
 void controller_expire(struct controller *controller)
 {
-    if (controller_session_end(controller) <= controller->input->now_ns)
-        controller_fence(controller, silence_first(&controller->contact, 0), METADATA_FENCED);
+    if (controller_fence_due(controller) > controller->input->now_ns)
+        return;
+    controller->check_due_ns = controller->input->now_ns + CONTROLLER_AGAIN_NS;
+    controller_fence(controller, silence_first(&controller->contact, 0), METADATA_FENCED);
 }

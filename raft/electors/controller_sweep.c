@@ -1,9 +1,6 @@
 /* What concerns many partitions: ReplicationControlManager of Kafka. */
 #include "raft/electors/controller.h"
 
-/* Room for other work between two runs over preferred leaders (QuorumController). */
-#define PREFER_AGAIN_NS UINT64_C(10000000)
-
 /* Unclean elections have a command of their own, so that they can be seen. */
 struct sweep {
     struct controller *controller;
@@ -161,7 +158,7 @@ void controller_prefer(struct controller *controller)
         if (!may_go_back(controller, i))
             continue;
         if (sweep.clean.count == CONTROLLER_CHANGES_MAX) {
-            pause_ns = PREFER_AGAIN_NS;
+            pause_ns = CONTROLLER_AGAIN_NS;
             break;
         }
         struct choice choice = {.partition = i, .isr = ahead->partitions[i].isr, .prefers = true};

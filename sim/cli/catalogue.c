@@ -278,6 +278,8 @@ static cJSON *message_row(size_t index)
         [RAFT_MSG_FETCH_REPLY] = "the records, after 500 ms at most",
         [RAFT_MSG_ALTER_PARTITION] = "a partition's leader asks the controller for another ISR",
         [RAFT_MSG_ALTER_PARTITION_REPLY] = "the ISR that the controller committed",
+        [RAFT_MSG_METADATA] = "a producer asks a broker who leads the partitions",
+        [RAFT_MSG_METADATA_REPLY] = "the leaders that this broker knows",
     };
     return new_row(raft_message_name((enum raft_message_kind)index), help[index]);
 }

@@ -231,6 +231,8 @@ void scenario_close(struct scenario *scenario);
 
 /* The topic of that name: its position, or layout.topic_count. */
 uint32_t scenario_topic(const struct scenario *scenario, const char *name);
+/* The defaults of the rules kraft under a preset (NULL: none), for this session timeout. */
+struct elector_options kafka_elector_options(const char *preset, uint64_t timeout_ns);
 /* The node of that name, or 0. */
 uint32_t scenario_node(const struct scenario *scenario, const char *name);
 /* Medians: between two nodes, and from a leader to the voter that completes its quorum. ns. */

@@ -178,7 +178,11 @@ static bool read_initialise(struct reader *reader, const cJSON *value, void *mem
 
 const struct field elector_fields[] = {
     {PART("rules", read_rules, "rules", "see raftsim list electors; default: fixed")},
-    TIME("check", check_ns, "between two rounds of checks; 0s: none; default: the rules'"),
+    TIME(
+        "check", check_ns,
+        "between two rounds of checks; 0s: none, and kraft and fixed fence a broker as soon as its "
+        "session ends; default: the rules', or an eighth of timeout for kraft with a preset of "
+        "Kafka 4"),
     TIME("timeout", timeout_ns,
          "silence after which a partition, stream or broker is lost; default: the rules'"),
     TIME("heartbeat", heartbeat_ns,
@@ -192,13 +196,49 @@ const struct field elector_fields[] = {
     {.name = "elr",
      .kind = FIELD_BOOL,
      .offset = offsetof(struct scenario, elector_options.elr),
-     .help = "eligible leader replicas (KIP-966); default: the rules'"},
+     .help =
+         "eligible leader replicas (KIP-966); default: true for kraft with the preset kraft-4.3"},
     {PART("initialise", read_initialise, "initialise",
           "new partitions are proposed when an elector starts, or when a leader is there; default: "
           "the rules'"),
      .offset = offsetof(struct scenario, elector_options.at_start)},
     {0},
 };
+
+/* What a new cluster of each version of Kafka does under the rules kraft. */
+static const struct kafka_version {
+    const char *preset;
+    uint32_t checks; /* for stale brokers in a session timeout; 0: a timer for each session */
+    bool elr;
+} kafka_versions[] = {
+    {"kraft-3.9", 0, false}, /* QuorumController.rescheduleMaybeFenceStaleBrokers */
+    {"kraft-4.0", 8, false}, /* QuorumController.maybeFenceStaleBrokerPeriodNs */
+    {"kraft-4.3", 8, true},  /* EligibleLeaderReplicasVersion: on since metadata version 4.1 */
+};
+
+struct elector_options kafka_elector_options(const char *preset, uint64_t timeout_ns)
+{
+    struct elector_options options = elector_kraft.options;
+    options.timeout_ns = timeout_ns;
+    for (size_t i = 0; preset && i < countof(kafka_versions); i++) {
+        const struct kafka_version *version = &kafka_versions[i];
+        if (strcmp(version->preset, preset) != 0)
+            continue;
+        options.check_ns = version->checks ? max_u64(timeout_ns / version->checks, NS_PER_MS) : 0;
+        options.elr = version->elr;
+    }
+    return options;
+}
+
+static void default_by_version(struct scenario *scenario, const cJSON *elector)
+{
+    struct elector_options *options = &scenario->elector_options;
+    struct elector_options kafka = kafka_elector_options(scenario->preset, options->timeout_ns);
+    if (!json_member(elector, "check"))
+        options->check_ns = kafka.check_ns;
+    if (!json_member(elector, "elr"))
+        options->elr = kafka.elr;
+}
 
 void elector_default(struct scenario *scenario)
 {
@@ -218,6 +258,8 @@ bool read_elector(struct reader *reader, const cJSON *value, void *member)
     elector_default(scenario);
     if (!bind_fields(reader, value, elector_fields, scenario))
         return false;
+    if (scenario->elector == &elector_kraft)
+        default_by_version(scenario, value);
     return scenario->elector_options.timeout_ns > 0 || !json_member(value, "timeout") ||
            refuse_value(reader, json_member(value, "timeout"), "expected a time above 0");
 }

@@ -122,6 +122,50 @@ START_TEST(silent_brokers_are_fenced_one_by_one_the_longest_silent_first)
 }
 END_TEST
 
+/* Kafka 4 with its defaults, in office since 0 s. */
+static struct desk *desk_with_checks(void)
+{
+    struct desk *desk = desk_new("kraft", 4, 1);
+    desk->options.check_ns = 1125 * UINT64_C(1000000);
+    desk_begin(desk);
+    desk_role(desk, 1);
+    desk_join(desk, 1, 4);
+    desk_story(desk);
+    return desk;
+}
+
+START_TEST(a_check_fences_one_broker_and_is_repeated_10_ms_later)
+{
+    struct desk *desk = desk_with_checks();
+    desk_live_to(desk, N1 | N2 | N3 | N4, 1000);
+    desk_live_to(desk, N1 | N2, 2000);
+    desk_live_to(desk, N1, 12000);
+    desk_ends(desk, "10125 fence (session lost) n3; p0 n1 isr 12\n"
+                    "10135 fence (session lost) n4\n"
+                    "11270 fence (session lost) n2; p0 n1 isr 1\n");
+}
+END_TEST
+
+START_TEST(a_heartbeat_before_the_check_saves_a_session_that_has_ended)
+{
+    struct desk *desk = desk_with_checks();
+    desk_live_to(desk, N2 | N3 | N4, 10100);
+    desk_beat(desk, 1, 1);
+    desk_live_to(desk, N2 | N3 | N4, 12000);
+    desk_ends(desk, "");
+}
+END_TEST
+
+START_TEST(a_restarted_broker_need_not_wait_for_the_check)
+{
+    struct desk *desk = desk_with_checks();
+    desk_live_to(desk, N2 | N3 | N4, 9500);
+    desk_beat(desk, 1, 2);
+    desk_ends(desk, "9500 fence (session lost) n1; p0 n2! isr 23\n"
+                    "9500 register (registered) n1\n");
+}
+END_TEST
+
 START_TEST(a_lost_follower_leaves_the_isr_without_a_leader_epoch)
 {
     struct desk *desk = desk_in_office("kraft", 3, 1);
@@ -221,6 +265,9 @@ Suite *suite_elector_session(void)
     tcase_add_loop_test(tests, a_session_holds_through_its_last_nanosecond, 0, countof(sessions));
     tcase_add_loop_test(tests, a_healthy_idle_partition_is_left_alone, 0, countof(sessions));
     tcase_add_test(tests, silent_brokers_are_fenced_one_by_one_the_longest_silent_first);
+    tcase_add_test(tests, a_check_fences_one_broker_and_is_repeated_10_ms_later);
+    tcase_add_test(tests, a_heartbeat_before_the_check_saves_a_session_that_has_ended);
+    tcase_add_test(tests, a_restarted_broker_need_not_wait_for_the_check);
     tcase_add_test(tests, a_lost_follower_leaves_the_isr_without_a_leader_epoch);
     tcase_add_test(tests, a_partition_whose_last_member_is_lost_waits_for_it);
     tcase_add_test(tests, who_comes_back_joins_no_isr_and_takes_nothing_back);

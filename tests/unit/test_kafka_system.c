@@ -365,6 +365,8 @@ START_TEST(what_kafka_cannot_be_set_to_is_refused_with_its_key)
         {&kafka_4, BROKERS(", \"replica_lag\": \"100ms\""), "elector.replica_lag"},
         {&kafka_4, BROKERS(", \"rebalance\": \"1500ms\""), "elector.rebalance"},
         {&kafka_4, BROKERS(", \"retry\": \"1s\""), "elector.retry"},
+        {&kafka_4, BROKERS(", \"timeout\": \"4s\", \"check\": \"500ms\""), ""},
+        {&kafka_4, BROKERS(", \"check\": \"0s\""), "elector.check"},
         {&kafka_3, CLUSTER("\"preset\": \"kraft-3.9\"") ", " ELECTOR(", \"elr\": true"),
          "elector.elr"},
         {&kafka_4, CLUSTER(KRAFT_4) ", \"clients\": [{\"propose\": {\"every\": \"1s\"}}]",
@@ -431,7 +433,7 @@ START_TEST(a_distribution_needs_its_jars_and_java_and_for_topics_a_jdk)
     ck_assert_msg(system_kafka.find(&server, folder, &error), "%s", error.text);
     ck_assert(ends_with(server.path, "/libs"));
     ck_assert_str_eq(server.version, "4.3.1");
-    ck_assert_str_eq(server.preset, "kraft-4.0");
+    ck_assert_str_eq(server.preset, "kraft-4.3");
 
     struct scenario controllers, brokers;
     parse(&controllers, CLUSTER(KRAFT_4));

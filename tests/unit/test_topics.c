@@ -169,6 +169,36 @@ START_TEST(an_elector_has_its_rules_settings_and_what_the_plan_changes)
 }
 END_TEST
 
+START_TEST(the_version_of_kafka_sets_checks_and_elr_unless_the_scenario_does)
+{
+    static const struct {
+        const char *preset, *elector;
+        uint64_t check_ms;
+        bool elr;
+    } rows[] = {
+        {"kraft-3.9", "'rules': 'kraft'", 0, false},
+        {"kraft-4.0", "'rules': 'kraft'", 1125, false},
+        {"kraft-4.3", "'rules': 'kraft'", 1125, true},
+        {"kafka", "'timeout': '4s', 'rules': 'kraft'", 500, true},
+        {"kraft-4.3", "'rules': 'kraft', 'check': '0s', 'elr': false", 0, false},
+        {"kraft-4.3", "'rules': 'fixed'", 0, false},
+        {"etcd", "'rules': 'kraft'", 0, false},
+    };
+    for (size_t i = 0; i < countof(rows); i++) {
+        struct scenario scenario;
+        struct text cluster = {0}, members = {0};
+        text_add(&cluster, "{'nodes': 3, 'raft': {'preset': '%s'}}", rows[i].preset);
+        text_add(&members, ORDERS ", 'elector': {%s}", rows[i].elector);
+        read_topics_of(text_of(&cluster), text_of(&members), &scenario);
+        ck_assert_uint_eq(scenario.elector_options.check_ns, rows[i].check_ms * NS_PER_MS);
+        ck_assert(scenario.elector_options.elr == rows[i].elr);
+        scenario_close(&scenario);
+        text_close(&cluster);
+        text_close(&members);
+    }
+}
+END_TEST
+
 START_TEST(a_client_that_produces_says_how_safely_and_how_patiently)
 {
     static const struct {
@@ -286,6 +316,7 @@ Suite *suite_topics(void)
     tcase_add_test(tests, controllers_vote_and_the_other_nodes_are_brokers);
     tcase_add_test(tests, kafka_spreads_replicas_over_racks_which_are_zones);
     tcase_add_test(tests, an_elector_has_its_rules_settings_and_what_the_plan_changes);
+    tcase_add_test(tests, the_version_of_kafka_sets_checks_and_elr_unless_the_scenario_does);
     tcase_add_test(tests, a_client_that_produces_says_how_safely_and_how_patiently);
     tcase_add_test(tests, a_partitions_leader_is_a_target_by_its_number_over_all_topics);
     tcase_add_test(tests, produce_stop_silences_a_partition_a_topic_or_what_a_broker_leads);

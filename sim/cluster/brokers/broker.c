@@ -208,7 +208,8 @@ static void broker_stop(struct world *world, struct node *node)
             replica->cache.synced = replica->cache.aged = replica->end;
     }
     fetch_forget(brokers, node->state.id);
-    data_disk_stop(world, node->state.id);
+    data_disk_forget(world, node->state.id);
+    producers_reset(world, node->state.id);
 }
 
 static void broker_wipe(struct world *world, uint32_t id)
@@ -321,12 +322,8 @@ static void happen(struct world *world, struct node *node, const struct event *e
 
 static void broker_event(struct world *world, struct event *event)
 {
-    if (event->kind == EVENT_ANSWER) {
+    if (event->kind == EVENT_PRODUCE || event->kind == EVENT_METADATA) {
         producer_event(world, event);
-        return;
-    }
-    if (event->kind == EVENT_PRODUCE) {
-        producer_arrive(world, event);
         return;
     }
     if (event->kind == EVENT_CLIENT) {

@@ -70,8 +70,6 @@ bool data_disk_holds(struct world *world, struct node *node, uint32_t record,
         return false;
     if (node->state.disk.full > 0) {
         disk_fail(world, node);
-        if (!packet)
-            producer_answer(world, record, node->state.id, ANSWER_NOTHING, RAFT_NONE);
         return true;
     }
     if (disk->count == 0 && node->state.disk.stalls == 0 &&
@@ -103,15 +101,6 @@ void broker_disk_changed(struct world *world, struct node *node)
         return;
     disk->overdue = false;
     broker_timer(world, node, BROKER_WRITTEN, world->state.now_ns, disk->writes);
-}
-
-void data_disk_stop(struct world *world, uint32_t id)
-{
-    struct data_disk *disk = &broker_of(world, id)->disk;
-    for (size_t i = 0; i < disk->count; i++)
-        if (!disk->items[i].packet)
-            producer_answer(world, disk->items[i].record, id, ANSWER_NOTHING, RAFT_NONE);
-    data_disk_forget(world, id);
 }
 
 void data_disk_forget(struct world *world, uint32_t id)

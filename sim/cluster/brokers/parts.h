@@ -18,13 +18,15 @@ enum broker_timer {
     BROKER_WRITTEN, /* the data disk has done a write; number: which */
 };
 
-/* What an EVENT_ANSWER brings to a client (event.input). */
+/* What has become of a client's request (event.input of EVENT_PRODUCE and EVENT_METADATA). */
 enum produce_answer {
-    ANSWER_ACKED,
-    ANSWER_REFUSED, /* not the leader, or too few replicas in sync: try again */
-    ANSWER_NOTHING, /* the broker is gone: the connection broke */
-    ANSWER_AGAIN,   /* the client has waited long enough to try again */
-    ANSWER_LATE,    /* a look at what has not been answered in time; number: the client */
+    ANSWER_REQUEST,    /* no answer yet: it reaches the broker */
+    ANSWER_ACKED,      /* the record is stored; the metadata has come */
+    ANSWER_NOT_LEADER, /* the broker names the leader that it knows */
+    ANSWER_REFUSED,    /* too few replicas are in sync, or the record before is missing */
+    ANSWER_NOTHING,    /* the connection broke */
+    ANSWER_LOST,       /* without tcp: it is time to send again what a link has lost */
+    ANSWER_DUE,        /* a back-off or a timeout of the client may have ended */
 };
 
 /* The body of a broker's messages. The label has: term, the leader epoch; index, the offset where
@@ -96,9 +98,7 @@ bool data_disk_holds(struct world *world, struct node *node, uint32_t record,
                      const struct packet *packet);
 /* BROKER_WRITTEN. */
 void data_disk_written(struct world *world, struct node *node, uint64_t number);
-/* The broker stops: the writes that waited are lost, and their clients get no answer. */
-void data_disk_stop(struct world *world, uint32_t id);
-/* Drops the writes that wait, without a word to anybody. */
+/* Drops the writes that wait. */
 void data_disk_forget(struct world *world, uint32_t id);
 /* Notes that records are about to be appended. */
 void page_cache_store(struct replica *replica, uint64_t now_ns);
@@ -187,13 +187,13 @@ void replicate_list(struct world *world, struct node *node, uint32_t partition);
 
 /* A client's next record. */
 void producer_tick(struct world *world, uint32_t number);
-/* EVENT_PRODUCE. */
-void producer_arrive(struct world *world, struct event *event);
-/* EVENT_ANSWER. */
-void producer_event(struct world *world, const struct event *event);
-/* The broker answers; the client hears of it later. `hint`: whom the broker believes to lead. */
+/* EVENT_PRODUCE and EVENT_METADATA. */
+void producer_event(struct world *world, struct event *event);
+/* The broker answers; the client hears of it later. */
 void producer_answer(struct world *world, uint32_t record, uint32_t broker,
-                     enum produce_answer answer, uint32_t hint);
+                     enum produce_answer answer);
+/* The broker's process has ended: its machine resets the connections that await an answer. */
+void producers_reset(struct world *world, uint32_t broker);
 void producers_open(struct world *world);
 void producers_free(struct world *world);
 

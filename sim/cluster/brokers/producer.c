@@ -1,95 +1,65 @@
-/* Clients that produce: each sends its records to whom it believes to lead, tries again until it
- * is told that a record is stored, and gives up in the end, never knowing (Kafka's producer). */
-#include <stdlib.h>
+/* A producer's records: those of a partition go to its leader in order, and again after a failure,
+ * until they are acknowledged or too old (RecordAccumulator and Sender of Kafka's clients). */
+#include "sim/cluster/brokers/producer.h"
 
-#include "sim/cluster/brokers/parts.h"
-#include "sim/cluster/world/net.h"
+#include <stdlib.h>
+#include <string.h>
+
 #include "sim/cluster/world/node.h"
 
-#define BACKOFF_MIN_NS (100 * NS_PER_MS)
-#define BACKOFF_MAX_NS (1000 * NS_PER_MS)
-
-/* Draws of one try of one record. */
-enum try_draw { TRY_THERE, TRY_BACK, TRY_BACKOFF, TRY_DRAWS };
-
-/* A try that may still be answered. They are sent, and expire, in order. */
-struct pending_try {
-    uint32_t record, number, broker;
-    uint64_t expires_ns;
-};
-
-struct producer {
-    uint64_t key;
-    uint32_t sequence;  /* records so far */
-    uint32_t *believed; /* [partition of its topic]: whom it thinks leads; 0: unknown */
-    size_t believed_room;
-    struct pending_try *tries;
-    size_t first, count, room;
-    bool watching; /* a look at the first try is planned */
-};
-
-struct producers {
-    struct producer *items;
-    size_t room;
-};
-
-static struct producer *producer_of(const struct world *world, uint32_t number)
+static void producer_open(struct world *world, uint32_t number)
 {
-    return &world->state.brokers->producers->items[number - 1];
-}
-
-static const struct client_plan *plan_of(const struct world *world, uint32_t number)
-{
-    return &world->state.scenario->clients[number - 1];
-}
-
-static const struct metadata_topic *topic_of(const struct world *world, uint32_t number)
-{
-    return &world->state.scenario->layout.topics[plan_of(world, number)->topic];
+    const struct scenario *scenario = world->state.scenario;
+    struct producer *producer = producer_of(world, number);
+    const struct client_plan *plan = &scenario->clients[number - 1];
+    const struct metadata_topic *topic = &scenario->layout.topics[plan->topic];
+    size_t links = (size_t)world->state.node_count + 1;
+    if (!producer->backlogs) {
+        producer->backlogs = allocate(topic->count, sizeof *producer->backlogs);
+        producer->links = allocate(links, sizeof *producer->links);
+    }
+    *producer = (struct producer){.plan = plan,
+                                  .topic = topic,
+                                  .number = number,
+                                  .key = rng_key(world->seed, RNG_PRODUCE, number, 0),
+                                  .backlogs = producer->backlogs,
+                                  .links = producer->links,
+                                  .refresh = {.timer_ns = NS_MAX}};
+    memset(producer->links, 0, links * sizeof *producer->links);
+    for (uint32_t i = 0; i < topic->count; i++)
+        producer->backlogs[i] = (struct backlog){.timer_ns = NS_MAX};
 }
 
 void producers_open(struct world *world)
 {
     struct brokers *brokers = world->state.brokers;
-    uint32_t count = world->state.scenario->client_count;
     if (!brokers->producers) {
-        brokers->producers = allocate(1, sizeof *brokers->producers);
-        brokers->producers->items = allocate(count, sizeof *brokers->producers->items);
-        brokers->producers->room = count;
+        brokers->producer_count = world->state.scenario->client_count;
+        brokers->producers = allocate(brokers->producer_count, sizeof *brokers->producers);
     }
-    for (uint32_t i = 1; i <= count; i++) {
-        struct producer *producer = producer_of(world, i);
-        if (plan_of(world, i)->kind != CLIENT_PRODUCES)
-            continue;
-        uint32_t partitions = topic_of(world, i)->count;
-        producer->believed = make_room(producer->believed, &producer->believed_room, partitions,
-                                       sizeof *producer->believed);
-        for (uint32_t k = 0; k < partitions; k++)
-            producer->believed[k] = RAFT_NONE;
-        producer->key = rng_key(world->seed, RNG_PRODUCE, i, 0);
-        producer->sequence = 0;
-        producer->first = producer->count = 0;
-        producer->watching = false;
-    }
+    for (uint32_t number = 1; number <= brokers->producer_count; number++)
+        if (world->state.scenario->clients[number - 1].kind == CLIENT_PRODUCES)
+            producer_open(world, number);
 }
 
 void producers_free(struct world *world)
 {
-    struct producers *producers = world->state.brokers->producers;
-    if (!producers)
-        return;
-    for (size_t i = 0; i < producers->room; i++) {
-        free(producers->items[i].believed);
-        free(producers->items[i].tries);
+    struct brokers *brokers = world->state.brokers;
+    for (uint32_t i = 0; i < brokers->producer_count; i++) {
+        free(brokers->producers[i].backlogs);
+        free(brokers->producers[i].links);
     }
-    free(producers->items);
-    free(producers);
-    world->state.brokers->producers = NULL;
+    free(brokers->producers);
 }
 
 static struct produced *record_of(const struct world *world, uint32_t record)
 {
     return &world->state.brokers->records[record - 1];
+}
+
+static struct backlog *backlog_of(const struct producer *producer, uint32_t partition)
+{
+    return &producer->backlogs[partition - producer->topic->first];
 }
 
 uint64_t records_bytes(const struct world *world, const struct replica *replica, uint64_t offset,
@@ -99,288 +69,378 @@ uint64_t records_bytes(const struct world *world, const struct replica *replica,
     uint64_t bytes = 0;
     for (uint64_t i = 0; i < *count && (world->state.tcp || world->any_bandwidth); i++) {
         uint32_t client = record_of(world, replica->log[offset + i].record)->client;
-        if (i > 0 && bytes + plan_of(world, client)->bytes > BYTES_MAX)
+        uint64_t size = producer_of(world, client)->plan->bytes;
+        if (i > 0 && bytes + size > BYTES_MAX)
             *count = i;
         else
-            bytes += plan_of(world, client)->bytes;
+            bytes += size;
     }
     return bytes;
 }
 
-static uint32_t *belief(const struct world *world, const struct produced *produced)
-{
-    uint32_t first = topic_of(world, produced->client)->first;
-    return &producer_of(world, produced->client)->believed[produced->partition - first];
-}
+/* ---- a record and its answer on their way ---- */
 
-static uint64_t draw(const struct world *world, const struct produced *produced,
-                     enum try_draw which)
-{
-    uint64_t key = chance_draw(producer_of(world, produced->client)->key, produced->sequence);
-    return chance_draw(key, (uint64_t)produced->tries * TRY_DRAWS + which);
-}
-
-static void emit_message(struct world *world, enum record_kind kind, uint8_t message, uint32_t node,
-                         struct record rest)
-{
-    rest.kind = (uint8_t)kind;
-    rest.message = message;
-    rest.node = node;
-    world_emit(world, rest);
-}
-
-/* A number that says which try of which record an event is about. */
-static uint64_t number_of(const struct world *world, uint32_t record)
-{
-    return record | (uint64_t)record_of(world, record)->tries << 32;
-}
-
-/* A message between the record's client and a broker: the event happens when it arrives, if it
- * does. */
-static void carry(struct world *world, uint32_t record, struct raft_message message,
-                  struct event event)
+/* Sends the record (ANSWER_REQUEST) or the broker's answer to its latest try. */
+static void carry(struct world *world, uint32_t record, uint32_t broker, enum produce_answer what)
 {
     const struct produced *produced = record_of(world, record);
-    enum try_draw which = message.kind == RAFT_MSG_PRODUCE ? TRY_THERE : TRY_BACK;
-    event.number = number_of(world, record);
-    struct client_message carried = {
-        .client = produced->client,
-        .label = message,
-        .arrives = event,
-        .fails = {.kind = EVENT_ANSWER, .input = ANSWER_NOTHING, .number = event.number}};
-    if (event.input != ANSWER_NOTHING)
-        carried.lost = (struct record){.kind = RECORD_LOST,
-                                       .message = message.kind,
-                                       .node = message.from,
-                                       .peer = message.to,
+    const struct producer *producer = producer_of(world, produced->client);
+    bool request = what == ANSWER_REQUEST;
+    struct raft_message label = {.kind = request ? RAFT_MSG_PRODUCE : RAFT_MSG_PRODUCE_REPLY,
+                                 .from = request ? RAFT_NONE : broker,
+                                 .to = request ? broker : RAFT_NONE};
+    struct event event = {.kind = EVENT_PRODUCE,
+                          .input = (uint8_t)what,
+                          .node = broker,
+                          .number = record | (uint64_t)produced->tries << 32};
+    struct client_message message = {
+        .client = produced->client, .label = label, .arrives = event, .fails = event};
+    message.fails.input = ANSWER_NOTHING;
+    if (what != ANSWER_NOTHING) {
+        message.lost = (struct record){.kind = RECORD_SENT,
+                                       .message = label.kind,
+                                       .node = label.from,
+                                       .peer = label.to,
+                                       .reject = !request && what != ANSWER_ACKED,
                                        .index = produced->partition,
                                        .value = record};
-    net_client(world, &carried, draw(world, produced, which));
-}
-
-static void watch(struct world *world, uint32_t number)
-{
-    struct producer *producer = producer_of(world, number);
-    if (producer->watching || producer->count == 0)
-        return;
-    producer->watching = true;
-    queue_push(&world->queue, producer->tries[producer->first].expires_ns,
-               (struct event){.kind = EVENT_ANSWER, .input = ANSWER_LATE, .number = number});
-}
-
-/* Tries that were answered leave the front of the list; its memory is used again from the start
- * once half of it has gone by. */
-static void add_try(struct world *world, uint32_t record, uint32_t broker)
-{
-    const struct produced *produced = record_of(world, record);
-    struct producer *producer = producer_of(world, produced->client);
-    if (producer->first > 0 && producer->first >= producer->count) {
-        for (size_t i = 0; i < producer->count; i++)
-            producer->tries[i] = producer->tries[producer->first + i];
-        producer->first = 0;
+        world_emit(world, message.lost);
+        message.lost.kind = RECORD_LOST;
     }
-    size_t at = producer->first + producer->count++;
-    producer->tries = make_room(producer->tries, &producer->room, at + 1, sizeof *producer->tries);
-    producer->tries[at] =
-        (struct pending_try){record, produced->tries, broker,
-                             world->state.now_ns + plan_of(world, produced->client)->timeout_ns};
-    watch(world, produced->client);
+    uint64_t key = chance_draw(producer->key, produced->sequence);
+    link_carry(world, &message, chance_draw(key, (uint64_t)produced->tries * 2 + request),
+               backlog_of(producer, produced->partition)->losses);
 }
 
-/* A client that knows no leader asks the brokers in turn. */
-static uint32_t next_broker(const struct world *world, const struct produced *produced)
-{
-    const struct raft_set *brokers = &world->state.scenario->brokers;
-    uint32_t skipped = (produced->sequence + produced->tries) % raft_set_count(brokers);
-    uint32_t id = raft_set_next(brokers, 0);
-    while (skipped-- > 0)
-        id = raft_set_next(brokers, id);
-    return id;
-}
-
-static void try_once(struct world *world, uint32_t record)
-{
-    struct produced *produced = record_of(world, record);
-    produced->tries++;
-    uint32_t to = *belief(world, produced);
-    if (!to)
-        to = next_broker(world, produced);
-    emit_message(world, RECORD_SENT, RAFT_MSG_PRODUCE, RAFT_NONE,
-                 (struct record){.peer = to, .index = produced->partition, .value = record});
-    carry(world, record, (struct raft_message){.kind = RAFT_MSG_PRODUCE, .to = to},
-          (struct event){.kind = EVENT_PRODUCE, .node = to});
-    if (produced->acks == ACKS_NONE)
-        produced->outcome = PRODUCE_ACKED;
-    else
-        add_try(world, record, to);
-}
-
-void producer_tick(struct world *world, uint32_t number)
-{
-    struct brokers *brokers = world->state.brokers;
-    struct producer *producer = producer_of(world, number);
-    const struct metadata_topic *topic = topic_of(world, number);
-    uint32_t partition = topic->first + producer->sequence % topic->count;
-    uint32_t sequence = producer->sequence++;
-    if (brokers->stopped[partition])
-        return;
-    brokers->records = make_room(brokers->records, &brokers->record_room, brokers->record_count + 1,
-                                 sizeof *brokers->records);
-    brokers->records[brokers->record_count++] =
-        (struct produced){.partition = partition,
-                          .client = number,
-                          .sequence = sequence,
-                          .acks = (uint8_t)plan_of(world, number)->acks,
-                          .first_ns = world->state.now_ns};
-    try_once(world, brokers->record_count);
-}
-
-/* ---- at the broker ---- */
-
-void producer_arrive(struct world *world, struct event *event)
+static void arrive(struct world *world, struct event *event)
 {
     struct node *node = &world->nodes[event->node];
     uint32_t record = (uint32_t)event->number;
-    struct record message = {.index = record_of(world, record)->partition, .value = record};
-    if (!node->state.running) {
+    const struct produced *produced = record_of(world, record);
+    struct record message = {
+        .message = RAFT_MSG_PRODUCE, .index = produced->partition, .value = record};
+    if (!link_accept(producer_of(world, produced->client), node)) {
+        message.kind = RECORD_LOST;
         message.peer = node->state.id;
         message.detail = LOSS_DOWN;
-        emit_message(world, RECORD_LOST, RAFT_MSG_PRODUCE, RAFT_NONE, message);
-        producer_answer(world, record, node->state.id, ANSWER_NOTHING, RAFT_NONE);
+        world_emit(world, message);
+        producer_answer(world, record, node->state.id, ANSWER_NOTHING);
         return;
     }
     if (node_defers(world, node, event))
         return;
-    emit_message(world, RECORD_DELIVERED, RAFT_MSG_PRODUCE, node->state.id, message);
+    message.kind = RECORD_DELIVERED;
+    message.node = node->state.id;
+    world_emit(world, message);
     world->state.events++;
     if (!data_disk_holds(world, node, record, NULL))
         replica_produce(world, node, record);
 }
 
+/* With acks 0 a broker answers nothing, and closes the connection if it refuses a record. */
 void producer_answer(struct world *world, uint32_t record, uint32_t broker,
-                     enum produce_answer answer, uint32_t hint)
+                     enum produce_answer answer)
 {
     const struct produced *produced = record_of(world, record);
-    if (produced->acks == ACKS_NONE)
+    if (produced->acks == ACKS_NONE && answer == ANSWER_ACKED)
         return;
-    if (answer != ANSWER_NOTHING)
-        emit_message(world, RECORD_SENT, RAFT_MSG_PRODUCE_REPLY, broker,
-                     (struct record){.index = produced->partition,
-                                     .value = record,
-                                     .reject = answer != ANSWER_ACKED});
-    carry(world, record, (struct raft_message){.kind = RAFT_MSG_PRODUCE_REPLY, .from = broker},
-          (struct event){.kind = EVENT_ANSWER, .input = (uint8_t)answer, .node = hint});
+    if (answer == ANSWER_NOT_LEADER)
+        backlog_of(producer_of(world, produced->client), produced->partition)->hinted =
+            leader_told(world, broker, produced->partition);
+    carry(world, record, broker, produced->acks == ACKS_NONE ? ANSWER_NOTHING : answer);
 }
 
-/* ---- at the client ---- */
-
-static void give_up(struct world *world, uint32_t record)
+void producers_reset(struct world *world, uint32_t broker)
 {
+    for (uint32_t number = 1; number <= world->state.brokers->producer_count; number++) {
+        struct producer *producer = producer_of(world, number);
+        if (!producer->links || !producer->links[broker].connected)
+            continue;
+        refresh_reset(world, producer, broker);
+        for (uint32_t i = 0; i < producer->topic->count; i++)
+            if (producer->backlogs[i].to == broker && producer->backlogs[i].request_count > 0)
+                carry(world, producer->backlogs[i].sent, broker, ANSWER_NOTHING);
+    }
+}
+
+/* ---- the backlog of a partition ---- */
+
+/* The oldest record leaves the backlog. */
+static void finish(struct world *world, struct backlog *backlog, enum produce_outcome outcome,
+                   uint32_t broker)
+{
+    uint32_t record = backlog->oldest;
     struct produced *produced = record_of(world, record);
-    produced->outcome = PRODUCE_UNKNOWN;
-    world_emit(world, (struct record){.kind = RECORD_PRODUCE_GIVEN_UP,
-                                      .index = produced->partition,
-                                      .value = record});
+    produced->outcome = (uint8_t)outcome;
+    backlog->oldest = produced->next;
+    if (backlog->unsent == record)
+        backlog->unsent = produced->next;
+    if (produced->acks != ACKS_NONE)
+        world_emit(world,
+                   (struct record){.kind = outcome == PRODUCE_ACKED ? RECORD_ACKED
+                                                                    : RECORD_PRODUCE_GIVEN_UP,
+                                   .node = broker,
+                                   .index = produced->partition,
+                                   .value = record});
 }
 
-/* It waits longer after each try, by a fifth more or less (retry.backoff.ms, its jitter). */
-static uint64_t backoff_ns(const struct world *world, const struct produced *produced)
+/* One request takes all records that wait. */
+static void send_request(struct world *world, struct producer *producer, struct backlog *backlog)
 {
-    uint64_t wait_ns = BACKOFF_MIN_NS;
-    for (uint32_t i = 1; i < produced->tries && wait_ns < BACKOFF_MAX_NS; i++)
-        wait_ns *= 2;
-    if (wait_ns > BACKOFF_MAX_NS)
-        wait_ns = BACKOFF_MAX_NS;
-    return chance_between(draw(world, produced, TRY_BACKOFF), wait_ns - wait_ns / 5,
-                          wait_ns + wait_ns / 5);
-}
-
-static void fail(struct world *world, uint32_t record, uint32_t hint)
-{
-    struct produced *produced = record_of(world, record);
-    uint64_t at_ns = world->state.now_ns + backoff_ns(world, produced);
-    *belief(world, produced) = hint;
-    if (at_ns - produced->first_ns > plan_of(world, produced->client)->give_up_ns) {
-        give_up(world, record);
+    backlog->to = backlog->known.leader;
+    do {
+        uint32_t record = backlog->unsent;
+        struct produced *produced = record_of(world, record);
+        produced->tries++;
+        produced->after = record == backlog->oldest ? 0 : backlog->sent;
+        backlog->sent = record;
+        backlog->unsent = produced->next;
+        carry(world, record, backlog->to, ANSWER_REQUEST);
+    } while (backlog->unsent && !backlog->retries);
+    if (producer->plan->acks == ACKS_NONE) {
+        while (backlog->oldest)
+            finish(world, backlog, PRODUCE_ACKED, backlog->to);
         return;
     }
-    queue_push(&world->queue, at_ns,
-               (struct event){.kind = EVENT_ANSWER,
-                              .input = ANSWER_AGAIN,
-                              .number = number_of(world, record)});
+    backlog->requests[backlog->request_count++] =
+        (struct request){.last = backlog->sent, .sent_ns = world->state.now_ns};
+    producer->links[backlog->to].requests++;
 }
 
-static void succeed(struct world *world, uint32_t record, uint32_t broker)
+/* When the next request may leave; NS_MAX: not before an answer comes. A new leader gets nothing
+ * while the old one has requests, because records must not overtake each other. */
+static uint64_t ready_ns(const struct producer *producer, const struct backlog *backlog)
 {
-    struct produced *produced = record_of(world, record);
-    *belief(world, produced) = broker;
-    produced->outcome = PRODUCE_ACKED;
-    world_emit(world, (struct record){.kind = RECORD_ACKED,
-                                      .node = broker,
-                                      .index = produced->partition,
-                                      .value = record});
+    uint32_t leader = backlog->known.leader;
+    bool waits = backlog->request_count > 0 && (backlog->retries || backlog->to != leader ||
+                                                backlog->request_count == REQUESTS_MAX);
+    if (!backlog->unsent || !leader || waits)
+        return NS_MAX;
+    return max_u64(backlog->retry_ns, producer->links[leader].retry_ns);
 }
 
-/* What is too late counts as lost, and its broker leads no more: a leader found since stays. */
-static void look_for_late(struct world *world, uint32_t number)
+static uint64_t timeout_ns(const struct producer *producer, const struct backlog *backlog)
 {
+    return backlog->request_count
+               ? link_deadline_ns(producer, backlog->to, backlog->requests[0].sent_ns)
+               : NS_MAX;
+}
+
+static uint64_t expiry_ns(const struct world *world, const struct producer *producer,
+                          const struct backlog *backlog)
+{
+    return backlog->oldest
+               ? record_of(world, backlog->oldest)->first_ns + producer->plan->give_up_ns
+               : NS_MAX;
+}
+
+/* Sends what may be sent, and sets the timer. Each change of a backlog ends with this. */
+static void drain(struct world *world, struct producer *producer, struct backlog *backlog)
+{
+    uint64_t due_ns = ready_ns(producer, backlog);
+    if (due_ns <= world->state.now_ns) {
+        send_request(world, producer, backlog);
+        due_ns = NS_MAX;
+    } else if (backlog->unsent && !backlog->known.leader) {
+        refresh_want(world, producer);
+    }
+    due_ns = min_u64(due_ns, timeout_ns(producer, backlog));
+    due_ns = min_u64(due_ns, expiry_ns(world, producer, backlog));
+    if (due_ns < backlog->timer_ns)
+        producer_arm(world, &backlog->timer_ns, due_ns,
+                     (struct event){.kind = EVENT_PRODUCE,
+                                    .input = ANSWER_DUE,
+                                    .number = producer->number |
+                                              (uint64_t)(backlog - producer->backlogs) << 32});
+}
+
+/* All requests in flight count as failed: the producer begins again with the oldest record. */
+static void rewind_backlog(struct producer *producer, struct backlog *backlog)
+{
+    producer->links[backlog->to].requests -= backlog->request_count;
+    backlog->request_count = 0;
+    backlog->unsent = backlog->oldest;
+    backlog->retries = true;
+}
+
+static void back_off(const struct world *world, struct producer *producer, struct backlog *backlog)
+{
+    backlog->losses = 0;
+    backlog->retry_ns =
+        world->state.now_ns + producer_backoff_ns(producer, RETRY_BACKOFF_NS, ++backlog->failures);
+}
+
+/* News of an older epoch is ignored. A new leader is tried at once (KIP-951). */
+static bool learn(struct backlog *backlog, struct leader_news news)
+{
+    if (news.epoch < backlog->known.epoch ||
+        (news.epoch == backlog->known.epoch && news.leader == backlog->known.leader))
+        return false;
+    backlog->known = news;
+    backlog->retry_ns = 0;
+    return true;
+}
+
+/* A dial that fails is no try of the records: only the connection backs off. */
+void backlogs_disconnect(struct world *world, struct producer *producer, uint32_t broker)
+{
+    for (uint32_t i = 0; producer->links[broker].requests > 0; i++) {
+        struct backlog *backlog = &producer->backlogs[i];
+        if (backlog->to != broker || backlog->request_count == 0)
+            continue;
+        rewind_backlog(producer, backlog);
+        if (producer->links[broker].connected && backlog->known.leader == broker)
+            back_off(world, producer, backlog);
+        drain(world, producer, backlog);
+    }
+}
+
+bool backlogs_take_listed(struct world *world, struct producer *producer)
+{
+    bool news = false;
+    for (uint32_t i = 0; i < producer->topic->count; i++) {
+        news |= learn(&producer->backlogs[i], producer->backlogs[i].listed);
+        drain(world, producer, &producer->backlogs[i]);
+    }
+    return news;
+}
+
+/* ---- events ---- */
+
+void producer_tick(struct world *world, uint32_t number)
+{
+    struct brokers *brokers = world->state.brokers;
     struct producer *producer = producer_of(world, number);
-    producer->watching = false;
-    while (producer->count > 0) {
-        struct pending_try oldest = producer->tries[producer->first];
-        const struct produced *produced = record_of(world, oldest.record);
-        bool open = produced->outcome == PRODUCE_PENDING && produced->tries == oldest.number;
-        if (open && oldest.expires_ns > world->state.now_ns)
-            break;
-        producer->first++;
-        producer->count--;
-        if (open) {
-            uint32_t believed = *belief(world, produced);
-            fail(world, oldest.record, believed == oldest.broker ? RAFT_NONE : believed);
-        }
-    }
-    watch(world, number);
+    uint32_t sequence = producer->sequence++;
+    uint32_t partition = producer->topic->first + sequence % producer->topic->count;
+    struct backlog *backlog = backlog_of(producer, partition);
+    if (brokers->stopped[partition])
+        return;
+    uint32_t record = ++brokers->record_count;
+    brokers->records =
+        make_room(brokers->records, &brokers->record_room, record, sizeof *brokers->records);
+    *record_of(world, record) = (struct produced){.partition = partition,
+                                                  .client = number,
+                                                  .sequence = sequence,
+                                                  .acks = (uint8_t)producer->plan->acks,
+                                                  .first_ns = world->state.now_ns};
+    world_emit(world,
+               (struct record){.kind = RECORD_PRODUCED, .index = partition, .value = record});
+    *(backlog->oldest ? &record_of(world, backlog->newest)->next : &backlog->oldest) = record;
+    backlog->newest = record;
+    if (!backlog->unsent)
+        backlog->unsent = record;
+    if (world->state.now_ns >= producer->refresh.stale_ns)
+        refresh_want(world, producer);
+    drain(world, producer, backlog);
 }
 
-static bool is_open(const struct world *world, const struct event *event)
+static void on_due(struct world *world, const struct event *event)
 {
-    const struct produced *produced = record_of(world, (uint32_t)event->number);
-    return produced->outcome == PRODUCE_PENDING && produced->tries == event->number >> 32;
+    struct producer *producer = producer_of(world, (uint32_t)event->number);
+    struct backlog *backlog = &producer->backlogs[event->number >> 32];
+    if (backlog->timer_ns != world->state.now_ns)
+        return;
+    while (expiry_ns(world, producer, backlog) <= world->state.now_ns)
+        finish(world, backlog, PRODUCE_UNKNOWN, RAFT_NONE);
+    if (timeout_ns(producer, backlog) <= world->state.now_ns)
+        link_close(world, producer, backlog->to);
+    backlog->timer_ns = NS_MAX;
+    drain(world, producer, backlog);
 }
 
-static void heard(struct world *world, const struct event *event)
-{
-    emit_message(world, RECORD_DELIVERED, RAFT_MSG_PRODUCE_REPLY, RAFT_NONE,
-                 (struct record){.peer = event->node,
-                                 .index = record_of(world, (uint32_t)event->number)->partition,
-                                 .value = event->number & UINT32_MAX,
-                                 .reject = event->input != ANSWER_ACKED});
-}
-
-void producer_event(struct world *world, const struct event *event)
+/* A broker stores records in order, so it holds the earlier ones too. */
+static void on_acked(struct world *world, struct producer *producer, struct backlog *backlog,
+                     const struct event *event)
 {
     uint32_t record = (uint32_t)event->number;
-    switch ((enum produce_answer)event->input) {
-    case ANSWER_ACKED:
-        heard(world, event);
-        if (record_of(world, record)->outcome == PRODUCE_PENDING)
-            succeed(world, record, event->node);
-        break;
-    case ANSWER_REFUSED:
-        heard(world, event);
-        if (is_open(world, event))
-            fail(world, record, event->node);
-        break;
-    case ANSWER_NOTHING:
-        if (is_open(world, event))
-            fail(world, record, RAFT_NONE);
-        break;
-    case ANSWER_AGAIN:
-        if (is_open(world, event))
-            try_once(world, record);
-        break;
-    case ANSWER_LATE:
-        look_for_late(world, record);
-        break;
+    while (backlog->oldest && backlog->oldest <= record)
+        finish(world, backlog, PRODUCE_ACKED, event->node);
+    while (backlog->to == event->node && backlog->request_count > 0 &&
+           backlog->requests[0].last <= record) {
+        producer->links[backlog->to].requests--;
+        backlog->request_count--;
+        for (uint32_t i = 0; i < backlog->request_count; i++)
+            backlog->requests[i] = backlog->requests[i + 1];
+        backlog->failures = backlog->losses = 0;
+        backlog->retries = false;
     }
+}
+
+/* Only a broker that does not lead makes the producer doubt its metadata. */
+static void on_refused(struct world *world, struct producer *producer, struct backlog *backlog,
+                       enum produce_answer answer)
+{
+    rewind_backlog(producer, backlog);
+    if (backlog->known.leader == backlog->to)
+        back_off(world, producer, backlog);
+    if (answer != ANSWER_NOT_LEADER)
+        return;
+    if (backlog->hinted.leader && backlog->hinted.epoch > backlog->known.epoch)
+        learn(backlog, backlog->hinted);
+    refresh_want(world, producer);
+}
+
+/* A retransmission is no new request: the timeout of the old one runs on. */
+static void on_lost(struct world *world, struct producer *producer, struct backlog *backlog)
+{
+    uint64_t sent_ns = backlog->requests[0].sent_ns;
+    rewind_backlog(producer, backlog);
+    backlog->losses++;
+    if (backlog->unsent && backlog->known.leader == backlog->to) {
+        send_request(world, producer, backlog);
+        backlog->requests[0].sent_ns = sent_ns;
+    }
+}
+
+/* Is the event about a request that is still in flight? With acks 0: about an open connection? */
+static bool is_current(const struct world *world, const struct producer *producer,
+                       const struct backlog *backlog, const struct event *event)
+{
+    uint32_t record = (uint32_t)event->number;
+    const struct produced *produced = record_of(world, record);
+    if (produced->acks == ACKS_NONE)
+        return event->input == ANSWER_NOTHING &&
+               producer->links[event->node].retry_ns <= world->state.now_ns;
+    return backlog->request_count > 0 && backlog->to == event->node && record <= backlog->sent &&
+           produced->outcome != PRODUCE_ACKED && produced->tries == event->number >> 32;
+}
+
+static void on_answer(struct world *world, const struct event *event)
+{
+    uint32_t record = (uint32_t)event->number;
+    const struct produced *produced = record_of(world, record);
+    struct producer *producer = producer_of(world, produced->client);
+    struct backlog *backlog = backlog_of(producer, produced->partition);
+    enum produce_answer answer = event->input;
+    if (answer != ANSWER_NOTHING && answer != ANSWER_LOST)
+        world_emit(world, (struct record){.kind = RECORD_DELIVERED,
+                                          .message = RAFT_MSG_PRODUCE_REPLY,
+                                          .peer = event->node,
+                                          .reject = answer != ANSWER_ACKED,
+                                          .index = produced->partition,
+                                          .value = record});
+    if (answer == ANSWER_ACKED)
+        on_acked(world, producer, backlog, event);
+    else if (!is_current(world, producer, backlog, event))
+        return;
+    else if (answer == ANSWER_NOTHING)
+        link_close(world, producer, event->node);
+    else if (answer == ANSWER_LOST)
+        on_lost(world, producer, backlog);
+    else
+        on_refused(world, producer, backlog, answer);
+    drain(world, producer, backlog);
+}
+
+void producer_event(struct world *world, struct event *event)
+{
+    if (event->kind == EVENT_METADATA)
+        refresh_event(world, event);
+    else if (event->input == ANSWER_REQUEST)
+        arrive(world, event);
+    else if (event->input == ANSWER_DUE)
+        on_due(world, event);
+    else
+        on_answer(world, event);
 }

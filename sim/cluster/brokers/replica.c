@@ -122,10 +122,9 @@ void replica_resign(struct world *world, struct node *node, uint32_t partition)
                                       .term = replica->epoch,
                                       .index = partition,
                                       .value = replica->end});
-    enum produce_answer answer = node->state.running ? ANSWER_REFUSED : ANSWER_NOTHING;
-    for (size_t i = 0; i < leadership->waiting_count; i++)
+    for (size_t i = 0; node->state.running && i < leadership->waiting_count; i++)
         producer_answer(world, leadership->waiting[leadership->waiting_first + i].record,
-                        node->state.id, answer, RAFT_NONE);
+                        node->state.id, ANSWER_NOT_LEADER);
     leadership->waiting_count = leadership->waiting_first = 0;
 }
 
@@ -235,7 +234,7 @@ static void set_high_watermark(struct world *world, struct node *node, uint32_t 
 
 static void acknowledge(struct world *world, struct node *node, uint32_t partition, uint32_t record)
 {
-    producer_answer(world, record, node->state.id, ANSWER_ACKED, node->state.id);
+    producer_answer(world, record, node->state.id, ANSWER_ACKED);
     if (world->state.brokers->rules->liveness == ELECTOR_BY_PRODUCE)
         broker_tell(world, node,
                     (struct elector_input){.kind = ELECTOR_PRODUCED,
@@ -314,15 +313,20 @@ void replica_advance(struct world *world, struct node *node, uint32_t partition)
 
 /* ---- a client's record ---- */
 
-/* What was stored at an earlier try is not stored again (idempotent producers). */
-static bool find_record(const struct replica *replica, uint32_t record, uint64_t *end)
+/* Where the record ends in the log; 0: it is not there. A client's records ascend along a log, so
+ * the search stops at an older one. */
+static uint64_t find_record(const struct world *world, const struct replica *replica,
+                            uint32_t record)
 {
-    enum { WINDOW = 1000 };
-    uint64_t least = replica->end > WINDOW ? replica->end - WINDOW : 0;
-    for (*end = replica->end; *end > least; --*end)
-        if (replica->log[*end - 1].record == record)
-            return true;
-    return false;
+    const struct produced *records = world->state.brokers->records;
+    for (uint64_t end = replica->end; end > 0; end--) {
+        uint32_t other = replica->log[end - 1].record;
+        if (other == record)
+            return end;
+        if (other && other < record && records[other - 1].client == records[record - 1].client)
+            break;
+    }
+    return 0;
 }
 
 static void await(const struct world *world, const struct replica *replica, uint64_t end,
@@ -360,12 +364,13 @@ static bool enough_in_sync(const struct world *world, const struct node *node,
     return metadata_count(isr) >= least_in_sync(world, node, produced->partition);
 }
 
+/* What was stored at an earlier try is not stored again (idempotent producers). */
 static uint64_t store(struct world *world, struct node *node, uint32_t record)
 {
     const struct produced *produced = &world->state.brokers->records[record - 1];
     struct replica *replica = broker_replica(&world->state, node->state.id, produced->partition);
-    uint64_t end;
-    if (produced->tries > 1 && find_record(replica, record, &end))
+    uint64_t end = produced->tries > 1 ? find_record(world, replica, record) : 0;
+    if (end)
         return end;
     page_cache_store(replica, world->state.now_ns);
     replica_append(replica, record, replica->epoch);
@@ -382,12 +387,17 @@ void replica_produce(struct world *world, struct node *node, uint32_t record)
 {
     struct produced produced = world->state.brokers->records[record - 1];
     uint32_t partition = produced.partition;
-    if (!takes(world, node, partition) || !enough_in_sync(world, node, &produced)) {
-        producer_answer(world, record, node->state.id, ANSWER_REFUSED,
-                        partition_known(world, node->state.id, partition)->leader);
+    if (!takes(world, node, partition)) {
+        producer_answer(world, record, node->state.id, ANSWER_NOT_LEADER);
         return;
     }
     struct replica *replica = broker_replica(&world->state, node->state.id, partition);
+    bool overtakes = produced.after && produced.acks != ACKS_NONE &&
+                     !find_record(world, replica, produced.after);
+    if (overtakes || !enough_in_sync(world, node, &produced)) {
+        producer_answer(world, record, node->state.id, ANSWER_REFUSED);
+        return;
+    }
     uint64_t end = store(world, node, record);
     if (produced.acks == ACKS_ALL)
         await(world, replica, end, record);
@@ -410,6 +420,6 @@ void replica_expire(struct world *world, struct node *node, uint32_t partition)
            leadership->waiting[leadership->waiting_first].expires_ns <= world->state.now_ns) {
         uint32_t record = leadership->waiting[leadership->waiting_first++].record;
         leadership->waiting_count--;
-        producer_answer(world, record, node->state.id, ANSWER_ACKED, node->state.id);
+        producer_answer(world, record, node->state.id, ANSWER_ACKED);
     }
 }

@@ -159,14 +159,17 @@ struct produced {
     uint32_t partition, client; /* client: number, from 1 */
     uint32_t sequence;          /* among its client's records, from 0 */
     uint32_t tries;
+    uint32_t next;  /* its client's next record for this partition; 0: none yet */
+    uint32_t after; /* the record before it, if that was in flight at its latest try; else 0 */
     uint8_t acks, outcome;
-    uint64_t first_ns; /* when it was first sent */
+    uint64_t first_ns; /* when the client handed it to its producer */
 };
 
 struct brokers {
     uint64_t scenario; /* digest of the plan that this memory is for */
     const struct metadata_layout *layout;
-    struct producers *producers; /* sim/cluster/brokers/producer.c */
+    struct producer *producers; /* [client - 1]: sim/cluster/brokers/producer.h */
+    uint32_t producer_count;
     const struct elector_rules *rules;
     struct elector_options options;
     struct broker *items; /* [1 .. node_count] */

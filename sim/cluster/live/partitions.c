@@ -83,6 +83,8 @@ static void produce(struct world *world, struct event *event)
                           .acks = (uint8_t)plan->acks,
                           .outcome = plan->acks == ACKS_NONE ? PRODUCE_ACKED : PRODUCE_PENDING,
                           .first_ns = world->state.now_ns};
+    world_emit(world,
+               (struct record){.kind = RECORD_PRODUCED, .index = partition, .value = number});
     world_emit(world, (struct record){.kind = RECORD_SENT,
                                       .message = RAFT_MSG_PRODUCE,
                                       .index = partition,

@@ -61,7 +61,8 @@ static bool can_elect(const struct server *server, const struct node_options *op
 static bool can_lead_partitions(const struct server *server, const struct scenario *scenario,
                                 const char **key, struct error *error)
 {
-    const struct elector_options *is = &scenario->elector_options, *own = &elector_kraft.options;
+    const struct elector_options *is = &scenario->elector_options;
+    const struct elector_options own = kafka_elector_options(server->preset, is->timeout_ns);
 #define IS_WHOLE_MS(ns) (whole_ms(ns) * NS_PER_MS == (ns))
     const struct {
         const char *key;
@@ -81,9 +82,10 @@ static bool can_lead_partitions(const struct server *server, const struct scenar
          "takes leader.imbalance.check.interval.seconds in whole seconds"},
         {"elector.elr", !is->elr || version_after(server->version, "").major >= 4,
          "has no eligible leader replicas: use Kafka 4, or remove \"elr\""},
-        {"elector.check", is->check_ns == own->check_ns, "has no setting for \"check\": remove it"},
-        {"elector.retry", is->retry_ns == own->retry_ns, "has no setting for \"retry\": remove it"},
-        {"elector.initialise", is->at_start == own->at_start,
+        {"elector.check", is->check_ns == own.check_ns,
+         "has no setting for \"check\": remove it, and use the preset of this version"},
+        {"elector.retry", is->retry_ns == own.retry_ns, "has no setting for \"retry\": remove it"},
+        {"elector.initialise", is->at_start == own.at_start,
          "has no setting for \"initialise\": remove it"},
         {"topics", scenario->layout.partition_count <= PARTITIONS_MAX,
          "creates at most 10,000 partitions at once: use fewer"},

@@ -390,7 +390,7 @@ void net_lose_client(struct world *world, const struct client_message *message,
         world_emit(world, lost);
 }
 
-void net_client(struct world *world, const struct client_message *message, uint64_t bits)
+bool net_client(struct world *world, const struct client_message *message, uint64_t bits)
 {
     const struct client_plan *plan = &world->state.scenario->clients[message->client - 1];
     const struct link_class *class = &world->state.scenario->classes[0];
@@ -414,12 +414,17 @@ void net_client(struct world *world, const struct client_message *message, uint6
     if (fate.held && fate.held_to_ns > world->state.now_ns)
         fate.delay_ns += fate.held_to_ns - world->state.now_ns;
     uint64_t takes_ns = min_u64(distribution_sample(&class->latency, bits) + fate.delay_ns, NS_MAX);
-    if (lost)
+    if (lost) {
         net_lose_client(world, message, reason);
-    else if (connects)
+    } else if (connects) {
         transport_send_client(world, message, takes_ns);
-    else
-        queue_push(&world->queue, world->state.now_ns + takes_ns, message->arrives);
+    } else {
+        uint64_t at_ns = world->state.now_ns + takes_ns;
+        if (message->last_ns)
+            at_ns = *message->last_ns = max_u64(*message->last_ns, at_ns);
+        queue_push(&world->queue, at_ns, message->arrives);
+    }
+    return !lost;
 }
 
 /* ---- packets of connections ---- */

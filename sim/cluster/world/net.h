@@ -31,11 +31,12 @@ struct client_message {
     struct event arrives;
     struct event fails; /* over TCP: a request was lost with its connection */
     struct record lost; /* emitted with the reason if it is lost, unless it is {0} */
+    uint64_t *last_ns;  /* it arrives no earlier, and moves that time; NULL: it may overtake */
 };
 /* A client without a place is beside every node, and no link loses its messages. Otherwise the
  * message takes a link of a node that the client is beside, and meets what is done to that link.
- * `bits` draw the latency. */
-void net_client(struct world *world, const struct client_message *message, uint64_t bits);
+ * `bits` draw the latency. Returns false if the message is lost at once. */
+bool net_client(struct world *world, const struct client_message *message, uint64_t bits);
 void net_lose_client(struct world *world, const struct client_message *message,
                      enum loss_reason reason);
 

@@ -179,7 +179,7 @@ static inline void happen(struct world *world, struct event *event, struct momen
         break;
     case EVENT_BROKER:
     case EVENT_PRODUCE:
-    case EVENT_ANSWER:
+    case EVENT_METADATA:
         world->broker_hooks->event(world, event);
         break;
     case EVENT_CALL:

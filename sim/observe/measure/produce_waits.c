@@ -26,11 +26,11 @@ static void end_stall(struct produce_waits *waits, struct stalled *stalled, uint
     }
 }
 
-/* Only a record's first try begins its wait. */
-static void sent(struct produce_waits *waits, const struct produced *produced, uint64_t number)
+static void begin_wait(struct produce_waits *waits, const struct produced *produced,
+                       uint64_t number)
 {
     struct stalled *stalled = &waits->partitions[produced->partition];
-    if (produced->tries > 1 || produced->acks == ACKS_NONE)
+    if (produced->acks == ACKS_NONE)
         return;
     if (stalled->waiting++ == 0)
         stalled->since_ns = produced->first_ns;
@@ -47,8 +47,8 @@ void produce_waits_observe(void *state, const struct cluster_state *cluster,
     struct produce_waits *waits = state;
     const struct produced *produced = &brokers_of(cluster)->records[record->value - 1];
     struct stalled *stalled = &waits->partitions[record->index];
-    if (record->kind == RECORD_SENT) {
-        sent(waits, produced, record->value);
+    if (record->kind == RECORD_PRODUCED) {
+        begin_wait(waits, produced, record->value);
         return;
     }
     struct produce_wait *wait = &waits->records[record->value - 1];

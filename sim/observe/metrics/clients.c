@@ -133,7 +133,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     struct clients *clients = state;
     if (record->kind == RECORD_END)
         on_end(clients, cluster);
-    else if (record->kind == RECORD_SENT && produced_of(cluster, record)->acks != ACKS_NONE)
+    else if (record->kind == RECORD_PRODUCED && produced_of(cluster, record)->acks != ACKS_NONE)
         on_sent(clients, produced_of(cluster, record)->client, record->at_ns);
     else if (record->kind == RECORD_ACKED)
         end_waiting(clients, cluster, produced_of(cluster, record)->client, cluster->now_ns);
@@ -168,9 +168,8 @@ static void close(void *state)
 const struct family family_clients = {
     .metrics = metrics,
     .count = ROWS,
-    .kinds = KINDS(RECORD_SENT, RECORD_ACKED, RECORD_CALLED, RECORD_ANSWERED, RECORD_PROPOSED,
+    .kinds = KINDS(RECORD_PRODUCED, RECORD_ACKED, RECORD_CALLED, RECORD_ANSWERED, RECORD_PROPOSED,
                    RECORD_COMMITTED, RECORD_END),
-    .messages = RAFT_MSG_BIT(PRODUCE),
     .state_size = sizeof(struct clients),
     .open = open,
     .observe = observe,

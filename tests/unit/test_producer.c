@@ -1,0 +1,205 @@
+/* Kafka's producer: its order, its back-offs and timeouts, and whom it asks for metadata. */
+#include "sim/cluster/brokers/state.h"
+#include "tests/unit/rig.h"
+#include "tests/unit/unit.h"
+
+/* What a producer did from 10 s on, when the faults begin. Times are in ms; 0: never. */
+struct seen {
+    uint64_t led_ms, given_up_ms;    /* the first */
+    uint64_t acked_ms;               /* the latest */
+    uint64_t stall_ms, stall_end_ms; /* the longest time between two acknowledgements */
+    uint64_t last_acked;             /* record */
+    uint32_t sent[5], refreshes, given_up;
+    uint32_t records, stored; /* in all; in the log of the last leader */
+    bool disorder;            /* of the acknowledgements, or of that log */
+};
+
+static void on_acked(struct seen *seen, uint64_t now_ms, uint64_t record)
+{
+    if (seen->acked_ms && now_ms - seen->acked_ms > seen->stall_ms) {
+        seen->stall_ms = now_ms - seen->acked_ms;
+        seen->stall_end_ms = now_ms;
+    }
+    seen->disorder |= record <= seen->last_acked;
+    seen->last_acked = record;
+    seen->acked_ms = now_ms;
+}
+
+static void see(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    struct seen *seen = state;
+    uint64_t now_ms = cluster->now_ns / NS_PER_MS;
+    if (record->kind == RECORD_ACKED)
+        on_acked(seen, now_ms, record->value);
+    if (now_ms < 10000)
+        return;
+    if (record->kind == RECORD_PARTITION_LED && !seen->led_ms) {
+        seen->led_ms = now_ms;
+    } else if (record->kind == RECORD_PRODUCE_GIVEN_UP && seen->given_up++ == 0) {
+        seen->given_up_ms = now_ms;
+    } else if (record->kind == RECORD_SENT) {
+        if (record->message == RAFT_MSG_PRODUCE)
+            seen->sent[record->peer]++;
+        seen->refreshes += record->message == RAFT_MSG_METADATA;
+    }
+}
+
+/* n1 leads a partition on n1 to n3, and n4 is the controller. A producer beside n4 writes a record
+ * each 50 ms from 5 s to 45 s, of 50 s. */
+static struct seen run_seed(const char *transport, const char *produce, const char *timeline,
+                            uint64_t seed)
+{
+    struct rig rig;
+    struct text plan = {0};
+    struct seen seen = {0};
+    text_add(
+        &plan,
+        "'duration': '50s', 'cluster': {'nodes': 4, 'controllers': 1, 'raft': {'preset': "
+        "'kraft-4.3'}}, 'network': {'transport': '%s', 'latency': {'uniform': ['1ms', '3ms']}},"
+        "'topics': [{'name': 't', 'partitions': 1, 'min_insync_replicas': 2}], 'elector': "
+        "{'rules': 'kraft'}, 'clients': [{'at': 'n4', 'produce': {'topic': 't', 'every': "
+        "'50ms', 'from': '5s', 'until': '45s'%s}}], 'timeline': [%s]",
+        transport, produce, timeline);
+    rig_open_whole(&rig, text_of(&plan));
+    rig_begin(&rig, seed, 0);
+    struct cluster_state *cluster = &rig.world->state;
+    cluster_subscribe(
+        cluster, KINDS(RECORD_SENT, RECORD_ACKED, RECORD_PARTITION_LED, RECORD_PRODUCE_GIVEN_UP),
+        (struct subscription){.observe = see, .state = &seen});
+    rig_run_to(&rig, 49999);
+    const struct replica *replica = broker_replica(cluster, partition_leader(cluster, 0), 0);
+    for (uint64_t i = 1; i < replica->end; i++)
+        seen.disorder |= replica->log[i].record <= replica->log[i - 1].record;
+    seen.records = brokers_of(cluster)->record_count;
+    seen.stored = (uint32_t)replica->end;
+    text_close(&plan);
+    rig_close(&rig);
+    return seen;
+}
+
+static const char *const transports[] = {"messages", "tcp"};
+
+/* With the transport of this turn of a loop test. */
+#define RUN(produce, timeline) run_seed(transports[_i], produce, timeline, 1)
+#define KILL "{'at': '10s', 'do': 'crash', 'node': 'n1'}"
+
+START_TEST(each_record_is_stored_once_and_in_order_whatever_is_lost)
+{
+    struct seen seen = RUN("", "{'at': '10s', 'for': '15s', 'do': 'loss', 'probability': '10 %'},"
+                               "{'at': '15s', 'for': '5s', 'do': 'stop', 'node': 'n1'}");
+    ck_assert_uint_gt(seen.sent[1] + seen.sent[2] + seen.sent[3], 700);
+    ck_assert(!seen.disorder);
+    ck_assert_uint_eq(seen.stored, seen.records);
+    ck_assert_uint_eq(seen.last_acked, seen.records);
+}
+END_TEST
+
+/* It refreshes once a second by then, so the wait is even between 0 and 1 s. */
+START_TEST(after_a_kill_it_finds_the_new_leader_half_a_second_late)
+{
+    enum { SEEDS = 20 };
+    uint64_t late_ms = 0;
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        struct seen seen = run_seed(transports[_i], "", KILL, seed);
+        ck_assert_uint_gt(seen.stall_end_ms, seen.led_ms);
+        ck_assert_uint_lt(seen.stall_end_ms, seen.led_ms + 2100);
+        ck_assert_uint_eq(seen.stored, seen.records);
+        late_ms += seen.stall_end_ms - seen.led_ms;
+    }
+    ck_assert_uint_gt(late_ms / SEEDS, 300);
+    ck_assert_uint_lt(late_ms / SEEDS, 800);
+}
+END_TEST
+
+START_TEST(it_backs_off_as_a_whole_however_many_records_wait)
+{
+    struct seen seen = RUN("", KILL);
+    ck_assert_uint_gt(seen.stall_ms, 7000);
+    ck_assert_uint_lt(seen.sent[1], 20);
+    ck_assert_uint_gt(seen.refreshes, 7);
+    ck_assert_uint_lt(seen.refreshes, 20);
+}
+END_TEST
+
+START_TEST(a_silent_leader_gets_five_requests_and_holds_the_producer_until_its_timeout)
+{
+    struct seen seen = RUN(", 'timeout': '20s'", "{'at': '10s', 'do': 'pause', 'node': 'n1'}");
+    ck_assert_uint_eq(seen.sent[1], 5);
+    ck_assert_uint_lt(seen.led_ms, 21000);
+    ck_assert_uint_ge(seen.stall_ms, 20000);
+    ck_assert_uint_lt(seen.stall_ms, 20200);
+    ck_assert_uint_eq(seen.stored, seen.records);
+}
+END_TEST
+
+START_TEST(a_silent_leader_that_is_killed_resets_the_connection)
+{
+    struct seen seen = RUN("", "{'at': '10s', 'do': 'pause', 'node': 'n1'},"
+                               "{'at': '22s', 'do': 'crash', 'node': 'n1'}");
+    ck_assert_uint_gt(seen.stall_ms, 12000);
+    ck_assert_uint_lt(seen.stall_ms, 12300);
+}
+END_TEST
+
+START_TEST(a_short_cut_costs_a_retransmission_and_no_timeout)
+{
+    struct seen seen = RUN("", "{'at': '10s', 'for': '1s', 'do': 'isolate', 'node': 'n1'}");
+    ck_assert_uint_gt(seen.stall_ms, 1000);
+    ck_assert_uint_lt(seen.stall_ms, 5000);
+    ck_assert_uint_eq(seen.refreshes, 0);
+}
+END_TEST
+
+START_TEST(records_are_given_up_one_by_one_and_later_ones_are_stored)
+{
+    struct seen seen = RUN(", 'give_up': '3s'", KILL);
+    ck_assert_uint_ge(seen.given_up_ms, 13000);
+    ck_assert_uint_le(seen.given_up_ms, 13050);
+    ck_assert_uint_gt(seen.given_up, 4 * 20);
+    ck_assert_uint_eq(seen.stored + seen.given_up, seen.records);
+    ck_assert(!seen.disorder);
+}
+END_TEST
+
+/* After the kill the producer asks n2, and keeps that connection. n2 hears nothing of the
+ * controller until 30 s, so it still names n1. */
+START_TEST(a_broker_with_stale_metadata_keeps_it_from_the_new_leader)
+{
+    struct seen seen = run_seed(transports[_i], "",
+                                KILL ", {'at': '15s', 'for': '15s', 'do': 'drop', 'from': 'n4', "
+                                     "'to': 'n2', 'kinds': ['append', 'heartbeat']}",
+                                1);
+    ck_assert_uint_gt(seen.stall_end_ms, 30000);
+    ck_assert_uint_eq(seen.stored, seen.records);
+}
+END_TEST
+
+START_TEST(without_acknowledgements_it_still_finds_the_new_leader)
+{
+    struct seen seen = RUN(", 'acks': 0", KILL);
+    ck_assert_uint_eq(seen.last_acked, 0);
+    ck_assert_uint_gt(seen.sent[2], 20 * 20);
+    ck_assert_uint_gt(seen.stored, seen.records - 12 * 20);
+}
+END_TEST
+
+Suite *suite_producer(void)
+{
+    Suite *suite = suite_create("producer");
+    TCase *tests = tcase_create("producer");
+    const TTest *each[] = {
+        each_record_is_stored_once_and_in_order_whatever_is_lost,
+        after_a_kill_it_finds_the_new_leader_half_a_second_late,
+        it_backs_off_as_a_whole_however_many_records_wait,
+        a_silent_leader_gets_five_requests_and_holds_the_producer_until_its_timeout,
+        a_silent_leader_that_is_killed_resets_the_connection,
+        a_short_cut_costs_a_retransmission_and_no_timeout,
+        records_are_given_up_one_by_one_and_later_ones_are_stored,
+        a_broker_with_stale_metadata_keeps_it_from_the_new_leader,
+        without_acknowledgements_it_still_finds_the_new_leader,
+    };
+    for (size_t i = 0; i < countof(each); i++)
+        tcase_add_loop_test(tests, each[i], 0, countof(transports));
+    suite_add_tcase(suite, tests);
+    return suite;
+}
