@@ -134,7 +134,7 @@ def partitions(sweep: Sweep) -> Iterator[Cell]:
         changes = settings("4.3", {**within(15), "for": f"{length_ms}ms", **action})
         changes["duration"] = f"{FAULTS_FROM_MS + length_ms + 30000}ms"
         if fault == "cut":  # a producer without a place reaches every broker
-            changes["clients.0.at"] = "c1"
+            changes["clients[0].at"] = "c1"
         runs = sweep("kafka-partition", PARTITION_SEEDS, changes, sql)
         leads, stalls = (times([sample[column] for sample in samples]) for column in ("leads_ms", "stall_ms"))
         yield time_cell(f"{fault}: new leader", leads, times([total for total, _ in runs]))

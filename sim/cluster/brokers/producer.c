@@ -119,7 +119,7 @@ static void arrive(struct world *world, struct event *event)
     const struct produced *produced = record_of(world, record);
     struct record message = {
         .message = RAFT_MSG_PRODUCE, .index = produced->partition, .value = record};
-    if (!link_accept(producer_of(world, produced->client), node)) {
+    if (!node->state.running) {
         message.kind = RECORD_LOST;
         message.peer = node->state.id;
         message.detail = LOSS_DOWN;
@@ -127,6 +127,7 @@ static void arrive(struct world *world, struct event *event)
         producer_answer(world, record, node->state.id, ANSWER_NOTHING);
         return;
     }
+    link_accept(producer_of(world, produced->client), event->node);
     if (node_defers(world, node, event))
         return;
     message.kind = RECORD_DELIVERED;

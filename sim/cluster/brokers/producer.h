@@ -97,8 +97,8 @@ void link_carry(struct world *world, struct client_message *message, uint64_t bi
                 uint32_t losses);
 /* When a request that was sent then has timed out. */
 uint64_t link_deadline_ns(const struct producer *producer, uint32_t broker, uint64_t sent_ns);
-/* A request has reached the node. Returns false if no process listens there. */
-bool link_accept(struct producer *producer, const struct node *node);
+/* A request has reached the broker's port. */
+void link_accept(struct producer *producer, uint32_t broker);
 /* The connection broke, or a request on it timed out. */
 void link_close(struct world *world, struct producer *producer, uint32_t broker);
 /* What the broker tells clients of a partition. */

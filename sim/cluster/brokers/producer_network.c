@@ -58,13 +58,10 @@ uint64_t link_deadline_ns(const struct producer *producer, uint32_t broker, uint
            (producer->links[broker].connected ? timeout_ns : min_u64(timeout_ns, DIAL_TIMEOUT_NS));
 }
 
-bool link_accept(struct producer *producer, const struct node *node)
+void link_accept(struct producer *producer, uint32_t broker)
 {
-    if (!node->state.running)
-        return false;
-    producer->links[node->state.id].connected = true;
-    producer->links[node->state.id].failures = 0;
-    return true;
+    producer->links[broker].connected = true;
+    producer->links[broker].failures = 0;
 }
 
 void link_close(struct world *world, struct producer *producer, uint32_t broker)
@@ -136,17 +133,25 @@ static void carry(struct world *world, struct producer *producer, enum produce_a
     link_carry(world, &message, next_draw(producer), producer->refresh.losses);
 }
 
+/* A broker opens its port for clients when it has read the metadata log. */
+static bool is_starting(const struct world *world, const struct producer *producer, uint32_t broker)
+{
+    return !partition_known(world, broker, producer->topic->first)->assigned &&
+           !world->state.brokers->rules->local_fallback;
+}
+
 /* Any broker answers from the metadata that it has applied, however old that is. */
 static void serve(struct world *world, struct producer *producer, struct event *event)
 {
     struct node *node = &world->nodes[event->node];
-    if (!link_accept(producer, node)) {
+    if (!node->state.running || is_starting(world, producer, event->node)) {
         struct record lost = message_record(RECORD_LOST, producer, ANSWER_REQUEST);
         lost.detail = LOSS_DOWN;
         world_emit(world, lost);
         carry(world, producer, ANSWER_NOTHING);
         return;
     }
+    link_accept(producer, event->node);
     if (node_defers(world, node, event))
         return;
     world_emit(world, message_record(RECORD_DELIVERED, producer, ANSWER_REQUEST));
