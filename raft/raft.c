@@ -31,7 +31,7 @@ const char *raft_role_name(enum raft_role role)
 
 const char *raft_message_name(enum raft_message_kind kind)
 {
-#define X(id, name) name,
+#define X(id, name, receiver, proof) name,
     static const char *const names[] = {RAFT_MESSAGES(X)};
 #undef X
     return names[kind];

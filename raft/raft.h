@@ -60,36 +60,44 @@ enum raft_role {
 #undef X
 };
 
-/* Every kind of message a scenario may name; the broker kinds belong to sim/cluster/brokers/. */
+/* Every kind of message a scenario may name: X(id, name, receiver, proof). The receiver is a node's
+ * BACKEND, or its BROKER (sim/cluster/brokers/). A message may prove that the LEADER is alive,
+ * which restarts a follower's timer, or that a FOLLOWER has heard its leader. */
 #define RAFT_MESSAGES(X)                                                                           \
-    X(APPEND, "append")                                                                            \
-    X(APPEND_REPLY, "append_reply")                                                                \
-    X(HEARTBEAT, "heartbeat")                                                                      \
-    X(HEARTBEAT_REPLY, "heartbeat_reply")                                                          \
-    X(VOTE, "vote")                                                                                \
-    X(VOTE_REPLY, "vote_reply")                                                                    \
-    X(PREVOTE, "prevote")                                                                          \
-    X(PREVOTE_REPLY, "prevote_reply")                                                              \
-    X(SNAPSHOT, "snapshot")                                                                        \
-    X(SNAPSHOT_REPLY, "snapshot_reply")                                                            \
-    X(TIMEOUT_NOW, "timeout_now")                                                                  \
-    X(PROPOSE, "propose")                                                                          \
-    X(READ_INDEX, "read_index")                                                                    \
-    X(REPLICATE, "replicate")                                                                      \
-    X(REPLICATE_REPLY, "replicate_reply")                                                          \
-    X(PRODUCE, "produce")                                                                          \
-    X(PRODUCE_REPLY, "produce_reply")                                                              \
-    X(BROKER_HEARTBEAT, "broker_heartbeat")                                                        \
-    X(READ_INDEX_REPLY, "read_index_reply")                                                        \
-    X(CALL, "call")                                                                                \
-    X(CALL_REPLY, "call_reply")                                                                    \
-    X(FETCH, "fetch")                                                                              \
-    X(FETCH_REPLY, "fetch_reply")                                                                  \
-    X(ALTER_PARTITION, "alter_partition")                                                          \
-    X(ALTER_PARTITION_REPLY, "alter_partition_reply")
+    X(APPEND, "append", BACKEND, LEADER)                                                           \
+    X(APPEND_REPLY, "append_reply", BACKEND, FOLLOWER)                                             \
+    X(HEARTBEAT, "heartbeat", BACKEND, LEADER)                                                     \
+    X(HEARTBEAT_REPLY, "heartbeat_reply", BACKEND, FOLLOWER)                                       \
+    X(VOTE, "vote", BACKEND, NOTHING)                                                              \
+    X(VOTE_REPLY, "vote_reply", BACKEND, NOTHING)                                                  \
+    X(PREVOTE, "prevote", BACKEND, NOTHING)                                                        \
+    X(PREVOTE_REPLY, "prevote_reply", BACKEND, NOTHING)                                            \
+    X(SNAPSHOT, "snapshot", BACKEND, LEADER)                                                       \
+    X(SNAPSHOT_REPLY, "snapshot_reply", BACKEND, FOLLOWER)                                         \
+    X(TIMEOUT_NOW, "timeout_now", BACKEND, NOTHING)                                                \
+    X(PROPOSE, "propose", BACKEND, NOTHING)                                                        \
+    X(READ_INDEX, "read_index", BACKEND, NOTHING)                                                  \
+    X(REPLICATE, "replicate", BROKER, NOTHING)                                                     \
+    X(REPLICATE_REPLY, "replicate_reply", BROKER, NOTHING)                                         \
+    X(PRODUCE, "produce", BROKER, NOTHING)                                                         \
+    X(PRODUCE_REPLY, "produce_reply", BROKER, NOTHING)                                             \
+    X(BROKER_HEARTBEAT, "broker_heartbeat", BROKER, NOTHING)                                       \
+    X(READ_INDEX_REPLY, "read_index_reply", BACKEND, NOTHING)                                      \
+    X(CALL, "call", BACKEND, NOTHING)                                                              \
+    X(CALL_REPLY, "call_reply", BACKEND, NOTHING)                                                  \
+    X(FETCH, "fetch", BROKER, NOTHING)                                                             \
+    X(FETCH_REPLY, "fetch_reply", BROKER, NOTHING)                                                 \
+    X(ALTER_PARTITION, "alter_partition", BROKER, NOTHING)                                         \
+    X(ALTER_PARTITION_REPLY, "alter_partition_reply", BROKER, NOTHING)                             \
+    X(METADATA_FETCH, "metadata_fetch", BACKEND, FOLLOWER)                                         \
+    X(METADATA_FETCH_REPLY, "metadata_fetch_reply", BACKEND, LEADER)                               \
+    X(BEGIN_EPOCH, "begin_epoch", BACKEND, NOTHING)                                                \
+    X(BEGIN_EPOCH_REPLY, "begin_epoch_reply", BACKEND, NOTHING)                                    \
+    X(END_EPOCH, "end_epoch", BACKEND, NOTHING)                                                    \
+    X(END_EPOCH_REPLY, "end_epoch_reply", BACKEND, NOTHING)
 
 enum raft_message_kind {
-#define X(id, name) RAFT_MSG_##id,
+#define X(id, name, receiver, proof) RAFT_MSG_##id,
     RAFT_MESSAGES(X)
 #undef X
         RAFT_MSG_KINDS
@@ -98,11 +106,30 @@ enum raft_message_kind {
 _Static_assert(RAFT_MSG_KINDS <= 64, "a set of message kinds is a uint64_t");
 #define RAFT_MSG_BIT(id) (UINT64_C(1) << RAFT_MSG_##id)
 
+enum raft_receiver { RAFT_TO_BACKEND, RAFT_TO_BROKER };
+enum raft_proof { RAFT_PROVES_NOTHING, RAFT_PROVES_LEADER, RAFT_PROVES_FOLLOWER };
+
+/* The columns of the table as sets of kinds. */
+#define RAFT_IF_TO_BROKER(id, name, receiver, proof)                                               \
+    | (RAFT_TO_##receiver == RAFT_TO_BROKER ? UINT64_C(1) << RAFT_MSG_##id : 0)
+#define RAFT_IF_OF_LEADER(id, name, receiver, proof)                                               \
+    | (RAFT_PROVES_##proof == RAFT_PROVES_LEADER ? UINT64_C(1) << RAFT_MSG_##id : 0)
+#define RAFT_IF_OF_FOLLOWER(id, name, receiver, proof)                                             \
+    | (RAFT_PROVES_##proof == RAFT_PROVES_FOLLOWER ? UINT64_C(1) << RAFT_MSG_##id : 0)
+#define RAFT_MSGS_TO_BROKER (0 RAFT_MESSAGES(RAFT_IF_TO_BROKER))
+#define RAFT_MSGS_OF_LEADER (0 RAFT_MESSAGES(RAFT_IF_OF_LEADER))
+#define RAFT_MSGS_OF_FOLLOWER (0 RAFT_MESSAGES(RAFT_IF_OF_FOLLOWER))
+
+/* Unless it rejects, the sender's disk holds its log up to the message's index. */
+static inline bool raft_message_acknowledges(uint8_t kind)
+{
+    return kind == RAFT_MSG_APPEND_REPLY || kind == RAFT_MSG_METADATA_FETCH;
+}
+
 /* Is it a kind of the brokers', which no backend reads? */
 static inline bool raft_message_of_brokers(uint8_t kind)
 {
-    return (kind >= RAFT_MSG_REPLICATE && kind <= RAFT_MSG_BROKER_HEARTBEAT) ||
-           (kind >= RAFT_MSG_FETCH && kind <= RAFT_MSG_ALTER_PARTITION_REPLY);
+    return RAFT_MSGS_TO_BROKER >> kind & 1;
 }
 
 /* Who takes part. In a joint configuration `outgoing` are the voters before the change: a majority
@@ -146,7 +173,8 @@ struct raft_message {
     uint64_t term;
     uint64_t index;    /* vote, prevote: last index; append: previous index; append_reply: the index
                           acknowledged, or rejected; heartbeat: the round that reads wait for, and
-                          its reply the same; read_index_reply: what must be applied before */
+                          its reply the same; read_index_reply: what must be applied before;
+                          metadata_fetch: last index; its reply: previous index */
     uint64_t log_term; /* term at `index`; append_reply with reject: the hint's term */
     uint64_t commit;
     uint64_t wait; /* leaves when the write of this ticket is durable; 0: at once */
@@ -186,6 +214,14 @@ struct raft_durable {
 
 enum raft_flavor { RAFT_ETCD, RAFT_RAFT_RS, RAFT_PAPER };
 
+/* The ordinary Raft of raft/core.h, or KRaft as one of these versions of Kafka has it. KRaft takes
+ * election_min as its fetch timeout, the candidates' range as its election timeout, and `heartbeat`
+ * as the interval of its idle records. */
+enum raft_protocol { RAFT_ORDINARY, RAFT_KRAFT_3_9, RAFT_KRAFT_4_0, RAFT_KRAFT_4_3 };
+
+/* controller.quorum.request.timeout.ms: KRaft gives a request up after this time. */
+#define RAFT_KRAFT_REQUEST_NS UINT64_C(2000000000)
+
 /* How reads are answered (thesis section 6.4). LEASE: while the leader may believe that it leads,
  * and like INDEX when not. LOCAL: by any node, from what it has applied. */
 enum raft_read_way { RAFT_READ_INDEX, RAFT_READ_LEASE, RAFT_READ_LOCAL };
@@ -199,6 +235,7 @@ enum raft_election_timer { RAFT_TIMER_RESTART, RAFT_TIMER_POLL, RAFT_TIMER_POLL_
 /* The protocol's settings. Times are in units: ticks when tick_ns > 0, else nanoseconds. */
 struct raft_options {
     enum raft_flavor flavor;
+    enum raft_protocol protocol;
     uint64_t tick_ns;                    /* 0: timers are ranges in time, unit 1 ns */
     uint64_t election_min, election_max; /* a timeout is drawn from [min, max], both included */
     uint64_t election_base; /* length of leases, quorum checks and transfers (etcd's E) */
@@ -399,6 +436,9 @@ struct raft_backend {
     /* Inputs without effect on its nodes, 1 << enum raft_input_kind each; CONFIGURE: changes of
      * members. A scenario that needs one is refused. */
     uint32_t lacks;
+    /* Followers fetch the log, as in KRaft. Such a node gets UNREACHABLE when a connection fails,
+     * and takes a TRANSFER to RAFT_NONE as the order to resign. */
+    bool fetches;
     /* Opens a node at rest; `memory` is NULL or an instance to be reused whole. Never NULL. */
     void *(*open)(void *memory, const struct raft_config *config,
                   const struct raft_durable *durable);
@@ -414,5 +454,7 @@ struct raft_backend {
 
 /* The built-in core (raft/core.c). */
 extern const struct raft_backend raft_core;
+/* KRaft's quorum (raft/kraft/). */
+extern const struct raft_backend raft_kraft;
 
 #endif

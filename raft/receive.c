@@ -145,6 +145,12 @@ static void request(struct core *core, const struct raft_message *message)
     case RAFT_MSG_FETCH_REPLY:
     case RAFT_MSG_ALTER_PARTITION:
     case RAFT_MSG_ALTER_PARTITION_REPLY:
+    case RAFT_MSG_METADATA_FETCH:
+    case RAFT_MSG_METADATA_FETCH_REPLY:
+    case RAFT_MSG_BEGIN_EPOCH:
+    case RAFT_MSG_BEGIN_EPOCH_REPLY:
+    case RAFT_MSG_END_EPOCH:
+    case RAFT_MSG_END_EPOCH_REPLY:
     case RAFT_MSG_KINDS:
         return;
     }

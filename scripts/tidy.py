@@ -13,7 +13,7 @@ import sys
 # files of a folder.
 LAYERS = """
     raft/must.* raft/room.* raft/chance.* raft/raft.* raft/membership.*
-    raft/log.* raft/progress.* raft/quorum.* raft raft/electors
+    raft/log.* raft/progress.* raft/quorum.* raft raft/kraft raft/electors
     sim/base sim sim/backends sim/scenario
     sim/cluster sim/cluster/world sim/cluster/brokers sim/cluster/actions sim/cluster/logs sim/cluster/logs/formats
     sim/cluster/lab sim/cluster/member sim/cluster/member/io sim/cluster/systems sim/cluster/live

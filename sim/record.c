@@ -93,8 +93,7 @@ const char *record_detail_name(const struct record *record)
 
 bool record_is_heartbeat(const struct record *record)
 {
-    return record->message == RAFT_MSG_APPEND || record->message == RAFT_MSG_HEARTBEAT ||
-           record->message == RAFT_MSG_SNAPSHOT;
+    return RAFT_MSGS_OF_LEADER >> record->message & 1 && !record->reject;
 }
 
 void trace_hash_open(struct trace_hash *hash)

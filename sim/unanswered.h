@@ -11,7 +11,7 @@
 struct unanswered {
     uint32_t leader; /* 0: none */
     uint64_t term;
-    uint64_t sent_ns; /* its last append, heartbeat or snapshot */
+    uint64_t sent_ns; /* its last message that proves it alive */
     /* [id]: the first of them since that node's last reply, or ALL_ANSWERED */
     uint64_t since_ns[RAFT_NODES_MAX + 1];
 };
@@ -19,17 +19,13 @@ struct unanswered {
 __attribute__((always_inline)) static inline void unanswered_add(struct unanswered *unanswered,
                                                                  const struct record *record)
 {
-    const uint64_t requests =
-        RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(HEARTBEAT) | RAFT_MSG_BIT(SNAPSHOT);
-    const uint64_t replies =
-        RAFT_MSG_BIT(APPEND_REPLY) | RAFT_MSG_BIT(HEARTBEAT_REPLY) | RAFT_MSG_BIT(SNAPSHOT_REPLY);
     if (record->node != unanswered->leader)
         return;
-    if (record->kind == RECORD_SENT && requests >> record->message & 1) {
+    if (record->kind == RECORD_SENT && RAFT_MSGS_OF_LEADER >> record->message & 1) {
         unanswered->sent_ns = record->at_ns;
         if (unanswered->since_ns[record->peer] == ALL_ANSWERED)
             unanswered->since_ns[record->peer] = record->at_ns;
-    } else if (record->kind == RECORD_DELIVERED && replies >> record->message & 1 &&
+    } else if (record->kind == RECORD_DELIVERED && RAFT_MSGS_OF_FOLLOWER >> record->message & 1 &&
                record->term <= unanswered->term) {
         unanswered->since_ns[record->peer] = ALL_ANSWERED;
     }

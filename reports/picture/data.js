@@ -81,7 +81,7 @@ function findWrites(records, kinds) {
 
 /* A leader whose messages reached the node, which is in a newer term; 0: none. */
 function ignoredLeader({records, kinds, messages}, {node, heard, at}) {
-  const leaders = [messages.append, messages.heartbeat, messages.snapshot];
+  const leaders = [messages.append, messages.heartbeat, messages.snapshot, messages.begin_epoch];
   for (let i = firstThat(records.at, time => time > heard); i < records.count && records.at[i] < at; i++)
     if (records.kind[i] === kinds.delivered && records.node[i] === node && leaders.includes(records.message[i]))
       return records.peer[i];
@@ -97,7 +97,7 @@ function findWaits(run) {
     if (heard !== null) {
       const leader = ignoredLeader(run, campaign);
       waits.push({node, from: heard, to: at, silence,
-        words: leader ? `in a newer term, ignores ${name(leader)} for` : 'hears no leader for'});
+        words: leader ? `in a newer ${TERM}, ignores ${name(leader)} for` : 'hears no leader for'});
     } else if (why === 'earlier term failed' && before && !before.won) {
       waits.push({node, from: before.at, to: at, words: 'no majority: asks again after'});
     }

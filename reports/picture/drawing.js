@@ -219,7 +219,7 @@ function drawBand(scene, node, item, next) {
   }
   scene.hits.push({box: [at[0], y - BAND / 2, at[1], y + BAND / 2], weak: true,
     campaign: campaign - 1, say: `${run.facts.nodes[node - 1].name}: ${run.facts.lookNames[number]},`
-      + ` term ${term}, from ${clock(from)}`});
+      + ` ${TERM} ${term}, from ${clock(from)}`});
 }
 
 /* After the arrows, so that these pass behind the words. */
@@ -404,8 +404,8 @@ function arrowColour(scene, i) {
   if (message === messages.vote || message === messages.prevote) return 'ask';
   if (message === messages.vote_reply || message === messages.prevote_reply)
     return records.flags[sent] & REJECT ? 'no' : 'yes';
-  if (message === messages.append || message === messages.heartbeat) return 'tell';
-  return message === messages.timeout_now ? 'tell' : 'quiet';
+  const told = [messages.append, messages.heartbeat, messages.timeout_now, messages.begin_epoch, messages.end_epoch];
+  return told.includes(message) ? 'tell' : 'quiet';
 }
 
 const isLit = (scene, i) =>

@@ -302,6 +302,10 @@ async function main() {
   const run = await unpack($('data').textContent), {records, kinds, facts} = run;
   $('data').remove();
   origin = facts.origin ?? null;
+  if (facts.kraft) {
+    TERM = 'epoch';
+    for (const word of document.querySelectorAll('[data-kraft]')) word.textContent = word.dataset.kraft;
+  }
   const COMMANDS = [kinds.proposed, kinds.proposal_dropped], commands = [];
   const marked = ['campaign', 'voted', 'became_leader', 'crashed', 'started', 'paused', 'resumed',
     'serving', 'disconnected', 'action_begin', 'action_end'].map(name => kinds[name]);

@@ -12,6 +12,9 @@ function lasting(us) {
  * are counted from 0. */
 let origin = null;
 
+/* Kafka calls a term an epoch. */
+let TERM = 'term';
+
 /* "02:13:25.402" */
 function timeOfDay(us, decimals) {
   const second = new Date(origin + Math.floor(us / 1e6) * 1e3).toISOString().slice(11, 19);
@@ -37,19 +40,19 @@ function campaignWords({facts}, campaign) {
     : `its own + ${others.length < MANY ? others.join(' + ') : `${others.length} others`}`;
   const wins = won && !prevote;
   const count = `gets ${votes.length}, needs ${needs}`, end = won || !failure ? '' : ` (${FAILURES[failure] ?? failure})`;
-  return [`${prevote ? 'asks who would vote for it' : 'asks for votes'} in term ${term}: ${count}, ${from}${end}`,
-    `term ${term}: ${count}, ${from}${end}`, `${count}, ${from}${end}`, `${count}${end}`,
-    ...wins ? [`wins term ${term}`] : [], count, ...wins ? ['wins'] : [], `${votes.length} of ${needs}`, `${votes.length}/${needs}`];
+  return [`${prevote ? 'asks who would vote for it' : 'asks for votes'} in ${TERM} ${term}: ${count}, ${from}${end}`,
+    `${TERM} ${term}: ${count}, ${from}${end}`, `${count}, ${from}${end}`, `${count}${end}`,
+    ...wins ? [`wins ${TERM} ${term}`] : [], count, ...wins ? ['wins'] : [], `${votes.length} of ${needs}`, `${votes.length}/${needs}`];
 }
 
 function bandWords(run, look, term, campaign) {
   const controller = run.facts.partitions?.controller;
   switch (look) {
   case 'LEADER':
-    return controller ? [`controller (leads term ${term})`, 'controller', 'C'] : [`leads term ${term}`, 'leads', 'L'];
+    return controller ? [`controller (leads ${TERM} ${term})`, 'controller', 'C'] : [`leads ${TERM} ${term}`, 'leads', 'L'];
   case 'CUT_LEADER':
-    return [`believes that it leads term ${term}, but no majority follows`,
-      `still believes that it leads term ${term}`, 'believes that it leads', 'leads?'];
+    return [`believes that it leads ${TERM} ${term}, but no majority follows`,
+      `still believes that it leads ${TERM} ${term}`, 'believes that it leads', 'leads?'];
   case 'CANDIDATE':
   case 'PRECANDIDATE': return campaign ? campaignWords(run, campaign) : [];
   case 'HELD': return ['blocked'];
@@ -80,10 +83,14 @@ function saidWords(run, arrival) {
   case messages.vote: return ['vote for me?'];
   case messages.prevote: return ['would you vote for me?', 'would you?'];
   case messages.vote_reply:
-  case messages.prevote_reply: return no ? [why ? `no: ${REFUSALS[why] ?? why}` : 'no', 'no'] : ['yes'];
+  case messages.prevote_reply: return no ? [why ? `no: ${(REFUSALS[why] ?? why).replace('term', TERM)}` : 'no', 'no'] : ['yes'];
   case messages.timeout_now: return ['take over'];
   case messages.append: return [makesFollow(run, arrival) ? 'I lead' : 'new entries'];
   case messages.heartbeat: return ['I lead'];
+  case messages.begin_epoch: return ['I lead'];
+  case messages.end_epoch: return ['I resign'];
+  case messages.metadata_fetch: return ['fetch'];
+  case messages.metadata_fetch_reply: return [no ? 'I do not lead your epoch' : 'fetch reply', no ? 'no' : 'reply'];
   case messages.append_reply: return [no ? 'no' : 'stored'];
   default: return [facts.messages[message].replaceAll('_', ' ')];
   }

@@ -278,6 +278,13 @@ static cJSON *message_row(size_t index)
         [RAFT_MSG_FETCH_REPLY] = "the records, after 500 ms at most",
         [RAFT_MSG_ALTER_PARTITION] = "a partition's leader asks the controller for another ISR",
         [RAFT_MSG_ALTER_PARTITION_REPLY] = "the ISR that the controller committed",
+        [RAFT_MSG_METADATA_FETCH] =
+            "KRaft: asks the leader for records, and acknowledges those before",
+        [RAFT_MSG_METADATA_FETCH_REPLY] = "the records, or where the logs differ, or who leads",
+        [RAFT_MSG_BEGIN_EPOCH] = "KRaft: a leader announces its epoch (BeginQuorumEpoch)",
+        [RAFT_MSG_BEGIN_EPOCH_REPLY] = "the answer to it, which may name a later epoch",
+        [RAFT_MSG_END_EPOCH] = "KRaft: a leader resigns and ranks its successors (EndQuorumEpoch)",
+        [RAFT_MSG_END_EPOCH_REPLY] = "the answer to it",
     };
     return new_row(raft_message_name((enum raft_message_kind)index), help[index]);
 }

@@ -44,6 +44,11 @@ static void apply_flavor(struct node_options *options, const struct option_chang
     options->raft.flavor = (enum raft_flavor)change->bits;
 }
 
+static void apply_protocol(struct node_options *options, const struct option_change *change)
+{
+    options->raft.protocol = (enum raft_protocol)change->bits;
+}
+
 static void apply_tick(struct node_options *options, const struct option_change *change)
 {
     options->raft.tick_ns = change->bits;
@@ -72,8 +77,11 @@ static void apply_heartbeat(struct node_options *options, const struct option_ch
     options->raft.heartbeat = change->bits;
 }
 
+/* KRaft's check quorum lasts one and a half fetch timeouts. */
 static void apply_election_timeout(struct node_options *options, const struct option_change *change)
 {
+    if (options->raft.protocol != RAFT_ORDINARY && change->bits == change->high)
+        options->raft.quorum_timeout = change->bits + change->bits / 2;
     options->raft.election_base = options->raft.election_min = change->bits;
     options->raft.election_max = change->high;
 }
@@ -209,6 +217,11 @@ static const char *const flavors[] = {[RAFT_ETCD] = "etcd",
                                       [RAFT_RAFT_RS] = "raft-rs",
                                       [RAFT_PAPER] = "paper",
                                       [RAFT_PAPER + 1] = NULL};
+static const char *const protocols[] = {[RAFT_ORDINARY] = "raft",
+                                        [RAFT_KRAFT_3_9] = "kraft-3.9",
+                                        [RAFT_KRAFT_4_0] = "kraft-4.0",
+                                        [RAFT_KRAFT_4_3] = "kraft-4.3",
+                                        [RAFT_KRAFT_4_3 + 1] = NULL};
 static const char *const election_timers[] = {[RAFT_TIMER_RESTART] = "restart",
                                               [RAFT_TIMER_POLL] = "poll",
                                               [RAFT_TIMER_POLL_WHOLE] = "poll-whole",
@@ -242,6 +255,10 @@ const char *const sync_blocks_names[] = {[SYNC_BLOCKS_WRITES] = "writes",
 
 static const struct option options_table[] = {
     CHOICE("flavor", flavors, apply_flavor, "whose details the protocol follows"),
+    CHOICE("protocol", protocols, apply_protocol,
+           "ordinary Raft, or KRaft's quorum as in that version of Kafka, whose followers fetch: "
+           "election_timeout is then the fixed fetch timeout, and heartbeat the interval of idle "
+           "records; default: raft"),
     VALUE("tick", FIELD_DURATION, WAY_TICKS, apply_tick, "what all timers count, such as 100ms"),
     TICKS("election_ticks", apply_election_ticks,
           "E: timeouts are drawn from E to 2E - 1 ticks; leases and quorum checks last E"),

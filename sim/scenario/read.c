@@ -135,9 +135,6 @@ static void complete(struct scenario *scenario)
     scenario->name = escaped(scenario->given_name);
     scenario->description = escaped(description ? description : "");
     free(description);
-    for (uint32_t id = 1; id <= scenario->node_count; id++)
-        if (!scenario->nodes[id].backend.open)
-            scenario->nodes[id].backend = raft_core;
     /* Runs of two builds of a library are runs of two scenarios. */
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (scenario->nodes[id].backend.build)
@@ -156,7 +153,8 @@ static bool bind_scenario(struct scenario *scenario, const struct json *json, st
     scenario->text = json_text(json->root);
     scenario->digest = XXH3_64bits(scenario->text, strlen(scenario->text));
     if (!bind_fields(&reader, json->root, scenario_fields, scenario) ||
-        !check_backends(&reader, json_member(json->root, "cluster")))
+        !check_backends(&reader, json_member(json->root, "cluster")) ||
+        !choose_protocol(&reader, json_member(json->root, "cluster")))
         return false;
     complete(scenario);
     return lay_out(&reader);

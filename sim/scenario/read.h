@@ -41,6 +41,8 @@ bool read_expect(struct reader *reader, const cJSON *value, void *member);
 /* Refuses pre_vote and check_quorum if the options ask for them and the node's library lacks them.
  */
 bool check_settings(const struct reader *reader, const cJSON *options, uint32_t id);
+/* Gives a backend to each node that has none, once all parts are read. */
+bool choose_protocol(const struct reader *reader, const cJSON *cluster);
 /* Who votes and who holds partitions, where "cluster" does not say it. */
 bool complete_members(struct reader *reader, const cJSON *cluster);
 /* What the network is like where the file says nothing of it. */

@@ -158,6 +158,7 @@ struct scenario {
     struct raft_members members;
     struct raft_set brokers; /* hold the partitions of topics */
     char *preset;            /* name of the preset in force, or NULL */
+    const char *kraft_lacks; /* why a KRaft preset runs on the ordinary core; NULL: none does */
     char *deployed;          /* what was taken from which file (see deployed.h), or NULL */
     uint32_t zone_count;
     struct zone *zones;
@@ -199,6 +200,12 @@ struct scenario {
     char *text;                       /* of the plan, with all changes made, in one line */
     uint64_t digest;                  /* of that text: names this plan in stores and replays */
 };
+
+/* Do the nodes run KRaft's quorum? Either all do, or none. */
+static inline bool scenario_is_kraft(const struct scenario *scenario)
+{
+    return scenario->nodes[1].backend.fetches;
+}
 
 /* What waits for a disk write at a node with that host, if no action says it. */
 static inline enum sync_blocks sync_blocks_of(const struct scenario *scenario,

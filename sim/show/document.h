@@ -26,11 +26,12 @@ struct doc_column {
     bool code;    /* Markdown: the cells are commands */
 };
 
-/* Callers set the first three fields; the others begin as zero. */
+/* Callers set the first four fields; the others begin as zero. */
 struct doc {
     enum doc_format format;
     size_t columns;
     bool colour;
+    bool epochs;      /* paragraphs and cells say "epoch" for "term" */
     struct text text; /* laid out, not yet written */
     struct doc_piece {
         void (*lay_out)(struct doc *doc); /* NULL: no piece is open */

@@ -138,6 +138,13 @@ static void add_slower_versions(const struct scenario *scenario, const char *fla
     }
 }
 
+void protocol_caveat(const struct scenario *scenario, struct text *text)
+{
+    if (scenario->kraft_lacks)
+        text_add(text, "This runs on the ordinary Raft core: KRaft has no %s.",
+                 scenario->kraft_lacks);
+}
+
 void transport_caveat(const struct scenario *scenario, const char *flag, struct text *text)
 {
     if (!scenario->preset || strcmp(scenario->preset, "paper") == 0)

@@ -110,7 +110,8 @@ static struct short_text units_text(const struct call *call, uint64_t units)
 
 static void drawn_text(const struct call *call, struct text *text)
 {
-    text_add(text, "drawn as %s", units_text(call, call->drawn).text);
+    text_add(text, "%s %s", call->fetch_timeout ? "fixed at" : "drawn as",
+             units_text(call, call->drawn).text);
     if (call->unit_ns > 1)
         text_add(text, " ticks of %s", short_duration(call->unit_ns).text);
     if (call->drawn >= call->low && call->drawn <= call->high && call->low < call->high)
@@ -129,7 +130,10 @@ static void restart_text(const struct explain *explain, const struct call *call,
         text_add(text, " It had heard from no leader since it started at %s.", at);
         return;
     case RESTART_HEARD:
-        text_add(text, " It last heard from %s at %s.", name_of(explain, restart->who), at);
+        text_add(text,
+                 call->fetch_timeout ? " It had fetched nothing from %s since %s."
+                                     : " It last heard from %s at %s.",
+                 name_of(explain, restart->who), at);
         return;
     case RESTART_VOTED:
         text_add(text, " It had voted for %s at %s, and heard from no leader since.",
@@ -196,12 +200,13 @@ void timeout_text(const struct explain *explain, uint32_t at, struct text *text)
         return;
     }
     if (campaign->trigger == TRIGGER_TRANSFER) {
-        text_add(text, "%s at %s: the leader transferred leadership to it.", node,
-                 short_at(campaign->at_ns).text);
+        text_add(text, "%s at %s: the leader %s.", node, short_at(campaign->at_ns).text,
+                 scenario_is_kraft(explain->page.scenario) ? "resigned, and named it as a successor"
+                                                           : "transferred leadership to it");
         return;
     }
-    text_add(text, "%s at %s: its election timeout ran out, ", node,
-             short_at(campaign->at_ns).text);
+    text_add(text, "%s at %s: its %s ran out, ", node, short_at(campaign->at_ns).text,
+             call->fetch_timeout ? "fetch timeout" : "election timeout");
     drawn_text(call, text);
     text_add(text, ".");
     restart_text(explain, call, text);
@@ -332,8 +337,13 @@ static void again_text(const struct explain *explain, uint32_t at, struct text *
     bool forced = campaign->trigger == TRIGGER_FORCED || campaign->trigger == TRIGGER_TRANSFER;
     if (first || forced || explain->watch->calls[at].after_prevote)
         return;
-    text_add(text, " (timeout ");
-    drawn_text(&explain->watch->calls[at], text);
+    const struct call *call = &explain->watch->calls[at];
+    if (call->backed_off) {
+        text_add(text, " (after a back-off of %s)", length_text(call->drawn).text);
+        return;
+    }
+    text_add(text, " (%stimeout ", call->fetch_timeout ? "fetch " : "");
+    drawn_text(call, text);
     text_add(text, ")");
 }
 

@@ -50,6 +50,8 @@ void answers_text(const struct answers *answers, struct text *text);
 const char *failure_words(enum failure failure);
 /* Which timeout ran out, and since when the leader was not heard. */
 void timeout_text(const struct explain *explain, uint32_t campaign, struct text *text);
+/* Why KRaft's votes split in an episode. False: they did not, or not by the fetch timeout. */
+bool split_text(const struct explain *explain, uint32_t at, struct text *text);
 /* The votes that a campaign got and missed, and its end. */
 void campaign_text(const struct explain *explain, uint32_t campaign, struct text *text);
 /* " Between them: cut n1 <> n3": the fault that lay between a campaign's node and its leader. */

@@ -84,11 +84,12 @@ const struct wait *wait_before(const struct explain *explain, uint32_t campaign)
     struct exchange exchange = {.node = call->leader,
                                 .peer = begun->node,
                                 .there = RAFT_MSG_BIT(HEARTBEAT),
-                                .back = calls ? RAFT_MSG_BIT(HEARTBEAT_REPLY) : 0,
+                                .back = RAFT_MSG_BIT(METADATA_FETCH) |
+                                        (calls ? RAFT_MSG_BIT(HEARTBEAT_REPLY) : 0),
                                 .from_ns = call->restart.at_ns,
                                 .to_ns = begun->at_ns};
     const struct wait *heartbeat = waits_find(&explain->watch->waits, exchange);
-    exchange.there = LEADER_MESSAGES;
+    exchange.there = RAFT_MSGS_OF_LEADER;
     return heartbeat ? heartbeat : waits_find(&explain->watch->waits, exchange);
 }
 
@@ -124,9 +125,9 @@ static struct found waits_of_leader(const struct explain *explain, uint32_t lead
     struct found found = {0};
     for (uint32_t id = 1; id <= explain->page.scenario->node_count && found.count < WAITS_TOLD;
          id++) {
-        const struct wait *wait =
-            waits_find(&explain->watch->waits, (struct exchange){leader, id, LEADER_MESSAGES,
-                                                                 FOLLOWER_REPLIES, from_ns, to_ns});
+        const struct wait *wait = waits_find(
+            &explain->watch->waits, (struct exchange){leader, id, RAFT_MSGS_OF_LEADER,
+                                                      RAFT_MSGS_OF_FOLLOWER, from_ns, to_ns});
         if (wait &&
             (is_voter(world_of(explain), id) || members_vote(&explain->page.scenario->members, id)))
             found.items[found.count++] = wait;

@@ -57,9 +57,9 @@ static void removed_text(const struct explain *explain, const struct episode *ep
         &explain->page.report->run->cluster->nodes[episode->lost]->host;
     if (host->exits)
         text_add(text,
-                 " Its heartbeats kept the others from campaigning until its process exited, %s "
+                 " Its %s kept the others from campaigning until its process exited, %s "
                  "later. Transfer the leadership before you remove a leader.",
-                 length_text(host->exit_ns).text);
+                 leader_signs(explain), length_text(host->exit_ns).text);
     else
         text_add(text, " It still sends heartbeats as leader, so no other node campaigns: stop its "
                        "process.");
@@ -76,7 +76,11 @@ static void scene_text(const struct explain *explain, uint32_t at, struct text *
         return;
     }
     if (scene->leads && !episode->campaign_count && episode->awaited != AWAITED_ANSWERS)
-        text_add(text, " Its heartbeats still arrive, so no follower campaigns.");
+        text_add(text, " Its %s still arrive, so no follower campaigns.", leader_signs(explain));
+    else if (scene->quit && scenario_is_kraft(explain->page.scenario))
+        text_add(
+            text, " No majority had fetched from it for %s, so it resigned (check quorum).",
+            length_text(explain->page.scenario->nodes[episode->lost].options.quorum_timeout).text);
     else if (scene->quit)
         text_add(text, " It had no answers from a quorum for an election timeout, and stepped "
                        "down (check-quorum).");
@@ -298,6 +302,10 @@ static void campaign_lines(const struct explain *explain, uint32_t at, struct li
     if (count)
         rest_line(explain, rest, count, lines);
     free(rest);
+    struct text split = {0};
+    if (split_text(explain, at, &split))
+        text_add(lines_add(lines, "split"), "%s", text_of(&split));
+    text_close(&split);
 }
 
 /* Which votes each candidate missed. */

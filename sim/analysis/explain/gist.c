@@ -130,13 +130,14 @@ static void noticed_text(const struct explain *explain, uint32_t at, struct text
     text_add(text, " Detection took %s of it: ", length_text(detect_ns).text);
     if (restart->how == RESTART_HEARD && restart->who == episode->lost &&
         restart->at_ns > episode->quorum_ns + detect_ns / 2)
-        text_add(text, "%s sent heartbeats until %s.", name_of(explain, episode->lost),
-                 short_at(restart->at_ns).text);
+        text_add(text, "%s sent %s until %s.", name_of(explain, episode->lost),
+                 leader_signs(explain), short_at(restart->at_ns).text);
     else if (restart->at_ns > episode->quorum_ns + detect_ns / 2)
         text_add(text, "the first election timeout to run out began only at %s.",
                  short_at(restart->at_ns).text);
     else
-        text_add(text, "the election timeout.");
+        text_add(text, "the %s.",
+                 restart->how == RESTART_HEARD ? follower_timeout(explain) : "election timeout");
 }
 
 /* The part of an elected leader's episode that took most of it. */
@@ -186,10 +187,14 @@ static void episode_text(const struct explain *explain, uint32_t at, struct text
     }
     if (at && explain->watch->scenes[at].leads && !episode->campaign_count &&
         episode->awaited != AWAITED_ANSWERS)
-        text_add(text, " %s still sends heartbeats, so no follower campaigns.",
-                 name_of(explain, episode->lost));
+        text_add(text, " %s still sends %s, so no follower campaigns.",
+                 name_of(explain, episode->lost), leader_signs(explain));
     heir_text(explain, at, text);
     phase_text(explain, at, text);
+    struct text split = {0};
+    if (split_text(explain, at, &split))
+        text_add(text, " %s", text_of(&split));
+    text_close(&split);
     connections_gist(explain, at, text);
     failures_text(explain, at, text);
     host_text(explain, at ? episode->lost : 1, text);

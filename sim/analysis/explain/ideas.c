@@ -367,11 +367,13 @@ static bool rules_kraft(const struct usual *usual, struct advice *advice)
 
 /* The idea shortens a timeout. Any timeout does well on invented delays, so it needs real ones. */
 enum { NEEDS_DELAYS = 1 << 16 };
+/* The idea is not for KRaft's quorum, or only for it. */
+enum { NOT_KRAFT = 1 << 17, ONLY_KRAFT = 1 << 18 };
 
 struct idea {
     bool (*apply)(const struct usual *usual, struct advice *advice); /* false: no room for it */
     uint32_t turns;                                                  /* how many forms it has */
-    uint32_t traits;                                                 /* enum cures, NEEDS_DELAYS */
+    uint32_t traits; /* enum cures, and those above */
     const char *why, *price;
 };
 
@@ -381,7 +383,7 @@ struct idea {
 
 static const struct idea ideas[] = {
     {sound_host, 1, SAFETY | OUTAGES | PARTITIONS | RECORDS, "the host loop repaired", NULL},
-    {step_down, 1, SAFETY | OUTAGES, "a leader that is removed steps down", NULL},
+    {step_down, 1, SAFETY | OUTAGES | NOT_KRAFT, "a leader that is removed steps down", NULL},
     {checked_changes, 1, SAFETY | OUTAGES, "one membership change at a time", NULL},
     {candidates_grant, 1, SAFETY | OUTAGES, "a candidate may vote for another in a higher term",
      NULL},
@@ -392,9 +394,9 @@ static const struct idea ideas[] = {
      "clocks must not drift apart by more than a tenth"},
     {pre_vote, 1, SAFETY | OUTAGES | REJOIN,
      "a node campaigns only if a majority would vote for it", NULL},
-    {check_quorum, 1, SAFETY | OUTAGES,
+    {check_quorum, 1, SAFETY | OUTAGES | NOT_KRAFT,
      "a leader without a quorum steps down, and a voter that hears a leader grants no votes", NULL},
-    {both, 1, SAFETY | OUTAGES, "both protections together, as in etcd", NULL},
+    {both, 1, SAFETY | OUTAGES | NOT_KRAFT, "both protections together, as in etcd", NULL},
     {full_timeout, 1, EARLY_CAMPAIGN, "a node that starts waits a whole election timeout", NULL},
     {stop_leader, 1, OUTAGES,
      "an operator stops or restarts the leader that hangs, and the others elect a new one", NULL},
@@ -410,20 +412,24 @@ static const struct idea ideas[] = {
     {idea_voter_elsewhere, 1, OUTAGES, "one voter moves out of a zone whose loss costs the quorum",
      "commits may wait for the other zone"},
     {other_heir, 4, OUTAGES, "leadership is transferred to another voter", NULL},
-    {longer, 3, OUTAGES | STALL, "longer election timeouts: a late heartbeat starts no election",
-     TOO_LONG},
-    {spread, 1, OUTAGES, "timeouts drawn from a range three times as wide: fewer split votes",
+    {longer, 3, OUTAGES | STALL | NOT_KRAFT,
+     "longer election timeouts: a late heartbeat starts no election", TOO_LONG},
+    {longer, 3, OUTAGES | STALL | ONLY_KRAFT,
+     "longer fetch and election timeouts: a late fetch reply starts no election", TOO_LONG},
+    {spread, 1, OUTAGES | NOT_KRAFT,
+     "timeouts drawn from a range three times as wide: fewer split votes",
      "some elections begin later"},
     {shorter, 1, OUTAGES | NEEDS_DELAYS,
      "shorter election timeouts: the loss of a leader is detected sooner", TOO_SHORT},
-    {heartbeat, 1, OUTAGES, "heartbeats twice as often: a lost one starts no election",
+    {heartbeat, 1, OUTAGES | NOT_KRAFT, "heartbeats twice as often: a lost one starts no election",
      "twice as many messages"},
     {faster_disk, 1, OUTAGES,
      "disk writes that end well within the election timeout, so that votes are stored in time",
      "faster disks, or less that writes to them at once"},
     {disk_alone, 1, OUTAGES, "a dedicated disk: every write takes the usual time", "another disk"},
     {disk_apart, 1, OUTAGES, "a slow write delays what waits for it, not the whole node", NULL},
-    {async_storage, 1, SAFETY | OUTAGES, "only votes and acknowledgements wait for disks", NULL},
+    {async_storage, 1, SAFETY | OUTAGES | NOT_KRAFT,
+     "only votes and acknowledgements wait for disks", NULL},
     {no_priority, 1, OUTAGES, "no voter refuses a candidate for its priority",
      "any server may lead"},
     {no_check_quorum, 1, SAFETY | OUTAGES,
@@ -506,6 +512,12 @@ static bool lacks_delays(const struct idea *idea, const struct scenario *scenari
     return idea->traits & NEEDS_DELAYS && scenario->invented_delays;
 }
 
+static bool may_cure(const struct idea *idea, const struct scenario *scenario, uint32_t cures)
+{
+    return idea->traits & cures &&
+           !(idea->traits & (scenario_is_kraft(scenario) ? NOT_KRAFT : ONLY_KRAFT));
+}
+
 bool idea_against(enum cures cause, const struct scenario *scenario, uint64_t stalled,
                   struct scenario *changed)
 {
@@ -516,7 +528,7 @@ bool idea_against(enum cures cause, const struct scenario *scenario, uint64_t st
     for (uint32_t i = 0; i < ADVICE_SETS_MAX; i++)
         items[i] = advice.sets[i];
     for (uint32_t i = 0; i < countof(ideas); i++)
-        if (ideas[i].traits & cause && !lacks_delays(&ideas[i], scenario))
+        if (may_cure(&ideas[i], scenario, cause) && !lacks_delays(&ideas[i], scenario))
             return ideas[i].apply(&usual, &advice) &&
                    variant_read(changed, scenario->file, scenario->text,
                                 &(struct settings){advice.set_count, items}, &error);
@@ -530,7 +542,7 @@ void advices_list(const struct explain *explain, struct advices *advices)
                           .options = usual_options(explain->page.scenario)};
     uint32_t wanted = wanted_cures(explain, advices);
     for (uint32_t i = 0; i < countof(ideas); i++) {
-        if (!(ideas[i].traits & wanted))
+        if (!may_cure(&ideas[i], usual.scenario, wanted))
             continue;
         if (lacks_delays(&ideas[i], usual.scenario)) {
             advices->lacks_delays = true;

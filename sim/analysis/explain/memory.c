@@ -12,8 +12,8 @@ void memory_watch(struct watch *watch, const struct cluster_state *cluster,
                   const struct record *record)
 {
     struct promised *promised = &watch->nodes[record->node].promised;
-    bool stores =
-        record->kind == RECORD_SENT && record->message == RAFT_MSG_APPEND_REPLY && !record->reject;
+    bool stores = record->kind == RECORD_SENT && raft_message_acknowledges(record->message) &&
+                  !record->reject;
     if ((stores || record->kind == RECORD_DURABLE) && record->index > promised->last) {
         promised->last = record->index;
     } else if (record->kind == RECORD_LOG && record->index <= promised->last) {

@@ -114,6 +114,7 @@ static void head(const struct explain *explain)
     text_add(line, "%s, seed %" PRIu64 ": ", page->scenario->name, page->report->run->seed);
     headline_text(explain, line);
     gist_text(explain, doc_paragraph(page->doc, "\n", 2));
+    protocol_caveat(page->scenario, doc_paragraph(page->doc, "\n", 2));
     transport_caveat(page->scenario, "--set", doc_paragraph(page->doc, "\n", 2));
 }
 
@@ -212,7 +213,9 @@ void explain_page(const struct report *report, struct watch *watch,
                   const struct explain_options *options, FILE *out)
 {
     struct explain explain = explain_of(report, watch, options);
-    struct doc doc = {.columns = report->columns, .colour = report->colour};
+    struct doc doc = {.columns = report->columns,
+                      .colour = report->colour,
+                      .epochs = scenario_is_kraft(report->run->scenario)};
     explain.page.doc = &doc;
     if (options->at_given) {
         one_instant(&explain, watch);

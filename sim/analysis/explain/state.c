@@ -255,8 +255,8 @@ static void why_text(const struct explain *explain, struct text *text)
     else if (removed_leader(cluster))
         text_add(text,
                  "There is no working leader. %s was removed from the cluster but still sends "
-                 "heartbeats, so no follower campaigns.",
-                 name_of(explain, removed_leader(cluster)));
+                 "%s, so no follower campaigns.",
+                 name_of(explain, removed_leader(cluster)), leader_signs(explain));
     else if (due)
         text_add(text,
                  "There is no leader, and no node campaigns yet: the next election timeout is "

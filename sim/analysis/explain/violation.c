@@ -205,7 +205,7 @@ static void tell(const struct explain *explain, const struct chain *chain,
 static bool stores_entry(const struct record *record, const struct record *wanted)
 {
     return record->node == wanted->node && record->index >= wanted->index &&
-           ((record->kind == RECORD_SENT && record->message == RAFT_MSG_APPEND_REPLY &&
+           ((record->kind == RECORD_SENT && raft_message_acknowledges(record->message) &&
              !record->reject) ||
             record->kind == RECORD_DURABLE);
 }

@@ -5,9 +5,6 @@
 #include "sim/base/map.h"
 #include "sim/cluster/stream.h"
 
-#define LEADER_MESSAGES (RAFT_MSG_BIT(HEARTBEAT) | RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(SNAPSHOT))
-#define FOLLOWER_REPLIES (RAFT_MSG_BIT(HEARTBEAT_REPLY) | RAFT_MSG_BIT(APPEND_REPLY))
-
 enum wait_end { WAIT_OPEN, WAIT_ARRIVED, WAIT_LOST };
 
 /* One message between two running nodes. */

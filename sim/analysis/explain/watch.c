@@ -58,6 +58,16 @@ static void hear(struct watch *watch, const struct cluster_state *cluster,
     restart(watch, record, RESTART_HEARD);
 }
 
+/* In KRaft a follower does, but an election timeout runs on. */
+static bool restarts_in_new_term(const struct cluster_state *cluster,
+                                 const struct watched_node *node, uint32_t id)
+{
+    if (scenario_is_kraft(cluster->scenario))
+        return node->restart.how == RESTART_HEARD &&
+               cluster->nodes[id]->view->role == RAFT_FOLLOWER;
+    return cluster->nodes[id]->options.flavor != RAFT_PAPER;
+}
+
 static void watch_timer(struct watch *watch, const struct cluster_state *cluster,
                         const struct record *record)
 {
@@ -68,8 +78,10 @@ static void watch_timer(struct watch *watch, const struct cluster_state *cluster
         node->stopped_ns = NONE_NS;
     } else if (record->kind == RECORD_VOTED && record->peer != record->node) {
         restart(watch, record, RESTART_VOTED);
-    } else if (record->kind == RECORD_TERM &&
-               cluster->nodes[record->node]->options.flavor != RAFT_PAPER) {
+    } else if (record->kind == RECORD_FOLLOWS && record->peer && record->peer != record->node &&
+               scenario_is_kraft(cluster->scenario)) {
+        restart(watch, record, RESTART_HEARD); /* its fetch timeout begins, whoever told it */
+    } else if (record->kind == RECORD_TERM && restarts_in_new_term(cluster, node, record->node)) {
         restart(watch, record, RESTART_TERM);
     } else if (record->kind == RECORD_STEPPED_DOWN) {
         node->quit_ns = record->at_ns;
@@ -117,7 +129,10 @@ static void begin_call(struct watch *watch, const struct cluster_state *cluster,
 {
     struct watched_node *node = &watch->nodes[record->node];
     const struct raft_options *options = &cluster->nodes[record->node]->options;
-    bool retries = options->candidate_max && node->restart.how == RESTART_CAMPAIGN;
+    bool kraft = scenario_is_kraft(cluster->scenario);
+    bool fetch_timeout = kraft && node->restart.how == RESTART_HEARD;
+    bool retries =
+        kraft ? !fetch_timeout : options->candidate_max && node->restart.how == RESTART_CAMPAIGN;
     watch->calls =
         make_room(watch->calls, &watch->call_room, watch->call_count + 1, sizeof *watch->calls);
     struct call *call = &watch->calls[watch->call_count++];
@@ -132,6 +147,9 @@ static void begin_call(struct watch *watch, const struct cluster_state *cluster,
         .heard_ns = node->heard_ns,
         .leader = node->restart.how == RESTART_HEARD ? node->heard : cluster_leader(cluster),
         .after_prevote = record->detail == RAFT_NOTE_CAMPAIGN_PREVOTE_WON,
+        .fetch_timeout = fetch_timeout,
+        .backed_off = kraft && node->restart.how == RESTART_CAMPAIGN &&
+                      (!options->pre_vote || node->timeout < options->candidate_min),
         .log_term = last_entry(cluster, record->node).term,
         .log_last = cluster->nodes[record->node]->view->last,
     };
@@ -330,7 +348,7 @@ static void observe_message(struct watch *watch, const struct cluster_state *clu
     if (is_request(record) || record->message == RAFT_MSG_VOTE_REPLY ||
         record->message == RAFT_MSG_PREVOTE_REPLY)
         watch_ballot(watch, cluster, record);
-    else if (record->kind == RECORD_DELIVERED && record->message < RAFT_MSG_REPLICATE)
+    else if (record->kind == RECORD_DELIVERED && !raft_message_of_brokers(record->message))
         hear(watch, cluster, record);
 }
 

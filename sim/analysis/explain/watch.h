@@ -48,6 +48,8 @@ struct call {
     uint64_t heard_ns;
     uint32_t leader;    /* whose heartbeats it missed; 0: none */
     bool after_prevote; /* it began because a pre-vote was won, not by a timeout */
+    bool fetch_timeout; /* KRaft: what ran out was the fetch timeout, */
+    bool backed_off;    /* or the back-off after a lost election */
     uint64_t log_term, log_last;
 };
 

@@ -5,6 +5,16 @@ const char *name_of(const struct explain *explain, uint32_t node)
     return node ? explain->page.scenario->nodes[node].name : "nobody";
 }
 
+const char *leader_signs(const struct explain *explain)
+{
+    return scenario_is_kraft(explain->page.scenario) ? "fetch replies" : "heartbeats";
+}
+
+const char *follower_timeout(const struct explain *explain)
+{
+    return scenario_is_kraft(explain->page.scenario) ? "fetch timeout" : "election timeout";
+}
+
 void names_text(const struct explain *explain, const struct raft_set *set, struct text *text)
 {
     enum { NAMED_MAX = 6 };

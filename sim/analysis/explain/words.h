@@ -19,6 +19,9 @@ void explain_episodes(struct explain *explain);
 /* "n1, n2 and n3" */
 void names_text(const struct explain *explain, const struct raft_set *set, struct text *text);
 const char *name_of(const struct explain *explain, uint32_t node);
+/* What shows followers that their leader is alive, in the plural; and what runs out without it. */
+const char *leader_signs(const struct explain *explain);
+const char *follower_timeout(const struct explain *explain);
 /* " (line 24)": where the item of the plan stands; 1 + its position. */
 void item_text(const struct explain *explain, uint32_t item, struct text *text);
 /* "crash n1 (line 24)" */

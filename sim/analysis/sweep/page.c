@@ -53,6 +53,7 @@ static void print_head(const struct sweep *sweep, struct doc *doc)
         text_add(text, ", shard %" PRIu64 " of %" PRIu64, sweep->range.shard + 1,
                  sweep->range.shards);
     text_add(text, "; times in ms, [..] = 95 %% interval");
+    protocol_caveat(scenario, doc_paragraph(doc, "", 0));
     transport_caveat(scenario, "--set", doc_paragraph(doc, "", 0));
 }
 

@@ -62,8 +62,9 @@ static void print_advice(const struct tune_report *report, struct doc *doc)
     const struct candidate *chosen = &tune->candidates[tune->chosen], *now = present_of(tune);
     const struct raft_options *timers = &chosen->timers;
     struct text *text = doc_paragraph(doc, "\n", 0);
-    text_add(text, "%s: election timeout %s, heartbeat %s", advice_word(tune),
-             timeout_words(timers).text,
+    bool kraft = scenario_is_kraft(tune->scenario);
+    text_add(text, "%s: %s timeout %s, %s %s", advice_word(tune), kraft ? "fetch" : "election",
+             timeout_words(timers).text, kraft ? "an idle record every" : "heartbeat",
              short_duration(timers->heartbeat * timer_unit_ns(timers)).text);
     if (now && !chosen->present)
         text_add(text, " (now %s and %s)", timeout_words(&now->timers).text,
@@ -235,6 +236,7 @@ void tune_page(const struct tune_report *report, FILE *out)
     struct text *head = doc_paragraph(&doc, "", 0);
     text_add(head, "%s: ", tune->scenario->name);
     settings_words(tune->scenario, head);
+    protocol_caveat(tune->scenario, doc_paragraph(&doc, "", 0));
     transport_caveat(tune->scenario, "--set", doc_paragraph(&doc, "", 0));
     print_advice(report, &doc);
     print_too_good(tune, &doc);

@@ -54,6 +54,9 @@ static void add_cause(const struct tune *tune, const struct candidate *candidate
     if (stalls_by_plan(tune))
         text_add(text, "the file has hosts stand still for up to %s",
                  short_duration(tune->demands.stall_ns).text);
+    else if (scenario_is_kraft(tune->scenario))
+        text_add(text, "fetches are %s",
+                 links->loss ? "lost, or answered too late for it" : "answered too late for it");
     else if (candidate->calculated > tune->demands.a_day && links->loss)
         text_add(
             text, "%s %% of the %s", short_number(probability_number(links->loss) * 100, 3).text,

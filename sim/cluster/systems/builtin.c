@@ -39,6 +39,11 @@ static bool accepts(const struct server *server, const struct scenario *scenario
             return refuse(error, "live nodes cannot have the fault %s: remove it, or use `run`",
                           *key);
         }
+    if (scenario_is_kraft(scenario)) {
+        *key = "preset";
+        return refuse(error, "live nodes run the ordinary Raft core, not KRaft's quorum: give "
+                             "Kafka with --server, or use `run`");
+    }
     for (uint32_t id = 1; id <= scenario->node_count; id++) {
         if (scenario->nodes[id].backend.step != raft_core.step) {
             *key = "cluster.backend";

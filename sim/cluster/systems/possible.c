@@ -18,6 +18,7 @@ const char *option_that_differs(const struct node_options *a, const struct node_
         bool differs;
     } options[] = {
         {"flavor", DIFFERS(raft.flavor)},
+        {"protocol", DIFFERS(raft.protocol)},
         {ticks ? "tick" : "election_timeout", DIFFERS(raft.tick_ns)},
         {ticks ? "election_ticks" : "election_timeout", DIFFERS(raft.election_base)},
         {ticks ? "min_election_ticks" : "election_timeout", DIFFERS(raft.election_min)},

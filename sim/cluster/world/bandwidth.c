@@ -38,7 +38,7 @@ uint64_t message_bytes(const struct world *world, const struct raft_message *lab
 {
     const struct bandwidth *bandwidth = &world->bandwidth;
     uint64_t bytes = label->bytes;
-    if (label->kind != RAFT_MSG_APPEND || bandwidth->command_count == 0)
+    if (!(RAFT_MSGS_OF_LEADER >> label->kind & 1) || bandwidth->command_count == 0)
         return bytes;
     const struct node *node = &world->nodes[label->from];
     uint64_t last = min_u64(label->index + label->entry_count, node->state.view->last);

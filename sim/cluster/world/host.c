@@ -211,6 +211,8 @@ static bool prepares_to_stop(struct world *world, struct node *node)
     if (!to)
         return false;
     node->state.hands_over = true;
+    if (node->state.backend.fetches) /* it ranks its successors itself */
+        to = RAFT_NONE;
     node_input(world, node->state.id, (struct raft_input){.kind = RAFT_TRANSFER, .node = to});
     return true;
 }

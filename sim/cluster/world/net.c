@@ -257,11 +257,9 @@ static bool is_reached(const struct world *world, uint32_t from, uint32_t to)
 /* A try that fails makes the leader wait; each further one twice as long. */
 static bool backs_off(struct world *world, const struct raft_message *label)
 {
-    const uint64_t contacts =
-        RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(HEARTBEAT) | RAFT_MSG_BIT(SNAPSHOT);
     const struct host_options *host = &world->nodes[label->from].state.host;
     struct retry *retry = &world->retries[link_of(world, label)];
-    if (host->retry_max_ns == 0 || !(contacts >> label->kind & 1))
+    if (host->retry_max_ns == 0 || !(RAFT_MSGS_OF_LEADER >> label->kind & 1))
         return false;
     if (retry->term == label->term && world->state.now_ns < retry->until_ns)
         return true;
@@ -532,6 +530,8 @@ __attribute__((always_inline)) static inline void deliver(struct world *world, s
         return;
     }
     if (!node->state.running || (tcp && packet->exits != node->exits)) {
+        if (!tcp && !raft_message_of_brokers(packet->label.kind))
+            node_refuses(world, event->node, packet->label.from);
         net_lose(world, packet, LOSS_DOWN);
         return;
     }

@@ -120,6 +120,20 @@ static void lose_inbox(struct world *world, struct node *node)
     node->inbox_first = node->inbox_count = 0;
 }
 
+void node_disconnected(struct world *world, uint32_t id, uint32_t peer)
+{
+    if (world->nodes[id].state.backend.fetches)
+        queue_push(&world->queue, world->state.now_ns,
+                   (struct event){
+                       .kind = EVENT_INPUT, .input = RAFT_UNREACHABLE, .node = id, .number = peer});
+}
+
+void node_refuses(struct world *world, uint32_t id, uint32_t dialer)
+{
+    if (world->nodes[id].unpowered == 0 && link_up(&world->state, id, dialer))
+        node_disconnected(world, dialer, id);
+}
+
 static void stop(struct world *world, struct node *node, enum crash_how how)
 {
     node->state.running = node->awaits_start = false;
@@ -141,6 +155,9 @@ static void stop(struct world *world, struct node *node, enum crash_how how)
     lose_inbox(world, node);
     if (world->state.tcp)
         transport_stop(world, node->state.id);
+    else if (node->state.backend.fetches)
+        for (uint32_t id = 1; id <= world->state.node_count; id++)
+            node_refuses(world, node->state.id, id);
     node_review_held(world, node);
     if (world->state.brokers)
         world->broker_hooks->stop(world, node);

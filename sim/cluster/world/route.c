@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/cluster/world/net.h"
+#include "sim/cluster/world/node.h"
 
 /* Of what is no message: the request for a stream, a keep-alive, an empty answer. */
 enum { NOTICE_BYTES = 40 };
@@ -228,6 +229,8 @@ static void retire(struct world *world, struct awake *awake, struct socket *sock
     socket->retired = true;
     socket->calling = false;
     emit_change(world, awake, socket->channel, socket->connection.failure);
+    if (socket->channel >= COMMON_CHANNELS)
+        node_disconnected(world, awake->nodes[SENDER], awake->nodes[RECEIVER]);
 }
 
 /* When the dialer gives it up; NS_MAX: it waits for nothing. */

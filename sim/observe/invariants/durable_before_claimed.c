@@ -71,7 +71,7 @@ static void judge(const struct cluster_state *cluster, const struct record *reco
                       "entry of an older term at that index",
                       node_name(cluster, record->node), (unsigned long long)record->index,
                       node_name(cluster, record->peer), (unsigned long long)record->term);
-    else
+    else if (record->message == RAFT_MSG_APPEND_REPLY) /* the leader checks a fetch itself */
         judge_match(cluster, record);
 }
 
@@ -88,6 +88,7 @@ const struct invariant invariant_durable_before_claimed = {
     .source = "Raft paper, figure 2: updated on stable storage before responding",
     .needs = KNOWS_MESSAGES | KNOWS_LOGS | KNOWS_DISKS,
     .kinds = KINDS(RECORD_SENT),
-    .messages = RAFT_MSG_BIT(VOTE_REPLY) | RAFT_MSG_BIT(APPEND_REPLY),
+    .messages =
+        RAFT_MSG_BIT(VOTE_REPLY) | RAFT_MSG_BIT(APPEND_REPLY) | RAFT_MSG_BIT(METADATA_FETCH),
     .observe = observe,
 };

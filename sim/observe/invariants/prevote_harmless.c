@@ -3,6 +3,7 @@
 struct asked {
     uint32_t node;  /* whose step a pre-vote request began; 0: none */
     uint64_t event; /* which event that is */
+    uint64_t term;  /* that the request asks about */
 };
 
 static void open(void *state, const struct cluster_state *cluster)
@@ -13,15 +14,16 @@ static void open(void *state, const struct cluster_state *cluster)
 }
 
 /* A node whose own timeout fell due at that instant campaigns first: that is not the request's
- * doing. */
+ * doing. A node may take over an earlier term, in which the sender is already: KRaft's do. */
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct asked *asked = state;
     if (record->kind == RECORD_DELIVERED)
-        *asked = (struct asked){record->node, cluster->popped};
+        *asked = (struct asked){record->node, cluster->popped, record->term};
     else if (record->kind == RECORD_CAMPAIGN)
         asked->node = 0;
-    else if (record->node == asked->node && cluster->popped == asked->event)
+    else if (record->node == asked->node && cluster->popped == asked->event &&
+             (record->kind == RECORD_VOTED || record->term >= asked->term))
         cluster_break(cluster, invariant_prevote_harmless.name, record->node, 0,
                       "a pre-vote request changed the term or the vote of %s, in term %llu",
                       node_name(cluster, record->node), (unsigned long long)record->term);
@@ -29,7 +31,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 
 const struct invariant invariant_prevote_harmless = {
     .name = "prevote-harmless",
-    .help = "a pre-vote request changes neither the term nor the vote of who is asked",
+    .help =
+        "a pre-vote request makes the receiver neither vote nor enter the term that it asks about",
     .source = "Ongaro's thesis, section 9.6",
     .needs = KNOWS_EVENTS,
     .kinds = KINDS(RECORD_DELIVERED, RECORD_CAMPAIGN, RECORD_TERM, RECORD_VOTED),

@@ -63,7 +63,7 @@ static void observe_sent(void *context, const struct cluster_state *cluster,
                          const struct record *record)
 {
     bool claims =
-        record->message == RAFT_MSG_VOTE_REPLY || record->message == RAFT_MSG_APPEND_REPLY;
+        record->message == RAFT_MSG_VOTE_REPLY || raft_message_acknowledges(record->message);
     if (claims && !record->reject)
         observe_frequent(context, cluster, record);
 }
@@ -135,7 +135,7 @@ static bool concerns(const struct record *record, const struct invariant *rule,
 static bool contradicts(const struct record *record, const struct record *last,
                         const struct invariant *rule, const struct raft_set *nodes)
 {
-    if (last->kind == RECORD_SENT && last->message == RAFT_MSG_APPEND_REPLY)
+    if (last->kind == RECORD_SENT && raft_message_acknowledges(last->message))
         return record->node == last->node && record->kind == RECORD_DURABLE;
     return concerns(record, rule, nodes) && !is_foreign(record, last);
 }

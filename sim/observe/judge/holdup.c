@@ -8,7 +8,7 @@
 
 #define MAY_BE_LARGE                                                                               \
     (RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(SNAPSHOT) | RAFT_MSG_BIT(PROPOSE) |                       \
-     RAFT_MSG_BIT(FETCH_REPLY) | RAFT_MSG_BIT(REPLICATE))
+     RAFT_MSG_BIT(FETCH_REPLY) | RAFT_MSG_BIT(REPLICATE) | RAFT_MSG_BIT(METADATA_FETCH_REPLY))
 /* TCP's least retransmission timeout, which doubles with each loss. A record names only the worst
  * stall of a message, so a far longer wait had other reasons too. */
 #define FIRST_RETRY_NS (200 * NS_PER_MS)
@@ -23,6 +23,8 @@ struct short_text message_noun(uint8_t kind)
         [RAFT_MSG_TIMEOUT_NOW] = "request to take over",
         [RAFT_MSG_REPLICATE] = "batch of records",
         [RAFT_MSG_ALTER_PARTITION] = "ISR change",
+        [RAFT_MSG_BEGIN_EPOCH] = "BeginQuorumEpoch request",
+        [RAFT_MSG_END_EPOCH] = "EndQuorumEpoch request",
     };
     struct short_text noun;
     snprintf(noun.text, sizeof noun.text, "%s",

@@ -155,11 +155,16 @@ static void widen_by(struct timing *timing, uint64_t low_ns, uint64_t high_ns)
 
 /* Followers and candidates may draw from other ranges, and a tie is broken by that of candidates.
  */
-static void widen(struct timing *timing, const struct raft_options *options)
+static void widen(struct timing *timing, const struct raft_options *options, bool fetches)
 {
     uint64_t unit_ns = timer_unit_ns(options);
     uint64_t greatest_ns = raft_longest_timeout(options) * unit_ns;
-    widen_by(timing, options->election_min * unit_ns, options->election_max * unit_ns);
+    if (fetches) { /* the fetch timeout has no spread, and a lost request is waited for */
+        timing->least_ns = min_u64(timing->least_ns, options->election_min);
+        greatest_ns = max_u64(greatest_ns, RAFT_KRAFT_REQUEST_NS);
+    } else {
+        widen_by(timing, options->election_min * unit_ns, options->election_max * unit_ns);
+    }
     if (options->candidate_max)
         widen_by(timing, options->candidate_min * unit_ns, options->candidate_max * unit_ns);
     if (greatest_ns > timing->greatest_ns)
@@ -185,7 +190,7 @@ static struct timing measure(const struct cluster_state *cluster, const struct r
 {
     struct timing timing = {.least_ns = NS_MAX, .spread_ns = NS_MAX};
     for (uint32_t id = raft_set_next(core, 0); id; id = raft_set_next(core, id))
-        widen(&timing, &cluster->nodes[id]->options);
+        widen(&timing, &cluster->nodes[id]->options, scenario_is_kraft(cluster->scenario));
     timing.trip_ns = 2 * longest_latency_ns(cluster, core) +
                      distribution_high(&cluster->scenario->fsync) +
                      2 * distribution_high(&cluster->scenario->step_time);
@@ -263,7 +268,7 @@ static uint64_t patience_ns(const struct cluster_state *cluster)
     struct timing timing = {.least_ns = NS_MAX, .spread_ns = NS_MAX};
     for (uint32_t id = 1; id <= cluster->node_count; id++)
         if (is_voter(cluster, id))
-            widen(&timing, &cluster->nodes[id]->options);
+            widen(&timing, &cluster->nodes[id]->options, scenario_is_kraft(cluster->scenario));
     return PATIENCE * timing.greatest_ns;
 }
 
@@ -271,7 +276,7 @@ uint64_t liveness_longest_ns(const struct scenario *scenario)
 {
     struct timing timing = {.least_ns = NS_MAX, .spread_ns = NS_MAX};
     for (uint32_t id = 1; id <= scenario->node_count; id++)
-        widen(&timing, &scenario->nodes[id].options);
+        widen(&timing, &scenario->nodes[id].options, scenario_is_kraft(scenario));
     uint64_t rounds = 2 * PATIENCE * (raft_set_count(&scenario->members.voters) / 2 + 1);
     return (rounds > LONG_PATIENCE ? rounds : LONG_PATIENCE) * timing.greatest_ns +
            scenario->connections.recovery_ns;

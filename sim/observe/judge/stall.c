@@ -121,7 +121,9 @@ static uint64_t half_silent_ns(const struct cluster_state *cluster, const struct
 /* A user's library need not label its replies. Then only its commits can be judged. */
 static bool labels_answers(const struct cluster_state *cluster)
 {
-    return cluster->stream->fates[RAFT_MSG_APPEND_REPLY * MESSAGE_RECORDS + RECORD_SENT] > 0;
+    const uint64_t *fates = cluster->stream->fates;
+    return fates[RAFT_MSG_APPEND_REPLY * MESSAGE_RECORDS + RECORD_SENT] > 0 ||
+           fates[RAFT_MSG_METADATA_FETCH * MESSAGE_RECORDS + RECORD_SENT] > 0;
 }
 
 uint64_t stall_unanswered_ns(const struct stall_watch *stall, const struct cluster_state *cluster,

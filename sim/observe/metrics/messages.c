@@ -28,7 +28,7 @@ static const struct metric metrics[] = {
 #define X(id, fate, help) FATE_METRIC("", fate, help)
     FATES(X)
 #undef X
-#define X(id, name)                                                                                \
+#define X(id, name, receiver, proof)                                                               \
     FATE_METRIC(name ".", "sent", "of this kind that left their node")                             \
     FATE_METRIC(name ".", "delivered", "of this kind that were received")                          \
     FATE_METRIC(name ".", "lost", "of this kind that will not arrive")                             \

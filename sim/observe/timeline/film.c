@@ -32,7 +32,7 @@ static const uint8_t *const change_kinds = KINDS(
     RECORD_STEPPED_DOWN, RECORD_PARTITION_DECIDED, RECORD_PARTITION_LED, RECORD_PARTITION_LEFT);
 static const uint64_t vote_messages = RAFT_MSG_BIT(VOTE) | RAFT_MSG_BIT(VOTE_REPLY) |
                                       RAFT_MSG_BIT(PREVOTE) | RAFT_MSG_BIT(PREVOTE_REPLY) |
-                                      RAFT_MSG_BIT(TIMEOUT_NOW);
+                                      RAFT_MSG_BIT(TIMEOUT_NOW) | RAFT_MSG_BIT(END_EPOCH);
 
 static bool is(const struct shot *shot, const uint8_t *kinds)
 {

@@ -38,7 +38,9 @@ static void choose_shown(struct page *page)
 
 static void write_page(const struct report *report, FILE *out)
 {
-    struct doc doc = {.columns = report->columns, .colour = report->colour};
+    struct doc doc = {.columns = report->columns,
+                      .colour = report->colour,
+                      .epochs = scenario_is_kraft(report->run->scenario)};
     struct page page = {.report = report, .scenario = report->run->scenario, .doc = &doc};
     page.episode_count = measures_episodes(report->run->measures, &page.episodes);
     page.campaign_count = measures_campaigns(report->run->measures, &page.campaigns);

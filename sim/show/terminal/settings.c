@@ -73,6 +73,12 @@ static void add_timers(struct text *text, const struct raft_options *options)
     text_add(text, ", heartbeat %s", rounded(options->heartbeat).text);
 }
 
+static void add_kraft_timers(struct text *text, const struct raft_options *options)
+{
+    text_add(text, "fetch timeout %s, election ", rounded(options->election_min).text);
+    add_range(text, options->candidate_min, options->candidate_max);
+}
+
 /* ", no_transport" for each fault of the host's loop. */
 static void add_host(struct text *text, uint32_t host)
 {
@@ -126,7 +132,7 @@ static void add_raft(struct text *text, const struct scenario *scenario)
         text_add(text, ", preset %s (", scenario->preset);
     else
         text_add(text, ", raft (");
-    add_timers(text, options);
+    (scenario_is_kraft(scenario) ? add_kraft_timers : add_timers)(text, options);
     text_add(text, "%s%s", options->pre_vote ? ", pre-vote" : "",
              options->check_quorum ? ", check-quorum" : "");
     if (options->quorum_timeout)
@@ -195,5 +201,6 @@ void page_settings(const struct page *page)
     text = doc_paragraph(page->doc, "", 0);
     settings_words(scenario, text);
     text_add(text, ", seed %" PRIu64, page->report->run->seed);
+    protocol_caveat(scenario, doc_paragraph(page->doc, "", 0));
     transport_caveat(scenario, "--set", doc_paragraph(page->doc, "", 0));
 }

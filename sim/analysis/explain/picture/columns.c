@@ -3,6 +3,7 @@
 
 #include "sim/analysis/explain/picture/parts.h"
 #include "sim/base/map.h"
+#include "sim/show/epochs.h"
 
 /* Texts that many records share: "n1 votes for n2 in term 3". Text 0 is empty. */
 struct pool {
@@ -62,6 +63,8 @@ static uint32_t sentence_of(const struct facts *facts, struct pool *pool, const 
     const char *node = facts->report->run->scenario->nodes[record->node].name;
     if (!has_plain_words(record, node, &text))
         told_record(&told, record, &text);
+    if (scenario_is_kraft(facts->report->run->scenario))
+        say_epochs(&text);
     *known = pool_add(pool, &text);
     text_close(&text);
     return (uint32_t)*known;

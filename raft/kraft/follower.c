@@ -1,0 +1,92 @@
+/* Fetching the log, as followers and observers do. A fetch also finds the leader, for every reply
+ * names it. */
+#include "raft/kraft/kraft.h"
+
+/* A random voter, but not the one whose fetch has just failed while there is another. */
+static uint32_t any_voter(struct kraft *kraft)
+{
+    uint32_t others[RAFT_VOTERS_MAX], count = 0;
+    for (uint32_t i = 0; i < kraft->voter_count; i++)
+        if (kraft->voters[i].id != kraft->id && kraft->voters[i].id != kraft->fetch_failed)
+            others[count++] = kraft->voters[i].id;
+    return count ? others[kraft_draw(kraft, 0, count - 1)] : kraft->fetch_failed;
+}
+
+/* A follower turns to another voter for one fetch after each that failed at its leader. Before
+ * Kafka 4.3, an observer whose fetch timeout has run out prefers its leader no longer. */
+static uint32_t fetch_target(struct kraft *kraft)
+{
+    bool expired = kraft->options.protocol < RAFT_KRAFT_4_3 &&
+                   kraft->now_ns >= kraft->since_ns + kraft->view.timeout;
+    if (kraft->state == KRAFT_FOLLOWER && kraft->fetch_failed != kraft->leader && !expired)
+        return kraft->leader;
+    return any_voter(kraft);
+}
+
+uint64_t kraft_fetch(struct kraft *kraft)
+{
+    if (kraft->state != KRAFT_FOLLOWER && kraft->state != KRAFT_UNATTACHED)
+        return KRAFT_NEVER;
+    if (kraft->now_ns < kraft->fetch.ready_ns)
+        return kraft->fetch.ready_ns;
+    if (kraft->fetch.number)
+        kraft->fetch_failed = kraft->fetch_to;
+    kraft->fetch_to = fetch_target(kraft);
+    if (!kraft->fetch_to)
+        return KRAFT_NEVER;
+    kraft_request(kraft, RAFT_MSG_METADATA_FETCH, kraft->fetch_to, &kraft->fetch)->commit =
+        kraft->view.commit;
+    return kraft->fetch.ready_ns;
+}
+
+void kraft_fetch_failed(struct kraft *kraft)
+{
+    kraft->fetch_failed = kraft->fetch_to;
+    kraft->fetch = (struct kraft_request){.ready_ns = kraft->now_ns + KRAFT_RETRY_NS};
+}
+
+/* The log is cut where the epoch that the leader names ends, in its log or in this one, whichever
+ * is first (KIP-279). The next fetch shows whether more has to go. Kafka exits rather than cut
+ * below the high watermark, which only a disk that lost records can bring about. */
+static void truncate_by_epoch(struct kraft *kraft, const struct raft_message *reply)
+{
+    uint64_t last = kraft_min(reply->index, kraft_epoch_end(kraft, reply->log_term));
+    if (last < kraft->view.commit)
+        kraft->output->end = RAFT_PANICKED;
+    else if (last < kraft->log.last)
+        kraft_truncate(kraft, last);
+}
+
+static void take_records(struct kraft *kraft, const struct raft_message *reply,
+                         const struct kraft_body *body)
+{
+    if (reply->entry_count > 0)
+        kraft_append(kraft, (const struct raft_entry *)(const void *)(body + 1),
+                     reply->entry_count);
+    uint64_t commit = kraft_min(reply->commit, kraft->log.last);
+    if (commit > kraft->view.commit)
+        kraft->view.commit = commit;
+}
+
+/* Kafka repeats a refused fetch at once; the back-off here spares the events of that loop. */
+void kraft_on_fetch_reply(struct kraft *kraft, const struct raft_message *reply,
+                          const struct kraft_body *body)
+{
+    if (body->request != kraft->fetch.number || reply->from != kraft->fetch_to)
+        return;
+    kraft_fetch_failed(kraft);
+    if (body->epoch < kraft->view.term)
+        return;
+    kraft_learn(kraft, body->epoch, body->leader);
+    if (reply->reject || kraft->view.lead != reply->from ||
+        (!body->diverges && reply->index != kraft->log.last))
+        return;
+    if (body->diverges)
+        truncate_by_epoch(kraft, reply);
+    else
+        take_records(kraft, reply, body);
+    kraft->fetch = (struct kraft_request){0};
+    kraft->fetch_failed = RAFT_NONE;
+    kraft->has_fetched = true;
+    kraft_set_timer(kraft, kraft->options.election_min);
+}

@@ -1,0 +1,237 @@
+/* The boundary of KRaft's quorum; what a step changes on the disk. */
+#include "raft/kraft/kraft.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+void kraft_note(struct kraft *kraft, struct raft_note note)
+{
+    raft_output_note(kraft->output, note);
+}
+
+void kraft_store_election(struct kraft *kraft, uint64_t epoch, uint32_t vote)
+{
+    must(epoch > kraft->view.term || (epoch == kraft->view.term && !kraft->view.vote));
+    if (epoch > kraft->view.term) {
+        kraft->leader = RAFT_NONE;
+        kraft->draws = 0;
+    }
+    kraft->view.term = epoch;
+    kraft->view.vote = vote;
+    kraft->unwritten = kraft->unmarked = kraft->ticket + 1;
+}
+
+static void log_changed(struct kraft *kraft, uint64_t from)
+{
+    struct raft_view *view = &kraft->view;
+    const struct raft_log *log = &kraft->log;
+    view->last = log->last;
+    if (!view->changed_from || from < view->changed_from)
+        view->changed_from = from;
+    kraft->unwritten = kraft->ticket + 1;
+    if (view->configured != (log->change_count ? log->changes[log->change_count - 1] : 0))
+        kraft_read_voters(kraft);
+}
+
+void kraft_append(struct kraft *kraft, const struct raft_entry *records, uint64_t count)
+{
+    uint64_t from = kraft->log.last + 1;
+    log_append(&kraft->log, records, count);
+    log_changed(kraft, from);
+}
+
+void kraft_truncate(struct kraft *kraft, uint64_t last)
+{
+    must(last >= kraft->view.commit && last < kraft->log.last);
+    log_cut(&kraft->log, last + 1);
+    log_changed(kraft, last + 1);
+}
+
+uint64_t kraft_epoch_end(const struct kraft *kraft, uint64_t epoch)
+{
+    uint64_t low = 0, high = kraft->log.last;
+    while (low < high) {
+        uint64_t middle = high - (high - low) / 2;
+        if (log_term(&kraft->log, middle) <= epoch)
+            low = middle;
+        else
+            high = middle - 1;
+    }
+    return low;
+}
+
+static void on_persisted(struct kraft *kraft, const struct raft_write *write)
+{
+    if (kraft->unwritten <= write->ticket)
+        kraft->unwritten = 0;
+    if (kraft->unmarked <= write->ticket)
+        kraft->unmarked = 0;
+    if (kraft->state != KRAFT_LEADER || write->term != kraft->view.term)
+        return;
+    kraft->stable = write->last_index;
+    kraft_update_high_watermark(kraft);
+}
+
+static void refuse_input(struct kraft *kraft)
+{
+    kraft_note(kraft,
+               (struct raft_note){.kind = RAFT_NOTE_INPUT_REFUSED, .term = kraft->view.term});
+}
+
+/* Kafka has no transfer of leadership, but a leader that resigns ranks its successors. */
+static void on_transfer(struct kraft *kraft, uint32_t to)
+{
+    if (kraft->state == KRAFT_LEADER && to != kraft->id && (!to || kraft_voter(kraft, to)))
+        kraft_resign(kraft, to);
+    else
+        refuse_input(kraft);
+}
+
+static void take_input(struct kraft *kraft, const struct raft_input *input)
+{
+    switch (input->kind) {
+    case RAFT_START:
+        kraft_start(kraft);
+        break;
+    case RAFT_RECEIVE:
+        kraft_on_message(kraft, input->message, input->body);
+        break;
+    case RAFT_PERSISTED:
+        on_persisted(kraft, input->write);
+        break;
+    case RAFT_APPLIED:
+        kraft->view.applied = input->value;
+        break;
+    case RAFT_PROPOSE:
+        kraft_on_propose(kraft, input->value);
+        break;
+    case RAFT_TRANSFER:
+        on_transfer(kraft, input->node);
+        break;
+    case RAFT_UNREACHABLE:
+        kraft_on_unreachable(kraft, input->node);
+        break;
+    case RAFT_CAMPAIGN:
+        if (kraft->votes && kraft->state != KRAFT_LEADER)
+            kraft_campaign(kraft, RAFT_NOTE_CAMPAIGN_FORCED);
+        else
+            refuse_input(kraft);
+        break;
+    case RAFT_SET_TIMEOUT:
+        if (kraft->state != KRAFT_LEADER)
+            kraft->view.timeout = kraft_min(input->value, UINT64_C(1) << 62);
+        break;
+    case RAFT_TIMEOUT:   /* every step looks at the timers */
+    case RAFT_CONFIGURE: /* a change of voters counts as soon as it is in the log */
+    case RAFT_READ:      /* these three: see `lacks` */
+    case RAFT_FORGET_LEADER:
+    case RAFT_COMPACT:
+        break;
+    }
+}
+
+/* Kafka does not store the high watermark: after a restart a node learns it from the leader. */
+static void issue_write(struct kraft *kraft)
+{
+    const struct raft_log *log = &kraft->log;
+    uint64_t from = kraft->view.changed_from;
+    kraft->output->has_write = true;
+    kraft->output->write = (struct raft_write){
+        .ticket = ++kraft->ticket,
+        .term = kraft->view.term,
+        .vote = kraft->view.vote,
+        .from = from,
+        .entry_count = from ? (uint32_t)(log->last + 1 - from) : 0,
+        .entries = from ? log->entries + (from - 1) : NULL,
+        .last_index = log->last,
+        .last_term = log_last_term(log),
+    };
+}
+
+static void run_timer(struct kraft *kraft)
+{
+    while (kraft->now_ns >= kraft_timer_end_ns(kraft))
+        kraft_on_timeout(kraft);
+}
+
+/* A timer that has run out comes before the input, which may be the reply that it waited for. */
+static void step(void *self, const struct raft_input *input, struct raft_output *output)
+{
+    struct kraft *kraft = self;
+    kraft->input = input;
+    kraft->output = output;
+    kraft->now_ns = input->now_ns;
+    kraft->view.changed_from = 0;
+    if (input->kind != RAFT_START)
+        run_timer(kraft);
+    take_input(kraft, input);
+    run_timer(kraft);
+    uint64_t next_ns = kraft->state == KRAFT_LEADER ? kraft_lead(kraft) : kraft_fetch(kraft);
+    if (kraft->now_ns >= kraft->requests_ns)
+        kraft_send_requests(kraft);
+    if (kraft->unwritten > kraft->ticket)
+        issue_write(kraft);
+    if (kraft->view.commit > kraft->offered)
+        kraft->offered = output->apply_to = kraft->view.commit;
+    output->deadline_ns =
+        kraft_min(kraft_min(next_ns, kraft->requests_ns), kraft_timer_end_ns(kraft));
+}
+
+static void *open(void *memory, const struct raft_config *config,
+                  const struct raft_durable *durable)
+{
+    struct kraft *kraft = memory ? memory : calloc(1, sizeof *kraft);
+    must(kraft != NULL);
+    must(durable->first == 1);
+    must(config->options.tick_ns == 0 && config->options.candidate_min > 0);
+    memset(kraft, 0, offsetof(struct kraft, log));
+    kraft->id = config->id;
+    kraft->options = config->options;
+    kraft->base = *config->members;
+    kraft->voter_count = 0;
+    log_load(&kraft->log, durable);
+    kraft->view = (struct raft_view){.term = durable->term,
+                                     .vote = durable->vote,
+                                     .first = 1,
+                                     .last = kraft->log.last,
+                                     .members = &kraft->members};
+    kraft_read_voters(kraft);
+    return kraft;
+}
+
+static const struct raft_view *view(const void *self)
+{
+    const struct kraft *kraft = self;
+    return &kraft->view;
+}
+
+static struct raft_entry entry(const void *self, uint64_t index)
+{
+    const struct kraft *kraft = self;
+    must(index <= kraft->log.last);
+    return index ? kraft->log.entries[index - 1] : (struct raft_entry){0};
+}
+
+static void shut(void *self)
+{
+    struct kraft *kraft = self;
+    if (!kraft)
+        return;
+    log_close(&kraft->log);
+    free(kraft->batch);
+    free(kraft->parked);
+    free(kraft->voters);
+    free(kraft);
+}
+
+const struct raft_backend raft_kraft = {
+    .name = "kraft",
+    .help = "the quorum of Kafka's controllers, whose followers fetch; the KRaft presets use it",
+    .lacks = 1u << RAFT_READ | 1u << RAFT_FORGET_LEADER | 1u << RAFT_COMPACT,
+    .fetches = true,
+    .open = open,
+    .step = step,
+    .view = view,
+    .entry = entry,
+    .close = shut,
+};

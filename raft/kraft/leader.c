@@ -1,0 +1,234 @@
+/* The leader: it appends records, answers fetches, and learns from them what is committed. */
+#include <string.h>
+
+#include "raft/kraft/kraft.h"
+#include "raft/quorum.h"
+#include "raft/room.h"
+
+/* Not known before the epoch's first record is committed: 0 until then. */
+static uint64_t high_watermark(const struct kraft *kraft)
+{
+    return kraft->view.commit >= kraft->epoch_start ? kraft->view.commit : 0;
+}
+
+/* Check quorum starts anew whenever a majority has fetched, the leader included. */
+static void count_fetch(struct kraft *kraft, struct kraft_voter *voter)
+{
+    size_t fetched = kraft->votes;
+    voter->fetched = true;
+    voter->active_ns = kraft->now_ns + kraft->options.election_min / 2;
+    for (uint32_t i = 0; i < kraft->voter_count; i++)
+        fetched += kraft->voters[i].fetched;
+    if (fetched < quorum_size(kraft->voter_count))
+        return;
+    for (uint32_t i = 0; i < kraft->voter_count; i++)
+        kraft->voters[i].fetched = false;
+    kraft_set_timer(kraft, kraft->options.quorum_timeout);
+}
+
+/* ---- answers ---- */
+
+static struct raft_message *answer(struct kraft *kraft, const struct kraft_parked *fetch,
+                                   uint32_t records)
+{
+    struct raft_message *reply =
+        kraft_reply(kraft, RAFT_MSG_METADATA_FETCH_REPLY, fetch->from, fetch->request, records);
+    reply->index = fetch->index;
+    reply->commit = fetch->commit;
+    return reply;
+}
+
+static void send_records(struct kraft *kraft, const struct kraft_parked *fetch)
+{
+    uint64_t count = kraft->log.last - fetch->index;
+    if (kraft->options.entries_max)
+        count = kraft_min(count, kraft->options.entries_max);
+    struct raft_message *reply = answer(kraft, fetch, (uint32_t)count);
+    reply->commit = high_watermark(kraft);
+    memcpy(kraft_body_of(kraft, reply) + 1, kraft->log.entries + fetch->index,
+           (size_t)count * sizeof *kraft->log.entries);
+}
+
+/* Kafka handles a parked fetch a second time when it wakes, so it counts for check quorum again. */
+static void wake_parked(struct kraft *kraft)
+{
+    for (size_t i = kraft->parked_first; i < kraft->parked_count; i++) {
+        struct kraft_voter *voter = kraft_voter(kraft, kraft->parked[i].from);
+        if (voter)
+            count_fetch(kraft, voter);
+        send_records(kraft, &kraft->parked[i]);
+    }
+    kraft->parked_first = kraft->parked_count = 0;
+}
+
+static void park(struct kraft *kraft, const struct kraft_parked *fetch)
+{
+    if (kraft->parked_first > kraft->parked_count / 2) {
+        kraft->parked_count -= kraft->parked_first;
+        memmove(kraft->parked, kraft->parked + kraft->parked_first,
+                kraft->parked_count * sizeof *fetch);
+        kraft->parked_first = 0;
+    }
+    kraft->parked =
+        room_for(kraft->parked, &kraft->parked_room, kraft->parked_count + 1, sizeof *fetch);
+    kraft->parked[kraft->parked_count++] = *fetch;
+}
+
+/* Returns when the next one expires. */
+static uint64_t expire_parked(struct kraft *kraft)
+{
+    for (; kraft->parked_first < kraft->parked_count; kraft->parked_first++) {
+        const struct kraft_parked *fetch = &kraft->parked[kraft->parked_first];
+        if (fetch->expires_ns > kraft->now_ns)
+            return fetch->expires_ns;
+        answer(kraft, fetch, 0);
+    }
+    return KRAFT_NEVER;
+}
+
+/* ---- the high watermark ---- */
+
+/* A majority that holds a record of an earlier epoch does not commit it (Raft paper, figure 8).
+ * Before Kafka 4.3's rule, followers learn of a commit only with the next record, or when their
+ * fetch expires. */
+void kraft_update_high_watermark(struct kraft *kraft)
+{
+    uint64_t matches[RAFT_VOTERS_MAX];
+    for (uint32_t i = 0; i < kraft->voter_count; i++)
+        matches[i] = kraft->voters[i].id == kraft->id ? kraft->stable : kraft->voters[i].match;
+    uint64_t held = quorum_index(matches, kraft->voter_count);
+    if (held < kraft->epoch_start || held <= kraft->view.commit)
+        return;
+    kraft->view.commit = held;
+    if (kraft->options.protocol >= RAFT_KRAFT_4_3)
+        wake_parked(kraft);
+    if (!kraft->votes && held >= kraft->view.configured)
+        kraft_resign(kraft, RAFT_NONE);
+}
+
+/* A fetch acknowledges all records before the one that it asks for, if the logs agree there. */
+void kraft_on_fetch(struct kraft *kraft, const struct raft_message *request,
+                    const struct kraft_body *body)
+{
+    struct kraft_parked fetch = {.from = request->from,
+                                 .request = body->request,
+                                 .index = request->index,
+                                 .expires_ns = kraft->now_ns + KRAFT_FETCH_WAIT_NS};
+    bool leads = kraft->state == KRAFT_LEADER && body->epoch == kraft->view.term;
+    if (leads && !log_matches(&kraft->log, request->index, request->log_term)) {
+        fetch.index = kraft_epoch_end(kraft, request->log_term);
+        struct raft_message *reply = answer(kraft, &fetch, 0);
+        reply->log_term = log_term(&kraft->log, fetch.index);
+        kraft_body_of(kraft, reply)->diverges = true;
+        return;
+    }
+    struct kraft_voter *voter = leads ? kraft_voter(kraft, request->from) : NULL;
+    if (voter) {
+        voter->match = request->index;
+        count_fetch(kraft, voter);
+        kraft_update_high_watermark(kraft);
+    }
+    if (!leads || kraft->state != KRAFT_LEADER) { /* it may have committed its own removal */
+        answer(kraft, &fetch, 0)->reject = true;
+        return;
+    }
+    if (request->index >= kraft->view.commit)
+        raft_set_add(&kraft->caught_up, request->from);
+    fetch.commit = high_watermark(kraft);
+    if (request->index < kraft->log.last ||
+        (kraft->options.protocol >= RAFT_KRAFT_4_3 && request->commit < fetch.commit))
+        send_records(kraft, &fetch);
+    else
+        park(kraft, &fetch);
+}
+
+/* ---- appends ---- */
+
+static void add_to_batch(struct kraft *kraft, uint64_t id)
+{
+    if (kraft->batch_count == 0)
+        kraft->drain_ns = kraft->now_ns + KRAFT_LINGER_NS;
+    kraft->batch =
+        room_for(kraft->batch, &kraft->batch_room, kraft->batch_count + 1, sizeof *kraft->batch);
+    kraft->batch[kraft->batch_count++] = (struct raft_entry){kraft->view.term, id};
+}
+
+static void append_batch(struct kraft *kraft)
+{
+    kraft_append(kraft, kraft->batch, kraft->batch_count);
+    kraft->batch_count = 0;
+    wake_parked(kraft);
+}
+
+static void drop(struct kraft *kraft, uint64_t id)
+{
+    enum raft_note_kind kind =
+        raft_is_change(id) ? RAFT_NOTE_INPUT_REFUSED : RAFT_NOTE_PROPOSAL_DROPPED;
+    kraft_note(kraft,
+               (struct raft_note){.kind = (uint8_t)kind, .term = kraft->view.term, .value = id});
+}
+
+/* Followers do not forward. A change of voters does not linger. */
+void kraft_on_propose(struct kraft *kraft, uint64_t id)
+{
+    if (kraft->state != KRAFT_LEADER || (raft_is_change(id) && !kraft_allows_change(kraft, id))) {
+        drop(kraft, id);
+        return;
+    }
+    add_to_batch(kraft, id);
+    if (!raft_is_change(id))
+        return;
+    append_batch(kraft);
+    kraft_set_timer(kraft, kraft->options.quorum_timeout);
+}
+
+/* ---- an epoch ---- */
+
+void kraft_begin_epoch(struct kraft *kraft)
+{
+    kraft->epoch_start = kraft->log.last + 1;
+    kraft->stable = 0;
+    kraft->caught_up = (struct raft_set){{0}};
+    kraft->begin_ns = kraft->now_ns;
+    kraft->idle_ns = kraft->now_ns + kraft->options.heartbeat;
+    kraft_set_timer(kraft, kraft->options.quorum_timeout);
+    add_to_batch(kraft, kraft_leader_change(kraft->id));
+    append_batch(kraft);
+}
+
+void kraft_end_epoch(struct kraft *kraft)
+{
+    for (size_t i = kraft->parked_first; i < kraft->parked_count; i++)
+        answer(kraft, &kraft->parked[i], 0)->reject = true;
+    for (size_t i = 0; i < kraft->batch_count; i++)
+        if (kraft->batch[i].id)
+            drop(kraft, kraft->batch[i].id);
+    kraft->parked_first = kraft->parked_count = kraft->batch_count = 0;
+}
+
+/* Twice in a fetch timeout. Kafka 4.3 leaves out the voters that have fetched meanwhile. */
+static void announce_epoch(struct kraft *kraft)
+{
+    for (uint32_t i = 0; i < kraft->voter_count; i++) {
+        struct kraft_voter *voter = &kraft->voters[i];
+        voter->due = voter->id != kraft->id && (kraft->options.protocol < RAFT_KRAFT_4_3 ||
+                                                kraft->now_ns >= voter->active_ns);
+    }
+    kraft->requests_ns = 0;
+    kraft->begin_ns = kraft->now_ns + (kraft->options.election_min + 1) / 2;
+}
+
+/* The controller writes an idle record at a fixed interval, which answers all parked fetches. */
+uint64_t kraft_lead(struct kraft *kraft)
+{
+    if (kraft->now_ns >= kraft->idle_ns) {
+        add_to_batch(kraft, 0);
+        kraft->idle_ns = kraft->now_ns + kraft->options.heartbeat;
+    }
+    if (kraft->batch_count > 0 && kraft->now_ns >= kraft->drain_ns)
+        append_batch(kraft);
+    if (kraft->now_ns >= kraft->begin_ns)
+        announce_epoch(kraft);
+    uint64_t next_ns = kraft_min(kraft_min(kraft->idle_ns, kraft->begin_ns), expire_parked(kraft));
+    return kraft->batch_count > 0 ? kraft_min(next_ns, kraft->drain_ns) : next_ns;
+}

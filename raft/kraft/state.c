@@ -1,0 +1,257 @@
+/* The six states, their timer, and the transitions between them. */
+#include "raft/chance.h"
+#include "raft/kraft/kraft.h"
+#include "raft/quorum.h"
+
+/* ---- the timer ---- */
+
+uint64_t kraft_draw(struct kraft *kraft, uint64_t low, uint64_t high)
+{
+    uint64_t stream = chance_draw(kraft->input->chance_key, kraft->view.term);
+    return chance_between(chance_draw(stream, kraft->draws++), low, high);
+}
+
+void kraft_set_timer(struct kraft *kraft, uint64_t timeout_ns)
+{
+    kraft->since_ns = kraft->now_ns;
+    kraft->view.timeout = timeout_ns;
+    kraft->succeeds = false;
+}
+
+void kraft_set_election_timer(struct kraft *kraft)
+{
+    const struct raft_options *options = &kraft->options;
+    kraft_set_timer(kraft, kraft_draw(kraft, options->candidate_min, options->candidate_max));
+}
+
+/* Observers never campaign, and the only voter needs no fetches to stay leader. */
+uint64_t kraft_timer_end_ns(const struct kraft *kraft)
+{
+    bool runs = kraft->votes || kraft->state == KRAFT_RESIGNED;
+    if (kraft->state == KRAFT_LEADER)
+        runs = kraft->voter_count > 1 && kraft->options.quorum_timeout;
+    return runs ? kraft->since_ns + kraft->view.timeout : KRAFT_NEVER;
+}
+
+/* ---- transitions ---- */
+
+/* Replies to the requests of the old state are ignored from here on. */
+static void enter(struct kraft *kraft, enum kraft_state state)
+{
+    static const enum raft_role roles[] = {
+        [KRAFT_UNATTACHED] = RAFT_FOLLOWER, [KRAFT_PROSPECTIVE] = RAFT_PRE_CANDIDATE,
+        [KRAFT_CANDIDATE] = RAFT_CANDIDATE, [KRAFT_LEADER] = RAFT_LEADER,
+        [KRAFT_FOLLOWER] = RAFT_FOLLOWER,   [KRAFT_RESIGNED] = RAFT_FOLLOWER};
+    bool led = kraft->state == KRAFT_LEADER;
+    bool campaigns = state == KRAFT_PROSPECTIVE || state == KRAFT_CANDIDATE;
+    kraft->state = state;
+    kraft->view.role = roles[state];
+    kraft->view.lead = state == KRAFT_LEADER || state == KRAFT_FOLLOWER ? kraft->leader : RAFT_NONE;
+    kraft->attempts = campaigns ? kraft->attempts : 0;
+    kraft->backs_off = kraft->has_fetched = false;
+    kraft->fetch = (struct kraft_request){0};
+    kraft->fetch_failed = RAFT_NONE;
+    kraft->requests_ns = 0;
+    for (uint32_t i = 0; i < kraft->voter_count; i++) {
+        struct kraft_voter *voter = &kraft->voters[i];
+        bool self = voter->id == kraft->id;
+        *voter = (struct kraft_voter){.id = voter->id,
+                                      .place = voter->place,
+                                      .granted = self,
+                                      .due = !self && (campaigns || state == KRAFT_RESIGNED)};
+    }
+    if (led)
+        kraft_end_epoch(kraft);
+}
+
+/* The fetch timeout is not random, so followers that were answered together time out together. */
+static void become_follower(struct kraft *kraft, uint32_t leader)
+{
+    kraft->leader = leader;
+    enter(kraft, KRAFT_FOLLOWER);
+    kraft_set_timer(kraft, kraft->options.election_min);
+}
+
+/* An election timer that runs is kept, or a candidate that cannot win could delay this node for
+ * ever by raising the epoch. */
+static void become_unattached(struct kraft *kraft)
+{
+    bool kept = kraft->state != KRAFT_FOLLOWER && kraft->state != KRAFT_LEADER &&
+                (kraft->state != KRAFT_RESIGNED || kraft->options.protocol > RAFT_KRAFT_3_9);
+    if (kraft->backs_off)
+        kraft_set_timer(kraft,
+                        kraft->election_end_ns - kraft_min(kraft->election_end_ns, kraft->now_ns));
+    enter(kraft, KRAFT_UNATTACHED);
+    if (!kept)
+        kraft_set_election_timer(kraft);
+}
+
+static void become_leader(struct kraft *kraft)
+{
+    kraft->leader = kraft->id;
+    enter(kraft, KRAFT_LEADER);
+    kraft_begin_epoch(kraft);
+}
+
+static void become_candidate(struct kraft *kraft, enum raft_note_kind why)
+{
+    uint64_t epoch = kraft->view.term + 1;
+    kraft_note(kraft, (struct raft_note){.kind = (uint8_t)why, .term = epoch});
+    kraft_store_election(kraft, epoch, kraft->id);
+    enter(kraft, KRAFT_CANDIDATE);
+    kraft->attempts++;
+    kraft_set_election_timer(kraft);
+}
+
+static void become_prospective(struct kraft *kraft, enum raft_note_kind why)
+{
+    kraft_note(kraft, (struct raft_note){
+                          .kind = (uint8_t)why, .prevote = true, .term = kraft->view.term + 1});
+    enter(kraft, KRAFT_PROSPECTIVE);
+    kraft_set_election_timer(kraft);
+}
+
+static bool precedes(const struct kraft_voter *a, const struct kraft_voter *b, uint32_t first)
+{
+    if (a->id == first || b->id == first)
+        return b->id != first;
+    return a->match != b->match ? a->match > b->match : a->id < b->id;
+}
+
+void kraft_resign(struct kraft *kraft, uint32_t first)
+{
+    for (uint32_t i = 0; i < kraft->voter_count; i++) {
+        struct kraft_voter *voter = &kraft->voters[i];
+        voter->place = 0;
+        for (uint32_t j = 0; j < kraft->voter_count; j++)
+            if (kraft->voters[j].id != kraft->id && precedes(&kraft->voters[j], voter, first))
+                voter->place++;
+    }
+    enter(kraft, KRAFT_RESIGNED);
+    kraft_set_election_timer(kraft);
+}
+
+/* A node that has lost its disk may be told that it leads: it knows better. */
+void kraft_learn(struct kraft *kraft, uint64_t epoch, uint32_t leader)
+{
+    bool later = epoch > kraft->view.term;
+    if (later)
+        kraft_store_election(kraft, epoch, RAFT_NONE);
+    if (leader && leader != kraft->id && !kraft->leader)
+        become_follower(kraft, leader);
+    else if (later)
+        become_unattached(kraft);
+}
+
+/* The leader of the stored epoch, if the log has its first record. */
+static uint32_t logged_leader(const struct kraft *kraft)
+{
+    uint64_t first = kraft->view.term ? kraft_epoch_end(kraft, kraft->view.term - 1) + 1 : 1;
+    if (first > kraft->log.last)
+        return RAFT_NONE;
+    uint64_t leader = kraft->log.entries[first - 1].id ^ kraft_leader_change(RAFT_NONE);
+    return leader <= RAFT_NODES_MAX ? (uint32_t)leader : RAFT_NONE;
+}
+
+/* A leader that restarts must not lead on: it may have lost records that its followers hold, and
+ * would write others in their place. It ranks no successors, so all of them campaign at once. */
+void kraft_start(struct kraft *kraft)
+{
+    kraft->leader = logged_leader(kraft);
+    if (kraft->leader && kraft->leader != kraft->id) {
+        become_follower(kraft, kraft->leader);
+        return;
+    }
+    enter(kraft, kraft->leader ? KRAFT_RESIGNED : KRAFT_UNATTACHED);
+    kraft_set_election_timer(kraft);
+    if (kraft->votes && kraft->voter_count == 1)
+        kraft_campaign(kraft, RAFT_NOTE_CAMPAIGN_TIMEOUT);
+}
+
+/* ---- campaigns ---- */
+
+static enum quorum_verdict verdict(const struct kraft *kraft)
+{
+    size_t granted = 0, refused = 0;
+    for (uint32_t i = 0; i < kraft->voter_count; i++) {
+        granted += kraft->voters[i].granted;
+        refused += kraft->voters[i].refused;
+    }
+    return quorum_vote(kraft->voter_count, granted, refused);
+}
+
+/* The range of the wait doubles with each candidacy in a row. */
+static void back_off(struct kraft *kraft)
+{
+    enum { DOUBLINGS_MAX = 21 };
+    uint64_t range = UINT64_C(1) << kraft_min(kraft->attempts, DOUBLINGS_MAX);
+    uint64_t wait_ns = KRAFT_BACKOFF_STEP_NS * kraft_draw(kraft, 0, range - 1);
+    kraft->backs_off = true;
+    kraft->election_end_ns = kraft_timer_end_ns(kraft);
+    kraft_set_timer(kraft, kraft_min(wait_ns, KRAFT_BACKOFF_MAX_NS));
+}
+
+static void stop_asking(struct kraft *kraft)
+{
+    for (uint32_t i = 0; i < kraft->voter_count; i++)
+        kraft->voters[i].due = false;
+}
+
+/* Without a leader to go back to, a node whose pre-vote timed out asks again at once. */
+static void give_up_prevote(struct kraft *kraft, bool refused)
+{
+    if (kraft->leader && kraft->leader != kraft->id) {
+        become_follower(kraft, kraft->leader);
+        return;
+    }
+    enter(kraft, KRAFT_UNATTACHED);
+    if (refused)
+        kraft_set_election_timer(kraft);
+}
+
+/* Kafka 4.3 lets a refused candidate wait for its election timeout, and no longer backs off. */
+void kraft_count_votes(struct kraft *kraft)
+{
+    if (kraft->state == KRAFT_PROSPECTIVE && verdict(kraft) == QUORUM_WON)
+        become_candidate(kraft, RAFT_NOTE_CAMPAIGN_PREVOTE_WON);
+    enum quorum_verdict result = verdict(kraft);
+    if (result == QUORUM_WON) {
+        become_leader(kraft);
+    } else if (result == QUORUM_LOST && kraft->state == KRAFT_PROSPECTIVE) {
+        give_up_prevote(kraft, true);
+    } else if (result == QUORUM_LOST && !kraft->backs_off) {
+        stop_asking(kraft);
+        if (kraft->options.protocol < RAFT_KRAFT_4_3)
+            back_off(kraft);
+    }
+}
+
+void kraft_campaign(struct kraft *kraft, enum raft_note_kind why)
+{
+    if (kraft->options.pre_vote)
+        become_prospective(kraft, why);
+    else
+        become_candidate(kraft, why);
+    kraft_count_votes(kraft);
+}
+
+void kraft_on_timeout(struct kraft *kraft)
+{
+    if (kraft->state == KRAFT_LEADER) {
+        kraft_note(kraft,
+                   (struct raft_note){.kind = RAFT_NOTE_QUORUM_LOST, .term = kraft->view.term});
+        kraft_resign(kraft, RAFT_NONE);
+    } else if (kraft->state == KRAFT_PROSPECTIVE) {
+        give_up_prevote(kraft, false);
+    } else if (kraft->state == KRAFT_RESIGNED && (kraft->options.pre_vote || !kraft->votes)) {
+        /* It cannot go back to following itself, so it leaves its epoch first. */
+        kraft_store_election(kraft, kraft->view.term + 1, RAFT_NONE);
+        enter(kraft, KRAFT_UNATTACHED);
+    } else if (kraft->state == KRAFT_CANDIDATE && !kraft->options.pre_vote && !kraft->backs_off) {
+        stop_asking(kraft);
+        back_off(kraft);
+    } else {
+        kraft_campaign(kraft,
+                       kraft->succeeds ? RAFT_NOTE_CAMPAIGN_TRANSFER : RAFT_NOTE_CAMPAIGN_TIMEOUT);
+    }
+}

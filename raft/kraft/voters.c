@@ -1,0 +1,59 @@
+/* The voters (KIP-853). A change adds or removes one, and counts as soon as it is in the log. Every
+ * other node is an observer. */
+#include "raft/kraft/kraft.h"
+#include "raft/room.h"
+
+struct kraft_voter *kraft_voter(const struct kraft *kraft, uint32_t id)
+{
+    for (uint32_t i = 0; i < kraft->voter_count; i++)
+        if (kraft->voters[i].id == id)
+            return &kraft->voters[i];
+    return NULL;
+}
+
+/* What is known of the voters that stay is kept. */
+static void seat_voters(struct kraft *kraft)
+{
+    const struct raft_set *ids = &kraft->members.voters;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < kraft->voter_count; i++)
+        if (raft_set_has(ids, kraft->voters[i].id))
+            kraft->voters[count++] = kraft->voters[i];
+    kraft->voter_count = count;
+    kraft->voters =
+        room_for(kraft->voters, &kraft->voter_room, raft_set_count(ids), sizeof *kraft->voters);
+    for (uint32_t id = raft_set_next(ids, 0); id; id = raft_set_next(ids, id))
+        if (!kraft_voter(kraft, id))
+            kraft->voters[kraft->voter_count++] = (struct kraft_voter){.id = id};
+    kraft->votes = raft_set_has(ids, kraft->id);
+}
+
+void kraft_read_voters(struct kraft *kraft)
+{
+    const struct raft_log *log = &kraft->log;
+    struct raft_set fresh = {{0}};
+    kraft->members = kraft->base;
+    kraft->view.configured = 0;
+    for (size_t i = 0; i < log->change_count; i++) {
+        struct raft_change change = raft_change_of(log->entries[log->changes[i] - 1].id);
+        members_change(&kraft->members, &change, &fresh);
+        kraft->view.configured = log->changes[i];
+    }
+    seat_voters(kraft);
+}
+
+/* The last change and the epoch's first record must be committed, or two leaders could each count a
+ * majority that the other's lacks. A new voter must have caught up as an observer. */
+bool kraft_allows_change(const struct kraft *kraft, uint64_t id)
+{
+    struct raft_change change = raft_change_of(id);
+    struct raft_members next = kraft->members;
+    struct raft_set fresh = {{0}};
+    if (change.count != 1 || change.transition != RAFT_TRANSITION_AUTO ||
+        kraft->view.commit < kraft->epoch_start || kraft->view.commit < kraft->view.configured)
+        return false;
+    if (change.steps[0].kind == RAFT_ADD_VOTER &&
+        !raft_set_has(&kraft->caught_up, change.steps[0].node))
+        return false;
+    return !members_change(&next, &change, &fresh);
+}

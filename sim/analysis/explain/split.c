@@ -1,0 +1,52 @@
+/* Why the votes of KRaft's controllers split. */
+#include "sim/analysis/explain/campaign.h"
+
+#define NO_CAMPAIGN UINT32_MAX
+
+/* The node's first campaign of the episode, if a fetch timeout began it. */
+static uint32_t timed_out(const struct explain *explain, const struct episode *episode,
+                          uint32_t node)
+{
+    for (uint32_t i = 0; i < episode->campaign_count; i++) {
+        uint32_t at = episode->campaign_first + i;
+        if (explain->page.campaigns[at].node == node)
+            return explain->watch->calls[at].restart.how == RESTART_HEARD ? at : NO_CAMPAIGN;
+    }
+    return NO_CAMPAIGN;
+}
+
+/* The first two candidates of the episode's first epoch, if its vote was split. */
+static bool find_rivals(const struct explain *explain, const struct episode *episode,
+                        const struct campaign *rivals[2])
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < episode->campaign_count && count < 2; i++) {
+        const struct campaign *campaign = &explain->page.campaigns[episode->campaign_first + i];
+        if (!campaign->prevote)
+            rivals[count++] = campaign;
+    }
+    return count == 2 && rivals[0]->term == rivals[1]->term && rivals[0]->term != episode->term &&
+           (rivals[0]->failure == FAILURE_SPLIT || rivals[1]->failure == FAILURE_SPLIT);
+}
+
+bool split_text(const struct explain *explain, uint32_t at, struct text *text)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    const struct campaign *campaigns = explain->page.campaigns, *rivals[2];
+    if (!scenario_is_kraft(explain->page.scenario) || !find_rivals(explain, episode, rivals))
+        return false;
+    uint32_t one = timed_out(explain, episode, rivals[0]->node);
+    uint32_t other = timed_out(explain, episode, rivals[1]->node);
+    if (one == NO_CAMPAIGN || other == NO_CAMPAIGN)
+        return false;
+    uint64_t apart_ns = max_u64(campaigns[one].at_ns, campaigns[other].at_ns) -
+                        min_u64(campaigns[one].at_ns, campaigns[other].at_ns);
+    text_add(text,
+             "The fetch timeout is not random, and a leader answers all parked fetches together. "
+             "So %s and %s timed out only %s apart%s and each voted for itself before the other's "
+             "request arrived.",
+             name_of(explain, rivals[0]->node), name_of(explain, rivals[1]->node),
+             length_text(apart_ns).text,
+             campaigns[one].prevote ? ", both won their pre-votes," : ",");
+    return true;
+}

@@ -1,0 +1,122 @@
+/* Which built-in state machine the nodes run: KRaft's quorum if their options ask for it and the
+ * scenario needs nothing that KRaft lacks, and otherwise the ordinary core. */
+#include "sim/backends/ability.h"
+#include "sim/backends/backend.h"
+#include "sim/scenario/read.h"
+
+/* Messages of leaders that push their log. */
+#define PUSHED                                                                                     \
+    (RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(APPEND_REPLY) | RAFT_MSG_BIT(HEARTBEAT) |                 \
+     RAFT_MSG_BIT(HEARTBEAT_REPLY) | RAFT_MSG_BIT(TIMEOUT_NOW) | RAFT_MSG_BIT(PROPOSE))
+
+/* Each function here returns what KRaft lacks, in words that follow "KRaft has no"; or NULL. */
+static const char *lacked_option(const struct raft_options *raft, const struct host_options *host)
+{
+    const struct {
+        const char *what;
+        bool set;
+    } options[] = {
+        {"nodes of another protocol", raft->protocol == RAFT_ORDINARY},
+        {"\"tick\"", raft->tick_ns > 0 || raft->candidate_max == 0},
+        {"random \"election_timeout\" (its fetch timeout is fixed)",
+         raft->election_min != raft->election_max},
+        {"\"flavor\"", raft->flavor != RAFT_PAPER},
+        {"\"election_timer\"", raft->election_timer != RAFT_TIMER_RESTART},
+        {"\"timeout_grain\"", raft->grain > 0},
+        {"\"backoff\"", raft->backoff > 0},
+        {"\"check_quorum\" with a lease (it has \"quorum_timeout\")", raft->check_quorum},
+        {"\"sticky\"", raft->sticky},
+        {"choice of \"refuse_until_timeout\"",
+         raft->refuse_until_timeout != (raft->protocol > RAFT_KRAFT_3_9)},
+        {"\"candidates_refuse\"", raft->candidates_refuse},
+        {"\"unchecked_changes\"", raft->unchecked_changes},
+        {"\"read\"", raft->read != RAFT_READ_INDEX},
+        {"\"async_storage\"", raft->async_storage},
+        {"\"self_vote\"", raft->self_vote_durable},
+        {"\"leader_writes_first\"", raft->leader_writes_first},
+        {"\"max_inflight\"", raft->inflight_max > 0},
+        {"\"peer_backoff\"", host->retry_max_ns > 0},
+        {"\"followers\" that forward", !host->refuses},
+    };
+    for (size_t i = 0; i < countof(options); i++)
+        if (options[i].set)
+            return options[i].what;
+    return NULL;
+}
+
+static const char *lacked_by_field(const struct scenario *scenario, const struct item *item,
+                                   const struct field *field)
+{
+    const void *member = (const char *)item->params + field->offset;
+    if (field->kind == FIELD_KINDS) {
+        uint64_t kinds = *(const uint64_t *)member;
+        return kinds != UINT64_MAX && kinds & PUSHED ? "appends or heartbeats to disturb" : NULL;
+    }
+    const struct option_changes *changes =
+        field->kind == FIELD_OPTIONS ? *(struct option_changes *const *)member : NULL;
+    const char *lacked = NULL;
+    for (uint32_t id = 1; changes && !lacked && id <= scenario->node_count; id++) {
+        struct node_options options = {.raft = scenario->nodes[id].options,
+                                       .host = scenario->nodes[id].host};
+        options_apply(&options, changes);
+        lacked = lacked_option(&options.raft, &options.host);
+    }
+    return lacked;
+}
+
+static const char *lacked_by_item(const struct scenario *scenario, const struct item *item)
+{
+    const char *lacked = NULL;
+    if (item->action->inputs >> ABILITY_JOINT_CHANGES & 1)
+        return "changes of several members at once";
+    for (const struct field *field = item->action->fields; field && field->name && !lacked; field++)
+        lacked = lacked_by_field(scenario, item, field);
+    return lacked;
+}
+
+static const char *lacked_by_scenario(const struct scenario *scenario)
+{
+    const char *lacked = scenario->any_reads ? "reads by clients" : NULL;
+    for (uint32_t id = 1; id <= scenario->node_count && !lacked; id++)
+        lacked = lacked_option(&scenario->nodes[id].options, &scenario->nodes[id].host);
+    for (uint32_t i = 0; i < scenario->item_count && !lacked; i++)
+        lacked = lacked_by_item(scenario, &scenario->items[i]);
+    return lacked;
+}
+
+/* Another Raft breaks ties by its followers' timeouts, so the fetch timeout gets a spread. */
+static void run_other_raft(struct node_plan *node)
+{
+    struct raft_options *options = &node->options;
+    if (!node->backend.open)
+        node->backend = raft_core;
+    if (options->protocol != RAFT_ORDINARY && options->election_min == options->election_max)
+        options->election_max += options->election_min / 4;
+}
+
+bool choose_protocol(const struct reader *reader, const cJSON *cluster)
+{
+    struct scenario *scenario = reader->scenario;
+    bool wanted = false, demanded = false, other = false;
+    for (uint32_t id = 1; id <= scenario->node_count; id++) {
+        const struct node_plan *node = &scenario->nodes[id];
+        wanted |= node->options.protocol != RAFT_ORDINARY;
+        demanded |= node->backend.fetches;
+        other |= node->backend.open && !node->backend.fetches;
+    }
+    const char *lacked = wanted && !other ? lacked_by_scenario(scenario) : NULL;
+    if (demanded && (other || !wanted))
+        return refuse_value(reader, cluster,
+                            "the backend kraft needs a KRaft preset on all nodes, and no other "
+                            "backend beside it");
+    if (demanded && lacked)
+        return refuse_value(reader, cluster, "the backend kraft has no %s", lacked);
+    scenario->kraft_lacks = lacked;
+    for (uint32_t id = 1; id <= scenario->node_count; id++) {
+        if (wanted && !other && !lacked)
+            scenario->nodes[id].backend = raft_kraft;
+        else
+            run_other_raft(&scenario->nodes[id]);
+    }
+    return true;
+}
