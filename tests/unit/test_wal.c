@@ -55,7 +55,8 @@ START_TEST(records_add_up_to_the_last_state)
     ck_assert_int_eq(wal_decode(whole.file.data, whole.file.size, &wal), WAL_WHOLE);
     ck_assert(durable->term == 2 && durable->vote == 0 && durable->commit == 1);
     ck_assert(durable->first == 1 && durable->count == 2);
-    ck_assert_mem_eq(durable->entries, ((struct raft_entry[]){{1, 0}, {2, 0}}), 2 * sizeof *first);
+    ck_assert(durable->entries[0].term == 1 && durable->entries[0].id == 0);
+    ck_assert(durable->entries[1].term == 2 && durable->entries[1].id == 0);
     free(wal.entries);
     ck_assert_int_eq(wal_decode(whole.file.data, whole.ends[1], &wal), WAL_WHOLE);
     ck_assert_uint_eq(durable->vote, 3);

@@ -95,7 +95,7 @@ struct credentials *credentials_new(uint32_t id, const struct authority *issuer,
          X509_STORE_add_cert(SSL_CTX_get_cert_store(context), trusted->certificate) &&
          SSL_CTX_set_num_tickets(context, 0));
     /* An election waits for handshakes, and P-384, which some systems prefer, makes them slow. */
-    must(SSL_CTX_set1_groups_list(context, "X25519:P-256"));
+    must(SSL_CTX_set1_groups_list(context, (char[]){"X25519:P-256"}));
     SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
     SSL_CTX_set_mode(context, SSL_MODE_NO_AUTO_CHAIN); /* the peer has the authority already */
     X509_free(certificate);
