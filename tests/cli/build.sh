@@ -36,6 +36,19 @@ for tools in base64 "sha256sum shasum"; do
     holds "  and says what to install" complained 'cannot hash the templates: install'
 done
 
+mkdir -p sim/cluster/member/io
+echo 'int io(void); int main(void) { return io(); }' >sim/main.c
+echo 'int io(void); int io(void) { return 0; }' >sim/cluster/member/io/member.c
+echo 'int io(void); int io(void) { return 3; }' >sim/cluster/member/no_io.c
+build_and_run() { make BUILD=optional CFLAGS=-O0 "$@" && optional/raftsim; }
+expect "without libuv and OpenSSL the build takes no_io.c" 3 build_and_run io_libs=-lmissing
+if [ -e /usr/include/uv.h ] && [ -e /usr/include/openssl/ssl.h ]; then
+    expect "  the next make finds them once they are installed" 0 build_and_run
+    expect "  and notices when they are gone" 3 build_and_run io_libs=-lmissing
+else
+    echo "skipped: a build with libuv1-dev and libssl-dev"
+fi
+
 cat >Makefile <<'END'
 good: ; @echo 2 passed, 0 failed
 empty: ; @echo skipped: no input
