@@ -184,24 +184,30 @@ static struct campaign_row row_of(const struct page *page, const struct campaign
     return row;
 }
 
-/* Of many campaigns, those of the elections that the page shows. */
+/* Of many campaigns, those of the elections that the page shows. Those of a live run's warm-up have
+ * no time, and are left out. */
 void page_terms(const struct page *page)
 {
     enum { FEW = 14 };
     struct campaign_table table = {page->doc, ORIGIN_RUN, .rows_max = 24};
-    if (!page->campaign_count)
+    uint32_t first = 0;
+    while (first < page->campaign_count && page->campaigns[first].at_ns == 0 &&
+           !cluster_knows(page->report->run->cluster, KNOWS_START))
+        first++;
+    uint32_t count = page->campaign_count - first;
+    if (!count)
         return;
     int voters = (int)page->campaigns[0].voters;
     for (uint32_t i = 1; i < page->campaign_count; i++)
         if (page->campaigns[i].voters != page->campaigns[0].voters)
             voters = VOTERS_CHANGED;
     campaigns_begin(&table, voters);
-    for (uint32_t i = 0; i < page->campaign_count; i++) {
-        if (page->campaign_count > FEW && !page_shows(page, page->campaigns[i].episode))
+    for (uint32_t i = first; i < page->campaign_count; i++) {
+        if (count > FEW && !page_shows(page, page->campaigns[i].episode))
             continue;
         struct campaign_row row = row_of(page, &page->campaigns[i]);
         if (!campaigns_add(&table, &row))
             break;
     }
-    campaigns_end(&table, page->campaign_count);
+    campaigns_end(&table, count);
 }

@@ -92,7 +92,7 @@ void page_live_foot(const struct page *page)
     const struct report *report = page->report;
     doc_print(page->doc, "\n");
     struct text *text = doc_paragraph(page->doc, "", 0);
-    text_add(text, "seed %" PRIu64 "   no two live runs are alike; ", report->run->seed);
+    text_add(text, "seed %" PRIu64 "; no two live runs are alike, and ", report->run->seed);
     lateness_words(&report->live->lateness, text);
     report_replay(report, page_command(page, "again"));
     text = page_command(page, "simulated");
