@@ -4,6 +4,7 @@ BUILD    ?= build
 CFLAGS   ?= -O3 $(if $(filter __clang__,$(compiler)),,-flto=auto -fno-pie -no-pie $(strings))
 PREFIX   ?= /usr/local
 SCENARIO ?= split-vote.json
+SERVERS  ?= build/servers
 
 # GCC clears and copies small structs by `rep`, which takes longer to begin than the rest takes.
 inline   := unrolled_loop:512:noalign,libcall:-1:noalign
@@ -96,6 +97,10 @@ report: $(BUILD)/raftsim ## a sweep as a page: SCENARIO=split-vote.json [SEEDS=1
 	@$< report $(scenario) $(SEEDS:%=--seeds %)
 figures: $(BUILD)/raftsim ## reproduce published elections, and say how far off they are
 	@scripts/figures $<
+servers: ## get etcd, Nomad and Kafka for `make reality`, into build/servers
+	@scripts/servers $(SERVERS)
+reality: $(BUILD)/raftsim ## real servers against the simulation: [CASES="etcd-3.6-kill"]
+	@scripts/reality $< $(SERVERS) $(CASES)
 images: $(BUILD)/raftsim ## draw the images of the README and docs again; needs Chromium
 	@scripts/images $<
 libraries: $(BUILD)/raftsim ## the same scenarios over the Raft libraries found here

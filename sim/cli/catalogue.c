@@ -206,6 +206,7 @@ static cJSON *preset_row(size_t index)
     add_lines(row, "its_own_options", preset->names);
     add_hosts(row, preset->name);
     add(row, "source", preset->source);
+    add(row, "measured_against", preset_measured(preset->name));
     const struct connection_style *style = connection_style_of(preset->name);
     add(row, "connections", style->name);
     add(row, "over_tcp", style->help);

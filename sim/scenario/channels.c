@@ -4,6 +4,7 @@
 struct given {
     uint32_t like;
     uint64_t dial_ns, timeout_ns;
+    bool dial_ahead;
 };
 
 static const char *const style_names[] = {
@@ -37,6 +38,11 @@ const struct field connection_fields[] = {
      .schema = "duration",
      .offset = offsetof(struct given, timeout_ns),
      .help = "a stalled connection is closed after this time; default: the system's"},
+    {.name = "dial_ahead",
+     .kind = FIELD_BOOL,
+     .offset = offsetof(struct given, dial_ahead),
+     .help = "healthy nodes keep their connections open, so no message waits for a dial; default: "
+             "false"},
     {0},
 };
 
@@ -49,6 +55,7 @@ bool read_connections(struct reader *reader, const cJSON *value, void *member)
     reader->scenario->connections = (struct connections){
         .style = json_member(value, "like") ? connection_style_at(given.like) : NULL,
         .given = true,
+        .dial_ahead = given.dial_ahead,
         .dial_ns = given.dial_ns,
         .timeout_ns = given.timeout_ns};
     return true;
@@ -118,6 +125,8 @@ void connections_complete(struct scenario *scenario)
         connections->recovery_ns =
             max_u64(connections->recovery_ns,
                     rule.dial_ns + rule.timeout_ns + max_u64(rule.retry_min_ns, rule.retry_max_ns));
+        connections->kept_open |= (uint8_t)((connections->dial_ahead || rule.mode == CHANNEL_STREAM)
+                                            << connections->count);
         add_channel(connections, rule);
     }
     for (uint32_t i = connections->count; i-- > 0;)

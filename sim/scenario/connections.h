@@ -66,12 +66,13 @@ struct connections {
     const struct connection_style *style;
     bool given;                   /* the scenario has "connections" */
     uint64_t dial_ns, timeout_ns; /* as the scenario gives them; 0: the style's */
+    bool dial_ahead;
     uint32_t count;
     struct channel_rule channels[CHANNELS_MAX];
     uint8_t channel_of[RAFT_MSG_KINDS];
-    uint64_t replies;        /* kinds that go back on the connection of their request */
-    uint8_t streams, pooled; /* channels, a bit each */
-    uint64_t recovery_ns;    /* Raft's messages flow again at most this long after a fault */
+    uint64_t replies;                   /* kinds that go back on the connection of their request */
+    uint8_t streams, kept_open, pooled; /* channels, a bit each */
+    uint64_t recovery_ns; /* Raft's messages flow again at most this long after a fault */
 };
 
 #endif

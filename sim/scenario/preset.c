@@ -25,6 +25,21 @@ static const struct preset_host hosts[] = {
 #undef HOST
 };
 
+const char *preset_measured(const char *preset)
+{
+    static const struct {
+        const char *preset, *against;
+    } rows[] = {
+#define ROW(preset, against) {preset, against},
+#include "sim/scenario/presets_measured.def"
+#undef ROW
+    };
+    for (size_t i = 0; i < countof(rows); i++)
+        if (strcmp(rows[i].preset, preset) == 0)
+            return rows[i].against;
+    return NULL;
+}
+
 size_t preset_host_count(void)
 {
     return countof(hosts);

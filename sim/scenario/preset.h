@@ -32,6 +32,8 @@ size_t preset_host_count(void);
 const struct preset_host *preset_host_at(size_t index);
 /* Is the preset one of these systems? "etcd pd" are etcd-3.4, etcd-3.5, .., and pd. */
 bool preset_is_of(const char *systems, const char *preset);
+/* Against what the preset was measured; NULL: it was only read from the system's source. */
+const char *preset_measured(const char *preset);
 /* By name or alias; NULL: unknown. */
 const struct preset *preset_find(const char *name);
 /* Tries every name and alias. */

@@ -49,6 +49,8 @@ static void add_connections(const struct scenario *scenario, struct text *text)
         text_add(text, ", tcp (plain connections: a default, not read from any system");
     else
         text_add(text, ", tcp (connections like %s", connections->style->name);
+    if (connections->dial_ahead)
+        text_add(text, ", dialed ahead");
     if (connections->dial_ns)
         text_add(text, ", dial timeout %s", short_duration(connections->dial_ns).text);
     if (connections->timeout_ns)

@@ -63,6 +63,8 @@ static void add_row(struct text *text, const cJSON *row)
     struct text help = {0};
     if (json_member(row, "required"))
         text_add(&help, "(required) ");
+    if (string_of(row, "measured_against"))
+        text_add(&help, "(measured) ");
     if (string_of(row, "approximation"))
         text_add(&help, "(approximation) ");
     text_add(&help, "%s", string_of(row, "help"));

@@ -263,10 +263,11 @@ uint32_t live_changes(const struct live_plan *plan, const struct scenario *scena
 {
     const struct node_plan *first = &scenario->nodes[1];
     bool builtin = server_reports_steps(plan->server);
-    bool styled = connection_style_of(scenario->preset) != connection_style_of(NULL);
     uint32_t count = add_change(changes, !scenario->tcp, "network.transport=tcp");
-    count += add_change(changes, builtin && styled && !scenario->connections.given,
+    count += add_change(changes, builtin && !scenario->connections.given,
                         "network.connections.like=plain");
+    count += add_change(changes, builtin && !scenario->connections.given,
+                        "network.connections.dial_ahead=true");
     count += add_change(changes, !builtin && !plan->data && distribution_high(&scenario->fsync) > 0,
                         "disk.fsync=0s");
     for (uint32_t i = 0; i < scenario->client_count; i++) {

@@ -537,7 +537,7 @@ void route_review(struct world *world, struct route *route)
     if (!route->calm)
         route_wake(world, route);
     else if (!client_of(world, route))
-        route->open |= world->state.scenario->connections.streams;
+        route->open |= world->state.scenario->connections.kept_open;
 }
 
 void route_clear(struct world *world, struct route *route)

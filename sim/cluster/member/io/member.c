@@ -59,7 +59,7 @@ struct member {
     struct letter received;
 
     uv_poll_t sigterm_poll;
-    uv_timer_t start_timer, stop_timer;
+    uv_timer_t dial_timer, start_timer, stop_timer;
     uint64_t started_ns, stop_by_ns;
     uint64_t *acknowledged; /* [1 .. node_count]: how long each peer's log was when it last said */
 };
@@ -356,6 +356,18 @@ static void on_order(uv_poll_t *poll, int status, int events)
     settle(member);
 }
 
+enum { DIAL_AHEAD_MS = 100 };
+
+/* Followers send each other nothing until their leader is lost. Without this, the first request for
+ * a vote and the vote would each wait for a handshake, in which time a rival may time out. */
+static void dial_all(uv_timer_t *timer)
+{
+    const struct member *member = timer->loop->data;
+    for (uint32_t id = 1; id <= member->plan->scenario->node_count; id++)
+        if (id != member->plan->id && members_have(member->view->members, id))
+            mesh_dial(member->mesh, id);
+}
+
 /* ---- what etcd does at a start and at a stop ---- */
 
 static void skip_ticks_but(struct member *member, uint64_t left)
@@ -548,6 +560,7 @@ static void open_loop(struct member *member)
         !watch(loop, &member->order_poll, STDIN_FILENO, on_order) ||
         !watch(loop, &member->sigterm_poll, open_sigterm(), on_sigterm))
         fail("cannot open an event loop: raise the limit of open files (ulimit -n)");
+    uv_timer_init(loop, &member->dial_timer);
     uv_timer_init(loop, &member->start_timer);
     uv_timer_init(loop, &member->stop_timer);
     loop->data = member;
@@ -574,6 +587,8 @@ void member_run(const struct member_plan *plan)
     reporter_open(&member->reporter, member->core);
     step(member, (struct raft_input){.kind = RAFT_START});
     settle(member);
+    if (member->plan->scenario->connections.dial_ahead)
+        uv_timer_start(&member->dial_timer, dial_all, DIAL_AHEAD_MS, DIAL_AHEAD_MS);
     if (member->host->skip_first_ticks)
         skip_first_ticks(member);
     uv_run(&member->loop, UV_RUN_DEFAULT);

@@ -108,7 +108,10 @@ static void on_dialed_failed(void *owner, struct stream *stream, enum disconnect
     const struct mesh_plan *plan = &peer->mesh->plan;
     (void)stream;
     peer->out = NULL;
+    bool idle = !peer->first && !peer->connected;
     set_failure(peer, why);
+    if (idle) /* no message waited for this dial, so none should wait for a back-off */
+        return;
     while (peer->first) {
         struct parcel *parcel = dequeue(peer);
         plan->lost(plan->context, &(struct mesh_message){peer->id, parcel->bytes, parcel->size},

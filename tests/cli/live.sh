@@ -1,0 +1,173 @@
+# raftsim live, on the built-in core and on a script that logs as etcd does. No claim is about time:
+# runs end when what they wait for has happened.
+. tests/cli/lib/claims.sh
+
+json() { python3 -c "import json; r = json.load(open('$folder/out')); assert $1, r"; }
+words() { tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; }
+scenario() # name, keys beside those of a cluster of three
+{
+    plan "$1" "{\"duration\": \"60s\", \"cluster\": {\"nodes\": 3, \"raft\": {\"preset\": \"paper\"}},
+\"network\": {\"transport\": \"tcp\"},
+$2}"
+}
+fake_etcd() # name, what the member with the id $id does once its Raft runs
+{
+    cat >"$folder/$1" <<SCRIPT
+#!/bin/sh
+[ "\$1" != --version ] || exec echo 'etcd Version: 3.6.18'
+id=\${1#--name=n}
+log() { printf '{"level":"info","ts":"2026-01-01T00:00:00.000Z","logger":"raft","msg":"%s"}\n' "\$1"; }
+log "newRaft a\$id [peers: [], term: 0, commit: 0, applied: 0, lastindex: 0, lastterm: 0]"
+$2
+SCRIPT
+    chmod +x "$folder/$1"
+}
+etcd=(--set cluster.raft.preset=etcd-3.6 --server)
+
+# ---- refusals, before anything starts ----
+
+fake_etcd idle 'exec sleep 600'
+impossible() # name, sentence, keys, flags ...
+{
+    scenario impossible "$3"
+    refused "$1" "$2" live "$folder/impossible.json" "${@:4}"
+}
+impossible "an action that cannot be done is refused with its line" \
+    'impossible.json:3:27: $.timeline[0].do: live cannot do "disk-stall"' \
+    '"timeline": [{"at": "1s", "do": "disk-stall", "node": "n1", "for": "1s"}]'
+impossible "so is one of chaos" '$.chaos[0].do: live cannot do "duplicate"' \
+    '"timeline": [{"at": "1s", "do": "heal"}], "chaos": [{"every": "1s", "do": "duplicate", "for": "1s"}]'
+impossible "a loss of single kinds of message is refused" '$.timeline[0].kinds: a real link' \
+    '"timeline": [{"at": "1s", "do": "loss", "probability": 0.5, "kinds": ["vote"]}]'
+impossible "reads are refused" '$.clients[0].read: live clients only write' '"clients": [{"read": {"every": "1s"}}]'
+impossible "topics need Kafka" "builtin has no topics" '"topics": [{"name": "t", "partitions": 1}]'
+impossible "a server cannot be told to campaign" 'cannot do "campaign" to etcd' \
+    '"timeline": [{"at": "1s", "do": "campaign", "node": "n1"}]' "${etcd[@]}" "etcd=$folder/idle"
+impossible "a server's slow disk is refused" '$.disk.fsync: live cannot slow' '"disk": {"fsync": "200ms"}' \
+    "${etcd[@]}" "etcd=$folder/idle"
+impossible "a preset of another system is refused at its line" 'impossible.json:1:54: $.cluster.raft.preset' \
+    '"seed": 1' --server "etcd=$folder/idle"
+impossible "options that a server comes back with are checked too" '$.timeline[0].set.check_quorum' \
+    '"timeline": [{"at": "1s", "do": "restart", "node": "n1", "set": {"check_quorum": false}}]' \
+    "${etcd[@]}" "etcd=$folder/idle"
+impossible "a record that a server does not log cannot be waited for" 'does not show every "durable"' \
+    '"until": {"record": "durable"}' "${etcd[@]}" "etcd=$folder/idle"
+refused "an unknown server gets the nearest name" "etcd" live leader-crash --server etdc
+refused "a chart needs several runs" "--out needs --runs" live leader-crash --out "$folder/chart"
+
+scenario ahead '"timeline": [{"at": "1s", "do": "crash", "node": "leader"}]'
+vote_ms()
+{
+    "$program" run "$folder/ahead.json" --set duration=2s --set network.latency=1ms --format json "$@" >"$folder/out"
+}
+vote_ms
+holds "in the simulation, a request and its vote each wait for a dial" json "r['episodes'][1]['vote_ms'] == 6"
+vote_ms --set network.connections.dial_ahead=true
+holds "unless nodes dial ahead, as live ones do" json "r['episodes'][1]['vote_ms'] == 2"
+
+scenario failover '"timeline": [{"when": {"record": "serving"}, "do": "crash", "node": "leader"}],
+"until": {"record": "serving", "count": 3}, "expect": {"safety": "holds", "leaders.count": ">= 2"}'
+if ! "$program" live "$folder/failover.json" --set timeline=[] --set until.count=1 --set 'expect={}' \
+    >"$folder/out" 2>"$folder/err" && grep -qE 'namespace|libuv|kernel' "$folder/err"; then
+    echo "skipped: live runs: $(cat "$folder/err")"
+    return 0 2>/dev/null || exit 0
+fi
+
+# ---- the built-in core ----
+
+"$program" live "$folder/failover.json" --seed 2 >"$folder/beside" 2>&1 &
+beside=$!
+expect "real nodes elect a leader, and another when it is killed" 0 \
+    "$program" live "$folder/failover.json" --format json --keep "$folder/kept"
+holds "a second run at the same time does so too" wait $beside
+holds "its page fits 80 columns" fits "$folder/beside"
+holds "and says how many rules were checked" grep -q "(15 of 16 rules)" "$folder/beside"
+holds "the JSON is that of run" json "r['schema'] == 'raftsim-run/1' and r['episodes'][1]['cause'] == 'crash'"
+holds "what only a simulation has is null" json "r['trace_hash'] is None and r['metrics']['events'] is None"
+holds "messages are counted" json "r['metrics']['messages.vote.delivered'] >= 2"
+holds "the rule that was not checked is named" json "r['live']['rules_not_checked'] == ['prevote-harmless']"
+holds "the faults are kept as they happened" grep -qP '\tbegin\tcrash\tn[123]\t' "$folder/kept/faults.tsv"
+holds "and each node's log" [ "$(cat "$folder"/kept/n[123].log | grep -c 'becomes leader')" -ge 2 ]
+
+scenario refusals '"timeline": [{"at": "0s", "do": "block-dial", "from": "n1", "by": "certificate"},
+{"at": "0s", "do": "block-dial", "from": "n2", "by": "cluster-id"},
+{"at": "0s", "do": "block-dial", "from": "n3", "by": "version"}],
+"until": {"record": "disconnected", "count": 6}, "expect": {"leaders.count": "== 0"}'
+expect "nodes that are set up wrongly elect nobody" 0 "$program" live "$folder/refusals.json"
+holds "a wrong certificate is named" words "refused the connection of n1: bad certificate"
+holds "a wrong cluster id is named" words "refused the connection of n2: another cluster id"
+holds "a wrong version is named" words "refused the connection of n3: another protocol version"
+
+scenario faults '"clients": [{"propose": {"every": "10ms"}}], "timeline": [
+{"when": {"record": "serving"}, "do": "isolate", "node": "leader", "for": "20s"},
+{"when": {"record": "serving", "count": 3}, "do": "heal"},
+{"when": {"record": "serving", "count": 3}, "do": "pause", "node": "leader", "for": "20s"},
+{"when": {"record": "serving", "count": 5}, "do": "heal"},
+{"when": {"record": "serving", "count": 5}, "do": "stop", "node": "leader", "for": "1ms"},
+{"when": {"record": "serving", "count": 7}, "after": "100ms", "do": "restart", "node": "all"}],
+"until": {"record": "serving", "count": 9}'
+expect "a cut, a pause, SIGTERM and a kill of all break no rule" 0 "$program" live "$folder/faults.json" \
+    --format json --set 'cluster.raft.election_timeout=["400ms", "600ms"]'
+holds "each of them costs an election" json "r['metrics']['leaders.count'] >= 4"
+holds "commands are acknowledged in between" json "r['metrics']['command.acked'] > 0"
+
+# A planted fault: the file that a node synced is gone when it starts again.
+scenario forgets '"chaos": [{"every": "300ms", "do": "restart", "node": "all"}]'
+mkdir "$folder/disk"
+while sleep 0.1; do find "$folder/disk" -name raft.wal -delete 2>/dev/null; done &
+thief=$!
+expect "a node that loses what it synced breaks safety" 3 "$program" live "$folder/forgets.json" --data "$folder/disk"
+kill $thief
+holds "the page says what its file lacks" words "its file holds term 0"
+
+expect "too few runs give no verdict" 6 "$program" live "$folder/failover.json" --runs 2 --out "$folder/chart" \
+    --set 'cluster.raft.election_timeout=["400ms", "600ms"]'
+holds "their page fits 80 columns" fits
+holds "it counts the runs on both sides" words "2 real runs of the built-in core over TCP and TLS beside 1,000"
+
+# ---- a server ----
+
+fake_etcd broken 'echo "no space left"; exit 3'
+scenario brief '"until": {"record": "became_leader", "count": 2}'
+expect "a server that does not start is an error" 2 "$program" live "$folder/brief.json" "${etcd[@]}" "etcd=$folder/broken"
+holds "its status and last lines are shown" eval 'complained "n1 exited with status 3" && complained "no space left"'
+
+# shellcheck disable=SC2016 # the script expands it
+fake_etcd leads 'log "a$id became candidate at term 2"; log "a$id became leader at term 2"; exec sleep 600'
+expect "two leaders in one term of a server break safety" 3 \
+    "$program" live "$folder/brief.json" "${etcd[@]}" "etcd=$folder/leads"
+
+scenario unseen '"until": {"record": "started", "count": 3}, "expect": {"messages.sent": "== 0"}'
+expect "an expectation that cannot be checked does not pass" 6 \
+    "$program" live "$folder/unseen.json" "${etcd[@]}" "etcd=$folder/idle" --format json
+holds "it is neither held nor missed" json "r['expectations'][0]['held'] is None"
+holds "its metric is null" json "r['metrics']['messages.sent'] is None"
+
+# ---- nothing is left ----
+
+# shellcheck disable=SC2016
+fake_etcd stays 'touch "$0.$id"; while sleep 1; do :; done'
+scenario long '"seed": 1'
+gone()
+{
+    for _ in $(seq 100); do
+        pgrep -f "$folder/(stays|long)" >/dev/null || return 0
+        sleep 0.1
+    done
+    return 1
+}
+ends_by() # signal, status, flags ...
+{
+    rm -f "$folder"/stays.*
+    python3 -c 'import os, signal, sys; signal.signal(signal.SIGINT, signal.SIG_DFL); os.execv(sys.argv[1], sys.argv[1:])' \
+        "$program" live "$folder/long.json" "${etcd[@]}" "etcd=$folder/stays" --set duration=20s "${@:3}" &
+    until [ -e "$folder/stays.3" ] || ! kill -0 $!; do sleep 0.05; done
+    kill "-$1" $!
+    wait $!
+    [ $? -eq "$2" ] && gone
+}
+holds "Ctrl-C leaves no process" ends_by INT 130
+holds "nor does SIGKILL" ends_by KILL 137
+if at_full_speed; then
+    holds "nor SIGKILL during several runs" ends_by KILL 137 --runs 2
+fi
