@@ -206,6 +206,7 @@ static cJSON *preset_row(size_t index)
     add_lines(row, "its_own_options", preset->names);
     add_hosts(row, preset->name);
     add(row, "source", preset->source);
+    add(row, "measured_against", preset_measured(preset->name));
     const struct connection_style *style = connection_style_of(preset->name);
     add(row, "connections", style->name);
     add(row, "over_tcp", style->help);
@@ -278,6 +279,13 @@ static cJSON *message_row(size_t index)
         [RAFT_MSG_FETCH_REPLY] = "the records, after 500 ms at most",
         [RAFT_MSG_ALTER_PARTITION] = "a partition's leader asks the controller for another ISR",
         [RAFT_MSG_ALTER_PARTITION_REPLY] = "the ISR that the controller committed",
+        [RAFT_MSG_METADATA_FETCH] =
+            "KRaft: asks the leader for records, and acknowledges those before",
+        [RAFT_MSG_METADATA_FETCH_REPLY] = "the records, or where the logs differ, or who leads",
+        [RAFT_MSG_BEGIN_EPOCH] = "KRaft: a leader announces its epoch (BeginQuorumEpoch)",
+        [RAFT_MSG_BEGIN_EPOCH_REPLY] = "the answer to it, which may name a later epoch",
+        [RAFT_MSG_END_EPOCH] = "KRaft: a leader resigns and ranks its successors (EndQuorumEpoch)",
+        [RAFT_MSG_END_EPOCH_REPLY] = "the answer to it",
         [RAFT_MSG_METADATA] = "a producer asks a broker who leads the partitions",
         [RAFT_MSG_METADATA_REPLY] = "the leaders that this broker knows",
     };

@@ -49,6 +49,8 @@ static void add_connections(const struct scenario *scenario, struct text *text)
         text_add(text, ", tcp (plain connections: a default, not read from any system");
     else
         text_add(text, ", tcp (connections like %s", connections->style->name);
+    if (connections->dial_ahead)
+        text_add(text, ", dialed ahead");
     if (connections->dial_ns)
         text_add(text, ", dial timeout %s", short_duration(connections->dial_ns).text);
     if (connections->timeout_ns)
@@ -136,6 +138,13 @@ static void add_slower_versions(const struct scenario *scenario, const char *fla
                      "%s can take much longer to reconnect: use %s network.connections.like=%s",
                      style->versions, flag, style->name);
     }
+}
+
+void protocol_caveat(const struct scenario *scenario, struct text *text)
+{
+    if (scenario->kraft_lacks)
+        text_add(text, "This runs on the ordinary Raft core: KRaft has no %s.",
+                 scenario->kraft_lacks);
 }
 
 void transport_caveat(const struct scenario *scenario, const char *flag, struct text *text)
