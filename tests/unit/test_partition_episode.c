@@ -4,7 +4,10 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/base/quantity.h"
 #include "sim/base/text.h"
+#include "sim/cluster/brokers/state.h"
+#include "sim/observe/measure/partition_episode.h"
 #include "sim/observe/run/run.h"
 #include "tests/unit/quoted.h"
 #include "tests/unit/unit.h"
@@ -137,12 +140,158 @@ START_TEST(each_metric_of_partitions_has_the_value_that_can_be_worked_out)
 }
 END_TEST
 
+/* ---- a leader that runs, and is lost all the same ---- */
+
+/* b1 leads the one partition; the fault begins at 20 s. */
+static void read_apart(const char *rules, const char *transport, const char *fault,
+                       struct scenario *scenario)
+{
+    struct text plan = {0};
+    struct error error;
+    text_add(&plan,
+             "{'duration': '60s', 'cluster': {'nodes': ['b1', 'b2', 'b3', 'c1'], 'controllers': "
+             "['c1']}, 'network': {'latency': '1ms'%s}, 'topics': [{'name': 'a', 'partitions': 1, "
+             "'min_insync_replicas': 2}], 'elector': {'rules': '%s'}, 'clients': [{'produce': "
+             "{'topic': 'a', 'every': '100ms', 'from': '5s'}}], 'timeline': [{'at': '20s', %s}]}",
+             transport, rules, fault);
+    ck_assert_msg(quoted_read(text_of(&plan), scenario, &error), "%s", error.text);
+    text_close(&plan);
+}
+
+static const char *const transports[] = {"", ", 'transport': 'tcp'"};
+
+static const struct silent {
+    const char *fault;
+    bool acknowledges; /* until it is replaced */
+} silents[] = {
+    {"'do': 'isolate', 'node': 'b1'", false},
+    {"'do': 'partition', 'sides': [['b1'], ['b2', 'b3', 'c1']]", false},
+    {"'do': 'cut', 'from': 'b1', 'to': ['b2', 'b3', 'c1']", false},
+    {"'do': 'flap', 'node': 'b1', 'down': '15s', 'up': '1s'", false},
+    {"'do': 'pause', 'node': 'b1'", false},
+    {"'do': 'cut', 'from': 'b1', 'to': 'c1'", true},
+    {"'do': 'loss', 'from': 'b1', 'to': 'c1', 'probability': 0.999999", true},
+    {"'do': 'delay', 'from': 'b1', 'to': 'c1', 'by': '30s'", true},
+    {"'do': 'heartbeat-stop', 'node': 'b1'", true},
+};
+
+START_TEST(a_failover_counts_from_the_fault_and_its_outage_from_the_last_acknowledgement)
+{
+    const struct silent *silent = &silents[_i / 4];
+    struct scenario scenario;
+    struct run *run = run_new();
+    const struct partition_episode *episodes;
+    read_apart(_i & 1 ? "fixed" : "kraft", transports[_i >> 1 & 1], silent->fault, &scenario);
+    run_execute(run, &scenario, 1, NULL);
+    ck_assert_uint_ge(measures_partitions(run->measures, &episodes), 2);
+    const struct partition_episode *failover = &episodes[1];
+    ck_assert_msg(failover->begin_ns == 20 * NS_PER_S, "%s", silent->fault);
+    ck_assert_uint_eq(failover->leader, 2);
+    ck_assert_uint_eq(failover->stopped_ns,
+                      silent->acknowledges ? failover->elected_ns : failover->begin_ns);
+    ck_assert_double_ge(run_metric(run, "partition.unavailable_ms"),
+                        value_ms(failover->end_ns - failover->stopped_ns).number);
+    ck_assert_double_gt(run_metric(run, "partition.unavailable_ms"), 0);
+    run_free(run);
+    scenario_close(&scenario);
+}
+END_TEST
+
+static const struct kept {
+    const char *fault;
+    double least_ms, most_ms;
+} kepts[] = {
+    {"'do': 'isolate', 'node': 'b1', 'for': '3s'", 3000, 3000},
+    {"'do': 'disk-stall', 'node': 'b1', 'for': '12s'", 12000, 12000},
+    {"'do': 'disk-stall', 'node': ['b1', 'c1']}, {'at': '25s', 'do': 'heal', 'node': 'b1'", 5000,
+     5000},
+    {"'do': 'cut', 'from': 'b1', 'to': ['b2', 'b3'], 'both': true", 40000, 40000},
+    {"'do': 'cut', 'from': 'b2', 'to': 'b3', 'both': true", 0, 0},
+    {"'do': 'cut', 'from': 'b1', 'to': 'c1', 'for': '3s'", 0, 0},
+    /* Until the follower's session has ended. */
+    {"'do': 'crash', 'node': 'b2'", 7000, 10200},
+};
+
+START_TEST(a_leader_that_stays_is_no_failover_but_may_be_unable_to_acknowledge)
+{
+    const struct kept *kept = &kepts[_i / 2];
+    struct scenario scenario;
+    struct run *run = run_new();
+    const struct partition_episode *episodes;
+    read_apart("kraft", transports[_i & 1], kept->fault, &scenario);
+    run_execute(run, &scenario, 1, NULL);
+    double ms = run_metric(run, "partition.unavailable_ms");
+    ck_assert_uint_eq(measures_partitions(run->measures, &episodes), 1);
+    ck_assert_msg(ms >= kept->least_ms && ms <= kept->most_ms, "%s: %g", kept->fault, ms);
+    ck_assert_double_eq(run_metric(run, "partition.longest_outage_ms"), ms);
+    run_free(run);
+    scenario_close(&scenario);
+}
+END_TEST
+
+/* ---- gaps, which are judged by state, against what producers were told ---- */
+
+/* Fails if a record was both sent and acknowledged within a gap that is a second old: an old leader
+ * that was replaced may go on for a moment. */
+static void check_ack(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    const struct partition_gap *gaps;
+    size_t count = measures_partition_gaps(((struct run *)state)->measures, &gaps);
+    const struct produced *produced = &brokers_of(cluster)->records[record->value - 1];
+    for (size_t i = 0; i < count; i++)
+        if (gaps[i].partition == record->index && gaps[i].to_ns == NS_MAX &&
+            produced->first_ns > gaps[i].from_ns + NS_PER_S)
+            ck_abort_msg("partition %u acknowledged at %s in a gap since %s", gaps[i].partition,
+                         short_at(record->at_ns).text, short_at(gaps[i].from_ns).text);
+}
+
+static void watch_acks(void *context, const struct cluster_state *cluster)
+{
+    cluster_subscribe(cluster, KINDS(RECORD_ACKED),
+                      (struct subscription){.observe = check_ack, .state = context});
+}
+
+START_TEST(no_record_is_acknowledged_in_a_gap_under_random_faults)
+{
+    struct scenario scenario;
+    struct error error;
+    struct run *run = run_new();
+    ck_assert_msg(
+        quoted_read("{'duration': '120s', 'cluster': {'nodes': 7, 'controllers': 3}, 'network': "
+                    "{'latency': '1ms'}, 'topics': [{'name': 'a', 'partitions': 4, "
+                    "'min_insync_replicas': 2}], 'elector': {'rules': 'kraft'}, 'clients': "
+                    "[{'produce': {'topic': 'a', 'every': '100ms'}}], 'chaos': ["
+                    "{'every': {'exponential': '25s'}, 'do': 'crash', 'node': 'random', 'for': "
+                    "{'uniform': ['1s', '15s']}}, "
+                    "{'every': {'exponential': '25s'}, 'do': 'isolate', 'node': 'random', 'for': "
+                    "{'uniform': ['1s', '15s']}}, "
+                    "{'every': {'exponential': '25s'}, 'do': 'pause', 'node': 'random', 'for': "
+                    "{'uniform': ['1s', '15s']}}, "
+                    "{'every': {'exponential': '25s'}, 'do': 'disk-stall', 'node': 'random', "
+                    "'for': '5s'}]}",
+                    &scenario, &error),
+        "%s", error.text);
+    run_execute(run, &scenario, (uint64_t)_i,
+                &(struct run_options){.subscribe = watch_acks, .context = run});
+    ck_assert_double_gt(run_metric(run, "partition.unavailable_ms"), 0);
+    ck_assert_double_gt(run_metric(run, "produce.acked"), 0);
+    run_free(run);
+    scenario_close(&scenario);
+}
+END_TEST
+
 Suite *suite_partition_episode(void)
 {
     Suite *suite = suite_create("partition_episode");
     TCase *tcase = tcase_create("values");
     tcase_add_loop_test(tcase, each_metric_of_partitions_has_the_value_that_can_be_worked_out, 0,
                         sizeof figures / sizeof *figures);
+    tcase_add_loop_test(
+        tcase, a_failover_counts_from_the_fault_and_its_outage_from_the_last_acknowledgement, 0,
+        4 * countof(silents));
+    tcase_add_loop_test(tcase, a_leader_that_stays_is_no_failover_but_may_be_unable_to_acknowledge,
+                        0, 2 * countof(kepts));
+    tcase_add_loop_test(tcase, no_record_is_acknowledged_in_a_gap_under_random_faults, 1, 101);
     suite_add_tcase(suite, tcase);
     return suite;
 }

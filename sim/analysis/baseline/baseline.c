@@ -15,11 +15,18 @@ char *baseline_path(const char *scenario)
     return path.data;
 }
 
-_Static_assert(1 + PHASE_COUNT + 2 <= GATED_MAX, "the default gates fit");
+_Static_assert(3 + 1 + PHASE_COUNT <= GATED_MAX, "the default gates fit");
 
 void baseline_gates(const struct scenario *plan, uint64_t seed, struct baseline *baseline)
 {
     struct text total = {0};
+    if (compare_partition_failover(plan, seed, &total))
+        baseline->gated[baseline->gated_count++] = copy_text(text_of(&total));
+    if (plan->layout.partition_count) {
+        baseline->gated[baseline->gated_count++] = copy_text("partition.unavailable_ms");
+        baseline->gated[baseline->gated_count++] = copy_text("produce.stall_ms");
+    }
+    text_clear(&total);
     compare_default_metric(plan, seed, &total);
     size_t stem = (size_t)(strrchr(text_of(&total), '.') - text_of(&total));
     baseline->gated[baseline->gated_count++] = copy_text(text_of(&total));
@@ -28,10 +35,6 @@ void baseline_gates(const struct scenario *plan, uint64_t seed, struct baseline 
         text_bytes(&phase, text_of(&total), stem + 1);
         text_add(&phase, "%s_ms", phase_name(i));
         baseline->gated[baseline->gated_count++] = phase.data;
-    }
-    if (plan->layout.partition_count) {
-        baseline->gated[baseline->gated_count++] = copy_text("partition.unavailable_ms");
-        baseline->gated[baseline->gated_count++] = copy_text("produce.stall_ms");
     }
     text_close(&total);
 }

@@ -12,7 +12,7 @@
 #include "sim/analysis/compare/compare.h"
 #include "sim/show/document.h"
 
-enum { ALARMS_MAX = 64, GATED_MAX = 8, KEPT_MAX = 32 };
+enum { ALARMS_MAX = 64, GATED_MAX = 12, KEPT_MAX = 32 };
 /* Changes for the worse up to this share pass, unless the user says otherwise. */
 #define BASELINE_TOLERANCE .05
 
@@ -34,8 +34,9 @@ struct baseline {
 /* scenarios/NAME.baseline of scenarios/NAME.json. The caller frees it. */
 char *baseline_path(const char *scenario);
 
-/* What is gated of a plan when nothing else is asked for: the total of the usual cause and its
- * phases. Adds them to `gated`; the caller frees each. */
+/* What is gated of a plan when nothing else is asked for: with topics the failover and the
+ * outages of partitions; then the total of the usual cause and its phases.
+ * Adds them to `gated`; the caller frees each. */
 void baseline_gates(const struct scenario *plan, uint64_t seed, struct baseline *baseline);
 
 /* Values as they are kept: in steps of a microsecond, of 1, or of a millionth. Both sides of a

@@ -107,12 +107,11 @@ static bool same_value(double a, double b)
     return a == b || (isnan(a) && isnan(b));
 }
 
-/* Does the saved scenario still measure what was saved? */
+/* Does the saved scenario still measure what was saved? The same runs may not: a version may
+ * measure them otherwise. */
 static bool same_model(const struct baseline_check *check, uint32_t side)
 {
     const struct runs *runs = check->runs;
-    if (runs->sides[SAVED_VALUES].hash == runs->sides[side].hash)
-        return true;
     for (uint32_t metric = 0; metric < check->baseline.kept_count; metric++)
         for (uint64_t seed = runs->first; seed <= runs->last; seed++) {
             uint32_t rows = runs_rows(runs, SAVED_VALUES, metric, seed);

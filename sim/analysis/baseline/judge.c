@@ -142,6 +142,15 @@ static void judge_outages(struct judgement *judgement, const struct comparison *
     compare_close(&outages);
 }
 
+/* Rates are judged once: with the first metric of elections, which has that of terms too. */
+static uint32_t metric_of_rates(const struct baseline_check *check)
+{
+    for (uint32_t i = 0; i < check->baseline.gated_count; i++)
+        if (check->runs->metrics[check->metrics[i]].ref.metric->kind == METRIC_EPISODE)
+            return i;
+    return 0;
+}
+
 void baseline_compare(struct baseline_check *check, uint32_t side, double tolerance)
 {
     struct judgement *judgement = &check->judgement;
@@ -149,10 +158,10 @@ void baseline_compare(struct baseline_check *check, uint32_t side, double tolera
         struct comparison c;
         compare_pairs(&c, check->runs, check->metrics[i], side, 1);
         judge_changes(judgement, &c, tolerance);
-        if (i == 0) {
+        if (i == 0)
             judgement->pairs = c.pairs;
+        if (i == metric_of_rates(check))
             judge_rates(judgement, &c, tolerance);
-        }
         if (i + 1 == check->baseline.gated_count)
             judge_outages(judgement, &c, tolerance);
         compare_close(&c);

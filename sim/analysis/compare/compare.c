@@ -75,6 +75,26 @@ bool compare_default_metric(const struct scenario *plan, uint64_t seed, struct t
     return counts[most] > 0;
 }
 
+bool compare_partition_failover(const struct scenario *plan, uint64_t seed, struct text *name)
+{
+    uint64_t counts[PARTITION_CAUSE_COUNT] = {0};
+    if (!plan->layout.partition_count)
+        return false;
+    struct run *run = run_new();
+    for (uint64_t i = 0; i < TRIES; i++) {
+        const struct partition_episode *episodes;
+        run_execute(run, plan, seed + i, NULL);
+        uint32_t count = measures_partitions(run->measures, &episodes);
+        for (uint32_t at = 0; at < count; at++)
+            counts[episodes[at].cause] += episodes[at].outcome != PARTITION_KEPT;
+    }
+    run_free(run);
+    enum partition_cause usual = partition_usual_cause(counts);
+    if (usual != PARTITION_LOST_START)
+        text_add(name, "partition[%s].total_ms", partition_cause_name(usual));
+    return usual != PARTITION_LOST_START;
+}
+
 uint32_t compare_partition_metrics(const struct runs *runs,
                                    const char *names[PARTITION_METRICS_MAX])
 {

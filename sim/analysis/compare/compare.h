@@ -109,6 +109,8 @@ void compare_sentence(const struct comparison *comparison, struct text *text);
 /* The metric of a plan whose user named none: of the cause that most episodes in the first runs
  * have, its total; startup when there are none, and false then. */
 bool compare_default_metric(const struct scenario *plan, uint64_t seed, struct text *name);
+/* The same of partitions: "partition[crash].total_ms". False: none changed its leader. */
+bool compare_partition_failover(const struct scenario *plan, uint64_t seed, struct text *name);
 /* What the clients of partitions suffer in the first runs of any side: lost records, time without a
  * leader, time without an acknowledgement. Returns how many metrics that is. */
 enum { PARTITION_METRICS_MAX = 3 };

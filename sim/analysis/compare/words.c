@@ -66,8 +66,10 @@ const char *plain_name(const struct comparison *c)
 {
     const char *name = c->runs->metrics[c->metric].name;
     bool failover = strncmp(name, "failover", strlen("failover")) == 0;
+    if (metric_of(c)->kind == METRIC_PARTITION && ends_with(name, ".total_ms"))
+        return "time until a partition has a new leader";
     if (strcmp(name, "partition.unavailable_ms") == 0)
-        return "time without a leader, all partitions";
+        return "time without a working leader, all partitions";
     if (strcmp(name, "produce.stall_ms") == 0)
         return "longest time without an acknowledgement";
     return failover && ends_with(name, ".total_ms") ? "time without a working leader" : name;

@@ -223,10 +223,8 @@ static const char *cause_words(const struct explain *explain,
         [PARTITION_LOST_START] = "had no leader yet",
         [PARTITION_LOST_CRASH] = "crashed",
         [PARTITION_LOST_PAUSE] = "was blocked",
-        [PARTITION_LOST_ISOLATE] =
-            "was replaced: it could not exchange messages with the controller",
-        [PARTITION_LOST_SESSION] =
-            "was replaced although it ran: the controller received no heartbeats from it",
+        [PARTITION_LOST_ISOLATE] = "could no longer exchange messages with the controller",
+        [PARTITION_LOST_SESSION] = "ran, but its heartbeats no longer reached the controller",
         [PARTITION_LOST_SPURIOUS] = "was replaced although it was healthy",
         [PARTITION_LOST_PREFERRED] = "gave leadership back to the preferred replica",
         [PARTITION_LOST_UNCLEAN] = "was replaced by a replica out of sync",
@@ -259,11 +257,16 @@ static void lost_line(struct loss *loss, struct lines *lines)
         text_add(text, "%s had led since %s. ", name_of(explain, episode->lost),
                  short_at(change->at_ns).text);
     text_add(text, "At %s it %s.", short_at(episode->begin_ns).text, cause_words(explain, episode));
+    uint64_t seen_ns = partition_cause_is_fault(episode->cause) && episode->elected_ns < NS_MAX
+                           ? episode->elected_ns
+                           : episode->begin_ns;
     fault_text(loss,
-               fault_of(loss->explain, episode->lost,
-                        fenced_by(loss, episode->lost, episode->begin_ns),
+               fault_of(explain, episode->lost, fenced_by(loss, episode->lost, seen_ns),
                         &(struct stall){episode->begin_ns, episode->begin_ns, false}),
                text);
+    if (partition_outage_is_late(loss->outage))
+        text_add(text, " It went on as leader until %s.",
+                 short_at(loss->outage->to_ns - loss->outage->length_ns).text);
 }
 
 /* The end of the lost leader's session within the outage; NULL: it did not end. */
@@ -643,7 +646,9 @@ static void who_text(const struct explain *explain, const struct partition_outag
 /* "7.961 s without an acknowledgement" */
 static void length_words(const struct partition_outage *outage, struct text *text)
 {
-    if (outage->length_ns)
+    if (partition_outage_is_late(outage) && !outage->open)
+        text_add(text, "a new leader after %s", length_text(outage->to_ns - outage->from_ns).text);
+    else if (outage->length_ns)
         text_add(text, "%s without %s", length_text(outage->length_ns).text,
                  outage->episode ? "a leader" : "an acknowledgement");
     else
@@ -725,8 +730,13 @@ static void lost_gist(const struct loss *loss, struct text *text)
         text_add(text, "At %s %s %s. ", short_at(episode->begin_ns).text,
                  name_of(explain, episode->lost), cause_words(explain, episode));
     who_text(explain, outage, text);
-    text_add(text, " had no leader for %s%s.", length_text(outage->length_ns).text,
-             outage->open ? ", to the end of the run" : "");
+    if (partition_outage_is_late(outage) && !outage->open)
+        text_add(text, " had a new leader after %s, and none that worked for the last %s.",
+                 length_text(outage->to_ns - outage->from_ns).text,
+                 length_text(outage->length_ns).text);
+    else
+        text_add(text, " had no leader for %s%s.", length_text(outage->length_ns).text,
+                 outage->open ? ", to the end of the run" : "");
     if (!fencing || fencing->reason != METADATA_FENCED)
         return;
     const char *timeout = setting_name(explain, "broker.session.timeout.ms", "elector.timeout");

@@ -229,6 +229,8 @@ void partition_gist(const struct explain *explain, uint32_t told, struct text *t
     for (uint32_t i = 0; i < count; i++) {
         uint64_t begin_ns = episodes[i].begin_ns, stopped_ns = episodes[i].stopped_ns;
         uint64_t end_ns = begin_ns + length_of(explain, &episodes[i]);
+        if (partition_cause_is_fault(episodes[i].cause))
+            stopped_ns = begin_ns;
         uint64_t length_ns = stopped_ns < end_ns ? end_ns - stopped_ns : 0;
         kept += episodes[i].cause == PARTITION_LOST_SPURIOUS;
         if (episodes[i].cause == PARTITION_LOST_START || episodes[i].outcome == PARTITION_KEPT)

@@ -34,7 +34,10 @@ static void add_group(struct study *study, const char *kind, const char *cause, 
     struct text metric = {0};
     snprintf(group.name, sizeof group.name, *cause ? "%s[%s]" : "%s", kind, cause);
     text_add(&metric, "%s.total_ms", group.name);
-    group.what = group.partitions ? "Partitions without a leader" : "Without a leader";
+    const struct elector_rules *rules = study->own.scenario.elector;
+    group.what = group.partitions             ? "Until a partition has a leader again"
+                 : rules && rules->controller ? "Without a controller"
+                                              : "Without a leader";
     group.total = sweep_find(&study->sweep, text_of(&metric));
     text_close(&metric);
     group.count = group.total ? group.total->count + group.total->unended : 0;
@@ -50,14 +53,14 @@ static void add_group(struct study *study, const char *kind, const char *cause, 
 /* A sweep without any loss is about the start. */
 static void find_groups(struct study *study)
 {
-    for (enum cause cause = CAUSE_START + 1; cause < CAUSE_COUNT; cause++)
-        add_group(study, "failover", cause_name(cause),
-                  (struct group){.words = cause_info(cause)->when, .loss = true});
     for (uint32_t i = PARTITION_LOST_START + 1; i < PARTITION_CAUSE_COUNT; i++)
         add_group(study, "partition", partition_cause_name((enum partition_cause)i),
                   (struct group){.words = of_partitions[i].words,
                                  .loss = of_partitions[i].loss,
                                  .partitions = true});
+    for (enum cause cause = CAUSE_START + 1; cause < CAUSE_COUNT; cause++)
+        add_group(study, "failover", cause_name(cause),
+                  (struct group){.words = cause_info(cause)->when, .loss = true});
     if (study->group_count == 0)
         add_group(study, "startup", "",
                   (struct group){.words = cause_info(CAUSE_START)->when, .loss = true});
@@ -73,8 +76,8 @@ const struct group *study_group(const struct study *study, bool partitions)
 
 const struct group *study_main_group(const struct study *study)
 {
-    const struct group *group = study_group(study, false);
-    return group ? group : study_group(study, true);
+    const struct group *group = study_group(study, true);
+    return group ? group : study_group(study, false);
 }
 
 /* The first of the others that the metric says nothing about; NULL: all have it. */

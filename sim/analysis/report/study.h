@@ -56,7 +56,7 @@ struct study {
     struct sweep sweep;
     struct sweep_report report;
     struct finding *findings;        /* of the report */
-    struct group groups[GROUPS_MAX]; /* of the cluster, then of partitions; the usual ones first */
+    struct group groups[GROUPS_MAX]; /* of partitions, then of the cluster; the usual ones first */
     uint32_t group_count;
     struct short_text compared; /* the metric that `others` are compared by; "": none */
     const char *compared_words; /* "after a crash" */
@@ -73,7 +73,7 @@ void group_question(const struct study *study, const struct group *group, const 
                     struct text *sql);
 /* Where leaders were lost most often, of the cluster or of partitions; NULL: there none was. */
 const struct group *study_group(const struct study *study, bool partitions);
-/* What the study is about: the cluster's, or else that of partitions. */
+/* What the study is about: that of partitions, or else the cluster's. */
 const struct group *study_main_group(const struct study *study);
 /* Chooses what the others are compared by: outages of the main group, or all if some store has none
  * of that cause. False: a store has no outages at all. */

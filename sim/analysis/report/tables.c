@@ -39,10 +39,30 @@ static void add_answer(const struct group *group, struct doc *doc)
     doc_print(doc, "</dl>");
 }
 
+/* A metric with one value a run, unless it was 0 in all. */
+static void add_longest(const struct study *study, const char *metric, const char *title,
+                        struct doc *doc)
+{
+    const struct summary *summary = sweep_find(&study->sweep, metric);
+    if (!summary || !summary->max.known || summary->max.number <= 0)
+        return;
+    doc_print(doc, "<h2 class=\"answer\">%s <span>n = %s</span></h2>\n<dl class=\"answer\">\n",
+              title, short_count(summary->count).text);
+    add_number(doc, sweep_quantile(summary, 0), "half of the runs (p50)");
+    add_number(doc, sweep_quantile(summary, 2), "99 % of the runs (p99)");
+    add_number(doc, (struct estimate){.at = summary->max}, "the longest");
+    doc_print(doc, "</dl>");
+}
+
 void part_answer(const struct leaf *leaf, struct doc *doc)
 {
-    add_answer(study_group(leaf->study, false), doc);
-    add_answer(study_group(leaf->study, true), doc);
+    const struct study *study = leaf->study;
+    add_answer(study_group(study, true), doc);
+    if (!study_group(study, true))
+        add_longest(study, "partition.longest_outage_ms",
+                    "The longest time in which a partition could not acknowledge", doc);
+    add_longest(study, "produce.stall_ms", "Until the producer gets on: its longest wait", doc);
+    add_answer(study_group(study, false), doc);
 }
 
 /* ---- phases and quantiles ---- */
@@ -135,8 +155,9 @@ void part_terms(const struct leaf *leaf, struct doc *doc)
                                                 {0}};
     const struct study *study = leaf->study;
     doc_table(doc, columns);
-    for (uint32_t i = 0; i < study->group_count && !study->groups[i].partitions; i++)
-        add_terms(study, &study->groups[i], doc);
+    for (uint32_t i = 0; i < study->group_count; i++)
+        if (!study->groups[i].partitions)
+            add_terms(study, &study->groups[i], doc);
     struct text *text = doc_paragraph(doc, "", 0);
     text_add(text, "Why terms elected no leader, over all runs: ");
     sweep_failed_terms_text(&study->sweep, text);

@@ -34,7 +34,7 @@ bool store_copy_table(struct store *store, const char *table, const char *where)
 
 /* Outages follow from the episodes, which every version has kept; the start is none, unless it
  * never ended. */
-bool store_fill_outages(struct store *store)
+static bool fill_raft_outages(struct store *store)
 {
     return store_do(store,
                     "CREATE TEMP TABLE outage AS SELECT r.seed, "
@@ -48,6 +48,23 @@ bool store_fill_outages(struct store *store)
                     "UPDATE main.run SET \"outage.count\" = o.n, \"outage.total_ms\" = o.total, "
                     "\"outage.longest_ms\" = o.longest FROM temp.outage o WHERE o.seed = run.seed;"
                     "DROP TABLE temp.outage");
+}
+
+/* Older stores know only the times in which partitions lost or changed their leaders. */
+static bool fill_partition_outages(struct store *store)
+{
+    return !store->columns->scenario->layout.partition_count ||
+           store_do(store,
+                    "UPDATE main.run SET \"partition.longest_outage_ms\" = "
+                    "(SELECT coalesce(max(coalesce(total_ms, run.simulated_ms - at_ms)), 0) "
+                    "FROM main.partition_episode e WHERE e.seed = run.seed AND outcome <> 'kept' "
+                    "AND (cause <> 'start' OR outcome = 'open')) "
+                    "WHERE \"partition.longest_outage_ms\" IS NULL AND simulated_ms NOT NULL");
+}
+
+bool store_fill_outages(struct store *store)
+{
+    return fill_raft_outages(store) && fill_partition_outages(store);
 }
 
 bool store_take_older(struct store *store, const char *path)

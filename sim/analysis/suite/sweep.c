@@ -253,7 +253,7 @@ static void keep_outages(struct suite_case *one, const struct sweep *sweep)
     struct text text = {0};
     free(one->outages);
     one->outages = NULL;
-    if (sweep_outages(sweep).count == 0)
+    if (sweep_outages(sweep).count == 0 && sweep->partition_outages == 0)
         return;
     sweep_outages_text(sweep, &text);
     one->outages = text.data;

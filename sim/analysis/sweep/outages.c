@@ -1,4 +1,6 @@
 /* Times without a working leader over all runs: how many, how long, and what share of the time. */
+#include <string.h>
+
 #include "sim/analysis/sweep/page.h"
 #include "sim/show/json/tree.h"
 
@@ -34,7 +36,7 @@ static void add_length(struct text *text, const char *name, struct value ms)
         text_add(text, "%s not ended", name);
 }
 
-void sweep_outages_text(const struct sweep *sweep, struct text *text)
+static void raft_text(const struct sweep *sweep, struct text *text)
 {
     struct outages outages = sweep_outages(sweep);
     if (!outages.known || outages.count == 0) {
@@ -55,9 +57,115 @@ void sweep_outages_text(const struct sweep *sweep, struct text *text)
              short_number(100 * outages.share, outages.share < 0.1 ? 2 : 0).text);
 }
 
+/* ---- partitions ---- */
+
+/* "median 8.21 s, p99 9.3 s, longest 9.4 s" */
+static void add_spread(struct text *text, const struct summary *summary)
+{
+    add_length(text, "median", summary->quantiles[0].at);
+    add_length(text, ", p99", summary->quantiles[2].at);
+    add_length(text, ", longest", summary->max);
+}
+
+static void partitions_text(const struct sweep *sweep, struct text *text)
+{
+    if (!sweep->partition_outages) {
+        text_add(text, "none of a partition after its first leader");
+        return;
+    }
+    text_add(text,
+             "a partition could not acknowledge in %s of %s runs; the longest time of a run: ",
+             short_count(sweep->partition_outages).text, short_count(sweep->runs).text);
+    add_spread(text, sweep_find(sweep, "partition.longest_outage_ms"));
+}
+
+/* Of the usual cause: quantiles of a crash and a planned move together would describe neither. */
+static void failover_text(const struct sweep *sweep, struct text *text)
+{
+    uint64_t counts[PARTITION_CAUSE_COUNT] = {0};
+    const struct summary *totals[PARTITION_CAUSE_COUNT] = {0};
+    for (size_t i = 0; i < sweep->summary_count; i++) {
+        const struct summary *one = &sweep->summaries[i];
+        if (one->ref.metric->kind == METRIC_PARTITION && one->ref.one_cause &&
+            strcmp(one->ref.metric->name, "total_ms") == 0) {
+            totals[one->ref.cause] = one;
+            counts[one->ref.cause] = one->count + one->unended;
+        }
+    }
+    enum partition_cause usual = partition_usual_cause(counts);
+    if (usual == PARTITION_LOST_START)
+        return;
+    add_spread(text, totals[usual]);
+    text_add(text, " (%s, n = %s)", partition_cause_name(usual), short_count(counts[usual]).text);
+}
+
+static void producer_text(const struct sweep *sweep, struct text *text)
+{
+    const struct summary *stall = sweep_find(sweep, "produce.stall_ms");
+    if (!stall || !stall->count)
+        return;
+    add_spread(text, stall);
+    text_add(text, " (worst of a run)");
+}
+
+/* ---- all of them ---- */
+
+static const struct line {
+    const char *label, *words; /* at the head of a line; within a paragraph */
+    void (*add)(const struct sweep *sweep, struct text *text);
+} partition_lines[] = {
+    {"OUTAGES", "", partitions_text},
+    {"NEW LEADER", ". A new leader after: ", failover_text},
+    {"PRODUCER", ". The producer gets on after: ", producer_text},
+};
+
+void sweep_outages_lines(const struct sweep *sweep, struct doc *doc)
+{
+    enum { COLUMN = 10, TOPICS_COLUMN = 12 };
+    if (!sweep->scenario->layout.partition_count) {
+        raft_text(sweep, doc_paragraph(doc, "OUTAGES", COLUMN));
+        return;
+    }
+    for (size_t i = 0; i < countof(partition_lines); i++)
+        partition_lines[i].add(sweep, doc_paragraph(doc, partition_lines[i].label, TOPICS_COLUMN));
+    bool controller = sweep->scenario->elector->controller;
+    struct text *text = doc_paragraph(doc, controller ? "CONTROLLER" : "RAFT", TOPICS_COLUMN);
+    text_add(text, "outages: ");
+    raft_text(sweep, text);
+}
+
+void sweep_outages_text(const struct sweep *sweep, struct text *text)
+{
+    if (sweep->scenario->layout.partition_count) {
+        for (size_t i = 0; i < countof(partition_lines); i++) {
+            struct text line = {0};
+            partition_lines[i].add(sweep, &line);
+            if (line.count)
+                text_add(text, "%s%s", partition_lines[i].words, text_of(&line));
+            text_close(&line);
+        }
+        text_add(text, ". Outages of the %s: ",
+                 sweep->scenario->elector->controller ? "controller" : "Raft leader");
+    }
+    raft_text(sweep, text);
+}
+
+static void add_partitions_tree(const struct sweep *sweep, cJSON *object)
+{
+    const struct summary *longest = sweep_find(sweep, "partition.longest_outage_ms");
+    if (!longest)
+        return;
+    cJSON *item = cJSON_AddObjectToObject(object, "partition_outages");
+    tree_add_count(item, "runs", sweep->partition_outages);
+    tree_add_value(item, "median_ms", longest->quantiles[0].at);
+    tree_add_value(item, "p99_ms", longest->quantiles[2].at);
+    tree_add_value(item, "longest_ms", longest->max);
+}
+
 void sweep_outages_tree(const struct sweep *sweep, cJSON *object)
 {
     struct outages outages = sweep_outages(sweep);
+    add_partitions_tree(sweep, object);
     cJSON *item = cJSON_AddObjectToObject(object, "outages");
     tree_add_value(item, "count", (struct value){outages.known, (double)outages.count});
     tree_add_value(item, "not_ended", (struct value){outages.known, (double)outages.open});

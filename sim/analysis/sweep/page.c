@@ -191,7 +191,9 @@ static void print_failures(const struct sweep_report *report, struct doc *doc)
 void sweep_worst_text(const struct worst *worst, struct text *text)
 {
     text_add(text, "%s%s ms", worst->open ? "at least " : "", sweep_number(worst->ms).text);
-    if (!worst->open)
+    if (worst->of_partition)
+        text_add(text, " without an acknowledgement");
+    else if (!worst->open)
         text_add(text, ", %u term%s", worst->terms, worst->terms == 1 ? "" : "s");
 }
 
@@ -202,7 +204,8 @@ static void print_worst(const struct sweep_report *report, struct doc *doc)
         return;
     for (uint32_t i = 0; i < sweep->worst_count; i++) {
         const struct worst *worst = &sweep->worst[i];
-        const char *before = i == 0 ? "\nWORST   " : doc_is_narrow(doc) ? "\n        " : "     ";
+        bool below = doc_is_narrow(doc) || worst->of_partition;
+        const char *before = i == 0 ? "\nWORST   " : below ? "\n        " : "     ";
         doc_print(doc, "%sseed %" PRIu64 "  ", before, worst->seed);
         sweep_worst_text(worst, doc_text(doc));
     }
@@ -233,7 +236,7 @@ static void print_page(const struct sweep_report *report, struct doc *doc)
     print_incomplete(report, doc);
     print_head(sweep, doc);
     print_counts(report, doc);
-    sweep_outages_text(sweep, doc_paragraph(doc, "OUTAGES", 10));
+    sweep_outages_lines(sweep, doc);
     sweep_tables(sweep, doc);
     doc_print(doc, "\n");
     print_terms_per_failover(sweep, doc);

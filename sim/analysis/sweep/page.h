@@ -80,7 +80,10 @@ struct outages {
     double share;                      /* of the simulated time */
 };
 struct outages sweep_outages(const struct sweep *sweep);
-/* "1,204: median 1.31 s, .." */
+/* The first lines of a sweep: with topics the outages of partitions, their failovers and the waits
+ * of producers; then the outages of the Raft leader. */
+void sweep_outages_lines(const struct sweep *sweep, struct doc *doc);
+/* The same as sentences: "1,204, median 1.31 s, .." */
 void sweep_outages_text(const struct sweep *sweep, struct text *text);
 void sweep_outages_tree(const struct sweep *sweep, cJSON *object);
 

@@ -1,9 +1,12 @@
 #include "sim/analysis/sweep/sweep.h"
 
 #include <inttypes.h>
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+#include "sim/observe/measure/produce_waits.h"
 
 static uint32_t verdict_of(const char *name)
 {
@@ -128,13 +131,45 @@ static bool read_worst(struct sweep *sweep)
     return ok;
 }
 
+/* Outages of partitions go before those of the controller, unless they are both brief and shorter.
+ */
+static bool read_partitions(struct sweep *sweep)
+{
+    struct text range = {0};
+    struct worst worst[WORST_MAX];
+    uint32_t count = 0;
+    if (!sweep->scenario->layout.partition_count)
+        return true;
+    sqlite3_stmt *row = store_prepare(
+        sweep->store, "SELECT count(*) FROM run %s AND \"partition.longest_outage_ms\" > 0",
+        range_where(&sweep->range, &range));
+    sweep->partition_outages = store_step(sweep->store, row) ? number_at(row, 0) : 0;
+    sqlite3_finalize(row);
+    row = store_prepare(sweep->store,
+                        "SELECT seed, max(\"partition.longest_outage_ms\", "
+                        "coalesce(\"produce.stall_ms\", 0)) AS longest FROM run %s AND "
+                        "\"partition.longest_outage_ms\" > 0 ORDER BY longest DESC, seed LIMIT %d",
+                        text_of(&range), WORST_MAX);
+    while (store_step(sweep->store, row))
+        worst[count++] = (struct worst){
+            .seed = number_at(row, 0), .ms = sqlite3_column_double(row, 1), .of_partition = true};
+    bool ok = read_all(sweep);
+    sqlite3_finalize(row);
+    text_close(&range);
+    if (count > 0 && worst[0].ms >= fmin(sweep->worst[0].ms, value_ms(STALL_MIN_NS).number)) {
+        memcpy(sweep->worst, worst, count * sizeof *worst);
+        sweep->worst_count = count;
+    }
+    return ok;
+}
+
 bool sweep_read(struct sweep *sweep, const struct columns *columns, struct store *store,
                 const struct seed_range *range)
 {
     *sweep =
         (struct sweep){.scenario = columns->scenario, .store = store, .range = *range, .runs = 0};
     sweep->got = allocate(sweep->scenario->sweep_expect.count, sizeof *sweep->got);
-    return read_runs(sweep) && read_groups(sweep) && read_worst(sweep) &&
+    return read_runs(sweep) && read_groups(sweep) && read_worst(sweep) && read_partitions(sweep) &&
            sweep_summarise(sweep, columns);
 }
 

@@ -51,8 +51,9 @@ struct failure_group {
 struct worst {
     uint64_t seed;
     double ms;
-    uint32_t terms; /* that it took to elect the next leader */
-    bool open;      /* there was none to the end of the run */
+    uint32_t terms;    /* that it took to elect the next leader */
+    bool open;         /* there was none to the end of the run */
+    bool of_partition; /* in which it could not acknowledge, or its producer waited; no terms */
 };
 enum { WORST_MAX = 2 };
 
@@ -66,7 +67,8 @@ struct sweep {
     uint64_t hash; /* of all runs, whatever their order */
     double simulated_ms;
     uint64_t unplanned;
-    struct summary *summaries; /* in the order of the table of metrics */
+    uint64_t partition_outages; /* runs in which a partition had no working leader */
+    struct summary *summaries;  /* in the order of the table of metrics */
     size_t summary_count, summary_room;
     struct value *got; /* what each of sweep.expect came to; words: not known */
     struct failure_group *groups;

@@ -175,6 +175,7 @@ void sweep_phases_table(const struct sweep *sweep, const char *group, const char
         {"no quorum", "no_quorum_ms"}, {"detect", "detect_ms"},   {"prevote", "prevote_ms"},
         {"vote", "vote_ms"},           {"commit", "commit_ms"},   {"elect", "elect_ms"},
         {"publish", "publish_ms"},     {"produce", "produce_ms"}, {"TOTAL", "total_ms"},
+        {"acked", "acked_ms"},
     };
     const struct summary *total = sweep_phase(sweep, group, "total_ms");
     bool means = doc->format != DOC_TEXT; /* text has them in a line below the table */
@@ -212,6 +213,7 @@ static void print_group(const struct sweep *sweep, const char *group, const char
 void sweep_watched_table(const struct sweep *sweep, struct doc *doc)
 {
     static const struct group_row rows[] = {
+        {"longest outage", "partition.longest_outage_ms"},
         {"produce p99", "produce.latency_p99_ms"},
         {"no ack for", "produce.stall_ms"},
         {"offline", "partition.offline_ms"},
@@ -234,25 +236,28 @@ void sweep_watched_table(const struct sweep *sweep, struct doc *doc)
     }
 }
 
-/* A sweep without any failover is about the start. */
+/* Returns whether the group occurred. */
+static bool print_cause(const struct sweep *sweep, bool partitions, const char *cause,
+                        struct doc *doc)
+{
+    struct text group = {0};
+    text_add(&group, "%s[%s]", partitions ? "partition" : "failover", cause);
+    bool occurred = sweep_phase(sweep, text_of(&group), "total_ms") != NULL;
+    print_group(sweep, text_of(&group), partitions ? NULL : cause, doc);
+    text_close(&group);
+    return occurred;
+}
+
+/* A sweep without any outage is about the start. */
 void sweep_tables(const struct sweep *sweep, struct doc *doc)
 {
-    uint32_t shown = 0;
-    for (enum cause cause = 0; cause < CAUSE_COUNT; cause++) {
-        struct text group = {0};
-        text_add(&group, "failover[%s]", cause_name(cause));
-        shown += sweep_phase(sweep, text_of(&group), "total_ms") != NULL;
-        print_group(sweep, text_of(&group), cause_name(cause), doc);
-        text_close(&group);
-    }
+    bool shown = sweep->partition_outages > 0;
+    for (enum partition_cause cause = PARTITION_LOST_START + 1; cause < PARTITION_CAUSE_COUNT;
+         cause++)
+        shown |= print_cause(sweep, true, partition_cause_name(cause), doc);
+    sweep_watched_table(sweep, doc);
+    for (enum cause cause = 0; cause < CAUSE_COUNT; cause++)
+        shown |= print_cause(sweep, false, cause_name(cause), doc);
     if (!shown)
         print_group(sweep, "startup", NULL, doc);
-    for (uint32_t cause = 0; cause < PARTITION_CAUSE_COUNT; cause++) {
-        struct text group = {0};
-        text_add(&group, "partition[%s]", partition_cause_name((enum partition_cause)cause));
-        if (cause != PARTITION_LOST_START)
-            print_group(sweep, text_of(&group), NULL, doc);
-        text_close(&group);
-    }
-    sweep_watched_table(sweep, doc);
 }

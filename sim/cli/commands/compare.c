@@ -9,7 +9,7 @@
 #include "sim/cli/flags.h"
 #include "sim/scenario/deployed.h"
 
-enum { ASKED_MAX = PARTITION_METRICS_MAX + 1 };
+enum { ASKED_MAX = PARTITION_METRICS_MAX + 2 };
 
 /* --matrix PATH=V1,V2: the values that one key takes. */
 struct axis {
@@ -80,8 +80,8 @@ static const struct flag flags[] = {
      offsetof(struct compare_flags, seeds)},
     FLAG_RUNS(struct compare_flags, seeds),
     {"metric", "NAME",
-     "compare this metric; up to 4 (default: total_ms of the usual failover, and the outages of "
-     "partitions)",
+     "compare this metric; up to 5 (default: total_ms of the usual failover; with topics, that of "
+     "partitions and their outages first)",
      take_metric, offsetof(struct compare_flags, metrics)},
     {"jobs", "N", "workers (one for each processor)", take_count,
      offsetof(struct compare_flags, jobs)},
@@ -236,13 +236,19 @@ static void ask(struct runs *runs, const struct request *request, uint32_t *metr
                 uint32_t *count)
 {
     const struct settings_flag *names = &request->given->metrics;
-    const char *of_partitions[PARTITION_METRICS_MAX];
-    bool given = names->settings.count > 0;
-    *count = given ? names->settings.count : compare_partition_metrics(runs, of_partitions);
-    for (uint32_t i = 0; i < *count; i++)
-        metrics[i] = compare_ask(runs, given ? names->items[i] : of_partitions[i]);
+    const char *harms[PARTITION_METRICS_MAX];
     struct text name = {0};
-    if (!given && (compare_default_metric(runs->sides[0].plan, runs->first, &name) || !*count))
+    for (*count = 0; *count < names->settings.count; ++*count)
+        metrics[*count] = compare_ask(runs, names->items[*count]);
+    if (*count)
+        return;
+    if (compare_partition_failover(runs->sides[0].plan, runs->first, &name))
+        metrics[(*count)++] = compare_ask(runs, text_of(&name));
+    uint32_t harm_count = compare_partition_metrics(runs, harms);
+    for (uint32_t i = 0; i < harm_count; i++)
+        metrics[(*count)++] = compare_ask(runs, harms[i]);
+    text_clear(&name);
+    if (compare_default_metric(runs->sides[0].plan, runs->first, &name) || !*count)
         metrics[(*count)++] = compare_ask(runs, text_of(&name));
     text_close(&name);
 }

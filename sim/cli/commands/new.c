@@ -10,11 +10,11 @@
 #include "sim/scenario/histogram.h"
 #include "sim/scenario/system_settings.h"
 
-enum { NODES_MAX = RAFT_VOTERS_MAX, ZONES_MAX = 26 };
+enum { NODES_MAX = RAFT_VOTERS_MAX, ZONES_MAX = 26, BROKERS_MAX = 100 };
 
 struct new_flags {
     const struct preset *preset;
-    uint64_t nodes, zones, rtt_ns;
+    uint64_t nodes, brokers, zones, rtt_ns; /* brokers: 0 unless the preset is Kafka's */
     const char *name, *metrics;
     struct text rtt, fsync;                          /* buckets from `metrics` */
     struct system_value values[SYSTEM_SETTINGS_MAX]; /* of the system's own flags */
@@ -42,7 +42,10 @@ static bool take_rtt(void *field, const char *argument, struct error *error)
 static const struct flag flags[] = {
     {"preset", "NAME", "whose settings; default: etcd", take_preset,
      offsetof(struct new_flags, preset)},
-    {"nodes", "N", "how many; default: 5", take_count, offsetof(struct new_flags, nodes)},
+    {"nodes", "N", "how many vote; default: 5, of Kafka 3 controllers", take_count,
+     offsetof(struct new_flags, nodes)},
+    {"brokers", "N", "of Kafka: how many brokers; default: 3", take_count,
+     offsetof(struct new_flags, brokers)},
     {"zones", "N", "spread over so many zones; default: none", take_count,
      offsetof(struct new_flags, zones)},
     {"rtt", "TIME", "median round trip between zones, or of the network; default: 2ms", take_rtt,
@@ -78,16 +81,45 @@ static uint64_t whole_seconds(uint64_t ns)
 
 /* ---- the file ---- */
 
+/* Adds every step-th name from the first on: "n1", "n4". */
+static void add_names(struct text *text, char letter, uint64_t first, uint64_t step, uint64_t count)
+{
+    for (uint64_t id = first; id <= count; id += step)
+        text_add(text, "%s\"%c%" PRIu64 "\"", text->data[text->count - 1] == '[' ? "" : ", ",
+                 letter, id);
+}
+
+/* The brokers, then the voters. */
+static void add_nodes(struct text *text, const struct new_flags *given, uint64_t first,
+                      uint64_t step)
+{
+    text_add(text, "[");
+    add_names(text, 'b', first, step, given->brokers);
+    add_names(text, given->brokers ? 'c' : 'n', first, step, given->nodes);
+    text_add(text, "]");
+}
+
+static void add_members(struct text *text, const struct new_flags *given)
+{
+    if (!given->brokers) {
+        text_add(text, "    \"nodes\": %" PRIu64 ",\n", given->nodes);
+        return;
+    }
+    text_add(text, "    \"nodes\": ");
+    add_nodes(text, given, 1, 1);
+    text_add(text, ",\n    \"controllers\": [");
+    add_names(text, 'c', 1, 1, given->nodes);
+    text_add(text, "],\n");
+}
+
 static void add_zones(struct text *text, const struct new_flags *given)
 {
     if (!given->zones)
         return;
     text_add(text, "    \"zones\": {");
     for (uint64_t zone = 0; zone < given->zones; zone++) {
-        text_add(text, "%s\"%c\": [", zone ? ", " : "", (char)('a' + zone));
-        for (uint64_t id = zone + 1; id <= given->nodes; id += given->zones)
-            text_add(text, "%s\"n%" PRIu64 "\"", id > zone + 1 ? ", " : "", id);
-        text_add(text, "]");
+        text_add(text, "%s\"%c\": ", zone ? ", " : "", (char)('a' + zone));
+        add_nodes(text, given, zone + 1, given->zones);
     }
     text_add(text, "},\n");
 }
@@ -136,7 +168,7 @@ static void add_network(struct text *text, const struct new_flags *given)
     text_add(text, ", \"loss\": 0.001");
     for (uint64_t zone = 0; zone < given->zones && !given->metrics; zone++) {
         char name = (char)('a' + zone);
-        if (zone + 1 + given->zones > given->nodes)
+        if (zone + 1 + given->zones > given->nodes && zone >= given->brokers)
             continue; /* one node has no links within its zone */
         text_add(text, "%s{\"from\": \"zone:%c\", \"to\": \"zone:%c\", ",
                  first ? ",\n              \"links\": [" : ",\n                        ", name,
@@ -184,6 +216,44 @@ static void add_plan(struct text *text, const struct timing *timing)
              duration_write(whole_seconds(3 * timing->slowest_ns)).text);
 }
 
+/* The producer begins when the cluster is up. The broker stays away for longer than its session,
+ * and crashes at any instant between two of its heartbeats. */
+static void add_kafka_plan(struct text *text, const struct new_flags *given, uint64_t up_ns)
+{
+    const struct elector_options *kafka = &elector_kraft.options;
+    uint64_t replicas = min_u64(given->brokers, 3), crash_ns = up_ns + 10 * NS_PER_S;
+    uint64_t failover_ns =
+        whole_seconds(kafka->timeout_ns + kafka->heartbeat_ns + 5 * given->rtt_ns);
+    text_add(text,
+             "  \"topics\": [{\"name\": \"orders\", \"partitions\": %" PRIu64 ", "
+             "\"replication_factor\": %" PRIu64 ", \"min_insync_replicas\": %" PRIu64 "}],\n"
+             "  \"elector\": {\"rules\": \"kraft\"},\n"
+             "  \"clients\": [{\"produce\": {\"topic\": \"orders\", \"every\": \"50ms\", "
+             "\"acks\": \"all\", \"from\": \"%s\"}}],\n",
+             given->brokers, replicas, replicas - 1, duration_write(up_ns).text);
+    text_add(text,
+             "  \"timeline\": [\n"
+             "    {\"at\": {\"uniform\": [\"%s\", \"%s\"]}, \"do\": \"crash\", \"node\": "
+             "\"partition-leader:orders/0\", \"for\": \"20s\"}\n"
+             "  ],\n",
+             duration_write(crash_ns).text, duration_write(crash_ns + kafka->heartbeat_ns).text);
+    text_add(text,
+             "  \"expect\": {\n"
+             "    \"safety\": \"holds\",\n"
+             "    \"liveness\": \"holds\",\n"
+             "    \"partition[crash].total_ms.max\": \"<= %s\",\n"
+             "    \"produce.stall_ms\": \"<= %s\",\n"
+             "    \"produce.lost\": \"== 0\"\n"
+             "  },\n",
+             duration_write(failover_ns + NS_PER_S).text,
+             duration_write(failover_ns + 3 * NS_PER_S).text);
+    text_add(text,
+             "  \"sweep\": {\"seeds\": \"1..200\",\n"
+             "            \"expect\": {\"partition[crash].total_ms.p99\": \"<= %s\"}}\n"
+             "}\n",
+             duration_write(failover_ns).text);
+}
+
 static void add_raft(struct text *text, const struct new_flags *given)
 {
     struct option_text options[DEPLOYED_OPTIONS_MAX];
@@ -201,15 +271,22 @@ static void add_scenario(struct text *text, const struct new_flags *given)
 {
     struct timing timing = timing_of(&given->options.raft);
     text_add(text, "{\n  \"name\": \"%s\",\n", given->name);
-    text_add(text, "  \"description\": \"the leader crashes at a random instant\",\n");
-    text_add(text, "  \"seed\": 1,\n  \"duration\": \"%s\",\n",
-             duration_write(whole_seconds(15 * timing.slowest_ns)).text);
-    text_add(text, "  \"cluster\": {\n    \"nodes\": %" PRIu64 ",\n", given->nodes);
+    uint64_t up_ns = whole_seconds(5 * timing.slowest_ns);
+    uint64_t end_ns =
+        given->brokers ? up_ns + 45 * NS_PER_S : whole_seconds(15 * timing.slowest_ns);
+    text_add(text, "  \"description\": \"%s crashes at a random instant\",\n",
+             given->brokers ? "a broker that leads a partition" : "the leader");
+    text_add(text, "  \"seed\": 1,\n  \"duration\": \"%s\",\n", duration_write(end_ns).text);
+    text_add(text, "  \"cluster\": {\n");
+    add_members(text, given);
     add_zones(text, given);
     add_raft(text, given);
     add_network(text, given);
     add_disk(text, given);
-    add_plan(text, &timing);
+    if (given->brokers)
+        add_kafka_plan(text, given, up_ns);
+    else
+        add_plan(text, &timing);
 }
 
 /* ---- the system's own flags: --election-timeout 5000, --raft-multiplier=1 ---- */
@@ -261,6 +338,22 @@ static bool take_own(struct new_flags *given, const char *preset, int *argc, cha
     return true;
 }
 
+/* Fills in the sizes that were not given. */
+static bool take_sizes(struct new_flags *given, struct error *error)
+{
+    bool kafka = preset_is_of("kraft", given->preset->name);
+    if (given->brokers && !kafka)
+        return refuse(error, "--brokers: only Kafka has brokers; add --preset kraft");
+    if (given->brokers == 1 || given->brokers > BROKERS_MAX)
+        return refuse(error, "--brokers: expected 2 to %d, got %" PRIu64, BROKERS_MAX,
+                      given->brokers);
+    if (!given->nodes)
+        given->nodes = kafka ? 3 : 5;
+    if (kafka && !given->brokers)
+        given->brokers = 3;
+    return true;
+}
+
 /* What cannot be a scenario of this shape. */
 static bool check(const struct new_flags *given, struct error *error)
 {
@@ -306,18 +399,19 @@ static int make_new(int argc, char **argv)
     static const struct usage usage = {
         .command = "new",
         .operands = "",
-        .help =
-            "Prints a starter scenario: the leader crashes, and what is expected of the failover. "
-            "The settings of the preset's system are flags too, under its own names.",
+        .help = "Prints a starter scenario: the leader crashes, or of Kafka a broker, and what is "
+                "expected of the failover. "
+                "The settings of the preset's system are flags too, under its own names.",
         .examples =
             "example: raftsim new --preset etcd-3.5 --nodes 5 --zones 3 --rtt 2ms > a.json\n"
             "         raftsim new --preset etcd --election-timeout 5000\n"
+            "         raftsim new --preset kraft --brokers 6 --zones 3\n"
             "         raftsim new --preset consul --raft-multiplier 1\n"
             "         curl -s http://localhost:2379/metrics > metrics.txt\n"
             "         raftsim new --preset etcd-3.5 --nodes 3 --metrics metrics.txt\n",
         .flags = flags,
     };
-    struct new_flags given = {.preset = preset_find("etcd"), .nodes = 5, .name = "my-cluster"};
+    struct new_flags given = {.preset = preset_find("etcd"), .name = "my-cluster"};
     struct error error;
     int operands;
     const char *word = preset_word(argc, argv);
@@ -330,7 +424,7 @@ static int make_new(int argc, char **argv)
     if (end != FLAGS_GO)
         return flags_status(end);
     given.options = preset_options(given.preset);
-    bool ok = check(&given, &error) && take_times(&given, &error) &&
+    bool ok = take_sizes(&given, &error) && check(&given, &error) && take_times(&given, &error) &&
               (!given.has_values ||
                system_options(given.preset->name, given.values, &given.options.raft, &error));
     if (ok)

@@ -4,8 +4,6 @@
 
 #include "sim/cluster/brokers/parts.h"
 
-/* Chronik waits for so many followers, whatever the topic says (its produce_handler.rs). */
-enum { CHRONIK_QUORUM = 2 };
 #define CHRONIK_WAIT_NS (30 * NS_PER_S)
 
 /* ---- its log ---- */

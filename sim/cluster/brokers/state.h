@@ -6,6 +6,9 @@
 #include "sim/cluster/state.h"
 #include "sim/cluster/world/queue.h"
 
+/* Chronik waits for so many followers, whatever the topic says (its produce_handler.rs). */
+enum { CHRONIK_QUORUM = 2 };
+
 /* One record of a partition, as a replica holds it. */
 struct replica_record {
     uint32_t record; /* number in brokers.records, from 1; 0: a hole (Chronik) */

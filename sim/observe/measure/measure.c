@@ -232,6 +232,20 @@ struct spurious measures_spurious(const struct measures *measures)
     return measures_of_topics(measures) ? all->spurious : (struct spurious){0};
 }
 
+size_t measures_partition_gaps(const struct measures *measures, const struct partition_gap **gaps)
+{
+    const struct partition_episodes *all = state_of(measures, &family_partitions);
+    *gaps = all->gaps;
+    return measures_of_topics(measures) ? all->gap_count : 0;
+}
+
+size_t measures_long_waits(const struct measures *measures, const struct stall **stalls)
+{
+    const struct produce_waits *waits = state_of(measures, &family_produce_waits);
+    *stalls = waits->long_waits;
+    return measures_of_topics(measures) ? waits->long_count : 0;
+}
+
 uint32_t measures_stalls(const struct measures *measures, const struct stalled **partitions)
 {
     const struct produce_waits *waits = state_of(measures, &family_produce_waits);

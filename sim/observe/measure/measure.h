@@ -186,7 +186,7 @@ uint32_t measures_episodes(const struct measures *measures, const struct episode
 uint32_t measures_campaigns(const struct measures *measures, const struct campaign **campaigns);
 /* Terms in the order in which they were begun. */
 uint32_t measures_terms(const struct measures *measures, const struct term_begun **terms);
-/* Of all partitions, in the order in which they began; 0: the plan has no topics. */
+/* Of all partitions, in the order in which they were noticed; 0: the plan has no topics. */
 uint32_t measures_partitions(const struct measures *measures,
                              const struct partition_episode **episodes);
 /* Elections of healthy partitions, and the times from one to the next of the same partition. */

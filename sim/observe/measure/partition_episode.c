@@ -23,6 +23,7 @@ static void init(struct partition_episodes *episodes, uint32_t partition,
         .stopped_ns = UINT64_MAX,
         .end_ns = UINT64_MAX,
         .produced_ns = UINT64_MAX,
+        .acked_ns = UINT64_MAX,
         .partition = partition,
         .lost = state->leader,
         .cause = (uint8_t)cause,
@@ -40,45 +41,37 @@ static void begin(struct partition_episodes *episodes, uint32_t partition,
     init(episodes, partition, cause, begin_ns);
 }
 
-/* What was decided while the leader served is being done now. */
+/* What was decided while the leader led is being done now. If it is replaced, the episode counts
+ * from the fault, but not from before it took over. */
 static void begin_decided(struct partition_episodes *episodes, uint32_t partition, uint64_t now_ns)
 {
     struct partition_state *state = &episodes->states[partition];
-    bool decided = state->decided_ns != UINT64_MAX;
-    begin(episodes, partition,
-          decided ? (enum partition_cause)state->decided_cause : PARTITION_LOST_UNPLANNED,
-          decided ? state->decided_ns : now_ns);
+    if (state->decided_ns == UINT64_MAX) {
+        begin(episodes, partition, PARTITION_LOST_UNPLANNED, now_ns);
+        return;
+    }
+    uint64_t fault_ns = max_u64(state->fault_ns, last(episodes, partition)->end_ns);
+    begin(episodes, partition, (enum partition_cause)state->decided_cause,
+          state->agreed == state->leader ? state->decided_ns
+                                         : min_u64(fault_ns, state->decided_ns));
     last(episodes, partition)->decided_ns = state->decided_ns;
     state->decided_ns = UINT64_MAX;
 }
 
-static void stop(struct partition_episodes *episodes, uint32_t partition, uint64_t now_ns)
+static void stop(struct partition_episodes *episodes, uint32_t partition)
 {
     struct partition_state *state = &episodes->states[partition];
     if (state->stopped)
         return;
     state->stopped = true;
-    state->stopped_ns = now_ns;
     state->spurious_ns = UINT64_MAX;
-    episodes->stopped_count++;
-    episodes->stopped_ns += now_ns;
-    if (last(episodes, partition)->stopped_ns == UINT64_MAX)
-        last(episodes, partition)->stopped_ns = now_ns;
     episodes->tally.now[COUNT_LEADERLESS]++;
 }
 
-static void go_on(struct partition_episodes *episodes, uint32_t partition, uint64_t now_ns)
+static void go_on(struct partition_episodes *episodes, uint32_t partition)
 {
-    struct partition_state *state = &episodes->states[partition];
-    if (!state->stopped)
-        return;
-    state->stopped = false;
-    episodes->tally.now[COUNT_LEADERLESS]--;
-    if (!last(episodes, partition)->lost)
-        return;
-    episodes->stopped_count--;
-    episodes->stopped_ns -= state->stopped_ns;
-    episodes->tally.now[COUNT_UNAVAILABLE_NS] += now_ns - state->stopped_ns;
+    episodes->tally.now[COUNT_LEADERLESS] -= episodes->states[partition].stopped;
+    episodes->states[partition].stopped = false;
 }
 
 static void end(struct partition_episodes *episodes, uint32_t partition, uint64_t now_ns,
@@ -86,11 +79,50 @@ static void end(struct partition_episodes *episodes, uint32_t partition, uint64_
 {
     struct partition_state *state = &episodes->states[partition];
     struct partition_episode *episode = last(episodes, partition);
-    go_on(episodes, partition, now_ns);
+    go_on(episodes, partition);
     state->open = false;
     episode->end_ns = now_ns;
     episode->leader = state->leader;
     episode->outcome = (uint8_t)outcome;
+}
+
+/* ---- gaps ---- */
+
+/* A leader that was given up may not know it, but its followers turn to the next one. */
+static bool works(struct partition_episodes *episodes, const struct cluster_state *cluster,
+                  uint32_t partition)
+{
+    const struct partition_state *state = &episodes->states[partition];
+    bool given_up = state->open && state->agreed != state->leader &&
+                    partition_cause_is_fault(last(episodes, partition)->cause);
+    struct replica_group group = {partition, state->leader, state->isr, state->min_insync};
+    return !state->stopped && !given_up &&
+           partition_acknowledges(&episodes->health, cluster, &group);
+}
+
+/* Begins or ends the partition's gap. */
+static void review(struct partition_episodes *episodes, const struct cluster_state *cluster,
+                   uint32_t partition)
+{
+    struct partition_state *state = &episodes->states[partition];
+    if (!state->leader)
+        return;
+    if (works(episodes, cluster, partition)) {
+        if (state->gap)
+            episodes->gaps[state->gap - 1].to_ns = cluster->now_ns;
+        state->gap = 0;
+        return;
+    }
+    if (!state->gap) {
+        episodes->gaps = make_room(episodes->gaps, &episodes->gap_room, episodes->gap_count + 1,
+                                   sizeof *episodes->gaps);
+        episodes->gaps[episodes->gap_count++] =
+            (struct partition_gap){cluster->now_ns, NS_MAX, partition};
+        state->gap = (uint32_t)episodes->gap_count;
+    }
+    struct partition_episode *episode = last(episodes, partition);
+    if (state->open && episode->stopped_ns == UINT64_MAX)
+        episode->stopped_ns = max_u64(episode->begin_ns, episodes->gaps[state->gap - 1].from_ns);
 }
 
 /* ---- what happens ---- */
@@ -165,11 +197,19 @@ static void decided(struct partition_episodes *episodes, const struct cluster_st
         return;
     }
     enum partition_cause cause = cause_of_decision(cluster, state->leader, record);
+    uint64_t fault_ns = cluster->now_ns;
+    if (partition_cause_is_fault(cause)) {
+        struct silence_cause silence =
+            partition_silence(&episodes->health, cluster, state->leader, record->node);
+        fault_ns = silence.since_ns;
+        cause = silence.cut ? PARTITION_LOST_ISOLATE : cause;
+    }
     if (is_spurious(cause))
         count_spurious(episodes, state, cluster->now_ns);
     if (state->open)
         return;
     state->decided_ns = cluster->now_ns;
+    state->fault_ns = fault_ns;
     state->decided_cause = (uint8_t)cause;
 }
 
@@ -201,6 +241,8 @@ static void metadata_changed(struct partition_episodes *episodes,
     uint32_t least = metadata_min_insync(brokers->layout, partition, factor);
     struct partition_state *state = &episodes->states[partition];
     uint64_t *now = episodes->tally.now;
+    state->isr = is->isr;
+    state->min_insync = (uint16_t)least;
     now[COUNT_ISR_SHRINKS] += record->detail == METADATA_ISR_SHRINK;
     now[COUNT_ISR_EXPANDS] += record->detail == METADATA_ISR_EXPAND;
     turn(&state->under_replicated, count < factor, &episodes->under_replicated,
@@ -271,7 +313,7 @@ static void left(struct partition_episodes *episodes, const struct cluster_state
         begin(episodes, partition, PARTITION_LOST_CRASH, cluster->now_ns);
     else if (!state->open)
         begin_decided(episodes, partition, cluster->now_ns);
-    stop(episodes, partition, cluster->now_ns);
+    stop(episodes, partition);
 }
 
 static void paused(struct partition_episodes *episodes, const struct cluster_state *cluster,
@@ -283,7 +325,7 @@ static void paused(struct partition_episodes *episodes, const struct cluster_sta
             continue;
         if (!state->open)
             begin(episodes, partition, PARTITION_LOST_PAUSE, cluster->now_ns);
-        stop(episodes, partition, cluster->now_ns);
+        stop(episodes, partition);
     }
 }
 
@@ -298,7 +340,7 @@ static void resumed(struct partition_episodes *episodes, const struct cluster_st
         if (state->agreed == node)
             end(episodes, partition, cluster->now_ns, PARTITION_RESUMED);
         else
-            go_on(episodes, partition, cluster->now_ns);
+            go_on(episodes, partition);
     }
 }
 
@@ -312,43 +354,82 @@ static void appended(struct partition_episodes *episodes, const struct cluster_s
         episode->produced_ns = cluster->now_ns;
 }
 
-/* What is only counted. */
-static void count(struct partition_episodes *episodes, const struct record *record)
+static void acked(struct partition_episodes *episodes, const struct record *record)
 {
-    uint64_t *now = episodes->tally.now;
-    now[COUNT_PROPOSALS] += record->kind == RECORD_METADATA_PROPOSED;
-    now[COUNT_FENCED] += record->kind == RECORD_BROKER_FENCED;
-    now[COUNT_REFUSED] +=
-        record->kind == RECORD_ELECTOR_NOTE &&
-        (record->detail == ELECTOR_NOTE_REFUSED || record->detail == ELECTOR_NOTE_NOT_PROPOSED);
+    struct partition_episode *episode = last(episodes, (uint32_t)record->index);
+    if (episode->acked_ns == UINT64_MAX && episode->outcome != PARTITION_OPEN)
+        episode->acked_ns = record->at_ns;
 }
 
-/* A hung write to the metadata log blocks the Raft loop alone: the broker still leads. */
-static bool is_loop_only(const struct node_state *node)
+/* Something happened to nodes, links or disks. */
+static void cluster_changed(struct partition_episodes *episodes,
+                            const struct cluster_state *cluster, const struct record *record)
 {
-    return node->blocked && node->holds == 0;
+    if (record->kind == RECORD_PAUSED && !broker_runs(cluster, record->node))
+        paused(episodes, cluster, record->node);
+    else if (record->kind == RECORD_RESUMED)
+        resumed(episodes, cluster, record->node);
+    if (!partition_health_observe(&episodes->health, cluster, record))
+        return;
+    uint32_t broker = record->kind == RECORD_BROKER_UNFENCED ? record->peer : record->node;
+    if (record->kind == RECORD_LINKS || record->kind == RECORD_ACTION_BEGIN ||
+        record->kind == RECORD_ACTION_END) {
+        for (uint32_t partition = 0; partition < episodes->partition_count; partition++)
+            review(episodes, cluster, partition);
+        return;
+    }
+    const struct partition_list *held = &brokers_of(cluster)->items[broker].held;
+    for (size_t i = 0; i < held->count; i++)
+        review(episodes, cluster, held->items[i]);
+}
+
+static void leader_changed(struct partition_episodes *episodes, const struct cluster_state *cluster,
+                           const struct record *record)
+{
+    if (record->kind == RECORD_PARTITION_CHANGED)
+        changed(episodes, cluster, record);
+    else if (record->kind == RECORD_PARTITION_LED)
+        led(episodes, cluster, record);
+    else
+        left(episodes, cluster, record);
+    review(episodes, cluster, (uint32_t)record->index);
 }
 
 void partition_episodes_observe(void *state, const struct cluster_state *cluster,
                                 const struct record *record)
 {
     struct partition_episodes *episodes = state;
-    if (record->kind == RECORD_APPENDED)
+    uint64_t *now = episodes->tally.now;
+    switch (record->kind) {
+    case RECORD_APPLIED:
+        break;
+    case RECORD_APPENDED:
         appended(episodes, cluster, record);
-    else if (record->kind == RECORD_PARTITION_DECIDED)
+        break;
+    case RECORD_ACKED:
+        acked(episodes, record);
+        break;
+    case RECORD_PARTITION_DECIDED:
         decided(episodes, cluster, record);
-    else if (record->kind == RECORD_PARTITION_CHANGED)
-        changed(episodes, cluster, record);
-    else if (record->kind == RECORD_PARTITION_LED)
-        led(episodes, cluster, record);
-    else if (record->kind == RECORD_PARTITION_LEFT)
-        left(episodes, cluster, record);
-    else if (record->kind == RECORD_PAUSED && !is_loop_only(cluster->nodes[record->node]))
-        paused(episodes, cluster, record->node);
-    else if (record->kind == RECORD_RESUMED)
-        resumed(episodes, cluster, record->node);
-    else
-        count(episodes, record);
+        break;
+    case RECORD_PARTITION_CHANGED:
+    case RECORD_PARTITION_LED:
+    case RECORD_PARTITION_LEFT:
+        leader_changed(episodes, cluster, record);
+        break;
+    case RECORD_METADATA_PROPOSED:
+        now[COUNT_PROPOSALS]++;
+        break;
+    case RECORD_BROKER_FENCED:
+        now[COUNT_FENCED]++;
+        break;
+    case RECORD_ELECTOR_NOTE:
+        now[COUNT_REFUSED] +=
+            record->detail == ELECTOR_NOTE_REFUSED || record->detail == ELECTOR_NOTE_NOT_PROPOSED;
+        break;
+    default:
+        cluster_changed(episodes, cluster, record);
+    }
     if (episodes->queue_count > 0)
         partition_publish_review(episodes, cluster);
 }
@@ -356,16 +437,14 @@ void partition_episodes_observe(void *state, const struct cluster_state *cluster
 void partition_episodes_mark(void *state, const struct cluster_state *cluster, uint32_t mark)
 {
     struct partition_episodes *episodes = state;
-    uint64_t *now = episodes->tally.now, ended_ns = now[COUNT_UNAVAILABLE_NS];
+    uint64_t *now = episodes->tally.now;
     uint64_t replicated_ns = episodes->under_replicated * cluster->now_ns;
     uint64_t min_isr_ns = episodes->under_min_isr * cluster->now_ns;
     uint64_t offline_ns = episodes->offline * cluster->now_ns;
-    now[COUNT_UNAVAILABLE_NS] += episodes->stopped_count * cluster->now_ns - episodes->stopped_ns;
     now[COUNT_UNDER_REPLICATED_NS] += replicated_ns;
     now[COUNT_UNDER_MIN_ISR_NS] += min_isr_ns;
     now[COUNT_OFFLINE_NS] += offline_ns;
     tally_mark(&episodes->tally, mark);
-    now[COUNT_UNAVAILABLE_NS] = ended_ns;
     now[COUNT_UNDER_REPLICATED_NS] -= replicated_ns;
     now[COUNT_UNDER_MIN_ISR_NS] -= min_isr_ns;
     now[COUNT_OFFLINE_NS] -= offline_ns;
@@ -386,7 +465,8 @@ void partition_episodes_open(void *state, const struct cluster_state *cluster)
     episodes->queue_first = episodes->queue_count = 0;
     episodes->witness = RAFT_NONE;
     episodes->spurious = (struct spurious){0};
-    episodes->stopped_count = episodes->stopped_ns = 0;
+    episodes->gap_count = 0;
+    partition_health_open(&episodes->health, cluster);
     episodes->under_replicated = episodes->under_min_isr = episodes->offline = 0;
     for (uint32_t partition = 0; partition < partitions; partition++) {
         episodes->states[partition] = (struct partition_state){.decided_ns = UINT64_MAX,
@@ -404,5 +484,7 @@ void partition_episodes_close(void *state)
     free(episodes->states);
     free(episodes->items);
     free(episodes->queue);
+    free(episodes->gaps);
+    partition_health_close(&episodes->health);
     *episodes = (struct partition_episodes){0};
 }

@@ -1,10 +1,13 @@
 /* Times without a leader of each partition, and elections that no loss called for: what took the
  * leader away, who decided, and how long each part took.
  *
- * A partition serves while the broker that took it over last runs and believes that it leads. */
+ * A partition is led while the broker that took it over last runs and believes that it leads. That
+ * leader works while it can also acknowledge. An episode is a time in which a leader is lost or
+ * replaced; a gap is any time without a working leader, in an episode or not. */
 #ifndef SIM_OBSERVE_MEASURE_PARTITION_EPISODE_H
 #define SIM_OBSERVE_MEASURE_PARTITION_EPISODE_H
 
+#include "sim/observe/judge/partition_health.h"
 #include "sim/observe/measure/metric.h"
 
 /* X(id, name, words on the page, help) */
@@ -35,6 +38,17 @@ const char *partition_cause_name(enum partition_cause cause);
 const char *partition_cause_words(enum partition_cause cause);
 const char *partition_cause_help(enum partition_cause cause);
 
+/* Did a fault of its broker take the leader away, and not a decision to move a healthy one? */
+static inline bool partition_cause_is_fault(enum partition_cause cause)
+{
+    return cause == PARTITION_LOST_CRASH || cause == PARTITION_LOST_PAUSE ||
+           cause == PARTITION_LOST_ISOLATE || cause == PARTITION_LOST_SESSION;
+}
+
+/* The fault that took leaders away most often; without any, the most frequent other cause; START:
+ * no leader ever changed. */
+enum partition_cause partition_usual_cause(const uint64_t counts[PARTITION_CAUSE_COUNT]);
+
 enum partition_outcome {
     PARTITION_OPEN,
     PARTITION_ELECTED,
@@ -42,34 +56,43 @@ enum partition_outcome {
     PARTITION_KEPT,    /* a leader that served all the time was elected again */
 };
 
-/* Absolute times; UINT64_MAX: not reached. It begins with the loss of the leader, or with the
- * decision to replace one that serves. */
+/* Absolute times; UINT64_MAX: not reached. It begins with the fault that cost the leader its
+ * leadership, or with the decision to replace a healthy one. */
 struct partition_episode {
     uint64_t begin_ns;
     uint64_t decided_ns;   /* the first decision after a loss, else the last before it */
     uint64_t elected_ns;   /* its first change of the leader was applied somewhere */
     uint64_t published_ns; /* every running broker has applied that */
-    uint64_t stopped_ns;   /* its leader stopped serving: later than begin_ns if it was replaced */
-    uint64_t end_ns;       /* a leader serves */
+    uint64_t stopped_ns;   /* its leader stopped working: at begin_ns, or later */
+    uint64_t end_ns;       /* a broker leads */
     uint64_t produced_ns;  /* that leader stored a client's record */
+    uint64_t acked_ns;     /* a client got the first acknowledgement after the end */
     uint32_t partition;
     uint16_t lost, leader; /* brokers; 0: none */
     uint8_t cause;         /* enum partition_cause */
     uint8_t outcome;       /* enum partition_outcome */
 };
 
+/* A time without a working leader, after the partition's first. */
+struct partition_gap {
+    uint64_t from_ns, to_ns; /* to_ns: NS_MAX while it lasts */
+    uint32_t partition;
+};
+
 /* One partition, as far as episodes need it. */
 struct partition_state {
     uint64_t decided_ns;  /* the last decision while it served; UINT64_MAX: none is under way */
-    uint64_t stopped_ns;  /* it has not served since */
+    uint64_t fault_ns;    /* the fault that led to that decision; without one, the decision */
     uint64_t spurious_ns; /* its healthy leader was last elected anew; UINT64_MAX: not yet */
     uint32_t epoch, agreed_epoch;
-    uint32_t episode;      /* position of its last one */
-    uint16_t leader;       /* the broker that took it over last; 0: none yet */
-    uint16_t agreed;       /* whom the metadata names */
-    uint8_t decided_cause; /* enum partition_cause */
-    bool led;              /* that broker has not left it */
-    bool open, stopped;    /* in an episode; it does not serve */
+    uint32_t episode;         /* position of its last one */
+    uint32_t gap;             /* 1 + position of the gap that lasts; 0: none */
+    uint16_t isr, min_insync; /* by the metadata */
+    uint16_t leader;          /* the broker that took it over last; 0: none yet */
+    uint16_t agreed;          /* whom the metadata names */
+    uint8_t decided_cause;    /* enum partition_cause */
+    bool led;                 /* that broker has not left it */
+    bool open, stopped;       /* in an episode; it is not led */
     bool under_replicated, under_min_isr, offline;
 };
 
@@ -79,7 +102,6 @@ enum partition_count {
     COUNT_SPURIOUS,
     COUNT_UNCLEAN,
     COUNT_LEADER_CHANGES,
-    COUNT_UNAVAILABLE_NS,
     COUNT_LEADERLESS, /* now */
     COUNT_REFUSED,
     COUNT_PROPOSALS,
@@ -105,8 +127,10 @@ struct partition_episodes {
     struct unpublished *queue; /* ascending by index, from queue_first on */
     uint32_t partition_count, count;
     size_t state_room, room, queue_first, queue_count, queue_room;
-    uint32_t witness;                   /* a broker that may lag behind the queue's first */
-    uint64_t stopped_count, stopped_ns; /* that served once and do not now; the sum of since when */
+    uint32_t witness;           /* a broker that may lag behind the queue's first */
+    struct partition_gap *gaps; /* in the order in which they began */
+    size_t gap_count, gap_room;
+    struct partition_health health;
     uint64_t under_replicated, under_min_isr, offline; /* partitions that are so now */
     struct tally tally;
     struct spurious spurious;
@@ -117,6 +141,9 @@ void partition_episodes_observe(void *episodes, const struct cluster_state *clus
                                 const struct record *record);
 void partition_episodes_mark(void *episodes, const struct cluster_state *cluster, uint32_t mark);
 void partition_episodes_close(void *episodes);
+
+/* Returns how many there are. */
+size_t measures_partition_gaps(const struct measures *measures, const struct partition_gap **gaps);
 
 /* The episode's change was applied somewhere now: waits until all running brokers have. */
 void partition_publish(struct partition_episodes *episodes, const struct cluster_state *cluster,

@@ -4,9 +4,6 @@
 
 #include "sim/observe/measure/produce_waits.h"
 
-/* Followers fetch at least each half second: a healthy acknowledgement takes no longer. */
-#define STALL_MIN_NS NS_PER_S
-
 static uint64_t overlap_ns(const struct partition_outage *a, const struct partition_outage *b)
 {
     uint64_t from_ns = a->from_ns > b->from_ns ? a->from_ns : b->from_ns;
@@ -22,6 +19,12 @@ bool partition_outage_has(const struct partition_outage *outage,
     return own && own->begin_ns == episode->begin_ns && own->lost == episode->lost &&
            own->cause == episode->cause &&
            (own->outcome == PARTITION_OPEN) == (episode->outcome == PARTITION_OPEN);
+}
+
+bool partition_outage_is_late(const struct partition_outage *outage)
+{
+    return outage->episode && partition_cause_is_fault(outage->episode->cause) &&
+           outage->length_ns < outage->to_ns - outage->from_ns;
 }
 
 /* Waits begin with a record each, so those that mostly overlap are one. */

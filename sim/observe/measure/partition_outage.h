@@ -7,7 +7,7 @@
 
 struct partition_outage {
     uint64_t from_ns, to_ns; /* to: the run's end, if it is open */
-    /* Time without a leader, 0 if the old one served until the next did; or time without an
+    /* Time without a working leader, 0 if the old one worked until the next did; or time without an
      * acknowledgement. */
     uint64_t length_ns;
     uint32_t partition; /* of those that had it together, the one with the longest */
@@ -24,6 +24,10 @@ enum { PARTITION_OUTAGES_MAX = 16 };
  * last. */
 uint32_t measures_partition_outages(const struct measures *measures,
                                     struct partition_outage outages[PARTITION_OUTAGES_MAX]);
+
+/* Did a fault cost the leader its leadership although it worked for some of the time? Then the
+ * failover took longer than the outage. */
+bool partition_outage_is_late(const struct partition_outage *outage);
 
 /* Is the time without a leader one of those that this outage stands for? */
 bool partition_outage_has(const struct partition_outage *outage,

@@ -17,6 +17,12 @@ static void end_stall(struct produce_waits *waits, struct stalled *stalled, uint
     stalled->since_ns = now_ns;
     if (now_ns - from_ns > stalled->longest.to_ns - stalled->longest.from_ns)
         stalled->longest = (struct stall){.from_ns = from_ns, .to_ns = now_ns};
+    if (now_ns - from_ns >= STALL_MIN_NS) {
+        waits->long_waits = make_room(waits->long_waits, &waits->long_room, waits->long_count + 1,
+                                      sizeof *waits->long_waits);
+        waits->long_waits[waits->long_count++] =
+            (struct stall){.from_ns = from_ns, .to_ns = now_ns};
+    }
     keep_longest(&waits->longest_ns[0], from_ns, now_ns);
     for (uint32_t i = 0; i < waits->scenario->window_count; i++) {
         const struct window *window = &waits->scenario->windows[i];
@@ -92,7 +98,7 @@ void produce_waits_open(void *state, const struct cluster_state *cluster)
         waits->partitions[i] = (struct stalled){0};
     for (uint32_t i = 0; i <= scenario->window_count; i++)
         waits->longest_ns[i] = 0;
-    waits->record_count = 0;
+    waits->record_count = waits->long_count = 0;
 }
 
 void produce_waits_close(void *state)
@@ -101,5 +107,6 @@ void produce_waits_close(void *state)
     free(waits->records);
     free(waits->partitions);
     free(waits->longest_ns);
+    free(waits->long_waits);
     *waits = (struct produce_waits){0};
 }

@@ -4,6 +4,9 @@
 
 #include "sim/observe/measure/metric.h"
 
+/* Followers fetch at least each half second: a healthy acknowledgement takes no longer. */
+#define STALL_MIN_NS NS_PER_S
+
 /* One record: first sent, and how long its client waited for the acknowledgement. */
 struct produce_wait {
     uint64_t sent_ns, took_ns;
@@ -34,6 +37,8 @@ struct produce_waits {
     const struct scenario *scenario;
     uint64_t *longest_ns; /* [0] of the run, [1 + window] */
     size_t longest_room;
+    struct stall *long_waits; /* of STALL_MIN_NS or more, in the order in which they ended */
+    size_t long_count, long_room;
 };
 
 void produce_waits_open(void *waits, const struct cluster_state *cluster);
@@ -45,5 +50,7 @@ void produce_waits_close(void *waits);
 
 /* Of each partition; returns how many there are. */
 uint32_t measures_stalls(const struct measures *measures, const struct stalled **partitions);
+/* All waits of STALL_MIN_NS or more, of any partition; returns how many there are. */
+size_t measures_long_waits(const struct measures *measures, const struct stall **stalls);
 
 #endif

@@ -6,7 +6,9 @@ enum row {
     PUBLISH,
     PRODUCE,
     TOTAL,
+    ACKED,
     UNAVAILABLE,
+    LONGEST_OUTAGE,
     LEADER_CHANGES,
     ELECTIONS,
     SPURIOUS,
@@ -31,13 +33,17 @@ static const struct metric metrics[] = {
                METRIC_PARTITION},
     [PUBLISH] = {"publish_ms", "commit until every running broker has applied it", UNIT_MS,
                  METRIC_PARTITION},
-    [PRODUCE] = {"produce_ms", "a leader works, to the first record that it stores", UNIT_MS,
+    [PRODUCE] = {"produce_ms", "a broker leads, to the first record that it stores", UNIT_MS,
                  METRIC_PARTITION},
-    [TOTAL] = {"total_ms", "loss, or decision to replace a healthy leader, until a leader works",
+    [TOTAL] = {"total_ms", "fault, or decision to replace a healthy leader, until a broker leads",
                UNIT_MS, METRIC_PARTITION},
+    [ACKED] = {"acked_ms", "the same, until a producer then gets an acknowledgement", UNIT_MS,
+               METRIC_PARTITION},
     [UNAVAILABLE] = {"partition.unavailable_ms",
-                     "time without a working leader after the first, all partitions together",
-                     UNIT_MS, METRIC_RUN},
+                     "time without a leader that can acknowledge, all partitions together", UNIT_MS,
+                     METRIC_RUN},
+    [LONGEST_OUTAGE] = {"partition.longest_outage_ms", "the longest such time of one partition",
+                        UNIT_MS, METRIC_RUN},
     [LEADER_CHANGES] = {"partition.leader_changes", "another broker took a partition over",
                         UNIT_COUNT, METRIC_RUN},
     [ELECTIONS] = {"partition.elections", "leaders of partitions that electors decided on",
@@ -47,7 +53,7 @@ static const struct metric metrics[] = {
                   METRIC_RUN},
     [UNCLEAN] = {"partition.unclean", "of these, a replica out of sync was chosen", UNIT_COUNT,
                  METRIC_RUN},
-    [LEADERLESS] = {"partition.leaderless", "partitions without a working leader at the end",
+    [LEADERLESS] = {"partition.leaderless", "partitions that no running broker leads at the end",
                     UNIT_COUNT, METRIC_RUN},
     [REFUSED] = {"elector.refused", "decisions of electors that were not proposed", UNIT_COUNT,
                  METRIC_RUN},
@@ -92,7 +98,10 @@ static struct value partition(const struct partition_episode *episode, uint32_t 
         return value_between(episode->end_ns, episode->produced_ns);
     case TOTAL:
         return value_between(episode->begin_ns, episode->end_ns);
+    case ACKED:
+        return value_between(episode->begin_ns, episode->acked_ns);
     case UNAVAILABLE:
+    case LONGEST_OUTAGE:
     case LEADER_CHANGES:
     case ELECTIONS:
     case SPURIOUS:
@@ -137,19 +146,51 @@ static enum partition_count count_of(uint32_t row)
                                                       [UNDER_REPLICATED] =
                                                           COUNT_UNDER_REPLICATED_NS,
                                                       [UNDER_MIN_ISR] = COUNT_UNDER_MIN_ISR_NS,
-                                                      [OFFLINE] = COUNT_OFFLINE_NS,
-                                                      [UNAVAILABLE] = COUNT_UNAVAILABLE_NS};
+                                                      [OFFLINE] = COUNT_OFFLINE_NS};
     return counts[row];
+}
+
+/* How much of the gap lies in the period. */
+static uint64_t gap_ns(const struct partition_gap *gap, const struct period *period)
+{
+    uint64_t from_ns = max_u64(gap->from_ns, period->from_ns);
+    uint64_t to_ns = min_u64(gap->to_ns, period->to_ns);
+    return to_ns > from_ns ? to_ns - from_ns : 0;
+}
+
+static struct value unavailable(const struct partition_episodes *all, const struct period *period)
+{
+    uint64_t total_ns = 0;
+    for (size_t i = 0; i < all->gap_count; i++)
+        total_ns += gap_ns(&all->gaps[i], period);
+    return value_ms(total_ns);
+}
+
+/* The wait for the first leader counts only if none came. */
+static struct value longest_outage(const struct partition_episodes *all,
+                                   const struct period *period)
+{
+    uint64_t longest_ns = 0;
+    for (uint32_t partition = 0; partition < all->partition_count; partition++)
+        if (!all->states[partition].leader)
+            return value_ms(period->to_ns - period->from_ns);
+    for (size_t i = 0; i < all->gap_count; i++)
+        longest_ns = max_u64(longest_ns, gap_ns(&all->gaps[i], period));
+    return value_ms(longest_ns);
 }
 
 static struct value value(const void *state, const struct measures *measures, uint32_t row,
                           const struct period *period)
 {
     const struct tally *tally = &((const struct partition_episodes *)state)->tally;
+    if (row == UNAVAILABLE)
+        return unavailable(state, period);
+    if (row == LONGEST_OUTAGE)
+        return longest_outage(state, period);
     if (row == LEADERLESS)
         return tally_at_end(tally, measures, COUNT_LEADERLESS, period);
     struct value value = tally_value(tally, measures, count_of(row), period);
-    if (row == UNAVAILABLE || row == UNDER_REPLICATED || row == UNDER_MIN_ISR || row == OFFLINE)
+    if (row == UNDER_REPLICATED || row == UNDER_MIN_ISR || row == OFFLINE)
         value.number /= (double)NS_PER_MS;
     if (row == PROPOSAL_RATE && period->to_ns == period->from_ns)
         return (struct value){0};
@@ -171,8 +212,8 @@ const struct family family_partitions = {
     .of_topics = true,
     .kinds = KINDS(RECORD_PARTITION_DECIDED, RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED,
                    RECORD_PARTITION_LEFT, RECORD_ELECTOR_NOTE, RECORD_METADATA_PROPOSED,
-                   RECORD_BROKER_FENCED, RECORD_APPENDED, RECORD_APPLIED, RECORD_CRASHED,
-                   RECORD_PAUSED, RECORD_RESUMED),
+                   RECORD_BROKER_FENCED, RECORD_APPENDED, RECORD_ACKED, RECORD_APPLIED,
+                   PARTITION_HEALTH_RECORDS),
     .state_size = sizeof(struct partition_episodes),
     .open = partition_episodes_open,
     .observe = partition_episodes_observe,

@@ -3,6 +3,8 @@
 #include <stdlib.h>
 
 #include "sim/cluster/brokers/state.h"
+#include "sim/observe/measure/partition_episode.h"
+#include "sim/observe/measure/produce_waits.h"
 
 struct latest {
     uint32_t change; /* 1 + position of the partition's latest; 0: none */
@@ -167,32 +169,86 @@ static uint32_t gauges_of(const struct isr_change *change, const struct metadata
            (uint32_t)(in_sync < topic->replication_factor) << GAUGE_UNDER_REPLICATED;
 }
 
-size_t isr_readings(const struct isr_history *history, const struct metadata_layout *layout,
-                    struct isr_reading **readings)
+/* One more partition counts for a gauge, or one fewer. */
+struct step {
+    uint64_t at_ns;
+    uint32_t gauge;
+    bool up;
+};
+
+struct steps {
+    struct step *items;
+    size_t count, room;
+};
+
+static void add_step(struct steps *steps, struct step step)
+{
+    steps->items = make_room(steps->items, &steps->room, steps->count + 1, sizeof *steps->items);
+    steps->items[steps->count++] = step;
+}
+
+static void add_changes(struct steps *steps, const struct isr_history *history,
+                        const struct metadata_layout *layout)
 {
     uint32_t *gauges = allocate(history->partition_count + 1u, sizeof *gauges);
     bool *begun = allocate(history->partition_count + 1u, sizeof *begun);
-    struct isr_reading *items = NULL, now = {0};
-    size_t count = 0, room = 0;
     for (size_t i = 0; i < history->count; i++) {
         const struct isr_change *change = &history->changes[i];
-        uint32_t was = gauges[change->partition];
         begun[change->partition] |= change->leader != 0;
-        uint32_t is = begun[change->partition]
-                          ? gauges_of(change, metadata_topic(layout, change->partition))
-                          : 0;
-        gauges[change->partition] = is;
-        for (uint32_t gauge = 0; gauge < ISR_GAUGE_COUNT; gauge++)
-            now.counts[gauge] += (is >> gauge & 1) - (was >> gauge & 1);
-        now.at_ns = change->at_ns;
-        if (is == was && count > 0)
+        if (!begun[change->partition])
             continue;
-        if (count == 0 || items[count - 1].at_ns < now.at_ns)
-            items = make_room(items, &room, ++count, sizeof *items);
-        items[count - 1] = now;
+        uint32_t is = gauges_of(change, metadata_topic(layout, change->partition));
+        for (uint32_t gauge = 0; gauge < ISR_GAUGE_COUNT; gauge++)
+            if ((is ^ gauges[change->partition]) >> gauge & 1)
+                add_step(steps, (struct step){change->at_ns, gauge, is >> gauge & 1});
+        gauges[change->partition] = is;
     }
     free(gauges);
     free(begun);
+}
+
+static void add_outages(struct steps *steps, const struct measures *measures)
+{
+    const struct partition_gap *gaps;
+    const struct stall *waits;
+    size_t gap_count = measures_partition_gaps(measures, &gaps);
+    size_t wait_count = measures_long_waits(measures, &waits);
+    for (size_t i = 0; i < gap_count; i++) {
+        add_step(steps, (struct step){gaps[i].from_ns, GAUGE_UNAVAILABLE, true});
+        if (gaps[i].to_ns != NS_MAX)
+            add_step(steps, (struct step){gaps[i].to_ns, GAUGE_UNAVAILABLE, false});
+    }
+    for (size_t i = 0; i < wait_count; i++) {
+        add_step(steps, (struct step){waits[i].from_ns, GAUGE_WAITING, true});
+        add_step(steps, (struct step){waits[i].to_ns, GAUGE_WAITING, false});
+    }
+}
+
+static int earlier(const void *a, const void *b)
+{
+    uint64_t x = ((const struct step *)a)->at_ns, y = ((const struct step *)b)->at_ns;
+    return (x > y) - (x < y);
+}
+
+size_t isr_readings(const struct isr_history *history, const struct metadata_layout *layout,
+                    const struct measures *measures, struct isr_reading **readings)
+{
+    struct steps steps = {0};
+    add_changes(&steps, history, layout);
+    add_outages(&steps, measures);
+    if (steps.count > 0)
+        qsort(steps.items, steps.count, sizeof *steps.items, earlier);
+    struct isr_reading *items = allocate(steps.count + 1, sizeof *items);
+    size_t last = 0;
+    for (size_t i = 0; i < steps.count; i++) {
+        const struct step *step = &steps.items[i];
+        if (step->at_ns > items[last].at_ns) {
+            items[last + 1] = items[last];
+            items[++last].at_ns = step->at_ns;
+        }
+        items[last].counts[step->gauge] += step->up ? 1 : UINT32_MAX;
+    }
+    free(steps.items);
     *readings = items;
-    return count;
+    return last + 1;
 }

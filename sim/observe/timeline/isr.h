@@ -3,7 +3,7 @@
 #ifndef SIM_OBSERVE_TIMELINE_ISR_H
 #define SIM_OBSERVE_TIMELINE_ISR_H
 
-#include "sim/cluster/stream.h"
+#include "sim/observe/measure/measure.h"
 
 /* A partition from an instant on. */
 struct isr_change {
@@ -37,6 +37,8 @@ const struct isr_change *isr_before(const struct isr_history *history,
 
 /* What operators watch: how many partitions are so. X(id, words) */
 #define ISR_GAUGES(X)                                                                              \
+    X(UNAVAILABLE, "unavailable")                                                                  \
+    X(WAITING, "producer waits")                                                                   \
     X(NO_LEADER, "without a leader")                                                               \
     X(UNDER_MIN_ISR, "under min ISR")                                                              \
     X(UNDER_REPLICATED, "under-replicated")
@@ -58,6 +60,6 @@ struct isr_reading {
 /* The gauges wherever one of them changes, oldest first. A partition counts from its first leader
  * on. The caller frees *readings. */
 size_t isr_readings(const struct isr_history *history, const struct metadata_layout *layout,
-                    struct isr_reading **readings);
+                    const struct measures *measures, struct isr_reading **readings);
 
 #endif

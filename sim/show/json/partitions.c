@@ -34,6 +34,7 @@ static cJSON *tree_of_episode(const struct scenario *scenario,
     tree_add_between(item, "publish_ms", episode->elected_ns, episode->published_ns);
     tree_add_between(item, "produce_ms", episode->end_ns, episode->produced_ns);
     tree_add_between(item, "total_ms", episode->begin_ns, episode->end_ns);
+    tree_add_between(item, "acked_ms", episode->begin_ns, episode->acked_ns);
     return item;
 }
 

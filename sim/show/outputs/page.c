@@ -50,13 +50,14 @@ static void write_page(const struct report *report, FILE *out)
     page_verdict(&page);
     page_lateness(&page);
     page_violation(&page);
+    page_partitions(&page);
+    bool partitions_drawn = page_partition_picture(&page);
     page_elections(&page);
     page_terms(&page);
     page_members(&page);
     page_panics(&page);
     page_processes(&page);
-    page_partitions(&page);
-    if (!page_partition_picture(&page) || page.episode_count > 1)
+    if (!partitions_drawn || page.episode_count > 1)
         page_picture(&page);
     page_expected(&page);
     (report->live ? page_live_foot : page_foot)(&page);

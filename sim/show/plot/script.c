@@ -37,7 +37,7 @@ struct sheet {
     const struct plot *plot;
     FILE *out;
     struct text foot; /* the command that draws this run again */
-    uint32_t lanes, gauges, terms, legend, end;
+    uint32_t faults, gauges, lanes, terms, legend, end;
 };
 
 /* ---- places and words ---- */
@@ -116,12 +116,18 @@ static void title(const struct sheet *sheet)
     run_outages_text(run, &text);
     if (!text.count)
         text_add(&text, "%s simulated", short_duration(run->simulated_ns).text);
-    text_add(&text, "; %u node%s", scenario->node_count, scenario->node_count == 1 ? "" : "s");
+    if (scenario->layout.partition_count) { /* their outages take the whole line */
+        put(sheet, MARGIN, SUBTITLE, text_of(&text), "left font ',10'");
+        text_clear(&text);
+    }
+    text_add(&text, "%s%u node%s", text.count ? "; " : "", scenario->node_count,
+             scenario->node_count == 1 ? "" : "s");
     if (scenario->preset)
         text_add(&text, ", preset %s", scenario->preset);
     text_add(&text, ", %s events, trace %016" PRIx64, short_count(run->events).text,
              run->trace_hash);
-    put(sheet, MARGIN, SUBTITLE, text_of(&text), "left font ',10' tc rgb '" GREY "'");
+    put(sheet, MARGIN, sheet->faults - (HEAD - SUBTITLE), text_of(&text),
+        "left font ',10' tc rgb '" GREY "'");
     text_close(&name);
     text_close(&text);
 }
@@ -141,7 +147,7 @@ static void faults(const struct sheet *sheet)
     const struct plot *plot = sheet->plot;
     if (!plot->fault_count)
         return;
-    begin_panel(sheet, HEAD, sheet->lanes);
+    begin_panel(sheet, sheet->faults, sheet->gauges);
     fprintf(sheet->out, "set yrange [%u:0]\nunset border\nunset tics\nunset grid\n",
             plot_rows(plot));
     fprintf(sheet->out,
@@ -161,24 +167,20 @@ static void lanes(const struct sheet *sheet)
 {
     const struct plot *plot = sheet->plot;
     const struct scenario *scenario = plot->report->run->scenario;
-    begin_panel(sheet, sheet->lanes, sheet->gauges - GAP);
+    begin_panel(sheet, sheet->lanes, sheet->terms - GAP);
     struct text caption = {0}, top = {0};
-    text_add(&caption, "node");
+    text_add(&caption, scenario->layout.partition_count ? "role in the quorum" : "node");
     if (plot->lane_count < scenario->node_count)
         text_add(&caption, " (the %u of %u with the most changes)", plot->lane_count,
                  scenario->node_count);
-    put(sheet, MARGIN - 4, (sheet->lanes + sheet->gauges - GAP) / 2, text_of(&caption),
+    put(sheet, MARGIN - 4, (sheet->lanes + sheet->terms - GAP) / 2, text_of(&caption),
         "center rotate font ',10'");
     for (uint32_t i = 0; i < plot->lane_count; i++)
         put(sheet, PLOT_LEFT - 8, sheet->lanes + i * LANE + LANE / 2,
             short_name(scenario->nodes[plot->lanes[i]].name, NAME_COLUMNS).text,
             "right font ',11'");
     text_add(&top, "%u.5", plot->lane_count);
-    fprintf(sheet->out,
-            "set yrange [0.5:%s]\nunset ytics\nset xtics nomirror out scale 0.6 format ''\nset "
-            "border 3 lc rgb '" GREY "'\nset grid xtics lc rgb "
-            "'#dddddd' lt 1\n",
-            text_of(&top));
+    fprintf(sheet->out, "set yrange [0.5:%s]\nunset ytics\n", text_of(&top));
     begin_plot(sheet, "0.5", text_of(&top));
     const char *join = "";
     for (size_t i = 0; i < countof(order); i++) {
@@ -199,8 +201,15 @@ static void lanes(const struct sheet *sheet)
 /* How many partitions lacked a leader or replicas: a panel for each kind that occurred. */
 static void gauges(const struct sheet *sheet)
 {
-    static const char *const colours[ISR_GAUGE_COUNT] = {"#000000", "#cc79a7", "#e69f00"};
+    static const char *const colours[ISR_GAUGE_COUNT] = {[GAUGE_UNAVAILABLE] = "#d55e00",
+                                                         [GAUGE_WAITING] = "#0072b2",
+                                                         [GAUGE_NO_LEADER] = "#000000",
+                                                         [GAUGE_UNDER_MIN_ISR] = "#cc79a7",
+                                                         [GAUGE_UNDER_REPLICATED] = "#e69f00"};
     uint32_t y = sheet->gauges;
+    if (sheet->lanes > y)
+        put(sheet, MARGIN - 4, (y + sheet->lanes - GAP) / 2, "partitions",
+            "center rotate font ',10'");
     for (enum isr_gauge gauge = 0; gauge < ISR_GAUGE_COUNT; gauge++) {
         uint32_t most = sheet->plot->most[gauge];
         struct text top = {0};
@@ -345,12 +354,11 @@ static void arrange(struct sheet *sheet)
     add_command(&sheet->foot, "again  ", text_of(&command), COMMAND_COLUMNS);
     text_close(&command);
     uint32_t rows = plot_rows(sheet->plot);
-    sheet->lanes = HEAD + rows * ROW
-    +(rows ? 4 : 0);
-    sheet->gauges = sheet->lanes + sheet->plot->lane_count * LANE + GAP;
-    sheet->terms = sheet->gauges;
+    sheet->faults = HEAD + (sheet->plot->report->run->scenario->layout.partition_count ? ROW : 0);
+    sheet->gauges = sheet->lanes = sheet->faults + (rows ? rows * ROW + 4 : 0);
     for (uint32_t gauge = 0; gauge < ISR_GAUGE_COUNT; gauge++)
-        sheet->terms += sheet->plot->most[gauge] ? GAUGE : 0;
+        sheet->lanes += sheet->plot->most[gauge] ? GAUGE : 0;
+    sheet->terms = sheet->lanes + sheet->plot->lane_count * LANE + GAP;
     sheet->legend = sheet->terms + TERMS + AXIS;
     sheet->end = sheet->legend + legend(sheet, false) * LEGEND_ROW + GAP +
                  foot_rows(sheet) * FOOT_ROW + FOOT_ROW;
@@ -368,8 +376,11 @@ static void write_script(const void *of, FILE *out)
             plot_duration(sheet->plot), across(PLOT_LEFT), across(PLOT_RIGHT));
     title(sheet);
     faults(sheet);
-    lanes(sheet);
+    fputs("set xtics nomirror out scale 0.6 format ''\nset border 3 lc rgb '" GREY "'\n"
+          "set grid xtics lc rgb '#dddddd' lt 1\n",
+          out);
     gauges(sheet);
+    lanes(sheet);
     legend(sheet, true);
     foot(sheet);
     terms(sheet);

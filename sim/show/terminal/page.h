@@ -49,8 +49,8 @@ size_t deeds_join(const struct cluster_state *cluster, const struct span *spans,
 /* "5 nodes, preset etcd-3.5 (tick 100 ms, ..), one-way 1-5 ms, .." */
 void settings_words(const struct scenario *scenario, struct text *text);
 
-/* "no working leader for 2.91 s of 30 s", the start included; or "". Topics add the
- * partition that had no leader for longest. */
+/* "no working leader for 2.91 s of 30 s", the start included; or "". With topics, the worst
+ * outages of partitions come first. */
 void run_outages_text(const struct run *run, struct text *text);
 
 /* "EXPECTATION MISSED" */

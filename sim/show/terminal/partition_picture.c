@@ -11,6 +11,7 @@ enum { DRAWN_MAX = 3 };
 /* X(id, glyph, colour, name): a replica at one instant. */
 #define REPLICA_LOOKS(X)                                                                           \
     X(LEADS, 'L', LOOK_LEADER, "leader")                                                           \
+    X(STUCK, '!', LOOK_CUT_LEADER, "leader that cannot acknowledge")                               \
     X(DEPOSED, 'l', LOOK_CUT_LEADER, "leader of an older epoch")                                   \
     X(IN_SYNC, '.', LOOK_FOLLOWER, "in the ISR")                                                   \
     X(OUT, 'o', LOOK_CANDIDATE, "not in the ISR")                                                  \
@@ -51,6 +52,16 @@ static bool disk_hangs(const struct page *page, uint32_t node, uint64_t at_ns)
     return false;
 }
 
+static bool is_in_gap(const struct page *page, uint32_t partition, uint64_t at_ns)
+{
+    const struct partition_gap *gaps;
+    size_t count = measures_partition_gaps(page->report->run->measures, &gaps);
+    for (size_t i = 0; i < count && gaps[i].from_ns <= at_ns; i++)
+        if (gaps[i].partition == partition && gaps[i].to_ns > at_ns)
+            return true;
+    return false;
+}
+
 static enum replica_look look_of(const struct page *page, uint32_t partition, uint32_t position,
                                  uint64_t at_ns)
 {
@@ -64,7 +75,7 @@ static enum replica_look look_of(const struct page *page, uint32_t partition, ui
     if (is_at(page, broker, at_ns, LOOK_HELD))
         return REPLICA_HELD;
     if (is && is->leader == broker)
-        return REPLICA_LEADS;
+        return is_in_gap(page, partition, at_ns) ? REPLICA_STUCK : REPLICA_LEADS;
     if (is && (is->leading & metadata_at(position)))
         return REPLICA_DEPOSED;
     return is && (is->isr & metadata_at(position)) ? REPLICA_IN_SYNC : REPLICA_OUT;
@@ -130,7 +141,10 @@ static void draw_partition(const struct page *page, struct lanes *lanes,
     doc_print(&lanes->body, "  %s", partition_name(page->scenario, outage->partition).text);
     if (outage->alike)
         doc_print(&lanes->body, " and %s more", short_count(outage->alike).text);
-    if (outage->length_ns)
+    if (partition_outage_is_late(outage) && !outage->open)
+        doc_print(&lanes->body, ": a new leader after %s\n",
+                  short_duration(round_near(outage->to_ns - outage->from_ns, 3)).text);
+    else if (outage->length_ns)
         doc_print(&lanes->body, ": %s without %s\n", length.text,
                   outage->episode ? "a leader" : "an acknowledgement");
     else

@@ -97,7 +97,8 @@ static void watched_row(const struct page *page)
 {
     struct isr_reading *readings;
     struct text *text = doc_paragraph(page->doc, "", 2);
-    size_t count = isr_readings(strip_isr(page->report->strip), &page->scenario->layout, &readings);
+    size_t count = isr_readings(strip_isr(page->report->strip), &page->scenario->layout,
+                                page->report->run->measures, &readings);
     for (enum isr_gauge gauge = 0; gauge < ISR_GAUGE_COUNT; gauge++) {
         uint32_t most = 0;
         uint64_t any_ns = 0;
@@ -107,7 +108,7 @@ static void watched_row(const struct page *page)
             most = readings[i].counts[gauge] > most ? readings[i].counts[gauge] : most;
             any_ns += readings[i].counts[gauge] ? to_ns - readings[i].at_ns : 0;
         }
-        if (most)
+        if (most && gauge != GAUGE_WAITING) /* PRODUCE has the waits */
             text_add(text, "%s%s: %s partition%s, %s", text->count ? "; " : "",
                      isr_gauge_words(gauge), short_count(most).text, most == 1 ? "" : "s",
                      about((double)any_ns).text);
@@ -137,20 +138,30 @@ static uint64_t length_of(const struct partition_episode *episode)
     return episode->outcome == PARTITION_OPEN ? UINT64_MAX : episode->end_ns - episode->begin_ns;
 }
 
-/* Any loss says more than the first leader of a new partition; then the longer one. */
-static bool tells_more(const struct partition_episode *a, const struct partition_episode *b)
+/* The first elections are listed only if nothing else happened, or if they never ended. */
+static bool is_listed(const struct partitions_page *table, const struct partition_episode *episode)
 {
-    bool first = a->cause == PARTITION_LOST_START, other = b->cause == PARTITION_LOST_START;
-    return first != other ? other : length_of(a) > length_of(b);
+    return episode->cause != PARTITION_LOST_START || episode->outcome == PARTITION_OPEN ||
+           table->by_cause[PARTITION_LOST_START] == table->count;
 }
 
-/* The few that say most, in their order. */
-static uint32_t choose(const struct partitions_page *table, uint32_t *chosen)
+static bool comes_later(const struct partitions_page *table, uint32_t a, uint32_t b)
+{
+    uint64_t a_ns = table->episodes[a].begin_ns, b_ns = table->episodes[b].begin_ns;
+    return a_ns != b_ns ? a_ns > b_ns : a > b;
+}
+
+/* The longest few, in the order of time; `listed`: of how many. */
+static uint32_t choose(const struct partitions_page *table, uint32_t *chosen, uint32_t *listed)
 {
     uint32_t count = 0;
     for (uint32_t i = 0; i < table->count; i++) {
         uint32_t at = count;
-        while (at > 0 && tells_more(&table->episodes[i], &table->episodes[chosen[at - 1]]))
+        if (!is_listed(table, &table->episodes[i]))
+            continue;
+        ++*listed;
+        while (at > 0 &&
+               length_of(&table->episodes[i]) > length_of(&table->episodes[chosen[at - 1]]))
             at--;
         if (at == ROWS_MAX)
             continue;
@@ -160,7 +171,7 @@ static uint32_t choose(const struct partitions_page *table, uint32_t *chosen)
         chosen[at] = i;
     }
     for (uint32_t i = 1; i < count; i++)
-        for (uint32_t k = i; k > 0 && chosen[k - 1] > chosen[k]; k--) {
+        for (uint32_t k = i; k > 0 && comes_later(table, chosen[k - 1], chosen[k]); k--) {
             uint32_t before = chosen[k - 1];
             chosen[k - 1] = chosen[k];
             chosen[k] = before;
@@ -195,9 +206,7 @@ static void add_lost_by(const struct page *page, const struct partition_episode 
 {
     const char *words = partition_cause_words((enum partition_cause)episode->cause);
     bool of_broker =
-        episode->cause == PARTITION_LOST_CRASH || episode->cause == PARTITION_LOST_PAUSE ||
-        episode->cause == PARTITION_LOST_ISOLATE || episode->cause == PARTITION_LOST_SESSION ||
-        episode->cause == PARTITION_LOST_STOP;
+        partition_cause_is_fault(episode->cause) || episode->cause == PARTITION_LOST_STOP;
     text_add(text, "%s", words);
     if (of_broker)
         text_add(text, " %s",
@@ -244,17 +253,17 @@ static void episode_row(const struct page *page, const struct partition_episode 
     add_phase(doc, before ? UINT64_MAX : episode->begin_ns, episode->decided_ns, 7);
     add_phase(doc, episode->decided_ns, episode->elected_ns, 6);
     add_phase(doc, episode->elected_ns, episode->published_ns, 6);
-    add_phase(doc, episode->end_ns, episode->produced_ns, 7);
     if (episode->outcome == PARTITION_OPEN)
         doc_cell(doc, "open");
     else
         add_phase(doc, episode->begin_ns, episode->end_ns, 7);
+    add_phase(doc, episode->begin_ns, episode->acked_ns, 7);
     add_leader(page, episode, doc_cell(doc, ""));
 }
 
 static void episode_rows(const struct partitions_page *table)
 {
-    uint32_t chosen[ROWS_MAX], count = choose(table, chosen);
+    uint32_t chosen[ROWS_MAX], listed = 0, count = choose(table, chosen, &listed);
     static const struct doc_column columns[] = {
         {"at", .at = 2},
         {"partition", .at = NAME_COLUMN},
@@ -262,16 +271,33 @@ static void episode_rows(const struct partitions_page *table)
         {"detect", .at = 43, .narrow = DOC_HIDDEN, .right = true},
         {"elect", .at = 49, .narrow = DOC_HIDDEN, .right = true},
         {"publ.", .at = 55, .narrow = DOC_HIDDEN, .right = true},
-        {"prod.", .at = 62, .narrow = DOC_HIDDEN, .right = true},
-        {"TOTAL", .at = 69, .narrow = 43, .right = true},
+        {"TOTAL", .at = 62, .narrow = 43, .right = true},
+        {"acked", .at = 69, .narrow = DOC_HIDDEN, .right = true},
         {"leader", .at = 70, .narrow = 44},
         {0}};
     doc_table(table->page->doc, columns);
     for (uint32_t i = 0; i < count; i++)
         episode_row(table->page, &table->episodes[chosen[i]]);
-    if (table->count > count)
+    if (listed > count)
         doc_print(table->page->doc, "  .. %s more, none of them longer\n",
-                  short_count(table->count - count).text);
+                  short_count(listed - count).text);
+}
+
+/* What the columns mean that decide how long a failover takes. */
+static void notes_rows(const struct partitions_page *table)
+{
+    const struct scenario *scenario = table->page->scenario;
+    uint32_t faults = 0;
+    for (enum partition_cause cause = 0; cause < PARTITION_CAUSE_COUNT; cause++)
+        faults += partition_cause_is_fault(cause) ? table->by_cause[cause] : 0;
+    if (!faults || doc_is_narrow(table->page->doc))
+        return;
+    if (scenario->elector == &elector_kraft)
+        doc_print(table->page->doc,
+                  "  detect: until the broker's session ends (broker.session.timeout.ms, %s)\n",
+                  short_duration(scenario->elector_options.timeout_ns).text);
+    doc_print(table->page->doc,
+              "  TOTAL: from the fault until a broker leads; acked: until a producer gets on\n");
 }
 
 /* ---- clients ---- */
@@ -332,6 +358,7 @@ void page_partitions(const struct page *page)
     watched_row(page);
     reassignments_row(page);
     episode_rows(&table);
+    notes_rows(&table);
     if (produces(page->scenario))
         produce_row(page);
 }

@@ -3,6 +3,7 @@
 #include "sim/observe/judge/health.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_outage.h"
+#include "sim/observe/measure/produce_waits.h"
 #include "sim/show/terminal/page.h"
 
 /* No rule is broken: the library that is tested cannot go on. */
@@ -59,21 +60,47 @@ static bool is_long_outage(const struct page *page)
     return false;
 }
 
-/* Lost records, and the worst outage: "orders/4 without a leader for 7.95 s". */
-static void add_partition(const struct run *run, struct text *text)
+/* "orders/4 without a leader for 7.95 s", of the worst loss. */
+static void add_loss(const struct run *run, const struct partition_outage *loss, struct text *text)
+{
+    bool late = partition_outage_is_late(loss) && !loss->open;
+    text_add(text, "%s%s %s %s", text->count ? ", " : "",
+             partition_name(run->scenario, loss->partition).text,
+             late ? "had a new leader after" : "without a leader for",
+             short_duration(tidy_ns(late ? loss->to_ns - loss->from_ns : loss->length_ns)).text);
+}
+
+/* Lost records, the worst loss of a leader, and the longest wait of a producer. */
+static void add_partitions(const struct run *run, struct text *text)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
-    uint32_t count = measures_partition_outages(run->measures, outages);
-    const struct partition_outage *longest = count && outages[0].length_ns ? &outages[0] : NULL;
-    uint64_t lost = (uint64_t)run_metric(run, "produce.lost");
+    uint32_t count = measures_partition_outages(run->measures, outages), at = 0;
+    const struct stalled *stalled;
+    uint32_t partitions = measures_stalls(run->measures, &stalled), worst = 0;
+    uint64_t lost = (uint64_t)run_metric(run, "produce.lost"), wait_ns = 0;
     if (lost)
-        text_add(text, "%s acknowledged record%s lost%s", short_count(lost).text,
-                 lost == 1 ? "" : "s", longest ? ", " : "");
-    if (longest)
-        text_add(text, "%s without %s for %s",
-                 partition_name(run->scenario, longest->partition).text,
-                 longest->episode ? "a leader" : "an acknowledgement",
-                 short_duration(tidy_ns(longest->length_ns)).text);
+        text_add(text, "%s acknowledged record%s lost", short_count(lost).text,
+                 lost == 1 ? "" : "s");
+    while (at < count && !(outages[at].episode &&
+                           (outages[at].length_ns || partition_outage_is_late(&outages[at]))))
+        at++;
+    if (at < count)
+        add_loss(run, &outages[at], text);
+    for (uint32_t i = 0; i < partitions; i++)
+        if (stalled[i].longest.to_ns - stalled[i].longest.from_ns > wait_ns) {
+            wait_ns = stalled[i].longest.to_ns - stalled[i].longest.from_ns;
+            worst = i;
+        }
+    uint64_t gap_ns = (uint64_t)(run_metric(run, "partition.longest_outage_ms") * NS_PER_MS);
+    const char *comma = text->count ? ", " : "";
+    if (wait_ns >= STALL_MIN_NS && at < count)
+        text_add(text, ", the producer waited %s", short_duration(tidy_ns(wait_ns)).text);
+    else if (wait_ns >= STALL_MIN_NS)
+        text_add(text, "%s%s without an acknowledgement for %s", comma,
+                 partition_name(run->scenario, worst).text, short_duration(tidy_ns(wait_ns)).text);
+    else if (at == count && gap_ns >= STALL_MIN_NS)
+        text_add(text, "%sa partition could not acknowledge for %s", comma,
+                 short_duration(tidy_ns(gap_ns)).text);
 }
 
 void run_outages_text(const struct run *run, struct text *text)
@@ -90,7 +117,7 @@ void run_outages_text(const struct run *run, struct text *text)
     bool controller = run->scenario->elector && run->scenario->elector->controller;
     const char *office = controller ? "controller" : "leader";
     if (run->scenario->elector)
-        add_partition(run, text);
+        add_partitions(run, text);
     if (without_ns == 0)
         return;
     if (text->count)

@@ -3,11 +3,19 @@
 static void fill(const struct study *study, struct diagram *diagram)
 {
     struct curves curves = {.count = 0};
+    const struct group *usual = study_group(study, true);
+    struct text metric = {0};
+    if (!usual)
+        return;
     curves_add_groups(&curves, study, true);
+    text_add(&metric, "%s.acked_ms", usual->name);
+    curves_add(&curves, &study->own, text_of(&metric),
+               "the first of these, until the producer gets on");
+    text_close(&metric);
     text_add(&diagram->title, "How partitions came back");
     chart_note(study, diagram);
-    diagram->x = (struct axis){.label = "time since the partition lost its leader", .time = true};
-    diagram->y.label = "share that has a leader again";
+    diagram->x = (struct axis){.label = "time since the fault", .time = true};
+    diagram->y.label = "share of the partitions";
     curves_draw(&curves, diagram);
     diagram->x.from = 0;
     diagram->x.to *= 1.04; /* the last step is no border */
@@ -18,6 +26,7 @@ const struct chart chart_recovery = {
     .name = "recovery",
     .caption =
         "Of all partitions that lost their leader, in all runs, how many had one again after so "
-        "long. A curve that ends below 1 has partitions that had no leader any more.",
+        "long, and how many had acknowledged a record again. A curve that ends below 1 has "
+        "partitions that had no leader any more.",
     .fill = fill,
 };

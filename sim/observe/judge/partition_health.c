@@ -1,0 +1,173 @@
+#include "sim/observe/judge/partition_health.h"
+
+#include <stdlib.h>
+
+#include "sim/cluster/brokers/state.h"
+#include "sim/cluster/sets.h"
+
+static bool linked(const struct cluster_state *cluster, uint32_t a, uint32_t b)
+{
+    return link_up(cluster, a, b) && link_up(cluster, b, a);
+}
+
+/* ---- acknowledgements ---- */
+
+bool broker_runs(const struct cluster_state *cluster, uint32_t id)
+{
+    const struct node_state *node = cluster->nodes[id];
+    return node->running && (!node->held || (node->blocked && node->holds == 0));
+}
+
+static bool replicates(const struct partition_health *health, const struct cluster_state *cluster,
+                       uint32_t follower, uint32_t leader)
+{
+    return broker_runs(cluster, follower) && linked(cluster, follower, leader) &&
+           !raft_set_has(&health->hung, follower) && !raft_set_has(&health->crashed, follower);
+}
+
+/* Kafka's leader waits for the whole ISR, Chronik's for a number of followers. */
+bool partition_acknowledges(const struct partition_health *health,
+                            const struct cluster_state *cluster, const struct replica_group *group)
+{
+    const struct metadata_layout *layout = &cluster->scenario->layout;
+    if (raft_set_has(&health->hung, group->leader))
+        return false;
+    if (!health->acks_all[layout->topic_of[group->partition]])
+        return true;
+    bool by_isr = cluster->scenario->elector->epochs;
+    uint32_t followers = 0, present = 0;
+    for (uint16_t set = by_isr ? group->isr : metadata_all(layout, group->partition); set;
+         set &= (uint16_t)(set - 1)) {
+        uint32_t id = metadata_replica(layout, group->partition, (uint32_t)__builtin_ctz(set));
+        followers += id != group->leader;
+        present += id != group->leader && replicates(health, cluster, id, group->leader);
+    }
+    if (by_isr)
+        return present == followers && metadata_count(group->isr) >= group->min_insync;
+    return present == followers || present >= CHRONIK_QUORUM;
+}
+
+/* ---- silence ---- */
+
+static bool comes_between(const struct deed *deed, uint32_t broker, uint32_t elector)
+{
+    return deed->action->ends_by &&
+           (raft_set_has(&deed->nodes, broker) || deed_covers(deed, broker, elector) ||
+            deed_covers(deed, elector, broker));
+}
+
+/* A fault may be much older than the silence that it causes, as the loss of packets or a flapping
+ * link is: then the silence counts. Links that were down from the first missed heartbeat on date it
+ * exactly, also across a change of the controller, which begins all sessions anew. */
+struct silence_cause partition_silence(const struct partition_health *health,
+                                       const struct cluster_state *cluster, uint32_t broker,
+                                       uint32_t elector)
+{
+    const struct elector_options *options = &cluster->scenario->elector_options;
+    const struct separation *apart = &health->separations[broker];
+    uint64_t latest_ns = cluster->now_ns - min_u64(cluster->now_ns, options->timeout_ns);
+    uint64_t earliest_ns = latest_ns - min_u64(latest_ns, options->check_ns);
+    uint64_t fault_ns = NS_MAX;
+    bool cut = false;
+    for (uint32_t i = 0; i < cluster->deed_count; i++) {
+        const struct deed *deed = &cluster->deeds[i];
+        if ((deed->running || deed->ended_ns > latest_ns) && comes_between(deed, broker, elector)) {
+            fault_ns = min_u64(fault_ns, deed->began_ns);
+            cut |= deed->turns > 0;
+        }
+    }
+    if (fault_ns == NS_MAX)
+        return (struct silence_cause){.since_ns = cluster->now_ns};
+    bool exact = apart->to_ns > latest_ns && apart->from_ns <= latest_ns + options->heartbeat_ns;
+    return (struct silence_cause){max_u64(fault_ns, exact ? apart->from_ns : earliest_ns), cut};
+}
+
+/* ---- records ---- */
+
+static void review_separations(struct partition_health *health, const struct cluster_state *cluster)
+{
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        struct separation *apart = &health->separations[id];
+        bool reaches = health->controller && linked(cluster, id, health->controller);
+        if (reaches && apart->to_ns == NS_MAX)
+            apart->to_ns = cluster->now_ns;
+        else if (!reaches && apart->to_ns != NS_MAX)
+            *apart = (struct separation){cluster->now_ns, NS_MAX};
+    }
+}
+
+/* An action is announced before it takes effect, and a heal may end a part of another. */
+static bool review_disks(struct partition_health *health, const struct cluster_state *cluster,
+                         const struct deed *deed)
+{
+    struct raft_set stalled = {{0}};
+    if (deed->action == &action_heal) {
+        set_cut(&health->hung, &deed->nodes);
+    } else if (deed->action != &action_disk_stall) {
+        return false;
+    } else if (deed->running) {
+        set_join(&health->hung, &deed->nodes);
+    } else {
+        for (uint32_t i = 0; i < cluster->deed_count; i++)
+            if (cluster->deeds[i].running && cluster->deeds[i].action == &action_disk_stall)
+                set_join(&stalled, &cluster->deeds[i].nodes);
+        set_keep(&health->hung, &stalled);
+    }
+    return true;
+}
+
+bool partition_health_observe(struct partition_health *health, const struct cluster_state *cluster,
+                              const struct record *record)
+{
+    const struct elector_rules *rules = cluster->scenario->elector;
+    if (record->kind == RECORD_ACTION_BEGIN || record->kind == RECORD_ACTION_END)
+        return rules->epochs && review_disks(health, cluster, &cluster->deeds[record->value]);
+    if (record->kind == RECORD_EFFECTIVE) {
+        health->controller = record->node;
+        review_separations(health, cluster);
+        return false;
+    }
+    if (record->kind == RECORD_LINKS) {
+        review_separations(health, cluster);
+    } else if (record->kind == RECORD_CRASHED && rules->liveness == ELECTOR_BY_HEARTBEAT) {
+        raft_set_add(&health->crashed, record->node);
+    } else if (record->kind == RECORD_BROKER_UNFENCED) {
+        raft_set_remove(&health->crashed, record->peer);
+    }
+    return true;
+}
+
+static bool waits_for_all(const struct scenario *scenario, uint32_t topic)
+{
+    bool produced = false;
+    for (uint32_t i = 0; i < scenario->client_count; i++) {
+        const struct client_plan *client = &scenario->clients[i];
+        if (client->kind != CLIENT_PRODUCES || client->topic != topic)
+            continue;
+        if (client->acks == ACKS_ALL)
+            return true;
+        produced = true;
+    }
+    return !produced;
+}
+
+void partition_health_open(struct partition_health *health, const struct cluster_state *cluster)
+{
+    uint32_t topics = cluster->scenario->layout.topic_count;
+    health->separations = make_room(health->separations, &health->separation_room,
+                                    cluster->node_count + 1u, sizeof *health->separations);
+    health->acks_all =
+        make_room(health->acks_all, &health->topic_room, topics, sizeof *health->acks_all);
+    for (uint32_t id = 0; id <= cluster->node_count; id++)
+        health->separations[id] = (struct separation){0, NS_MAX};
+    for (uint32_t topic = 0; topic < topics; topic++)
+        health->acks_all[topic] = waits_for_all(cluster->scenario, topic);
+    health->controller = RAFT_NONE;
+    health->hung = health->crashed = (struct raft_set){{0}};
+}
+
+void partition_health_close(struct partition_health *health)
+{
+    free(health->separations);
+    free(health->acks_all);
+}
