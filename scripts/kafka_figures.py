@@ -13,6 +13,7 @@ Action = dict[str, Any]
 
 VERSIONS = ("3.9", "4.3")
 CONTROLLER_SEEDS, PARTITION_SEEDS, FENCING_SEEDS = 300, 100, 500
+RECORD_GAP_MS = 50  # a real stall counts from the last acknowledgement, not from the next record
 FAULTS_FROM_MS = 20000  # the cluster has settled
 SPLIT_PERCENT = {"3.9": (85, 100), "4.3": (10, 50)}
 
@@ -126,8 +127,8 @@ def controllers(sweep: Sweep) -> Iterator[Cell]:
 
 
 def partitions(sweep: Sweep) -> Iterator[Cell]:
-    sql = ('SELECT total_ms, "produce.stall_ms" FROM run LEFT JOIN (SELECT seed, min(number), total_ms FROM '
-           f"partition_episode WHERE at_ms >= {FAULTS_FROM_MS} AND outcome = 'elected' GROUP BY seed) USING (seed)")
+    sql = (f'SELECT total_ms, "produce.stall_ms" + {RECORD_GAP_MS} FROM run LEFT JOIN (SELECT seed, min(number), total_ms '
+           f"FROM partition_episode WHERE at_ms >= {FAULTS_FROM_MS} AND outcome = 'elected' GROUP BY seed) USING (seed)")
     for fault, action in PARTITION_FAULTS.items():
         samples = real("partitions", "4.3", fault)
         length_ms = statistics.median_low(int(sample["length_ms"]) for sample in samples)

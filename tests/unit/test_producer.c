@@ -1,5 +1,6 @@
 /* Kafka's producer: its order, its back-offs and timeouts, and whom it asks for metadata. */
-#include "sim/cluster/brokers/state.h"
+#include "sim/cluster/brokers/broker.h"
+#include "tests/unit/quoted.h"
 #include "tests/unit/rig.h"
 #include "tests/unit/unit.h"
 
@@ -49,18 +50,19 @@ static void see(void *state, const struct cluster_state *cluster, const struct r
 static struct seen run_seed(const char *transport, const char *produce, const char *timeline,
                             uint64_t seed)
 {
-    struct rig rig;
+    struct rig rig = {.world = world_new(&broker_hooks)};
+    struct error error;
     struct text plan = {0};
     struct seen seen = {0};
     text_add(
         &plan,
-        "'duration': '50s', 'cluster': {'nodes': 4, 'controllers': 1, 'raft': {'preset': "
+        "{'duration': '50s', 'cluster': {'nodes': 4, 'controllers': 1, 'raft': {'preset': "
         "'kraft-4.3'}}, 'network': {'transport': '%s', 'latency': {'uniform': ['1ms', '3ms']}},"
         "'topics': [{'name': 't', 'partitions': 1, 'min_insync_replicas': 2}], 'elector': "
         "{'rules': 'kraft'}, 'clients': [{'at': 'n4', 'produce': {'topic': 't', 'every': "
-        "'50ms', 'from': '5s', 'until': '45s'%s}}], 'timeline': [%s]",
+        "'50ms', 'from': '5s', 'until': '45s'%s}}], 'timeline': [%s]}",
         transport, produce, timeline);
-    rig_open_whole(&rig, text_of(&plan));
+    ck_assert_msg(quoted_read(text_of(&plan), &rig.scenario, &error), "%s", error.text);
     rig_begin(&rig, seed, 0);
     struct cluster_state *cluster = &rig.world->state;
     cluster_subscribe(
@@ -161,16 +163,16 @@ START_TEST(records_are_given_up_one_by_one_and_later_ones_are_stored)
 }
 END_TEST
 
-/* After the kill the producer asks n2, and keeps that connection. n2 hears nothing of the
- * controller until 30 s, so it still names n1. */
+#define ASKS_ONLY_N3 KILL ", {'at': '9s', 'do': 'drop', 'to': 'n2', 'kinds': ['metadata']}"
+
 START_TEST(a_broker_with_stale_metadata_keeps_it_from_the_new_leader)
 {
-    struct seen seen = run_seed(transports[_i], "",
-                                KILL ", {'at': '15s', 'for': '15s', 'do': 'drop', 'from': 'n4', "
-                                     "'to': 'n2', 'kinds': ['append', 'heartbeat']}",
-                                1);
-    ck_assert_uint_gt(seen.stall_end_ms, 30000);
-    ck_assert_uint_eq(seen.stored, seen.records);
+    struct seen fresh = RUN("", ASKS_ONLY_N3);
+    struct seen stale = RUN("", ASKS_ONLY_N3 ", {'at': '15s', 'do': 'drop', 'to': 'n3', 'kinds': "
+                                             "['metadata_fetch_reply']}");
+    ck_assert_uint_gt(fresh.sent[2], 0);
+    ck_assert_uint_gt(stale.led_ms, 0);
+    ck_assert_uint_eq(stale.sent[2], 0);
 }
 END_TEST
 
