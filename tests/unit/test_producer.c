@@ -102,7 +102,9 @@ START_TEST(after_a_kill_it_finds_the_new_leader_half_a_second_late)
     enum { SEEDS = 20 };
     uint64_t late_ms = 0;
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
-        struct seen seen = run_seed(transports[_i], "", KILL, seed);
+        struct seen seen =
+            run_seed(transports[_i], "",
+                     "{'at': {'uniform': ['10s', '12s']}, 'do': 'crash', 'node': 'n1'}", seed);
         ck_assert_uint_gt(seen.stall_end_ms, seen.led_ms);
         ck_assert_uint_lt(seen.stall_end_ms, seen.led_ms + 2100);
         ck_assert_uint_eq(seen.stored, seen.records);
