@@ -424,7 +424,8 @@ struct raft_view {
     uint64_t changed_from; /* least index that the last step cut or wrote; 0: none */
     uint64_t timeout;      /* the election timeout now drawn, in units */
     uint64_t configured;   /* index of the entry that `members` come from; 0: those of open() */
-    uint32_t transferee;
+    uint32_t
+        transferee; /* of a leader; of one that has resigned on TRANSFER, its first successor */
     const struct raft_members *members;
 };
 

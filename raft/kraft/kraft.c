@@ -81,10 +81,14 @@ static void refuse_input(struct kraft *kraft)
 /* Kafka has no transfer of leadership, but a leader that resigns ranks its successors. */
 static void on_transfer(struct kraft *kraft, uint32_t to)
 {
-    if (kraft->state == KRAFT_LEADER && to != kraft->id && (!to || kraft_voter(kraft, to)))
-        kraft_resign(kraft, to);
-    else
+    if (kraft->state != KRAFT_LEADER || to == kraft->id || (to && !kraft_voter(kraft, to))) {
         refuse_input(kraft);
+        return;
+    }
+    kraft_resign(kraft, to);
+    for (uint32_t i = 0; i < kraft->voter_count; i++)
+        if (kraft->voters[i].place == 0 && kraft->voters[i].id != kraft->id)
+            kraft->view.transferee = kraft->voters[i].id;
 }
 
 static void take_input(struct kraft *kraft, const struct raft_input *input)

@@ -47,6 +47,7 @@ static void enter(struct kraft *kraft, enum kraft_state state)
     kraft->state = state;
     kraft->view.role = roles[state];
     kraft->view.lead = state == KRAFT_LEADER || state == KRAFT_FOLLOWER ? kraft->leader : RAFT_NONE;
+    kraft->view.transferee = RAFT_NONE;
     kraft->attempts = campaigns ? kraft->attempts : 0;
     kraft->backs_off = kraft->has_fetched = false;
     kraft->fetch = (struct kraft_request){0};

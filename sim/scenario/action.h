@@ -74,6 +74,7 @@ struct fate {
     uint64_t number;     /* the message is the number-th of its kind on its link */
     uint64_t queued_ns;  /* for want of bandwidth */
     bool packet, dials;  /* it is a packet of a connection; the one that opens it */
+    bool bare;           /* a packet without a message, whose kind says nothing */
     uint8_t refusal;     /* enum disconnect: the sender of a lost packet gets a reset */
 };
 

@@ -81,7 +81,9 @@ static void transfer_text(const struct explain *explain, const struct episode *e
                           const struct scene *scene, struct text *text)
 {
     const char *lost = name_of(explain, episode->lost), *heir = name_of(explain, scene->heir);
-    if (!scene->heir)
+    if (scene->heir && scenario_is_kraft(explain->page.scenario))
+        text_add(text, "%s resigned, with %s as its first successor", lost, heir);
+    else if (!scene->heir)
         text_add(text, "%s transferred its leadership", lost);
     else if (episode->outcome == OUTCOME_ELECTED && episode->leader == scene->heir)
         text_add(text, "%s transferred leadership to %s", lost, heir);

@@ -69,7 +69,8 @@ static void scene_text(const struct explain *explain, uint32_t at, struct text *
 {
     const struct episode *episode = &explain->page.episodes[at];
     const struct scene *scene = &explain->watch->scenes[at];
-    if (!scene->runs || episode->cause == CAUSE_CRASH)
+    if (!scene->runs || episode->cause == CAUSE_CRASH ||
+        (scene->heir && scene->role != RAFT_LEADER))
         return;
     if (episode->cause == CAUSE_REMOVAL && scene->role == RAFT_LEADER) {
         removed_text(explain, episode, text);

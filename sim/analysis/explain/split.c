@@ -46,7 +46,9 @@ bool split_text(const struct explain *explain, uint32_t at, struct text *text)
              "So %s and %s timed out only %s apart%s and each voted for itself before the other's "
              "request arrived.",
              name_of(explain, rivals[0]->node), name_of(explain, rivals[1]->node),
-             length_text(apart_ns).text,
+             (apart_ns < NS_PER_MS ? short_duration(apart_ns / NS_PER_US * NS_PER_US)
+                                   : length_text(apart_ns))
+                 .text,
              campaigns[one].prevote ? ", both won their pre-votes," : ",");
     return true;
 }

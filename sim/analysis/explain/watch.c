@@ -81,6 +81,10 @@ static void watch_timer(struct watch *watch, const struct cluster_state *cluster
     } else if (record->kind == RECORD_FOLLOWS && record->peer && record->peer != record->node &&
                scenario_is_kraft(cluster->scenario)) {
         restart(watch, record, RESTART_HEARD); /* its fetch timeout begins, whoever told it */
+    } else if (record->kind == RECORD_BECAME_FOLLOWER && scenario_is_kraft(cluster->scenario)) {
+        if (record->detail != RAFT_PRE_CANDIDATE)
+            restart(watch, record,
+                    record->detail == RAFT_LEADER ? RESTART_STEPPED_DOWN : RESTART_TERM);
     } else if (record->kind == RECORD_TERM && restarts_in_new_term(cluster, node, record->node)) {
         restart(watch, record, RESTART_TERM);
     } else if (record->kind == RECORD_STEPPED_DOWN) {

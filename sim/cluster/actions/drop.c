@@ -29,7 +29,7 @@ static bool begin(struct world *world, struct deed *deed)
 static void on_send(const struct deed *deed, const struct raft_message *message, struct fate *fate)
 {
     const struct drop *drop = deed->params;
-    if (choice_takes(&drop->choice, deed, message, fate->number))
+    if (choice_takes(&drop->choice, deed, message, fate))
         fate->copies = 0;
 }
 

@@ -60,13 +60,13 @@ struct choice {
     }
 
 static inline bool choice_takes(const struct choice *choice, const struct deed *deed,
-                                const struct raft_message *message, uint64_t number)
+                                const struct raft_message *message, const struct fate *fate)
 {
-    if (choice->kinds != 0 && !(choice->kinds >> message->kind & 1))
+    if (choice->kinds != 0 && (fate->bare || !(choice->kinds >> message->kind & 1)))
         return false;
     if (!choice->probability_given)
         return true;
-    uint64_t bits = deed_draw_message(deed, message, number, DRAW_CHANCE);
+    uint64_t bits = deed_draw_message(deed, message, fate->number, DRAW_CHANCE);
     return rng_chance(bits, choice->probability);
 }
 

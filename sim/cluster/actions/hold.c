@@ -26,7 +26,7 @@ static void end(struct world *world, struct deed *deed)
 static void on_send(const struct deed *deed, const struct raft_message *message, struct fate *fate)
 {
     const struct hold *hold = deed->params;
-    if (!choice_takes(&hold->choice, deed, message, fate->number))
+    if (!choice_takes(&hold->choice, deed, message, fate))
         return;
     if (fate->held && fate->held_to_ns >= deed->end_ns)
         return;

@@ -40,7 +40,7 @@ static bool begin(struct world *world, struct deed *deed)
 static void on_send(const struct deed *deed, const struct raft_message *message, struct fate *fate)
 {
     const struct loss *loss = deed->params;
-    if (choice_takes(&loss->choice, deed, message, fate->number))
+    if (choice_takes(&loss->choice, deed, message, fate))
         fate->copies = 0;
 }
 

@@ -29,7 +29,7 @@ static bool begin(struct world *world, struct deed *deed)
 static void on_send(const struct deed *deed, const struct raft_message *message, struct fate *fate)
 {
     const struct reorder *reorder = deed->params;
-    if (!choice_takes(&reorder->choice, deed, message, fate->number))
+    if (!choice_takes(&reorder->choice, deed, message, fate))
         return;
     uint64_t bits = deed_draw_message(deed, message, fate->number, DRAW_TIME);
     fate->delay_ns += distribution_sample(reorder->add_given ? &reorder->add : &usual, bits);

@@ -143,11 +143,15 @@ static uint8_t kind_in(const struct connection_end *end, struct tcp_range data)
 }
 
 static struct packet *wrap(struct world *world, const struct connection *connection,
-                           const struct wire *wire)
+                           const struct wire *wire, struct fate *fate)
 {
+    /* Draws are keyed by the kind, so this number must stay when kinds of message are added. */
+    enum { KIND_OF_BARE_PACKETS = 25 };
     const struct connection_end *from = &connection->ends[!wire->to];
+    uint8_t kind = world->state.sender_count ? kind_in(from, wire->tcp.data) : RAFT_MSG_KINDS;
+    fate->bare = kind == RAFT_MSG_KINDS;
     struct raft_message label = {
-        .kind = world->state.sender_count ? kind_in(from, wire->tcp.data) : RAFT_MSG_KINDS,
+        .kind = fate->bare ? KIND_OF_BARE_PACKETS : kind,
         .from = from->node,
         .to = connection->ends[wire->to].node,
         .bytes = (uint32_t)(TCP_HEADER_BYTES + wire->tcp.data.to - wire->tcp.data.from),
@@ -168,7 +172,7 @@ static void transmit(struct world *world, struct connection *connection, const s
     if (from->loses_next) {
         from->loses_next = false;
         note_loss(connection, wire);
-    } else if (net_packet(world, wrap(world, connection, wire), connection->near, &fate,
+    } else if (net_packet(world, wrap(world, connection, wire, &fate), connection->near, &fate,
                           &from->arrives_ns)) {
         if (fate.queued_ns > NS_PER_MS && wire->tcp.data.to > 0 && !from->stall.reason)
             note_stall(from, STALL_BANDWIDTH);
@@ -178,9 +182,9 @@ static void transmit(struct world *world, struct connection *connection, const s
         struct wire reset = {.to = !wire->to, .failure = fate.refusal, .tcp.kind = TCP_RESET};
         uint64_t rtt_ns =
             round_trip_ns(world->state.scenario, from->node, connection->ends[wire->to].node);
-        queue_push(
-            &world->queue, world->state.now_ns + rtt_ns,
-            (struct event){.kind = EVENT_DELIVER, .packet = wrap(world, connection, &reset)});
+        queue_push(&world->queue, world->state.now_ns + rtt_ns,
+                   (struct event){.kind = EVENT_DELIVER,
+                                  .packet = wrap(world, connection, &reset, &fate)});
     }
 }
 

@@ -328,7 +328,7 @@ struct loss cause_find(const struct cluster_state *cluster, const struct campaig
         return cause_of_crash(cluster, leader);
     if (node->held || (node->disk.hung && node->options.leader_writes_first))
         return cause_of_hold(cluster, leader);
-    if (node->view->role == RAFT_LEADER && node->view->transferee)
+    if (node->view->transferee)
         return cause_of_transfer(cluster, leader);
     if (!health_commits(cluster, leader))
         loss = cause_of_quorum(cluster, leader);

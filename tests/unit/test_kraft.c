@@ -1,0 +1,466 @@
+/* KRaft's quorum alone: node 1 gets one input after the other, and its disk is instant. */
+#include <string.h>
+
+#include "raft/kraft/kraft.h"
+#include "sim/base/base.h"
+#include "tests/unit/unit.h"
+
+#define MS(count) ((uint64_t)(count)*NS_PER_MS)
+
+enum { SENT_MAX = 64, RECORDS_MAX = 8 };
+
+struct payload {
+    struct kraft_body body;
+    struct raft_entry records[RECORDS_MAX];
+};
+
+struct sent {
+    struct raft_message label;
+    struct payload payload;
+};
+
+struct bench {
+    void *node;
+    const struct raft_view *view;
+    struct raft_output output;
+    uint64_t now_ns, deadline_ns;
+    struct sent sent[SENT_MAX]; /* since the last message came or time passed */
+    uint32_t sent_count;
+    struct sent fetch; /* its last one */
+    struct raft_write written;
+};
+
+static void step_once(struct bench *bench, struct raft_input input)
+{
+    struct raft_output *output = &bench->output;
+    input.now_ns = bench->now_ns;
+    input.chance_key = 7;
+    raft_output_clear(output);
+    raft_kraft.step(bench->node, &input, output);
+    bench->deadline_ns = output->deadline_ns;
+    for (uint32_t i = 0; i < output->message_count; i++) {
+        ck_assert(bench->sent_count < SENT_MAX);
+        struct sent *sent = &bench->sent[bench->sent_count++];
+        sent->label = output->messages[i];
+        ck_assert(sent->label.body_size <= sizeof sent->payload);
+        memcpy(&sent->payload, output->bodies + sent->label.body, sent->label.body_size);
+        if (sent->label.kind == RAFT_MSG_METADATA_FETCH)
+            bench->fetch = *sent;
+    }
+}
+
+static void step(struct bench *bench, struct raft_input input)
+{
+    step_once(bench, input);
+    while (bench->output.has_write) {
+        bench->written = bench->output.write;
+        step_once(bench, (struct raft_input){.kind = RAFT_PERSISTED, .write = &bench->written});
+    }
+}
+
+static void wait_until(struct bench *bench, uint64_t at_ns)
+{
+    bench->sent_count = 0;
+    while (bench->deadline_ns <= at_ns) {
+        bench->now_ns = bench->deadline_ns;
+        step(bench, (struct raft_input){.kind = RAFT_TIMEOUT});
+    }
+    bench->now_ns = at_ns;
+}
+
+static void start(struct bench *bench, enum raft_protocol protocol, uint32_t voters,
+                  struct raft_durable durable)
+{
+    struct raft_members members = {0};
+    for (uint32_t id = 1; id <= voters; id++)
+        raft_set_add(&members.voters, id);
+    struct raft_config config = {.id = 1,
+                                 .nodes = voters + 1,
+                                 .members = &members,
+                                 .options = {.protocol = protocol,
+                                             .election_min = MS(2000),
+                                             .election_max = MS(2000),
+                                             .candidate_min = MS(1000),
+                                             .candidate_max = MS(2000),
+                                             .heartbeat = MS(500),
+                                             .quorum_timeout = MS(3000),
+                                             .pre_vote = protocol != RAFT_KRAFT_3_9}};
+    durable.first = 1;
+    *bench = (struct bench){.node = raft_kraft.open(NULL, &config, &durable)};
+    bench->view = raft_kraft.view(bench->node);
+    step(bench, (struct raft_input){.kind = RAFT_START});
+}
+
+static void finish(struct bench *bench)
+{
+    raft_kraft.close(bench->node);
+    raft_output_close(&bench->output);
+}
+
+/* The last message of that kind to that node, or NULL. */
+static const struct sent *sent_to(const struct bench *bench, enum raft_message_kind kind,
+                                  uint32_t to)
+{
+    for (uint32_t i = bench->sent_count; i-- > 0;)
+        if (bench->sent[i].label.kind == kind && bench->sent[i].label.to == to)
+            return &bench->sent[i];
+    return NULL;
+}
+
+static struct sent expect_sent(const struct bench *bench, enum raft_message_kind kind, uint32_t to)
+{
+    const struct sent *sent = sent_to(bench, kind, to);
+    ck_assert_msg(sent, "no %s to n%u", raft_message_name(kind), to);
+    return sent ? *sent : (struct sent){0};
+}
+
+/* The sender is in the label's epoch; one who asks for a pre-vote, in the one before. */
+static void receive(struct bench *bench, struct raft_message label, struct payload payload)
+{
+    label.to = 1;
+    label.body_size = sizeof payload;
+    payload.body.epoch = label.term - (label.kind == RAFT_MSG_PREVOTE ||
+                                       (label.kind == RAFT_MSG_PREVOTE_REPLY && !label.reject));
+    bench->sent_count = 0;
+    step(bench, (struct raft_input){.kind = RAFT_RECEIVE, .message = &label, .body = &payload});
+}
+
+static void request(struct bench *bench, struct raft_message label)
+{
+    receive(bench, label, (struct payload){.body.request = 1});
+}
+
+static void vote_on(struct bench *bench, const struct sent *asked, bool reject)
+{
+    bool prevote = asked->label.kind == RAFT_MSG_PREVOTE;
+    receive(bench,
+            (struct raft_message){.kind = prevote ? RAFT_MSG_PREVOTE_REPLY : RAFT_MSG_VOTE_REPLY,
+                                  .from = asked->label.to,
+                                  .term = reject ? asked->payload.body.epoch : asked->label.term,
+                                  .reject = reject},
+            (struct payload){.body.request = asked->payload.body.request});
+}
+
+/* Of three voters, with the votes of n2. */
+static void lead(struct bench *bench, enum raft_protocol protocol, struct raft_durable durable)
+{
+    start(bench, protocol, 3, durable);
+    step(bench, (struct raft_input){.kind = RAFT_CAMPAIGN});
+    for (int round = protocol == RAFT_KRAFT_3_9; round < 2; round++) {
+        struct sent asked = expect_sent(bench, round ? RAFT_MSG_VOTE : RAFT_MSG_PREVOTE, 2);
+        vote_on(bench, &asked, false);
+    }
+    ck_assert_int_eq(bench->view->role, RAFT_LEADER);
+}
+
+static void fetch_from(struct bench *bench, uint32_t from, uint64_t index)
+{
+    request(bench, (struct raft_message){.kind = RAFT_MSG_METADATA_FETCH,
+                                         .from = from,
+                                         .term = bench->view->term,
+                                         .index = index,
+                                         .log_term = raft_kraft.entry(bench->node, index).term,
+                                         .commit = bench->view->commit});
+}
+
+/* Of three voters, n2 in epoch 5. */
+static void follow(struct bench *bench, enum raft_protocol protocol, struct raft_durable durable)
+{
+    start(bench, protocol, 3, durable);
+    request(bench, (struct raft_message){.kind = RAFT_MSG_BEGIN_EPOCH, .from = 2, .term = 5});
+    ck_assert_uint_eq(bench->view->lead, 2);
+}
+
+static void answer_fetch(struct bench *bench, struct raft_message label, bool diverges)
+{
+    label.kind = RAFT_MSG_METADATA_FETCH_REPLY;
+    label.from = 2;
+    label.term = 5;
+    receive(bench, label,
+            (struct payload){.body = {.request = bench->fetch.payload.body.request,
+                                      .leader = 2,
+                                      .diverges = diverges}});
+}
+
+static const struct raft_durable empty = {0};
+
+/* ---- followers ---- */
+
+START_TEST(a_follower_campaigns_exactly_one_fetch_timeout_after_its_last_fetch_was_answered)
+{
+    struct bench bench;
+    follow(&bench, RAFT_KRAFT_3_9, empty);
+    wait_until(&bench, MS(300));
+    answer_fetch(&bench, (struct raft_message){0}, false);
+    wait_until(&bench, MS(1500));
+    request(&bench, (struct raft_message){.kind = RAFT_MSG_BEGIN_EPOCH, .from = 2, .term = 5});
+    wait_until(&bench, MS(2300) - 1);
+    ck_assert_int_eq(bench.view->role, RAFT_FOLLOWER);
+    wait_until(&bench, MS(2300));
+    ck_assert_int_eq(bench.view->role, RAFT_CANDIDATE);
+    ck_assert_uint_eq(bench.view->term, 6);
+    finish(&bench);
+}
+END_TEST
+
+START_TEST(a_follower_grants_pre_votes_only_until_its_first_fetch_is_answered)
+{
+    struct bench bench;
+    const struct raft_message prevote = {.kind = RAFT_MSG_PREVOTE, .from = 3, .term = 6};
+    follow(&bench, RAFT_KRAFT_4_0, empty);
+    request(&bench, prevote);
+    ck_assert(!expect_sent(&bench, RAFT_MSG_PREVOTE_REPLY, 3).label.reject);
+    answer_fetch(&bench, (struct raft_message){0}, false);
+    request(&bench, prevote);
+    ck_assert(expect_sent(&bench, RAFT_MSG_PREVOTE_REPLY, 3).label.reject);
+    ck_assert_uint_eq(bench.view->term, 5);
+    finish(&bench);
+}
+END_TEST
+
+START_TEST(a_follower_cuts_its_log_where_the_common_epoch_ends_first)
+{
+    static const struct raft_entry log[] = {{1, 0}, {1, 0}, {3, 0}, {3, 0}};
+    struct bench bench;
+    follow(&bench, RAFT_KRAFT_4_3, (struct raft_durable){.term = 3, .count = 4, .entries = log});
+    answer_fetch(&bench, (struct raft_message){.index = 3, .log_term = 2}, true);
+    ck_assert_uint_eq(bench.fetch.label.index, 2);
+    answer_fetch(&bench, (struct raft_message){.index = 1, .log_term = 1}, true);
+    ck_assert_uint_eq(bench.fetch.label.index, 1);
+    ck_assert_uint_eq(bench.written.last_index, 1);
+    finish(&bench);
+}
+END_TEST
+
+START_TEST(a_follower_whose_fetch_fails_asks_another_voter_who_leads)
+{
+    struct bench bench;
+    follow(&bench, RAFT_KRAFT_4_3, empty);
+    step(&bench, (struct raft_input){.kind = RAFT_UNREACHABLE, .node = 2});
+    wait_until(&bench, KRAFT_RETRY_NS);
+    ck_assert_uint_eq(bench.fetch.label.to, 3);
+    receive(&bench,
+            (struct raft_message){
+                .kind = RAFT_MSG_METADATA_FETCH_REPLY, .from = 3, .term = 6, .reject = true},
+            (struct payload){.body = {.request = bench.fetch.payload.body.request, .leader = 3}});
+    ck_assert_uint_eq(bench.view->lead, 3);
+    ck_assert_uint_eq(bench.fetch.label.term, 6);
+    finish(&bench);
+}
+END_TEST
+
+/* ---- votes ---- */
+
+START_TEST(a_vote_leaves_only_when_it_is_stored_and_is_given_once)
+{
+    struct bench bench;
+    struct payload payload = {.body.epoch = 1};
+    struct raft_message vote = {
+        .kind = RAFT_MSG_VOTE, .from = 2, .term = 1, .body_size = sizeof payload};
+    start(&bench, RAFT_KRAFT_4_3, 3, empty);
+    step(&bench, (struct raft_input){.kind = RAFT_RECEIVE, .message = &vote, .body = &payload});
+    ck_assert_uint_eq(bench.written.vote, 2);
+    ck_assert_uint_eq(expect_sent(&bench, RAFT_MSG_VOTE_REPLY, 2).label.wait, bench.written.ticket);
+    vote.from = 3;
+    request(&bench, vote);
+    ck_assert(expect_sent(&bench, RAFT_MSG_VOTE_REPLY, 3).label.reject);
+    finish(&bench);
+}
+END_TEST
+
+START_TEST(a_refused_candidate_of_a_later_epoch_deposes_the_leader)
+{
+    struct bench bench;
+    lead(&bench, RAFT_KRAFT_3_9, empty);
+    request(&bench, (struct raft_message){.kind = RAFT_MSG_VOTE, .from = 3, .term = 9});
+    ck_assert(expect_sent(&bench, RAFT_MSG_VOTE_REPLY, 3).label.reject);
+    ck_assert_int_eq(bench.view->role, RAFT_FOLLOWER);
+    ck_assert_uint_eq(bench.view->term, 9);
+    finish(&bench);
+}
+END_TEST
+
+START_TEST(a_candidate_that_a_majority_refuses_backs_off_except_in_4_3)
+{
+    enum raft_protocol protocol = (enum raft_protocol)_i;
+    struct bench bench;
+    start(&bench, protocol, 3, empty);
+    step(&bench, (struct raft_input){.kind = RAFT_CAMPAIGN});
+    if (protocol != RAFT_KRAFT_3_9) {
+        struct sent asked = expect_sent(&bench, RAFT_MSG_PREVOTE, 2);
+        vote_on(&bench, &asked, false);
+    }
+    struct sent asked[] = {expect_sent(&bench, RAFT_MSG_VOTE, 2),
+                           expect_sent(&bench, RAFT_MSG_VOTE, 3)};
+    vote_on(&bench, &asked[0], true);
+    vote_on(&bench, &asked[1], true);
+    wait_until(&bench, KRAFT_BACKOFF_STEP_NS);
+    bool waits = bench.view->role == RAFT_CANDIDATE && bench.view->term == 1;
+    ck_assert(waits == (protocol == RAFT_KRAFT_4_3));
+    finish(&bench);
+}
+END_TEST
+
+/* ---- leaders ---- */
+
+START_TEST(a_parked_fetch_is_answered_by_the_idle_record)
+{
+    struct bench bench;
+    lead(&bench, RAFT_KRAFT_3_9, empty);
+    wait_until(&bench, MS(100));
+    fetch_from(&bench, 2, 1);
+    ck_assert_uint_eq(bench.view->commit, 1);
+    wait_until(&bench, MS(500) + KRAFT_LINGER_NS - 1);
+    ck_assert(!sent_to(&bench, RAFT_MSG_METADATA_FETCH_REPLY, 2));
+    wait_until(&bench, MS(500) + KRAFT_LINGER_NS);
+    ck_assert_uint_eq(expect_sent(&bench, RAFT_MSG_METADATA_FETCH_REPLY, 2).label.entry_count, 1);
+    finish(&bench);
+}
+END_TEST
+
+START_TEST(a_new_high_watermark_answers_the_fetch_of_an_observer_only_in_4_3)
+{
+    struct bench bench;
+    lead(&bench, (enum raft_protocol)_i, empty);
+    fetch_from(&bench, 4, 1);
+    ck_assert_uint_eq(bench.view->commit, 0);
+    fetch_from(&bench, 2, 1);
+    const struct sent *reply = sent_to(&bench, RAFT_MSG_METADATA_FETCH_REPLY, 4);
+    ck_assert((reply && reply->label.commit == 1) == (_i == RAFT_KRAFT_4_3));
+    finish(&bench);
+}
+END_TEST
+
+START_TEST(the_high_watermark_waits_for_the_first_record_of_the_epoch)
+{
+    static const struct raft_entry log[] = {{1, 0}, {1, 0}};
+    struct bench bench;
+    lead(&bench, RAFT_KRAFT_4_0, (struct raft_durable){.term = 1, .count = 2, .entries = log});
+    fetch_from(&bench, 2, 2);
+    ck_assert_uint_eq(bench.view->commit, 0);
+    fetch_from(&bench, 2, 3);
+    ck_assert_uint_eq(bench.view->commit, 3);
+    finish(&bench);
+}
+END_TEST
+
+START_TEST(a_leader_resigns_when_no_majority_has_fetched_for_the_quorum_timeout)
+{
+    struct bench bench;
+    lead(&bench, RAFT_KRAFT_4_0, empty);
+    wait_until(&bench, MS(1000));
+    fetch_from(&bench, 3, 1);
+    wait_until(&bench, MS(4000) - 1);
+    fetch_from(&bench, 4, 1);
+    ck_assert_int_eq(bench.view->role, RAFT_LEADER);
+    wait_until(&bench, MS(4000));
+    ck_assert_int_eq(bench.view->role, RAFT_FOLLOWER);
+    ck_assert_uint_eq(expect_sent(&bench, RAFT_MSG_END_EPOCH, 3).payload.body.place, 0);
+    ck_assert_uint_eq(expect_sent(&bench, RAFT_MSG_END_EPOCH, 2).payload.body.place, 1);
+    finish(&bench);
+}
+END_TEST
+
+START_TEST(a_transfer_is_a_resignation_with_that_successor_first)
+{
+    struct bench bench;
+    lead(&bench, RAFT_KRAFT_4_3, empty);
+    fetch_from(&bench, 2, 1);
+    step(&bench, (struct raft_input){.kind = RAFT_TRANSFER, .node = 3});
+    ck_assert_uint_eq(expect_sent(&bench, RAFT_MSG_END_EPOCH, 3).payload.body.place, 0);
+    ck_assert_uint_eq(expect_sent(&bench, RAFT_MSG_END_EPOCH, 2).payload.body.place, 1);
+    finish(&bench);
+}
+END_TEST
+
+START_TEST(the_second_of_two_successors_waits_half_a_second)
+{
+    struct bench bench;
+    follow(&bench, RAFT_KRAFT_3_9, empty);
+    receive(&bench, (struct raft_message){.kind = RAFT_MSG_END_EPOCH, .from = 2, .term = 5},
+            (struct payload){.body = {.place = 1, .successors = 2}});
+    ck_assert_uint_eq(bench.deadline_ns, MS(500));
+    finish(&bench);
+}
+END_TEST
+
+START_TEST(a_leader_that_restarts_has_resigned)
+{
+    const struct raft_entry log[] = {{4, kraft_leader_change(1)}};
+    struct bench bench;
+    start(&bench, RAFT_KRAFT_3_9, 3,
+          (struct raft_durable){.term = 4, .vote = 1, .count = 1, .entries = log});
+    ck_assert_int_eq(bench.view->role, RAFT_FOLLOWER);
+    ck_assert_uint_eq(expect_sent(&bench, RAFT_MSG_END_EPOCH, 2).label.term, 4);
+    finish(&bench);
+}
+END_TEST
+
+/* ---- voters ---- */
+
+static uint32_t change(struct bench *bench, enum raft_change_kind kind, uint32_t node)
+{
+    struct raft_change one = {.count = 1, .steps = {{(uint8_t)kind, node}}};
+    step(bench, (struct raft_input){.kind = RAFT_PROPOSE, .value = raft_change_id(&one)});
+    return raft_set_count(&bench->view->members->voters);
+}
+
+START_TEST(a_voter_is_added_once_it_has_caught_up_and_one_change_waits_for_the_other)
+{
+    struct bench bench;
+    lead(&bench, RAFT_KRAFT_4_3, empty);
+    ck_assert_uint_eq(change(&bench, RAFT_REMOVE, 3), 3);
+    fetch_from(&bench, 2, 1);
+    ck_assert_uint_eq(change(&bench, RAFT_ADD_VOTER, 4), 3);
+    fetch_from(&bench, 4, 1);
+    ck_assert_uint_eq(change(&bench, RAFT_ADD_VOTER, 4), 4);
+    fetch_from(&bench, 2, 2);
+    ck_assert_uint_eq(change(&bench, RAFT_REMOVE, 3), 4);
+    fetch_from(&bench, 4, 2);
+    ck_assert_uint_eq(change(&bench, RAFT_REMOVE, 3), 3);
+    finish(&bench);
+}
+END_TEST
+
+START_TEST(a_leader_that_removes_itself_resigns_when_the_others_have_committed_that)
+{
+    struct bench bench;
+    lead(&bench, RAFT_KRAFT_4_3, empty);
+    fetch_from(&bench, 2, 1);
+    ck_assert_uint_eq(change(&bench, RAFT_REMOVE, 1), 2);
+    fetch_from(&bench, 2, 2);
+    ck_assert_int_eq(bench.view->role, RAFT_LEADER);
+    fetch_from(&bench, 3, 2);
+    ck_assert_uint_eq(bench.view->commit, 2);
+    ck_assert_int_eq(bench.view->role, RAFT_FOLLOWER);
+    finish(&bench);
+}
+END_TEST
+
+Suite *suite_kraft(void)
+{
+    Suite *suite = suite_create("kraft");
+    TCase *tests = tcase_create("kraft");
+    tcase_add_test(
+        tests, a_follower_campaigns_exactly_one_fetch_timeout_after_its_last_fetch_was_answered);
+    tcase_add_test(tests, a_follower_grants_pre_votes_only_until_its_first_fetch_is_answered);
+    tcase_add_test(tests, a_follower_cuts_its_log_where_the_common_epoch_ends_first);
+    tcase_add_test(tests, a_follower_whose_fetch_fails_asks_another_voter_who_leads);
+    tcase_add_test(tests, a_vote_leaves_only_when_it_is_stored_and_is_given_once);
+    tcase_add_test(tests, a_refused_candidate_of_a_later_epoch_deposes_the_leader);
+    tcase_add_loop_test(tests, a_candidate_that_a_majority_refuses_backs_off_except_in_4_3,
+                        RAFT_KRAFT_3_9, RAFT_KRAFT_4_3 + 1);
+    tcase_add_test(tests, a_parked_fetch_is_answered_by_the_idle_record);
+    tcase_add_loop_test(tests, a_new_high_watermark_answers_the_fetch_of_an_observer_only_in_4_3,
+                        RAFT_KRAFT_3_9, RAFT_KRAFT_4_3 + 1);
+    tcase_add_test(tests, the_high_watermark_waits_for_the_first_record_of_the_epoch);
+    tcase_add_test(tests, a_leader_resigns_when_no_majority_has_fetched_for_the_quorum_timeout);
+    tcase_add_test(tests, a_transfer_is_a_resignation_with_that_successor_first);
+    tcase_add_test(tests, the_second_of_two_successors_waits_half_a_second);
+    tcase_add_test(tests, a_leader_that_restarts_has_resigned);
+    tcase_add_test(tests,
+                   a_voter_is_added_once_it_has_caught_up_and_one_change_waits_for_the_other);
+    tcase_add_test(tests, a_leader_that_removes_itself_resigns_when_the_others_have_committed_that);
+    suite_add_tcase(suite, tests);
+    return suite;
+}
