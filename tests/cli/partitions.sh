@@ -21,7 +21,7 @@ run = json.load(open('$folder/out'))
 one = next(e for e in run['partitions']['episodes'] if e['at_ms'] == 15000)
 wanted = {'topic': 'orders', 'partition': 0, 'cause': 'spurious', 'outcome': 'kept', 'at_ms': 15000,
           'lost': 'n1', 'leader': 'n1', 'detect_ms': None, 'elect_ms': 2, 'publish_ms': 101,
-          'produce_ms': None, 'total_ms': 2}
+          'produce_ms': None, 'total_ms': 2, 'acked_ms': None}
 assert one == wanted, one
 assert run['metrics']['partition.spurious'] == 15"
 "$program" run scenarios/split-vote.json --format json >"$folder/out"
@@ -70,6 +70,57 @@ holds "programs are told why a leader acknowledged nothing" python3 -c "
 import json
 outage = json.load(open('$folder/out'))['partition_outages'][0]
 assert 'could not store records' in outage['words'][0]['text'], outage"
+
+# ---- a broker that falls silent: partitions come first ----
+
+plan silent '{"duration": "70s", "network": {"latency": "1ms"}, "elector": {"rules": "kraft"},
+    "cluster": {"nodes": ["b1", "b2", "b3", "c1"], "controllers": ["c1"], "raft": {"preset": "kraft"}},
+    "topics": [{"name": "t", "partitions": 1, "min_insync_replicas": 2}],
+    "clients": [{"produce": {"topic": "t", "every": "200ms", "from": "5s"}}],
+    "timeline": [{"at": "20s", "do": "isolate", "node": "b1"}]}'
+silent() { "$program" "$@" "$folder/silent.json" | tr -s '\n ' ' ' >"$folder/out"; } # the page as one line
+session='\([789]\|10\)[.0-9]* s' timeout='3[01][.0-9]* s'
+silent run
+holds "the verdict has the time to a new leader, and the producer's wait" \
+    said "t/0 without a leader for $session, the producer waited $timeout"
+holds "partitions come before the controller's elections" said 'PARTITIONS.*LEADER AND ISR.*ELECTIONS'
+holds "the picture marks the leader that is cut off" said 'b1 LL*!!*l'
+silent explain
+holds "a leader that is cut off leaves a gap" eval 'said "without a leader" && ! said "without a gap"'
+silent explain --set 'timeline=[{"at": "20s", "do": "cut", "from": "b1", "to": "c1", "both": true}]'
+holds "one that only the controller cannot reach leads until it is replaced" \
+    said "20.000 s to [^:]*: a new leader after $session.*went on as leader until"
+silent sweep --seeds 1..10 --jobs 1 --store "$folder/silent.db"
+holds "a sweep begins with the outages of partitions, the failover and the producer's wait" said \
+    "OUTAGES a partition could not acknowledge in 10 of 10 runs.* NEW LEADER median $session.* PRODUCER median $timeout"
+holds "and names the runs in which they were worst" said 'WORST seed [0-9]* 3[0-9]* ms without an acknowledgement'
+silent sweep --seeds 1..10 --jobs 1 --store "$folder/silent.db" --format json
+holds "programs get them beside the outages of the controller" python3 -c "
+import json
+sweep = json.load(open('$folder/out'))
+assert sweep['partition_outages']['runs'] == 10 and sweep['outages']['count'] == 0, sweep
+assert 7000 < sweep['partition_outages']['median_ms'] < 11000, sweep"
+"$program" report "$folder/silent.db" --out "$folder/report" --jobs 1 >"$folder/out"
+holds "so does a report" grep -qz 'Failover of a partition.*Until the producer gets on.*How long it took' \
+    "$folder/report/index.html"
+silent sweep --seeds 1..3 --jobs 1 --set 'timeline=[{"at": "20s", "do": "crash", "node": "b2"}]'
+holds "a dead follower is an outage, but no failover" eval 'said "in 3 of 3 runs" && ! said "NEW LEADER"'
+silent compare --seeds 1..20 --jobs 1 --set elector.timeout=5s
+holds "compare begins with the failover of partitions" said 'partition\[isolate\].total_ms.*produce.stall_ms'
+"$program" baseline save "$folder/silent.json" --seeds 1..30 --jobs 1 >"$folder/out"
+expect "a longer session fails the gate" 1 \
+    "$program" baseline check "$folder/silent.json" --jobs 1 --set elector.timeout=18s
+holds "by the failover of partitions" said 'worse  *partition\[isolate\].total_ms'
+
+for words in kraft kraft-3.9 "kraft --brokers 2 --nodes 1" "kraft --brokers 6 --nodes 5 --zones 3 --rtt 80ms"; do
+    read -ra flags <<<"$words"
+    "$program" new --preset "${flags[@]}" >"$folder/new.json"
+    expect "new --preset $words passes" 0 "$program" run "$folder/new.json"
+    holds "  and shows how long a broker's crash stops a partition" \
+        eval 'said "^PASS  *orders/0 without a leader for" && said broker.session.timeout.ms && fits'
+done
+refused "only Kafka has brokers" "only Kafka has brokers" new --preset etcd --brokers 3
+refused "one broker has no failover" "expected 2 to 100" new --preset kraft --brokers 1
 
 apart() # command, timeline: on four brokers and three controllers; the page is left in out, as one line
 {

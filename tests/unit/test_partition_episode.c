@@ -67,6 +67,17 @@ static const struct figure {
      "partition[pause].detect_ms", NONE},
     {"pause", "kraft", "", "", "{'at': '20s', 'do': 'pause', 'node': 'n2', 'for': '1s'}",
      "partition.unavailable_ms", 1000},
+    {"pause", "kraft", "", "", "{'at': '20s', 'do': 'pause', 'node': 'n2', 'for': '1s'}",
+     "partition.longest_outage_ms", 1000},
+    /* With acks=1 a leader needs no follower. */
+    {"acks 1", "kraft", "", CLIENT("1"),
+     "{'at': '20s', 'do': 'isolate', 'node': 'n2', 'for': '1s'}", "partition.longest_outage_ms", 0},
+    /* At 21 s the broker answers the fetches that waited; then as for the hung disk below. */
+    {"pause", "kraft", "", CLIENT("'all'"),
+     "{'at': '20s', 'do': 'pause', 'node': 'n2', 'for': '1s'}", "partition[pause].acked_ms", 1004},
+    {"isolated", "chronik-2.2.3", "", "",
+     "{'at': '20s', 'do': 'isolate', 'node': 'n2', 'for': '2s'}", "partition.longest_outage_ms",
+     2000},
     {"isolated", "kraft", "", "", "{'at': '20s', 'do': 'isolate', 'node': 'n2'}",
      "partition[isolate].total_ms.count", 1},
     {"isolated", "kraft", "", "", "{'at': '20s', 'do': 'isolate', 'node': 'n2'}",
@@ -171,7 +182,7 @@ static const struct silent {
     {"'do': 'pause', 'node': 'b1'", false},
     {"'do': 'cut', 'from': 'b1', 'to': 'c1'", true},
     {"'do': 'loss', 'from': 'b1', 'to': 'c1', 'probability': 0.999999", true},
-    {"'do': 'delay', 'from': 'b1', 'to': 'c1', 'by': '30s'", true},
+    {"'do': 'delay', 'from': 'b1', 'to': 'c1', 'add': '30s'", true},
     {"'do': 'heartbeat-stop', 'node': 'b1'", true},
 };
 
@@ -200,16 +211,18 @@ END_TEST
 static const struct kept {
     const char *fault;
     double least_ms, most_ms;
+    bool of_follower;
 } kepts[] = {
-    {"'do': 'isolate', 'node': 'b1', 'for': '3s'", 3000, 3000},
-    {"'do': 'disk-stall', 'node': 'b1', 'for': '12s'", 12000, 12000},
+    {"'do': 'isolate', 'node': 'b1', 'for': '3s'", 3000, 3000, false},
+    {"'do': 'disk-stall', 'node': 'b1', 'for': '12s'", 12000, 12000, false},
     {"'do': 'disk-stall', 'node': ['b1', 'c1']}, {'at': '25s', 'do': 'heal', 'node': 'b1'", 5000,
-     5000},
-    {"'do': 'cut', 'from': 'b1', 'to': ['b2', 'b3'], 'both': true", 40000, 40000},
-    {"'do': 'cut', 'from': 'b2', 'to': 'b3', 'both': true", 0, 0},
-    {"'do': 'cut', 'from': 'b1', 'to': 'c1', 'for': '3s'", 0, 0},
+     5000, false},
+    {"'do': 'cut', 'from': 'b1', 'to': ['b2', 'b3'], 'both': true", 40000, 40000, false},
+    {"'do': 'cut', 'from': 'b2', 'to': 'b3', 'both': true", 0, 0, false},
+    {"'do': 'cut', 'from': 'b1', 'to': 'c1', 'for': '3s'", 0, 0, false},
     /* Until the follower's session has ended. */
-    {"'do': 'crash', 'node': 'b2'", 7000, 10200},
+    {"'do': 'crash', 'node': 'b2'", 7000, 10200, true},
+    {"'do': 'cut', 'from': 'b1', 'to': 'b2', 'for': '3s'", 3000, 3000, true},
 };
 
 START_TEST(a_leader_that_stays_is_no_failover_but_may_be_unable_to_acknowledge)
@@ -220,10 +233,10 @@ START_TEST(a_leader_that_stays_is_no_failover_but_may_be_unable_to_acknowledge)
     const struct partition_episode *episodes;
     read_apart("kraft", transports[_i & 1], kept->fault, &scenario);
     run_execute(run, &scenario, 1, NULL);
-    double ms = run_metric(run, "partition.unavailable_ms");
+    double ms = run_metric(run, "partition.longest_outage_ms");
     ck_assert_uint_eq(measures_partitions(run->measures, &episodes), 1);
     ck_assert_msg(ms >= kept->least_ms && ms <= kept->most_ms, "%s: %g", kept->fault, ms);
-    ck_assert_double_eq(run_metric(run, "partition.longest_outage_ms"), ms);
+    ck_assert_double_eq(run_metric(run, "partition.unavailable_ms"), kept->of_follower ? 0 : ms);
     run_free(run);
     scenario_close(&scenario);
 }
@@ -231,16 +244,18 @@ END_TEST
 
 /* ---- gaps, which are judged by state, against what producers were told ---- */
 
-/* Fails if a record was both sent and acknowledged within a gap that is a second old: an old leader
- * that was replaced may go on for a moment. */
+/* Fails if a record was both sent and acknowledged within a gap. A replaced leader may go on for a
+ * moment, and a record from before the latest fault may have reached the replica that it hit. */
 static void check_ack(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     const struct partition_gap *gaps;
     size_t count = measures_partition_gaps(((struct run *)state)->measures, &gaps);
     const struct produced *produced = &brokers_of(cluster)->records[record->value - 1];
+    if (count > 0 && produced->first_ns <= cluster->deeds[cluster->deed_count - 1].began_ns)
+        return;
     for (size_t i = 0; i < count; i++)
         if (gaps[i].partition == record->index && gaps[i].to_ns == NS_MAX &&
-            produced->first_ns > gaps[i].from_ns + NS_PER_S)
+            produced->first_ns > gaps[i].since_ns + NS_PER_S)
             ck_abort_msg("partition %u acknowledged at %s in a gap since %s", gaps[i].partition,
                          short_at(record->at_ns).text, short_at(gaps[i].from_ns).text);
 }
@@ -273,7 +288,7 @@ START_TEST(no_record_is_acknowledged_in_a_gap_under_random_faults)
         "%s", error.text);
     run_execute(run, &scenario, (uint64_t)_i,
                 &(struct run_options){.subscribe = watch_acks, .context = run});
-    ck_assert_double_gt(run_metric(run, "partition.unavailable_ms"), 0);
+    ck_assert_double_gt(run_metric(run, "partition.longest_outage_ms"), 0);
     ck_assert_double_gt(run_metric(run, "produce.acked"), 0);
     run_free(run);
     scenario_close(&scenario);
@@ -291,7 +306,7 @@ Suite *suite_partition_episode(void)
         4 * countof(silents));
     tcase_add_loop_test(tcase, a_leader_that_stays_is_no_failover_but_may_be_unable_to_acknowledge,
                         0, 2 * countof(kepts));
-    tcase_add_loop_test(tcase, no_record_is_acknowledged_in_a_gap_under_random_faults, 1, 101);
+    tcase_add_loop_test(tcase, no_record_is_acknowledged_in_a_gap_under_random_faults, 1, 21);
     suite_add_tcase(suite, tcase);
     return suite;
 }

@@ -50,11 +50,13 @@ void curves_add_groups(struct curves *curves, const struct study *study, bool pa
 {
     for (uint32_t i = 0; i < study->group_count; i++) {
         const struct group *group = &study->groups[i];
-        struct text metric = {0};
+        struct text metric = {0}, words = {0};
         if (group->partitions != partitions || !group->loss)
             continue;
         text_add(&metric, "%s.total_ms", group->name);
-        curves_add(curves, &study->own, text_of(&metric), group->words);
+        text_add(&words, "%s%s", partitions ? "a leader, " : "", group->words);
+        curves_add(curves, &study->own, text_of(&metric), text_of(&words));
+        text_close(&words);
         text_close(&metric);
     }
 }

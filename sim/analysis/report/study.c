@@ -35,7 +35,7 @@ static void add_group(struct study *study, const char *kind, const char *cause, 
     snprintf(group.name, sizeof group.name, *cause ? "%s[%s]" : "%s", kind, cause);
     text_add(&metric, "%s.total_ms", group.name);
     const struct elector_rules *rules = study->own.scenario.elector;
-    group.what = group.partitions             ? "Until a partition has a leader again"
+    group.what = group.partitions             ? "Failover of a partition"
                  : rules && rules->controller ? "Without a controller"
                                               : "Without a leader";
     group.total = sweep_find(&study->sweep, text_of(&metric));

@@ -18,33 +18,40 @@ bool broker_runs(const struct cluster_state *cluster, uint32_t id)
     return node->running && (!node->held || (node->blocked && node->holds == 0));
 }
 
-static bool replicates(const struct partition_health *health, const struct cluster_state *cluster,
-                       uint32_t follower, uint32_t leader)
+/* Kafka's leader waits for the whole ISR, Chronik's for a number of followers. */
+static bool has_enough(const struct cluster_state *cluster, const struct replica_group *group,
+                       uint16_t present)
 {
-    return broker_runs(cluster, follower) && linked(cluster, follower, leader) &&
-           !raft_set_has(&health->hung, follower) && !raft_set_has(&health->crashed, follower);
+    if (cluster->scenario->elector->epochs)
+        return !(group->isr & ~present) && metadata_count(group->isr) >= group->min_insync;
+    return !(group->replicas & ~present) || metadata_count(present) > CHRONIK_QUORUM;
 }
 
-/* Kafka's leader waits for the whole ISR, Chronik's for a number of followers. */
-bool partition_acknowledges(const struct partition_health *health,
-                            const struct cluster_state *cluster, const struct replica_group *group)
+enum leader_state leader_state(const struct partition_health *health,
+                               const struct cluster_state *cluster,
+                               const struct replica_group *group)
 {
     const struct metadata_layout *layout = &cluster->scenario->layout;
     if (raft_set_has(&health->hung, group->leader))
-        return false;
+        return LEADER_FAILED;
     if (!health->acks_all[layout->topic_of[group->partition]])
-        return true;
-    bool by_isr = cluster->scenario->elector->epochs;
-    uint32_t followers = 0, present = 0;
-    for (uint16_t set = by_isr ? group->isr : metadata_all(layout, group->partition); set;
-         set &= (uint16_t)(set - 1)) {
-        uint32_t id = metadata_replica(layout, group->partition, (uint32_t)__builtin_ctz(set));
-        followers += id != group->leader;
-        present += id != group->leader && replicates(health, cluster, id, group->leader);
+        return LEADER_WORKS;
+    uint16_t own = metadata_bit(layout, group->partition, group->leader);
+    uint16_t running = own, reached = own, present = own;
+    for (uint16_t set = group->replicas & (uint16_t)~own; set; set &= (uint16_t)(set - 1)) {
+        uint32_t position = (uint32_t)__builtin_ctz(set);
+        uint32_t id = metadata_replica(layout, group->partition, position);
+        if (!broker_runs(cluster, id))
+            continue;
+        running |= metadata_at(position);
+        if (linked(cluster, id, group->leader))
+            reached |= metadata_at(position);
+        if (!raft_set_has(&health->hung, id))
+            present |= reached & metadata_at(position);
     }
-    if (by_isr)
-        return present == followers && metadata_count(group->isr) >= group->min_insync;
-    return present == followers || present >= CHRONIK_QUORUM;
+    if (has_enough(cluster, group, present))
+        return LEADER_WORKS;
+    return reached == own && running != own ? LEADER_FAILED : LEADER_WAITS;
 }
 
 /* ---- silence ---- */
@@ -119,21 +126,16 @@ static bool review_disks(struct partition_health *health, const struct cluster_s
 bool partition_health_observe(struct partition_health *health, const struct cluster_state *cluster,
                               const struct record *record)
 {
-    const struct elector_rules *rules = cluster->scenario->elector;
     if (record->kind == RECORD_ACTION_BEGIN || record->kind == RECORD_ACTION_END)
-        return rules->epochs && review_disks(health, cluster, &cluster->deeds[record->value]);
+        return cluster->scenario->elector->epochs &&
+               review_disks(health, cluster, &cluster->deeds[record->value]);
     if (record->kind == RECORD_EFFECTIVE) {
         health->controller = record->node;
         review_separations(health, cluster);
         return false;
     }
-    if (record->kind == RECORD_LINKS) {
+    if (record->kind == RECORD_LINKS)
         review_separations(health, cluster);
-    } else if (record->kind == RECORD_CRASHED && rules->liveness == ELECTOR_BY_HEARTBEAT) {
-        raft_set_add(&health->crashed, record->node);
-    } else if (record->kind == RECORD_BROKER_UNFENCED) {
-        raft_set_remove(&health->crashed, record->peer);
-    }
     return true;
 }
 
@@ -163,7 +165,7 @@ void partition_health_open(struct partition_health *health, const struct cluster
     for (uint32_t topic = 0; topic < topics; topic++)
         health->acks_all[topic] = waits_for_all(cluster->scenario, topic);
     health->controller = RAFT_NONE;
-    health->hung = health->crashed = (struct raft_set){{0}};
+    health->hung = (struct raft_set){{0}};
 }
 
 void partition_health_close(struct partition_health *health)

@@ -15,34 +15,43 @@ struct partition_health {
     struct separation *separations; /* [broker] */
     bool *acks_all; /* [topic]: a producer waits for all replicas, or the topic has no producer */
     size_t separation_room, topic_room;
-    uint32_t controller;     /* the effective Raft leader; 0: none */
-    struct raft_set hung;    /* brokers whose data disk hangs */
-    struct raft_set crashed; /* brokers whose present process has no session yet */
+    uint32_t controller;  /* the effective Raft leader; 0: none */
+    struct raft_set hung; /* brokers whose data disk hangs */
 };
 
 /* A partition's leader, and the replicas that it depends on. */
 struct replica_group {
     uint32_t partition;
-    uint16_t leader;     /* a broker */
-    uint16_t isr;        /* bits of replicas */
-    uint16_t min_insync; /* how many must be in the ISR */
+    uint16_t leader;        /* a broker */
+    uint16_t replicas, isr; /* a bit for each position */
+    uint16_t min_insync;    /* how many must be in the ISR */
 };
 
 #define PARTITION_HEALTH_RECORDS                                                                   \
     RECORD_LINKS, RECORD_EFFECTIVE, RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED, \
-        RECORD_BROKER_UNFENCED, RECORD_ACTION_BEGIN, RECORD_ACTION_END
+        RECORD_ACTION_BEGIN, RECORD_ACTION_END
 
 void partition_health_open(struct partition_health *health, const struct cluster_state *cluster);
-/* Takes one of PARTITION_HEALTH_RECORDS. True: partition_acknowledges may now answer otherwise. */
+/* Takes one of PARTITION_HEALTH_RECORDS. True: leader_state may now answer otherwise. */
 bool partition_health_observe(struct partition_health *health, const struct cluster_state *cluster,
                               const struct record *record);
 void partition_health_close(struct partition_health *health);
 
 /* Does its process run? A hung write to the metadata log blocks the Raft loop alone. */
 bool broker_runs(const struct cluster_state *cluster, uint32_t id);
-/* Could a leader that runs store a record now, and acknowledge it as the topic's producers ask? */
-bool partition_acknowledges(const struct partition_health *health,
-                            const struct cluster_state *cluster, const struct replica_group *group);
+
+/* Could the leader store a record now, and acknowledge it as the topic's producers ask? */
+enum leader_state {
+    LEADER_WORKS,
+    LEADER_WAITS, /* no: it waits for a follower, or too few replicas are in sync */
+    LEADER_FAILED /* no, by a fault of its own: its disk hangs, or it is cut off from its followers
+                   */
+};
+
+/* Of a leader that runs. */
+enum leader_state leader_state(const struct partition_health *health,
+                               const struct cluster_state *cluster,
+                               const struct replica_group *group);
 
 /* Why an elector has not heard from a broker that runs. */
 struct silence_cause {

@@ -89,40 +89,45 @@ static void end(struct partition_episodes *episodes, uint32_t partition, uint64_
 /* ---- gaps ---- */
 
 /* A leader that was given up may not know it, but its followers turn to the next one. */
-static bool works(struct partition_episodes *episodes, const struct cluster_state *cluster,
-                  uint32_t partition)
+static enum leader_state state_of_leader(struct partition_episodes *episodes,
+                                         const struct cluster_state *cluster, uint32_t partition)
 {
     const struct partition_state *state = &episodes->states[partition];
     bool given_up = state->open && state->agreed != state->leader &&
                     partition_cause_is_fault(last(episodes, partition)->cause);
-    struct replica_group group = {partition, state->leader, state->isr, state->min_insync};
-    return !state->stopped && !given_up &&
-           partition_acknowledges(&episodes->health, cluster, &group);
+    struct replica_group group = {partition, state->leader, state->replicas, state->isr,
+                                  state->min_insync};
+    return state->stopped || given_up ? LEADER_FAILED
+                                      : leader_state(&episodes->health, cluster, &group);
 }
 
-/* Begins or ends the partition's gap. */
+/* Ends the partition's gap, begins one, or both. */
 static void review(struct partition_episodes *episodes, const struct cluster_state *cluster,
                    uint32_t partition)
 {
     struct partition_state *state = &episodes->states[partition];
     if (!state->leader)
         return;
-    if (works(episodes, cluster, partition)) {
-        if (state->gap)
-            episodes->gaps[state->gap - 1].to_ns = cluster->now_ns;
+    enum leader_state leader = state_of_leader(episodes, cluster, partition);
+    struct partition_gap next = {cluster->now_ns, NS_MAX, cluster->now_ns, partition,
+                                 leader == LEADER_WAITS};
+    struct partition_gap *gap = state->gap ? &episodes->gaps[state->gap - 1] : NULL;
+    if (gap && (leader == LEADER_WORKS || gap->waits != next.waits)) {
+        gap->to_ns = cluster->now_ns;
+        next.since_ns = gap->since_ns;
         state->gap = 0;
-        return;
     }
+    if (leader == LEADER_WORKS)
+        return;
     if (!state->gap) {
         episodes->gaps = make_room(episodes->gaps, &episodes->gap_room, episodes->gap_count + 1,
                                    sizeof *episodes->gaps);
-        episodes->gaps[episodes->gap_count++] =
-            (struct partition_gap){cluster->now_ns, NS_MAX, partition};
+        episodes->gaps[episodes->gap_count++] = next;
         state->gap = (uint32_t)episodes->gap_count;
     }
     struct partition_episode *episode = last(episodes, partition);
-    if (state->open && episode->stopped_ns == UINT64_MAX)
-        episode->stopped_ns = max_u64(episode->begin_ns, episodes->gaps[state->gap - 1].from_ns);
+    if (state->open && leader == LEADER_FAILED && episode->stopped_ns == UINT64_MAX)
+        episode->stopped_ns = max_u64(episode->begin_ns, episodes->gaps[state->gap - 1].since_ns);
 }
 
 /* ---- what happens ---- */
@@ -241,6 +246,7 @@ static void metadata_changed(struct partition_episodes *episodes,
     uint32_t least = metadata_min_insync(brokers->layout, partition, factor);
     struct partition_state *state = &episodes->states[partition];
     uint64_t *now = episodes->tally.now;
+    state->replicas = is->replicas;
     state->isr = is->isr;
     state->min_insync = (uint16_t)least;
     now[COUNT_ISR_SHRINKS] += record->detail == METADATA_ISR_SHRINK;
@@ -371,14 +377,13 @@ static void cluster_changed(struct partition_episodes *episodes,
         resumed(episodes, cluster, record->node);
     if (!partition_health_observe(&episodes->health, cluster, record))
         return;
-    uint32_t broker = record->kind == RECORD_BROKER_UNFENCED ? record->peer : record->node;
     if (record->kind == RECORD_LINKS || record->kind == RECORD_ACTION_BEGIN ||
         record->kind == RECORD_ACTION_END) {
         for (uint32_t partition = 0; partition < episodes->partition_count; partition++)
             review(episodes, cluster, partition);
         return;
     }
-    const struct partition_list *held = &brokers_of(cluster)->items[broker].held;
+    const struct partition_list *held = &brokers_of(cluster)->items[record->node].held;
     for (size_t i = 0; i < held->count; i++)
         review(episodes, cluster, held->items[i]);
 }

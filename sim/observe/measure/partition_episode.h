@@ -73,10 +73,12 @@ struct partition_episode {
     uint8_t outcome;       /* enum partition_outcome */
 };
 
-/* A time without a working leader, after the partition's first. */
+/* A time without a working leader, after the partition's first, and for one reason. */
 struct partition_gap {
     uint64_t from_ns, to_ns; /* to_ns: NS_MAX while it lasts */
+    uint64_t since_ns;       /* from_ns of the first of the gaps that it continues */
     uint32_t partition;
+    bool waits; /* the leader is well, and waits for followers */
 };
 
 /* One partition, as far as episodes need it. */
@@ -85,14 +87,14 @@ struct partition_state {
     uint64_t fault_ns;    /* the fault that led to that decision; without one, the decision */
     uint64_t spurious_ns; /* its healthy leader was last elected anew; UINT64_MAX: not yet */
     uint32_t epoch, agreed_epoch;
-    uint32_t episode;         /* position of its last one */
-    uint32_t gap;             /* 1 + position of the gap that lasts; 0: none */
-    uint16_t isr, min_insync; /* by the metadata */
-    uint16_t leader;          /* the broker that took it over last; 0: none yet */
-    uint16_t agreed;          /* whom the metadata names */
-    uint8_t decided_cause;    /* enum partition_cause */
-    bool led;                 /* that broker has not left it */
-    bool open, stopped;       /* in an episode; it is not led */
+    uint32_t episode;                   /* position of its last one */
+    uint32_t gap;                       /* 1 + position of the gap that lasts; 0: none */
+    uint16_t replicas, isr, min_insync; /* by the metadata */
+    uint16_t leader;                    /* the broker that took it over last; 0: none yet */
+    uint16_t agreed;                    /* whom the metadata names */
+    uint8_t decided_cause;              /* enum partition_cause */
+    bool led;                           /* that broker has not left it */
+    bool open, stopped;                 /* in an episode; it is not led */
     bool under_replicated, under_min_isr, offline;
 };
 

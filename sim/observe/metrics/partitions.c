@@ -40,10 +40,13 @@ static const struct metric metrics[] = {
     [ACKED] = {"acked_ms", "the same, until a producer then gets an acknowledgement", UNIT_MS,
                METRIC_PARTITION},
     [UNAVAILABLE] = {"partition.unavailable_ms",
-                     "time without a leader that can acknowledge, all partitions together", UNIT_MS,
-                     METRIC_RUN},
-    [LONGEST_OUTAGE] = {"partition.longest_outage_ms", "the longest such time of one partition",
-                        UNIT_MS, METRIC_RUN},
+                     "time without a working leader after the first, all partitions together; not "
+                     "the waits of a leader for followers",
+                     UNIT_MS, METRIC_RUN},
+    [LONGEST_OUTAGE] =
+        {"partition.longest_outage_ms",
+         "longest time in which one partition could not acknowledge, those waits included", UNIT_MS,
+         METRIC_RUN},
     [LEADER_CHANGES] = {"partition.leader_changes", "another broker took a partition over",
                         UNIT_COUNT, METRIC_RUN},
     [ELECTIONS] = {"partition.elections", "leaders of partitions that electors decided on",
@@ -150,11 +153,11 @@ static enum partition_count count_of(uint32_t row)
     return counts[row];
 }
 
-/* How much of the gap lies in the period. */
-static uint64_t gap_ns(const struct partition_gap *gap, const struct period *period)
+/* How much of a time lies in the period. */
+static uint64_t within_ns(uint64_t from_ns, uint64_t to_ns, const struct period *period)
 {
-    uint64_t from_ns = max_u64(gap->from_ns, period->from_ns);
-    uint64_t to_ns = min_u64(gap->to_ns, period->to_ns);
+    from_ns = max_u64(from_ns, period->from_ns);
+    to_ns = min_u64(to_ns, period->to_ns);
     return to_ns > from_ns ? to_ns - from_ns : 0;
 }
 
@@ -162,7 +165,8 @@ static struct value unavailable(const struct partition_episodes *all, const stru
 {
     uint64_t total_ns = 0;
     for (size_t i = 0; i < all->gap_count; i++)
-        total_ns += gap_ns(&all->gaps[i], period);
+        if (!all->gaps[i].waits)
+            total_ns += within_ns(all->gaps[i].from_ns, all->gaps[i].to_ns, period);
     return value_ms(total_ns);
 }
 
@@ -175,7 +179,8 @@ static struct value longest_outage(const struct partition_episodes *all,
         if (!all->states[partition].leader)
             return value_ms(period->to_ns - period->from_ns);
     for (size_t i = 0; i < all->gap_count; i++)
-        longest_ns = max_u64(longest_ns, gap_ns(&all->gaps[i], period));
+        longest_ns =
+            max_u64(longest_ns, within_ns(all->gaps[i].since_ns, all->gaps[i].to_ns, period));
     return value_ms(longest_ns);
 }
 

@@ -214,9 +214,9 @@ static void add_outages(struct steps *steps, const struct measures *measures)
     size_t gap_count = measures_partition_gaps(measures, &gaps);
     size_t wait_count = measures_long_waits(measures, &waits);
     for (size_t i = 0; i < gap_count; i++) {
-        add_step(steps, (struct step){gaps[i].from_ns, GAUGE_UNAVAILABLE, true});
+        add_step(steps, (struct step){gaps[i].from_ns, GAUGE_NO_ACKS, true});
         if (gaps[i].to_ns != NS_MAX)
-            add_step(steps, (struct step){gaps[i].to_ns, GAUGE_UNAVAILABLE, false});
+            add_step(steps, (struct step){gaps[i].to_ns, GAUGE_NO_ACKS, false});
     }
     for (size_t i = 0; i < wait_count; i++) {
         add_step(steps, (struct step){waits[i].from_ns, GAUGE_WAITING, true});

@@ -37,7 +37,7 @@ const struct isr_change *isr_before(const struct isr_history *history,
 
 /* What operators watch: how many partitions are so. X(id, words) */
 #define ISR_GAUGES(X)                                                                              \
-    X(UNAVAILABLE, "unavailable")                                                                  \
+    X(NO_ACKS, "cannot acknowledge")                                                               \
     X(WAITING, "producer waits")                                                                   \
     X(NO_LEADER, "without a leader")                                                               \
     X(UNDER_MIN_ISR, "under min ISR")                                                              \

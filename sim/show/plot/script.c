@@ -201,7 +201,7 @@ static void lanes(const struct sheet *sheet)
 /* How many partitions lacked a leader or replicas: a panel for each kind that occurred. */
 static void gauges(const struct sheet *sheet)
 {
-    static const char *const colours[ISR_GAUGE_COUNT] = {[GAUGE_UNAVAILABLE] = "#d55e00",
+    static const char *const colours[ISR_GAUGE_COUNT] = {[GAUGE_NO_ACKS] = "#d55e00",
                                                          [GAUGE_WAITING] = "#0072b2",
                                                          [GAUGE_NO_LEADER] = "#000000",
                                                          [GAUGE_UNDER_MIN_ISR] = "#cc79a7",

@@ -4,13 +4,14 @@ static void fill(const struct study *study, struct diagram *diagram)
 {
     struct curves curves = {.count = 0};
     const struct group *usual = study_group(study, true);
-    struct text metric = {0};
+    struct text metric = {0}, words = {0};
     if (!usual)
         return;
-    curves_add_groups(&curves, study, true);
     text_add(&metric, "%s.acked_ms", usual->name);
-    curves_add(&curves, &study->own, text_of(&metric),
-               "the first of these, until the producer gets on");
+    text_add(&words, "the producer gets on, %s", usual->words);
+    curves_add_groups(&curves, study, true);
+    curves_add(&curves, &study->own, text_of(&metric), text_of(&words));
+    text_close(&words);
     text_close(&metric);
     text_add(&diagram->title, "How partitions came back");
     chart_note(study, diagram);
