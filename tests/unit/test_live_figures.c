@@ -87,8 +87,7 @@ START_TEST(the_verdict_names_the_phase_that_is_farthest_off)
 {
     struct stage stage;
     struct text reason = {0};
-    stage_open(&stage,
-               "{'duration': '1s', 'cluster': {'nodes': 3, 'raft': {'preset': 'etcd-3.6'}}}");
+    stage_open(&stage, "'duration': '1s', 'cluster': {'nodes': 3, 'raft': {'preset': 'etcd-3.6'}}");
     struct server server = {.system = &system_etcd};
     struct live_study study = {.plan.server = &server,
                                .scenario = &stage.scenario,
@@ -121,9 +120,9 @@ START_TEST(a_run_gives_one_sample_a_failover_and_counts_no_cold_start)
     struct stage stage;
     struct bytes packed = {0};
     struct live_study study = {.scenario = &stage.scenario};
-    stage_open(&stage, "{'duration': '9s', 'cluster': {'nodes': 3}, 'timeline': ["
+    stage_open(&stage, "'duration': '9s', 'cluster': {'nodes': 3}, 'timeline': ["
                        "{'at': '2s', 'do': 'crash', 'node': 'leader', 'for': '2s'},"
-                       "{'at': '6s', 'do': 'crash', 'node': 'all'}]}");
+                       "{'at': '6s', 'do': 'crash', 'node': 'all'}]");
     stage_run(&stage);
     figures_pack(stage.run, &packed);
     figures_unpack(packed.data, study.real);
