@@ -64,6 +64,8 @@ vote_ms
 holds "in the simulation, a request and its vote each wait for a dial" json "r['episodes'][1]['vote_ms'] == 6"
 vote_ms --set network.connections.dial_ahead=true
 holds "unless nodes dial ahead, as live ones do" json "r['episodes'][1]['vote_ms'] == 2"
+vote_ms --set network.connections.dial_ahead=true --set 'timeline[1]={"at": "500ms", "do": "restart", "node": "follower"}'
+holds "also after a restart" json "r['episodes'][1]['vote_ms'] == 2"
 
 scenario failover '"timeline": [{"when": {"record": "serving"}, "do": "crash", "node": "leader"}],
 "until": {"record": "serving", "count": 3}, "expect": {"safety": "holds", "leaders.count": ">= 2"}'

@@ -561,7 +561,7 @@ static bool is_idle(const struct connection_end *end)
 static void try_to_calm(struct world *world, struct route *route)
 {
     const struct awake *awake = route->awake;
-    uint8_t open = 0;
+    uint8_t open = awake->client ? 0 : world->state.scenario->connections.kept_open;
     for (const struct socket *socket = awake->sockets; socket; socket = socket->next) {
         const struct connection_end *ends = socket->connection.ends;
         if (socket->calling || !is_idle(&ends[SENDER]) || !is_idle(&ends[RECEIVER]))
