@@ -12,7 +12,7 @@ Sweep = Callable[[str, int, dict[str, str], str], list[Any]]  # scenario, seeds,
 Action = dict[str, Any]
 
 VERSIONS = ("3.9", "4.3")
-CONTROLLER_SEEDS, PARTITION_SEEDS, FENCING_SEEDS = 300, 100, 500
+CONTROLLER_SEEDS, PARTITION_SEEDS, FENCING_SEEDS = 1000, 100, 500
 RECORD_GAP_MS = 50  # a real stall counts from the last acknowledgement, not from the next record
 FAULTS_FROM_MS = 20000  # the cluster has settled
 SPLIT_PERCENT = {"3.9": (85, 100), "4.3": (10, 50)}
@@ -91,10 +91,10 @@ def controller_lost(sweep: Sweep, version: str, row: str) -> Iterator[Cell]:
     samples = real("controllers", version, *CONTROLLER_LOST[row])
     sql = ("SELECT elected_ms, lost.split_votes FROM run LEFT JOIN (SELECT seed, min(number), elected_ms, split_votes "
            f"FROM episode WHERE at_ms >= {FAULTS_FROM_MS} GROUP BY seed) AS lost USING (seed)")
-    runs = [run for fault in sorted({sample["fault"] for sample in samples})
-            for run in sweep("kafka-controllers", CONTROLLER_SEEDS,
-                             settings(version, {**within(2), "node": "leader", **CONTROLLER_LOST[row][fault]}),
-                             sql)]
+    runs = []
+    for fault in sorted({sample["fault"] for sample in samples}):
+        action = {**within(2), "node": "leader", **CONTROLLER_LOST[row][fault]}
+        runs += sweep("kafka-controllers", CONTROLLER_SEEDS, {**settings(version, action), "duration": "32s"}, sql)
     theirs, ours = times([sample["elected_ms"] for sample in samples]), times([elected for elected, _ in runs])
     yield time_cell(f"{version} {row}: elected", theirs, ours)
     if row == "silent":

@@ -159,7 +159,7 @@ START_TEST(records_are_given_up_one_by_one_and_later_ones_are_stored)
     struct seen seen = RUN(", 'give_up': '3s'", KILL);
     ck_assert_uint_ge(seen.given_up_ms, 13000);
     ck_assert_uint_le(seen.given_up_ms, 13050);
-    ck_assert_uint_gt(seen.given_up, 4 * 20);
+    ck_assert_uint_gt(seen.given_up, 80); /* 20 a second, for 4 s at least */
     ck_assert_uint_eq(seen.stored + seen.given_up, seen.records);
     ck_assert(!seen.disorder);
 }
@@ -182,8 +182,8 @@ START_TEST(without_acknowledgements_it_still_finds_the_new_leader)
 {
     struct seen seen = RUN(", 'acks': 0", KILL);
     ck_assert_uint_eq(seen.last_acked, 0);
-    ck_assert_uint_gt(seen.sent[2], 20 * 20);
-    ck_assert_uint_gt(seen.stored, seen.records - 12 * 20);
+    ck_assert_uint_gt(seen.sent[2], 400);
+    ck_assert_uint_gt(seen.stored, seen.records - 240); /* those of 12 s */
 }
 END_TEST
 

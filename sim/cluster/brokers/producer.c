@@ -357,8 +357,7 @@ static void on_acked(struct world *world, struct producer *producer, struct back
     uint32_t record = (uint32_t)event->number;
     while (backlog->oldest && backlog->oldest <= record)
         finish(world, backlog, PRODUCE_ACKED, event->node);
-    while (backlog->to == event->node && backlog->request_count > 0 &&
-           backlog->requests[0].last <= record) {
+    while (backlog->request_count > 0 && backlog->requests[0].last <= record) {
         producer->links[backlog->to].requests--;
         backlog->request_count--;
         for (uint32_t i = 0; i < backlog->request_count; i++)
