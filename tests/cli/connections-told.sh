@@ -48,6 +48,10 @@ holds "so does its JSON" \
 
 scenario kraft "$tcp" "$into_leader"
 ask explain
+holds "KRaft's follower waits for its own fetch" tells 'The metadata fetch from n. to n. at .* and never arrived \(read timeout\)'
+
+scenario paper "$tcp"' "connections": {"like": "kafka"},' "$into_leader"
+ask explain
 holds "a message that a cut loses in the end never arrived" tells 'on the way back, and never arrived'
 
 scenario nomad "$tcp" '{"at": "4s", "do": "block-dial"}, {"at": "5s", "do": "reset-connection"}'

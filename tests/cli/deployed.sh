@@ -29,7 +29,7 @@ reads "a list of arguments" etcd-3.5 "tick 100 ms, election 30-59 ticks" \
     'command: ["etcd", "--election-timeout", "3000"]\n'
 reads "Consul's file" consul "election 1-2 s" 'performance {\n  raft_multiplier = 1\n}\n'
 reads "the same as JSON" consul "election 1-2 s" '{"performance": {"raft_multiplier": 1}}'
-reads "Kafka's properties" kraft-4.0 "election 4-5 s" 'controller.quorum.fetch.timeout.ms=4000\n'
+reads "Kafka's properties" kraft-4.0 "fetch timeout 4 s" 'controller.quorum.fetch.timeout.ms=4000\n'
 reads "TiKV's file, in seconds" tikv "tick 2 s, election 10-19 ticks" \
     '[raftstore]\nraft-base-tick-interval = "2s"\n'
 

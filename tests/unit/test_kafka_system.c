@@ -351,7 +351,7 @@ START_TEST(what_kafka_cannot_be_set_to_is_refused_with_its_key)
         {&kafka_4, CLUSTER(KRAFT_4), ""},
         {&kafka_4, BROKERS(", \"elr\": true, \"rebalance\": \"0s\""), ""},
         {&kafka_4,
-         CLUSTER(KRAFT_4 ", \"election_timeout\": [\"1001ms\", \"1251250us\"], "
+         CLUSTER(KRAFT_4 ", \"election_timeout\": [\"1001ms\", \"1001ms\"], "
                          "\"quorum_timeout\": \"1501500us\""),
          ""},
         {&kafka_3, CLUSTER(KRAFT_4), "pre_vote"},

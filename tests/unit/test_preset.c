@@ -46,7 +46,7 @@ START_TEST(every_preset_makes_sense)
 END_TEST
 
 /* Followers hear the leader at the same instant: with one fixed timeout they would campaign
- * together and split the votes. */
+ * together and split the votes. In KRaft they do. */
 START_TEST(every_preset_spreads_its_election_timeouts)
 {
     for (size_t i = 0; i < preset_count(); i++) {
@@ -54,8 +54,9 @@ START_TEST(every_preset_spreads_its_election_timeouts)
         struct node_options options;
         struct error error;
         ck_assert(options_with(preset->name, NULL, &options, &error));
-        ck_assert_msg(options.raft.election_min < options.raft.election_max,
-                      "%s: all followers time out together", preset->name);
+        ck_assert_msg((options.raft.election_min < options.raft.election_max) ==
+                          (options.raft.protocol == RAFT_ORDINARY),
+                      "%s: followers time out together in KRaft, and only there", preset->name);
         ck_assert_msg(!options.raft.candidate_max ||
                           options.raft.candidate_min < options.raft.candidate_max,
                       "%s: all candidates time out together", preset->name);
@@ -80,7 +81,7 @@ START_TEST(an_alias_is_the_newest_version)
 {
     static const struct {
         const char *alias, *preset;
-    } rows[] = {{"etcd", "etcd-3.7"}, {"raft-rs", "raft-rs-0.7"}, {"kraft", "kraft-4.0"}};
+    } rows[] = {{"etcd", "etcd-3.7"}, {"raft-rs", "raft-rs-0.7"}, {"kraft", "kraft-4.3"}};
     for (size_t i = 0; i < countof(rows); i++)
         ck_assert_str_eq(preset_find(rows[i].alias)->name, rows[i].preset);
     for (size_t i = 0; i < preset_alias_count(); i++)

@@ -82,7 +82,9 @@ static void transfer_text(const struct explain *explain, const struct episode *e
 {
     const char *lost = name_of(explain, episode->lost), *heir = name_of(explain, scene->heir);
     if (scene->heir && scenario_is_kraft(explain->page.scenario))
-        text_add(text, "%s resigned, with %s as its first successor", lost, heir);
+        text_add(text, "%s %sresigned, with %s as its first successor", lost,
+                 is_by(deed_behind(explain, episode), &action_stop) ? "was shut down and " : "",
+                 heir);
     else if (!scene->heir)
         text_add(text, "%s transferred its leadership", lost);
     else if (episode->outcome == OUTCOME_ELECTED && episode->leader == scene->heir)

@@ -43,12 +43,13 @@ bool split_text(const struct explain *explain, uint32_t at, struct text *text)
                         min_u64(campaigns[one].at_ns, campaigns[other].at_ns);
     text_add(text,
              "The fetch timeout is not random, and a leader answers all parked fetches together. "
-             "So %s and %s timed out only %s apart%s and each voted for itself before the other's "
-             "request arrived.",
-             name_of(explain, rivals[0]->node), name_of(explain, rivals[1]->node),
-             (apart_ns < NS_PER_MS ? short_duration(apart_ns / NS_PER_US * NS_PER_US)
-                                   : length_text(apart_ns))
-                 .text,
+             "So %s and %s timed out ",
+             name_of(explain, rivals[0]->node), name_of(explain, rivals[1]->node));
+    if (apart_ns < NS_PER_MS / 10)
+        text_add(text, "at the same time");
+    else
+        text_add(text, "only %s apart", length_text(apart_ns).text);
+    text_add(text, "%s and each voted for itself before the other's request arrived.",
              campaigns[one].prevote ? ", both won their pre-votes," : ",");
     return true;
 }

@@ -179,8 +179,9 @@ static void print_table(const struct tune *tune, struct doc *doc)
         const struct candidate *one = &tune->candidates[i];
         const struct raft_options *timers = &one->timers;
         add_marks(doc_row(doc, ""), tune, i);
-        text_add(doc_cell(doc, ""), "%s-%s", sweep_number(ms_of(timers, timers->election_min)).text,
-                 sweep_number(ms_of(timers, timers->election_max)).text);
+        struct text *range = doc_cell(doc, sweep_number(ms_of(timers, timers->election_min)).text);
+        if (timers->election_max > timers->election_min)
+            text_add(range, "-%s", sweep_number(ms_of(timers, timers->election_max)).text);
         doc_cell(doc, short_number(ms_of(timers, timers->heartbeat), 2).text);
         add_estimate(doc_cell(doc, ""), &one->p50, narrow);
         add_estimate(doc_cell(doc, ""), &one->p99, narrow);

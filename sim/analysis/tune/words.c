@@ -15,6 +15,8 @@ struct short_text timeout_words(const struct raft_options *timers)
     uint64_t unit_ns = timer_unit_ns(timers);
     struct short_text high = short_duration(timers->election_max * unit_ns), text;
     struct short_text low = short_duration(timers->election_min * unit_ns);
+    if (timers->election_min == timers->election_max)
+        return low;
     const char *unit = strchr(low.text, ' ');
     bool same = strcmp(unit, strchr(high.text, ' ')) == 0;
     snprintf(text.text, sizeof text.text, "%.*s-%.20s", same ? (int)(unit - low.text) : 15,
@@ -122,6 +124,11 @@ void add_why_not_shorter(const struct tune *tune, struct text *text)
         text_add(text, " ");
     while (!shortest->crashes && shortest < chosen)
         shortest++;
+    if (scenario_is_kraft(tune->scenario)) {
+        text_add(text, "Votes split whatever the fetch timeout, for it is not random: %s %% at %s.",
+                 split_percent(shortest).text, timeout_words(&shortest->timers).text);
+        return;
+    }
     text_add(text,
              "Short timeouts also split votes, for a vote takes %s here (a round trip to a quorum "
              "and a write): %s %% at %s.",

@@ -18,7 +18,6 @@ const char *option_that_differs(const struct node_options *a, const struct node_
         bool differs;
     } options[] = {
         {"flavor", DIFFERS(raft.flavor)},
-        {"protocol", DIFFERS(raft.protocol)},
         {ticks ? "tick" : "election_timeout", DIFFERS(raft.tick_ns)},
         {ticks ? "election_ticks" : "election_timeout", DIFFERS(raft.election_base)},
         {ticks ? "min_election_ticks" : "election_timeout", DIFFERS(raft.election_min)},
@@ -29,6 +28,7 @@ const char *option_that_differs(const struct node_options *a, const struct node_
         {"timeout_grain", DIFFERS(raft.grain)},
         {"backoff", DIFFERS(raft.backoff)},
         {"pre_vote", DIFFERS(raft.pre_vote)},
+        {"protocol", DIFFERS(raft.protocol)},
         {"check_quorum", DIFFERS(raft.check_quorum)},
         {"quorum_timeout", DIFFERS(raft.quorum_timeout)},
         {"sticky", DIFFERS(raft.sticky)},

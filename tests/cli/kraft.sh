@@ -1,0 +1,33 @@
+# KRaft's quorum: when a scenario runs it, and the words in which it is explained.
+. tests/cli/lib/claims.sh
+
+# The pages wrap their sentences.
+tells() { tr -s ' \n' ' ' <"$folder/out" | grep -qE -- "$1"; }
+lacks() { [ -s "$folder/out" ] && ! tells "$1"; }
+split=scenarios/kraft-split-vote.json
+ask() { "$program" "$1" "$split" "${@:2}" >"$folder/out" 2>"$folder/err"; }
+
+ask explain
+holds "explain says why the votes split" tells 'The fetch timeout is not random.* each voted for itself'
+holds "explain names the epoch" tells 'was elected in epoch 3'
+holds "explain speaks of neither terms nor heartbeats" lacks '\<(terms?|heartbeats?)\>'
+holds "explain advises nothing that KRaft lacks" lacks 'check_quorum|async_storage'
+
+ask run --set 'cluster.raft.election_timeout=["4s", "4s"]'
+holds "check quorum follows the fetch timeout" tells 'fetch timeout 4 s, election 1-2 s, quorum timeout 6 s'
+holds "another fetch timeout keeps KRaft's quorum" lacks 'ordinary Raft core'
+
+while read -r setting lacked; do
+    ask run --set "$setting"
+    holds "$setting keeps the ordinary core, and the page says why" \
+        tells "This runs on the ordinary Raft core: KRaft has no $lacked"
+done <<'END'
+cluster.raft.sticky=true "sticky"
+cluster.raft.election_timeout=["2s","3s"] random "election_timeout"
+cluster.overrides={"n1":{"preset":"paper"}} nodes of another protocol
+timeline=[{"at":"5s","do":"drop","kinds":"append"}] appends or heartbeats
+timeline=[{"at":"5s","do":"restart","node":"n1","set":{"backoff":2}}] "backoff"
+END
+
+refused "the backend kraft is not replaced silently" 'the backend kraft has no "sticky"' \
+    run "$split" --set cluster.backend=kraft --set cluster.raft.sticky=true
