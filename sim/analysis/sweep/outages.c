@@ -1,6 +1,4 @@
 /* Times without a working leader over all runs: how many, how long, and what share of the time. */
-#include <string.h>
-
 #include "sim/analysis/sweep/page.h"
 #include "sim/show/json/tree.h"
 
@@ -79,24 +77,15 @@ static void partitions_text(const struct sweep *sweep, struct text *text)
     add_spread(text, sweep_find(sweep, "partition.longest_outage_ms"));
 }
 
-/* Of the usual cause: quantiles of a crash and a planned move together would describe neither. */
 static void failover_text(const struct sweep *sweep, struct text *text)
 {
-    uint64_t counts[PARTITION_CAUSE_COUNT] = {0};
-    const struct summary *totals[PARTITION_CAUSE_COUNT] = {0};
-    for (size_t i = 0; i < sweep->summary_count; i++) {
-        const struct summary *one = &sweep->summaries[i];
-        if (one->ref.metric->kind == METRIC_PARTITION && one->ref.one_cause &&
-            strcmp(one->ref.metric->name, "total_ms") == 0) {
-            totals[one->ref.cause] = one;
-            counts[one->ref.cause] = one->count + one->unended;
-        }
-    }
-    enum partition_cause usual = partition_usual_cause(counts);
-    if (usual == PARTITION_LOST_START)
+    const struct new_leaders *led = &sweep->new_leaders;
+    if (!led->count)
         return;
-    add_spread(text, totals[usual]);
-    text_add(text, " (%s, n = %s)", partition_cause_name(usual), short_count(counts[usual]).text);
+    add_length(text, "median", led->median);
+    add_length(text, ", p99", led->p99);
+    add_length(text, ", longest", led->longest);
+    text_add(text, " (%s, n = %s)", partition_cause_name(led->cause), short_count(led->count).text);
 }
 
 static void producer_text(const struct sweep *sweep, struct text *text)

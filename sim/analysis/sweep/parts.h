@@ -1,4 +1,4 @@
-/* What one reading of some columns found; for sim/analysis/sweep/samples.c and summary.c alone. */
+/* What one reading of some columns found; for this folder alone. */
 #ifndef SIM_ANALYSIS_SWEEP_PARTS_H
 #define SIM_ANALYSIS_SWEEP_PARTS_H
 
@@ -10,6 +10,12 @@ struct pool {
     size_t count, room;
     uint64_t unended;
 };
+
+static inline void pool_add(struct pool *pool, double value)
+{
+    pool->items = make_room(pool->items, &pool->room, pool->count + 1, sizeof *pool->items);
+    pool->items[pool->count++] = value;
+}
 
 /* Sorts the pool and appends what there is to say of it: its summary, and what sweep.expect asks of
  * it. `result` is for summary_take, in this process or in the one that forked it. */

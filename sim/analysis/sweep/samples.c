@@ -51,13 +51,11 @@ struct batch {
 
 static uint32_t cause_of(const struct table *table, const char *text)
 {
-    for (uint32_t cause = 0; cause < table->causes; cause++) {
-        const char *name = table->kind == METRIC_EPISODE
-                               ? cause_name((enum cause)cause)
-                               : partition_cause_name((enum partition_cause)cause);
-        if (strcmp(name, text) == 0)
+    if (table->kind == METRIC_PARTITION)
+        return partition_cause_find(text);
+    for (uint32_t cause = 0; cause < table->causes; cause++)
+        if (strcmp(cause_name((enum cause)cause), text) == 0)
             return cause;
-    }
     return 0;
 }
 
@@ -76,10 +74,8 @@ static void read_row(struct batch *batch, sqlite3_stmt *row)
             pool->unended++;
             continue;
         }
-        if (!known)
-            continue;
-        pool->items = make_room(pool->items, &pool->room, pool->count + 1, sizeof *pool->items);
-        pool->items[pool->count++] = sqlite3_column_double(row, 3 + (int)i);
+        if (known)
+            pool_add(pool, sqlite3_column_double(row, 3 + (int)i));
     }
 }
 
@@ -276,8 +272,7 @@ static bool read_asked(struct sweep *sweep, uint32_t expectation)
             pool.unended++;
             continue;
         }
-        pool.items = make_room(pool.items, &pool.room, pool.count + 1, sizeof *pool.items);
-        pool.items[pool.count++] = sqlite3_column_double(row, 0);
+        pool_add(&pool, sqlite3_column_double(row, 0));
     }
     bool ok = sqlite3_errcode(store_handle(sweep->store)) == SQLITE_DONE;
     sqlite3_finalize(row);

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/analysis/sweep/parts.h"
 #include "sim/observe/measure/produce_waits.h"
 
 static uint32_t verdict_of(const char *name)
@@ -163,6 +164,36 @@ static bool read_partitions(struct sweep *sweep)
     return ok;
 }
 
+static bool read_new_leaders(struct sweep *sweep)
+{
+    struct text range = {0};
+    struct pool pools[PARTITION_CAUSE_COUNT] = {{0}};
+    uint64_t counts[PARTITION_CAUSE_COUNT] = {0};
+    sqlite3_stmt *row = store_prepare(sweep->store,
+                                      "SELECT cause, total_ms FROM partition_episode %s AND "
+                                      "outcome IN ('elected', 'open') AND cause <> 'start'",
+                                      range_where(&sweep->range, &range));
+    while (store_step(sweep->store, row)) {
+        enum partition_cause cause = partition_cause_find(store_text(row, 0));
+        counts[cause]++;
+        if (sqlite3_column_type(row, 1) == SQLITE_NULL)
+            pools[cause].unended++;
+        else
+            pool_add(&pools[cause], sqlite3_column_double(row, 1));
+    }
+    bool ok = read_all(sweep);
+    sqlite3_finalize(row);
+    enum partition_cause usual = partition_usual_cause(counts);
+    struct samples samples = samples_of(&pools[usual]);
+    sweep->new_leaders =
+        (struct new_leaders){usual, counts[usual], sample_statistic(&samples, "p50"),
+                             sample_statistic(&samples, "p99"), sample_statistic(&samples, "max")};
+    for (size_t i = 0; i < countof(pools); i++)
+        free(pools[i].items);
+    text_close(&range);
+    return ok;
+}
+
 bool sweep_read(struct sweep *sweep, const struct columns *columns, struct store *store,
                 const struct seed_range *range)
 {
@@ -170,7 +201,7 @@ bool sweep_read(struct sweep *sweep, const struct columns *columns, struct store
         (struct sweep){.scenario = columns->scenario, .store = store, .range = *range, .runs = 0};
     sweep->got = allocate(sweep->scenario->sweep_expect.count, sizeof *sweep->got);
     return read_runs(sweep) && read_groups(sweep) && read_worst(sweep) && read_partitions(sweep) &&
-           sweep_summarise(sweep, columns);
+           read_new_leaders(sweep) && sweep_summarise(sweep, columns);
 }
 
 void sweep_close(struct sweep *sweep)

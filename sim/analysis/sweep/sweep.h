@@ -57,6 +57,14 @@ struct worst {
 };
 enum { WORST_MAX = 2 };
 
+/* Episodes of the usual cause that gave a partition another leader, or never ended. Quantiles of a
+ * crash and a planned move together would describe neither. */
+struct new_leaders {
+    enum partition_cause cause;
+    uint64_t count;
+    struct value median, p99, longest; /* in ms; not known: above what has ended */
+};
+
 struct sweep {
     const struct scenario *scenario;
     struct store *store;
@@ -68,7 +76,8 @@ struct sweep {
     double simulated_ms;
     uint64_t unplanned;
     uint64_t partition_outages; /* runs in which a partition had no working leader */
-    struct summary *summaries;  /* in the order of the table of metrics */
+    struct new_leaders new_leaders;
+    struct summary *summaries; /* in the order of the table of metrics */
     size_t summary_count, summary_room;
     struct value *got; /* what each of sweep.expect came to; words: not known */
     struct failure_group *groups;

@@ -1,4 +1,6 @@
 /* When a change of a leader is known everywhere; the words for what took leaders away. */
+#include <string.h>
+
 #include "sim/cluster/brokers/state.h"
 #include "sim/observe/measure/partition_episode.h"
 
@@ -8,6 +10,14 @@ const char *partition_cause_name(enum partition_cause cause)
     static const char *const names[] = {LOSSES_OF_PARTITIONS(X)};
 #undef X
     return names[cause];
+}
+
+enum partition_cause partition_cause_find(const char *name)
+{
+    for (enum partition_cause cause = 0; cause < PARTITION_CAUSE_COUNT; cause++)
+        if (strcmp(partition_cause_name(cause), name) == 0)
+            return cause;
+    return PARTITION_LOST_START;
 }
 
 const char *partition_cause_words(enum partition_cause cause)

@@ -93,7 +93,9 @@ static void add_partitions(const struct run *run, struct text *text)
         }
     uint64_t gap_ns = (uint64_t)(run_metric(run, "partition.longest_outage_ms") * NS_PER_MS);
     const char *comma = text->count ? ", " : "";
-    if (wait_ns >= STALL_MIN_NS && at < count)
+    bool together = wait_ns && at < count && stalled[worst].longest.from_ns <= outages[at].to_ns &&
+                    stalled[worst].longest.to_ns >= outages[at].from_ns;
+    if (wait_ns >= STALL_MIN_NS && together)
         text_add(text, ", the producer waited %s", short_duration(tidy_ns(wait_ns)).text);
     else if (wait_ns >= STALL_MIN_NS)
         text_add(text, "%s%s without an acknowledgement for %s", comma,
