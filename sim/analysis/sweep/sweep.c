@@ -139,8 +139,6 @@ static bool read_partitions(struct sweep *sweep)
     struct text range = {0};
     struct worst worst[WORST_MAX];
     uint32_t count = 0;
-    if (!sweep->scenario->layout.partition_count)
-        return true;
     sqlite3_stmt *row = store_prepare(
         sweep->store, "SELECT count(*) FROM run %s AND \"partition.longest_outage_ms\" > 0",
         range_where(&sweep->range, &range));
@@ -200,8 +198,10 @@ bool sweep_read(struct sweep *sweep, const struct columns *columns, struct store
     *sweep =
         (struct sweep){.scenario = columns->scenario, .store = store, .range = *range, .runs = 0};
     sweep->got = allocate(sweep->scenario->sweep_expect.count, sizeof *sweep->got);
-    return read_runs(sweep) && read_groups(sweep) && read_worst(sweep) && read_partitions(sweep) &&
-           read_new_leaders(sweep) && sweep_summarise(sweep, columns);
+    bool topics = sweep->scenario->layout.partition_count > 0;
+    return read_runs(sweep) && read_groups(sweep) && read_worst(sweep) &&
+           (!topics || (read_partitions(sweep) && read_new_leaders(sweep))) &&
+           sweep_summarise(sweep, columns);
 }
 
 void sweep_close(struct sweep *sweep)
