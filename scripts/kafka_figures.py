@@ -36,15 +36,13 @@ PARTITION_FAULTS: dict[str, Action] = {
     "cut-followers": {"do": "cut", "from": "b1", "to": ["b2", "b3"], "both": True},
     "follower-killed": {"do": "crash", "node": "b2"},
 }
-# Cells beyond their limit that reports/figures.md explains. They are named, and fail nothing.
-KNOWN_MISSES: dict[str, str] = {}
 
 
 class Cell(NamedTuple):
     what: str
     real: float
     simulated: float
-    limit: str  # "": only told
+    limit: str
     held: bool
     theirs: list[float]  # the samples, ascending
     ours: list[float]
