@@ -323,12 +323,14 @@ static void session_line(const struct loss *loss, const struct fencing *fencing,
                  "brokers anew.",
                  controller, short_at(fencing->office_ns).text);
     heartbeat_text(loss, fencing->broker, fencing->at_ns, text);
-    text_add(text,
-             " A session lasts %s (%s). Only when that of %s had ended, at %s, did the controller "
-             "look for another leader.",
-             length_text(explain->page.scenario->elector_options.timeout_ns).text,
-             setting_name(explain, "broker.session.timeout.ms", "elector.timeout"), broker,
-             short_at(fencing->at_ns).text);
+    const struct elector_options *options = &explain->page.scenario->elector_options;
+    text_add(text, " A session lasts %s (%s)", length_text(options->timeout_ns).text,
+             setting_name(explain, "broker.session.timeout.ms", "elector.timeout"));
+    if (options->check_ns)
+        text_add(text, ", and the controller checks the sessions every %s",
+                 length_text(options->check_ns).text);
+    text_add(text, ". Only when it found that of %s ended, at %s, did it look for another leader.",
+             broker, short_at(fencing->at_ns).text);
     if (fencing->started_ns > loss->outage->from_ns)
         text_add(text,
                  " %s had started again at %s, but a broker can register only when its old "
