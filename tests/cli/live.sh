@@ -125,6 +125,7 @@ holds "the page says what its file lacks" words "its file holds term 0"
 expect "too few runs give no verdict" 6 "$program" live "$folder/failover.json" --runs 2 --out "$folder/chart" \
     --set 'cluster.raft.election_timeout=["400ms", "600ms"]'
 holds "their page fits 80 columns" fits
+holds "both curves are in one chart" grep -q "simulated.*built-in core" <(tr -d '\n' <"$folder/chart/failover-live-builtin.svg")
 holds "it counts the runs on both sides" words "2 real runs of the built-in core over TCP and TLS beside 1,000"
 
 # ---- a server ----
@@ -138,6 +139,14 @@ holds "its status and last lines are shown" eval 'complained "n1 exited with sta
 fake_etcd leads 'log "a$id became candidate at term 2"; log "a$id became leader at term 2"; exec sleep 600'
 expect "two leaders in one term of a server break safety" 3 \
     "$program" live "$folder/brief.json" "${etcd[@]}" "etcd=$folder/leads"
+
+# shellcheck disable=SC2016
+fake_etcd exits '[ ! -e "$0.$id" ] || { log "a-long-word-$(printf %0200d 0)"; exit 1; }; touch "$0.$id"; exec sleep 600'
+scenario returns '"timeline": [{"at": "1ms", "do": "restart", "node": "n2"}], "until": {"record": "crashed", "count": 2}'
+expect "a server that exits later does not end the run" 0 \
+    "$program" live "$folder/returns.json" "${etcd[@]}" "etcd=$folder/exits"
+holds "the page tells of it" words "n2 exited with status 1"
+holds "and wraps its last line" eval 'grep -A6 PROCESSES "$folder/out" | fits -'
 
 scenario unseen '"until": {"record": "started", "count": 3}, "expect": {"messages.sent": "== 0"}'
 expect "an expectation that cannot be checked does not pass" 6 \
@@ -171,5 +180,13 @@ ends_by() # signal, status, flags ...
 holds "Ctrl-C leaves no process" ends_by INT 130
 holds "nor does SIGKILL" ends_by KILL 137
 if at_full_speed; then
+    python3 -c 'import os, signal, sys; signal.signal(signal.SIGINT, signal.SIG_DFL); os.execv(sys.argv[1], sys.argv[1:])' \
+        "$program" live "$folder/failover.json" --runs 200 --jobs 1 --keep "$folder/many" --format json \
+        >"$folder/out" 2>"$folder/err" &
+    until [ -e "$folder/many/seed-2" ] || ! kill -0 $!; do sleep 0.05; done
+    kill -INT $!
+    wait $!
+    holds "Ctrl-C during several runs has its own status" [ $? -eq 130 ]
+    holds "and keeps the runs so far" json "1 <= r['runs']['real'] < 200"
     holds "nor SIGKILL during several runs" ends_by KILL 137 --runs 2
 fi

@@ -112,7 +112,7 @@ struct figure_value figure_mean(const struct figure_samples *samples)
     struct figure_value mean = {sum / count, {NAN, NAN}};
     for (size_t i = 0; i < samples->count; i++)
         squares += (samples->items[i] - mean.value) * (samples->items[i] - mean.value);
-    if (samples->count < 2)
+    if (!(squares > 0)) /* equal samples show no spread, but rule none out */
         return mean;
     double half = student_t(samples->count - 1) * sqrt(squares / (count - 1) / count);
     mean.interval = (struct confidence){fmax(mean.value - half, 0), mean.value + half};

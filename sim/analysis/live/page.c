@@ -145,7 +145,10 @@ static void add_runs(const struct live_study *study, struct text *text)
                      words[verdict]);
             gap = ", ";
         }
-    text_add(text, ". Up to %u ran side by side; ", study->most_at_once);
+    if (study->most_at_once > 1)
+        text_add(text, ". Up to %u ran side by side; ", study->most_at_once);
+    else
+        text_add(text, ". They ran one at a time; ");
     lateness_words(&study->lateness, text);
     if (study->spoiled && study->spoiled < study->done)
         text_add(text, ", not counting %s that are left out because it was later",

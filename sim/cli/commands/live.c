@@ -1,6 +1,7 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "sim/analysis/batch/batch.h"
 #include "sim/analysis/live/page.h"
@@ -41,8 +42,8 @@ static const struct flag flags[] = {
      take_text, offsetof(struct live_flags, keep)},
     {"data", "DIR", "put the nodes' files on the disk of this folder, not in memory", take_text,
      offsetof(struct live_flags, data)},
-    {"out", "DIR", "with --runs: draw the chart there (default: reports/out)", take_text,
-     offsetof(struct live_flags, out)},
+    {"out", "DIR", "with --runs: draw the chart there (default: reports/out; with json, none)",
+     take_text, offsetof(struct live_flags, out)},
     {0},
 };
 
@@ -131,28 +132,37 @@ static int run_once(const struct prepared *prepared)
     return status;
 }
 
+static bool draw_study(const struct live_study *study, const struct live_flags *given,
+                       struct doc *doc)
+{
+    const char *folder = given->out ? given->out : "reports/out";
+    struct text suffix = {0}, path = {0};
+    text_add(&suffix, "-live-%s", study->plan.server->system->name);
+    bool drawn = draw_wanted(&(struct drawing_wanted){"live", folder, study->scenario->given_name,
+                                                      text_of(&suffix), study, live_study_draw});
+    text_add(&path, "%s/", folder);
+    text_file_name(&path, study->scenario->given_name);
+    text_add(&path, "%s.png", text_of(&suffix));
+    if (drawn && !given->json && access(text_of(&path), F_OK) == 0)
+        text_shell(doc_command(doc, "chart", 7), text_of(&path));
+    text_close(&suffix);
+    text_close(&path);
+    return drawn;
+}
+
 static int show_study(struct live_study *study, const struct live_flags *given)
 {
     struct doc doc = doc_terminal();
-    struct text suffix = {0};
     doc.colour = terminal_has_colours();
     live_study_judge(study);
     if (given->json)
         live_study_json(study, stdout);
     else
         live_study_page(study, &doc);
+    bool draws = live_study_drawn(study) < FIGURES && (!given->json || given->out);
+    bool ok = !draws || draw_study(study, given, &doc);
     doc_write(&doc, stdout);
-    text_add(&suffix, "-live-%s", study->plan.server->system->name);
-    bool drawn =
-        live_study_drawn(study) == FIGURES || (given->json && !given->out) ||
-        draw_wanted(&(struct drawing_wanted){.command = "live",
-                                             .folder = given->out ? given->out : "reports/out",
-                                             .scenario = study->scenario->given_name,
-                                             .suffix = text_of(&suffix),
-                                             .of = study,
-                                             .of_folder = live_study_draw});
-    text_close(&suffix);
-    return drawn ? agreement_status(study->agreement) : STATUS_OUTPUT;
+    return ok ? agreement_status(study->agreement) : STATUS_OUTPUT;
 }
 
 /* Runs that were done before Ctrl-C or a failure are still shown. */

@@ -208,7 +208,11 @@ static void note_exit(struct live *live, const struct lab_event *event)
         text_escape(&words, process->last_lines[(process->line_count - 1) % LAST_LINES]);
     }
     struct incident *incident = live_incident(live, event->host, 0, DISCONNECT_NONE);
-    snprintf(incident->words, sizeof incident->words, "%s", text_of(&words));
+    size_t size = words.count < sizeof incident->words ? words.count : sizeof incident->words - 3;
+    while ((words.data[size] & 0xc0) == 0x80) /* not within a character */
+        size--;
+    snprintf(incident->words, sizeof incident->words, "%.*s%s", (int)size, words.data,
+             size < words.count ? ".." : "");
     if (server_reports_steps(live->plan.server))
         cluster_break(&live->world->state, LIBRARY_FAILED, event->host, 0, "%s %s",
                       process_name(live, event->host).text, incident->words);

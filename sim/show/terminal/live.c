@@ -60,6 +60,21 @@ void page_lateness(const struct page *page)
     doc_paint(page->doc, PAINT_BAD);
 }
 
+/* A line of JSON has no spaces at which it could be wrapped. */
+static void add_breakable(struct text *text, const char *line)
+{
+    enum { WORD_MAX = 40 };
+    for (size_t word = 0; *line; line++) {
+        text_bytes(text, line, 1);
+        word = *line == ' ' ? 0 : word + 1;
+        bool inside_character = ((unsigned char)line[1] & 0xc0) == 0x80;
+        if ((*line == ',' || word >= WORD_MAX) && line[1] != ' ' && !inside_character) {
+            text_add(text, " ");
+            word = 0;
+        }
+    }
+}
+
 static void incident_row(const struct page *page, const struct incident *incident)
 {
     struct text *text = page_event(page, incident->at_ns);
@@ -68,7 +83,8 @@ static void incident_row(const struct page *page, const struct incident *inciden
         text_add(text, "%s refused the connection of %s: %s", page_node(page, incident->peer).text,
                  page_node(page, incident->node).text, record_detail_name(&refused));
     else
-        text_add(text, "%s %s", page_node(page, incident->node).text, incident->words);
+        text_add(text, "%s ", page_node(page, incident->node).text);
+    add_breakable(text, incident->words);
     if (incident->count > 1)
         text_add(text, " (%u times)", incident->count);
 }
