@@ -136,6 +136,27 @@ START_TEST(a_run_gives_one_sample_a_failover_and_counts_no_cold_start)
 }
 END_TEST
 
+START_TEST(partitions_that_lose_one_broker_give_one_sample)
+{
+    struct stage stage;
+    struct bytes packed = {0};
+    struct live_study study = {.scenario = &stage.scenario};
+    stage_open(&stage,
+               "'duration': '20s', 'cluster': {'nodes': 3, 'raft': {'preset': 'kraft-4.3'}},"
+               "'topics': [{'name': 't', 'partitions': 30}], 'elector': {'rules': 'kraft'},"
+               "'timeline': [{'at': '7s', 'do': 'crash', 'node': 'follower'}]");
+    stage_run(&stage);
+    figures_pack(stage.run, &packed);
+    figures_unpack(packed.data, study.real);
+    const struct figure_samples *total = &study.real[figure_named("partition.total_ms")];
+    ck_assert_uint_eq(total->count, 1);
+    ck_assert_double_eq(total->items[0], run_metric(stage.run, "partition.total_ms"));
+    free(packed.data);
+    live_study_close(&study);
+    stage_close(&stage);
+}
+END_TEST
+
 Suite *suite_live_figures(void)
 {
     Suite *suite = suite_create("live_figures");
@@ -147,6 +168,7 @@ Suite *suite_live_figures(void)
     tcase_add_loop_test(tests, the_verdict_names_the_phase_that_is_farthest_off, 0,
                         (int)countof(verdicts));
     tcase_add_test(tests, a_run_gives_one_sample_a_failover_and_counts_no_cold_start);
+    tcase_add_test(tests, partitions_that_lose_one_broker_give_one_sample);
     suite_add_tcase(suite, tests);
     return suite;
 }

@@ -1,7 +1,10 @@
 #include "sim/analysis/live/figures.h"
 
 #include <math.h>
+#include <stdlib.h>
 #include <string.h>
+
+#include "sim/observe/measure/partition_episode.h"
 
 /* The cold start of a real cluster is not timed, so terms count once a leader has worked. */
 static uint64_t count_terms(const struct run *run, bool only_won)
@@ -52,19 +55,50 @@ const struct figure *figure_at(size_t index)
 
 /* ---- samples: for each figure a count, and so many numbers ---- */
 
+static void pack_samples(const struct figure *figure, struct samples samples, struct bytes *packed)
+{
+    /* A phase or count of an outage that did not end is not known to be long. */
+    uint64_t count = (uint64_t)samples.count + (figure->kind == FIGURE_WHOLE ? samples.unended : 0);
+    bytes_add(packed, &count, sizeof count);
+    for (uint64_t i = 0; i < count; i++)
+        bytes_add(packed, &(double){i < samples.count ? samples.items[i] : INFINITY},
+                  sizeof(double));
+}
+
+/* Partitions that lose a broker together are not independent, so they give one sample: that of the
+ * slowest. A controlled shutdown moves them one after the other, within a second. */
+static void pack_partitions(const struct run *run, const struct figure *figure,
+                            const struct metric_ref *ref, struct bytes *packed)
+{
+    const struct partition_episode *episodes, *first = NULL;
+    uint32_t all = measures_partitions(run->measures, &episodes), count = 0;
+    double *longest = allocate(all + 1u, sizeof *longest);
+    for (const struct partition_episode *episode = episodes; all-- > 0; episode++) {
+        bool unended;
+        struct value value = partition_value(ref, episode, &unended);
+        if (!partition_counts(ref, episode) ||
+            !(value.known || (unended && figure->kind == FIGURE_WHOLE)))
+            continue;
+        if (!first || episode->lost != first->lost ||
+            episode->begin_ns > first->begin_ns + NS_PER_S) {
+            first = episode;
+            count++;
+        }
+        longest[count - 1] = fmax(longest[count - 1], value.known ? value.number : INFINITY);
+    }
+    pack_samples(figure, (struct samples){.count = count, .items = longest}, packed);
+    free(longest);
+}
+
 static void pack_metric(const struct run *run, const struct figure *figure, struct bytes *packed)
 {
     struct metric_ref ref;
     bool known = metric_resolve(figure->name, &ref, NULL);
     must(known);
-    struct samples samples = measure_samples(run->measures, &ref, 0);
-    /* A phase or count of an outage that did not end is not known to be long. */
-    bool whole = figure->kind == FIGURE_WHOLE;
-    uint64_t count = (uint64_t)samples.count + (whole ? samples.unended : 0);
-    bytes_add(packed, &count, sizeof count);
-    for (uint64_t i = 0; i < count; i++)
-        bytes_add(packed, &(double){i < samples.count ? samples.items[i] : INFINITY},
-                  sizeof(double));
+    if (ref.metric->kind == METRIC_PARTITION)
+        pack_partitions(run, figure, &ref, packed);
+    else
+        pack_samples(figure, measure_samples(run->measures, &ref, 0), packed);
 }
 
 void figures_pack(const struct run *run, struct bytes *packed)
