@@ -7,6 +7,7 @@
 void stream_open(struct stream *stream)
 {
     stream->judge.broken = stream->stopped = false;
+    stream->deadline_ns = 0;
     stream->damage_count = stream->subscription_count = 0;
     memset(stream->audience, 0, sizeof stream->audience);
     memset(stream->fates, 0, sizeof stream->fates);

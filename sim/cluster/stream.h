@@ -43,6 +43,7 @@ static inline size_t audience_of(uint8_t kind, uint8_t message)
 
 struct stream {
     bool stopped; /* a rule is broken, `until` is met or a target was missed: no more events */
+    uint64_t deadline_ns; /* see cluster_wake_by */
     struct trace_hash hash;
     /* How many records of messages: [message * MESSAGE_RECORDS + kind of record]. */
     uint64_t fates[RAFT_MSG_KINDS * MESSAGE_RECORDS];
@@ -87,6 +88,12 @@ void cluster_subscribe(const struct cluster_state *cluster, const uint8_t *kinds
  * rule. `a` and `b` are ids of nodes, 0 = none. */
 void cluster_break(const struct cluster_state *cluster, const char *rule, uint32_t a, uint32_t b,
                    const char *format, ...) __attribute__((format(printf, 5, 6)));
+
+/* An observer wants to look at the cluster after the first step at or after that time. */
+static inline void cluster_wake_by(const struct cluster_state *cluster, uint64_t at_ns)
+{
+    cluster->stream->deadline_ns = min_u64(cluster->stream->deadline_ns, at_ns);
+}
 
 /* So that an observer's deadline ends a silence. */
 static inline void cluster_alarm(const struct cluster_state *cluster, uint64_t at_ns)

@@ -240,7 +240,7 @@ static enum run_end finish(struct world *world, enum run_end end)
     return end;
 }
 
-enum run_end world_step(struct world *world)
+static enum run_end step(struct world *world)
 {
     struct moment moment;
     struct event event;
@@ -258,6 +258,18 @@ enum run_end world_step(struct world *world)
     if (event.kind != EVENT_INBOX || node_take_up(world, &event, moment))
         happen(world, &event, moment);
     return RUN_GOES_ON;
+}
+
+/* Never inlined: the whole world is inlined into this one loop, so that a run pays for no call at
+ * each event. */
+__attribute__((noinline)) enum run_end world_run(struct world *world, uint64_t last)
+{
+    enum run_end end;
+    do
+        end = step(world);
+    while (end == RUN_GOES_ON && world->state.now_ns < world->stream.deadline_ns &&
+           world->state.popped <= last);
+    return end;
 }
 
 void world_free(struct world *world)

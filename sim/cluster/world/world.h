@@ -148,8 +148,13 @@ struct world *world_new(const struct broker_hooks *hooks);
 void world_open(struct world *world, const struct scenario *scenario, uint64_t seed);
 /* Schedules the start of the plan: call once, after the observers have subscribed. */
 void world_begin(struct world *world);
+/* Events happen until more than `last` have, or the stream's deadline has come; at least one. */
+enum run_end world_run(struct world *world, uint64_t last);
 /* The next event happens. Anything but RUN_GOES_ON: the run is over, nothing happened. */
-enum run_end world_step(struct world *world);
+static inline enum run_end world_step(struct world *world)
+{
+    return world_run(world, 0);
+}
 void world_free(struct world *world);
 
 /* The world of a simulated cluster, for who explains its timers and connections. */

@@ -294,6 +294,7 @@ static void start_serving(const struct cluster_state *cluster, struct health *he
     health->serving = leader;
     health->serving_term = health->rival_term = cluster->nodes[leader]->view->term;
     health->serving_since_ns = health->members_ns = health->stuck_ns = cluster->now_ns;
+    cluster_wake_by(cluster, health->stuck_ns);
     health->stuck = false;
     health->rival = 0;
     health->helpers = health_helpers(cluster, leader);
@@ -348,6 +349,7 @@ static void review(const struct cluster_state *cluster)
         health->stuck_ns = health->effective_since_ns + health->stall.patience_ns;
     else if (!works) /* any event may bring the answer that a stuck leader lacks */
         health->stuck_ns = leader && health_is_stuck(cluster, leader) ? 0 : NS_MAX;
+    cluster_wake_by(cluster, health->stuck_ns);
 }
 
 bool health_is_stuck(const struct cluster_state *cluster, uint32_t leader)

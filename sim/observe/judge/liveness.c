@@ -286,6 +286,7 @@ static void look_again_at(const struct cluster_state *cluster, uint64_t at_ns)
 {
     struct health *health = cluster->observers->health;
     health->due_ns = at_ns;
+    cluster_wake_by(cluster, at_ns);
     cluster_alarm(cluster, at_ns);
 }
 

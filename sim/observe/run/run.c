@@ -136,8 +136,8 @@ void run_prepare(struct run *run, const struct scenario *scenario, uint64_t seed
     prepare(run, scenario, seed, options);
 }
 
-/* Observers' deadlines, after each step of the driver. */
-static inline void keep_deadlines(struct run *run, const struct cluster_state *cluster)
+/* Observers' deadlines. Whoever brings one forward in between calls cluster_wake_by. */
+static void keep_deadlines(struct run *run, const struct cluster_state *cluster)
 {
     const struct health *health = run->observers.health;
     if (cluster->now_ns >= run->edge_ns) {
@@ -148,20 +148,18 @@ static inline void keep_deadlines(struct run *run, const struct cluster_state *c
         health_stuck(cluster);
     if (cluster->now_ns >= health->due_ns)
         liveness_due(&run->liveness, cluster);
+    cluster->stream->deadline_ns = min_u64(run->edge_ns, min_u64(health->stuck_ns, health->due_ns));
 }
 
-/* Runs until more than `last` events have happened; false: the run is over. Never inlined: the loop
- * is here so that the whole world is inlined into one place, and a run pays for no call at each
- * event. */
-__attribute__((noinline)) static bool run_events(struct run *run, uint64_t last)
+/* Runs until more than `last` events have happened; false: the run is over. */
+static bool run_events(struct run *run, uint64_t last)
 {
-    struct world *world = run->world;
     do {
-        run->end = world_step(world);
+        run->end = world_run(run->world, last);
         if (run->end != RUN_GOES_ON)
             return false;
-        keep_deadlines(run, &world->state);
-    } while (world->state.popped <= last);
+        keep_deadlines(run, run->cluster);
+    } while (run->cluster->popped <= last);
     return true;
 }
 
