@@ -11,7 +11,7 @@
 #include "tests/unit/unit.h"
 
 #define CLUSTER(raft) "\"cluster\": {\"nodes\": 3, \"raft\": {" raft "}}"
-#define KRAFT_4 "\"preset\": \"kraft-4.0\""
+#define KRAFT_4 "\"preset\": \"kraft-4.3\""
 #define TOPICS                                                                                     \
     "\"topics\": [{\"name\": \"a.b\", \"partitions\": 1, \"replication_factor\": 2, "              \
     "\"unclean_leader_election\": true, \"flush_each_record\": true}, "                            \
@@ -343,7 +343,7 @@ END_TEST
 START_TEST(what_kafka_cannot_be_set_to_is_refused_with_its_key)
 {
     static const struct server kafka_3 = {&system_kafka, "", "3.9.1", "kraft-3.9"},
-                               kafka_4 = {&system_kafka, "", "4.3.1", "kraft-4.0"};
+                               kafka_4 = {&system_kafka, "", "4.3.1", "kraft-4.3"};
     static const struct {
         const struct server *server;
         const char *parts, *key; /* "": accepted */
