@@ -85,10 +85,10 @@ test('a click tells what led to a message, and the address leads there again', a
 
 test('with partitions it opens on the worst outage of one', async () => {
   const page = await open(draw('scenarios/kraft-broker-crash.json')), words = (await drawn(page)).map(item => item.words);
-  assert.ok(words.some(item => /^2 partitions without a leader for up to 7\.\d+ s: orders\/1, orders\/4: their leader/.test(item)), words);
-  assert.equal(words.filter(item => /^no leader for 7/.test(item)).length, 2);
-  assert.ok(words.includes('no heartbeat reaches the controller for 9.00 s'), words);
-  assert.match(await text(page, '#story'), /session[^]*at 27\.917 s/);
+  assert.ok(words.some(item => /^2 partitions without a leader for up to 8\.\d+ s: orders\/1, orders\/4: their leader/.test(item)), words);
+  assert.equal(words.filter(item => /^no leader for 8/.test(item)).length, 2);
+  assert.ok(words.includes('no heartbeat reaches the controller for 9.20 s'), words);
+  assert.match(await text(page, '#story'), /session[^]*at 28\.118 s/);
   assert.deepEqual(page.wrong, []);
 });
 
