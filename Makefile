@@ -95,7 +95,7 @@ plot: $(BUILD)/raftsim ## draw the run of SCENARIO=split-vote.json [SEED=7] into
 	@$< plot $(scenario) $(SEED:%=--seed %)
 report: $(BUILD)/raftsim ## a sweep as a page: SCENARIO=split-vote.json [SEEDS=1..10000]
 	@$< report $(scenario) $(SEEDS:%=--seeds %)
-figures: $(BUILD)/raftsim ## reproduce published elections, and say how far off they are [ONLY=kafka]
+figures: $(BUILD)/raftsim ## how far off are published elections? [ONLY=kafka]
 	@scripts/figures $< reports/out/figures $(ONLY)
 servers: ## get etcd, Nomad and Kafka for `make reality`, into build/servers
 	@scripts/servers $(SERVERS)

@@ -6,6 +6,7 @@ mkdir -p "$folder"/tree/{raft,sim,scripts,reports,bin}
 cp Makefile "$folder/tree"
 cp scripts/{check,embed} "$folder/tree/scripts"
 cp -r reports/page.* reports/picture "$folder/tree/reports"
+cp --parents sim/cluster/systems/kafka_client.java "$folder/tree"
 cd "$folder/tree" || exit 1
 
 echo 'int main(void) { int unused; return 0; }' >sim/main.c
