@@ -72,7 +72,7 @@ scenario failover '"timeline": [{"when": {"record": "serving"}, "do": "crash", "
 if ! "$program" live "$folder/failover.json" --set timeline=[] --set until.count=1 --set 'expect={}' \
     >"$folder/out" 2>"$folder/err" && grep -qE 'namespace|libuv|kernel' "$folder/err"; then
     echo "skipped: live runs: $(cat "$folder/err")"
-    return 0 2>/dev/null || exit 0
+    exit 0
 fi
 
 # ---- the built-in core ----

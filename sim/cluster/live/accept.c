@@ -32,13 +32,15 @@ static bool refuse_key(const struct check *check, const cJSON *from, const char 
                        const char *why)
 {
     struct place place;
-    const cJSON *value = from, *below = from;
-    while (*path && below) {
+    const cJSON *value = from;
+    while (*path) {
         char key[64];
         size_t length = strcspn(path, ".");
         snprintf(key, sizeof key, "%.*s", (int)length, path);
-        below = find_key(value, key);
-        value = below ? below : value;
+        const cJSON *below = find_key(value, key);
+        if (!below)
+            break;
+        value = below;
         path += length + (path[length] == '.');
     }
     json_place(check->tree, value, value->string != NULL, &place);
