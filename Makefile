@@ -62,7 +62,7 @@ goals    := $(filter-out setup,$(MAKECMDGOALS))
 # These need the compiler, the libraries and gnuplot; all others need what the tests need.
 plain    := all sim plot report regress install deb dist clean help $(BUILD)/raftsim
 # The longest first.
-stages   := asan mutants cli lint docs same test tidy golden gate transcripts conformance
+stages   := cli lint asan-units mutants docs same test tidy golden gate transcripts conformance
 programs := $(addprefix $(BUILD)/,raftsim unit replay conformance)
 variants := build/asan build/same/gcc-O0 build/same/clang-O3
 # Tests of scripts and the Makefile, where the sanitizers have nothing to see.
@@ -74,7 +74,7 @@ repeated := $(patsubst %,tests/cli/%.sh,advice baseline compare deployed diagnos
 hot      := $(call below,raft) $(call objects,sim/cluster/*.c) \
             $(call folders,cluster/world cluster/brokers observe/judge observe/invariants)
 # A warning stops the checks, but not a user whose compiler is newer than ours.
-export WERROR ?= $(if $(filter check quick pages $(stages),$(goals)),1)
+export WERROR ?= $(if $(filter check quick pages asan asan-cli $(stages),$(goals)),1)
 # One goal is built on all processors, unless -j says otherwise; several keep their order.
 ifeq ($(MAKELEVEL)$(word 2,$(goals)),0)
 MAKEFLAGS += -j$(shell nproc 2>/dev/null || getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)
@@ -131,12 +131,14 @@ golden: $(BUILD)/raftsim ## every scenario gives the run that was accepted
 	@scripts/golden $< compare
 cli: $(BUILD)/raftsim $(BUILD)/conformance ## tests of the command line: [TESTS="run sweep"]
 	@scripts/cli $< $(TESTS:%=tests/cli/%.sh)
-asan: build/asan ## units, transcripts, goldens and command line under the sanitizers
-	@SANITIZED=1 scripts/cli $</raftsim $(filter-out $(scripted) $(repeated),$(wildcard tests/cli/*.sh))
-	@SANITIZED=1 scripts/cli $</fast/raftsim $(repeated)
+asan: asan-units asan-cli ## both of the next two
+asan-units: build/asan ## units, transcripts and goldens under the sanitizers
 	@CK_FORK=no $</unit
 	@$</replay tests/transcripts/*.txt
 	@scripts/golden $</raftsim compare
+asan-cli: build/asan ## the command line under the sanitizers; in CI, not in check
+	@SANITIZED=1 scripts/cli $</raftsim $(filter-out $(scripted) $(repeated),$(wildcard tests/cli/*.sh))
+	@SANITIZED=1 scripts/cli $</fast/raftsim $(repeated)
 same: $(BUILD)/raftsim $(filter build/same/%,$(variants)) ## one trace hash from two compilers, -O0 and -O3
 	@$(MAKE) --no-print-directory CC=clang CFLAGS= .syntax
 	@scripts/same $<
