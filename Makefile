@@ -18,7 +18,7 @@ warnings  = -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Wvla -Wstrict-protot
 language := -std=c11 -D_POSIX_C_SOURCE=200809L -D_DARWIN_C_SOURCE -I.
 compile   = $(CC) $(language) $(warnings) $(CPPFLAGS) $(CFLAGS)
 link      = $(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(LDLIBS) $(libs)
-libs      = -lcjson -lsqlite3 -lz -lm $(if $(io),$(io_libs))
+libs      = -lcjson -lsqlite3 -lyaml -lz -lm $(if $(io),$(io_libs))
 sanitize := -g1 -O1 -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=all
 
 # Live nodes need Linux, libuv and OpenSSL 3. Where this program does not link, no_io.c stands in.
