@@ -62,9 +62,9 @@ goals    := $(filter-out setup,$(MAKECMDGOALS))
 # These need the compiler, the libraries and gnuplot; all others need what the tests need.
 plain    := all sim plot report regress install deb dist clean help $(BUILD)/raftsim
 # The longest first.
-stages   := cli lint asan-units mutants docs same test tidy golden gate transcripts conformance
+stages   := cli lint mutants docs same test tidy golden gate transcripts conformance
 programs := $(addprefix $(BUILD)/,raftsim unit replay conformance)
-variants := build/asan build/same/gcc-O0 build/same/clang-O3
+variants := build/same/gcc-O0 build/same/clang-O3
 # Tests of scripts and the Makefile, where the sanitizers have nothing to see.
 scripted := $(patsubst %,tests/cli/%.sh,build install lint make servers tidy)
 # Tests of commands that repeat a run over many seeds. They get a program whose `hot` objects are
@@ -74,17 +74,17 @@ repeated := $(patsubst %,tests/cli/%.sh,advice baseline compare deployed diagnos
 hot      := $(call below,raft) $(call objects,sim/cluster/*.c) \
             $(call folders,cluster/world cluster/brokers observe/judge observe/invariants)
 # A warning stops the checks, but not a user whose compiler is newer than ours.
-export WERROR ?= $(if $(filter check quick pages asan asan-cli $(stages),$(goals)),1)
+export WERROR ?= $(if $(filter check quick pages asan asan-units asan-cli $(stages),$(goals)),1)
 # One goal is built on all processors, unless -j says otherwise; several keep their order.
 ifeq ($(MAKELEVEL)$(word 2,$(goals)),0)
 MAKEFLAGS += -j$(shell nproc 2>/dev/null || getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)
 endif
 targets  := $(shell sed -nE 's/^([a-z-]+):.*/\1/p' Makefile)
-.PHONY: $(targets) $(variants) .syntax .parts FORCE
+.PHONY: $(targets) $(variants) build/asan .syntax .parts FORCE
 .SECONDARY:
 
 all: $(BUILD)/raftsim ## build the simulator (the default)
-$(filter-out setup,$(targets)) $(variants): | $(setup)
+$(filter-out setup,$(targets)) $(variants) build/asan: | $(setup)
 
 setup: ## install what building, running and plotting need (apt-get)
 	@scripts/setup $(if $(filter-out $(plain),$(goals)),check)
@@ -110,7 +110,7 @@ bench: $(BUILD)/raftsim ## events and failovers a second; instructions an event
 	@scripts/gate $< print
 
 check: ## all stages from tidy to gate, a line each
-	@echo "building raftsim, its tests and three variants"
+	@echo "building raftsim, its tests and two variants"
 	@$(MAKE) --no-print-directory -s $(programs) $(variants) >/dev/null
 	@scripts/check $(stages)
 quick: $(programs) ## the stages that take seconds: run it after each change
@@ -131,15 +131,15 @@ golden: $(BUILD)/raftsim ## every scenario gives the run that was accepted
 	@scripts/golden $< compare
 cli: $(BUILD)/raftsim $(BUILD)/conformance ## tests of the command line: [TESTS="run sweep"]
 	@scripts/cli $< $(TESTS:%=tests/cli/%.sh)
-asan: asan-units asan-cli ## both of the next two
+asan: asan-units asan-cli ## both of the next two; in CI, not in check
 asan-units: build/asan ## units, transcripts and goldens under the sanitizers
 	@CK_FORK=no $</unit
 	@$</replay tests/transcripts/*.txt
 	@scripts/golden $</raftsim compare
-asan-cli: build/asan ## the command line under the sanitizers; in CI, not in check
+asan-cli: build/asan ## the command line under the sanitizers
 	@SANITIZED=1 scripts/cli $</raftsim $(filter-out $(scripted) $(repeated),$(wildcard tests/cli/*.sh))
 	@SANITIZED=1 scripts/cli $</fast/raftsim $(repeated)
-same: $(BUILD)/raftsim $(filter build/same/%,$(variants)) ## one trace hash from two compilers, -O0 and -O3
+same: $(BUILD)/raftsim $(variants) ## one trace hash from two compilers, -O0 and -O3
 	@$(MAKE) --no-print-directory CC=clang CFLAGS= .syntax
 	@scripts/same $<
 mutants: build/same/clang-O3 ## every planted bug breaks the rule that it names

@@ -1,4 +1,4 @@
-#define _DEFAULT_SOURCE /* sigaltstack, MAP_ANONYMOUS; NOLINT(bugprone-reserved-identifier) */
+#define _DEFAULT_SOURCE /* sigaltstack, MAP_ANONYMOUS; NOLINT */
 #include "sim/backends/guard.h"
 
 #include <errno.h>

@@ -1,4 +1,4 @@
-#define _DEFAULT_SOURCE /* MAP_ANONYMOUS; NOLINT(bugprone-reserved-identifier) */
+#define _DEFAULT_SOURCE /* MAP_ANONYMOUS; NOLINT */
 #include "sim/backends/program.h"
 
 #include <errno.h>

@@ -5,7 +5,7 @@
 #if defined __linux__ && !defined RAFTSIM_POSIX && defined __has_include
 #if __has_include(<linux/netfilter/nf_tables.h>)
 #define LAB_LINUX
-#define _GNU_SOURCE /* NOLINT(bugprone-reserved-identifier) */
+#define _GNU_SOURCE
 #endif
 #endif
 

@@ -1,5 +1,5 @@
 /* Apache Kafka with KRaft: finds its jars and Java, and starts its servers and clients. */
-#define _XOPEN_SOURCE 700 /* for realpath; NOLINT(bugprone-reserved-identifier) */
+#define _XOPEN_SOURCE 700 /* for realpath */
 
 #include <inttypes.h>
 #include <stdio.h>
