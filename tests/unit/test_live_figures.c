@@ -76,7 +76,7 @@ static const struct {
     const char *reason;
 } verdicts[] = {
     {30, 0, 0, 5, AGREEMENT_AGREES, "chance and 20 ms"},
-    {19, 0, 0, 0, AGREEMENT_TOO_FEW, "it takes 20"},
+    {19, 0, 0, 0, AGREEMENT_TOO_FEW, "there are 19"},
     {30, 0, 700, 100, AGREEMENT_DIFFERS, "the phase \"detect\""},
     {30, 0, 400, 1500, AGREEMENT_DIFFERS, "the phase \"vote\""},
     {5, 0, 0, 1500, AGREEMENT_DIFFERS, "the phase \"vote\""},
@@ -105,6 +105,9 @@ START_TEST(the_verdict_names_the_phase_that_is_farthest_off)
         study.real[at] = spread(verdicts[_i].runs, rows[i].from + rows[i].later, rows[i].width);
         study.simulated[at] = spread(1000, rows[i].from, rows[i].width);
     }
+    size_t waits = figure_named("client.outage_ms"); /* many samples, but of no failover */
+    study.real[waits] = spread(100, 1000, 900);
+    study.simulated[waits] = spread(1000, 1000, 900);
     live_study_judge(&study);
     live_study_reason(&study, &reason);
     ck_assert_int_eq(study.agreement, verdicts[_i].agreement);

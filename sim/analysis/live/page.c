@@ -63,8 +63,10 @@ void live_study_reason(const struct live_study *study, struct text *text)
         add_difference(study, text);
         break;
     case AGREEMENT_TOO_FEW:
-        text_add(text, "no figure differs yet, but it takes %d runs or failovers to tell",
-                 SAMPLES_ENOUGH);
+        text_add(text,
+                 "no figure differs yet, but it takes %d failovers to tell, or runs without any; "
+                 "there are %" PRIu64,
+                 SAMPLES_ENOUGH, live_study_samples(study));
         break;
     case AGREEMENT_AGREES:
         text_add(text, "no figure differs by more than chance and %s ms explain",

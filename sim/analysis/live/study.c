@@ -97,9 +97,18 @@ static double slack_ms(const struct scenario *scenario)
     return (double)timeout_ns / SLACK_OF_TIMEOUT / (double)NS_PER_MS;
 }
 
+uint64_t live_study_samples(const struct live_study *study)
+{
+    uint64_t fewest = UINT64_MAX;
+    for (size_t i = 0; i < FIGURES; i++)
+        if (figure_at(i)->kind == FIGURE_WHOLE && live_study_has(study, i))
+            fewest = min_u64(fewest, study->real[i].count);
+    return fewest == UINT64_MAX ? study->done - study->spoiled : fewest;
+}
+
 void live_study_judge(struct live_study *study)
 {
-    size_t first = FIGURES, most_samples = 0;
+    size_t first = FIGURES;
     study->slack_ms = slack_ms(study->scenario);
     for (size_t i = 0; i < FIGURES; i++) {
         statistics_sort(study->real[i].items, study->real[i].count);
@@ -111,15 +120,14 @@ void live_study_judge(struct live_study *study)
                             figure_at(i)->kind == FIGURE_COUNT ? 0 : study->slack_ms);
         if (study->distances[i].differs && first == FIGURES)
             first = i;
-        if (study->real[i].count > most_samples)
-            most_samples = study->real[i].count;
     }
     if (first < FIGURES)
         study->culprit = figure_at(first)->kind == FIGURE_WHOLE ? blame_phase(study, first) : first;
+    bool too_few = live_study_samples(study) < SAMPLES_ENOUGH;
     study->agreement = study->unsafe.count                ? AGREEMENT_UNSAFE
                        : 4 * study->spoiled > study->done ? AGREEMENT_LATE
                        : first < FIGURES                  ? AGREEMENT_DIFFERS
-                       : most_samples < SAMPLES_ENOUGH    ? AGREEMENT_TOO_FEW
+                       : too_few                          ? AGREEMENT_TOO_FEW
                                                           : AGREEMENT_AGREES;
 }
 

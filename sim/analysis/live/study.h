@@ -48,6 +48,9 @@ enum live_end live_study_run(struct live_study *study);
 void live_study_judge(struct live_study *study);
 /* Is the figure measured on both sides, and not 0 in all samples? */
 bool live_study_has(const struct live_study *study, size_t figure);
+/* The real samples that a verdict rests on: the failovers of the rarer kind, Raft's or a
+ * partition's, or the runs if there was none. Many clients do not make up for few failovers. */
+uint64_t live_study_samples(const struct live_study *study);
 void live_study_close(struct live_study *study);
 
 const char *agreement_name(enum agreement agreement);
