@@ -2,7 +2,7 @@
  *
  * The active controller logs each change when it decides on it, and then the offset at which it
  * wrote it. The change takes effect when any controller logs that this offset is committed. So a
- * change that is lost with its controller is never told, and one that is replayed is told once. */
+ * change that is lost with its controller is never recorded, and a replayed one only once. */
 #ifndef SIM_CLUSTER_SYSTEMS_KAFKA_PARTITIONS_H
 #define SIM_CLUSTER_SYSTEMS_KAFKA_PARTITIONS_H
 

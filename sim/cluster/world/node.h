@@ -38,7 +38,7 @@ void node_persisted(struct world *world, struct node *node);
 void node_started(struct world *world, const struct event *event);
 /* Of its next start, on its own clock. */
 uint64_t node_tick_phase(const struct world *world, const struct node *node);
-/* A node's connection to `peer` has failed. Only a backend that fetches is told. */
+/* A node's connection to `peer` has failed. Only a backend that fetches gets this call. */
 void node_disconnected(struct world *world, uint32_t id, uint32_t peer);
 /* Without TCP: the machine of a node that is down resets the connection of `dialer`, if it can. */
 void node_refuses(struct world *world, uint32_t id, uint32_t dialer);

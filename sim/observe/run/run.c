@@ -136,7 +136,7 @@ void run_prepare(struct run *run, const struct scenario *scenario, uint64_t seed
     prepare(run, scenario, seed, options);
 }
 
-/* Observers' deadlines. Whoever brings one forward in between calls cluster_wake_by. */
+/* Observers' deadlines. An observer that sets an earlier one calls cluster_wake_by. */
 static void keep_deadlines(struct run *run, const struct cluster_state *cluster)
 {
     const struct health *health = run->observers.health;
