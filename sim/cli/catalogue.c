@@ -8,6 +8,7 @@
 #include "sim/scenario/bind.h"
 #include "sim/scenario/find.h"
 #include "sim/scenario/settings.h"
+#include "sim/scenario/system_settings.h"
 
 static cJSON *new_row(const char *name, const char *help)
 {
@@ -194,6 +195,20 @@ static void add_hosts(cJSON *row, const char *preset)
         cJSON_Delete(lines);
 }
 
+/* "election-timeout: etcd 3.5.33, embed/config.go" */
+static void add_checked(cJSON *row, const char *preset)
+{
+    struct text lines = {0};
+    for (size_t i = 0; i < system_setting_count(); i++)
+        if (system_setting_at(preset, i))
+            text_add(&lines, "%s: %s\n", system_setting_at(preset, i),
+                     system_setting_source(i) ? system_setting_source(i)
+                                              : "not checked, so never advised");
+    if (lines.count)
+        add_lines(row, "settings_checked_in", text_of(&lines));
+    text_close(&lines);
+}
+
 static cJSON *preset_row(size_t index)
 {
     const struct preset *preset = preset_at(index);
@@ -206,6 +221,7 @@ static cJSON *preset_row(size_t index)
     add_lines(row, "its_own_options", preset->names);
     add_hosts(row, preset->name);
     add(row, "source", preset->source);
+    add_checked(row, preset->name);
     add(row, "measured_against", preset_measured(preset->name));
     const struct connection_style *style = connection_style_of(preset->name);
     add(row, "connections", style->name);

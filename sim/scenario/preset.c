@@ -40,6 +40,21 @@ const char *preset_measured(const char *preset)
     return NULL;
 }
 
+const char *preset_gap(const char *preset)
+{
+    static const struct {
+        const char *systems, *sentence;
+    } rows[] = {
+#define GAP(systems, sentence) {systems, sentence},
+#include "sim/scenario/preset_gaps.def"
+#undef GAP
+    };
+    for (size_t i = 0; i < countof(rows); i++)
+        if (preset_is_of(rows[i].systems, preset))
+            return rows[i].sentence;
+    return NULL;
+}
+
 size_t preset_host_count(void)
 {
     return countof(hosts);

@@ -34,6 +34,8 @@ const struct preset_host *preset_host_at(size_t index);
 bool preset_is_of(const char *systems, const char *preset);
 /* Against what the preset was measured; NULL: it was only read from the system's source. */
 const char *preset_measured(const char *preset);
+/* A sentence on what the preset leaves out although it decides real outages; NULL: none. */
+const char *preset_gap(const char *preset);
 /* By name or alias; NULL: unknown. */
 const struct preset *preset_find(const char *name);
 /* Tries every name and alias. */

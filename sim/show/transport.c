@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/base/quantity.h"
+#include "sim/show/system.h"
 
 static const struct link_class *class_of(const struct scenario *scenario, uint32_t from,
                                          uint32_t to)
@@ -142,9 +143,10 @@ static void add_slower_versions(const struct scenario *scenario, const char *fla
 
 void protocol_caveat(const struct scenario *scenario, struct text *text)
 {
+    system_caveat(scenario, text);
     if (scenario->kraft_lacks)
-        text_add(text, "This runs on the ordinary Raft core: KRaft has no %s.",
-                 scenario->kraft_lacks);
+        text_add(text, "%sThis runs on the ordinary Raft core: KRaft has no %s.",
+                 text->count ? " " : "", scenario->kraft_lacks);
 }
 
 void transport_caveat(const struct scenario *scenario, const char *flag, struct text *text)

@@ -13,7 +13,8 @@ uint64_t least_bandwidth(const struct scenario *scenario);
  * differently on TCP, or if some versions of the system would fare worse; else nothing. `flag` is
  * the command's flag that changes a key: "--set". */
 void transport_caveat(const struct scenario *scenario, const char *flag, struct text *text);
-/* One line if the scenario has a KRaft preset but cannot run KRaft's quorum; otherwise nothing. */
+/* The system_caveat, and a sentence if the scenario has a KRaft preset but cannot run KRaft's
+ * quorum. */
 void protocol_caveat(const struct scenario *scenario, struct text *text);
 
 #endif

@@ -1,3 +1,7 @@
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
 #include "sim/scenario/bind.h"
 #include "sim/scenario/preset.h"
 #include "sim/scenario/system_settings.h"
@@ -28,7 +32,7 @@ START_TEST(timers_have_the_names_that_a_system_gives_them)
          {.tick_ns = 15 * NS_PER_MS, .election_base = 10, .election_min = 10, .heartbeat = 1}},
         {"tikv",
          "raft-base-tick-interval = 30 ms, raft-heartbeat-ticks = 2, raft-election-timeout-ticks = "
-         "20",
+         "20, raft-store-max-leader-lease = 570 ms",
          {.tick_ns = 30 * NS_PER_MS,
           .election_base = 20,
           .election_min = 20,
@@ -59,6 +63,19 @@ static const struct {
 } changes[] = {
     {"etcd-3.5", "election-timeout = 2000 ms", 2, 1, true, true},
     {"etcd-3.5", "election-timeout = 50000 ms", 100, 1, true, true}, /* the most it takes */
+    {"pd", "tick-interval = 250 ms, election-interval = 1500 ms", 1, 2, true, true}, /* 6 ticks */
+    {"tikv", "raft-election-timeout-ticks = 5, raft-store-max-leader-lease = 4000 ms", 1, 2, true,
+     true},
+    {"tikv", "raft-election-timeout-ticks = 200, peer-stale-state-check-interval = 400000 ms", 20,
+     1, true, true},
+    {"kubespray", "etcd_election_timeout = 10000 ms", 2, 1, true, true},
+    {"openshift", "controlPlaneHardwareSpeed = Slower", 2, 1, true, true},
+    {"openshift", NULL, 1, 2, true, true},
+    {"openshift", NULL, 0, 0, true, false}, /* its operator sets etcd's flags */
+    {"vault", "performance_multiplier = 20", 4, 1, false, true},
+    {"nacos", NULL, 1, 2, true, true}, /* it would go on with 5 s */
+    {"rabbitmq-silent", "raft.adaptive_failure_detector.poll_interval = 10000 ms", 2, 1, false,
+     true},
     {"etcd-3.4", "pre-vote = true", 0, 0, true, true},
     {"etcd-3.5", NULL, 0, 0, false, true},
     {"hashicorp",
@@ -103,6 +120,176 @@ START_TEST(what_a_preset_has_can_always_be_had_again)
 }
 END_TEST
 
+START_TEST(a_setting_that_was_not_checked_is_not_advised)
+{
+    struct raft_options from = options_of("cockroachdb-22.2"), to = from;
+    to.tick_ns /= 2;
+    ck_assert(!system_can_set("cockroachdb-22.2", &from, &to));
+    from = to = options_of("cockroachdb-23.1");
+    to.tick_ns /= 2;
+    ck_assert(system_can_set("cockroachdb-23.1", &from, &to));
+}
+END_TEST
+
+/* Sets the preset up with "name=value, name=value", or with "name = 5 ms" as advice has it. */
+static bool set_up(const char *preset, const char *words, struct system_setup *setup,
+                   struct error *error)
+{
+    struct system_value values[SYSTEM_SETTINGS_MAX] = {0};
+    for (const char *at = words; *at; at += strspn(at, ", ")) {
+        size_t size = strcspn(at, ","), name = size, i = 0;
+        char value[32];
+        while (at[name] != '=')
+            name--;
+        ck_assert_int_eq(sscanf(at + name + 1, " %31[^,]", value), 1);
+        const char *start = strncmp(at, "--etcd-arg=", 11) == 0 ? at + 11 : at;
+        while (!system_setting_is(preset, i, start, (size_t)(at + name - start)))
+            ck_assert_msg(++i < system_setting_count(), "%s has no %s", preset, at);
+        bool ms = strstr(value, " ms");
+        value[strcspn(value, " ")] = '\0';
+        ck_assert_msg(system_value_parse(i, value, &values[i]), "%s: %s", preset, at);
+        if (ms)
+            values[i] = (struct system_value){.given = GIVEN, .number = strtod(value, NULL)};
+        at += size;
+    }
+    return system_set_up(preset, values, setup, error);
+}
+
+START_TEST(settings_that_a_system_refuses_are_refused_with_the_rule)
+{
+    static const struct {
+        const char *preset, *words, *blamed, *why;
+    } rows[] = {
+        {"k3s", "election-timeout=2499", "--etcd-arg=election-timeout", "at least 5 heartbeats"},
+        {"rke2", "heartbeat-interval=1001", "--etcd-arg=heartbeat-interval", "5 heartbeats"},
+        {"kubespray", "election-timeout=1000", "election-timeout", "at least 5 heartbeats"},
+        {"kubespray", "election-timeout=6000, etcd_election_timeout=7000", "election-timeout",
+         "are one setting"},
+        {"openshift", "ETCD_ELECTION_TIMEOUT=400", "election-timeout", "at least 5 heartbeats"},
+        {"pd", "election-interval=2s", "election-interval", "at least 5 heartbeats"},
+        {"pd", "election-interval=51s", "election-interval", "to 50000 ms"},
+        {"pd", "election-interval=3000", "election-interval", "needs a unit"},
+        {"etcd-3.5", "election-timeout=5s", "election-timeout", "write 5000"},
+        {"etcd-3.5", "heartbeat-interval=0", "heartbeat-interval", "from 1"},
+        {"swarm", "swarm-raft-heartbeat-tick=10", "swarm-raft-heartbeat-tick", "than a heartbeat"},
+        {"tikv", "raft-election-timeout-ticks=9", "raft-election-timeout-ticks", "lease"},
+        {"tikv", "raft-store-max-leader-lease=9001ms", "raft-store-max-leader-lease", "lease"},
+        {"tikv", "raft-min-election-timeout-ticks=9", "raft-min-election-timeout-ticks",
+         "at least the election timeout"},
+        {"tikv", "raft-min-election-timeout-ticks=20", "raft-min-election-timeout-ticks",
+         "above the least timeout"},
+        {"tikv", "raft-election-timeout-ticks=151", "raft-election-timeout-ticks", "peer-stale"},
+        {"rqlite", "raft-timeout=2s", "-raft-timeout", "-raft-election-timeout must be"},
+        {"rqlite", "raft-heartbeat-timeout=499ms", "-raft-heartbeat-timeout", "lease"},
+        {"hashicorp", "LeaderLeaseTimeout=1001ms", "LeaderLeaseTimeout", "lease"},
+        {"consul", "raft_multiplier=0", "raft_multiplier", "from 1 to 10"},
+        {"vault", "performance_multiplier=0", "performance_multiplier", "from 1"},
+        {"vault", "performance_multiplier=99999999999", "performance_multiplier", "from 1 to"},
+        {"openraft", "election_timeout_min=300", "election_timeout_min", "above the least"},
+        {"ratis", "raft.server.rpc.timeout.min=1s", "raft.server.rpc.timeout.min", "timeout.max"},
+    };
+    for (size_t i = 0; i < countof(rows); i++) {
+        struct system_setup setup;
+        struct error error = {""};
+        ck_assert_msg(!set_up(rows[i].preset, rows[i].words, &setup, &error), "row %zu", i);
+        ck_assert_msg(strstr(error.text, rows[i].why), "row %zu: %s", i, error.text);
+        ck_assert_str_eq(system_setting_at(rows[i].preset, setup.blamed), rows[i].blamed);
+    }
+}
+END_TEST
+
+START_TEST(settings_that_a_system_takes_become_the_options_that_it_runs_with)
+{
+    static const struct {
+        const char *preset, *words, *option;
+    } rows[] = {
+        {"k3s", "election-timeout=2500", "election_ticks=5"},
+        {"kubespray", "election-timeout=10000", "election_ticks=40"},
+        {"etcd-3.5", "initial-election-tick-advance=false", "skip_first_ticks=false"},
+        {"openshift", "controlPlaneHardwareSpeed=Slower", "tick=\"500ms\" election_ticks=5"},
+        {"openshift-slower", "controlPlaneHardwareSpeed=Standard", "\"100ms\" election_ticks=10"},
+        {"pd", "election-interval=0s", "election_ticks=6"},
+        {"swarm", "swarm-raft-election-tick=0", "election_ticks=10"},
+        {"tikv", "raft-max-election-timeout-ticks=0", "election_ticks=10 heartbeat_ticks"},
+        {"tikv", "raft-election-timeout-ticks=20, raft-min-election-timeout-ticks=0",
+         "election_ticks=20 heartbeat_ticks"},
+        {"tikv", "raft-min-election-timeout-ticks=30, raft-max-election-timeout-ticks=40",
+         "election_ticks=10 min_election_ticks=30 max_election_ticks=40"},
+        {"tikv", "raft-base-tick-interval=20ms, raft-store-max-leader-lease=180ms",
+         "tick=\"20ms\" election_ticks=10 heartbeat_ticks"},
+        {"rqlite", "raft-leader-lease-timeout=0s", "quorum_timeout=\"500ms\""},
+        {"rqlite", "raft-timeout=4s, raft-election-timeout=4s",
+         "election_timeout=[\"4s\", \"8s\"]"},
+        {"rqlite", "raft-shutdown-stepdown=false", "stop_hands_over=false"},
+        {"nomad", "raft_multiplier=0", "election_timeout=[\"1s\", \"2s\"]"},
+        {"vault", "performance_multiplier=20", "election_timeout=[\"20s\", \"40s\"]"},
+        {"nacos", "nacos.core.protocol.raft.data.election_timeout_ms=1000", "[\"5s\", \"10s\"]"},
+        {"keeper", "election_timeout_lower_bound_ms=3000", "election_timeout=[\"3s\", \"6s\"]"},
+        {"keeper", "heart_beat_interval_ms=100, leadership_expiry_ms=0", "quorum_timeout=\"2s\""},
+        {"logcabin", "electionTimeoutMilliseconds=200", "heartbeat=\"100ms\""},
+        {"ozone-om", "ozone.om.ratis.minimum.timeout=10", "candidate_timeout=[\"10s\""},
+    };
+    for (size_t i = 0; i < countof(rows); i++) {
+        struct system_setup setup;
+        struct error error = {""};
+        struct text options = {0};
+        ck_assert_msg(set_up(rows[i].preset, rows[i].words, &setup, &error), "%s", error.text);
+        for (uint32_t k = 0; k < setup.count; k++)
+            text_add(&options, "%s=%s ", setup.texts[k].key, setup.texts[k].value.text);
+        ck_assert_msg(strstr(text_of(&options), rows[i].option), "%s", text_of(&options));
+        text_close(&options);
+    }
+}
+END_TEST
+
+START_TEST(every_preset_starts_and_its_defaults_give_its_options)
+{
+    for (size_t i = 0; i < preset_count(); i++) {
+        const char *preset = preset_at(i)->name;
+        const struct node_options options = preset_options(preset_at(i));
+        const struct raft_options *a = &options.raft;
+        struct system_setup setup;
+        struct error error = {""};
+        ck_assert_msg(system_starts(preset, &options, NULL) == SYSTEM_STARTS, "%s", preset);
+        ck_assert_msg(set_up(preset, "", &setup, &error), "%s", error.text);
+        const struct raft_options *b = &setup.options.raft;
+        ck_assert_msg(
+            a->tick_ns == b->tick_ns && a->heartbeat == b->heartbeat &&
+                a->election_min == b->election_min && a->election_max == b->election_max &&
+                a->candidate_max == b->candidate_max && a->quorum_timeout == b->quorum_timeout,
+            "%s", preset);
+    }
+}
+END_TEST
+
+START_TEST(advice_written_under_the_names_of_the_system_starts_it_with_the_advised_timers)
+{
+    static const uint64_t sixteenths[] = {1, 4, 8, 11, 24, 32, 80, 640};
+    uint32_t tried = 0;
+    for (size_t i = 0; i < preset_count() * countof(sixteenths); i++) {
+        const char *preset = preset_at(i / countof(sixteenths))->name;
+        struct raft_options from = options_of(preset), to = from;
+        if (system_is_free(preset) ||
+            !system_scale_elections(preset, &to, sixteenths[i % countof(sixteenths)], 16) ||
+            to.heartbeat >= to.election_min || !system_can_set(preset, &from, &to))
+            continue;
+        struct text names = {0};
+        struct system_setup setup;
+        struct error error = {""};
+        system_add_settings(preset, &from, &to, &names);
+        ck_assert_msg(set_up(preset, text_of(&names), &setup, &error), "%s: %s: %s", preset,
+                      text_of(&names), error.text);
+        const struct raft_options *got = &setup.options.raft;
+        ck_assert_msg(got->tick_ns == to.tick_ns && got->election_min == to.election_min &&
+                          got->heartbeat == to.heartbeat,
+                      "%s: %s", preset, text_of(&names));
+        text_close(&names);
+        tried++;
+    }
+    ck_assert_uint_gt(tried, 200);
+}
+END_TEST
+
 Suite *suite_system_settings(void)
 {
     Suite *suite = suite_create("system_settings");
@@ -111,6 +298,12 @@ Suite *suite_system_settings(void)
     tcase_add_test(claims, timers_have_the_names_that_a_system_gives_them);
     tcase_add_test(claims, a_system_offers_what_its_users_can_set);
     tcase_add_test(claims, what_a_preset_has_can_always_be_had_again);
+    tcase_add_test(claims, a_setting_that_was_not_checked_is_not_advised);
+    tcase_add_test(claims, settings_that_a_system_refuses_are_refused_with_the_rule);
+    tcase_add_test(claims, settings_that_a_system_takes_become_the_options_that_it_runs_with);
+    tcase_add_test(claims, every_preset_starts_and_its_defaults_give_its_options);
+    tcase_add_test(claims,
+                   advice_written_under_the_names_of_the_system_starts_it_with_the_advised_timers);
     suite_add_tcase(suite, claims);
     return suite;
 }

@@ -58,7 +58,8 @@ static struct attempt try_change(const struct story *story, enum lost_cause caus
     struct scenario logged = {0}, changed = {0};
     uint64_t stalled = longest_stall_ns(story, cause) / story->election_ns;
     if (stalled <= STALLED_MAX && replay_scenario(story, &logged) &&
-        idea_against(cure, &logged, stalled, &changed)) {
+        idea_against(cure, &logged, stalled, &changed) &&
+        system_can_set(logged.preset, usual_options(&logged), usual_options(&changed))) {
         system_add_settings(logged.preset, usual_options(&logged), usual_options(&changed),
                             &attempt.setting);
         run_pairs(&logged, &changed, seeds, &attempt);

@@ -131,7 +131,8 @@ static bool set_timeout(const struct scenario *scenario, const struct raft_optio
     if (!timers->tick_ns)
         system_set_heartbeat(preset, timers, heartbeat);
     return timers->heartbeat * 2 <= timers->election_min &&
-           (!timers->quorum_timeout || timers->heartbeat < timers->quorum_timeout);
+           (!timers->quorum_timeout || timers->heartbeat < timers->quorum_timeout) &&
+           system_can_set(preset, options, timers);
 }
 
 /* Heartbeats come often enough for the lost ones, where that helps. */

@@ -5,6 +5,7 @@
 #include "sim/analysis/tune/report.h"
 #include "sim/scenario/system_settings.h"
 #include "sim/show/json/tree.h"
+#include "sim/show/system.h"
 
 static void add_bounds(cJSON *object, struct confidence bounds)
 {
@@ -114,6 +115,9 @@ cJSON *tune_tree(const struct tune_report *report)
     add_words(object, "rests_on", &text);
     add_too_good(tune, &text);
     tree_add_text(object, "too_good", text.count ? text_of(&text) : NULL);
+    text_clear(&text);
+    system_caveat(tune->scenario, &text);
+    tree_add_text(object, "system_caveat", text.count ? text_of(&text) : NULL);
     text_clear(&text);
     add_again(report, &text);
     add_words(object, "replay", &text);

@@ -100,7 +100,7 @@ void add_why_not_shorter(const struct tune *tune, struct text *text)
 {
     const struct candidate *chosen = chosen_of(tune), *shortest = tune->candidates, *flawed = NULL;
     bool between = false;
-    if (!system_has_settings(tune->scenario->preset)) {
+    if (!system_has_timeouts(tune->scenario->preset)) {
         text_add(text, "The users of %s cannot change its timeouts.", tune->scenario->preset);
         return;
     }

@@ -6,7 +6,6 @@
 #include "sim/cli/command.h"
 #include "sim/cli/flags.h"
 #include "sim/scenario/bind.h"
-#include "sim/scenario/deployed.h"
 #include "sim/scenario/histogram.h"
 #include "sim/scenario/system_settings.h"
 
@@ -19,7 +18,7 @@ struct new_flags {
     struct text rtt, fsync;                          /* buckets from `metrics` */
     struct system_value values[SYSTEM_SETTINGS_MAX]; /* of the system's own flags */
     bool has_values;
-    struct node_options options; /* the preset's, with these values */
+    struct system_setup setup; /* the preset's options, with these values */
 };
 
 static bool take_preset(void *field, const char *argument, struct error *error)
@@ -256,12 +255,9 @@ static void add_kafka_plan(struct text *text, const struct new_flags *given, uin
 
 static void add_raft(struct text *text, const struct new_flags *given)
 {
-    struct option_text options[DEPLOYED_OPTIONS_MAX];
-    uint32_t count = given->has_values
-                         ? deployed_options(given->preset->name, &given->options.raft, options)
-                         : 0;
+    const struct option_text *options = given->setup.texts;
     text_add(text, "    \"raft\": {\"preset\": \"%s\"", given->preset->name);
-    for (uint32_t i = 0; i < count; i++)
+    for (uint32_t i = 0; i < given->setup.count; i++)
         text_add(text, "%s\"%s\": %s", i % 3 ? ", " : ",\n             ", options[i].key,
                  options[i].value.text);
     text_add(text, "}\n  },\n");
@@ -269,7 +265,7 @@ static void add_raft(struct text *text, const struct new_flags *given)
 
 static void add_scenario(struct text *text, const struct new_flags *given)
 {
-    struct timing timing = timing_of(&given->options.raft);
+    struct timing timing = timing_of(&given->setup.options.raft);
     text_add(text, "{\n  \"name\": \"%s\",\n", given->name);
     uint64_t up_ns = whole_seconds(5 * timing.slowest_ns);
     uint64_t end_ns =
@@ -381,17 +377,22 @@ static bool take_times(struct new_flags *given, struct error *error)
                                histogram_read(given->metrics, &fsync, &given->fsync, error));
 }
 
-static void print_new(const struct new_flags *given)
+/* False: the system takes the values, but they cannot be simulated. */
+static bool print_new(const struct new_flags *given, struct error *error)
 {
     struct text text = {0};
     struct scenario scenario;
-    struct error error = {""};
     add_scenario(&text, given);
-    bool valid = scenario_parse(&scenario, "new", text.data, text.count, &error);
-    must(valid);
+    struct error why;
+    bool valid = scenario_parse(&scenario, "new", text.data, text.count, &why);
+    must(valid || given->has_values);
     scenario_close(&scenario);
-    fputs(text_of(&text), stdout);
+    if (valid)
+        fputs(text_of(&text), stdout);
     text_close(&text);
+    const char *expected = valid ? NULL : strstr(why.text, "expected"); /* after the position */
+    return valid ||
+           refuse(error, "cannot simulate these settings: %s", expected ? expected : why.text);
 }
 
 static int make_new(int argc, char **argv)
@@ -423,13 +424,12 @@ static int make_new(int argc, char **argv)
     enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
-    given.options = preset_options(given.preset);
+    given.setup.options = preset_options(given.preset);
     bool ok = take_sizes(&given, &error) && check(&given, &error) && take_times(&given, &error) &&
               (!given.has_values ||
-               system_options(given.preset->name, given.values, &given.options.raft, &error));
-    if (ok)
-        print_new(&given);
-    else
+               system_set_up(given.preset->name, given.values, &given.setup, &error)) &&
+              print_new(&given, &error);
+    if (!ok)
         fprintf(stderr, "raftsim new: %s\n", error.text);
     text_close(&given.rtt);
     text_close(&given.fsync);

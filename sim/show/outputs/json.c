@@ -5,6 +5,7 @@
 
 #include "sim/show/json/tree.h"
 #include "sim/show/output.h"
+#include "sim/show/system.h"
 #include "sim/show/transport.h"
 
 static const char *name_of(const struct scenario *scenario, uint32_t node)
@@ -173,6 +174,15 @@ static void add_network(cJSON *object, const struct scenario *scenario)
     text_close(&caveat);
 }
 
+static void add_system(cJSON *object, const struct scenario *scenario)
+{
+    struct text caveat = {0};
+    system_caveat(scenario, &caveat);
+    if (caveat.count)
+        tree_add_text(object, "system_caveat", text_of(&caveat));
+    text_close(&caveat);
+}
+
 static void write_json(const struct report *report, FILE *out)
 {
     const struct run *run = report->run;
@@ -183,6 +193,7 @@ static void write_json(const struct report *report, FILE *out)
     if (report->live)
         tree_add_live(object, run, report->live);
     add_network(object, run->scenario);
+    add_system(object, run->scenario);
     add_violations(object, run);
     add_expectations(object, run);
     struct metrics_context context = {cJSON_AddObjectToObject(object, "metrics"), run->measures};

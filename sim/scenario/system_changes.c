@@ -1,0 +1,247 @@
+/* Which changes of options the users of a system can make, and under which names. */
+#include <math.h>
+
+#include "sim/base/quantity.h"
+#include "sim/scenario/system_rows.h"
+
+static struct node_options with_raft(const char *preset, const struct raft_options *raft)
+{
+    struct node_options options = system_preset(preset);
+    options.raft = *raft;
+    return options;
+}
+
+/* ---- what differs ---- */
+
+static bool differ_elsewhere(const struct raft_options *a, const struct raft_options *b)
+{
+    return a->sticky != b->sticky || a->self_vote_durable != b->self_vote_durable ||
+           a->leader_writes_first != b->leader_writes_first ||
+           a->candidates_refuse != b->candidates_refuse ||
+           a->step_down_on_removal != b->step_down_on_removal ||
+           a->unchecked_changes != b->unchecked_changes || a->backoff != b->backoff ||
+           a->election_timer != b->election_timer ||
+           a->refuse_until_timeout != b->refuse_until_timeout || a->flavor != b->flavor;
+}
+
+/* The least and the greatest timeout differ only if they lose their proportion to the timeout. */
+static uint32_t differences(const struct node_options *a, const struct node_options *b)
+{
+    uint32_t parts = differ_elsewhere(&a->raft, &b->raft) ? OTHER : 0;
+    for (uint32_t part = 1; part < OTHER; part <<= 1) {
+        bool same = part_of(a, part) == part_of(b, part);
+        if (part & (MINIMUM | SPREAD))
+            same = is_near(part_ratio(a, b, part), part_ratio(a, b, ELECTION));
+        else if (part & TIMERS)
+            same = is_near(part_of(a, part), part_of(b, part));
+        parts |= same ? 0 : part;
+    }
+    return parts;
+}
+
+/* Advice is in whole numbers: some systems cut off the fraction of a millisecond. */
+static bool can_advise(const struct setting *setting, double value)
+{
+    return is_whole(value) && setting_takes(setting, value);
+}
+
+bool system_can_change(const char *preset, const struct node_options *from,
+                       const struct node_options *to)
+{
+    if (system_is_free(preset))
+        return true;
+    const struct node_options was = system_preset(preset);
+    uint32_t changed = differences(from, to), anew = changed & differences(&was, to);
+    if (!was.raft.tick_ns != !to->raft.tick_ns)
+        return false;
+    for (uint32_t part = 1; part <= OTHER; part <<= 1) {
+        const struct setting *setting = anew & part ? setting_advised(preset, part) : NULL;
+        if (anew & part && (!setting || !can_advise(setting, setting_value(setting, &was, to)) ||
+                            !setting_is_coherent(setting, &was, to)))
+            return false;
+    }
+    return !(changed & (TIMERS | COMPANIONS)) || system_starts(preset, to, NULL) != SYSTEM_REFUSES;
+}
+
+bool system_can_set(const char *preset, const struct raft_options *from,
+                    const struct raft_options *to)
+{
+    if (system_is_free(preset))
+        return true;
+    const struct node_options before = with_raft(preset, from), after = with_raft(preset, to);
+    return system_can_change(preset, &before, &after);
+}
+
+/* ---- other timeouts ---- */
+
+bool system_lease_follows(const char *preset, const struct raft_options *options)
+{
+    const struct setting *setting =
+        system_is_free(preset) ? NULL : setting_advised(preset, ELECTION);
+    return options->quorum_timeout <= options->election_max || (setting && setting->parts & LEASE);
+}
+
+static uint64_t scaled(uint64_t number, double by)
+{
+    return (uint64_t)llround((double)number * by);
+}
+
+/* A time as an operator would type it: 70 instead of 68, 2500 instead of 2437. */
+static double typed(double value)
+{
+    double step = pow(10, floor(log10(fmax(value, 1)))) / 2;
+    return step < 1 ? floor(value) : round(value / step) * step;
+}
+
+/* The greatest of times that are drawn: nobody sets it, so four digits do. */
+static uint64_t scaled_most(const struct raft_options *was, uint64_t number, double by)
+{
+    return was->tick_ns ? scaled(number + 1, by) - 1 : round_near(scaled(number, by), 4);
+}
+
+/* Takes the profile whose timeout is nearest to `times` the present one, in that direction. */
+static bool take_profile(struct raft_options *options, double times)
+{
+    double now = (double)(options->election_base * timer_unit_ns(options)), least = INFINITY;
+    for (size_t i = 0; profile_at(i); i++) {
+        const struct node_options its = system_preset(profile_at(i)->preset);
+        double factor = part_of(&its, ELECTION) / now, distance = fabs(log(factor / times));
+        if ((factor - 1) * (times - 1) <= 0 || distance >= least)
+            continue;
+        least = distance;
+        options->tick_ns = its.raft.tick_ns;
+        options->election_base = its.raft.election_base;
+        options->election_min = its.raft.election_min;
+        options->election_max = its.raft.election_max;
+        options->heartbeat = its.raft.heartbeat;
+    }
+    return isfinite(least);
+}
+
+/* The factor nearest to `times` by which the setting can change. */
+static double possible_factor(const char *preset, const struct setting *setting,
+                              const struct raft_options *options, double times)
+{
+    const struct node_options was = system_preset(preset), now = with_raft(preset, options);
+    double value = setting_value(setting, &was, &now);
+    double wanted = setting_is_time(setting) ? typed(value * times) : floor(value * times);
+    wanted = fmax(wanted, fmax(setting->least, 1));
+    return (setting->most ? fmin(wanted, setting->most) : wanted) / value;
+}
+
+/* Where the system refuses so few ticks, the tick becomes shorter instead. */
+static bool shorten_tick(const char *preset, struct raft_options *options, double times)
+{
+    if (!setting_advised(preset, TICK))
+        return false;
+    options->tick_ns = scaled(options->tick_ns / NS_PER_MS, times) * NS_PER_MS;
+    return options->tick_ns > 0;
+}
+
+bool system_scale_elections(const char *preset, struct raft_options *options, uint64_t by,
+                            uint64_t of)
+{
+    double times = (double)by / (double)of;
+    const struct setting *setting = NULL;
+    if (!system_is_free(preset)) {
+        setting = setting_advised(preset, ELECTION);
+        if (!setting)
+            return false;
+        if (setting->unit == UNIT_OF_PROFILE)
+            return take_profile(options, times);
+        times = possible_factor(preset, setting, options, times);
+    }
+    const struct raft_options before = *options;
+    uint64_t end = options->tick_ns > 0;
+    options->election_base = scaled(before.election_base, times);
+    options->election_min = scaled(before.election_min, times);
+    options->election_max = scaled_most(&before, before.election_max, times);
+    options->candidate_min = scaled(before.candidate_min, times);
+    options->candidate_max = scaled(before.candidate_max, times);
+    if (system_lease_follows(preset, &before))
+        options->quorum_timeout = scaled(before.quorum_timeout, times);
+    if (setting && setting->parts & HEARTBEAT)
+        options->heartbeat = scaled(before.heartbeat, times);
+    if (setting && before.tick_ns && times < 1 && !system_can_set(preset, &before, options)) {
+        *options = before;
+        return shorten_tick(preset, options, times) && options->tick_ns != before.tick_ns;
+    }
+    return options->election_min != before.election_min && options->election_min > end;
+}
+
+void system_set_heartbeat(const char *preset, struct raft_options *options, uint64_t heartbeat)
+{
+    must(!options->tick_ns);
+    const struct setting *election = setting_advised(preset, ELECTION);
+    const struct setting *setting = setting_advised(preset, HEARTBEAT);
+    if (!setting || setting->parts != HEARTBEAT || !setting_is_time(setting) ||
+        (election && election->unit == UNIT_OF_BEATS))
+        return;
+    const struct node_options was = system_preset(preset);
+    double was_ns = (double)was.raft.heartbeat, value = setting_value(setting, &was, &was);
+    double wanted = fmax(round(value * (double)heartbeat / was_ns), fmax(setting->least, 1));
+    options->heartbeat = (uint64_t)llround(was_ns * wanted / value);
+}
+
+/* ---- in words ---- */
+
+static bool same_value(double a, double b)
+{
+    return fabs(a - b) <= 1e-6;
+}
+
+/* A setting that follows another is left out as long as its default is right. */
+static bool is_told(const struct setting *setting, const struct node_options *was,
+                    const struct node_options *from, const struct node_options *to)
+{
+    double value = setting_value(setting, was, to);
+    bool follows = setting->follows && same_value(value, setting_default(setting, was, to));
+    if (!from)
+        return setting->parts & TIMERS && !(follows && setting->unit == UNIT_OF_TICKS);
+    double before = setting_value(setting, was, from);
+    if (setting->follows && same_value(before, setting_default(setting, was, from)))
+        return !follows;
+    return !same_value(before, value);
+}
+
+void system_add_changes(const char *preset, const struct node_options *from,
+                        const struct node_options *to, struct text *text)
+{
+    struct system_value values[SYSTEM_SETTINGS_MAX];
+    struct start_check needed, present = {0};
+    const char *before = "";
+    if (system_is_free(preset))
+        return;
+    const struct node_options was = system_preset(preset);
+    if (!was.raft.tick_ns != !to->raft.tick_ns)
+        return;
+    if (from) {
+        values_of_options(preset, from, values);
+        system_check(preset, values, from, &present);
+    }
+    values_of_options(preset, to, values);
+    system_check(preset, values, to, &needed);
+    for (size_t i = 0; i < system_setting_count(); i++) {
+        const struct setting *setting = setting_at(i);
+        if (setting_advised(preset, first_part(setting)) != setting)
+            continue;
+        bool needs = setting->parts & COMPANIONS && needed.instead[i] > 0 &&
+                     needed.instead[i] != present.instead[i];
+        double value = needs ? needed.instead[i] : setting_value(setting, &was, to);
+        if ((needs || is_told(setting, &was, from, to)) && can_advise(setting, value)) {
+            text_add(text, "%s", before);
+            setting_text(setting, value, text);
+            before = ", ";
+        }
+    }
+}
+
+void system_add_settings(const char *preset, const struct raft_options *from,
+                         const struct raft_options *to, struct text *text)
+{
+    if (system_is_free(preset))
+        return;
+    const struct node_options before = with_raft(preset, from ? from : to);
+    const struct node_options after = with_raft(preset, to);
+    system_add_changes(preset, from ? &before : NULL, &after, text);
+}

@@ -1,0 +1,283 @@
+#include "sim/scenario/system_rows.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/scenario/bind.h"
+
+#define UNCHECKED NULL
+static const struct setting settings[] = {
+#define SETTING(whose, called, drives, counts, ...)                                                \
+    {.systems = whose,                                                                             \
+     .name = called,                                                                               \
+     .parts = drives,                                                                              \
+     .unit = UNIT_OF_##counts,                                                                     \
+     .source = __VA_ARGS__},
+#include "sim/scenario/system_settings.def"
+};
+_Static_assert(countof(settings) <= SYSTEM_SETTINGS_MAX, "a value for each row");
+
+static const struct heir {
+    const char *systems, *library;
+    bool names;
+} heirs[] = {
+#define BUILT_ON(systems, library, names) {systems, library, names},
+#include "sim/scenario/system_settings.def"
+};
+
+static const struct profile profiles[] = {
+#define PROFILE(word, preset) {word, preset},
+#include "sim/scenario/system_settings.def"
+};
+
+static const char built_in_systems[] =
+#define BUILT_IN(systems) systems " "
+#include "sim/scenario/system_settings.def"
+    ;
+
+static const char free_systems[] =
+#define FREE(systems) systems " "
+#include "sim/scenario/system_settings.def"
+    ;
+
+/* ---- whose rows ---- */
+
+size_t system_setting_count(void)
+{
+    return countof(settings);
+}
+
+const struct setting *setting_at(size_t position)
+{
+    must(position < countof(settings));
+    return &settings[position];
+}
+
+size_t setting_position(const struct setting *setting)
+{
+    return (size_t)(setting - settings);
+}
+
+const struct profile *profile_at(size_t position)
+{
+    return position < countof(profiles) ? &profiles[position] : NULL;
+}
+
+static const struct heir *heir_of(const char *preset)
+{
+    for (size_t i = 0; i < countof(heirs); i++)
+        if (preset_is_of(heirs[i].systems, preset))
+            return &heirs[i];
+    return NULL;
+}
+
+const char *system_library(const char *preset)
+{
+    return heir_of(preset) ? heir_of(preset)->library : preset;
+}
+
+static bool is_own_or_inherited(const struct setting *setting, const char *preset)
+{
+    const struct heir *heir = heir_of(preset);
+    return preset_is_of(setting->systems, preset) ||
+           (heir && heir->names && preset_is_of(setting->systems, heir->library));
+}
+
+/* election-timeout of --etcd-arg=election-timeout. */
+static const char *bare_name(const struct setting *setting)
+{
+    const char *argument = strchr(setting->name, '=');
+    return argument ? argument + 1 : setting->name;
+}
+
+bool setting_applies(const struct setting *setting, const char *preset)
+{
+    if (!is_own_or_inherited(setting, preset))
+        return false;
+    for (const struct setting *earlier = settings; earlier < setting; earlier++)
+        if (strcmp(bare_name(earlier), bare_name(setting)) == 0 &&
+            is_own_or_inherited(earlier, preset))
+            return false;
+    return true;
+}
+
+const struct setting *setting_primary(const struct setting *setting, const char *preset)
+{
+    for (const struct setting *earlier = settings; earlier < setting; earlier++)
+        if (earlier->parts == setting->parts && setting_applies(earlier, preset))
+            return earlier;
+    return setting;
+}
+
+const struct setting *setting_advised(const char *preset, uint32_t part)
+{
+    bool own_only = preset_is_of(built_in_systems, preset);
+    for (const struct setting *setting = settings; setting < settings + countof(settings);
+         setting++)
+        if (setting->parts & part && setting->source && setting_applies(setting, preset) &&
+            (!own_only || preset_is_of(setting->systems, preset)))
+            return setting;
+    return NULL;
+}
+
+bool system_is_free(const char *preset)
+{
+    return !preset || preset_is_of(free_systems, preset);
+}
+
+bool system_has_settings(const char *preset)
+{
+    return system_is_free(preset) || setting_advised(preset, UINT32_MAX);
+}
+
+bool system_has_timeouts(const char *preset)
+{
+    return system_is_free(preset) || setting_advised(preset, ELECTION);
+}
+
+bool system_known(const char *preset)
+{
+    return system_has_settings(preset) || preset_is_of(built_in_systems, preset);
+}
+
+/* ---- parts of options ---- */
+
+struct node_options system_preset(const char *preset)
+{
+    return preset_options(preset_find(preset));
+}
+
+double part_of(const struct node_options *options, uint32_t part)
+{
+    const struct raft_options *raft = &options->raft;
+    double unit = (double)timer_unit_ns(raft);
+    switch (part) {
+    case TICK:
+        return (double)raft->tick_ns;
+    case ELECTION:
+        return (double)(raft->tick_ns ? raft->election_base : raft->election_min) * unit;
+    case MINIMUM:
+        return (double)raft->election_min * unit;
+    case SPREAD: /* ticks stay below twice the least, ranges include their end */
+        return (double)(raft->election_max + (raft->tick_ns > 0)) * unit;
+    case CANDIDATE:
+        return (double)raft->candidate_min * unit;
+    case HEARTBEAT:
+        return (double)raft->heartbeat * unit;
+    case LEASE:
+        return (double)raft->quorum_timeout * unit;
+    case PRE_VOTE:
+        return raft->pre_vote;
+    case CHECK_QUORUM:
+        return raft->check_quorum;
+    case READ:
+        return raft->read;
+    case PRIORITY:
+        return (double)raft->priority;
+    case ASYNC:
+        return raft->async_storage;
+    case SKIP_TICKS:
+        return options->host.skip_first_ticks;
+    case HANDS_OVER:
+        return options->host.hands_over;
+    case READ_LEASE:
+        return (double)raft->read_lease_ns;
+    default:
+        return 0;
+    }
+}
+
+double part_ratio(const struct node_options *a, const struct node_options *b, uint32_t part)
+{
+    double before = part_of(b, part);
+    return before > 0 ? part_of(a, part) / before : 1;
+}
+
+bool is_near(double a, double b)
+{
+    return fabs(a - b) * 100 <= fabs(b);
+}
+
+bool is_whole(double value)
+{
+    return fabs(value - round(value)) < 1e-6;
+}
+
+/* ---- values ---- */
+
+/* -1: no profile has these timers. */
+static double profile_of(const struct node_options *options)
+{
+    for (size_t i = 0; i < countof(profiles); i++) {
+        const struct node_options its = system_preset(profiles[i].preset);
+        if (its.raft.tick_ns == options->raft.tick_ns &&
+            its.raft.election_base == options->raft.election_base &&
+            its.raft.heartbeat == options->raft.heartbeat)
+            return (double)i;
+    }
+    return -1;
+}
+
+double setting_value(const struct setting *setting, const struct node_options *preset,
+                     const struct node_options *options)
+{
+    uint32_t part = first_part(setting);
+    double own = part_of(options, part);
+    switch (setting->unit) {
+    case UNIT_OF_MS:
+    case UNIT_OF_DURATION:
+    case UNIT_OF_TIME:
+    case UNIT_OF_TIMES:
+        if (!setting->value || (part & COMPANIONS && own > 0))
+            return own / NS_PER_MS;
+        return setting->value * part_ratio(options, preset, part);
+    case UNIT_OF_TICKS:
+        return own / (double)timer_unit_ns(&options->raft);
+    case UNIT_OF_BEATS:
+        return own / part_of(options, HEARTBEAT);
+    case UNIT_OF_NUMBER:
+        return own;
+    case UNIT_OF_PROFILE:
+        return profile_of(options);
+    case UNIT_OF_SWITCH:
+        return own > 0;
+    case UNIT_OF_OFF_SWITCH:
+        return !(own > 0);
+    case UNIT_OF_WORD:
+        return part == READ ? options->raft.read == RAFT_READ_INDEX : own;
+    }
+    return 0;
+}
+
+double setting_default(const struct setting *setting, const struct node_options *preset,
+                       const struct node_options *options)
+{
+    double value = setting_value(setting, preset, preset);
+    if (!setting->follows)
+        return value;
+    value *= part_ratio(options, preset, setting->follows);
+    return setting->unit == UNIT_OF_TICKS ? value / part_ratio(options, preset, TICK) : value;
+}
+
+bool setting_is_coherent(const struct setting *setting, const struct node_options *preset,
+                         const struct node_options *options)
+{
+    if (!(setting->parts & TIMERS) || setting->unit == UNIT_OF_PROFILE)
+        return true;
+    double first = part_ratio(options, preset, first_part(setting));
+    for (uint32_t part = 1; part & TIMERS; part <<= 1)
+        if (setting->parts & part && !is_near(part_ratio(options, preset, part), first))
+            return false;
+    return true;
+}
+
+void setting_text(const struct setting *setting, double value, struct text *text)
+{
+    text_add(text, "%s", setting->name);
+    if (setting->unit == UNIT_OF_SWITCH || setting->unit == UNIT_OF_OFF_SWITCH)
+        text_add(text, " = %s", value > 0 ? "true" : "false");
+    else if (setting->unit == UNIT_OF_PROFILE)
+        text_add(text, " = %s", profiles[(size_t)value].word);
+    else if (setting->unit != UNIT_OF_WORD)
+        text_add(text, " = %.10g%s", value, setting_is_time(setting) ? " ms" : "");
+}

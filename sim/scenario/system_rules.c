@@ -1,0 +1,207 @@
+/* Whether a system starts: the limits of each setting, and the rules between settings. */
+#include <math.h>
+#include <stdio.h>
+
+#include "sim/scenario/system_rows.h"
+
+/* Systems keep these values in 32 bits or more. */
+enum { VALUE_MAX = INT32_MAX };
+
+/* part >= times * other + ticks * tick */
+static const struct rule {
+    const char *systems, *words;
+    uint32_t part, other;
+    uint32_t times, ticks;
+    bool strict;    /* > instead of >= */
+    bool corrected; /* the system does not refuse: it takes twice `other` for `part` */
+} rules[] = {
+#define AT_LEAST(factor, of) .other = (of), .times = (factor)
+#define ABOVE(of) AT_LEAST(1, of), .strict = true
+#define ABOVE_OR_TWICE(of) ABOVE(of), .corrected = true
+#define A_TICK_ABOVE(of) AT_LEAST(1, of), .ticks = 1
+#define RULE(whose, timer, bound, text, source)                                                    \
+    {.systems = whose, .part = timer, bound, .words = text},
+#include "sim/scenario/system_settings.def"
+};
+
+/* ---- the limits of one setting ---- */
+
+static uint32_t least_of(const struct setting *setting)
+{
+    return setting->low == ZERO_IS_TAKEN ? 0 : setting->least ? setting->least : 1;
+}
+
+static bool takes_fractions(const struct setting *setting)
+{
+    return setting->unit == UNIT_OF_DURATION || setting->unit == UNIT_OF_TIME ||
+           setting->unit == UNIT_OF_BEATS;
+}
+
+bool setting_takes(const struct setting *setting, double value)
+{
+    if (setting->unit == UNIT_OF_WORD) /* it can only be switched on */
+        return value > 0;
+    if (setting->unit >= UNIT_OF_PROFILE)
+        return value >= 0;
+    return (takes_fractions(setting) || is_whole(value)) && value >= least_of(setting) &&
+           value <= (setting->most ? setting->most : VALUE_MAX);
+}
+
+static bool check_value(const char *preset, const struct setting *setting,
+                        const struct system_value *value, struct error *error)
+{
+    bool fractions = takes_fractions(setting), time = fractions && setting_is_time(setting);
+    const char *unit = time ? " ms" : "";
+    char end[32] = "on";
+    if (setting->unit == UNIT_OF_MS && value->given == GIVEN_WITH_UNIT)
+        return refuse(error, "%s counts milliseconds, and %s takes no unit: write %.10g",
+                      setting->name, preset, value->number);
+    if (setting->unit == UNIT_OF_DURATION && value->given == GIVEN_BARE && value->number > 0)
+        return refuse(error, "%s = %.10g: %s needs a unit, such as %.10gms", setting->name,
+                      value->number, preset, value->number);
+    if (setting_takes(setting, value->number))
+        return true;
+    if (setting->most || value->number > VALUE_MAX)
+        snprintf(end, sizeof end, "to %u%s", setting->most ? setting->most : VALUE_MAX, unit);
+    return refuse(error, "%s = %.10g%s: %s takes %s from %u%s %s", setting->name, value->number,
+                  unit, preset, fractions ? "values" : "whole numbers", least_of(setting), unit,
+                  end);
+}
+
+/* ---- rules ---- */
+
+/* One side of a rule. */
+struct side {
+    const struct setting *setting; /* that drives the part alone; the library's if none does */
+    size_t position;
+    bool given;
+    double ms; /* 0: the options have no such timer */
+};
+
+static const struct setting *timer_setting(const char *preset, uint32_t part)
+{
+    for (size_t i = 0; i < system_setting_count(); i++) {
+        const struct setting *setting = setting_at(i);
+        if (setting->parts & part && setting->unit <= UNIT_OF_TICKS &&
+            setting_applies(setting, preset))
+            return setting;
+    }
+    return NULL;
+}
+
+static struct side side_of(const char *preset, const struct system_value *values,
+                           const struct node_options *options, const struct start_check *check,
+                           uint32_t part)
+{
+    const struct setting *own = timer_setting(preset, part);
+    struct side side = {.setting = own ? own : timer_setting(system_library(preset), part),
+                        .position = system_setting_count(),
+                        .ms = part_of(options, part) / NS_PER_MS};
+    if (!own)
+        return side;
+    side.position = setting_position(own);
+    side.given = values[side.position].given;
+    if (setting_is_time(own) && first_part(own) == part)
+        side.ms = check->instead[side.position] > 0 ? check->instead[side.position]
+                                                    : values[side.position].number;
+    return side;
+}
+
+static bool is_open(const struct side *side)
+{
+    return side->setting && side->setting->parts & COMPANIONS && !side->given;
+}
+
+static void tell_broken(const char *preset, const struct rule *rule, const struct side *left,
+                        const struct side *right, struct start_check *check)
+{
+    check->blamed = left->given || !right->given ? left->position : right->position;
+    refuse(&check->why, "%s must be %s in %s: it is %.10g ms, and %s is %.10g ms",
+           left->setting ? left->setting->name : "the election timeout", rule->words, preset,
+           left->ms, right->setting ? right->setting->name : "a heartbeat", right->ms);
+}
+
+enum system_start system_check(const char *preset,
+                               const struct system_value values[SYSTEM_SETTINGS_MAX],
+                               const struct node_options *options, struct start_check *check)
+{
+    enum system_start start = SYSTEM_STARTS;
+    *check = (struct start_check){0};
+    for (; check->blamed < system_setting_count(); check->blamed++)
+        if (values[check->blamed].given &&
+            !check_value(preset, setting_at(check->blamed), &values[check->blamed], &check->why))
+            return SYSTEM_REFUSES;
+    for (const struct rule *rule = rules; rule < rules + countof(rules); rule++) {
+        if (!preset_is_of(rule->systems, preset) &&
+            !preset_is_of(rule->systems, system_library(preset)))
+            continue;
+        struct side left = side_of(preset, values, options, check, rule->part);
+        struct side right = side_of(preset, values, options, check, rule->other);
+        double ticks_ms = rule->ticks * part_of(options, TICK) / NS_PER_MS;
+        double bound_ms = rule->times * right.ms + ticks_ms;
+        if (left.ms <= 0 || left.ms - bound_ms > (rule->strict ? 1e-7 : -1e-7))
+            continue;
+        if (rule->corrected) {
+            check->instead[left.position] = 2 * right.ms;
+            continue;
+        }
+        bool open = is_open(&left) || is_open(&right);
+        if (!open || start == SYSTEM_STARTS)
+            tell_broken(preset, rule, &left, &right, check);
+        if (!open)
+            return SYSTEM_REFUSES;
+        start = SYSTEM_NEEDS_MORE;
+        if (is_open(&left))
+            check->instead[left.position] = ceil(bound_ms);
+        else
+            check->instead[right.position] = floor((left.ms - ticks_ms) / rule->times);
+    }
+    return start;
+}
+
+/* ---- from options ---- */
+
+void values_of_options(const char *preset, const struct node_options *options,
+                       struct system_value values[SYSTEM_SETTINGS_MAX])
+{
+    const struct node_options was = system_preset(preset);
+    bool same_way = !was.raft.tick_ns == !options->raft.tick_ns;
+    for (size_t i = 0; i < system_setting_count(); i++) {
+        const struct setting *setting = setting_at(i);
+        values[i] = (struct system_value){0};
+        if (!(setting->parts & (TIMERS | COMPANIONS)) || setting->unit == UNIT_OF_PROFILE ||
+            !setting_applies(setting, preset))
+            continue;
+        double value = setting_value(setting, &was, options);
+        bool differs = setting->parts & COMPANIONS
+                           ? part_of(options, setting->parts) > 0
+                           : value != setting_default(setting, &was, options);
+        /* Less than the least is no reason to refuse where the system then takes its default. */
+        bool ignored = setting->low == LESS_IS_DEFAULT && value < setting->least;
+        values[i].number = value;
+        if (differs && !ignored && same_way && setting_is_coherent(setting, &was, options))
+            values[i].given = GIVEN;
+    }
+}
+
+enum system_start system_starts(const char *preset, const struct node_options *options,
+                                struct text *why)
+{
+    struct system_value values[SYSTEM_SETTINGS_MAX];
+    struct start_check check;
+    if (system_is_free(preset))
+        return SYSTEM_STARTS;
+    values_of_options(preset, options, values);
+    enum system_start start = system_check(preset, values, options, &check);
+    if (why && start == SYSTEM_REFUSES)
+        text_add(why, "%s", check.why.text);
+    const char *before = "";
+    for (size_t i = 0; why && start == SYSTEM_NEEDS_MORE && i < system_setting_count(); i++)
+        if (check.instead[i] > 0) {
+            text_add(why, "%s", before);
+            setting_text(setting_at(i), check.instead[i], why);
+            text_add(why, check.instead[i] < values[i].number ? " or less" : " or more");
+            before = ", ";
+        }
+    return start;
+}

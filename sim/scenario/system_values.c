@@ -1,0 +1,298 @@
+/* From the values that users write under a system's names to the options of a scenario. */
+#include <ctype.h>
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#include "sim/base/quantity.h"
+#include "sim/scenario/system_rows.h"
+
+/* ---- names and values as text ---- */
+
+const char *system_setting_at(const char *preset, size_t position)
+{
+    const struct setting *setting = setting_at(position);
+    return setting->unit != UNIT_OF_WORD && setting_applies(setting, preset) ? setting->name : NULL;
+}
+
+const char *system_setting_source(size_t position)
+{
+    return setting_at(position)->source;
+}
+
+enum { WORD_MAX = 100 };
+
+/* Letters and digits in lower case: raft_multiplier, raftMultiplier and RAFT_MULTIPLIER are one. */
+static void fold(const char *text, size_t size, char folded[WORD_MAX])
+{
+    size_t count = 0;
+    for (size_t i = 0; i < size && count + 1 < WORD_MAX; i++)
+        if (isalnum((unsigned char)text[i]))
+            folded[count++] = (char)tolower((unsigned char)text[i]);
+    folded[count] = '\0';
+}
+
+static bool is_upper(const char *word, size_t size)
+{
+    for (size_t i = 0; i < size; i++)
+        if (islower((unsigned char)word[i]))
+            return false;
+    return true;
+}
+
+/* The word is the name, or ends in it after a group ("performance.raft_multiplier") or after the
+ * prefix of a variable of the environment ("ETCD_ELECTION_TIMEOUT"). */
+bool setting_has_name(const char *word, size_t size, const char *name)
+{
+    char wanted[WORD_MAX], folded[WORD_MAX];
+    fold(name, strlen(name), wanted);
+    fold(word, size, folded);
+    if (strcmp(folded, wanted) == 0)
+        return true;
+    int left = 2; /* words of that prefix */
+    for (size_t at = 1; at < size; at++) {
+        bool variable = word[at - 1] == '_' && is_upper(word, size) && left-- > 0;
+        fold(word + at, size - at, folded);
+        if ((variable || word[at - 1] == '.') && strcmp(folded, wanted) == 0)
+            return true;
+    }
+    return false;
+}
+
+bool system_setting_is(const char *preset, size_t position, const char *word, size_t size)
+{
+    const char *name = system_setting_at(preset, position);
+    const char *argument = name ? strchr(name, '=') : NULL; /* of --etcd-arg=election-timeout */
+    if (!name || !setting_has_name(word, size, argument ? argument + 1 : name))
+        return false;
+    /* ETCD_ELECTION_TIMEOUT spells both of Kubespray's names, and is one setting. */
+    const struct setting *primary = setting_primary(setting_at(position), preset);
+    return primary == setting_at(position) || !setting_has_name(word, size, primary->name);
+}
+
+static bool switch_parse(const char *text, double *number)
+{
+    static const char *const words[] = {"false", "true", "0", "1", "off", "on", "no", "yes"};
+    for (size_t i = 0; i < countof(words); i++)
+        if (strcasecmp(text, words[i]) == 0) {
+            *number = (double)(i % 2);
+            return true;
+        }
+    return false;
+}
+
+static bool profile_parse(const char *text, double *number)
+{
+    for (size_t i = 0; profile_at(i); i++)
+        if (strcmp(text, profile_at(i)->word) == 0) {
+            *number = (double)i;
+            return true;
+        }
+    return false;
+}
+
+bool system_setting_is_switch(size_t position)
+{
+    return setting_at(position)->unit == UNIT_OF_SWITCH ||
+           setting_at(position)->unit == UNIT_OF_OFF_SWITCH;
+}
+
+bool system_value_parse(size_t position, const char *text, struct system_value *value)
+{
+    const struct setting *setting = setting_at(position);
+    bool time = false, read;
+    if (system_setting_is_switch(position))
+        read = switch_parse(text, &value->number);
+    else if (setting->unit == UNIT_OF_PROFILE)
+        read = profile_parse(text, &value->number);
+    else
+        read = measure_parse(text, &value->number, &time) && (!time || setting_is_time(setting)) &&
+               value->number >= 0;
+    if (read && setting->seconds && !time)
+        value->number *= 1000;
+    value->given = !read ? NOT_GIVEN : time ? GIVEN_WITH_UNIT : GIVEN_BARE;
+    return read;
+}
+
+/* ---- timers ---- */
+
+/* At most NS_MAX: a value that is out of range is refused only after the options were made. */
+static uint64_t rounded(double number)
+{
+    return number > 0 ? (uint64_t)llround(fmin(number, (double)NS_MAX)) : 0;
+}
+
+/* A time in units of the timers, rounded down as etcd does: 1,000 ms are 3 ticks of 300 ms. */
+static uint64_t timer_of(const struct raft_options *options, double ns)
+{
+    return rounded(floor(ns / (double)timer_unit_ns(options) + 1e-6));
+}
+
+static void set_timer(struct raft_options *options, const struct node_options *preset,
+                      uint32_t part, double ns)
+{
+    const struct raft_options *was = &preset->raft;
+    double times = ns / part_of(preset, part);
+    uint64_t end = was->tick_ns > 0;
+    switch (part) {
+    case TICK:
+        options->tick_ns = rounded(ns);
+        break;
+    case HEARTBEAT:
+        options->heartbeat = timer_of(options, ns);
+        break;
+    case ELECTION: /* the spread keeps its proportion */
+        options->election_base = options->election_min = timer_of(options, ns);
+        times = (double)options->election_min / (double)was->election_min;
+        options->election_max = rounded((double)(was->election_max + end) * times) - end;
+        break;
+    case MINIMUM:
+        options->election_min = timer_of(options, ns);
+        break;
+    case SPREAD:
+        options->election_max = timer_of(options, ns) - end;
+        break;
+    case CANDIDATE:
+        options->candidate_min = rounded((double)was->candidate_min * times);
+        options->candidate_max = rounded((double)was->candidate_max * times);
+        break;
+    case LEASE:
+        options->quorum_timeout = rounded((double)was->quorum_timeout * times);
+        break;
+    default:
+        break;
+    }
+}
+
+static void set_timers(const struct setting *setting, const struct node_options *preset,
+                       struct node_options *options, double value)
+{
+    for (uint32_t part = 1; part & TIMERS; part <<= 1) {
+        if (!(setting->parts & part) || part_of(preset, part) <= 0)
+            continue;
+        double ns = part_of(preset, part) * value / setting_value(setting, preset, preset);
+        if (setting->unit == UNIT_OF_TICKS)
+            ns = value * part_of(options, TICK);
+        else if (setting->unit == UNIT_OF_BEATS)
+            ns = value * part_of(options, HEARTBEAT);
+        set_timer(&options->raft, preset, part, ns);
+    }
+}
+
+/* ---- all values ---- */
+
+static void set_switch(struct system_setup *setup, const char *key, bool *option, bool on)
+{
+    must(setup->count < SYSTEM_OPTIONS_MAX);
+    *option = on;
+    setup->texts[setup->count].key = key;
+    snprintf(setup->texts[setup->count++].value.text, sizeof setup->texts->value.text, "%s",
+             on ? "true" : "false");
+}
+
+static void set_other(const struct setting *setting, double value, struct system_setup *setup)
+{
+    struct node_options *options = &setup->options;
+    bool on = (value > 0) != (setting->unit == UNIT_OF_OFF_SWITCH);
+    if (setting->parts & PRE_VOTE)
+        set_switch(setup, "pre_vote", &options->raft.pre_vote, on);
+    if (setting->parts & CHECK_QUORUM)
+        set_switch(setup, "check_quorum", &options->raft.check_quorum, on);
+    if (setting->parts & SKIP_TICKS)
+        set_switch(setup, "skip_first_ticks", &options->host.skip_first_ticks, on);
+    if (setting->parts & HANDS_OVER)
+        set_switch(setup, "stop_hands_over", &options->host.hands_over, on);
+    if (setting->parts & PRIORITY)
+        options->raft.priority = (int64_t)value;
+    if (setting->parts & READ_LEASE)
+        options->raft.read_lease_ns = rounded(value * NS_PER_MS);
+}
+
+static bool means_default(const struct setting *setting, double value)
+{
+    return (setting->low == ZERO_IS_DEFAULT && value == 0) ||
+           (setting->low == LESS_IS_DEFAULT && value < setting->least);
+}
+
+/* Copies each value to the primary name of its setting, unless it stands for the default. */
+static bool take_values(const char *preset, const struct system_value *given,
+                        struct system_value *values, struct system_setup *setup,
+                        struct error *error)
+{
+    for (size_t i = 0; i < system_setting_count(); i++) {
+        if (!given[i].given || means_default(setting_at(i), given[i].number))
+            continue;
+        const struct setting *primary = setting_primary(setting_at(i), preset);
+        struct system_value *value = &values[setting_position(primary)];
+        if (value->given && value->number != given[i].number) {
+            setup->blamed = i;
+            return refuse(error, "%s and %s are one setting, but have different values",
+                          primary->name, setting_at(i)->name);
+        }
+        *value = given[i];
+    }
+    return true;
+}
+
+/* A time that is left out stays that time when ticks change, and a number of ticks that number.
+ * Fills in the numbers of the values that are not given. */
+static void make_timers(const char *preset, struct system_value *values,
+                        struct node_options *options)
+{
+    struct node_options was = system_preset(preset);
+    *options = was;
+    for (size_t i = 0; i < system_setting_count(); i++) {
+        const struct setting *setting = setting_at(i);
+        if (!setting_applies(setting, preset) || setting_primary(setting, preset) != setting)
+            continue;
+        if (!values[i].given)
+            values[i].number = setting_default(setting, &was, options);
+        if (setting->unit == UNIT_OF_PROFILE)
+            *options = was = system_preset(profile_at((size_t)values[i].number)->preset);
+        else
+            set_timers(setting, &was, options, values[i].number);
+    }
+}
+
+/* The position under which the user gave the setting. */
+static size_t as_given(const char *preset, const struct system_value *given, size_t position)
+{
+    for (size_t i = position; i < system_setting_count(); i++)
+        if (given[i].given && setting_position(setting_primary(setting_at(i), preset)) == position)
+            return i;
+    return system_setting_count();
+}
+
+bool system_set_up(const char *preset, const struct system_value given[SYSTEM_SETTINGS_MAX],
+                   struct system_setup *setup, struct error *error)
+{
+    struct system_value values[SYSTEM_SETTINGS_MAX] = {0};
+    struct start_check check;
+    *setup = (struct system_setup){.blamed = system_setting_count()};
+    if (!take_values(preset, given, values, setup, error))
+        return false;
+    make_timers(preset, values, &setup->options);
+    if (system_check(preset, values, &setup->options, &check) != SYSTEM_STARTS) {
+        setup->blamed = as_given(preset, given, check.blamed);
+        return refuse(error, "%s", check.why.text);
+    }
+    for (size_t i = 0; i < system_setting_count(); i++)
+        if (check.instead[i] > 0)
+            values[i] = (struct system_value){.given = GIVEN, .number = check.instead[i]};
+    make_timers(preset, values, &setup->options);
+    setup->count = timer_options(&setup->options.raft, setup->texts);
+    for (size_t i = 0; i < system_setting_count(); i++)
+        if (values[i].given)
+            set_other(setting_at(i), values[i].number, setup);
+    return true;
+}
+
+bool system_options(const char *preset, const struct system_value values[SYSTEM_SETTINGS_MAX],
+                    struct raft_options *options, struct error *error)
+{
+    struct system_setup setup;
+    bool starts = system_set_up(preset, values, &setup, error);
+    *options = setup.options.raft;
+    return starts;
+}

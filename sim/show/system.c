@@ -1,0 +1,75 @@
+#include "sim/show/system.h"
+
+#include <string.h>
+
+#include "sim/scenario/system_settings.h"
+
+/* A scenario does not keep the settings that only let a system start. Its settings file may have
+ * them, and then they were checked when the file was read. */
+static bool is_in_file(const struct scenario *scenario, const char *needed)
+{
+    struct text name = {0};
+    text_bytes(&name, needed, strcspn(needed, " "));
+    bool found = scenario->deployed && strstr(scenario->deployed, text_of(&name));
+    text_close(&name);
+    return found;
+}
+
+/* `node` NULL: the options are those of the first node, and usually of all. */
+static bool add_start(const struct scenario *scenario, const struct node_options *options,
+                      const char *node, struct text *text)
+{
+    struct text why = {0};
+    enum system_start start = system_starts(scenario->preset, options, &why);
+    if (start == SYSTEM_NEEDS_MORE && is_in_file(scenario, text_of(&why)))
+        start = SYSTEM_STARTS;
+    if (start != SYSTEM_STARTS)
+        text_add(text, "%s would not start%s%s%s %s.", scenario->preset, node ? " on " : "",
+                 node ? node : "", start == SYSTEM_REFUSES ? ":" : " without", text_of(&why));
+    text_close(&why);
+    return start != SYSTEM_STARTS;
+}
+
+static struct node_options options_of(const struct node_plan *node)
+{
+    return (struct node_options){.raft = node->options, .host = node->host};
+}
+
+/* The options that an action gives a node when it starts again. */
+static bool add_restarts(const struct scenario *scenario, const struct item *item,
+                         struct text *text)
+{
+    for (const struct field *field = item->action->fields; field && field->name; field++) {
+        const void *member = (const char *)item->params + field->offset;
+        const struct option_changes *changes =
+            field->kind == FIELD_OPTIONS ? *(struct option_changes *const *)member : NULL;
+        struct node_options options = options_of(&scenario->nodes[1]);
+        if (!changes || changes->preset)
+            continue;
+        options_apply(&options, changes);
+        if (add_start(scenario, &options, "a node that is restarted", text))
+            return true;
+    }
+    return false;
+}
+
+void start_caveat(const struct scenario *scenario, struct text *text)
+{
+    for (uint32_t id = 1; id <= scenario->node_count; id++) {
+        const struct node_options options = options_of(&scenario->nodes[id]);
+        if (add_start(scenario, &options, id > 1 ? scenario->nodes[id].name : NULL, text))
+            return;
+    }
+    for (uint32_t i = 0; i < scenario->item_count; i++)
+        if (add_restarts(scenario, &scenario->items[i], text))
+            return;
+}
+
+void system_caveat(const struct scenario *scenario, struct text *text)
+{
+    size_t before = text->count;
+    const char *gap = scenario->preset ? preset_gap(scenario->preset) : NULL;
+    start_caveat(scenario, text);
+    if (gap)
+        text_add(text, "%s%s", text->count > before ? " " : "", gap);
+}
