@@ -97,6 +97,7 @@ struct core {
     uint64_t offered;    /* entries up to here were given out to be applied */
 
     uint64_t pending_change; /* a leader takes no change of members until this is applied */
+    uint64_t removed_at;     /* of raft_config */
 
     uint64_t round;        /* of heartbeats for reads: the last one begun. Above all before it, and
                               no less than its time, so that a lease may begin with it */

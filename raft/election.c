@@ -126,7 +126,8 @@ static void campaign(struct core *core, enum raft_note_kind why)
 void election_hup(struct core *core, enum raft_note_kind why)
 {
     bool unchecked = core->options.flavor == RAFT_RAFT_RS && why == RAFT_NOTE_CAMPAIGN_FORCED;
-    if (core->view.role == RAFT_LEADER || (!core->promotable && !unchecked)) {
+    bool promotable = core->promotable && core->view.configured >= core->removed_at;
+    if (core->view.role == RAFT_LEADER || (!promotable && !unchecked)) {
         if (why == RAFT_NOTE_CAMPAIGN_FORCED)
             core_note(core, (struct raft_note){.kind = RAFT_NOTE_INPUT_REFUSED});
         return;
@@ -210,9 +211,12 @@ static bool outranked(const struct core *core, const struct raft_message *reques
     return core->options.priority > priority;
 }
 
-/* Section 5.4.1: the log with the later last term is newer; with equal terms, the longer one. */
+/* Section 5.4.1: the log with the later last term is newer; with equal terms, the longer one.
+ * NuRaft's pre-vote asks only whether the voter still hears a leader (handle_prevote_req). */
 static bool is_behind(const struct core *core, const struct raft_message *request)
 {
+    if (request->kind == RAFT_MSG_PREVOTE && core->options.pre_vote_ignores_log)
+        return false;
     uint64_t own = log_last_term(&core->log);
     return request->log_term < own || (request->log_term == own && request->index < core->log.last);
 }

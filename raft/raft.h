@@ -247,12 +247,13 @@ struct raft_options {
     enum raft_election_timer election_timer;
     uint64_t grain; /* timeouts are rounded to multiples of it; 0: not */
     bool pre_vote, check_quorum;
-    uint64_t quorum_timeout;  /* a leader steps down once no quorum has answered it for so long,
-                                 whatever check_quorum says; 0: never. Above `heartbeat` */
-    bool async_storage;       /* etcd: only replies wait for the disk */
-    bool self_vote_durable;   /* own vote counts when durable (etcd raft 3.6), or at once */
-    bool leader_writes_first; /* a leader sends entries once it has written them itself */
-    bool candidates_refuse;   /* also the newer term that ends the candidacy; Raft would vote */
+    uint64_t quorum_timeout;   /* a leader steps down once no quorum has answered it for so long,
+                                  whatever check_quorum says; 0: never. Above `heartbeat` */
+    bool async_storage;        /* etcd: only replies wait for the disk */
+    bool self_vote_durable;    /* own vote counts when durable (etcd raft 3.6), or at once */
+    bool leader_writes_first;  /* a leader sends entries once it has written them itself */
+    bool candidates_refuse;    /* also the newer term that ends the candidacy; Raft would vote */
+    bool pre_vote_ignores_log; /* a pre-vote is granted to an older log too (NuRaft) */
     bool step_down_on_removal;
     bool unchecked_changes; /* etcd: a leader takes any change of members, also a second one */
     enum raft_read_way read;
@@ -292,6 +293,9 @@ struct raft_config {
     struct raft_options options;
     /* Who takes part as of the entry before the log's first; a loan for the length of open(). */
     const struct raft_members *members;
+    /* The node left the cluster by the change at this index, which its own log may lack. It must
+     * not campaign by older members. 0: it never left. */
+    uint64_t removed_at;
 };
 
 #define RAFT_INPUTS(X)                                                                             \

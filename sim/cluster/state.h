@@ -34,6 +34,7 @@ struct node_state {
     bool running;           /* started and not crashed; it may still be held */
     bool held;              /* last said to be held: see node_runs */
     bool hands_over;        /* it has begun to transfer its leadership before it stops */
+    bool leaves;            /* it waits for its removal from the cluster before it stops */
     uint32_t incarnation;   /* starts so far */
     uint64_t held_since_ns; /* before it was said, if a write or step holds it */
     const struct raft_view *view;

@@ -91,12 +91,15 @@ bool check_settings(const struct reader *reader, const cJSON *options, uint32_t 
 {
     static const struct {
         const char *name;
-        enum ability ability;
-    } settings[] = {{"pre_vote", ABILITY_PRE_VOTE}, {"check_quorum", ABILITY_CHECK_QUORUM}};
+        uint32_t ability; /* a bit of raft_backend.lacks */
+    } settings[] = {{"pre_vote", ABILITY_PRE_VOTE},
+                    {"check_quorum", ABILITY_CHECK_QUORUM},
+                    {"stop_leaves", RAFT_CONFIGURE},
+                    {"remove_dead_after", RAFT_CONFIGURE}};
     const struct raft_backend *backend = &reader->scenario->nodes[id].backend;
     for (size_t i = 0; i < countof(settings); i++) {
         const cJSON *value = json_member(options, settings[i].name);
-        if (cJSON_IsTrue(value) && backend->lacks >> settings[i].ability & 1)
+        if (value && !cJSON_IsFalse(value) && backend->lacks >> settings[i].ability & 1)
             return refuse_key(reader, value, "the Raft library %s does not support \"%s\"",
                               backend->name, settings[i].name);
     }

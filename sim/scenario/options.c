@@ -23,6 +23,7 @@ enum { TICKS_MAX = 1000000, BACKOFF_MAX = 16, INFLIGHT_MAX = 1000000 };
         options->raft.member = change->bits;                                                       \
     }
 FLAG(pre_vote)
+FLAG(pre_vote_ignores_log)
 FLAG(check_quorum)
 FLAG(sticky)
 FLAG(refuse_until_timeout)
@@ -197,6 +198,27 @@ static void apply_stop_hands_over(struct node_options *options, const struct opt
     options->host.hands_over = change->bits;
 }
 
+static void apply_stop_leaves(struct node_options *options, const struct option_change *change)
+{
+    options->host.leaves = change->bits;
+}
+
+static void apply_remove_dead_after(struct node_options *options,
+                                    const struct option_change *change)
+{
+    options->host.dead_after_ns = change->bits;
+}
+
+static void apply_min_voters(struct node_options *options, const struct option_change *change)
+{
+    options->host.min_voters = (uint32_t)change->bits;
+}
+
+static void apply_rejoin(struct node_options *options, const struct option_change *change)
+{
+    options->host.stays_out = !change->bits;
+}
+
 static void apply_exit_on_removal(struct node_options *options, const struct option_change *change)
 {
     options->host.exits = true;
@@ -282,6 +304,9 @@ static const struct option options_table[] = {
     LIMIT("backoff", BACKOFF_MAX, apply_backoff,
           "a candidate's range doubles with each failed term, at most so often; 0: never"),
     SWITCH("pre_vote", apply_pre_vote, "candidates ask first whether they could win"),
+    SWITCH("pre_vote_ignores_log", apply_pre_vote_ignores_log,
+           "voters grant a pre-vote without comparing logs, so a node that is behind can begin a "
+           "term that it cannot win (NuRaft)"),
     SWITCH("check_quorum", apply_check_quorum,
            "leaders that reach no quorum step down; voters that hear a leader refuse others"),
     VALUE("quorum_timeout", FIELD_DURATION, WAY_ANY, apply_quorum_timeout,
@@ -336,6 +361,17 @@ static const struct option options_table[] = {
           "reach, twice as long each time (hashicorp/raft); default: not at all"),
     SWITCH("stop_hands_over", apply_stop_hands_over,
            "on SIGTERM a leader transfers its leadership before it exits (etcd)"),
+    SWITCH("stop_leaves", apply_stop_leaves,
+           "on SIGTERM a node leaves the cluster, and waits up to 5 s for its removal before it "
+           "exits (Consul's and Nomad's leave_on_terminate)"),
+    VALUE("remove_dead_after", FIELD_DURATION, WAY_ANY, apply_remove_dead_after,
+          "every 10 s the leader removes members that have been down or cut off for this long, but "
+          "fewer than half of the voters (autopilot's cleanup_dead_servers); default: 0s, never"),
+    LIMIT("min_voters", RAFT_VOTERS_MAX, apply_min_voters,
+          "remove_dead_after leaves at least so many voters (autopilot's min_quorum); default: 0"),
+    SWITCH("rejoin", apply_rejoin,
+           "a node that left or was removed as dead is added again when it returns, and votes "
+           "after 10 to 20 s (Consul, Nomad); default: true"),
     VALUE("exit_on_removal", FIELD_DURATION, WAY_ANY, apply_exit_on_removal,
           "a node's process exits this long after it learned that it was removed (etcd: 1s); "
           "default: it runs on"),

@@ -38,12 +38,16 @@ extern const char *const sync_blocks_names[]; /* ends with NULL */
 struct host_options {
     uint32_t faults; /* enum host_fault, a bit each */
     enum sync_blocks sync_blocks;
-    bool monotonic;        /* its timers follow a clock that nobody sets */
-    bool skip_first_ticks; /* etcd: most of the first election timeout after a start */
-    bool hands_over;       /* a leader that gets SIGTERM hands its leadership over first */
-    bool exits;            /* a member that was removed exits, */
-    uint64_t exit_ns;      /* this long after it applied that */
-    bool refuses;          /* a follower refuses commands and names the leader, not sends them on */
+    bool monotonic;         /* its timers follow a clock that nobody sets */
+    bool skip_first_ticks;  /* etcd: most of the first election timeout after a start */
+    bool hands_over;        /* a leader that gets SIGTERM hands its leadership over first */
+    bool leaves;            /* a node that gets SIGTERM has itself removed before it exits */
+    bool stays_out;         /* after it left or was removed as dead, it is not added again */
+    uint32_t min_voters;    /* a leader keeps so many voters, even dead ones */
+    uint64_t dead_after_ns; /* a leader removes members that are silent for so long; 0: never */
+    bool exits;             /* a member that was removed exits, */
+    uint64_t exit_ns;       /* this long after it applied that */
+    bool refuses;        /* a follower refuses commands and names the leader, not sends them on */
     uint64_t request_ns; /* answers a command that is not applied so long and two election timeouts
                             after it came; until then one that finds no leader waits. 0: never */
     uint64_t retry_min_ns, retry_max_ns; /* a leader's wait before it contacts a peer again that it

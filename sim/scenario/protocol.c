@@ -29,6 +29,7 @@ static const char *lacked_option(const struct raft_options *raft, const struct h
         {"choice of \"refuse_until_timeout\"",
          raft->refuse_until_timeout != (raft->protocol > RAFT_KRAFT_3_9)},
         {"\"candidates_refuse\"", raft->candidates_refuse},
+        {"\"pre_vote_ignores_log\"", raft->pre_vote_ignores_log},
         {"\"unchecked_changes\"", raft->unchecked_changes},
         {"\"read\"", raft->read != RAFT_READ_INDEX},
         {"\"async_storage\"", raft->async_storage},
@@ -36,6 +37,8 @@ static const char *lacked_option(const struct raft_options *raft, const struct h
         {"\"leader_writes_first\"", raft->leader_writes_first},
         {"\"max_inflight\"", raft->inflight_max > 0},
         {"\"peer_backoff\"", host->retry_max_ns > 0},
+        {"\"stop_leaves\"", host->leaves},
+        {"\"remove_dead_after\"", host->dead_after_ns > 0},
         {"\"followers\" that forward", !host->refuses},
     };
     for (size_t i = 0; i < countof(options); i++)

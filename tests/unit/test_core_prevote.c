@@ -180,6 +180,22 @@ START_TEST(the_only_voter_wins_both_rounds_alone)
     cluster_free(c);
 }
 END_TEST
+START_TEST(with_pre_vote_ignores_log_an_older_log_wins_the_pre_vote_and_loses_the_vote)
+{
+    struct raft_options options = etcd_options();
+    options.pre_vote = true;
+    options.pre_vote_ignores_log = _i;
+    struct cluster *c = cluster_of(3, options);
+    elect(c, 1);
+    receive(c, (struct raft_message){.kind = RAFT_MSG_PREVOTE, .from = 3, .to = 2, .term = 2},
+            NULL);
+    ck_assert_int_eq(c->network.at[0].message.reject, !_i);
+    lose_all(c);
+    receive(c, (struct raft_message){.kind = RAFT_MSG_VOTE, .from = 3, .to = 2, .term = 2}, NULL);
+    ck_assert(c->network.at[0].message.reject);
+    cluster_free(c);
+}
+END_TEST
 
 Suite *suite_core_prevote(void)
 {
@@ -197,6 +213,8 @@ Suite *suite_core_prevote(void)
     tcase_add_test(tests, two_pre_candidates_at_once_split_and_the_later_one_wins);
     tcase_add_test(tests, a_candidate_that_times_out_asks_again_before_it_raises_its_term_further);
     tcase_add_test(tests, the_only_voter_wins_both_rounds_alone);
+    tcase_add_loop_test(
+        tests, with_pre_vote_ignores_log_an_older_log_wins_the_pre_vote_and_loses_the_vote, 0, 2);
     suite_add_tcase(suite, tests);
     return suite;
 }

@@ -33,7 +33,8 @@ static void end(struct world *world, struct deed *deed)
 const struct action action_stop = {
     .name = "stop",
     .help = "the node gets SIGTERM and exits; a broker first moves its partitions' leaderships, "
-            "and a leader hands over if stop_hands_over is set",
+            "a leader hands over if stop_hands_over is set, and the node leaves the cluster if "
+            "stop_leaves is",
     .ends_by = "starting from its disk",
     .cause = CAUSE_CRASH,
     .traits = ACTION_LIVE,

@@ -1,5 +1,6 @@
 #include "sim/cluster/world/host.h"
 
+#include "sim/cluster/world/autopilot.h"
 #include "sim/cluster/world/broker_hooks.h"
 #include "sim/cluster/world/clock.h"
 #include "sim/cluster/world/disk.h"
@@ -151,6 +152,8 @@ static bool is_connected(const struct world *world, uint32_t id, uint32_t peer)
 void host_started(struct world *world, struct node *node)
 {
     const struct raft_members *members = node->state.view->members;
+    if (node->state.host.leaves || node->state.host.dead_after_ns || node->seat.managed)
+        autopilot_start(world);
     if (!node->state.host.skip_first_ticks)
         return;
     if (raft_set_count(&members->voters) + raft_set_count(&members->learners) == 1)
@@ -197,9 +200,9 @@ static void look_again(struct world *world, const struct node *node)
                    .kind = EVENT_STOP, .node = node->state.id, .number = node->state.incarnation});
 }
 
-/* Returns true while a node that got SIGTERM has to run on: a broker first moves the
- * partitions that it leads, then a leader of Raft its leadership. */
-static bool prepares_to_stop(struct world *world, struct node *node)
+/* Returns true while the node hands over: a broker first the partitions that it leads, then a
+ * leader of Raft its leadership. */
+static bool hands_over(struct world *world, struct node *node)
 {
     if (world->state.brokers && world->broker_hooks->leaves(world, node))
         return true;
@@ -217,7 +220,24 @@ static bool prepares_to_stop(struct world *world, struct node *node)
     return true;
 }
 
-/* It tries for as long as it works on a request, or for two election timeouts. */
+/* Consul's raftRemoveGracePeriod: how long a node that leaves waits for its removal. */
+#define LEAVE_NS (5 * NS_PER_S)
+
+/* Returns true while a node that got SIGTERM has to run on: it hands over, then it leaves. */
+static bool prepares_to_stop(struct world *world, struct node *node)
+{
+    if (!node->state.leaves) {
+        if (world->state.now_ns < node->stops_by_ns && hands_over(world, node))
+            return true;
+        if (!node->state.host.leaves)
+            return false;
+        node->state.leaves = true;
+        node->stops_by_ns = world->state.now_ns + LEAVE_NS;
+    }
+    return autopilot_leave(world, node) && world->state.now_ns < node->stops_by_ns;
+}
+
+/* It tries to hand over for as long as it works on a request, or for two election timeouts. */
 void node_shut_down(struct world *world, uint32_t id)
 {
     struct node *node = &world->nodes[id];
@@ -234,12 +254,12 @@ void node_shut_down(struct world *world, uint32_t id)
         node->stops++;
         return;
     }
+    node->stops_by_ns = world->state.now_ns + limit_ns;
     if (!node->state.running || !prepares_to_stop(world, node)) {
         node_take_down(world, id);
         return;
     }
     node->stops++;
-    node->stops_by_ns = world->state.now_ns + limit_ns;
     look_again(world, node);
 }
 
@@ -248,7 +268,7 @@ void host_stopping(struct world *world, const struct event *event)
     struct node *node = &world->nodes[event->node];
     if (!node->state.running || node->state.incarnation != event->number || node->stops == 0)
         return;
-    if (world->state.now_ns < node->stops_by_ns && prepares_to_stop(world, node)) {
+    if (prepares_to_stop(world, node)) {
         look_again(world, node);
         return;
     }
@@ -260,7 +280,10 @@ void node_start_up(struct world *world, uint32_t id, const struct option_changes
 {
     struct node *node = &world->nodes[id];
     if (node->stops > 0) {
-        if (--node->stops == 0 && world->state.brokers)
+        if (--node->stops > 0)
+            return;
+        node->state.leaves = false;
+        if (world->state.brokers)
             world->broker_hooks->stays(world, node);
         return;
     }

@@ -21,7 +21,7 @@ void host_go_on(struct world *world, struct node *node);
 void host_started(struct world *world, struct node *node);
 void host_look(struct world *world, struct event *event);
 
-/* EVENT_STOP: a node that got SIGTERM checks whether another node leads. */
+/* EVENT_STOP: a node that got SIGTERM checks whether it has handed over and left. */
 void host_stopping(struct world *world, const struct event *event);
 
 /* The node has applied its own removal. */

@@ -1,5 +1,7 @@
 #include "sim/cluster/world/members.h"
 
+#include "sim/cluster/world/autopilot.h"
+
 /* How often it is looked whether the change was made; every so many times the leader is asked
  * again, for it may have refused, being busy with another change, or lost its office. */
 #define LOOK_NS (100 * NS_PER_MS)
@@ -10,6 +12,8 @@ void members_ask(struct world *world, struct deed *deed,
                               struct raft_change *change))
 {
     struct raft_change change = {.transition = RAFT_TRANSITION_AUTO};
+    if (deed->turns == 0)
+        deed_each(world, deed, autopilot_forget);
     if (!next(world, deed, &change)) {
         deed_end(world, deed->number);
         return;

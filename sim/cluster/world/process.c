@@ -80,6 +80,7 @@ static void start(struct world *world, struct node *node)
             .context = node->state.backend.context,
             .tick_phase_ns = node->tick_phase_ns,
             .options = node->state.options,
+            .removed_at = node->seat.left_at,
             .members =
                 host_has(&node->state, HOST_NO_VOTERS) ? &nobody : &world->state.scenario->members,
         },
@@ -136,7 +137,7 @@ void node_refuses(struct world *world, uint32_t id, uint32_t dialer)
 
 static void stop(struct world *world, struct node *node, enum crash_how how)
 {
-    node->state.running = node->awaits_start = false;
+    node->state.running = node->state.leaves = node->awaits_start = false;
     node->downs += node->stops;
     node->stops = 0;
     node->armed_any = node->timed = false;

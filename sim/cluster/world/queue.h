@@ -26,13 +26,14 @@ enum event_kind {
     EVENT_METADATA, /* of a producer's request for metadata; input: the same */
     EVENT_CALL, /* of a client's call `number`; input: enum call_event (sim/cluster/world/call.h) */
     EVENT_SEND, /* the sender of node's host may go on (sim/cluster/world/host.h) */
-    EVENT_INBOX, /* node takes up the next event that waited for it; number: of which release */
-    EVENT_ALARM, /* an observer asked to be woken: no change of the world */
-    EVENT_PEERS, /* node's host looks whether its peers are connected; number: incarnation */
-    EVENT_STOP,  /* has a node that got SIGTERM handed over? number: incarnation */
-    EVENT_EXIT,  /* node was removed from the cluster; number: incarnation */
-    EVENT_HANGS, /* does a disk write (number: of which sync) or a step still hold the node? */
-    EVENT_ROUTE, /* the timer of route `number` (sim/cluster/world/route.h) */
+    EVENT_INBOX,     /* node takes up the next event that waited for it; number: of which release */
+    EVENT_ALARM,     /* an observer asked to be woken: no change of the world */
+    EVENT_PEERS,     /* node's host looks whether its peers are connected; number: incarnation */
+    EVENT_STOP,      /* has a node that got SIGTERM handed over? number: incarnation */
+    EVENT_EXIT,      /* node was removed from the cluster; number: incarnation */
+    EVENT_HANGS,     /* does a disk write (number: of which sync) or a step still hold the node? */
+    EVENT_ROUTE,     /* the timer of route `number` (sim/cluster/world/route.h) */
+    EVENT_AUTOPILOT, /* the leader looks at the members (sim/cluster/world/autopilot.h) */
 };
 
 struct event {

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/cluster/world/autopilot.h"
 #include "sim/cluster/world/broker_hooks.h"
 #include "sim/cluster/world/call.h"
 #include "sim/cluster/world/client.h"
@@ -113,6 +114,7 @@ void world_open(struct world *world, const struct scenario *scenario, uint64_t s
     world->state.missed_item = 0;
     world->state.members = scenario->members;
     world->state.members_from = 0;
+    world->autopilot = (struct autopilot){0};
     stream_open(&world->stream);
     net_open(world);
     plan_open(world);
@@ -199,6 +201,9 @@ static inline void happen(struct world *world, struct event *event, struct momen
         break;
     case EVENT_EXIT:
         host_exit(world, event);
+        break;
+    case EVENT_AUTOPILOT:
+        autopilot_event(world);
         break;
     case EVENT_HANGS:
         if (event->number)

@@ -39,6 +39,24 @@ struct retry {
     uint64_t until_ns; /* it sends nothing to the peer before */
 };
 
+/* A node as autopilot sees it (sim/cluster/world/autopilot.h). */
+struct seat {
+    bool managed; /* it has left or been dead since an operator last added or removed it */
+    bool gone;    /* it has left or is dead, and has not returned: it is to be removed */
+    bool voted;   /* it was a voter when it went, so it becomes one again */
+    bool stable;  /* it was healthy for long enough at the last reconciliation */
+    uint64_t heard_ns, unhealthy_ns; /* when the leader last found it so */
+    uint64_t left_at;                /* see raft_config.removed_at */
+};
+
+struct autopilot {
+    bool scheduled;        /* an EVENT_AUTOPILOT is in the queue */
+    uint64_t term;         /* of the leader that runs it */
+    uint64_t reconcile_ns; /* when that leader next looks for dead and stable members */
+    uint64_t proposed_at;  /* state.members_from when it last proposed a change */
+    uint64_t retry_ns;     /* when it proposes again, if no change is committed by then */
+};
+
 struct node {
     struct node_state state;
     /* As last seen, so that a change becomes a record. */
@@ -75,6 +93,7 @@ struct node {
     struct event *inbox;        /* what arrived while it was held, in order: from inbox_first on */
     size_t inbox_first, inbox_count, inbox_room;
     uint64_t releases; /* the last of them goes through the inbox */
+    struct seat seat;
 };
 
 struct client {
@@ -138,6 +157,7 @@ struct world {
     const struct broker_hooks *broker_hooks;
     const struct processes *processes; /* NULL: the nodes are simulated */
     struct stream stream;
+    struct autopilot autopilot;
 };
 
 /* ---- life of a run ---- */
@@ -175,7 +195,7 @@ void node_panic(struct world *world, uint32_t id, enum crash_how how);
 /* It was removed from the cluster, and exits until it is added again. */
 void node_exit(struct world *world, uint32_t id);
 void node_let_up(struct world *world, uint32_t id);
-/* The same, but a leader whose host does so hands its leadership over first. */
+/* Like node_take_down, but the node first hands over and leaves, if its host does so. */
 void node_shut_down(struct world *world, uint32_t id);
 /* Undoes that: the node, if it is down, comes back with these options changed. */
 void node_start_up(struct world *world, uint32_t id, const struct option_changes *changes);

@@ -1,0 +1,173 @@
+#include "sim/cluster/world/autopilot.h"
+
+/* How often the leader looks at the members, and how long it waits before it repeats a proposal. */
+#define LOOK_NS (100 * NS_PER_MS)
+#define RETRY_NS NS_PER_S
+/* hashicorp/raft-autopilot: DefaultReconcileInterval, counted from the leader's election, and the
+ * default of server_stabilization_time. */
+#define RECONCILE_NS (10 * NS_PER_S)
+#define STABILIZATION_NS (10 * NS_PER_S)
+
+static bool are_connected(const struct cluster_state *cluster, uint32_t a, uint32_t b)
+{
+    return node_runs(cluster, a) && node_runs(cluster, b) && link_up(cluster, a, b) &&
+           link_up(cluster, b, a);
+}
+
+/* Gossip probes a silent node through other members, so one broken link does not make it dead. */
+static bool is_heard(const struct cluster_state *cluster, uint32_t leader, uint32_t id)
+{
+    if (are_connected(cluster, leader, id))
+        return true;
+    for (uint32_t via = 1; via <= cluster->node_count; via++)
+        if (are_connected(cluster, via, id) && are_connected(cluster, leader, via))
+            return true;
+    return false;
+}
+
+static bool is_last_voter(const struct raft_members *members, uint32_t id)
+{
+    return raft_set_has(&members->voters, id) && raft_set_count(&members->voters) == 1;
+}
+
+static bool changes_members(const struct node *node)
+{
+    return !(node->state.backend.lacks >> RAFT_CONFIGURE & 1);
+}
+
+static void mark_gone(struct world *world, uint32_t id)
+{
+    struct seat *seat = &world->nodes[id].seat;
+    seat->voted |= is_voter(&world->state, id);
+    seat->managed = seat->gone = true;
+    seat->stable = false;
+}
+
+static void observe_members(struct world *world, uint32_t leader, bool elected)
+{
+    const struct cluster_state *cluster = &world->state;
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        struct seat *seat = &world->nodes[id].seat;
+        bool heard = is_heard(cluster, leader, id), member = members_have(&cluster->members, id);
+        if (elected || heard || !member)
+            seat->heard_ns = cluster->now_ns;
+        if (elected || !member || !are_connected(cluster, leader, id))
+            seat->unhealthy_ns = cluster->now_ns;
+        if (heard && world->nodes[id].stops == 0)
+            seat->gone = false;
+    }
+}
+
+/* One round removes fewer than half of the voters, and leaves at least min_voters
+ * (raft-autopilot, adjudicateRemoval). */
+static void reconcile(struct world *world, const struct host_options *host)
+{
+    const struct cluster_state *cluster = &world->state;
+    uint32_t voters = raft_set_count(&cluster->members.voters), removable = (voters - 1) / 2;
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        struct seat *seat = &world->nodes[id].seat;
+        seat->stable = cluster->now_ns - seat->unhealthy_ns >= STABILIZATION_NS;
+        if (!host->dead_after_ns || cluster->now_ns - seat->heard_ns < host->dead_after_ns)
+            continue;
+        if (is_voter(cluster, id)) {
+            if (removable == 0 || voters <= host->min_voters)
+                continue;
+            removable--;
+            voters--;
+        }
+        mark_gone(world, id);
+    }
+}
+
+/* A node that returns is a learner first, so that it counts for no quorum while it catches up. */
+static enum raft_change_kind change_for(const struct world *world, uint32_t id)
+{
+    const struct raft_members *members = &world->state.members;
+    const struct node *node = &world->nodes[id];
+    if (!node->seat.managed)
+        return RAFT_KEEP;
+    bool stays_out = node->state.host.stays_out || node->state.host.exits;
+    if (!members_have(members, id))
+        return node->seat.gone || stays_out ? RAFT_KEEP : RAFT_ADD_LEARNER;
+    if (node->seat.gone)
+        return is_last_voter(members, id) ? RAFT_KEEP : RAFT_REMOVE;
+    bool promote = node->seat.voted && node->seat.stable && !members_vote(members, id);
+    return promote ? RAFT_ADD_VOTER : RAFT_KEEP;
+}
+
+/* The leader removes itself last: after that it can propose nothing. */
+static struct raft_step next_step(const struct world *world, uint32_t leader)
+{
+    for (uint32_t id = 1; id <= world->state.node_count; id++)
+        if (id != leader && change_for(world, id) != RAFT_KEEP)
+            return (struct raft_step){change_for(world, id), id};
+    return (struct raft_step){change_for(world, leader), leader};
+}
+
+static void lead(struct world *world, const struct node *leader)
+{
+    struct autopilot *autopilot = &world->autopilot;
+    const struct cluster_state *cluster = &world->state;
+    bool elected = autopilot->term != leader->state.term;
+    if (elected) {
+        autopilot->term = leader->state.term;
+        autopilot->reconcile_ns = cluster->now_ns + RECONCILE_NS;
+        autopilot->retry_ns = 0;
+    }
+    observe_members(world, leader->state.id, elected);
+    if (cluster->now_ns >= autopilot->reconcile_ns) {
+        autopilot->reconcile_ns = cluster->now_ns + RECONCILE_NS;
+        reconcile(world, &leader->state.host);
+    }
+    struct raft_change change = {.count = 1, .steps = {next_step(world, leader->state.id)}};
+    bool pending =
+        autopilot->proposed_at == cluster->members_from && cluster->now_ns < autopilot->retry_ns;
+    if (change.steps[0].kind == RAFT_KEEP || pending || leader->transferee)
+        return;
+    autopilot->proposed_at = cluster->members_from;
+    autopilot->retry_ns = cluster->now_ns + RETRY_NS;
+    node_input(world, leader->state.id,
+               (struct raft_input){.kind = RAFT_PROPOSE, .value = raft_change_id(&change)});
+}
+
+void autopilot_start(struct world *world)
+{
+    if (!world->autopilot.scheduled)
+        queue_push(&world->queue, world->state.now_ns + LOOK_NS,
+                   (struct event){.kind = EVENT_AUTOPILOT});
+    world->autopilot.scheduled = true;
+}
+
+void autopilot_event(struct world *world)
+{
+    uint32_t leader = cluster_leader(&world->state);
+    if (leader && changes_members(&world->nodes[leader]))
+        lead(world, &world->nodes[leader]);
+    world->autopilot.scheduled = false;
+    for (uint32_t id = 1; id <= world->state.node_count; id++)
+        if (world->nodes[id].state.running)
+            autopilot_start(world);
+}
+
+bool autopilot_leave(struct world *world, struct node *node)
+{
+    const struct cluster_state *cluster = &world->state;
+    uint32_t id = node->state.id;
+    if (!members_have(&cluster->members, id)) {
+        if (node->seat.gone)
+            node->seat.left_at = cluster->members_from;
+        return false;
+    }
+    if (is_last_voter(&cluster->members, id) || !changes_members(node))
+        return false;
+    for (uint32_t peer = 1; peer <= cluster->node_count; peer++)
+        if (peer != id && are_connected(cluster, id, peer))
+            mark_gone(world, id);
+    return true;
+}
+
+void autopilot_forget(struct world *world, uint32_t id)
+{
+    struct seat *seat = &world->nodes[id].seat;
+    seat->managed = seat->gone = seat->voted = false;
+}

@@ -1,0 +1,20 @@
+/* Membership changes that the cluster makes by itself, as Consul, Nomad and Vault do: the leader
+ * removes members that left or are dead, and adds them again when they return. Their gossip is not
+ * simulated: its result is read from the state of nodes and links. */
+#ifndef SIM_CLUSTER_WORLD_AUTOPILOT_H
+#define SIM_CLUSTER_WORLD_AUTOPILOT_H
+
+#include "sim/cluster/world/world.h"
+
+/* Schedules EVENT_AUTOPILOT, unless one is scheduled. It repeats while any node runs. */
+void autopilot_start(struct world *world);
+void autopilot_event(struct world *world);
+
+/* A node that got SIGTERM announces that it leaves. Returns true while it has to wait for its
+ * removal. */
+bool autopilot_leave(struct world *world, struct node *node);
+
+/* An operator adds or removes the node: autopilot must not undo that. */
+void autopilot_forget(struct world *world, uint32_t id);
+
+#endif

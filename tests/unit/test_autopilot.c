@@ -1,0 +1,136 @@
+/* Members that leave on SIGTERM, are removed as dead, and return. */
+#include <inttypes.h>
+
+#include "tests/unit/rig.h"
+#include "tests/unit/unit.h"
+
+struct changes {
+    uint64_t seen;
+    struct text text; /* "20: 12 +3\n": the second, the voters, and each learner */
+};
+
+static void note_change(void *state, const struct cluster_state *cluster,
+                        const struct record *record)
+{
+    struct changes *changes = state;
+    if (!members_changed(cluster, &changes->seen))
+        return;
+    text_add(&changes->text, "%" PRIu64 ": ", record->at_ns / NS_PER_S);
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        if (is_voter(cluster, id))
+            text_add(&changes->text, "%u", id);
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        if (raft_set_has(&cluster->members.learners, id))
+            text_add(&changes->text, " +%u", id);
+    text_add(&changes->text, "\n");
+}
+
+/* n1 leads from the start, and no election timeout ends within the 45 s of a run. */
+static void open_led(struct rig *rig, uint32_t nodes, const char *raft, const char *timeline)
+{
+    struct text plan = {0};
+    text_add(&plan,
+             "'duration': '45s', 'cluster': {'nodes': %u, 'raft': {'election_timeout': ['50s', "
+             "'90s'], 'heartbeat': '100ms', %s}}, 'timeline': [{'at': '1ms', 'do': 'campaign', "
+             "'node': 'n1'}, %s]",
+             nodes, raft, timeline);
+    rig_open_whole(rig, text_of(&plan));
+    text_close(&plan);
+}
+
+#define LEAVES "'stop_leaves': true"
+#define REMOVES "'remove_dead_after': '5s'"
+#define AT_2S(action, rest) "{'at': '2s', 'do': '" action "', " rest "}"
+
+static const struct {
+    uint32_t nodes;
+    const char *raft, *timeline, *changes;
+} stories[] = {
+    {3, "'stop_leaves': false", AT_2S("stop", "'node': 'n3'"), ""},
+    {3, LEAVES, AT_2S("stop", "'node': 'n3'"), "2: 12\n"},
+    {3, LEAVES, AT_2S("crash", "'node': 'n3'"), ""},
+    {3, LEAVES, AT_2S("stop", "'node': 'n1'"), "2: 23\n"},
+    {3, LEAVES ", 'stop_hands_over': true", AT_2S("stop", "'node': 'n1'"), "2: 23\n"},
+    /* The last voter stays. */
+    {3, LEAVES, AT_2S("stop", "'node': 'all'"), "2: 13\n2: 1\n"},
+    /* Nobody hears that n3 leaves. */
+    {3, LEAVES, AT_2S("isolate", "'node': 'n3'") ", " AT_2S("stop", "'node': 'n3'"), ""},
+    {3, LEAVES, AT_2S("stop", "'node': 'n3', 'for': '3s'"), "2: 12\n5: 12 +3\n20: 123\n"},
+    {3, LEAVES ", 'flavor': 'etcd'", AT_2S("stop", "'node': 'n3', 'for': '3s'"),
+     "2: 12\n5: 12 +3\n20: 123\n"},
+    {3, LEAVES ", 'rejoin': false", AT_2S("stop", "'node': 'n3', 'for': '3s'"), "2: 12\n"},
+    /* An operator's removal is final. */
+    {3, LEAVES,
+     AT_2S("stop", "'node': 'n3', 'for': '3s'") ", {'at': '4s', 'do': 'remove-node', 'node': 'n3'}",
+     "2: 12\n"},
+    {3, REMOVES, AT_2S("crash", "'node': 'n3'"), "10: 12\n"},
+    {3, "'remove_dead_after': '9s'", AT_2S("crash", "'node': 'n3'"), "20: 12\n"},
+    {3, REMOVES, AT_2S("crash", "'node': 'n3', 'for': '7s'"), ""},
+    {3, REMOVES ", 'min_voters': 3", AT_2S("crash", "'node': 'n3'"), ""},
+    {3, REMOVES, AT_2S("isolate", "'node': 'n3', 'for': '13s'"), "10: 12\n15: 12 +3\n30: 123\n"},
+    /* n2 still reaches n3. */
+    {3, REMOVES, AT_2S("cut", "'from': 'n1', 'to': 'n3', 'both': true"), ""},
+    {5, REMOVES, AT_2S("crash", "'node': ['n4', 'n5']"), "10: 1235\n10: 123\n"},
+    /* One of two voters is not fewer than half. */
+    {2, REMOVES, AT_2S("crash", "'node': 'n2'"), ""},
+    {5, REMOVES, AT_2S("crash", "'node': ['n3', 'n4', 'n5']"), ""},
+};
+
+START_TEST(members_that_leave_or_die_are_removed_by_the_rules_of_autopilot)
+{
+    struct rig rig;
+    struct changes changes = {0};
+    open_led(&rig, stories[_i].nodes, stories[_i].raft, stories[_i].timeline);
+    rig_begin(&rig, 1, KINDS(RECORD_CRASHED));
+    cluster_subscribe(&rig.world->state, MEMBERS_RECORDS,
+                      (struct subscription){.observe = note_change, .state = &changes});
+    rig_run_to(&rig, 45000);
+    ck_assert_str_eq(text_of(&changes.text), stories[_i].changes);
+    text_close(&changes.text);
+    rig_close(&rig);
+}
+END_TEST
+
+START_TEST(a_node_that_leaves_exits_once_it_is_removed_or_after_five_seconds)
+{
+    struct rig rig;
+    open_led(&rig, 3, LEAVES,
+             AT_2S("stop", "'node': 'n3'") ", {'at': '9s', 'do': 'isolate', 'node': 'n2'}, "
+                                           "{'at': '10s', 'do': 'stop', 'node': 'n2'}");
+    ck_assert_str_eq(rig_run(&rig, 1, KINDS(RECORD_CRASHED)),
+                     "2100 crashed n3\n15000 crashed n2\n");
+    rig_close(&rig);
+}
+END_TEST
+
+/* n3 restarts, hears nobody for 20 s, and has no pre-vote. */
+START_TEST(a_node_that_left_does_not_raise_the_term_when_it_returns)
+{
+    struct rig rig;
+    struct text plan = {0};
+    text_add(&plan,
+             "'duration': '30s', 'cluster': {'nodes': 3, 'raft': {'election_timeout': ['1s', "
+             "'2s'], 'heartbeat': '100ms', 'sticky': true, 'stop_leaves': %s}}, 'timeline': ["
+             "{'at': '1ms', 'do': 'campaign', 'node': 'n1'}, %s, "
+             "{'at': '4s', 'do': 'cut', 'to': 'n3', 'for': '20s'}]",
+             _i ? "true" : "false", AT_2S("stop", "'node': 'n3', 'for': '3s'"));
+    rig_open_whole(&rig, text_of(&plan));
+    rig_run(&rig, 1, KINDS(RECORD_CRASHED));
+    ck_assert_int_eq(rig.world->nodes[1].state.term == 1, _i);
+    ck_assert_uint_ne(rig.world->nodes[3].lead, RAFT_NONE);
+    text_close(&plan);
+    rig_close(&rig);
+}
+END_TEST
+
+Suite *suite_autopilot(void)
+{
+    Suite *suite = suite_create("autopilot");
+    TCase *tests = tcase_create("autopilot");
+    suite_add_tcase(suite, tests);
+    tcase_add_loop_test(tests, members_that_leave_or_die_are_removed_by_the_rules_of_autopilot, 0,
+                        (int)countof(stories));
+    tcase_add_test(tests, a_node_that_leaves_exits_once_it_is_removed_or_after_five_seconds);
+    tcase_add_loop_test(tests, a_node_that_left_does_not_raise_the_term_when_it_returns, 0, 2);
+    return suite;
+}
