@@ -102,6 +102,7 @@ struct core {
     uint64_t round;        /* of heartbeats for reads: the last one begun. Above all before it, and
                               no less than its time, so that a lease may begin with it */
     uint64_t lease_end_ns; /* reads are answered at once before that, if options say so */
+    bool lease_forfeited;  /* it has sent TIMEOUT_NOW in this term, so it gets no new lease */
     uint32_t read_count;   /* reads that wait */
 
     /* From here on memory is reused by the next instance, not cleared. */

@@ -155,8 +155,12 @@ static bool maybe_commit(struct core *core)
     return true;
 }
 
+/* Voters ignore the lease for the campaign that TIMEOUT_NOW begins. The message may arrive at any
+ * later time, also after the transfer was aborted, so no lease is safe for the rest of the term. */
 static void send_timeout_now(struct core *core, uint32_t to)
 {
+    core->lease_end_ns = 0;
+    core->lease_forfeited = true;
     core_send_plain(core, RAFT_MSG_TIMEOUT_NOW, to);
 }
 
@@ -375,7 +379,6 @@ void leader_on_transfer(struct core *core, uint32_t target)
     }
     timer_restart(core);
     core->view.transferee = target;
-    core->lease_end_ns = 0; /* its voters do not keep to the lease */
     if (peer->match == core->log.last)
         send_timeout_now(core, target);
     else

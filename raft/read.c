@@ -43,7 +43,7 @@ static uint64_t answered(struct core *core)
 static void extend_lease(struct core *core, uint64_t round)
 {
     uint64_t end_ns = round + core->options.read_lease_ns;
-    if (core->options.read_lease_ns && end_ns > core->lease_end_ns && !core->view.transferee)
+    if (core->options.read_lease_ns && end_ns > core->lease_end_ns && !core->lease_forfeited)
         core->lease_end_ns = end_ns;
 }
 

@@ -33,6 +33,7 @@ static void enter(struct core *core, enum raft_role role, uint64_t term)
     core->view.transferee = RAFT_NONE;
     clear_votes(core);
     core->lease_end_ns = 0;
+    core->lease_forfeited = false;
     if (core->read_count)
         read_forget(core);
     if (restart) {

@@ -256,6 +256,37 @@ START_TEST(a_lease_with_a_limit_ends_with_a_transfer)
 }
 END_TEST
 
+START_TEST(a_lease_is_not_renewed_after_an_aborted_transfer_until_the_next_term)
+{
+    struct raft_options options = etcd_options();
+    options.read = RAFT_READ_LEASE;
+    options.read_lease_ns = 5 * TICK_NS;
+    options.check_quorum = true;
+    struct cluster *c = cluster_of(3, options);
+    elect(c, 1);
+    transfer(c, 1, 2);
+    lose_all(c);
+    transfer(c, 1, 1);
+    ck_assert_uint_eq(c->node[1].view->transferee, RAFT_NONE);
+    for (int read = 0; read < 2; read++) {
+        read_at(c, 1, 7);
+        expect(c, "");
+        settle(c);
+        expect(c, "7@1");
+    }
+    transfer(c, 1, 2);
+    settle(c);
+    transfer(c, 2, 1);
+    settle(c);
+    read_at(c, 1, 8);
+    settle(c);
+    expect(c, "8@3");
+    read_at(c, 1, 9);
+    expect(c, "9@3");
+    cluster_free(c);
+}
+END_TEST
+
 START_TEST(a_local_read_is_answered_by_anybody_from_what_it_has_applied)
 {
     struct cluster *c = reading(3, (enum raft_flavor)_i, RAFT_READ_LOCAL);
@@ -307,6 +338,7 @@ Suite *suite_core_read(void)
     tcase_add_test(tests, a_lease_with_a_limit_lasts_from_the_beginning_of_the_round);
     tcase_add_test(tests, a_lease_ends_while_its_process_is_paused);
     tcase_add_test(tests, a_lease_with_a_limit_ends_with_a_transfer);
+    tcase_add_test(tests, a_lease_is_not_renewed_after_an_aborted_transfer_until_the_next_term);
     tcase_add_loop_test(tests, a_local_read_is_answered_by_anybody_from_what_it_has_applied, 0, 3);
     tcase_add_test(tests, heartbeats_name_no_round_when_nobody_reads);
     suite_add_tcase(suite, tests);
