@@ -42,7 +42,7 @@ static uint32_t differences(const struct node_options *a, const struct node_opti
 /* Advice is in whole numbers: some systems cut off the fraction of a millisecond. */
 static bool can_advise(const struct setting *setting, double value)
 {
-    return is_whole(value) && setting_takes(setting, value);
+    return is_whole(value) && value >= setting->advised_from && setting_takes(setting, value);
 }
 
 bool system_can_change(const char *preset, const struct node_options *from,
@@ -125,7 +125,7 @@ static double possible_factor(const char *preset, const struct setting *setting,
     const struct node_options was = system_preset(preset), now = with_raft(preset, options);
     double value = setting_value(setting, &was, &now);
     double wanted = setting_is_time(setting) ? typed(value * times) : floor(value * times);
-    wanted = fmax(wanted, fmax(setting->least, 1));
+    wanted = fmax(fmax(wanted, 1), fmax(setting->least, setting->advised_from));
     return (setting->most ? fmin(wanted, setting->most) : wanted) / value;
 }
 

@@ -53,6 +53,7 @@ struct setting {
     enum { LESS_IS_REFUSED, LESS_IS_DEFAULT, ZERO_IS_DEFAULT, ZERO_IS_TAKEN } low;
     uint32_t value;       /* in the preset; 0: the time of its first part. Times are in ms */
     uint32_t least, most; /* that the system takes; 0: 1, and no limit */
+    uint32_t advised_from; /* below it the preset would promise more than the system does */
     bool seconds;         /* a time without a unit counts seconds */
 };
 

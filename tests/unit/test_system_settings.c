@@ -73,6 +73,7 @@ static const struct {
     {"openshift", NULL, 1, 2, true, true},
     {"openshift", NULL, 0, 0, true, false}, /* its operator sets etcd's flags */
     {"vault", "performance_multiplier = 20", 4, 1, false, true},
+    {"rabbitmq-silent", NULL, 1, 2, false, true},
     {"nacos", NULL, 1, 2, true, true}, /* it would go on with 5 s */
     {"rabbitmq-silent", "raft.adaptive_failure_detector.poll_interval = 10000 ms", 2, 1, false,
      true},
