@@ -180,6 +180,12 @@ double part_of(const struct node_options *options, uint32_t part)
         return options->host.skip_first_ticks;
     case HANDS_OVER:
         return options->host.hands_over;
+    case LEAVES:
+        return options->host.leaves;
+    case REMOVES_DEAD:
+        return (double)options->host.dead_after_ns;
+    case MIN_VOTERS:
+        return options->host.min_voters;
     case READ_LEASE:
         return (double)raft->read_lease_ns;
     default:
@@ -262,6 +268,8 @@ double setting_default(const struct setting *setting, const struct node_options 
 bool setting_is_coherent(const struct setting *setting, const struct node_options *preset,
                          const struct node_options *options)
 {
+    if (setting->parts == (LEAVES | HANDS_OVER)) /* no hand-over without leaving */
+        return options->host.leaves || !options->host.hands_over;
     if (!(setting->parts & TIMERS) || setting->unit == UNIT_OF_PROFILE)
         return true;
     double first = part_ratio(options, preset, first_part(setting));

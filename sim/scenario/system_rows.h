@@ -20,11 +20,14 @@ enum parts {
     PRIORITY = 1 << 10,
     ASYNC = 1 << 11,
     SKIP_TICKS = 1 << 12,
-    HANDS_OVER = 1 << 13,
-    READ_LEASE = 1 << 20,
-    STALE_CHECK = 1 << 21,
-    LEADER_MISSING = 1 << 22,
-    OTHER = 1 << 23, /* no system lets its users set it */
+    LEAVES = 1 << 13,
+    HANDS_OVER = 1 << 14,
+    REMOVES_DEAD = 1 << 15, /* as a switch: after the time in `value` */
+    MIN_VOTERS = 1 << 16,
+    READ_LEASE = 1 << 17,
+    STALE_CHECK = 1 << 18,
+    LEADER_MISSING = 1 << 19,
+    OTHER = 1 << 20, /* no system lets its users set it */
     TIMERS = TICK | ELECTION | MINIMUM | SPREAD | CANDIDATE | HEARTBEAT | LEASE,
     /* Times that must suit the timers, but which a scenario may leave open. */
     COMPANIONS = READ_LEASE | STALE_CHECK | LEADER_MISSING
@@ -51,10 +54,10 @@ struct setting {
     uint32_t follows; /* the part with which its default grows; 0: the default is fixed */
     enum unit_of_setting unit;
     enum { LESS_IS_REFUSED, LESS_IS_DEFAULT, ZERO_IS_DEFAULT, ZERO_IS_TAKEN } low;
-    uint32_t value;       /* in the preset; 0: the time of its first part. Times are in ms */
-    uint32_t least, most; /* that the system takes; 0: 1, and no limit */
+    uint32_t value;        /* in the preset; 0: the time of its first part. Times are in ms */
+    uint32_t least, most;  /* that the system takes; 0: 1, and no limit */
     uint32_t advised_from; /* below it the preset would promise more than the system does */
-    bool seconds;         /* a time without a unit counts seconds */
+    bool seconds;          /* a time without a unit counts seconds */
 };
 
 /* ---- whose rows (system_rows.c) ---- */

@@ -1,6 +1,7 @@
 /* From the values that users write under a system's names to the options of a scenario. */
 #include <ctype.h>
 #include <math.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -182,13 +183,22 @@ static void set_timers(const struct setting *setting, const struct node_options 
 
 /* ---- all values ---- */
 
+__attribute__((format(printf, 3, 4))) static void add_key(struct system_setup *setup,
+                                                          const char *key, const char *format, ...)
+{
+    va_list arguments;
+    must(setup->count < SYSTEM_OPTIONS_MAX);
+    struct option_text *option = &setup->texts[setup->count++];
+    option->key = key;
+    va_start(arguments, format);
+    vsnprintf(option->value.text, sizeof option->value.text, format, arguments);
+    va_end(arguments);
+}
+
 static void set_switch(struct system_setup *setup, const char *key, bool *option, bool on)
 {
-    must(setup->count < SYSTEM_OPTIONS_MAX);
     *option = on;
-    setup->texts[setup->count].key = key;
-    snprintf(setup->texts[setup->count++].value.text, sizeof setup->texts->value.text, "%s",
-             on ? "true" : "false");
+    add_key(setup, key, "%s", on ? "true" : "false");
 }
 
 static void set_other(const struct setting *setting, double value, struct system_setup *setup)
@@ -203,6 +213,18 @@ static void set_other(const struct setting *setting, double value, struct system
         set_switch(setup, "skip_first_ticks", &options->host.skip_first_ticks, on);
     if (setting->parts & HANDS_OVER)
         set_switch(setup, "stop_hands_over", &options->host.hands_over, on);
+    if (setting->parts & LEAVES)
+        set_switch(setup, "stop_leaves", &options->host.leaves, on);
+    if (setting->parts & REMOVES_DEAD) {
+        double ms = setting_is_time(setting) ? value : value * setting->value;
+        options->host.dead_after_ns = rounded(ms * NS_PER_MS);
+        add_key(setup, "remove_dead_after", "\"%s\"",
+                duration_write(options->host.dead_after_ns).text);
+    }
+    if (setting->parts & MIN_VOTERS) {
+        options->host.min_voters = (uint32_t)fmin(value, RAFT_VOTERS_MAX);
+        add_key(setup, "min_voters", "%u", options->host.min_voters);
+    }
     if (setting->parts & PRIORITY)
         options->raft.priority = (int64_t)value;
     if (setting->parts & READ_LEASE)
