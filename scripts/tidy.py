@@ -14,7 +14,7 @@ import sys
 LAYERS = """
     raft/must.* raft/room.* raft/chance.* raft/raft.* raft/membership.*
     raft/log.* raft/progress.* raft/quorum.* raft raft/kraft raft/electors
-    sim/base sim sim/backends sim/scenario
+    sim/base sim sim/backends sim/scenario/syntax sim/scenario/lookup sim/scenario
     sim/cluster sim/cluster/world sim/cluster/brokers sim/cluster/actions sim/cluster/logs sim/cluster/logs/formats
     sim/cluster/lab sim/cluster/member sim/cluster/member/io sim/cluster/systems sim/cluster/live
     sim/observe/history sim/observe/judge sim/observe/invariants sim/observe/measure sim/observe/metrics

@@ -1,229 +1,181 @@
 #include "sim/scenario/deployed.h"
 
-#include <ctype.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
-#include "sim/base/input.h"
-#include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"
+#include "sim/scenario/lookup/lookup.h"
+#include "sim/scenario/syntax/saved.h"
 #include "sim/scenario/system_settings.h"
 
-enum { FILE_MAX = 1 << 20, WORD_MAX = 100 };
-
-struct word {
-    char text[WORD_MAX];
-};
-
-/* A setting as the file has it. */
-struct hit {
-    uint32_t line; /* 0: not there */
-    struct word value;
-    double number;
-};
+enum { FILE_MAX = 1 << 20 };
 
 static const struct broker_setting {
     const char *name, *part, *key;
-    enum { VALUE_MS, VALUE_SECONDS, VALUE_COUNT, VALUE_SWITCH, VALUE_IS_ONE } kind;
+    enum { VALUE_MS, VALUE_SECONDS, VALUE_COUNT, VALUE_SWITCH, VALUE_IS_ONE, VALUE_NEVER } kind;
+    bool of_topic_only;
 } broker_settings[] = {
-#define ROW(name, part, key, kind) {name, part, key, VALUE_##kind},
+#define ROW(name, part, key, kind, only) {name, part, key, VALUE_##kind, only},
 #include "sim/scenario/deployed_kafka.def"
 #undef ROW
+};
+
+/* What a wanted name stands for. */
+struct row {
+    const char *name;                    /* as its table has it */
+    const struct broker_setting *broker; /* NULL: it is in system_settings.def, */
+    size_t position;                     /* at this position */
+};
+
+/* The value that the file gives to a row. */
+struct hit {
+    const struct finding *finding; /* the first; NULL: there is none */
+    double number;
+};
+
+/* A topic of the scenario, and what the file sets for it alone. */
+struct topic {
+    cJSON *object;
+    const char *name;
+    struct hit hits[countof(broker_settings)];
 };
 
 struct deployment {
     struct json *json;
     cJSON *raft, *settings; /* the options, and the file's name among them */
-    const char *preset, *file;
-    const char *text; /* its comments are blank */
-    struct hit hits[SYSTEM_SETTINGS_MAX];
+    size_t first_mark;      /* values with this mark or a later one come from the file */
+    struct lookup lookup;
+    struct wanted wanted[WANTED_MAX];
+    struct row rows[WANTED_MAX];
+    struct hit hits[WANTED_MAX];
     struct system_value values[SYSTEM_SETTINGS_MAX];
-    struct hit broker_hits[countof(broker_settings)];
+    struct topic *topics;
+    size_t topic_count;
     struct text overridden; /* keys of the scenario that win over the file */
-    struct text left_out;   /* names of settings that raftsim does not have */
 };
 
-static bool is_word(char c)
-{
-    return isalnum((unsigned char)c) || c == '_' || c == '-' || c == '.';
-}
+/* ---- what is looked for ---- */
 
-/* ---- the file ---- */
-
-/* How long the comment is that begins at `at`; 0: none does. */
-static size_t comment_size(const char *at)
+/* Rows such as Kubespray's etcd_election_timeout and etcd's election-timeout are one wanted name,
+ * spelled as the program does. */
+static void want(struct deployment *deployment, struct wanted wanted, struct row row)
 {
-    if (*at == '#' || *at == ';' || strncmp(at, "//", 2) == 0)
-        return strcspn(at, "\n");
-    const char *mark = strncmp(at, "/*", 2) == 0     ? "*/"
-                       : strncmp(at, "<!--", 4) == 0 ? "-->"
-                                                     : NULL;
-    const char *end = mark ? strstr(at + 2, mark) : NULL;
-    return end ? (size_t)(end - at) + strlen(mark) : 0;
-}
-
-/* Blanks comments, so that only settings that are in force are found. A mark within a word, as in a
- * URL, begins none. */
-static void blank_comments(char *text)
-{
-    for (char *at = text; *at; at++) {
-        size_t size = at == text || isspace((unsigned char)at[-1]) ? comment_size(at) : 0;
-        for (size_t i = 0; i < size; i++)
-            at[i] = at[i] == '\n' ? '\n' : ' ';
+    struct lookup *lookup = &deployment->lookup;
+    const char *prefixes = lookup->program ? lookup->program->variables : NULL;
+    for (size_t i = 0, prefix; i < lookup->wanted_count; i++) {
+        const char *name = deployment->wanted[i].name;
+        if (ends_in_name(name, strlen(name), wanted.name, &prefix) &&
+            (!prefix || is_among(prefixes, name, prefix))) {
+            deployment->wanted[i] = wanted;
+            return;
+        }
     }
+    must(lookup->wanted_count < WANTED_MAX);
+    deployment->wanted[lookup->wanted_count] = wanted;
+    deployment->rows[lookup->wanted_count++] = row;
 }
 
-static const char *skip(const char *at, const char *characters)
+static void want_settings(struct deployment *deployment)
 {
-    return at + strspn(at, characters);
-}
-
-/* What stands between a name and its value: `: `, ` = `, `", "` of a list of arguments, a space
- * after a flag, `>` of an XML element, or "value:" on the next line of a container's environment.
- * NULL: no value. */
-static const char *value_after(const char *at, bool flag, bool element)
-{
-    if (element && *at == '>')
-        return skip(at + 1, " \t\r\n");
-    if (strncmp(at, "</name>", 7) == 0) { /* <name>..</name><value>..</value>, as Hadoop has it */
-        at = skip(at + 7, " \t\r\n");
-        return strncmp(at, "<value>", 7) == 0 ? skip(at + 7, " \t\r\n") : NULL;
+    struct lookup *lookup = &deployment->lookup;
+    lookup->wanted = deployment->wanted;
+    for (size_t i = 0; i < program_count(); i++)
+        if (preset_is_of(program_at(i)->presets, lookup->preset))
+            lookup->program = program_at(i);
+    for (size_t i = 0; i < system_setting_count(); i++) {
+        const char *name = system_setting_at(lookup->preset, i);
+        if (!name)
+            continue;
+        const char *argument = strchr(name, '='); /* of --etcd-arg=election-timeout */
+        want(deployment,
+             (struct wanted){argument ? argument + 1 : name + strspn(name, "-"),
+                             system_setting_is_switch(i)},
+             (struct row){.name = name, .position = i});
     }
-    at = skip(at, "\"'`");
-    const char *sign = skip(at, " \t");
-    if (*sign == ':' || *sign == '=')
-        return skip(sign, ":= \t\"'`");
-    if (flag && (sign > at || *sign == ','))
-        return skip(sign, ", \t\n\r\"'-");
-    const char *next = skip(at, " \t\r\n,\"'");
-    if (next > at && strncmp(next, "value", 5) == 0 && strchr(":=\"' ", next[5]))
-        return skip(next + 5, ":= \t\"'`");
+    cJSON *topics = json_member(deployment->json->root, "topics");
+    if (!topics || !preset_is_of("kraft", lookup->preset))
+        return;
+    for (size_t i = 0; i < countof(broker_settings); i++)
+        want(deployment, (struct wanted){.name = broker_settings[i].name},
+             (struct row){.name = broker_settings[i].name, .broker = &broker_settings[i]});
+    /* Topics of a wrong type are refused when the scenario is read. */
+    deployment->topics = allocate((size_t)cJSON_GetArraySize(topics) + 1, sizeof(struct topic));
+    for (cJSON *topic = cJSON_IsArray(topics) ? topics->child : NULL; topic; topic = topic->next)
+        if (cJSON_IsString(json_member(topic, "name")))
+            deployment->topics[deployment->topic_count++] =
+                (struct topic){.object = topic, .name = json_member(topic, "name")->valuestring};
+}
+
+/* ---- values ---- */
+
+static bool broker_value_parse(const struct broker_setting *setting, const char *text,
+                               double *number)
+{
+    enum { DIGITS_MAX = 19 }; /* of Java's long */
+    if (setting->kind == VALUE_SWITCH || setting->kind == VALUE_NEVER) {
+        *number = is_one_of("true", text);
+        return is_one_of("true false", text);
+    }
+    *number = (double)strtoull(text, NULL, 10);
+    return !text[strspn(text, "0123456789")] && strlen(text) <= DIGITS_MAX && *number >= 1;
+}
+
+/* Where a finding belongs; NULL: nowhere, and the lookup has the reason. */
+static struct hit *hit_of(struct deployment *deployment, const struct finding *finding)
+{
+    const struct row *row = &deployment->rows[finding->setting];
+    if (!finding->topic && !(row->broker && row->broker->of_topic_only))
+        return &deployment->hits[finding->setting];
+    bool fits = finding->topic && row->broker && strcmp(row->broker->part, "topics") == 0;
+    for (size_t i = 0; fits && i < deployment->topic_count; i++)
+        if (strcmp(deployment->topics[i].name, finding->topic) == 0)
+            return &deployment->topics[i].hits[row->broker - broker_settings];
+    struct text why = {0};
+    if (finding->topic)
+        text_add(&why, "belongs to topic %.60s", finding->topic);
+    lookup_leave_out(&deployment->lookup, row->name, finding->line,
+                     finding->topic ? text_of(&why) : "only a topic has it");
+    text_close(&why);
     return NULL;
 }
 
-static uint32_t line_of(const char *text, const char *at)
+static bool take(struct deployment *deployment, const struct finding *finding, struct error *error)
 {
-    uint32_t line = 1;
-    for (; text < at; text++)
-        line += *text == '\n';
-    return line;
-}
-
-/* The word at `at`, as far as there is room. */
-static struct word word_at(const char *at)
-{
-    struct word word = {""};
-    for (size_t i = 0; is_word(at[i]) && i + 1 < WORD_MAX; i++)
-        word.text[i] = at[i];
-    return word;
-}
-
-static bool refuse_setting(const struct deployment *deployment, const char *name, const char *at,
-                           struct error *error)
-{
-    struct word given = word_at(at);
-    if (!*given.text) /* such as the placeholder of a template */
-        snprintf(given.text, sizeof given.text, "%.*s", (int)strcspn(at, "\r\n"), at);
-    return refuse(error, "%s:%u: expected the value of %s, got %s", deployment->file,
-                  line_of(deployment->text, at), name, text_shown(given.text).text);
-}
-
-/* Keeps the first place of a setting. False: an earlier one has another value. */
-static bool keep_hit(const struct deployment *deployment, const char *name, struct hit *hit,
-                     const struct hit *found, struct error *error)
-{
-    if (!hit->line)
-        *hit = *found;
-    return hit->number == found->number ||
-           refuse(error, "%s:%u: %s is %s here, and %s in line %u", deployment->file, found->line,
-                  name, found->value.text, hit->value.text, hit->line);
-}
-
-/* `bare`: the end of a flag without "=", which turns a switch on by itself; else NULL. */
-static bool take(struct deployment *deployment, size_t position, const char *at, const char *bare,
-                 struct error *error)
-{
-    const char *name = system_setting_at(deployment->preset, position);
-    struct system_value value;
-    struct hit found = {0};
-    if (at)
-        found = (struct hit){.line = line_of(deployment->text, at), .value = word_at(at)};
-    if (bare && system_setting_is_switch(position) &&
-        !system_value_parse(position, found.value.text, &value))
-        found = (struct hit){.line = line_of(deployment->text, bare), .value = {"true"}};
-    if (!system_value_parse(position, found.value.text, &value))
-        return !at || refuse_setting(deployment, name, at, error);
-    deployment->values[position] = value;
-    found.number = value.number;
-    return keep_hit(deployment, name, &deployment->hits[position], &found, error);
-}
-
-static bool take_of_broker(struct deployment *deployment, size_t position, const char *at,
-                           struct error *error)
-{
-    const struct broker_setting *setting = &broker_settings[position];
-    struct hit found = {.line = line_of(deployment->text, at), .value = word_at(at)};
-    const char *given = found.value.text;
-    bool on = strcasecmp(given, "true") == 0;
-    found.number = on ? 1 : (double)strtoull(given, NULL, 10);
-    if (setting->kind == VALUE_SWITCH ? !on && strcasecmp(given, "false") != 0
-                                      : *skip(given, "0123456789") || found.number < 1)
-        return refuse_setting(deployment, setting->name, at, error);
-    return keep_hit(deployment, setting->name, &deployment->broker_hits[position], &found, error);
-}
-
-/* Names what seems to change elections, by its name and a value that is a number, a time or a
- * switch, and is none of the settings that raftsim knows. */
-static void leave_out(struct deployment *deployment, const char *name, const char *at)
-{
-    static const char *const stems[] = {"elect",     "heart",     "vote",           "raft",
-                                        "quorum",    "snapshot",  "broker.session", "replica",
-                                        "rebalance", "controlled"};
-    struct word word = word_at(name), value = word_at(at), lower = word;
-    bool time, about = false;
-    double number;
-    for (char *c = lower.text; *c; c++)
-        *c = (char)tolower((unsigned char)*c);
-    for (size_t i = 0; i < countof(stems); i++)
-        about = about || strstr(lower.text, stems[i]);
-    if (!about || strchr("@:/", at[strlen(value.text)]) ||
-        !(measure_parse(value.text, &number, &time) || strcmp(value.text, "true") == 0 ||
-          strcmp(value.text, "false") == 0))
-        return;
-    text_add(&deployment->left_out, "%s%s (line %u)", deployment->left_out.count ? ", " : "",
-             word.text, line_of(deployment->text, name));
-}
-
-static bool search(struct deployment *deployment, struct error *error)
-{
-    bool brokers =
-        preset_is_of("kraft", deployment->preset) && json_member(deployment->json->root, "topics");
-    for (const char *at = deployment->text; *at;) {
-        size_t size = 0, dashes = strspn(at, "-");
-        while (is_word(at[size]))
-            size++;
-        bool element = at > deployment->text && at[-1] == '<', known = false;
-        const char *value = size > dashes ? value_after(at + size, dashes > 0, element) : NULL;
-        const char *bare = dashes && size > dashes && at[size] != '=' ? at + size : NULL;
-        for (size_t i = 0; brokers && value && i < countof(broker_settings); i++)
-            if (setting_has_name(at + dashes, size - dashes, broker_settings[i].name)) {
-                known = true;
-                if (!take_of_broker(deployment, i, value, error))
-                    return false;
-            }
-        for (size_t i = 0; (value || bare) && i < system_setting_count(); i++)
-            if (system_setting_is(deployment->preset, i, at + dashes, size - dashes)) {
-                known = true;
-                if (!take(deployment, i, value, bare, error))
-                    return false;
-            }
-        if (value && !known)
-            leave_out(deployment, at + dashes, value);
-        at += size ? size : 1;
-    }
+    const struct row *row = &deployment->rows[finding->setting];
+    const char *file = deployment->lookup.file;
+    struct hit *hit = hit_of(deployment, finding);
+    struct system_value value = {0};
+    if (!hit)
+        return true;
+    if (row->broker ? !broker_value_parse(row->broker, finding->value, &value.number)
+                    : !system_value_parse(row->position, finding->value, &value))
+        return refuse(error, "%.200s:%u: expected the value of %s, got %s", file, finding->line,
+                      row->name, text_shown(finding->value).text);
+    if (hit->finding)
+        return hit->number == value.number ||
+               refuse(error, "%.200s:%u: %s is %.40s here, and %.40s in line %u", file,
+                      finding->line, row->name, finding->value, hit->finding->value,
+                      hit->finding->line);
+    *hit = (struct hit){finding, value.number};
+    if (!row->broker)
+        deployment->values[row->position] = value;
     return true;
+}
+
+/* False: the system would not start. */
+static bool set_up(const struct deployment *deployment, struct system_setup *setup,
+                   struct error *error)
+{
+    const struct lookup *lookup = &deployment->lookup;
+    struct error why;
+    if (system_set_up(lookup->preset, deployment->values, setup, &why))
+        return true;
+    for (size_t i = 0; i < lookup->wanted_count; i++)
+        if (deployment->hits[i].finding && !deployment->rows[i].broker &&
+            deployment->rows[i].position == setup->blamed)
+            return refuse(error, "%.200s:%u: %s", lookup->file, deployment->hits[i].finding->line,
+                          why.text);
+    return refuse(error, "%.200s: %s", lookup->file, why.text);
 }
 
 /* ---- the scenario ---- */
@@ -241,7 +193,8 @@ static void set_key(struct deployment *deployment, cJSON *object, const char *ke
 {
     struct json *json = deployment->json, text;
     const cJSON *own = json_member(object, key);
-    if (own && (is_from_flag(deployment, own) || !is_from_flag(deployment, deployment->settings))) {
+    if (own && (size_t)own->valueint < deployment->first_mark &&
+        (is_from_flag(deployment, own) || !is_from_flag(deployment, deployment->settings))) {
         if (!strstr(text_of(&deployment->overridden), key))
             text_add(&deployment->overridden, "%s%s", deployment->overridden.count ? ", " : "",
                      key);
@@ -258,137 +211,111 @@ static void set_key(struct deployment *deployment, cJSON *object, const char *ke
     json_close(&text);
 }
 
-static struct option_text switch_text(const char *key, bool on)
+static void set_of_broker(struct deployment *deployment, cJSON *object,
+                          const struct broker_setting *setting, double number)
 {
-    static const struct short_text off = {"false"}, yes = {"true"};
-    return (struct option_text){key, on ? yes : off};
-}
-
-uint32_t deployed_options(const char *preset, const struct raft_options *options,
-                          struct option_text texts[DEPLOYED_OPTIONS_MAX])
-{
-    const struct raft_options was = preset_options(preset_find(preset)).raft;
-    uint32_t count = timer_options(options, texts);
-    if (options->pre_vote != was.pre_vote)
-        texts[count++] = switch_text("pre_vote", options->pre_vote);
-    if (options->check_quorum != was.check_quorum)
-        texts[count++] = switch_text("check_quorum", options->check_quorum);
-    return count;
-}
-
-/* A switch that is set as in the preset still wins over the scenario's option. */
-static void add_switch(struct deployment *deployment, size_t position,
-                       const struct raft_options *options)
-{
-    struct raft_options flipped;
-    struct error ignored;
-    double *number = &deployment->values[position].number;
-    *number = 1 - *number;
-    must(system_options(deployment->preset, deployment->values, &flipped, &ignored));
-    *number = 1 - *number;
-    if (flipped.pre_vote != options->pre_vote)
-        set_key(deployment, deployment->raft, "pre_vote", options->pre_vote ? "true" : "false");
-    if (flipped.check_quorum != options->check_quorum)
-        set_key(deployment, deployment->raft, "check_quorum",
-                options->check_quorum ? "true" : "false");
-}
-
-static void add_options(struct deployment *deployment, const struct raft_options *options)
-{
-    struct option_text texts[TIMER_OPTIONS_MAX];
-    uint32_t count = timer_options(options, texts);
-    for (uint32_t i = 0; i < count; i++)
-        set_key(deployment, deployment->raft, texts[i].key, texts[i].value.text);
-    for (size_t i = 0; i < system_setting_count(); i++)
-        if (deployment->hits[i].line && system_setting_is_switch(i))
-            add_switch(deployment, i, options);
-}
-
-/* Into the elector, or into each topic. Parts of a wrong type are refused when they are read. */
-static void add_of_broker(struct deployment *deployment, const struct broker_setting *setting,
-                          double number)
-{
-    cJSON *root = deployment->json->root;
     struct text value = {0};
     if (setting->kind == VALUE_MS || setting->kind == VALUE_SECONDS)
         text_add(&value, "\"%.0f%s\"", number, setting->kind == VALUE_MS ? "ms" : "s");
     else if (setting->kind == VALUE_COUNT)
         text_add(&value, "%.0f", number);
-    else
+    else if (setting->kind != VALUE_NEVER)
         text_add(&value, "%s", number == 1 ? "true" : "false");
-    if (!json_member(root, setting->part))
-        set_key(deployment, root, setting->part, "{}");
-    cJSON *part = json_member(root, setting->part);
-    if (cJSON_IsObject(part))
-        set_key(deployment, part, setting->key, text_of(&value));
-    for (cJSON *topic = cJSON_IsArray(part) ? part->child : NULL; topic; topic = topic->next)
-        if (cJSON_IsObject(topic))
-            set_key(deployment, topic, setting->key, text_of(&value));
+    else if (number == 0)
+        text_add(&value, "\"0s\"");
+    if (value.count && cJSON_IsObject(object))
+        set_key(deployment, object, setting->key, text_of(&value));
     text_close(&value);
+}
+
+/* Into the elector, or into each topic; then what is set for single topics, which wins. */
+static void add_of_brokers(struct deployment *deployment)
+{
+    cJSON *root = deployment->json->root;
+    for (size_t i = 0; i < deployment->lookup.wanted_count; i++) {
+        const struct broker_setting *setting = deployment->rows[i].broker;
+        const struct hit *hit = &deployment->hits[i];
+        if (!setting || !hit->finding)
+            continue;
+        if (!json_member(root, setting->part))
+            set_key(deployment, root, setting->part, "{}");
+        set_of_broker(deployment, json_member(root, setting->part), setting, hit->number);
+        for (size_t t = 0; strcmp(setting->part, "topics") == 0 && t < deployment->topic_count; t++)
+            set_of_broker(deployment, deployment->topics[t].object, setting, hit->number);
+    }
+    for (size_t t = 0; t < deployment->topic_count; t++)
+        for (size_t i = 0; i < countof(broker_settings); i++)
+            if (deployment->topics[t].hits[i].finding)
+                set_of_broker(deployment, deployment->topics[t].object, &broker_settings[i],
+                              deployment->topics[t].hits[i].number);
 }
 
 /* ---- what was read ---- */
 
-static void add_hit(const char *name, const struct hit *hit, struct text *text)
+static void add_hit(const char *name, const struct finding *finding, struct text *text)
 {
-    if (hit->line)
-        text_add(text, "%s%s = %s (line %u)", text->count ? ", " : "", name, hit->value.text,
-                 hit->line);
+    if (!finding)
+        return;
+    text_add(text, "%s%s = %s (line %u", text->count ? ", " : "", name, finding->value,
+             finding->line);
+    if (finding->topic || finding->program) {
+        text_add(text, finding->topic ? ": for topic " : ": given to ");
+        text_escape(text, finding->topic ? finding->topic : finding->program);
+    }
+    text_add(text, ")");
 }
 
-/* False: the file has no setting, and the text says which were looked for. */
-static bool hits_text(const struct deployment *deployment, struct text *text)
+/* False: the file has no setting and is not marked so. */
+static bool add_hits(const struct deployment *deployment, struct text *text)
 {
-    const char *before = "; raftsim looks for ";
-    for (size_t i = 0; i < system_setting_count(); i++)
-        add_hit(system_setting_at(deployment->preset, i), &deployment->hits[i], text);
-    for (size_t i = 0; i < countof(broker_settings); i++)
-        add_hit(broker_settings[i].name, &deployment->broker_hits[i], text);
+    const struct lookup *lookup = &deployment->lookup;
+    for (size_t i = 0; i < lookup->wanted_count; i++)
+        add_hit(deployment->rows[i].name, deployment->hits[i].finding, text);
+    for (size_t t = 0; t < deployment->topic_count; t++)
+        for (size_t i = 0; i < countof(broker_settings); i++)
+            add_hit(broker_settings[i].name, deployment->topics[t].hits[i].finding, text);
+    if (!text->count && lookup->defaults_line)
+        text_add(text, "the defaults of %s (line %u)", lookup->preset, lookup->defaults_line);
     if (text->count)
         return true;
-    text_add(text, DEPLOYED_NOTHING "%s found", deployment->preset);
-    for (size_t i = 0; i < system_setting_count(); i++)
-        if (system_setting_at(deployment->preset, i)) {
-            text_add(text, "%s%s", before, system_setting_at(deployment->preset, i));
-            before = ", ";
-        }
-    if (*before == ';')
+    text_add(text, DEPLOYED_NOTHING "%s found", lookup->preset);
+    if (!lookup->wanted_count)
         text_add(text, ": its users can change none");
+    text_add(text, " (if it runs on defaults, add the comment \"" DEFAULTS_MARK "\")");
     return false;
 }
 
 static bool read_file(struct deployment *deployment, struct text *found, struct error *error)
 {
-    struct raft_options options;
-    struct text text = {0}, hits = {0};
-    bool ok = input_read(deployment->file, FILE_MAX, &text, error);
-    if (ok && strlen(text_of(&text)) < text.count)
-        ok = refuse(error, "%s: expected text, got a zero byte", deployment->file);
-    if (ok && text.count)
-        blank_comments(text.data);
-    deployment->text = text_of(&text);
-    ok = ok && search(deployment, error);
-    /* A pull request may add the first setting to a file, or remove the last. */
-    if (ok && !hits_text(deployment, &hits) && !is_from_flag(deployment, deployment->settings))
-        ok = refuse(error, "%s: %.400s", deployment->file, text_of(&hits));
-    if (ok && !system_options(deployment->preset, deployment->values, &options, error)) {
-        struct error why = *error;
-        ok = refuse(error, "%s: %s", deployment->file, why.text);
-    }
-    if (ok)
-        add_options(deployment, &options);
-    for (size_t i = 0; ok && i < countof(broker_settings); i++)
-        if (deployment->broker_hits[i].line)
-            add_of_broker(deployment, &broker_settings[i], deployment->broker_hits[i].number);
-    if (ok && found) {
-        text_escape(found, deployment->file);
-        text_add(found, ": %s", text_of(&hits));
+    struct lookup *lookup = &deployment->lookup;
+    struct system_setup setup;
+    struct text text = {0}, told = {0};
+    want_settings(deployment);
+    bool ok = saved_read(lookup->file, FILE_MAX, &text, error) &&
+              lookup_run(lookup, text_of(&text), error);
+    for (size_t i = 0; ok && i < lookup->found_count; i++)
+        ok = take(deployment, &lookup->found[i], error);
+    ok = ok && set_up(deployment, &setup, error);
+    if (ok) {
+        for (uint32_t i = 0; i < setup.count; i++)
+            set_key(deployment, deployment->raft, setup.texts[i].key, setup.texts[i].value.text);
+        add_of_brokers(deployment);
+        bool any = add_hits(deployment, &told);
         if (deployment->overridden.count)
-            text_add(found, "; overridden by the scenario: %s", text_of(&deployment->overridden));
-        if (deployment->left_out.count)
-            text_add(found, "; not used: %s", text_of(&deployment->left_out));
+            text_add(&told, "; overridden by the scenario: %s", text_of(&deployment->overridden));
+        if (lookup->unused_count)
+            text_add(&told, "; not used: %s", text_of(&lookup->unused));
+        for (size_t i = 0; !any && i < lookup->wanted_count; i++)
+            text_add(&told, "%s%s", i ? ", " : "; raftsim looks for ", deployment->rows[i].name);
+        /* A pull request may add the first setting to a file, or remove the last. */
+        if (!any && !is_from_flag(deployment, deployment->settings))
+            ok = refuse(error, "%.200s: %s", lookup->file, text_of(&told));
     }
-    text_close(&hits);
+    if (ok && found) {
+        text_escape(found, lookup->file);
+        text_add(found, ": %s", text_of(&told));
+    }
+    text_close(&told);
     text_close(&text);
     return ok;
 }
@@ -409,12 +336,16 @@ bool deployed_read(struct json *json, struct text *found, struct error *error)
                             "expected a \"preset\" beside it: it says whose settings these are");
     char *path = path_given(json, settings);
     struct deployment *deployment = allocate(1, sizeof *deployment);
-    *deployment = (struct deployment){
-        .json = json, .raft = raft, .settings = settings, .preset = system->name, .file = path};
+    *deployment = (struct deployment){.json = json,
+                                      .raft = raft,
+                                      .settings = settings,
+                                      .first_mark = json->mark_count,
+                                      .lookup = {.file = path, .preset = system->name}};
     bool ok = read_file(deployment, found, error);
     if (ok)
         cJSON_DeleteItemFromObjectCaseSensitive(raft, "settings");
-    text_close(&deployment->left_out);
+    lookup_close(&deployment->lookup);
+    free(deployment->topics);
     text_close(&deployment->overridden);
     free(deployment);
     free(path);

@@ -1,14 +1,14 @@
 /* Raft settings taken from the file with which a real system is deployed.
  *
  * "raft": {"preset": "etcd-3.5", "settings": "deploy/etcd.yaml"} looks for the names that the users
- * of the preset's system set (sim/scenario/system_settings.def), whatever the file's format: YAML,
- * JSON, HCL, properties, flags in a unit or a Helm chart, variables of the environment. */
+ * of the preset's system set (sim/scenario/system_settings.def). sim/scenario/syntax parses the
+ * file, sim/scenario/lookup finds the values that are in force, and this module puts them into the
+ * scenario. */
 #ifndef SIM_SCENARIO_DEPLOYED_H
 #define SIM_SCENARIO_DEPLOYED_H
 
 #include "sim/base/json.h"
 #include "sim/base/text.h"
-#include "sim/scenario/options.h"
 
 /* Replaces cluster.raft.settings by the raft options that it stands for, so that the scenario's
  * text says all. `found` (or NULL) gets what was read and
@@ -17,11 +17,5 @@ bool deployed_read(struct json *json, struct text *found, struct error *error);
 
 /* What `found` says of a file without settings. Only the command line may name such a file. */
 #define DEPLOYED_NOTHING "no setting of "
-
-/* What such settings come to, as the options that a scenario gives beside the preset. Returns how
- * many. */
-enum { DEPLOYED_OPTIONS_MAX = TIMER_OPTIONS_MAX + 2 };
-uint32_t deployed_options(const char *preset, const struct raft_options *options,
-                          struct option_text texts[DEPLOYED_OPTIONS_MAX]);
 
 #endif

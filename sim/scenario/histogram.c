@@ -1,164 +1,92 @@
 #include "sim/scenario/histogram.h"
 
-#include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/base/input.h"
+#include "sim/base/map.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"
+#include "sim/scenario/syntax/buckets.h"
+#include "sim/scenario/syntax/saved.h"
 
 enum { FILE_SIZE_MAX = 16 << 20, BUCKETS_MAX = 1000 };
 
-/* ---- the file ---- */
+/* ---- which histogram ---- */
 
-/* A piece of the file's text. */
-struct part {
-    const char *text;
-    size_t size;
-};
-
-/* One bucket as the file has it: NAME_bucket{le="0.001"} 812, or the same in JSON. */
-struct sample {
-    struct part name, bound;
-    const char *count;
-};
-
-static bool is_part(const struct part *part, const char *text)
+/* Can the only histogram of a file be what etcd calls `wanted`? Another one of etcd's cannot, and
+ * one of another system only if its name says so. */
+static bool can_stand_for(const struct bucket_sample *sample, const char *wanted)
 {
-    return strlen(text) == part->size && memcmp(text, part->text, part->size) == 0;
-}
-
-static const char *skip(const char *at, const char *characters)
-{
-    return at + strspn(at, characters);
-}
-
-static bool is_word(char c)
-{
-    return isalnum((unsigned char)c) || c == '_' || c == ':';
-}
-
-/* The name of a metric that ends before `end`; none if that is the colon of a JSON key. */
-static struct part name_before(const char *begin, const char *end)
-{
-    const char *at = end;
-    while (at > begin && is_word(at[-1]))
-        at--;
-    return *at == ':' ? (struct part){end, 0} : (struct part){at, (size_t)(end - at)};
-}
-
-/* le="0.001" or "le": "0.001"; moves past it, or to what is no label. */
-static bool take_label(const char **at, struct part *key, struct part *value)
-{
-    *at = skip(*at, " \t\r\n,");
-    const char *text = skip(*at, "\"");
-    *key = (struct part){text, 0};
-    while (is_word(text[key->size]) && text[key->size] != ':')
-        key->size++;
-    text = skip(text + key->size, "\" \t");
-    if (key->size == 0 || (*text != '=' && *text != ':'))
+    static const char *const of_disks[] = {"sync", "disk", "wal", "write", "append", "flush", NULL};
+    static const char *const of_networks[] = {"rtt", "round_trip", "ping", "network", "peer", NULL};
+    bool disk = strcmp(wanted, HISTOGRAM_FSYNC) == 0;
+    if (!*sample->name)
+        return !(disk && sample->to_peer);
+    if (strncmp(sample->name, "etcd_", strlen("etcd_")) == 0)
         return false;
-    text = skip(text + 1, " \t");
-    if (*text++ != '"')
-        return false;
-    *value = (struct part){text, 0};
-    for (; text[value->size] != '"'; value->size++) {
-        value->size += text[value->size] == '\\' && text[value->size + 1];
-        if (!text[value->size])
-            return false;
-    }
-    *at = text + value->size + 1;
-    return true;
-}
-
-/* The count after a bucket's labels: `} 812`, `} => 812 @[..]` or `}, "value": [TIME, "812"]`. */
-static const char *count_after(const char *at)
-{
-    at = skip(at, " \t\r\n,=>");
-    if (strncmp(at, "\"value\"", strlen("\"value\"")) != 0)
-        return at;
-    const char *comma = strchr(at, ',');
-    return comma ? skip(comma, ", \t\r\n\"") : "";
-}
-
-/* The next bucket at or after *text, which moves past its labels. */
-static bool next_sample(const char **text, struct sample *sample)
-{
-    const char *open;
-    while ((open = strchr(*text, '{'))) {
-        const char *at = open + 1;
-        struct part key, value;
-        *sample = (struct sample){.name = name_before(*text, open)};
-        while (take_label(&at, &key, &value)) {
-            if (is_part(&key, "le"))
-                sample->bound = value;
-            else if (is_part(&key, "__name__"))
-                sample->name = value;
-        }
-        *text = open + 1;
-        if (*at != '}' || !sample->bound.text)
-            continue;
-        static const char ending[] = "_bucket";
-        size_t size = sample->name.size, end = strlen(ending);
-        if (size > end && memcmp(sample->name.text + size - end, ending, end) == 0)
-            sample->name.size -= end;
-        sample->count = count_after(at + 1);
-        *text = at + 1;
-        return true;
-    }
+    for (const char *const *word = disk ? of_disks : of_networks; *word; word++)
+        if (strstr(sample->name, *word))
+            return true;
     return false;
 }
 
-/* ---- which histogram ---- */
-
-static bool refuse_choice(const char *file, const char *wanted, const struct text *known,
-                          size_t names, struct error *error)
+/* Returns how many names there are. */
+static size_t list_names(const struct bucket_samples *samples, struct text *list)
 {
-    if (names == 0)
-        return refuse(error,
-                      "%.200s: no histogram found: expected lines such as "
-                      "NAME_bucket{le=\"0.001\"} 812",
-                      file);
-    if (wanted && names == 1)
-        return refuse(error, "%.200s: no histogram %s found, only %.100s", file,
-                      text_shown(wanted).text, text_of(known));
-    if (wanted)
-        return refuse(error, "%.200s: no histogram %s found; there are %.200s", file,
-                      text_shown(wanted).text, text_of(known));
-    return refuse(error, "%.100s has %zu histograms: write [FILE, NAME], with one of %.250s", file,
-                  names, text_of(known));
+    struct map seen = {0};
+    for (size_t i = 0; i < samples->count; i++) {
+        const char *name = samples->items[i].name;
+        if (*map_put(&seen, name_hash(name), 0, i) == i)
+            text_add(list, "%s%s", i ? ", " : "", *name ? name : "one without a name");
+    }
+    size_t count = seen.count;
+    map_close(&seen);
+    return count;
 }
 
-/* The name of the histogram that is meant, which the caller frees; "" if the file gives none, as
- * after sum by (le). NULL: `error` says why there is none. */
-static char *choose(const char *file, const char *text, const struct histogram_name *name,
-                    struct error *error)
+static void refuse_only(const char *file, const struct bucket_sample *only,
+                        const struct histogram_name *name, struct error *error)
 {
-    struct text known = {0}, last = {0};
-    struct sample sample;
-    size_t names = 0;
-    bool found = false;
-    while (!found && next_sample(&text, &sample)) {
-        found = name->text && is_part(&sample.name, name->text);
-        if (names && is_part(&sample.name, text_of(&last)))
-            continue;
-        text_clear(&last);
-        text_bytes(&last, sample.name.text, sample.name.size);
-        text_add(&known, "%s%s", names++ ? ", " : "", text_of(&last));
-    }
-    bool only = names == 1 && (!name->text || name->or_only_other);
-    char *chosen = found || only ? copy_text(text_of(&last)) : NULL;
-    if (!chosen)
-        refuse_choice(file, name->or_only_other ? NULL : name->text, &known, names, error);
-    else if (*chosen && !strstr(chosen, "_seconds")) {
-        refuse(error, "%.200s: expected a histogram in seconds, got %.100s", file, chosen);
-        free(chosen);
-        chosen = NULL;
-    }
+    if (*only->name)
+        refuse(error, "%.120s: no histogram %s found, only %.100s%s", file,
+               text_shown(name->text).text, only->name,
+               name->or_only_other ? "; to take that one, write [FILE, NAME]" : "");
+    else if (name->or_only_other)
+        refuse(error, "%.200s: expected disk times, got round trips: the series have the label To",
+               file);
+    else
+        refuse(error,
+               "%.120s: the histogram has no name, which increase(), rate() and sum() drop: give a "
+               "page of metrics, or write {\"histogram\": FILE} as a scenario's fsync or rtt",
+               file);
+}
+
+/* The name of the histogram that is meant, a loan. NULL: `error` says why there is none. */
+static const char *choose(const char *file, const struct bucket_samples *samples,
+                          const struct histogram_name *name, struct error *error)
+{
+    for (size_t i = 0; name->text && i < samples->count; i++)
+        if (strcmp(samples->items[i].name, name->text) == 0)
+            return name->text;
+    struct text known = {0};
+    size_t names = list_names(samples, &known);
+    const char *chosen = NULL;
+    if (names == 0)
+        refuse(error,
+               "%.200s: no histogram found: expected lines such as NAME_bucket{le=\"0.001\"} 812",
+               file);
+    else if (names > 1 && name->text && !name->or_only_other)
+        refuse(error, "%.200s: no histogram %s found; there are %.200s", file,
+               text_shown(name->text).text, text_of(&known));
+    else if (names > 1)
+        refuse(error, "%.100s has %zu histograms: write [FILE, NAME], with one of %.250s", file,
+               names, text_of(&known));
+    else if (!name->text || (name->or_only_other && can_stand_for(samples->items, name->text)))
+        chosen = samples->items->name;
+    else
+        refuse_only(file, samples->items, name, error);
     text_close(&known);
-    text_close(&last);
     return chosen;
 }
 
@@ -166,6 +94,15 @@ static char *choose(const char *file, const char *text, const struct histogram_n
 
 struct bucket {
     uint64_t bound_ns, count; /* of samples up to the bound: see histogram.h */
+    size_t series;            /* how many have this bound */
+};
+
+struct histogram {
+    const char *file, *name;
+    struct bucket buckets[BUCKETS_MAX];
+    size_t count;
+    struct map by_bound; /* -> index of `buckets` */
+    struct map seen;     /* series and bound */
 };
 
 bool bucket_bound(const char *text, uint64_t *ns)
@@ -192,23 +129,51 @@ static int by_bound(const void *a, const void *b)
     return (left > right) - (left < right);
 }
 
-/* Adds it to what other series have counted up to the same bound. */
-static bool take_sample(const struct sample *sample, struct bucket *buckets, size_t *count)
+/* Adds it to what other series have counted up to the same bound. Pages of several members repeat a
+ * named series; one without a name that is repeated is of another query. */
+static bool take_sample(struct histogram *histogram, const struct bucket_sample *sample,
+                        struct error *error)
 {
-    struct text bound = {0};
-    struct bucket bucket;
-    text_bytes(&bound, sample->bound.text, sample->bound.size);
-    bool ok = bucket_bound(text_of(&bound), &bucket.bound_ns) &&
-              bucket_count(sample->count, &bucket.count);
-    text_close(&bound);
-    size_t i = 0;
-    while (i < *count && buckets[i].bound_ns != bucket.bound_ns)
-        i++;
-    if (!ok || i == BUCKETS_MAX)
-        return false;
-    if (i == *count)
-        buckets[(*count)++] = (struct bucket){.bound_ns = bucket.bound_ns};
-    buckets[i].count += bucket.count;
+    const char *file = histogram->file;
+    uint64_t bound_ns, count;
+    if (!bucket_bound(sample->bound, &bound_ns) || !bucket_count(sample->count, &count))
+        return refuse(error, "%.200s: expected a count of samples for %.100s{le=\"%.40s\"}", file,
+                      sample->name, sample->bound);
+    if (!*sample->name && (*map_put(&histogram->seen, sample->series, bound_ns, 0))++)
+        return refuse(error, "%.200s: a series is there twice: save one query in a file", file);
+    size_t i = *map_put(&histogram->by_bound, bound_ns, 0, histogram->count);
+    if (i == BUCKETS_MAX)
+        return refuse(error, "%.200s: expected at most %d buckets", file, BUCKETS_MAX);
+    struct bucket *bucket = &histogram->buckets[i];
+    histogram->count += i == histogram->count;
+    bucket->bound_ns = bound_ns;
+    bucket->count += count;
+    bucket->series++;
+    return bucket->count <= INT64_MAX || refuse(error, "%.200s: the counts are too large", file);
+}
+
+/* The buckets are in order. */
+static bool check_buckets(const struct histogram *histogram, struct error *error)
+{
+    const char *file = histogram->file;
+    const struct bucket *last = &histogram->buckets[histogram->count - 1];
+    for (const struct bucket *bucket = histogram->buckets; bucket < last; bucket++)
+        if (bucket->series != last->series)
+            return refuse(error,
+                          "%.200s: only some series have a bucket at %s, so they cannot be added "
+                          "up: save one whole query in a file",
+                          file, duration_write(min_u64(bucket->bound_ns, NS_MAX)).text);
+    if (last->count == 0)
+        return refuse(error, "%.200s: the histogram %.100s has no samples", file, histogram->name);
+    if (last->bound_ns != UINT64_MAX)
+        return refuse(error, "%.200s: the bucket le=\"+Inf\" is missing: is the file cut off?",
+                      file);
+    for (const struct bucket *bucket = histogram->buckets; bucket < last; bucket++)
+        if (bucket[1].count < bucket->count / 2)
+            return refuse(error,
+                          "%.200s: expected counts that include the buckets before, but they fall "
+                          "after %s",
+                          file, duration_write(bucket->bound_ns).text);
     return true;
 }
 
@@ -232,31 +197,34 @@ static void write_buckets(const struct bucket *buckets, size_t count, struct tex
     text_add(text, "}");
 }
 
-static bool read_buckets(const char *file, const char *text, const char *name, struct text *written,
-                         struct error *error)
+static bool read_buckets(const char *file, const struct bucket_samples *samples, const char *name,
+                         struct text *written, struct error *error)
 {
-    struct sample sample;
-    struct bucket buckets[BUCKETS_MAX];
-    size_t count = 0;
-    while (next_sample(&text, &sample))
-        if (is_part(&sample.name, name) && !take_sample(&sample, buckets, &count))
-            return refuse(error, "%.200s: expected a count of samples for %.100s{le=\"%.*s\"}",
-                          file, name, (int)sample.bound.size, sample.bound.text);
-    qsort(buckets, count, sizeof *buckets, by_bound);
-    if (buckets[count - 1].count == 0)
-        return refuse(error, "%.200s: the histogram %.100s has no samples", file, name);
-    write_buckets(buckets, count, written);
-    return true;
+    struct histogram histogram = {.file = file, .name = name};
+    bool ok = !*name || strstr(name, "_seconds") ||
+              refuse(error, "%.200s: expected a histogram in seconds, got %.100s", file, name);
+    for (size_t i = 0; ok && i < samples->count; i++)
+        if (strcmp(samples->items[i].name, name) == 0)
+            ok = take_sample(&histogram, &samples->items[i], error);
+    qsort(histogram.buckets, histogram.count, sizeof *histogram.buckets, by_bound);
+    ok = ok && check_buckets(&histogram, error);
+    if (ok)
+        write_buckets(histogram.buckets, histogram.count, written);
+    map_close(&histogram.by_bound);
+    map_close(&histogram.seen);
+    return ok;
 }
 
 bool histogram_read(const char *file, const struct histogram_name *name, struct text *buckets,
                     struct error *error)
 {
     struct text text = {0};
-    bool ok = input_read(file, FILE_SIZE_MAX, &text, error);
-    char *chosen = ok ? choose(file, text_of(&text), name, error) : NULL;
-    ok = chosen && read_buckets(file, text_of(&text), chosen, buckets, error);
-    free(chosen);
+    struct bucket_samples samples = {0};
+    bool ok = saved_read(file, FILE_SIZE_MAX, &text, error) &&
+              buckets_parse(file, text_of(&text), &samples, error);
+    const char *chosen = ok ? choose(file, &samples, name, error) : NULL;
+    ok = chosen && read_buckets(file, &samples, chosen, buckets, error);
+    buckets_close(&samples);
     text_close(&text);
     return ok;
 }

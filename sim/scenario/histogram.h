@@ -16,11 +16,11 @@
 /* Which histogram of a file is meant. */
 struct histogram_name {
     const char *text;   /* without "_bucket"; NULL: the only one there */
-    bool or_only_other; /* if it is not there and one other is, that one */
+    bool or_only_other; /* if it is not there, the only other one, if that can be the same kind */
 };
 
-/* Adds its buckets as a JSON object; series of the same name are added up. False: `error` says
- * what is wrong with the file. */
+/* Adds its buckets as a JSON object; series of the same name and bounds are added up. False:
+ * `error` says what is wrong with the file. */
 bool histogram_read(const char *file, const struct histogram_name *name, struct text *buckets,
                     struct error *error);
 

@@ -22,7 +22,7 @@ reads "etcd's configuration file" etcd-3.5 "tick 250 ms, election 20-39 ticks" \
 holds "the page names the line of each value" \
     grep -qF 'election-timeout = 5000 (line 3)' "$folder/page"
 reads "etcd's flags in a unit" etcd-3.5 "tick 200 ms, election 10-19 ticks" \
-    '[Service]\nExecStart=/usr/bin/etcd --heartbeat-interval=200 \\\\\n  --election-timeout 2000\n'
+    '[Service]\nExecStart=/usr/bin/etcd --heartbeat-interval=200 \\\n  --election-timeout 2000\n'
 reads "etcd's variables in a pod" etcd-3.5 "tick 100 ms, election 30-59 ticks" \
     'env:\n- name: ETCD_ELECTION_TIMEOUT\n  value: "3000"\n'
 reads "a list of arguments" etcd-3.5 "tick 100 ms, election 30-59 ticks" \
@@ -106,6 +106,11 @@ gate "  and over its switches" 0 scenarios/leader-crash-no-pre-vote.json 'pre-vo
 holds "  also where the preset has the same" said 'pre-vote,'
 gate "a setting that is removed takes its default" 1 "$folder/consul.json" 'raft_multiplier = 1' 'server = true'
 gate "two files without a setting are refused" 2 "$folder/consul.json" 'server = true' 'server = true'
+holds "  with the way to pass" complained 'add the comment "raftsim: defaults"'
+gate "  which is a comment in the file" 0 "$folder/consul.json" 'server = true' 'server = true # raftsim: defaults'
+gate "an empty file is no return to the defaults" 2 "$folder/consul.json" 'raft_multiplier = 9' ''
+gate "a longer timeout on the next line of a list is worse" 1 scenarios/leader-crash.json \
+    'election-timeout: 1500' 'args:\n- --heartbeat-interval=100\n- --election-timeout\n- "3000"'
 gate "a longer session of Kafka's brokers is worse" 1 scenarios/kraft-broker-crash.json \
     'broker.session.timeout.ms=9000' 'KAFKA_CFG_BROKER_SESSION_TIMEOUT_MS: "14000"'
 holds "  for the partitions" said '^partition.unavailable_ms'

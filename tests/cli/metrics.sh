@@ -46,7 +46,8 @@ cat >"$folder/answer.json" <<END_ANSWER
 {"metric":{"__name__":"${fsync}_bucket","instance":"a:2379","le":"+Inf"},"value":[1700000000.1,"1000"]},
 {"metric":{"__name__":"${fsync}_bucket","instance":"a:2379","le":"0.004"},"value":[1700000000.1,"990"]}]}}
 END_ANSWER
-for file in promtool.txt answer.json; do
+gzip -k "$folder/metrics.txt"
+for file in promtool.txt answer.json metrics.txt.gz; do
     holds "the same from $file, by --set" \
         same "$folder/inline.json" "$folder/file.json" --set "disk.fsync={\"histogram\": \"$folder/$file\"}"
 done
@@ -62,6 +63,8 @@ wrong "of several histograms none is guessed" "has 2 histograms: write [FILE, NA
     '"metrics.txt"'
 wrong "a histogram that is not there" "no histogram \"nosuch\" found; there are $fsync" '["metrics.txt", "nosuch"]'
 wrong "a file without histograms" "no histogram found" '"file.json"'
+head -c 100 "$folder/metrics.txt.gz" >"$folder/cut.gz"
+wrong "a packed file that was cut off" "damaged or cut off gzip file" '"cut.gz"'
 wrong "counts of single buckets" "expected a count that includes the buckets before: at least 90" \
     '{"1ms": 90, "2ms": 10}'
 wrong "a bound that is none" 'expected a bound such as "1ms", or in seconds, "0.001"' '{"fast": 90}'

@@ -32,10 +32,16 @@ static bool read_text(const char *text, const struct histogram_name *name, struc
     "a_seconds_bucket{le=\"+Inf\"} 7\n"                                                            \
     "a_seconds_sum 1.5\n"
 
+#define ONE(name) name "_bucket{le=\"1\"} 1\n" name "_bucket{le=\"+Inf\"} 1\n"
+
 START_TEST(a_page_an_answer_and_what_promtool_prints_give_the_same_buckets)
 {
     static const char *const texts[] = {
         PAGE,
+        "# a_seconds_bucket{le=\"0.001\"} 9\n" PAGE,
+        "{\"a_seconds_bucket\", le=\"0.001\"} 5\n{\"a_seconds_bucket\", le=\"+Inf\"} 7\n",
+        "HTTP/1.1 200 OK\r\n\r\n[{\"value\":[1,\"5\"],\"metric\":{\"le\":\"0.001\"}},"
+        "{\"value\":[1,\"7\"],\"metric\":{\"le\":\"\\u002bInf\"}}]",
         "a_seconds_bucket{le=\"0.001\",} 5 1700000000000\r\na_seconds_bucket{le=\"+Inf\",} 7\r\n",
         "a_seconds_bucket{to=\"x } y\",le=\"1e-03\"} 3\na_seconds_bucket{to=\"x } y\",le=\"+Inf\"} "
         "4\n"
@@ -74,15 +80,21 @@ END_TEST
 
 START_TEST(which_histogram_is_meant_is_not_guessed)
 {
-    static const char two[] = PAGE "b_seconds_bucket{le=\"1\"} 1\n";
+    static const char two[] = PAGE ONE("b_seconds");
     static const struct {
         const char *text;
         struct histogram_name name;
         const char *said;
     } rows[] = {
-        {two, {"b_seconds", false}, "{\"1s\": 1}"},
-        {two, {"b_seconds", true}, "{\"1s\": 1}"},
-        {PAGE, {"b_seconds", true}, "{\"1ms\": 5, \"+Inf\": 7}"},
+        {two, {"b_seconds", false}, "{\"1s\": 1, \"+Inf\": 1}"},
+        {two, {"b_seconds", true}, "{\"1s\": 1, \"+Inf\": 1}"},
+        {ONE("log_sync_seconds"), {HISTOGRAM_FSYNC, true}, "{\"1s\": 1,"},
+        {ONE("log_sync_seconds"), {HISTOGRAM_RTT, true}, "to take that one, write [FILE, NAME]"},
+        {ONE(HISTOGRAM_RTT), {HISTOGRAM_FSYNC, true}, "only " HISTOGRAM_RTT},
+        {ONE("etcd_disk_backend_commit_seconds"), {HISTOGRAM_FSYNC, true}, "only etcd_disk_back"},
+        {"{To=\"a\",le=\"+Inf\"} 1\n", {HISTOGRAM_FSYNC, true}, "got round trips"},
+        {"{le=\"+Inf\"} 1\n", {HISTOGRAM_RTT, false}, "has no name, which increase()"},
+        {PAGE ONE("b_seconds") PAGE, {NULL, false}, "has 2 histograms"},
         {PAGE, {"b_seconds", false}, "no histogram \"b_seconds\" found, only a_seconds"},
         {two,
          {"c_seconds", false},
@@ -112,6 +124,33 @@ START_TEST(which_histogram_is_meant_is_not_guessed)
 }
 END_TEST
 
+START_TEST(buckets_that_cannot_be_added_up_are_refused)
+{
+    static const char *const rows[][2] = {
+        {PAGE ONE("a_seconds"), "only some series have a bucket at 1ms"},
+        {"{le=\"+Inf\"} => 1 @[9]\n{le=\"+Inf\"} => 2 @[9]\n", "a series is there twice"},
+        {"{le=\"1\"} 4\n{le=\"2\"} 5\n", "le=\"+Inf\" is missing"},
+        {"{le=\"1\"} 90\n{le=\"+Inf\"} 10\n", "they fall after 1s"},
+        {"{le=\"+Inf\"} =>\n4 @[15]\n5 @[30]\n", "use an instant query"},
+        {"[{\"metric\":{\"le\":\"+Inf\"},\"values\":[[15,\"4\"]]}]", "use an instant query"},
+        {"{\"status\":\"error\",\"error\":\"timed out\"}", "with an error: \"timed out\""},
+        {"[{\"metric\":{\"le\":\"+Inf\"},\"value\":[15,\"4\"]},{\"met", "cut off JSON"},
+        {"[{\"metric\":{},\"histogram\":[15,{}]}]", "got a native histogram"},
+    };
+    struct text buckets = {0}, many = {0};
+    for (size_t i = 0; i < countof(rows); i++) {
+        ck_assert(!read_text(rows[i][0], &(struct histogram_name){NULL, false}, &buckets));
+        ck_assert_msg(strstr(text_of(&buckets), rows[i][1]) != NULL, "%s", text_of(&buckets));
+    }
+    for (int bound = 1; bound <= 1001; bound++)
+        text_add(&many, "{le=\"%d\"} 1\n", bound);
+    ck_assert(!read_text(many.data, &(struct histogram_name){NULL, false}, &buckets));
+    ck_assert_ptr_nonnull(strstr(text_of(&buckets), "at most 1000 buckets"));
+    text_close(&many);
+    text_close(&buckets);
+}
+END_TEST
+
 START_TEST(times_are_spread_evenly_over_each_bucket)
 {
     struct scenario scenario;
@@ -137,6 +176,7 @@ Suite *suite_histogram(void)
     tcase_add_test(claims, a_page_an_answer_and_what_promtool_prints_give_the_same_buckets);
     tcase_add_test(claims, rates_keep_their_fraction_and_never_fall);
     tcase_add_test(claims, which_histogram_is_meant_is_not_guessed);
+    tcase_add_test(claims, buckets_that_cannot_be_added_up_are_refused);
     tcase_add_test(claims, times_are_spread_evenly_over_each_bucket);
     suite_add_tcase(suite, claims);
     return suite;

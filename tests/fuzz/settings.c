@@ -1,0 +1,42 @@
+/* No bytes make the reading of settings files and of metrics fail in any other way than by a
+ * refusal. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/scenario/lookup/lookup.h"
+#include "sim/scenario/syntax/buckets.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+static void check_refusal(const struct error *error)
+{
+    must(error->text[0] != '\0' && strchr(error->text, '\n') == NULL);
+}
+
+/* The size chooses the file's name and the system, so that any file is a seed. */
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    static const char *const files[] = {"a",         "a.yaml", "a.properties", "a.sh",
+                                        "a.service", "a.hcl",  "a.toml"};
+    static const struct wanted wanted[] = {
+        {"election-timeout", false}, {"pre-vote", true}, {"min.insync.replicas", false}};
+    char *text = allocate(size + 1, 1);
+    memcpy(text, data, size);
+    size_t row = size / countof(files) % (program_count() + 1);
+    struct error error = {""};
+    struct lookup lookup = {.file = files[size % countof(files)],
+                            .preset = "any",
+                            .program = row < program_count() ? program_at(row) : NULL,
+                            .wanted = wanted,
+                            .wanted_count = countof(wanted)};
+    if (!lookup_run(&lookup, text, &error))
+        check_refusal(&error);
+    lookup_close(&lookup);
+
+    struct bucket_samples samples = {0};
+    if (!buckets_parse("a", text, &samples, &error))
+        check_refusal(&error);
+    buckets_close(&samples);
+    free(text);
+    return 0;
+}

@@ -1,0 +1,378 @@
+/* Settings from the files with which systems are deployed. */
+#include "sim/scenario/deployed.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "raft/chance.h"
+#include "sim/base/stopwatch.h"
+#include "sim/scenario/settings.h"
+#include "tests/unit/unit.h"
+
+struct file {
+    const char *preset, *name, *bytes;
+    size_t size;
+};
+
+/* What came of a file that the command line names. */
+struct outcome {
+    bool read;
+    struct text said;     /* what was read, or the refusal */
+    struct text scenario; /* with the file's values */
+};
+
+static void read_file(struct file file, struct outcome *outcome)
+{
+    char folder[] = "/tmp/raftsim-XXXXXX", path[100], setting[140];
+    assert_quietly(mkdtemp(folder) != NULL);
+    snprintf(path, sizeof path, "%s/%s", folder, file.name);
+    snprintf(setting, sizeof setting, "cluster.raft.settings=%s", path);
+    FILE *stream = fopen(path, "wb");
+    assert_quietly(stream && fwrite(file.bytes, 1, file.size, stream) == file.size);
+    assert_quietly(fclose(stream) == 0);
+
+    struct json json;
+    struct error error;
+    struct text *scenario = &outcome->scenario;
+    const char *items[] = {setting};
+    const struct settings settings = {1, items};
+    text_clear(&outcome->said);
+    text_clear(scenario);
+    text_add(scenario,
+             "{\"cluster\": {\"raft\": {\"preset\": \"%s\"}},"
+             " \"topics\": [{\"name\": \"orders\"}, {\"name\": \"bills\"}]}",
+             file.preset);
+    assert_quietly(json_open(&json, "mine.json", scenario->data, scenario->count, &error) &&
+                   settings_apply(&json, &settings, &error));
+    outcome->read = deployed_read(&json, &outcome->said, &error);
+    if (!outcome->read)
+        text_add(&outcome->said, "%s", error.text);
+    char *written = json_text(json.root);
+    text_clear(scenario);
+    text_add(scenario, "%s", written);
+    free(written);
+    json_close(&json);
+    assert_quietly(remove(path) == 0 && rmdir(folder) == 0);
+}
+
+static void read_text(const char *preset, const char *name, const char *text,
+                      struct outcome *outcome)
+{
+    read_file((struct file){preset, name, text, strlen(text)}, outcome);
+}
+
+static bool says(const struct outcome *outcome, const char *part)
+{
+    return strstr(text_of(&outcome->said), part) != NULL;
+}
+
+static void close_outcome(struct outcome *outcome)
+{
+    text_close(&outcome->said);
+    text_close(&outcome->scenario);
+}
+
+START_TEST(each_file_is_read_as_its_system_reads_it_or_is_refused)
+{
+    static const struct {
+        const char *preset, *name, *text, *said;
+        int line;
+        bool read;
+    } rows[] = {
+#define READ(preset, name, text, said) {preset, name, text, said, __LINE__, true},
+#define REFUSED(preset, name, text, said) {preset, name, text, said, __LINE__, false},
+#include "tests/unit/deployed_files.def"
+#undef READ
+#undef REFUSED
+    };
+    struct outcome outcome = {0};
+    size_t wrong = 0;
+    for (size_t i = 0; i < countof(rows); i++) {
+        read_text(rows[i].preset, rows[i].name, rows[i].text, &outcome);
+        if (outcome.read != rows[i].read || !says(&outcome, rows[i].said)) {
+            fprintf(stderr, "deployed_files.def:%d: %s\n", rows[i].line, text_of(&outcome.said));
+            wrong++;
+        }
+    }
+    ck_assert_uint_eq(wrong, 0);
+    close_outcome(&outcome);
+}
+END_TEST
+
+START_TEST(a_value_of_one_topic_wins_over_the_brokers_and_reaches_no_other_topic)
+{
+    struct outcome outcome = {0};
+    read_text(
+        "kraft-4.0", "f",
+        "kind: KafkaTopic\nmetadata: {name: bills}\nspec: {config: {min.insync.replicas: 3}}\n"
+        "---\nkind: Kafka\nspec: {kafka: {config: {min.insync.replicas: 2}}}\n",
+        &outcome);
+    ck_assert_ptr_nonnull(strstr(text_of(&outcome.scenario),
+                                 "[{\"name\":\"orders\",\"min_insync_replicas\":2},"
+                                 "{\"name\":\"bills\",\"min_insync_replicas\":3}]"));
+    close_outcome(&outcome);
+}
+END_TEST
+
+START_TEST(brokers_that_do_not_rebalance_ignore_the_interval)
+{
+    struct outcome outcome = {0};
+    read_text("kraft-4.0", "f",
+              "auto.leader.rebalance.enable=false\nleader.imbalance.check.interval.seconds=7\n",
+              &outcome);
+    ck_assert_ptr_nonnull(strstr(text_of(&outcome.scenario), "{\"rebalance\":\"0s\"}"));
+    read_text("kraft-4.0", "f",
+              "auto.leader.rebalance.enable=true\nleader.imbalance.check.interval.seconds=7\n",
+              &outcome);
+    ck_assert_ptr_nonnull(strstr(text_of(&outcome.scenario), "{\"rebalance\":\"7s\"}"));
+    close_outcome(&outcome);
+}
+END_TEST
+
+/* ---- drawn files ---- */
+
+/* A way to write one setting. '@' is its value, a digit from 2 to 9. A line that ends in '?' is any
+ * number of comments, one that ends in '+' any number of comments and neighbours. */
+static const struct shape {
+    const char *preset, *name, *setting, *text;
+    const char *comment;   /* '@' is its text */
+    const char *neighbour; /* '@' is a text in which comments seem to begin */
+} shapes[] = {
+#define ETCD(name) "etcd-3.5", name, "election-timeout"
+#define KAFKA(name) "kraft-4.0", name, "min.insync.replicas"
+    {ETCD("a.yaml"), "+\nelection-timeout: @000\n+\n", "# @", "log-outputs: '@'"},
+    {ETCD("a.yaml"), "args:\n+\n- --election-timeout\n?\n- \"@000\"\n+\n", "# @", "- '--name=@'"},
+    {ETCD("a.yaml"), "command: [etcd,\n  +\n  --election-timeout=@000]\n", "# @", "'--name=@',"},
+    {ETCD("a.yaml"), "env:\n+\n- name: ETCD_ELECTION_TIMEOUT\n  ?\n  value: '@000'\n+\n", "# @",
+     "- {name: APP_HEARTBEAT_INTERVAL, value: '@'}"},
+    {ETCD("a.yaml"),
+     "x-a: &a\n  +\n  ETCD_ELECTION_TIMEOUT: @000\nservices:\n  etcd:\n    environment:\n"
+     "      <<: *a\n      +\n",
+     "# @", "NOTE: '@'"},
+    {ETCD("a.yaml"), "a: b\n---\nargs:\n- |\n  +\n  etcd --election-timeout \\\n    @000\n  +\n",
+     "# @", "touch '@'"},
+    {ETCD("a.yaml"), "data:\n  etcd.conf: |\n    +\n    election-timeout: @000\n    +\n", "# @",
+     "name: '@'"},
+    {ETCD("a.json"), "{\"args\": [\n+\n\"--election-timeout\",\n\"@000\"]}\n", "", "\"--name=@\","},
+    {ETCD("a.sh"), "+\nexec etcd --name 'a b' \\\n  --election-timeout @000\n+\n", "# @", "cd '@'"},
+    {ETCD("a.env"), "+\nETCD_ELECTION_TIMEOUT=\"@000\"\n+\n", "# @", "ETCD_NAME='@'"},
+    {ETCD("a.service"), "[Service]\n+\nExecStart=etcd \\\n?\n --election-timeout=@000\n+\n", "; @",
+     "Environment=\"A=@\""},
+    {ETCD("a.yaml.j2"), "name: {{ host }}\n+\nelection-timeout: @000\n+\n", "{# @ #}",
+     "log-outputs: '{{ a }} @'"},
+    {KAFKA("a.properties"), "+\nmin.insync.replicas=@\n+\n", "# @", "log.dirs=@"},
+    {KAFKA("a.properties"), "+\n min.insync.replicas \\\n  @\n+\n", "! @", "log.dirs @"},
+    {KAFKA("a.yaml"), "data:\n  server.properties: |\n    +\n    min.insync.replicas: @\n    +\n",
+     "! @", "log.dirs=@"},
+    {"consul", "a.hcl", "raft_multiplier", "+\nperformance {\n  ?\n  raft_multiplier = @\n}\n+\n",
+     "/* @\n*/", "node_name = \"@\""},
+    {"nomad", "a.hcl", "raft_multiplier", "+\nserver {\n  +\n  raft_multiplier = @\n}\n", "// @",
+     "name = \"@\""},
+    {"tikv", "a.toml", "raft-election-timeout-ticks",
+     "+\n[raftstore]\n+\nraft-election-timeout-ticks = @0\n+\n", "# @", "path = '@'"},
+    {"keeper", "a.xml", "heart_beat_interval_ms",
+     "<coordination_settings>\n+\n<heart_beat_interval_ms>@0</heart_beat_interval_ms>\n+\n"
+     "</coordination_settings>\n",
+     "<!-- @ -->", "<path><![CDATA[@]]></path>"},
+#undef ETCD
+#undef KAFKA
+};
+
+struct dice {
+    uint64_t key, draws;
+};
+
+static size_t roll(struct dice *dice, size_t sides)
+{
+    return (size_t)(chance_draw(dice->key, dice->draws++) % sides);
+}
+
+static void add_filled(struct text *text, const char *pattern, size_t size, const char *filling)
+{
+    for (size_t i = 0; i < size; i++)
+        text_bytes(text, pattern[i] == '@' ? filling : pattern + i,
+                   pattern[i] == '@' ? strlen(filling) : 1);
+}
+
+/* A comment that holds the setting with another value, or a neighbour. */
+static void add_noise(struct text *text, const struct shape *shape, bool neighbours,
+                      struct dice *dice)
+{
+    static const char *const marks[] = {"a #b",   "a ; b",  "http://a //b",
+                                        "a /* b", "<!-- a", "a ! b"};
+    static const char *const remarks[] = {"was", "it's", "\"", "a: [", "$(", "{"};
+    struct text filling = {0};
+    bool neighbour = neighbours && roll(dice, 2);
+    const char *pattern = neighbour ? shape->neighbour : shape->comment;
+    if (neighbour)
+        text_add(&filling, "%s", marks[roll(dice, countof(marks))]);
+    else
+        text_add(&filling, "%s %s=1", remarks[roll(dice, countof(remarks))], shape->setting);
+    add_filled(text, pattern, strlen(pattern), text_of(&filling));
+    text_close(&filling);
+}
+
+/* `right` gets what raftsim must say of the setting, up to the line. Returns that line. */
+static unsigned draw_file(const struct shape *shape, struct dice *dice, struct text *text,
+                          struct text *right)
+{
+    const char digit[] = {(char)('2' + roll(dice, 8)), '\0'};
+    unsigned value_line = 1;
+    text_clear(text);
+    for (const char *line = shape->text, *end; (end = strchr(line, '\n')); line = end + 1) {
+        size_t size = (size_t)(end - line);
+        const char *value = memchr(line, '@', size);
+        for (size_t i = 0; value && i < text->count; i++)
+            value_line += text->data[i] == '\n';
+        bool noise = strchr("+?", end[-1]) != NULL;
+        for (size_t count = noise ? roll(dice, 4) : 1; count > 0; count--) {
+            add_filled(text, line, size - noise, digit);
+            if (noise)
+                add_noise(text, shape, end[-1] == '+', dice);
+            text_add(text, "\n");
+        }
+    }
+    const char *zeros = strchr(shape->text, '@') + 1;
+    text_clear(right);
+    text_add(right, ": %s = %s%.*s (line ", shape->setting, digit, (int)strspn(zeros, "0"), zeros);
+    return value_line;
+}
+
+/* With or without a byte order mark, with LF or CRLF, in UTF-8 or in UTF-16 of either order. */
+static void save(const struct text *text, struct dice *dice, struct text *bytes)
+{
+    static const char *const marks[] = {"\xef\xbb\xbf", "\xff\xfe", "\xfe\xff"};
+    size_t encoding = roll(dice, countof(marks)), returns = roll(dice, 2);
+    text_clear(bytes);
+    text_add(bytes, "%s", roll(dice, 2) ? marks[encoding] : "");
+    for (const char *at = text_of(text); *at; at++)
+        for (size_t i = *at == '\n' ? returns + 1 : 1; i > 0; i--) {
+            const char unit[] = {'\0', i == 2 ? '\r' : *at, '\0'};
+            text_bytes(bytes, unit + (encoding != 2), encoding ? 2 : 1);
+        }
+}
+
+enum { DRAWS = 60 }; /* of each shape */
+
+START_TEST(a_setting_in_any_syntax_is_read_right_among_comments_and_neighbours)
+{
+    struct text text = {0}, right = {0}, bytes = {0};
+    struct outcome outcome = {0};
+    for (uint64_t seed = 0; seed < DRAWS * countof(shapes); seed++) {
+        struct dice dice = {chance_mix(seed), 0};
+        const struct shape *shape = &shapes[seed % countof(shapes)];
+        unsigned line = draw_file(shape, &dice, &text, &right);
+        text_add(&right, "%u)", line);
+        save(&text, &dice, &bytes);
+        const char *name = roll(&dice, 2) ? shape->name : "nameless";
+        read_file((struct file){shape->preset, name, bytes.data, bytes.count}, &outcome);
+        if (!outcome.read || !says(&outcome, text_of(&right)))
+            ck_abort_msg("seed %u:\n%s%s", (unsigned)seed, text.data, text_of(&outcome.said));
+    }
+    text_close(&text);
+    text_close(&right);
+    text_close(&bytes);
+    close_outcome(&outcome);
+}
+END_TEST
+
+/* A slip puts a sign at the beginning or the end of a line. The file has no comments, since a slip
+ * may turn one into a setting. */
+START_TEST(after_a_slip_a_setting_is_read_right_or_named_or_refused_but_never_missed)
+{
+    static const char signs[] = "\"'\\{}[]()<>|&*:=,- \t";
+    struct text text = {0}, right = {0}, slipped = {0};
+    struct outcome outcome = {0};
+    size_t read = 0, refused = 0;
+    for (uint64_t seed = 0; seed < DRAWS * countof(shapes); seed++) {
+        struct dice dice = {chance_mix(seed), 0};
+        struct shape shape = shapes[seed % countof(shapes)];
+        shape.comment = "";
+        draw_file(&shape, &dice, &text, &right);
+        size_t at = roll(&dice, text.count);
+        at += strcspn(text.data + at, "\n") + roll(&dice, 2);
+        at = at == text.count ? 0 : at;
+        text_clear(&slipped);
+        text_add(&slipped, "%.*s%c%s", (int)at, text.data, signs[roll(&dice, strlen(signs))],
+                 text.data + at);
+        read_text(shape.preset, roll(&dice, 2) ? shape.name : "nameless", text_of(&slipped),
+                  &outcome);
+        read += outcome.read && says(&outcome, text_of(&right));
+        refused += !outcome.read;
+        if (outcome.read && !says(&outcome, text_of(&right)) &&
+            !(says(&outcome, DEPLOYED_NOTHING) && says(&outcome, "not used: ")))
+            ck_abort_msg("seed %u:\n%s%s", (unsigned)seed, slipped.data, text_of(&outcome.said));
+    }
+    ck_assert_uint_gt(read, DRAWS * countof(shapes) / 4);
+    ck_assert_uint_gt(refused, DRAWS * countof(shapes) / 4);
+    text_close(&text);
+    text_close(&right);
+    text_close(&slipped);
+    close_outcome(&outcome);
+}
+END_TEST
+
+/* ---- size ---- */
+
+static double seconds_for(const char *name, const char *piece, size_t size)
+{
+    struct text text = {0};
+    struct outcome outcome = {0};
+    while (text.count < size)
+        text_bytes(&text, piece, strlen(piece));
+    double before = processor_s();
+    read_text("etcd-3.5", name, text_of(&text), &outcome);
+    double seconds = processor_s() - before;
+    text_close(&text);
+    close_outcome(&outcome);
+    return seconds;
+}
+
+/* 16 times the size would take 256 times as long if time grew with its square. */
+START_TEST(reading_takes_time_in_proportion_to_the_size)
+{
+    enum { SMALL = 8 << 10 };
+    static const char *const files[][2] = {
+        {"a.yaml", "election-timeout: 1000\n"}, {"a.hcl", "/* "},   {"a.xml", "<!-- "},
+        {"a.sh", "etcd --pre-vote\n"},          {"a.sh", "a=b=${"}, {"a.yaml", "{{ {% "},
+        {"a.service", "ExecStart=\n"}};
+    for (size_t i = 0; i < countof(files); i++) {
+        double small = seconds_for(files[i][0], files[i][1], SMALL);
+        double large = seconds_for(files[i][0], files[i][1], (size_t)16 * SMALL);
+        ck_assert_msg(large < 80 * small + 0.05, "%s: %g s, then %g s", files[i][1], small, large);
+    }
+}
+END_TEST
+
+START_TEST(aliases_that_multiply_are_refused)
+{
+    struct text text = {0};
+    struct outcome outcome = {0};
+    text_add(&text, "a0: &a0 %01000d\n", 0);
+    for (int i = 1; i < 40; i++)
+        text_add(&text, "a%d: &a%d [*a%d, *a%d]\n", i, i, i - 1, i - 1);
+    read_text("etcd-3.5", "f", text_of(&text), &outcome);
+    ck_assert(!outcome.read && says(&outcome, "too many aliases"));
+    text_close(&text);
+    close_outcome(&outcome);
+}
+END_TEST
+
+Suite *suite_deployed(void)
+{
+    Suite *suite = suite_create("deployed");
+    TCase *claims = tcase_create("claims");
+    tcase_set_timeout(claims, 60);
+    tcase_add_test(claims, each_file_is_read_as_its_system_reads_it_or_is_refused);
+    tcase_add_test(claims, a_value_of_one_topic_wins_over_the_brokers_and_reaches_no_other_topic);
+    tcase_add_test(claims, brokers_that_do_not_rebalance_ignore_the_interval);
+    tcase_add_test(claims, a_setting_in_any_syntax_is_read_right_among_comments_and_neighbours);
+    tcase_add_test(claims,
+                   after_a_slip_a_setting_is_read_right_or_named_or_refused_but_never_missed);
+    tcase_add_test(claims, reading_takes_time_in_proportion_to_the_size);
+    tcase_add_test(claims, aliases_that_multiply_are_refused);
+    suite_add_tcase(suite, claims);
+    return suite;
+}
