@@ -32,3 +32,6 @@ holds "are named with what else they need" says "tikv would not start on n2 with
 
 expect "tune shortens TiKV's timeout" 0 "$program" tune "$crash" --seeds 1..20 --budget 20ms --jobs 1
 holds "and its lease" says ", raft-store-max-leader-lease = "
+expect "tune takes timers with which Consul would not start" 0 "$program" tune "$crash" --seeds 1..20 --budget 20ms --jobs 1 \
+    --set cluster.raft.preset=consul --set 'cluster.raft.election_timeout=["1s", "2s"]'
+holds "and does not keep them" says "consul raft_multiplier = 1"

@@ -115,6 +115,37 @@ static struct raft_options with_timeout(const struct scenario *scenario,
     return timers;
 }
 
+static bool is_refused(const char *preset, const struct raft_options *timers)
+{
+    return system_starts(preset, &(struct node_options){.raft = *timers}, NULL) == SYSTEM_REFUSES;
+}
+
+/* `options` with the timers of the preset, if these count in the same way. */
+static struct raft_options with_preset_timers(const char *preset, struct raft_options options)
+{
+    const struct raft_options own = preset_options(preset_find(preset)).raft;
+    if (!own.tick_ns != !options.tick_ns)
+        return options;
+    options.tick_ns = own.tick_ns;
+    options.election_base = own.election_base;
+    options.election_min = own.election_min;
+    options.election_max = own.election_max;
+    options.candidate_min = own.candidate_min;
+    options.candidate_max = own.candidate_max;
+    options.heartbeat = own.heartbeat;
+    options.quorum_timeout = own.quorum_timeout;
+    return options;
+}
+
+/* From timers that no settings of the system express, only a refusal rules others out. */
+static bool is_possible(const char *preset, const struct raft_options *from,
+                        const struct raft_options *to)
+{
+    const struct raft_options own = with_preset_timers(preset, *from);
+    return system_can_set(preset, &own, from) ? system_can_set(preset, from, to)
+                                              : !is_refused(preset, to);
+}
+
 /* Timers that the users of the preset's system can set, as near to the timeout as they come. False:
  * none. */
 static bool set_timeout(const struct scenario *scenario, const struct raft_options *options,
@@ -132,7 +163,7 @@ static bool set_timeout(const struct scenario *scenario, const struct raft_optio
         system_set_heartbeat(preset, timers, heartbeat);
     return timers->heartbeat * 2 <= timers->election_min &&
            (!timers->quorum_timeout || timers->heartbeat < timers->quorum_timeout) &&
-           system_can_set(preset, options, timers);
+           is_possible(preset, options, timers);
 }
 
 /* Heartbeats come often enough for the lost ones, where that helps. */
@@ -187,29 +218,35 @@ uint32_t candidates_list(const struct scenario *scenario, const struct demands *
                          struct candidate candidates[CANDIDATES_MAX])
 {
     struct raft_options present = scenario->nodes[1].options;
-    struct raft_options shape = present;
+    const struct candidate now = {
+        .timers = present, .present = true, .refused = is_refused(scenario->preset, &present)};
+    struct raft_options shape =
+        now.refused ? with_preset_timers(scenario->preset, present) : present;
     uint64_t answer = answer_ns(scenario), now_ns = least_timeout_ns(&present);
     uint64_t stall = most(demands->stall_ns, slow_write_ns(scenario)) + slow_message_ns(scenario);
     uint64_t end_ns = most(most(answer * ANSWERS_MOST, now_ns * PRESENTS), stall * STALLS);
     uint64_t from_ns = answer * ANSWERS_LEAST;
+    struct raft_options last = {0};
     uint32_t count = 0;
     bool placed = false;
     widen(scenario, &shape);
     for (uint64_t ns = next_round(most(from_ns, NS_PER_MS));
          count + 2 < CANDIDATES_MAX && ns <= end_ns; ns = next_round(ns)) {
         if (!placed && now_ns <= ns) {
-            candidates[count++] = (struct candidate){.timers = present, .present = true};
+            candidates[count++] = now;
             placed = true;
         }
         struct raft_options timers;
         if (find_timers(scenario, &shape, ns, demands, &timers) &&
-            !same_timers(&timers, &present) &&
+            (now.refused || !same_timers(&timers, &present)) &&
             (!scenario->invented_delays || least_timeout_ns(&timers) >= now_ns) &&
-            (!count || !same_timers(&timers, &candidates[count - 1].timers)))
+            !same_timers(&timers, &last)) {
             candidates[count++] = (struct candidate){.timers = timers};
+            last = timers;
+        }
     }
     if (!placed)
-        candidates[count++] = (struct candidate){.timers = present, .present = true};
+        candidates[count++] = now;
     return count;
 }
 

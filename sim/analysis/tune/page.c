@@ -200,6 +200,8 @@ static void print_legend(const struct tune *tune, struct doc *doc)
     }
     doc_print(doc, tune->candidates[tune->chosen].present ? "    > now, and best\n"
                                                           : "    > best   * now\n");
+    if (flaws[FLAW_REFUSED])
+        doc_print(doc, "    r %s would not start\n", tune->scenario->preset);
     if (flaws[FLAW_UNENDED])
         doc_print(doc, "    n often no leader within %d timeouts\n", CRASH_TIMEOUTS);
     if (flaws[FLAW_UNPLANNED])

@@ -11,6 +11,7 @@ enum { CRASH_TIMEOUTS = 50 };
 
 /* Why a setting is not recommended, the gravest first. X(id, name, mark): of the page's table. */
 #define FLAWS(X)                                                                                   \
+    X(REFUSED, "refused", "r")     /* the preset's system would not start */                       \
     X(UNENDED, "unended", "n")     /* after more than 1 % of the crashes nobody led again */       \
     X(UNPLANNED, "unplanned", "u") /* more unplanned elections than are allowed */                 \
     X(STALL, "stall", "s")         /* a stall that is to be outlasted would be one more */         \
@@ -27,6 +28,7 @@ const char *flaw_name(enum flaw flaw);
 struct candidate {
     struct raft_options timers; /* the plan's options, and these timers */
     bool present;               /* the plan as it is */
+    bool refused;               /* by the preset's system; only the present timers can be */
     /* The leader crashed: how long it took to serve again, in ms. */
     uint64_t crashes, unended; /* unended: nobody served any more */
     uint64_t split;            /* crashes after which a term failed by a split vote */

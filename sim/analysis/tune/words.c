@@ -83,7 +83,9 @@ void add_flaw(const struct tune *tune, const struct candidate *one, struct text 
     if (one->flaw == FLAW_NONE)
         return;
     text_add(text, "At %s ", timeout_words(&one->timers).text);
-    if (one->flaw == FLAW_UNENDED) {
+    if (one->flaw == FLAW_REFUSED) {
+        text_add(text, "%s would not start", tune->scenario->preset);
+    } else if (one->flaw == FLAW_UNENDED) {
         text_add(text, "no leader for %d timeouts after some crashes", CRASH_TIMEOUTS);
     } else if (one->flaw == FLAW_STALL) {
         add_stall(tune, text);
