@@ -276,6 +276,20 @@ static bool check_nodes(const struct judge *judge)
         node_name(owners, difference.with).text, node_name(owners, difference.without).text);
 }
 
+/* Settings of the system that raftsim does not simulate; each once, though every node has it. */
+static void leave_out_unknown(struct lookup *lookup, const struct walk *walk)
+{
+    struct map listed = {0};
+    for (size_t i = 0; i < walk->mention_count; i++) {
+        const struct mention *mention = &walk->mentions[i];
+        if (mention->setting == MENTION_UNKNOWN &&
+            !owners_other(&walk->owners, mention->owner, false) &&
+            *map_put(&listed, name_hash(mention->word), 0, i) == i)
+            lookup_leave_out(lookup, mention->word, mention->line, "");
+    }
+    map_close(&listed);
+}
+
 static bool judge_mentions(struct judge *judge)
 {
     struct lookup *lookup = judge->lookup;
@@ -297,10 +311,7 @@ static bool judge_mentions(struct judge *judge)
         else if (!take(judge, mention))
             return false;
     }
-    for (size_t i = 0; i < walk->mention_count; i++)
-        if (walk->mentions[i].setting == MENTION_UNKNOWN &&
-            !owners_other(&walk->owners, walk->mentions[i].owner, false))
-            lookup_leave_out(lookup, walk->mentions[i].word, walk->mentions[i].line, "");
+    leave_out_unknown(lookup, walk);
     const struct mention *flag = judge->config_file;
     if (flag && !lookup->found_count && !walk->any_own_file && !lookup->defaults_line)
         return refuse(judge->error,

@@ -90,8 +90,7 @@ static bool identify(const struct walk *walk, const char *word, size_t size,
     return false;
 }
 
-/* Does it seem to change elections, by its name and a value that is a number, a time or a switch?
- */
+/* Does it seem to change elections, by its name and a number, a time or a switch as its value? */
 static bool seems_relevant(const struct mention *mention)
 {
     static const char *const stems[] = {"elect",     "heart",      "vote",           "raft",
@@ -244,7 +243,9 @@ static const struct entry *visit_flag(struct walk *walk, const struct entry *ite
     bool wanted = identify(walk, mention.word, strlen(mention.word), &mention);
     if (wanted && walk->wanted[mention.setting].is_switch) {
         /* A switch takes no next word: "--pre-vote false" does not turn it off. */
-        mention.value = is_one_of("true false", next) ? NULL : negated ? "false" : "true";
+        mention.value = is_one_of("true false 0 1 yes no on off", next) ? NULL
+                        : negated                                       ? "false"
+                                                                        : "true";
         note(walk, mention, NULL, context);
         return item;
     }
@@ -298,6 +299,30 @@ static bool is_one_word(const char *text, bool alone)
            !(isdigit((unsigned char)*value) && strpbrk(value, " \n")) && !strchr(value, '\n');
 }
 
+/* What came before a command of a script. */
+struct script {
+    unsigned branches; /* that are open */
+    bool after_program;
+};
+
+/* Is it unknown whether the words reach a program? Flags on the line after a command lack the
+ * backslash that would give them to it, and an assignment in a branch may not be carried out. */
+static bool is_in_doubt(const struct walk *walk, const struct entry *command, struct script *script,
+                        const struct context *context)
+{
+    const struct entry *first = command->first;
+    if (is_one_of("then else do", word_of(first)))
+        first = first->next;
+    if (is_one_of("if case", word_of(first)))
+        script->branches++;
+    else if (is_one_of("fi esac", word_of(first)) && script->branches)
+        script->branches--;
+    bool runs = program_word(walk->program, command) != NULL;
+    bool stray = script->after_program && !context->nesting && is_flag(word_of(first));
+    script->after_program = stray || runs;
+    return stray || (script->branches && !runs);
+}
+
 static void visit_list(struct walk *walk, const struct entry *list, const struct context *outer)
 {
     struct context context = *outer;
@@ -305,7 +330,7 @@ static void visit_list(struct walk *walk, const struct entry *list, const struct
     struct context inner = context_under(walk, &context, NULL);
     const char *before = "";
     bool unclear = is_one_of("sed", word_of(list->first));
-    bool script = context.syntax == SYNTAX_SHELL && !context.nesting, after_command = false;
+    struct script script = {0};
     for (const struct entry *item = list->first; item; item = item->next) {
         const char *word = word_of(item);
         walk->work += WORK_OF_ENTRY + item->value.size;
@@ -316,12 +341,9 @@ static void visit_list(struct walk *walk, const struct entry *list, const struct
         /* Without a shell, "--name value" in one item is a flag that no program knows. */
         bool glued = context.in_command && context.syntax != SYNTAX_SHELL && is_flag(word) &&
                      word[name_size(word)] == ' ' && walk->program && walk->program->exact_flags;
-        /* Flags on the line after a command lack the backslash that would give them to it. */
-        bool stray = after_command && is_flag(word_of(item->first));
-        after_command = stray || (script && program_word(walk->program, item));
-        if (stray)
-            for (const struct entry *flag = item->first; flag; flag = flag->next)
-                search_text(walk, flag->value, &context);
+        if (context.syntax == SYNTAX_SHELL && is_in_doubt(walk, item, &script, &context))
+            for (const struct entry *part = item->first; part; part = part->next)
+                search_text(walk, part->value, &context);
         else if (item->kind != ENTRY_TEXT)
             visit(walk, item, &inner);
         else if (unclear || glued)
@@ -524,8 +546,7 @@ static void visit(struct walk *walk, const struct entry *entry, const struct con
 /* ---- documents ---- */
 
 /* YAML is also what deploys a system. It is the system's own file if it has one of its marks or a
- * setting in its spelling, or is flat and looks like neither variables nor the values of a chart.
- */
+ * setting in its spelling, or is flat and like neither variables nor the values of a chart. */
 static bool is_own_file(const struct walk *walk, const struct entry *document, enum syntax syntax)
 {
     const struct program *program = walk->program;
