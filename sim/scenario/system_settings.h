@@ -79,8 +79,6 @@ const char *system_setting_source(size_t position);
 /* Is it that setting, as people write it: election-timeout, electionTimeout, ETCD_ELECTION_TIMEOUT,
  * performance.raft_multiplier? */
 bool system_setting_is(const char *preset, size_t position, const char *word, size_t size);
-/* The same for a name that is not in the table. */
-bool setting_has_name(const char *word, size_t size, const char *name);
 bool system_setting_is_switch(size_t position);
 /* Reads a value: "1500" and "1.5s" are 1500 ms, "true" is 1. False: it is none. Whether the system
  * takes it as written is for system_set_up to say. */

@@ -44,7 +44,7 @@ static bool is_upper(const char *word, size_t size)
 
 /* The word is the name, or ends in it after a group ("performance.raft_multiplier") or after the
  * prefix of a variable of the environment ("ETCD_ELECTION_TIMEOUT"). */
-bool setting_has_name(const char *word, size_t size, const char *name)
+static bool spells(const char *word, size_t size, const char *name)
 {
     char wanted[WORD_MAX], folded[WORD_MAX];
     fold(name, strlen(name), wanted);
@@ -65,11 +65,11 @@ bool system_setting_is(const char *preset, size_t position, const char *word, si
 {
     const char *name = system_setting_at(preset, position);
     const char *argument = name ? strchr(name, '=') : NULL; /* of --etcd-arg=election-timeout */
-    if (!name || !setting_has_name(word, size, argument ? argument + 1 : name))
+    if (!name || !spells(word, size, argument ? argument + 1 : name))
         return false;
     /* ETCD_ELECTION_TIMEOUT spells both of Kubespray's names, and is one setting. */
     const struct setting *primary = setting_primary(setting_at(position), preset);
-    return primary == setting_at(position) || !setting_has_name(word, size, primary->name);
+    return primary == setting_at(position) || !spells(word, size, primary->name);
 }
 
 static bool switch_parse(const char *text, double *number)

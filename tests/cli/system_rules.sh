@@ -35,3 +35,6 @@ holds "and its lease" says ", raft-store-max-leader-lease = "
 expect "tune takes timers with which Consul would not start" 0 "$program" tune "$crash" --seeds 1..20 --budget 20ms --jobs 1 \
     --set cluster.raft.preset=consul --set 'cluster.raft.election_timeout=["1s", "2s"]'
 holds "and does not keep them" says "consul raft_multiplier = 1"
+expect "tune takes Nomad with a stall to outlast" 0 "$program" tune "$crash" --seeds 1..20 --budget 20ms --jobs 1 \
+    --set cluster.raft.preset=nomad --stall 1200ms
+holds "and raises its multiplier" says "nomad raft_multiplier = 2"
