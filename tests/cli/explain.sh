@@ -176,7 +176,7 @@ cat >"$folder/removed.json" <<'END'
  "timeline": [{"at": "10s", "do": "remove-node", "node": "leader"}, {"at": "20s", "do": "crash", "node": "leader"}]}
 END
 explain "$folder/removed.json"
-says "a removed leader that still sends heartbeats delays detection" "of it: n3 sent heartbeats until 19.9"
+says "a removed leader that still sends heartbeats delays detection" "of it: heartbeats of n3 arrived until 19.9"
 explain "$folder/removed.json" --at 15s
 says "at an instant too" "n3 was removed from the cluster but still sends heartbeats" "leader in term 1. It is not a member."
 says "nodes that are not in yet are told from members" "follower in term 0, knows no leader. It is not a member."
@@ -217,7 +217,7 @@ cluster() # name, preset, nodes, timeline ...: clients write, disks take 1 to 4 
 cluster pair etcd-3.5 2 '{"at": "10s", "do": "crash", "node": "n2", "for": "10s"}'
 explain "$folder/pair.json"
 says "the follower that crashed is named, not the leader" "n1 lost its quorum when n2 crashed" \
-    "Of the voters n1 and n2 only n1 ran, and 2 are needed for a quorum. n2 was down: crash n2 (line 4)."
+    "From 10.000 s to 20.000 s, of the voters n1 and n2 only n1 ran, and 2 are needed for a quorum. n2 was down: crash n2 (line 4)."
 says "a leader that stepped down entered no new term" "It had stepped down as leader at 11."
 cluster apart etcd-3.5 3 '{"at": "10s", "do": "crash", "node": "n2"},
  {"at": "15s", "do": "isolate", "node": "n3", "for": "9s"}'
@@ -278,6 +278,35 @@ says "a disk that is full stops the leader" "a disk write of n1 failed, and n1 s
 cluster busy etcd-3.5 3 '{"at": "10s", "do": "slow", "node": "n1", "add": "5s", "for": "5s"}'
 explain "$folder/busy.json"
 says "a leader that is too slow was not paused" "n1 was blocked by a step that took too long" "slow n1 (line 4)."
+cluster back etcd-3.5 3 '{"at": "8s", "do": "crash", "node": "all", "for": "20s"},
+ {"at": "27s", "do": "partition", "sides": [["n1"], ["n2"], ["n3"]]}'
+explain "$folder/back.json" --seeds 1
+says "voters that came back but reach no other are to be reconnected, not started" \
+    "From 28.000 s on, of the voters n1, n2 and n3 all ran, but no 2 could reach each other" \
+    "n2 and n3 were cut off: partition n1 | n2 | n3 (line 5)." "Reconnect 1 of n2 and n3"
+cluster hasty etcd-3.4 3 '{"at": "8s", "do": "crash", "node": "n2", "for": "4s"},
+ {"at": "12s", "do": "hold", "from": "n1", "to": "n2", "for": "1500ms"}'
+explain "$folder/hasty.json" --seeds 1
+says "a leader that kept its quorum was deposed, by a follower that skipped ticks" \
+    "n1 was deposed although it was healthy" "since it started at 12.000 s. It had skipped 8 ticks" \
+    "The fault between it and n1: hold n1 > n2 (line 5)."
+cluster wakes hashicorp-1.6 3 '{"at": "8s", "do": "pause", "node": "n2", "for": "5s"}'
+explain "$folder/wakes.json" --seeds 1 --format json
+holds "the summary names the pause of the follower that deposed the leader" grep -q \
+    '"gist":.*n2 began term 2 at 13.000 s.*It had been blocked since 8.000 s: pause n2 (line 4)' "$folder/out"
+cluster deaf etcd-3.5 5 '{"at": "4s", "do": "cut", "to": "n5"}, {"at": "12s", "do": "crash", "node": "n1"}'
+explain "$folder/deaf.json" --seeds 1
+holds "a pre-vote that was refused is no trigger, begins no term and detects no loss" \
+    eval '! grep -qE "trigger|began a new term|in terms|= 0.0 ms" "$folder/out" && page_says "n5 asked for pre-votes"'
+cluster crawl etcd-3.4 3 '{"at": "8s", "do": "disk-slow", "node": ["n1", "n2"], "fsync": "2500ms", "for": "25s"}'
+holds "the time in which voters wait for their disks is no detection" "$program" run "$folder/crawl.json" \
+    --set 'expect={"failover.detect_ms.max": "<= 1900ms", "failover.no_quorum_ms.max": ">= 2s"}'
+cluster held rabbitmq-silent 3 '{"at": "8s", "do": "hold", "for": "7s"}'
+explain "$folder/held.json" --seeds 1
+says "the summary names the fault that stalled the leader" "n1 stopped getting answers from a quorum;" \
+    "without an election. The scenario: hold all > all (line 4)."
+holds "the sentences about random runs are true by their traces" \
+    python3 -B tests/sentences/check.py "$program" "$folder" 1 45
 cat >"$folder/far.json" <<'END'
 {"duration": "60s", "network": {"rtt": "1ms", "links": [{"from": "zone:near", "to": "zone:far", "both": true, "rtt": "20ms"}]},
  "cluster": {"nodes": 5, "zones": {"near": ["n1", "n2", "n3"], "far": ["n4", "n5"]}, "raft": {"preset": "etcd-3.5"}},

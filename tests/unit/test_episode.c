@@ -180,10 +180,10 @@ static const struct {
      3000, 2, 0},
     {"the plan makes another campaign", "{'at': '3s', 'do': 'campaign', 'node': 'n3'}",
      CAUSE_UNPLANNED, OUTCOME_ELECTED, 3000, 2, 3},
-    {"messages lost on its links",
+    {"messages lost on a link that its quorum can do without",
      "{'at': '2s', 'do': 'loss', 'from': 'n1', 'to': 'n3', 'probability': 0.5}, {'at': '3s', 'do': "
      "'campaign', 'node': 'n3'}",
-     CAUSE_LINK, OUTCOME_ELECTED, 3000, 2, 0},
+     CAUSE_UNPLANNED, OUTCOME_ELECTED, 3000, 3, 3},
     {"messages lost elsewhere",
      "{'at': '2s', 'do': 'loss', 'from': 'n2', 'to': 'n3', 'probability': 0.5}, {'at': '3s', 'do': "
      "'campaign', 'node': 'n3'}",

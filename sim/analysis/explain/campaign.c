@@ -29,7 +29,7 @@ static enum answer of_loss(const struct ballot *ballot)
                                           [LOSS_CONNECTION] = ANSWER_CONNECTION,
                                           [LOSS_QUEUE] = ANSWER_UNSENT,
                                           [LOSS_REPLACED] = ANSWER_UNSENT};
-    return ballot->arrived_ns == NONE_NS ? answers[ballot->lost - 1] : ANSWER_REPLY_LOST;
+    return answers[ballot->lost - 1];
 }
 
 enum answer answer_of(const struct campaign *campaign, const struct ballot *ballot)
@@ -40,16 +40,17 @@ enum answer answer_of(const struct campaign *campaign, const struct ballot *ball
                                                                         : ANSWER_GRANTED;
     if (ballot->refused)
         return of_refusal(ballot);
-    if (heard)
-        return ANSWER_STALE;
-    if (ballot->lost)
+    if (heard && ballot->arrived_ns != NONE_NS)
+        return ANSWER_REFUSED;
+    if (ballot->answer_lost && ballot->granted)
+        return ANSWER_REPLY_LOST;
+    if (ballot->lost && ballot->arrived_ns == NONE_NS)
         return of_loss(ballot);
     if (ballot->sent_ns == NONE_NS)
         return ANSWER_UNASKED;
     if (ballot->held)
         return ANSWER_HELD;
-    return ballot->arrived_ns != NONE_NS && ballot->answered_ns == NONE_NS ? ANSWER_DISK
-                                                                           : ANSWER_TRAVELS;
+    return ballot->voted && ballot->answered_ns == NONE_NS ? ANSWER_DISK : ANSWER_TRAVELS;
 }
 
 const char *answer_counted(enum answer answer)
@@ -66,6 +67,19 @@ static const char *answer_words(enum answer answer)
     static const char *const names[] = {ANSWERS(X)};
 #undef X
     return names[answer];
+}
+
+struct raft_set votes_of(const struct explain *explain, uint32_t at)
+{
+    const struct campaign *campaign = &explain->page.campaigns[at];
+    const struct call *call = &explain->watch->calls[at];
+    struct raft_set votes = campaign->votes;
+    if (!campaign->prevote || !scenario_is_kraft(explain->page.scenario))
+        return votes;
+    for (uint32_t i = call->first; i < call->first + call->count; i++)
+        if (answer_of(campaign, &explain->watch->ballots[i]) != ANSWER_GRANTED)
+            raft_set_remove(&votes, explain->watch->ballots[i].voter);
+    return votes;
 }
 
 void answers_add(const struct explain *explain, uint32_t campaign, struct answers *answers)
@@ -98,6 +112,16 @@ void answers_text(const struct answers *answers, struct text *text)
 
 /* ---- why it asked ---- */
 
+const struct campaign *first_of_term(const struct explain *explain, uint64_t term)
+{
+    for (uint32_t i = 0; i < explain->page.campaign_count; i++) {
+        const struct campaign *campaign = &explain->page.campaigns[i];
+        if (campaign->term == term && !campaign->prevote)
+            return campaign;
+    }
+    return NULL;
+}
+
 static struct short_text units_text(const struct call *call, uint64_t units)
 {
     struct short_text result;
@@ -110,11 +134,15 @@ static struct short_text units_text(const struct call *call, uint64_t units)
 
 static void drawn_text(const struct call *call, struct text *text)
 {
-    text_add(text, "%s %s", call->fetch_timeout ? "fixed at" : "drawn as",
+    bool drawn = call->drawn >= call->low && call->drawn <= call->high;
+    text_add(text, "%s %s",
+             !drawn                    ? "set to"
+             : call->low == call->high ? "fixed at"
+                                       : "drawn as",
              units_text(call, call->drawn).text);
     if (call->unit_ns > 1)
         text_add(text, " ticks of %s", short_duration(call->unit_ns).text);
-    if (call->drawn >= call->low && call->drawn <= call->high && call->low < call->high)
+    if (drawn && call->low < call->high)
         text_add(text, " out of %s to %s", units_text(call, call->low).text,
                  units_text(call, call->high).text);
 }
@@ -165,27 +193,118 @@ static void forced_text(const struct explain *explain, const struct campaign *ca
         }
 }
 
-/* A deed that had begun lasts up to its planned end. */
-static bool lasts(const struct deed *deed, uint64_t at_ns)
+/* Of the deeds that `fit`, the one that lasted longest from then to the campaign, and at least for
+ * `least_ns`; NULL: none. */
+static const struct deed *
+deed_during(const struct explain *explain, uint32_t at, uint64_t from_ns, uint64_t least_ns,
+            bool (*fits)(const struct explain *, const struct deed *, uint32_t at))
 {
-    return deed_is_lasting(deed) && deed->began_ns <= at_ns && deed->end_ns > at_ns;
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct deed *found = NULL;
+    uint64_t to_ns = explain->page.campaigns[at].at_ns;
+    for (uint32_t i = 0; i < cluster->deed_count; i++) {
+        const struct deed *deed = &cluster->deeds[i];
+        uint64_t begin_ns = max_u64(deed->began_ns, from_ns);
+        uint64_t end_ns =
+            deed->running ? to_ns : min_u64(max_u64(deed->ended_ns, deed->began_ns), to_ns);
+        if (end_ns < begin_ns + least_ns || !fits(explain, deed, at))
+            continue;
+        found = deed;
+        least_ns = end_ns - begin_ns;
+    }
+    return found;
+}
+
+/* Over TCP, and where followers fetch, the way to the leader is needed too. */
+static bool is_between(const struct explain *explain, const struct deed *deed, uint32_t at)
+{
+    const struct scenario *scenario = explain->page.scenario;
+    uint32_t node = explain->page.campaigns[at].node, leader = explain->watch->calls[at].leader;
+    bool both = explain->page.report->run->cluster->tcp || scenario_is_kraft(scenario);
+    return leader && deed->action != &action_duplicate &&
+           (deed_covers(deed, leader, node) || (both && deed_covers(deed, node, leader)));
+}
+
+static bool blocks_node(const struct explain *explain, const struct deed *deed, uint32_t at)
+{
+    return raft_set_has(&deed->nodes, explain->page.campaigns[at].node) &&
+           (deed->action->cause == CAUSE_PAUSE || deed_slows_disk(deed));
+}
+
+static bool changes_clock(const struct explain *explain, const struct deed *deed, uint32_t at)
+{
+    return raft_set_has(&deed->nodes, explain->page.campaigns[at].node) &&
+           deed->action->cause == CAUSE_CLOCK;
+}
+
+bool is_forced(const struct campaign *campaign)
+{
+    return campaign->trigger == TRIGGER_FORCED || campaign->trigger == TRIGGER_TRANSFER;
 }
 
 void between_text(const struct explain *explain, uint32_t at, struct text *text)
 {
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
-    const struct campaign *campaign = &explain->page.campaigns[at];
-    uint32_t node = campaign->node, leader = explain->watch->calls[at].heard;
-    for (uint32_t i = cluster->deed_count; leader && i-- > 0;) {
-        const struct deed *deed = &cluster->deeds[i];
-        if (!lasts(deed, campaign->at_ns) ||
-            !(deed_covers(deed, leader, node) || raft_set_has(&deed->nodes, node)))
-            continue;
-        text_add(text, " The fault between them: ");
-        deed_words(explain, deed, text);
-        text_add(text, ".");
+    const struct call *call = &explain->watch->calls[at];
+    uint64_t half_ns = (explain->page.campaigns[at].at_ns - call->restart.at_ns) / 2;
+    const struct deed *deed = deed_during(explain, at, call->restart.at_ns, half_ns, is_between);
+    if (!deed || is_forced(&explain->page.campaigns[at]))
+        return;
+    text_add(text, " The fault between it and %s: ", name_of(explain, call->leader));
+    deed_words(explain, deed, text);
+    text_add(text, ".");
+}
+
+bool timer_ran_as_drawn(const struct explain *explain, uint32_t at)
+{
+    enum { SLACK = 32 };
+    const struct call *call = &explain->watch->calls[at];
+    uint64_t ran_ns = explain->page.campaigns[at].at_ns - call->restart.at_ns;
+    uint64_t drawn_ns = call->drawn * call->unit_ns;
+    return !is_forced(&explain->page.campaigns[at]) &&
+           max_u64(ran_ns, drawn_ns) - min_u64(ran_ns, drawn_ns) <=
+               call->unit_ns + drawn_ns / SLACK;
+}
+
+/* Why the timer ran for longer or shorter than was drawn; nothing if that is not known. */
+static void deviation_text(const struct explain *explain, uint32_t at, struct text *text)
+{
+    const struct call *call = &explain->watch->calls[at];
+    const struct deed *deed = NULL;
+    if (call->blocked_to_ns > call->restart.at_ns) {
+        text_add(text, " It had been blocked since %s", short_at(call->blocked_from_ns).text);
+        if (call->blocked_to_ns < explain->page.campaigns[at].at_ns)
+            text_add(text, ", until %s", short_at(call->blocked_to_ns).text);
+        deed = deed_during(explain, at, call->blocked_from_ns, 0, blocks_node);
+    } else if (timer_ran_as_drawn(explain, at)) {
+        return;
+    } else if (call->skipped) {
+        text_add(text, " It had skipped %" PRIu64 " ticks of the timeout (skip_first_ticks)",
+                 call->skipped);
+    } else if ((deed = deed_during(explain, at, call->restart.at_ns, 0, changes_clock))) {
+        text_add(text, " The scenario had changed its clock");
+    } else {
         return;
     }
+    if (deed) {
+        text_add(text, ": ");
+        deed_words(explain, deed, text);
+    }
+    text_add(text, ".");
+}
+
+void waited_text(const struct explain *explain, uint32_t at, struct text *text)
+{
+    restart_text(explain, &explain->watch->calls[at], text);
+    deviation_text(explain, at, text);
+}
+
+uint32_t campaign_timed_out(const struct explain *explain, uint32_t at)
+{
+    const struct call *calls = explain->watch->calls;
+    for (uint32_t i = at; i-- > 0 && (calls[at].after_prevote || calls[at].made_up);)
+        if (explain->page.campaigns[i].node == explain->page.campaigns[at].node)
+            at = i;
+    return at;
 }
 
 void timeout_text(const struct explain *explain, uint32_t at, struct text *text)
@@ -201,17 +320,23 @@ void timeout_text(const struct explain *explain, uint32_t at, struct text *text)
     }
     if (campaign->trigger == TRIGGER_TRANSFER) {
         text_add(text, "%s at %s: the leader %s.", node, short_at(campaign->at_ns).text,
-                 scenario_is_kraft(explain->page.scenario) ? "resigned, and named it as a successor"
+                 scenario_is_kraft(explain->page.scenario) ? "told it that it had resigned"
                                                            : "transferred leadership to it");
         return;
     }
-    text_add(text, "%s at %s: its %s ran out, ", node, short_at(campaign->at_ns).text,
-             call->fetch_timeout ? "fetch timeout" : "election timeout");
-    drawn_text(call, text);
+    struct text deviation = {0};
+    deviation_text(explain, at, &deviation);
+    text_add(text, "%s at %s: its %s ran out", node, short_at(campaign->at_ns).text,
+             timeout_name(call));
+    if (deviation.count || timer_ran_as_drawn(explain, at) || call->polled) {
+        text_add(text, ", ");
+        drawn_text(call, text);
+    }
     text_add(text, ".");
-    restart_text(explain, call, text);
-    if (campaign->trigger == TRIGGER_CLOCK)
-        text_add(text, " The scenario had changed its clock.");
+    waited_text(explain, at, text);
+    if (call->polled && !deviation.count && !timer_ran_as_drawn(explain, at))
+        text_add(text, " Its timer is polled: heartbeats do not restart it.");
+    text_close(&deviation);
 }
 
 /* ---- what came of it ---- */
@@ -237,7 +362,7 @@ static void reason_text(const struct explain *explain, uint32_t at, const struct
         text_add(text, ", %s", name_of(explain, (uint32_t)ballot->a));
     else if (answer == ANSWER_STALE && ballot->a)
         text_add(text, ", %" PRIu64, ballot->a);
-    if (answer == ANSWER_LEASE && ballot->b != NONE_NS)
+    if (answer == ANSWER_LEASE && alone && ballot->b != NONE_NS)
         text_add(text, ", at %s", short_at(ballot->b).text);
 }
 
@@ -281,12 +406,18 @@ static void refusals_text(const struct explain *explain, uint32_t at, struct tex
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
     const struct call *call = &explain->watch->calls[at];
-    struct raft_set said = campaign->votes;
+    struct raft_set said = votes_of(explain, at);
     for (uint32_t i = 0; i < call->count; i++) {
         const struct ballot *ballot = &explain->watch->ballots[call->first + i];
         if (!raft_set_has(&said, ballot->voter) && answer_of(campaign, ballot) != ANSWER_GRANTED)
             group_text(explain, at, ballot, &said, text);
     }
+}
+
+uint64_t first_commit_ns(const struct explain *explain, const struct episode *episode)
+{
+    const uint64_t *at = map_find(&explain->watch->by_term, episode->term << 1, episode->leader);
+    return at ? explain->watch->calls[*at].committed_ns : 0;
 }
 
 const char *failure_words(enum failure failure)
@@ -315,10 +446,12 @@ static void failure_text(const struct campaign *campaign, struct text *text)
         text_add(text, " The run ends before the campaign does.");
 }
 
-static void votes_text(const struct explain *explain, const struct campaign *campaign,
-                       struct text *text)
+static void votes_text(const struct explain *explain, uint32_t at, struct text *text)
 {
-    struct raft_set others = campaign->votes;
+    const struct campaign *campaign = &explain->page.campaigns[at];
+    struct raft_set others = votes_of(explain, at);
+    text_add(text, " and gets %u of the %u that it needs: ", raft_set_count(&others),
+             campaign->voters / 2 + 1);
     raft_set_remove(&others, campaign->node);
     if (!raft_set_count(&others)) {
         text_add(text, "only its own");
@@ -334,10 +467,13 @@ static void again_text(const struct explain *explain, uint32_t at, struct text *
     const struct campaign *campaign = &explain->page.campaigns[at];
     uint32_t episode = campaign->episode;
     bool first = episode != UINT32_MAX && explain->page.episodes[episode].campaign_first == at;
-    bool forced = campaign->trigger == TRIGGER_FORCED || campaign->trigger == TRIGGER_TRANSFER;
-    if (first || forced || explain->watch->calls[at].after_prevote)
+    if (first || is_forced(campaign) || explain->watch->calls[at].after_prevote)
         return;
     const struct call *call = &explain->watch->calls[at];
+    if (call->made_up) {
+        text_add(text, " (at once, for ticks that it had missed)");
+        return;
+    }
     if (call->backed_off) {
         text_add(text, " (after a back-off of %s)", length_text(call->drawn).text);
         return;
@@ -366,9 +502,7 @@ void campaign_text(const struct explain *explain, uint32_t at, struct text *text
     text_add(text, "%s asks for %s at %s", name_of(explain, campaign->node),
              campaign->prevote ? "pre-votes" : "votes", short_at(campaign->at_ns).text);
     again_text(explain, at, text);
-    text_add(text, " and gets %u of the %u that it needs: ", raft_set_count(&campaign->votes),
-             campaign->voters / 2 + 1);
-    votes_text(explain, campaign, text);
+    votes_text(explain, at, text);
     text_add(text, ".");
     if (campaign->won) {
         text_add(text, campaign->prevote ? " It becomes a candidate." : " It becomes leader at %s.",

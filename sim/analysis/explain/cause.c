@@ -1,6 +1,7 @@
 /* What took a leader away, in words. */
 #include <inttypes.h>
 
+#include "sim/analysis/explain/campaign.h"
 #include "sim/analysis/explain/cause.h"
 
 /* A write may outlast the action that slowed it. */
@@ -10,8 +11,8 @@ static const struct deed *deed_on_write(const struct explain *explain, uint32_t 
     const struct cluster_state *cluster = explain->page.report->run->cluster;
     for (uint32_t i = cluster->deed_count; from_ns != NONE_NS && i-- > 0;) {
         const struct deed *deed = &cluster->deeds[i];
-        if (deed->action->traits & ACTION_OF_DISK && raft_set_has(&deed->nodes, node) &&
-            deed->began_ns <= from_ns && deed->end_ns > from_ns)
+        if (deed_slows_disk(deed) && raft_set_has(&deed->nodes, node) &&
+            deed_lasts_in(deed, from_ns, from_ns))
             return deed;
     }
     return NULL;
@@ -23,9 +24,12 @@ const struct deed *deed_behind(const struct explain *explain, const struct episo
 {
     const struct cluster_state *cluster = explain->page.report->run->cluster;
     size_t at = (size_t)(episode - explain->page.episodes);
-    if (!episode->item && episode->cause == CAUSE_DISK)
-        return deed_on_write(explain, episode->lost, explain->watch->scenes[at].write_from_ns);
-    const struct deed *found = NULL;
+    const struct deed *found =
+        episode->cause == CAUSE_DISK
+            ? deed_on_write(explain, episode->lost, explain->watch->scenes[at].write_from_ns)
+            : NULL;
+    if (found)
+        return found;
     for (uint32_t i = cluster->deed_count; i-- > 0;) {
         const struct deed *deed = &cluster->deeds[i];
         if (deed->item + 1 != episode->item || deed->began_ns > episode->noticed_ns)
@@ -35,6 +39,16 @@ const struct deed *deed_behind(const struct explain *explain, const struct episo
         found = deed;
     }
     return found;
+}
+
+void behind_text(const struct explain *explain, const struct episode *episode, struct text *text)
+{
+    const struct deed *deed = deed_behind(explain, episode);
+    if (!deed)
+        return;
+    text_add(text, " The scenario: ");
+    deed_words(explain, deed, text);
+    text_add(text, ".");
 }
 
 /* How long the write blocked the leader: up to the run's end if it never ended. */
@@ -55,10 +69,6 @@ static void write_text(const struct explain *explain, const struct episode *epis
 {
     uint64_t usual_ns = distribution_median(&explain->page.scenario->fsync);
     const char *lost = name_of(explain, episode->lost);
-    if (is_by(deed_behind(explain, episode), &action_disk_full)) {
-        text_add(text, "a disk write of %s failed, and %s stopped", lost, lost);
-        return;
-    }
     if (scene->leads && raft_set_count(&scene->hung) > 1) {
         text_add(text, "disk writes of ");
         names_text(explain, &scene->hung, text);
@@ -70,11 +80,26 @@ static void write_text(const struct explain *explain, const struct episode *epis
         return;
     }
     text_add(text, "a disk write of %s %s %s", lost,
-             scene->write_to_ns == NONE_NS ? "has hung for" : "took",
+             scene->write_to_ns == NONE_NS ? "has hung for"
+             : scene->write_lost           ? "hung for"
+                                           : "took",
              length_text(write_ns(explain, scene)).text);
     if (usual_ns)
         text_add(text, " instead of %s", length_text(usual_ns).text);
     text_add(text, scene->leads ? ", so it commits nothing" : " and blocked it");
+}
+
+/* Records of a kind in the episode, as far as they are kept. */
+static uint32_t count_seen(const struct explain *explain, const struct episode *episode,
+                           enum record_kind kind)
+{
+    uint32_t count = 0;
+    for (uint64_t i = 0; i < explain->watch->seen_count; i++) {
+        const struct seen *seen = watch_seen(explain->watch, i);
+        count += seen && seen->record.kind == kind && seen->record.at_ns >= episode->begin_ns &&
+                 seen->record.at_ns <= episode->end_ns;
+    }
+    return count;
 }
 
 static void transfer_text(const struct explain *explain, const struct episode *episode,
@@ -90,17 +115,16 @@ static void transfer_text(const struct explain *explain, const struct episode *e
     else if (episode->outcome == OUTCOME_ELECTED && episode->leader == scene->heir)
         text_add(text, "%s transferred leadership to %s", lost, heir);
     else
-        text_add(text,
-                 "%s began to transfer leadership to %s, and took no commands until it aborted "
-                 "the transfer",
-                 lost, heir);
+        text_add(text, "%s began to transfer leadership to %s, and took no commands %s", lost, heir,
+                 count_seen(explain, episode, RECORD_TRANSFER_ABORTED)
+                     ? "until it aborted the transfer"
+                     : "meanwhile");
 }
 
 void heir_text(const struct explain *explain, uint32_t at, struct text *text)
 {
     const struct cluster_state *cluster = explain->page.report->run->cluster;
     const struct episode *episode = &explain->page.episodes[at];
-    uint32_t dropped = 0;
     if (episode->cause != CAUSE_TRANSFER)
         return;
     uint32_t heir = explain->watch->scenes[at].heir;
@@ -117,13 +141,10 @@ void heir_text(const struct explain *explain, uint32_t at, struct text *text)
         text_add(text, ".");
         break;
     }
-    for (uint64_t i = 0; i < explain->watch->seen_count; i++) {
-        const struct seen *seen = watch_seen(explain->watch, i);
-        dropped += seen && seen->record.kind == RECORD_PROPOSAL_DROPPED &&
-                   seen->record.at_ns >= episode->begin_ns && seen->record.at_ns <= episode->end_ns;
-    }
+    uint32_t dropped = count_seen(explain, episode, RECORD_PROPOSAL_DROPPED);
     if (dropped)
-        text_add(text, " %s commands were dropped.", short_count(dropped).text);
+        text_add(text, " %s %s dropped.", short_count(dropped).text,
+                 dropped == 1 ? "command was" : "commands were");
 }
 
 void host_text(const struct explain *explain, uint32_t node, struct text *text)
@@ -160,42 +181,132 @@ static void quorum_cause_text(const struct explain *explain, const struct episod
                  deed->action->cause == CAUSE_DISK ? "waited for its disk" : "stopped responding");
     else
         text_add(text, "%s lost its quorum when %s %s", lost, name_of(explain, episode->by),
-                 !scene->by_up    ? "crashed"
+                 !scene->by_up    ? (is_by(deed, &action_stop) ? "was shut down" : "crashed")
                  : scene->by_held ? "stopped responding"
                                   : "could not write to its disk");
 }
 
+static void down_text(const struct explain *explain, const struct episode *episode,
+                      struct text *text)
+{
+    const char *lost = name_of(explain, episode->lost);
+    const struct deed *deed = deed_behind(explain, episode);
+    if (is_by(deed, &action_disk_full))
+        text_add(text, "a disk write of %s failed, and %s stopped", lost, lost);
+    else if (is_by(deed, &action_stop))
+        text_add(text, "%s was shut down", lost);
+    else if (is_by(deed, &action_new_address))
+        text_add(text, "%s restarted under a new address", lost);
+    else
+        text_add(text, "%s crashed", lost);
+}
+
+static void wait_cause_text(const struct explain *explain, const struct episode *episode,
+                            const struct scene *scene, struct text *text)
+{
+    const char *lost = name_of(explain, episode->lost);
+    if (!scene->up)
+        text_add(text, "%s began to wait for a quorum, and later went down", lost);
+    else if (episode->awaited == AWAITED_COMMIT)
+        text_add(text, "%s stopped committing%s", lost,
+                 scene->leads ? ", though it still led" : "");
+    else
+        text_add(text, "%s stopped getting answers from a quorum", lost);
+}
+
+/* The rest of the sentence about a leader that was up and waited for nothing. */
+static const char *fate_words(const struct episode *episode, const struct scene *scene)
+{
+    enum cause cause = episode->cause;
+    bool apart = cause == CAUSE_ISOLATE || cause == CAUSE_PARTITION || cause == CAUSE_LINK;
+    if (scene->paused)
+        return cause_info(CAUSE_PAUSE)->verb;
+    if (!scene->runs || scene->silent)
+        return cause == CAUSE_PAUSE ? "was blocked by a step that took too long" : "was blocked";
+    if (cause == CAUSE_REMOVAL)
+        return cause_info(cause)->verb;
+    if (!scene->quorum)
+        return apart ? cause_info(cause)->verb : "lost its quorum";
+    if (scene->quit)
+        return "stepped down";
+    if (!scene->deposing_term)
+        return "stopped committing";
+    return cause == CAUSE_UNPLANNED || cause == CAUSE_CLOCK ? cause_info(cause)->verb
+                                                            : "was deposed";
+}
+
+/* The cause is the fault that is most likely to blame. The sentence keeps to what the scene shows.
+ */
 void cause_text(const struct explain *explain, uint32_t at, struct text *text)
 {
     const struct episode *episode = &explain->page.episodes[at];
-    const char *lost = name_of(explain, episode->lost);
     if (episode->cause == CAUSE_START) {
         text_add(text, "%s", cause_info(CAUSE_START)->clause);
         return;
     }
     const struct scene *scene = &explain->watch->scenes[at];
-    bool apart = episode->cause == CAUSE_LINK || episode->cause == CAUSE_UNPLANNED;
-    if (episode->cause == CAUSE_DISK)
+    bool helped = scene->quorum && !raft_set_count(&scene->hung);
+    bool writes = scene->silent || raft_set_has(&scene->hung, episode->lost);
+    if (episode->cause == CAUSE_DISK && scene->up && writes)
         write_text(explain, episode, scene, text);
-    else if (episode->awaited == AWAITED_ANSWERS && apart)
-        text_add(text, "%s stopped getting answers from a quorum", lost);
-    else if (episode->awaited && episode->cause == CAUSE_CRASH)
-        text_add(text, "%s began to wait for a quorum, and later went down", lost);
-    else if (episode->cause == CAUSE_PAUSE && !is_by(deed_behind(explain, episode), &action_pause))
-        text_add(text, "%s was blocked by a step that took too long", lost);
-    else if (episode->cause == CAUSE_CRASH && is_by(deed_behind(explain, episode), &action_stop))
-        text_add(text, "%s was shut down", lost);
-    else if (episode->cause == CAUSE_CRASH &&
-             is_by(deed_behind(explain, episode), &action_new_address))
-        text_add(text, "%s restarted under a new address", lost);
-    else if (scene->leads && apart)
-        text_add(text, "%s stopped committing, though it leads", lost);
+    else if (episode->cause == CAUSE_QUORUM && (episode->awaited || !helped))
+        quorum_cause_text(explain, episode, scene, text);
+    else if (episode->awaited)
+        wait_cause_text(explain, episode, scene, text);
+    else if (!scene->up)
+        down_text(explain, episode, text);
     else if (episode->cause == CAUSE_TRANSFER)
         transfer_text(explain, episode, scene, text);
-    else if (episode->cause == CAUSE_QUORUM)
-        quorum_cause_text(explain, episode, scene, text);
     else
-        text_add(text, "%s %s", lost, cause_info(episode->cause)->verb);
+        text_add(text, "%s %s", name_of(explain, episode->lost), fate_words(episode, scene));
+}
+
+uint32_t deposing_campaign(const struct explain *explain, uint32_t at)
+{
+    const struct campaign *first =
+        at ? first_of_term(explain, explain->watch->scenes[at].deposing_term) : NULL;
+    return first && first->at_ns <= explain->page.episodes[at].noticed_ns
+               ? (uint32_t)(first - explain->page.campaigns)
+               : NO_CAMPAIGN;
+}
+
+/* The first campaign of a node since it last heard from a leader, or started. */
+static uint32_t first_of_silence(const struct explain *explain, uint32_t at)
+{
+    const struct campaign *campaigns = explain->page.campaigns;
+    const struct call *call = &explain->watch->calls[at];
+    uint64_t since_ns = call->heard ? call->heard_ns : call->started_ns;
+    uint32_t first = at;
+    for (uint32_t i = at; i-- > 0 && campaigns[i].at_ns >= since_ns;) {
+        if (campaigns[i].node != campaigns[at].node)
+            continue;
+        if (campaigns[i].won && !campaigns[i].prevote)
+            break;
+        first = i;
+    }
+    return first;
+}
+
+void challenger_text(const struct explain *explain, uint32_t at, struct text *text)
+{
+    uint32_t deposing = deposing_campaign(explain, at);
+    if (deposing == NO_CAMPAIGN || explain->page.episodes[at].awaited)
+        return;
+    const struct campaign *campaign = &explain->page.campaigns[deposing];
+    uint32_t first = first_of_silence(explain, deposing);
+    text_add(text, " %s began term %" PRIu64 " at %s", name_of(explain, campaign->node),
+             campaign->term, short_at(campaign->at_ns).text);
+    if (is_forced(campaign)) {
+        text_add(text, campaign->trigger == TRIGGER_FORCED ? ", as the scenario says."
+                                                           : ", as the leader's successor.");
+        return;
+    }
+    if (first != campaign_timed_out(explain, deposing))
+        text_add(text, ", and had campaigned since %s",
+                 short_at(explain->page.campaigns[first].at_ns).text);
+    text_add(text, ".");
+    waited_text(explain, first, text);
+    between_text(explain, first, text);
 }
 
 /* ---- many of them ---- */

@@ -8,12 +8,18 @@
 
 /* "n1 crashed": the cause of an episode, with the write, the follower or the transfer target. */
 void cause_text(const struct explain *explain, uint32_t episode, struct text *text);
+/* The campaign that began the term to which the leader was lost; NO_CAMPAIGN: no term took it. */
+uint32_t deposing_campaign(const struct explain *explain, uint32_t episode);
+/* Which node deposed a leader that worked, and why that node campaigned. */
+void challenger_text(const struct explain *explain, uint32_t episode, struct text *text);
 /* Why a leadership transfer failed, and how many commands were dropped. */
 void heir_text(const struct explain *explain, uint32_t episode, struct text *text);
 /* What is wrong with the program around a node's Raft; nothing if it is sound. */
 void host_text(const struct explain *explain, uint32_t node, struct text *text);
 /* The deed behind an episode; NULL: none. */
 const struct deed *deed_behind(const struct explain *explain, const struct episode *episode);
+/* That deed as a sentence; nothing if there is none. */
+void behind_text(const struct explain *explain, const struct episode *episode, struct text *text);
 /* The most frequent cause of all episodes. */
 void causes_text(const struct explain *explain, struct text *text);
 
@@ -27,11 +33,17 @@ void latency_text(const struct explain *explain, uint32_t finding, struct text *
 
 /* ---- too few voters (quorum.c) ---- */
 
-/* The longest time without a quorum in an episode; NULL: there was none. */
+/* The time without a quorum that explains an episode best; NULL: none does. */
 const struct no_quorum *quorum_missing(const struct explain *explain, uint32_t episode);
-/* "Only n3 of the voters n1 and n3 ran, and 2 are needed." And what kept the others. */
-void quorum_text(const struct explain *explain, const struct no_quorum *missing, struct text *text);
-/* The longest disk write that kept a voter from taking part; 0: none did. */
+/* The one that lasts as far as the run has come; NULL: a quorum is connected. */
+const struct no_quorum *quorum_missing_now(const struct explain *explain);
+/* For how much of an episode no quorum was connected. */
+uint64_t quorum_missing_ns(const struct explain *explain, uint32_t episode);
+/* "Of the voters n1 and n3 only n3 ran, and 2 are needed for a quorum." And what kept the others;
+ * and when, if not in all of the episode (or NO_EPISODE). */
+void quorum_text(const struct explain *explain, const struct no_quorum *missing, uint32_t episode,
+                 struct text *text);
+/* The run's longest disk write, if writes kept a voter from taking part; else 0. */
 uint64_t quorum_slowest_write_ns(const struct explain *explain, const struct no_quorum *missing);
 
 /* ---- lost memory (memory.c) ---- */

@@ -13,30 +13,31 @@ enum { TOLD_FIRST = 2, TOLD_ALL = 6 };
 
 /* ---- what was lost ---- */
 
-const struct campaign *first_of_term(const struct explain *explain, uint64_t term)
+static bool had_asked(const struct explain *explain, const struct campaign *campaign,
+                      uint32_t voter, uint64_t by_ns)
 {
-    for (uint32_t i = 0; i < explain->page.campaign_count; i++) {
-        const struct campaign *campaign = &explain->page.campaigns[i];
-        if (campaign->term == term && !campaign->prevote)
-            return campaign;
-    }
-    return NULL;
+    const struct call *call = &explain->watch->calls[campaign - explain->page.campaigns];
+    for (uint32_t i = call->first; i < call->first + call->count; i++)
+        if (explain->watch->ballots[i].voter == voter)
+            return explain->watch->ballots[i].arrived_ns <= by_ns;
+    return false;
 }
 
-static void rival_text(const struct explain *explain, const struct scene *scene, struct text *text)
+static void rival_text(const struct explain *explain, const struct episode *episode,
+                       const struct scene *scene, struct text *text)
 {
     const struct campaign *first = first_of_term(explain, scene->rival_term);
     const char *rival = name_of(explain, scene->rival);
-    if (first && first->node != scene->rival)
+    if (first && had_asked(explain, first, scene->rival, episode->noticed_ns))
         text_add(text, " %s had asked %s for a vote in term %" PRIu64 " at %s, so %s",
                  name_of(explain, first->node), rival, scene->rival_term,
                  short_at(first->at_ns).text, rival);
-    else if (first)
+    else if (first && first->node == scene->rival && first->at_ns <= episode->noticed_ns)
         text_add(text, " %s had begun term %" PRIu64 " at %s, so it", rival, scene->rival_term,
                  short_at(first->at_ns).text);
     else
         text_add(text, " %s was in term %" PRIu64 ", so it", rival, scene->rival_term);
-    text_add(text, " no longer accepted the leader of term %" PRIu64 ".", scene->term);
+    text_add(text, " no longer accepted the leader of term %" PRIu64 ".", scene->led_term);
 }
 
 static void deposed_text(const struct explain *explain, const struct episode *episode,
@@ -44,7 +45,7 @@ static void deposed_text(const struct explain *explain, const struct episode *ep
 {
     const struct campaign *first = first_of_term(explain, scene->term);
     text_add(text, " It received a message of term %" PRIu64, scene->term);
-    if (first && first->node != episode->lost)
+    if (first && first->node != episode->lost && first->at_ns <= episode->noticed_ns)
         text_add(text, ", which %s had begun", name_of(explain, first->node));
     text_add(text, ", and stepped down, as Raft requires.");
 }
@@ -65,6 +66,17 @@ static void removed_text(const struct explain *explain, const struct episode *ep
                        "process.");
 }
 
+static bool clock_was_changed(const struct explain *explain, const struct episode *episode)
+{
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    for (uint32_t i = 0; i < cluster->deed_count; i++)
+        if (cluster->deeds[i].action->cause == CAUSE_CLOCK &&
+            cluster->deeds[i].began_ns <= episode->noticed_ns &&
+            raft_set_has(&cluster->deeds[i].nodes, episode->lost))
+            return true;
+    return false;
+}
+
 static void scene_text(const struct explain *explain, uint32_t at, struct text *text)
 {
     const struct episode *episode = &explain->page.episodes[at];
@@ -76,20 +88,23 @@ static void scene_text(const struct explain *explain, uint32_t at, struct text *
         removed_text(explain, episode, text);
         return;
     }
+    const struct raft_options *options = &explain->page.scenario->nodes[episode->lost].options;
+    uint64_t quorum_ns = options->quorum_timeout * timer_unit_ns(options);
+    const char *clock = clock_was_changed(explain, episode) ? " by its clock" : "";
     if (scene->leads && !episode->campaign_count && episode->awaited != AWAITED_ANSWERS)
         text_add(text, " Its %s still arrive, so no follower campaigns.", leader_signs(explain));
     else if (scene->quit && scenario_is_kraft(explain->page.scenario))
-        text_add(
-            text, " No majority had fetched from it for %s, so it resigned (check quorum).",
-            length_text(explain->page.scenario->nodes[episode->lost].options.quorum_timeout).text);
+        text_add(text, " No majority had fetched from it for %s%s, so it resigned (check quorum).",
+                 length_text(quorum_ns).text, clock);
     else if (scene->quit)
-        text_add(text, " It had no answers from a quorum for an election timeout, and stepped "
-                       "down (check-quorum).");
-    else if (scene->role != RAFT_LEADER)
+        text_add(text,
+                 " It had no answers from a quorum for %s%s, and stepped down (check-quorum).",
+                 quorum_ns ? length_text(quorum_ns).text : "an election timeout", clock);
+    else if (scene->term > scene->led_term)
         deposed_text(explain, episode, scene, text);
     else if (scene->rival)
-        rival_text(explain, scene, text);
-    else if (!scene->quorum)
+        rival_text(explain, episode, scene, text);
+    else if (!scene->quorum && scene->role == RAFT_LEADER)
         text_add(text, " It still believed that it was the leader, but could not exchange "
                        "messages with a quorum.");
 }
@@ -102,29 +117,24 @@ static uint64_t served_from(const struct explain *explain, uint32_t episode)
 static void lost_line(const struct explain *explain, uint32_t at, struct lines *lines)
 {
     const struct episode *episode = &explain->page.episodes[at];
-    const struct deed *deed = deed_behind(explain, episode);
     const struct no_quorum *missing = quorum_missing(explain, at);
     struct text *text = lines_add(lines, at ? "lost" : "at first");
     if (!at) {
         text_add(text, "The cluster starts without a leader.");
     } else {
         text_add(text, "%s had led since %s. ", name_of(explain, episode->lost),
-                 short_at(served_from(explain, at)).text);
+                 short_at(explain->watch->scenes[at].led_ns).text);
         struct text cause = {0};
         cause_text(explain, at, &cause);
         text_add(text, "At %s %s.", short_at(episode->begin_ns).text, text_of(&cause));
         text_close(&cause);
-        if (deed) {
-            text_add(text, " The scenario: ");
-            deed_words(explain, deed, text);
-            text_add(text, ".");
-        }
+        behind_text(explain, episode, text);
         if (!missing)
             scene_text(explain, at, text);
         heir_text(explain, at, text);
     }
     if (missing)
-        quorum_text(explain, missing, lines_add(lines, "quorum"));
+        quorum_text(explain, missing, at, lines_add(lines, "quorum"));
 }
 
 /* ---- what else the scenario did ---- */
@@ -165,6 +175,25 @@ static void faults_line(const struct explain *explain, uint32_t at, struct lines
 
 /* ---- what its trigger had done before ---- */
 
+/* The campaign that deposed a working leader; NO_CAMPAIGN: none did. */
+static uint32_t trigger_of(const struct explain *explain, uint32_t at)
+{
+    uint32_t deposing = deposing_campaign(explain, at);
+    bool before = deposing != NO_CAMPAIGN &&
+                  explain->page.campaigns[deposing].at_ns <= explain->page.episodes[at].begin_ns;
+    return before ? deposing : NO_CAMPAIGN;
+}
+
+/* The campaign that is told first; NO_CAMPAIGN: none. */
+static uint32_t first_told(const struct explain *explain, uint32_t at)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    uint32_t first = trigger_of(explain, at);
+    if (first == NO_CAMPAIGN && episode->campaign_count)
+        first = episode->campaign_first;
+    return first == NO_CAMPAIGN ? first : campaign_timed_out(explain, first);
+}
+
 /* Campaigns of a node that no episode counts, between the last episode and this one. */
 static uint32_t earlier(const struct explain *explain, uint32_t at, uint32_t node, uint32_t *first,
                         struct answers *answers)
@@ -173,7 +202,7 @@ static uint32_t earlier(const struct explain *explain, uint32_t at, uint32_t nod
     uint32_t count = 0;
     for (uint32_t i = 0; i < explain->page.campaign_count; i++) {
         const struct campaign *campaign = &explain->page.campaigns[i];
-        if (campaign->node != node || campaign->episode != UINT32_MAX ||
+        if (campaign->node != node || campaign->episode != UINT32_MAX || campaign->won ||
             campaign->at_ns < from_ns || campaign->at_ns > explain->page.episodes[at].begin_ns)
             continue;
         if (!count++)
@@ -185,12 +214,11 @@ static uint32_t earlier(const struct explain *explain, uint32_t at, uint32_t nod
 
 static void earlier_line(const struct explain *explain, uint32_t at, struct lines *lines)
 {
-    const struct episode *episode = &explain->page.episodes[at];
     struct answers answers = {{0}, 0};
-    uint32_t first = 0;
-    if (!at || !episode->campaign_count)
+    uint32_t first = first_told(explain, at);
+    if (!at || first == NO_CAMPAIGN)
         return;
-    uint32_t node = explain->page.campaigns[episode->campaign_first].node;
+    uint32_t node = explain->page.campaigns[first].node;
     uint32_t count = earlier(explain, at, node, &first, &answers);
     if (!count)
         return;
@@ -199,7 +227,7 @@ static void earlier_line(const struct explain *explain, uint32_t at, struct line
     text_add(text, "%s had campaigned %s time%s since %s without success, while a leader served",
              name_of(explain, node), short_count(count).text, count == 1 ? "" : "s",
              short_at(campaign->at_ns).text);
-    if (!campaign->prevote)
+    if (!campaign->prevote && count > 1)
         text_add(text, ", each time in a higher term");
     text_add(text, ". Of its %s requests: ", short_count(answers.all).text);
     answers_text(&answers, text);
@@ -211,14 +239,15 @@ static void earlier_line(const struct explain *explain, uint32_t at, struct line
 static void noticed_line(const struct explain *explain, uint32_t at, struct lines *lines)
 {
     const struct episode *episode = &explain->page.episodes[at];
-    if (!episode->campaign_count) {
+    uint32_t first = first_told(explain, at);
+    if (first == NO_CAMPAIGN) {
         text_add(lines_add(lines, "noticed"), "No node campaigned.");
         return;
     }
-    uint32_t first = episode->campaign_first;
     const struct campaign *campaign = &explain->page.campaigns[first];
+    bool deposed = trigger_of(explain, at) != NO_CAMPAIGN;
     bool before = at && campaign->at_ns <= episode->begin_ns;
-    struct text *text = lines_add(lines, before ? "trigger" : "noticed");
+    struct text *text = lines_add(lines, deposed ? "trigger" : "noticed");
     timeout_text(explain, first, text);
     if (at && !before)
         text_add(text, " That is %s after the loss.",
@@ -226,9 +255,13 @@ static void noticed_line(const struct explain *explain, uint32_t at, struct line
     wait_text(explain, wait_before(explain, first), text);
     if (before)
         between_text(explain, first, text);
-    if (before && (!campaign->prevote || campaign->won))
-        text_add(text, " Its campaign began a new term, and a node that receives a higher term "
-                       "stops following its leader.");
+    if (deposed)
+        text_add(text,
+                 " %s began a new term, and a node that receives a higher term stops following its "
+                 "leader.",
+                 campaign->prevote ? "It won the pre-vote and" : "Its campaign");
+    else if (before && episode->cause != CAUSE_TRANSFER)
+        text_add(text, " That campaign was under way when the leader was lost.");
 }
 
 /* ---- the campaigns ---- */
@@ -252,24 +285,28 @@ static void rest_line(const struct explain *explain, const uint32_t *told, uint3
 {
     struct answers answers = {{0}, 0};
     uint32_t failures[FAILURE_COUNT] = {0}, ended = 0;
+    uint64_t term = 0;
     for (uint32_t i = 0; i < count; i++) {
         const struct campaign *campaign = &explain->page.campaigns[told[i]];
         answers_add(explain, told[i], &answers);
         failures[campaign->failure]++;
         ended += campaign->ended && !campaign->won;
+        term = campaign->prevote ? term : max_u64(term, campaign->term);
     }
     struct text *text = lines_add(lines, "..");
-    text_add(text, "%s more campaign%s, up to term %" PRIu64 ", %s failed (",
-             short_count(count).text, count == 1 ? "" : "s",
-             explain->page.campaigns[told[count - 1]].term, short_count(ended).text);
+    text_add(text, "%s more %s%s", short_count(count).text, term ? "campaign" : "pre-vote",
+             count == 1 ? "" : "s");
+    if (term)
+        text_add(text, ", up to term %" PRIu64, term);
+    text_add(text, ", %s failed", short_count(ended).text);
     bool any = false;
     for (uint32_t i = FAILURE_NONE + 1; i < FAILURE_COUNT; i++) {
         if (failures[i])
-            text_add(text, "%s%s: %s", any ? "; " : "", failure_words((enum failure)i),
+            text_add(text, "%s%s: %s", any ? "; " : " (", failure_words((enum failure)i),
                      short_count(failures[i]).text);
         any |= failures[i] > 0;
     }
-    text_add(text, "). Of their %s requests: ", short_count(answers.all).text);
+    text_add(text, "%s. Of their %s requests: ", any ? ")" : "", short_count(answers.all).text);
     answers_text(&answers, text);
     text_add(text, ".");
 }
@@ -322,7 +359,8 @@ static void missing_lines(const struct explain *explain, uint32_t first, uint32_
             const struct campaign *campaign = &explain->page.campaigns[i];
             if (campaign->node != id || campaign->won)
                 continue;
-            uint32_t votes = raft_set_count(&campaign->votes);
+            struct raft_set voters = votes_of(explain, i);
+            uint32_t votes = raft_set_count(&voters);
             most = votes > most ? votes : most;
             needed = campaign->voters / 2 + 1;
             campaigns++;
@@ -332,8 +370,8 @@ static void missing_lines(const struct explain *explain, uint32_t first, uint32_
             continue;
         struct text *text = lines_add(lines, told++ ? "" : "missing");
         text_add(text,
-                 "%s: %s campaign%s, never more than %u of the %u votes that it needs. %s "
-                 "requests: ",
+                 "%s: %s campaign%s without success, with never more than %u of the %u votes that "
+                 "it needs. %s requests: ",
                  name_of(explain, id), short_count(campaigns).text, campaigns == 1 ? "" : "s", most,
                  needed, short_count(answers.all).text);
         answers_text(&answers, text);
@@ -342,6 +380,20 @@ static void missing_lines(const struct explain *explain, uint32_t first, uint32_
 }
 
 /* ---- what ended it ---- */
+
+static void elected_text(const struct explain *explain, const struct episode *episode,
+                         struct text *text)
+{
+    uint64_t committed_ns = first_commit_ns(explain, episode);
+    text_add(text, "%s was elected in term %" PRIu64 " at %s", name_of(explain, episode->leader),
+             episode->term, short_at(episode->elected_ns).text);
+    if (committed_ns)
+        text_add(text, ", and committed its first entry at %s", short_at(committed_ns).text);
+    text_add(text, ".");
+    if (committed_ns != episode->end_ns)
+        text_add(text, " It counts as a working leader from %s on.",
+                 short_at(episode->end_ns).text);
+}
 
 static void ended_line(const struct explain *explain, uint32_t at, struct lines *lines)
 {
@@ -363,28 +415,23 @@ static void ended_line(const struct explain *explain, uint32_t at, struct lines 
         text_add(text, "%s resumed as leader at %s, without an election.",
                  name_of(explain, episode->leader), short_at(episode->end_ns).text);
     else
-        text_add(text,
-                 "%s was elected in term %" PRIu64 " at %s, and committed its first entry at %s.",
-                 name_of(explain, episode->leader), episode->term,
-                 short_at(episode->elected_ns).text, short_at(episode->end_ns).text);
+        elected_text(explain, episode, text);
 }
 
+/* Of the time from the first candidacy to the election. Each term lasts until the next begins. */
 static uint64_t time_in_failed_terms(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
     const struct term_begun *terms;
     uint32_t count = measures_terms(explain->page.report->run->measures, &terms);
-    uint64_t first_ns = NONE_NS, won_ns = episode->end_ns;
-    for (uint32_t i = 0; i < count; i++) {
-        if (terms[i].episode != at)
-            continue;
-        if (term_failed(&terms[i]) && terms[i].at_ns < first_ns)
-            first_ns = terms[i].at_ns;
-        if (terms[i].term == episode->term)
-            won_ns = terms[i].at_ns;
+    uint64_t sum_ns = 0;
+    for (uint32_t i = 0; i + 1 < count; i++) {
+        uint64_t from_ns = max_u64(terms[i].at_ns, episode->prevote_ns);
+        uint64_t to_ns = min_u64(terms[i + 1].at_ns, episode->elected_ns);
+        if (term_failed(&terms[i]) && terms[i].term < episode->term && to_ns > from_ns)
+            sum_ns += to_ns - from_ns;
     }
-    first_ns = first_ns < episode->begin_ns ? episode->begin_ns : first_ns;
-    return first_ns < won_ns ? won_ns - first_ns : 0;
+    return sum_ns;
 }
 
 static void time_line(const struct explain *explain, uint32_t at, struct lines *lines)
@@ -393,10 +440,13 @@ static void time_line(const struct explain *explain, uint32_t at, struct lines *
     if (episode->outcome != OUTCOME_ELECTED)
         return;
     struct text *text = lines_add(lines, "time");
-    uint64_t failed_ns = time_in_failed_terms(explain, at);
-    bool vain = episode->detect_ns > explain->page.campaigns[episode->campaign_first].at_ns;
+    /* With a time without a quorum among them, the phases are sums and have no instants. */
+    bool parted = episode->quorum_ns > episode->begin_ns;
+    uint64_t failed_ns = parted ? 0 : time_in_failed_terms(explain, at);
+    uint32_t first = first_told(explain, at);
+    bool vain = first != NO_CAMPAIGN && episode->detect_ns > explain->page.campaigns[first].at_ns;
     text_add(text, "%s = ", length_text(episode->end_ns - episode->begin_ns).text);
-    if (episode->quorum_ns > episode->begin_ns)
+    if (parted)
         text_add(text, "%s without a quorum + ",
                  length_text(episode->quorum_ns - episode->begin_ns).text);
     text_add(text, "%s until the first campaign%s",
@@ -409,8 +459,8 @@ static void time_line(const struct explain *explain, uint32_t at, struct lines *
              length_text(episode->elected_ns - episode->prevote_ns).text);
     if (failed_ns)
         text_add(text, " (%s of it in terms with no leader)", length_text(failed_ns).text);
-    text_add(text, " + %s until it committed.",
-             length_text(episode->end_ns - episode->elected_ns).text);
+    text_add(text, " + %s until it %s.", length_text(episode->end_ns - episode->elected_ns).text,
+             first_commit_ns(explain, episode) == episode->end_ns ? "committed" : "worked");
 }
 
 void episode_lines(const struct explain *explain, uint32_t at, struct lines *lines)
@@ -435,7 +485,8 @@ void idle_lines(const struct explain *explain, struct lines *lines)
 {
     for (uint32_t id = 1; id <= explain->page.scenario->node_count; id++) {
         struct answers answers = {{0}, 0};
-        uint64_t from_ns = 0, to_ns = 0, first_term = 0, last_term = 0;
+        uint64_t from_ns = 0, to_ns = 0, first_term = 0,
+                 last_term = 0; /* pre-votes begin no term */
         const struct wait *wait = NULL;
         uint32_t count = 0;
         for (uint32_t i = 0; i < explain->page.campaign_count; i++) {
@@ -443,22 +494,26 @@ void idle_lines(const struct explain *explain, struct lines *lines)
             if (campaign->node != id || campaign->episode != UINT32_MAX || campaign->won)
                 continue;
             wait = wait ? wait : wait_before(explain, i);
-            from_ns = count ? from_ns : campaign->at_ns;
-            first_term = count++ ? first_term : campaign->term;
+            from_ns = count++ ? from_ns : campaign->at_ns;
             to_ns = campaign->at_ns;
-            last_term = campaign->term;
+            last_term = campaign->prevote ? last_term : campaign->term;
+            first_term = first_term ? first_term : last_term;
             answers_add(explain, i, &answers);
         }
         if (!count)
             continue;
         struct text *text = lines_add(lines, name_of(explain, id));
-        text_add(text, "campaigned %s time%s without success", short_count(count).text,
+        text_add(text, "%s %s time%s without success",
+                 last_term ? "campaigned" : "asked for pre-votes", short_count(count).text,
                  count == 1 ? "" : "s");
         if (count == 1)
-            text_add(text, ", at %s, in term %" PRIu64, short_at(from_ns).text, first_term);
+            text_add(text, ", at %s", short_at(from_ns).text);
         else
-            text_add(text, ", from %s to %s, in terms %" PRIu64 " to %" PRIu64,
-                     short_at(from_ns).text, short_at(to_ns).text, first_term, last_term);
+            text_add(text, ", from %s to %s", short_at(from_ns).text, short_at(to_ns).text);
+        if (first_term < last_term)
+            text_add(text, ", in terms %" PRIu64 " to %" PRIu64, first_term, last_term);
+        else if (last_term)
+            text_add(text, ", in term %" PRIu64, last_term);
         text_add(text, ". Of its %s requests: ", short_count(answers.all).text);
         answers_text(&answers, text);
         text_add(text, ".");

@@ -120,28 +120,50 @@ static void failures_text(const struct explain *explain, uint32_t at, struct tex
                  failure_words((enum failure)most));
 }
 
-/* A leader that was removed, or waits for its disk, may still send heartbeats: as long as they
- * arrive, no follower campaigns. */
-static void noticed_text(const struct explain *explain, uint32_t at, struct text *text)
+/* The campaign that ended the detection: NO_CAMPAIGN if the phase is a sum of several times. */
+static uint32_t detecting_campaign(const struct explain *explain, const struct episode *episode)
 {
-    const struct episode *episode = &explain->page.episodes[at];
-    const struct restart *restart = &explain->watch->calls[episode->campaign_first].restart;
-    uint64_t detect_ns = episode->detect_ns - episode->quorum_ns;
-    text_add(text, " Detection took %s of it: ", length_text(detect_ns).text);
-    if (restart->how == RESTART_HEARD && restart->who == episode->lost &&
-        restart->at_ns > episode->quorum_ns + detect_ns / 2)
-        text_add(text, "%s sent %s until %s.", name_of(explain, episode->lost),
-                 leader_signs(explain), short_at(restart->at_ns).text);
-    else if (restart->at_ns > episode->quorum_ns + detect_ns / 2)
-        text_add(text, "the first election timeout to run out began only at %s.",
-                 short_at(restart->at_ns).text);
-    else
-        text_add(text, "the %s.",
-                 restart->how == RESTART_HEARD ? follower_timeout(explain) : "election timeout");
+    for (uint32_t i = episode->campaign_first;
+         i < episode->campaign_first + episode->campaign_count; i++)
+        if (explain->page.campaigns[i].at_ns == episode->detect_ns)
+            return i;
+    return NO_CAMPAIGN;
 }
 
-/* The part of an elected leader's episode that took most of it. */
-static void phase_text(const struct explain *explain, uint32_t at, struct text *text)
+/* A leader that was removed, or waits for its disk, may still send heartbeats: as long as they
+ * arrive, no follower campaigns. */
+static void detection_text(const struct explain *explain, uint32_t at, const char *whole,
+                           struct text *text)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    uint64_t detect_ns = episode->detect_ns - episode->quorum_ns;
+    uint32_t campaign = detecting_campaign(explain, episode);
+    text_add(text, " Detection took %s of %s", length_text(detect_ns).text, whole);
+    if (campaign == NO_CAMPAIGN || is_forced(&explain->page.campaigns[campaign])) {
+        text_add(text, ".");
+        return;
+    }
+    const struct call *call = &explain->watch->calls[campaign];
+    const char *timeout = timeout_name(call);
+    if (detect_ns <= call->high * call->unit_ns &&
+        call->restart.at_ns <= episode->quorum_ns + detect_ns / 2)
+        text_add(text, ": the %s.", timeout);
+    else if (call->heard == episode->lost && call->heard_ns > episode->quorum_ns + detect_ns / 2)
+        text_add(text, ": %s of %s arrived until %s.", leader_signs(explain),
+                 name_of(explain, episode->lost), short_at(call->heard_ns).text);
+    else if (timer_ran_as_drawn(explain, campaign))
+        text_add(text, ": the %s of %s began only at %s.", timeout,
+                 name_of(explain, explain->page.campaigns[campaign].node),
+                 short_at(call->restart.at_ns).text);
+    else if (call->polled && call->blocked_to_ns <= call->restart.at_ns)
+        text_add(text, ": followers look for a silent leader only once in each election timeout.");
+    else
+        text_add(text, ".");
+}
+
+/* The part of an elected leader's episode that took most of it; `whole` names the episode. */
+static void phase_text(const struct explain *explain, uint32_t at, const char *whole,
+                       struct text *text)
 {
     const struct episode *episode = &explain->page.episodes[at];
     uint64_t all_ns = episode->end_ns - episode->begin_ns;
@@ -150,16 +172,27 @@ static void phase_text(const struct explain *explain, uint32_t at, struct text *
     if (episode->outcome != OUTCOME_ELECTED)
         return;
     if ((episode->quorum_ns - episode->begin_ns) * 2 > all_ns)
-        text_add(text, " For %s of it no quorum of voters was connected.",
-                 length_text(episode->quorum_ns - episode->begin_ns).text);
+        text_add(text, " For %s of %s no quorum of voters was connected.",
+                 length_text(episode->quorum_ns - episode->begin_ns).text, whole);
     else if (detect_ns * 2 > all_ns)
-        noticed_text(explain, at, text);
+        detection_text(explain, at, whole, text);
     else if (commit_ns * 2 > all_ns)
-        text_add(text, " The new leader needed %s of it to commit its first entry.",
-                 length_text(commit_ns).text);
+        text_add(text, " The new leader needed %s of %s to %s.", length_text(commit_ns).text, whole,
+                 first_commit_ns(explain, episode) == episode->end_ns ? "commit its first entry"
+                                                                      : "begin to work");
     else
-        text_add(text, " The election took %s of it, from the first campaign on.",
-                 length_text(episode->elected_ns - episode->detect_ns).text);
+        text_add(text, " The election took %s of %s%s.",
+                 length_text(episode->elected_ns - episode->detect_ns).text, whole,
+                 episode->quorum_ns > episode->begin_ns ? "" : ", from the first campaign on");
+}
+
+/* Is a missing quorum all that needs to be said of an episode? */
+static bool quorum_explains(const struct explain *explain, uint32_t at)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    if (episode->outcome == OUTCOME_OPEN)
+        return quorum_missing_now(explain) != NULL;
+    return quorum_missing_ns(explain, at) * 2 >= episode->end_ns - episode->begin_ns;
 }
 
 static void episode_text(const struct explain *explain, uint32_t at, struct text *text)
@@ -179,18 +212,23 @@ static void episode_text(const struct explain *explain, uint32_t at, struct text
         text_add(text, "; %s %s %s later.", name_of(explain, episode->leader),
                  episode->leader == episode->lost ? "became leader again" : "took over",
                  length_text(lasted_ns(explain->page.report->run, episode)).text);
+    size_t said = text->count;
     const struct no_quorum *missing = quorum_missing(explain, at);
     if (missing) {
         text_add(text, " ");
-        quorum_text(explain, missing, text);
-        return;
+        quorum_text(explain, missing, at, text);
+        if (quorum_explains(explain, at))
+            return;
+    } else if (episode->awaited) {
+        behind_text(explain, episode, text);
     }
+    challenger_text(explain, at, text);
     if (at && explain->watch->scenes[at].leads && !episode->campaign_count &&
         episode->awaited != AWAITED_ANSWERS)
         text_add(text, " %s still sends %s, so no follower campaigns.",
                  name_of(explain, episode->lost), leader_signs(explain));
     heir_text(explain, at, text);
-    phase_text(explain, at, text);
+    phase_text(explain, at, text->count > said ? "the outage" : "it", text);
     struct text split = {0};
     if (split_text(explain, at, &split))
         text_add(text, " %s", text_of(&split));

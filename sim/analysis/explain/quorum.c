@@ -6,27 +6,48 @@
 
 /* ---- watching ---- */
 
-/* The most running voters that one of them exchanges messages with. True: some voter reaches a
- * quorum, as in `quorum_ns` of an episode. */
-static bool find_most(const struct cluster_state *cluster, struct raft_set *running,
-                      struct raft_set *most)
+/* Who runs now, and the most voters that one of them exchanges messages with. True: some voter
+ * reaches a quorum, as in `quorum_ns` of an episode. */
+static bool survey(const struct cluster_state *cluster, struct no_quorum *now)
 {
     uint32_t count = 0;
     bool connected = false;
-    *running = *most = (struct raft_set){{0}};
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        const struct node_state *node = cluster->nodes[id];
         struct raft_set reached;
-        if (!is_voter(cluster, id) || !node_runs(cluster, id))
+        if (node->running || world_of(cluster)->nodes[id].exited) /* it ran until it was removed */
+            raft_set_add(&now->up, id);
+        if (!is_voter(cluster, id) || !node->running)
             continue;
-        raft_set_add(running, id);
+        if (node_is_paused(node))
+            raft_set_add(&now->paused, id);
+        else if (node->held && node->disk.hung && (node->disk.holds_node || node->blocked))
+            raft_set_add(&now->writing, id);
+        if (node->held)
+            continue;
+        raft_set_add(&now->running, id);
         uint32_t reaches = health_reach(cluster, id, true, &reached);
         connected |= members_quorum(health_members(cluster, id), &reached);
         if (reaches <= count)
             continue;
         count = reaches;
-        *most = reached;
+        now->most = reached;
+        now->hub = id;
     }
     return connected;
+}
+
+static bool same_set(const struct raft_set *a, const struct raft_set *b)
+{
+    return memcmp(a, b, sizeof *a) == 0;
+}
+
+static bool same_state(const struct no_quorum *a, const struct no_quorum *b)
+{
+    return same_set(&a->members.voters, &b->members.voters) && same_set(&a->up, &b->up) &&
+           same_set(&a->running, &b->running) && same_set(&a->most, &b->most) &&
+           same_set(&a->paused, &b->paused) && same_set(&a->writing, &b->writing) &&
+           a->hub == b->hub;
 }
 
 static void watch_members(struct watch *watch, const struct cluster_state *cluster)
@@ -46,98 +67,112 @@ static void watch_members(struct watch *watch, const struct cluster_state *clust
     }
 }
 
-/* Only a write that outlasts the shortest election timeout hangs. */
-static void watch_write(struct watch *watch, const struct cluster_state *cluster, uint32_t node)
-{
-    const struct disk *disk = &cluster->nodes[node]->disk;
-    if (!disk->hung)
-        return;
-    watch->slow_writes = make_room(watch->slow_writes, &watch->slow_write_room,
-                                   watch->slow_write_count + 1u, sizeof *watch->slow_writes);
-    watch->slow_writes[watch->slow_write_count++] =
-        (struct slow_write){.node = node, .from_ns = disk->began_ns, .to_ns = cluster->now_ns};
-}
-
-/* What happens at one instant is told together. */
 void quorum_watch(struct watch *watch, const struct cluster_state *cluster,
                   const struct record *record)
 {
-    const uint8_t *kinds = KINDS(RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED,
-                                 RECORD_LINKS, RECORD_MEMBERS, RECORD_SERVING);
-    struct raft_set running, most;
     watch_members(watch, cluster);
-    if (record->kind == RECORD_DURABLE)
-        watch_write(watch, cluster, record->node);
-    if (!kinds_have(kinds, record->kind))
-        return;
-    bool connected = find_most(cluster, &running, &most), was = watch->connected;
-    struct no_quorum *missing =
-        watch->no_quorum_count ? &watch->no_quorums[watch->no_quorum_count - 1] : NULL;
-    watch->connected = connected;
-    if (connected && missing && !was)
-        missing->to_ns = record->at_ns;
-    if (connected || (!was && missing && missing->from_ns != record->at_ns))
-        return;
-    if (was || !missing) {
-        watch->no_quorums = make_room(watch->no_quorums, &watch->no_quorum_room,
-                                      watch->no_quorum_count + 1u, sizeof *watch->no_quorums);
-        missing = &watch->no_quorums[watch->no_quorum_count++];
+    const struct disk *disk = &cluster->nodes[record->node]->disk;
+    if (record->kind == RECORD_DURABLE && disk->hung) {
+        watch->slow_write_count++;
+        watch->slowest_write_ns = max_u64(watch->slowest_write_ns, record->at_ns - disk->began_ns);
     }
-    *missing = (struct no_quorum){.from_ns = record->at_ns,
-                                  .to_ns = NONE_NS,
-                                  .members = cluster->members,
-                                  .running = running,
-                                  .most = most};
-    for (uint32_t id = 1; id <= cluster->node_count; id++) {
-        if (cluster->nodes[id]->running ||
-            world_of(cluster)->nodes[id].exited) /* it ran until it was removed */
-            raft_set_add(&missing->up, id);
-        if (cluster->nodes[id]->disk.holds_node || cluster->nodes[id]->blocked)
-            raft_set_add(&missing->writing, id);
-    }
+    watch->stirred |= kinds_have(KINDS(RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED,
+                                       RECORD_RESUMED, RECORD_LINKS, RECORD_MEMBERS, RECORD_SERVING,
+                                       RECORD_DISK_HUNG, RECORD_ACTION_BEGIN, RECORD_ACTION_END),
+                                 record->kind);
 }
 
-/* The longest one of the episode. Together they must explain its length: one lasts a quarter of it,
- * or all of them half. */
+void quorum_review(struct watch *watch, const struct cluster_state *cluster)
+{
+    if (!watch->stirred)
+        return;
+    struct no_quorum *last =
+        watch->connected ? NULL : &watch->no_quorums[watch->no_quorum_count - 1];
+    struct no_quorum now = {.from_ns = last ? last->from_ns : cluster->now_ns,
+                            .since_ns = cluster->now_ns,
+                            .to_ns = NONE_NS,
+                            .members = cluster->members};
+    watch->stirred = false;
+    watch->connected = survey(cluster, &now);
+    if (last && !watch->connected && same_state(last, &now))
+        return;
+    if (last)
+        last->to_ns = cluster->now_ns;
+    if (watch->connected)
+        return;
+    watch->no_quorums = make_room(watch->no_quorums, &watch->no_quorum_room,
+                                  watch->no_quorum_count + 1u, sizeof *watch->no_quorums);
+    watch->no_quorums[watch->no_quorum_count++] = now;
+}
+
+const struct no_quorum *quorum_missing_now(const struct explain *explain)
+{
+    const struct watch *watch = explain->watch;
+    return watch->connected ? NULL : &watch->no_quorums[watch->no_quorum_count - 1];
+}
+
+/* How much of the episode lies between the two times. */
+static uint64_t part_of(const struct explain *explain, uint32_t at, uint64_t from_ns,
+                        uint64_t to_ns)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    from_ns = max_u64(from_ns, episode->begin_ns);
+    to_ns = min_u64(to_ns, episode->begin_ns + lasted_ns(explain->page.report->run, episode));
+    return to_ns > from_ns ? to_ns - from_ns : 0;
+}
+
+uint64_t quorum_missing_ns(const struct explain *explain, uint32_t at)
+{
+    uint64_t all_ns = 0;
+    for (uint32_t i = 0; i < explain->watch->no_quorum_count; i++)
+        all_ns += part_of(explain, at, explain->watch->no_quorums[i].since_ns,
+                          explain->watch->no_quorums[i].to_ns);
+    return all_ns;
+}
+
+/* When a quorum was connected again after this state; NONE_NS: never. */
+static uint64_t regained_ns(const struct watch *watch, const struct no_quorum *missing)
+{
+    const struct no_quorum *end = watch->no_quorums + watch->no_quorum_count;
+    while (missing + 1 < end && missing[1].from_ns == missing->from_ns)
+        missing++;
+    return missing->to_ns;
+}
+
+/* The longest state of the episode's longest time without a quorum; NULL: it had none. */
+static const struct no_quorum *longest_missing(const struct explain *explain, uint32_t at)
+{
+    const struct no_quorum *all = explain->watch->no_quorums, *found = NULL;
+    uint64_t longest_ns = 0, state_ns = 0, whole_ns = 0;
+    for (uint32_t i = 0; i < explain->watch->no_quorum_count; i++) {
+        if (i == 0 || all[i].from_ns != all[i - 1].from_ns)
+            whole_ns = part_of(explain, at, all[i].from_ns, regained_ns(explain->watch, &all[i]));
+        uint64_t part_ns = part_of(explain, at, all[i].since_ns, all[i].to_ns);
+        if (whole_ns < longest_ns || (whole_ns == longest_ns && part_ns <= state_ns))
+            continue;
+        found = &all[i];
+        longest_ns = whole_ns;
+        state_ns = part_ns;
+    }
+    return found;
+}
+
+/* The state that has lasted to the end of the run for an election timeout or more; else the
+ * longest, if the quorum was missing for a quarter of the episode. */
 const struct no_quorum *quorum_missing(const struct explain *explain, uint32_t at)
 {
-    enum { PART = 4, PART_OF_ALL = 2 };
+    enum { PART = 4 };
     const struct episode *episode = &explain->page.episodes[at];
-    const struct no_quorum *longest = NULL;
-    uint64_t longest_ns = 0, all_ns = 0, lasted = lasted_ns(explain->page.report->run, episode);
-    for (uint32_t i = 0; i < explain->watch->no_quorum_count; i++) {
-        const struct no_quorum *one = &explain->watch->no_quorums[i];
-        uint64_t from_ns = one->from_ns > episode->begin_ns ? one->from_ns : episode->begin_ns;
-        uint64_t last_ns = explain->page.report->run->simulated_ns;
-        uint64_t to_ns = one->to_ns < episode->end_ns ? one->to_ns : episode->end_ns;
-        to_ns = to_ns < last_ns ? to_ns : last_ns;
-        all_ns += to_ns > from_ns ? to_ns - from_ns : 0;
-        if (to_ns <= from_ns || to_ns - from_ns <= longest_ns)
-            continue;
-        longest = one;
-        longest_ns = to_ns - from_ns;
-    }
-    return longest_ns * PART >= lasted || all_ns * PART_OF_ALL >= lasted ? longest : NULL;
+    const struct no_quorum *now = quorum_missing_now(explain);
+    if (now && episode->outcome == OUTCOME_OPEN &&
+        part_of(explain, at, now->since_ns, NONE_NS) >= longest_timeout_ns(explain->page.scenario))
+        return now;
+    bool explains =
+        quorum_missing_ns(explain, at) * PART >= lasted_ns(explain->page.report->run, episode);
+    return explains ? longest_missing(explain, at) : NULL;
 }
 
 /* ---- in words ---- */
-
-/* The last deed that kept a voter from the others at that time. */
-static const struct deed *deed_between(const struct explain *explain,
-                                       const struct no_quorum *missing, uint32_t voter)
-{
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
-    uint32_t other = raft_set_next(&missing->most, 0);
-    bool runs = raft_set_has(&missing->running, voter);
-    for (uint32_t i = cluster->deed_count; i-- > 0;) {
-        const struct deed *deed = &cluster->deeds[i];
-        bool lasts = deed->began_ns <= missing->from_ns && deed->end_ns > missing->from_ns;
-        bool parts = deed_covers(deed, voter, other) || deed_covers(deed, other, voter);
-        if (deed->action->end && lasts && (runs ? parts : raft_set_has(&deed->nodes, voter)))
-            return deed;
-    }
-    return NULL;
-}
 
 /* The last change of members that named the node before it lost its vote. */
 static const struct deed *deed_removing(const struct explain *explain,
@@ -159,7 +194,7 @@ static void joined_text(const struct explain *explain, const struct no_quorum *m
     struct raft_set joined = {{0}};
     for (uint32_t i = 0; i < explain->watch->membership_count; i++) {
         const struct membership *membership = &explain->watch->memberships[i];
-        if (membership->at_ns > missing->from_ns)
+        if (membership->at_ns > missing->since_ns)
             continue;
         (membership->votes ? raft_set_add : raft_set_remove)(&joined, membership->node);
     }
@@ -178,7 +213,7 @@ static void removed_text(const struct explain *explain, const struct no_quorum *
     for (uint32_t i = 0; i < explain->watch->membership_count; i++) {
         const struct membership *membership = &explain->watch->memberships[i];
         const struct deed *deed = deed_removing(explain, membership);
-        if (membership->votes || membership->at_ns > missing->from_ns ||
+        if (membership->votes || membership->at_ns > missing->since_ns ||
             members_vote(&missing->members, membership->node))
             continue;
         text_add(text, " %s has had no vote since %s", name_of(explain, membership->node),
@@ -198,25 +233,82 @@ static void removed_text(const struct explain *explain, const struct no_quorum *
 }
 
 /* Why a voter was missing. */
+enum absent {
+    ABSENT_UNSTARTED,
+    ABSENT_PANICKED,
+    ABSENT_DOWN,
+    ABSENT_CUT,
+    ABSENT_PAUSED,
+    ABSENT_WRITING,
+    ABSENT_SLOW
+};
+
 struct absence {
-    const char *how;
+    enum absent how;
     const struct deed *deed; /* NULL: not the scenario's doing */
 };
+
+/* Is the deed one that makes a voter miss in this way? */
+static bool causes(const struct deed *deed, enum absent how, uint32_t voter, uint32_t hub)
+{
+    const struct action *action = deed->action;
+    if (how == ABSENT_CUT)
+        return deed->turns && (deed_covers(deed, voter, hub) || deed_covers(deed, hub, voter));
+    if (!raft_set_has(&deed->nodes, voter))
+        return false;
+    if (how == ABSENT_DOWN)
+        return action->cause == CAUSE_CRASH || action == &action_disk_full;
+    if (how == ABSENT_WRITING)
+        return deed_slows_disk(deed);
+    return action == (how == ABSENT_PAUSED ? &action_pause : &action_slow);
+}
+
+/* A write or a step blocks its node an election timeout after its beginning, when the deed that
+ * slowed it may be over. */
+static const struct deed *deed_of_absence(const struct explain *explain,
+                                          const struct no_quorum *missing, uint32_t voter,
+                                          enum absent how)
+{
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    uint64_t late_ns = how >= ABSENT_WRITING ? cluster->shortest_timeout_ns : 0;
+    for (uint32_t i = cluster->deed_count; i-- > 0;) {
+        const struct deed *deed = &cluster->deeds[i];
+        if (deed_lasts_in(deed, missing->since_ns - min_u64(missing->since_ns, late_ns),
+                          missing->since_ns) &&
+            causes(deed, how, voter, missing->hub))
+            return deed;
+    }
+    return NULL;
+}
 
 static struct absence absence_of(const struct explain *explain, const struct no_quorum *missing,
                                  uint32_t id)
 {
     const struct node *node = &world_of(explain->page.report->run->cluster)->nodes[id];
-    bool up = raft_set_has(&missing->up, id);
-    return (struct absence){
-        .how = node->state.incarnation == 0 ? "never started"
-               : !up && node->panicked ? "down: its log lacks committed entries, so it panicked"
-               : !up                   ? "down"
-               : raft_set_has(&missing->running, id) ? "cut off"
-               : raft_set_has(&missing->writing, id) ? "blocked by disk writes"
-                                                     : "paused",
-        .deed = deed_between(explain, missing, id),
-    };
+    if (node->state.incarnation == 0)
+        return (struct absence){ABSENT_UNSTARTED, NULL};
+    enum absent how = !raft_set_has(&missing->up, id)       ? ABSENT_DOWN
+                      : raft_set_has(&missing->running, id) ? ABSENT_CUT
+                      : raft_set_has(&missing->paused, id)  ? ABSENT_PAUSED
+                      : raft_set_has(&missing->writing, id) ? ABSENT_WRITING
+                                                            : ABSENT_SLOW;
+    const struct deed *deed = deed_of_absence(explain, missing, id, how);
+    if (how == ABSENT_DOWN && !deed && node->panicked)
+        how = ABSENT_PANICKED;
+    return (struct absence){how, deed};
+}
+
+static const char *absent_words(enum absent how)
+{
+    static const char *const words[] = {[ABSENT_UNSTARTED] = "never started",
+                                        [ABSENT_PANICKED] =
+                                            "down: its log lacks committed entries, so it panicked",
+                                        [ABSENT_DOWN] = "down",
+                                        [ABSENT_CUT] = "cut off",
+                                        [ABSENT_PAUSED] = "paused",
+                                        [ABSENT_WRITING] = "blocked by disk writes",
+                                        [ABSENT_SLOW] = "blocked by slow steps"};
+    return words[how];
 }
 
 /* "n2 and n3 were down: crash n2 n3 (line 20)." */
@@ -239,7 +331,10 @@ static void absent_text(const struct explain *explain, const struct no_quorum *m
         }
         text_add(text, " ");
         names_text(explain, &alike, text);
-        text_add(text, " %s %s", raft_set_count(&alike) > 1 ? "were" : "was", absence.how);
+        text_add(text, " %s %s", raft_set_count(&alike) > 1 ? "were" : "was",
+                 absent_words(absence.how));
+        if (absence.how == ABSENT_CUT && raft_set_count(&missing->most) > 1)
+            text_add(text, " from %s", name_of(explain, missing->hub));
         if (absence.deed) {
             text_add(text, ": ");
             deed_words(explain, absence.deed, text);
@@ -267,16 +362,7 @@ static void learners_text(const struct explain *explain, const struct no_quorum 
 
 uint64_t quorum_slowest_write_ns(const struct explain *explain, const struct no_quorum *missing)
 {
-    uint64_t longest_ns = 0;
-    for (uint32_t i = 0; i < explain->watch->slow_write_count; i++) {
-        const struct slow_write *write = &explain->watch->slow_writes[i];
-        uint64_t took_ns = write->to_ns - write->from_ns;
-        if (raft_set_has(&missing->writing, write->node) &&
-            !raft_set_has(&missing->running, write->node) && write->from_ns < missing->to_ns &&
-            write->to_ns > missing->from_ns && took_ns > longest_ns)
-            longest_ns = took_ns;
-    }
-    return longest_ns;
+    return raft_set_count(&missing->writing) ? explain->watch->slowest_write_ns : 0;
 }
 
 /* Votes and terms are stored before they are sent. */
@@ -291,12 +377,52 @@ static void writes_text(const struct explain *explain, const struct no_quorum *m
                  length_text(longest_ns).text);
 }
 
-void quorum_text(const struct explain *explain, const struct no_quorum *missing, struct text *text)
+static bool is_much_longer(uint64_t one_ns, uint64_t other_ns)
+{
+    return one_ns > other_ns + other_ns / 10;
+}
+
+static void span_text(uint64_t from_ns, uint64_t to_ns, struct text *text)
+{
+    text_add(text, "%s", short_at(from_ns).text);
+    if (to_ns == NONE_NS)
+        text_add(text, " on");
+    else
+        text_add(text, " to %s", short_at(to_ns).text);
+}
+
+/* "From 2.000 s to 5.000 s, ", unless that is all of the episode. False: it is. */
+static bool during_text(const struct explain *explain, const struct no_quorum *missing, uint32_t at,
+                        struct text *text)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    uint64_t to_ns = min_u64(missing->to_ns, episode->end_ns);
+    if (missing->since_ns <= episode->begin_ns && to_ns == episode->end_ns)
+        return false;
+    uint64_t whole_to_ns = min_u64(regained_ns(explain->watch, missing), episode->end_ns);
+    uint64_t whole_ns = part_of(explain, at, missing->from_ns, whole_to_ns);
+    if (is_much_longer(quorum_missing_ns(explain, at), whole_ns)) {
+        text_add(text, "The quorum was lost more than once. ");
+    } else if (is_much_longer(whole_ns, part_of(explain, at, missing->since_ns, to_ns))) {
+        text_add(text, "No quorum was connected from ");
+        span_text(max_u64(missing->from_ns, episode->begin_ns), whole_to_ns, text);
+        text_add(text, ". ");
+    }
+    text_add(text, "From ");
+    span_text(max_u64(missing->since_ns, episode->begin_ns), to_ns, text);
+    text_add(text, ", ");
+    return true;
+}
+
+void quorum_text(const struct explain *explain, const struct no_quorum *missing, uint32_t episode,
+                 struct text *text)
 {
     const struct raft_set *voters = &missing->members.voters;
     uint32_t needed = raft_set_count(voters) / 2 + 1, run = raft_set_count(&missing->running);
     if (raft_set_count(voters) > 1)
-        text_add(text, "Of the voters ");
+        text_add(text, episode != NO_EPISODE && during_text(explain, missing, episode, text)
+                           ? "of the voters "
+                           : "Of the voters ");
     names_text(explain, voters, text);
     if (raft_set_count(voters) == 1) {
         text_add(text, " is the only voter.");
@@ -307,7 +433,8 @@ void quorum_text(const struct explain *explain, const struct no_quorum *missing,
     } else if (run < needed)
         text_add(text, " none ran.");
     else
-        text_add(text, " no %u could reach each other, as a quorum must.", needed);
+        text_add(text, " %sno %u could reach each other, as a quorum must.",
+                 run == raft_set_count(voters) ? "all ran, but " : "", needed);
     absent_text(explain, missing, text);
     learners_text(explain, missing, text);
     writes_text(explain, missing, text);

@@ -35,7 +35,12 @@ static const struct no_quorum *lasting(const struct explain *explain)
     uint32_t at = open ? last : longest_episode(explain);
     uint64_t least_ns = TIMEOUTS * longest_timeout_ns(page->scenario);
     bool lasts = lasted_ns(page->report->run, &page->episodes[at]) >= least_ns;
-    return lasts ? quorum_missing(explain, at) : NULL;
+    lasts &= open || quorum_missing_ns(explain, at) * 2 >= least_ns;
+    const struct no_quorum *missing = lasts ? quorum_missing(explain, at) : NULL;
+    /* Voters that have come back by the end need no operator; slow disks block them on and off. */
+    if (missing && open && !quorum_slowest_write_ns(explain, missing))
+        return quorum_missing_now(explain);
+    return missing;
 }
 
 /* Voters that are not among the most that reach each other. */

@@ -4,8 +4,6 @@
 
 #include "sim/analysis/explain/words.h"
 
-/* The campaign that began a term; NULL: none. */
-const struct campaign *first_of_term(const struct explain *explain, uint64_t term);
 void episode_lines(const struct explain *explain, uint32_t episode, struct lines *lines);
 /* Campaigns while a leader served. */
 void idle_lines(const struct explain *explain, struct lines *lines);

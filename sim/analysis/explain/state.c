@@ -54,7 +54,8 @@ static void votes_text(const struct explain *explain, uint32_t id, struct text *
     struct answers answers = {{0}, 0};
     answers_add(explain, last - 1, &answers);
     text_add(text, " It campaigned at %s and has the votes of ", short_at(campaign->at_ns).text);
-    names_text(explain, &campaign->votes, text);
+    struct raft_set votes = votes_of(explain, last - 1);
+    names_text(explain, &votes, text);
     text_add(text, "; of its %s vote requests: ", short_count(answers.all).text);
     answers_text(&answers, text);
     text_add(text, ".");
@@ -242,9 +243,8 @@ static void why_text(const struct explain *explain, struct text *text)
                  name_of(explain, health->serving), short_at(disk->began_ns).text);
     else if (health->serving)
         text_add(text, "%s is a working leader.", name_of(explain, health->serving));
-    else if (!explain->watch->connected && explain->watch->no_quorum_count)
-        quorum_text(explain, &explain->watch->no_quorums[explain->watch->no_quorum_count - 1],
-                    text);
+    else if (quorum_missing_now(explain))
+        quorum_text(explain, quorum_missing_now(explain), NO_EPISODE, text);
     else if (health->effective)
         idle_leader_text(explain, health->effective, text);
     else if (candidate)
@@ -302,8 +302,9 @@ void next_lines(const struct explain *explain, struct lines *lines)
         if (campaign->at_ns < at_ns)
             continue;
         text = lines_add(lines, "next");
-        text_add(text, "%s asks for votes at %s, in term %" PRIu64 ".",
-                 name_of(explain, campaign->node), short_at(campaign->at_ns).text, campaign->term);
+        text_add(text, "%s asks for %s at %s, %s term %" PRIu64 ".",
+                 name_of(explain, campaign->node), campaign->prevote ? "pre-votes" : "votes",
+                 short_at(campaign->at_ns).text, campaign->prevote ? "for" : "in", campaign->term);
     }
     for (uint32_t i = 0; i < page->episode_count; i++) {
         const struct episode *episode = &page->episodes[i];

@@ -47,9 +47,7 @@ uint64_t told_heard_ns(const struct told *told, uint32_t campaign)
     const struct campaign *campaigns;
     const struct call *call = &told->watch->calls[campaign];
     measures_campaigns(told->report->run->measures, &campaigns);
-    enum trigger trigger = campaigns[campaign].trigger;
-    if (trigger == TRIGGER_FORCED || trigger == TRIGGER_TRANSFER ||
-        call->restart.how == RESTART_CAMPAIGN)
+    if (is_forced(&campaigns[campaign]) || call->restart.how == RESTART_CAMPAIGN)
         return UINT64_MAX;
     return call->heard ? call->heard_ns : call->restart.at_ns;
 }

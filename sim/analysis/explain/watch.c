@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "sim/analysis/explain/watch.h"
+#include "sim/cluster/world/world.h"
 #include "sim/observe/measure/cause.h"
 
 struct watch *watch_new(void)
@@ -20,7 +21,6 @@ void watch_free(struct watch *watch)
     free(watch->calls);
     free(watch->ballots);
     free(watch->scenes);
-    free(watch->slow_writes);
     free(watch->decisions);
     free(watch->losses);
     free(watch->no_quorums);
@@ -44,6 +44,7 @@ static void restart(struct watch *watch, const struct record *record, enum resta
 {
     watch->nodes[record->node].restart =
         (struct restart){.how = how, .at_ns = record->at_ns, .who = record->peer};
+    watch->nodes[record->node].skipped = 0;
 }
 
 /* A message of an older term sets no timer. It is heard before the step that it causes. */
@@ -58,14 +59,38 @@ static void hear(struct watch *watch, const struct cluster_state *cluster,
     restart(watch, record, RESTART_HEARD);
 }
 
-/* In KRaft a follower does, but an election timeout runs on. */
+/* In KRaft a follower does, but an election timeout runs on. A campaign has restarted it already.
+ */
 static bool restarts_in_new_term(const struct cluster_state *cluster,
                                  const struct watched_node *node, uint32_t id)
 {
+    if (node->restart.how == RESTART_CAMPAIGN && node->restart.at_ns == cluster->now_ns)
+        return false;
     if (scenario_is_kraft(cluster->scenario))
         return node->restart.how == RESTART_HEARD &&
                cluster->nodes[id]->view->role == RAFT_FOLLOWER;
     return cluster->nodes[id]->options.flavor != RAFT_PAPER;
+}
+
+static void watch_process(struct watched_node *node, const struct record *record)
+{
+    if (record->kind == RECORD_STARTED) {
+        node->started_ns = record->at_ns;
+        node->heard = 0;
+        node->blocked_to_ns = 0;
+        node->stopped_ns = NONE_NS;
+    } else if (record->kind == RECORD_CRASHED) {
+        node->stopped_ns = record->at_ns;
+    } else if (record->kind == RECORD_PAUSED) {
+        node->stopped_ns = node->blocked_from_ns = record->at_ns - record->value;
+        node->blocked_to_ns = NONE_NS;
+    } else if (record->kind == RECORD_RESUMED) {
+        node->stopped_ns = NONE_NS;
+        node->blocked_to_ns = record->at_ns;
+    } else if (record->kind == RECORD_SERVING && record->term != node->led_term) {
+        node->led_ns = record->at_ns;
+        node->led_term = record->term;
+    }
 }
 
 static void watch_timer(struct watch *watch, const struct cluster_state *cluster,
@@ -74,26 +99,19 @@ static void watch_timer(struct watch *watch, const struct cluster_state *cluster
     struct watched_node *node = &watch->nodes[record->node];
     if (record->kind == RECORD_STARTED) {
         restart(watch, record, RESTART_STARTED);
-        node->heard = 0;
-        node->stopped_ns = NONE_NS;
     } else if (record->kind == RECORD_VOTED && record->peer != record->node) {
         restart(watch, record, RESTART_VOTED);
     } else if (record->kind == RECORD_FOLLOWS && record->peer && record->peer != record->node &&
                scenario_is_kraft(cluster->scenario)) {
         restart(watch, record, RESTART_HEARD); /* its fetch timeout begins, whoever told it */
     } else if (record->kind == RECORD_BECAME_FOLLOWER && scenario_is_kraft(cluster->scenario)) {
-        if (record->detail != RAFT_PRE_CANDIDATE)
-            restart(watch, record,
-                    record->detail == RAFT_LEADER ? RESTART_STEPPED_DOWN : RESTART_TERM);
+        if (record->detail == RAFT_LEADER)
+            restart(watch, record, RESTART_STEPPED_DOWN);
     } else if (record->kind == RECORD_TERM && restarts_in_new_term(cluster, node, record->node)) {
         restart(watch, record, RESTART_TERM);
     } else if (record->kind == RECORD_STEPPED_DOWN) {
         node->quit_ns = record->at_ns;
         restart(watch, record, RESTART_STEPPED_DOWN);
-    } else if (record->kind == RECORD_CRASHED || record->kind == RECORD_PAUSED) {
-        node->stopped_ns = record->at_ns;
-    } else if (record->kind == RECORD_RESUMED) {
-        node->stopped_ns = NONE_NS;
     }
 }
 
@@ -134,7 +152,7 @@ static void begin_call(struct watch *watch, const struct cluster_state *cluster,
     struct watched_node *node = &watch->nodes[record->node];
     const struct raft_options *options = &cluster->nodes[record->node]->options;
     bool kraft = scenario_is_kraft(cluster->scenario);
-    bool fetch_timeout = kraft && node->restart.how == RESTART_HEARD;
+    bool fetch_timeout = kraft && node->follows;
     bool retries =
         kraft ? !fetch_timeout : options->candidate_max && node->restart.how == RESTART_CAMPAIGN;
     watch->calls =
@@ -154,6 +172,13 @@ static void begin_call(struct watch *watch, const struct cluster_state *cluster,
         .fetch_timeout = fetch_timeout,
         .backed_off = kraft && node->restart.how == RESTART_CAMPAIGN &&
                       (!options->pre_vote || node->timeout < options->candidate_min),
+        .polled = options->election_timer != RAFT_TIMER_RESTART && node->follows,
+        .made_up = record->detail == RAFT_NOTE_CAMPAIGN_TIMEOUT && options->tick_ns &&
+                   node->restart.how == RESTART_CAMPAIGN && node->restart.at_ns == record->at_ns,
+        .skipped = node->skipped,
+        .started_ns = node->started_ns,
+        .blocked_from_ns = node->blocked_from_ns,
+        .blocked_to_ns = node->blocked_to_ns,
         .log_term = last_entry(cluster, record->node).term,
         .log_last = cluster->nodes[record->node]->view->last,
     };
@@ -162,8 +187,17 @@ static void begin_call(struct watch *watch, const struct cluster_state *cluster,
     *map_put(&watch->by_term, record->term << 1 | record->prevote, record->node, 0) =
         watch->call_count - 1;
     node->last = watch->call_count;
-    if (record->detail != RAFT_NOTE_CAMPAIGN_PREVOTE_WON)
-        restart(watch, record, RESTART_CAMPAIGN);
+    restart(watch, record, RESTART_CAMPAIGN);
+}
+
+static void watch_commit(struct watch *watch, const struct cluster_state *cluster,
+                         const struct record *record)
+{
+    const struct node_state *node = cluster->nodes[record->node];
+    const uint64_t *at = map_find(&watch->by_term, record->term << 1, record->node);
+    if (at && !watch->calls[*at].committed_ns && record->index >= node->view->first &&
+        node_entry(node, record->index).term == record->term)
+        watch->calls[*at].committed_ns = record->at_ns;
 }
 
 static struct ballot *ballot_in(const struct watch *watch, uint32_t at, uint32_t voter)
@@ -207,10 +241,30 @@ static struct ballot *ballot_of(const struct watch *watch, const struct record *
                        record->term);
 }
 
+/* KRaft counts only the answers to a pre-vote's own requests, not those to earlier ones for the
+ * same term. A voter answers at once, so its answer belongs to the last request that it got. */
+static struct ballot *kraft_prevote_ballot(struct watch *watch, const struct record *record)
+{
+    const uint64_t *at = map_find(&watch->by_id, record->value, 0);
+    if (record->kind == RECORD_REFUSED || (record->kind == RECORD_SENT && !is_request(record)))
+        at = map_find(&watch->by_id, record->node, record->peer);
+    if (!at)
+        return is_request(record) ? ballot_of(watch, record) : NULL;
+    uint64_t position = *at;
+    if (record->kind == RECORD_SENT)
+        map_put(&watch->by_id, record->value, 0, position);
+    else if (record->kind == RECORD_DELIVERED && is_request(record))
+        *map_put(&watch->by_id, record->node, record->peer, position) = position;
+    return &watch->ballots[position];
+}
+
 static void watch_ballot(struct watch *watch, const struct cluster_state *cluster,
                          const struct record *record)
 {
-    struct ballot *ballot = ballot_of(watch, record);
+    bool prevote = record->message == RAFT_MSG_PREVOTE || record->message == RAFT_MSG_PREVOTE_REPLY;
+    struct ballot *ballot = prevote && scenario_is_kraft(cluster->scenario)
+                                ? kraft_prevote_ballot(watch, record)
+                                : ballot_of(watch, record);
     bool asks = is_request(record);
     if (!ballot)
         return;
@@ -218,7 +272,9 @@ static void watch_ballot(struct watch *watch, const struct cluster_state *cluste
     uint64_t sent = (uint64_t)(ballot - watch->ballots);
     if (asks)
         sent = *map_put(&watch->by_id, record->value, 0, sent);
-    if (record->kind == RECORD_LOST) {
+    if (record->kind == RECORD_LOST && !asks) {
+        ballot->answer_lost = true;
+    } else if (record->kind == RECORD_LOST) {
         watch->ballots[sent].lost = (uint8_t)(1 + record->detail);
     } else if (record->kind == RECORD_SENT) {
         *(asks ? &ballot->sent_ns : &ballot->answered_ns) = record->at_ns;
@@ -231,11 +287,21 @@ static void watch_ballot(struct watch *watch, const struct cluster_state *cluste
         ballot->granted = !record->reject;
 }
 
+static void watch_vote(struct watch *watch, const struct record *record)
+{
+    const uint64_t *at = map_find(&watch->by_term, record->term << 1, record->peer);
+    struct ballot *ballot = at ? ballot_in(watch, (uint32_t)*at, record->node) : NULL;
+    if (ballot)
+        ballot->voted = true;
+}
+
 static void watch_refusal(struct watch *watch, const struct cluster_state *cluster,
                           const struct record *record)
 {
     struct ballot *ballot =
-        find_ballot(watch, record->peer, record->node, record->prevote, record->term);
+        record->prevote && scenario_is_kraft(cluster->scenario)
+            ? kraft_prevote_ballot(watch, record)
+            : find_ballot(watch, record->peer, record->node, record->prevote, record->term);
     const struct node_state *node = cluster->nodes[record->node];
     if (!record->peer || !ballot)
         return;
@@ -276,7 +342,13 @@ static void set_scene(struct watch *watch, const struct cluster_state *cluster)
     bool challenged = health_of(cluster)->rival != 0; /* the scene is from before it stepped down */
     uint64_t term = challenged ? health_of(cluster)->stall.term : node->view->term;
     *scene = (struct scene){
+        .step = watch->step,
+        .up = node->running,
         .runs = node_runs(cluster, lost),
+        .paused = node_is_paused(node),
+        .silent = node->running && health_silent_since_ns(cluster, lost) != NS_MAX,
+        .led_ns = watch->nodes[lost].led_ns,
+        .led_term = watch->nodes[lost].led_term,
         .quorum = health_has_quorum(cluster, lost),
         .quit = watch->nodes[lost].quit_ns == cluster->now_ns,
         .role = challenged ? RAFT_LEADER : node->view->role,
@@ -294,6 +366,8 @@ static void set_scene(struct watch *watch, const struct cluster_state *cluster)
             raft_set_add(&scene->hung, id);
     watch->nodes[lost].writing = scene->write_from_ns == NONE_NS ? 0 : count;
     scene->rival_term = scene->rival ? cluster->nodes[scene->rival]->view->term : 0;
+    if (scene->runs && scene->quorum && !scene->quit && !scene->leads && !scene->heir)
+        scene->deposing_term = scene->term > scene->led_term ? scene->term : scene->rival_term;
 }
 
 /* An outage that took no time is none, and its scene goes with it. */
@@ -309,6 +383,21 @@ static void drop_scene(struct watch *watch, const struct cluster_state *cluster)
             watch->nodes[id].writing = 0;
 }
 
+/* An action that stops several nodes may take the leader's quorum before it stops the leader. */
+static void amend_scene(struct watch *watch, const struct record *record)
+{
+    const struct episode *episodes;
+    if (!watch->scene_count || (record->kind != RECORD_CRASHED && record->kind != RECORD_PAUSED))
+        return;
+    struct scene *scene = &watch->scenes[watch->scene_count - 1];
+    measures_episodes(watch->run->measures, &episodes);
+    if (scene->step != watch->step || episodes[watch->scene_count - 1].lost != record->node)
+        return;
+    scene->runs = false;
+    scene->up &= record->kind != RECORD_CRASHED;
+    scene->paused = node_is_paused(watch->run->cluster->nodes[record->node]);
+}
+
 /* The write that held a lost leader ends, or is lost in a crash. */
 static void end_write(struct watch *watch, const struct record *record)
 {
@@ -316,6 +405,7 @@ static void end_write(struct watch *watch, const struct record *record)
     if (!node->writing || (record->kind != RECORD_DURABLE && record->kind != RECORD_CRASHED))
         return;
     watch->scenes[node->writing - 1].write_to_ns = record->at_ns;
+    watch->scenes[node->writing - 1].write_lost = record->kind == RECORD_CRASHED;
     node->writing = 0;
 }
 
@@ -364,12 +454,18 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     if (record->node) {
         memory_watch(watch, cluster, record);
         end_write(watch, record);
+        amend_scene(watch, record);
+        watch_process(&watch->nodes[record->node], record);
     }
     quorum_watch(watch, cluster, record);
+    if (record->kind == RECORD_VOTED)
+        watch_vote(watch, record);
     if (record->kind <= RECORD_LOST)
         observe_message(watch, cluster, record);
     else if (record->kind == RECORD_CAMPAIGN)
         begin_call(watch, cluster, record);
+    else if (record->kind == RECORD_COMMITTED)
+        watch_commit(watch, cluster, record);
     else if (record->kind == RECORD_REFUSED)
         watch_refusal(watch, cluster, record);
     else if (record->kind == RECORD_SERVING && record->node)
@@ -408,22 +504,32 @@ void watch_begin(struct watch *watch, struct run *run, const struct scenario *sc
     watch->more = more;
     watch->call_count = watch->ballot_count = watch->scene_count = watch->decision_count = 0;
     watch->loss_count = watch->no_quorum_count = watch->membership_count = 0;
-    watch->slow_write_count = 0;
+    watch->slow_write_count = watch->slowest_write_ns = 0;
     watch->members_from = 0;
     watch->connected = true;
     watch->seen_count = watch->step = 0;
     map_clear(&watch->by_term);
     map_clear(&watch->by_id);
     run_prepare(run, scenario, seed, &options);
+    quorum_review(watch, run->cluster);
 }
 
 /* A step may draw a new timeout before it says that the old one ran out. */
 static void note_timeouts(struct watch *watch)
 {
     const struct cluster_state *cluster = watch->run->cluster;
-    for (uint32_t id = 1; id <= cluster->node_count; id++)
-        if (cluster->nodes[id]->running)
-            watch->nodes[id].timeout = cluster->nodes[id]->view->timeout;
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        const struct node_state *state = cluster->nodes[id];
+        struct watched_node *node = &watch->nodes[id];
+        uint64_t ahead_ns = world_of(cluster)->nodes[id].raft_ahead_ns;
+        if (!state->running)
+            continue;
+        node->timeout = state->view->timeout;
+        node->follows = state->view->role == RAFT_FOLLOWER && state->view->lead;
+        if ((int64_t)(ahead_ns - node->ahead_ns) > 0 && node->started_ns < cluster->now_ns)
+            node->skipped = (ahead_ns - node->ahead_ns) / timer_unit_ns(&state->options);
+        node->ahead_ns = ahead_ns;
+    }
 }
 
 bool watch_go(struct watch *watch, uint64_t until_ns)
@@ -438,6 +544,7 @@ bool watch_go(struct watch *watch, uint64_t until_ns)
             return true;
         }
         note_timeouts(watch);
+        quorum_review(watch, cluster);
     }
     return false;
 }

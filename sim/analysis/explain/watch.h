@@ -30,9 +30,11 @@ struct restart {
 /* One voter's vote in one campaign. Times: NONE_NS, it did not happen. */
 struct ballot {
     uint32_t voter;
-    uint8_t lost; /* 1 + enum loss_reason, of the request or of the answer; 0: neither */
-    uint8_t note; /* enum raft_note_kind of the refusal, if `refused` */
+    uint8_t lost; /* 1 + enum loss_reason, of the request; 0: it was not */
+    bool answer_lost;
+    uint8_t note;                /* enum raft_note_kind of the refusal, if `refused` */
     bool refused, granted, held; /* held: the voter stood still when it was asked */
+    bool voted;                  /* in its memory; the answer waits until that is on disk */
     uint64_t sent_ns, arrived_ns, answered_ns, heard_ns;
     /* refusals. voted: for whom; log: the voter's last term and index; lease, leader: whom it
      * follows, and since when it has not heard from it; stale: its term; priority: its own */
@@ -46,25 +48,29 @@ struct call {
     struct restart restart;
     uint32_t heard; /* the leader that it last heard from; 0: none */
     uint64_t heard_ns;
-    uint32_t leader;    /* whose heartbeats it missed; 0: none */
-    bool after_prevote; /* it began because a pre-vote was won, not by a timeout */
-    bool fetch_timeout; /* KRaft: what ran out was the fetch timeout, */
-    bool backed_off;    /* or the back-off after a lost election */
+    uint32_t leader;     /* whose heartbeats it missed; 0: none */
+    bool after_prevote;  /* it began because a pre-vote was won, not by a timeout */
+    bool fetch_timeout;  /* KRaft: what ran out was the fetch timeout, */
+    bool backed_off;     /* or the back-off after a lost election */
+    bool made_up;        /* it followed another in one step, for ticks that the node had missed */
+    bool polled;         /* its timer only looks whether the leader has been silent */
+    uint64_t skipped;    /* ticks that its host skipped since the restart */
+    uint64_t started_ns; /* its process */
+    uint64_t blocked_from_ns,
+        blocked_to_ns; /* when it was last blocked; 0: never; NONE_NS: still */
     uint64_t log_term, log_last;
+    uint64_t committed_ns; /* when it first committed in the term that it won; 0: never */
 };
 
-/* A time without a quorum: too few voters ran and reached each other. */
+/* A time without a quorum, in which the same voters ran and reached each other. */
 struct no_quorum {
-    uint64_t from_ns, to_ns;       /* to: NONE_NS: to the end of the run */
-    struct raft_members members;   /* then */
-    struct raft_set running, most; /* voters that ran; the most of them that reached each other */
-    struct raft_set up, writing;   /* nodes that were not down; those that a disk write held */
-};
-
-/* A disk write that took longer than the shortest election timeout. */
-struct slow_write {
-    uint32_t node;
-    uint64_t from_ns, to_ns;
+    uint64_t from_ns;                /* when the quorum was lost */
+    uint64_t since_ns, to_ns;        /* of this state; to: NONE_NS: to the end of the run */
+    struct raft_members members;     /* then */
+    struct raft_set running, most;   /* voters that ran; the most of them that one voter reached */
+    uint32_t hub;                    /* that voter; 0: none ran */
+    struct raft_set up;              /* nodes that were not down */
+    struct raft_set paused, writing; /* blocked by a pause; else by a disk write */
 };
 
 /* A node that got its vote, or lost it. */
@@ -76,8 +82,14 @@ struct membership {
 
 /* The leader that was lost, as an episode began. */
 struct scene {
-    bool runs, quorum, quit;             /* quit: it stepped down for want of answers */
+    bool up, runs, paused, quorum;
+    bool quit;                 /* it stepped down for want of answers */
+    bool silent;               /* a write or a step has kept it from sending */
+    uint64_t led_ns, led_term; /* when it first worked in its term, and that term */
+    uint64_t deposing_term;    /* the higher term that it lost its leadership to; 0: none did */
     uint64_t write_from_ns, write_to_ns; /* the disk write in progress; NONE_NS: none, or no end */
+    bool write_lost;                     /* a crash ended it */
+    uint64_t step;                       /* in which the scene was set */
     uint32_t heir;                       /* the target of its leadership transfer; 0: none */
     bool by_up, by_held;                 /* episode->by: it was not down; it was held */
     bool leads;                          /* it still leads, and its heartbeats still arrive */
@@ -118,13 +130,19 @@ struct memory_loss {
 struct watched_node {
     struct promised promised;
     uint32_t writing; /* 1 + the scene whose write is in progress */
-    uint64_t timeout; /* drawn, as it was before the step under way */
+    /* As before the step under way: */
+    uint64_t timeout;  /* drawn */
+    uint64_t ahead_ns; /* of its Raft, by skipped ticks */
+    bool follows;
     struct restart restart;
     uint32_t heard;
     uint64_t heard_ns;   /* when it last heard from its leader */
     uint64_t quit_ns;    /* when it stepped down for want of a quorum */
     uint64_t stopped_ns; /* crashed or stands still since */
-    uint32_t last;       /* 1 + its last campaign */
+    uint64_t skipped;    /* ticks since the restart */
+    uint64_t started_ns, blocked_from_ns, blocked_to_ns; /* as in a call */
+    uint64_t led_ns, led_term;                           /* as in a scene */
+    uint32_t last;                                       /* 1 + its last campaign */
 };
 
 struct watch {
@@ -139,26 +157,35 @@ struct watch {
     struct memory_loss *losses;
     struct no_quorum *no_quorums;
     struct membership *memberships;
-    struct slow_write *slow_writes;
-    struct raft_set voters; /* as last seen */
+    uint64_t slow_write_count, slowest_write_ns; /* of writes that hung, and ended */
+    struct raft_set voters;                      /* as last seen */
     uint64_t members_from;
     bool connected; /* enough voters run and reach each other */
+    bool stirred;   /* that may have changed in the step under way */
     uint32_t call_count, ballot_count, scene_count, decision_count, loss_count;
-    uint32_t no_quorum_count, membership_count, slow_write_count;
+    uint32_t no_quorum_count, membership_count;
     size_t node_room, call_room, ballot_room, scene_room, decision_room, loss_room;
-    size_t no_quorum_room, membership_room, slow_write_room;
+    size_t no_quorum_room, membership_room;
     struct map by_term; /* (term, pre-vote or not), node -> position of its call */
-    struct map by_id;   /* message id of a vote request -> position of its ballot */
+    struct map by_id;   /* message id, 0 -> position of its ballot; voter, candidate -> of its last
+                           request */
     uint64_t seen_count, step;
     struct evidence *evidence;
     struct brokers_seen brokers;
     struct waits waits;
 };
 
+static inline bool node_is_paused(const struct node_state *node)
+{
+    return node->running && node->holds > (node->disk.holds_node ? 1u : 0u);
+}
+
 /* The ring's record at a position counted over the whole run; NULL: gone, or not there yet. */
 const struct seen *watch_seen(const struct watch *watch, uint64_t position);
 void quorum_watch(struct watch *watch, const struct cluster_state *cluster,
                   const struct record *record);
+/* After each step. */
+void quorum_review(struct watch *watch, const struct cluster_state *cluster);
 void memory_watch(struct watch *watch, const struct cluster_state *cluster,
                   const struct record *record);
 

@@ -10,9 +10,9 @@ const char *leader_signs(const struct explain *explain)
     return scenario_is_kraft(explain->page.scenario) ? "fetch replies" : "heartbeats";
 }
 
-const char *follower_timeout(const struct explain *explain)
+const char *timeout_name(const struct call *call)
 {
-    return scenario_is_kraft(explain->page.scenario) ? "fetch timeout" : "election timeout";
+    return call->fetch_timeout ? "fetch timeout" : "election timeout";
 }
 
 void names_text(const struct explain *explain, const struct raft_set *set, struct text *text)
@@ -46,6 +46,16 @@ void deed_words(const struct explain *explain, const struct deed *deed, struct t
 {
     deed_text(&explain->page, deed, text);
     item_text(explain, deed->item + 1, text);
+}
+
+bool deed_slows_disk(const struct deed *deed)
+{
+    return deed->action == &action_disk_stall || deed->action == &action_disk_slow;
+}
+
+bool deed_lasts_in(const struct deed *deed, uint64_t from_ns, uint64_t to_ns)
+{
+    return deed->began_ns <= to_ns && (deed->running || deed->ended_ns > from_ns);
 }
 
 uint64_t lasted_ns(const struct run *run, const struct episode *episode)

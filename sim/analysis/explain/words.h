@@ -5,6 +5,9 @@
 #include "sim/analysis/explain/lines.h"
 #include "sim/analysis/explain/watch.h"
 
+#define NO_CAMPAIGN UINT32_MAX
+#define NO_EPISODE UINT32_MAX
+
 struct explain {
     struct page page;
     const struct watch *watch;
@@ -21,11 +24,14 @@ void names_text(const struct explain *explain, const struct raft_set *set, struc
 const char *name_of(const struct explain *explain, uint32_t node);
 /* What shows followers that their leader is alive, in the plural; and what runs out without it. */
 const char *leader_signs(const struct explain *explain);
-const char *follower_timeout(const struct explain *explain);
+const char *timeout_name(const struct call *call);
 /* " (line 24)": where the item of the plan stands; 1 + its position. */
 void item_text(const struct explain *explain, uint32_t item, struct text *text);
 /* "crash n1 (line 24)" */
 void deed_words(const struct explain *explain, const struct deed *deed, struct text *text);
+bool deed_slows_disk(const struct deed *deed);
+/* Did the deed last at some time from the one to the other? */
+bool deed_lasts_in(const struct deed *deed, uint64_t from_ns, uint64_t to_ns);
 /* How long an episode lasted: an open one, up to the end of the run. */
 uint64_t lasted_ns(const struct run *run, const struct episode *episode);
 

@@ -324,6 +324,8 @@ static void count_refusal(const struct campaigns *campaigns, const struct record
     if (!campaign || campaign->prevote != record->prevote ||
         (record->term != campaign->term && failure != FAILURE_OVERTAKEN))
         return;
+    if (campaign->prevote && failure == FAILURE_SPLIT) /* the term that it asks for has begun */
+        failure = FAILURE_OVERTAKEN;
     struct refusals *refusals = &campaigns->refusals[record->peer];
     if (!campaigns->callers[record->peer].refused)
         *refusals = (struct refusals){0};

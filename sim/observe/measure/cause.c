@@ -181,10 +181,10 @@ static struct loss cause_of_clock(const struct cluster_state *cluster,
     return (struct loss){.cause = CAUSE_CLOCK, .item = cluster->deeds[deed].item + 1};
 }
 
-static bool is_transfer(const struct campaigns *campaigns, uint32_t node)
+static bool campaigns_by(const struct campaigns *campaigns, uint32_t node, enum trigger trigger)
 {
     uint32_t open = campaigns->callers[node].open;
-    return open && campaigns->items[open - 1].trigger == TRIGGER_TRANSFER;
+    return open && campaigns->items[open - 1].trigger == trigger;
 }
 
 /* A pause, a disk write or a step holds the leader, whether or not the scenario slowed it. */
@@ -194,7 +194,8 @@ static struct loss cause_of_hold(const struct cluster_state *cluster, uint32_t l
     const struct node_state *node = cluster->nodes[leader];
     struct loss loss = last_deed(cluster, CAUSE_BIT(PAUSE), &alone);
     bool waits = node->disk.holds_node || node->blocked;
-    bool by_disk = node->disk.hung ? waits || !node->held : waits && loss.cause == CAUSE_UNPLANNED;
+    bool paused = loss.cause != CAUSE_UNPLANNED;
+    bool by_disk = node->disk.hung ? waits || !node->held || !paused : waits && !paused;
     if (by_disk)
         loss = last_deed(cluster, CAUSE_BIT(DISK), &alone);
     if (loss.cause == CAUSE_UNPLANNED)
@@ -215,28 +216,33 @@ static struct loss cause_of_transfer(const struct cluster_state *cluster, uint32
     return (struct loss){.cause = CAUSE_TRANSFER};
 }
 
-/* It runs and could go on, but a higher term, or too few answers in time, ended it. */
+/* It runs and could go on, but a higher term, or too few answers in time, ended it. A fault of
+ * links is the cause only if the leader went without a quorum, not if it only made one follower
+ * campaign. */
 static struct loss cause_of_challenge(const struct cluster_state *cluster,
                                       const struct campaigns *campaigns, const struct pair *pair,
                                       const struct episode *before)
 {
-    if (is_transfer(campaigns, pair->other))
+    if (campaigns_by(campaigns, pair->other, TRIGGER_TRANSFER))
         return (struct loss){.cause = CAUSE_TRANSFER};
     if (health_silent_since_ns(cluster, pair->leader) != NS_MAX)
         return cause_of_hold(cluster, pair->leader);
+    struct loss unplanned = {.cause = CAUSE_UNPLANNED, .node = pair->other};
+    if (campaigns_by(campaigns, pair->other, TRIGGER_FORCED) && !health_of(cluster)->stalled)
+        return forced_by_plan(cluster, unplanned);
     struct pair alone = {pair->leader, 0};
     uint32_t own = CAUSE_BIT(DISK) | CAUSE_BIT(PAUSE) | CAUSE_BIT(REMOVAL);
     struct loss loss = last_deed(cluster, own, &alone);
     if (loss.cause == CAUSE_UNPLANNED)
         loss = cause_of_clock(cluster, campaigns, pair);
-    if (loss.cause == CAUSE_UNPLANNED)
+    if (loss.cause == CAUSE_UNPLANNED && (!pair->other || health_of(cluster)->stalled))
         loss = last_deed(cluster, CAUSE_BIT(LINK), pair);
     if (loss.cause != CAUSE_UNPLANNED)
         return loss;
     if (before && before->lost == pair->leader && before->outcome == OUTCOME_RESUMED &&
         before->end_ns + campaigns->patience_ns >= health_of(cluster)->serving_since_ns)
         return (struct loss){.cause = before->cause, .item = before->item, .node = before->by};
-    return forced_by_plan(cluster, (struct loss){.cause = CAUSE_UNPLANNED, .node = pair->other});
+    return forced_by_plan(cluster, unplanned);
 }
 
 static struct loss cause_of_crash(const struct cluster_state *cluster, uint32_t leader)

@@ -29,7 +29,7 @@ static struct episode *add(struct episodes *episodes, uint64_t begin_ns, enum ca
         .campaign_first = episodes->campaigns->count,
     };
     episodes->open = true;
-    episodes->connected_ns = 0;
+    episodes->connected_ns = episodes->campaigned_ns = episodes->voted_ns = 0;
     return episode;
 }
 
@@ -43,17 +43,26 @@ static void attach(struct episodes *episodes, struct campaign *campaign)
     if (!campaign->reached)
         return;
     if (episode->detect_ns == UINT64_MAX)
-        episode->detect_ns = at_ns;
+        episode->detect_ns = at_ns - episodes->campaigned_ns;
     if (campaign->prevote)
         return;
     if (episode->prevote_ns == UINT64_MAX)
-        episode->prevote_ns = at_ns;
+        episode->prevote_ns = at_ns - episodes->voted_ns;
     struct term_begun *term = campaigns_term(episodes->campaigns, campaign->term);
     must(term != NULL);
     if (term->episode != UINT32_MAX)
         return;
     term->episode = episodes->count - 1;
     episode->terms++;
+}
+
+/* A pre-vote that was refused before the loss has deposed no leader, and will elect none. */
+static bool can_win(const struct campaigns *campaigns, const struct cluster_state *cluster,
+                    uint32_t node)
+{
+    const struct caller *caller = &campaigns->callers[node];
+    return caller->open && node_runs(cluster, node) && health_reaches_quorum(cluster, node) &&
+           !(caller->refused && campaigns->items[caller->open - 1].prevote);
 }
 
 /* A campaign that is under way, and can win, has detected the loss at once: often it is the cause.
@@ -68,7 +77,7 @@ static void attach_begun(struct episodes *episodes, const struct cluster_state *
         first--;
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
         uint32_t open = campaigns->callers[id].open;
-        if (!open || !node_runs(cluster, id) || !health_reaches_quorum(cluster, id))
+        if (!can_win(campaigns, cluster, id))
             continue;
         campaigns->items[open - 1].reached = true;
         first = open - 1 < first ? open - 1 : first;
@@ -78,7 +87,8 @@ static void attach_begun(struct episodes *episodes, const struct cluster_state *
         struct campaign *campaign = &campaigns->items[i];
         bool open = campaigns->callers[campaign->node].open == i + 1;
         if (campaign->episode == UINT32_MAX &&
-            (campaign->at_ns > episode->begin_ns || (open && campaign->reached)))
+            (campaign->at_ns > episode->begin_ns ||
+             (open && can_win(campaigns, cluster, campaign->node))))
             attach(episodes, campaign);
     }
 }
@@ -93,14 +103,35 @@ static bool quorum_connected(const struct cluster_state *cluster)
     return false;
 }
 
-/* A campaign from before the quorum was lost has elected nobody, so detection begins anew. The time
- * with a quorum before that counts as detection, not as time without a quorum. */
+/* Since when the quorum that is missing now has been missing: a write or a step blocks its node
+ * from its beginning, before that is known. */
+static uint64_t quorum_lost_ns(const struct episodes *episodes, const struct cluster_state *cluster)
+{
+    uint64_t lost_ns = episodes->changed_ns;
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        if (cluster->nodes[id]->running && cluster->nodes[id]->held)
+            lost_ns = max_u64(lost_ns, cluster->nodes[id]->held_since_ns);
+    return lost_ns;
+}
+
+static uint64_t time_since(uint64_t from_ns, uint64_t to_ns)
+{
+    return to_ns > from_ns ? to_ns - from_ns : 0;
+}
+
+/* When a quorum returns, detection begins anew. Each phase is the sum of its times before and
+ * after, so its mark is moved back by the time that later phases have already had. */
 static void review_quorum(struct episodes *episodes, const struct cluster_state *cluster)
 {
     struct episode *episode = last(episodes);
     bool connected = quorum_connected(cluster);
     if (!connected && episode->quorum_ns != UINT64_MAX) {
-        episodes->connected_ns = cluster->now_ns - episode->quorum_ns;
+        uint64_t lost_ns = quorum_lost_ns(episodes, cluster);
+        episodes->connected_ns =
+            max_u64(episodes->connected_ns, time_since(episode->quorum_ns, lost_ns));
+        episodes->campaigned_ns =
+            max_u64(episodes->campaigned_ns, time_since(episode->detect_ns, lost_ns));
+        episodes->voted_ns = max_u64(episodes->voted_ns, time_since(episode->prevote_ns, lost_ns));
         episode->quorum_ns = UINT64_MAX;
     } else if (connected && episode->quorum_ns == UINT64_MAX) {
         episode->quorum_ns = cluster->now_ns - episodes->connected_ns;
@@ -139,8 +170,7 @@ static void lose(struct episodes *episodes, const struct cluster_state *cluster,
     episode->noticed_ns = cluster->now_ns;
     episode->by = loss.node;
     attach_begun(episodes, cluster);
-    if (!quorum_connected(cluster))
-        episode->quorum_ns = UINT64_MAX;
+    review_quorum(episodes, cluster);
 }
 
 static uint64_t between(uint64_t at_ns, uint64_t low_ns, uint64_t high_ns)
@@ -267,9 +297,13 @@ static void announce(struct episodes *episodes, const struct record *record)
     episodes->announced_in = 0;
     if (!episodes->open)
         return;
-    episodes->elected = *last(episodes);
-    episodes->elected.leader = record->node;
-    episodes->elected.term = record->term;
+    struct episode *elected = &episodes->elected;
+    *elected = *last(episodes);
+    elected->leader = record->node;
+    elected->term = record->term;
+    /* The campaign that won may be from before the quorum returned. */
+    elected->detect_ns = min_u64(elected->detect_ns, record->at_ns - episodes->campaigned_ns);
+    elected->prevote_ns = min_u64(elected->prevote_ns, record->at_ns - episodes->voted_ns);
 }
 
 /* Records that may bring a quorum of voters together, or part it. */
@@ -282,6 +316,9 @@ const uint8_t *const episodes_kinds = KINDS(RECORD_SERVING, RECORD_CAMPAIGN, REC
 void episodes_observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct episodes *episodes = state;
+    if (record->kind == RECORD_CRASHED || record->kind == RECORD_LINKS ||
+        record->kind == RECORD_MEMBERS)
+        episodes->changed_ns = record->at_ns;
     if (record->kind == RECORD_SERVING)
         change_serving(episodes, cluster, record);
     else if (record->kind == RECORD_CAMPAIGN && episodes->open)
@@ -300,6 +337,7 @@ void episodes_open(struct episodes *episodes, struct campaigns *campaigns,
     size_t count = (size_t)cluster->node_count + 1;
     episodes->campaigns = campaigns;
     episodes->count = 0;
+    episodes->changed_ns = 0;
     episodes->serving = episodes->announcing = 0;
     episodes->elected = (struct episode){0};
     episodes->served_term = make_room(episodes->served_term, &episodes->served_room, count,

@@ -14,10 +14,13 @@ struct episodes {
     bool open;              /* the last one has not ended */
     struct episode resumed; /* the last one that a leader ended by resuming, as it was before */
     struct episode elected; /* the open one when a leader was last elected in it */
-    uint64_t connected_ns;  /* how long the open one had a quorum before it lost it */
-    uint32_t serving;       /* who serves; 0: nobody */
-    uint32_t seen;          /* campaigns already looked at */
-    uint64_t *served_term;  /* [1 .. node_count]: the last term in which the node served */
+    /* How long the open one had a quorum before it last lost it: in all, from a first campaign on,
+     * and from a first candidacy on. */
+    uint64_t connected_ns, campaigned_ns, voted_ns;
+    uint64_t changed_ns;   /* when a node last crashed, or links or members changed */
+    uint32_t serving;      /* who serves; 0: nobody */
+    uint32_t seen;         /* campaigns already looked at */
+    uint64_t *served_term; /* [1 .. node_count]: the last term in which the node served */
     size_t served_room;
     uint32_t announcing; /* a new leader whom not all follow yet; 0: none */
     uint64_t announcing_term;

@@ -1,0 +1,79 @@
+"""Holds the sentences of `raftsim explain` against the traces of random scenarios.
+
+usage: check.py PROGRAM FOLDER FIRST_SEED LAST_SEED
+Prints how often each kind of sentence was false, with examples. Their scenarios stay in FOLDER."""
+import json
+import re
+import subprocess
+import sys
+from collections import Counter, defaultdict
+from pathlib import Path
+
+from claims import CLAIMS, Page
+from draw import draw
+from facts import Facts
+
+
+def passages(explained):
+    """(episode, paragraphs): the summary is about the longest outage."""
+    episodes = explained["episodes"]
+    longest = re.search(r"(?:once|longest): at (\d+\.\d+) s", explained["gist"])
+    about = [one for one in episodes[1:] if longest and 0 <= one["at_ms"] + 1e-6 - float(longest[1]) * 1000 < 1]
+    yield about[-1] if about else episodes[0], [{"what": "gist", "text": explained["gist"]}]
+    for episode in episodes:
+        yield episode, episode["words"]
+    yield episodes[-1], explained["while_a_leader_served"] + explained["recovery"]
+
+
+def judge(page, paragraphs):
+    """(sentence, pattern, whether it holds); the pattern is None if no claim knows the sentence."""
+    for paragraph in paragraphs:
+        page.label, page.paragraph = paragraph["what"], paragraph["text"]
+        for sentence in re.split(r"(?<=\.) ", page.paragraph):
+            page.sentences.append(sentence)
+            matches = [(found, claim) for claim in CLAIMS if (found := claim[1].search(sentence))]
+            for found, (pattern, _, readers, holds) in sorted(matches, key=lambda match: match[0].start()):
+                groups = [text and read(text) for read, text in zip(readers, found.groups())]
+                yield sentence, pattern, bool(holds(page, *groups))
+                if page.node and not page.campaign:  # the rest is about a campaign that never was
+                    return
+            if not matches:
+                yield sentence, None, True
+
+
+def check(program, path, seed):
+    scenario, setting = draw(seed)
+    path.write_text(json.dumps(scenario).replace('{"at"', '\n{"at"'))
+    trace = path.with_name("trace.jsonl")
+    ran = subprocess.run([program, "run", path, "--trace", trace], stdout=subprocess.DEVNULL, check=False)
+    assert ran.returncode != 2 and ran.returncode >= 0, f"{path} did not run"
+    facts = Facts(scenario, setting, trace.read_text().splitlines())
+    explained = json.loads(subprocess.check_output(
+        [program, "explain", path, "--format", "json", "--seeds", "1", "--jobs", "1"]))
+    for episode, paragraphs in passages(explained):
+        yield from judge(Page(facts, episode), paragraphs)
+
+
+def main(program, folder, first, last):
+    checked: Counter = Counter()
+    false = defaultdict(list)
+    for seed in range(int(first), int(last) + 1):
+        path = Path(folder, f"{seed}.json")
+        wrong = False
+        for sentence, pattern, holds in check(program, path, seed):
+            checked[pattern] += 1
+            if not holds:
+                false[pattern].append(f"{path}: {sentence}")
+                wrong = True
+        if not wrong:
+            path.unlink()
+    for pattern, examples in false.items():
+        print(f"{len(examples)} of {checked[pattern]} false: {pattern}", *examples[:2], sep="\n    ")
+    unknown = checked.pop(None, 0)
+    print(f"{checked.total()} claims of {len(checked)} kinds, {sum(map(len, false.values()))} false; "
+          f"{unknown} sentences without a claim")
+    return 1 if false or len(checked) < len(CLAIMS) // 2 else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(*sys.argv[1:]))

@@ -1,0 +1,751 @@
+"""For each kind of sentence about a Raft leader: what the trace must show if the sentence is true.
+
+A claim is a pattern and a function that gets the Page and the pattern's groups. In patterns, {n} is
+a node, {ns} a list of nodes, {t} an instant, {d} a duration and {i} a number."""
+import re
+from dataclasses import dataclass
+
+from draw import MS
+from facts import FROM_FOLLOWER, NEVER
+
+CLAIMS = []
+
+
+@dataclass
+class Range:
+    """The nanoseconds that a printed time may stand for."""
+    low: int
+    high: int
+
+    def __iter__(self):
+        return iter((self.low, self.high))
+
+    def has(self, ns):
+        return self.low <= ns <= self.high
+
+
+def instant(text):
+    low = round(float(text[:-2]) * 1000) * MS
+    return Range(low, low + MS - 1)
+
+
+def duration(text):
+    number, unit = text.split()
+    scale = MS if unit == "ms" else 1000 * MS
+    half = scale // 10 ** len(number.partition(".")[2]) // 2
+    return Range(round(float(number) * scale) - half, round(float(number) * scale) + half)
+
+
+GROUPS = {"n": (r"(n\d)", str), "ns": (r"(n\d(?:(?:, | and )n\d)*)", lambda text: set(re.findall(r"n\d", text))),
+          "t": (r"(\d+\.\d{3} s)", instant), "d": (r"([\d.]+ m?s)", duration), "i": (r"(\d+)", int),
+          "w": (r"(.+?)", str)}
+
+
+def claim(*patterns):
+    def register(holds):
+        for pattern in patterns:
+            readers = [GROUPS[name][1] for name in re.findall(r"{([a-z]+)}", pattern)]
+            regex = re.compile(re.sub(r"{([a-z]+)}", lambda found: GROUPS[found[1]][0], pattern))
+            CLAIMS.append((pattern, regex, readers, holds))
+        return holds
+    return register
+
+
+class Page:
+    """What the sentences are about: the outage, and the node and campaign that were named last."""
+
+    def __init__(self, facts, episode):
+        self.facts = facts
+        self.begin = round(episode["at_ms"] * MS)
+        self.end = facts.end if episode["end_ms"] is None else round(episode["end_ms"] * MS)
+        self.noticed = min((one["at_ns"] for one in facts.find("serving", self.begin, node=None)
+                            if one["at_ns"] - one["ago_ns"] == self.begin), default=0)
+        served = [one for one in facts.find("serving", 0, self.noticed) if one["node"]]
+        served = [one for one in served if one["at_ns"] <= self.begin]
+        if len(served) > 1 and served[-1]["at_ns"] == self.end:
+            served.pop()
+        self.lost, self.term = (served[-1]["node"], served[-1]["term"]) if served else (None, 0)
+        self.node = self.campaign = self.timeout = None
+        self.label, self.paragraph, self.sentences = "", "", []
+        self.during = Range(self.begin, self.end - 1)
+
+    def name_campaign(self, node, at, **fields):
+        self.node = node
+        found = self.facts.find("campaign", *at, node=node, **fields)
+        self.campaign = found[0] if found else None
+        return found
+
+    def at_loss(self):
+        return [state for state, _ in self.facts.spans(self.noticed, self.noticed)]
+
+    def states(self):
+        return [state for state, length in self.facts.spans(*self.during) if length > 0] or \
+               [self.facts.state(self.during.low)]
+
+
+# ---- how the leader was lost ----
+
+@claim("^{n} had led since {t}")
+def led_since(page, node, since):
+    served = page.facts.find("serving", node=node, term=page.term)
+    return node == page.lost and since.has(served[0]["at_ns"])
+
+
+@claim("[Aa]t {t} {n} (?:crashed|was shut down[;,.])")
+def went_down(page, at, node):
+    return page.facts.find("crashed", *at, node=node)
+
+
+@claim("[Aa]t {t} {n} was paused")
+def was_paused(page, at, node):
+    return any(node in fault.nodes and at.has(fault.begin) for fault in page.facts.faults_between(*at, "pause"))
+
+
+@claim("[Aa]t {t} {n} was blocked by a step")
+def was_slow(page, at, node):
+    return (any(node in fault.nodes for fault in page.facts.faults_between(at.low - 5000 * MS, at.high, "slow"))
+            and (node in page.at_loss()[-1].blocked or is_silent(page, node)))
+
+
+def is_silent(page, node):
+    """For most of an election timeout before the outage was noticed, the node sent nothing."""
+    return not page.facts.find("sent", page.noticed - page.facts.setting.shortest // 2, page.noticed - 1, node=node)
+
+
+@claim("[Aa]t {t} {n} was cut off")
+def was_cut_off(page, at, node):
+    return any(state.cut and len(state.reached(node)) < page.facts.quorum for state, _ in page.facts.spans(*at))
+
+
+@claim("a disk write of {n} took {d}")
+def write_took(page, node, took):
+    ends = [one["at_ns"] for one in page.facts.find("durable", page.begin, node=node)]
+    begins = [one["at_ns"] for kind in ("write", "durable") for one in page.facts.find(kind, 0, page.noticed, node=node)]
+    return took.high > page.facts.setting.shortest // 4 and any(took.has(end - begin) for end in ends for begin in begins)
+
+
+@claim("a disk write of {n} has hung for {d}")
+def write_hangs(page, node, hung):
+    return not page.facts.find("durable", page.facts.end - hung.low + 1, node=node)
+
+
+@claim("[Aa]t {t} disk writes of {ns} hung")
+def writes_hung(page, _at, nodes):
+    return any(nodes <= state.hung for state in page.at_loss())
+
+
+def answerers(page, node, begin, end):
+    return {one["from"] for one in page.facts.heard(node, begin, end, FROM_FOLLOWER)} | {node}
+
+
+def first_silence(page):
+    """A time early in the outage, after the answers that were on their way when it began."""
+    end = min(page.noticed - 1, page.begin + page.facts.setting.shortest)
+    return (page.begin + 3 * end) // 4, end
+
+
+def is_unanswered(page, node):
+    return page.noticed > page.begin and len(answerers(page, node, *first_silence(page))) < page.facts.quorum
+
+
+@claim("[Aa]t {t} {n} stepped down")
+def stepped_down(page, at, node):
+    return page.facts.find("stepped_down", *at, node=node)
+
+
+@claim("[Aa]t {t} {n} lost its quorum")
+def lost_quorum(page, _at, node):
+    return is_unanswered(page, node) or any(len(state.reached(node) - state.hung) < page.facts.quorum
+                                            for state in page.at_loss())
+
+
+@claim("[Aa]t {t} {n} stopped getting answers from a quorum")
+def stopped_getting_answers(page, _at, node):
+    return is_unanswered(page, node)
+
+
+@claim("[Aa]t {t} {n} stopped committing", "[Aa]t {t} {n} began to wait for")
+def stopped_committing(page, at, node):
+    return not page.facts.find("committed", at.high + 1, page.noticed - 1, node=node)
+
+
+@claim("lost its quorum when {n} {w}[;,.]")
+def follower_left(page, node, how):
+    tests = {"crashed": lambda state: node not in state.up, "was shut down": lambda state: node not in state.up,
+             "was cut off": lambda state: (node, page.lost) in state.cut,
+             "stopped responding": lambda state: node in state.blocked or node not in answering,
+             "waited for its disk": lambda state: any(node in fault.nodes for fault in slow_disks),
+             "could not write to its disk": lambda state: node in state.hung}
+    answering = answerers(page, page.lost, *first_silence(page))
+    slow_disks = page.facts.faults_between(page.begin, page.noticed, "disk-stall", "disk-slow")
+    return any(tests[how](state) for state in page.at_loss())
+
+
+@claim("[Aa]t {t} {n} was deposed")
+def was_deposed(page, _at, node):
+    return node == page.lost and any(page.facts.term(peer, page.noticed) > page.term for peer in page.facts.names)
+
+
+@claim("{n} was deposed although it was healthy")
+def was_healthy(page, node):
+    return any(len(state.reached(node) - state.hung) >= page.facts.quorum for state in page.at_loss())
+
+
+@claim("[Aa]t {t} {n} (?:transferred|began to transfer) leadership to {n}",
+       "[Aa]t {t} {n} (?:was shut down and )?resigned, with {n} as")
+def transferred(page, at, node, heir):
+    return page.facts.find("transferring", 0, at.high, node=node, to=heir, term=page.term)
+
+
+@claim("until it aborted the transfer")
+def aborted(page):
+    return page.facts.find("transfer_aborted", page.begin, page.end, node=page.lost)
+
+
+@claim("^{n} could not take over")
+def heir_failed(page, heir):
+    return not page.facts.find("became_leader", page.begin, page.end, node=heir)
+
+
+@claim("^{i} commands? (?:was|were) dropped")
+def dropped(page, count):
+    return count == len(page.facts.find("proposal_dropped", page.begin, page.end))
+
+
+@claim("^It had no answers from a quorum for (?:{d})?", "^No majority had fetched from it for {d}")
+def quit_by_itself(page, waited):
+    waited = waited.low if waited else page.facts.setting.shortest - page.facts.setting.tick
+    answered = answerers(page, page.lost, page.noticed - waited * 19 // 20, page.noticed - 1)
+    return page.facts.find("stepped_down", page.noticed, page.noticed, node=page.lost) and (
+        len(answered) < page.facts.quorum or "by its clock" in page.sentences[-1])
+
+
+@claim("^The scenario: {w} .*line {i}")
+def scenario_did(page, action, line):
+    """An item is on the line after its position. A disk's fault is older than the write that hung."""
+    fault = page.facts.faults[line - 2]
+    return action == fault.item["do"] and (
+        not page.paragraph.count("had led since") or
+        fault.begin <= (page.begin if "a disk write of" in page.paragraph else page.noticed))
+
+
+@claim("^It received a message of term {i}")
+def received_term(page, term):
+    return term > page.term and page.facts.find("delivered", page.begin, page.noticed, node=page.lost, term=term)
+
+
+@claim("no longer accepted the leader of term {i}")
+def term_of_lost(page, term):
+    return term == page.term
+
+
+@claim("^{n} had asked {n} for a vote in term {i} at {t}")
+def had_asked(page, node, voter, term, at):
+    return at.low <= page.noticed and page.facts.find("sent", at.low, node=node, to=voter, kind="vote", term=term)
+
+
+@claim("{n} had begun term {i} at {t}", "^{n} began term {i} at {t}")
+def began_term(page, node, term, at):
+    found = page.name_campaign(node, at, term=term, prevote=False)
+    if found and found[0]["why"] == "prevote won":
+        page.campaign = page.facts.find("campaign", 0, at.high, node=node, prevote=True)[-1]
+    return found and at.low <= page.noticed
+
+
+@claim("^It still believed that it was the leader, but could not")
+def believed(page):
+    return any(len(state.reached(page.lost)) < page.facts.quorum for state in page.at_loss())
+
+
+@claim("still arrive, so no follower campaigns", "still sends .*, so no follower campaigns")
+def still_heard(page):
+    middle = (page.begin + page.end) // 2
+    return not page.facts.find("campaign", page.begin + 1, page.end - 1) and any(
+        page.facts.heard(node, middle, page.end - 1) for node in page.facts.names)
+
+
+# ---- who ran, and who reached whom ----
+
+@claim("^From {t} to {t}")
+def from_to(page, begin, end):
+    page.during = Range(begin.high, end.low)
+    return page.begin <= begin.high and end.low <= page.end
+
+
+@claim("^No quorum was connected from {t} (?:on|to {t})")
+def no_quorum_from(page, begin, end):
+    end = max(end.low if end else page.facts.end, begin.high)
+    return page.facts.without_quorum(begin.high, end, hindsight=False) == end - begin.high
+
+
+@claim("^The quorum was lost more than once")
+def lost_again(page):
+    connected = [page.facts.connected(state) for state, _ in page.facts.spans(page.begin, page.end)]
+    return sum(before and not after for before, after in zip([True] + connected, connected)) > 1
+
+
+@claim("^From {t} on")
+def from_on(page, begin):
+    page.during = Range(begin.high, page.facts.end)
+    return page.begin <= begin.high and page.end == page.facts.end
+
+
+@claim("voters {ns} only {ns} ran, and {i} are needed")
+def only_some_ran(page, voters, ran, needed):
+    return (voters == set(page.facts.names) and needed == page.facts.quorum
+            and all(state.running() == ran for state in page.states()))
+
+
+@claim("voters {ns} none ran")
+def none_ran(page, _voters):
+    return all(not state.running() for state in page.states())
+
+
+@claim("no {i} could reach each other")
+def none_connected(page, needed):
+    return needed == page.facts.quorum and not any(page.facts.connected(state) for state in page.states())
+
+
+@claim("^{ns} (?:was|were) down")
+def were_down(page, nodes):
+    return all(not nodes & state.up for state in page.states())
+
+
+@claim("^{ns} (?:was|were) paused")
+def were_paused(page, nodes):
+    paused = {node for fault in page.facts.faults_between(*page.during, "pause") for node in fault.nodes}
+    return nodes <= paused and all(nodes <= state.blocked for state in page.states())
+
+
+@claim("^{ns} (?:was|were) blocked by disk writes")
+def were_writing(page, nodes):
+    return all(nodes <= state.blocked & state.hung for state in page.states())
+
+
+@claim("^{ns} (?:was|were) blocked by slow steps")
+def were_slow(page, nodes):
+    return all(nodes <= state.blocked for state in page.states())
+
+
+@claim("^{ns} (?:was|were) cut off(?: from {n})?[:.]")
+def were_cut_off(page, nodes, other):
+    others = {other} if other else set(page.facts.names)
+    return all(node in state.running() and not state.reached(node) & others - {node}
+               for state in page.states() for node in nodes)
+
+
+@claim("^{ns} (?:was|were) (?:down|paused|blocked by [a-z ]+|cut off[^:]*): {w} ")
+def absent_by(page, nodes, action):
+    kinds = {"down": ("crash", "stop"), "paused": ("pause",), "disk writes": ("disk-stall", "disk-slow"),
+             "slow steps": ("slow",), "cut off": ("cut", "isolate", "partition", "hold")}
+    how = next(how for how in kinds if how in page.sentences[-1].partition(":")[0])
+    return action in kinds[how] and all(
+        any(node in fault.nodes or any(node in link for link in fault.links)
+            for fault in page.facts.faults_between(0, page.during.high, action)) for node in nodes)
+
+
+@claim("^(?:Start|Reconnect|Bring back) (?:. of )?{ns}")
+def to_return(page, nodes):
+    """Without a leader at the end, this is about the end."""
+    state, verb = page.facts.state(page.facts.end), page.sentences[-1].split()[0]
+    if page.facts.records["serving"] and page.facts.records["serving"][-1]["node"]:
+        return True
+    return not page.facts.connected(state) and {"Start": not nodes & state.up, "Reconnect": nodes <= state.running(),
+                                                "Bring": True}[verb]
+
+
+# ---- timeouts ----
+
+@claim("^{n} at {t}: its (?:election|fetch) timeout ran out")
+def timed_out(page, node, at):
+    page.timeout = None
+    return page.name_campaign(node, at, why="timeout")
+
+
+@claim("^{n} at {t}, as the scenario says")
+def was_forced(page, node, at):
+    return page.name_campaign(node, at, why="forced")
+
+
+@claim("^{n} at {t}: the leader (?:told it|transferred)")
+def was_heir(page, node, at):
+    return page.name_campaign(node, at, why="transfer")
+
+
+@claim("drawn as {i} ticks of {d} out of {i} to {i}")
+def drawn_ticks(page, ticks, tick, low, high):
+    setting = page.facts.setting
+    page.timeout = Range((ticks - 1) * setting.tick, (ticks + 1) * setting.tick)
+    return tick.has(setting.tick) and low <= ticks <= high and \
+        (low * setting.tick, high * setting.tick) == (setting.shortest, setting.longest)
+
+
+@claim("drawn as {d}(?: out of {d} to {d})?[.,)]")
+def drawn(page, timeout, low, high):
+    page.timeout = timeout
+    return low and low.low <= timeout.high and timeout.low <= high.high and high.has(page.facts.setting.longest)
+
+
+@claim("fetch timeout(?: ran out,)? fixed at {d}")
+def fixed(page, timeout):
+    page.timeout = timeout
+    return timeout.has(page.facts.setting.shortest)
+
+
+def fits_timeout(page, since):
+    """The timeout that was named ran from then to the campaign, or the paragraph says why not."""
+    if not page.timeout or any(words in page.paragraph for words in
+                               ("had been blocked", "skipped", "its clock", "is polled")):
+        return True
+    slack = page.timeout.high // 20 + MS
+    return page.timeout.low - slack <= page.campaign["at_ns"] - since.low <= page.timeout.high + slack
+
+
+def heard_since(page, since):
+    return page.facts.heard(page.node, since.high + 1, page.campaign["at_ns"] - 1)
+
+
+@claim("^It last heard from {n} at {t}")
+def last_heard(page, leader, at):
+    return (any(one["from"] == leader for one in page.facts.heard(page.node, *at))
+            and not heard_since(page, at) and fits_timeout(page, at))
+
+
+@claim("^It had fetched nothing from {n} since {t}")
+def fetched_nothing(page, _leader, at):
+    return not heard_since(page, at) and fits_timeout(page, at)
+
+
+@claim("^It had heard from no leader since it started at {t}")
+def since_start(page, at):
+    return page.facts.find("started", *at, node=page.node) and not heard_since(page, at) and fits_timeout(page, at)
+
+
+@claim("^It had voted for {n} at {t}")
+def since_vote(page, candidate, at):
+    return (page.facts.find("voted", *at, node=page.node, **{"for": candidate})
+            and not heard_since(page, at) and fits_timeout(page, at))
+
+
+@claim("^It had entered a new term at {t}")
+def since_term(page, at):
+    return page.facts.find("term", *at, node=page.node) and not heard_since(page, at) and fits_timeout(page, at)
+
+
+@claim("^It had stepped down as leader at {t}")
+def since_leading(page, at):
+    return page.facts.find("became_follower", *at, node=page.node, was="leader") and fits_timeout(page, at)
+
+
+@claim("^It had campaigned before, at {t}")
+def since_campaign(page, at):
+    return page.facts.find("campaign", *at, node=page.node) and fits_timeout(page, at)
+
+
+@claim("^It had been blocked since {t}(?:, until {t})?")
+def was_blocked(page, begin, end):
+    return any(node == page.node and begin.has(first) and (end.has(last) if end else last >= page.campaign["at_ns"])
+               for node, first, last in page.facts.blocks())
+
+
+@claim("^It had skipped {i} ticks")
+def skipped_ticks(page, ticks):
+    setting = page.facts.setting
+    return setting.raft["preset"].startswith("etcd") and ticks == setting.shortest // setting.tick - 2
+
+
+@claim("^The scenario had changed its clock")
+def clock_changed(page):
+    return any(page.node in fault.nodes
+               for fault in page.facts.faults_between(0, page.campaign["at_ns"], "clock-jump", "clock-drift"))
+
+
+@claim("^The fault between it and n.: {w} ")
+def fault_between(page, action):
+    return any(page.node in link for fault in page.facts.faults_between(0, page.campaign["at_ns"], action)
+               for link in fault.links)
+
+
+@claim("^That is {d} after the loss")
+def after_loss(page, after):
+    return after.has(page.campaign["at_ns"] - page.begin)
+
+
+@claim("^(?:Its campaign|It won the pre-vote and) began a new term")
+def campaign_deposed(page):
+    """And that term is why the leader was lost."""
+    begun = page.facts.find("campaign", page.campaign["at_ns"], page.noticed, node=page.node, prevote=False)
+    state = page.facts.state(page.noticed)
+    return (begun and begun[0]["term"] == page.campaign["term"] and begun[-1]["term"] > page.term
+            and len(state.reached(page.lost)) >= page.facts.quorum)
+
+
+@claim("^That campaign was under way when")
+def was_under_way(page):
+    return page.campaign["at_ns"] <= page.begin and not page.facts.find(
+        "became_follower", page.campaign["at_ns"] + 1, page.begin - 1, node=page.node)
+
+
+@claim("^{n} began term .* and had campaigned since {t}")
+def campaigned_since(page, node, since):
+    return page.name_campaign(node, since)
+
+
+@claim("^No node campaigned")
+def none_campaigned(page):
+    return not page.facts.find("campaign", page.begin + 1, page.end - 1)
+
+
+# ---- campaigns ----
+
+def messages(page, record, kind, **fields):
+    """Of the campaign that was named last. A refusal may carry another term."""
+    found = page.facts.find(record, page.campaign["at_ns"], kind="pre" * page.campaign["prevote"] + kind, **fields)
+    return [one for one in found if one["term"] == page.campaign["term"] or one["reject"]]
+
+
+@claim("^{n} asks for {w} at {t}.* gets {i} of the {i} that it needs: (?:only its own|its own and those of {ns})")
+def asks(page, node, what, at, got, needed, voters):
+    voters = voters or set()
+    return (page.name_campaign(node, at, prevote=what == "pre-votes", term=int(page.label.split()[1]))
+            and needed == page.facts.quorum
+            and got == len(voters) + 1 and (got >= needed) == ("It becomes" in page.paragraph)
+            and voters <= {one["from"] for one in messages(page, "delivered", "vote_reply", node=node, reject=False)})
+
+
+@claim("^It becomes leader at {t}")
+def becomes_leader(page, at):
+    return page.facts.find("became_leader", *at, node=page.node, term=page.campaign["term"])
+
+
+@claim("^It becomes a candidate")
+def becomes_candidate(page):
+    return page.facts.find("campaign", page.campaign["at_ns"], node=page.node, why="prevote won",
+                           term=page.campaign["term"])
+
+
+def refusals(page, voter, *reasons):
+    return [one for one in page.facts.find("refused", page.campaign["at_ns"], node=voter, candidate=page.node,
+                                           prevote=page.campaign["prevote"]) if one["why"] in reasons]
+
+
+@claim("^{ns} had a newer log")
+def newer_log(page, voters):
+    return all(refusals(page, voter, "log older") for voter in voters)
+
+
+@claim(r"up to entry {i} of term {i}; n.'s ends at {i} of term {i}")
+def log_ends(_page, index, term, own_index, own_term):
+    return (term, index) > (own_term, own_index)
+
+
+@claim(r"^{ns} had voted for {w}\.")
+def had_voted(page, voters, whom):
+    return all(page.facts.find("voted", node=voter, term=page.campaign["term"],
+                               **{"for": voter if whom == "itself" else whom}) for voter in voters)
+
+
+@claim("^{ns} still heard a leader(?:, {n})?(?:, at {t})?")
+def in_lease(page, voters, leader, at):
+    heard = [one["from"] for voter in voters for one in page.facts.heard(voter, *at)] if at else [leader]
+    return leader in heard and all(refusals(page, voter, "leader lease") for voter in voters)
+
+
+@claim("^{n} was the leader itself")
+def leader_itself(page, voter):
+    return any(page.facts.find("became_leader", node=voter, term=page.facts.term(voter, one["at_ns"] - 1))
+               for one in refusals(page, voter, "leader lease", "follows a leader"))
+
+
+@claim("^{ns} had already entered a higher term")
+def in_higher_term(page, voters):
+    asked = page.campaign["term"] - page.campaign["prevote"]
+    return all(any(page.facts.term(voter, one["at_ns"]) > asked
+                   for one in messages(page, "delivered", "vote", node=voter, **{"from": page.node})) for voter in voters)
+
+
+@claim("^{ns} did not run")
+def did_not_run(page, voters):
+    return all(messages(page, "lost", "vote", node=page.node, to=voter, reason="receiver down") for voter in voters)
+
+
+@claim("^{ns} could not be reached: link down")
+def link_down(page, voters):
+    return all(messages(page, "lost", "vote", node=page.node, to=voter, reason="link down") for voter in voters)
+
+
+@claim("^{ns} never got the request")
+def never_got(page, voters):
+    sent = {one["to"]: one["message"] for one in reversed(messages(page, "sent", "vote", node=page.node))}
+    return not any(page.facts.find("delivered", node=voter, message=sent.get(voter)) for voter in voters)
+
+
+@claim("^{ns} granted it")
+def granted(page, voters):
+    return all(messages(page, "sent", "vote_reply", node=voter, to=page.node, reject=False) for voter in voters)
+
+
+@claim("^{ns} refused it")
+def refused(page, voters):
+    return all(messages(page, "sent", "vote_reply", node=voter, to=page.node, reject=True) for voter in voters)
+
+
+@claim("^{ns} hung")
+def hung(page, voters):
+    return any(voters <= state.blocked for state, _ in page.facts.spans(page.campaign["at_ns"], NEVER))
+
+
+@claim("^{ns} had not written its vote yet")
+def not_written(page, voters):
+    return all(page.facts.find("voted", node=voter, term=page.campaign["term"], **{"for": page.node})
+               for voter in voters)
+
+
+@claim("^The campaign failed at {t}")
+def failed(page, at):
+    return not page.facts.find("became_leader", page.campaign["at_ns"], at.low - 1, node=page.node)
+
+
+@claim("campaign failed at .*: another candidate won the term")
+def another_won(page):
+    return any(one["node"] != page.node for one in page.facts.find("became_leader", term=page.campaign["term"]))
+
+
+@claim("campaign failed at .*: the vote was split")
+def was_split(page):
+    candidates = page.facts.find("campaign", term=page.campaign["term"], prevote=False)
+    return len(candidates) > 1 and not page.facts.find("became_leader", term=page.campaign["term"])
+
+
+@claim("campaign failed at {t}: the candidate stopped")
+def candidate_stopped(page, at):
+    return any(page.node not in state.running() for state, _ in page.facts.spans(page.campaign["at_ns"], at.high))
+
+
+@claim("campaign failed at {t}: a higher term began")
+def was_overtaken(page, at):
+    asked = page.campaign["term"] - page.campaign["prevote"]
+    return any(page.facts.term(node, at.high) > asked for node in page.facts.names)
+
+
+@claim("up to term {i}", r"without success, .* in terms? (?:\d+ to )?{i}\.")
+def term_was_reached(page, term):
+    return page.facts.find("term", term=term)
+
+
+@claim("^{n} had campaigned {i} times? since {t}")
+def campaigned_before(page, node, count, since):
+    return page.name_campaign(node, since) and count <= len(page.facts.find("campaign", since.low, page.begin, node=node))
+
+
+@claim("each time in a higher term")
+def each_in_higher_term(page):
+    return not page.campaign["prevote"]
+
+
+@claim("^{n}: {i} campaigns? without success, with never more than {i} of the {i} votes")
+def never_enough(page, node, count, most, needed):
+    return most < needed and count <= len(page.facts.find("campaign", node=node))
+
+
+# ---- the end, and where the time went ----
+
+@claim("^{n} was elected in term {i} at {t}")
+def was_elected(page, node, term, at):
+    return page.facts.find("became_leader", *at, node=node, term=term)
+
+
+def first_commit(page):
+    won = [one for one in page.facts.find("became_leader", 0, page.end)
+           if page.facts.find("serving", page.end, page.end, node=one["node"], term=one["term"])][-1]
+    return won["at_ns"], next(one["at_ns"] for one in page.facts.find("committed", won["at_ns"], node=won["node"])
+                              if one["index"] >= won["index"])
+
+
+@claim("committed its first entry at {t}")
+def committed_at(page, at):
+    return at.has(first_commit(page)[1])
+
+
+@claim("^The new leader needed {d} of (?:it|the outage) to commit", r"\+ {d} until it committed")
+def commit_took(page, took):
+    elected, committed = first_commit(page)
+    return took.has(committed - max(elected, page.begin))
+
+
+@claim("{n} resumed as leader")
+def resumed(page, node):
+    return page.facts.find("serving", page.end, page.end, node=node, term=page.term) and node == page.lost
+
+
+@claim("; {n} (?:took over|became leader again) {d} later")
+def took_over(page, node, later):
+    return later.has(page.end - page.begin) and page.facts.find("serving", page.end, page.end, node=node)
+
+
+@claim("^{n} became leader {d} after the start and stayed leader to the end")
+def stayed_leader(page, node, _after):
+    return {one["node"] for one in page.facts.find("became_leader", page.end + 1)} <= set() and \
+        page.facts.find("serving", node=node)
+
+
+@claim("no leader has worked since", "^Never: the run ends", "^The cluster never had a working leader")
+def none_since(page):
+    return not [one for one in page.facts.find("serving", page.noticed + 1) if one["node"]] or \
+        not page.facts.records["serving"][-1]["node"]
+
+
+@claim(r"^{d} = {w}\.$")
+def parts_add_up(page, whole, parts):
+    terms = [duration(re.match(r"[\d.]+ m?s", part)[0]) for part in parts.split(" + ")]
+    return whole.has(page.end - page.begin) and \
+        sum(term.low for term in terms) <= whole.high and whole.low <= sum(term.high for term in terms)
+
+
+@claim(r"{d} until a leader was elected \({d} of it")
+def part_within_whole(_page, whole, part):
+    return part.low <= whole.high
+
+
+@claim("took {d} of (?:it|the outage)", "^For {d} of (?:it|the outage)", "needed {d} of (?:it|the outage)")
+def within_outage(page, part):
+    return part.low <= page.end - page.begin
+
+
+@claim(r"^For {d} of (?:it|the outage) no quorum", r"= {d} without a quorum")
+def time_without_quorum(page, part):
+    elected = first_commit(page)[0]
+    return (page.facts.without_quorum(page.begin, elected, hindsight=False) <= part.high
+            and part.low <= page.facts.without_quorum(page.begin, elected, hindsight=True))
+
+
+@claim("^Detection took {d} of (?:it|the outage): the (?:election|fetch) timeout[.]")
+def detection_by_timeout(page, took):
+    return took.low <= page.facts.setting.longest + page.facts.setting.tick
+
+
+@claim("^Detection took .* timeout of {n} began only at {t}")
+def timeout_began_late(page, node, at):
+    return page.facts.find("campaign", at.low, at.high + page.facts.setting.longest * 21 // 20, node=node)
+
+
+@claim(r"^[\d.]+ m?s = {d} until the first campaign \+")
+def until_first_campaign(page, took):
+    begun = [one["at_ns"] - page.begin for one in page.facts.find("campaign", page.begin + 1, page.end)]
+    return took.low <= 0 or (begun and took.has(begun[0]))
+
+
+@claim("^Detection took .*: (?:heartbeats|fetch replies) of {n} arrived until {t}")
+def heard_until(page, node, at):
+    return page.facts.find("delivered", *at, **{"from": node})
+
+
+@claim("^One term ended with no leader", "^{i} terms ended with no leader")
+def terms_failed(page, count=1):
+    begun = {one["term"] for one in page.facts.find("campaign", 0, page.end, prevote=False) if one["term"] > page.term}
+    return count <= len(begun - {one["term"] for one in page.facts.records["became_leader"]})
+
+
+@claim("^The {w} from {n} to {n} at {t} waited")
+def message_waited(page, _kind, sender, receiver, at):
+    return page.facts.find("sent", *at, node=sender, to=receiver)
