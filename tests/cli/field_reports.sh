@@ -28,10 +28,10 @@ report "a second etcd member cannot be reached" second-member-unreachable "n2 wa
 report "the larger of two sites fails" two-sites "n1, n2 and n3 were down: crash n1 n2 n3 (line 10)." \
     " 1 cluster.zones.large=[\"n1\",\"n2\"]: a voter on a third site: then no site holds a majority."
 report "NATS groups queue for the disk to vote" votes-wait-for-disk "Votes must be on disk before they count: writes took up to 24.4 s, longer than the election timeout." \
-    " 1 timeline[1].fsync=400ms: disk writes that end well within the election timeout"
+    " 1 timeline[1].fsync=10ms: faster, sound disks: every write ends well within the election timeout"
 report "a dead peer holds up what is sent to the others" peer-black-holed "shared_send_queue: one queue to all peers: a peer that cannot be reached holds up the rest." \
     " 1 cluster.raft.shared_send_queue=false"
 report "Redpanda servers are short of CPU" cpu-stalls "times) the leader was paused." \
-    " 1 cluster.raft.election_timeout=" "(redpanda: election_timeout_ms = 3000 ms): longer election timeouts"
+    " 1 chaos[0].for=0s: servers that never stand still" " 2 cluster.raft.election_timeout=" "(redpanda: election_timeout_ms = 3000 ms): longer election timeouts"
 report "the disk of a hashicorp/raft leader hangs" leader-disk-hangs "so it commits nothing, and no leader has worked since. n1 still sends heartbeats, so no follower campaigns." \
     "an operator stops or restarts the leader that hangs, and the others elect a new one."

@@ -39,7 +39,7 @@ static void run_pairs(struct scenario *logged, struct scenario *changed, uint32_
         events += run->events;
         trial_run(run, changed, &trial, &aim, &with);
         if (without.score.decided && with.score.decided &&
-            !faults_differ(&without.faults, &with.faults)) {
+            !faults_differ(&without.faults, &with.faults, false)) {
             attempt->before_ns += without.score.without_ns;
             attempt->after_ns += with.score.without_ns;
             attempt->seeds++;

@@ -1,5 +1,5 @@
-/* What would have helped: a setting is advised only after runs with it, on this seed and on others,
- * went better. */
+/* What would have helped: a cure is advised only after runs with it, on this seed and on others,
+ * went better. What removes the cause of an outage comes before what softens it. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,7 +15,8 @@
  * scenario; the same on every machine. */
 enum { EVENTS_BUDGET = 2000000, EVENTS_TIMES = 4, EVENTS_MORE = 100000 };
 enum { SEEDS_LEAST = 5, SEEDS_MOST = 100 };
-/* Of settings that shorten outages, the few that do most here are checked on other seeds. */
+/* Of cures that shorten outages, the few that do most here are checked on other seeds. One place is
+ * kept for a cure that softens: the cause may be beyond the user's reach. */
 enum { CHECKED_MAX = 4 };
 /* A broken rule of safety: so many trials in which it broke must hold with the setting. A setting
  * that only changes the timing would break it in one of them. */
@@ -31,9 +32,8 @@ _Static_assert((int)ADVICE_MAX <= SEEDS_MOST, "`after` also holds a run of each 
 
 /* ---- runs ---- */
 
-/* The scenario with the changes that were asked for, and the advice's own after them. */
-static bool read_changed(const struct explain *explain, const struct advice *advice,
-                         struct scenario *scenario)
+bool advice_read(const struct explain *explain, const struct advice *advice,
+                 struct scenario *scenario)
 {
     const struct settings *given = explain->page.report->settings;
     const char **items = allocate(given->count + ADVICE_SETS_MAX, sizeof *items);
@@ -67,7 +67,7 @@ static void run_trial(void *context, struct run **worlds, uint64_t job, struct b
         round->settings ? &round->settings[job / round->trial_count] : NULL;
     struct scenario scenario = {0};
     struct tried tried = {0};
-    bool ok = read_changed(round->explain, advice, &scenario);
+    bool ok = advice_read(round->explain, advice, &scenario);
     must(ok);
     trial_run(worlds[0], &scenario, &round->trials[job % round->trial_count], round->aim, &tried);
     bytes_add(result, &tried, sizeof tried);
@@ -173,11 +173,43 @@ static bool is_much_better(const struct score *a, const struct score *b)
                                a->without_ns * 100 <= b->without_ns * 85);
 }
 
-/* Half as many elections or fewer, and outages that are hardly longer. */
-static bool is_steadier(uint64_t changes, uint64_t before, uint64_t without_ns, uint64_t before_ns)
+/* Half as many elections or fewer, and outages that are no longer. */
+static bool is_steadier(const struct score *after, const struct score *before)
 {
     enum { CHANGES_LEAST = 3 };
-    return before >= CHANGES_LEAST && changes * 2 <= before && without_ns * 100 <= before_ns * 110;
+    return before->changes >= CHANGES_LEAST && after->changes * 2 <= before->changes &&
+           after->without_ns <= before->without_ns;
+}
+
+static bool halves(const struct score *after, const struct score *before)
+{
+    return after->unended < before->unended || after->without_ns * 2 <= before->without_ns;
+}
+
+/* Longer or more outages, or more terms than split votes explain. Elections are no harm where they
+ * are the cure: one replaces a leader that hangs, and each transfer of leadership begins a term. */
+static bool harms(const struct advice *advice, const struct score *after,
+                  const struct score *before)
+{
+    if (after->without_ns > before->without_ns ||
+        (after->unended > before->unended && !is_steadier(after, before)) ||
+        (advice->shortens && after->deposed))
+        return true;
+    if (!advice->shortens && halves(after, before) &&
+        (advice->moves_leader || after->terms <= before->terms + before->episodes))
+        return false;
+    return after->terms * 10 > before->terms * 11 ||
+           (after->episodes > before->episodes && after->terms >= before->terms);
+}
+
+static void add_score(struct score *sum, const struct score *score)
+{
+    sum->without_ns += score->without_ns;
+    sum->episodes += score->episodes;
+    sum->terms += score->terms;
+    sum->unended += score->unended;
+    sum->changes += score->changes;
+    sum->deposed += score->deposed;
 }
 
 static uint64_t median(uint64_t *numbers, uint32_t count)
@@ -187,41 +219,42 @@ static uint64_t median(uint64_t *numbers, uint32_t count)
 }
 
 /* Most other seeds must gain, none may lose its safety, and the usual one must gain enough. Seeds
- * on which the faults met others count for nothing. */
+ * on which the faults met others, or caused no outage, count for nothing. If no other seed has an
+ * outage, this one must speak for a cure that removes its cause. */
 static bool shortens_outages(struct search *search, struct advice *advice)
 {
-    uint64_t before_ns[SEEDS_MOST], after_ns[SEEDS_MOST], terms[SEEDS_MOST];
+    uint64_t before_ns[SEEDS_MOST], after_ns[SEEDS_MOST];
     uint32_t worse = 0, trials = search->advices->trials;
     for (uint32_t i = 0; i < trials; i++) {
-        const struct score *before = &search->before[i].score;
-        struct score after = search->after[i].score;
-        bool alike = !faults_differ(&search->before[i].faults, &search->after[i].faults);
-        advice->broken += after.broken && !before->broken;
-        if (!alike || !after.decided || !before->decided)
+        const struct score *before = &search->before[i].score, *after = &search->after[i].score;
+        advice->broken += after->broken && !before->broken;
+        if (!after->decided || !before->decided ||
+            faults_differ(&search->before[i].faults, &search->after[i].faults,
+                          advice->moves_leader))
             continue;
+        if (!before->without_ns && !after->without_ns) {
+            advice->calm++;
+            continue;
+        }
         before_ns[advice->seeds] = before->without_ns;
-        after_ns[advice->seeds] = after.without_ns;
-        terms[advice->seeds++] = after.terms;
-        advice->better += is_better(&after, before);
-        worse += is_better(before, &after);
-        advice->unended += after.unended;
-        advice->unended_before += before->unended;
-        advice->episodes += after.episodes;
-        advice->episodes_before += before->episodes;
-        advice->changes += after.changes;
-        advice->changes_before += before->changes;
+        after_ns[advice->seeds++] = after->without_ns;
+        advice->better += is_better(after, before);
+        worse += is_better(before, after);
+        add_score(&advice->sum, after);
+        add_score(&advice->sum_before, before);
     }
     advice->median_before_ns = median(before_ns, advice->seeds);
     advice->median_ns = median(after_ns, advice->seeds);
-    advice->terms = (uint32_t)median(terms, advice->seeds);
+    advice->steadier = is_steadier(&advice->sum, &advice->sum_before);
+    if (advice->broken || (advice->seeds + advice->calm) * 2 < trials ||
+        harms(advice, &advice->sum, &advice->sum_before))
+        return false;
+    if (!advice->seeds)
+        return advice->remedy == REMEDY_REMOVES;
     bool usual = advice->median_ns * 100 <= advice->median_before_ns * 90 ||
-                 advice->unended < advice->unended_before;
-    bool sound =
-        !advice->broken && advice->seeds * 2 >= trials && advice->unended <= advice->unended_before;
-    bool shorter = usual && advice->better > 2 * worse && advice->better * 2 > advice->seeds;
-    advice->steadier = is_steadier(advice->changes, advice->changes_before, advice->median_ns,
-                                   advice->median_before_ns);
-    return sound && (shorter || advice->steadier);
+                 advice->sum.unended < advice->sum_before.unended;
+    return advice->steadier ||
+           (usual && advice->better > 2 * worse && advice->better * 2 > advice->seeds);
 }
 
 /* Safety rests on no timing: a setting that helps holds in all trials. */
@@ -231,28 +264,43 @@ static bool keeps_safe(struct search *search, struct advice *advice)
         const struct tried *before = &search->before[i], *after = &search->after[i];
         advice->broken += after->score.broken;
         advice->cured += before->score.broken && !after->score.broken && after->score.decided &&
-                         !faults_differ(&before->faults, &after->faults);
+                         !faults_differ(&before->faults, &after->faults, false);
     }
     return !advice->broken && advice->cured >= CURED_LEAST;
 }
 
 /* ---- this seed ---- */
 
-/* Can the users of the preset's system follow the advice? */
-static bool can_be_set(const struct explain *explain, const struct scenario *changed,
-                       struct advice *advice)
+static struct node_options options_of(const struct node_plan *node)
 {
-    const char *preset = explain->page.scenario->preset;
-    const struct raft_options *from = usual_options(explain->page.scenario);
-    const struct raft_options *to = usual_options(changed);
-    struct text own = {0};
-    if (!system_can_set(preset, from, to))
-        return false;
-    system_add_settings(preset, from, to, &own);
-    kafka_settings_text(explain->page.scenario, changed, &own);
-    snprintf(advice->own, sizeof advice->own, "%s", text_of(&own));
-    text_close(&own);
+    return (struct node_options){.raft = node->options, .host = node->host};
+}
+
+/* Can the users of the system follow the advice on every node, and would the system start then? */
+static bool can_be_set(const struct scenario *was, const struct scenario *is,
+                       const struct advice *advice)
+{
+    for (uint32_t id = 1; id <= was->node_count; id++) {
+        struct node_options from = options_of(&was->nodes[id]), to = options_of(&is->nodes[id]);
+        if (advice->by_command)
+            to.host.hands_over = from.host.hands_over;
+        if (!system_can_change(is->preset, &from, &to))
+            return false;
+    }
     return true;
+}
+
+/* Names the changed settings as the system does, unless the idea has named a command. */
+static void name_settings(const struct scenario *was, const struct scenario *is,
+                          struct advice *advice)
+{
+    const struct node_options from = options_of(usual_node(was)), to = options_of(usual_node(is));
+    struct text own = {0};
+    system_add_changes(is->preset, &from, &to, &own);
+    kafka_settings_text(was, is, &own);
+    if (!*advice->own)
+        snprintf(advice->own, sizeof advice->own, "%s", text_of(&own));
+    text_close(&own);
 }
 
 /* Two ideas may come to the same settings. */
@@ -264,6 +312,34 @@ static bool same_sets(const struct advice *a, const struct advice *b)
     return a->set_count == b->set_count;
 }
 
+static bool is_shorter(uint64_t was, const struct raft_options *from, uint64_t is,
+                       const struct raft_options *to)
+{
+    return is && is * timer_unit_ns(to) < was * timer_unit_ns(from);
+}
+
+/* Does any node, or the elector, give up on a leader sooner? */
+static bool shortens_timeouts(const struct scenario *was, const struct scenario *is)
+{
+    for (uint32_t id = 1; id <= was->node_count; id++) {
+        const struct raft_options *from = &was->nodes[id].options, *to = &is->nodes[id].options;
+        if (is_shorter(from->election_min, from, to->election_min, to) ||
+            is_shorter(from->candidate_min, from, to->candidate_min, to) ||
+            is_shorter(from->quorum_timeout, from, to->quorum_timeout, to))
+            return true;
+    }
+    return was->elector == is->elector &&
+           is->elector_options.timeout_ns < was->elector_options.timeout_ns;
+}
+
+/* A shorter timeout deposes live leaders more often, and does well on any invented network. Runs
+ * cannot be left to show that: a scenario has a few of the real cluster's faults. */
+static bool is_withheld(const struct advices *advices, const struct advice *advice)
+{
+    return (advice->shortens && advices->here.deposed) ||
+           ((advice->shortens || advice->needs_delays) && advices->invented);
+}
+
 static void keep_possible(const struct explain *explain, struct advices *advices)
 {
     uint32_t count = 0;
@@ -273,9 +349,16 @@ static void keep_possible(const struct explain *explain, struct advices *advices
         bool again = false;
         for (uint32_t k = 0; k < count; k++)
             again = again || same_sets(&advices->items[k], advice);
-        if (!again && read_changed(explain, advice, &scenario) &&
-            can_be_set(explain, &scenario, advice))
-            advices->items[count++] = *advice;
+        if (!again && advice_read(explain, advice, &scenario) &&
+            can_be_set(explain->page.scenario, &scenario, advice)) {
+            name_settings(explain->page.scenario, &scenario, advice);
+            advice->election_ns = least_election_ns(usual_options(&scenario));
+            advice->shortens |= shortens_timeouts(explain->page.scenario, &scenario);
+            if (is_withheld(advices, advice))
+                advices->withheld = true;
+            else
+                advices->items[count++] = *advice;
+        }
         scenario_close(&scenario);
     }
     advices->count = count;
@@ -292,7 +375,11 @@ static void try_here(struct search *search)
         struct advice *advice = &advices->items[i];
         const struct tried *tried = &search->after[i];
         advice->here = tried->score;
-        advice->differs = faults_differ(&search->here.faults, &tried->faults);
+        advice->differs = faults_differ(&search->here.faults, &tried->faults, advice->moves_leader);
+        /* A setting that leaves most of the outage has not met its cause. */
+        if (advice->remedy == REMEDY_REMOVES && !advices->here.broken && !advice->moves_leader &&
+            !halves(&advice->here, &advices->here))
+            advice->remedy = REMEDY_SOFTENS;
         advice->advised = advice->differs ? ADVISED_OTHER_FAULTS : ADVISED_NO_HELP;
         /* The hash has no logs of partitions: they may lose records in one of two equal runs. */
         if (tried->trace_hash != search->explain->page.report->run->trace_hash ||
@@ -304,47 +391,40 @@ static void try_here(struct search *search)
 
 /* ---- the best ---- */
 
-static bool helps_more_here(const struct advice *a, const struct advice *b)
+/* The thirds of the outage that a cure leaves. One that leaves an ordinary failover ranks with one
+ * that leaves nothing. */
+static uint64_t thirds_left(uint64_t after_ns, uint64_t before_ns)
 {
+    return before_ns ? after_ns * 3 / before_ns : 0;
+}
+
+/* Many seeds say more than this one, which decides until they have run, and among equals. */
+static bool helps_more(const struct advices *advices, const struct advice *a,
+                       const struct advice *b)
+{
+    bool seeds = a->advised == ADVISED_HELPS && a->seeds && b->seeds;
     if (a->advised != b->advised)
         return a->advised > b->advised;
-    return is_better(&a->here, &b->here);
-}
-
-/* Shorter outages, but more of them. */
-static bool loses_more(const struct advice *advice)
-{
-    return advice->episodes > advice->episodes_before;
-}
-
-static bool needs_servers(const struct advice *advice)
-{
-    static const char more[] = "cluster.nodes=";
-    return strncmp(advice->sets[0], more, sizeof more - 1) == 0;
-}
-
-/* Many seeds say more than this one, which decides only among equals. */
-static bool helps_more(const struct advice *a, const struct advice *b)
-{
-    if (a->advised != b->advised || a->advised != ADVISED_HELPS)
-        return a->advised > b->advised;
-    if (loses_more(a) != loses_more(b))
-        return loses_more(b);
-    if (needs_servers(a) != needs_servers(b))
-        return needs_servers(b);
-    if (advice_risks_records(a) != advice_risks_records(b))
-        return advice_risks_records(b);
-    if (a->median_ns != b->median_ns)
+    if (a->remedy != b->remedy)
+        return a->remedy < b->remedy;
+    if (a->remedy == REMEDY_REMOVES && !advices->here.broken) {
+        uint64_t left_a = seeds ? thirds_left(a->median_ns, a->median_before_ns)
+                                : thirds_left(a->here.without_ns, advices->here.without_ns);
+        uint64_t left_b = seeds ? thirds_left(b->median_ns, b->median_before_ns)
+                                : thirds_left(b->here.without_ns, advices->here.without_ns);
+        return left_a != left_b ? left_a < left_b : a->idea < b->idea;
+    }
+    if (seeds && a->median_ns != b->median_ns)
         return a->median_ns < b->median_ns;
-    return a->better != b->better ? a->better > b->better : helps_more_here(a, b);
+    return seeds && a->better != b->better ? a->better > b->better : is_better(&a->here, &b->here);
 }
 
 /* Best first; among equals in the order of the table. */
-static void sort(struct advices *advices,
-                 bool (*is_before)(const struct advice *a, const struct advice *b))
+static void sort(struct advices *advices)
 {
     for (uint32_t i = 1; i < advices->count; i++)
-        for (uint32_t k = i; k > 0 && is_before(&advices->items[k], &advices->items[k - 1]); k--) {
+        for (uint32_t k = i;
+             k > 0 && helps_more(advices, &advices->items[k], &advices->items[k - 1]); k--) {
             struct advice before = advices->items[k - 1];
             advices->items[k - 1] = advices->items[k];
             advices->items[k] = before;
@@ -360,18 +440,41 @@ static bool has_all(const struct advice *more, const struct advice *less)
     return less->set_count < more->set_count && found == less->set_count;
 }
 
-/* Another one does as much with fewer changes, or is an earlier form of the same idea. */
-static bool adds_nothing(const struct advices *advices, const struct advice *advice)
+/* `a` changes less than `b`: a part of its settings, or an earlier form of the same idea. Of two
+ * that lengthen the election timeout, the one that lengthens it less. */
+static bool is_simpler(const struct advice *a, const struct advice *b, uint64_t election_ns)
 {
+    if (a->election_ns > election_ns && b->election_ns > election_ns &&
+        a->election_ns != b->election_ns)
+        return a->election_ns < b->election_ns && a->remedy <= b->remedy;
+    return has_all(b, a) || (a->idea == b->idea && a->turn < b->turn);
+}
+
+/* A simpler cure does as much: on other seeds, or on this one while those have not run. */
+static bool adds_nothing(const struct search *search, const struct advice *advice)
+{
+    const struct advices *advices = search->advices;
+    uint64_t election_ns = least_election_ns(usual_options(search->explain->page.scenario));
     for (uint32_t i = 0; i < advices->count; i++) {
         const struct advice *other = &advices->items[i];
-        bool simpler =
-            has_all(advice, other) || (other->idea == advice->idea && other->turn < advice->turn);
-        if (other != advice && other->advised == ADVISED_HELPS && simpler &&
-            (advices->here.broken || advice->median_ns * 10 >= other->median_ns * 9))
+        bool no_better = advice->seeds ? advice->median_ns * 10 >= other->median_ns * 9
+                                       : advice->here.without_ns * 10 >= other->here.without_ns * 9;
+        if (other->advised == ADVISED_HELPS && is_simpler(other, advice, election_ns) &&
+            (advices->here.broken || no_better))
             return true;
     }
     return false;
+}
+
+static bool promises(const struct advices *advices, const struct advice *advice)
+{
+    const struct score *here = &advice->here, *before = &advices->here;
+    if (advice->advised != ADVISED_NO_HELP || here->broken || before->broken)
+        return advice->advised == ADVISED_NO_HELP && is_better(here, before);
+    /* What a mended fault gains may be hidden, on one seed, by a slow failover after another. */
+    return !harms(advice, here, before) &&
+           ((advice->moves_leader && is_better(here, before)) || is_much_better(here, before) ||
+            (here->decided && is_steadier(here, before)));
 }
 
 static void check(struct search *search)
@@ -380,11 +483,8 @@ static void check(struct search *search)
     uint32_t checked = 0, most = advices->here.broken ? ADVICE_MAX : CHECKED_MAX;
     for (uint32_t i = 0; i < advices->count && checked < most; i++) {
         struct advice *advice = &advices->items[i];
-        const struct score *here = &advice->here, *before = &advices->here;
-        if (advice->advised != ADVISED_NO_HELP ||
-            (!is_much_better(here, before) &&
-             (here->broken || here->unended > before->unended ||
-              !is_steadier(here->changes, before->changes, here->without_ns, before->without_ns))))
+        if (!promises(advices, advice) || adds_nothing(search, advice) ||
+            (advice->remedy == REMEDY_REMOVES && checked + 1 == most))
             continue;
         if (checked++ == 0)
             run_before(search);
@@ -394,7 +494,7 @@ static void check(struct search *search)
         advice->advised = helps ? ADVISED_HELPS : ADVISED_NO_HELP;
     }
     for (uint32_t i = advices->count; i-- > 0;)
-        if (advices->items[i].advised == ADVISED_HELPS && adds_nothing(advices, &advices->items[i]))
+        if (advices->items[i].advised == ADVISED_HELPS && adds_nothing(search, &advices->items[i]))
             advices->items[i].advised = ADVISED_NO_HELP;
 }
 
@@ -403,6 +503,8 @@ static struct aim find_aim(const struct run *run)
 {
     static const struct aim start = {.focus = FOCUS_START}, later = {.focus = FOCUS_FAILOVER},
                             topics = {.focus = FOCUS_PARTITIONS}, nothing = {FOCUS_NOTHING, 0};
+    enum { CLIMBED_LEAST = 3 };
+    static const struct aim terms = {.focus = FOCUS_TERMS};
     static const struct aim acks = {.focus = FOCUS_ACKS}, lost = {.focus = FOCUS_LOST};
     struct score at_start = score_of(run, &start), failovers = score_of(run, &later);
     uint32_t latency = latency_missed(run);
@@ -422,6 +524,8 @@ static struct aim find_aim(const struct run *run)
     }
     if (failovers.episodes)
         return later;
+    if (!failovers.broken && score_of(run, &terms).without_ns >= CLIMBED_LEAST)
+        return terms;
     return at_start.terms > 1 || failovers.broken ? start : nothing;
 }
 
@@ -438,9 +542,9 @@ void advices_find(const struct explain *explain, struct advices *advices)
         keep_possible(explain, advices);
         try_here(search);
     }
-    sort(advices, helps_more_here);
+    sort(advices);
     check(search);
-    sort(advices, helps_more);
+    sort(advices);
     tried_close(&search->here);
     for (uint32_t i = 0; i < SEEDS_MOST; i++) {
         tried_close(&search->before[i]);
@@ -451,10 +555,11 @@ void advices_find(const struct explain *explain, struct advices *advices)
 
 /* ---- in words ---- */
 
-/* What a setting is to shorten: a time or, of records, their number. */
+/* What a setting is to shorten: a time or, of records and terms, their number. */
 static struct short_text amount_text(const struct aim *aim, uint64_t without_ns)
 {
-    return aim->focus == FOCUS_LOST ? short_count(without_ns) : length_text(without_ns);
+    return aim->focus == FOCUS_LOST || aim->focus == FOCUS_TERMS ? short_count(without_ns)
+                                                                 : length_text(without_ns);
 }
 
 /* The result of one run, as printed after "This seed:". */
@@ -465,6 +570,8 @@ static void score_text(const struct aim *aim, const struct score *score, struct 
         text_add(text, "safety broken");
     else if (aim->focus == FOCUS_LOST)
         text_add(text, "%s acknowledged records lost", length.text);
+    else if (aim->focus == FOCUS_TERMS)
+        text_add(text, "%s terms begun while a leader served", length.text);
     else if (aim->focus == FOCUS_ACKS)
         text_add(text, "%s without an acknowledgement", length.text);
     else if (aim->focus == FOCUS_LATENCY)
@@ -491,33 +598,52 @@ static void seeds_text(const struct advices *advices, const struct advice *advic
                  advices->trials, length_text(advices->moved_ns).text, advices->broken);
         return;
     }
-    text_add(text, " %u other seeds%s: median %s instead of %s, better in %u.", advice->seeds,
-             advice->seeds < advices->trials ? " that had the same faults" : "",
+    const struct score *sum = &advice->sum, *before = &advice->sum_before;
+    if (!advice->seeds) {
+        text_add(text, " %u other seeds had no such outage.", advice->calm);
+        return;
+    }
+    text_add(text, " %u other seed%s%s: median %s instead of %s, better in %u.", advice->seeds,
+             advice->seeds == 1 ? "" : "s",
+             advice->calm                      ? " with an outage"
+             : advice->seeds < advices->trials ? " that had the same faults"
+                                               : "",
              amount_text(&advices->aim, advice->median_ns).text,
              amount_text(&advices->aim, advice->median_before_ns).text, advice->better);
     if (advice->steadier && advice->median_ns * 10 > advice->median_before_ns * 9)
         text_add(text, " The leader changes %s times instead of %s.",
-                 short_count(advice->changes).text, short_count(advice->changes_before).text);
-    if (advice->unended_before)
+                 short_count(sum->changes).text, short_count(before->changes).text);
+    if (before->unended)
         text_add(text, " Without a leader at the end: %s instead of %s.",
-                 short_count(advice->unended).text, short_count(advice->unended_before).text);
-    if (advice->episodes > advice->episodes_before && advices->aim.focus == FOCUS_FAILOVER)
-        text_add(text, " But leaders are lost more often: %s times instead of %s.",
-                 short_count(advice->episodes).text, short_count(advice->episodes_before).text);
+                 short_count(sum->unended).text, short_count(before->unended).text);
+    if (sum->episodes > before->episodes && advices->aim.focus == FOCUS_FAILOVER)
+        text_add(text, " But there are more outages: %s instead of %s.",
+                 short_count(sum->episodes).text, short_count(before->episodes).text);
 }
 
+/* The first few: the command below an advice has all. */
 static void sets_text(const struct advice *advice, struct text *text)
 {
-    for (uint32_t i = 0; i < advice->set_count; i++)
+    enum { SHOWN_MAX = 4, SHOWN_OF_MORE = 2 };
+    uint32_t shown = advice->set_count > SHOWN_MAX ? SHOWN_OF_MORE : advice->set_count;
+    for (uint32_t i = 0; i < shown; i++)
         text_add(text, "%s%s", i ? " and " : "", advice->sets[i]);
+    if (shown < advice->set_count)
+        text_add(text, " and %u more changes", advice->set_count - shown);
+}
+
+static void named_text(const struct explain *explain, const struct advice *advice,
+                       struct text *text)
+{
+    sets_text(advice, text);
+    if (*advice->own)
+        text_add(text, " (%s: %s)", explain->page.scenario->preset, advice->own);
 }
 
 static void advice_text(const struct explain *explain, const struct advices *advices,
                         const struct advice *advice, struct text *text)
 {
-    sets_text(advice, text);
-    if (*advice->own)
-        text_add(text, " (%s: %s)", explain->page.scenario->preset, advice->own);
+    named_text(explain, advice, text);
     text_add(text, ": %s. This seed: ", advice->why);
     if (advices->aim.focus == FOCUS_LATENCY)
         text_add(text, "%s ",
@@ -526,7 +652,8 @@ static void advice_text(const struct explain *explain, const struct advices *adv
     text_add(text, " (was: ");
     score_text(&advices->aim, &advices->here, text);
     text_add(text, ")");
-    if (advice->here.terms != advices->here.terms && !advices->here.broken)
+    if (advice->here.terms != advices->here.terms && !advices->here.broken &&
+        advices->aim.focus != FOCUS_TERMS)
         text_add(text, ", %u term%s instead of %u", advice->here.terms,
                  advice->here.terms == 1 ? "" : "s", advices->here.terms);
     text_add(text, ".");
@@ -584,6 +711,50 @@ static void others_line(const struct explain *explain, const struct advices *adv
         text_add(text, ".");
 }
 
+/* Operators lengthen timeouts against elections. Where that is not advised, say what it would do.
+ */
+static void trade_line(const struct explain *explain, const struct advices *advices,
+                       struct lines *lines)
+{
+    uint64_t election_ns = least_election_ns(usual_options(explain->page.scenario));
+    const struct advice *best = NULL;
+    for (uint32_t i = 0; i < advices->count; i++) {
+        const struct advice *advice = &advices->items[i];
+        if (advice->election_ns <= election_ns || advice->advised == ADVISED_OTHER_FAULTS)
+            continue;
+        if (advice->advised == ADVISED_HELPS)
+            return;
+        if (advice->here.terms == 1 && !advice->here.unended &&
+            (!best || advice->election_ns < best->election_ns))
+            best = advice;
+    }
+    if (!best || advices->aim.focus != FOCUS_FAILOVER || advices->here.broken ||
+        advices->here.terms < 3 || is_much_better(&best->here, &advices->here))
+        return;
+    struct text *text = lines_add(lines, "elections");
+    named_text(explain, best, text);
+    text_add(
+        text,
+        " keeps the leader: 1 term instead of %u. It is not advised, because clients then wait "
+        "for that leader: %s instead of %s.",
+        advices->here.terms, length_text(best->here.without_ns).text,
+        length_text(advices->here.without_ns).text);
+}
+
+static void withheld_text(const struct explain *explain, const struct advices *advices,
+                          struct text *text)
+{
+    text_add(text, "Shorter timeouts. ");
+    if (explain->page.scenario->invented_delays)
+        text_add(text, INVENTED_DELAYS);
+    else if (advices->invented)
+        text_add(text, "This scenario states no latency: put measured round trips and disk times "
+                       "into it.");
+    else
+        text_add(text, "A leader was lost although it ran, and with shorter timeouts that happens "
+                       "more often.");
+}
+
 void advice_lines(const struct explain *explain, const struct advices *advices, struct lines *lines)
 {
     uint32_t told = 0;
@@ -606,10 +777,11 @@ void advice_lines(const struct explain *explain, const struct advices *advices, 
                                            "and on others.");
     if (missed)
         text_add(lines_add(lines, "expected"), "The scenario may then miss its own expectations.");
+    trade_line(explain, advices, lines);
     others_line(explain, advices, ADVISED_NO_HELP, lines);
     others_line(explain, advices, ADVISED_OTHER_FAULTS, lines);
-    if (advices->lacks_delays)
-        text_add(lines_add(lines, "not tried"), "Shorter timeouts. " INVENTED_DELAYS);
+    if (advices->withheld)
+        withheld_text(explain, advices, lines_add(lines, "not tried"));
 }
 
 /* ---- links that keep order ---- */
@@ -638,7 +810,7 @@ void order_lines(const struct explain *explain, struct lines *lines)
     struct tried tried = {0};
     if (explain->page.scenario->tcp || !overtakes(explain->page.scenario) || before.broken)
         return;
-    if (read_changed(explain, &advice, &scenario))
+    if (advice_read(explain, &advice, &scenario))
         run_here(explain, &aim, &advice, 1, &tried);
     scenario_close(&scenario);
     if (tried.score.decided && tried.score.episodes > 2 * before.episodes) {

@@ -13,116 +13,78 @@
 void idea_set(struct advice *advice, const char *format, ...)
 {
     va_list arguments;
-    must(advice->set_count < ADVICE_SETS_MAX);
+    if (advice->set_count == ADVICE_SETS_MAX) {
+        advice->too_long = true;
+        return;
+    }
     va_start(arguments, format);
-    vsnprintf(advice->sets[advice->set_count++], ADVICE_TEXT, format, arguments);
+    int size = vsnprintf(advice->sets[advice->set_count++], ADVICE_TEXT, format, arguments);
     va_end(arguments);
+    advice->too_long |= size >= ADVICE_TEXT;
 }
 
-/* ---- timers ---- */
-
-/* The timers that differ from the present ones, as options. */
-static bool set_timers(const struct usual *usual, const struct raft_options *wanted,
-                       struct advice *advice)
+void idea_say(struct advice *advice, const char *why)
 {
-    struct option_text was[TIMER_OPTIONS_MAX], is[TIMER_OPTIONS_MAX];
-    uint32_t before = timer_options(usual->options, was), count = timer_options(wanted, is);
-    for (uint32_t i = 0; i < count; i++) {
-        const char *value = is[i].value.text;
-        size_t size = strlen(value);
-        bool quoted = *value == '"', same = false;
-        for (uint32_t k = 0; k < before; k++)
-            same |= strcmp(was[k].key, is[i].key) == 0 && strcmp(was[k].value.text, value) == 0;
-        if (!same)
-            idea_set(advice, "cluster.raft.%s=%.*s", is[i].key, (int)(size - 2 * quoted),
-                     value + quoted);
+    if (strlen(why) < sizeof advice->why)
+        snprintf(advice->why, sizeof advice->why, "%s", why);
+}
+
+/* ---- items ---- */
+
+uint32_t timeline_count(const struct scenario *scenario)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < scenario->item_count; i++)
+        count += !scenario->items[i].chaos;
+    return count;
+}
+
+static const char *list_of(const struct item *item)
+{
+    return item->chaos ? "chaos" : "timeline";
+}
+
+static uint32_t position_of(const struct scenario *scenario, const struct item *item)
+{
+    return (uint32_t)(item - scenario->items) - (item->chaos ? timeline_count(scenario) : 0);
+}
+
+struct short_text item_path(const struct usual *usual, const struct item *item)
+{
+    struct short_text path;
+    snprintf(path.text, sizeof path.text, "%s[%u]", list_of(item),
+             position_of(usual->scenario, item));
+    return path;
+}
+
+const cJSON *item_tree(const struct usual *usual, const struct item *item)
+{
+    return cJSON_GetArrayItem(json_member(usual->tree, list_of(item)),
+                              (int)position_of(usual->scenario, item));
+}
+
+bool deed_is_suspect(const struct usual *usual, const struct deed *deed)
+{
+    const struct page *page = &usual->explain->page;
+    uint64_t ended_ns = deed->running ? NS_MAX : deed->ended_ns;
+    uint64_t until_ns = (ended_ns ? ended_ns : deed->began_ns) + settling_ns(usual->scenario);
+    for (uint32_t i = 0; i < page->episode_count; i++) {
+        const struct episode *episode = &page->episodes[i];
+        bool smooth = i == 0 && episode->terms <= 1 && episode->outcome == OUTCOME_ELECTED;
+        if (!smooth && episode->begin_ns <= until_ns &&
+            deed->began_ns <= episode->begin_ns + lasted_ns(page->report->run, episode))
+            return true;
     }
-    return advice->set_count > 0;
+    return page->episode_count == 1 || measures_of_topics(page->report->run->measures);
 }
 
-/* Heartbeats must come well within the least timeout. */
-static bool set_scaled(const struct usual *usual, uint64_t by, uint64_t of, struct advice *advice)
+bool cause_is_suspect(const struct usual *usual, enum cause cause)
 {
-    struct raft_options wanted = *usual->options;
-    if (!system_scale_elections(usual->scenario->preset, &wanted, by, of) ||
-        wanted.election_min * timer_unit_ns(&wanted) < NS_PER_MS)
-        return false;
-    if (wanted.heartbeat * 2 > wanted.election_min)
-        wanted.heartbeat = wanted.election_min > 5 ? wanted.election_min / 5 : 1;
-    return set_timers(usual, &wanted, advice);
-}
-
-static bool shorter(const struct usual *usual, struct advice *advice)
-{
-    return set_scaled(usual, 1, 2, advice);
-}
-
-/* The longest time for which a fault or a write held a leader that then went on; 0: none did. */
-static uint64_t longest_hold_ns(const struct explain *explain)
-{
-    uint64_t longest_ns = 0;
-    for (uint32_t i = 1; i < explain->page.episode_count; i++) {
-        const struct episode *episode = &explain->page.episodes[i];
-        const struct scene *scene = &explain->watch->scenes[i];
-        const struct deed *deed = deed_behind(explain, episode);
-        uint64_t held_ns = 0;
-        if (episode->cause == CAUSE_DISK && scene->write_to_ns != NONE_NS)
-            held_ns = scene->write_to_ns - scene->write_from_ns;
-        else if (episode->cause == CAUSE_PAUSE && deed && deed->end_ns < NS_MAX)
-            held_ns = deed->end_ns - deed->began_ns;
-        longest_ns = held_ns > longest_ns ? held_ns : longest_ns;
-    }
-    return longest_ns;
-}
-
-/* Twice as long, plus a logged stall; then as long as the slowest link and disk need, for broadcast
- * time must be far below the election timeout (paper, section 5.6); then longer than the leader's
- * longest pause. */
-static bool longer(const struct usual *usual, struct advice *advice)
-{
-    uint64_t least_ns = usual->options->election_min * timer_unit_ns(usual->options), most_ns = 0;
-    if (usual->turn == 0)
-        return set_scaled(usual, usual->stalled + 2, 1, advice);
-    for (uint32_t i = 0; i < usual->scenario->class_count; i++) {
-        uint64_t high_ns = distribution_high(&usual->scenario->classes[i].latency);
-        most_ns = high_ns > most_ns ? high_ns : most_ns;
-    }
-    uint64_t wanted_ns = 2 * (2 * most_ns + distribution_high(&usual->scenario->fsync));
-    if (usual->turn == 2) { /* and than the time after which a leader without answers steps down */
-        uint64_t quorum_ns = usual->options->quorum_timeout * timer_unit_ns(usual->options);
-        wanted_ns = longest_hold_ns(usual->explain) + least_ns;
-        least_ns = quorum_ns && quorum_ns < least_ns ? quorum_ns : least_ns;
-    }
-    uint64_t by = (wanted_ns + least_ns - 1) / least_ns;
-    return by > 2 && by < 10000 && set_scaled(usual, by, 1, advice);
-}
-
-static bool spread(const struct usual *usual, struct advice *advice)
-{
-    struct raft_options wanted = *usual->options;
-    uint64_t width = wanted.election_max - wanted.election_min;
-    width = width > wanted.election_min / 4 ? width : wanted.election_min / 4;
-    wanted.election_max = wanted.election_min + 3 * width;
-    return set_timers(usual, &wanted, advice);
-}
-
-/* Where a heartbeat is one tick, ticks become shorter and timeouts have more of them. */
-static bool heartbeat(const struct usual *usual, struct advice *advice)
-{
-    struct raft_options wanted = *usual->options;
-    if (wanted.heartbeat * timer_unit_ns(&wanted) < 2 * NS_PER_MS)
-        return false;
-    if (wanted.tick_ns && wanted.heartbeat == 1) {
-        wanted.tick_ns /= 2;
-        wanted.election_base *= 2;
-        wanted.election_min *= 2;
-        wanted.election_max = 2 * wanted.election_max + 1;
-        wanted.candidate_min *= 2;
-        wanted.candidate_max *= 2;
-    } else {
-        wanted.heartbeat /= 2;
-    }
-    return set_timers(usual, &wanted, advice);
+    const struct cluster_state *cluster = usual->explain->page.report->run->cluster;
+    for (uint32_t i = 0; i < cluster->deed_count; i++)
+        if (cluster->deeds[i].action->cause == cause && deed_is_suspect(usual, &cluster->deeds[i]))
+            return true;
+    return false;
 }
 
 /* ---- how elections go ---- */
@@ -130,13 +92,14 @@ static bool heartbeat(const struct usual *usual, struct advice *advice)
 static bool pre_vote(const struct usual *usual, struct advice *advice)
 {
     idea_set(advice, "cluster.raft.pre_vote=true");
-    return !usual->options->pre_vote;
+    return !usual->options->pre_vote && !idea_operation(usual, OPERATION_UPGRADE, advice);
 }
 
 static bool full_timeout(const struct usual *usual, struct advice *advice)
 {
     idea_set(advice, "cluster.raft.skip_first_ticks=false");
-    return usual->scenario->nodes[1].host.skip_first_ticks;
+    return usual->scenario->nodes[1].host.skip_first_ticks &&
+           (!usual->explain || cause_is_suspect(usual, CAUSE_CRASH));
 }
 
 static bool check_quorum(const struct usual *usual, struct advice *advice)
@@ -164,8 +127,7 @@ static bool no_priority(const struct usual *usual, struct advice *advice)
     for (uint32_t id = 1; id <= usual->scenario->node_count; id++) {
         if (!usual->scenario->nodes[id].options.priority)
             continue;
-        if (advice->set_count < ADVICE_SETS_MAX)
-            idea_set(advice, "cluster.overrides.%s.priority=0", usual->scenario->nodes[id].name);
+        idea_set(advice, "cluster.overrides.%s.priority=0", usual->scenario->nodes[id].name);
         any = true;
     }
     return any;
@@ -177,15 +139,25 @@ static bool candidates_grant(const struct usual *usual, struct advice *advice)
     return usual->options->candidates_refuse;
 }
 
+static bool removes_nodes(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->item_count; i++)
+        if (scenario->items[i].action->cause == CAUSE_REMOVAL)
+            return true;
+    return false;
+}
+
 static bool step_down(const struct usual *usual, struct advice *advice)
 {
-    bool removes = false;
-    for (uint32_t i = 0; i < usual->scenario->item_count; i++) {
-        const struct action *action = usual->scenario->items[i].action;
-        removes |= action == &action_remove_node || action == &action_replace_node;
-    }
     idea_set(advice, "cluster.raft.step_down_on_removal=true");
-    return removes && usual->options->flavor == RAFT_ETCD && !usual->options->step_down_on_removal;
+    return removes_nodes(usual->scenario) && usual->options->flavor == RAFT_ETCD &&
+           !usual->options->step_down_on_removal;
+}
+
+static bool stop_removed(const struct usual *usual, struct advice *advice)
+{
+    idea_set(advice, "cluster.raft.exit_on_removal=0s");
+    return removes_nodes(usual->scenario) && !usual->scenario->nodes[1].host.exits;
 }
 
 static bool checked_changes(const struct usual *usual, struct advice *advice)
@@ -235,10 +207,9 @@ static bool disk_apart(const struct usual *usual, struct advice *advice)
     idea_set(advice, "disk.blocks=writes");
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *item = &scenario->items[i];
-        if (item->action != &action_disk_stall || advice->set_count == ADVICE_SETS_MAX ||
-            strncmp(item->place.path, "$.", 2) != 0)
+        if (item->action != &action_disk_stall)
             continue;
-        idea_set(advice, "%s.blocks=writes", item->place.path + 2);
+        idea_set(advice, "%s.blocks=writes", item_path(usual, item).text);
         any = true;
     }
     return any && owns_host(usual);
@@ -250,53 +221,18 @@ static bool async_storage(const struct usual *usual, struct advice *advice)
     return !usual->options->async_storage && distribution_high(&usual->scenario->fsync) > 0;
 }
 
-/* Writes that now and then take as long as half an election timeout: others use the disk too. */
-static bool disk_alone(const struct usual *usual, struct advice *advice)
-{
-    enum { FSYNC_DIGITS = 2 };
-    const struct distribution *fsync = &usual->scenario->fsync;
-    uint64_t least_ns = usual->options->election_min * timer_unit_ns(usual->options);
-    idea_set(advice, "disk.fsync=%s",
-             duration_write(round_near(distribution_median(fsync), FSYNC_DIGITS)).text);
-    return distribution_high(fsync) * 2 >= least_ns &&
-           distribution_median(fsync) * 10 < distribution_high(fsync);
-}
-
-/* Votes that are stored only after the election timeout elect nobody. */
-static bool faster_disk(const struct usual *usual, struct advice *advice)
-{
-    const struct scenario *scenario = usual->scenario;
-    uint64_t least_ns = usual->options->election_min * timer_unit_ns(usual->options);
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct item *item = &scenario->items[i];
-        if (item->action == &action_disk_slow && advice->set_count < ADVICE_SETS_MAX &&
-            strncmp(item->place.path, "$.", 2) == 0)
-            idea_set(advice, "%s.fsync=%s", item->place.path + 2,
-                     duration_write(round_near(least_ns / 10, 1)).text);
-    }
-    return advice->set_count > 0 && usual->explain->watch->slow_write_count > 0;
-}
-
 static bool sound_host(const struct usual *usual, struct advice *advice)
 {
     uint32_t faults = 0;
     for (uint32_t id = 1; id <= usual->scenario->node_count; id++)
         faults |= usual->scenario->nodes[id].host.faults;
     for (enum host_fault fault = 0; fault < HOST_FAULT_COUNT; fault++)
-        if (faults >> fault & 1 && advice->set_count < ADVICE_SETS_MAX)
+        if (faults >> fault & 1)
             idea_set(advice, "cluster.raft.%s=false", host_fault_key(fault));
     return faults != 0;
 }
 
 /* ---- a leader that hangs ---- */
-
-uint32_t timeline_count(const struct scenario *scenario)
-{
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < scenario->item_count; i++)
-        count += !scenario->items[i].chaos;
-    return count;
-}
 
 /* Its heartbeats keep the followers quiet, so an operator has to stop it. */
 static bool stop_leader(const struct usual *usual, struct advice *advice)
@@ -306,7 +242,7 @@ static bool stop_leader(const struct usual *usual, struct advice *advice)
     const struct episode *episode = &explain->page.episodes[at];
     if (!at || !explain->watch->scenes[at].leads || episode->campaign_count)
         return false;
-    uint64_t seen_ns = episode->begin_ns + 2 * longest_timeout_ns(usual->scenario);
+    uint64_t seen_ns = episode->begin_ns + settling_ns(usual->scenario);
     seen_ns += NS_PER_S - seen_ns % NS_PER_S;
     idea_set(advice, "timeline[%u]={\"at\": \"%s\", \"do\": \"crash\", \"node\": \"leader\"}",
              timeline_count(usual->scenario), duration_write(seen_ns).text);
@@ -336,13 +272,13 @@ static bool other_heir(const struct usual *usual, struct advice *advice)
         const struct item *item = &scenario->items[i];
         const struct targets *to = item->subject;
         if (item->chaos || item->action != &action_transfer || !to || to->count != 1 ||
-            to->items[0].kind != TARGET_NODES || strncmp(item->place.path, "$.", 2) != 0)
+            to->items[0].kind != TARGET_NODES)
             continue;
         for (uint32_t id = 1; id <= scenario->node_count; id++) {
             if (raft_set_has(&to->items[0].nodes, id) ||
                 !raft_set_has(&scenario->members.voters, id) || turn--)
                 continue;
-            idea_set(advice, "%s.to=%s", item->place.path + 2, scenario->nodes[id].name);
+            idea_set(advice, "%s.to=%s", item_path(usual, item).text, scenario->nodes[id].name);
             return true;
         }
     }
@@ -365,15 +301,20 @@ static bool rules_kraft(const struct usual *usual, struct advice *advice)
 
 /* ---- the table ---- */
 
-/* The idea shortens a timeout. Any timeout does well on invented delays, so it needs real ones. */
+/* The idea shortens a wait. Any wait does well on invented delays, so it needs real ones. */
 enum { NEEDS_DELAYS = 1 << 16 };
 /* The idea is not for KRaft's quorum, or only for it. */
 enum { NOT_KRAFT = 1 << 17, ONLY_KRAFT = 1 << 18 };
+/* Other nodes lead because of the idea, so later faults may hit or spare the leader. */
+enum { MOVES_LEADER = 1 << 19 };
+/* The idea guards against faults. Where there are none, it does not remove the cause. */
+enum { GUARDS = 1 << 20 };
 
 struct idea {
     bool (*apply)(const struct usual *usual, struct advice *advice); /* false: no room for it */
     uint32_t turns;                                                  /* how many forms it has */
     uint32_t traits; /* enum cures, and those above */
+    enum remedy remedy;
     const char *why, *price;
 };
 
@@ -381,104 +322,158 @@ struct idea {
     "a slow disk or network replaces a healthy leader sooner: check with `raftsim tune`"
 #define TOO_LONG "a crash of the leader is detected later: check with `raftsim tune`"
 
+/* Of cures that remove as much of an outage, the earlier row comes first. So a slow disk is mended
+ * before all else, and a network only if no setting or procedure does as well. */
 static const struct idea ideas[] = {
-    {sound_host, 1, SAFETY | OUTAGES | PARTITIONS | RECORDS, "the host loop repaired", NULL},
-    {step_down, 1, SAFETY | OUTAGES | NOT_KRAFT, "a leader that is removed steps down", NULL},
-    {checked_changes, 1, SAFETY | OUTAGES, "one membership change at a time", NULL},
-    {candidates_grant, 1, SAFETY | OUTAGES, "a candidate may vote for another in a higher term",
-     NULL},
-    {read_index, 1, SAFETY | OUTAGES,
+    {sound_host, 1, SAFETY | OUTAGES | PARTITIONS | RECORDS, REMEDY_REMOVES,
+     "the host loop repaired", NULL},
+    {idea_mend_disks, 1, OUTAGES | PARTITIONS | MOVES_LEADER, REMEDY_REMOVES,
+     "faster, sound disks: every write ends well within the election timeout",
+     "other disks, or less that writes to them at once"},
+    {step_down, 1, SAFETY | OUTAGES | NOT_KRAFT, REMEDY_REMOVES,
+     "a leader that is removed steps down", NULL},
+    {checked_changes, 1, SAFETY | OUTAGES, REMEDY_REMOVES, "one membership change at a time", NULL},
+    {candidates_grant, 1, SAFETY | OUTAGES, REMEDY_REMOVES,
+     "a candidate may vote for another in a higher term", NULL},
+    {read_index, 1, SAFETY | OUTAGES, REMEDY_REMOVES,
      "the leader confirms with a quorum that it still leads before it answers a read",
      "each read waits for a round trip"},
-    {read_lease, 1, SAFETY | OUTAGES, "the lease of the leader ends before the election timeout",
+    {read_lease, 1, SAFETY | OUTAGES, REMEDY_REMOVES,
+     "the lease of the leader ends before the election timeout",
      "clocks must not drift apart by more than a tenth"},
-    {pre_vote, 1, SAFETY | OUTAGES | REJOIN,
+    {no_priority, 1, OUTAGES, REMEDY_REMOVES, "no voter refuses a candidate for its priority",
+     "any server may lead"},
+    {idea_equal_timers, 2, OUTAGES, REMEDY_REMOVES, "the same timers on every server", NULL},
+    {idea_long_enough, 2, OUTAGES, REMEDY_REMOVES,
+     "longer election timeouts: these are too short for the round trips and disk writes", TOO_LONG},
+    {pre_vote, 1, GUARDS | SAFETY | OUTAGES | TERMS | REJOIN, REMEDY_REMOVES,
      "a node campaigns only if a majority would vote for it", NULL},
-    {check_quorum, 1, SAFETY | OUTAGES | NOT_KRAFT,
+    {idea_upgrade, 1, GUARDS | OUTAGES | TERMS, REMEDY_REMOVES,
+     "a version with pre-vote: a node campaigns only if a majority would vote for it", NULL},
+    {check_quorum, 1, GUARDS | SAFETY | OUTAGES | NOT_KRAFT, REMEDY_REMOVES,
      "a leader without a quorum steps down, and a voter that hears a leader grants no votes", NULL},
-    {both, 1, SAFETY | OUTAGES | NOT_KRAFT, "both protections together, as in etcd", NULL},
-    {full_timeout, 1, EARLY_CAMPAIGN, "a node that starts waits a whole election timeout", NULL},
-    {stop_leader, 1, OUTAGES,
-     "an operator stops or restarts the leader that hangs, and the others elect a new one", NULL},
-    {idea_join_as_learner, 1, OUTAGES,
+    {both, 1, GUARDS | SAFETY | OUTAGES | NOT_KRAFT, REMEDY_REMOVES,
+     "both protections together, as in etcd", NULL},
+    {full_timeout, 1, OUTAGES | EARLY_CAMPAIGN, REMEDY_REMOVES,
+     "a node that starts waits a whole election timeout", "a cold start takes longer"},
+    {stop_removed, 1, OUTAGES | TERMS, REMEDY_REMOVES,
+     "a server that was removed is stopped, so that it cannot campaign", NULL},
+    {idea_join_as_learner, 1, OUTAGES, REMEDY_REMOVES,
      "a new server joins as a learner: it counts for the quorum only once it is made a voter",
      NULL},
-    {idea_remove_dead, 1, OUTAGES, "a voter that is gone is removed, not one that runs", NULL},
-    {idea_remove_gone, 1, OUTAGES, "each voter is removed once it is gone for good", NULL},
-    {idea_learners_vote, 1, OUTAGES, "the learners vote, so that more voters may fail",
-     "each commit waits for more of them"},
-    {idea_more_voters, 2, OUTAGES, "more voters, so that those left are still a quorum",
-     "more servers, and each commit waits for more of them"},
-    {idea_voter_elsewhere, 1, OUTAGES, "one voter moves out of a zone whose loss costs the quorum",
+    {idea_remove_dead, 1, OUTAGES, REMEDY_REMOVES,
+     "a voter that is gone is removed, not one that runs", NULL},
+    {idea_learners_vote, 1, OUTAGES, REMEDY_REMOVES,
+     "the learners vote, so that more voters may fail", "each commit waits for more of them"},
+    {idea_one_at_a_time, 2, OUTAGES | MOVES_LEADER, REMEDY_REMOVES,
+     "servers restart one at a time: each is back and has caught up before the next stops",
+     "a rolling restart takes longer"},
+    {idea_remove_gone, 1, OUTAGES, REMEDY_REMOVES, "each voter is removed once it is gone for good",
+     NULL},
+    {idea_clean_up_dead, 1, OUTAGES, REMEDY_REMOVES,
+     "the leader removes dead servers, so that they no longer count for the quorum",
+     "a server that is away for long is removed too"},
+    {idea_leave_on_stop, 1, OUTAGES | MOVES_LEADER, REMEDY_REMOVES,
+     "a server leaves the cluster when it is stopped, and joins anew when it starts",
+     "while it is away, fewer servers may fail"},
+    {idea_leave_first, 1, OUTAGES | MOVES_LEADER, REMEDY_REMOVES,
+     "servers that stop for good leave the cluster first, so that they no longer count for the "
+     "quorum",
+     NULL},
+    {idea_restore_gone, 1, OUTAGES | MOVES_LEADER, REMEDY_REMOVES,
+     "a voter that is down is started or replaced before another one stops", NULL},
+    {idea_hand_over, 1, OUTAGES | MOVES_LEADER, REMEDY_REMOVES,
+     "the leader transfers its leadership before it is stopped, so that no timeout has to run out",
+     NULL},
+    {idea_voter_elsewhere, 1, OUTAGES, REMEDY_REMOVES,
+     "one voter moves out of a zone whose loss costs the quorum",
      "commits may wait for the other zone"},
-    {other_heir, 4, OUTAGES, "leadership is transferred to another voter", NULL},
-    {longer, 3, OUTAGES | STALL | NOT_KRAFT,
-     "longer election timeouts: a late heartbeat starts no election", TOO_LONG},
-    {longer, 3, OUTAGES | STALL | ONLY_KRAFT,
-     "longer fetch and election timeouts: a late fetch reply starts no election", TOO_LONG},
-    {spread, 1, OUTAGES | NOT_KRAFT,
-     "timeouts drawn from a range three times as wide: fewer split votes",
-     "some elections begin later"},
-    {shorter, 1, OUTAGES | NEEDS_DELAYS,
-     "shorter election timeouts: the loss of a leader is detected sooner", TOO_SHORT},
-    {heartbeat, 1, OUTAGES | NOT_KRAFT, "heartbeats twice as often: a lost one starts no election",
-     "twice as many messages"},
-    {faster_disk, 1, OUTAGES,
-     "disk writes that end well within the election timeout, so that votes are stored in time",
-     "faster disks, or less that writes to them at once"},
-    {disk_alone, 1, OUTAGES, "a dedicated disk: every write takes the usual time", "another disk"},
-    {disk_apart, 1, OUTAGES, "a slow write delays what waits for it, not the whole node", NULL},
-    {async_storage, 1, SAFETY | OUTAGES | NOT_KRAFT,
-     "only votes and acknowledgements wait for disks", NULL},
-    {no_priority, 1, OUTAGES, "no voter refuses a candidate for its priority",
-     "any server may lead"},
-    {no_check_quorum, 1, SAFETY | OUTAGES,
-     "voters grant votes at once, and leaders never step down by themselves",
-     "a leader that is cut off takes commands that it cannot commit"},
-    {rules_fixed, 1, SAFETY | PARTITIONS | RECORDS,
-     "brokers have sessions, and the first live replica in sync is elected", NULL},
-    {rules_kraft, 1, SAFETY | PARTITIONS | RECORDS,
-     "Kafka's controller: sessions, fencing, in-sync replicas that change", NULL},
-    {idea_acks_all, 1, RECORDS,
-     "a record is acknowledged only when every replica in the ISR has it",
-     "each record waits for the followers"},
-    {idea_flush, 1, RECORDS, "a record is on the disk of a replica before that acknowledges it",
-     "each record waits for the disks of all replicas in the ISR"},
-    {idea_clean, 1, RECORDS, "only a replica that has all acknowledged records may lead",
-     "the partition has no leader until one of those is back"},
-    {idea_more_in_sync, 1, RECORDS, "an acknowledged record is on more replicas",
-     "records are refused while fewer are in the ISR"},
-    {idea_more_replicas, 1, PARTITIONS | RECORDS,
-     "one more replica, so that another broker may fail",
-     "more disk space, and one more replica for acknowledgements to wait for"},
-    {idea_stop_cleanly, 1, PARTITIONS | RECORDS,
+    {other_heir, 4, OUTAGES, REMEDY_REMOVES, "leadership is transferred to another voter", NULL},
+    {idea_default_timers, 1, OUTAGES, REMEDY_REMOVES,
+     "the system's default timeouts: the shortened ones are too short for these servers", TOO_LONG},
+    {idea_mend_cpu, 1, OUTAGES | PARTITIONS | MOVES_LEADER, REMEDY_REMOVES,
+     "servers that never stand still: enough CPU and memory, and no long pause for garbage "
+     "collection or a snapshot of the machine",
+     NULL},
+    {idea_mend_links, 1, OUTAGES | TERMS | PARTITIONS | MOVES_LEADER, REMEDY_REMOVES,
+     "the network mended: all servers reach each other, both ways and in time", NULL},
+    {idea_mend_clocks, 1, OUTAGES | PARTITIONS | MOVES_LEADER, REMEDY_REMOVES,
+     "clocks that neither jump nor drift", NULL},
+    {idea_stop_cleanly, 1, PARTITIONS | RECORDS, REMEDY_REMOVES,
      "brokers that are restarted get SIGTERM and time to move their leaderships away "
      "(controlled.shutdown.enable)",
      NULL},
-    {idea_stop_hung, 1, PARTITIONS,
+    {rules_fixed, 1, SAFETY | PARTITIONS | RECORDS, REMEDY_REMOVES,
+     "brokers have sessions, and the first live replica in sync is elected", NULL},
+    {rules_kraft, 1, SAFETY | PARTITIONS | RECORDS, REMEDY_REMOVES,
+     "Kafka's controller: sessions, fencing, in-sync replicas that change", NULL},
+    {idea_acks_all, 1, RECORDS, REMEDY_REMOVES,
+     "a record is acknowledged only when every replica in the ISR has it",
+     "each record waits for the followers"},
+    {idea_clean, 1, RECORDS, REMEDY_REMOVES,
+     "only a replica that has all acknowledged records may lead",
+     "the partition has no leader until one of those is back"},
+    {idea_flush, 1, RECORDS, REMEDY_REMOVES,
+     "a record is on the disk of a replica before that acknowledges it",
+     "each record waits for the disks of all replicas in the ISR"},
+
+    {stop_leader, 1, OUTAGES, REMEDY_SOFTENS,
+     "an operator stops or restarts the leader that hangs, and the others elect a new one", NULL},
+    {idea_longer, 3, OUTAGES | STALL | NOT_KRAFT, REMEDY_SOFTENS,
+     "longer election timeouts: a late heartbeat starts no election", TOO_LONG},
+    {idea_longer, 3, OUTAGES | STALL | ONLY_KRAFT, REMEDY_SOFTENS,
+     "longer fetch and election timeouts: a late fetch reply starts no election", TOO_LONG},
+    {idea_spread, 1, OUTAGES | NOT_KRAFT, REMEDY_SOFTENS,
+     "timeouts drawn from a range three times as wide: fewer split votes",
+     "some elections begin later"},
+    {idea_shorter, 1, OUTAGES, REMEDY_SOFTENS,
+     "shorter election timeouts: the loss of a leader is detected sooner", TOO_SHORT},
+    {idea_heartbeat, 1, OUTAGES | NOT_KRAFT, REMEDY_SOFTENS,
+     "heartbeats twice as often: a lost one starts no election", "twice as many messages"},
+    {disk_apart, 1, OUTAGES, REMEDY_SOFTENS,
+     "a slow write delays what waits for it, not the whole node", NULL},
+    {async_storage, 1, SAFETY | OUTAGES | NOT_KRAFT, REMEDY_SOFTENS,
+     "only votes and acknowledgements wait for disks", NULL},
+    {no_check_quorum, 1, SAFETY | OUTAGES, REMEDY_SOFTENS,
+     "voters grant votes at once, and leaders never step down by themselves",
+     "a leader that is cut off takes commands that it cannot commit"},
+    {idea_more_in_sync, 1, RECORDS, REMEDY_SOFTENS, "an acknowledged record is on more replicas",
+     "records are refused while fewer are in the ISR"},
+    {idea_more_replicas, 1, PARTITIONS | RECORDS, REMEDY_SOFTENS,
+     "one more replica, so that another broker may fail",
+     "more disk space, and one more replica for acknowledgements to wait for"},
+    {idea_stop_hung, 1, PARTITIONS, REMEDY_SOFTENS,
      "an operator kills the broker whose disk hangs, and another replica leads when its session "
      "has ended",
      NULL},
-    {idea_session_shorter, 1, PARTITIONS | NEEDS_DELAYS,
+    {idea_session_shorter, 1, PARTITIONS, REMEDY_SOFTENS,
      "a silent broker or stream counts as lost in half the time",
      "a slow broker loses its partitions sooner"},
-    {idea_timeout_shorter, 1, PARTITIONS | NEEDS_DELAYS,
+    {idea_timeout_shorter, 1, PARTITIONS | NEEDS_DELAYS, REMEDY_SOFTENS,
      "clients that get no answer look for another leader sooner",
      "a slow broker gets records twice"},
-    {idea_lag_shorter, 1, PARTITIONS | NEEDS_DELAYS,
+    {idea_lag_shorter, 1, PARTITIONS | NEEDS_DELAYS, REMEDY_SOFTENS,
      "a follower that does not keep up leaves the ISR sooner, and acknowledgements no longer wait "
      "for it",
      "a follower that is slow for a moment leaves too, and the partition has fewer copies"},
-    {idea_fewer_in_sync, 1, PARTITIONS, "records are accepted with fewer replicas in the ISR",
+
+    {idea_more_voters, 2, OUTAGES, REMEDY_REBUILDS,
+     "more voters, so that those left are still a quorum",
+     "more servers, and each commit waits for more of them"},
+    {idea_mend_distance, 1, OUTAGES | PARTITIONS | MOVES_LEADER, REMEDY_REBUILDS,
+     "servers that are nearer to each other", "other sites, or a faster network"},
+    {idea_fewer_in_sync, 1, PARTITIONS, REMEDY_RISKS_RECORDS,
+     "records are accepted with fewer replicas in the ISR",
      "an acknowledged record may be on so few replicas, and is lost with them"},
-    {idea_unclean, 1, PARTITIONS, "a replica that is not in sync leads rather than none",
+    {idea_unclean, 1, PARTITIONS, REMEDY_RISKS_RECORDS,
+     "a replica that is not in sync leads rather than none",
      "acknowledged records that it lacks are lost"},
 };
 
 /* The timers that most nodes have: an override of one node is not what the cluster's key sets. */
-const struct raft_options *usual_options(const struct scenario *scenario)
+const struct node_plan *usual_node(const struct scenario *scenario)
 {
-    const struct raft_options *best = &scenario->nodes[1].options;
+    const struct node_plan *best = &scenario->nodes[1];
     uint32_t best_count = 0;
     for (uint32_t id = 1; id <= scenario->node_count; id++) {
         const struct raft_options *a = &scenario->nodes[id].options;
@@ -490,7 +485,7 @@ const struct raft_options *usual_options(const struct scenario *scenario)
         }
         if (count <= best_count)
             continue;
-        best = a;
+        best = &scenario->nodes[id];
         best_count = count;
     }
     return best;
@@ -502,14 +497,20 @@ static uint32_t wanted_cures(const struct explain *explain, const struct advices
         return SAFETY;
     if (advices->aim.focus == FOCUS_LOST)
         return RECORDS;
+    if (advices->aim.focus == FOCUS_TERMS)
+        return TERMS;
     if (!is_about_partitions(&advices->aim))
         return OUTAGES;
     return PARTITIONS | (explain->page.episode_count > 1 ? OUTAGES : 0);
 }
 
-static bool lacks_delays(const struct idea *idea, const struct scenario *scenario)
+/* Has the scenario delays that it calls invented, or only the default latency? */
+static bool has_invented_delays(const struct usual *usual)
 {
-    return idea->traits & NEEDS_DELAYS && scenario->invented_delays;
+    const cJSON *network = json_member(usual->tree, "network");
+    return usual->scenario->invented_delays ||
+           !(json_member(network, "latency") || json_member(network, "rtt") ||
+             json_member(network, "links"));
 }
 
 static bool may_cure(const struct idea *idea, const struct scenario *scenario, uint32_t cures)
@@ -521,39 +522,50 @@ static bool may_cure(const struct idea *idea, const struct scenario *scenario, u
 bool idea_against(enum cures cause, const struct scenario *scenario, uint64_t stalled,
                   struct scenario *changed)
 {
-    const struct usual usual = {NULL, scenario, usual_options(scenario), .stalled = stalled};
+    const struct usual usual = {
+        .scenario = scenario, .options = usual_options(scenario), .stalled = stalled};
     struct advice advice = {0};
     const char *items[ADVICE_SETS_MAX];
     struct error error;
     for (uint32_t i = 0; i < ADVICE_SETS_MAX; i++)
         items[i] = advice.sets[i];
     for (uint32_t i = 0; i < countof(ideas); i++)
-        if (may_cure(&ideas[i], scenario, cause) && !lacks_delays(&ideas[i], scenario))
+        if (may_cure(&ideas[i], scenario, cause))
             return ideas[i].apply(&usual, &advice) &&
                    variant_read(changed, scenario->file, scenario->text,
                                 &(struct settings){advice.set_count, items}, &error);
     return false;
 }
 
+static void list_forms(struct usual *usual, uint32_t row, struct advices *advices)
+{
+    const struct idea *idea = &ideas[row];
+    bool idle = idea->traits & GUARDS && !advices->here.broken && is_faultless(usual);
+    for (usual->turn = 0; usual->turn < idea->turns; usual->turn++) {
+        must(advices->count < ADVICE_MAX);
+        struct advice *advice = &advices->items[advices->count];
+        *advice = (struct advice){.idea = row,
+                                  .turn = usual->turn,
+                                  .remedy = idle ? REMEDY_SOFTENS : idea->remedy,
+                                  .moves_leader = idea->traits & MOVES_LEADER,
+                                  .needs_delays = idea->traits & NEEDS_DELAYS,
+                                  .price = idea->price};
+        idea_say(advice, idea->why);
+        advices->count += idea->apply(usual, advice) && !advice->too_long;
+    }
+}
+
 void advices_list(const struct explain *explain, struct advices *advices)
 {
-    struct usual usual = {.explain = explain,
-                          .scenario = explain->page.scenario,
-                          .options = usual_options(explain->page.scenario)};
+    const struct scenario *scenario = explain->page.scenario;
+    struct json json;
+    struct error error;
+    bool ok = json_open(&json, scenario->file, scenario->text, strlen(scenario->text), &error);
+    struct usual usual = {explain, scenario, usual_options(scenario), .tree = json.root};
     uint32_t wanted = wanted_cures(explain, advices);
-    for (uint32_t i = 0; i < countof(ideas); i++) {
-        if (!may_cure(&ideas[i], usual.scenario, wanted))
-            continue;
-        if (lacks_delays(&ideas[i], usual.scenario)) {
-            advices->lacks_delays = true;
-            continue;
-        }
-        for (usual.turn = 0; usual.turn < ideas[i].turns; usual.turn++) {
-            must(advices->count < ADVICE_MAX);
-            struct advice *advice = &advices->items[advices->count];
-            *advice = (struct advice){
-                .idea = i, .turn = usual.turn, .why = ideas[i].why, .price = ideas[i].price};
-            advices->count += ideas[i].apply(&usual, advice);
-        }
-    }
+    advices->invented = has_invented_delays(&usual);
+    for (uint32_t i = 0; ok && i < countof(ideas); i++)
+        if (may_cure(&ideas[i], scenario, wanted))
+            list_forms(&usual, i, advices);
+    json_close(&json);
 }

@@ -6,8 +6,7 @@
 #include "sim/analysis/explain/ideas.h"
 #include "sim/base/quantity.h"
 
-/* The time without a quorum in the longest outage that has one; NULL: none has. */
-static const struct no_quorum *lost_quorum(const struct usual *usual)
+const struct no_quorum *lost_quorum(const struct usual *usual)
 {
     const struct explain *explain = usual->explain;
     uint32_t longest = longest_episode(explain);
@@ -29,8 +28,7 @@ static const struct deed *next_change(const struct usual *usual, const struct ac
     for (uint32_t i = last ? last->number + 1 : 0; i < cluster->deed_count; i++) {
         const struct deed *deed = &cluster->deeds[i];
         const struct item *item = &usual->scenario->items[deed->item];
-        if (deed->action != action || deed->began_ns > lost_ns || item->chaos ||
-            strncmp(item->place.path, "$.", 2) != 0)
+        if (deed->action != action || deed->began_ns > lost_ns || item->chaos)
             continue;
         for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
             if (raft_set_has(nodes, id))
@@ -39,9 +37,9 @@ static const struct deed *next_change(const struct usual *usual, const struct ac
     return NULL;
 }
 
-static const char *path_of(const struct usual *usual, const struct deed *change)
+static struct short_text path_of(const struct usual *usual, const struct deed *change)
 {
-    return usual->scenario->items[change->item].place.path + 2;
+    return item_path(usual, &usual->scenario->items[change->item]);
 }
 
 /* Sets `as` of each item that added one of these nodes. */
@@ -49,9 +47,8 @@ static bool add_as(const struct usual *usual, const struct raft_set *nodes, cons
                    struct advice *advice)
 {
     const struct deed *change = NULL;
-    while (advice->set_count < ADVICE_SETS_MAX &&
-           (change = next_change(usual, &action_add_node, nodes, change)))
-        idea_set(advice, "%s.as=%s", path_of(usual, change), as);
+    while ((change = next_change(usual, &action_add_node, nodes, change)))
+        idea_set(advice, "%s.as=%s", path_of(usual, change).text, as);
     return advice->set_count > 0;
 }
 
@@ -80,50 +77,137 @@ bool idea_remove_dead(const struct usual *usual, struct advice *advice)
     const struct no_quorum *missing = lost_quorum(usual);
     const struct deed *change = NULL;
     uint32_t dead = 0;
-    while (missing && advice->set_count < ADVICE_SETS_MAX &&
-           (change = next_change(usual, &action_remove_node, &missing->up, change))) {
+    while (missing && (change = next_change(usual, &action_remove_node, &missing->up, change))) {
         do
             dead = raft_set_next(&missing->members.voters, dead);
         while (dead && raft_set_has(&missing->up, dead));
         if (!dead)
             break;
-        idea_set(advice, "%s.node=%s", path_of(usual, change), usual->scenario->nodes[dead].name);
+        idea_set(advice, "%s.node=%s", path_of(usual, change).text,
+                 usual->scenario->nodes[dead].name);
     }
     return advice->set_count > 0;
 }
 
-/* The last deed that took the node down for good, well before the quorum was lost; NULL: none. */
-static const struct deed *gone_by(const struct usual *usual, uint32_t node, uint64_t before_ns)
+/* ---- voters that are gone ---- */
+
+/* The last deed that had taken the voter away when the quorum was lost; NULL: none had. */
+static const struct deed *gone_by(const struct usual *usual, const struct no_quorum *missing,
+                                  uint32_t voter)
 {
     const struct cluster_state *cluster = usual->explain->page.report->run->cluster;
     for (uint32_t i = cluster->deed_count; i-- > 0;) {
         const struct deed *deed = &cluster->deeds[i];
-        if (deed->action == &action_crash && raft_set_has(&deed->nodes, node) &&
-            deed->began_ns < before_ns && deed->end_ns > before_ns)
+        bool down = deed->action == &action_crash || deed->action == &action_stop;
+        bool lost = deed->action == &action_isolate && deed->running;
+        if ((down || lost) && raft_set_has(&deed->nodes, voter) &&
+            deed->began_ns <= missing->from_ns && deed->end_ns > missing->from_ns)
             return deed;
     }
     return NULL;
+}
+
+static bool never_ran(const struct usual *usual, const struct no_quorum *missing, uint32_t voter)
+{
+    return usual->scenario->nodes[voter].start == NODE_NEVER &&
+           !raft_set_has(&missing->up, voter) &&
+           raft_set_has(&usual->scenario->members.voters, voter);
+}
+
+/* When an operator could have acted on a voter that was gone well before the quorum was lost;
+ * NONE_NS: it was not. */
+static uint64_t noticed_gone_ns(const struct usual *usual, const struct no_quorum *missing,
+                                uint32_t voter)
+{
+    const struct deed *deed = gone_by(usual, missing, voter);
+    uint64_t gone_ns = deed ? deed->began_ns : 0, half_ns = (missing->from_ns - gone_ns) / 2;
+    uint64_t wait_ns = settling_ns(usual->scenario);
+    if ((!deed && !never_ran(usual, missing, voter)) || half_ns < least_election_ns(usual->options))
+        return NONE_NS;
+    return round_up(gone_ns + (half_ns < wait_ns ? half_ns : wait_ns), 3);
+}
+
+static void remove_at(const struct usual *usual, uint32_t voter, uint64_t at_ns,
+                      struct advice *advice)
+{
+    idea_set(advice, "timeline[%u]={\"at\": \"%s\", \"do\": \"remove-node\", \"node\": \"%s\"}",
+             timeline_count(usual->scenario) + advice->set_count, duration_write(at_ns).text,
+             usual->scenario->nodes[voter].name);
 }
 
 /* Voters that went one after the other could have been removed one after the other. */
 bool idea_remove_gone(const struct usual *usual, struct advice *advice)
 {
     const struct no_quorum *missing = lost_quorum(usual);
-    uint32_t next = timeline_count(usual->scenario);
-    uint64_t wait_ns = 2 * longest_timeout_ns(usual->scenario);
     if (!missing)
         return false;
     const struct raft_set *voters = &missing->members.voters;
-    for (uint32_t id = raft_set_next(voters, 0); id && advice->set_count < ADVICE_SETS_MAX;
-         id = raft_set_next(voters, id)) {
-        const struct deed *deed = gone_by(usual, id, missing->from_ns);
-        if (raft_set_has(&missing->up, id) || !deed || deed->began_ns + wait_ns > missing->from_ns)
+    for (uint32_t id = raft_set_next(voters, 0); id; id = raft_set_next(voters, id)) {
+        const struct deed *deed = gone_by(usual, missing, id);
+        uint64_t at_ns = noticed_gone_ns(usual, missing, id);
+        if (at_ns != NONE_NS && (!deed || deed->running))
+            remove_at(usual, id, at_ns, advice);
+    }
+    idea_operation(usual, OPERATION_REMOVE, advice);
+    return advice->set_count > 0;
+}
+
+/* Of three voters, two are needed whether or not the dead one is removed. */
+bool idea_restore_gone(const struct usual *usual, struct advice *advice)
+{
+    const struct no_quorum *missing = lost_quorum(usual);
+    if (!missing)
+        return false;
+    const struct raft_set *voters = &missing->members.voters;
+    for (uint32_t id = raft_set_next(voters, 0); id; id = raft_set_next(voters, id)) {
+        const struct deed *deed = gone_by(usual, missing, id);
+        if (noticed_gone_ns(usual, missing, id) == NONE_NS ||
+            (deed && deed->began_ns + settling_ns(usual->scenario) > missing->from_ns))
             continue;
-        idea_set(advice, "timeline[%u]={\"at\": \"%s\", \"do\": \"remove-node\", \"node\": \"%s\"}",
-                 next++, duration_write(round_up(deed->began_ns + wait_ns, 3)).text,
-                 usual->scenario->nodes[id].name);
+        if (!deed)
+            idea_set(advice, "cluster.overrides.%s.start=0s", usual->scenario->nodes[id].name);
+        else if ((deed->action == &action_crash ||
+                  (deed->action == &action_stop && deed->running)) &&
+                 id == raft_set_next(&deed->nodes, 0))
+            idea_set(advice, "%s.for=%s", path_of(usual, deed).text,
+                     duration_write(round_up(least_election_ns(usual->options), 2)).text);
     }
     return advice->set_count > 0;
+}
+
+/* When the last server joined before the quorum was lost; 0: none did. */
+static uint64_t last_joined_ns(const struct usual *usual, const struct no_quorum *missing)
+{
+    uint64_t joined_ns = 0;
+    for (const struct deed *change = NULL;
+         (change = next_change(usual, &action_add_node, &missing->members.voters, change));)
+        joined_ns = change->began_ns;
+    return joined_ns;
+}
+
+/* A server is retired if it is stopped for good, or goes down for good after others have joined.
+ * Such servers leave one after the other, in the time before they stop. */
+bool idea_leave_first(const struct usual *usual, struct advice *advice)
+{
+    const struct no_quorum *missing = lost_quorum(usual);
+    if (!missing)
+        return false;
+    const struct raft_set *voters = &missing->members.voters;
+    uint64_t joined_ns = last_joined_ns(usual, missing);
+    bool sudden = false; /* some could not have been removed after they stopped */
+    for (uint32_t id = raft_set_next(voters, 0); id; id = raft_set_next(voters, id)) {
+        const struct deed *deed = gone_by(usual, missing, id);
+        if (!deed || !deed->running || deed->action == &action_isolate ||
+            (deed->action == &action_crash && !joined_ns))
+            continue;
+        sudden |= noticed_gone_ns(usual, missing, id) == NONE_NS;
+        uint64_t since_ns = joined_ns < deed->began_ns ? joined_ns : 0;
+        uint64_t lead_ns = (deed->began_ns - since_ns) / 2;
+        lead_ns = lead_ns < settling_ns(usual->scenario) ? lead_ns : settling_ns(usual->scenario);
+        remove_at(usual, id, round_down(deed->began_ns - lead_ns, 3), advice);
+    }
+    idea_operation(usual, OPERATION_LEAVE, advice);
+    return sudden && advice->set_count < raft_set_count(voters);
 }
 
 /* ---- more voters, and elsewhere ---- */
@@ -145,14 +229,6 @@ static void names_json(const struct scenario *scenario, const struct raft_set *s
     text_add(text, "]");
 }
 
-static bool set_list(struct advice *advice, const char *path, const struct text *list)
-{
-    bool fits = strlen(path) + 1 + list->count < ADVICE_TEXT;
-    if (fits)
-        idea_set(advice, "%s=%s", path, text_of(list));
-    return fits;
-}
-
 /* The zone with the fewest nodes; `but` is no candidate. 0: there are too few to choose from, so
  * that a place of its own is better. */
 static uint32_t smallest_zone(const struct scenario *scenario, uint32_t but)
@@ -165,16 +241,15 @@ static uint32_t smallest_zone(const struct scenario *scenario, uint32_t but)
     return found;
 }
 
-static bool put_in_zone(const struct scenario *scenario, uint32_t zone, const char *name,
+static void put_in_zone(const struct scenario *scenario, uint32_t zone, const char *name,
                         struct advice *advice)
 {
     char path[ADVICE_TEXT];
     struct text list = {0};
     snprintf(path, sizeof path, "cluster.zones.%s", scenario->zones[zone - 1].name);
     names_json(scenario, &scenario->zones[zone - 1].nodes, 0, name, &list);
-    bool fits = set_list(advice, path, &list);
+    idea_set(advice, "%s=%s", path, text_of(&list));
     text_close(&list);
-    return fits;
 }
 
 /* One more, or two. Nodes that do not vote keep their names, for the faults may mean them. */
@@ -186,22 +261,20 @@ bool idea_more_voters(const struct usual *usual, struct advice *advice)
     uint32_t zone = smallest_zone(scenario, 0);
     struct text list = {0};
     char name[16], last[16];
-    bool fits = true;
     snprintf(last, sizeof last, "n%u", count);
     if (!lost_quorum(usual) || strcmp(scenario->nodes[count].name, last) != 0 ||
-        (more > 1 && scenario->zone_count))
+        (more > 1 && (scenario->zone_count || raft_set_count(voters) < count)))
         return false;
     idea_set(advice, "cluster.nodes=%u", count + more);
-    if (raft_set_count(voters) < count && more == 1) {
-        snprintf(name, sizeof name, "n%u", count + 1);
+    snprintf(name, sizeof name, "n%u", count + 1);
+    if (raft_set_count(voters) < count) {
         names_json(scenario, voters, 0, name, &list);
-        fits = set_list(advice, "cluster.voters", &list);
-    } else if (raft_set_count(voters) < count) {
-        fits = false;
+        idea_set(advice, "cluster.voters=%s", text_of(&list));
     }
     text_close(&list);
-    snprintf(name, sizeof name, "n%u", count + 1);
-    return fits && (!zone || put_in_zone(scenario, zone, name, advice));
+    if (zone)
+        put_in_zone(scenario, zone, name, advice);
+    return true;
 }
 
 /* The last voter of a zone without which there is no quorum goes to another zone, or to a place of
@@ -224,12 +297,13 @@ bool idea_voter_elsewhere(const struct usual *usual, struct advice *advice)
         struct text list = {0};
         snprintf(path, sizeof path, "cluster.zones.%s", scenario->zones[zone - 1].name);
         names_json(scenario, nodes, last, NULL, &list);
-        bool fits = set_list(advice, path, &list);
+        idea_set(advice, "%s=%s", path, text_of(&list));
         text_close(&list);
         if (scenario->zone_count == 2)
-            advice->why = "a voter on a third site: then no site holds a majority";
-        return lost_quorum(usual) && fits &&
-               (!other || put_in_zone(scenario, other, scenario->nodes[last].name, advice));
+            idea_say(advice, "a voter on a third site: then no site holds a majority");
+        if (other)
+            put_in_zone(scenario, other, scenario->nodes[last].name, advice);
+        return lost_quorum(usual) != NULL;
     }
     return false;
 }

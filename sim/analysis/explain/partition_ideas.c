@@ -35,7 +35,7 @@ bool idea_lag_shorter(const struct usual *usual, struct advice *advice)
 bool idea_fewer_in_sync(const struct usual *usual, struct advice *advice)
 {
     const struct metadata_layout *layout = &usual->scenario->layout;
-    for (uint32_t i = 0; i < layout->topic_count && advice->set_count < ADVICE_SETS_MAX; i++)
+    for (uint32_t i = 0; i < layout->topic_count; i++)
         if (layout->topics[i].min_insync > 1)
             idea_set(advice, "topics[%u].min_insync_replicas=%u", i,
                      layout->topics[i].min_insync - 1);
@@ -45,7 +45,7 @@ bool idea_fewer_in_sync(const struct usual *usual, struct advice *advice)
 bool idea_more_in_sync(const struct usual *usual, struct advice *advice)
 {
     const struct metadata_layout *layout = &usual->scenario->layout;
-    for (uint32_t i = 0; i < layout->topic_count && advice->set_count < ADVICE_SETS_MAX; i++)
+    for (uint32_t i = 0; i < layout->topic_count; i++)
         if (layout->topics[i].min_insync + 1 < layout->topics[i].replication_factor)
             idea_set(advice, "topics[%u].min_insync_replicas=%u", i,
                      layout->topics[i].min_insync + 1);
@@ -56,7 +56,7 @@ bool idea_more_replicas(const struct usual *usual, struct advice *advice)
 {
     const struct metadata_layout *layout = &usual->scenario->layout;
     uint32_t brokers = raft_set_count(&usual->scenario->brokers);
-    for (uint32_t i = 0; i < layout->topic_count && advice->set_count < ADVICE_SETS_MAX; i++)
+    for (uint32_t i = 0; i < layout->topic_count; i++)
         if (layout->topics[i].replication_factor < brokers &&
             layout->topics[i].replication_factor < 3)
             idea_set(advice, "topics[%u].replication_factor=%u", i,
@@ -67,7 +67,7 @@ bool idea_more_replicas(const struct usual *usual, struct advice *advice)
 static bool set_unclean(const struct usual *usual, bool unclean, struct advice *advice)
 {
     const struct metadata_layout *layout = &usual->scenario->layout;
-    for (uint32_t i = 0; i < layout->topic_count && advice->set_count < ADVICE_SETS_MAX; i++)
+    for (uint32_t i = 0; i < layout->topic_count; i++)
         if (layout->topics[i].unclean != unclean)
             idea_set(advice, "topics[%u].unclean_leader_election=%s", i,
                      unclean ? "true" : "false");
@@ -90,7 +90,7 @@ bool idea_flush(const struct usual *usual, struct advice *advice)
     const struct metadata_layout *layout = &usual->scenario->layout;
     if (!usual->explain->watch->brokers.cache_count)
         return false;
-    for (uint32_t i = 0; i < layout->topic_count && advice->set_count < ADVICE_SETS_MAX; i++)
+    for (uint32_t i = 0; i < layout->topic_count; i++)
         if (!layout->topics[i].flushes)
             idea_set(advice, "topics[%u].flush_each_record=true", i);
     return advice->set_count > 0;
@@ -101,7 +101,7 @@ bool idea_flush(const struct usual *usual, struct advice *advice)
 bool idea_acks_all(const struct usual *usual, struct advice *advice)
 {
     const struct scenario *scenario = usual->scenario;
-    for (uint32_t i = 0; i < scenario->client_count && advice->set_count < ADVICE_SETS_MAX; i++)
+    for (uint32_t i = 0; i < scenario->client_count; i++)
         if (scenario->clients[i].kind == CLIENT_PRODUCES && scenario->clients[i].acks != ACKS_ALL)
             idea_set(advice, "clients[%u].produce.acks=all", i);
     return advice->set_count > 0;
@@ -112,7 +112,7 @@ bool idea_acks_all(const struct usual *usual, struct advice *advice)
 bool idea_timeout_shorter(const struct usual *usual, struct advice *advice)
 {
     const struct scenario *scenario = usual->scenario;
-    for (uint32_t i = 0; i < scenario->client_count && advice->set_count < ADVICE_SETS_MAX; i++)
+    for (uint32_t i = 0; i < scenario->client_count; i++)
         if (scenario->clients[i].kind == CLIENT_PRODUCES &&
             scenario->clients[i].timeout_ns >= 6 * NS_PER_S)
             idea_set(advice, "clients[%u].produce.timeout=%s", i,
@@ -161,23 +161,13 @@ bool idea_stop_cleanly(const struct usual *usual, struct advice *advice)
         uint32_t broker = raft_set_next(&deed->nodes, 0);
         if (deed->action != &action_crash || !raft_set_has(&usual->scenario->brokers, broker))
             continue;
-        if (item->chaos || deed->began_ns < free_ns || advice->set_count == ADVICE_SETS_MAX ||
-            raft_set_count(&deed->nodes) != 1 || strncmp(item->place.path, "$.", 2) != 0)
+        if (item->chaos || deed->began_ns < free_ns || raft_set_count(&deed->nodes) != 1)
             return false;
         free_ns = deed->end_ns;
         raft_set_add(&crashed, broker);
-        idea_set(advice, "%s.do=stop", item->place.path + 2);
+        idea_set(advice, "%s.do=stop", item_path(usual, item).text);
     }
     return raft_set_count(&crashed) > 1 && free_ns < NS_MAX;
-}
-
-bool advice_risks_records(const struct advice *advice)
-{
-    for (uint32_t i = 0; i < advice->set_count; i++)
-        if (strstr(advice->sets[i], ".min_insync_replicas=") ||
-            strstr(advice->sets[i], ".unclean_leader_election=true"))
-            return true;
-    return false;
 }
 
 /* ---- names ---- */

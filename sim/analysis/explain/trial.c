@@ -4,6 +4,7 @@
 #include "sim/analysis/explain/trial.h"
 #include "sim/analysis/explain/words.h"
 #include "sim/base/rng.h"
+#include "sim/observe/measure/partition_episode.h"
 
 /* ---- faults ---- */
 
@@ -44,7 +45,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     }
     *met = (struct met){.state = begins ? ITEM_BEGAN : ITEM_SKIPPED,
                         .where = MET_NOBODY,
-                        .drawn = is_drawn(&cluster->scenario->items[record->index])};
+                        .drawn = is_drawn(&cluster->scenario->items[record->index]),
+                        .at_ns = record->at_ns};
     if (deed) {
         met->where = leader_met(cluster, deed);
         met->nodes = deed->nodes;
@@ -57,7 +59,7 @@ static void subscribe(void *context, const struct cluster_state *cluster)
     uint32_t count = cluster->scenario->item_count;
     faults->items = make_room(faults->items, &faults->room, count + 1u, sizeof *faults->items);
     for (uint32_t i = 0; i < count; i++)
-        faults->items[i] = (struct met){.state = ITEM_WAITS, .where = MET_NOBODY};
+        faults->items[i] = (struct met){.state = ITEM_WAITS, .where = MET_NOBODY, .at_ns = NS_MAX};
     faults->count = count;
     faults->drawn = 0;
     cluster_subscribe(cluster, KINDS(RECORD_ACTION_BEGIN, RECORD_ACTION_SKIPPED),
@@ -74,14 +76,26 @@ static bool hits_fewer(const struct met *was, const struct met *is)
     return count > 0 && count < raft_set_count(&was->nodes);
 }
 
-uint32_t faults_differ(const struct faults *original, const struct faults *other)
+/* Not where safety broke: a cure for that must hold through the same elections. */
+static void count_ousted(const struct run *run, struct faults *faults)
+{
+    const struct episode *episodes;
+    uint32_t count = measures_episodes(run->measures, &episodes);
+    for (uint32_t i = 0; i < faults->count && !run->cluster->stream->judge.broken; i++)
+        for (uint32_t k = 1; k < count && episodes[k].begin_ns < faults->items[i].at_ns; k++)
+            faults->items[i].ousted += episodes[k].outcome != OUTCOME_RESUMED;
+}
+
+uint32_t faults_differ(const struct faults *original, const struct faults *other, bool any_leader)
 {
     for (uint32_t i = 0; i < original->count; i++) {
         const struct met *was = &original->items[i], *is = &other->items[i];
-        if (was->state == ITEM_BEGAN && is->state != ITEM_BEGAN)
+        if (was->state != ITEM_BEGAN || is->ousted < was->ousted)
+            continue;
+        if (is->state != ITEM_BEGAN)
             return i + 1;
-        if (was->state == ITEM_BEGAN && !was->drawn && was->where != MET_NOBODY &&
-            is->where != was->where && !hits_fewer(was, is))
+        if (!any_leader && !was->drawn && was->where != MET_NOBODY && is->where != was->where &&
+            !hits_fewer(was, is))
             return i + 1;
     }
     return other->drawn * 5 < original->drawn * 4 ? UINT32_MAX : 0;
@@ -125,6 +139,23 @@ static void move(struct scenario *scenario, const struct trial *trial)
 
 /* ---- what came of it ---- */
 
+/* A leader that crashed, was removed or handed over with success was not deposed. */
+static uint32_t count_deposed(const struct run *run)
+{
+    const uint32_t gone = 1u << CAUSE_START | 1u << CAUSE_CRASH | 1u << CAUSE_REMOVAL;
+    const uint32_t fenced = 1u << PARTITION_LOST_PAUSE | 1u << PARTITION_LOST_ISOLATE |
+                            1u << PARTITION_LOST_SESSION | 1u << PARTITION_LOST_SPURIOUS;
+    const struct episode *episodes;
+    const struct partition_episode *partitions;
+    uint32_t deposed = 0;
+    for (uint32_t i = measures_episodes(run->measures, &episodes); i-- > 0;)
+        deposed += episodes[i].cause == CAUSE_TRANSFER ? episodes[i].outcome != OUTCOME_ELECTED
+                                                       : !(gone >> episodes[i].cause & 1);
+    for (uint32_t i = measures_partitions(run->measures, &partitions); i-- > 0;)
+        deposed += fenced >> partitions[i].cause & 1;
+    return deposed;
+}
+
 struct score score_of(const struct run *run, const struct aim *aim)
 {
     const struct episode *episodes;
@@ -135,11 +166,18 @@ struct score score_of(const struct run *run, const struct aim *aim)
         .decided = run->end != RUN_LIMIT && run->end != RUN_MISSED_TARGET,
         .missed = run->missed_count > 0,
         .terms = measures_terms(run->measures, &terms),
+        .deposed = count_deposed(run),
     };
     if (aim->focus == FOCUS_LATENCY) {
         const struct value *got = &run->findings[aim->finding].got;
         score.decided &= got->known;
         score.without_ns = (uint64_t)(got->number * (double)NS_PER_MS);
+        return score;
+    }
+    if (aim->focus == FOCUS_TERMS) {
+        for (uint32_t i = 0; i < score.terms; i++)
+            score.without_ns += terms[i].episode == UINT32_MAX;
+        score.episodes = count;
         return score;
     }
     if (is_about_partitions(aim)) {
@@ -152,12 +190,13 @@ struct score score_of(const struct run *run, const struct aim *aim)
         score.episodes = (uint32_t)run_metric(run, "partition.elections");
         return score;
     }
+    for (uint32_t i = 0; i < score.terms && aim->focus == FOCUS_FAILOVER; i++)
+        score.changes += terms[i].leader && terms[i].episode != 0;
     for (uint32_t i = 0; i < count; i++) {
         if ((i == 0) != (aim->focus == FOCUS_START))
             continue;
         score.without_ns += lasted_ns(run, &episodes[i]);
         score.unended += episodes[i].outcome == OUTCOME_OPEN;
-        score.changes += i > 0 && episodes[i].outcome == OUTCOME_ELECTED;
         score.episodes++;
     }
     return score;
@@ -174,6 +213,7 @@ void trial_run(struct run *run, struct scenario *scenario, const struct trial *t
         move(scenario, trial);
     run_execute(run, scenario, trial->seed, &options);
     tried->score = score_of(run, aim);
+    count_ousted(run, &tried->faults);
     tried->trace_hash = run->trace_hash;
 }
 

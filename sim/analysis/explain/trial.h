@@ -12,6 +12,8 @@ struct met {
     uint8_t where; /* MET_SIDE times 1 + the leader's side, and the others; MET_NOBODY: none led */
     bool drawn;    /* its targets are drawn by chance */
     struct raft_set nodes;
+    uint64_t at_ns;  /* when it began or was skipped; NS_MAX: it still waits */
+    uint32_t ousted; /* how many leaders had been lost for good by then */
 };
 
 /* What the scenario did to the cluster in one run. Of chaos, the number of faults alone: how often
@@ -31,6 +33,7 @@ enum focus {
     FOCUS_PARTITIONS, /* times without a leader */
     FOCUS_ACKS,       /* the longest time in which no record of a partition was acknowledged */
     FOCUS_LOST,       /* acknowledged records that are gone, not a time */
+    FOCUS_TERMS,      /* terms that began while a leader served, not a time */
     FOCUS_LATENCY
 };
 struct aim {
@@ -45,9 +48,10 @@ static inline bool is_about_partitions(const struct aim *aim)
 /* The result of one run. */
 struct score {
     uint64_t without_ns; /* of the times that are looked at, an unended one up to the run's end;
-                            LATENCY: what was expected to be shorter; LOST: records */
+                            LATENCY: what was expected to be shorter; LOST: records; TERMS: terms */
     uint32_t episodes, terms, unended;
-    uint32_t changes;             /* episodes that ended in an election */
+    uint32_t changes; /* leaders elected after the first */
+    uint32_t deposed; /* leaders, also of partitions, that were lost although they ran */
     bool broken, decided, missed; /* missed: an expectation of the scenario */
 };
 
@@ -72,7 +76,9 @@ void trial_run(struct run *run, struct scenario *scenario, const struct trial *t
 struct score score_of(const struct run *run, const struct aim *aim);
 void tried_close(struct tried *tried);
 /* Did the other run have the faults of the original? 0: yes. Else 1 + the item of the timeline that
- * was skipped, or hit the leader in only one of them; UINT32_MAX: chaos began fewer faults. */
-uint32_t faults_differ(const struct faults *original, const struct faults *other);
+ * was skipped, or hit the leader in only one of them; UINT32_MAX: chaos began fewer faults. An item
+ * may differ if the other run had lost fewer leaders by then: that is the cure, not luck.
+ * `any_leader`: whom the items hit does not matter. */
+uint32_t faults_differ(const struct faults *original, const struct faults *other, bool any_leader);
 
 #endif

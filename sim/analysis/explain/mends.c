@@ -1,0 +1,171 @@
+/* Cures that take a fault away: faster disks, more processor time, a mended network or clock. Each
+ * mends all faults of its kind, because another seed has another leader. */
+#include <string.h>
+
+#include "sim/analysis/explain/ideas.h"
+#include "sim/base/quantity.h"
+
+/* etcd's documentation asks for syncs within 10 ms. */
+#define FAST_WRITE_NS (10 * NS_PER_MS)
+#define FAST_STEP_NS (NS_PER_MS / 10)
+
+enum mended { MENDS_NOTHING, MENDS_DISK, MENDS_CPU, MENDS_LINK, MENDS_DISTANCE, MENDS_CLOCK };
+
+/* A delay without an end is the distance between servers, not a fault of the network. */
+static enum mended mended_by(const struct item *item)
+{
+    const struct action *action = item->action;
+    if (action == &action_delay && !item->for_given)
+        return MENDS_DISTANCE;
+    if (action == &action_clock_jump || action == &action_clock_drift)
+        return MENDS_CLOCK;
+    if (action->traits & ACTION_OF_DISK && action != &action_disk_lie && action->ends_by)
+        return MENDS_DISK;
+    if (action->cause == CAUSE_PAUSE)
+        return MENDS_CPU;
+    bool parts = action->cause == CAUSE_LINK || action->cause == CAUSE_ISOLATE ||
+                 action->cause == CAUSE_PARTITION || action == &action_new_address;
+    return parts && action->ends_by ? MENDS_LINK : MENDS_NOTHING;
+}
+
+static uint64_t fast_write_ns(const struct usual *usual)
+{
+    uint64_t tenth_ns = round_near(least_election_ns(usual->options) / 10, 1);
+    return tenth_ns < FAST_WRITE_NS ? tenth_ns : FAST_WRITE_NS;
+}
+
+static void mend_item(const struct usual *usual, const struct item *item, struct advice *advice)
+{
+    const struct short_text path = item_path(usual, item);
+    if (item->action == &action_disk_slow)
+        idea_set(advice, "%s.fsync=%s", path.text, duration_write(fast_write_ns(usual)).text);
+    else if (item->action == &action_clock_jump)
+        idea_set(advice, "%s.by=0s", path.text);
+    else
+        idea_set(advice, "%s.for=0s", path.text);
+}
+
+/* Mends the items of a kind, if one of them came before an outage, and names the first such. */
+static void mend_items(const struct usual *usual, enum mended kind, struct advice *advice)
+{
+    const struct scenario *scenario = usual->scenario;
+    const struct cluster_state *cluster = usual->explain->page.report->run->cluster;
+    const struct deed *first = NULL;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < cluster->deed_count; i++) {
+        const struct deed *deed = &cluster->deeds[i];
+        if (mended_by(&scenario->items[deed->item]) != kind || !deed_is_suspect(usual, deed))
+            continue;
+        first = first ? first : deed;
+        count++;
+    }
+    if (!first)
+        return;
+    for (uint32_t i = 0; i < scenario->item_count; i++)
+        if (mended_by(&scenario->items[i]) == kind)
+            mend_item(usual, &scenario->items[i], advice);
+    struct text text = {0};
+    if (first->action == &action_new_address)
+        idea_say(advice, "servers keep their addresses, or their peers learn the new ones at once");
+    text_add(&text, "%s. The fault%s: ", advice->why, count > 1 ? "s" : "");
+    deed_words(usual->explain, first, &text);
+    if (count > 1)
+        text_add(&text, " and %s more", short_count(count - 1).text);
+    idea_say(advice, text_of(&text));
+    text_close(&text);
+}
+
+/* Does the delay take a quarter of an election timeout or more, if only now and then? */
+static bool is_slow(const struct usual *usual, const struct distribution *delay)
+{
+    return distribution_high(delay) * 4 >= least_election_ns(usual->options);
+}
+
+/* Slow only now and then: others use the disk or the link too. */
+static bool has_spikes(const struct usual *usual, const struct distribution *delay)
+{
+    return is_slow(usual, delay) &&
+           distribution_median(delay) * 10 <= least_election_ns(usual->options) &&
+           distribution_median(delay) * 10 < distribution_high(delay);
+}
+
+static struct short_text median_text(const struct distribution *delay)
+{
+    return duration_write(round_near(distribution_median(delay), 2));
+}
+
+bool idea_mend_disks(const struct usual *usual, struct advice *advice)
+{
+    const struct distribution *fsync = &usual->scenario->fsync;
+    if (has_spikes(usual, fsync)) {
+        idea_set(advice, "disk.fsync=%s", median_text(fsync).text);
+        idea_say(advice, "a dedicated disk: every write takes the usual time");
+    } else if (is_slow(usual, fsync)) {
+        idea_set(advice, "disk.fsync=%s", duration_write(fast_write_ns(usual)).text);
+    }
+    mend_items(usual, MENDS_DISK, advice);
+    return advice->set_count > 0;
+}
+
+bool idea_mend_cpu(const struct usual *usual, struct advice *advice)
+{
+    const struct distribution *step = &usual->scenario->step_time;
+    /* A leader takes a step for each message, so short steps add up. */
+    if (distribution_high(step) * 100 >= least_election_ns(usual->options))
+        idea_set(advice, "cluster.step=%s", duration_write(FAST_STEP_NS).text);
+    mend_items(usual, MENDS_CPU, advice);
+    return advice->set_count > 0;
+}
+
+/* Sets `loss` of the network or of an entry of its `links`, if that loses 1 % or more. */
+static void mend_loss(const cJSON *rule, const char *path, struct advice *advice)
+{
+    const cJSON *loss = json_member(rule, "loss");
+    uint64_t share = 0;
+    if (loss && probability_parse(loss->valuestring, &share) && share >= UINT64_MAX / 101)
+        idea_set(advice, "%s.loss=0", path);
+}
+
+bool idea_mend_links(const struct usual *usual, struct advice *advice)
+{
+    const struct distribution *latency = &usual->scenario->classes[0].latency;
+    const cJSON *network = json_member(usual->tree, "network");
+    const cJSON *links = json_member(network, "links");
+    uint32_t position = 0;
+    mend_loss(network, "network", advice);
+    for (const cJSON *link = links ? links->child : NULL; link; link = link->next) {
+        char path[ADVICE_TEXT];
+        snprintf(path, sizeof path, "network.links[%u]", position++);
+        mend_loss(link, path, advice);
+    }
+    if (has_spikes(usual, latency) && json_member(network, "rtt"))
+        idea_set(advice, "network.rtt=%s",
+                 duration_write(round_near(2 * distribution_median(latency), 2)).text);
+    else if (has_spikes(usual, latency))
+        idea_set(advice, "network.latency=%s", median_text(latency).text);
+    mend_items(usual, MENDS_LINK, advice);
+    return advice->set_count > 0;
+}
+
+bool idea_mend_distance(const struct usual *usual, struct advice *advice)
+{
+    mend_items(usual, MENDS_DISTANCE, advice);
+    return advice->set_count > 0;
+}
+
+bool idea_mend_clocks(const struct usual *usual, struct advice *advice)
+{
+    for (uint32_t id = 1; id <= usual->scenario->node_count; id++)
+        if (usual->scenario->nodes[id].drift_ppm)
+            idea_set(advice, "clocks.%s.drift_ppm=0", usual->scenario->nodes[id].name);
+    mend_items(usual, MENDS_CLOCK, advice);
+    return advice->set_count > 0;
+}
+
+bool is_faultless(const struct usual *usual)
+{
+    struct advice mends = {0};
+    return !idea_mend_cpu(usual, &mends) && !idea_mend_links(usual, &mends) &&
+           !idea_mend_clocks(usual, &mends) && !cause_is_suspect(usual, CAUSE_DISK) &&
+           !cause_is_suspect(usual, CAUSE_CRASH) && !cause_is_suspect(usual, CAUSE_REMOVAL);
+}

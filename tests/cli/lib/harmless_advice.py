@@ -1,0 +1,74 @@
+"""harmless_advice.py PROGRAM FOLDER: explains drawn scenarios in which a leader that runs is
+deposed. Fails if any advice shortens the election timeout or lengthens the outage."""
+
+import json
+import random
+import re
+import subprocess
+import sys
+from typing import Any
+
+SCENARIOS = 20
+# The least election timeout of each preset, as milliseconds a tick and ticks.
+PRESETS = {"etcd-3.4": (100, 10), "etcd-3.6": (100, 10), "raft-rs-0.7": (100, 20),
+           "nomad": (1000, 1), "hashicorp-1.6": (1000, 1), "kraft-3.9": (2000, 1)}
+
+
+def milliseconds(text: str) -> float:
+    found = re.search(r"([\d.]+)(ms|s)", text)
+    assert found, text
+    return float(found[1]) * (1 if found[2] == "ms" else 1000)
+
+
+def shortens(preset: str, sets: list[str]) -> bool:
+    tick, ticks = PRESETS[preset]
+    options = dict(one.removeprefix("cluster.raft.").split("=", 1) for one in sets)
+    unit = milliseconds(options.get("tick", options.get("election_timeout", f"{tick}ms")))
+    return unit * int(options.get("election_ticks", ticks)) < tick * ticks
+
+
+def draw_fault(chance: random.Random) -> dict[str, Any]:
+    long = f"{chance.randint(4000, 6000)}ms"
+    faults: list[dict[str, Any]] = [
+        {"do": "pause", "node": "leader"},
+        {"do": "isolate", "node": "leader"},
+        {"do": "disk-stall", "node": "leader", "blocks": "node"},
+        {"do": "disk-slow", "node": "leader", "fsync": long, "blocks": "node"},
+        {"do": "slow", "node": "leader", "add": long},
+        {"do": "hold", "from": "leader"},
+        {"do": "cut", "from": "leader"},
+        {"do": "flap", "node": "leader", "down": long, "up": "1s"},
+    ]
+    return {"at": f"{chance.randint(9, 11)}s", "for": "7s", **chance.choice(faults)}
+
+
+def advice_for(preset: str, nodes: int, seed: int, timeline: list[dict[str, Any]]) -> list[Any]:
+    path = f"{sys.argv[2]}/drawn.json"
+    with open(path, "w", encoding="utf-8") as file:
+        json.dump({"seed": seed, "duration": "30s", "network": {"rtt": "2ms"},
+                   "cluster": {"nodes": nodes, "raft": {"preset": preset}},
+                   "clients": [{"propose": {"every": "500ms"}}], "timeline": timeline}, file)
+    page = subprocess.run([sys.argv[1], "explain", path, "--seeds", "2", "--jobs", "1",
+                           "--format", "json"], capture_output=True, check=False).stdout
+    return [one for one in json.loads(page)["advice"] if one["helps"]]
+
+
+def main() -> None:
+    chance = random.Random(25)
+    crash = {"at": "22s", "do": "crash", "node": "leader", "optional": True}
+    for preset in ("etcd-3.6", "hashicorp-1.6"):
+        assert any(shortens(preset, one["set"]) for one in advice_for(preset, 3, 1, [crash])), \
+            f"{preset}: a crash alone gets no shorter timeout, so this test would see none"
+    advised = 0
+    for seed in range(SCENARIOS):
+        preset = chance.choice(sorted(PRESETS))
+        timeline = [draw_fault(chance)] + [crash] * chance.randint(0, 1)
+        advice = advice_for(preset, chance.choice([3, 5]), seed, timeline)
+        advised += bool(advice)
+        for one in advice:
+            assert not shortens(preset, one["set"]), (preset, seed, timeline, one)
+            assert one["without_ms"] <= one["without_before_ms"], (preset, seed, timeline, one)
+    assert advised * 4 >= SCENARIOS * 3, f"only {advised} scenarios got any advice"
+
+
+main()
