@@ -55,7 +55,7 @@ says "the cause rests on lines that are in the logs" "m2.log:6 at 20:24:07.076: 
 holds "the page fits 80 columns" fits
 expect "the incident is drawn as a page" 0 "$program" diagnose "$folder"/m[123].log --page "$folder/night.html"
 holds "with a whole page at its place" grep -q '</html>' "$folder/night.html"
-refused "a page that cannot be written is refused" "cannot be written" diagnose "$folder"/m[123].log --page "$folder/none/night.html"
+expect "a page that cannot be written exits 74" 74 "$program" diagnose "$folder"/m[123].log --page "$folder/none/night.html"
 expect "a stretch of time can be chosen" 0 "$program" diagnose "$folder"/m[123].log --since 20:24:05 --until "2026-12-17 20:24:12"
 says "who led before is still known" "m1, the leader, crashed" "before --since"
 expect "no leader is lost after that stretch" 0 "$program" diagnose "$folder"/m[123].log --since 20:24:10
@@ -286,3 +286,15 @@ for peer in 2 3; do
 done
 server 1 50.000 "$raft failed to contact quorum of nodes, stepping down"
 expect "followers that were down earlier and came back do not count as down" 6 "$program" diagnose "$folder/s1.log"
+
+# ---- many elections: time in proportion ----
+
+if at_full_speed; then
+    awk 'BEGIN { for (i = 0; i < 30000; i++) for (ms = 0; ms < 2; ms++) {
+        s = 2 * i; id = i % 3 + 1
+        printf "m%d | 2026-12-17 %02d:%02d:%02d.%d00 I | raft: %d became %s at term %d\n",
+            id, s / 3600, s / 60 % 60, s % 60, ms, id, ms ? "leader" : "candidate", i + 2 } }' >"$folder/many.log"
+    expect "30,000 elections take less than 4 s of processor time" 6 sh -c "
+        ulimit -t 4; '$program' diagnose '$folder/many.log'"
+    says "and all are counted" "29999 leaders were lost"
+fi

@@ -156,11 +156,12 @@ static void add_advice(const struct story *story, enum lost_cause cause, uint32_
 
 void diagnose_advise(struct story *story, uint32_t seeds)
 {
-    for (size_t i = 0; i < story->loss_count; i++) {
-        enum lost_cause cause = loss_cause(&story->losses[i]);
-        if (cause != LOST_COUNT && !story->advice[cause].count)
+    bool occurs[LOST_COUNT + 1] = {false};
+    for (size_t i = 0; i < story->loss_count; i++)
+        occurs[loss_cause(&story->losses[i])] = true;
+    for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
+        if (occurs[cause])
             add_advice(story, cause, seeds, &story->advice[cause]);
-    }
 }
 
 void advice_text(const struct story *story, const struct loss *loss, struct text *text)

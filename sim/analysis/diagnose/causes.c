@@ -19,6 +19,7 @@ struct context {
     const struct fact *learns;    /* when the leader heard of a later term, or NULL */
     const struct fact *no_quorum; /* when it stepped down for want of answers, or NULL */
     uint64_t early_ns, late_ns;   /* where lines about the cause may stand */
+    size_t near_end;              /* all facts from here on are later */
     bool own;                     /* the leader's own log covers that time */
 };
 
@@ -76,7 +77,7 @@ static const struct fact *next_near(const struct context *context, uint64_t kind
                                     const struct fact *after)
 {
     const struct search search = {
-        .kinds = kinds, .node = node, .from = context->begin, .to = context->logs->count};
+        .kinds = kinds, .node = node, .from = context->begin, .to = context->near_end};
     const struct fact *fact =
         after ? search_next(context->logs, &search, after) : search_first(context->logs, &search);
     while (fact && (fact->high_ns < context->early_ns || fact->low_ns > context->late_ns))
@@ -417,10 +418,12 @@ static bool process_ended(const struct context *context)
 static bool was_held_up(const struct context *context)
 {
     const struct story *story = context->story;
+    uint64_t until_ns =
+        context->first->high_ns + context->logs->index.longest_stall_ns + story->heartbeat_ns;
     const struct search stalls = {.kinds = KIND(SYNC_SLOW) | KIND(HEARTBEAT_LATE),
                                   .node = context->leader,
                                   .from = context->begin,
-                                  .to = context->logs->count};
+                                  .to = search_end(context->logs, until_ns)};
     for (const struct fact *fact = search_first(context->logs, &stalls); fact;
          fact = search_next(context->logs, &stalls, fact)) {
         bool disk = fact->kind == FACT_SYNC_SLOW;
@@ -615,6 +618,7 @@ void find_loss_cause(const struct story *story, struct loss *loss)
     const struct fact *last = loss->after ? &logs->facts[loss->after->at] : context.first;
     context.early_ns = context.first->low_ns > reach_ns ? context.first->low_ns - reach_ns : 0;
     context.late_ns = last->high_ns + NS_PER_S / 2;
+    context.near_end = search_end(logs, context.late_ns);
     context.own = logs_cover(logs, context.leader, context.early_ns, context.first->high_ns);
     /* Until a rule knows better: an election timeout before the first candidacy. */
     lost_at(&context, context.first->low_ns - 2 * story->election_ns,

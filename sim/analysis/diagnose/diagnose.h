@@ -21,10 +21,10 @@ void diagnose_page(const struct diagnosis *diagnosis);
 /* The same facts for programs: raftsim-diagnose/1. */
 void diagnose_json(const struct diagnosis *diagnosis);
 
-/* Writes a scenario that behaves like the logged cluster; `told` says how alike it is. False:
+/* The text of a scenario that behaves like the logged cluster; `told` says how alike it is. False:
  * `error` says why not. */
-bool replay_write(const struct story *story, const char *path, struct text *told,
-                  struct error *error);
+bool replay_text(const struct story *story, struct text *text, struct text *told,
+                 struct error *error);
 
 /* A page for browsers; `command` is what made it. False: `error` says why there is none. */
 bool diagnose_picture(const struct story *story, const char *command, const char *path,

@@ -50,12 +50,17 @@ static enum look look_after(const struct fact *fact, enum look look)
 /* When another member was elected after that term; NS_MAX: never. */
 static uint64_t replaced_ns(const struct story *story, const struct look_change *leads)
 {
-    for (size_t i = story->leadership_count; i-- > 0;)
-        if (story->leaderships[i].term <= leads->term)
-            return i + 1 < story->leadership_count
-                       ? story->logs->facts[story->leaderships[i + 1].at].point_ns
-                       : NS_MAX;
-    return NS_MAX;
+    size_t next = 0;
+    for (size_t end = story->leadership_count; next < end;) {
+        size_t middle = next + (end - next) / 2;
+        if (story->leaderships[middle].term <= leads->term)
+            next = middle + 1;
+        else
+            end = middle;
+    }
+    return next > 0 && next < story->leadership_count
+               ? story->logs->facts[story->leaderships[next].at].point_ns
+               : NS_MAX;
 }
 
 /* Others have elected a new leader, and this one has not heard of it. */
@@ -70,25 +75,19 @@ static void replace(const struct story *story, struct lane *lane, uint64_t until
         add_change(lane, cut);
 }
 
-static const struct down *down_before(const struct story *story, const struct fact *start)
-{
-    for (size_t i = 0; i < story->down_count; i++)
-        if (story->downs[i].node == start->node && story->downs[i].to_ns == start->low_ns)
-            return &story->downs[i];
-    return NULL;
-}
-
 static void add_own(const struct story *story, uint64_t node, struct lane *lane)
 {
     const struct logs *logs = story->logs;
+    size_t downs = 0; /* those before have started already */
     for (size_t i = 0; i < logs->count; i++) {
         const struct fact *fact = &logs->facts[i];
+        bool restarts = downs < story->down_count && story->downs[downs].start == i;
+        const struct down *down = restarts ? &story->downs[downs++] : NULL;
         if (fact->node != node || is_before_start(logs, fact))
             continue;
         replace(story, lane, fact->point_ns);
         const struct look_change *last = lane->count ? &lane->items[lane->count - 1] : NULL;
         enum look before = last ? last->look : LOOK_ABSENT, look = look_after(fact, before);
-        const struct down *down = fact->kind == FACT_START ? down_before(story, fact) : NULL;
         if (down)
             correct(lane, down->from_ns, fact->point_ns, LOOK_DOWN);
         else if (held_up(story, fact))

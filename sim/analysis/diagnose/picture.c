@@ -399,7 +399,8 @@ static void add_faults(const struct drawing *drawing, cJSON *tree)
         add_fault(drawing, faults, &story->downs[i], "is down");
     for (size_t i = 0; i < drawing->logs->count; i++) {
         const struct fact *fact = &drawing->logs->facts[i];
-        const struct down span = {fact->node, fact->low_ns - fact->took_ns, fact->low_ns};
+        const struct down span = {
+            .node = fact->node, .from_ns = fact->low_ns - fact->took_ns, .to_ns = fact->low_ns};
         if (held_up(story, fact))
             add_fault(drawing, faults, &span,
                       fact->kind == FACT_SYNC_SLOW ? "waits for its disk"

@@ -7,7 +7,6 @@
 
 #include "sim/analysis/batch/batch.h"
 #include "sim/analysis/diagnose/parts.h"
-#include "sim/base/file.h"
 #include "sim/cluster/logs/stamp.h"
 
 enum { FAULTS_MAX = 60, MEMBERS_MAX = 15, AFTER_TIMEOUTS = 8, QUIET_TIMEOUTS = 20 };
@@ -184,7 +183,7 @@ static bool restart_all(const struct story *story, const struct down *down)
 static void add_downs(struct replay *replay)
 {
     const struct story *story = replay->story;
-    for (size_t i = 0; i < story->down_count; i++) {
+    for (size_t i = 0; i < story->down_count && replay->fault_count < FAULTS_MAX; i++) {
         const struct down *down = &story->downs[i];
         bool leads = false;
         uint64_t from_ns = restart_all(story, down) ? all_ended_ns(story, down) : down->from_ns;
@@ -348,7 +347,7 @@ static void find_faults(struct replay *replay)
 {
     const struct story *story = replay->story;
     add_downs(replay);
-    for (size_t i = 0; i < story->loss_count; i++)
+    for (size_t i = 0; i < story->loss_count && replay->fault_count < FAULTS_MAX; i++)
         if (story->losses[i].before)
             add_loss_fault(replay, &story->losses[i]);
     add_isolations(replay);
@@ -593,23 +592,16 @@ bool replay_scenario(const struct story *story, struct scenario *scenario)
     return read;
 }
 
-bool replay_write(const struct story *story, const char *path, struct text *told,
-                  struct error *error)
+bool replay_text(const struct story *story, struct text *text, struct text *told,
+                 struct error *error)
 {
     if (!story->leadership_count)
         return refuse(error,
                       "--scenario: these logs show no leader, so there is nothing to replay");
     struct replay *replay = allocate(1, sizeof *replay);
-    struct text text = {0};
     struct likeness likeness = {0};
-    struct file_out file = {0};
     begin_replay(replay, story);
-    bool written =
-        write_nearest(replay, &text, &likeness, error) && file_out_open(&file, path, error);
-    if (written) {
-        fputs(text_of(&text), file.stream);
-        written = file_out_keep(&file, error);
-    }
+    bool written = write_nearest(replay, text, &likeness, error);
     if (likeness.alike == story->leadership_count && !likeness.extra)
         text_add(told, "its run elects the same leaders in the same terms, %s apart in all.",
                  short_duration(likeness.apart_ns / NS_PER_MS * NS_PER_MS).text);
@@ -618,7 +610,6 @@ bool replay_write(const struct story *story, const char *path, struct text *told
                  "no seed elects the same leaders in the same terms; the nearest has the "
                  "first %u of %zu.",
                  likeness.alike, story->leadership_count);
-    text_close(&text);
     free(replay->marks);
     free(replay);
     return written;

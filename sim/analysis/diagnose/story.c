@@ -46,50 +46,13 @@ enum lost_cause loss_cause(const struct loss *loss)
     return LOST_COUNT;
 }
 
-/* ---- searching ---- */
-
-static bool is_wanted(const struct search *search, const struct fact *fact)
-{
-    return (!search->kinds || search->kinds >> fact->kind & 1) &&
-           (!search->node || search->node == fact->node) &&
-           (!search->peer || search->peer == fact->peer) &&
-           (!search->above_term || fact->term > search->above_term);
-}
-
-static const struct fact *search_from(const struct logs *logs, const struct search *search,
-                                      size_t from)
-{
-    for (size_t i = from; i < search->to && i < logs->count; i++)
-        if (is_wanted(search, &logs->facts[i]))
-            return &logs->facts[i];
-    return NULL;
-}
-
-const struct fact *search_first(const struct logs *logs, const struct search *search)
-{
-    return search_from(logs, search, search->from);
-}
-
-const struct fact *search_next(const struct logs *logs, const struct search *search,
-                               const struct fact *fact)
-{
-    return search_from(logs, search, (size_t)(fact - logs->facts) + 1);
-}
-
 /* ---- leaderships ---- */
-
-static struct leadership *leadership_in(const struct story *story, uint64_t term)
-{
-    for (size_t i = story->leadership_count; i-- > 0;)
-        if (story->leaderships[i].term == term)
-            return &story->leaderships[i];
-    return NULL;
-}
 
 static void add_leadership(struct story *story, uint64_t term, uint64_t leader, size_t at)
 {
-    if (!leader || leadership_in(story, term))
+    if (!leader || map_find(&story->leaders, term, 0))
         return;
+    map_put(&story->leaders, term, 0, leader);
     story->leaderships = make_room(story->leaderships, &story->leadership_room,
                                    story->leadership_count + 1, sizeof *story->leaderships);
     story->leaderships[story->leadership_count++] = (struct leadership){term, leader, at};
@@ -339,13 +302,13 @@ static bool is_overtaken(const struct story *story, const struct candidacy *cand
 
 static void end_candidacy(const struct story *story, struct candidacy *candidacy)
 {
-    const struct leadership *leadership = leadership_in(story, candidacy->term);
+    const uint64_t *leader = map_find(&story->leaders, candidacy->term, 0);
     const struct candidacy *vote = candidacy_of(story, candidacy->node, candidacy->term, false);
     candidacy->known = true;
     if (candidacy->prevote ? vote && vote->at > candidacy->at
-                           : leadership && leadership->leader == candidacy->node)
+                           : leader && *leader == candidacy->node)
         candidacy->won = true;
-    else if (!candidacy->prevote && leadership)
+    else if (!candidacy->prevote && leader)
         candidacy->failure = FAILURE_ANOTHER;
     else if (candidacy->log_refusals)
         candidacy->failure = FAILURE_LOG;
@@ -404,8 +367,8 @@ static void find_downs(struct story *story)
             continue; /* without entries before it, it is the first start */
         story->downs =
             make_room(story->downs, &story->down_room, story->down_count + 1, sizeof *story->downs);
-        story->downs[story->down_count++] =
-            (struct down){start->node, ended_ns(before, start), start->low_ns};
+        story->downs[story->down_count++] = (struct down){
+            start->node, ended_ns(before, start), start->low_ns, (size_t)(start - logs->facts)};
     }
 }
 
@@ -489,6 +452,20 @@ static const struct fact *winner_lost_leader(const struct story *story, const st
     return NULL;
 }
 
+/* The position of the first candidacy whose fact is at `at` or later. */
+static size_t candidacy_from(const struct story *story, size_t at)
+{
+    size_t low = 0;
+    for (size_t high = story->candidacy_count; low < high;) {
+        size_t middle = low + (high - low) / 2;
+        if (story->candidacies[middle].at < at)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
 /* The first candidacy of the outage, or SIZE_MAX. A member that was cut off may have campaigned
  * long before, while the leader still had its quorum. */
 static size_t first_candidacy(const struct story *story, const struct loss *loss)
@@ -502,11 +479,11 @@ static size_t first_candidacy(const struct story *story, const struct loss *loss
     for (size_t i = from; before && i < to; i++)
         if (logs->facts[i].kind == FACT_FOLLOWS && logs->facts[i].term == before->term)
             *map_put(&returned, logs->facts[i].node, 0, 0) = i;
-    for (size_t i = 0; i < story->candidacy_count && first == SIZE_MAX; i++) {
+    size_t end = candidacy_from(story, to);
+    for (size_t i = candidacy_from(story, from); i < end && first == SIZE_MAX; i++) {
         const struct candidacy *candidacy = &story->candidacies[i];
         const struct fact *fact = &logs->facts[candidacy->at];
-        if (candidacy->at < from || candidacy->at >= to ||
-            (before && (candidacy->term <= before->term || candidacy->node == before->leader)))
+        if (before && (candidacy->term <= before->term || candidacy->node == before->leader))
             continue;
         bool earlier = noticed && fact < noticed && candidacy->node != noticed->node &&
                        (candidacy->trigger == TRIGGER_TERM_FAILED ||
@@ -686,6 +663,7 @@ static void limit_downs(struct story *story)
 void story_open(struct story *story, struct logs *logs)
 {
     *story = (struct story){.logs = logs};
+    logs_index(logs);
     story->heartbeat_ns = logs->heartbeat_ns ? logs->heartbeat_ns : logs->program->heartbeat_ns;
     story->election_ns = logs->election_ns ? logs->election_ns : logs->program->election_ns;
     for (size_t i = 0; i < logs->member_count; i++)
@@ -726,6 +704,7 @@ void story_close(struct story *story)
     free(story->downs);
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
         text_close(&story->advice[cause]);
+    map_close(&story->leaders);
     map_close(&story->latest);
     *story = (struct story){0};
 }

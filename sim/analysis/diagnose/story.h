@@ -4,7 +4,7 @@
 #define SIM_ANALYSIS_DIAGNOSE_STORY_H
 
 #include "sim/base/map.h"
-#include "sim/cluster/logs/logs.h"
+#include "sim/cluster/logs/search.h"
 #include "sim/observe/measure/measure.h"
 
 /* Why a leader was lost. X(id, name, row, sentence, noun): `row` is for tables, before the leader's
@@ -83,15 +83,17 @@ struct loss {
 /* A process that ended and was started again later. */
 struct down {
     uint64_t node, from_ns, to_ns;
+    size_t start; /* position of the fact of its next start */
 };
 
 struct story {
     const struct logs *logs;
-    struct down *downs;
+    struct down *downs; /* in the order of the starts */
     size_t down_count, down_room;
-    struct leadership *leaderships;
+    struct leadership *leaderships; /* by term */
     size_t leadership_count, leadership_room;
-    struct candidacy *candidacies;
+    struct map leaders;            /* by term: who led */
+    struct candidacy *candidacies; /* in the order of their facts */
     size_t candidacy_count, candidacy_room;
     struct map latest; /* by node and term: 1 + position of its latest candidacy */
     struct loss *losses;
@@ -116,20 +118,5 @@ enum lost_cause loss_cause(const struct loss *loss);
 
 /* Finds out why the leader was lost: sets `possible`, `sure` and the evidence. */
 void find_loss_cause(const struct story *story, struct loss *loss);
-
-#define KIND(kind) (UINT64_C(1) << FACT_##kind)
-
-/* What to look for among the facts from position `from` up to `to`; 0 is anything. */
-struct search {
-    uint64_t kinds;
-    uint64_t node, peer;
-    uint64_t above_term;
-    size_t from, to;
-};
-/* The first such fact, or NULL. */
-const struct fact *search_first(const struct logs *logs, const struct search *search);
-/* The next one after `fact`, or NULL. */
-const struct fact *search_next(const struct logs *logs, const struct search *search,
-                               const struct fact *fact);
 
 #endif

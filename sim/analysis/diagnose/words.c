@@ -395,7 +395,8 @@ void answer_text(const struct story *story, struct text *text)
         loss_text(story, longest, text);
         return;
     }
-    text_add(text, "%zu leaders were lost%s. The longest outage: ", losses,
+    text_add(text, "%s%zu leaders were lost%s. The longest outage: ",
+             story->logs->forgotten_ns ? "At least " : "", losses,
              same && loss_cause(longest) != LOST_COUNT ? ", all for the same reason" : "");
     loss_text(story, longest, text);
 }

@@ -1,6 +1,7 @@
 #include <stdio.h>
 
 #include "sim/analysis/diagnose/diagnose.h"
+#include "sim/base/file.h"
 #include "sim/base/terminal.h"
 #include "sim/cli/command.h"
 #include "sim/cli/flags.h"
@@ -70,6 +71,15 @@ static void print_page(const char *path)
     text_close(&text);
 }
 
+static bool write_scenario(const char *path, const struct text *scenario, struct error *error)
+{
+    struct file_out file = {0};
+    if (!file_out_open(&file, path, error))
+        return false;
+    fputs(text_of(scenario), file.stream);
+    return file_out_keep(&file, error);
+}
+
 static bool write_page(const struct story *story, const char *path, char **argv,
                        struct error *error)
 {
@@ -98,18 +108,19 @@ static bool has_lines(const struct story *story)
 static int explain_logs(const struct diagnose_flags *given, char **argv, struct logs *logs)
 {
     struct story story;
-    struct text told = {0};
+    struct text scenario = {0}, told = {0};
     struct error error;
     logs_order(logs);
     story_open(&story, logs);
     diagnose_advise(&story, ADVICE_SEEDS);
     int status = verdict_status(diagnosis_is_open(&story) ? VERDICT_UNDECIDED : VERDICT_PASS);
-    if ((!has_lines(&story) &&
-         !refuse(&error, "no line about elections between --since and --until")) ||
-        (given->scenario && !replay_write(&story, given->scenario, &told, &error)) ||
+    bool refused = !has_lines(&story) &&
+                   !refuse(&error, "no line about elections between --since and --until");
+    refused = refused || (given->scenario && !replay_text(&story, &scenario, &told, &error));
+    if (refused || (given->scenario && !write_scenario(given->scenario, &scenario, &error)) ||
         (given->page && !write_page(&story, given->page, argv, &error))) {
         fprintf(stderr, "raftsim diagnose: %s\n", error.text);
-        status = STATUS_USAGE;
+        status = refused ? STATUS_USAGE : STATUS_OUTPUT;
     } else {
         const struct diagnosis diagnosis = {&story, terminal_columns(), terminal_has_colours(),
                                             stdout};
@@ -119,6 +130,7 @@ static int explain_logs(const struct diagnose_flags *given, char **argv, struct 
         if (given->page && !given->json)
             print_page(given->page);
     }
+    text_close(&scenario);
     text_close(&told);
     story_close(&story);
     return status;

@@ -28,6 +28,14 @@ struct member {
     bool is_voter; /* at the end of the logs */
 };
 
+/* See search.h. */
+struct log_index {
+    struct index_entry *entries;
+    uint64_t *earliest_ns; /* [position]: the least low_ns of the facts from there on */
+    uint64_t kinds;        /* a bit for each that occurs */
+    uint64_t longest_stall_ns;
+};
+
 struct logs {
     /* The stretch that is told; grain_ns 0: no limit. The reader adds a missing date: it is the
      * first such time after the logs begin. */
@@ -36,6 +44,7 @@ struct logs {
     const struct log_program *program;
     struct fact *facts; /* in the order of files and lines, until they are ordered */
     size_t count, room;
+    struct log_index index;
     struct source *sources;
     size_t source_count, source_room;
     struct member *members;

@@ -21,7 +21,7 @@ enum {
     BLOCK = 1 << 20,      /* bytes read at once; a longer line is cut there */
     LINE_SIZE = 16384,    /* what is looked at of a line */
     TEXT_SIZE = 320,      /* what is kept of it */
-    FACTS_MAX = 100000,   /* kept in memory */
+    FACTS_MAX = 200000,   /* kept in memory */
     FIRST_LINE_SIZE = 120 /* quoted when nothing in a file is known */
 };
 
@@ -790,6 +790,8 @@ void logs_close(struct logs *logs)
     for (size_t i = 0; i < logs->source_count; i++)
         free_source(&logs->sources[i]);
     free(logs->facts);
+    free(logs->index.entries);
+    free(logs->index.earliest_ns);
     free(logs->sources);
     free(logs->members);
     *logs = (struct logs){0};

@@ -91,23 +91,56 @@ static void take_from_before(struct logs *logs)
     free(all);
 }
 
+struct win {
+    uint64_t node, term, at_ns;
+};
+
+static int by_winner(const void *a, const void *b)
+{
+    const struct win *one = a, *other = b;
+    if (one->node != other->node)
+        return one->node < other->node ? -1 : 1;
+    if (one->term != other->term)
+        return one->term < other->term ? -1 : 1;
+    return compare_numbers(&one->at_ns, &other->at_ns);
+}
+
+/* The node's first win of that term or a later one, or NULL. */
+static const struct win *first_win(const struct win *wins, size_t count, uint64_t node,
+                                   uint64_t term)
+{
+    const struct win least = {node, term, 0};
+    size_t low = 0;
+    for (size_t high = count; low < high;) {
+        size_t middle = low + (high - low) / 2;
+        if (by_winner(&wins[middle], &least) < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low < count && wins[low].node == node ? &wins[low] : NULL;
+}
+
 /* A follower may have missed terms. Its leader's own log says which term that leader won. */
 static void take_from_leaders(struct logs *logs)
 {
-    size_t *wins = allocate(logs->count + 1, sizeof *wins), count = 0;
-    for (size_t i = 0; i < logs->count; i++)
-        if (logs->facts[i].kind == FACT_LEADER)
-            wins[count++] = i;
+    struct win *wins = allocate(logs->count, sizeof *wins);
+    size_t count = 0;
+    for (size_t i = 0; i < logs->count; i++) {
+        const struct fact *fact = &logs->facts[i];
+        if (fact->kind == FACT_LEADER)
+            wins[count++] = (struct win){fact->node, fact->term, fact->at_ns};
+    }
+    qsort(wins, count, sizeof *wins, by_winner);
     for (size_t i = 0; i < logs->count; i++) {
         struct fact *fact = &logs->facts[i];
-        for (size_t k = 0; k < count && fact->kind == FACT_FOLLOWS && fact->term_at_least; k++) {
-            const struct fact *won = &logs->facts[wins[k]];
-            /* With pre-vote, a member may return to a leader that won before its own log began. */
-            if (won->node == fact->peer && won->term >= fact->term &&
-                (won->term == fact->term || won->at_ns <= fact->at_ns + NS_PER_S)) {
-                fact->term = won->term;
-                fact->term_at_least = false;
-            }
+        if (fact->kind != FACT_FOLLOWS || !fact->term_at_least)
+            continue;
+        const struct win *won = first_win(wins, count, fact->peer, fact->term);
+        /* With pre-vote, a member may return to a leader that won before its own log began. */
+        if (won && (won->term == fact->term || won->at_ns <= fact->at_ns + NS_PER_S)) {
+            fact->term = won->term;
+            fact->term_at_least = false;
         }
     }
     free(wins);
