@@ -5,7 +5,8 @@
 /* EX_SOFTWARE of sysexits.h */
 enum { MUST_STATUS = 70 };
 
-/* `fact` must hold; otherwise prints it with its place and ends the program with MUST_STATUS. */
+/* `fact` must hold; otherwise prints it with its place and ends the program with MUST_STATUS.
+ * After an allocation that failed, in whichever library, it prints "out of memory" instead. */
 #define must(fact)                                                                                 \
     (__builtin_expect(!!(fact), 1) ? (void)0 : must_failed(#fact, __FILE__, __LINE__))
 

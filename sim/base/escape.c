@@ -5,9 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Decodes one character and says how many bytes it has. A byte that begins none counts as the lone
- * surrogate of its value, as Python has it for names of files. */
-static size_t decode(const char *text, uint32_t *code)
+size_t utf8_decode(const char *text, uint32_t *code)
 {
     static const struct {
         unsigned char mask, lead;
@@ -50,7 +48,7 @@ size_t escape_none(const char *text)
     size_t at = 0;
     while (text[at]) {
         uint32_t code;
-        size_t size = decode(text + at, &code);
+        size_t size = utf8_decode(text + at, &code);
         if (is_unsafe(code))
             break;
         at += size;
@@ -61,7 +59,7 @@ size_t escape_none(const char *text)
 size_t escape_one(const char *text, char escape[ESCAPE_SIZE])
 {
     uint32_t code;
-    size_t size = decode(text, &code);
+    size_t size = utf8_decode(text, &code);
     snprintf(escape, ESCAPE_SIZE, "\\u%04x", (unsigned)code & 0xffff);
     return size;
 }

@@ -7,8 +7,13 @@
 #define SIM_BASE_ESCAPE_H
 
 #include <stddef.h>
+#include <stdint.h>
 
 enum { ESCAPE_SIZE = 8 };
+
+/* Decodes one character and says how many bytes it has. A byte that begins none counts as the lone
+ * surrogate of its value, as Python has it for names of files. */
+size_t utf8_decode(const char *text, uint32_t *code);
 
 /* How many bytes `text` has before the first character that must be escaped, or in all. */
 size_t escape_none(const char *text);

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -14,11 +15,41 @@ static bool failed(struct error *error, const char *path)
     return refuse(error, "%.300s: cannot be written: %s", path, strerror(errno));
 }
 
-/* A device or a pipe cannot be replaced by a file. */
-static bool is_replaceable(const char *path)
+/* The descriptor of this process that a link such as /dev/stdout or /dev/fd/3 leads to, or -1.
+ * Opening its file again would lose its offset, and replacing it would lose what is printed. */
+static int descriptor_behind(const char *path)
 {
-    struct stat status;
-    return stat(path, &status) != 0 || S_ISREG(status.st_mode);
+    enum { DESCRIPTORS = 256 };
+    struct stat link, target, held;
+    if (lstat(path, &link) != 0 || !S_ISLNK(link.st_mode) || stat(path, &target) != 0)
+        return -1;
+    for (int descriptor = STDOUT_FILENO; descriptor < DESCRIPTORS; descriptor++)
+        if (fstat(descriptor, &held) == 0 && held.st_dev == target.st_dev &&
+            held.st_ino == target.st_ino && (fcntl(descriptor, F_GETFL) & O_ACCMODE) != O_RDONLY)
+            return descriptor;
+    return -1;
+}
+
+/* Where the symbolic links at `path` end; that file need not exist. The caller frees it. NULL, with
+ * errno set: the links form a loop. */
+static char *follow_links(const char *path)
+{
+    enum { LINKS_MAX = 40 };
+    char *place = copy_text(path), target[PATH_MAX];
+    for (int links = 0; links < LINKS_MAX; links++) {
+        ssize_t size = readlink(place, target, sizeof target);
+        if (size <= 0)
+            return place;
+        const char *slash = target[0] == '/' ? NULL : strrchr(place, '/');
+        struct text next = {0};
+        text_bytes(&next, place, slash ? (size_t)(slash - place) + 1 : 0);
+        text_bytes(&next, target, (size_t)size);
+        free(place);
+        place = next.data;
+    }
+    free(place);
+    errno = ELOOP;
+    return NULL;
 }
 
 static char *name_beside(const char *path)
@@ -42,17 +73,37 @@ static int create(const char *path)
 static void forget(struct file_out *file)
 {
     free(file->path);
+    free(file->place);
     free(file->beside);
     *file = (struct file_out){0};
+}
+
+/* A device or a pipe is written in place. A new file gets the permissions of the one it replaces.
+ */
+static int open_descriptor(struct file_out *file)
+{
+    struct stat old;
+    int held = descriptor_behind(file->path);
+    if (held >= 0)
+        return fcntl(held, F_DUPFD_CLOEXEC, 0);
+    bool exists = stat(file->path, &old) == 0;
+    if (exists && !S_ISREG(old.st_mode))
+        return open(file->path, O_WRONLY | O_CLOEXEC | O_NOCTTY);
+    file->place = follow_links(file->path);
+    if (!file->place)
+        return -1;
+    file->beside = name_beside(file->place);
+    int descriptor = create(file->beside);
+    if (descriptor >= 0 && exists)
+        fchmod(descriptor, old.st_mode & 0777);
+    return descriptor;
 }
 
 bool file_out_open(struct file_out *file, const char *path, struct error *error)
 {
     *file = (struct file_out){.path = copy_text(path)};
-    if (is_replaceable(path))
-        file->beside = name_beside(path);
-    int descriptor =
-        file->beside ? create(file->beside) : open(path, O_WRONLY | O_CLOEXEC | O_NOCTTY);
+    fflush(stdout); /* the file may be the standard output: keep the order */
+    int descriptor = open_descriptor(file);
     file->stream = descriptor >= 0 ? fdopen(descriptor, "w") : NULL;
     if (file->stream)
         return true;
@@ -70,7 +121,7 @@ static bool finish(struct file_out *file)
     bool closed = fclose(file->stream) == 0;
     if (!written)
         errno = reason;
-    return written && closed && (!file->beside || rename(file->beside, file->path) == 0);
+    return written && closed && (!file->beside || rename(file->beside, file->place) == 0);
 }
 
 bool file_out_keep(struct file_out *file, struct error *error)

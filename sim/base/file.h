@@ -9,8 +9,9 @@
 /* {0} is one that is not open. */
 struct file_out {
     FILE *stream;
-    char *path;
-    char *beside; /* NULL: a device or a pipe, written in place */
+    char *path;   /* as it was given */
+    char *place;  /* where its symbolic links lead: the file there is replaced, the links stay */
+    char *beside; /* NULL: a device, a pipe or an open descriptor, written in place */
 };
 
 /* Opens for writing; false: `error` names the path and the reason. */

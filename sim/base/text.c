@@ -36,17 +36,60 @@ void text_add(struct text *text, const char *format, ...)
     va_end(arguments);
 }
 
-static bool continues_character(char byte)
+/* The blocks of Unicode whose characters take no column, or two. wcwidth() would make the output
+ * depend on the locale and on the C library. */
+static size_t character_width(uint32_t code)
 {
-    return ((unsigned char)byte & 0xc0) == 0x80;
+    static const struct {
+        uint32_t first, last;
+        size_t width;
+    } blocks[] = {
+        {0x0300, 0x036f, 0},   /* combining accents */
+        {0x1100, 0x115f, 2},   /* Hangul jamo */
+        {0x1ab0, 0x1aff, 0},   /* combining accents */
+        {0x1dc0, 0x1dff, 0},   /* combining accents */
+        {0x200b, 0x200d, 0},   /* zero-width space and joiners */
+        {0x20d0, 0x20ff, 0},   /* combining marks for symbols */
+        {0x2e80, 0x303e, 2},   /* CJK radicals and punctuation */
+        {0x3099, 0x309a, 0},   /* combining marks for kana */
+        {0x3041, 0xa4cf, 2},   /* kana, ideographs, Yi */
+        {0xac00, 0xd7a3, 2},   /* Hangul */
+        {0xf900, 0xfaff, 2},   /* ideographs */
+        {0xfe00, 0xfe0f, 0},   /* variation selectors */
+        {0xfe30, 0xfe6f, 2},   /* CJK forms */
+        {0xff01, 0xff60, 2},   /* full-width forms */
+        {0xffe0, 0xffe6, 2},   /* full-width signs */
+        {0x1f300, 0x1f64f, 2}, /* emoji */
+        {0x1f680, 0x1f6ff, 2}, /* emoji */
+        {0x1f7e0, 0x1f7eb, 2}, /* emoji */
+        {0x1f900, 0x1faff, 2}, /* emoji */
+        {0x20000, 0x3fffd, 2}, /* ideographs */
+    };
+    for (size_t i = 0; i < countof(blocks) && code >= blocks[0].first; i++)
+        if (code >= blocks[i].first && code <= blocks[i].last)
+            return blocks[i].width;
+    return 1;
 }
 
 size_t text_width(const char *text)
 {
     size_t width = 0;
-    for (; *text; text++)
-        width += !continues_character(*text);
+    for (uint32_t code; *text; width += character_width(code))
+        text += utf8_decode(text, &code);
     return width;
+}
+
+size_t text_fitting(const char *text, size_t width)
+{
+    size_t at = 0;
+    for (uint32_t code; text[at];) {
+        size_t size = utf8_decode(text + at, &code);
+        if (character_width(code) > width)
+            break;
+        width -= character_width(code);
+        at += size;
+    }
+    return at;
 }
 
 void text_column(struct text *text, size_t column, size_t least)
@@ -293,15 +336,6 @@ struct short_text short_number(double number, int decimals)
     return result;
 }
 
-/* The byte where character `n` begins. */
-static size_t byte_of(const char *text, size_t n)
-{
-    size_t at = 0;
-    while (text[at] && (n || continues_character(text[at])))
-        n -= !continues_character(text[at++]);
-    return at;
-}
-
 struct short_text short_name(const char *name, size_t width)
 {
     must(width >= 3 && width * 4 < sizeof(struct short_text));
@@ -312,7 +346,9 @@ struct short_text short_name(const char *name, size_t width)
         return result;
     }
     size_t tail = (width - 1) / 2, head = width - 1 - tail;
-    snprintf(result.text, sizeof result.text, "%.*s~%s", (int)byte_of(name, head), name,
-             name + byte_of(name, count - tail));
+    const char *end = name + text_fitting(name, count - tail);
+    if (text_width(end) > tail) /* the cut is within a wide character */
+        end += text_fitting(end, 2);
+    snprintf(result.text, sizeof result.text, "%.*s~%s", (int)text_fitting(name, head), name, end);
     return result;
 }

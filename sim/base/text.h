@@ -58,9 +58,11 @@ struct short_text short_tenths(uint64_t tenths);
 /* A number with up to `decimals` decimals and no trailing zeros: "326.4", "2", "0.125". */
 struct short_text short_number(double number, int decimals);
 
-/* How many characters (code points) a UTF-8 text has. */
+/* How many columns of a terminal a UTF-8 text takes. */
 size_t text_width(const char *text);
-/* At most `width` characters: the middle of a longer text becomes one '~'. width is at most 39 / 4.
+/* How many of its bytes fit into so many columns. */
+size_t text_fitting(const char *text, size_t width);
+/* At most `width` columns: the middle of a longer text becomes one '~'. width is at most 39 / 4.
  */
 struct short_text short_name(const char *name, size_t width);
 

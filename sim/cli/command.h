@@ -3,6 +3,7 @@
 #ifndef SIM_CLI_COMMAND_H
 #define SIM_CLI_COMMAND_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 /* The first of these that applies is the exit status; those of verdicts are in
@@ -14,6 +15,13 @@ enum {
     STATUS_OUTPUT = 74,    /* output cannot be written */
     STATUS_SIGNAL = 128,   /* and the signal's number: 130 interrupted, 143 terminated */
 };
+
+/* The exit status when a file beside the printed result, such as a summary or a chart, may not have
+ * been written: a verdict that is no pass matters more. */
+static inline int status_with_files(int status, bool written)
+{
+    return written || status != STATUS_HELD ? status : STATUS_OUTPUT;
+}
 
 struct command {
     const char *name;

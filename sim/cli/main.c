@@ -1,7 +1,9 @@
 /* raftsim: one word says what to do, the command's own flags say how. */
+#include <cjson/cJSON.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -71,10 +73,25 @@ static bool reader_is_gone(void)
     return poll(&output, 1, 0) == 1 && output.revents & POLLERR;
 }
 
-/* What could not be said was not done: a full disk or a closed pipe is told by the exit status. */
+/* Past the limit of `ulimit -f` a write then fails like any other. SIG_IGN would do that too, but
+ * gnuplot would inherit it, and gnuplot does not check its writes. */
+static void survive_signal(int number)
+{
+    (void)number;
+}
+
+/* Without this, cJSON leaves out what it has no memory for, and the output would be incomplete. */
+static void *allocate_for_json(size_t size)
+{
+    return allocate(size, 1);
+}
+
+/* A result that cannot be printed is lost, so the exit status is then 74 whatever the verdict. */
 int main(int argc, char **argv)
 {
     signal(SIGPIPE, SIG_IGN);
+    sigaction(SIGXFSZ, &(struct sigaction){.sa_handler = survive_signal}, NULL);
+    cJSON_InitHooks(&(cJSON_Hooks){allocate_for_json, free});
     interrupt_ends();
     int status = obey(argc, argv);
     if (fflush(stdout) == 0 && !ferror(stdout))

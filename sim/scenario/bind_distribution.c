@@ -1,13 +1,12 @@
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
-#include "sim/base/input.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"
 #include "sim/scenario/histogram.h"
+#include "sim/scenario/samples.h"
 
-enum { PARTS_MAX = 1000, SAMPLES_MAX = 1000000, SAMPLES_SIZE_MAX = 16 << 20 };
+enum { PARTS_MAX = 1000 };
 
 /* What a distribution is given by, after its name. */
 enum shape { ONE_TIME, TWO_TIMES, TIME_AND_NUMBER, PARTS, SAMPLES, BUCKETS };
@@ -25,7 +24,7 @@ static const struct {
     [DISTRIBUTION_EXPONENTIAL] = {"exponential", ONE_TIME, ""},
     [DISTRIBUTION_PARETO] = {"pareto", TIME_AND_NUMBER, "[min, shape], such as [\"1ms\", 1.5]"},
     [DISTRIBUTION_MIXTURE] = {"mixture", PARTS, "[weight, distribution], such as [0.9, \"1ms\"]"},
-    [DISTRIBUTION_EMPIRICAL] = {"empirical", SAMPLES, "a file of durations"},
+    [DISTRIBUTION_EMPIRICAL] = {"empirical", SAMPLES, ""},
     [DISTRIBUTION_HISTOGRAM] = {"histogram", BUCKETS,
                                 "{bound: count}, such as {\"1ms\": 90, \"2ms\": 100}"},
 };
@@ -98,55 +97,6 @@ static bool read_buckets(struct reader *reader, const cJSON *value, struct distr
     return law->count > 0 || refuse_value(reader, value, "expected a count above 0");
 }
 
-/* ---- files of durations ---- */
-
-static bool take_samples(struct reader *reader, const cJSON *value, char *text,
-                         struct distribution *law)
-{
-    size_t room = 0;
-    uint32_t line = 0;
-    struct error error;
-    for (char *next = text; next;) {
-        char *begin = next, *end = strchr(begin, '\n');
-        next = end ? end + 1 : NULL;
-        begin[strcspn(begin, "\r\n")] = '\0';
-        line++;
-        if (*begin == '\0' || *begin == '#')
-            continue;
-        if (law->count == SAMPLES_MAX)
-            return refuse_value(reader, value, "expected at most %d samples", SAMPLES_MAX);
-        law->samples = make_room(law->samples, &room, law->count + 1, sizeof *law->samples);
-        if (!duration_read(begin, &law->samples[law->count++], &error))
-            return refuse_value(reader, value, "line %u of the file: %s", line, error.text);
-    }
-    return true;
-}
-
-/* Only a file proper: a pipe or device would give other samples the next time. */
-static bool read_samples(struct reader *reader, const cJSON *value, struct distribution *law)
-{
-    struct stat status;
-    struct text text = {0};
-    struct error error;
-    if (!cJSON_IsString(value) || !*value->valuestring)
-        return refuse_got(reader, value, laws[law->kind].expected);
-    char *path = path_beside(reader->json->file, value->valuestring);
-    bool ok = stat(path, &status) == 0 && S_ISREG(status.st_mode);
-    if (!ok)
-        refuse_value(reader, value, "expected a file of durations; there is no file %s",
-                     text_shown(path).text);
-    else if (!(ok = input_read(path, SAMPLES_SIZE_MAX, &text, &error)))
-        refuse_value(reader, value, "%s", error.text);
-    else if (text.count && memchr(text.data, '\0', text.count))
-        ok =
-            refuse_value(reader, value, "expected a file of durations, got bytes that are no text");
-    if (ok && text.count)
-        ok = take_samples(reader, value, text.data, law);
-    text_close(&text);
-    free(path);
-    return ok;
-}
-
 /* ---- all of them ---- */
 
 static bool read_shape(struct reader *reader, const cJSON *value, struct distribution *law)
@@ -160,7 +110,7 @@ static bool read_shape(struct reader *reader, const cJSON *value, struct distrib
     case PARTS:
         return read_parts(reader, value, law);
     case SAMPLES:
-        return read_samples(reader, value, law);
+        return bind_samples(reader, value, law);
     case BUCKETS:
         return read_buckets(reader, value, law);
     }

@@ -72,7 +72,7 @@ const struct field scenario_fields[] = {
     {PART("until", read_condition, "condition", "ends the run early"), AT(until)},
     {PART("windows", read_windows, "windows", "times that expectations may be about")},
     {PART("expect", read_expect, "expect", "what must hold of a run"), AT(expect)},
-    {PART("continue_after", read_rules, "rules",
+    {PART("continue_after", read_rules, "safety_rules",
           "safety rules that do not end the run when they break, to see what follows")},
     {PART("sweep", read_sweep, "sweep", "seeds, and what must hold of all their runs")},
     {0},

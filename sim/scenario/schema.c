@@ -43,7 +43,10 @@ static const struct {
                          "items": {"type": "array", "minItems": 2, "maxItems": 2,
                                    "prefixItems": [{"$ref": "#/$defs/factor"},
                                                    {"$ref": "#/$defs/distribution"}]}},
-             "empirical": {"$ref": "#/$defs/text"},
+             "empirical": {"anyOf": [
+                 {"$ref": "#/$defs/text"},
+                 {"type": "object", "required": ["samples"], "additionalProperties": false,
+                  "properties": {"samples": {"$ref": "#/$defs/text"}}}]},
              "histogram": {"anyOf": [
                  {"$ref": "#/$defs/text"},
                  {"type": "array", "minItems": 1, "maxItems": 2,
@@ -53,7 +56,8 @@ static const struct {
     DEFINE("nodes", {"anyOf": [{"$ref": "#/$defs/text"},
                                {"type": "array", "minItems": 1, "uniqueItems": true,
                                 "items": {"$ref": "#/$defs/text"}}]})
-    DEFINE("rules", {"$ref": "#/$defs/nodes"})
+    DEFINE("safety_rules", {"anyOf": [{"$ref": "#/$defs/text"},
+                                      {"type": "array", "items": {"$ref": "#/$defs/text"}}]})
     DEFINE("targets", {"$ref": "#/$defs/nodes"})
     DEFINE("sides", {"type": "array", "minItems": 2, "items": {"$ref": "#/$defs/nodes"}})
     DEFINE("seed", {"anyOf": [{"type": "integer", "minimum": 0,

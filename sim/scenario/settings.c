@@ -7,6 +7,7 @@
 #include "sim/base/input.h"
 #include "sim/scenario/deployed.h"
 #include "sim/scenario/histogram.h"
+#include "sim/scenario/samples.h"
 
 enum { KEY_MAX = 200, STEPS_MAX = SCAN_DEPTH_MAX };
 
@@ -234,7 +235,8 @@ bool scenario_tree(struct json *json, const char *file, const struct settings *s
         json_adopt(json, duration, &(struct json_mark){.value = {1, 1}});
     }
     return ok && (!settings || settings_apply(json, settings, error)) &&
-           deployed_read(json, deployed, error) && histograms_read(json, error);
+           deployed_read(json, deployed, error) && histograms_read(json, error) &&
+           samples_embed(json, error);
 }
 
 static void add_flag(const char *item, struct text *text)

@@ -43,6 +43,13 @@ Draft202012Validator.check_schema(schema)
 valid = Draft202012Validator(schema).is_valid
 wrong = [file for file in glob.glob('scenarios/**/*.json', recursive=True)
          if not valid(json.load(open(file)))]
+for rest in ('"continue_after": "log-matching"', '"continue_after": []',
+             '"disk": {"fsync": {"empirical": {"samples": "1ms,2ms"}}}'):
+    if not valid(json.loads('{"cluster": {"nodes": 3}, %s}' % rest)):
+        wrong.append(rest)
+def once(pairs):
+    wrong.extend(key for key, _ in pairs if sum(key == other for other, _ in pairs) > 1)
+json.load(open('$folder/schema.json'), object_pairs_hook=once)
 for mistake in ('{}', '{"cluster": {"nodes": 0}}', '{"cluster": {"nodes": 3}, "x": 1}',
                 '{"cluster": {"nodes": 3}, "duration": 5}',
                 '{"cluster": {"nodes": 3}, "topics": []}',

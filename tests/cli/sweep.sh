@@ -105,9 +105,10 @@ rm -rf "$open"
 expect "two sweeps on one store: the second is refused" 74 sh -c "
     '$program' sweep '$plan' --seeds 1..1000000 --store '$folder/busy.db' >/dev/null 2>&1 &
     sleep 0.4
+    kill -STOP \$! # it keeps its lock, and takes no processor time while the second waits
     '$program' sweep '$plan' --seeds 1..3 --store '$folder/busy.db'
     status=\$?
-    kill \$!
+    kill -KILL \$!
     exit \$status"
 holds "because another is at work" grep -qF "another raftsim is at work" "$folder/err"
 timeout 2 "$program" sweep "$plan" --seeds 1..10000000 >"$folder/out" 2>"$folder/err"

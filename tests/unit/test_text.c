@@ -100,6 +100,23 @@ START_TEST(a_file_named_after_anything_stays_in_its_folder)
 }
 END_TEST
 
+START_TEST(a_wide_character_takes_two_columns_and_an_accent_none)
+{
+    static const char tokyo[] = "\xe6\x9d\xb1\xe4\xba\xac";
+    ck_assert_uint_eq(text_width(tokyo), 4);
+    ck_assert_uint_eq(text_width("e\xcc\x81lan \xf0\x9f\x98\x80"), 7);
+    ck_assert_uint_eq(text_fitting(tokyo, 3), 3);
+    ck_assert_uint_eq(text_fitting("e\xcc\x81lan", 1), 3);
+    struct text name = {0};
+    text_add(&name, "%s-%s%s", tokyo, tokyo, tokyo);
+    for (size_t width = 3; width <= 9; width++) {
+        size_t got = text_width(short_name(text_of(&name), width).text);
+        ck_assert_msg(got <= width && got + 2 >= width, "%zu columns in %zu", got, width);
+    }
+    text_close(&name);
+}
+END_TEST
+
 Suite *suite_text(void)
 {
     Suite *suite = suite_create("text");
@@ -109,6 +126,7 @@ Suite *suite_text(void)
     tcase_add_test(cases, an_error_is_one_line_whatever_it_quotes);
     tcase_add_test(cases, a_shell_word_is_quoted_only_when_it_must_be);
     tcase_add_test(cases, a_file_named_after_anything_stays_in_its_folder);
+    tcase_add_test(cases, a_wide_character_takes_two_columns_and_an_accent_none);
     suite_add_tcase(suite, cases);
     return suite;
 }

@@ -4,6 +4,7 @@
 
 #include "sim/analysis/report/study.h"
 #include "sim/base/json.h"
+#include "sim/show/gnuplot/draw.h"
 
 /* Told elsewhere, or no matter of how the cluster behaves. */
 static bool is_setting(const char *name)
@@ -27,10 +28,15 @@ static struct text path_of(const char *path, const cJSON *member, int position)
     return text;
 }
 
-/* The value as --set takes it: a text without its quotes. */
+/* The value as --set takes it: a text without its quotes. Samples by the thousand are cut short. */
 static char *words_of(const cJSON *value)
 {
-    return cJSON_IsString(value) ? copy_text(value->valuestring) : json_text(value);
+    enum { COLUMNS = 1000 };
+    struct text words = {0};
+    char *whole = cJSON_IsString(value) ? copy_text(value->valuestring) : json_text(value);
+    draw_clipped(whole, COLUMNS, &words);
+    free(whole);
+    return words.data;
 }
 
 static cJSON *tree_of(const struct scenario *scenario, struct json *json)

@@ -19,23 +19,12 @@ const char *shown_path(const char *path)
     return *path == '/' ? last_name(path) : path;
 }
 
+/* What the store keeps of the scenario is as it was given; from then on it is shown. */
 static void hide_folder(struct scenario *scenario)
 {
     char *shown = copy_text(shown_path(scenario->file));
     free(scenario->file);
     scenario->file = shown;
-}
-
-/* What the store keeps of the scenario is as it was given; from then on it is shown. */
-static enum store_end open_store(struct source *source, const char *path,
-                                 const struct settings *settings, struct error *error)
-{
-    source->path = path;
-    columns_open(&source->columns, &source->scenario);
-    enum store_end end = store_open(&source->store, path, &source->columns, settings, error);
-    if (end == STORE_OPEN)
-        hide_folder(&source->scenario);
-    return end;
 }
 
 enum store_end source_open(struct source *source, const char *path, struct error *error)
@@ -48,7 +37,10 @@ enum store_end source_open(struct source *source, const char *path, struct error
         !expectations_check(&source->scenario, error))
         return STORE_REFUSED;
     source->range = (struct seed_range){plan->first, plan->last, 0, 1};
-    return open_store(source, path, &plan->settings, error);
+    source->path = path;
+    columns_open(&source->columns, &source->scenario);
+    hide_folder(&source->scenario);
+    return store_open_to_read(&source->store, path, &source->columns, &plan->settings, error);
 }
 
 static bool is_store(const char *path)
@@ -64,12 +56,18 @@ enum store_end source_make(struct source *source, const char *path, const struct
                            bool renew, struct error *error)
 {
     text_add(&source->name, "%s", source->scenario.name);
-    enum store_end end = open_store(source, path, settings, error);
-    if (end != STORE_REFUSED || !renew || !is_store(path) || remove(path) != 0)
-        return end;
-    columns_close(&source->columns);
-    *error = (struct error){""};
-    return open_store(source, path, settings, error);
+    source->path = path;
+    columns_open(&source->columns, &source->scenario);
+    enum store_end end = store_open(&source->store, path, &source->columns, settings, error);
+    bool stale = end == STORE_REFUSED || (end == STORE_OPEN && store_is_older(source->store));
+    if (renew && stale && is_store(path) && remove(path) == 0) {
+        if (source->store)
+            store_close(source->store, error);
+        *error = (struct error){""};
+        end = store_open(&source->store, path, &source->columns, settings, error);
+    }
+    hide_folder(&source->scenario);
+    return end;
 }
 
 bool source_close(struct source *source, struct error *error)

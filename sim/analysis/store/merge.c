@@ -54,14 +54,17 @@ bool store_plan_read(struct store_plan *plan, const char *path, struct error *er
 {
     sqlite3 *handle = NULL;
     *plan = (struct store_plan){.file = NULL};
-    bool ok = sqlite3_open_v2(path, &handle, SQLITE_OPEN_READONLY, NULL) == SQLITE_OK &&
-              read_row(plan, handle);
-    if (!ok && access(path, R_OK) != 0)
+    /* For writing if the file allows it: only then can SQLite roll back an interrupted write. */
+    bool ok = store_connect(&handle, path, SQLITE_OPEN_READWRITE) && read_row(plan, handle);
+    int code = sqlite3_errcode(handle);
+    if (ok)
+        ok = store_check_format(handle, path, error);
+    else if (access(path, R_OK) != 0)
         refuse(error, "%s: cannot be read", path);
-    else if (!ok && (sqlite3_errcode(handle) & 0xff) == SQLITE_BUSY)
-        refuse(error, "%s: another raftsim is at work on this store", path);
-    else if (!ok)
+    else if (code == SQLITE_OK || code == SQLITE_ERROR || code == SQLITE_NOTADB)
         refuse(error, "%s: is no store of raftsim", path);
+    else
+        store_refuse(handle, path, error);
     sqlite3_close(handle);
     return ok;
 }

@@ -15,9 +15,19 @@ struct store {
     struct unpacking unpacking;
     bool open;  /* a transaction is */
     bool older; /* its results are of another version: nothing is added to them */
+    bool only_reads;
     bool failed;
     struct error error; /* the first: those after it are its consequences */
 };
+
+/* Opens a connection that waits so long for another process's lock; path NULL: a temporary file.
+ * The caller closes the handle, also after false. */
+enum { STORE_WAIT_S = 5 };
+bool store_connect(sqlite3 **handle, const char *path, int flags);
+/* Says why the connection's last call failed. Returns false. */
+bool store_refuse(sqlite3 *handle, const char *path, struct error *error);
+/* Is the database a store, and of a schema that this raftsim knows? */
+bool store_check_format(sqlite3 *handle, const char *path, struct error *error);
 
 /* Copies rows of the attached store `part`, column by column by their names. */
 bool store_copy_table(struct store *store, const char *table, const char *where);

@@ -20,28 +20,48 @@ const char *store_error(const struct store *store)
     return store->error.text;
 }
 
+bool store_connect(sqlite3 **handle, const char *path, int flags)
+{
+    /* One thread: no mutex. */
+    return sqlite3_open_v2(path ? path : "", handle, flags | SQLITE_OPEN_NOMUTEX, NULL) ==
+               SQLITE_OK &&
+           sqlite3_busy_timeout(*handle, STORE_WAIT_S * 1000) == SQLITE_OK;
+}
+
+bool store_refuse(sqlite3 *handle, const char *path, struct error *error)
+{
+    int code = sqlite3_extended_errcode(handle);
+    if (code == SQLITE_READONLY_ROLLBACK)
+        return refuse(error,
+                      "%s: a write to it was interrupted, and cannot be rolled back while the "
+                      "store is read-only",
+                      path);
+    switch (code & 0xff) {
+    case SQLITE_FULL:
+        return refuse(error,
+                      "%s: the disk is full; what was saved is kept, and the same command goes on "
+                      "from there",
+                      path);
+    case SQLITE_BUSY:
+        return refuse(error,
+                      "%s: still locked after %d s: another raftsim is at work on this store, or "
+                      "another program has a transaction open",
+                      path, STORE_WAIT_S);
+    case SQLITE_READONLY:
+        return refuse(error, "%s: cannot be written: it is read-only, or its folder is", path);
+    case SQLITE_CANTOPEN:
+        return refuse(error, "%s: cannot be opened: %s", path,
+                      strerror(sqlite3_system_errno(handle)));
+    default:
+        return refuse(error, "%s: %s", path, sqlite3_errmsg(handle));
+    }
+}
+
 static bool fail(struct store *store)
 {
-    int code = sqlite3_extended_errcode(store->handle);
-    if (store->failed)
-        return false;
+    if (!store->failed)
+        store_refuse(store->handle, store->path ? store->path : "temporary store", &store->error);
     store->failed = true;
-    if ((code & 0xff) == SQLITE_FULL)
-        refuse(&store->error,
-               "%s: the disk is full; what was saved is kept, and the same command "
-               "goes on from there",
-               store->path ? store->path : "temporary store");
-    else if ((code & 0xff) == SQLITE_BUSY)
-        refuse(&store->error, "%s: another raftsim is at work on this store", store->path);
-    else if ((code & 0xff) == SQLITE_READONLY)
-        refuse(&store->error, "%s: cannot be written: it is read-only, or its folder is",
-               store->path);
-    else if ((code & 0xff) == SQLITE_CANTOPEN && store->path)
-        refuse(&store->error, "%s: cannot be opened: %s", store->path,
-               strerror(sqlite3_system_errno(store->handle)));
-    else
-        refuse(&store->error, "%s: %s", store->path ? store->path : "temporary store",
-               sqlite3_errmsg(store->handle));
     return false;
 }
 
@@ -149,12 +169,24 @@ static bool make_tables(struct store *store, const struct settings *settings)
     return ok;
 }
 
-static int pragma(struct store *store, const char *name)
+static int pragma(sqlite3 *handle, const char *sql)
 {
-    sqlite3_stmt *statement = store_prepare(store, "PRAGMA %s", name);
-    int value = store_step(store, statement) ? sqlite3_column_int(statement, 0) : 0;
+    sqlite3_stmt *statement = NULL;
+    bool read = sqlite3_prepare_v2(handle, sql, -1, &statement, NULL) == SQLITE_OK &&
+                sqlite3_step(statement) == SQLITE_ROW;
+    int value = read ? sqlite3_column_int(statement, 0) : 0;
     sqlite3_finalize(statement);
     return value;
+}
+
+bool store_check_format(sqlite3 *handle, const char *path, struct error *error)
+{
+    if (pragma(handle, "PRAGMA application_id") != STORE_APPLICATION)
+        return refuse(error, "%s: is a database, but no store of raftsim", path);
+    int version = pragma(handle, "PRAGMA user_version");
+    return version == STORE_VERSION ||
+           refuse(error, "%s: its schema has version %d, and this raftsim knows %d", path, version,
+                  STORE_VERSION);
 }
 
 const char *store_text(sqlite3_stmt *statement, int column)
@@ -198,24 +230,19 @@ static bool check_plan(struct store *store, struct error *error)
     return ok;
 }
 
-static bool check(struct store *store, struct error *error)
-{
-    if (pragma(store, "application_id") != STORE_APPLICATION)
-        return refuse(error, "%s: is a database, but no store of raftsim", store->path);
-    int version = pragma(store, "user_version");
-    if (version != STORE_VERSION)
-        return refuse(error, "%s: its schema has version %d, and this raftsim knows %d",
-                      store->path, version, STORE_VERSION);
-    return check_plan(store, error);
-}
-
-/* One process at a time, and a file that is complete after every save. */
+/* A writer keeps every other process out until it is closed, so that no reader can make a later
+ * save fail. A reader holds a read transaction, which keeps only writers out. */
 static bool set_up(struct store *store)
 {
-    return store_do(store, "PRAGMA locking_mode = EXCLUSIVE; PRAGMA page_size = 8192;"
-                           "PRAGMA cache_size = -8192; PRAGMA temp_store = FILE") &&
-           (store->path ? store_do(store, "BEGIN IMMEDIATE; COMMIT")
-                        : store_do(store, "PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF"));
+    if (!store_do(store, "PRAGMA page_size = 8192; PRAGMA cache_size = -8192;"
+                         "PRAGMA temp_store = FILE"))
+        return false;
+    if (!store->path)
+        return store_do(store, "PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = OFF;"
+                               "PRAGMA synchronous = OFF");
+    if (store->only_reads)
+        return store_share(store);
+    return store_do(store, "BEGIN EXCLUSIVE; PRAGMA locking_mode = EXCLUSIVE; COMMIT");
 }
 
 static void add_marks(struct text *sql, const char *table, uint32_t count)
@@ -281,24 +308,20 @@ static bool read_older(struct store *store, const struct settings *settings)
     sqlite3_close(store->handle);
     store->handle = NULL;
     store->path = NULL;
-    return sqlite3_open_v2("", &store->handle,
-                           SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX,
-                           NULL) == SQLITE_OK &&
-           set_up(store) && make_tables(store, settings) && store_take_older(store, path);
+    store->open = false;
+    return store_connect(&store->handle, NULL, SQLITE_OPEN_READWRITE) && set_up(store) &&
+           make_tables(store, settings) && store_take_older(store, path);
 }
 
-enum store_end store_open(struct store **opened, const char *path, const struct columns *columns,
-                          const struct settings *settings, struct error *error)
+/* Frees the store unless it is opened. */
+static enum store_end open_store(struct store **opened, struct store *store,
+                                 const struct settings *settings, struct error *error)
 {
-    struct store *store = allocate(1, sizeof *store);
+    const char *path = store->path;
     enum store_end end = STORE_OPEN;
+    int flags = SQLITE_OPEN_READWRITE | (store->only_reads ? 0 : SQLITE_OPEN_CREATE);
     *opened = NULL;
-    store->columns = columns;
-    store->path = path;
-    /* One thread: no mutex. */
-    int flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX;
-    if (sqlite3_open_v2(path ? path : "", &store->handle, flags, NULL) != SQLITE_OK ||
-        !set_up(store)) {
+    if (!store_connect(&store->handle, path, flags) || !set_up(store)) {
         if (!store->failed)
             fail(store);
         end = blame(store, error);
@@ -307,7 +330,7 @@ enum store_end store_open(struct store **opened, const char *path, const struct 
             end = blame(store, error);
     } else if (store->failed) {
         end = blame(store, error);
-    } else if (!check(store, error)) {
+    } else if (!store_check_format(store->handle, path, error) || !check_plan(store, error)) {
         end = STORE_REFUSED;
     } else if (store->older && !read_older(store, settings)) {
         end = blame(store, error);
@@ -319,6 +342,23 @@ enum store_end store_open(struct store **opened, const char *path, const struct 
     else
         drop(store);
     return end;
+}
+
+enum store_end store_open(struct store **opened, const char *path, const struct columns *columns,
+                          const struct settings *settings, struct error *error)
+{
+    struct store *store = allocate(1, sizeof *store);
+    *store = (struct store){.columns = columns, .path = path};
+    return open_store(opened, store, settings, error);
+}
+
+enum store_end store_open_to_read(struct store **opened, const char *path,
+                                  const struct columns *columns, const struct settings *settings,
+                                  struct error *error)
+{
+    struct store *store = allocate(1, sizeof *store);
+    *store = (struct store){.columns = columns, .path = path, .only_reads = true};
+    return open_store(opened, store, settings, error);
 }
 
 bool store_close(struct store *store, struct error *error)
@@ -335,18 +375,17 @@ bool store_close(struct store *store, struct error *error)
 bool store_share(struct store *store)
 {
     return store->path && store_save(store) &&
-           store_do(store, "PRAGMA locking_mode = NORMAL; SELECT count(*) FROM sweep; BEGIN;"
-                           "SELECT count(*) FROM sweep") &&
+           store_do(store, "PRAGMA locking_mode = NORMAL; SELECT count(*) FROM sqlite_schema;"
+                           "BEGIN; SELECT count(*) FROM sqlite_schema") &&
            (store->open = true);
 }
 
 struct store *store_reader(const struct store *store)
 {
     struct store *reader = allocate(1, sizeof *reader);
-    int flags = SQLITE_OPEN_READONLY | SQLITE_OPEN_NOMUTEX;
     reader->columns = store->columns;
     reader->path = store->path;
-    if (sqlite3_open_v2(reader->path, &reader->handle, flags, NULL) == SQLITE_OK)
+    if (store_connect(&reader->handle, reader->path, SQLITE_OPEN_READONLY))
         return reader;
     drop(reader);
     return NULL;

@@ -20,6 +20,10 @@ enum store_end { STORE_OPEN, STORE_REFUSED, STORE_FAILED };
  * is this process's alone until it is closed. `columns` must outlive it. */
 enum store_end store_open(struct store **store, const char *path, const struct columns *columns,
                           const struct settings *settings, struct error *error);
+/* The same for a file that exists and is only read: other processes may read it too. */
+enum store_end store_open_to_read(struct store **store, const char *path,
+                                  const struct columns *columns, const struct settings *settings,
+                                  struct error *error);
 /* Was it made by another version of raftsim? Its results can be reported, but not added to: two
  * versions may run the same seed differently. */
 bool store_is_older(const struct store *store);

@@ -100,6 +100,27 @@ bool sweep_can_run(const struct seed_range *range, struct error *error)
                   short_count(SEEDS_MAX).text);
 }
 
+static bool has_all(struct store *store, const struct seed_range *range)
+{
+    struct text where = {0};
+    sqlite3_stmt *row =
+        store_prepare(store, "SELECT count(*) FROM run %s", range_where(range, &where));
+    bool all =
+        store_step(store, row) && (uint64_t)sqlite3_column_int64(row, 0) == range_count(range);
+    sqlite3_finalize(row);
+    text_close(&where);
+    return all;
+}
+
+bool sweep_can_add(const struct sweep_plan *plan, const char *path, struct error *error)
+{
+    return !store_is_older(plan->store) || has_all(plan->store, &plan->range) ||
+           refuse(error,
+                  "%s: made by another version of raftsim, whose results are not mixed with new "
+                  "ones: give another file, or read it with `raftsim report`",
+                  path);
+}
+
 bool sweep_run(struct sweep_plan *plan)
 {
     struct sweeping sweeping = {.plan = plan, .since_s = wall_s()};

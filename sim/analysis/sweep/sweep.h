@@ -115,6 +115,8 @@ struct sweep_plan {
 };
 /* Are they few enough for one sweep? */
 bool sweep_can_run(const struct seed_range *range, struct error *error);
+/* False: seeds are missing, and the store at `path` was made by another version of raftsim. */
+bool sweep_can_add(const struct sweep_plan *plan, const char *path, struct error *error);
 /* Runs the seeds that the store does not have yet. False: the store failed. */
 bool sweep_run(struct sweep_plan *plan);
 

@@ -120,6 +120,8 @@ static int run_missing(struct source *own, uint64_t jobs, struct error *error)
 {
     struct sweep_plan plan = {
         .columns = &own->columns, .store = own->store, .range = own->range, .jobs = (uint32_t)jobs};
+    if (!sweep_can_add(&plan, own->path, error))
+        return STATUS_USAGE;
     interrupt_watch();
     if (!sweep_run(&plan)) {
         refuse(error, "%s", store_error(own->store));

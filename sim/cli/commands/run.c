@@ -125,9 +125,10 @@ static int execute(struct run *run, struct watch *watch, const struct run_flags 
         film_finish(&watch->film, NULL, 0);
     if (output->write)
         output->write(report, out);
-    if ((given->out && !file_out_keep(&watch->out, &error)) ||
-        (given->trace && !file_out_keep(&watch->trace, &error)))
+    if (given->out && !file_out_keep(&watch->out, &error))
         return fault(error.text, STATUS_OUTPUT);
+    if (given->trace && !file_out_keep(&watch->trace, &error))
+        return fault(error.text, status_with_files(verdict_status(run->verdict), false));
     return verdict_status(run->verdict);
 }
 

@@ -232,9 +232,7 @@ static int write_plan(struct shrink *shrink, const char *out)
     }
     free(text);
     if (!same)
-        return fault("what was found does not fail from its own file: it reads samples that are "
-                     "not beside it",
-                     STATUS_OUTPUT);
+        return fault("what was found does not fail from its own file", STATUS_OUTPUT);
     return ok ? STATUS_HELD : fault(error.text, STATUS_OUTPUT);
 }
 

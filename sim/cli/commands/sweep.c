@@ -99,19 +99,6 @@ static int run_and_print(struct sweep_plan *plan, struct sweep_output *output)
     return interrupt_signal() ? STATUS_SIGNAL + interrupt_signal() : status;
 }
 
-/* Has every seed of the range a result? */
-static bool has_all(struct store *store, const struct seed_range *range)
-{
-    struct text where = {0};
-    sqlite3_stmt *row =
-        store_prepare(store, "SELECT count(*) FROM run %s", range_where(range, &where));
-    bool all =
-        store_step(store, row) && (uint64_t)sqlite3_column_int64(row, 0) == range_count(range);
-    sqlite3_finalize(row);
-    text_close(&where);
-    return all;
-}
-
 static int sweep_scenario(const char *program, const struct scenario *scenario,
                           const struct sweep_flags *given, struct error *error)
 {
@@ -133,11 +120,7 @@ static int sweep_scenario(const char *program, const struct scenario *scenario,
     columns_open(&columns, scenario);
     enum store_end end =
         store_open(&plan.store, given->store, &columns, &given->settings.settings, error);
-    if (end == STORE_OPEN && store_is_older(plan.store) && !has_all(plan.store, &plan.range)) {
-        refuse(error,
-               "%s: made by another version of raftsim, whose results are not mixed with new "
-               "ones: give another file, or read it with `raftsim report`",
-               given->store);
+    if (end == STORE_OPEN && !sweep_can_add(&plan, given->store, error)) {
         store_close(plan.store, &ignored);
     } else if (end == STORE_OPEN) {
         output.store = plan.store;

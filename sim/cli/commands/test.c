@@ -168,9 +168,8 @@ static int run_suite(struct session *session, struct suite *suite)
     suite_page_end(suite, &end, stdout);
     if (written && suite->store_error[0])
         written = refuse(&error, "%s", suite->store_error);
-    if (!written)
-        return fault(&error, STATUS_OUTPUT);
-    return end.signal ? STATUS_SIGNAL + end.signal : suite_kind_status(suite_gravest(suite));
+    int status = end.signal ? STATUS_SIGNAL + end.signal : suite_kind_status(suite_gravest(suite));
+    return written ? status : fault(&error, status_with_files(status, false));
 }
 
 static bool add_all(struct suite *suite, char **paths, int count, struct error *error)

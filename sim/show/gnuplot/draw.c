@@ -42,13 +42,7 @@ void draw_words(const char *words, FILE *out)
 void draw_clipped(const char *words, size_t width, struct text *text)
 {
     bool fits = text_width(words) <= width;
-    size_t bytes = 0;
-    for (size_t count = 0; words[bytes]; bytes++) {
-        count += ((unsigned char)words[bytes] & 0xc0) != 0x80;
-        if (!fits && count > width - 2)
-            break;
-    }
-    text_bytes(text, words, bytes);
+    text_bytes(text, words, text_fitting(words, fits ? width : width - 2));
     text_add(text, "%s", fits ? "" : "..");
 }
 
