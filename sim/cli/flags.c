@@ -3,6 +3,7 @@
 #include <getopt.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/analysis/batch/batch.h"
@@ -308,4 +309,15 @@ bool take_backend(void *field, const char *argument, struct error *error)
     if (named && backend_find(name) && !library_find(name))
         return refuse(error, "%.60s is the name of a built-in backend", name);
     return library_load(name, file, error) && add_setting(flag, item, error);
+}
+
+bool take_tolerance(void *field, const char *argument, struct error *error)
+{
+    char *end;
+    double percent = strtod(argument, &end);
+    end += strspn(end, " ");
+    if (end == argument || strcmp(end, "%") != 0 || !(percent >= 0 && percent <= 1000))
+        return refuse(error, "expected a share such as 5%%, got '%.60s'", argument);
+    *(double *)field = percent / 100;
+    return true;
 }

@@ -94,7 +94,8 @@ bool take_seeds(void *field, const char *argument, struct error *error);  /* str
 bool take_runs(void *field, const char *argument, struct error *error);   /* struct seeds_flag */
 bool take_count(void *field, const char *argument,
                 struct error *error); /* uint64_t, 1 .. 2^53 - 1 */
-bool take_duration(void *field, const char *argument, struct error *error); /* uint64_t ns, > 0 */
+bool take_duration(void *field, const char *argument, struct error *error);  /* uint64_t ns, > 0 */
+bool take_tolerance(void *field, const char *argument, struct error *error); /* double: "5%" */
 bool take_setting(void *field, const char *argument,
                   struct error *error); /* struct settings_flag */
 bool take_backend(void *field, const char *argument,

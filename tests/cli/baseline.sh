@@ -55,9 +55,9 @@ baseline "what is done to the cluster may not" 2 check "$plan"
 holds "and that is said" complained 'saved with another "duration"'
 
 cp scenarios/leader-crash.json "$plan"
-graft() # of, values: the head of one baseline with the values of another
+graft() # of, values, [same runs]: the head of one baseline with the values of another
 {
-    python3 - "$1" "$2" "$folder/leader-crash.baseline" <<'END'
+    python3 - "$1" "$2" "$folder/leader-crash.baseline" "${@:3}" <<'END'
 import json, sys
 read = lambda path: open(path, "rb").read().split(b"\n", 2)
 (magic, head, _), (_, other, values) = read(sys.argv[1]), read(sys.argv[2])
@@ -65,6 +65,8 @@ head, other = json.loads(head), json.loads(other)
 if "scenario" in head:
     other["scenario"] = head["scenario"]
 other["plan"] = head["plan"]
+if len(sys.argv) > 4:
+    other["trace_hash"] = head["trace_hash"]
 open(sys.argv[3], "wb").write(b"\n".join([magic, json.dumps(other).encode(), values]))
 END
 }
@@ -76,6 +78,14 @@ baseline "what this raftsim does not measure any more leaves a check undecided" 
 holds "as the model changed" said "^undecided  leader-crash  the model changed; save again"
 baseline "whatever else changed" 6 check "$plan" --set cluster.raft.pre_vote=false
 holds "and not for a change that the same raftsim sees" said "both in this raftsim"
+graft "$folder/first" "$folder/slower" "same runs"
+baseline "the same runs pass, though an earlier raftsim measured them otherwise" 0 check "$plan"
+holds "without a change" test "$(cat "$folder/out")" = "ok      leader-crash  the same runs, 500 seeds"
+baseline "and a change for the worse still fails" 1 check "$plan" --set cluster.raft.pre_vote=false
+baseline "saving prints JSON too" 0 save "$plan" --runs 2 --format json
+holds "with the file's name" python3 -c "
+import json
+assert json.load(open('$folder/out'))['saved'][0]['baseline'].endswith('/leader-crash.baseline')"
 
 mkdir "$folder/suite" "$folder/suite/deep"
 cp "$plan" "$folder/suite/deep"

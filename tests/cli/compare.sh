@@ -86,3 +86,50 @@ holds "a shorter outage is better, though a leader is deposed for it" \
 expect "a leader that waits 5 s for its disk is an outage under any election timeout" 0 \
     "$program" compare scenarios/stalled-disk-leader.json --set cluster.raft.election_ticks=60 --seeds 1..20
 holds "so a longer one is worse" grep -q "^B IS WORSE" "$folder/out"
+
+says() { tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; }
+begins() { head -n 1 "$1" | grep -q "$2"; } # file, pattern
+
+# ---- broken safety comes first ----
+
+plan unsafe '{"duration": "6s", "cluster": {"nodes": 3, "raft": {"persist_after_send": true}},
+    "disk": {"fsync": "5ms"}, "timeline": [{"at": "3s", "do": "crash", "node": "leader"}]}'
+plan=$folder/unsafe.json
+compare "both sides break safety, and there is nothing to draw" 3 --runs 20 --set 'disk.fsync="4ms"' \
+    --summary "$folder/comment.md" --out "$folder/chart"
+holds "the page begins with that" begins "$folder/out" "^SAFETY BROKEN under A in 20 of 20 runs ([a-z-]*)"
+holds "and so does the comment" begins "$folder/comment.md" "^## raftsim: SAFETY BROKEN"
+holds "neither calls B better" sh -c "! grep -q BETTER '$folder/out' '$folder/comment.md'"
+holds "the page still fits 80 columns" fits
+compare "the same as JSON" 3 --runs 20 --set 'disk.fsync="4ms"' --format json
+holds "has the verdict and the failures" \
+    json "c['verdict'] == 'unsafe' and [(f['side'], f['runs']) for f in page['failures']] == [('A', 20), ('B', 20)]"
+compare "a matrix with an unsafe setting" 3 --runs 20 --both cluster.raft.persist_after_send=false \
+    --matrix cluster.raft.persist_after_send=false,true
+holds "begins with it" begins "$folder/out" "^SAFETY BROKEN under 2 in 20 of 20 runs"
+holds "and marks its row" said "^  2  true .* unsafe$"
+
+# ---- what the usual failover does not show ----
+
+plan quiet '{"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.4"}}, "network": {"rtt": "4ms"},
+    "timeline": [{"at": "1ms", "do": "campaign", "node": "n2"}]}'
+plan=$folder/quiet.json
+compare "pre-vote delays the first election by a round trip" 0 --runs 30 --set cluster.raft.pre_vote=true
+holds "which is no verdict" says "THE SAME: no sure change is above 100 ms"
+compare "unless that metric is asked for" 0 --runs 30 --set cluster.raft.pre_vote=true --metric startup.total_ms
+holds "then it is" says "B IS WORSE"
+compare "a follower that is cut off" 0 --runs 30 --set cluster.raft.pre_vote=true \
+    --both 'timeline[1]={"at": "2s", "do": "isolate", "node": "n1"}'
+holds "raises its term only without pre-vote" says "B IS BETTER: terms keep rising in none of 30 runs, under A in 30. No leader is lost"
+compare "a first election that waits for a longer timeout" 0 --runs 30 --both 'timeline=[]' --set cluster.raft.election_ticks=20
+holds "is still worse" says "B IS WORSE"
+compare "a majority that ends after an ordinary failover" 0 --runs 30 --set 'disk.fsync="1ms"' \
+    --both 'timeline[1]={"at": "2s", "do": "crash", "node": "leader", "for": "4s"}' \
+    --both 'timeline[2]={"at": "15s", "do": "stop", "node": "all"}' --metric 'failover[crash].total_ms'
+holds "is counted, whatever the metric" says "Under B, 30 of 30 runs end without a leader, under A 30."
+
+plan=scenarios/leader-crash.json
+compare "a timeout that is a tick longer" 0 --runs 30 --set cluster.raft.election_ticks=11 --tolerance 30%
+holds "is within a tolerance of 30 %" says "THE SAME: no sure change is above the tolerance of 30 %"
+compare "one that is twice as long" 0 --runs 30 --set cluster.raft.election_ticks=20 --tolerance 30%
+holds "is not" says "B IS WORSE"

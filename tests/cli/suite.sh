@@ -179,4 +179,19 @@ expect "the step for CI passes the status on" 1 env RAFTSIM="$program" JUNIT=ci/
     GITHUB_STEP_SUMMARY=step.md "$check" missed.json held.json
 holds "leaves the XML" valid ci/j.xml
 holds "and adds to the step's summary" grep -q '^## raftsim: 1 of 2 scenarios failed' step.md
+step() { env RAFTSIM="$program" JUNIT=ci/j.xml GITHUB_STEP_SUMMARY=step.md "$@"; }
+: >step.md
+expect "a folder that is not there is the user's mistake" 2 step "$check" nosuch/
+holds "and no earlier summary is shown" test ! -s step.md
+plan deployed '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
+    "timeline": [{"at": "3s", "do": "crash", "node": "leader"}]}'
+echo 'election-timeout: 1000' >before.yaml
+echo 'election-timeout: 2000' >after.yaml
+expect "the step compares deployed settings" 1 step SETTINGS=after.yaml SETTINGS_BEFORE=before.yaml "$check" deployed.json --runs 30
+holds "and shows the verdict" grep -q 'B IS WORSE' step.md
+expect "but not with themselves" 2 step SETTINGS=after.yaml "$check" deployed.json
+plan unsafe '{"duration": "3s", "cluster": {"nodes": 3, "raft": {"persist_after_send": true}}, "disk": {"fsync": "5ms"}}'
+expect "a suite with broken safety" 3 step "$check" missed.json unsafe.json
+holds "says so in the summary's title" grep -q '^## raftsim: SAFETY BROKEN; 2 of 2' ci/j.md
+holds "and in its first row" sh -c "grep -A 1 -m 1 '^|---' ci/j.md | grep -q 'safety broken'"
 holds "nothing is left beside what was written" sh -c '! ls ./*.part-* ci/*.part-* 2>/dev/null | grep -q .'

@@ -177,6 +177,7 @@ static void make(struct runs *runs, const struct seed_values *seeds, size_t coun
             runs->sides[side].facts[seed] =
                 (struct run_facts){.done = true,
                                    .broken = side ? one->b_broken : one->a_broken,
+                                   .leaderless = isinf(totals[0]) != 0,
                                    .simulated_ns = 3600 * NS_PER_S};
             put(runs, side, seed, totals, side ? one->b_terms : one->a_terms);
         }
@@ -193,7 +194,7 @@ START_TEST(episodes_are_pairs_by_their_order_within_a_seed)
     struct runs *runs = allocate(1, sizeof *runs);
     struct comparison c;
     make(runs, seeds, countof(seeds), 3);
-    compare_sides(&c, runs, 0, 0, 1);
+    compare_sides(&c, runs, 0, 1, (struct tolerance){0});
     ck_assert_uint_eq(c.seeds, 3);
     ck_assert_uint_eq(c.pairs, 4);
     ck_assert_uint_eq(c.unpaired, 1);
@@ -261,7 +262,13 @@ static const struct {
      {.a = {500}, .b = {100}, .b_broken = true},
      1,
      WORTH_WORSE,
-     "B IS WORSE: safety breaks in 40 of 400 runs, under A in none."},
+     "SAFETY BROKEN: under B in 40 of 400 runs, under A in none. B IS WORSE."},
+    {"an unsafe setting is not better for being faster, nor for breaking less often",
+     {.a = {500}, .b = {100}, .a_broken = true},
+     {.a = {500}, .b = {100}, .a_broken = true, .b_broken = true},
+     1,
+     WORTH_UNSAFE,
+     "SAFETY BROKEN: under B in 40 of 400 runs, under A in 400. Times are not judged."},
     {"who is never elected weighs more than who is fast",
      {.a = {500}, .b = {100}},
      {.a = {500}, .b = {(double)INFINITY}},
@@ -279,7 +286,7 @@ START_TEST(a_verdict_is_what_an_operator_would_say)
     for (int i = 0; i < 10; i++)
         seeds[i] = i < verdicts[_i].others ? verdicts[_i].other : verdicts[_i].one;
     make(runs, seeds, countof(seeds), 400);
-    compare_sides(&c, runs, 0, 0, 1);
+    compare_sides(&c, runs, 0, 1, (struct tolerance){0});
     compare_sentence(&c, &sentence);
     ck_assert_msg(c.verdict == verdicts[_i].verdict, "%s: %s", verdicts[_i].name,
                   text_of(&sentence));
@@ -299,7 +306,7 @@ START_TEST(pairs_find_what_samples_of_their_own_would_not)
     struct runs *runs = allocate(1, sizeof *runs);
     struct comparison c;
     make(runs, seeds, 1, 400);
-    compare_sides(&c, runs, 0, 0, 1);
+    compare_sides(&c, runs, 0, 1, (struct tolerance){0});
     const struct change *median = &c.changes[CHANGE_P50], *mean = &c.changes[CHANGE_MEAN];
     ck_assert_double_eq_tol(median->paired.low, 1, 1e-9);
     ck_assert_double_eq_tol(median->paired.high, 1, 1e-9);

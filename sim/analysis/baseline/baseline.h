@@ -2,8 +2,8 @@
  * values of the metrics that are gated. A check runs the same seeds of the scenario as it is now.
  *
  * A check fails only on a change for the worse that is both sure and larger than is tolerated, and
- * only if the scenario causes it. To know that, it also runs the saved scenario: if its values are
- * not the saved ones, the model has changed, and the check is undecided. */
+ * only if the scenario causes it. To know that, it also runs the saved scenario: if neither its
+ * runs nor its values are the saved ones, the model has changed, and the check is undecided. */
 #ifndef SIM_ANALYSIS_BASELINE_BASELINE_H
 #define SIM_ANALYSIS_BASELINE_BASELINE_H
 
@@ -101,8 +101,6 @@ bool baseline_exists(const char *scenario);
 /* Reads the baseline and prepares `runs`, which the caller then executes. False: `error` says why
  * it cannot be compared with the scenario. baseline_check_close in any case. */
 bool baseline_check_open(struct baseline_check *check, struct error *error);
-/* SAFETY or LIVENESS if a run of that side has it, else PASS. */
-enum verdict baseline_verdict(const struct runs *runs, uint32_t side);
 /* All runs are over: judges them. */
 void baseline_check_judge(struct baseline_check *check, double tolerance);
 /* Changes that are sure, a line each, indented by 4. */

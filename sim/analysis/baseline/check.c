@@ -107,9 +107,7 @@ static bool same_value(double a, double b)
     return a == b || (isnan(a) && isnan(b));
 }
 
-/* Does the saved scenario still measure what was saved? The same runs may not: a version may
- * measure them otherwise. */
-static bool same_model(const struct baseline_check *check, uint32_t side)
+static bool same_values(const struct baseline_check *check, uint32_t side)
 {
     const struct runs *runs = check->runs;
     for (uint32_t metric = 0; metric < check->baseline.kept_count; metric++)
@@ -125,15 +123,11 @@ static bool same_model(const struct baseline_check *check, uint32_t side)
     return true;
 }
 
-enum verdict baseline_verdict(const struct runs *runs, uint32_t side)
+/* Does the saved scenario still behave as it did? Another version of raftsim may measure the same
+ * runs otherwise, or hash runs otherwise that measure the same. */
+static bool same_model(const struct baseline_check *check, uint32_t side)
 {
-    enum verdict verdict = VERDICT_PASS;
-    for (uint64_t i = 0; i <= runs->last - runs->first; i++) {
-        enum verdict one = (enum verdict)runs->sides[side].facts[i].verdict;
-        if ((one == VERDICT_SAFETY || one == VERDICT_LIVENESS) && one < verdict)
-            verdict = one;
-    }
-    return verdict;
+    return check->runs->sides[side].hash == check->baseline.trace_hash || same_values(check, side);
 }
 
 void baseline_check_judge(struct baseline_check *check, double tolerance)
@@ -145,8 +139,9 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
     bool same = same_model(check, before == SAVED_AGAIN ? SAVED_AGAIN : NOW);
     check->judgement =
         (struct judgement){.same_runs = runs->sides[before].hash == runs->sides[NOW].hash};
-    baseline_compare(check, before, tolerance);
-    check->verdict = baseline_verdict(runs, NOW);
+    /* Where the scenario and its runs are as they were, only this version's measures can differ. */
+    baseline_compare(check, same && before == SAVED_VALUES ? NOW : before, tolerance);
+    check->verdict = runs_verdict(runs, NOW);
     if (check->verdict != VERDICT_PASS)
         return;
     if (!same) {

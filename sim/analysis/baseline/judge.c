@@ -4,9 +4,9 @@
 #include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/baseline/swap.h"
 
-/* A check tests up to 8 metrics in 5 ways each, and 4 rates. All of these together take chance for
+/* A check tests up to 8 metrics in 5 ways each, and 5 rates. All of these together take chance for
  * a change in 1 of 10,000 checks at most, so that 1,000 checks of what has not changed raise no
- * alarm, or one: 2e-6 * 44 < 1e-4. */
+ * alarm, or one: 2e-6 * 45 < 1e-4. */
 static const struct rarity rarity = {.tail = 2e-6, .errors = 4.85};
 /* Times that differ by less are alike to whoever waits for them. */
 #define LEAST_MS 0.1
@@ -99,8 +99,9 @@ static void judge_rates(struct judgement *judgement, const struct comparison *c,
         const struct rate *rate = &c->rates[i];
         double a = (double)rate->hits[0] / (double)rate->count[0];
         double b = (double)rate->hits[1] / (double)rate->count[1];
-        bool large = i != RATE_TERMS || fabs(b - a) > tolerance;
-        int way = large ? way_of_rate(c, i) : 0;
+        /* A file of saved values does not keep what these two are counted from. */
+        bool known = c->runs->sides[c->sides[0]].plan || (i != RATE_RISING && i != RATE_UNENDED);
+        int way = known && !rate_is_tolerated(c, i, tolerance) ? way_of_rate(c, i) : 0;
         if (way != 0)
             add_alarm(judgement, &(struct alarm){.metric = rate->name,
                                                  .a = a,
@@ -117,7 +118,8 @@ static bool is_of_partitions(const char *metric)
 }
 
 /* Time in outages comes first. If all that changed of it became better, no phase and no deposed
- * leader makes the change a worse one; broken safety and the outages of partitions still do. */
+ * leader makes the change a worse one; broken safety, runs that end without a leader and the
+ * outages of partitions still do. */
 static void judge_outages(struct judgement *judgement, const struct comparison *c, double tolerance)
 {
     struct comparison outages;
@@ -126,7 +128,8 @@ static void judge_outages(struct judgement *judgement, const struct comparison *
     struct judgement own = {.alarm_count = 0};
     judge_changes(&own, &outages, tolerance);
     if (own.alarm_count > 0 && own.worse_count == 0 &&
-        c->rates[RATE_BROKEN].hits[1] <= c->rates[RATE_BROKEN].hits[0]) {
+        c->rates[RATE_BROKEN].hits[1] <= c->rates[RATE_BROKEN].hits[0] &&
+        c->rates[RATE_UNENDED].sure != WORTH_WORSE) {
         uint32_t kept = 0;
         for (uint32_t i = 0; i < judgement->alarm_count; i++)
             if (!judgement->alarms[i].worse || is_of_partitions(judgement->alarms[i].metric))

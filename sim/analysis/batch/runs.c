@@ -10,6 +10,8 @@
 void runs_open(struct runs *runs, uint64_t first, uint64_t last)
 {
     *runs = (struct runs){.first = first, .last = last};
+    bool known = metric_resolve("terms.failed", &runs->failed_terms, NULL);
+    must(known);
 }
 
 void runs_add_side(struct runs *runs, const struct scenario *plan)
@@ -120,6 +122,7 @@ static void take_run_metrics(struct runs *runs, struct side *side, uint64_t job,
                              const double *values)
 {
     struct source source = {side->columns.run, side->columns.run_count, values};
+    side->facts[job].failed_terms = (uint32_t)value_in(&source, runs->failed_terms.index);
     for (uint32_t table = 0; table < runs->table_count; table++)
         if (runs->tables[table].group.metric->kind == METRIC_RUN)
             fill(add_row(side, runs, table, job), runs, table, &source);
@@ -131,6 +134,7 @@ static void take_episode(struct runs *runs, struct side *side, uint64_t job, uin
     struct source source = {side->columns.episode, side->columns.episode_count, one.values};
     struct episode episode = {.cause = one.cause};
     side->facts[job].unplanned += is_unplanned_election(one.cause, one.outcome);
+    side->facts[job].leaderless |= one.outcome == OUTCOME_OPEN;
     for (uint32_t table = 0; table < runs->table_count; table++) {
         const struct metric_ref *group = &runs->tables[table].group;
         if (group->metric->kind != METRIC_EPISODE || !episode_counts(group, &episode, position))
@@ -147,6 +151,7 @@ static void take_partition(struct runs *runs, struct side *side, uint64_t job)
     struct episode_result one = unpack_partition(&runs->unpacking);
     struct source source = {side->columns.partition, side->columns.partition_count, one.values};
     struct partition_episode episode = {.cause = (uint8_t)one.cause};
+    side->facts[job].leaderless |= one.outcome == PARTITION_OPEN;
     for (uint32_t table = 0; table < runs->table_count; table++) {
         const struct metric_ref *group = &runs->tables[table].group;
         if (group->metric->kind != METRIC_PARTITION || !partition_counts(group, &episode))
@@ -171,6 +176,10 @@ static void take_side(struct runs *runs, struct side *side, uint64_t job,
                                           .hash = head.trace_hash,
                                           .simulated_ns = head.simulated_ns};
     side->hash += chance_mix(head.trace_hash ^ chance_mix(head.seed));
+    if (head.rule[0] && (!side->rule[0] || head.seed < side->broken_seed)) {
+        side->broken_seed = head.seed;
+        snprintf(side->rule, sizeof side->rule, "%s", head.rule);
+    }
     take_run_metrics(runs, side, job, head.values);
     for (uint32_t i = 0; i < head.episode_count; i++)
         take_episode(runs, side, job, i);
@@ -274,4 +283,15 @@ double runs_value(const struct runs *runs, uint32_t side, uint32_t metric, uint6
     const struct side_rows *rows = &runs->sides[side].rows[asked->table];
     size_t at = rows->runs[seed - runs->first].first + row;
     return rows->items[at * runs->tables[asked->table].width + asked->column];
+}
+
+enum verdict runs_verdict(const struct runs *runs, uint32_t side)
+{
+    enum verdict verdict = VERDICT_PASS;
+    for (uint64_t i = 0; i <= runs->last - runs->first; i++) {
+        enum verdict one = (enum verdict)runs->sides[side].facts[i].verdict;
+        if ((one == VERDICT_SAFETY || one == VERDICT_LIVENESS) && one < verdict)
+            verdict = one;
+    }
+    return verdict;
 }

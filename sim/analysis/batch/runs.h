@@ -37,8 +37,10 @@ struct table {
 
 struct run_facts {
     bool done, broken, absent;
+    bool leaderless;  /* it ended in an outage, of the cluster or of a partition */
     uint32_t verdict; /* enum verdict */
     uint32_t unplanned;
+    uint32_t failed_terms; /* that elected no leader */
     uint64_t hash, simulated_ns;
 };
 
@@ -49,6 +51,8 @@ struct side {
     struct run_facts *facts; /* [seed - first] */
     struct side_rows *rows;  /* [table] */
     uint64_t hash;           /* of all its runs */
+    uint64_t broken_seed;    /* the least with the verdict SAFETY, if `rule` is not empty */
+    char rule[64];           /* that it broke */
 };
 
 struct runs {
@@ -61,6 +65,7 @@ struct runs {
     struct side sides[SIDES_MAX];
     struct asked_metric metrics[METRICS_MAX];
     struct table tables[METRICS_MAX];
+    struct metric_ref failed_terms;
     struct unpacking unpacking;
 };
 
@@ -85,6 +90,8 @@ void runs_work(const struct runs *runs, struct run **worlds, uint64_t job, struc
 /* In the parent, after runs_prepare. */
 void runs_take(struct runs *runs, uint64_t job, const struct bytes *result);
 
+/* SAFETY or LIVENESS if a run of that side has it, else PASS. */
+enum verdict runs_verdict(const struct runs *runs, uint32_t side);
 /* Did every side run this seed to its end? */
 bool runs_has(const struct runs *runs, uint64_t seed);
 /* How many rows the metric has in the run, and its value in one of them. */

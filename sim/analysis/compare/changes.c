@@ -20,6 +20,11 @@ static void judge(const struct comparison *c, struct change *change, struct conf
 {
     change->worth = change->bounded ? worth_of(c, change->paired) : WORTH_SAME;
     change->sure = change->bounded ? worth_of(c, strict) : WORTH_SAME;
+    /* The change of the usual seed is measured against A's median. */
+    struct value a = change->a.known ? change->a : c->changes[CHANGE_P50].a;
+    double most =
+        fmax(a.known ? c->tolerance.share * fabs(a.number) : 0, c->tolerance.cold_start_ms);
+    change->judged = most > 0 && fabs(change->gap.number) <= most ? WORTH_SAME : change->sure;
 }
 
 static struct value finite(double number)
@@ -134,15 +139,23 @@ static enum worth sign_test(const struct rate *rate)
     return coin_leans(b, a, TAIL_99) ? WORTH_BETTER : WORTH_SAME;
 }
 
+bool rate_is_tolerated(const struct comparison *c, int row, double tolerance)
+{
+    const struct rate *rate = &c->rates[row];
+    double a = (double)rate->hits[0] / (double)rate->count[0];
+    double b = (double)rate->hits[1] / (double)rate->count[1];
+    return (row == RATE_TERMS || row == RATE_RISING) && !(fabs(b - a) > tolerance);
+}
+
 void compare_rates(struct comparison *c)
 {
-    static const char *const names[] = {"took more than one term", "deposed a working leader",
-                                        "safety broken", "never elected"};
-    static const char *const of[] = {"episodes", "runs", "runs", "runs"};
+    static const char *const names[RATES] = {"took more than one term", "terms kept rising",
+                                             "deposed a working leader", "safety broken",
+                                             "never elected"};
     for (int i = 0; i < RATES; i++) {
         struct rate *rate = &c->rates[i];
         rate->name = names[i];
-        rate->of = of[i];
+        rate->of = i == RATE_TERMS ? "episodes" : "runs";
         for (int which = 0; which < 2; which++)
             rate->bounds[which] = rate_interval(rate->hits[which], rate->count[which]);
         rate->sure = sign_test(rate);
@@ -162,23 +175,28 @@ static enum worth both(enum worth one, enum worth other)
     return other == WORTH_SAME ? one : WORTH_MIXED;
 }
 
-/* Broken safety and lost elections weigh more than any time; then what moved among all episodes;
- * what most seeds do decides alone only if nothing else moved. */
+/* Broken safety weighs most, then runs that end without a leader; then what moved among all
+ * episodes; what most seeds do decides alone only if nothing else moved. */
 static enum worth verdict_of(const struct comparison *c)
 {
-    enum worth verdict = both(c->rates[RATE_BROKEN].sure, c->rates[RATE_UNENDED].sure);
-    if (verdict != WORTH_SAME)
-        return verdict;
+    const struct rate *rates = c->rates;
+    if (rates[RATE_BROKEN].hits[1] > 0 && rates[RATE_BROKEN].sure != WORTH_WORSE)
+        return WORTH_UNSAFE;
+    if (rates[RATE_BROKEN].sure != WORTH_SAME)
+        return rates[RATE_BROKEN].sure;
+    if (rates[RATE_UNENDED].sure != WORTH_SAME)
+        return rates[RATE_UNENDED].sure;
+    enum worth verdict = both(rates[RATE_DISRUPTED].judged, rates[RATE_RISING].judged);
     for (int i = CHANGE_P50; i <= CHANGE_MEAN; i++)
-        verdict = both(verdict, c->changes[i].sure);
-    verdict = both(verdict, c->rates[RATE_DISRUPTED].sure);
+        verdict = both(verdict, c->changes[i].judged);
     if (verdict == WORTH_SAME)
-        verdict = both(c->changes[CHANGE_SEED].sure, c->rates[RATE_TERMS].sure);
+        verdict = both(c->changes[CHANGE_SEED].judged, rates[RATE_TERMS].judged);
     return verdict;
 }
 
-/* Time in outages comes first: it has a value in every run, also where the old leader returned and
- * nobody was elected. The sentence names it where the elections say something else, or nothing. */
+/* Time in outages overrules the times of elections: it has a value in every run, also where the old
+ * leader returned and nobody was elected. The sentence names it where the elections say something
+ * else, or nothing. */
 static void judge_outages(struct comparison *c)
 {
     struct comparison outages;
@@ -188,11 +206,12 @@ static void judge_outages(struct comparison *c)
     find_quantiles(&outages);
     find_mean(&outages);
     for (int i = CHANGE_P50; i <= CHANGE_MEAN; i++)
-        sure = both(sure, outages.changes[i].sure);
+        sure = both(sure, outages.changes[i].judged);
     c->outage = outages.changes[CHANGE_MEAN];
     c->outage.name = "outages, mean of a run";
     c->by_outages = (sure == WORTH_BETTER || sure == WORTH_WORSE) && sure != c->verdict &&
-                    c->rates[RATE_BROKEN].sure == WORTH_SAME;
+                    c->rates[RATE_BROKEN].hits[0] + c->rates[RATE_BROKEN].hits[1] == 0 &&
+                    c->rates[RATE_UNENDED].sure != WORTH_WORSE;
     if (c->by_outages)
         c->verdict = sure;
     compare_close(&outages);
@@ -203,6 +222,9 @@ void compare_changes(struct comparison *c)
     find_quantiles(c);
     find_mean(c);
     find_seed_change(c);
+    for (int i = 0; i < RATES; i++)
+        c->rates[i].judged =
+            rate_is_tolerated(c, i, c->tolerance.share) ? WORTH_SAME : c->rates[i].sure;
     c->verdict = verdict_of(c);
     judge_outages(c);
 }

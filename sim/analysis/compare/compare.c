@@ -75,6 +75,16 @@ bool compare_default_metric(const struct scenario *plan, uint64_t seed, struct t
     return counts[most] > 0;
 }
 
+double compare_cold_start_ms(const struct scenario *plan)
+{
+    uint64_t least_ns = NS_MAX;
+    for (uint32_t id = 1; id <= plan->node_count; id++) {
+        const struct raft_options *options = &plan->nodes[id].options;
+        least_ns = min_u64(least_ns, options->election_min * timer_unit_ns(options));
+    }
+    return (double)least_ns / (double)NS_PER_MS / 10;
+}
+
 bool compare_partition_failover(const struct scenario *plan, uint64_t seed, struct text *name)
 {
     uint64_t counts[PARTITION_CAUSE_COUNT] = {0};
@@ -219,14 +229,6 @@ static void count_rate(struct rate *rate, bool a, bool b)
     }
 }
 
-static bool has_unended(const struct comparison *c, int which, uint64_t seed)
-{
-    for (uint32_t row = 0; row < runs_rows(c->runs, c->sides[which], c->metric, seed); row++)
-        if (isinf(value_at(c, which, c->metric, seed, row)))
-            return true;
-    return false;
-}
-
 static void count_rates(struct comparison *c, uint64_t seed, uint64_t simulated_ns[2])
 {
     const struct run_facts *a = &c->runs->sides[c->sides[0]].facts[seed - c->runs->first];
@@ -238,7 +240,9 @@ static void count_rates(struct comparison *c, uint64_t seed, uint64_t simulated_
     count_rate(&c->rates[RATE_DISRUPTED], value_at(c, 0, c->disrupted, seed, 0) > 0,
                value_at(c, 1, c->disrupted, seed, 0) > 0);
     count_rate(&c->rates[RATE_BROKEN], a->broken, b->broken);
-    count_rate(&c->rates[RATE_UNENDED], has_unended(c, 0, seed), has_unended(c, 1, seed));
+    count_rate(&c->rates[RATE_UNENDED], a->leaderless, b->leaderless);
+    count_rate(&c->rates[RATE_RISING], a->failed_terms >= RISING_TERMS,
+               b->failed_terms >= RISING_TERMS);
     for (int which = 0; c->has_terms && which < 2; which++)
         for (uint32_t row = 0; row < runs_rows(c->runs, c->sides[which], c->terms, seed); row++) {
             double terms = value_at(c, which, c->terms, seed, row);
@@ -309,10 +313,11 @@ void compare_pairs(struct comparison *c, const struct runs *runs, uint32_t metri
     compare_rates(c);
 }
 
-void compare_sides(struct comparison *c, const struct runs *runs, uint32_t metric, uint32_t a,
-                   uint32_t b)
+void compare_sides(struct comparison *c, const struct runs *runs, uint32_t metric, uint32_t b,
+                   struct tolerance tolerance)
 {
-    compare_pairs(c, runs, metric, a, b);
+    compare_pairs(c, runs, metric, 0, b);
+    c->tolerance = tolerance;
     compare_changes(c);
 }
 
@@ -322,6 +327,7 @@ bool compare_outages(struct comparison *outages, const struct comparison *compar
         return false;
     compare_pairs(outages, comparison->runs, comparison->outages, comparison->sides[0],
                   comparison->sides[1]);
+    outages->tolerance.share = comparison->tolerance.share;
     if (outages->pairs > 0)
         return true;
     compare_close(outages);
@@ -338,6 +344,6 @@ void compare_close(struct comparison *c)
 
 const char *worth_name(enum worth worth)
 {
-    static const char *const names[] = {"same", "better", "worse", "mixed"};
+    static const char *const names[] = {"same", "better", "worse", "mixed", "unsafe"};
     return names[worth];
 }

@@ -7,8 +7,17 @@
 #include "sim/analysis/compare/bootstrap.h"
 #include "sim/base/text.h"
 
-/* What a change is to whoever waits for a leader. */
-enum worth { WORTH_SAME, WORTH_BETTER, WORTH_WORSE, WORTH_MIXED };
+/* What a change is to whoever waits for a leader. UNSAFE is a verdict only: B breaks safety, though
+ * no more often than A. */
+enum worth { WORTH_SAME, WORTH_BETTER, WORTH_WORSE, WORTH_MIXED, WORTH_UNSAFE };
+
+/* Changes that are too small for a verdict, however sure they are. {0}: none is. */
+struct tolerance {
+    double share; /* of A's value */
+    /* Above 0: the metric is the time of the first election, compared only because A lost no
+     * leader. Changes of it up to so many ms are too small. */
+    double cold_start_ms;
+};
 
 /* A statistic under A and under B. The change of a quantile (of all) is not the quantile of the
  * changes (of each seed): both are here, under their own names. */
@@ -18,7 +27,8 @@ struct change {
     bool bounded;                    /* there are enough samples for intervals */
     struct confidence paired, apart; /* 95 %; apart: had the seeds not been the same */
     enum worth worth;                /* by the paired 95 % interval */
-    enum worth sure;                 /* by that of 99 %: what the verdict asks for */
+    enum worth sure;                 /* by that of 99 % */
+    enum worth judged;               /* `sure`, if the change is above the tolerance */
 };
 enum change_row { CHANGE_P50, CHANGE_P90, CHANGE_P99, CHANGE_P999, CHANGE_MEAN, CHANGE_SEED };
 enum { CHANGES = CHANGE_SEED + 1, QUANTILES = CHANGE_P999 + 1 };
@@ -37,10 +47,13 @@ struct rate {
     const char *name, *of; /* "took more than one term", "episodes" */
     uint64_t hits[2], count[2];
     struct confidence bounds[2];
-    uint64_t only[2]; /* pairs, or seeds, in which it was so under one alone */
-    enum worth sure;  /* by the sign test of these, at 99 % */
+    uint64_t only[2];  /* pairs, or seeds, in which it was so under one alone */
+    enum worth sure;   /* by the sign test of these, at 99 % */
+    enum worth judged; /* `sure`, unless the change is tolerated */
 };
-enum rate_row { RATE_TERMS, RATE_DISRUPTED, RATE_BROKEN, RATE_UNENDED, RATES };
+enum rate_row { RATE_TERMS, RATE_RISING, RATE_DISRUPTED, RATE_BROKEN, RATE_UNENDED, RATES };
+/* A run's terms keep rising if so many elect nobody: one or two are an ordinary split vote. */
+enum { RISING_TERMS = 3 };
 
 struct extreme {
     uint64_t seed;
@@ -60,6 +73,7 @@ struct comparison {
     uint64_t seeds;           /* that ran under both */
     uint64_t pairs, unpaired; /* episodes of the same seed and the same place in it */
     bool more_is_better;
+    struct tolerance tolerance;
     struct change changes[CHANGES];
     struct movers all, gained, lost; /* gained: the metric became better */
     struct rate rates[RATES];
@@ -75,20 +89,24 @@ struct comparison {
 /* Asks the runs, before they are made, for all that a comparison of this metric looks at. Returns
  * the metric's position. */
 uint32_t compare_ask(struct runs *runs, const char *metric);
-/* Compares two sides in a metric that was asked for. compare_close when it is no longer needed. */
+/* Compares side b with side 0 in a metric that was asked for. compare_close when it is no longer
+ * needed. */
 void compare_sides(struct comparison *comparison, const struct runs *runs, uint32_t metric,
-                   uint32_t a, uint32_t b);
+                   uint32_t b, struct tolerance tolerance);
 /* The quick half of that: samples, pairs and rates. compare_changes adds what takes long, changes
  * with their intervals, and the verdict. */
 void compare_pairs(struct comparison *comparison, const struct runs *runs, uint32_t metric,
                    uint32_t a, uint32_t b);
 void compare_close(struct comparison *comparison);
 
-/* "same", "better", "worse", "mixed" */
+/* "same", "better", "worse", "mixed", "unsafe" */
 const char *worth_name(enum worth worth);
 
 /* ---- changes.c: from pairs to rates, changes and a verdict ---- */
 
+/* Is a change of this rate accepted up to a tolerance? One that costs a leader or safety never is.
+ */
+bool rate_is_tolerated(const struct comparison *comparison, int row, double tolerance);
 void compare_rates(struct comparison *comparison);
 void compare_changes(struct comparison *comparison);
 /* Compares the time in outages, which has a value in every run, on the same two sides. False: the
@@ -109,7 +127,10 @@ void compare_sentence(const struct comparison *comparison, struct text *text);
 /* The metric of a plan whose user named none: of the cause that most episodes in the first runs
  * have, its total; startup when there are none, and false then. */
 bool compare_default_metric(const struct scenario *plan, uint64_t seed, struct text *name);
-/* The same of partitions: "partition[crash].total_ms". False: none changed its leader. */
+/* A tenth of the shortest election timeout: a round of pre-votes more in the first election is not
+ * what a plan without a failover is about, and a longer timeout still shows. */
+double compare_cold_start_ms(const struct scenario *plan);
+/* The default metric of partitions: "partition[crash].total_ms". False: none changed its leader. */
 bool compare_partition_failover(const struct scenario *plan, uint64_t seed, struct text *name);
 /* What the clients of partitions suffer in the first runs of any side: lost records, time without a
  * leader, time without an acknowledgement. Returns how many metrics that is. */

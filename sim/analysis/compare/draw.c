@@ -135,7 +135,8 @@ enum drawn compare_draw(const void *of, const char *folder, const char *name, st
 {
     const struct compare_report *report = of;
     struct diagram diagram = {0};
-    text_add(&diagram.title, "%s", report->variants[0].scenario.name);
+    text_add(&diagram.title, "%s%s", compare_is_unsafe(report->runs) ? "SAFETY BROKEN: " : "",
+             report->variants[0].scenario.name);
     text_add(&diagram.note, "seeds %" PRIu64 "..%" PRIu64, report->runs->first, report->runs->last);
     if (report->axis_count)
         draw_matrix(report, &diagram);

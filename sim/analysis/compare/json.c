@@ -94,8 +94,8 @@ static cJSON *tree_of_movers(const struct comparison *c, const struct movers *mo
 
 static cJSON *tree_of_rates(const struct comparison *c)
 {
-    static const char *const keys[RATES] = {"several_terms", "disrupted", "safety_broken",
-                                            "never_elected"};
+    static const char *const keys[RATES] = {"several_terms", "rising_terms", "disrupted",
+                                            "safety_broken", "never_elected"};
     cJSON *object = cJSON_CreateObject();
     for (int i = c->has_terms ? 0 : 1; i < RATES; i++) {
         const struct rate *rate = &c->rates[i];
@@ -176,6 +176,32 @@ static cJSON *tree_of_comparison(const struct compare_report *report, const stru
     return object;
 }
 
+static cJSON *tree_of_failures(const struct compare_report *report)
+{
+    static const enum verdict verdicts[] = {VERDICT_SAFETY, VERDICT_LIVENESS, VERDICT_UNDECIDED};
+    const struct runs *runs = report->runs;
+    cJSON *list = cJSON_CreateArray();
+    for (size_t i = 0; i < countof(verdicts); i++)
+        for (uint32_t side = 0; side < runs->side_count; side++) {
+            struct side_failure failure = side_failure(runs, side, verdicts[i]);
+            if (failure.runs == 0)
+                continue;
+            const char *rule = runs->sides[side].rule;
+            struct text command = {0};
+            cJSON *one = cJSON_CreateObject();
+            cJSON_AddStringToObject(one, "verdict", verdict_name(verdicts[i]));
+            cJSON_AddStringToObject(one, "side", side_name(report, side).text);
+            tree_add_count(one, "runs", failure.runs);
+            tree_add_count(one, "seed", failure.seed);
+            tree_add_text(one, "rule", verdicts[i] == VERDICT_SAFETY && *rule ? rule : NULL);
+            add_seed_command(report, side, failure.seed, &command);
+            cJSON_AddStringToObject(one, "why", text_of(&command));
+            cJSON_AddItemToArray(list, one);
+            text_close(&command);
+        }
+    return list;
+}
+
 void compare_json(const struct compare_report *report, FILE *out)
 {
     const struct runs *runs = report->runs;
@@ -183,6 +209,8 @@ void compare_json(const struct compare_report *report, FILE *out)
     cJSON *object = cJSON_CreateObject();
     cJSON_AddStringToObject(object, "schema", "raftsim-compare/1");
     cJSON_AddStringToObject(object, "scenario", report->variants[0].scenario.given_name);
+    cJSON_AddItemToObject(object, "failures", tree_of_failures(report));
+    tree_add_number(object, "tolerance", report->comparisons[0].tolerance.share);
     text_add(&seeds, "%" PRIu64 "..%" PRIu64, runs->first, runs->last);
     cJSON_AddStringToObject(object, "seeds", text_of(&seeds));
     tree_add_count(object, "done", runs->done);

@@ -26,6 +26,8 @@ static void add_comparison(const struct compare_report *report, const struct com
 {
     const struct extreme *most = c->verdict == WORTH_BETTER ? &c->fell : &c->rose;
     struct text words = {0};
+    if (report->axis_count && c->metric == report->comparisons[0].metric)
+        doc_print(doc, "\n### B is setting %s\n", side_name(report, c->sides[1]).text);
     compare_sentence(c, &words);
     doc_print(doc, "\n**");
     markdown_cell(doc_text(doc), text_of(&words));
@@ -45,9 +47,11 @@ void compare_markdown(const struct compare_report *report, FILE *out)
 {
     const struct runs *runs = report->runs;
     struct doc doc = {.format = DOC_MARKDOWN};
-    doc_print(&doc, "## raftsim: ");
+    doc_print(&doc, "## raftsim: %s", compare_is_unsafe(runs) ? "SAFETY BROKEN in " : "");
     markdown_cell(doc_text(&doc), report->variants[0].scenario.name);
-    doc_print(&doc, "\n\n");
+    doc_print(&doc, "\n");
+    compare_failures(report, &doc);
+    doc_print(&doc, "\n");
     for (uint32_t side = 0; side < runs->side_count; side++)
         add_side(report, side, doc_text(&doc));
     doc_print(&doc, "\n%s of %s seeds, each with the same faults, timeouts and delays.\n",

@@ -87,7 +87,7 @@ static void print_side(const struct compare_report *report, const struct compari
     doc_cell(doc, compare_number(c, c->changes[table->slow].b).text);
     doc_cell(doc, compare_number(c, c->changes[table->slow].gap).text);
     doc_cell(doc, bounds_of(c, table->slow).text);
-    doc_cell(doc, worth_name(c->verdict));
+    doc_cell(doc, worth_name(c->rates[RATE_BROKEN].hits[1] ? WORTH_UNSAFE : c->verdict));
 }
 
 static void print_head(const struct compare_report *report, uint32_t metric,
@@ -120,7 +120,7 @@ static void print_rates_of(const struct compare_report *report, struct doc *doc)
 {
     for (uint32_t side = 1; side < report->runs->side_count; side++) {
         const struct comparison *c = &report->comparisons[(side - 1) * report->metric_count];
-        for (int i = RATE_DISRUPTED; i < RATES; i++) {
+        for (int i = RATE_RISING; i < RATES; i++) {
             const struct rate *rate = &c->rates[i];
             if (rate->hits[1] > 0)
                 doc_print(doc, "  %s: %s in %s of %s runs (A: %s)\n", side_name(report, side).text,

@@ -69,7 +69,9 @@ static void print_change(const struct comparison *c, const struct change *change
              compare_number(c, change->gap).text);
     if (change->bounded) {
         doc_cell(doc, metric_bounds(metric, change->paired).text);
-        doc_cell(doc, change->sure == WORTH_SAME ? "" : worth_name(change->sure));
+        bool unsafe =
+            c->rates[RATE_BROKEN].hits[1] > 0; /* such a run ends early: it is not faster */
+        doc_cell(doc, unsafe || change->sure == WORTH_SAME ? "" : worth_name(change->sure));
     } else {
         doc_cell(doc, c->unended[0] + c->unended[1] ? "unended, or too few" : "too few");
         doc_cell(doc, doc_is_narrow(doc) ? "too few" : "");
@@ -177,15 +179,23 @@ static void print_movers(const struct comparison *c, const struct movers *movers
 
 /* ---- rates ---- */
 
+static struct short_text percent(double hundredths)
+{
+    struct short_text text;
+    snprintf(text.text, sizeof text.text, "%.*f", hundredths < 10000 ? 2 : 0, hundredths / 100);
+    return text;
+}
+
 static void rate_cell(const struct rate *rate, int which, struct doc *doc)
 {
     double share = (double)rate->hits[which] / (double)rate->count[which];
     if (rate->hits[which] == 0)
         doc_cell(doc, "0");
     else
-        text_add(doc_cell(doc, ""), doc_is_narrow(doc) ? "%.2f %%" : "%.2f %% [%.2f, %.2f]",
-                 100 * share, floor(rate->bounds[which].low * 10000) / 100,
-                 ceil(rate->bounds[which].high * 10000) / 100);
+        text_add(doc_cell(doc, percent(share * 10000).text),
+                 doc_is_narrow(doc) ? " %%" : " %% [%s, %s]",
+                 percent(floor(rate->bounds[which].low * 10000)).text,
+                 percent(ceil(rate->bounds[which].high * 10000)).text);
 }
 
 static void print_rates(const struct comparison *c, struct doc *doc)
@@ -310,27 +320,6 @@ static void print_limits(const struct compare_report *report, struct doc *doc)
     untested_text(&report->variants[0].scenario, text);
 }
 
-static void print_lost(const struct runs *runs, struct doc *doc)
-{
-    if (runs->lost)
-        doc_print(doc, "\nraftsim crashed on %s of the seeds, first on seed %" PRIu64 " (%s)\n",
-                  short_count(runs->lost).text, runs->lost_seed, runs->lost_why);
-}
-
-static void print_undecided(const struct compare_report *report, struct doc *doc)
-{
-    for (uint32_t side = 0; side < report->runs->side_count; side++) {
-        uint64_t undecided = 0;
-        for (uint64_t i = 0; i <= report->runs->last - report->runs->first; i++)
-            undecided += report->runs->sides[side].facts[i].done &&
-                         report->runs->sides[side].facts[i].verdict == VERDICT_UNDECIDED;
-        if (undecided)
-            text_add(doc_paragraph(doc, "", 0),
-                     "undecided under %s: %s runs (a limit was reached, or an action hit nothing)",
-                     side_name(report, side).text, short_count(undecided).text);
-    }
-}
-
 static void print_comparison(const struct compare_report *report, const struct comparison *c,
                              struct doc *doc)
 {
@@ -354,6 +343,7 @@ void compare_page(const struct compare_report *report, FILE *out)
     struct doc doc = doc_terminal();
     const struct runs *runs = report->runs;
     uint64_t all = runs->last - runs->first + 1;
+    compare_failures(report, &doc);
     if (runs->done < all)
         doc_print(&doc, "INCOMPLETE: %s of %s seeds%s\n", short_count(runs->done).text,
                   short_count(all).text, runs->done + runs->lost < all ? ", interrupted" : "");
@@ -363,8 +353,6 @@ void compare_page(const struct compare_report *report, FILE *out)
     else
         for (uint32_t i = 0; i < report->metric_count; i++)
             print_comparison(report, &report->comparisons[i], &doc);
-    print_undecided(report, &doc);
     print_limits(report, &doc);
-    print_lost(report->runs, &doc);
     doc_write(&doc, out);
 }

@@ -44,6 +44,21 @@ void add_seed_command(const struct compare_report *report, uint32_t side, uint64
 /* Adds the kinds of faults that the scenario lacks, if any. */
 void untested_text(const struct scenario *scenario, struct text *text);
 
+/* ---- failures.c ---- */
+
+struct side_failure {
+    uint64_t runs, seed; /* the least */
+};
+/* The runs of a side with that verdict. Broken safety counts also where the scenario expects it. */
+struct side_failure side_failure(const struct runs *runs, uint32_t side, enum verdict verdict);
+/* Did a run of any side break safety? */
+bool compare_is_unsafe(const struct runs *runs);
+/* A paragraph for each way in which runs failed, the gravest first, with a command that shows it.
+ */
+void compare_failures(const struct compare_report *report, struct doc *doc);
+
+/* ---- the formats ---- */
+
 void compare_page(const struct compare_report *report, FILE *out);
 void compare_json(const struct compare_report *report, FILE *out);
 /* The same in short, as a comment on a pull request. */

@@ -90,10 +90,10 @@ static void add_move(struct text *text, const struct comparison *c, const struct
 static bool is_named(const struct comparison *c, int row)
 {
     const struct change *changes = c->changes;
-    if (changes[row].sure == WORTH_SAME)
+    if (changes[row].judged == WORTH_SAME)
         return false;
-    bool slow = changes[CHANGE_P99].sure != WORTH_SAME,
-         usual = changes[CHANGE_P50].sure != WORTH_SAME;
+    bool slow = changes[CHANGE_P99].judged != WORTH_SAME,
+         usual = changes[CHANGE_P50].judged != WORTH_SAME;
     return row == CHANGE_P99 || row == CHANGE_P50 || (row == CHANGE_P90 && !slow) ||
            (row == CHANGE_P999 && !slow) || (row == CHANGE_MEAN && !slow && !usual) ||
            c->verdict == WORTH_MIXED;
@@ -104,7 +104,7 @@ static uint32_t add_moves(struct text *text, const struct comparison *c, enum wo
     static const int rows[] = {CHANGE_P99, CHANGE_P999, CHANGE_P90, CHANGE_P50, CHANGE_MEAN};
     uint32_t named = 0;
     for (size_t i = 0; i < countof(rows); i++)
-        if (is_named(c, rows[i]) && c->changes[rows[i]].sure == worth) {
+        if (is_named(c, rows[i]) && c->changes[rows[i]].judged == worth) {
             text_add(text, "%s", named++ ? ", " : "");
             add_move(text, c, &c->changes[rows[i]]);
         }
@@ -115,23 +115,58 @@ static uint32_t add_moves(struct text *text, const struct comparison *c, enum wo
 static void add_seeds(struct text *text, const struct comparison *c, bool alone)
 {
     const struct change *change = &c->changes[CHANGE_SEED];
-    if (change->sure == WORTH_SAME || change->gap.number == 0 ||
-        (!alone && change->sure == c->verdict))
+    if (change->judged == WORTH_SAME || change->gap.number == 0 ||
+        (!alone && change->judged == c->verdict))
         return;
     text_add(text, "%sthe usual seed %s ", alone ? "" : ", though ",
              change->gap.number < 0 ? "falls by" : "rises by");
     add_amount(text, metric_of(c), fabs(change->gap.number));
 }
 
-/* "safety breaks in 12 of 10,000 runs, under A in none" */
-static bool add_rate(struct text *text, const struct rate *rate, const char *what)
+static struct short_text hits_of(const struct rate *rate, int which)
 {
-    if (rate->sure == WORTH_SAME)
-        return false;
-    text_add(text, "%s in %s of %s %s, under A in %s", what, short_count(rate->hits[1]).text,
-             short_count(rate->count[1]).text, rate->of,
-             rate->hits[0] ? short_count(rate->hits[0]).text : "none");
-    return true;
+    return rate->hits[which] ? short_count(rate->hits[which]) : (struct short_text){"none"};
+}
+
+/* "no leader is elected in 12 of 10,000 runs, under A in none" */
+static void add_rate(struct text *text, const struct comparison *c, int row)
+{
+    static const char *const words[RATES] = {[RATE_TERMS] = "an election takes more than one term",
+                                             [RATE_RISING] = "terms keep rising",
+                                             [RATE_DISRUPTED] = "a working leader is replaced",
+                                             [RATE_BROKEN] = "under B",
+                                             [RATE_UNENDED] = "no leader is elected"};
+    const struct rate *rate = &c->rates[row];
+    if (row == RATE_UNENDED && rate->hits[1] == 0) {
+        text_add(text, "all %s runs end with a leader, under A %s without one",
+                 short_count(rate->count[1]).text, hits_of(rate, 0).text);
+        return;
+    }
+    text_add(text, "%s in %s of %s %s, under A in %s", words[row], hits_of(rate, 1).text,
+             short_count(rate->count[1]).text, rate->of, hits_of(rate, 0).text);
+}
+
+static bool is_tolerated(const struct comparison *c)
+{
+    bool any = c->outage.sure != c->outage.judged;
+    for (int row = 0; row < CHANGES; row++)
+        any = any || c->changes[row].sure != c->changes[row].judged;
+    for (int row = 0; row < RATES; row++)
+        any = any || c->rates[row].sure != c->rates[row].judged;
+    return any;
+}
+
+static void add_tolerance(struct text *text, const struct comparison *c)
+{
+    const struct tolerance *tolerance = &c->tolerance;
+    text_add(text, "no sure change is above ");
+    if (tolerance->share > 0)
+        text_add(text, "the tolerance of %s %%%s", short_number(100 * tolerance->share, 2).text,
+                 tolerance->cold_start_ms > 0 ? " and above " : "");
+    if (tolerance->cold_start_ms > 0) {
+        add_amount(text, metric_of(c), tolerance->cold_start_ms);
+        text_add(text, ", a tenth of the election timeout");
+    }
 }
 
 /* How large a change could be that was not seen. */
@@ -139,6 +174,10 @@ static void add_same(struct text *text, const struct comparison *c)
 {
     static const int rows[] = {CHANGE_P50, CHANGE_P99};
     uint32_t named = 0;
+    if (is_tolerated(c)) {
+        add_tolerance(text, c);
+        return;
+    }
     if (c->pairs && !c->unpaired && c->fell.seed == UINT64_MAX && c->rose.seed == UINT64_MAX) {
         text_add(text, "every seed gives the same value under A and B");
         return;
@@ -177,34 +216,69 @@ static void add_outages(struct text *text, const struct comparison *c)
     text_add(text, "%s", seconds(three_digits(a)).text);
 }
 
+/* What became better, or worse: times first, then rates. Returns how many things that is. */
+static uint32_t add_changes(struct text *text, const struct comparison *c, enum worth worth)
+{
+    uint32_t named = add_moves(text, c, worth);
+    for (int row = RATE_RISING; row <= RATE_DISRUPTED; row++)
+        if (c->rates[row].judged == worth) {
+            text_add(text, "%s", named++ ? "; " : "");
+            add_rate(text, c, row);
+        }
+    return named;
+}
+
 static void add_what(struct text *text, const struct comparison *c)
 {
-    const struct rate *rates = c->rates;
     if (c->by_outages) {
         add_outages(text, c);
         return;
     }
-    if (add_rate(text, &rates[RATE_BROKEN], "safety breaks") ||
-        add_rate(text, &rates[RATE_UNENDED], "no leader is elected"))
+    if (c->rates[RATE_UNENDED].sure != WORTH_SAME) {
+        add_rate(text, c, RATE_UNENDED);
         return;
+    }
     if (c->verdict == WORTH_SAME) {
         add_same(text, c);
         return;
     }
-    uint32_t named = add_moves(text, c, WORTH_BETTER);
+    uint32_t named = add_changes(text, c, WORTH_BETTER);
     if (named && c->verdict == WORTH_MIXED)
         text_add(text, "; but ");
-    named += add_moves(text, c, WORTH_WORSE);
-    if (named)
-        add_seeds(text, c, false);
-    else if (!add_rate(text, &rates[RATE_DISRUPTED], "a working leader is replaced"))
-        add_seeds(text, c, true);
+    named += add_changes(text, c, WORTH_WORSE);
+    size_t before = text->count;
+    add_seeds(text, c, !named);
+    if (!named && c->rates[RATE_TERMS].judged != WORTH_SAME) {
+        text_add(text, "%s", text->count > before ? "; " : "");
+        add_rate(text, c, RATE_TERMS);
+    }
+}
+
+/* What a reader of the verdict alone would get wrong. */
+static void add_notes(struct text *text, const struct comparison *c)
+{
+    const struct rate *unended = &c->rates[RATE_UNENDED];
+    if (unended->hits[1] > 0 && (c->by_outages || unended->sure == WORTH_SAME))
+        text_add(text, " Under B, %s of %s runs end without a leader, under A %s.",
+                 hits_of(unended, 1).text, short_count(unended->count[1]).text,
+                 hits_of(unended, 0).text);
+    if (c->tolerance.cold_start_ms > 0 && c->outage.name && c->outage.a.number == 0 &&
+        c->outage.b.number == 0)
+        text_add(text, " No leader is lost under A or B: the times are of the first election.");
 }
 
 void compare_sentence(const struct comparison *c, struct text *text)
 {
-    static const char *const words[] = {"THE SAME", "B IS BETTER", "B IS WORSE", "MIXED"};
+    static const char *const words[] = {"THE SAME", "B IS BETTER", "B IS WORSE", "MIXED",
+                                        "Times are not judged"};
+    if (c->rates[RATE_BROKEN].hits[0] + c->rates[RATE_BROKEN].hits[1] > 0) {
+        text_add(text, "SAFETY BROKEN: ");
+        add_rate(text, c, RATE_BROKEN);
+        text_add(text, ". %s.", words[c->verdict]);
+        return;
+    }
     text_add(text, "%s: ", words[c->verdict]);
     add_what(text, c);
     text_add(text, ".");
+    add_notes(text, c);
 }

@@ -44,6 +44,8 @@ bool report_verdict(const struct study *study, struct text *words)
     sweep_incomplete_text(sweep, &incomplete);
     bool held = !failures.count && !missed, whole = !incomplete.count;
     text_add(words, "%s ", !held ? "Failed." : !whole ? "Incomplete." : "Passed.");
+    if (sweep->verdicts[VERDICT_SAFETY])
+        text_add(words, "SAFETY BROKEN. ");
     if (!whole)
         text_add(words, "The sweep has only %s. ", text_of(&incomplete));
     if (missed)

@@ -7,11 +7,6 @@
 /* CI pages take 1 MiB a step. */
 enum { DETAILS_SIZE_MAX = 900 << 10 };
 
-static bool failed(const struct suite_case *one)
-{
-    return one->kind < SUITE_PASSED;
-}
-
 static void add_row(const struct suite *suite, const struct suite_case *one, struct doc *doc)
 {
     doc_row(doc, suite_name(one));
@@ -33,11 +28,13 @@ static void add_details(const struct suite_case *one, struct text *text)
     text_close(&detail);
 }
 
+/* The gravest first: a full page loses only the lesser. */
 static void add_all_details(const struct suite *suite, struct text *text)
 {
-    for (uint32_t i = 0; i < suite->count && text->count < DETAILS_SIZE_MAX; i++)
-        if (failed(&suite->cases[i]))
-            add_details(&suite->cases[i], text);
+    for (enum suite_kind kind = 0; kind < SUITE_PASSED; kind++)
+        for (uint32_t i = 0; i < suite->count && text->count < DETAILS_SIZE_MAX; i++)
+            if (suite->cases[i].kind == kind)
+                add_details(&suite->cases[i], text);
     if (text->count >= DETAILS_SIZE_MAX)
         text_add(text, "\nThere is more, but a page of CI is full: see the log.\n");
 }
@@ -71,7 +68,8 @@ void suite_markdown(const struct suite *suite, const struct suite_end *end, FILE
     uint32_t wrong = suite_failed(suite), not_run = suite_count(suite, SUITE_NOT_RUN);
     uint32_t baselines = 0;
     if (wrong)
-        doc_print(&doc, "## raftsim: %u of %u scenarios failed\n", wrong, suite->count);
+        doc_print(&doc, "## raftsim: %s%u of %u scenarios failed\n",
+                  suite_count(suite, SUITE_SAFETY) ? "SAFETY BROKEN; " : "", wrong, suite->count);
     else
         doc_print(&doc, "## raftsim: %u of %u scenarios passed\n", suite_count(suite, SUITE_PASSED),
                   suite->count);
@@ -85,9 +83,10 @@ void suite_markdown(const struct suite *suite, const struct suite_end *end, FILE
         doc_print(&doc, " Baselines checked: %u.", baselines);
     doc_print(&doc, "\n");
     doc_table(&doc, columns);
-    for (uint32_t i = 0; i < suite->count; i++)
-        if (failed(&suite->cases[i]))
-            add_row(suite, &suite->cases[i], &doc);
+    for (enum suite_kind kind = 0; kind < SUITE_PASSED; kind++)
+        for (uint32_t i = 0; i < suite->count; i++)
+            if (suite->cases[i].kind == kind)
+                add_row(suite, &suite->cases[i], &doc);
     add_outages(suite, &doc);
     add_all_details(suite, doc_text(&doc));
     doc_write(&doc, out);

@@ -24,18 +24,6 @@ struct baseline_flags {
     bool json;
 };
 
-/* "5%" or "0.5 %": a share. */
-static bool take_tolerance(void *field, const char *argument, struct error *error)
-{
-    char *end;
-    double percent = strtod(argument, &end);
-    end += strspn(end, " ");
-    if (end == argument || strcmp(end, "%") != 0 || !(percent >= 0 && percent <= 1000))
-        return refuse(error, "expected a share such as 5%%, got '%.60s'", argument);
-    *(double *)field = percent / 100;
-    return true;
-}
-
 static bool take_metric(void *field, const char *argument, struct error *error)
 {
     struct metric_ref ref;
@@ -120,7 +108,27 @@ static int refused(const struct job *job, int status)
 
 /* ---- save ---- */
 
-static int save(struct job *job)
+static void print_saved(const struct job *job, const struct runs *runs, const char *path,
+                        const char *metric, cJSON *saved)
+{
+    struct text seeds = {0}, shown = {0};
+    text_add(&seeds, "%" PRIu64 "..%" PRIu64, runs->first, runs->last);
+    text_escape(&shown, path);
+    if (job->given->json) {
+        cJSON *object = cJSON_CreateObject();
+        cJSON_AddStringToObject(object, "scenario", job->scenario.given_name);
+        cJSON_AddStringToObject(object, "baseline", path);
+        cJSON_AddStringToObject(object, "seeds", text_of(&seeds));
+        cJSON_AddStringToObject(object, "metric", metric);
+        cJSON_AddItemToArray(saved, object);
+    } else {
+        printf("saved %s: seeds %s, %s\n", text_of(&shown), text_of(&seeds), metric);
+    }
+    text_close(&seeds);
+    text_close(&shown);
+}
+
+static int save(struct job *job, cJSON *saved)
 {
     struct seeds_flag seeds = range_of(&job->given->seeds, &job->scenario);
     struct baseline baseline = {.plan = job->scenario.digest};
@@ -134,7 +142,7 @@ static int save(struct job *job)
     runs_add_side(runs, &job->scenario);
     baseline_ask(&baseline, runs, metrics);
     runs_execute(runs, (uint32_t)job->given->jobs, "seeds");
-    enum verdict verdict = baseline_verdict(runs, 0);
+    enum verdict verdict = runs_verdict(runs, 0);
     int status = status_of(runs);
     if (status == STATUS_HELD)
         status = verdict_status(verdict);
@@ -147,11 +155,7 @@ static int save(struct job *job)
     } else if (!baseline_write(&baseline, path, runs, &job->error)) {
         status = refused(job, STATUS_OUTPUT);
     } else {
-        struct text shown = {0};
-        text_escape(&shown, path);
-        printf("saved %s: seeds %" PRIu64 "..%" PRIu64 ", %s\n", text_of(&shown), seeds.first,
-               seeds.last, baseline.gated[0]);
-        text_close(&shown);
+        print_saved(job, runs, path, baseline.gated[0], saved);
     }
     runs_close(runs);
     free(runs);
@@ -179,7 +183,8 @@ static void print_check(const struct job *job, const struct baseline_check *chec
                short_number(100 * job->given->tolerance, 2).text,
                short_count(judgement->pairs).text);
     struct doc doc = doc_terminal();
-    baseline_write_changes(check, &doc);
+    if (!is_broken(check->verdict))
+        baseline_write_changes(check, &doc);
     doc_write(&doc, stdout);
     if (check->verdict == VERDICT_UNDECIDED ||
         (judgement->alarm_count > 0 && !is_broken(check->verdict))) {
@@ -197,6 +202,7 @@ static cJSON *tree_of_check(const struct baseline_check *check)
     const struct judgement *judgement = &check->judgement;
     cJSON *object = cJSON_CreateObject();
     cJSON_AddStringToObject(object, "scenario", check->now->given_name);
+    cJSON_AddStringToObject(object, "verdict", verdict_name(check->verdict));
     cJSON_AddStringToObject(object, "baseline", check->path);
     cJSON_AddStringToObject(object, "saved_by", check->baseline.program);
     tree_add_count(object, "pairs", judgement->pairs);
@@ -258,13 +264,13 @@ static int check(struct job *job, cJSON *checks)
 
 /* ---- all files ---- */
 
-static int obey(struct job *job, bool saves, cJSON *checks)
+static int obey(struct job *job, bool saves, cJSON *results)
 {
     int status = STATUS_USAGE;
     if (!variant_read(&job->scenario, job->file, NULL, &job->given->settings.settings, &job->error))
         refused(job, STATUS_USAGE);
     else
-        status = saves ? save(job) : check(job, checks);
+        status = saves ? save(job, results) : check(job, results);
     scenario_close(&job->scenario);
     return status;
 }
@@ -281,12 +287,13 @@ static int graver(int one, int other)
     return STATUS_HELD;
 }
 
-static void print_checks(cJSON *checks, const struct baseline_flags *given)
+static void print_results(cJSON *results, bool saves, const struct baseline_flags *given)
 {
     cJSON *object = cJSON_CreateObject();
     cJSON_AddStringToObject(object, "schema", "raftsim-baseline/1");
-    tree_add_value(object, "tolerance", (struct value){true, given->tolerance});
-    cJSON_AddItemToObject(object, "checks", checks);
+    if (!saves)
+        tree_add_value(object, "tolerance", (struct value){true, given->tolerance});
+    cJSON_AddItemToObject(object, saves ? "saved" : "checks", results);
     tree_print(object, stdout);
     cJSON_Delete(object);
 }
@@ -337,16 +344,16 @@ static int command(int argc, char **argv)
         if (!add_files(&files, argv[i], saves))
             status = STATUS_USAGE;
     interrupt_watch();
-    cJSON *checks = cJSON_CreateArray();
+    cJSON *results = cJSON_CreateArray();
     for (size_t i = 0; i < files.count && status < STATUS_SIGNAL; i++) {
         struct job job = {.program = argv[0], .file = files.items[i], .given = &given};
-        status = graver(status, obey(&job, saves, checks));
+        status = graver(status, obey(&job, saves, results));
     }
     paths_close(&files);
-    if (given.json && !saves)
-        print_checks(checks, &given);
+    if (given.json)
+        print_results(results, saves, &given);
     else
-        cJSON_Delete(checks);
+        cJSON_Delete(results);
     return status;
 }
 

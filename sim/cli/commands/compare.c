@@ -27,6 +27,7 @@ struct compare_flags {
     } deployed;
     const char *with, *summary, *folder;
     bool json;
+    double tolerance;
     uint64_t jobs;
 };
 
@@ -83,6 +84,8 @@ static const struct flag flags[] = {
      "compare this metric; up to 5 (default: total_ms of the usual failover; with topics, that of "
      "partitions and their outages first)",
      take_metric, offsetof(struct compare_flags, metrics)},
+    {"tolerance", "SHARE", "changes of times up to this share, such as 5%, are no verdict (0%)",
+     take_tolerance, offsetof(struct compare_flags, tolerance)},
     {"jobs", "N", "workers (one for each processor)", take_count,
      offsetof(struct compare_flags, jobs)},
     {"summary", "FILE", "also write a summary in Markdown there, for a pull request", take_text,
@@ -232,52 +235,64 @@ static bool read_request(struct request *request, struct error *error)
 
 /* ---- runs ---- */
 
-static void ask(struct runs *runs, const struct request *request, uint32_t *metrics,
-                uint32_t *count)
+/* The metrics that are compared: their positions in the runs. */
+struct chosen {
+    uint32_t metrics[ASKED_MAX], count;
+    bool cold_start; /* nothing was asked for, and A loses no leader */
+};
+
+static struct chosen ask(struct runs *runs, const struct request *request)
 {
     const struct settings_flag *names = &request->given->metrics;
     const char *harms[PARTITION_METRICS_MAX];
+    struct chosen chosen = {.count = 0};
     struct text name = {0};
-    for (*count = 0; *count < names->settings.count; ++*count)
-        metrics[*count] = compare_ask(runs, names->items[*count]);
-    if (*count)
-        return;
+    for (uint32_t i = 0; i < names->settings.count; i++)
+        chosen.metrics[chosen.count++] = compare_ask(runs, names->items[i]);
+    if (chosen.count)
+        return chosen;
     if (compare_partition_failover(runs->sides[0].plan, runs->first, &name))
-        metrics[(*count)++] = compare_ask(runs, text_of(&name));
+        chosen.metrics[chosen.count++] = compare_ask(runs, text_of(&name));
     uint32_t harm_count = compare_partition_metrics(runs, harms);
     for (uint32_t i = 0; i < harm_count; i++)
-        metrics[(*count)++] = compare_ask(runs, harms[i]);
+        chosen.metrics[chosen.count++] = compare_ask(runs, harms[i]);
     text_clear(&name);
-    if (compare_default_metric(runs->sides[0].plan, runs->first, &name) || !*count)
-        metrics[(*count)++] = compare_ask(runs, text_of(&name));
+    bool failover = compare_default_metric(runs->sides[0].plan, runs->first, &name);
+    chosen.cold_start = !failover && !chosen.count;
+    if (failover || chosen.cold_start)
+        chosen.metrics[chosen.count++] = compare_ask(runs, text_of(&name));
     text_close(&name);
+    return chosen;
 }
 
-/* Exit status 1 is for --settings alone: without it a comparison is no gate. */
-static bool is_worse(const struct request *request, const struct compare_report *report)
+/* Without --settings a comparison is no gate. A gate is not passed by a side of which no run could
+ * be judged. */
+static enum verdict gate_verdict(const struct request *request, const struct compare_report *report)
 {
-    bool worse = false;
-    for (uint32_t i = 0; i < (report->runs->side_count - 1) * report->metric_count; i++)
-        worse = worse || report->comparisons[i].verdict == WORTH_WORSE;
-    return worse && request->given->deployed.count;
+    const struct runs *runs = report->runs;
+    if (!request->given->deployed.count)
+        return VERDICT_PASS;
+    for (uint32_t i = 0; i < (runs->side_count - 1) * report->metric_count; i++)
+        if (report->comparisons[i].verdict == WORTH_WORSE)
+            return VERDICT_EXPECTATION;
+    for (uint32_t side = 1; side < runs->side_count; side++)
+        if (side_failure(runs, side, VERDICT_UNDECIDED).runs == runs->done)
+            return VERDICT_UNDECIDED;
+    return VERDICT_PASS;
 }
 
-static int status_of(const struct runs *runs, bool worse)
+static int status_of(const struct request *request, const struct compare_report *report)
 {
-    bool unsafe = false, absent = false;
-    for (uint32_t side = 0; side < runs->side_count; side++)
-        for (uint64_t i = 0; i <= runs->last - runs->first; i++) {
-            unsafe = unsafe || runs->sides[side].facts[i].verdict == VERDICT_SAFETY;
-            absent = absent || runs->sides[side].facts[i].verdict == VERDICT_LIVENESS;
-        }
+    const struct runs *runs = report->runs;
+    enum verdict gravest = gate_verdict(request, report);
     if (interrupt_signal())
         return STATUS_SIGNAL + interrupt_signal();
     if (runs->lost)
         return STATUS_OWN_FAULT;
-    return unsafe   ? verdict_status(VERDICT_SAFETY)
-           : absent ? verdict_status(VERDICT_LIVENESS)
-           : worse  ? verdict_status(VERDICT_EXPECTATION)
-                    : STATUS_HELD;
+    for (uint32_t side = 0; side < runs->side_count; side++)
+        if (runs_verdict(runs, side) < gravest)
+            gravest = runs_verdict(runs, side);
+    return verdict_status(gravest);
 }
 
 /* False: it was said on stderr what cannot be written. */
@@ -302,33 +317,36 @@ static bool draw_into(const struct compare_report *report, const char *folder)
                                                 "-compared", report, compare_draw});
 }
 
-/* False: a file could not be written. */
-static bool print_result(const struct request *request, struct compare_report *report,
-                         const uint32_t *metrics, bool *worse)
+/* Returns the exit status. */
+static int print_result(const struct request *request, struct compare_report *report,
+                        const struct chosen *chosen)
 {
-    uint32_t count = (report->runs->side_count - 1) * report->metric_count;
+    uint32_t count = (report->runs->side_count - 1) * chosen->count;
+    struct tolerance tolerance = {.share = request->given->tolerance};
+    if (chosen->cold_start)
+        tolerance.cold_start_ms = compare_cold_start_ms(report->runs->sides[0].plan);
+    report->metric_count = chosen->count;
     report->comparisons = allocate(count, sizeof *report->comparisons);
     for (uint32_t i = 0; i < count; i++)
-        compare_sides(&report->comparisons[i], report->runs, metrics[i % report->metric_count], 0,
-                      1 + i / report->metric_count);
+        compare_sides(&report->comparisons[i], report->runs, chosen->metrics[i % chosen->count],
+                      1 + i / chosen->count, tolerance);
     if (request->given->json)
         compare_json(report, stdout);
     else
         compare_page(report, stdout);
     bool written = !request->given->summary || write_summary(report, request->given->summary);
     written = (!request->given->folder || draw_into(report, request->given->folder)) && written;
-    *worse = is_worse(request, report);
+    int status = status_with_files(status_of(request, report), written);
     for (uint32_t i = 0; i < count; i++)
         compare_close(&report->comparisons[i]);
     free(report->comparisons);
-    return written;
+    return status;
 }
 
 static int compare(const char *program, const struct request *request, struct variant *variants)
 {
     const struct compare_flags *given = request->given;
     struct runs *runs = allocate(1, sizeof *runs);
-    uint32_t metrics[ASKED_MAX];
     struct seeds_flag seeds = range_of(&given->seeds, &variants[0].scenario);
     struct compare_report report = {.program = program,
                                     .why = command_find("explain") ? "explain" : "run",
@@ -342,10 +360,9 @@ static int compare(const char *program, const struct request *request, struct va
     runs_open(runs, seeds.first, seeds.last);
     for (uint32_t side = 0; side < request->sides; side++)
         runs_add_side(runs, &variants[side].scenario);
-    ask(runs, request, metrics, &report.metric_count);
+    struct chosen chosen = ask(runs, request);
     runs_execute(runs, (uint32_t)given->jobs, "seeds");
-    bool worse, written = print_result(request, &report, metrics, &worse);
-    int status = written ? status_of(runs, worse) : STATUS_OUTPUT;
+    int status = print_result(request, &report, &chosen);
     runs_close(runs);
     free(runs);
     return status;

@@ -1,0 +1,80 @@
+/* Runs that failed by themselves, whatever the other side did. Every format begins with them. */
+#include <inttypes.h>
+
+#include "sim/analysis/compare/report.h"
+
+struct side_failure side_failure(const struct runs *runs, uint32_t side, enum verdict verdict)
+{
+    struct side_failure failure = {0};
+    for (uint64_t i = runs->last - runs->first + 1; i-- > 0;) {
+        const struct run_facts *facts = &runs->sides[side].facts[i];
+        if (verdict == VERDICT_SAFETY ? facts->broken : facts->done && facts->verdict == verdict) {
+            failure.runs++;
+            failure.seed = runs->first + i;
+        }
+    }
+    if (verdict == VERDICT_SAFETY && runs->sides[side].rule[0])
+        failure.seed = runs->sides[side].broken_seed;
+    return failure;
+}
+
+/* "SAFETY BROKEN under A in 3 of 20 runs (RULE), under B in 20 (RULE)." Returns the side to look
+ * at, the first after A if there is one; UINT32_MAX: no run failed so. */
+static uint32_t add_sides(const struct compare_report *report, enum verdict verdict,
+                          const char *words, struct text *text)
+{
+    const struct runs *runs = report->runs;
+    uint32_t shown = UINT32_MAX;
+    for (uint32_t side = 0; side < runs->side_count; side++) {
+        struct side_failure failure = side_failure(runs, side, verdict);
+        if (failure.runs == 0)
+            continue;
+        text_add(text, "%s under %s in %s", shown == UINT32_MAX ? words : ",",
+                 side_name(report, side).text, short_count(failure.runs).text);
+        if (shown == UINT32_MAX)
+            text_add(text, " of %s runs", short_count(runs->done).text);
+        if (verdict == VERDICT_SAFETY)
+            text_add(text, " (%s)",
+                     runs->sides[side].rule[0] ? runs->sides[side].rule : "as expected");
+        if (shown == UINT32_MAX || shown == 0)
+            shown = side;
+    }
+    return shown;
+}
+
+void compare_failures(const struct compare_report *report, struct doc *doc)
+{
+    static const struct {
+        enum verdict verdict;
+        const char *words;
+    } kinds[] = {
+        {VERDICT_SAFETY, "SAFETY BROKEN"},
+        {VERDICT_LIVENESS, "NO LEADER although a healthy quorum was connected:"},
+        {VERDICT_UNDECIDED,
+         "UNDECIDED (nobody led, a limit was reached, or an action hit nothing):"},
+    };
+    const struct runs *runs = report->runs;
+    for (size_t i = 0; i < countof(kinds); i++) {
+        struct text words = {0};
+        uint32_t side = add_sides(report, kinds[i].verdict, kinds[i].words, &words);
+        if (side != UINT32_MAX) {
+            text_add(doc_paragraph(doc, "", 0), "%s.", text_of(&words));
+            add_seed_command(report, side, side_failure(runs, side, kinds[i].verdict).seed,
+                             doc_command(doc, "", 2));
+            doc_print(doc, "\n");
+        }
+        text_close(&words);
+    }
+    if (runs->lost)
+        text_add(doc_paragraph(doc, "", 0),
+                 "raftsim crashed on %s of the seeds, first on seed %" PRIu64 " (%s)",
+                 short_count(runs->lost).text, runs->lost_seed, runs->lost_why);
+}
+
+bool compare_is_unsafe(const struct runs *runs)
+{
+    for (uint32_t side = 0; side < runs->side_count; side++)
+        if (side_failure(runs, side, VERDICT_SAFETY).runs > 0)
+            return true;
+    return false;
+}
