@@ -71,6 +71,7 @@ struct deed {
     struct raft_set from, to;  /* or links from .. to .. (and back, if both) */
     bool both;
     bool resets;            /* links that it cuts answer each packet with a reset */
+    bool withholds;         /* its links deliver no append, or no answer to one */
     struct raft_set healed; /* links with both ends in here are no longer its business */
     uint32_t side_count;    /* partition */
     struct raft_set *sides; /* memory kept for the next run */

@@ -45,6 +45,15 @@ static const struct {
      CAUSE_LINK, 7900, 8200},
     {"{'at': '20s', 'do': 'slow', 'node': ['n2', 'n3'], 'add': '9s', 'for': '8s'}", CAUSE_QUORUM,
      7800, 8200},
+    /* The stall is shorter than an election timeout. */
+    {"{'at': '20s', 'do': 'hold', 'for': '4s'}", CAUSE_LINK, 3900, 4100},
+    {"{'at': '20s', 'do': 'hold', 'from': 'n1', 'for': '300ms'}", CAUSE_LINK, 200, 310},
+    {"{'at': '20s', 'do': 'drop', 'kinds': ['append_reply'], 'for': '600ms'}", CAUSE_LINK, 500,
+     750},
+    {"{'at': '20s', 'do': 'delay', 'to': 'n1', 'add': '3s', 'for': '20s'}", CAUSE_LINK, 2900, 3100},
+    {"{'at': '20s', 'do': 'loss', 'probability': 0.9999, 'for': '2s'}", CAUSE_LINK, 1900, 2200},
+    {"{'at': '20s', 'do': 'slow', 'node': ['n2', 'n3'], 'add': '3s', 'for': '2s'}", CAUSE_QUORUM,
+     1800, 2200},
     /* The leader is lost before the stall has lasted an election timeout. */
     {"{'at': '20s', 'do': 'hold', 'to': 'n1', 'for': '4s'}, "
      "{'at': '23s', 'do': 'crash', 'node': 'n1'}",
@@ -76,7 +85,8 @@ END_TEST
 
 static const char *const harmless[] = {
     "{'at': '20s', 'do': 'hold', 'from': 'n3', 'for': '30s'}",
-    "{'at': '20s', 'do': 'hold', 'for': '1s'}",
+    "{'at': '20s', 'do': 'hold', 'kinds': ['vote', 'prevote'], 'for': '30s'}",
+    "{'at': '20s', 'do': 'hold', 'probability': 0.1, 'for': '30s'}",
     "{'at': '20s', 'do': 'delay', 'add': '500ms', 'for': '30s'}",
 };
 
@@ -85,6 +95,40 @@ START_TEST(a_stall_that_is_short_or_spares_a_quorum_is_no_outage)
     struct stage stage;
     const struct episode *outage;
     ck_assert_uint_eq(run_faults(&stage, _i % 2, harmless[_i / 2], &outage), 0);
+    stage_close(&stage);
+}
+END_TEST
+
+/* TiKV: election timeouts of 10 to 20 s, and a heartbeat every 2 s. */
+static const struct {
+    const char *plan;
+    uint32_t least_ms, most_ms;
+} patient[] = {
+    {"'timeline': [{'at': '40s', 'do': 'disk-stall', 'node': 'all', 'for': '8s'}], "
+     "'clients': [{'propose': {'every': '100ms'}}]",
+     7900, 8100},
+    {"'timeline': [{'at': '40s', 'do': 'hold', 'for': '9s'}]", 7000, 9100},
+    /* Slow, but healthy. */
+    {"'disk': {'fsync': {'mixture': [[0.9, '5ms'], [0.1, '2s']]}}, "
+     "'clients': [{'propose': {'every': '3s'}}]",
+     0, 0},
+    {"'disk': {'fsync': '900ms'}, 'clients': [{'propose': {'every': '3s'}}]", 0, 0},
+    /* One heartbeat is lost. */
+    {"'timeline': [{'at': '40s', 'do': 'loss', 'probability': 0.9999, 'for': '2s'}]", 0, 0},
+};
+
+START_TEST(a_long_election_timeout_hides_no_stall_and_a_slow_cluster_has_none)
+{
+    struct stage stage;
+    struct text text = {0};
+    text_add(&text, "'duration': '200s', 'cluster': {'nodes': 3, 'raft': {'preset': 'tikv'}}, %s",
+             patient[_i].plan);
+    stage_open(&stage, text_of(&text));
+    stage_run(&stage);
+    ck_assert_double_eq(run_metric(stage.run, "leaders.count"), 1);
+    ck_assert_double_ge(run_metric(stage.run, "outage.total_ms"), patient[_i].least_ms);
+    ck_assert_double_le(run_metric(stage.run, "outage.total_ms"), patient[_i].most_ms);
+    text_close(&text);
     stage_close(&stage);
 }
 END_TEST
@@ -201,7 +245,8 @@ static const char *const faults[] = {
     "'reassign', 'topic': 't', 'to': ['n1', 'n2', 'n3']",
 };
 
-/* Each pass has election timeouts of 1 to 2 s and a heartbeat of 100 ms. */
+/* Each pass has a heartbeat of 100 ms, and election timeouts of 1 to 2 s or, the last, 5 to 10 s.
+ */
 static const struct pass {
     const char *raft;
     const char *network; /* further keys, each after a comma */
@@ -211,11 +256,12 @@ static const struct pass {
     {"'preset': 'etcd-3.5', 'pre_vote': false, 'check_quorum': false",
      ", 'order': 'fifo', 'loss': 0.02"},
     {"'preset': 'etcd-3.5'", ", 'transport': 'tcp'"},
+    {"'preset': 'etcd-3.5', 'election_ticks': 50", ""},
 };
 
 enum {
     SEEDS = 40,
-    LONG_WAIT_MS = 1200, /* the shortest election timeout and two heartbeats */
+    LONG_WAIT_MS = 1200, /* a second and two heartbeats */
     SLACK_MS = 700,      /* so much of a long wait may pass before its outage begins */
     COMMANDS_MAX = 4096
 };
@@ -355,6 +401,8 @@ Suite *suite_outage(void)
                         2 * (int)countof(stalls));
     tcase_add_loop_test(single, a_stall_that_is_short_or_spares_a_quorum_is_no_outage, 0,
                         2 * (int)countof(harmless));
+    tcase_add_loop_test(single, a_long_election_timeout_hides_no_stall_and_a_slow_cluster_has_none,
+                        0, (int)countof(patient));
     tcase_add_test(single, each_congested_leader_that_is_deposed_costs_an_election_timeout);
     tcase_add_test(single, a_leader_deposed_early_in_a_stall_is_lost_from_its_beginning);
     tcase_add_loop_test(single, a_leader_works_beside_a_voter_whose_higher_term_nobody_takes, 0, 2);

@@ -23,6 +23,7 @@ static const struct field fields[] = {
 static bool begin(struct world *world, struct deed *deed)
 {
     const struct drop *drop = deed->params;
+    deed->withholds = choice_stops_replication(&drop->choice);
     return deed_aim_links(world, deed, &drop->link) && deed_begin(world, deed, HARMS_NOBODY);
 }
 

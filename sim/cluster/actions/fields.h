@@ -70,6 +70,15 @@ static inline bool choice_takes(const struct choice *choice, const struct deed *
     return rng_chance(bits, choice->probability);
 }
 
+/* Does it take every append, or every answer to one? Then nothing is replicated over its links. */
+static inline bool choice_stops_replication(const struct choice *choice)
+{
+    const uint64_t needed = RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(APPEND_REPLY) |
+                            RAFT_MSG_BIT(METADATA_FETCH) | RAFT_MSG_BIT(METADATA_FETCH_REPLY);
+    return (choice->kinds == 0 || choice->kinds & needed) &&
+           (!choice->probability_given || choice->probability == UINT64_MAX);
+}
+
 /* `topic` and `partition` of a struct whose member `partitions` is a struct partitions. */
 #define PARTITION_FIELDS(type, needed)                                                             \
     {.name = "topic",                                                                              \

@@ -14,6 +14,7 @@ static const struct field fields[] = {
 static bool begin(struct world *world, struct deed *deed)
 {
     const struct hold *hold = deed->params;
+    deed->withholds = choice_stops_replication(&hold->choice);
     return deed_aim_links(world, deed, &hold->link) && deed_begin(world, deed, HARMS_NOBODY);
 }
 

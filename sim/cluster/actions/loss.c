@@ -29,6 +29,7 @@ static bool begin(struct world *world, struct deed *deed)
 {
     const struct loss *loss = deed->params;
     bool all = loses_all(loss);
+    deed->withholds = !all && choice_stops_replication(&loss->choice);
     if (!deed_aim_links(world, deed, &loss->link) ||
         !deed_begin(world, deed, all ? CUTS_LINKS : HARMS_NOBODY))
         return false;

@@ -166,7 +166,7 @@ static void follow_rival(const struct cluster_state *cluster, struct health *hea
 
 static uint64_t waits_since_ns(const struct cluster_state *cluster, const struct stall_watch *stall)
 {
-    return stall_since_ns(stall, cluster, health_members(cluster, stall->leader));
+    return stall_wait(stall, cluster, health_members(cluster, stall->leader)).since_ns;
 }
 
 /* The first time from which on too few have helped the leader; NS_MAX: enough do. */
@@ -295,7 +295,7 @@ static void start_serving(const struct cluster_state *cluster, struct health *he
     health->serving_term = health->rival_term = cluster->nodes[leader]->view->term;
     health->serving_since_ns = health->members_ns = health->stuck_ns = cluster->now_ns;
     cluster_wake_by(cluster, health->stuck_ns);
-    health->stuck = false;
+    health->stuck = health->withheld = false;
     health->rival = 0;
     health->helpers = health_helpers(cluster, leader);
     for (uint32_t id = 1; id <= cluster->node_count; id++)
@@ -362,14 +362,33 @@ bool health_is_stuck(const struct cluster_state *cluster, uint32_t leader)
 static void maybe_resume(const struct cluster_state *cluster, struct health *health)
 {
     const struct stall_watch *stall = &health->stall;
-    if (stall->waiting_ns != NS_MAX ||
-        waits_since_ns(cluster, stall) + stall_rounds_ns(stall, ROUNDS_TO_RESUME) < cluster->now_ns)
+    if (stall->waiting_ns != NS_MAX)
+        return;
+    uint64_t since_ns = waits_since_ns(cluster, stall);
+    bool same_wait = since_ns <= health->serving_since_ns;
+    if (same_wait || since_ns + stall_rounds_ns(stall, ROUNDS_TO_RESUME) < cluster->now_ns)
         return;
     health->stuck = false;
     review(cluster);
 }
 
-/* A wait that is left over from an outage gets less patience: the stall has outlived its fault. */
+/* Do faults that hold or drop all replication leave the working leader no quorum? */
+static bool is_withheld(const struct cluster_state *cluster, const struct health *health)
+{
+    struct raft_set left = health->helpers;
+    bool any = false;
+    for (uint32_t i = 0; i < cluster->sender_count; i++) {
+        const struct deed *deed = &cluster->deeds[cluster->senders[i]];
+        any |= deed->withholds;
+        for (uint32_t id = 1; deed->withholds && id <= cluster->node_count; id++)
+            if (deed_covers(deed, health->serving, id) || deed_covers(deed, id, health->serving))
+                raft_set_remove(&left, id);
+    }
+    return any && !members_quorum(health_members(cluster, health->serving), &left);
+}
+
+/* A wait that is left over from an outage gets less patience: the stall has outlived its fault. One
+ * behind links that deliver nothing gets none, even if that fault has just ended. */
 void health_stuck(const struct cluster_state *cluster)
 {
     struct health *health = cluster->observers->health;
@@ -381,11 +400,15 @@ void health_stuck(const struct cluster_state *cluster)
             review(cluster);
         return;
     }
-    uint64_t since_ns = waits_since_ns(cluster, stall);
-    if (continues_outage(health, since_ns))
+    struct stall_wait wait = stall_wait(stall, cluster, health_members(cluster, stall->leader));
+    bool was_withheld = health->withheld;
+    health->withheld = cluster->sender_count > 0 && is_withheld(cluster, health);
+    if (continues_outage(health, wait.since_ns))
         health->stuck_ns = health->serving_since_ns + stall_rounds_ns(stall, ROUNDS_TO_RESUME);
+    else if (was_withheld || health->withheld)
+        health->stuck_ns = min_u64(wait.since_ns, cluster->now_ns) + stall->usual_ns;
     else
-        health->stuck_ns = (since_ns == NS_MAX ? cluster->now_ns : since_ns) + stall->patience_ns;
+        health->stuck_ns = wait.limit_ns;
     health->stuck = cluster->now_ns > health->stuck_ns;
     if (health->stuck)
         review(cluster);
@@ -456,6 +479,10 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     }
     if (record->kind == RECORD_ACTION_BEGIN || record->kind == RECORD_ACTION_END) {
         stall_note_backlog(&health->stall, cluster);
+        if (health->serving && cluster->sender_count > 0) { /* see is_withheld */
+            health->stuck_ns = 0;
+            cluster_wake_by(cluster, cluster->now_ns);
+        }
         return;
     }
     if (record->kind == RECORD_MEMBERS && record->node == health->serving)

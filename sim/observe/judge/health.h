@@ -23,6 +23,7 @@ struct health {
     struct stall_watch stall;
     uint64_t stuck_ns; /* when to look again whether the leader is stuck; NS_MAX: never */
     bool stuck;        /* stall.leader has waited too long, and does not work until the wait ends */
+    bool withheld; /* at the last look, faults kept its appends from a quorum, or their answers */
     /* The last outage: */
     bool stalled;       /* it began with a wait of the leader */
     uint64_t old_index; /* the leader's entries up to here are older than it */

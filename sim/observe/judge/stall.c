@@ -1,5 +1,10 @@
 #include "sim/observe/judge/stall.h"
 
+/* Clients feel a second without a commit, however long the election timeout is. */
+#define FELT_NS NS_PER_S
+/* A lost heartbeat is answered only with the next one, though a command would commit at once. */
+enum { ROUNDS_UNANSWERED = 3 };
+
 uint64_t longest_timeout_ns(const struct scenario *scenario)
 {
     uint64_t longest_ns = 0;
@@ -11,17 +16,21 @@ uint64_t longest_timeout_ns(const struct scenario *scenario)
     return longest_ns;
 }
 
-/* Twice what a commit takes at the median over the slowest link: a message, a write and a step
- * each for the leader and a follower. */
-static uint64_t usual_wait_ns(const struct scenario *scenario)
+/* Twice what a commit takes over the slowest link, with that quantile of each delay: a message, a
+ * write and a step each for the leader and a follower. */
+static uint64_t commit_wait_ns(const struct scenario *scenario,
+                               uint64_t (*quantile)(const struct distribution *distribution))
 {
     uint64_t latency_ns = 0;
-    for (uint32_t i = 0; i < scenario->class_count; i++) {
-        uint64_t median_ns = distribution_median(&scenario->classes[i].latency);
-        latency_ns = median_ns > latency_ns ? median_ns : latency_ns;
-    }
-    return 4 * (latency_ns + distribution_median(&scenario->fsync) +
-                distribution_median(&scenario->step_time));
+    for (uint32_t i = 0; i < scenario->class_count; i++)
+        latency_ns = max_u64(latency_ns, quantile(&scenario->classes[i].latency));
+    uint64_t half_ns = latency_ns + quantile(&scenario->fsync) + quantile(&scenario->step_time);
+    return 4 * min_u64(half_ns, NS_MAX / 8);
+}
+
+static uint64_t usual_wait_ns(const struct scenario *scenario)
+{
+    return commit_wait_ns(scenario, distribution_median);
 }
 
 /* The patience is the shortest election timeout, as for a disk write, on top of the usual wait. It
@@ -38,6 +47,9 @@ void stall_open(struct stall_watch *stall, const struct cluster_state *cluster)
                                   .patience_ns = patience_ns(cluster, cluster->scenario)};
     if (cluster->yardstick)
         stall->patience_ns = min_u64(stall->patience_ns, patience_ns(cluster, cluster->yardstick));
+    uint64_t slowest_ns = commit_wait_ns(cluster->scenario, distribution_high);
+    stall->commit_patience_ns =
+        min_u64(stall->patience_ns, max_u64(FELT_NS + stall->usual_ns, slowest_ns));
 }
 
 void stall_follow(struct stall_watch *stall, const struct cluster_state *cluster, uint32_t leader)
@@ -46,6 +58,8 @@ void stall_follow(struct stall_watch *stall, const struct cluster_state *cluster
     stall->leader = cluster->stream->unanswered.leader = leader;
     stall->term = cluster->stream->unanswered.term = node->view->term;
     stall->heartbeat_ns = node->options.heartbeat * timer_unit_ns(&node->options);
+    uint64_t rounds_ns = min_u64(stall_rounds_ns(stall, ROUNDS_UNANSWERED), stall->patience_ns);
+    stall->answer_patience_ns = max_u64(stall->commit_patience_ns, rounds_ns);
     stall->appended_ns = cluster->now_ns;
     stall->noted_ns = NS_MAX;
     cluster->stream->unanswered.sent_ns = cluster->now_ns;
@@ -136,9 +150,13 @@ uint64_t stall_unanswered_ns(const struct stall_watch *stall, const struct clust
     return max_u64(since_ns, stall->committed_ns);
 }
 
-uint64_t stall_since_ns(const struct stall_watch *stall, const struct cluster_state *cluster,
-                        const struct raft_members *members)
+struct stall_wait stall_wait(const struct stall_watch *stall, const struct cluster_state *cluster,
+                             const struct raft_members *members)
 {
-    return min_u64(min_u64(stall->waiting_ns, behind_since_ns(stall, cluster)),
-                   stall_unanswered_ns(stall, cluster, members));
+    uint64_t commit_ns = min_u64(stall->waiting_ns, behind_since_ns(stall, cluster));
+    uint64_t asked_ns = stall_unanswered_ns(stall, cluster, members);
+    return (struct stall_wait){
+        .since_ns = min_u64(commit_ns, asked_ns),
+        .limit_ns = min_u64(min_u64(commit_ns, cluster->now_ns) + stall->commit_patience_ns,
+                            min_u64(asked_ns, cluster->now_ns) + stall->answer_patience_ns)};
 }

@@ -1,5 +1,5 @@
 /* What one leader waits for: the commit of its entries, and answers to its appends and heartbeats.
- * No action is looked at, so it does not matter what holds the messages up. */
+ * No action is looked at here, so it does not matter what holds the messages up. */
 #ifndef SIM_OBSERVE_JUDGE_STALL_H
 #define SIM_OBSERVE_JUDGE_STALL_H
 
@@ -13,7 +13,9 @@ struct stall_watch {
     uint64_t behind_ns, noted_ns; /* since when it was behind with its work, as of noted_ns */
     uint64_t heartbeat_ns;        /* between two of its heartbeats */
     uint64_t usual_ns;    /* a wait up to this length is normal for the network and the disks */
-    uint64_t patience_ns; /* a longer wait is an outage */
+    uint64_t patience_ns; /* the usual wait and the shortest election timeout */
+    uint64_t commit_patience_ns, answer_patience_ns; /* a longer wait for a commit, or for answers,
+                                                        is an outage; at most patience_ns */
 };
 
 void stall_open(struct stall_watch *stall, const struct cluster_state *cluster);
@@ -30,10 +32,14 @@ void stall_committed(struct stall_watch *stall, const struct cluster_state *clus
 /* Since when too few voters for a quorum have answered; NS_MAX: enough have. */
 uint64_t stall_unanswered_ns(const struct stall_watch *stall, const struct cluster_state *cluster,
                              const struct raft_members *members);
-/* Since when the leader has waited for that, for a commit or for its own backlog; NS_MAX: it does
- * not. */
-uint64_t stall_since_ns(const struct stall_watch *stall, const struct cluster_state *cluster,
-                        const struct raft_members *members);
+
+/* The leader's wait for that, for a commit or for its own backlog. */
+struct stall_wait {
+    uint64_t since_ns; /* NS_MAX: it does not wait */
+    uint64_t limit_ns; /* when the wait, or one that begins now, becomes an outage */
+};
+struct stall_wait stall_wait(const struct stall_watch *stall, const struct cluster_state *cluster,
+                             const struct raft_members *members);
 
 /* How long a healthy leader may need to get an answer if it takes so many heartbeats. */
 static inline uint64_t stall_rounds_ns(const struct stall_watch *stall, uint32_t heartbeats)
