@@ -88,6 +88,9 @@ holds "a program that dies within a transaction leaves a journal" test -s fast.d
 expect "which a merge rolls back" 0 "$program" merge fast.db
 holds "so that all runs are there" said "^6 runs"
 cp fast.db good.db
+sql "db.execute('UPDATE run SET safe = 0 WHERE seed < 3')"
+PATH=/none "$program" report good.db --with fast.db --out beside >/dev/null 2>&1
+holds "runs that a report is compared with show their broken safety" grep -q 'fast: SAFETY BROKEN in 2 runs' beside/index.html
 sql "db.execute('PRAGMA user_version = 2')"
 refused "a store of a later schema is not merged" "its schema has version 2" merge good.db fast.db
 cp good.db fast.db

@@ -130,6 +130,12 @@ static bool same_model(const struct baseline_check *check, uint32_t side)
     return check->runs->sides[side].hash == check->baseline.trace_hash || same_values(check, side);
 }
 
+/* Up to 0.3.0 a baseline kept the name of a file of samples, not the samples. */
+static bool names_samples(const struct baseline *baseline)
+{
+    return baseline->text && strstr(baseline->text, "{\"empirical\":\"");
+}
+
 void baseline_check_judge(struct baseline_check *check, double tolerance)
 {
     const struct runs *runs = check->runs;
@@ -146,7 +152,9 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
         return;
     if (!same) {
         check->verdict = VERDICT_UNDECIDED;
-        check->why = "the model changed; save again";
+        check->why = names_samples(&check->baseline)
+                         ? "the model or a file of samples changed; save again"
+                         : "the model changed; save again";
     } else if (check->judgement.worse_count > 0) {
         check->verdict = VERDICT_EXPECTATION;
     }

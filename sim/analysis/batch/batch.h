@@ -5,7 +5,7 @@
 #include "sim/base/workers.h"
 #include "sim/observe/run/run.h"
 
-enum { SIDES_MAX = 64 };
+enum { SIDES_MAX = 64, BATCH_SEEDS_MAX = 100000000 };
 
 /* Reads a scenario from `text`, or from the file if that is NULL, applies the changes (NULL: none)
  * and checks its expectations. The caller closes it, also after a refusal. */

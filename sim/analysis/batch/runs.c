@@ -7,6 +7,12 @@
 
 #include "sim/observe/measure/metric.h"
 
+bool runs_can_hold(uint64_t first, uint64_t last, struct error *error)
+{
+    return last - first < BATCH_SEEDS_MAX ||
+           refuse(error, "expected at most %s seeds", short_count(BATCH_SEEDS_MAX).text);
+}
+
 void runs_open(struct runs *runs, uint64_t first, uint64_t last)
 {
     *runs = (struct runs){.first = first, .last = last};

@@ -69,6 +69,8 @@ struct runs {
     struct unpacking unpacking;
 };
 
+/* Are seeds first..last few enough to keep their values in memory? */
+bool runs_can_hold(uint64_t first, uint64_t last, struct error *error);
 /* Of seeds first..last; the plans must outlive it. */
 void runs_open(struct runs *runs, uint64_t first, uint64_t last);
 void runs_add_side(struct runs *runs, const struct scenario *plan);

@@ -3,11 +3,25 @@
 
 #include "sim/analysis/report/parts.h"
 
+static uint64_t unsafe_runs(const struct source *source)
+{
+    struct text range = {0};
+    sqlite3_stmt *row = store_prepare(source->store, "SELECT count(*) FROM run %s AND NOT safe",
+                                      range_where(&source->range, &range));
+    uint64_t count = store_step(source->store, row) ? (uint64_t)sqlite3_column_int64(row, 0) : 0;
+    sqlite3_finalize(row);
+    text_close(&range);
+    return count;
+}
+
 static void add_source(const struct study *study, const struct source *source, struct doc *doc)
 {
     enum { TOLD = 3 }; /* p50, p90, p99 */
     struct drawn_samples samples = source_samples(source, study->compared.text);
-    doc_row(doc, text_of(&source->name));
+    uint64_t unsafe = unsafe_runs(source);
+    struct text *name = doc_row(doc, text_of(&source->name));
+    if (unsafe)
+        text_add(name, ": SAFETY BROKEN in %s runs", short_count(unsafe).text);
     doc_cell(doc, short_count(samples.all).text);
     struct samples all = {.count = (uint32_t)samples.count,
                           .unended = (uint32_t)(samples.all - samples.count),

@@ -94,10 +94,9 @@ static enum workers_stop tick(void *context)
 /* More would not fit into memory as a list of what is left to do; shards are for that. */
 bool sweep_can_run(const struct seed_range *range, struct error *error)
 {
-    enum { SEEDS_MAX = 100000000 };
-    return (range->last - range->first) / range->shards < SEEDS_MAX ||
+    return (range->last - range->first) / range->shards < BATCH_SEEDS_MAX ||
            refuse(error, "expected at most %s seeds at a time; raftsim sweep has --shard",
-                  short_count(SEEDS_MAX).text);
+                  short_count(BATCH_SEEDS_MAX).text);
 }
 
 static bool has_all(struct store *store, const struct seed_range *range)

@@ -131,6 +131,8 @@ static void print_saved(const struct job *job, const struct runs *runs, const ch
 static int save(struct job *job, cJSON *saved)
 {
     struct seeds_flag seeds = range_of(&job->given->seeds, &job->scenario);
+    if (!runs_can_hold(seeds.first, seeds.last, &job->error))
+        return refused(job, STATUS_USAGE);
     struct baseline baseline = {.plan = job->scenario.digest};
     struct runs *runs = allocate(1, sizeof *runs);
     uint32_t metrics[GATED_MAX];

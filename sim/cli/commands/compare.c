@@ -386,6 +386,10 @@ static int command(int argc, char **argv)
     }
     if (good && given.deployed.count && !has_deployed(&variants[0]) && !has_deployed(&variants[1]))
         good = refuse(&error, "%.500s", variants[1].scenario.deployed);
+    if (good) {
+        struct seeds_flag seeds = range_of(&given.seeds, &variants[0].scenario);
+        good = runs_can_hold(seeds.first, seeds.last, &error);
+    }
     if (good)
         status = compare(argv[0], &request, variants);
     else
