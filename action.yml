@@ -28,6 +28,6 @@ runs:
       env:
         SCENARIOS: ${{ inputs.scenarios }}
         JUNIT: ${{ inputs.junit }}
-        SETTINGS: ${{ inputs.settings }}
-        SETTINGS_BEFORE: ${{ inputs.settings-before }}
+        RAFTSIM_SETTINGS: ${{ inputs.settings }}
+        RAFTSIM_SETTINGS_BEFORE: ${{ inputs.settings-before }}
         TOLERANCE: ${{ inputs.tolerance }}

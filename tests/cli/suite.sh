@@ -187,9 +187,9 @@ plan deployed '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "et
     "timeline": [{"at": "3s", "do": "crash", "node": "leader"}]}'
 echo 'election-timeout: 1000' >before.yaml
 echo 'election-timeout: 2000' >after.yaml
-expect "the step compares deployed settings" 1 step SETTINGS=after.yaml SETTINGS_BEFORE=before.yaml "$check" deployed.json --runs 30
+expect "the step compares deployed settings" 1 step RAFTSIM_SETTINGS=after.yaml RAFTSIM_SETTINGS_BEFORE=before.yaml "$check" deployed.json --runs 30
 holds "and shows the verdict" grep -q 'B IS WORSE' step.md
-expect "but not with themselves" 2 step SETTINGS=after.yaml "$check" deployed.json
+expect "but not with themselves" 2 step RAFTSIM_SETTINGS=after.yaml "$check" deployed.json
 plan unsafe '{"duration": "3s", "cluster": {"nodes": 3, "raft": {"persist_after_send": true}}, "disk": {"fsync": "5ms"}}'
 expect "a suite with broken safety" 3 step "$check" missed.json unsafe.json
 holds "says so in the summary's title" grep -q '^## raftsim: SAFETY BROKEN; 2 of 2' ci/j.md
