@@ -31,3 +31,7 @@ END
 
 refused "the backend kraft is not replaced silently" 'the backend kraft has no "sticky"' \
     run "$split" --set cluster.backend=kraft --set cluster.raft.sticky=true
+
+passes() { "$program" run "$@" >"$folder/out" 2>"$folder/err"; }
+holds "a resigned leader whose timeout ends as a pre-vote arrives breaks no rule" \
+    passes scenarios/random-kraft-4.0.json --seed 18197

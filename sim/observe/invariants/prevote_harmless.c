@@ -6,19 +6,30 @@ struct asked {
     uint64_t term;  /* that the request asks about */
 };
 
+struct watch {
+    struct asked asked;
+    struct raft_set led; /* the nodes of KRaft that have led the epoch they are in */
+};
+
 static void open(void *state, const struct cluster_state *cluster)
 {
-    struct asked *asked = state;
     (void)cluster;
-    asked->node = 0;
+    *(struct watch *)state = (struct watch){0};
 }
 
 /* A node whose own timeout fell due at that instant campaigns first: that is not the request's
- * doing. A node may take over an earlier term, in which the sender is already: KRaft's do. */
+ * doing. The timeout of a resigned KRaft leader begins the next epoch, without a campaign.
+ * A node may take over an earlier term, in which the sender is already: KRaft's do. */
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
-    struct asked *asked = state;
-    if (record->kind == RECORD_DELIVERED)
+    struct watch *watch = state;
+    struct asked *asked = &watch->asked;
+    if (record->kind == RECORD_BECAME_LEADER) {
+        if (cluster->nodes[record->node]->backend.fetches)
+            raft_set_add(&watch->led, record->node);
+    } else if (record->kind == RECORD_TERM && raft_set_has(&watch->led, record->node))
+        raft_set_remove(&watch->led, record->node);
+    else if (record->kind == RECORD_DELIVERED)
         *asked = (struct asked){record->node, cluster->popped, record->term};
     else if (record->kind == RECORD_CAMPAIGN)
         asked->node = 0;
@@ -35,9 +46,10 @@ const struct invariant invariant_prevote_harmless = {
         "a pre-vote request makes the receiver neither vote nor enter the term that it asks about",
     .source = "Ongaro's thesis, section 9.6",
     .needs = KNOWS_EVENTS,
-    .kinds = KINDS(RECORD_DELIVERED, RECORD_CAMPAIGN, RECORD_TERM, RECORD_VOTED),
+    .kinds =
+        KINDS(RECORD_DELIVERED, RECORD_CAMPAIGN, RECORD_TERM, RECORD_VOTED, RECORD_BECAME_LEADER),
     .messages = RAFT_MSG_BIT(PREVOTE),
-    .state_size = sizeof(struct asked),
+    .state_size = sizeof(struct watch),
     .open = open,
     .observe = observe,
 };
