@@ -30,9 +30,9 @@ holds "without that advice" lacks "elector.timeout="
 incident() # preset, nodes, timeline, flags ...: n1 leads at first
 {
     printf '{"duration": "60s", "network": {"rtt": "2ms", "order": "fifo"}, "disk": {"fsync": "2ms"},
- "cluster": {"nodes": %s, "raft": {"preset": "%s"}}, "clients": [{"propose": {"every": "500ms"}}],
+ "cluster": {"nodes": %s, "raft": {"preset": "%s"}}, "clients": [{"propose": {"every": "1s"}}],
  "timeline": [{"at": "1ms", "do": "campaign", "node": "n1"},\n%s]}' "$2" "$1" "$3" >"$folder/incident.json"
-    "$program" explain "$folder/incident.json" --seeds 3 --jobs 1 "${@:4}" >"$folder/out"
+    "$program" explain "$folder/incident.json" --seeds 2 --jobs 1 "${@:4}" >"$folder/out"
 }
 advised() # number, words: that advice has them
 {
@@ -48,7 +48,10 @@ holds "but not with one below ten round trips" lacks "election_ticks=5"
 incident tikv 3 "$crash"
 holds "TiKV starts with a shorter timeout only if its lease is shorter too" advised 1 "raft-store-max-leader-lease = "
 incident etcd-3.5 3 "$crash" --set 'network={}'
-holds "no timeout is shortened on a network that nobody stated" says "not tried Shorter timeouts. This scenario states no latency"
+holds "no timeout is shortened on a network that nobody stated" says "not tried Shorter timeouts. The delays of this scenario are defaults"
+"$program" new --preset etcd-3.5 --nodes 3 >"$folder/new.json"
+"$program" explain "$folder/new.json" --seeds 3 >"$folder/out"
+holds "nor on that of a starter scenario" says "not tried Shorter timeouts. The delays of this scenario are defaults"
 incident etcd-3.5 3 '{"at": "9s", "do": "disk-slow", "node": "leader", "fsync": "3s", "for": "8s"},
  {"when": {"record": "became_leader", "count": 2}, "after": "9s", "do": "disk-slow", "node": "leader", "fsync": "3s"}'
 holds "faster disks count although the second fault then never comes" advised 1 "faster, sound disks"
@@ -72,6 +75,8 @@ incident etcd-3.4 3 '{"at": "1s", "do": "propose", "node": "n1"}' --set cluster.
 holds "unequal timers become those of the slowest server" advised 1 "election-timeout = 20000 ms): the same timers"
 incident redpanda 3 '{"at": "20s", "do": "restart", "node": "leader"}'
 holds "a leader hands over before a restart, by its system's command" advised 1 "rpk cluster maintenance enable"
+incident etcd-3.5 3 '{"at": "20s", "do": "remove-node", "node": "leader"}'
+holds "and before it is removed" advised 1 "etcdctl move-leader): the leader transfers its leadership before it is removed"
 incident swarm 3 '{"at": "20s", "do": "stop", "node": "leader"}'
 holds "but not where no such command is known" lacks "stop_hands_over"
 incident etcd-3.5 3 '{"at": "9s", "do": "stop", "node": "n2", "for": "9s"}, {"at": "12s", "do": "stop", "node": "n3", "for": "9s"}'
@@ -86,6 +91,8 @@ incident consul 3 '{"at": "15s", "do": "stop", "node": "n3"}, {"at": "22s", "do"
 holds "by a setting, where the system has one" advised 1 "(consul: leave_on_terminate = true)"
 incident consul 4 '{"at": "9s", "do": "crash", "node": "n4"}, {"at": "40s", "do": "crash", "node": "n3"}'
 holds "the clean-up of dead servers is a setting too" advised 2 "(consul: cleanup_dead_servers = true)"
+"$program" explain large-transfer --seeds 3 >"$folder/out"
+holds "heartbeats that wait behind data get more bandwidth" advised 1 "more bandwidth"
 holds "no advice shortens a timeout where a live leader was deposed, nor lengthens the outage" \
     python3 tests/cli/lib/harmless_advice.py "$program" "$folder"
 

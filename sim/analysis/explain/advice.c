@@ -748,8 +748,8 @@ static void withheld_text(const struct explain *explain, const struct advices *a
     if (explain->page.scenario->invented_delays)
         text_add(text, INVENTED_DELAYS);
     else if (advices->invented)
-        text_add(text, "This scenario states no latency: put measured round trips and disk times "
-                       "into it.");
+        text_add(text, "The delays of this scenario are defaults: put measured round trips and "
+                       "disk times into it.");
     else
         text_add(text, "A leader was lost although it ran, and with shorter timeouts that happens "
                        "more often.");

@@ -385,6 +385,8 @@ static const struct idea ideas[] = {
     {idea_hand_over, 1, OUTAGES | MOVES_LEADER, REMEDY_REMOVES,
      "the leader transfers its leadership before it is stopped, so that no timeout has to run out",
      NULL},
+    {idea_hand_over_removed, 1, OUTAGES | MOVES_LEADER, REMEDY_REMOVES,
+     "the leader transfers its leadership before it is removed", NULL},
     {idea_voter_elsewhere, 1, OUTAGES, REMEDY_REMOVES,
      "one voter moves out of a zone whose loss costs the quorum",
      "commits may wait for the other zone"},
@@ -397,6 +399,8 @@ static const struct idea ideas[] = {
      NULL},
     {idea_mend_links, 1, OUTAGES | TERMS | PARTITIONS | MOVES_LEADER, REMEDY_REMOVES,
      "the network mended: all servers reach each other, both ways and in time", NULL},
+    {idea_mend_bandwidth, 1, OUTAGES | PARTITIONS, REMEDY_REMOVES,
+     "more bandwidth, or smaller transfers: no heartbeat waits behind data", NULL},
     {idea_mend_clocks, 1, OUTAGES | PARTITIONS | MOVES_LEADER, REMEDY_REMOVES,
      "clocks that neither jump nor drift", NULL},
     {idea_stop_cleanly, 1, PARTITIONS | RECORDS, REMEDY_REMOVES,
@@ -504,11 +508,22 @@ static uint32_t wanted_cures(const struct explain *explain, const struct advices
     return PARTITIONS | (explain->page.episode_count > 1 ? OUTAGES : 0);
 }
 
-/* Has the scenario delays that it calls invented, or only the default latency? */
+/* The jitter and the disk that `raftsim new` writes where it has no metrics. */
+static bool has_starter_delays(const struct scenario *scenario)
+{
+    const struct distribution *latency = &scenario->classes[0].latency, *fsync = &scenario->fsync;
+    uint64_t sigma = 0, loss = 0;
+    return factor_parse("0.2", &sigma) && probability_parse("0.001", &loss) &&
+           latency->kind == DISTRIBUTION_LOGNORMAL && latency->b == sigma &&
+           scenario->classes[0].loss == loss && fsync->kind == DISTRIBUTION_UNIFORM &&
+           fsync->a == NS_PER_MS && fsync->b == 4 * NS_PER_MS;
+}
+
+/* Has the scenario delays that it calls invented, a starter's, or only the default latency? */
 static bool has_invented_delays(const struct usual *usual)
 {
     const cJSON *network = json_member(usual->tree, "network");
-    return usual->scenario->invented_delays ||
+    return usual->scenario->invented_delays || has_starter_delays(usual->scenario) ||
            !(json_member(network, "latency") || json_member(network, "rtt") ||
              json_member(network, "links"));
 }

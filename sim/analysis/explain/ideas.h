@@ -63,6 +63,7 @@ bool is_faultless(const struct usual *usual);
 bool idea_mend_disks(const struct usual *usual, struct advice *advice);
 bool idea_mend_cpu(const struct usual *usual, struct advice *advice);
 bool idea_mend_links(const struct usual *usual, struct advice *advice);
+bool idea_mend_bandwidth(const struct usual *usual, struct advice *advice);
 bool idea_mend_distance(const struct usual *usual, struct advice *advice);
 bool idea_mend_clocks(const struct usual *usual, struct advice *advice);
 
@@ -75,6 +76,7 @@ bool idea_upgrade(const struct usual *usual, struct advice *advice);
 bool idea_leave_on_stop(const struct usual *usual, struct advice *advice);
 bool idea_clean_up_dead(const struct usual *usual, struct advice *advice);
 bool idea_hand_over(const struct usual *usual, struct advice *advice);
+bool idea_hand_over_removed(const struct usual *usual, struct advice *advice);
 bool idea_one_at_a_time(const struct usual *usual, struct advice *advice);
 
 /* ---- timers (timer_ideas.c) ---- */

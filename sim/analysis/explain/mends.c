@@ -117,7 +117,26 @@ bool idea_mend_cpu(const struct usual *usual, struct advice *advice)
     return advice->set_count > 0;
 }
 
-/* Sets `loss` of the network or of an entry of its `links`, if that loses 1 % or more. */
+/* Calls `mend` with the network, and with each entry of its `links` and `interfaces`. */
+static void mend_rules(const struct usual *usual,
+                       void (*mend)(const cJSON *rule, const char *path, struct advice *advice),
+                       struct advice *advice)
+{
+    static const char *const lists[] = {"links", "interfaces"};
+    const cJSON *network = json_member(usual->tree, "network");
+    mend(network, "network", advice);
+    for (size_t i = 0; i < countof(lists); i++) {
+        const cJSON *list = json_member(network, lists[i]);
+        uint32_t position = 0;
+        for (const cJSON *rule = list ? list->child : NULL; rule; rule = rule->next) {
+            char path[ADVICE_TEXT];
+            snprintf(path, sizeof path, "network.%s[%u]", lists[i], position++);
+            mend(rule, path, advice);
+        }
+    }
+}
+
+/* A loss of about 1 % or more is a fault. */
 static void mend_loss(const cJSON *rule, const char *path, struct advice *advice)
 {
     const cJSON *loss = json_member(rule, "loss");
@@ -126,18 +145,23 @@ static void mend_loss(const cJSON *rule, const char *path, struct advice *advice
         idea_set(advice, "%s.loss=0", path);
 }
 
+static void mend_bandwidth(const cJSON *rule, const char *path, struct advice *advice)
+{
+    if (json_member(rule, "bandwidth"))
+        idea_set(advice, "%s.bandwidth=10Gbit/s", path);
+}
+
+bool idea_mend_bandwidth(const struct usual *usual, struct advice *advice)
+{
+    mend_rules(usual, mend_bandwidth, advice);
+    return advice->set_count > 0;
+}
+
 bool idea_mend_links(const struct usual *usual, struct advice *advice)
 {
     const struct distribution *latency = &usual->scenario->classes[0].latency;
     const cJSON *network = json_member(usual->tree, "network");
-    const cJSON *links = json_member(network, "links");
-    uint32_t position = 0;
-    mend_loss(network, "network", advice);
-    for (const cJSON *link = links ? links->child : NULL; link; link = link->next) {
-        char path[ADVICE_TEXT];
-        snprintf(path, sizeof path, "network.links[%u]", position++);
-        mend_loss(link, path, advice);
-    }
+    mend_rules(usual, mend_loss, advice);
     if (has_spikes(usual, latency) && json_member(network, "rtt"))
         idea_set(advice, "network.rtt=%s",
                  duration_write(round_near(2 * distribution_median(latency), 2)).text);
@@ -166,6 +190,7 @@ bool is_faultless(const struct usual *usual)
 {
     struct advice mends = {0};
     return !idea_mend_cpu(usual, &mends) && !idea_mend_links(usual, &mends) &&
-           !idea_mend_clocks(usual, &mends) && !cause_is_suspect(usual, CAUSE_DISK) &&
-           !cause_is_suspect(usual, CAUSE_CRASH) && !cause_is_suspect(usual, CAUSE_REMOVAL);
+           !idea_mend_bandwidth(usual, &mends) && !idea_mend_clocks(usual, &mends) &&
+           !cause_is_suspect(usual, CAUSE_DISK) && !cause_is_suspect(usual, CAUSE_CRASH) &&
+           !cause_is_suspect(usual, CAUSE_REMOVAL);
 }

@@ -1,6 +1,8 @@
 /* Cures that change how servers are stopped and upgraded, with the commands of their systems. */
 #include <string.h>
 
+#include "sim/analysis/explain/cause.h"
+#include "sim/analysis/explain/gist.h"
 #include "sim/analysis/explain/ideas.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/system_settings.h"
@@ -166,6 +168,32 @@ bool idea_hand_over(const struct usual *usual, struct advice *advice)
         idea_say(advice, "stop servers with SIGTERM and give them time: a leader then transfers "
                          "its leadership before it exits");
     return stopped_a_leader(usual) && set_hand_over(usual, advice);
+}
+
+/* The removal is pinned to the node that led, and another voter takes over shortly before. */
+bool idea_hand_over_removed(const struct usual *usual, struct advice *advice)
+{
+    const struct scenario *scenario = usual->scenario;
+    const struct page *page = &usual->explain->page;
+    const struct episode *episode = &page->episodes[longest_episode(usual->explain)];
+    const struct deed *deed = deed_behind(usual->explain, episode);
+    uint64_t lead_ns = least_election_ns(usual->options);
+    if (!deed || deed->action->cause != CAUSE_REMOVAL ||
+        !raft_set_has(&deed->nodes, episode->lost) || raft_set_count(&deed->nodes) > 1 ||
+        deed->began_ns < lead_ns)
+        return false;
+    const struct item *item = &scenario->items[deed->item];
+    uint32_t heir = raft_set_next(&scenario->members.voters, 0);
+    if (heir == episode->lost)
+        heir = raft_set_next(&scenario->members.voters, heir);
+    if (!heir || item->chaos)
+        return false;
+    idea_set(advice, "timeline[%u]={\"at\": \"%s\", \"do\": \"transfer\", \"to\": \"%s\"}",
+             timeline_count(scenario), duration_write(round_down(deed->began_ns - lead_ns, 3)).text,
+             scenario->nodes[heir].name);
+    idea_set(advice, "%s.node=%s", item_path(usual, item).text,
+             scenario->nodes[episode->lost].name);
+    return idea_operation(usual, OPERATION_HAND_OVER, advice) || system_is_free(scenario->preset);
 }
 
 /* Gives each node of the deed a turn of its own, from `*free_ns` on. `*next`: where the timeline

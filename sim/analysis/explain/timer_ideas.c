@@ -22,7 +22,7 @@ static bool set_timers(const struct raft_options *present, const struct raft_opt
         for (uint32_t k = 0; k < before; k++)
             same |= strcmp(was[k].key, is[i].key) == 0 && strcmp(was[k].value.text, value) == 0;
         if (!same)
-            idea_set(advice, "cluster.raft.%s=%.*s", is[i].key, (int)(size - 2 * quoted),
+            idea_set(advice, "cluster.raft.%s=%.*s", is[i].key, (int)size - 2 * quoted,
                      value + quoted);
     }
     return advice->set_count > 0;
