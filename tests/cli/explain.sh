@@ -305,6 +305,11 @@ cluster held rabbitmq-silent 3 '{"at": "8s", "do": "hold", "for": "7s"}'
 explain "$folder/held.json" --seeds 1
 says "the summary names the fault that stalled the leader" "n1 stopped getting answers from a quorum;" \
     "without an election. The scenario: hold all > all (line 4)."
+explain scenarios/joint-election.json --seeds 1
+says "voters that count by other members are not told that a quorum is there" \
+    "a change of members was under way, and no voter reached a quorum" "both the old and the new voters"
+explain scenarios/remove-leader.json --seeds 1
+says "a process that still runs has not exited" "its process exits only 60.0 min after the removal"
 holds "the sentences about random runs are true by their traces" \
     python3 -B tests/sentences/check.py "$program" "$folder" 1 45
 cat >"$folder/far.json" <<'END'

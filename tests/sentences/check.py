@@ -9,8 +9,8 @@ import sys
 from collections import Counter, defaultdict
 from pathlib import Path
 
-from claims import CLAIMS, Page
-from draw import draw
+from claims import CLAIMS, Instant, Page
+from draw import MS, draw
 from facts import Facts
 
 
@@ -41,6 +41,10 @@ def judge(page, paragraphs):
                 yield sentence, None, True
 
 
+def explain(program, path, *flags):
+    return json.loads(subprocess.check_output([program, "explain", path, "--format", "json", *flags]))
+
+
 def check(program, path, seed):
     scenario, setting = draw(seed)
     path.write_text(json.dumps(scenario).replace('{"at"', '\n{"at"'))
@@ -48,10 +52,12 @@ def check(program, path, seed):
     ran = subprocess.run([program, "run", path, "--trace", trace], stdout=subprocess.DEVNULL, check=False)
     assert ran.returncode != 2 and ran.returncode >= 0, f"{path} did not run"
     facts = Facts(scenario, setting, trace.read_text().splitlines())
-    explained = json.loads(subprocess.check_output(
-        [program, "explain", path, "--format", "json", "--seeds", "1", "--jobs", "1"]))
+    explained = explain(program, path, "--seeds", "1", "--jobs", "1")
     for episode, paragraphs in passages(explained):
         yield from judge(Page(facts, episode), paragraphs)
+    at = round(explained["episodes"][-1]["at_ms"] + seed * 97 % 3000) * MS + MS // 2
+    if at < facts.end:
+        yield from judge(Instant(facts, at), explain(program, path, "--at", f"{at}ns")["state"])
 
 
 def main(program, folder, first, last):

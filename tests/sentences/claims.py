@@ -36,9 +36,10 @@ def duration(text):
     return Range(round(float(number) * scale) - half, round(float(number) * scale) + half)
 
 
-GROUPS = {"n": (r"(n\d)", str), "ns": (r"(n\d(?:(?:, | and )n\d)*)", lambda text: set(re.findall(r"n\d", text))),
-          "t": (r"(\d+\.\d{3} s)", instant), "d": (r"([\d.]+ m?s)", duration), "i": (r"(\d+)", int),
-          "w": (r"(.+?)", str)}
+GROUPS: dict = {
+    "n": (r"(n\d)", str), "ns": (r"(n\d(?:(?:, | and )n\d)*)", lambda text: set(re.findall(r"n\d", text))),
+    "t": (r"(\d+\.\d{3} s)", instant), "d": (r"([\d.]+ m?s)", duration), "i": (r"(\d+)", int),
+    "w": (r"(.+?)", str)}
 
 
 def claim(*patterns):
@@ -173,12 +174,14 @@ def stopped_committing(page, at, node):
 def follower_left(page, node, how):
     tests = {"crashed": lambda state: node not in state.up, "was shut down": lambda state: node not in state.up,
              "was cut off": lambda state: (node, page.lost) in state.cut,
-             "stopped responding": lambda state: node in state.blocked or node not in answering,
-             "waited for its disk": lambda state: any(node in fault.nodes for fault in slow_disks),
+             "stopped responding": lambda state: node in state.blocked,
              "could not write to its disk": lambda state: node in state.hung}
-    answering = answerers(page, page.lost, *first_silence(page))
-    slow_disks = page.facts.faults_between(page.begin, page.noticed, "disk-stall", "disk-slow")
     return any(tests[how](state) for state in page.at_loss())
+
+
+@claim("stopped (?:committing|getting answers from a quorum) when {n} ")
+def follower_was_hit(page, node):
+    return any(node in fault.nodes and fault.begin <= page.noticed for fault in page.facts.faults.values())
 
 
 @claim("[Aa]t {t} {n} was deposed")
@@ -222,11 +225,11 @@ def quit_by_itself(page, waited):
 
 @claim("^The scenario: {w} .*line {i}")
 def scenario_did(page, action, line):
-    """An item is on the line after its position. A disk's fault is older than the write that hung."""
+    """An item is on the line after its position. A disk's fault begins before a usual write would have ended."""
     fault = page.facts.faults[line - 2]
     return action == fault.item["do"] and (
         not page.paragraph.count("had led since") or
-        fault.begin <= (page.begin if "a disk write of" in page.paragraph else page.noticed))
+        fault.begin <= (page.begin + 10 * MS if "a disk write of" in page.paragraph else page.noticed))
 
 
 @claim("^It received a message of term {i}")
@@ -499,18 +502,25 @@ def none_campaigned(page):
 # ---- campaigns ----
 
 def messages(page, record, kind, **fields):
-    """Of the campaign that was named last. A refusal may carry another term."""
+    """Of the campaign that was named last. A refusal may carry any term, a late pre-vote the one before."""
     found = page.facts.find(record, page.campaign["at_ns"], kind="pre" * page.campaign["prevote"] + kind, **fields)
-    return [one for one in found if one["term"] == page.campaign["term"] or one["reject"]]
+    return [one for one in found if 0 <= page.campaign["term"] - one["term"] <= page.campaign["prevote"] or one["reject"]]
 
 
-@claim("^{n} asks for {w} at {t}.* gets {i} of the {i} that it needs: (?:only its own|its own and those of {ns})")
-def asks(page, node, what, at, got, needed, voters):
-    voters = voters or set()
-    return (page.name_campaign(node, at, prevote=what == "pre-votes", term=int(page.label.split()[1]))
-            and needed == page.facts.quorum
-            and got == len(voters) + 1 and (got >= needed) == ("It becomes" in page.paragraph)
-            and voters <= {one["from"] for one in messages(page, "delivered", "vote_reply", node=node, reject=False)})
+@claim("^{n} asks for {w} at {t}(?!, )")
+def asks(page, node, what, at):
+    return page.name_campaign(node, at, prevote=what == "pre-votes", term=int(page.label.split()[1]))
+
+
+@claim(" gets {i} of the {i} that it needs")
+def got_enough(page, got, needed):
+    named = re.findall(r"n\d", page.sentences[-1].partition(" gets ")[2])
+    return needed == page.facts.quorum and got == len(named) + 1 and (got >= needed) == ("It becomes" in page.paragraph)
+
+
+@claim("its own and those of {ns}")
+def got_votes(page, voters):
+    return voters <= {one["from"] for one in messages(page, "delivered", "vote_reply", node=page.node, reject=False)}
 
 
 @claim("^It becomes leader at {t}")
@@ -585,6 +595,11 @@ def granted(page, voters):
     return all(messages(page, "sent", "vote_reply", node=voter, to=page.node, reject=False) for voter in voters)
 
 
+@claim("^{ns} got the request too late")
+def asked_late(page, voters):
+    return all(refusals(page, voter, "term older") for voter in voters)
+
+
 @claim("^{ns} refused it")
 def refused(page, voters):
     return all(messages(page, "sent", "vote_reply", node=voter, to=page.node, reject=True) for voter in voters)
@@ -630,7 +645,7 @@ def was_overtaken(page, at):
 
 @claim("up to term {i}", r"without success, .* in terms? (?:\d+ to )?{i}\.")
 def term_was_reached(page, term):
-    return page.facts.find("term", term=term)
+    return page.facts.find("campaign", term=term, prevote=False)
 
 
 @claim("^{n} had campaigned {i} times? since {t}")
@@ -697,7 +712,7 @@ def none_since(page):
 
 @claim(r"^{d} = {w}\.$")
 def parts_add_up(page, whole, parts):
-    terms = [duration(re.match(r"[\d.]+ m?s", part)[0]) for part in parts.split(" + ")]
+    terms = [duration(" ".join(part.split()[:2])) for part in parts.split(" + ")]
     return whole.has(page.end - page.begin) and \
         sum(term.low for term in terms) <= whole.high and whole.low <= sum(term.high for term in terms)
 
@@ -749,3 +764,65 @@ def terms_failed(page, count=1):
 @claim("^The {w} from {n} to {n} at {t} waited")
 def message_waited(page, _kind, sender, receiver, at):
     return page.facts.find("sent", *at, node=sender, to=receiver)
+
+
+# ---- one instant ----
+
+class Instant(Page):
+    """The page of --at: a paragraph for each node."""
+
+    def __init__(self, facts, at):
+        super().__init__(facts, {"at_ms": at / MS, "end_ms": at / MS})
+        self.during = Range(at, at)
+
+
+@claim("^(?:It was )?(?=follower|precandidate|candidate|leader){w} in term {i}(?:, follows {n})?")
+def role_and_term(page, role, term, leader):
+    page.node, page.campaign = page.label, {"at_ns": page.end}
+    roles = [(one["at_ns"], kind.partition("_")[2] or "follower")
+             for kind in ("started", "became_follower", "became_precandidate", "became_candidate", "became_leader")
+             for one in page.facts.find(kind, 0, page.end, node=page.node)]
+    last = max(roles)[0]
+    return ((last, role) in roles and term == page.facts.term(page.node, page.end)
+            and (not leader or page.facts.find("became_leader", 0, page.end, node=leader, term=term)))
+
+
+@claim("^down since {t}")
+def down_since(page, since):
+    return page.facts.find("crashed", *since, node=page.label) and page.label not in page.facts.state(page.end).up
+
+
+@claim("^blocked since {t}")
+def blocked_since(page, since):
+    return any(node == page.label and since.has(first) and last > page.end for node, first, last in page.facts.blocks())
+
+
+@claim("^(?:down|blocked) since [^:]*: {w} ")
+def stopped_by(page, action):
+    return action in (("crash", "stop") if page.sentences[-1].startswith("down") else
+                      ("pause", "slow", "disk-stall", "disk-slow"))
+
+
+@claim("^{n} is a working leader[.]")
+def works_now(page, node):
+    return node in page.facts.state(page.end).running() and page.facts.find("serving", 0, page.end)[-1]["node"] == node
+
+
+@claim("^It reaches no quorum")
+def reaches_none(page):
+    return len(page.facts.state(page.end).reached(page.label)) < page.facts.quorum
+
+
+@claim("^There is no leader")
+def none_leads(page):
+    def leads(node):
+        won = page.facts.find("became_leader", 0, page.end, node=node)
+        return won and not any(page.facts.find(kind, won[-1]["at_ns"], page.end, node=node)
+                               for kind in ("became_follower", "crashed"))
+    return not any(leads(node) for node in page.facts.state(page.end).running())
+
+
+@claim("^{n} asks for {w} at {t}, (?:in|for) term {i}")
+def next_campaign(page, node, what, at, term):
+    return page.facts.find("campaign", *at, node=node, term=term, prevote=what == "pre-votes") and \
+        not page.facts.find("campaign", page.end, at.low - 1)

@@ -38,6 +38,10 @@ enum answer answer_of(const struct campaign *campaign, const struct ballot *ball
     if (heard && ballot->granted)
         return campaign->ended && ballot->heard_ns > campaign->ended_ns ? ANSWER_LATE
                                                                         : ANSWER_GRANTED;
+    /* A request that arrives late finds a higher term, which is not why the vote was missing. */
+    bool late = campaign->ended && ballot->arrived_ns > campaign->ended_ns;
+    if (ballot->refused && late && ballot->note == RAFT_NOTE_REFUSED_STALE)
+        return ballot->held ? ANSWER_HELD : ANSWER_ASKED_LATE;
     if (ballot->refused)
         return of_refusal(ballot);
     if (heard && ballot->arrived_ns != NONE_NS)
@@ -450,8 +454,15 @@ static void votes_text(const struct explain *explain, uint32_t at, struct text *
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
     struct raft_set others = votes_of(explain, at);
-    text_add(text, " and gets %u of the %u that it needs: ", raft_set_count(&others),
-             campaign->voters / 2 + 1);
+    uint32_t count = raft_set_count(&others), needed = campaign->voters / 2 + 1;
+    /* A simple majority is not all that counts: a joint configuration needs two, and a voter's late
+     * answer to an earlier pre-vote may stand for its present one. */
+    if ((count >= needed) == campaign->won)
+        text_add(text, " and gets %u of the %u that it needs: ", count, needed);
+    else if (count > 1 || !campaign->won)
+        text_add(text, " and gets ");
+    else
+        return;
     raft_set_remove(&others, campaign->node);
     if (!raft_set_count(&others)) {
         text_add(text, "only its own");

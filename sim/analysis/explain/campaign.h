@@ -15,6 +15,7 @@
     X(PRIORITY, "refused: priority", "had a higher priority")                                      \
     X(STALE, "ignored: in a higher term", "had already entered a higher term")                     \
     X(REFUSED, "refused", "refused it")                                                            \
+    X(ASKED_LATE, "arrived too late", "got the request too late")                                  \
     X(DOWN, "lost: voter down", "did not run")                                                     \
     X(CUT, "lost: link down", "could not be reached: link down")                                   \
     X(CHANCE, "lost on the way", "never got the request: lost on the way")                         \

@@ -132,8 +132,8 @@ void heir_text(const struct explain *explain, uint32_t at, struct text *text)
         return;
     for (uint32_t i = cluster->deed_count; i-- > 0;) {
         const struct deed *deed = &cluster->deeds[i];
-        if (!deed->action->end || deed->began_ns > episode->begin_ns ||
-            deed->end_ns <= episode->begin_ns ||
+        if (!deed->action->end || deed->action->cause == CAUSE_CLOCK ||
+            deed->began_ns > episode->begin_ns || deed->end_ns <= episode->begin_ns ||
             !(raft_set_has(&deed->nodes, heir) || deed_covers(deed, episode->lost, heir)))
             continue;
         text_add(text, " %s could not take over: ", name_of(explain, heir));
@@ -161,29 +161,39 @@ void host_text(const struct explain *explain, uint32_t node, struct text *text)
                      helps[fault]);
 }
 
+/* What a leader that waited went without. */
+static const char *wait_words(const struct episode *episode)
+{
+    return episode->awaited == AWAITED_COMMIT ? "stopped committing"
+                                              : "stopped getting answers from a quorum";
+}
+
+/* What became of the follower that took the quorum away. */
+static const char *follower_words(const struct episode *episode, const struct scene *scene,
+                                  const struct deed *deed)
+{
+    if (is_by(deed, &action_new_address))
+        return "restarted under a new address";
+    if (is_by(deed, &action_isolate))
+        return "was cut off";
+    if (episode->awaited && scene->by_up && deed)
+        return deed->action->cause == CAUSE_DISK ? "waited for its disk" : "stopped responding";
+    if (!scene->by_up)
+        return is_by(deed, &action_stop) ? "was shut down" : "crashed";
+    return scene->by_held ? "stopped responding" : "could not write to its disk";
+}
+
 static void quorum_cause_text(const struct explain *explain, const struct episode *episode,
                               const struct scene *scene, struct text *text)
 {
-    const char *lost = name_of(explain, episode->lost);
     const struct deed *deed = deed_behind(explain, episode);
+    text_add(text, "%s %s", name_of(explain, episode->lost),
+             episode->awaited ? wait_words(episode) : "lost its quorum");
     if (deed && deed->action->of_members)
-        text_add(text, "%s lost its quorum when the members changed", lost);
-    else if (!episode->by)
-        text_add(text, "%s lost its quorum", lost);
-    else if (is_by(deed, &action_new_address))
-        text_add(text, "%s lost its quorum when %s restarted under a new address", lost,
-                 name_of(explain, episode->by));
-    else if (is_by(deed, &action_isolate))
-        text_add(text, "%s lost its quorum when %s was cut off", lost,
-                 name_of(explain, episode->by));
-    else if (episode->awaited && scene->by_up && deed)
-        text_add(text, "%s lost its quorum when %s %s", lost, name_of(explain, episode->by),
-                 deed->action->cause == CAUSE_DISK ? "waited for its disk" : "stopped responding");
-    else
-        text_add(text, "%s lost its quorum when %s %s", lost, name_of(explain, episode->by),
-                 !scene->by_up    ? (is_by(deed, &action_stop) ? "was shut down" : "crashed")
-                 : scene->by_held ? "stopped responding"
-                                  : "could not write to its disk");
+        text_add(text, " when the members changed");
+    else if (episode->by)
+        text_add(text, " when %s %s", name_of(explain, episode->by),
+                 follower_words(episode, scene, deed));
 }
 
 static void down_text(const struct explain *explain, const struct episode *episode,
@@ -207,11 +217,9 @@ static void wait_cause_text(const struct explain *explain, const struct episode 
     const char *lost = name_of(explain, episode->lost);
     if (!scene->up)
         text_add(text, "%s began to wait for a quorum, and later went down", lost);
-    else if (episode->awaited == AWAITED_COMMIT)
-        text_add(text, "%s stopped committing%s", lost,
-                 scene->leads ? ", though it still led" : "");
     else
-        text_add(text, "%s stopped getting answers from a quorum", lost);
+        text_add(text, "%s %s%s", lost, wait_words(episode),
+                 episode->awaited == AWAITED_COMMIT && scene->leads ? ", though it still led" : "");
 }
 
 /* The rest of the sentence about a leader that was up and waited for nothing. */
@@ -259,6 +267,14 @@ void cause_text(const struct explain *explain, uint32_t at, struct text *text)
         transfer_text(explain, episode, scene, text);
     else
         text_add(text, "%s %s", name_of(explain, episode->lost), fate_words(episode, scene));
+}
+
+bool is_still_heard(const struct explain *explain, uint32_t at)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    const struct scene *scene = &explain->watch->scenes[at];
+    return at && scene->leads && !episode->campaign_count && episode->awaited != AWAITED_ANSWERS &&
+           scene->heard_ns >= episode->begin_ns + lasted_ns(explain->page.report->run, episode) / 2;
 }
 
 uint32_t deposing_campaign(const struct explain *explain, uint32_t at)

@@ -8,6 +8,8 @@
 
 /* "n1 crashed": the cause of an episode, with the write, the follower or the transfer target. */
 void cause_text(const struct explain *explain, uint32_t episode, struct text *text);
+/* Did the heartbeats of a leader that did not work keep its followers from campaigning? */
+bool is_still_heard(const struct explain *explain, uint32_t episode);
 /* The campaign that began the term to which the leader was lost; NO_CAMPAIGN: no term took it. */
 uint32_t deposing_campaign(const struct explain *explain, uint32_t episode);
 /* Which node deposed a leader that worked, and why that node campaigned. */
@@ -37,6 +39,8 @@ void latency_text(const struct explain *explain, uint32_t finding, struct text *
 const struct no_quorum *quorum_missing(const struct explain *explain, uint32_t episode);
 /* The one that lasts as far as the run has come; NULL: a quorum is connected. */
 const struct no_quorum *quorum_missing_now(const struct explain *explain);
+/* Were enough of the agreed voters connected, who still counted by other members? */
+bool quorum_is_unsettled(const struct no_quorum *missing);
 /* For how much of an episode no quorum was connected. */
 uint64_t quorum_missing_ns(const struct explain *explain, uint32_t episode);
 /* "Of the voters n1 and n3 only n3 ran, and 2 are needed for a quorum." And what kept the others;

@@ -58,12 +58,12 @@ static void removed_text(const struct explain *explain, const struct episode *ep
         &explain->page.report->run->cluster->nodes[episode->lost]->host;
     if (host->exits)
         text_add(text,
-                 " Its %s kept the others from campaigning until its process exited, %s "
-                 "later. Transfer the leadership before you remove a leader.",
+                 " Its %s keep the others from campaigning, and its process exits only %s after "
+                 "the removal. Transfer the leadership before you remove a leader.",
                  leader_signs(explain), length_text(host->exit_ns).text);
     else
-        text_add(text, " It still sends heartbeats as leader, so no other node campaigns: stop its "
-                       "process.");
+        text_add(text, " As long as it sends heartbeats as leader, the nodes that get them do not "
+                       "campaign: stop its process.");
 }
 
 static bool clock_was_changed(const struct explain *explain, const struct episode *episode)
@@ -91,7 +91,7 @@ static void scene_text(const struct explain *explain, uint32_t at, struct text *
     const struct raft_options *options = &explain->page.scenario->nodes[episode->lost].options;
     uint64_t quorum_ns = options->quorum_timeout * timer_unit_ns(options);
     const char *clock = clock_was_changed(explain, episode) ? " by its clock" : "";
-    if (scene->leads && !episode->campaign_count && episode->awaited != AWAITED_ANSWERS)
+    if (is_still_heard(explain, at))
         text_add(text, " Its %s still arrive, so no follower campaigns.", leader_signs(explain));
     else if (scene->quit && scenario_is_kraft(explain->page.scenario))
         text_add(text, " No majority had fetched from it for %s%s, so it resigned (check quorum).",
@@ -369,11 +369,11 @@ static void missing_lines(const struct explain *explain, uint32_t first, uint32_
         if (!campaigns)
             continue;
         struct text *text = lines_add(lines, told++ ? "" : "missing");
-        text_add(text,
-                 "%s: %s campaign%s without success, with never more than %u of the %u votes that "
-                 "it needs. %s requests: ",
-                 name_of(explain, id), short_count(campaigns).text, campaigns == 1 ? "" : "s", most,
-                 needed, short_count(answers.all).text);
+        text_add(text, "%s: %s campaign%s without success", name_of(explain, id),
+                 short_count(campaigns).text, campaigns == 1 ? "" : "s");
+        if (most < needed)
+            text_add(text, ", with never more than %u of the %u votes that it needs", most, needed);
+        text_add(text, ". %s requests: ", short_count(answers.all).text);
         answers_text(&answers, text);
         text_add(text, ".");
     }

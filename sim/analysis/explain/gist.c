@@ -223,8 +223,7 @@ static void episode_text(const struct explain *explain, uint32_t at, struct text
         behind_text(explain, episode, text);
     }
     challenger_text(explain, at, text);
-    if (at && explain->watch->scenes[at].leads && !episode->campaign_count &&
-        episode->awaited != AWAITED_ANSWERS)
+    if (is_still_heard(explain, at))
         text_add(text, " %s still sends %s, so no follower campaigns.",
                  name_of(explain, episode->lost), leader_signs(explain));
     heir_text(explain, at, text);

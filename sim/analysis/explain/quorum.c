@@ -6,35 +6,49 @@
 
 /* ---- watching ---- */
 
-/* Who runs now, and the most voters that one of them exchanges messages with. True: some voter
- * reaches a quorum, as in `quorum_ns` of an episode. */
-static bool survey(const struct cluster_state *cluster, struct no_quorum *now)
+/* The nodes of a set that have links both ways to this one. */
+static struct raft_set linked(const struct cluster_state *cluster, uint32_t node,
+                              const struct raft_set *set)
 {
-    uint32_t count = 0;
-    bool connected = false;
+    struct raft_set found = {{0}};
+    for (uint32_t id = raft_set_next(set, 0); id; id = raft_set_next(set, id))
+        if (link_up(cluster, node, id) && link_up(cluster, id, node))
+            raft_set_add(&found, id);
+    return found;
+}
+
+static void survey_nodes(const struct cluster_state *cluster, struct no_quorum *now)
+{
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
         const struct node_state *node = cluster->nodes[id];
-        struct raft_set reached;
         if (node->running || world_of(cluster)->nodes[id].exited) /* it ran until it was removed */
             raft_set_add(&now->up, id);
         if (!is_voter(cluster, id) || !node->running)
             continue;
-        if (node_is_paused(node))
+        if (!node->held)
+            raft_set_add(&now->running, id);
+        else if (node_is_paused(node))
             raft_set_add(&now->paused, id);
-        else if (node->held && node->disk.hung && (node->disk.holds_node || node->blocked))
+        else if (node->disk.hung && (node->disk.holds_node || node->blocked))
             raft_set_add(&now->writing, id);
-        if (node->held)
+    }
+}
+
+/* True: some voter reaches a quorum of the members that it knows, as in `quorum_ns` of an episode.
+ */
+static bool survey_links(const struct cluster_state *cluster, struct no_quorum *now)
+{
+    for (uint32_t id = raft_set_next(&now->running, 0); id; id = raft_set_next(&now->running, id)) {
+        if (health_has_quorum(cluster, id))
+            return true;
+        struct raft_set reached = linked(cluster, id, &now->running);
+        if (raft_set_count(&reached) <= raft_set_count(&now->most))
             continue;
-        raft_set_add(&now->running, id);
-        uint32_t reaches = health_reach(cluster, id, true, &reached);
-        connected |= members_quorum(health_members(cluster, id), &reached);
-        if (reaches <= count)
-            continue;
-        count = reaches;
         now->most = reached;
         now->hub = id;
+        now->near = linked(cluster, id, &now->up);
     }
-    return connected;
+    return false;
 }
 
 static bool same_set(const struct raft_set *a, const struct raft_set *b)
@@ -55,6 +69,7 @@ static void watch_members(struct watch *watch, const struct cluster_state *clust
     if (cluster->members_from == watch->members_from)
         return;
     watch->members_from = cluster->members_from;
+    watch->stirred = true;
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
         bool votes = is_voter(cluster, id);
         if (votes == raft_set_has(&watch->voters, id))
@@ -93,7 +108,8 @@ void quorum_review(struct watch *watch, const struct cluster_state *cluster)
                             .to_ns = NONE_NS,
                             .members = cluster->members};
     watch->stirred = false;
-    watch->connected = survey(cluster, &now);
+    survey_nodes(cluster, &now);
+    watch->connected = survey_links(cluster, &now);
     if (last && !watch->connected && same_state(last, &now))
         return;
     if (last)
@@ -174,29 +190,49 @@ const struct no_quorum *quorum_missing(const struct explain *explain, uint32_t a
 
 /* ---- in words ---- */
 
-/* The last change of members that named the node before it lost its vote. */
-static const struct deed *deed_removing(const struct explain *explain,
-                                        const struct membership *membership)
+/* The node's last change up to that time, and before that position; NULL: none. */
+static const struct membership *last_change(const struct watch *watch, uint32_t node,
+                                            uint64_t by_ns, uint32_t before)
 {
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
-    for (uint32_t i = cluster->deed_count; i-- > 0;)
-        if (cluster->deeds[i].action->of_members &&
-            cluster->deeds[i].began_ns <= membership->at_ns &&
-            raft_set_has(&cluster->deeds[i].nodes, membership->node))
-            return &cluster->deeds[i];
+    for (uint32_t i = before; i-- > 0;)
+        if (watch->memberships[i].node == node && watch->memberships[i].at_ns <= by_ns)
+            return &watch->memberships[i];
     return NULL;
 }
 
-/* Voters that joined before: since then more votes are needed. */
+/* The last change of members that named the node while it had its vote. */
+static const struct deed *deed_removing(const struct explain *explain,
+                                        const struct membership *removal)
+{
+    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct membership *joined =
+        last_change(explain->watch, removal->node, removal->at_ns,
+                    (uint32_t)(removal - explain->watch->memberships));
+    for (uint32_t i = cluster->deed_count; i-- > 0;) {
+        const struct deed *deed = &cluster->deeds[i];
+        if (deed->action->of_members && deed->began_ns <= removal->at_ns &&
+            (!joined || deed->began_ns >= joined->at_ns) &&
+            raft_set_has(&deed->nodes, removal->node))
+            return deed;
+    }
+    return NULL;
+}
+
+/* Voters that joined after the last one had left: since then more votes are needed. */
 static void joined_text(const struct explain *explain, const struct no_quorum *missing,
                         struct text *text)
 {
+    const struct membership *all = explain->watch->memberships;
     struct raft_set joined = {{0}};
-    for (uint32_t i = 0; i < explain->watch->membership_count; i++) {
-        const struct membership *membership = &explain->watch->memberships[i];
-        if (membership->at_ns > missing->since_ns)
-            continue;
-        (membership->votes ? raft_set_add : raft_set_remove)(&joined, membership->node);
+    uint64_t left_ns = 0;
+    for (uint32_t i = 0; i < explain->watch->membership_count && all[i].at_ns <= missing->since_ns;
+         i++) {
+        if (!all[i].votes) {
+            joined = (struct raft_set){{0}};
+            left_ns = all[i].at_ns;
+        } else if (all[i].at_ns > left_ns) {
+            raft_set_add(&joined, all[i].node);
+        }
     }
     uint32_t now = raft_set_count(&missing->members.voters), more = raft_set_count(&joined);
     if (!more || more >= now || (now - more) / 2 == now / 2)
@@ -206,29 +242,30 @@ static void joined_text(const struct explain *explain, const struct no_quorum *m
     text_add(text, " joined.");
 }
 
-/* Nodes that were removed or demoted before: with their votes there might have been a quorum. */
+/* The last nodes that were removed or demoted: with their votes there might have been a quorum. */
 static void removed_text(const struct explain *explain, const struct no_quorum *missing,
                          struct text *text)
 {
-    for (uint32_t i = 0; i < explain->watch->membership_count; i++) {
-        const struct membership *membership = &explain->watch->memberships[i];
-        const struct deed *deed = deed_removing(explain, membership);
-        if (membership->votes || membership->at_ns > missing->since_ns ||
-            members_vote(&missing->members, membership->node))
+    enum { TOLD = 2 };
+    const struct watch *watch = explain->watch;
+    uint32_t with = raft_set_count(&missing->most) + 1, told = 0;
+    uint32_t voters = raft_set_count(&missing->members.voters) + 1;
+    for (uint32_t i = watch->membership_count; i-- > 0 && told < TOLD;) {
+        const struct membership *removal = &watch->memberships[i];
+        if (removal->votes || removal != last_change(watch, removal->node, missing->since_ns,
+                                                     watch->membership_count))
             continue;
-        text_add(text, " %s has had no vote since %s", name_of(explain, membership->node),
-                 short_at(membership->at_ns).text);
+        const struct deed *deed = deed_removing(explain, removal);
+        told++;
+        text_add(text, " %s has had no vote since %s", name_of(explain, removal->node),
+                 short_at(removal->at_ns).text);
         if (deed) {
             text_add(text, ": ");
             deed_words(explain, deed, text);
         }
         text_add(text, ".");
-        struct raft_set running = missing->most;
-        raft_set_add(&running, membership->node);
-        uint32_t voters = raft_set_count(&missing->members.voters) + 1;
-        if (raft_set_has(&missing->up, membership->node) && raft_set_count(&running) * 2 > voters)
-            text_add(text, " With it, %u of %u voters would be a quorum.", raft_set_count(&running),
-                     voters);
+        if (raft_set_has(&missing->near, removal->node) && with * 2 > voters)
+            text_add(text, " With it, %u of %u voters would be a quorum.", with, voters);
     }
 }
 
@@ -414,11 +451,25 @@ static bool during_text(const struct explain *explain, const struct no_quorum *m
     return true;
 }
 
+bool quorum_is_unsettled(const struct no_quorum *missing)
+{
+    return raft_set_count(&missing->most) > raft_set_count(&missing->members.voters) / 2;
+}
+
 void quorum_text(const struct explain *explain, const struct no_quorum *missing, uint32_t episode,
                  struct text *text)
 {
     const struct raft_set *voters = &missing->members.voters;
     uint32_t needed = raft_set_count(voters) / 2 + 1, run = raft_set_count(&missing->running);
+    if (quorum_is_unsettled(missing)) {
+        bool timed = episode != NO_EPISODE && during_text(explain, missing, episode, text);
+        text_add(text,
+                 "%s change of members was under way, and no voter reached a quorum of the members "
+                 "that it knew.",
+                 timed ? "a" : "A");
+        absent_text(explain, missing, text);
+        return;
+    }
     if (raft_set_count(voters) > 1)
         text_add(text, episode != NO_EPISODE && during_text(explain, missing, episode, text)
                            ? "of the voters "

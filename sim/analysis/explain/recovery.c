@@ -124,6 +124,12 @@ void recovery_lines(const struct explain *explain, struct lines *lines)
                  "writes to them at once.");
         return;
     }
+    if (quorum_is_unsettled(missing)) {
+        text_add(lines_add(lines, "return"),
+                 "Until the change of members has ended, a majority of both the old and the new "
+                 "voters must run and reach each other.");
+        return;
+    }
     return_text(explain, missing, lines_add(lines, "return"));
     if (all_returned(explain, missing) || raft_set_count(&missing->members.voters) == 1)
         return;

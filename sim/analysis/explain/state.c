@@ -11,12 +11,27 @@
 
 /* ---- the nodes ---- */
 
-/* The last deed under way that holds this node. */
+/* Does a deed on this node account for the state that it is in? */
+static bool accounts_for(const struct deed *deed, const struct node_state *node)
+{
+    if (!node->running)
+        return deed->action->cause == CAUSE_CRASH || deed->action == &action_disk_full;
+    if (node_is_paused(node))
+        return deed->action == &action_pause;
+    if (node->disk.hung)
+        return deed_slows_disk(deed);
+    return node->held ? deed->action == &action_slow : deed->turns % 2 == 1; /* it cuts links */
+}
+
+/* The last deed under way that keeps this node from working; NULL: none. */
 static const struct deed *deed_on(const struct cluster_state *cluster, uint32_t node)
 {
-    for (uint32_t i = cluster->deed_count; i-- > 0;)
-        if (cluster->deeds[i].running && raft_set_has(&cluster->deeds[i].nodes, node))
-            return &cluster->deeds[i];
+    for (uint32_t i = cluster->deed_count; i-- > 0;) {
+        const struct deed *deed = &cluster->deeds[i];
+        if (deed->running && raft_set_has(&deed->nodes, node) &&
+            accounts_for(deed, cluster->nodes[node]))
+            return deed;
+    }
     return NULL;
 }
 
@@ -238,6 +253,7 @@ static void why_text(const struct explain *explain, struct text *text)
     const struct disk *disk = &cluster->nodes[health->serving]->disk;
     uint32_t candidate = first_of_role(cluster, RAFT_CANDIDATE), due = first_due(cluster);
     candidate = candidate ? candidate : first_of_role(cluster, RAFT_PRE_CANDIDATE);
+    const char *leader = first_of_role(cluster, RAFT_LEADER) ? "working leader" : "leader";
     if (health->serving && disk->holds_node)
         text_add(text, "%s leads, but has waited for a disk write since %s.",
                  name_of(explain, health->serving), short_at(disk->began_ns).text);
@@ -249,9 +265,9 @@ static void why_text(const struct explain *explain, struct text *text)
         idle_leader_text(explain, health->effective, text);
     else if (candidate)
         text_add(text,
-                 "There is no leader. %s campaigns: it waits for a majority of the votes, or for "
+                 "There is no %s. %s campaigns: it waits for a majority of the votes, or for "
                  "its next timeout.",
-                 name_of(explain, candidate));
+                 leader, name_of(explain, candidate));
     else if (removed_leader(cluster))
         text_add(text,
                  "There is no working leader. %s was removed from the cluster but still sends "
@@ -259,11 +275,12 @@ static void why_text(const struct explain *explain, struct text *text)
                  name_of(explain, removed_leader(cluster)), leader_signs(explain));
     else if (due)
         text_add(text,
-                 "There is no leader, and no node campaigns yet: the next election timeout is "
+                 "There is no %s, and no node campaigns yet: the next election timeout is "
                  "that of %s, at %s.",
-                 name_of(explain, due), short_at(world_of(cluster)->nodes[due].wanted.at_ns).text);
+                 leader, name_of(explain, due),
+                 short_at(world_of(cluster)->nodes[due].wanted.at_ns).text);
     else
-        text_add(text, "There is no leader, and no election timer is set.");
+        text_add(text, "There is no %s, and no election timer is set.", leader);
 }
 
 void state_lines(const struct explain *explain, struct lines *lines)

@@ -57,6 +57,9 @@ static void hear(struct watch *watch, const struct cluster_state *cluster,
     node->heard = record->peer;
     node->heard_ns = record->at_ns;
     restart(watch, record, RESTART_HEARD);
+    struct scene *scene = watch->scene_count ? &watch->scenes[watch->scene_count - 1] : NULL;
+    if (scene && scene->lost == record->peer && !health_of(cluster)->serving)
+        scene->heard_ns = record->at_ns;
 }
 
 /* In KRaft a follower does, but an election timeout runs on. A campaign has restarted it already.
@@ -342,6 +345,7 @@ static void set_scene(struct watch *watch, const struct cluster_state *cluster)
     bool challenged = health_of(cluster)->rival != 0; /* the scene is from before it stepped down */
     uint64_t term = challenged ? health_of(cluster)->stall.term : node->view->term;
     *scene = (struct scene){
+        .lost = lost,
         .step = watch->step,
         .up = node->running,
         .runs = node_runs(cluster, lost),
@@ -361,10 +365,14 @@ static void set_scene(struct watch *watch, const struct cluster_state *cluster)
         .by_held = by && cluster->nodes[by]->held && !cluster->nodes[by]->disk.hung,
         .leads = health_of(cluster)->effective == lost && !node->view->transferee,
     };
-    for (uint32_t id = 1; id <= cluster->node_count; id++)
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
         if (is_voter(cluster, id) && cluster->nodes[id]->disk.hung)
             raft_set_add(&scene->hung, id);
-    watch->nodes[lost].writing = scene->write_from_ns == NONE_NS ? 0 : count;
+        if (watch->nodes[id].heard == lost)
+            scene->heard_ns = max_u64(scene->heard_ns, watch->nodes[id].heard_ns);
+    }
+    if (scene->write_from_ns != NONE_NS && !watch->nodes[lost].writing)
+        watch->nodes[lost].writing = count;
     scene->rival_term = scene->rival ? cluster->nodes[scene->rival]->view->term : 0;
     if (scene->runs && scene->quorum && !scene->quit && !scene->leads && !scene->heir)
         scene->deposing_term = scene->term > scene->led_term ? scene->term : scene->rival_term;
@@ -386,12 +394,10 @@ static void drop_scene(struct watch *watch, const struct cluster_state *cluster)
 /* An action that stops several nodes may take the leader's quorum before it stops the leader. */
 static void amend_scene(struct watch *watch, const struct record *record)
 {
-    const struct episode *episodes;
     if (!watch->scene_count || (record->kind != RECORD_CRASHED && record->kind != RECORD_PAUSED))
         return;
     struct scene *scene = &watch->scenes[watch->scene_count - 1];
-    measures_episodes(watch->run->measures, &episodes);
-    if (scene->step != watch->step || episodes[watch->scene_count - 1].lost != record->node)
+    if (scene->step != watch->step || scene->lost != record->node)
         return;
     scene->runs = false;
     scene->up &= record->kind != RECORD_CRASHED;
@@ -404,8 +410,13 @@ static void end_write(struct watch *watch, const struct record *record)
     struct watched_node *node = &watch->nodes[record->node];
     if (!node->writing || (record->kind != RECORD_DURABLE && record->kind != RECORD_CRASHED))
         return;
-    watch->scenes[node->writing - 1].write_to_ns = record->at_ns;
-    watch->scenes[node->writing - 1].write_lost = record->kind == RECORD_CRASHED;
+    for (uint32_t i = node->writing - 1; i < watch->scene_count; i++) {
+        struct scene *scene = &watch->scenes[i];
+        if (scene->lost != record->node || scene->write_from_ns == NONE_NS)
+            continue;
+        scene->write_to_ns = record->at_ns;
+        scene->write_lost = record->kind == RECORD_CRASHED;
+    }
     node->writing = 0;
 }
 

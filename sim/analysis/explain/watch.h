@@ -69,6 +69,7 @@ struct no_quorum {
     struct raft_members members;     /* then */
     struct raft_set running, most;   /* voters that ran; the most of them that one voter reached */
     uint32_t hub;                    /* that voter; 0: none ran */
+    struct raft_set near;            /* nodes that were up and had links to it, voters or not */
     struct raft_set up;              /* nodes that were not down */
     struct raft_set paused, writing; /* blocked by a pause; else by a disk write */
 };
@@ -82,6 +83,8 @@ struct membership {
 
 /* The leader that was lost, as an episode began. */
 struct scene {
+    uint32_t lost;
+    uint64_t heard_ns; /* when a follower last heard from it, before the episode or in it */
     bool up, runs, paused, quorum;
     bool quit;                 /* it stepped down for want of answers */
     bool silent;               /* a write or a step has kept it from sending */
@@ -129,7 +132,7 @@ struct memory_loss {
 
 struct watched_node {
     struct promised promised;
-    uint32_t writing; /* 1 + the scene whose write is in progress */
+    uint32_t writing; /* 1 + the first scene whose write is still in progress */
     /* As before the step under way: */
     uint64_t timeout;  /* drawn */
     uint64_t ahead_ns; /* of its Raft, by skipped ticks */

@@ -311,10 +311,12 @@ static struct campaign *open_campaign(const struct campaigns *campaigns, uint32_
 static void count_vote(const struct campaigns *campaigns, const struct record *record)
 {
     struct campaign *campaign = open_campaign(campaigns, record->node);
-    if (!campaign || record->reject || record->term != campaign->term ||
+    if (!campaign || record->reject ||
         campaign->prevote != (record->message == RAFT_MSG_PREVOTE_REPLY))
         return;
-    raft_set_add(&campaign->votes, record->peer);
+    /* As in etcd, a late pre-vote for the term that the node is now in counts too. */
+    if (record->term == campaign->term || (campaign->prevote && record->term + 1 == campaign->term))
+        raft_set_add(&campaign->votes, record->peer);
 }
 
 static void count_refusal(const struct campaigns *campaigns, const struct record *record)

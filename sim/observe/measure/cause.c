@@ -335,7 +335,9 @@ struct loss cause_find(const struct cluster_state *cluster, const struct campaig
     if (node->held || (node->disk.hung && node->options.leader_writes_first))
         return cause_of_hold(cluster, leader);
     if (node->view->transferee)
-        return cause_of_transfer(cluster, leader);
+        return health_silent_since_ns(cluster, leader) == NS_MAX
+                   ? cause_of_transfer(cluster, leader)
+                   : cause_of_hold(cluster, leader);
     if (!health_commits(cluster, leader))
         loss = cause_of_quorum(cluster, leader);
     if (loss.cause != CAUSE_UNPLANNED)

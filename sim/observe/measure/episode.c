@@ -301,7 +301,8 @@ static void announce(struct episodes *episodes, const struct record *record)
     *elected = *last(episodes);
     elected->leader = record->node;
     elected->term = record->term;
-    /* The campaign that won may be from before the quorum returned. */
+    /* The votes that won may be from before the quorum was lost, or returned. */
+    elected->quorum_ns = min_u64(elected->quorum_ns, record->at_ns - episodes->connected_ns);
     elected->detect_ns = min_u64(elected->detect_ns, record->at_ns - episodes->campaigned_ns);
     elected->prevote_ns = min_u64(elected->prevote_ns, record->at_ns - episodes->voted_ns);
 }
