@@ -65,11 +65,30 @@ void start_caveat(const struct scenario *scenario, struct text *text)
             return;
 }
 
+/* Are brokers stopped and started one after the other, by processes that start in no time? */
+static bool restarts_too_fast(const struct scenario *scenario)
+{
+    uint32_t restarts = 0;
+    for (uint32_t i = 0; i < scenario->item_count; i++)
+        restarts += !scenario->items[i].chaos && scenario->items[i].for_given &&
+                    scenario->items[i].action == &action_stop;
+    return restarts > 1 && scenario->layout.topic_count && !distribution_high(&scenario->startup);
+}
+
+static void add_sentence(struct text *text, size_t before, const char *sentence)
+{
+    text_add(text, "%s%s", text->count > before ? " " : "", sentence);
+}
+
 void system_caveat(const struct scenario *scenario, struct text *text)
 {
     size_t before = text->count;
     const char *gap = scenario->preset ? preset_gap(scenario->preset) : NULL;
     start_caveat(scenario, text);
     if (gap)
-        text_add(text, "%s%s", text->count > before ? " " : "", gap);
+        add_sentence(text, before, gap);
+    if (restarts_too_fast(scenario))
+        add_sentence(text, before,
+                     "Brokers start in no time here. Real ones take seconds, and a rolling restart "
+                     "that does not wait for them stalls producers: set cluster.startup.");
 }

@@ -7,7 +7,7 @@
 
 /* One sentence if the system would not start with the options of some node; otherwise nothing. */
 void start_caveat(const struct scenario *scenario, struct text *text);
-/* That sentence, and one for what the simulation of this system leaves out; or nothing. */
+/* That sentence, and those for what the simulation of this system leaves out; or nothing. */
 void system_caveat(const struct scenario *scenario, struct text *text);
 
 #endif

@@ -35,3 +35,8 @@ refused "the backend kraft is not replaced silently" 'the backend kraft has no "
 passes() { "$program" run "$@" >"$folder/out" 2>"$folder/err"; }
 holds "a resigned leader whose timeout ends as a pre-vote arrives breaks no rule" \
     passes scenarios/random-kraft-4.0.json --seed 18197
+
+passes scenarios/kraft-rolling-restart.json
+holds "a rolling restart of brokers that start in no time has a caveat" tells 'Brokers start in no time'
+passes scenarios/kraft-rolling-restart.json --set cluster.startup=2s
+holds "with a time to start it has none" lacks 'Brokers start in no time'
