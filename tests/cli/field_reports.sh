@@ -35,3 +35,23 @@ report "Redpanda servers are short of CPU" cpu-stalls "times) the leader was pau
     " 1 chaos[0].for=0s: servers that never stand still" " 2 cluster.raft.election_timeout=" "(redpanda: election_timeout_ms = 3000 ms): longer election timeouts"
 report "the disk of a hashicorp/raft leader hangs" leader-disk-hangs "so it commits nothing, and no leader has worked since. n1 still sends heartbeats, so no follower campaigns." \
     "an operator stops or restarts the leader that hangs, and the others elect a new one."
+report "etcd's syncs take seconds" reported/syncs-of-seconds "a slow disk write blocked the leader, for up to 2." \
+    " 1 disk.fsync=8.1ms: a dedicated disk"
+report "Consul servers are starved" reported/starved-servers "times) the leader was paused." \
+    " 1 chaos[0].for=0s: servers that never stand still" "longer election timeouts"
+report "dead Consul servers stay voters" reported/replaced-never-removed "The quorum grew from 2 to 3 when n4 joined." \
+    ' 1 timeline[4]={"at": "40s", "do": "remove-node", "node": "n1"} (consul-1.19: consul operator raft remove-peer)'
+report "a restarted follower hears no leader" reported/dead-pooled-connection "terms begun while a leader served" \
+    " 1 timeline[2].for=0s: the network mended"
+report "a database is busy for seconds" reported/busy-database "times) the leader was paused." \
+    " 1 chaos[0].for=0s: servers that never stand still" '["6s", "12s"] keeps the leader'
+report "each new leader blocks" reported/each-leader-blocks "times) the leader was paused." \
+    " 1 timeline[0].for=0s and timeline[1].for=0s and 6 more changes: servers that never stand still"
+report "an upgrade stops the leader" reported/upgrade-kills-leader "was shut down" \
+    " 1 cluster.raft.stop_hands_over=true (hashicorp-1.6: LeadershipTransfer())"
+report "an Ozone server rejoins" reported/slow-link-rejoins "was deposed although it was healthy" \
+    " 1 cluster.raft.pre_vote=true"
+report "timeouts are not random" reported/timeouts-not-random "each for the same reason: the vote was split." \
+    ' 1 cluster.raft.election_timeout=["10.29s", "18.0075s"]: timeouts drawn from a wider range'
+report "a remote TiKV waits 1,000 ticks" reported/remote-waits-1000-ticks "because the candidate's log was too old." \
+    " 1 cluster.overrides.n3={}" "the same timers on every server"

@@ -86,6 +86,7 @@ bool idea_default_timers(const struct usual *usual, struct advice *advice);
 bool idea_long_enough(const struct usual *usual, struct advice *advice);
 bool idea_longer(const struct usual *usual, struct advice *advice);
 bool idea_shorter(const struct usual *usual, struct advice *advice);
+bool idea_random_enough(const struct usual *usual, struct advice *advice);
 bool idea_spread(const struct usual *usual, struct advice *advice);
 bool idea_heartbeat(const struct usual *usual, struct advice *advice);
 

@@ -137,12 +137,32 @@ bool idea_long_enough(const struct usual *usual, struct advice *advice)
     return is_faultless(usual) && idea_longer(usual, advice);
 }
 
-bool idea_spread(const struct usual *usual, struct advice *advice)
+static bool widen(const struct usual *usual, struct advice *advice)
 {
     struct raft_options wanted = *usual->options;
     uint64_t width = later(wanted.election_max - wanted.election_min, wanted.election_min / 4);
     wanted.election_max = wanted.election_min + 3 * width;
     return set_timers(usual->options, &wanted, advice);
+}
+
+/* Followers that time out within one broadcast time of each other split their votes. */
+static bool is_range_too_narrow(const struct usual *usual)
+{
+    const struct raft_options *options = usual->options;
+    return usual->explain &&
+           options->election_max - options->election_min < options->election_min / 4 &&
+           (options->election_max - options->election_min) * timer_unit_ns(options) <
+               broadcast_ns(usual);
+}
+
+bool idea_random_enough(const struct usual *usual, struct advice *advice)
+{
+    return is_range_too_narrow(usual) && widen(usual, advice);
+}
+
+bool idea_spread(const struct usual *usual, struct advice *advice)
+{
+    return !is_range_too_narrow(usual) && widen(usual, advice);
 }
 
 /* Where a heartbeat is one tick, ticks become shorter and timeouts have more of them. */
