@@ -29,6 +29,8 @@ holds "and the page names the rule" says "pd would not start: election-interval 
 holds "within 80 columns" fits
 expect "the options of one node" 0 "$program" run "$crash" --format json --set 'cluster.overrides={"n2": {"election_ticks": 5}}'
 holds "are named with what else they need" says "tikv would not start on n2 without raft-store-max-leader-lease = 4000 ms or less"
+expect "compare takes such options" 0 "$program" compare "$crash" --set cluster.raft.election_ticks=5 --runs 5 --jobs 1
+holds "and names the side" says "Under B, tikv would not start without raft-store-max-leader-lease"
 
 expect "tune shortens TiKV's timeout" 0 "$program" tune "$crash" --seeds 1..20 --budget 20ms --jobs 1
 holds "and its lease" says ", raft-store-max-leader-lease = "

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/analysis/compare/report.h"
+#include "sim/show/system.h"
 #include "sim/show/terminal/page.h"
 #include "sim/show/transport.h"
 
@@ -26,13 +27,34 @@ static void add_side(struct text *text, const struct compare_report *report, uin
         text_add(text, "%ssettings from %s", text->count ? ", " : "", variant->scenario.deployed);
 }
 
+/* A matrix may have many such sides: the rule is told for the first, and the others are named. */
+static void add_unstarted(const struct compare_report *report, struct text *text)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < report->runs->side_count; i++) {
+        struct text why = {0};
+        start_caveat(&report->variants[i].scenario, &why);
+        if (why.count && !count++)
+            text_add(text, "Under %s, %s", side_name(report, i).text, text_of(&why));
+        else if (why.count)
+            text_add(text, "%s %s", count == 2 ? " Nor would it under" : ",",
+                     side_name(report, i).text);
+        text_close(&why);
+    }
+    text_add(text, "%s", count > 1 ? "." : "");
+}
+
 void compare_caveat(const struct compare_report *report, struct text *text)
 {
+    struct text transport = {0};
+    add_unstarted(report, text);
     for (uint32_t i = 0; i < report->runs->side_count; i++)
         if (report->variants[i].scenario.tcp)
             return;
-    for (uint32_t i = 0; i < report->runs->side_count && !text->count; i++)
-        transport_caveat(&report->variants[i].scenario, "--both", text);
+    for (uint32_t i = 0; i < report->runs->side_count && !transport.count; i++)
+        transport_caveat(&report->variants[i].scenario, "--both", &transport);
+    text_add(text, "%s%s", text->count && transport.count ? " " : "", text_of(&transport));
+    text_close(&transport);
 }
 
 static void print_sides(const struct compare_report *report, struct doc *doc)

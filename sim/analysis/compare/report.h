@@ -33,7 +33,8 @@ struct compare_report {
 
 /* "A", "B"; of a matrix "A", "1", "2" .. */
 struct short_text side_name(const struct compare_report *report, uint32_t side);
-/* The first transport_caveat of a side, unless another side runs over TCP. */
+/* The sides under which the system would not start; then the first transport_caveat of a side,
+ * unless another side runs over TCP. */
 void compare_caveat(const struct compare_report *report, struct text *text);
 /* Does it only name the file whose settings are shown in full (scenario.deployed)? */
 bool names_deployed(const char *setting);
