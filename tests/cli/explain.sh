@@ -310,6 +310,10 @@ says "voters that count by other members are not told that a quorum is there" \
     "a change of members was under way, and no voter reached a quorum" "both the old and the new voters"
 explain scenarios/remove-leader.json --seeds 1
 says "a process that still runs has not exited" "its process exits only 60.0 min after the removal"
+cluster resigns kraft-4.0 3 '{"at": "10s", "do": "remove-node", "node": "leader"}'
+explain "$folder/resigns.json" --seeds 1
+holds "a removed leader that resigns keeps no node from campaigning" \
+    eval 'page_says "n1 was removed" && ! page_says "stop its process"'
 holds "the sentences about random runs are true by their traces" \
     python3 -B tests/sentences/check.py "$program" "$folder" 1 45
 cat >"$folder/far.json" <<'END'

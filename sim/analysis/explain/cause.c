@@ -205,6 +205,8 @@ static void down_text(const struct explain *explain, const struct episode *episo
         text_add(text, "a disk write of %s failed, and %s stopped", lost, lost);
     else if (is_by(deed, &action_stop))
         text_add(text, "%s was shut down", lost);
+    else if (episode->cause == CAUSE_REMOVAL)
+        text_add(text, "%s was removed, and exited", lost);
     else if (is_by(deed, &action_new_address))
         text_add(text, "%s restarted under a new address", lost);
     else

@@ -85,7 +85,10 @@ static void scene_text(const struct explain *explain, uint32_t at, struct text *
         (scene->heir && scene->role != RAFT_LEADER))
         return;
     if (episode->cause == CAUSE_REMOVAL && scene->role == RAFT_LEADER) {
-        removed_text(explain, episode, text);
+        uint64_t timeout_ns = explain->page.report->run->cluster->shortest_timeout_ns;
+        if (scene->heard_ns >
+            episode->noticed_ns + timeout_ns / 4) /* it did not step down or exit */
+            removed_text(explain, episode, text);
         return;
     }
     const struct raft_options *options = &explain->page.scenario->nodes[episode->lost].options;

@@ -148,7 +148,7 @@ static void detection_text(const struct explain *explain, uint32_t at, const cha
     if (detect_ns <= call->high * call->unit_ns &&
         call->restart.at_ns <= episode->quorum_ns + detect_ns / 2)
         text_add(text, ": the %s.", timeout);
-    else if (call->heard == episode->lost && call->heard_ns > episode->quorum_ns + detect_ns / 2)
+    else if (call->heard == episode->lost && call->heard_ns > episode->quorum_ns + detect_ns / 4)
         text_add(text, ": %s of %s arrived until %s.", leader_signs(explain),
                  name_of(explain, episode->lost), short_at(call->heard_ns).text);
     else if (timer_ran_as_drawn(explain, campaign))
