@@ -9,6 +9,7 @@ from draw import MS
 from facts import FROM_FOLLOWER, NEVER
 
 CLAIMS = []
+LEAVES_OFFICE = ("became_follower", "became_precandidate", "became_candidate")  # one step may do two changes
 
 
 @dataclass
@@ -165,7 +166,7 @@ def stopped_getting_answers(page, _at, node):
     return is_unanswered(page, node)
 
 
-@claim("[Aa]t {t} {n} stopped committing", "[Aa]t {t} {n} began to wait for")
+@claim("[Aa]t {t} {n} stopped committing", "[Aa]t {t} {n} (?:began to wait for|stopped working)")
 def stopped_committing(page, at, node):
     return not page.facts.find("committed", at.high + 1, page.noticed - 1, node=node)
 
@@ -405,7 +406,9 @@ def fits_timeout(page, since):
 
 
 def heard_since(page, since):
-    return page.facts.heard(page.node, since.high + 1, page.campaign["at_ns"] - 1)
+    """A node that wakes may raise its term first, and then ignore what has waited for it."""
+    return [one for one in page.facts.heard(page.node, since.high + 1, page.campaign["at_ns"] - 1)
+            if one["term"] >= page.facts.term(page.node, one["at_ns"])]
 
 
 @claim("^It last heard from {n} at {t}")
@@ -437,7 +440,8 @@ def since_term(page, at):
 
 @claim("^It had stepped down as leader at {t}")
 def since_leading(page, at):
-    return page.facts.find("became_follower", *at, node=page.node, was="leader") and fits_timeout(page, at)
+    return any(page.facts.find(kind, *at, node=page.node, was="leader") for kind in LEAVES_OFFICE) \
+        and fits_timeout(page, at)
 
 
 @claim("^It had campaigned before, at {t}")
@@ -818,7 +822,7 @@ def none_leads(page):
     def leads(node):
         won = page.facts.find("became_leader", 0, page.end, node=node)
         return won and not any(page.facts.find(kind, won[-1]["at_ns"], page.end, node=node)
-                               for kind in ("became_follower", "crashed"))
+                               for kind in (*LEAVES_OFFICE, "crashed"))
     return not any(leads(node) for node in page.facts.state(page.end).running())
 
 

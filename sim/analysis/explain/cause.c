@@ -263,6 +263,10 @@ void cause_text(const struct explain *explain, uint32_t at, struct text *text)
         quorum_cause_text(explain, episode, scene, text);
     else if (episode->awaited)
         wait_cause_text(explain, episode, scene, text);
+    else if ((!scene->up || (scene->quit && !scene->silent)) &&
+             episode->noticed_ns > episode->begin_ns)
+        text_add(text, "%s stopped working, and later %s down", name_of(explain, episode->lost),
+                 scene->up ? "stepped" : "went");
     else if (!scene->up)
         down_text(explain, episode, text);
     else if (episode->cause == CAUSE_TRANSFER)

@@ -400,6 +400,7 @@ static void amend_scene(struct watch *watch, const struct record *record)
     if (scene->step != watch->step || scene->lost != record->node)
         return;
     scene->runs = false;
+    scene->deposing_term = 0;
     scene->up &= record->kind != RECORD_CRASHED;
     scene->paused = node_is_paused(watch->run->cluster->nodes[record->node]);
 }
