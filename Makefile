@@ -101,6 +101,8 @@ servers: ## get etcd, Nomad and Kafka for `make reality`, into build/servers
 	@scripts/servers $(SERVERS)
 reality: $(BUILD)/raftsim ## real servers against the simulation: [CASES="etcd-3.6-kill"]
 	@scripts/reality $< $(SERVERS) $(CASES)
+starts: $(BUILD)/raftsim ## real etcd and Nomad start exactly when raftsim says so
+	@scripts/starts $< $(SERVERS)
 images: $(BUILD)/raftsim ## draw the images of the README and docs again; needs Chromium
 	@scripts/images $<
 libraries: $(BUILD)/raftsim ## the same scenarios over the Raft libraries found here

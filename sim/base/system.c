@@ -1,6 +1,6 @@
 #if defined __linux__ && !defined RAFTSIM_POSIX
 #define LINUX
-#define _GNU_SOURCE /* NOLINT(bugprone-reserved-identifier) */
+#define _GNU_SOURCE
 #include <sched.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>

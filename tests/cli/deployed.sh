@@ -73,6 +73,9 @@ holds "that names the run to look at" grep -q 'explain scenarios/leader-crash.js
 holds "and a chart" test -s "$folder/drawn/leader-crash-compared.svg"
 with "the reverse passes" 0 new.yaml old.yaml
 with "no change passes" 0 old.yaml old.yaml
+expect "three runs cannot pass a change" 6 "$program" compare scenarios/leader-crash.json --runs 3 \
+    --settings "$folder/old.yaml" --settings "$folder/new.yaml"
+holds "  and the verdict says so" said '^TOO FEW RUNS'
 
 # What is kept of a run says all: the file may change or go.
 expect "a sweep keeps the values, not the file's name" 0 "$program" sweep scenarios/leader-crash.json \

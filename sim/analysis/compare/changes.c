@@ -217,6 +217,13 @@ static void judge_outages(struct comparison *c)
     compare_close(&outages);
 }
 
+bool compare_lacks_seeds(const struct comparison *c)
+{
+    enum { SEEDS_ENOUGH = 20 };
+    bool changed = c->unpaired || c->fell.seed != UINT64_MAX || c->rose.seed != UINT64_MAX;
+    return c->verdict == WORTH_SAME && changed && c->seeds < SEEDS_ENOUGH;
+}
+
 void compare_changes(struct comparison *c)
 {
     find_quantiles(c);

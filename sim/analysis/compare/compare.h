@@ -97,6 +97,8 @@ void compare_sides(struct comparison *comparison, const struct runs *runs, uint3
  * with their intervals, and the verdict. */
 void compare_pairs(struct comparison *comparison, const struct runs *runs, uint32_t metric,
                    uint32_t a, uint32_t b);
+/* Seeds changed, but they are too few for the verdict "the same" to rule anything out. */
+bool compare_lacks_seeds(const struct comparison *comparison);
 void compare_close(struct comparison *comparison);
 
 /* "same", "better", "worse", "mixed", "unsafe" */

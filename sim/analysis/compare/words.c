@@ -277,7 +277,7 @@ void compare_sentence(const struct comparison *c, struct text *text)
         text_add(text, ". %s.", words[c->verdict]);
         return;
     }
-    text_add(text, "%s: ", words[c->verdict]);
+    text_add(text, "%s: ", compare_lacks_seeds(c) ? "TOO FEW RUNS" : words[c->verdict]);
     add_what(text, c);
     text_add(text, ".");
     add_notes(text, c);

@@ -218,7 +218,7 @@ static void print_legend(const struct tune *tune, struct doc *doc)
 static void print_trouble(const struct tune *tune, struct doc *doc)
 {
     if (tune->broken)
-        doc_print(doc, "\nSAFETY BROKE in %s runs: raftsim sweep looks for the reason.\n",
+        doc_print(doc, "\nSAFETY BROKEN in %s runs: raftsim sweep looks for the reason.\n",
                   short_count(tune->broken).text);
     if (tune->lost)
         doc_print(doc, "\nraftsim crashed on %s runs.\n", short_count(tune->lost).text);
@@ -241,6 +241,7 @@ void tune_page(const struct tune_report *report, FILE *out)
     settings_words(tune->scenario, head);
     protocol_caveat(tune->scenario, doc_paragraph(&doc, "", 0));
     transport_caveat(tune->scenario, "--set", doc_paragraph(&doc, "", 0));
+    print_trouble(tune, &doc);
     print_advice(report, &doc);
     print_too_good(tune, &doc);
     print_table(tune, &doc);
@@ -250,6 +251,5 @@ void tune_page(const struct tune_report *report, FILE *out)
     add_basis(tune, doc_paragraph(&doc, "RESTS ON", LABEL));
     add_again(report, doc_command(&doc, "again", LABEL));
     add_check(report, doc_command(&doc, "check", LABEL));
-    print_trouble(tune, &doc);
     doc_write(&doc, out);
 }

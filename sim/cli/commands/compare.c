@@ -275,6 +275,10 @@ static enum verdict gate_verdict(const struct request *request, const struct com
     for (uint32_t i = 0; i < (runs->side_count - 1) * report->metric_count; i++)
         if (report->comparisons[i].verdict == WORTH_WORSE)
             return VERDICT_EXPECTATION;
+    for (uint32_t i = 0; i < (runs->side_count - 1) * report->metric_count; i++)
+        if (report->comparisons[i].verdict == WORTH_MIXED ||
+            compare_lacks_seeds(&report->comparisons[i]))
+            return VERDICT_UNDECIDED;
     for (uint32_t side = 1; side < runs->side_count; side++)
         if (side_failure(runs, side, VERDICT_UNDECIDED).runs == runs->done)
             return VERDICT_UNDECIDED;

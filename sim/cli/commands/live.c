@@ -162,7 +162,7 @@ static int show_study(struct live_study *study, const struct live_flags *given)
     bool draws = live_study_drawn(study) < FIGURES && (!given->json || given->out);
     bool ok = !draws || draw_study(study, given, &doc);
     doc_write(&doc, stdout);
-    return ok ? agreement_status(study->agreement) : STATUS_OUTPUT;
+    return status_with_files(agreement_status(study->agreement), ok);
 }
 
 /* Runs that were done before Ctrl-C or a failure are still shown. */

@@ -104,11 +104,10 @@ static int print_result(const struct tune_report *report, const struct tune_flag
     } else {
         tune_page(report, stdout);
     }
-    if (given->folder &&
-        !draw_wanted(&(struct drawing_wanted){
-            "tune", given->folder, report->tune->scenario->given_name, "-tune", report, tune_draw}))
-        return STATUS_OUTPUT;
-    return status_of(report->tune);
+    bool drawn = !given->folder || draw_wanted(&(struct drawing_wanted){
+                                       "tune", given->folder, report->tune->scenario->given_name,
+                                       "-tune", report, tune_draw});
+    return status_with_files(status_of(report->tune), drawn);
 }
 
 /* ---- the command ---- */

@@ -8,10 +8,10 @@
 #include "sim/cluster/systems/logged.h"
 #include "sim/cluster/systems/possible.h"
 #include "sim/cluster/systems/program.h"
+#include "sim/scenario/system_settings.h"
 
 enum { CLIENT_PORT = 2379, PEER_PORT = 2380 };
 /* etcd refuses to start beyond these (server/embed/config.go). */
-enum { ELECTION_TICKS_MIN = 5, ELECTION_MS_MAX = 50000 };
 
 static bool find(struct server *server, const char *path, struct error *error)
 {
@@ -29,21 +29,16 @@ static bool find(struct server *server, const char *path, struct error *error)
 
 /* ---- settings ---- */
 
-static bool accepts_timers(const struct raft_options *raft, const char **key, struct error *error)
+static bool accepts_timers(const struct node_options *options, const char **key,
+                           struct error *error)
 {
-    *key = "tick";
-    if (raft->tick_ns % NS_PER_MS)
-        return refuse(error, "etcd's heartbeat-interval counts milliseconds: use a whole number");
-    *key = "election_ticks";
-    if (raft->election_base < ELECTION_TICKS_MIN)
-        return refuse(error, "etcd does not start with fewer than %d election ticks: use more",
-                      ELECTION_TICKS_MIN);
-    if (raft->election_base * raft->tick_ns > ELECTION_MS_MAX * NS_PER_MS)
-        return refuse(error,
-                      "etcd does not start with an election-timeout above %s: use fewer or "
-                      "shorter ticks",
-                      short_duration(ELECTION_MS_MAX * NS_PER_MS).text);
-    return true;
+    struct text why = {0};
+    bool starts = system_starts("etcd-3.5", options, &why) == SYSTEM_STARTS;
+    *key = options->raft.tick_ns % NS_PER_MS ? "tick" : "election_ticks";
+    if (!starts)
+        refuse(error, "etcd would not start: %s", text_of(&why));
+    text_close(&why);
+    return starts;
 }
 
 static bool accepts(const struct server *server, const struct scenario *scenario,
@@ -63,7 +58,7 @@ static bool accepts(const struct server *server, const struct scenario *scenario
     if (*key)
         return refuse_impossible(server, *key,
                                  "tick, election_ticks, pre_vote and skip_first_ticks", error);
-    return accepts_timers(&options->raft, key, error) && http_client_accepts(scenario, key, error);
+    return accepts_timers(options, key, error) && http_client_accepts(scenario, key, error);
 }
 
 static void add_addresses(struct arguments *flags, const struct raft_set *voters, uint32_t id)
