@@ -104,7 +104,7 @@ static void advice_section(const struct explain *explain, const struct advices *
     if (advices->aim.focus == FOCUS_NOTHING)
         return;
     advice_lines(explain, advices, &lines);
-    section(&explain->page, "WHAT WOULD HAVE HELPED, each run with the same faults", &lines);
+    section(&explain->page, "WHAT WOULD HAVE HELPED", &lines);
 }
 
 static void head(const struct explain *explain)

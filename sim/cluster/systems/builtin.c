@@ -39,6 +39,11 @@ static bool accepts(const struct server *server, const struct scenario *scenario
             return refuse(error, "live nodes cannot have the fault %s: remove it, or use `run`",
                           *key);
         }
+    if (options->host.leaves || options->host.dead_after_ns) {
+        *key = options->host.leaves ? "stop_leaves" : "remove_dead_after";
+        return refuse(error, "live nodes cannot change their members: remove %s, or use `run`",
+                      *key);
+    }
     if (scenario_is_kraft(scenario)) {
         *key = "preset";
         return refuse(error, "live nodes run the ordinary Raft core, not KRaft's quorum: give "

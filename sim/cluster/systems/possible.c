@@ -28,6 +28,7 @@ const char *option_that_differs(const struct node_options *a, const struct node_
         {"timeout_grain", DIFFERS(raft.grain)},
         {"backoff", DIFFERS(raft.backoff)},
         {"pre_vote", DIFFERS(raft.pre_vote)},
+        {"pre_vote_ignores_log", DIFFERS(raft.pre_vote_ignores_log)},
         {"protocol", DIFFERS(raft.protocol)},
         {"check_quorum", DIFFERS(raft.check_quorum)},
         {"quorum_timeout", DIFFERS(raft.quorum_timeout)},
@@ -47,6 +48,8 @@ const char *option_that_differs(const struct node_options *a, const struct node_
         {"skip_first_ticks", DIFFERS(host.skip_first_ticks)},
         {"peer_backoff", DIFFERS(host.retry_min_ns) || DIFFERS(host.retry_max_ns)},
         {"stop_hands_over", DIFFERS(host.hands_over)},
+        {"stop_leaves", DIFFERS(host.leaves)},
+        {"remove_dead_after", DIFFERS(host.dead_after_ns)},
         {"followers", DIFFERS(host.refuses)},
         {"request_timeout", DIFFERS(host.request_ns)},
     };

@@ -330,7 +330,7 @@ struct loss cause_find(const struct cluster_state *cluster, const struct campaig
         loss = cause_of_stall(cluster, leader);
     if (loss.cause != CAUSE_UNPLANNED)
         return loss;
-    if (!node->running)
+    if (!node->running || node->leaves)
         return cause_of_crash(cluster, leader);
     if (node->held || (node->disk.hung && node->options.leader_writes_first))
         return cause_of_hold(cluster, leader);
