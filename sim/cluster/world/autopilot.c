@@ -100,8 +100,8 @@ static struct raft_step next_step(const struct world *world, uint32_t leader)
 {
     for (uint32_t id = 1; id <= world->state.node_count; id++)
         if (id != leader && change_for(world, id) != RAFT_KEEP)
-            return (struct raft_step){change_for(world, id), id};
-    return (struct raft_step){change_for(world, leader), leader};
+            return (struct raft_step){(uint8_t)change_for(world, id), id};
+    return (struct raft_step){(uint8_t)change_for(world, leader), leader};
 }
 
 static void lead(struct world *world, const struct node *leader)
