@@ -78,7 +78,12 @@ plan long '{"duration": "100h", "cluster": {"nodes": 9}, "clients": [{"propose":
 expect "a run that is terminated exits 143" 143 python3 -c "
 import subprocess, sys, time
 run = subprocess.Popen(['$program', 'run', '$folder/long.json', '--max-events', '1000000000000'])
-time.sleep(0.3)
+def catches_term():
+    caught = open('/proc/%d/status' % run.pid).read().split('SigCgt:')[1].split()[0]
+    return int(caught, 16) >> 14 & 1
+deadline = time.time() + 30
+while not catches_term() and time.time() < deadline:
+    time.sleep(0.05)
 run.terminate()
 sys.exit(run.wait())"
 
