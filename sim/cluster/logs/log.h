@@ -33,7 +33,12 @@
     X(JOINS, "joins")                 /* the node is new: its next start is its first */           \
     X(INITIALIZED, "initialized")     /* the same, and its lines so far were of no cluster */      \
     X(TICKS_SKIPPED, "ticks skipped") /* at the start, so it campaigns early */                    \
-    X(DISCONNECTED, "disconnected")   /* from `peer`, for `reason` */                              \
+    X(DISCONNECTED, "disconnected")   /* from `peer`, or failed to reach it, for `reason` */       \
+    X(DENIED, "denied")               /* a connection or request of `peer`, for `reason` */        \
+    X(NO_LEADER, "no leader")         /* a request failed because the node knows no leader */      \
+    X(NO_VOTER, "no voter")           /* does not campaign: it is in no configuration */           \
+    X(EXPECTS, "expects")             /* `count` servers before it forms a cluster */              \
+    X(FATAL, "fatal")                 /* the process ends itself, for `reason` */                  \
     X(CONNECTED, "connected")         /* to `peer` */                                              \
     X(UNANSWERED, "unanswered")       /* the leader has had no reply from a follower for `took` */ \
     X(HEARTBEAT_LATE, "late")         /* the leader sent it `took` too late */                     \
@@ -55,13 +60,30 @@
 enum fact_kind { FACTS(X) FACT_COUNT };
 #undef X
 
-/* Why a connection ended, as far as it tells what the peer did. */
-enum reason {
-    REASON_OTHER,   /* closed on purpose, or not said */
-    REASON_GONE,    /* end of file or reset: its process ended, or something between them did */
-    REASON_REFUSED, /* nobody listens there: its process does not run */
-    REASON_SILENT,  /* nothing came from it for the time that the connection allows */
-};
+/* Why a connection ended or failed, or a process ended. X(id, name) */
+#define REASONS(X)                                                                                 \
+    X(OTHER, "other")       /* closed on purpose, or not said */                                   \
+    X(GONE, "closed")       /* end of file or reset: the peer's process ended, or a proxy's */     \
+    X(REFUSED, "refused")   /* nobody listens there */                                             \
+    X(SILENT, "silent")     /* nothing came for the time that an open connection allows */         \
+    X(TIMEOUT, "timeout")   /* an attempt got no answer; the line does not say since when */       \
+    X(FAILED, "failed")     /* no connection came about, and the line does not say why */          \
+    X(NAME, "name")         /* the peer's name does not resolve */                                 \
+    X(NO_ROUTE, "no-route") /* to the peer's host or network */                                    \
+    X(CERTIFICATE, "certificate") /* the TLS handshake failed */                                   \
+    X(PLAINTEXT, "plaintext")     /* one side uses TLS and the other does not */                   \
+    X(LOGIN, "login")             /* credentials or a shared key were not accepted */              \
+    X(CLUSTER, "cluster")         /* the two have different cluster ids */                         \
+    X(STRANGER, "not-member")     /* one is not in the other's list of members */                  \
+    X(DISK_FULL, "disk-full")                                                                      \
+    X(DATA, "data")             /* its data is damaged, or less than it once acknowledged */       \
+    X(PORT_TAKEN, "port-taken") /* another process listens on its port */
+
+#define X(id, name) REASON_##id,
+enum reason { REASONS(X) REASON_COUNT };
+#undef X
+
+const char *reason_name(enum reason reason);
 
 struct fact {
     uint64_t at_ns;                /* as logged, from 1970 on, on the member's own clock */
@@ -76,6 +98,8 @@ struct fact {
     uint64_t line;
     char *text;         /* the line from the known text on; owned by the logs */
     uint32_t source;    /* whose lines: position in the logs' sources */
+    uint16_t port;      /* that the error of the line names; 0: none */
+    uint16_t error_at;  /* where in `text` the error begins, unless `text` was cut before it */
     uint8_t kind;       /* enum fact_kind */
     uint8_t reason;     /* enum reason */
     bool prevote;       /* a request, vote, grant or refusal of a pre-vote */
@@ -85,11 +109,20 @@ struct fact {
     bool coarse;        /* `at_ns` is a whole second */
 };
 
+/* Is it of a kind that a cluster in trouble logs many times a second? */
+bool fact_repeats(const struct fact *fact);
+
 /* `text`: literal characters, and fields in braces: {node} {peer} {old} {term} {old_term}
  * {log_term} {log_index} {peer_term} {peer_last} {count} {group} {took} {reason} {word} {voters}
- * {message} {granted} {refusal}, which is a reason that only counts as REASON_REFUSED; {} stands
- * for anything. `fields`: "peer=remote-peer-id took=took": what a structured line has beside the
- * text, under which keys; _ also stands for a blank. */
+ * {message} {granted} {refusal}; {} stands for anything. {reason} is the error of an open
+ * connection, {refusal} that of an attempt, which may be old news; both take the rest of the line
+ * or of the quotes.
+ *
+ * `fields`: "peer=remote-peer-id took=took": what a structured line has beside the text, under
+ * which keys; _ also stands for a blank. "because=cluster" is no key: the text itself means the
+ * reason of that name.
+ *
+ * A DISCONNECTED without a peer, such as an exception, gives its reason to the one before it. */
 struct log_text {
     const char *text; /* NULL ends the table */
     enum fact_kind kind;

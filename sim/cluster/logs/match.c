@@ -254,28 +254,103 @@ static bool take_duration_of(const char **at, uint64_t *ns)
     return duration_parse(text, ns);
 }
 
-/* To the end of the parentheses or the quotes. */
-static uint8_t take_reason(const char **at)
+/* The errors of Go and Java. The first that is found counts: a lookup that times out is a fault of
+ * the name. */
+static const struct {
+    const char *text;
+    enum reason reason;
+} errors[] = {
+    {"no such host", REASON_NAME},
+    {"lookup ", REASON_NAME},
+    {"UnknownHost", REASON_NAME},
+    {"UnresolvedAddress", REASON_NAME},
+    {"cluster ID mismatch", REASON_CLUSTER},
+    {"INCONSISTENT_CLUSTER_ID", REASON_CLUSTER},
+    {"permanently removed", REASON_STRANGER},
+    {"failed to find local node", REASON_STRANGER},
+    {"INCONSISTENT_VOTER_SET", REASON_STRANGER},
+    {"INVALID_VOTER_KEY", REASON_STRANGER},
+    {"does not look like a TLS handshake", REASON_PLAINTEXT},
+    {"HTTP response to HTTPS client", REASON_PLAINTEXT},
+    {"HTTP request to an HTTPS server", REASON_PLAINTEXT},
+    {"malformed HTTP response", REASON_PLAINTEXT},
+    {"oversized record received", REASON_PLAINTEXT},
+    {"plaintext connection", REASON_PLAINTEXT},
+    {"Unrecognized SSL message", REASON_PLAINTEXT},
+    {"x509: ", REASON_CERTIFICATE},
+    {"tls: ", REASON_CERTIFICATE},
+    {"SSL handshake failed", REASON_CERTIFICATE},
+    {"PKIX path", REASON_CERTIFICATE},
+    {"Authentication failed", REASON_LOGIN},
+    {"AUTHORIZATION_FAILED", REASON_LOGIN},
+    {"keys could decrypt", REASON_LOGIN},
+    {"no route to host", REASON_NO_ROUTE},
+    {"No route to host", REASON_NO_ROUTE},
+    {"etwork is unreachable", REASON_NO_ROUTE},
+    {"host is down", REASON_NO_ROUTE},
+    {"o space left on device", REASON_DISK_FULL},
+    {"ddress already in use", REASON_PORT_TAKEN},
+    {"crc mismatch", REASON_DATA},
+    {"EOF", REASON_GONE},
+    {"onnection reset", REASON_GONE},
+    {"onnection refused", REASON_REFUSED},
+    {"broken pipe", REASON_GONE},
+    {"i/o timeout", REASON_SILENT},
+    {"timed out", REASON_TIMEOUT},
+    {"deadline exceeded", REASON_TIMEOUT},
+    {"Timeout exceeded", REASON_TIMEOUT},
+    {"handshake timeout", REASON_TIMEOUT},
+};
+
+/* The last port in an error is the peer's: "read tcp 10.0.0.1:41822->10.0.0.2:2380: ". */
+static uint16_t port_in(const char *error)
 {
-    static const struct {
-        const char *text;
-        enum reason reason;
-    } known[] = {
-        {"EOF", REASON_GONE},
-        {"connection reset", REASON_GONE},
-        {"connection refused", REASON_REFUSED},
-        {"broken pipe", REASON_GONE},
-        {"i/o timeout", REASON_SILENT},
-    };
-    size_t size = strcspn(*at, "\"\n");
-    enum reason reason = REASON_OTHER;
-    for (size_t i = 0; i < countof(known) && reason == REASON_OTHER; i++) {
-        const char *found = strstr(*at, known[i].text);
-        if (found && found < *at + size)
-            reason = known[i].reason;
+    uint16_t port = 0;
+    for (const char *at = error; (at = strchr(at, ':')) != NULL;) {
+        uint64_t number;
+        at++;
+        if (take_number(&at, 10, &number) && number <= UINT16_MAX)
+            port = (uint16_t)number;
     }
+    return port;
+}
+
+/* An error ends with its line, or with the quotes that it stands in. It may have quotes of its own:
+ * Get "http://10.0.0.2:2380/version": dial tcp. */
+static size_t error_size(const char *at)
+{
+    size_t size = 0;
+    for (bool inner = false; at[size] && at[size] != '\n'; size++) {
+        if (at[size] != '"')
+            continue;
+        if (!inner && (!size || !strchr(" \\[", at[size - 1])))
+            break;
+        inner = !inner;
+    }
+    return size;
+}
+
+static void take_reason(const char **at, struct match *match)
+{
+    char error[1024];
+    size_t size = error_size(*at), i = 0;
+    snprintf(error, sizeof error, "%.*s", (int)size, *at);
+    while (i < countof(errors) && !strstr(error, errors[i].text))
+        i++;
+    match->fact.reason = (uint8_t)(i < countof(errors) ? errors[i].reason : REASON_OTHER);
+    match->fact.port = port_in(error);
+    match->error = *at;
     *at += size;
-    return (uint8_t)reason;
+}
+
+/* A failed attempt does not say when the peer ended or fell silent. */
+static void take_refusal(const char **at, struct match *match)
+{
+    take_reason(at, match);
+    if (match->fact.reason == REASON_GONE)
+        match->fact.reason = REASON_FAILED;
+    if (match->fact.reason == REASON_SILENT)
+        match->fact.reason = REASON_TIMEOUT;
 }
 
 static void take_word(const char **at, char *word)
@@ -342,9 +417,9 @@ static bool take_field(const struct log_format *format, const char *name, size_t
     if (is_called(name, size, "voters"))
         return take_voters(at, format->ids, match);
     if (is_called(name, size, "reason")) {
-        fact->reason = take_reason(at);
+        take_reason(at, match);
     } else if (is_called(name, size, "refusal")) {
-        fact->reason = take_reason(at) == REASON_REFUSED ? REASON_REFUSED : REASON_OTHER;
+        take_refusal(at, match);
     } else if (is_called(name, size, "message")) {
         take_word(at, match->word);
         fact->by_reply = strstr(match->word, "Resp") != NULL;
@@ -421,6 +496,14 @@ static const char *find_value(const char *line, const char *key, size_t size)
     return NULL;
 }
 
+static uint8_t reason_called(const char *name, size_t size)
+{
+    enum reason reason = 0;
+    while (!is_called(name, size, reason_name(reason)))
+        reason++;
+    return (uint8_t)reason;
+}
+
 /* "peer=remote-peer-id took=took": a key that is not there leaves its field as it is. */
 static void take_fields(const struct log_format *format, const char *fields, const char *line,
                         struct match *match)
@@ -429,7 +512,9 @@ static void take_fields(const struct log_format *format, const char *fields, con
         const char *name = fields, *equals = strchr(fields, '=');
         size_t size = strcspn(equals + 1, " ");
         const char *value = find_value(line, equals + 1, size);
-        if (value)
+        if (is_called(name, (size_t)(equals - name), "because"))
+            match->fact.reason = reason_called(equals + 1, size);
+        else if (value)
             take_field(format, name, (size_t)(equals - name), &value, match);
         fields = equals + 1 + size;
         fields += *fields == ' ';
@@ -448,6 +533,8 @@ static bool match_around(const struct needle *needle, const char *line, const ch
             if (match_here(needle->format, needle->text->text, begin, match) && match->end > at) {
                 take_fields(needle->format, needle->text->fields, begin, match);
                 match->fact.text = copy_text(begin);
+                if (match->error && match->error - begin <= UINT16_MAX)
+                    match->fact.error_at = (uint16_t)(match->error - begin);
                 return true;
             }
         }

@@ -17,7 +17,8 @@ struct match {
     uint64_t voters[VOTERS_MAX];
     /* What members are called where their ids are no hexadecimal numbers; else "". */
     char node[LABEL_SIZE], peer[LABEL_SIZE], old[LABEL_SIZE];
-    const char *end; /* in the line: what follows may hold another text */
+    const char *error; /* in the line, or NULL */
+    const char *end;   /* in the line: what follows may hold another text */
 };
 
 /* Words to search a log for: the longest literal part of the first text of that kind. Empty if the
