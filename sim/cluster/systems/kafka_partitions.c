@@ -1,7 +1,10 @@
 #include "sim/cluster/systems/kafka_partitions.h"
 
+#include <stdlib.h>
+#include <string.h>
+
 #include "sim/base/paths.h"
-#include "sim/cluster/systems/kafka_line.h"
+#include "sim/cluster/logs/kafka_line.h"
 
 /* A position in the metadata log. */
 struct position {
@@ -73,27 +76,20 @@ static bool read_partition(const struct deployment *deployment, const char *text
     return true;
 }
 
-/* `text` begins with a list of brokers: "[1, 3]". */
-static uint64_t read_isr(const struct deployment *deployment, const char *text)
+static uint32_t node_of(const struct deployment *deployment, int32_t broker)
 {
-    uint64_t isr = 0;
-    while (*text && *text != ']') {
-        text += strspn(text, "[, ");
-        uint32_t broker = kafka_node(deployment, text, "");
-        isr |= broker ? UINT64_C(1) << (broker - 1) : 0;
-        text += strcspn(text, ",]");
-    }
-    return isr;
+    return broker > 0 && (uint32_t)broker <= deployment->scenario->node_count ? (uint32_t)broker
+                                                                              : RAFT_NONE;
 }
 
-/* A new partition has "name=VALUE" for each field; a changed one has "name: OLD -> VALUE" for those
- * that change. */
-static const char *new_value(const char *text, const char *name)
+static uint64_t set_of(const struct deployment *deployment, const struct kafka_brokers *brokers)
 {
-    for (const char *at = kafka_after(text, name); at; at = kafka_after(at, name))
-        if (*at == '=' || *at == ':')
-            return *at == '=' ? at + 1 : kafka_after(at, " -> ");
-    return NULL;
+    uint64_t set = 0;
+    for (int32_t i = 0; i < brokers->count; i++) {
+        uint32_t node = node_of(deployment, brokers->ids[i]);
+        set |= node ? UINT64_C(1) << (node - 1) : 0;
+    }
+    return set;
 }
 
 /* ---- changes take effect ---- */
@@ -140,30 +136,29 @@ static void commit(struct kafka_partitions *partitions, const struct deployment 
 /* ---- controllers ---- */
 
 static void read_partition_change(struct kafka_controller *controller,
-                                  const struct deployment *deployment, const char *name,
-                                  bool unclean)
+                                  const struct deployment *deployment,
+                                  const struct kafka_line *line)
 {
     struct kafka_change change = {.record.kind = RECORD_PARTITION_CHANGED};
-    if (!read_partition(deployment, name, &change.record.index))
+    if (!read_partition(deployment, line->name, &change.record.index))
         return;
-    const char *leader = new_value(name, " leader"), *isr = new_value(name, " isr");
-    change.sets_leader = leader;
-    change.sets_isr = isr;
-    change.record.peer = kafka_node(deployment, leader, "");
-    change.record.value = isr ? read_isr(deployment, isr) : 0;
-    change.unclean = unclean && change.record.peer;
-    kafka_number(new_value(name, " leaderEpoch"), "", &change.record.term);
+    change.sets_leader = line->leader != KAFKA_UNSAID;
+    change.sets_isr = line->isr.count != KAFKA_UNSAID;
+    change.record.peer = node_of(deployment, line->leader);
+    change.record.value = set_of(deployment, &line->isr);
+    change.record.term = line->leader_epoch > 0 ? (uint64_t)line->leader_epoch : 0;
+    change.unclean = line->unclean && change.record.peer;
     add_change(&controller->operation, &change);
 }
 
 static void read_fencing(struct kafka_controller *controller, const struct deployment *deployment,
-                         const char *text)
+                         const struct kafka_line *line)
 {
-    bool fenced = strstr(text, " fenced=1,");
+    bool fenced = line->event == KAFKA_FENCED;
     struct kafka_change change = {
         .record = {.kind = fenced ? RECORD_BROKER_FENCED : RECORD_BROKER_UNFENCED,
-                   .peer = kafka_node(deployment, text, "(brokerId=")}};
-    if (change.record.peer && (fenced || strstr(text, " fenced=-1,")))
+                   .peer = node_of(deployment, line->broker)}};
+    if (change.record.peer)
         add_change(&controller->operation, &change);
 }
 
@@ -203,13 +198,11 @@ static void read_active(struct kafka_partitions *partitions, const struct deploy
                         uint32_t id, const char *text)
 {
     struct kafka_controller *controller = &partitions->controllers[id];
-    bool unclean = starts_with(text, "UNCLEAN partition change for ");
-    if (unclean || starts_with(text, "partition change for "))
-        read_partition_change(controller, deployment, kafka_after(text, " for "), unclean);
-    else if (starts_with(text, "Replayed PartitionRecord for new partition "))
-        read_partition_change(controller, deployment, kafka_after(text, " partition "), false);
-    else if (starts_with(text, "Replayed BrokerRegistrationChangeRecord "))
-        read_fencing(controller, deployment, text);
+    const struct kafka_line line = kafka_line_read(text);
+    if (line.event == KAFKA_PARTITION_CREATED || line.event == KAFKA_PARTITION_CHANGED)
+        read_partition_change(controller, deployment, &line);
+    else if (line.event == KAFKA_FENCED || line.event == KAFKA_UNFENCED)
+        read_fencing(controller, deployment, &line);
     else if (starts_with(text, "Read-write operation "))
         end_operation(partitions, deployment, id, kafka_after(text, " operation "));
     else if (strstr(text, ": changing partition(s): "))
@@ -262,15 +255,16 @@ static void commit_election(struct kafka_partitions *partitions,
 static void read_broker(struct kafka_partitions *partitions, const struct deployment *deployment,
                         uint32_t id, const char *text)
 {
-    bool leads = starts_with(text, "Leader "), follows = starts_with(text, "Follower ");
-    const char *name =
-        leads || follows ? kafka_after(text, " ") : kafka_after(text, "Creating new partition ");
+    const struct kafka_line line = kafka_line_read(text);
+    bool leads = line.event == KAFKA_LEADS, follows = line.event == KAFKA_FOLLOWS;
     struct record record = {.node = id};
-    if (!read_partition(deployment, name, &record.index))
+    if (!(leads || follows || line.event == KAFKA_OPENS) ||
+        !read_partition(deployment, line.name, &record.index))
         return;
     struct leadership *led = &partitions->items[record.index].led[id];
     kafka_number(text, " from offset ", &record.value);
-    if (leads && kafka_number(text, " starts at leader epoch ", &record.term)) {
+    if (leads && line.leader_epoch >= 0) {
+        record.term = (uint64_t)line.leader_epoch;
         record.kind = RECORD_PARTITION_LED;
         commit_election(partitions, deployment, &record);
         deployment->tell(deployment->context, record);

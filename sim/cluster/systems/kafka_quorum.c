@@ -1,7 +1,9 @@
 #include "sim/cluster/systems/kafka_quorum.h"
 
+#include <string.h>
+
 #include "sim/base/paths.h"
-#include "sim/cluster/systems/kafka_line.h"
+#include "sim/cluster/logs/kafka_line.h"
 
 /* A state of KRaft: how its name begins, and the role that it is. */
 struct state {
@@ -28,6 +30,14 @@ static const struct state *state_named(const char *text)
         if (starts_with(text, states[i].name))
             return &states[i];
     return NULL;
+}
+
+/* The node whose id follows the first `label`, or RAFT_NONE. */
+static uint32_t kafka_node(const struct deployment *deployment, const char *text, const char *label)
+{
+    uint64_t id;
+    return kafka_number(text, label, &id) && id <= deployment->scenario->node_count ? (uint32_t)id
+                                                                                    : RAFT_NONE;
 }
 
 /* `text` is "NEW(...) from OLD(...)". Both have the same fields, so only those before `end` count.

@@ -1,0 +1,511 @@
+/* Kafka's brokers and partitions as sentences, as sections of the page, and as JSON. */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "sim/analysis/diagnose/brokers.h"
+#include "sim/analysis/diagnose/parts.h"
+#include "sim/base/quantity.h"
+#include "sim/cluster/logs/stamp.h"
+#include "sim/show/json/tree.h"
+
+enum { TEXT_COLUMN = 16, HANDOVERS_SHOWN = 8, PARTITIONS_SHOWN = 3, NAMES_SHOWN = 4 };
+
+static const struct {
+    const char *name, *sentence;
+} causes[] = {
+#define X(id, name, sentence) {name, sentence},
+    HANDOVER_CAUSES(X)
+#undef X
+};
+
+static const char *const health_names[] = {
+#define X(id, name) name,
+    HEALTHS(X)
+#undef X
+};
+
+static struct short_text time_of(const struct fact *fact)
+{
+    return clock_text(instant_of(fact));
+}
+
+static size_t existing(const struct brokers *brokers)
+{
+    return brokers->partition_count - brokers->healths[HEALTH_COUNT];
+}
+
+static const char *separator(size_t position, size_t count)
+{
+    return position == 0 ? "" : position + 1 == count ? " and " : ", ";
+}
+
+static void begin_sentence(struct text *text)
+{
+    if (text->count)
+        text_add(text, " ");
+}
+
+/* ---- what is missing ---- */
+
+static bool has_open_cause(const struct handover *handover)
+{
+    return handover->broker != KAFKA_NOBODY && !causes[handover->cause].name;
+}
+
+/* Does any broker's log tell of partitions? A controller's does only at level DEBUG. */
+static bool shows_leaders(const struct brokers *brokers)
+{
+    for (size_t i = 0; i < brokers->handover_count; i++)
+        if (brokers->handovers[i].led)
+            return true;
+    return existing(brokers) >
+           brokers->healths[HEALTH_UNKNOWN] + brokers->healths[HEALTH_LEADERLESS];
+}
+
+static bool lacks_controller(const struct brokers *brokers)
+{
+    const struct story *story = brokers->story;
+    return story->loss_count && !story->losses[story->loss_count - 1].after;
+}
+
+bool brokers_have_trouble(const struct brokers *brokers)
+{
+    for (size_t i = 0; brokers && i < brokers->handover_count; i++)
+        if (brokers->handovers[i].cause != HANDOVER_MOVE)
+            return true;
+    return brokers &&
+           existing(brokers) > brokers->healths[HEALTH_WELL] + brokers->healths[HEALTH_UNKNOWN];
+}
+
+bool brokers_are_open(const struct brokers *brokers)
+{
+    for (size_t i = 0; brokers && i < brokers->handover_count; i++)
+        if (has_open_cause(&brokers->handovers[i]))
+            return true;
+    return brokers_have_trouble(brokers) &&
+           (!existing(brokers) || brokers->healths[HEALTH_UNKNOWN]);
+}
+
+/* ---- handovers ---- */
+
+static void add_partitions(const struct handover *handover, struct text *text)
+{
+    if (handover->led == 1)
+        text_add(text, "%s", handover->example);
+    else
+        text_add(text, "%s partitions", short_count(handover->led).text);
+}
+
+static void add_takers(const struct handover *handover, struct text *text)
+{
+    size_t shown = min_u64(handover->taker_count, NAMES_SHOWN), rest = handover->led;
+    size_t count = shown + (shown < handover->taker_count);
+    add_partitions(handover, text);
+    if (handover->taker_count == 1 && handover->takers[0].broker == KAFKA_NOBODY) {
+        text_add(text, " %s left without a leader", handover->led == 1 ? "was" : "were");
+        return;
+    }
+    text_add(text, " went to ");
+    for (size_t i = 0; i < shown; i++) {
+        const struct taker *taker = &handover->takers[i];
+        text_add(text, "%s", separator(i, count));
+        if (taker->broker == KAFKA_NOBODY)
+            text_add(text, "nobody");
+        else
+            text_add(text, "broker %" PRId32, taker->broker);
+        if (count > 1)
+            text_add(text, " (%s)", short_count(taker->count).text);
+        rest -= taker->count;
+    }
+    if (rest)
+        text_add(text, " and others (%s)", short_count(rest).text);
+}
+
+/* `dated`: the text says when it happened. */
+static void handover_text(const struct handover *handover, bool dated, struct text *text)
+{
+    const char *sentence = causes[handover->cause].sentence;
+    if (handover->broker == KAFKA_NOBODY) {
+        text_add(text, "After a time without a leader, ");
+        add_takers(handover, text);
+        text_add(text, ".");
+    } else {
+        text_add(text, "Broker %" PRId32 " %s", handover->broker,
+                 !handover->fenced                                          ? "lost its leadership"
+                 : handover->cause == HANDOVER_STOP && !handover->timed_out ? "was shut down"
+                                                                            : "was fenced");
+        if (dated)
+            text_add(text, " at %s", time_of(handover->at).text);
+        if (handover->timed_out)
+            text_add(text, " when its session timed out");
+        if (sentence && (handover->cause != HANDOVER_STOP || handover->timed_out))
+            text_add(text, ". It %s", sentence);
+        text_add(text, handover->led ? "; " : ".");
+    }
+    if (handover->led && handover->broker != KAFKA_NOBODY) {
+        add_takers(handover, text);
+        text_add(text, ".");
+    } else if (handover->changed > 0) {
+        text_add(text, " The leader or ISR of %s partition%s changed; no line shows a new leader.",
+                 short_count((uint64_t)handover->changed).text, handover->changed == 1 ? "" : "s");
+    }
+    if (handover->unclean)
+        text_add(text, " Unclean elections, which can lose acknowledged records: %s.",
+                 short_count(handover->unclean).text);
+    if (handover->exit)
+        text_add(text, " Fenced at %s.", time_of(handover->exit).text);
+    if (handover->back)
+        text_add(text, " Unfenced at %s.", time_of(handover->back).text);
+    else if (handover->fenced)
+        text_add(text, " It is still fenced at the end.");
+}
+
+/* Which log would show the cause. */
+static void handover_fetch_text(const struct brokers *brokers, const struct handover *handover,
+                                struct text *text)
+{
+    const struct story *story = brokers->story;
+    uint64_t at_ns = handover->at->low_ns, active = active_controller(story, at_ns);
+    if (!has_open_cause(handover))
+        return;
+    if (!handover->fenced) {
+        text_add(text, "controller.log of the active controller");
+        if (active)
+            text_add(text, ", node %" PRIu64, active - 1);
+        text_add(text, ": it shows whether and why a broker was fenced.");
+    } else if (handover->cause == HANDOVER_SILENT ||
+               logs_cover(story->logs, member_of_broker(handover->broker), at_ns, at_ns)) {
+        text_add(text,
+                 "the system's journal and the garbage collector's log on broker %" PRId32
+                 ": they show whether its process ended or hung.",
+                 handover->broker);
+    } else {
+        text_add(text,
+                 "server.log of broker %" PRId32 ": it shows a start after a crash, or \"Unable to "
+                 "send a heartbeat\" after a network fault.",
+                 handover->broker);
+    }
+}
+
+/* ---- the answer ---- */
+
+static const struct logged_partition *next_with(const struct brokers *brokers,
+                                                enum partition_health health,
+                                                const struct logged_partition *after)
+{
+    size_t i = after ? (size_t)(after - brokers->partitions) + 1 : 0;
+    while (i < brokers->partition_count && brokers->partitions[i].health != health)
+        i++;
+    return i < brokers->partition_count ? &brokers->partitions[i] : NULL;
+}
+
+/* "orders-0 has", "7 of 50 partitions have" */
+static void add_subject(const struct brokers *brokers, enum partition_health health,
+                        struct text *text)
+{
+    if (brokers->healths[health] == 1)
+        text_add(text, "partition %s has", next_with(brokers, health, NULL)->name);
+    else
+        text_add(text, "%s of %s partitions have", short_count(brokers->healths[health]).text,
+                 short_count(existing(brokers)).text);
+}
+
+static void state_text(const struct brokers *brokers, struct text *text)
+{
+    static const char *const lacks[] = {
+        [HEALTH_LEADERLESS] = "no leader",
+        [HEALTH_UNDER_MIN_ISR] = "too few replicas in sync for writes with acks=all",
+        [HEALTH_UNDER_REPLICATED] = "a replica that is not in sync",
+        [HEALTH_UNKNOWN] = "a leader or ISR that these logs do not show",
+    };
+    size_t count = 0, position = 0;
+    for (enum partition_health health = 0; health < HEALTH_WELL; health++)
+        count += brokers->healths[health] > 0;
+    if (existing(brokers) == brokers->healths[HEALTH_UNKNOWN]) {
+        text_add(text, "These logs do not show whether the partitions have leaders and enough "
+                       "replicas in sync at the end.");
+        return;
+    }
+    if (count == 0 && lacks_controller(brokers)) {
+        text_add(text, "Without an active controller, a dead broker keeps its partitions, so these "
+                       "logs cannot show that all have a leader.");
+        return;
+    }
+    text_add(text, "At the end ");
+    if (count == 0 && existing(brokers) == 1)
+        text_add(text,
+                 "%s, the only partition in these logs, has a leader and all replicas in sync",
+                 next_with(brokers, HEALTH_WELL, NULL)->name);
+    else if (count == 0)
+        text_add(text, "all %s partitions in these logs have a leader and all replicas in sync",
+                 short_count(existing(brokers)).text);
+    for (enum partition_health health = 0; health < HEALTH_WELL; health++) {
+        if (!brokers->healths[health])
+            continue;
+        text_add(text, "%s", separator(position++, count));
+        add_subject(brokers, health, text);
+        text_add(text, " %s", lacks[health]);
+    }
+    text_add(text, ".");
+}
+
+static bool is_out(const struct handover *handover)
+{
+    return handover->fenced && !handover->back;
+}
+
+static void add_fenced(const struct brokers *brokers, size_t count, struct text *text)
+{
+    size_t position = 0, shown = min_u64(count, NAMES_SHOWN);
+    text_add(text, count == 1 ? " Broker " : " Brokers ");
+    for (size_t i = 0; i < brokers->handover_count && position < shown; i++)
+        if (is_out(&brokers->handovers[i]))
+            text_add(text, "%s%" PRId32, separator(position++, shown + (shown < count)),
+                     brokers->handovers[i].broker);
+    if (shown < count)
+        text_add(text, " and %s more", short_count(count - shown).text);
+    text_add(text, " %s still fenced.", count == 1 ? "is" : "are");
+}
+
+static void history_text(const struct brokers *brokers, struct text *text)
+{
+    size_t fenced = 0, out = 0, moves = 0;
+    const struct handover *last = NULL;
+    for (size_t i = 0; i < brokers->handover_count; i++) {
+        const struct handover *handover = &brokers->handovers[i];
+        fenced += handover->fenced;
+        out += is_out(handover);
+        moves += handover->led && handover->broker != KAFKA_NOBODY;
+        if (handover->fenced || (!fenced && has_open_cause(handover)))
+            last = handover;
+    }
+    if (!last)
+        return;
+    if (out > (size_t)is_out(last))
+        add_fenced(brokers, out, text);
+    if (fenced > 1)
+        text_add(text, " Brokers were fenced %s times", short_count(fenced).text);
+    if (fenced > 1 && moves)
+        text_add(text, ", and partitions lost their leader %s time%s", short_count(moves).text,
+                 moves == 1 ? "" : "s");
+    if (!fenced && moves > 1)
+        text_add(text, " Partitions lost their leader %s times", short_count(moves).text);
+    text_add(text, fenced > 1 || (!fenced && moves > 1) ? ". The last time: " : " ");
+    handover_text(last, true, text);
+    if (!fenced)
+        text_add(text, " These logs do not show why.");
+}
+
+void brokers_answer(const struct brokers *brokers, struct text *text)
+{
+    if (!brokers || (!brokers_have_trouble(brokers) && !shows_leaders(brokers)))
+        return;
+    begin_sentence(text);
+    state_text(brokers, text);
+    history_text(brokers, text);
+}
+
+/* ---- the page ---- */
+
+static void add_ids(const struct kafka_brokers *brokers, struct text *text)
+{
+    for (int32_t i = 0; i < brokers->count; i++)
+        text_add(text, "%s%" PRId32, i ? "," : "", brokers->ids[i]);
+}
+
+static void partition_text(const struct logs *logs, const struct logged_partition *partition,
+                           struct text *text)
+{
+    text_add(text, "%s: replicas ", partition->name);
+    add_ids(&partition->replicas, text);
+    if (!partition->has_replicas)
+        text_add(text, "%s", partition->replicas.count ? " at least" : "unknown");
+    if (partition->leader >= 0)
+        text_add(text, ", leader %" PRId32, partition->leader);
+    if (partition->isr.count > 0) {
+        text_add(text, ", in sync ");
+        add_ids(&partition->isr, text);
+    }
+    if (partition->min_isr && partition->health != HEALTH_LEADERLESS)
+        text_add(text, ", min.insync.replicas %" PRId32, partition->min_isr);
+    text_add(text, " (last line ");
+    place_text(logs, partition->at, text);
+    text_add(text, ")");
+}
+
+static void print_advice(struct doc *doc, const struct brokers *brokers)
+{
+    bool leaderless = brokers->healths[HEALTH_LEADERLESS];
+    if (leaderless)
+        text_add(doc_paragraph(doc, "  advice", TEXT_COLUMN),
+                 "Start or reconnect the replica that was last in sync: only it is sure to have "
+                 "all records. An unclean election (kafka-leader-election.sh --election-type "
+                 "unclean) can lose acknowledged records for good.");
+    else if (brokers->healths[HEALTH_UNDER_MIN_ISR])
+        text_add(doc_paragraph(doc, "  advice", TEXT_COLUMN),
+                 "Start or reconnect the replicas that are not in sync. A lower "
+                 "min.insync.replicas allows writes again, but one more fault can then lose them.");
+    if (brokers->healths[HEALTH_UNKNOWN] || !existing(brokers))
+        text_add(doc_paragraph(doc, "  fetch", TEXT_COLUMN),
+                 "%s: at level INFO only the replicas log a partition's leader and ISR.",
+                 shows_leaders(brokers) ? "state-change.log of these partitions' other replicas"
+                                        : "state-change.log of the brokers");
+    text_add(doc_command(doc, "  check", TEXT_COLUMN),
+             "kafka-topics.sh --bootstrap-server HOST:PORT --describe --%s-partitions",
+             leaderless ? "unavailable" : "under-replicated");
+}
+
+static void print_partitions(struct doc *doc, const struct brokers *brokers)
+{
+    static const char *const labels[] = {"  no leader", "  too few", "  not in sync", "  unknown"};
+    if (existing(brokers) && existing(brokers) == brokers->healths[HEALTH_WELL])
+        return;
+    doc_heading(doc, "PARTITIONS");
+    doc_print(doc, " at the end\n");
+    for (enum partition_health health = 0; health < HEALTH_WELL; health++) {
+        const struct logged_partition *partition = NULL;
+        size_t shown = min_u64(brokers->healths[health], PARTITIONS_SHOWN);
+        for (size_t i = 0; i < shown; i++) {
+            partition = next_with(brokers, health, partition);
+            partition_text(brokers->story->logs, partition,
+                           doc_paragraph(doc, i ? "" : labels[health], TEXT_COLUMN));
+        }
+        if (shown < brokers->healths[health])
+            text_add(doc_paragraph(doc, "", TEXT_COLUMN), ".. %s more; --format json has them all",
+                     short_count(brokers->healths[health] - shown).text);
+    }
+    print_advice(doc, brokers);
+}
+
+static void add_places(const struct logs *logs, const struct handover *handover, struct text *text)
+{
+    text_add(text, " (");
+    place_text(logs, handover->at, text);
+    if (handover->sign) {
+        text_add(text, ", ");
+        place_text(logs, handover->sign, text);
+    }
+    text_add(text, ")");
+}
+
+static void print_handovers(struct doc *doc, const struct brokers *brokers)
+{
+    size_t count = brokers->handover_count, first = count - min_u64(count, HANDOVERS_SHOWN);
+    struct map said = {0};
+    doc_heading(doc, "BROKERS");
+    if (first)
+        doc_print(doc, ": the last %d of %s events; --format json has them all", HANDOVERS_SHOWN,
+                  short_count(count).text);
+    doc_print(doc, "\n");
+    for (size_t i = first; i < count; i++) {
+        char label[sizeof(struct short_text) + 2];
+        snprintf(label, sizeof label, "  %s", time_of(brokers->handovers[i].at).text);
+        struct text *text = doc_paragraph(doc, label, TEXT_COLUMN);
+        handover_text(&brokers->handovers[i], false, text);
+        add_places(brokers->story->logs, &brokers->handovers[i], text);
+    }
+    for (size_t i = first; i < count; i++) {
+        struct text text = {0};
+        handover_fetch_text(brokers, &brokers->handovers[i], &text);
+        if (text.count && (*map_put(&said, name_hash(text_of(&text)), 0, 0))++ == 0)
+            text_add(doc_paragraph(doc, "  fetch", TEXT_COLUMN), "%s", text_of(&text));
+        text_close(&text);
+    }
+    map_close(&said);
+}
+
+void brokers_page(struct doc *doc, const struct brokers *brokers)
+{
+    if (!brokers || (!brokers_have_trouble(brokers) && !shows_leaders(brokers)))
+        return;
+    print_partitions(doc, brokers);
+    if (brokers->handover_count)
+        print_handovers(doc, brokers);
+}
+
+/* ---- JSON ---- */
+
+static void add_broker(cJSON *object, const char *name, int32_t broker)
+{
+    cJSON_AddItemToObject(object, name,
+                          broker < 0 ? cJSON_CreateNull() : cJSON_CreateNumber(broker));
+}
+
+static void add_brokers(cJSON *object, const char *name, const struct kafka_brokers *brokers)
+{
+    cJSON_AddItemToObject(object, name,
+                          brokers->count < 0 ? cJSON_CreateNull()
+                                             : cJSON_CreateIntArray(brokers->ids, brokers->count));
+}
+
+static void add_line(cJSON *object, const char *name, const struct logs *logs,
+                     const struct fact *fact)
+{
+    if (!fact) {
+        cJSON_AddNullToObject(object, name);
+        return;
+    }
+    cJSON *line = cJSON_AddObjectToObject(object, name);
+    struct date day = date_of(fact->low_ns);
+    struct text at = {0};
+    text_add(&at, "%04u-%02u-%02uT%sZ", (unsigned)day.year, day.month, day.day,
+             clock_text((struct instant){fact->low_ns, fact->low_ns}).text);
+    cJSON_AddStringToObject(line, "at", text_of(&at));
+    cJSON_AddStringToObject(line, "file", logs->sources[fact->source].path);
+    tree_add_count(line, "line", fact->line);
+    text_close(&at);
+}
+
+static cJSON *tree_of_handover(const struct brokers *brokers, const struct handover *handover)
+{
+    const struct logs *logs = brokers->story->logs;
+    cJSON *tree = cJSON_CreateObject();
+    struct text text = {0};
+    add_broker(tree, "broker", handover->broker);
+    add_line(tree, "began", logs, handover->at);
+    if (handover->fenced || handover->cause == HANDOVER_MOVE)
+        cJSON_AddBoolToObject(tree, "fenced", handover->fenced);
+    else
+        cJSON_AddNullToObject(tree, "fenced");
+    tree_add_text(tree, "cause", causes[handover->cause].name);
+    add_line(tree, "evidence", logs, handover->sign);
+    add_line(tree, "unfenced", logs, handover->back);
+    cJSON *takers = cJSON_AddArrayToObject(tree, "new_leaders");
+    for (size_t i = 0; i < handover->taker_count; i++) {
+        cJSON *taker = cJSON_CreateObject();
+        add_broker(taker, "broker", handover->takers[i].broker);
+        tree_add_count(taker, "partitions", handover->takers[i].count);
+        cJSON_AddItemToArray(takers, taker);
+    }
+    tree_add_count(tree, "unclean", handover->unclean);
+    handover_text(handover, true, &text);
+    tree_add_text(tree, "text", text_of(&text));
+    text_clear(&text);
+    handover_fetch_text(brokers, handover, &text);
+    tree_add_text(tree, "fetch", text.count ? text_of(&text) : NULL);
+    text_close(&text);
+    return tree;
+}
+
+void brokers_json(cJSON *object, const struct brokers *brokers)
+{
+    if (!brokers)
+        return;
+    cJSON *partitions = cJSON_AddArrayToObject(object, "partitions");
+    for (size_t i = 0; i < brokers->partition_count; i++) {
+        const struct logged_partition *partition = &brokers->partitions[i];
+        if (partition->health == HEALTH_COUNT)
+            continue;
+        cJSON *tree = cJSON_CreateObject();
+        cJSON_AddStringToObject(tree, "name", partition->name);
+        cJSON_AddStringToObject(tree, "state", health_names[partition->health]);
+        add_broker(tree, "leader", partition->leader);
+        add_brokers(tree, "isr", &partition->isr);
+        add_brokers(tree, "replicas", &partition->replicas);
+        add_broker(tree, "min_isr", partition->min_isr ? partition->min_isr : KAFKA_UNSAID);
+        cJSON_AddItemToArray(partitions, tree);
+    }
+    cJSON *handovers = cJSON_AddArrayToObject(object, "handovers");
+    for (size_t i = 0; i < brokers->handover_count; i++)
+        cJSON_AddItemToArray(handovers, tree_of_handover(brokers, &brokers->handovers[i]));
+}

@@ -1,0 +1,317 @@
+/* Rules for KRaft's controllers.
+ *
+ * Followers fetch from the leader, and campaign exactly one fetch timeout after its last answer.
+ * The leader resigns after one and a half fetch timeouts without requests from a majority. So these
+ * lines tell the time of a fault better than the random timeouts of other systems do. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/diagnose/kafka.h"
+#include "sim/analysis/diagnose/story.h"
+#include "sim/base/paths.h"
+#include "sim/cluster/logs/kafka_line.h"
+
+#define BIT(cause) (UINT32_C(1) << LOST_##cause)
+
+/* The leader answers a fetch after this time at the latest. */
+#define FETCH_WAIT_NS (500 * NS_PER_MS)
+
+/* By the line with which a node began to follow, which may be NULL. */
+static uint64_t fetch_timeout_ns(const struct fact *follows)
+{
+    enum { DEFAULT_MS = 2000, MOST_MS = 3600000 };
+    bool said = follows && follows->count && follows->count <= MOST_MS;
+    return (said ? follows->count : DEFAULT_MS) * NS_PER_MS;
+}
+
+/* ---- facts ---- */
+
+/* Until remove_dropped, a dropped fact has no kind. */
+static void drop(struct fact *fact)
+{
+    fact->kind = FACT_COUNT;
+}
+
+static void remove_dropped(struct logs *logs)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < logs->count; i++)
+        if (logs->facts[i].kind == FACT_COUNT)
+            free(logs->facts[i].text);
+        else
+            logs->facts[kept++] = logs->facts[i];
+    logs->count = kept;
+}
+
+static bool is_exception(const struct fact *fact)
+{
+    return fact->kind == FACT_DISCONNECTED && !starts_with(fact->text, "RaftManager ");
+}
+
+/* "Error connecting to node" has its reason on the next line. The reader thins out both kinds of
+ * line, so the nearest exception of the node counts, in the direction of `step`. */
+static void take_exceptions(struct logs *logs, int step)
+{
+    struct map nearest = {0};
+    for (size_t i = 0; i < logs->count; i++) {
+        struct fact *fact = &logs->facts[step > 0 ? i : logs->count - 1 - i];
+        if (is_exception(fact))
+            *map_put(&nearest, fact->node, 0, 0) = (uint64_t)(fact - logs->facts);
+        const uint64_t *at = map_find(&nearest, fact->node, 0);
+        if (!at || fact->reason != REASON_FAILED || !strstr(fact->text, "] Error connecting "))
+            continue;
+        const struct fact *exception = &logs->facts[*at];
+        if (max_u64(fact->low_ns, exception->low_ns) - min_u64(fact->low_ns, exception->low_ns) <=
+            NS_PER_S)
+            fact->reason = exception->reason;
+    }
+    map_close(&nearest);
+}
+
+/* Reads what the table of texts cannot. False: the line says nothing about a link. */
+static bool complete_link(struct fact *fact)
+{
+    uint64_t number;
+    const char *address = kafka_after(fact->text, "] Error connecting to node ");
+    if (is_exception(fact))
+        return false;
+    if (strstr(fact->text, "] Unexpected error ")) {
+        if (kafka_number(fact->text, " (id: ", &number) ||
+            kafka_number(fact->text, "sourceId=", &number))
+            fact->peer = number + 1;
+        fact->port = 0;
+        return fact->reason != REASON_OTHER;
+    }
+    if (kafka_number(address, ":", &number) && number <= UINT16_MAX)
+        fact->port = (uint16_t)number;
+    if (fact->reason == REASON_OTHER)
+        fact->reason = REASON_FAILED;
+    return fact->peer != fact->node; /* a node that starts tries its own address, too */
+}
+
+/* "Node 2 disconnected" also precedes the line about each failed attempt. Only the first of a
+ * series can be the end of an open connection. */
+static void refine_links(struct logs *logs)
+{
+    enum { SERIES_S = 15 };
+    struct map failed = {0}; /* by node and peer: when last */
+    take_exceptions(logs, -1);
+    take_exceptions(logs, 1);
+    for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
+        if (fact->kind != FACT_DISCONNECTED)
+            continue;
+        bool is_link = complete_link(fact);
+        uint64_t *last_ns = map_put(&failed, fact->node, fact->peer, 0);
+        if (is_link && fact->reason != REASON_GONE)
+            *last_ns = fact->low_ns;
+        else if (!is_link || *last_ns + SERIES_S * NS_PER_S > fact->low_ns)
+            drop(fact);
+    }
+    map_close(&failed);
+}
+
+static bool changes_state(const struct fact *fact)
+{
+    return fact->kind == FACT_FOLLOWS || fact->kind == FACT_LEADER_LOST ||
+           fact->kind == FACT_FOLLOWER || fact->kind == FACT_START;
+}
+
+/* In Kafka 4 a node whose pre-vote fails follows its old leader again, whether or not it has heard
+ * from it. It has heard from it only if it does not time out once more. */
+static void refine_returns(struct logs *logs)
+{
+    struct map followed = {0}, doubted = {0}; /* by node: the term; 1 + position of its return */
+    for (size_t i = 0; i < logs->count; i++) {
+        struct fact *fact = &logs->facts[i];
+        if (!changes_state(fact))
+            continue;
+        uint64_t *doubt = map_put(&doubted, fact->node, 0, 0);
+        uint64_t *term = map_put(&followed, fact->node, 0, 0);
+        struct fact *back = *doubt ? &logs->facts[*doubt - 1] : NULL;
+        *doubt = 0;
+        if (back && fact->kind == FACT_LEADER_LOST &&
+            fact->low_ns < back->high_ns + fetch_timeout_ns(back) + FETCH_WAIT_NS) {
+            drop(back);
+            drop(fact);
+        } else if (fact->kind == FACT_FOLLOWS && *term == fact->term) {
+            *doubt = i + 1;
+            if (!logs_cover(logs, fact->node, fact->low_ns, fact->low_ns + fetch_timeout_ns(fact)))
+                drop(fact);
+        } else if (fact->kind == FACT_FOLLOWS || fact->kind == FACT_LEADER_LOST) {
+            *term = fact->term;
+        } else if (fact->kind == FACT_START) {
+            *term = 0;
+        }
+    }
+    map_close(&followed);
+    map_close(&doubted);
+}
+
+/* A node that is only a broker fetches the metadata log, but has no part in elections. It still
+ * shows who led, and whom it cannot reach if no controller's log does. */
+static void refine_observers(struct logs *logs)
+{
+    struct map controllers = {0}, brokers = {0};
+    for (size_t i = 0; i < logs->member_count; i++)
+        if (logs->members[i].is_voter)
+            map_put(&controllers, logs->members[i].id, 0, 1);
+    for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++)
+        if (is_election(fact) || fact->kind == FACT_VOTED)
+            map_put(&controllers, fact->node, 0, 1);
+        else if (fact->kind == FACT_FOLLOWS)
+            map_put(&controllers, fact->peer, 0, 1);
+        else if (fact->kind == FACT_KAFKA && starts_with(fact->text, "Broker"))
+            map_put(&brokers, fact->node, 0, 1);
+    bool has_controller = false;
+    size_t kept = 0;
+    for (size_t i = 0; i < logs->member_count; i++) {
+        const struct member member = logs->members[i];
+        bool controller = map_find(&controllers, member.id, 0);
+        has_controller |= controller && member.has_log;
+        if (controller || member.has_log)
+            logs->members[kept++] = member;
+    }
+    logs->member_count = kept;
+    for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++)
+        if (map_find(&brokers, fact->node, 0) && !map_find(&controllers, fact->node, 0) &&
+            fact->kind != FACT_KAFKA && fact->kind != FACT_FOLLOWS && fact->kind != FACT_VOTERS &&
+            (has_controller || fact->kind != FACT_DISCONNECTED))
+            drop(fact);
+    map_close(&controllers);
+    map_close(&brokers);
+}
+
+void kraft_refine_facts(struct logs *logs)
+{
+    if (logs->format != &log_kraft || !logs->count)
+        return;
+    refine_links(logs);
+    refine_returns(logs);
+    refine_observers(logs);
+    remove_dropped(logs);
+}
+
+/* ---- losses ---- */
+
+/* The followers that timed out on a leader and did not return to it. */
+struct timeouts {
+    const struct fact *last; /* NULL: there are none */
+    uint32_t count;
+    uint64_t fetch_ns;
+};
+
+static struct timeouts find_timeouts(const struct logs *logs, const struct loss *loss)
+{
+    const struct leadership *before = loss->before;
+    struct timeouts timeouts = {.fetch_ns = fetch_timeout_ns(NULL)};
+    struct map seen = {0};
+    for (size_t i = loss->after ? loss->after->at : logs->count; i-- > before->at;) {
+        const struct fact *fact = &logs->facts[i];
+        bool follows = fact->kind == FACT_FOLLOWS && fact->term == before->term;
+        bool lost = fact->kind == FACT_LEADER_LOST && fact->old == before->leader;
+        if (follows)
+            timeouts.fetch_ns = fetch_timeout_ns(fact);
+        if (!(follows || lost) || fact->node == before->leader || map_find(&seen, fact->node, 0))
+            continue;
+        map_put(&seen, fact->node, 0, 1);
+        timeouts.count += lost;
+        if (lost && !timeouts.last)
+            timeouts.last = fact;
+    }
+    map_close(&seen);
+    return timeouts;
+}
+
+/* The leader's first line that shows it no longer leads, or NULL. */
+static const struct fact *find_own_end(const struct logs *logs, const struct leadership *before)
+{
+    const struct search search = {.kinds = KIND(STOPPED) | KIND(START) | KIND(QUORUM_LOST) |
+                                           KIND(FOLLOWER) | KIND(FOLLOWS),
+                                  .node = before->leader,
+                                  .from = before->at + 1,
+                                  .to = logs->count};
+    const struct fact *fact = search_first(logs, &search);
+    while (fact && (fact->kind == FACT_FOLLOWER || fact->kind == FACT_FOLLOWS) &&
+           fact->term <= before->term)
+        fact = search_next(logs, &search, fact);
+    return fact;
+}
+
+static void set_cause(const struct logs *logs, struct loss *loss, uint32_t possible,
+                      const struct fact *one, const struct fact *other)
+{
+    loss->possible = possible;
+    loss->sure = (possible & (possible - 1)) == 0;
+    loss->evidence[0] = (size_t)(one - logs->facts);
+    loss->evidence[1] = (size_t)(other - logs->facts);
+    loss->evidence_count = 2;
+}
+
+/* The leader had its quorum until it learned of a later epoch. */
+static void explain_deposal(const struct story *story, struct loss *loss, const struct fact *told)
+{
+    const struct logs *logs = story->logs;
+    const struct search campaigns = {.kinds = KIND(CANDIDATE),
+                                     .above_term = told->term - 1,
+                                     .from = loss->before->at,
+                                     .to = (size_t)(told - logs->facts)};
+    const struct fact *rival = search_first(logs, &campaigns);
+    if (!rival)
+        return;
+    loss->low_ns = told->low_ns;
+    loss->high_ns = told->high_ns;
+    loss->rival = rival->node;
+    set_cause(logs, loss, BIT(REJOIN), rival, told);
+    for (size_t i = 0; i < logs->member_count; i++)
+        loss->sure &= !logs->members[i].is_voter || logs->members[i].has_log;
+}
+
+/* A leader that runs resigns on time. One that was blocked resigns when it wakes up, and then finds
+ * its successor at once. */
+static void explain_resignation(const struct logs *logs, struct loss *loss,
+                                const struct fact *resigned, const struct timeouts *timeouts)
+{
+    const struct search follows = {
+        .kinds = KIND(FOLLOWS) | KIND(START), .node = resigned->node, .to = logs->count};
+    const struct fact *next = search_next(logs, &follows, resigned);
+    bool at_once = next && next->low_ns < resigned->high_ns + FETCH_WAIT_NS;
+    bool late = resigned->low_ns > loss->high_ns + timeouts->fetch_ns / 2 * 3 + NS_PER_S;
+    uint32_t possible = late ? BIT(PAUSE) | BIT(DISK) : BIT(ISOLATE);
+    if (late != at_once)
+        possible = BIT(PAUSE) | BIT(DISK) | BIT(ISOLATE);
+    set_cause(logs, loss, possible, resigned, timeouts->last);
+}
+
+/* It won while another node's campaign for a later epoch had begun. */
+static void explain_overlap(const struct story *story, struct loss *loss)
+{
+    const struct logs *logs = story->logs;
+    const struct fact *won = &logs->facts[loss->before->at];
+    if (loss->low_ns >= won->low_ns || won->kind != FACT_LEADER)
+        return;
+    loss->low_ns = won->low_ns;
+    loss->high_ns = max_u64(loss->high_ns, won->high_ns);
+}
+
+void kraft_refine_loss(const struct story *story, struct loss *loss)
+{
+    const struct logs *logs = story->logs;
+    if (logs->format != &log_kraft || !loss->before || !loss->before->leader ||
+        (loss->sure && loss->possible != BIT(ISOLATE) && loss->possible != BIT(QUORUM)))
+        return;
+    const struct timeouts timeouts = find_timeouts(logs, loss);
+    const struct fact *own = find_own_end(logs, loss->before);
+    const struct fact *elected = loss->after ? &logs->facts[loss->after->at] : NULL;
+    bool resigned = own && own->kind == FACT_QUORUM_LOST;
+    bool had_quorum = story->voters > timeouts.count + story->voters / 2;
+    if (own && own->kind == FACT_FOLLOWER && (!elected || own < elected) && had_quorum) {
+        explain_deposal(story, loss, own);
+    } else if (timeouts.last && loss_cause(loss) != LOST_EXIT &&
+               timeouts.last->low_ns > timeouts.fetch_ns) {
+        loss->low_ns = timeouts.last->low_ns - timeouts.fetch_ns;
+        loss->high_ns = timeouts.last->high_ns - timeouts.fetch_ns + FETCH_WAIT_NS;
+        if (resigned && elected && elected->low_ns < own->high_ns + 4 * timeouts.fetch_ns)
+            explain_resignation(logs, loss, own, &timeouts);
+    }
+    explain_overlap(story, loss);
+}
