@@ -29,7 +29,7 @@ static struct short_text time_of(const struct fact *fact)
     return clock_text(instant_of(fact));
 }
 
-static size_t existing(const struct brokers *brokers)
+static size_t existing(const struct logged_brokers *brokers)
 {
     return brokers->partition_count - brokers->healths[HEALTH_COUNT];
 }
@@ -53,7 +53,7 @@ static bool has_open_cause(const struct handover *handover)
 }
 
 /* Does any broker's log tell of partitions? A controller's does only at level DEBUG. */
-static bool shows_leaders(const struct brokers *brokers)
+static bool shows_leaders(const struct logged_brokers *brokers)
 {
     for (size_t i = 0; i < brokers->handover_count; i++)
         if (brokers->handovers[i].led)
@@ -62,13 +62,13 @@ static bool shows_leaders(const struct brokers *brokers)
            brokers->healths[HEALTH_UNKNOWN] + brokers->healths[HEALTH_LEADERLESS];
 }
 
-static bool lacks_controller(const struct brokers *brokers)
+static bool lacks_controller(const struct logged_brokers *brokers)
 {
     const struct story *story = brokers->story;
     return story->loss_count && !story->losses[story->loss_count - 1].after;
 }
 
-bool brokers_have_trouble(const struct brokers *brokers)
+bool brokers_have_trouble(const struct logged_brokers *brokers)
 {
     for (size_t i = 0; brokers && i < brokers->handover_count; i++)
         if (brokers->handovers[i].cause != HANDOVER_MOVE)
@@ -77,7 +77,7 @@ bool brokers_have_trouble(const struct brokers *brokers)
            existing(brokers) > brokers->healths[HEALTH_WELL] + brokers->healths[HEALTH_UNKNOWN];
 }
 
-bool brokers_are_open(const struct brokers *brokers)
+bool brokers_are_open(const struct logged_brokers *brokers)
 {
     for (size_t i = 0; brokers && i < brokers->handover_count; i++)
         if (has_open_cause(&brokers->handovers[i]))
@@ -125,20 +125,21 @@ static void add_takers(const struct handover *handover, struct text *text)
 static void handover_text(const struct handover *handover, bool dated, struct text *text)
 {
     const char *sentence = causes[handover->cause].sentence;
+    bool stopped = handover->cause == HANDOVER_STOP && !handover->timed_out;
     if (handover->broker == KAFKA_NOBODY) {
         text_add(text, "After a time without a leader, ");
         add_takers(handover, text);
         text_add(text, ".");
     } else {
         text_add(text, "Broker %" PRId32 " %s", handover->broker,
-                 !handover->fenced                                          ? "lost its leadership"
-                 : handover->cause == HANDOVER_STOP && !handover->timed_out ? "was shut down"
-                                                                            : "was fenced");
+                 stopped            ? "was shut down"
+                 : handover->fenced ? "was fenced"
+                                    : "lost its leadership");
         if (dated)
-            text_add(text, " at %s", time_of(handover->at).text);
+            text_add(text, " %s %s", handover->fenced ? "at" : "by", time_of(handover->at).text);
         if (handover->timed_out)
             text_add(text, " when its session timed out");
-        if (sentence && (handover->cause != HANDOVER_STOP || handover->timed_out))
+        if (sentence && !stopped)
             text_add(text, ". It %s", sentence);
         text_add(text, handover->led ? "; " : ".");
     }
@@ -146,7 +147,7 @@ static void handover_text(const struct handover *handover, bool dated, struct te
         add_takers(handover, text);
         text_add(text, ".");
     } else if (handover->changed > 0) {
-        text_add(text, " The leader or ISR of %s partition%s changed; no line shows a new leader.",
+        text_add(text, " The leader or ISR of %s partition%s changed.",
                  short_count((uint64_t)handover->changed).text, handover->changed == 1 ? "" : "s");
     }
     if (handover->unclean)
@@ -161,14 +162,14 @@ static void handover_text(const struct handover *handover, bool dated, struct te
 }
 
 /* Which log would show the cause. */
-static void handover_fetch_text(const struct brokers *brokers, const struct handover *handover,
-                                struct text *text)
+static void handover_fetch_text(const struct logged_brokers *brokers,
+                                const struct handover *handover, struct text *text)
 {
     const struct story *story = brokers->story;
     uint64_t at_ns = handover->at->low_ns, active = active_controller(story, at_ns);
     if (!has_open_cause(handover))
         return;
-    if (!handover->fenced) {
+    if (!handover->timed_out) {
         text_add(text, "controller.log of the active controller");
         if (active)
             text_add(text, ", node %" PRIu64, active - 1);
@@ -189,7 +190,7 @@ static void handover_fetch_text(const struct brokers *brokers, const struct hand
 
 /* ---- the answer ---- */
 
-static const struct logged_partition *next_with(const struct brokers *brokers,
+static const struct logged_partition *next_with(const struct logged_brokers *brokers,
                                                 enum partition_health health,
                                                 const struct logged_partition *after)
 {
@@ -200,7 +201,7 @@ static const struct logged_partition *next_with(const struct brokers *brokers,
 }
 
 /* "orders-0 has", "7 of 50 partitions have" */
-static void add_subject(const struct brokers *brokers, enum partition_health health,
+static void add_subject(const struct logged_brokers *brokers, enum partition_health health,
                         struct text *text)
 {
     if (brokers->healths[health] == 1)
@@ -210,7 +211,7 @@ static void add_subject(const struct brokers *brokers, enum partition_health hea
                  short_count(existing(brokers)).text);
 }
 
-static void state_text(const struct brokers *brokers, struct text *text)
+static void state_text(const struct logged_brokers *brokers, struct text *text)
 {
     static const char *const lacks[] = {
         [HEALTH_LEADERLESS] = "no leader",
@@ -231,6 +232,11 @@ static void state_text(const struct brokers *brokers, struct text *text)
                        "logs cannot show that all have a leader.");
         return;
     }
+    if (count == 0 && brokers->story->logs->forgotten_ns) {
+        text_add(text, "The partitions in the later lines are well, but these logs have too many "
+                       "lines to keep those of all partitions.");
+        return;
+    }
     text_add(text, "At the end ");
     if (count == 0 && existing(brokers) == 1)
         text_add(text,
@@ -246,7 +252,10 @@ static void state_text(const struct brokers *brokers, struct text *text)
         add_subject(brokers, health, text);
         text_add(text, " %s", lacks[health]);
     }
-    text_add(text, ".");
+    text_add(text, brokers->has_decisions
+                       ? "."
+                       : ", unless a broker was fenced after its last line: controller.log of the "
+                         "active controller would show that.");
 }
 
 static bool is_out(const struct handover *handover)
@@ -254,7 +263,7 @@ static bool is_out(const struct handover *handover)
     return handover->fenced && !handover->back;
 }
 
-static void add_fenced(const struct brokers *brokers, size_t count, struct text *text)
+static void add_fenced(const struct logged_brokers *brokers, size_t count, struct text *text)
 {
     size_t position = 0, shown = min_u64(count, NAMES_SHOWN);
     text_add(text, count == 1 ? " Broker " : " Brokers ");
@@ -267,7 +276,7 @@ static void add_fenced(const struct brokers *brokers, size_t count, struct text 
     text_add(text, " %s still fenced.", count == 1 ? "is" : "are");
 }
 
-static void history_text(const struct brokers *brokers, struct text *text)
+static void history_text(const struct logged_brokers *brokers, struct text *text)
 {
     size_t fenced = 0, out = 0, moves = 0;
     const struct handover *last = NULL;
@@ -275,8 +284,9 @@ static void history_text(const struct brokers *brokers, struct text *text)
         const struct handover *handover = &brokers->handovers[i];
         fenced += handover->fenced;
         out += is_out(handover);
-        moves += handover->led && handover->broker != KAFKA_NOBODY;
-        if (handover->fenced || (!fenced && has_open_cause(handover)))
+        moves += handover->led && handover->broker >= 0 && handover->cause != HANDOVER_MOVE;
+        if (handover->fenced ||
+            (!fenced && handover->cause != HANDOVER_MOVE && handover->broker >= 0))
             last = handover;
     }
     if (!last)
@@ -286,17 +296,17 @@ static void history_text(const struct brokers *brokers, struct text *text)
     if (fenced > 1)
         text_add(text, " Brokers were fenced %s times", short_count(fenced).text);
     if (fenced > 1 && moves)
-        text_add(text, ", and partitions lost their leader %s time%s", short_count(moves).text,
-                 moves == 1 ? "" : "s");
+        text_add(text, ", and partitions lost their leader %s%s",
+                 moves == 1 ? "once" : short_count(moves).text, moves == 1 ? "" : " times");
     if (!fenced && moves > 1)
         text_add(text, " Partitions lost their leader %s times", short_count(moves).text);
     text_add(text, fenced > 1 || (!fenced && moves > 1) ? ". The last time: " : " ");
     handover_text(last, true, text);
-    if (!fenced)
+    if (last->cause == HANDOVER_UNKNOWN)
         text_add(text, " These logs do not show why.");
 }
 
-void brokers_answer(const struct brokers *brokers, struct text *text)
+void brokers_answer(const struct logged_brokers *brokers, struct text *text)
 {
     if (!brokers || (!brokers_have_trouble(brokers) && !shows_leaders(brokers)))
         return;
@@ -333,7 +343,7 @@ static void partition_text(const struct logs *logs, const struct logged_partitio
     text_add(text, ")");
 }
 
-static void print_advice(struct doc *doc, const struct brokers *brokers)
+static void print_advice(struct doc *doc, const struct logged_brokers *brokers)
 {
     bool leaderless = brokers->healths[HEALTH_LEADERLESS];
     if (leaderless)
@@ -355,7 +365,7 @@ static void print_advice(struct doc *doc, const struct brokers *brokers)
              leaderless ? "unavailable" : "under-replicated");
 }
 
-static void print_partitions(struct doc *doc, const struct brokers *brokers)
+static void print_partitions(struct doc *doc, const struct logged_brokers *brokers)
 {
     static const char *const labels[] = {"  no leader", "  too few", "  not in sync", "  unknown"};
     if (existing(brokers) && existing(brokers) == brokers->healths[HEALTH_WELL])
@@ -388,7 +398,7 @@ static void add_places(const struct logs *logs, const struct handover *handover,
     text_add(text, ")");
 }
 
-static void print_handovers(struct doc *doc, const struct brokers *brokers)
+static void print_handovers(struct doc *doc, const struct logged_brokers *brokers)
 {
     size_t count = brokers->handover_count, first = count - min_u64(count, HANDOVERS_SHOWN);
     struct map said = {0};
@@ -414,7 +424,7 @@ static void print_handovers(struct doc *doc, const struct brokers *brokers)
     map_close(&said);
 }
 
-void brokers_page(struct doc *doc, const struct brokers *brokers)
+void brokers_page(struct doc *doc, const struct logged_brokers *brokers)
 {
     if (!brokers || (!brokers_have_trouble(brokers) && !shows_leaders(brokers)))
         return;
@@ -456,7 +466,8 @@ static void add_line(cJSON *object, const char *name, const struct logs *logs,
     text_close(&at);
 }
 
-static cJSON *tree_of_handover(const struct brokers *brokers, const struct handover *handover)
+static cJSON *tree_of_handover(const struct logged_brokers *brokers,
+                               const struct handover *handover)
 {
     const struct logs *logs = brokers->story->logs;
     cJSON *tree = cJSON_CreateObject();
@@ -487,7 +498,7 @@ static cJSON *tree_of_handover(const struct brokers *brokers, const struct hando
     return tree;
 }
 
-void brokers_json(cJSON *object, const struct brokers *brokers)
+void brokers_json(cJSON *object, const struct logged_brokers *brokers)
 {
     if (!brokers)
         return;

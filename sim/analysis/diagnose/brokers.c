@@ -11,15 +11,16 @@
 
 /* What is known of a broker up to the line that is being read. */
 struct broker {
-    size_t latest;  /* 1 + position of its latest fencing; 0: none */
-    size_t current; /* the same: the fencing that lines about partitions have reached */
-    size_t moves;   /* the same: its latest handover without a fencing */
+    size_t latest;      /* 1 + position of its latest fencing; 0: none */
+    size_t current;     /* the same: the fencing that lines about partitions have reached */
+    size_t moves;       /* the same: its latest handover without a fencing */
+    size_t unexplained; /* the same, until the broker itself logs something */
     bool out;
     const struct fact *started, *stopped, *disk_failed, *heartbeat_failed; /* since it was back */
 };
 
 struct reading {
-    struct brokers *brokers;
+    struct logged_brokers *brokers;
     const struct logs *logs;
     struct broker *items;
     size_t count, room;
@@ -28,6 +29,7 @@ struct reading {
     struct map topic_ids;  /* by partition and id: it was seen; by 0 and id: the topic is removed */
     struct map min_isrs;   /* by topic; 0 is the cluster's default */
     struct map starts;     /* by controller: when it last started */
+    struct map deciders;   /* the controllers of which there are decisions or records */
     int32_t static_min_isr;
     uint64_t witness; /* the standby whose lines stand in for the active controller's */
     uint64_t decider; /* the controller that logged the latest decision */
@@ -50,7 +52,7 @@ static struct handover *handover_at(const struct reading *reading, size_t number
     return number ? &reading->brokers->handovers[number - 1] : NULL;
 }
 
-static size_t add_handover(struct brokers *brokers, int32_t broker, const struct fact *fact)
+static size_t add_handover(struct logged_brokers *brokers, int32_t broker, const struct fact *fact)
 {
     brokers->handovers = make_room(brokers->handovers, &brokers->handover_room,
                                    brokers->handover_count + 1, sizeof *brokers->handovers);
@@ -138,9 +140,9 @@ static void fence(struct reading *reading, const struct fact *fact, const struct
         find_cause(broker, handover);
 }
 
-static bool has_own_log(const struct logs *logs, int32_t broker, uint64_t from_ns, uint64_t to_ns)
+static void forget_signs(struct broker *broker)
 {
-    return logs_cover(logs, member_of_broker(broker), from_ns, to_ns);
+    broker->started = broker->stopped = broker->disk_failed = broker->heartbeat_failed = NULL;
 }
 
 static void unfence(struct reading *reading, const struct fact *fact, int32_t id)
@@ -148,7 +150,7 @@ static void unfence(struct reading *reading, const struct fact *fact, int32_t id
     struct broker *broker = broker_of(reading, id);
     struct handover *handover = broker->out ? handover_at(reading, broker->latest) : NULL;
     broker->out = false;
-    broker->started = broker->stopped = broker->disk_failed = broker->heartbeat_failed = NULL;
+    forget_signs(broker);
     if (!handover)
         return;
     handover->back = fact;
@@ -156,7 +158,8 @@ static void unfence(struct reading *reading, const struct fact *fact, int32_t id
         return;
     if (handover->registered)
         handover->cause = HANDOVER_RESTARTED;
-    else if (has_own_log(reading->logs, id, handover->at->low_ns - NEAR_NS, handover->at->low_ns))
+    else if (logs_cover(reading->logs, member_of_broker(id), handover->at->low_ns - NEAR_NS,
+                        handover->at->low_ns))
         handover->cause = HANDOVER_PAUSE;
     else
         handover->cause = HANDOVER_SURVIVED;
@@ -199,7 +202,8 @@ static void take_record(struct reading *reading, const struct fact *fact,
     uint64_t active = active_controller(reading->brokers->story, fact->low_ns);
     const uint64_t *started_ns = map_find(&reading->starts, fact->node, 0);
     active = active ? active : reading->decider;
-    if (active && logs_cover(logs, active, fact->low_ns - NEAR_NS, fact->low_ns - NEAR_NS))
+    if (map_find(&reading->deciders, active, 0) &&
+        logs_cover(logs, active, fact->low_ns - NEAR_NS, fact->low_ns - NEAR_NS))
         return;
     if (!reading->witness || !logs_cover(logs, reading->witness, fact->low_ns, fact->low_ns))
         reading->witness = fact->node;
@@ -210,10 +214,22 @@ static void take_record(struct reading *reading, const struct fact *fact,
         fence(reading, fact, line);
 }
 
-static void take_own_line(struct reading *reading, const struct fact *fact, enum kafka_event event)
+static bool is_own_line(enum kafka_event event)
 {
-    struct broker *broker = broker_of(reading, (int32_t)(fact->node - 1));
-    struct handover *handover = broker->out ? handover_at(reading, broker->latest) : NULL;
+    return event >= KAFKA_STARTS && event <= KAFKA_DISK_FAILED;
+}
+
+static struct broker *writer_of(struct reading *reading, const struct fact *fact)
+{
+    return broker_of(reading, (int32_t)(fact->node - 1));
+}
+
+/* `lost`: 1 + position of the handover that a start would explain, or 0. */
+static void take_own_line(struct reading *reading, const struct fact *fact, enum kafka_event event,
+                          size_t lost)
+{
+    struct broker *broker = writer_of(reading, fact);
+    struct handover *handover = handover_at(reading, lost);
     if (event == KAFKA_STOPS)
         broker->stopped = fact;
     if (event == KAFKA_DISK_FAILED)
@@ -233,14 +249,17 @@ static void take_own_line(struct reading *reading, const struct fact *fact, enum
 static void read_broker_line(struct reading *reading, const struct fact *fact)
 {
     const struct kafka_line line = line_of(fact);
+    if (line.event >= KAFKA_SESSION_ENDED && line.event <= KAFKA_TOPIC_REMOVED)
+        map_put(&reading->deciders, fact->node, 0, 1);
     if (fact->kind == FACT_START && fact->count)
         *map_put(&reading->starts, fact->node, 0, 0) = fact->low_ns;
     if (line.event >= KAFKA_SESSION_ENDED && line.event <= KAFKA_PARTITIONS_CHANGE)
         take_decision(reading, fact, &line);
     else if (line.event >= KAFKA_FENCED && line.event <= KAFKA_SHUTTING_DOWN)
         take_record(reading, fact, &line);
-    else if (line.event >= KAFKA_STARTS && line.event <= KAFKA_DISK_FAILED)
-        take_own_line(reading, fact, line.event);
+    else if (is_own_line(line.event))
+        take_own_line(reading, fact, line.event,
+                      writer_of(reading, fact)->out ? writer_of(reading, fact)->latest : 0);
 }
 
 /* ---- partitions ---- */
@@ -265,7 +284,7 @@ static void forget_state(struct logged_partition *partition)
 /* NULL: the line is about an earlier topic of the same name. */
 static struct logged_partition *partition_of(struct reading *reading, const struct kafka_line *line)
 {
-    struct brokers *brokers = reading->brokers;
+    struct logged_brokers *brokers = reading->brokers;
     uint64_t *number = map_put(&reading->partitions, hash_of(line->name, line->name_size), 0, 0);
     if (!*number) {
         struct text name = {0};
@@ -306,6 +325,15 @@ static void see_replica(struct logged_partition *partition, int32_t id)
         replicas->ids[replicas->count++] = id;
 }
 
+/* Would these logs show a fencing just before that time? A controller's server.log does not. */
+static bool shows_decisions(const struct reading *reading, uint64_t at_ns)
+{
+    uint64_t active = active_controller(reading->brokers->story, at_ns);
+    active = active ? active : reading->decider;
+    return map_find(&reading->deciders, active, 0) &&
+           logs_cover(reading->logs, active, at_ns - NEAR_NS, at_ns);
+}
+
 /* The fencing during which the line was written, or else a handover for such lines. */
 static struct handover *handover_for(struct reading *reading, int32_t from, const struct fact *fact)
 {
@@ -317,10 +345,16 @@ static struct handover *handover_for(struct reading *reading, int32_t from, cons
     if (fencing && fencing->at->low_ns < fact->low_ns + NEAR_NS &&
         (!fencing->back || fact->low_ns < fencing->back->high_ns + NEAR_NS))
         return fencing;
-    const struct handover *moves = handover_at(reading, broker->moves);
-    if (!moves || moves->last->high_ns + NEAR_NS < fact->low_ns)
-        broker->moves = add_handover(reading->brokers, from, fact);
-    return handover_at(reading, broker->moves);
+    struct handover *moves = handover_at(reading, broker->moves);
+    if (moves && moves->last->high_ns + NEAR_NS >= fact->low_ns)
+        return moves;
+    broker->unexplained = broker->moves = add_handover(reading->brokers, from, fact);
+    moves = handover_at(reading, broker->moves);
+    if (from >= 0 && shows_decisions(reading, fact->low_ns))
+        moves->cause = HANDOVER_MOVE;
+    else
+        find_cause(broker, moves);
+    return moves;
 }
 
 static void add_move(struct handover *handover, const struct fact *fact, int32_t to,
@@ -350,7 +384,7 @@ static void take_leader(struct reading *reading, struct logged_partition *partit
     if (from != KAFKA_UNSAID && from != line->leader) {
         struct handover *handover = handover_for(reading, from, fact);
         add_move(handover, fact, line->leader, partition->name);
-        handover->unclean += line->unclean && line->leader >= 0;
+        partition->moved = (size_t)(handover - reading->brokers->handovers) + 1;
     }
     partition->leader = line->leader;
     partition->leader_epoch = line->leader_epoch;
@@ -376,6 +410,10 @@ static void take_state(struct reading *reading, const struct fact *fact,
         take_leader(reading, partition, fact, line);
     else if (line->event == KAFKA_ISR_UPDATED && partition->leader == KAFKA_UNSAID)
         partition->leader = line->leader;
+    if (line->unclean && line->leader >= 0 && partition->moved) {
+        handover_at(reading, partition->moved)->unclean++;
+        partition->moved = 0;
+    }
     partition->under_min_isr |= line->under_min_isr;
     if (line->isr.count != KAFKA_UNSAID)
         partition->isr = line->isr;
@@ -400,6 +438,12 @@ static void read_partition_line(struct reading *reading, const struct fact *fact
         map_put(&reading->topic_ids, 0, line.topic_id, 1);
     else if (line.event != KAFKA_TOPIC_REMOVED && line.name)
         take_state(reading, fact, &line);
+    else if (is_own_line(line.event))
+        take_own_line(reading, fact, line.event, writer_of(reading, fact)->unexplained);
+    if (line.event == KAFKA_LEADS)
+        forget_signs(writer_of(reading, fact));
+    if (line.event >= KAFKA_STARTS && line.event <= KAFKA_ISR_UPDATED)
+        writer_of(reading, fact)->unexplained = 0;
 }
 
 /* ---- the end ---- */
@@ -471,17 +515,12 @@ static void end_handover(struct reading *reading, struct handover *handover)
 {
     const struct logs *logs = reading->logs;
     uint64_t at_ns = handover->at->low_ns, member = member_of_broker(handover->broker);
-    uint64_t active = active_controller(reading->brokers->story, at_ns);
     const struct search own = {.kinds = UINT64_C(1) << FACT_KAFKA,
                                .node = member,
                                .to = (size_t)(handover->at - logs->facts)};
-    active = active ? active : reading->decider;
     if (handover->cause != HANDOVER_UNKNOWN || handover->broker == KAFKA_NOBODY)
         return;
-    if (!handover->fenced && active && logs_cover(logs, active, at_ns - NEAR_NS, at_ns) &&
-        reading->decider)
-        handover->cause = HANDOVER_MOVE;
-    else if (handover->registered)
+    if (handover->registered)
         handover->cause = HANDOVER_RESTARTED;
     else if (handover->fenced && !handover->back && search_first(logs, &own) &&
              !logs_cover(logs, member, at_ns, at_ns))
@@ -511,7 +550,7 @@ static int by_name(const void *a, const void *b)
 
 static void end_reading(struct reading *reading)
 {
-    struct brokers *brokers = reading->brokers;
+    struct logged_brokers *brokers = reading->brokers;
     for (size_t i = 0; i < brokers->partition_count; i++) {
         struct logged_partition *partition = &brokers->partitions[i];
         bool exists = partition->at && !map_find(&reading->topic_ids, 0, partition->topic_id);
@@ -519,6 +558,8 @@ static void end_reading(struct reading *reading)
         partition->health = exists ? judge_partition(reading, partition) : HEALTH_COUNT;
         brokers->healths[partition->health]++;
     }
+    uint64_t active = active_controller(brokers->story, UINT64_MAX);
+    brokers->has_decisions = map_find(&reading->deciders, active ? active : reading->decider, 0);
     size_t kept = 0;
     for (size_t i = 0; i < brokers->handover_count; i++) {
         struct handover handover = brokers->handovers[i];
@@ -536,12 +577,12 @@ static void end_reading(struct reading *reading)
         qsort(brokers->partitions, brokers->partition_count, sizeof *brokers->partitions, by_name);
 }
 
-struct brokers *brokers_open(const struct story *story)
+struct logged_brokers *brokers_open(const struct story *story)
 {
     const struct logs *logs = story->logs;
     if (logs->format != &log_kraft)
         return NULL;
-    struct brokers *brokers = allocate(1, sizeof *brokers);
+    struct logged_brokers *brokers = allocate(1, sizeof *brokers);
     struct reading reading = {.brokers = brokers, .logs = logs};
     size_t count = logs->count;
     while (count > 0 && logs->until.grain_ns && logs->facts[count - 1].low_ns > logs->until.at_ns)
@@ -550,6 +591,8 @@ struct brokers *brokers_open(const struct story *story)
     /* Fencings first: by its own clock, a broker may lead before the controller has decided. */
     for (size_t i = 0; i < count; i++)
         read_broker_line(&reading, &logs->facts[i]);
+    for (size_t i = 0; i < reading.count; i++)
+        forget_signs(&reading.items[i]);
     for (size_t i = 0; i < count; i++)
         read_partition_line(&reading, &logs->facts[i]);
     end_reading(&reading);
@@ -559,13 +602,14 @@ struct brokers *brokers_open(const struct story *story)
     map_close(&reading.topic_ids);
     map_close(&reading.min_isrs);
     map_close(&reading.starts);
+    map_close(&reading.deciders);
     if (brokers->handover_count || brokers->partition_count > brokers->healths[HEALTH_COUNT])
         return brokers;
     brokers_close(brokers);
     return NULL;
 }
 
-void brokers_close(struct brokers *brokers)
+void brokers_close(struct logged_brokers *brokers)
 {
     if (!brokers)
         return;

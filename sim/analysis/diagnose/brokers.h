@@ -14,13 +14,13 @@
     X(EXIT, "exit", "crashed or was killed")                                                       \
     X(STOP, "stop", "was shut down")                                                               \
     X(ISOLATE, "isolate", "ran but could not reach the active controller")                         \
-    X(PAUSE, "pause", "was probably paused or overloaded: it logged no failed heartbeat")          \
+    X(PAUSE, "pause", "logged no failed heartbeat, so it was probably paused or overloaded")       \
     X(DISK, "disk", "lost a log directory to a disk error")                                        \
     X(REQUEST, "request", "asked to be fenced")                                                    \
     X(MOVE, "move", "was not fenced, so this was a preferred election or a reassignment")          \
     X(RESTARTED, NULL, "was restarted, after a crash or while it hung or was cut off")             \
-    X(SURVIVED, NULL, "was paused or cut off: the same process came back")                         \
-    X(SILENT, NULL, "logged nothing more: it crashed, was killed or hangs")                        \
+    X(SURVIVED, NULL, "came back without a restart, so it was paused or cut off")                  \
+    X(SILENT, NULL, "logged nothing more, so it crashed, was killed or hangs")                     \
     X(UNKNOWN, NULL, NULL)
 
 #define X(id, name, sentence) HANDOVER_##id,
@@ -68,18 +68,20 @@ struct logged_partition {
     const struct fact *at;    /* the first line of its latest state */
     int32_t leader, leader_epoch, partition_epoch, min_isr;
     struct kafka_brokers isr, replicas;
+    size_t moved;      /* while lines are read: 1 + position of its handover, until found unclean */
     bool has_replicas; /* else `replicas` holds only those that were seen */
     bool under_min_isr;
     enum partition_health health; /* HEALTH_COUNT: it does not exist at the end */
 };
 
-struct brokers {
+struct logged_brokers {
     const struct story *story;
     struct handover *handovers; /* by time, within --since and --until */
     size_t handover_count, handover_room;
     struct logged_partition *partitions; /* by name, once all lines are read */
     size_t partition_count, partition_room;
     size_t healths[HEALTH_COUNT + 1];
+    bool has_decisions; /* of the controller that is active at the end */
 };
 
 /* Facts number Kafka's nodes from 1. */

@@ -9,7 +9,7 @@
 #include "sim/cluster/logs/logs.h"
 #include "sim/show/document.h"
 
-struct brokers;
+struct logged_brokers;
 struct loss;
 struct story;
 
@@ -20,20 +20,20 @@ void kraft_refine_facts(struct logs *logs);
 void kraft_refine_loss(const struct story *story, struct loss *loss);
 
 /* After the rest of the story is known. NULL: no line tells of a broker or a partition. */
-struct brokers *brokers_open(const struct story *story);
-void brokers_close(struct brokers *brokers);
+struct logged_brokers *brokers_open(const struct story *story);
+void brokers_close(struct logged_brokers *brokers);
 
 /* Was a broker fenced, or is a partition in trouble? Then brokers_answer belongs before a sentence
  * that says that the controllers are well. */
-bool brokers_have_trouble(const struct brokers *brokers);
+bool brokers_have_trouble(const struct logged_brokers *brokers);
 /* Would another log tell more? */
-bool brokers_are_open(const struct brokers *brokers);
+bool brokers_are_open(const struct logged_brokers *brokers);
 /* Adds the state of the partitions at the end and what happened to brokers, in a few sentences. A
  * blank comes first if `text` is not empty. */
-void brokers_answer(const struct brokers *brokers, struct text *text);
+void brokers_answer(const struct logged_brokers *brokers, struct text *text);
 /* The sections PARTITIONS and BROKERS. */
-void brokers_page(struct doc *doc, const struct brokers *brokers);
+void brokers_page(struct doc *doc, const struct logged_brokers *brokers);
 /* Adds "partitions" and "handovers" to the object. */
-void brokers_json(cJSON *object, const struct brokers *brokers);
+void brokers_json(cJSON *object, const struct logged_brokers *brokers);
 
 #endif

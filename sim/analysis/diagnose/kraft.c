@@ -45,7 +45,7 @@ static void remove_dropped(struct logs *logs)
 
 static bool is_exception(const struct fact *fact)
 {
-    return fact->kind == FACT_DISCONNECTED && !starts_with(fact->text, "RaftManager ");
+    return fact->kind == FACT_DISCONNECTED && !starts_with(fact->text, "[RaftManager ");
 }
 
 /* "Error connecting to node" has its reason on the next line. The reader thins out both kinds of
@@ -93,21 +93,27 @@ static bool complete_link(struct fact *fact)
  * series can be the end of an open connection. */
 static void refine_links(struct logs *logs)
 {
-    enum { SERIES_S = 15 };
-    struct map failed = {0}; /* by node and peer: when last */
+    const uint64_t series_ns = 15 * NS_PER_S;
+    struct map failed = {0}, closed = {0}; /* by node and peer: when last */
     take_exceptions(logs, -1);
     take_exceptions(logs, 1);
     for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
         if (fact->kind != FACT_DISCONNECTED)
             continue;
         bool is_link = complete_link(fact);
-        uint64_t *last_ns = map_put(&failed, fact->node, fact->peer, 0);
-        if (is_link && fact->reason != REASON_GONE)
-            *last_ns = fact->low_ns;
-        else if (!is_link || *last_ns + SERIES_S * NS_PER_S > fact->low_ns)
+        uint64_t failed_ns = *map_put(&failed, fact->node, fact->peer, 0);
+        bool is_closed = fact->reason == REASON_GONE;
+        bool repeats =
+            is_closed && *map_put(&closed, fact->node, fact->peer, 0) + series_ns > fact->low_ns;
+        if (is_link)
+            *map_put(is_closed ? &closed : &failed, fact->node, fact->peer, 0) = fact->low_ns;
+        if (!is_link || (is_closed && failed_ns + series_ns > fact->low_ns))
             drop(fact);
+        else if (repeats)
+            fact->reason = REASON_FAILED;
     }
     map_close(&failed);
+    map_close(&closed);
 }
 
 static bool changes_state(const struct fact *fact)
@@ -266,24 +272,72 @@ static void explain_deposal(const struct story *story, struct loss *loss, const 
         loss->sure &= !logs->members[i].is_voter || logs->members[i].has_log;
 }
 
+static bool found_leader_at_once(const struct logs *logs, const struct fact *resigned)
+{
+    const struct search follows = {
+        .kinds = KIND(FOLLOWS), .node = resigned->node, .to = logs->count};
+    const struct fact *next = search_next(logs, &follows, resigned);
+    return next && next->low_ns < resigned->high_ns + FETCH_WAIT_NS;
+}
+
 /* A leader that runs resigns on time. One that was blocked resigns when it wakes up, and then finds
  * its successor at once. */
 static void explain_resignation(const struct logs *logs, struct loss *loss,
                                 const struct fact *resigned, const struct timeouts *timeouts)
 {
-    const struct search follows = {
-        .kinds = KIND(FOLLOWS) | KIND(START), .node = resigned->node, .to = logs->count};
-    const struct fact *next = search_next(logs, &follows, resigned);
-    bool at_once = next && next->low_ns < resigned->high_ns + FETCH_WAIT_NS;
+
     bool late = resigned->low_ns > loss->high_ns + timeouts->fetch_ns / 2 * 3 + NS_PER_S;
     uint32_t possible = late ? BIT(PAUSE) | BIT(DISK) : BIT(ISOLATE);
-    if (late != at_once)
+    if (late != found_leader_at_once(logs, resigned))
         possible = BIT(PAUSE) | BIT(DISK) | BIT(ISOLATE);
     set_cause(logs, loss, possible, resigned, timeouts->last);
 }
 
-/* It won while another node's campaign for a later epoch had begun. */
-static void explain_overlap(const struct story *story, struct loss *loss)
+/* No follower's log shows a timeout, so they may not have run. A cut network swallows attempts to
+ * connect, whereas a machine without the process rejects them at once. */
+static void explain_lone_resignation(const struct story *story, struct loss *loss,
+                                     const struct fact *resigned, uint64_t fetch_ns)
+{
+    const struct logs *logs = story->logs;
+    const struct search links = {.kinds = KIND(DISCONNECTED),
+                                 .node = resigned->node,
+                                 .from = loss->before->at,
+                                 .to = search_end(logs, resigned->high_ns + 2 * fetch_ns)};
+    if (found_leader_at_once(logs, resigned) || resigned->low_ns < 2 * fetch_ns + FETCH_WAIT_NS)
+        return;
+    loss->low_ns = resigned->low_ns - fetch_ns / 2 * 3 - FETCH_WAIT_NS;
+    loss->high_ns = resigned->high_ns - fetch_ns / 2 * 3 + FETCH_WAIT_NS;
+    struct map rejected = {0};
+    const struct fact *first = NULL;
+    for (const struct fact *fact = search_first(logs, &links); fact;
+         fact = search_next(logs, &links, fact))
+        if (fact->low_ns >= loss->low_ns && fact->reason == REASON_FAILED) {
+            first = first ? first : fact;
+            map_put(&rejected, fact->peer, 0, 1);
+        }
+    if (first && rejected.count + story->voters / 2 >= story->voters && !loss->sure) {
+        set_cause(logs, loss, BIT(QUORUM), resigned, first);
+        loss->sure = false;
+    }
+    map_close(&rejected);
+}
+
+/* A node that is a broker too leads the quorum until its partitions have moved. */
+static void time_shutdown(const struct logs *logs, struct loss *loss)
+{
+    const struct search resigns = {.kinds = KIND(LEADER_LOST),
+                                   .node = loss->before->leader,
+                                   .from = loss->before->at,
+                                   .to = loss->after ? loss->after->at : logs->count};
+    const struct fact *resigned = search_first(logs, &resigns);
+    if (resigned && resigned->low_ns > loss->high_ns + FETCH_WAIT_NS) {
+        loss->low_ns = resigned->low_ns;
+        loss->high_ns = resigned->high_ns;
+    }
+}
+
+/* A leader is not lost before it has won, although the next campaign may have begun by then. */
+static void keep_after_win(const struct story *story, struct loss *loss)
 {
     const struct logs *logs = story->logs;
     const struct fact *won = &logs->facts[loss->before->at];
@@ -296,8 +350,11 @@ static void explain_overlap(const struct story *story, struct loss *loss)
 void kraft_refine_loss(const struct story *story, struct loss *loss)
 {
     const struct logs *logs = story->logs;
-    if (logs->format != &log_kraft || !loss->before || !loss->before->leader ||
-        (loss->sure && loss->possible != BIT(ISOLATE) && loss->possible != BIT(QUORUM)))
+    if (logs->format != &log_kraft || !loss->before || !loss->before->leader)
+        return;
+    if (loss_cause(loss) == LOST_STOP)
+        time_shutdown(logs, loss);
+    if (loss->sure && loss_cause(loss) != LOST_ISOLATE && loss_cause(loss) != LOST_QUORUM)
         return;
     const struct timeouts timeouts = find_timeouts(logs, loss);
     const struct fact *own = find_own_end(logs, loss->before);
@@ -312,6 +369,12 @@ void kraft_refine_loss(const struct story *story, struct loss *loss)
         loss->high_ns = timeouts.last->high_ns - timeouts.fetch_ns + FETCH_WAIT_NS;
         if (resigned && elected && elected->low_ns < own->high_ns + 4 * timeouts.fetch_ns)
             explain_resignation(logs, loss, own, &timeouts);
+        if (own && own->kind == FACT_START && elected) {
+            set_cause(logs, loss, BIT(EXIT), timeouts.last, own);
+            loss->sure = false; /* it may have hung before it was killed */
+        }
+    } else if (resigned && !timeouts.last) {
+        explain_lone_resignation(story, loss, own, timeouts.fetch_ns);
     }
-    explain_overlap(story, loss);
+    keep_after_win(story, loss);
 }

@@ -3,7 +3,7 @@
 
 #define TO "={node}] Completed transition to "
 /* A broker has other clients, which log the same words about other connections. */
-#define RAFT "RaftManager id={node}] "
+#define RAFT "[RaftManager id={node}] "
 #define BROKER "Broker id={node}] "
 
 /* Of two keys the second counts: Kafka 4 has "leaderId" only where it is no plain number. */
