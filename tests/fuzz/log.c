@@ -53,7 +53,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct log_reader *reader = log_reader_new(&logs);
     bool read = log_reader_read(reader, inputs[0].path, &error) &&
                 (middle == size || log_reader_read(reader, inputs[1].path, &error));
-    log_reader_end(reader);
+    read = log_reader_end(reader, &error) && read;
     if (read)
         explain(&logs);
     else

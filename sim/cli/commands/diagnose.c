@@ -43,7 +43,9 @@ static const struct usage usage = {
     .operands = "LOG...",
     .help = "Reads the logs of a real cluster and says why it elected a new leader: what happened "
             "to the old one, which lines show it, and what would have helped. Give the logs of all "
-            "members if you can. They may be packed by gzip; - is standard input.",
+            "members if you can. A LOG may be a file, a folder, an archive or an export of a log "
+            "store; - is "
+            "standard input.",
     .examples = "example: raftsim diagnose m1.log m2.log m3.log\n"
                 "         journalctl -u etcd -o short-iso-precise | raftsim diagnose -\n"
                 "Exit status: 0 explained, 6 a cause is open, 2 no log that raftsim can read.\n",
@@ -61,6 +63,27 @@ static void print_scenario(const char *program, const char *path, const char *to
     text_add(command, "%s explain ", program);
     text_shell(command, path);
     doc_write(&doc, stdout);
+}
+
+/* What was left out. With JSON it goes to standard error. */
+static void print_skipped(const struct logs *logs, FILE *out)
+{
+    enum { NAMED_MAX = 10 };
+    struct doc doc = doc_terminal();
+    for (size_t i = 0; i < logs->skipped_count && i < NAMED_MAX; i++) {
+        struct text *text = doc_paragraph(&doc, i ? "" : "\nskipped", 11);
+        text_escape(text, logs->skipped[i].path);
+        text_add(text, ": %s", logs->skipped[i].why);
+    }
+    if (logs->skipped_count > NAMED_MAX)
+        text_add(doc_paragraph(&doc, "", 11), "and %s more",
+                 short_count(logs->skipped_count - NAMED_MAX).text);
+    if (logs->unowned_count)
+        text_add(doc_paragraph(&doc, "\nleft out", 11),
+                 "%s line%s whose member is unknown. Give one file for each member, or lines that "
+                 "begin with its name.",
+                 short_count(logs->unowned_count).text, logs->unowned_count == 1 ? "" : "s");
+    doc_write(&doc, out);
 }
 
 static void print_page(const char *path)
@@ -125,6 +148,7 @@ static int explain_logs(const struct diagnose_flags *given, char **argv, struct 
         const struct diagnosis diagnosis = {&story, terminal_columns(), terminal_has_colours(),
                                             stdout};
         (given->json ? diagnose_json : diagnose_page)(&diagnosis);
+        print_skipped(logs, given->json ? stderr : stdout);
         if (given->scenario && !given->json)
             print_scenario(argv[0], given->scenario, text_of(&told));
         if (given->page && !given->json)
@@ -149,7 +173,7 @@ static int command(int argc, char **argv)
     bool read = true;
     for (int i = operands; read && i < argc; i++)
         read = log_reader_read(reader, argv[i], &error);
-    log_reader_end(reader);
+    read = log_reader_end(reader, read ? &error : &(struct error){""}) && read;
     if (!read) {
         fprintf(stderr, "raftsim diagnose: %s\n", error.text);
         logs_close(&logs);

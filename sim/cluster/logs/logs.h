@@ -11,12 +11,20 @@ enum { NAME_SIZE = 64 };
 
 /* The lines of one member in one file. A file of `docker compose logs` has several. */
 struct source {
-    char *path, *label; /* label: what the lines of this member begin with, such as "etcd-0" */
+    char *path;
+    char *label, *unit; /* by the envelope, such as the pod "etcd-0" and its container; or "" */
     uint32_t file;
-    uint64_t node;              /* 0: no line names it */
-    uint64_t first_ns, last_ns; /* what the file covers, on the member's own clock */
+    uint64_t node;
+    uint64_t first_ns, last_ns; /* of its first and last line, on its own clock */
     int64_t ahead_ns;           /* of the clock that all logs share */
     bool has_year;
+    bool is_nameless; /* no line gives the member's id, so `node` is made up */
+    bool is_mixed;    /* while reading: its lines may be those of several members */
+};
+
+/* A file that is of no use. */
+struct skipped {
+    char *path, *why;
 };
 
 /* What is known of a member, from its own log or another's. */
@@ -24,6 +32,7 @@ struct member {
     uint64_t id;
     char name[NAME_SIZE];    /* "" if only the id is known */
     char address[NAME_SIZE]; /* or "" */
+    struct short_text shown; /* see member_name */
     bool has_log;
     bool is_voter; /* at the end of the logs */
 };
@@ -49,7 +58,12 @@ struct logs {
     size_t source_count, source_room;
     struct member *members;
     size_t member_count, member_room;
-    size_t file_count;
+    struct voter_list *lists; /* see collect.c */
+    size_t list_count, list_room;
+    size_t file_count; /* without those that were skipped */
+    struct skipped *skipped;
+    size_t skipped_count, skipped_room;
+    size_t unowned_count; /* facts that were left out because their member is unknown */
     size_t group_count; /* Raft groups in the logs; only the one with the most elections is kept */
     uint64_t group;
     uint64_t forgotten_ns; /* facts before this time were too many to keep; 0: none */
@@ -60,13 +74,14 @@ struct logs {
     bool has_zone; /* times are UTC; else in the zone of the logs, whatever that is */
 };
 
-/* Reads a log, plain or packed by gzip; "-" is standard input. False: `error` says why it is of no
- * use. */
+/* Reads a file, a folder or an archive; "-" is standard input. False: it cannot be opened, or is
+ * past a limit. */
 struct log_reader;
 struct log_reader *log_reader_new(struct logs *logs);
 bool log_reader_read(struct log_reader *reader, const char *path, struct error *error);
-/* After the last file: says whose lines are whose. */
-void log_reader_end(struct log_reader *reader);
+/* After the last file: says whose lines are whose, and frees the reader. False: no file was of use.
+ */
+bool log_reader_end(struct log_reader *reader, struct error *error);
 
 /* Puts the facts of all logs in one order, on one clock. */
 void logs_order(struct logs *logs);

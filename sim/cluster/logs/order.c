@@ -22,25 +22,32 @@ static uint64_t *tie(struct map *map, enum tie kind, const uint64_t key[3], bool
                    key[2] << 3 | (uint64_t)kind << 1 | prevote, NONE);
 }
 
-static void note(uint64_t *first, size_t position)
+/* The earliest counts: a member that restarts logs its term again, perhaps in another file. */
+static void note(uint64_t *first, const struct fact *facts, size_t position)
 {
-    if (*first == NONE)
+    if (*first == NONE || (facts[position].source != facts[*first].source &&
+                           facts[position].at_ns < facts[*first].at_ns))
         *first = position;
 }
 
 /* Remembers what this fact may cause. */
-static void note_cause(struct map *map, const struct fact *fact, size_t position)
+static void note_cause(struct map *map, const struct logs *logs, size_t position)
 {
+    const struct fact *facts = logs->facts, *fact = &facts[position];
     uint64_t key[] = {fact->node, fact->peer, fact->term};
     if (fact->kind == FACT_ASKED)
-        note(tie(map, TIE_ASKED, key, fact->prevote), position);
+        note(tie(map, TIE_ASKED, key, fact->prevote), facts, position);
     if (fact->kind == FACT_VOTED || fact->kind == FACT_REJECTED)
-        note(tie(map, TIE_ANSWERED, key, fact->prevote), position);
+        note(tie(map, TIE_ANSWERED, key, fact->prevote), facts, position);
     key[1] = 0;
     if (fact->kind == FACT_LEADER)
-        note(tie(map, TIE_ELECTED, key, false), position);
-    if (fact->kind == FACT_LEADER || fact->kind == FACT_CANDIDATE || fact->kind == FACT_FOLLOWER)
-        note(tie(map, TIE_IN_TERM, key, false), position);
+        note(tie(map, TIE_ELECTED, key, false), facts, position);
+    /* A process that starts has been in its term since before; that log may be missing. */
+    bool starts =
+        position + 1 < logs->count && fact[1].kind == FACT_START && fact[1].source == fact->source;
+    if (fact->kind == FACT_LEADER || fact->kind == FACT_CANDIDATE ||
+        (fact->kind == FACT_FOLLOWER && !starts))
+        note(tie(map, TIE_IN_TERM, key, false), facts, position);
 }
 
 /* The fact without which this one could not have been logged, or NONE. */
@@ -75,7 +82,7 @@ static size_t *find_causes(const struct logs *logs)
     struct map map = {0};
     size_t *causes = allocate(logs->count + 1, sizeof *causes);
     for (size_t i = 0; i < logs->count; i++)
-        note_cause(&map, &logs->facts[i], i);
+        note_cause(&map, logs, i);
     for (size_t i = 0; i < logs->count; i++) {
         causes[i] = cause_of(&map, &logs->facts[i]);
         if (causes[i] != NONE && logs->facts[causes[i]].source == logs->facts[i].source)

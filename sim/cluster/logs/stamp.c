@@ -67,7 +67,7 @@ static void take_fraction(const char **at, struct stamp *stamp)
 static void take_zone(const char **at, struct stamp *stamp)
 {
     const char *zone = *at + (**at == ' ');
-    stamp->has_zone = **at == 'Z';
+    stamp->has_zone = take_one_of(at, "Z");
     uint32_t hours, minutes;
     bool east = *zone == '+';
     if (*zone != '+' && *zone != '-')
@@ -113,41 +113,93 @@ static bool take_dated(const char **at, struct stamp *stamp)
     return take_time(at, days_of(year, month, day), stamp);
 }
 
+/* "Nov ": 11. 0: no month. */
+static uint32_t month_at(const char *at)
+{
+    static const char months[] = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec ";
+    for (size_t i = 0; i < 12; i++)
+        if (*at == months[4 * i] && strncmp(at, months + 4 * i, 4) == 0)
+            return (uint32_t)i + 1;
+    return 0;
+}
+
 /* "Nov 01 09:39:33.055", "Dec  7 20:24:08". */
 static bool take_syslog(const char **at, const struct date *latest, struct stamp *stamp)
 {
-    static const char months[] = "JanFebMarAprMayJunJulAugSepOctNovDec";
-    uint32_t month = 0, day;
-    while (month < 12 && strncmp(*at, months + 3 * (size_t)month, 3) != 0)
-        month++;
-    if (month == 12 || (*at)[3] != ' ')
+    uint32_t month = month_at(*at), day;
+    if (!month || !(*at)[4])
         return false;
-    month++;
     *at += 4;
     bool one_digit = **at == ' ' || (*at)[1] == ' ';
     *at += **at == ' ';
     if (!take_digits(at, one_digit ? 1 : 2, &day) || !take_one_of(at, " ") || day < 1 || day > 31)
         return false;
-    bool later = month > latest->month || (month == latest->month && day > latest->day);
+    /* A zone east of Greenwich may be a day ahead. */
+    bool later =
+        days_of(latest->year, month, day) > days_of(latest->year, latest->month, latest->day) + 1;
     stamp->has_year = false;
     return take_time(at, days_of(latest->year - later, month, day), stamp);
+}
+
+/* Seconds since 1970, with a fraction or with 3, 6 or 9 more digits. */
+static bool take_count(const char **at, struct stamp *stamp)
+{
+    size_t digits = strspn(*at, "0123456789");
+    uint64_t count = 0, worth = NS_PER_S;
+    if (digits < 10 || digits > 19 || digits % 3 != 1 || **at < '1' || **at > '3')
+        return false;
+    for (size_t i = 0; i < digits; i++) {
+        count = count * 10 + (uint64_t)(*(*at)++ - '0');
+        worth /= i < 10 ? 1 : 10;
+    }
+    *stamp = (struct stamp){count * worth, worth, true, true};
+    if (digits == 10)
+        take_fraction(at, stamp);
+    return true;
 }
 
 /* "ts":1639772648.123 or "ts":"2026-..": the value stands after the key. */
 static bool take_value(const char *at, struct stamp *stamp)
 {
-    if (*at == '"') {
-        at++;
-        return take_dated(&at, stamp);
-    }
-    uint64_t seconds = 0;
-    const char *begin = at;
-    while (*at >= '0' && *at <= '9' && at - begin < 11)
-        seconds = seconds * 10 + (uint64_t)(*at++ - '0');
-    if (at - begin != 10)
+    at += *at == ' ';
+    at += *at == '"';
+    const char *again = at;
+    return take_dated(&at, stamp) || take_count(&again, stamp);
+}
+
+bool stamp_take(const char **at, const struct date *latest, struct stamp *stamp)
+{
+    const char *dated = *at, *count = *at, *syslog = *at;
+    const char *end = take_dated(&dated, stamp)             ? dated
+                      : take_count(&count, stamp)           ? count
+                      : take_syslog(&syslog, latest, stamp) ? syslog
+                                                            : NULL;
+    *at = end ? end : *at;
+    return end != NULL;
+}
+
+/* Kibana's "May 12, 2026 @ 07:40:00.000". */
+static bool take_kibana(const char *at, struct stamp *stamp)
+{
+    uint32_t month = month_at(at), day, year;
+    if (!month)
         return false;
-    *stamp = (struct stamp){.at_ns = seconds * NS_PER_S, .has_year = true, .has_zone = true};
-    take_fraction(&at, stamp);
+    at += 4;
+    if (!*at || !take_digits(&at, at[1] == ',' ? 1 : 2, &day) || !take_one_of(&at, ",") ||
+        !take_one_of(&at, " ") || !take_digits(&at, 4, &year) || strncmp(at, " @ ", 3) != 0 ||
+        year < 1970 || year > 2500 || day < 1 || day > 31)
+        return false;
+    at += 3;
+    stamp->has_year = true;
+    return take_time(&at, days_of(year, month, day), stamp);
+}
+
+bool stamp_of_field(const char *value, struct stamp *stamp)
+{
+    struct stamp found;
+    if (!take_value(value, &found) && !take_kibana(value, &found))
+        return false;
+    *stamp = found;
     return true;
 }
 
@@ -175,11 +227,6 @@ bool stamp_find(const char *line, const struct date *latest, struct stamp *stamp
         }
         at = is_one ? end : at + 1;
     }
-    /* Docker's own stamp, at the end of its line, is more precise than a whole second. */
-    struct stamp outer;
-    if (found && stamp->grain_ns == NS_PER_S && find_value(line, "\"time\":", &outer) &&
-        outer.at_ns / NS_PER_S == stamp->at_ns / NS_PER_S)
-        *stamp = outer;
     return found || find_value(line, "\"time\":", stamp);
 }
 

@@ -1,0 +1,12 @@
+/* The second stage of reading logs: what journals, container runtimes and collectors put around a
+ * program's line. docs/log-formats.md lists the forms. */
+#ifndef SIM_CLUSTER_LOGS_ENVELOPE_H
+#define SIM_CLUSTER_LOGS_ENVELOPE_H
+
+#include "sim/cluster/logs/entry.h"
+
+/* Takes colours and all envelopes off the entry's line, and keeps their origin and time. `today`
+ * dates the times that have no year. False: the line is JSON, but no record; it may hold some. */
+bool envelope_open(struct entry *entry, const struct date *today);
+
+#endif

@@ -1,0 +1,360 @@
+#include "sim/cluster/logs/owner.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/map.h"
+#include "sim/base/quantity.h"
+#include "sim/cluster/logs/collect.h"
+#include "sim/cluster/logs/members.h"
+
+uint32_t sources_add(struct logs *logs, const struct source *source)
+{
+    struct source copy = *source;
+    copy.path = copy_text(source->path);
+    copy.label = copy_text(source->label);
+    copy.unit = copy_text(source->unit);
+    logs->sources =
+        make_room(logs->sources, &logs->source_room, logs->source_count + 1, sizeof copy);
+    logs->sources[logs->source_count] = copy;
+    return (uint32_t)logs->source_count++;
+}
+
+void sources_free(struct source *sources, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        free(sources[i].path);
+        free(sources[i].label);
+        free(sources[i].unit);
+    }
+    free(sources);
+}
+
+/* What the facts of a stretch say of its writers. */
+struct writers {
+    uint64_t first, last; /* nodes; 0: no fact names one */
+    bool several;
+    bool has_election;
+    uint64_t place; /* a hash of its label, or else of its file's stem */
+};
+
+static uint64_t place_of(const struct source *source)
+{
+    struct text place = {0};
+    if (*source->label)
+        text_add(&place, "|%s", source->label);
+    else
+        text_add(&place, "%.*s|%s", (int)log_stem_size(source->path), source->path, source->unit);
+    uint64_t hash = name_hash(text_of(&place));
+    text_close(&place);
+    return hash;
+}
+
+/* A stretch in which a member comes back after another is mixed. */
+static struct writers *find_writers(struct logs *logs)
+{
+    struct writers *all = allocate(logs->source_count + 1, sizeof *all);
+    struct map seen = {0};
+    for (size_t i = 0; i < logs->source_count; i++)
+        all[i].place = place_of(&logs->sources[i]);
+    for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
+        struct writers *writers = &all[fact->source];
+        writers->has_election |= is_election(fact) || fact->kind == FACT_FOLLOWS ||
+                                 fact->kind == FACT_FOLLOWER || fact->kind == FACT_START;
+        if (!fact->node || fact->node == writers->last)
+            continue;
+        logs->sources[fact->source].is_mixed |=
+            (*map_put(&seen, fact->source, fact->node, 0))++ > 0;
+        writers->several = writers->last != 0;
+        writers->first = writers->first ? writers->first : fact->node;
+        writers->last = fact->node;
+    }
+    map_close(&seen);
+    for (size_t i = 0; i < logs->source_count; i++) {
+        struct source *source = &logs->sources[i];
+        source->is_mixed &= all[i].several || !*source->label;
+        source->node = all[i].several ? 0 : all[i].first;
+    }
+    return all;
+}
+
+/* ---- stretches that name no member ---- */
+
+static bool overlap(const struct source *one, const struct source *other)
+{
+    return one->first_ns + NS_PER_S < other->last_ns && other->first_ns + NS_PER_S < one->last_ns;
+}
+
+/* Rotated files, and the units of one host, are of one member. 0: it is not known which. */
+static uint64_t node_of_place(const struct logs *logs, const struct writers *all, size_t stretch)
+{
+    const struct source *source = &logs->sources[stretch];
+    uint64_t node = 0;
+    for (size_t i = 0; i < logs->source_count; i++) {
+        const struct source *other = &logs->sources[i];
+        if (all[i].place != all[stretch].place || (!other->node && !all[i].several))
+            continue;
+        bool is_rival = *source->label ? all[stretch].has_election && all[i].has_election &&
+                                             strcmp(source->unit, other->unit) != 0
+                                       : true;
+        if (all[i].several || (node && node != other->node) || (is_rival && overlap(source, other)))
+            return 0;
+        node = other->node;
+    }
+    return node;
+}
+
+static bool is_alone(const struct logs *logs, const struct writers *all, size_t stretch)
+{
+    for (size_t i = 0; i < logs->source_count; i++)
+        if (i != stretch && all[i].place == all[stretch].place && logs->sources[i].node)
+            return false;
+    return true;
+}
+
+static bool is_any_named(const struct logs *logs, const struct writers *all)
+{
+    for (size_t i = 0; i < logs->source_count; i++)
+        if (all[i].first || all[i].has_election)
+            return true;
+    return false;
+}
+
+/* A log of elections that never gives its own id is a member with an id that is made up. A few
+ * stray lines beside other logs are not: they may be of a member that is known already. */
+static void adopt_stretches(struct logs *logs, const struct writers *all)
+{
+    bool any_named = is_any_named(logs, all);
+    for (int pass = 0; pass < 2; pass++)
+        for (size_t i = 0; i < logs->source_count; i++) {
+            struct source *source = &logs->sources[i];
+            if (all[i].first || source->is_mixed || all[i].has_election != (pass == 0))
+                continue;
+            source->node = node_of_place(logs, all, i);
+            bool is_own =
+                all[i].has_election ||
+                (is_alone(logs, all, i) && (!any_named || *source->label || logs->file_count > 1));
+            if (!source->node && is_own)
+                source->node = all[i].place + (is_alone(logs, all, i) ? 0 : i);
+            source->is_nameless = source->node && !logs_member(logs, source->node);
+        }
+}
+
+static bool has_log(const struct logs *logs, uint64_t node)
+{
+    for (size_t i = 0; i < logs->source_count; i++)
+        if (logs->sources[i].node == node)
+            return true;
+    return false;
+}
+
+/* Only the facts that a member never logs about itself. */
+static bool is_about_another(const struct fact *fact)
+{
+    return fact->kind == FACT_DISCONNECTED || fact->kind == FACT_CONNECTED ||
+           fact->kind == FACT_FOLLOWS || fact->kind == FACT_HIGHER_TERM ||
+           fact->kind == FACT_REJECTED || fact->kind == FACT_IGNORED ||
+           fact->kind == FACT_HEARTBEAT_LATE || fact->kind == FACT_LEADER_LOST;
+}
+
+/* `peers`: (writer, member) where the writer has that member as a peer. */
+static bool may_be(const struct logs *logs, const struct map *peers, uint64_t writer, uint64_t id)
+{
+    return id && !map_find(peers, writer, id) && !has_log(logs, id);
+}
+
+/* The one voter that is neither a peer of the writer nor has another log. */
+static uint64_t voter_left(const struct logs *logs, const struct map *peers, uint64_t writer)
+{
+    uint64_t left = 0;
+    bool has_peers = false;
+    for (const struct member *one = logs->members; one < logs->members + logs->member_count;
+         one++) {
+        has_peers |= one->is_voter && map_find(peers, writer, one->id);
+        if (!one->is_voter || !may_be(logs, peers, writer, one->id))
+            continue;
+        if (left)
+            return 0;
+        left = one->id;
+    }
+    return has_peers ? left : 0;
+}
+
+/* Whom the others first name as their leader after the writer's first win, if no log shows that the
+ * writer had stepped down or that another had won by then. */
+static uint64_t leader_named(const struct logs *logs, uint64_t writer)
+{
+    const struct fact *end = logs->facts + logs->count, *won = NULL, *named = NULL;
+    for (const struct fact *fact = logs->facts; fact < end; fact++)
+        if (fact->kind == FACT_LEADER && logs->sources[fact->source].node == writer &&
+            (!won || fact->at_ns < won->at_ns))
+            won = fact;
+    uint64_t until_ns = UINT64_MAX;
+    for (const struct fact *fact = logs->facts; won && fact < end; fact++) {
+        bool is_own = logs->sources[fact->source].node == writer;
+        if (fact->at_ns <= won->at_ns)
+            continue;
+        if (fact->kind == FACT_LEADER ||
+            (is_own && (fact->kind == FACT_FOLLOWS || fact->kind == FACT_LEADER_LOST)))
+            until_ns = min_u64(until_ns, fact->at_ns);
+        /* A timeout just after the win is still about the leader before. */
+        bool names = fact->kind == FACT_FOLLOWS ||
+                     (fact->kind == FACT_LEADER_LOST && fact->at_ns > won->at_ns + NS_PER_S);
+        if (names && !is_own && (!named || fact->at_ns < named->at_ns))
+            named = fact;
+    }
+    return !named || named->at_ns >= until_ns ? 0
+           : named->kind == FACT_FOLLOWS      ? named->peer
+                                              : named->old;
+}
+
+/* hclog's JSON never gives a server's own address, but the other lines may leave only one. */
+static void identify_writers(struct logs *logs)
+{
+    enum { SOURCES_MAX = 100 };
+    struct map peers = {0};
+    if (logs->source_count > SOURCES_MAX)
+        return;
+    for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++)
+        if (logs->sources[fact->source].is_nameless && is_about_another(fact))
+            map_put(&peers, logs->sources[fact->source].node, fact->peer ? fact->peer : fact->old,
+                    0);
+    for (bool found = true; found;) {
+        found = false;
+        for (size_t i = 0; i < logs->source_count; i++) {
+            uint64_t writer = logs->sources[i].node, id = 0;
+            if (logs->sources[i].is_nameless && !(id = voter_left(logs, &peers, writer)))
+                id = leader_named(logs, writer);
+            if (!may_be(logs, &peers, writer, id))
+                continue;
+            found = true;
+            for (struct source *same = logs->sources; same < logs->sources + logs->source_count;
+                 same++)
+                if (same->node == writer) {
+                    same->node = id;
+                    same->is_nameless = false;
+                }
+        }
+    }
+    map_close(&peers);
+}
+
+/* ---- lines that name no member ---- */
+
+/* In a stretch of several members, one after the other, a line is of the member before and after
+ * it. Between two members it is known only from the line on with which a process starts. */
+static void give_lines(struct logs *logs, const struct writers *all)
+{
+    uint64_t *latest = allocate(logs->source_count + 1, sizeof *latest);
+    uint64_t *next = allocate(logs->count + 1, sizeof *next);
+    for (size_t i = logs->count; i-- > 0;) {
+        const struct fact *fact = &logs->facts[i];
+        next[i] = latest[fact->source] = fact->node ? fact->node : latest[fact->source];
+    }
+    for (size_t i = 0; i < logs->count; i++) {
+        struct fact *fact = &logs->facts[i];
+        const struct source *source = &logs->sources[fact->source];
+        uint64_t *before = &latest[fact->source];
+        if (fact->node || (fact->kind == FACT_NAME && next[i]))
+            *before = next[i];
+        if (!fact->node && !source->is_mixed)
+            fact->node = !all[fact->source].several       ? source->node
+                         : !next[i] || next[i] == *before ? *before
+                                                          : 0;
+        if (!fact->node) {
+            logs->unowned_count++;
+            fact_drop(fact);
+        }
+    }
+    free(latest);
+    free(next);
+    collect_sweep(logs);
+}
+
+/* ---- one source for each member and file ---- */
+
+struct placed {
+    uint64_t node, first_ns; /* of its source */
+    uint64_t at_ns;          /* never less than that of the line before */
+    const struct fact *fact;
+};
+
+static int by_place(const void *a, const void *b)
+{
+    const struct placed *one = a, *other = b;
+    int order = compare_numbers(&one->node, &other->node);
+    order = order ? order : compare_numbers(&one->first_ns, &other->first_ns);
+    if (!order && one->fact->source != other->fact->source)
+        return one->fact->source < other->fact->source ? -1 : 1;
+    order = order ? order : compare_numbers(&one->at_ns, &other->at_ns);
+    return order ? order : (one->fact > other->fact) - (one->fact < other->fact);
+}
+
+/* A stretch's first and last line count for a member only if they are known to be its own. */
+static void join_stretches(struct logs *logs, const struct writers *all, struct placed *placed)
+{
+    struct source *stretches = logs->sources;
+    size_t stretch_count = logs->source_count;
+    uint64_t *latest_ns = allocate(stretch_count + 1, sizeof *latest_ns);
+    struct map sources = {0};
+    logs->sources = NULL;
+    logs->source_count = logs->source_room = 0;
+    for (size_t i = 0; i < logs->count; i++) {
+        struct fact *fact = &logs->facts[i];
+        const struct writers *writers = &all[fact->source];
+        struct source own = stretches[fact->source];
+        if (own.is_mixed || (writers->several && fact->node != writers->first))
+            own.first_ns = fact->at_ns;
+        if (own.is_mixed || (writers->several && fact->node != writers->last))
+            own.last_ns = fact->at_ns;
+        own.node = fact->node;
+        latest_ns[fact->source] = max_u64(latest_ns[fact->source], fact->at_ns);
+        placed[i] = (struct placed){fact->node, 0, latest_ns[fact->source], fact};
+        uint64_t *position = map_put(&sources, own.file, own.node, logs->source_count);
+        fact->source =
+            *position == logs->source_count ? sources_add(logs, &own) : (uint32_t)*position;
+        struct source *source = &logs->sources[fact->source];
+        source->first_ns = min_u64(source->first_ns, own.first_ns);
+        source->last_ns = max_u64(source->last_ns, own.last_ns);
+    }
+    map_close(&sources);
+    free(latest_ns);
+    sources_free(stretches, stretch_count);
+}
+
+/* Sorts facts and sources by member and time, so that ties never depend on the order of files. */
+static void sort_facts(struct logs *logs, struct placed *placed)
+{
+    struct source *sources = allocate(logs->source_count + 1, sizeof *sources);
+    struct fact *facts = allocate(logs->count + 1, sizeof *facts);
+    uint32_t count = 0;
+    for (size_t i = 0; i < logs->count; i++)
+        placed[i].first_ns = logs->sources[placed[i].fact->source].first_ns;
+    qsort(placed, logs->count, sizeof *placed, by_place);
+    for (size_t i = 0; i < logs->count; i++) {
+        facts[i] = *placed[i].fact;
+        if (i == 0 || facts[i].source != placed[i - 1].fact->source)
+            sources[count++] = logs->sources[facts[i].source];
+        facts[i].source = count - 1;
+    }
+    must(count == logs->source_count);
+    free(logs->sources);
+    free(logs->facts);
+    logs->sources = sources;
+    logs->source_room = logs->source_count + 1;
+    logs->facts = facts;
+    logs->room = logs->count + 1;
+}
+
+void owners_find(struct logs *logs)
+{
+    struct writers *all = find_writers(logs);
+    adopt_stretches(logs, all);
+    identify_writers(logs);
+    give_lines(logs, all);
+    struct placed *placed = allocate(logs->count + 1, sizeof *placed);
+    join_stretches(logs, all, placed);
+    sort_facts(logs, placed);
+    free(placed);
+    free(all);
+}
