@@ -13,6 +13,7 @@ enum { ADVICE_SEEDS = 200 };
 struct diagnose_flags {
     const char *scenario, *page;
     struct stamp since, until;
+    uint64_t advice_seeds;
     bool json;
 };
 
@@ -33,6 +34,8 @@ static const struct flag flags[] = {
     {"scenario", "FILE",
      "also write a scenario that behaves like the cluster, to try other settings on it", take_text,
      offsetof(struct diagnose_flags, scenario)},
+    {"advice-seeds", "N", "simulate each piece of advice on N seeds (default: 200)", take_count,
+     offsetof(struct diagnose_flags, advice_seeds)},
     {"format", "NAME", "text (the default) or json", take_json,
      offsetof(struct diagnose_flags, json)},
     {0},
@@ -135,7 +138,7 @@ static int explain_logs(const struct diagnose_flags *given, char **argv, struct 
     struct error error;
     logs_order(logs);
     story_open(&story, logs);
-    diagnose_advise(&story, ADVICE_SEEDS);
+    diagnose_advise(&story, (uint32_t)min_u64(given->advice_seeds, UINT32_MAX));
     int status = verdict_status(diagnosis_is_open(&story) ? VERDICT_UNDECIDED : VERDICT_PASS);
     bool refused = !has_lines(&story) &&
                    !refuse(&error, "no line about elections between --since and --until");
@@ -162,7 +165,7 @@ static int explain_logs(const struct diagnose_flags *given, char **argv, struct 
 
 static int command(int argc, char **argv)
 {
-    struct diagnose_flags given = {0};
+    struct diagnose_flags given = {.advice_seeds = ADVICE_SEEDS};
     int operands;
     enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
     if (end != FLAGS_GO)

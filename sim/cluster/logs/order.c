@@ -12,6 +12,7 @@
 #define FAR INT64_MAX
 
 enum { SOURCES_MAX = 100, PASSES = 8 };
+enum { SLACK = 5000000 }; /* ns: lines are written a little after what they tell */
 
 /* What a fact can be the cause of; with members and a term it is the key of a map. */
 enum tie { TIE_ASKED, TIE_ANSWERED, TIE_ELECTED, TIE_IN_TERM };
@@ -111,12 +112,14 @@ static void tighten_bound(const struct clocks *clocks, size_t a, size_t b, int64
         *bound(clocks, a, b) = ns;
 }
 
+/* Pre-votes prove nothing about clocks: a member asks for them many times in one term, and not
+ * every answer is logged, so the line that seems to be the cause may be of a later round. */
 static void find_bounds(const struct clocks *clocks, const struct logs *logs, const size_t *causes)
 {
     for (size_t i = 0; i < clocks->count * clocks->count; i++)
         clocks->bound[i] = FAR;
     for (size_t i = 0; i < logs->count; i++)
-        if (causes[i] != NONE) {
+        if (causes[i] != NONE && !logs->facts[i].prevote) {
             const struct fact *cause = &logs->facts[causes[i]], *effect = &logs->facts[i];
             tighten_bound(clocks, cause->source, effect->source,
                           (int64_t)(effect->high_ns - cause->low_ns));
@@ -135,7 +138,6 @@ static void find_bounds(const struct clocks *clocks, const struct logs *logs, co
 /* How far b's clock is ahead of a's: 0 where that is possible, else the middle of what is. */
 static int64_t difference(const struct clocks *clocks, size_t a, size_t b)
 {
-    enum { SLACK = 5000000 }; /* ns: lines are written a little after what they tell */
     int64_t most = *bound(clocks, a, b), least = *bound(clocks, b, a);
     if (most >= -SLACK && (least == FAR || least >= -SLACK))
         return 0;
@@ -272,6 +274,10 @@ void logs_order(struct logs *logs)
         logs->facts[i].low_ns = logs->facts[i].at_ns;
     size_t *causes = find_causes(logs);
     set_clocks(logs, causes);
+    for (size_t i = 0; i < logs->count; i++)
+        if (causes[i] != NONE && logs->facts[i].prevote &&
+            logs->facts[causes[i]].low_ns > logs->facts[i].high_ns + SLACK)
+            causes[i] = NONE;
     narrow(logs, causes);
     merge(logs, causes);
     free(causes);

@@ -49,7 +49,7 @@ static void deliver(struct splitter *splitter, const struct entry *entry)
     part->origin = entry->origin;
     part->received = entry->received;
     part->number = entry->number;
-    for (const char *at = entry->line; *at; at += strspn(at, "\r\n")) {
+    for (const char *at = entry->line; *(at += strspn(at, "\r\n"));) {
         size_t size = strcspn(at, "\r\n");
         memcpy(part->line, at, size);
         part->line[size] = '\0';

@@ -1,0 +1,273 @@
+"""Real histories give one answer in every form, and no other answer with less of their logs.
+
+log_forms.py PROGRAM FOLDER FORMS HISTORY...: puts each history into FORMS of the forms, by turns, or
+into `all`, and prints a claim for each form. A history is a folder with a .log for each member."""
+import csv
+import datetime
+import gzip
+import io
+import json
+import lzma
+import pathlib
+import random
+import re
+import shutil
+import subprocess
+import sys
+import tarfile
+import zipfile
+from typing import Any, Callable, NamedTuple
+
+STAMP = re.compile(r"(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d):(\d\d):(\d\d)(?:[.,](\d+))?")
+EAST = datetime.timedelta(hours=5, minutes=30)
+
+
+class Line(NamedTuple):
+    at: datetime.datetime
+    member: str
+    text: str
+
+
+Logs = dict[str, list[Line]]
+Files = dict[str, bytes]
+
+
+def read_log(path: pathlib.Path) -> list[Line]:
+    """Each line with a time that never goes back, as a collector would give it."""
+    texts = path.read_text(errors="replace").splitlines()
+    found = [STAMP.search(text[:400 if text.startswith("{") else 40]) for text in texts]
+    times = [one and datetime.datetime.fromisoformat("{}-{}-{}T{}:{}:{}.".format(*one.groups())
+                                                     + (one[7] or "").ljust(6, "0")[:6]) for one in found]
+    at = next(one for one in times if one)
+    return [Line(at := max(at, one or at), path.stem, text) for one, text in zip(times, texts)]
+
+
+def iso(line: Line) -> str:
+    return line.at.isoformat(timespec="microseconds") + "Z"
+
+
+def since_1970(line: Line, digits: int) -> int:
+    return (line.at - datetime.datetime(1970, 1, 1)) // datetime.timedelta(microseconds=1) * 10**digits // 10**6
+
+
+def go_json(value: Any) -> str:
+    return json.dumps(value, separators=(",", ":")).replace("<", "\\u003c").replace(">", "\\u003e")
+
+
+def text_of(lines: list[Line], wrap: Callable[[Line], str] = lambda line: line.text) -> bytes:
+    return "".join(wrap(line) + "\n" for line in lines).encode()
+
+
+def by_time(logs: Logs) -> list[Line]:
+    return sorted((line for lines in logs.values() for line in lines), key=lambda line: line.at)
+
+
+def each(wrap: Callable[[Line], str], name: str = "{}.log") -> Callable[[Logs], Files]:
+    return lambda logs: {name.format(member): text_of(lines, wrap) for member, lines in logs.items()}
+
+
+def one(wrap: Callable[[Line], str], step: int = 1) -> Callable[[Logs], Files]:
+    return lambda logs: {"all.log": text_of(by_time(logs)[::step], wrap)}
+
+
+def whole(make: Callable[[list[Line]], Any], indent: int | None = None) -> Callable[[Logs], Files]:
+    return lambda logs: {"all.json": json.dumps(make(by_time(logs)), indent=indent).encode()}
+
+
+def table(header: list[str], row: Callable[[Line], list[Any]], step: int = 1) -> Callable[[Logs], Files]:
+    def make(logs: Logs) -> Files:
+        out = io.StringIO()
+        csv.writer(out).writerows([header, *map(row, by_time(logs)[::step])])
+        return {"all.csv": out.getvalue().encode("utf-8-sig")}
+    return make
+
+
+plain = each(lambda line: line.text)
+
+
+def tar_of(files: Files) -> bytes:
+    out = io.BytesIO()
+    with tarfile.open(fileobj=out, mode="w") as archive:
+        for name, content in files.items():
+            member = tarfile.TarInfo("logs/" + name)
+            member.size = len(content)
+            archive.addfile(member, io.BytesIO(content))
+    return out.getvalue()
+
+
+def zip_of(files: Files) -> bytes:
+    out = io.BytesIO()
+    with zipfile.ZipFile(out, "w", zipfile.ZIP_DEFLATED) as archive:
+        for name, content in files.items():
+            archive.writestr(name, content)
+    return out.getvalue()
+
+
+def zstd_of(content: bytes) -> bytes:
+    """A frame of raw blocks (RFC 8878), since Python has no zstd."""
+    size = 1 << 16
+    return b"\x28\xb5\x2f\xfd\x00\x38" + b"".join(
+        (len(content[at:at + size]) << 3 | (at + size >= len(content))).to_bytes(3, "little") + content[at:at + size]
+        for at in range(0, len(content), size))
+
+
+def loki(lines: list[Line]) -> Any:
+    """A stream for each pod, the newest line first."""
+    streams: dict[str, list[list[str]]] = {}
+    for line in reversed(lines):
+        streams.setdefault(line.member, []).append([str(since_1970(line, 9)), line.text])
+    return {"status": "success", "data": {"resultType": "streams", "result": [
+        {"stream": {"container": "server", "pod": pod}, "values": values} for pod, values in streams.items()]}}
+
+
+def in_the_east(line: Line) -> str:
+    def moved(found: re.Match[str]) -> str:
+        at = datetime.datetime.fromisoformat(found[1].replace("/", "-")) + EAST
+        return at.strftime(f"%Y{found[1][4]}%m{found[1][4]}%d{found[1][10]}%H:%M:%S") + found[2] + "+05:30" * len(found[3])
+    return re.sub(r"(\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d)([.,]\d+|)(Z?)", moved, line.text, count=1)
+
+
+def pretty(line: Line) -> str:
+    try:
+        return json.dumps(json.loads(line.text), indent=2)
+    except ValueError:
+        return json.dumps({"time": iso(line), "log": line.text}, indent=2)
+
+
+def after_noise(make: Callable[[Logs], Files]) -> Callable[[Logs], Files]:
+    """Past the first megabyte of a file, only the lines that pass the sieve are decoded."""
+    return lambda logs: {name: (b"#" * 4095 + b"\n") * 257 + content for name, content in make(logs).items()}
+
+
+def joined(logs: Logs) -> Files:
+    return {"all.log": b"".join(plain(logs).values())}
+
+
+compose = one(lambda line: f"\033[36m{line.member}  |\033[0m {line.text}")
+docker = each(lambda line: go_json({"log": line.text + "\n", "stream": "stderr", "time": iso(line)}))
+FORMS: dict[str, Callable[[Logs], Files]] = {
+    "in another order": lambda logs: dict(reversed(plain(logs).items())),
+    "joined": joined,
+    "joined, in a large file": after_noise(joined),
+    "newest first": lambda logs: {member + ".log": text_of(lines[::-1]) for member, lines in logs.items()},
+    "with CR LF": each(lambda line: line.text + "\r"),
+    "in another time zone": each(in_the_east),
+    "from docker compose": compose,
+    "from docker compose, in a large file": after_noise(compose),
+    "from docker compose, newest first": one(lambda line: f"{line.member} | {iso(line)} {line.text}", -1),
+    "from Docker's json-file": docker,
+    "from Docker's json-file, in a large file": after_noise(docker),
+    "from the kubelet's folders": each(lambda line: f"{iso(line)} stderr F {line.text}",
+                                       "pods/default_{}_0f8fad5b-d9cb-469f-a165-70867728950e/server/0.log"),
+    "from kubectl --prefix": one(lambda line: f"[pod/{line.member}/server] {line.text}"),
+    "from stern": one(lambda line: f"default {line.member} server {line.text}"),
+    "from stern as JSON": one(lambda line: go_json({"message": line.text, "nodeName": "node", "namespace": "default",
+                                                    "podName": line.member, "containerName": "server"})),
+    "from a journal in another time zone": one(
+        lambda line: f"{(line.at + EAST).isoformat(timespec='microseconds')}+0530 {line.member} server[7]: {line.text}"),
+    "from a journal as JSON": one(lambda line: json.dumps({
+        "MESSAGE": line.text, "_HOSTNAME": line.member, "__REALTIME_TIMESTAMP": str(since_1970(line, 6))})),
+    "from syslog": one(lambda line: f"{line.at + EAST:%b %e %H:%M:%S} {line.member} server: {line.text}"),
+    "from syslog by RFC 5424": one(lambda line: f'<30>1 {iso(line)} {line.member} server 7 - [a@1 b="c"] {line.text}'),
+    "from Loki": whole(loki),
+    "from logcli": one(lambda line: f'{line.at:%Y-%m-%dT%H:%M:%S}Z {{job="a", pod="{line.member}"}}  {line.text}', -1),
+    "from Grafana as JSON": whole(lambda lines: [
+        {"line": line.text, "timestamp": str(since_1970(line, 9)), "fields": {"pod": line.member}} for line in lines[::-1]]),
+    "from Grafana as CSV": table(["labels", "Time", "Line", "tsNs"], lambda line: [
+        json.dumps({"pod": line.member}), f"{line.at:%Y-%m-%d %H:%M:%S}", line.text, since_1970(line, 9)]),
+    "from Elasticsearch": whole(lambda lines: {"hits": {"hits": [{"_index": "logs", "_source": {
+        "@timestamp": iso(line), "message": line.text, "host": {"name": "node"},
+        "kubernetes": {"pod": {"name": line.member}}}} for line in lines]}}, 1),
+    "from Kibana as CSV": table(["@timestamp", "host\\.name", "message"], lambda line: [
+        f"{line.at + EAST:%b %-d, %Y @ %H:%M:%S.%f}"[:-3], line.member, line.text], -1),
+    "from CloudWatch": whole(lambda lines: {"events": [
+        {"logStreamName": line.member, "timestamp": since_1970(line, 3), "message": line.text} for line in lines]}, 4),
+    "from Logs Insights": whole(lambda lines: {"results": [[
+        {"field": "@timestamp", "value": iso(line)[:23].replace("T", " ")}, {"field": "@message", "value": line.text},
+        {"field": "@logStream", "value": line.member}] for line in lines[::-1]]}),
+    "as pretty JSON": each(pretty, "{}.json"),
+    "in a tar.gz": lambda logs: {"all.tar.gz": gzip.compress(tar_of(plain(logs)), 1)},
+    "in a tar.xz": lambda logs: {"all.tar.xz": lzma.compress(tar_of(plain(logs)), preset=0)},
+    "packed by zstd": lambda logs: {name + ".zst": zstd_of(content) for name, content in plain(logs).items()},
+    "as gzip in tar in zip": lambda logs: {"all.zip": zip_of({"README": b"logs\n", "all.tar": tar_of(
+        {name + ".gz": gzip.compress(content, 1) for name, content in plain(logs).items()})})},
+}
+
+
+def without_lines(logs: Logs, rng: random.Random) -> Files:
+    """One member's log begins late."""
+    member = rng.choice(sorted(logs))
+    return plain({**logs, member: logs[member][rng.randrange(len(logs[member])):]})
+
+
+LESS: dict[str, Callable[[Logs, random.Random], Files]] = {
+    "without one log": lambda logs, rng: dict(rng.sample(sorted(plain(logs).items()), max(1, len(logs) - 1))),
+    "from one log": lambda logs, rng: dict([rng.choice(sorted(plain(logs).items()))]),
+    "with a log that begins late": without_lines,
+    "without a tenth of the lines": lambda logs, rng: plain(
+        {member: [line for line in lines if rng.random() > 0.1] for member, lines in logs.items()}),
+    "interleaved without names": lambda logs, rng: one(lambda line: line.text)(logs),
+}
+
+
+def diagnose(program: str, folder: pathlib.Path, files: Files) -> Any:
+    shutil.rmtree(folder, ignore_errors=True)
+    for name, content in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_bytes(content)
+    paths = dict.fromkeys(name.split("/")[0] for name in files)
+    ran = subprocess.run([program, "diagnose", "--format", "json", "--advice-seeds", "1", *paths],
+                         cwd=folder, capture_output=True)
+    assert ran.returncode in (0, 2, 6), (ran.returncode, ran.stderr)
+    return json.loads(ran.stdout) if ran.stdout else {"members": [], "losses": [], "campaigns": [], "answer": ran.stderr}
+
+
+def essence(said: Any) -> Any:
+    """Joined files do not name their members, so members count by their ids."""
+    ids = {member["name"]: member["id"] for member in said["members"]}
+    return {"voters": sorted(member["id"] for member in said["members"] if member["voter"]),
+            "won": [(ids.get(one["node"]), one["term"]) for one in said["campaigns"] if one["won"] and not one["prevote"]],
+            "losses": [(loss["term"], ids.get(loss["leader"]), loss["cause"], loss["sure"], ids.get(loss["next_leader"]))
+                       for loss in said["losses"]]}
+
+
+def difference(full: Any, said: Any) -> Any:
+    """An envelope's time may be finer than the program's, so outages may differ by a second."""
+    wanted, got = essence(full), essence(said)
+    lengths = [[loss.get("without_leader_ms") or 0 for loss in pair] for pair in zip(full["losses"], said["losses"])]
+    return ([(key, wanted[key], got[key]) for key in wanted if wanted[key] != got[key]]
+            or [pair for pair in lengths if abs(pair[0] - pair[1]) > 1000])
+
+
+def contradiction(full: Any, said: Any) -> Any:
+    """A sure cause for a term that has another sure cause in the whole logs."""
+    causes = {loss["term"]: loss["cause"] for loss in full["losses"] if loss["sure"]}
+    return [(loss["term"], causes[loss["term"]], loss["cause"]) for loss in said["losses"]
+            if loss["sure"] and causes.get(loss["term"], loss["cause"]) != loss["cause"]]
+
+
+def main() -> None:
+    program, folder = sys.argv[1], pathlib.Path(sys.argv[2])
+    count = len(FORMS) if sys.argv[3] == "all" else int(sys.argv[3])
+    faults: dict[str, list[str]] = {}
+    for number, history in enumerate(map(pathlib.Path, sys.argv[4:])):
+        logs = {path.stem: read_log(path) for path in sorted(history.glob("*.log"))}
+        full = diagnose(program, folder, plain(logs))
+        assert full["members"], history
+        for turn in range(number * count, (number + 1) * count):
+            name = list(FORMS)[turn % len(FORMS)]
+            said = diagnose(program, folder, FORMS[name](logs))
+            found = difference(full, said)
+            if found and any(line.text.startswith("raft2") for line in by_time(logs)):
+                # Raft's lines in etcd 3.4 have whole seconds, so an envelope adds a fraction that is made up here.
+                found = difference(diagnose(program, folder, each(lambda line: f"{iso(line)} {line.text}")(logs)), said)
+            faults.setdefault(f"real logs give the same answer {name}", []).extend(f"{history.name}: {one}" for one in found)
+            name = list(LESS)[turn % len(LESS)]
+            if turn - number * count < (count + 1) // 2:
+                found = contradiction(full, diagnose(program, folder, LESS[name](logs, random.Random(turn))))
+                faults.setdefault(f"no sure cause becomes another {name}", []).extend(f"{history.name}: {one}" for one in found)
+    for claim, found in faults.items():
+        print(("not ok " if found else "ok ") + claim + "".join(f"\n    {one}" for one in found))
+
+
+main()

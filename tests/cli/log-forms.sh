@@ -1,0 +1,51 @@
+# Logs in the forms in which people have them: containers, envelopes, and files of no use.
+# FORMS=all puts every real history into every form, which takes a few minutes.
+. tests/cli/lib/claims.sh
+
+for archive in tests/logs/*.tar.xz; do tar -C "$folder" -xf "$archive"; done
+python3 tests/cli/lib/log_forms.py "$(realpath "$program")" "$folder/form" "${FORMS:-2}" "$folder"/history/* ||
+    echo "not ok real logs are put into other forms"
+
+says() { tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; }
+line() { printf '2026-12-17 20:24:%s I | %s\n' "$1" "$2"; }
+mkdir -p "$folder"/bundle/{east,west}
+{
+    line 01.000 "a1 became leader at term 2"
+    line 08.600 "sync duration of 1.7s, expected less than 1s"
+} >"$folder/bundle/east/etcd.log"
+{
+    line 01.100 "raft.node: b2 elected leader a1 at term 2"
+    line 08.000 "b2 became candidate at term 3"
+    line 08.100 "b2 became leader at term 3"
+} >"$folder/bundle/west/etcd.log"
+: >"$folder/bundle/empty.log"
+line 00.000 "java.net.UnknownHostException: x" >"$folder/bundle/app.log"
+gzip -c "$folder/bundle/west/etcd.log" | head -c 60 >"$folder/bundle/cut.gz"
+ln -s . "$folder/bundle/loop"
+diagnose() { "$program" diagnose --advice-seeds 1 "$@"; }
+expect "a folder is read" 0 diagnose "$folder/bundle"
+holds "files of one name are called after their folders" says "east, the leader, was blocked by its disk"
+holds "an empty file is skipped and named" says "empty.log: this file is empty"
+holds "so is a file that is cut off" says "cut.gz: damaged or cut off gzip file"
+holds "and the log of another program" says "app.log: raftsim knows no line"
+holds "a link to a folder is not followed" says "loop: a link to a folder"
+expect "with JSON, skipped files are named too" 0 diagnose "$folder/bundle" --format json
+holds "on standard error" complained "empty.log"
+refused "files that are all of no use are refused" "none of 2 files is of use" diagnose "$folder"/bundle/{empty.log,cut.gz}
+
+sort "$folder"/bundle/{east,west}/etcd.log >"$folder/mixed.log"
+line 08.700 "a1 became follower at term 3" >>"$folder/mixed.log"
+expect "a slow disk of an unknown member explains nothing" 6 diagnose "$folder/mixed.log"
+holds "and its line is counted" says "1 line whose member is unknown"
+
+mkdir "$folder/long"
+cp "$folder/bundle/east/etcd.log" "$folder/long/etcd-paris-production.log"
+cp "$folder/bundle/west/etcd.log" "$folder/long/etcd-tokyo-production.log"
+diagnose "$folder/long" >"$folder/out"
+holds "long names that are alike stay different" says "~cd-pari~, the leader"
+
+head -c 16M /dev/zero | gzip >"$folder/zeros.gz"
+for _ in $(seq 100); do cat "$folder/zeros.gz"; done | gzip >"$folder/bomb.gz"
+if at_full_speed; then
+    refused "an archive that unpacks to too much is refused" "more than 500 times its size" diagnose "$folder/bomb.gz"
+fi

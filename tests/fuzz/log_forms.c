@@ -1,0 +1,56 @@
+/* No bytes make the stages before the matcher fail: containers, envelopes, JSON, CSV and times. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/cluster/logs/container.h"
+#include "sim/cluster/logs/line.h"
+#include "sim/cluster/logs/split.h"
+#include "sim/cluster/logs/track.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+static bool take_entry(void *context, struct entry *entry)
+{
+    must(strlen(entry->line) < LINE_SIZE && !strchr(entry->line, '\n'));
+    must(strlen(entry->origin.label) < ORIGIN_SIZE && strlen(entry->origin.unit) < ORIGIN_SIZE);
+    line_normalize(entry->line);
+    const struct track *track = tracks_add(context, entry);
+    must(!track || track->stamp.at_ns < NS_MAX);
+    return entry->number % 2;
+}
+
+static void take_file(void *context, struct stream *stream)
+{
+    struct tracks tracks = {.today = {2026, 12, 21}};
+    struct error why = {""};
+    if (!split_stream(stream, &(struct splitting){context, tracks.today, take_entry, &tracks},
+                      &why))
+        must(*why.text && !strchr(why.text, '\n'));
+    tracks_close(&tracks);
+}
+
+static void skip_file(void *context, const char *name, const char *why)
+{
+    (void)context;
+    must(*name && *why && !strchr(why, '\n'));
+}
+
+/* Some inputs stand at the end of a first block, so that their lines are cut there and sifted. */
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    size_t noise = size % 16 == 15 && size < SPLIT_BLOCK ? SPLIT_BLOCK - size / 4 : 0;
+    char *file = allocate(noise + size + 1, 1);
+    memset(file, '#', noise);
+    if (noise)
+        file[noise - 1] = '\n';
+    memcpy(file + noise, data, size);
+    struct sieve *sieve = sieve_new();
+    struct bytes rest = {file, noise + size};
+    struct stream stream = stream_of_bytes("input", &rest);
+    struct error error = {""};
+    if (!container_open(&stream, &(struct container_visitor){take_file, skip_file, sieve}, &error))
+        must(*error.text);
+    sieve_free(sieve);
+    free(file);
+    return 0;
+}

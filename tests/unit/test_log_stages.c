@@ -1,0 +1,311 @@
+/* The stages of reading logs, each alone. */
+#include <stdio.h>
+#include <string.h>
+#include <zlib.h>
+
+#include "sim/base/text.h"
+#include "sim/cluster/logs/container.h"
+#include "sim/cluster/logs/envelope.h"
+#include "sim/cluster/logs/line.h"
+#include "sim/cluster/logs/members.h"
+#include "sim/cluster/logs/owner.h"
+#include "sim/cluster/logs/split.h"
+#include "sim/cluster/logs/track.h"
+#include "tests/unit/unit.h"
+
+/* 2026-12-17 20:24:08 UTC */
+#define THEN (UINT64_C(1797539048) * NS_PER_S)
+#define LINE "2026-12-17 20:24:08.077 I | raft: x"
+
+static const struct date today = {2026, 12, 21};
+
+/* ---- containers ---- */
+
+static void add_file(void *context, struct stream *stream)
+{
+    char bytes[100];
+    text_bytes(context, bytes, stream_read(stream, bytes, sizeof bytes));
+    text_add(context, "%s", stream->problem.text);
+}
+
+static void add_skipped(void *context, const char *name, const char *why)
+{
+    text_add(context, "%s: %s", name, why);
+}
+
+static void pack(struct text *text)
+{
+    char packed[1000];
+    z_stream z = {.next_in = (Bytef *)text->data,
+                  .avail_in = (uInt)text->count,
+                  .next_out = (Bytef *)packed,
+                  .avail_out = sizeof packed};
+    ck_assert(deflateInit2(&z, 1, Z_DEFLATED, MAX_WBITS + 16, 8, Z_DEFAULT_STRATEGY) == Z_OK);
+    ck_assert(deflate(&z, Z_FINISH) == Z_STREAM_END && deflateEnd(&z) == Z_OK);
+    text_clear(text);
+    text_bytes(text, packed, z.total_out);
+}
+
+static void assert_opened(const struct text *file, size_t size, const char *wanted)
+{
+    struct text said = {0};
+    struct error error;
+    struct bytes rest = {file->data, size};
+    struct stream stream = stream_of_bytes("a", &rest);
+    if (!container_open(&stream, &(struct container_visitor){add_file, add_skipped, &said}, &error))
+        text_add(&said, "%s", error.text);
+    ck_assert_str_eq(text_of(&said), wanted);
+    text_close(&said);
+}
+
+START_TEST(packing_is_undone_up_to_its_limit)
+{
+    struct text file = {0};
+    text_add(&file, "line");
+    for (int depth = 0; depth <= CONTAINER_DEPTH; depth++) {
+        assert_opened(&file, file.count, "line");
+        pack(&file);
+    }
+    assert_opened(&file, file.count, "a: is packed more than 6 times over: unpack it");
+    text_close(&file);
+}
+END_TEST
+
+START_TEST(gzip_files_may_be_joined_but_not_cut_off)
+{
+    struct text file = {0}, twice = {0};
+    text_add(&file, "ab");
+    pack(&file);
+    text_bytes(&twice, file.data, file.count);
+    text_bytes(&twice, file.data, file.count);
+    assert_opened(&twice, twice.count, "abab");
+    assert_opened(&twice, file.count - 1,
+                  "abdamaged or cut off gzip file (unexpected end of file)");
+    text_close(&file);
+    text_close(&twice);
+}
+END_TEST
+
+/* ---- envelopes ---- */
+
+START_TEST(an_envelope_gives_its_origin_and_time_and_leaves_the_line)
+{
+    static const struct {
+        const char *wrapped, *label, *unit;
+        bool has_time;
+    } rows[] = {
+        {LINE, "", "", false},
+        {"\033[32mdb-1  | \033[0m" LINE, "db-1", "", false},
+        {"db-1 | 2026-12-17T20:24:08.000000000Z " LINE, "db-1", "", true},
+        {"[pod/db-1/etcd] " LINE, "db-1", "etcd", false},
+        {"db-1 etcd " LINE, "db-1", "etcd", false},
+        {"prod db-1 etcd 2026-12-17T21:24:08+01:00 " LINE, "db-1", "etcd", true},
+        {"2026-12-17T20:24:08Z stdout F " LINE, "", "", true},
+        {"Dec 17 20:24:08 db-1 etcd[12]: " LINE, "db-1", "etcd", true},
+        {"1797539048.000000 db-1 etcd[12]: " LINE, "db-1", "etcd", true},
+        {"<14>1 2026-12-17T20:24:08Z db-1 etcd 12 - [a b=\"\\]\"] " LINE, "db-1", "etcd", true},
+        {"2026-12-17T20:24:08Z {job=\"a\", pod=\"db-1\"} " LINE, "db-1", "", true},
+        {"{\"log\":\"2026-12-17 20:24:08.077 I \\u007c raft: x\",\"time\":1797539048}", "", "",
+         true},
+        {"{\"host\":\"h\",\"kubernetes\":{\"pod_name\":\"db-1\"},\"log\":\"" LINE "\"}", "db-1", "",
+         false},
+        {"{\"error\":{\"message\":\"no\"},\"message\":[\"db-1 | " LINE "\"]}", "db-1", "", false},
+    };
+    for (size_t i = 0; i < countof(rows); i++) {
+        struct entry entry = {0};
+        snprintf(entry.line, LINE_SIZE, "%s", rows[i].wrapped);
+        ck_assert(envelope_open(&entry, &today));
+        ck_assert_str_eq(entry.line, LINE);
+        ck_assert_str_eq(entry.origin.label, rows[i].label);
+        ck_assert_str_eq(entry.origin.unit, rows[i].unit);
+        ck_assert_msg(entry.received.at_ns == (rows[i].has_time ? THEN : 0), "%s", rows[i].wrapped);
+    }
+}
+END_TEST
+
+START_TEST(a_programs_own_words_are_no_envelope)
+{
+    static const char *const lines[] = {
+        "2026-12-17T20:24:08.077Z [INFO]  raft: x",
+        "2026-12-17T20:24:08.077Z INFO raft: x",
+        "raft2026/12/17 20:24:08 INFO: x",
+        "info 2026-12-17 20:24:08 x",
+        "{\"level\":\"warn\",\"ts\":1797539048.5,\"msg\":\"x\",\"host\":\"peer\"}",
+        "{\"level\":\"INFO\",\"message\":\"x\",\"raft_id\":7}",
+    };
+    for (size_t i = 0; i < countof(lines); i++) {
+        struct entry entry = {0};
+        snprintf(entry.line, LINE_SIZE, "%s", lines[i]);
+        ck_assert(envelope_open(&entry, &today));
+        ck_assert_str_eq(entry.line, lines[i]);
+        ck_assert_str_eq(entry.origin.label, "");
+    }
+}
+END_TEST
+
+static bool add_entry(void *context, struct entry *entry)
+{
+    if (*entry->line != '#')
+        text_add(context, "%d %s:%s;", (int)entry->number, entry->origin.label, entry->line);
+    return *entry->line != '#';
+}
+
+static void assert_split(const char *file, const char *wanted)
+{
+    struct text said = {0};
+    struct sieve *sieve = sieve_new();
+    struct bytes rest = {file, strlen(file)};
+    struct stream stream = stream_of_bytes("a", &rest);
+    ck_assert(split_stream(&stream, &(struct splitting){sieve, today, add_entry, &said},
+                           &(struct error){""}));
+    ck_assert_str_eq(text_of(&said), wanted);
+    text_close(&said);
+    sieve_free(sieve);
+}
+
+START_TEST(records_are_found_in_any_layout_with_their_line_numbers)
+{
+    assert_split("a | x\r\n\nb | y", "1 a:x;3 b:y;");
+    assert_split("[\n{\"line\": \"x ]} \\\"\",\n\"pod\": \"a\"},\n{\"line\": \"y\\nz\"}]",
+                 "2 a:x ]} \";4 :y;4 :z;");
+    assert_split("{\"log\":\"x\"}{\"log\":\"y\"}\n{\"log\":\"cut\n", "1 :x;1 :y;2 :cut;");
+    assert_split("{\"MESSAGE\":[27,91,49,109,120],\"_HOSTNAME\":\"a\"}\n", "1 a:x;");
+    assert_split("{\"result\":[{\"stream\":{\"pod\":\"a\"},\"values\":[[\"1797539048\",\"x\"]]},"
+                 "{\"stream\":{\"pod\":\"b\"},\"values\":[[\"1797539048\",\"y\"]]}]}\n",
+                 "1 a:x;1 b:y;");
+    assert_split("host;Message\r\na;\"x;\"\"\r\ny\"\r\nb;z", "2 a:x;\";2 a:y;4 b:z;");
+}
+END_TEST
+
+START_TEST(a_large_file_yields_known_lines_and_the_last_of_each_origin)
+{
+    struct text file = {0};
+    text_add(&file, "a | first\n%0*d\n", SPLIT_BLOCK - 12, 0);
+    file.data[10] = '#';
+    text_add(&file, "a | " LINE "\na | " LINE "y\nb | 1 became leader at term 2\nc | " LINE "\n");
+    assert_split(text_of(&file), "1 a:first;4 a:" LINE "y;5 b:1 became leader at term 2;");
+    text_close(&file);
+}
+END_TEST
+
+/* ---- the program's line ---- */
+
+START_TEST(the_json_of_hclog_becomes_its_text)
+{
+    char line[LINE_SIZE] =
+        "{\"@level\":\"error\",\"@message\":\"failed\",\"@module\":\"raft\",\"@timestamp\":\"T\","
+        "\"error\":\"a \\u003e b\",\"node\":{},\"target\":{\"Suffrage\":0,\"ID\":\"i\","
+        "\"Address\":\"h:1\"},\"time\":500}";
+    line_normalize(line);
+    ck_assert_str_eq(line,
+                     "T [ERROR] raft: failed: target=\"{Voter i h:1}\" error=\"a > b\" time=500ns");
+}
+END_TEST
+
+/* ---- times ---- */
+
+static const struct track *add_line(struct tracks *tracks, const char *line)
+{
+    struct entry entry = {0};
+    snprintf(entry.line, LINE_SIZE, "%s", line);
+    envelope_open(&entry, &today);
+    return tracks_add(tracks, &entry);
+}
+
+START_TEST(the_lines_of_an_origin_are_in_one_zone)
+{
+    static const struct {
+        const char *line;
+        uint64_t after_ms;
+    } rows[] = {
+        {"2026-12-17T22:24:08.080+0200 a p[1]: 2026-12-17 22:24:08.077 I | x", 77},
+        {"2026-12-17T22:24:08.300+0200 a p[1]: raft2026/12/17 22:24:08 INFO: x", 300},
+        {"2026-12-17T22:24:08.400+0200 a p[1]: panic", 400},
+        {"2026-12-17T22:29:00.000+0200 a p[1]: 2026-12-17 22:24:08.500 I | shipped late", 500},
+        {"Dec 18 01:54:08 b p[1]: 2026-12-17T20:24:08.600Z x", 600},
+        {"Dec 18 01:54:09 b p[1]: panic", 1000},
+    };
+    struct tracks tracks = {.today = today};
+    for (size_t i = 0; i < countof(rows); i++)
+        ck_assert_uint_eq(add_line(&tracks, rows[i].line)->stamp.at_ns,
+                          THEN + rows[i].after_ms * NS_PER_MS);
+    tracks_close(&tracks);
+}
+END_TEST
+
+START_TEST(a_jump_against_the_order_of_a_file_begins_a_stretch)
+{
+    static const char *const times[] = {"08.1", "08.3", "08.2", "20.0", "08.4", "09.0", "09.5"};
+    for (size_t newest_first = 0; newest_first < 2; newest_first++) {
+        struct tracks tracks = {.today = today};
+        for (size_t i = 0; i < countof(times); i++) {
+            char line[40];
+            snprintf(line, sizeof line, "2026-12-17 20:24:%s x",
+                     times[newest_first ? countof(times) - 1 - i : i]);
+            add_line(&tracks, line);
+        }
+        ck_assert(is_newest_first(&tracks) == newest_first && tracks.stretch_count == 2);
+        ck_assert(tracks.stretches[newest_first].last_ns == THEN + 12 * NS_PER_S);
+        tracks_close(&tracks);
+    }
+}
+END_TEST
+
+/* ---- members ---- */
+
+/* A letter for each fact of one file: the digit of its node, ? if it names none, N for the name of
+ * a process that starts. `wanted` has the nodes of the facts that are kept, in the same order. */
+static void assert_owners(const char *facts, const char *wanted)
+{
+    char path[] = "a.log", none[] = "", got[20] = "";
+    struct logs logs = {.file_count = 1, .count = strlen(facts)};
+    sources_add(&logs, &(struct source){.path = path, .label = none, .unit = none});
+    logs.facts = allocate(logs.count, sizeof *logs.facts);
+    memset(got, '-', logs.count);
+    for (size_t i = 0; i < logs.count; i++)
+        logs.facts[i] = (struct fact){.node = facts[i] <= '9' ? (uint64_t)(facts[i] - '0') : 0,
+                                      .kind = facts[i] == 'N' ? FACT_NAME : FACT_SYNC_SLOW,
+                                      .line = i,
+                                      .text = copy_text("")};
+    owners_find(&logs);
+    for (size_t i = 0; i < logs.count; i++)
+        got[logs.facts[i].line] = (char)('0' + logs.facts[i].node);
+    ck_assert_str_eq(got, wanted);
+    logs_close(&logs);
+}
+
+START_TEST(a_line_whose_member_is_unknown_is_given_to_nobody)
+{
+    assert_owners("?1?1?", "11111");
+    assert_owners("?1?1?2?", "1111-22");
+    assert_owners("1?N?2", "1-222");
+    assert_owners("?1?1?2?1?", "-1-1-2-1-");
+}
+END_TEST
+
+START_TEST(rotated_files_have_one_stem)
+{
+    ck_assert_uint_eq(log_stem_size("a.b/m1.previous.log.2.gz"), strlen("a.b/m1"));
+    ck_assert_uint_eq(log_stem_size("10.0.0.1.log-20261217"), strlen("10.0.0.1"));
+    ck_assert_uint_eq(log_stem_size("etcd.m1"), strlen("etcd.m1"));
+}
+END_TEST
+
+Suite *suite_log_stages(void)
+{
+    Suite *suite = suite_create("log_stages");
+    TCase *cases = tcase_create("log_stages");
+    tcase_add_test(cases, packing_is_undone_up_to_its_limit);
+    tcase_add_test(cases, gzip_files_may_be_joined_but_not_cut_off);
+    tcase_add_test(cases, an_envelope_gives_its_origin_and_time_and_leaves_the_line);
+    tcase_add_test(cases, a_programs_own_words_are_no_envelope);
+    tcase_add_test(cases, records_are_found_in_any_layout_with_their_line_numbers);
+    tcase_add_test(cases, a_large_file_yields_known_lines_and_the_last_of_each_origin);
+    tcase_add_test(cases, the_json_of_hclog_becomes_its_text);
+    tcase_add_test(cases, the_lines_of_an_origin_are_in_one_zone);
+    tcase_add_test(cases, a_jump_against_the_order_of_a_file_begins_a_stretch);
+    tcase_add_test(cases, a_line_whose_member_is_unknown_is_given_to_nobody);
+    tcase_add_test(cases, rotated_files_have_one_stem);
+    suite_add_tcase(suite, cases);
+    return suite;
+}
