@@ -188,6 +188,25 @@ START_TEST(a_large_file_yields_known_lines_and_the_last_of_each_origin)
 }
 END_TEST
 
+START_TEST(every_known_text_passes_the_sieve_at_every_place)
+{
+    struct sieve *sieve = sieve_new();
+    struct text line = {0};
+    for (size_t i = 0; i < log_format_count(); i++)
+        for (const struct log_text *text = log_format_at(i)->texts; text->text; text++)
+            for (int place = 0; place < 8; place++) {
+                text_clear(&line);
+                text_add(&line, "%*s", place, "");
+                for (const char *at = text->text; *at; at++)
+                    text_add(&line, "%s%c", *at == '"' && place >= 4 ? "\\" : "", *at);
+                assert_quietly(sieve_next(sieve, line.data, line.data + line.count));
+            }
+    ck_assert(!sieve_next(sieve, LINE, &LINE[sizeof LINE - 1]));
+    text_close(&line);
+    sieve_free(sieve);
+}
+END_TEST
+
 /* ---- the program's line ---- */
 
 START_TEST(the_json_of_hclog_becomes_its_text)
@@ -301,6 +320,7 @@ Suite *suite_log_stages(void)
     tcase_add_test(cases, a_programs_own_words_are_no_envelope);
     tcase_add_test(cases, records_are_found_in_any_layout_with_their_line_numbers);
     tcase_add_test(cases, a_large_file_yields_known_lines_and_the_last_of_each_origin);
+    tcase_add_test(cases, every_known_text_passes_the_sieve_at_every_place);
     tcase_add_test(cases, the_json_of_hclog_becomes_its_text);
     tcase_add_test(cases, the_lines_of_an_origin_are_in_one_zone);
     tcase_add_test(cases, a_jump_against_the_order_of_a_file_begins_a_stretch);

@@ -3,25 +3,48 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cluster/logs/match.h"
+#include "sim/base/text.h"
+#include "sim/cluster/logs/log.h"
 
-enum { PART_MIN = 8 }; /* the shortest text that a matcher finds */
+/* The search looks up the GRAM bytes at every STRIDE-th place. The table has STRIDE neighbouring
+ * grams of each part, so one of them is met wherever the part stands. */
+enum { GRAM = 5, STRIDE = 4, PART_MIN = GRAM + STRIDE - 1, HASH_BITS = 15 };
+
+struct gram {
+    char *part;
+    size_t size, offset; /* of the part; of the gram in it */
+    uint16_t next;       /* 1 + the position of the next with this hash; 0: none */
+};
 
 struct sieve {
-    char **parts;
+    uint16_t first[1 << HASH_BITS];
+    struct gram *grams;
     size_t count, room;
-    struct log_text *texts; /* the parts, as the matcher takes them */
-    struct matcher *matcher;
 };
+
+static size_t hash_at(const char *at)
+{
+    uint32_t four;
+    memcpy(&four, at, sizeof four);
+    return (four + (uint32_t)(unsigned char)at[4] * 0x01000193U) * 0x9e3779b1U >> (32 - HASH_BITS);
+}
 
 static void add_part(struct sieve *sieve, const char *part)
 {
-    for (size_t i = 0; i < sieve->count; i++)
-        if (strcmp(sieve->parts[i], part) == 0)
+    size_t size = strlen(part);
+    must(size >= PART_MIN && sieve->count + STRIDE < UINT16_MAX);
+    for (size_t i = 0; i < sieve->count; i += STRIDE)
+        if (strcmp(sieve->grams[i].part, part) == 0)
             return;
-    sieve->parts = (char **)make_room((void *)sieve->parts, &sieve->room, sieve->count + 1,
-                                      sizeof *sieve->parts);
-    sieve->parts[sieve->count++] = copy_text(part);
+    sieve->grams =
+        make_room(sieve->grams, &sieve->room, sieve->count + STRIDE, sizeof *sieve->grams);
+    char *copy = copy_text(part);
+    for (size_t i = 0; i < STRIDE; i++) {
+        size_t offset = (size - PART_MIN) / 2 + i;
+        uint16_t *first = &sieve->first[hash_at(part + offset)];
+        sieve->grams[sieve->count++] = (struct gram){copy, size, offset, *first};
+        *first = (uint16_t)sieve->count;
+    }
 }
 
 /* The longest run of a text without a field and without any of `breaks`. */
@@ -76,25 +99,28 @@ struct sieve *sieve_new(void)
     for (size_t i = 0; i < log_format_count(); i++)
         for (const struct log_text *text = log_format_at(i)->texts; text->text; text++)
             add_text(sieve, log_format_at(i), text->text);
-    sieve->texts = allocate(sieve->count + 1, sizeof *sieve->texts);
-    for (size_t i = 0; i < sieve->count; i++)
-        sieve->texts[i].text = sieve->parts[i];
-    const struct log_format format = {.texts = sieve->texts};
-    sieve->matcher = matcher_new_live(&format);
     return sieve;
 }
 
 void sieve_free(struct sieve *sieve)
 {
-    for (size_t i = 0; i < sieve->count; i++)
-        free(sieve->parts[i]);
-    matcher_free(sieve->matcher);
-    free(sieve->texts);
-    free((void *)sieve->parts);
+    for (size_t i = 0; i < sieve->count; i += STRIDE)
+        free(sieve->grams[i].part);
+    free(sieve->grams);
     free(sieve);
 }
 
 const char *sieve_next(const struct sieve *sieve, const char *at, const char *end)
 {
-    return matcher_next(sieve->matcher, at, end);
+    size_t size = (size_t)(end - at);
+    for (size_t i = 0; i + GRAM <= size; i += STRIDE)
+        for (size_t next = sieve->first[hash_at(at + i)]; next;) {
+            const struct gram *gram = &sieve->grams[next - 1];
+            size_t begin = i - gram->offset;
+            if (gram->offset <= i && gram->size <= size - begin && at[begin] == *gram->part &&
+                memcmp(at + begin, gram->part, gram->size) == 0)
+                return at + begin;
+            next = gram->next;
+        }
+    return NULL;
 }

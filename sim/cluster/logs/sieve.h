@@ -7,7 +7,7 @@ struct sieve;
 
 struct sieve *sieve_new(void);
 void sieve_free(struct sieve *sieve);
-/* The first place from `at` on where a known text may be, or NULL. */
+/* A place in the first line from `at` on that may have a known text, or NULL. */
 const char *sieve_next(const struct sieve *sieve, const char *at, const char *end);
 
 #endif
