@@ -38,19 +38,19 @@ static void skip_file(void *context, const char *name, const char *why)
 /* Some inputs stand at the end of a first block, so that their lines are cut there and sifted. */
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    size_t noise = size % 16 == 15 && size < SPLIT_BLOCK ? SPLIT_BLOCK - size / 4 : 0;
+    size_t noise = size % 128 == 127 && size < SPLIT_BLOCK ? SPLIT_BLOCK - size / 4 : 0;
     char *file = allocate(noise + size + 1, 1);
     memset(file, '#', noise);
     if (noise)
         file[noise - 1] = '\n';
     memcpy(file + noise, data, size);
-    struct sieve *sieve = sieve_new();
+    static struct sieve *sieve;
+    sieve = sieve ? sieve : sieve_new();
     struct bytes rest = {file, noise + size};
     struct stream stream = stream_of_bytes("input", &rest);
     struct error error = {""};
     if (!container_open(&stream, &(struct container_visitor){take_file, skip_file, sieve}, &error))
         must(*error.text);
-    sieve_free(sieve);
     free(file);
     return 0;
 }

@@ -173,6 +173,7 @@ START_TEST(records_are_found_in_any_layout_with_their_line_numbers)
     assert_split("{\"result\":[{\"stream\":{\"pod\":\"a\"},\"values\":[[\"1797539048\",\"x\"]]},"
                  "{\"stream\":{\"pod\":\"b\"},\"values\":[[\"1797539048\",\"y\"]]}]}\n",
                  "1 a:x;1 b:y;");
+    assert_split("etcd.log\nx,y\n{\"text\":\"z\"}\n", "1 :etcd.log;2 :x,y;3 :{\"text\":\"z\"};");
     assert_split("host;Message\r\na;\"x;\"\"\r\ny\"\r\nb;z", "2 a:x;\";2 a:y;4 b:z;");
 }
 END_TEST

@@ -170,11 +170,11 @@ static void add_to_csv(struct document *document, char c)
 
 /* ---- both ---- */
 
-/* A header has names only, and one of them is that of a line. */
+/* A header has names only, and one of them is that of a line. "etcd.log" alone is a title. */
 static bool is_header(const char *at, const char *end)
 {
     bool has_line = false;
-    while (at < end) {
+    for (size_t column = 0; at < end; column++) {
         char name[ORIGIN_SIZE];
         size_t size = 0;
         for (; at < end && *at != ',' && *at != ';' && *at != '\t'; at++) {
@@ -186,7 +186,7 @@ static bool is_header(const char *at, const char *end)
         at += at < end;
         name[size] = '\0';
         struct field_use use = field_use(name);
-        has_line |= use.role == FIELD_LINE && !strchr(name, '/');
+        has_line |= use.role == FIELD_LINE && !strpbrk(name, column || at < end ? "/ " : "/ .");
     }
     return has_line;
 }

@@ -271,6 +271,32 @@ static void give_lines(struct logs *logs, const struct writers *all)
     collect_sweep(logs);
 }
 
+/* One log may be given twice, as a file and in an archive, or as two excerpts that overlap. */
+static void drop_copies(struct logs *logs)
+{
+    struct map seen = {0};
+    bool *overlaps = allocate(logs->source_count + 1, sizeof *overlaps);
+    for (size_t i = 0; i < logs->source_count; i++)
+        for (size_t j = 0; j < logs->source_count && logs->sources[i].node && !overlaps[i]; j++)
+            overlaps[i] = i != j && logs->sources[i].node == logs->sources[j].node &&
+                           logs->sources[i].first_ns <= logs->sources[j].last_ns &&
+                           logs->sources[j].first_ns <= logs->sources[i].last_ns;
+    for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
+        if (!overlaps[fact->source])
+            continue;
+        uint64_t first = *map_put(&seen, name_hash(fact->text) ^ fact->node, fact->at_ns ^ (uint64_t)fact->kind << 56, fact->source);
+        struct source *kept = &logs->sources[first], *copy = &logs->sources[fact->source];
+        if (kept == copy)
+            continue;
+        kept->first_ns = min_u64(kept->first_ns, copy->first_ns);
+        kept->last_ns = max_u64(kept->last_ns, copy->last_ns);
+        fact_drop(fact);
+    }
+    map_close(&seen);
+    free(overlaps);
+    collect_sweep(logs);
+}
+
 /* ---- one source for each member and file ---- */
 
 struct placed {
@@ -352,6 +378,7 @@ void owners_find(struct logs *logs)
     adopt_stretches(logs, all);
     identify_writers(logs);
     give_lines(logs, all);
+    drop_copies(logs);
     struct placed *placed = allocate(logs->count + 1, sizeof *placed);
     join_stretches(logs, all, placed);
     sort_facts(logs, placed);

@@ -22,6 +22,7 @@ struct splitter {
     const char *at, *end;      /* the whole lines of the block that are left */
     struct followed followed[FOLLOWED_MAX];
     size_t followed_count, searched_count;
+    uint64_t record_count; /* that `document` found */
     uint64_t latest_ns; /* of the last line that was decoded */
     struct entry entry, part;
     char block[SPLIT_BLOCK + 1];
@@ -62,6 +63,7 @@ static void deliver(struct splitter *splitter, const struct entry *entry)
 static void take_record(void *context, struct entry *entry)
 {
     struct splitter *splitter = context;
+    splitter->record_count++;
     envelope_open(entry, &splitter->splitting->today);
     deliver(splitter, entry);
 }
@@ -76,8 +78,15 @@ static const char *line_end(const struct splitter *splitter, const char *at)
 
 static const char *line_begin(const struct splitter *splitter, const char *at)
 {
-    while (at > splitter->at && at[-1] != '\n')
-        at--;
+    enum { STEP = 256 }; /* memchr is faster than a loop, but only searches forwards */
+    while (at > splitter->at) {
+        const char *from = at - min_u64(STEP, (size_t)(at - splitter->at)), *begin = from;
+        for (const char *newline; (newline = memchr(begin, '\n', (size_t)(at - begin))) != NULL;)
+            begin = newline + 1;
+        if (begin > from)
+            return begin;
+        at = from;
+    }
     return at;
 }
 
@@ -102,13 +111,14 @@ static void take_line(struct splitter *splitter)
 {
     const char *begin = splitter->at, *end = line_end(splitter, begin);
     struct entry *entry = load_line(splitter, begin, end);
-    bool is_json = *begin == '{' && (end - begin >= LINE_SIZE || strstr(entry->line, "}{\""));
-    if (!is_json && envelope_open(entry, &splitter->splitting->today)) {
-        deliver(splitter, entry);
-    } else {
+    bool has_several = *begin == '{' && (end - begin >= LINE_SIZE || strstr(entry->line, "}{\""));
+    uint64_t records = splitter->record_count;
+    if (has_several || !envelope_open(entry, &splitter->splitting->today)) {
         document_restart(splitter->document, splitter->number);
         document_add(splitter->document, begin, (size_t)(end - begin));
     }
+    if (splitter->record_count == records) /* JSON of an unknown kind is read as text */
+        deliver(splitter, entry);
     splitter->number += end[-1] == '\n';
     splitter->at = end;
 }
@@ -126,7 +136,10 @@ static const char *find_last(struct splitter *splitter, const struct origin *ori
         const char *begin = line_begin(splitter, end - 1);
         struct entry *entry = load_line(splitter, begin, end);
         struct stamp stamp;
-        if (strstr(entry->line, origin->label) && envelope_open(entry, today) &&
+        bool may_be = strstr(entry->line, origin->label) != NULL;
+        if (may_be)
+            envelope_open(entry, today);
+        if (may_be &&
             is_same(&entry->origin, origin) &&
             (entry->received.grain_ns || stamp_find(entry->line, today, &stamp)))
             return begin;

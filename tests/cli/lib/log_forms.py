@@ -147,6 +147,7 @@ compose = one(lambda line: f"\033[36m{line.member}  |\033[0m {line.text}")
 docker = each(lambda line: go_json({"log": line.text + "\n", "stream": "stderr", "time": iso(line)}))
 FORMS: dict[str, Callable[[Logs], Files]] = {
     "in another order": lambda logs: dict(reversed(plain(logs).items())),
+    "given twice": lambda logs: {**plain(logs), "all.tar": tar_of(plain(logs))},
     "joined": joined,
     "joined, in a large file": after_noise(joined),
     "newest first": lambda logs: {member + ".log": text_of(lines[::-1]) for member, lines in logs.items()},
