@@ -116,11 +116,10 @@ static bool open_path(struct walk *walk, const char *path);
 static void open_entry(struct walk *walk, const char *path)
 {
     struct stat own, target;
-    if (lstat(path, &own) != 0 || stat(path, &target) != 0)
-        skip(walk, path, strerror(errno));
-    else if (!S_ISDIR(own.st_mode) && !S_ISREG(target.st_mode))
+    bool exists = lstat(path, &own) == 0 && stat(path, &target) == 0;
+    if (exists && !S_ISDIR(own.st_mode) && !S_ISREG(target.st_mode))
         skip(walk, path, S_ISDIR(target.st_mode) ? "a link to a folder" : "not a regular file");
-    else if (!open_path(walk, path))
+    else if (!exists || !open_path(walk, path))
         skip(walk, path, strerror(errno));
 }
 

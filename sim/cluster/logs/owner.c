@@ -279,12 +279,13 @@ static void drop_copies(struct logs *logs)
     for (size_t i = 0; i < logs->source_count; i++)
         for (size_t j = 0; j < logs->source_count && logs->sources[i].node && !overlaps[i]; j++)
             overlaps[i] = i != j && logs->sources[i].node == logs->sources[j].node &&
-                           logs->sources[i].first_ns <= logs->sources[j].last_ns &&
-                           logs->sources[j].first_ns <= logs->sources[i].last_ns;
+                          logs->sources[i].first_ns <= logs->sources[j].last_ns &&
+                          logs->sources[j].first_ns <= logs->sources[i].last_ns;
     for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
         if (!overlaps[fact->source])
             continue;
-        uint64_t first = *map_put(&seen, name_hash(fact->text) ^ fact->node, fact->at_ns ^ (uint64_t)fact->kind << 56, fact->source);
+        uint64_t first = *map_put(&seen, name_hash(fact->text) ^ fact->node,
+                                  fact->at_ns ^ (uint64_t)fact->kind << 56, fact->source);
         struct source *kept = &logs->sources[first], *copy = &logs->sources[fact->source];
         if (kept == copy)
             continue;
@@ -339,6 +340,7 @@ static void join_stretches(struct logs *logs, const struct writers *all, struct 
         uint64_t *position = map_put(&sources, own.file, own.node, logs->source_count);
         fact->source =
             *position == logs->source_count ? sources_add(logs, &own) : (uint32_t)*position;
+        must(logs->sources != NULL);
         struct source *source = &logs->sources[fact->source];
         source->first_ns = min_u64(source->first_ns, own.first_ns);
         source->last_ns = max_u64(source->last_ns, own.last_ns);

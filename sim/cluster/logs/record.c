@@ -20,7 +20,7 @@ static const struct {
     {"@message", FIELD_LINE},    /* CloudWatch Logs Insights */
     {"textPayload", FIELD_LINE}, /* Google Cloud */
     {"_raw", FIELD_LINE},        /* Splunk */
-    {"LogMessage", FIELD_LINE}, /* Azure Monitor */
+    {"LogMessage", FIELD_LINE},  /* Azure Monitor */
     {"body", FIELD_LINE},
     {"content", FIELD_LINE},
 

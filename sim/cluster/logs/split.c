@@ -23,7 +23,7 @@ struct splitter {
     struct followed followed[FOLLOWED_MAX];
     size_t followed_count, searched_count;
     uint64_t record_count; /* that `document` found */
-    uint64_t latest_ns; /* of the last line that was decoded */
+    uint64_t latest_ns;    /* of the last line that was decoded */
     struct entry entry, part;
     char block[SPLIT_BLOCK + 1];
 };
@@ -139,8 +139,7 @@ static const char *find_last(struct splitter *splitter, const struct origin *ori
         bool may_be = strstr(entry->line, origin->label) != NULL;
         if (may_be)
             envelope_open(entry, today);
-        if (may_be &&
-            is_same(&entry->origin, origin) &&
+        if (may_be && is_same(&entry->origin, origin) &&
             (entry->received.grain_ns || stamp_find(entry->line, today, &stamp)))
             return begin;
         end = begin;

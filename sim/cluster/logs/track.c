@@ -37,7 +37,7 @@ static struct track *track_of(struct tracks *tracks, const struct origin *origin
  * more, the line was shipped late, and that tells nothing of zones. */
 static void learn_zone(struct track *track, const struct stamp *own, const struct stamp *received)
 {
-    const int64_t late_ns = 60 * (int64_t)NS_PER_S, zones_ns = 26 * 4 * QUARTER_NS;
+    const int64_t late_ns = 60 * (int64_t)NS_PER_S, zones_ns = QUARTER_NS * 4 * 26;
     int64_t ns = (int64_t)(received->at_ns - own->at_ns);
     int64_t rest = (ns % QUARTER_NS + QUARTER_NS + late_ns) % QUARTER_NS - late_ns;
     bool has_years = own->has_year && received->has_year;

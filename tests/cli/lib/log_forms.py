@@ -47,7 +47,7 @@ def iso(line: Line) -> str:
 
 
 def since_1970(line: Line, digits: int) -> int:
-    return (line.at - datetime.datetime(1970, 1, 1)) // datetime.timedelta(microseconds=1) * 10**digits // 10**6
+    return (line.at - datetime.datetime(1970, 1, 1)) // datetime.timedelta(microseconds=1) * int(10**digits) // 10**6
 
 
 def go_json(value: Any) -> str:
