@@ -168,8 +168,8 @@ static uint64_t voter_left(const struct logs *logs, const struct map *peers, uin
 {
     uint64_t left = 0;
     bool has_peers = false;
-    for (const struct member *one = logs->members; one < logs->members + logs->member_count;
-         one++) {
+    for (size_t i = 0; i < logs->member_count; i++) {
+        const struct member *one = &logs->members[i];
         has_peers |= one->is_voter && map_find(peers, writer, one->id);
         if (!one->is_voter || !may_be(logs, peers, writer, one->id))
             continue;

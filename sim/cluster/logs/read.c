@@ -287,8 +287,8 @@ static bool refuse_files(const struct log_reader *reader, struct error *error)
 static void count_files(const struct log_reader *reader)
 {
     struct logs *logs = reader->logs;
-    for (const struct file *file = reader->files; file < reader->files + reader->file_count;
-         file++) {
+    for (size_t i = 0; i < reader->file_count; i++) {
+        const struct file *file = &reader->files[i];
         const char *why = why_useless(file);
         logs->file_count += !why;
         if (!why)
