@@ -143,7 +143,7 @@ cat >"$folder/consul2.log" <<'END'
 2026-12-17T20:24:10.150Z [INFO]  agent.server.raft: entering leader state: leader="Node at 10.0.0.2:8300 [Leader]"
 END
 expect "Consul's leader without a quorum may have been cut off, or alone" 6 "$program" diagnose "$folder"/consul[12].log
-says "so the causes that remain are listed" "consul1, the leader, was lost" "consul2 was elected" \
+says "so the causes that remain are listed" "consul1, the leader, stepped down because no quorum answered" "consul2 was elected" \
     "too few running members, a broken network" "needed to win: 2 of 3"
 
 cat >"$folder/cut.log" <<'END'
@@ -159,7 +159,7 @@ cat >"$folder/vault.log" <<'END'
 2026-12-17T09:20:15.576Z [INFO]  storage.raft: entering candidate state: node="Node at vault-0.vault-internal:8201 [Candidate]" term=33
 END
 diagnose "$folder/vault.log"
-says "a member that steps down without a quorum had led" "vault-0, the leader, was lost" "no later leader" \
+says "a member that steps down without a quorum had led" "vault-0, the leader, stepped down" "no later leader" \
     "the logs of the other members"
 printf '2019/09/20 03:49:49.867 INFO <unknown>:722: [region 2364] 2365 became candidate at term 36\n' >"$folder/tikv.log"
 refused "TiKV before 3.0 is refused, for it mixes groups" "raftsim knows no line of this file" diagnose "$folder/tikv.log"
@@ -192,8 +192,10 @@ if at_full_speed; then
     holds "with the fault aimed at the leader" grep -q '"do": "crash", "node": "leader"' "$folder/night.json"
     mv "$folder/m3.log" "$folder/a\"b.log"
     sed -i '/name = m3/d' "$folder/a\"b.log"
-    expect "a quote in a member's name stays text in that scenario" 0 "$program" diagnose "$folder"/m[12].log \
+    sed -i '/failed to read/d' "$folder/m2.log"
+    expect "a quote in a member's name stays text in that scenario" 6 "$program" diagnose "$folder"/m[12].log \
         "$folder/a\"b.log" --scenario "$folder/night.json"
+    holds "and an open cause stays open in it" grep -q 'The cause of 1 loss is open' "$folder/night.json"
 fi
 
 # ---- what happened earlier under the same leader is not the cause ----
@@ -269,8 +271,9 @@ s1_leads agent.server.raft:
 wins 2 20 3 10.0.0.1:1
 server 2 20.506 "$raft failed to contact: server-id=x time=500.7ms"
 server 1 40.000 "$raft peer has newer term, stopping replication: peer=\"{Voter x 10.0.0.2:1}\""
-expect "a newer term alone does not show that a member came back" 6 "$program" diagnose "$folder/s1.log" "$folder/s2.log"
-says "a leader that stepped down 20 s late was held up" "open: a slow disk or a paused or overloaded process"
+diagnose "$folder/s1.log" "$folder/s2.log"
+says "a leader that learns of a newer term 20 s late was held up; no member came back" \
+    "likely: a paused or overloaded process"
 says "Consul's raft_multiplier is found from the leader's first warning" "Election timeout 1 s to 2 s"
 s1_leads storage.raft:
 server 1 02.000 "core: root token generated"
@@ -284,6 +287,124 @@ for peer in 2 3; do
 done
 server 1 50.000 "$raft failed to contact quorum of nodes, stepping down"
 expect "followers that were down earlier and came back do not count as down" 6 "$program" diagnose "$folder/s1.log"
+
+# ---- the state at the end ----
+
+ends() # name, a test by jq of the JSON's "end", logs ...
+{
+    "$program" diagnose "${@:3}" --format json >"$folder/end.json"
+    holds "$1" jq -e ".end | $2" "$folder/end.json"
+}
+lacks() { ! tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; }
+probed() # member, time, peer, error
+{
+    logged "$1" "$2" "health check for peer $3 could not connect: $4"
+}
+nobody_answers() # error: all three campaign, and each fails to reach the others
+{
+    local member peer
+    for member in m1:$a m2:$b m3:$c; do
+        started "${member%:*}" "${member#*:}"
+        logged "${member%:*}" 20:24:02.000000 "${member#*:} became pre-candidate at term 1"
+        for peer in $a $b $c; do
+            [ "$peer" = "${member#*:}" ] || probed "${member%:*}" 20:24:05.000000 "$peer" "$1"
+        done
+    done
+}
+while IFS='|' read -r error words remedy; do
+    nobody_answers "$error"
+    diagnose "$folder"/m[123].log
+    says "the first sentence says that $words" \
+        "There is no leader at the end of these logs (20:24:05): m1, m2 and m3 cannot reach each other, because $words" "$remedy"
+done <<'END'
+dial tcp: lookup m.example on 10.0.0.53:53: read udp: i/o timeout|the host name does not resolve|getent hosts
+Get "http://10.0.0.2:2381/raft": dial tcp 10.0.0.2:2381: connect: connection refused|connections are refused on port 2381; they run|--listen-peer-urls
+dial tcp 10.0.0.2:2380: connect: network is unreachable|there is no route to the host|firewall
+dial tcp 10.0.0.2:2380: i/o timeout|connections time out|can lose acknowledged writes
+x509: certificate has expired or is not yet valid|a TLS certificate is not accepted|--peer-trusted-ca-file
+tls: first record does not look like a TLS handshake|one side uses TLS and the other does not|for all members or for none
+cluster ID mismatch|the cluster ids differ|loses its data
+END
+holds "that page fits 80 columns" fits
+holds "and asks for no log" lacks fetch
+ends "the JSON says that there is no leader, and why" \
+    '.has_leader == false and .reason == "cluster" and .members[0].cannot_reach[1].peer == "m3"' "$folder"/m[123].log
+expect "a cluster without a leader exits 6, although the cause is known" 6 "$program" diagnose "$folder/m1.log"
+says "one log names the cause too" "m1 knows no leader" "because the cluster ids differ"
+ends "but cannot rule out that the others have a leader" '.has_leader == null' "$folder/m1.log"
+
+started m1 "$a"
+started m2 "$b"
+logged m2 20:24:00.200000 "$b switched to configuration voters=(2459565876494606882 3689348814741910323)"
+logged m1 20:24:02.000000 "$a became pre-candidate at term 1"
+logged m2 20:24:02.000000 "$b became pre-candidate at term 1"
+diagnose "$folder"/m[12].log
+says "members that believe in other voters are told" "different lists of voters" "needs 2 of the voters m2 333333"
+
+m1_leads
+ends "a leader that nobody doubts leads at the end" '.has_leader and .leader == "m1"' "$folder"/m[123].log
+logged m3 20:24:01.200000 "raft.node: $c elected leader $a at term 2"
+logged m3 20:24:11.000000 "$c became pre-candidate at term 2"
+ends "a follower that campaigns leaves open whether it still leads" '.has_leader == null' "$folder"/m[123].log
+diagnose "$folder"/m[123].log
+holds "so there is no all-clear" lacks "No leader was lost"
+lost_stream m1 20:24:15.000000 "$c" "read tcp 10.0.0.1:40000->10.0.0.3:2380: i/o timeout"
+expect "a later line of the leader shows that it does" 0 "$program" diagnose "$folder"/m[123].log
+says "and the member that is cut off is told" "m1 leads at the end of these logs (20:24:15), but m1 cannot reach m3"
+logged m1 20:24:16.000000 "peer $c became active"
+logged m3 20:24:16.100000 "raft.node: $c elected leader $a at term 2"
+probed m1 20:24:17.000000 "$c" "dial tcp 10.0.0.3:2380: i/o timeout"
+diagnose "$folder"/m[123].log
+says "a link that works again is no trouble, whatever a late probe says" "(20:24:17). No leader was lost."
+logged m2 20:24:30.000000 "sync duration of 7s, expected less than 1s"
+diagnose "$folder"/m[123].log
+says "a slow disk is told although it cost no leader" "The disk of m2 blocked it for 7 s"
+
+m1_leads
+for peer in $a $b; do lost_stream m3 20:24:10.000000 "$peer" "unexpected EOF"; done
+logged m3 20:24:11.000000 "$c became pre-candidate at term 2"
+expect "two of three killed is no all-clear, although no term began" 6 "$program" diagnose "$folder"/m[123].log
+says "they are named, with the quorum, the cure, and a warning before the last resort" \
+    "m1 and m2 do not run, and a quorum needs 2 of the 3 voters" "Start m1 and m2 again" \
+    "Warning: forcing a smaller cluster can lose acknowledged writes"
+holds "no shorter timeout is advised" lacks "raftsim tune"
+ends "--until moves the end" '.leader == "m1"' "$folder"/m[123].log --until 20:24:05
+logged m2 20:24:09.900000 "raft save state and entries error: write wal: no space left on device"
+diagnose "$folder"/m[123].log
+says "a member's last error is told" "m2 exited because the disk is full" "Free space"
+
+rm -f "$folder"/s[123].log
+server 1 01.000 "agent.server.raft: no known peers, aborting election"
+server 1 02.000 "agent: (LAN) couldn't join: error=\"Failed to join 10.0.0.2:8301: No installed keys could decrypt the message\""
+diagnose "$folder/s1.log"
+says "a server that cannot join says why" "cannot reach 10.0.0.2, because the gossip keys differ" "serf/local.keyring"
+
+# ---- who is to blame ----
+
+m1_leads
+logged m2 20:24:10.950000 "$b became candidate at term 3"
+logged m1 20:24:11.000000 "failed to send out heartbeat on time (exceeded the 100ms timeout for 900ms)"
+logged m1 20:24:12.300000 "$a [term: 2] received a MsgAppResp message with higher term from $b [term: 3]"
+elected m2 "$b" m1 "$a" 20:24:13 4
+diagnose "$folder"/m[123].log
+says "a member that campaigns while the leader stalls is not to blame" "m1, the leader, was paused"
+m1_leads
+for term in 3 4; do logged m3 "20:24:1$term.000000" "$c became candidate at term $term"; done
+logged m2 20:24:14.100000 "$b [term: 2] received a MsgVote message with higher term from $c [term: 4]"
+logged m1 20:24:14.200000 "$a [term: 2] received a MsgAppResp message with higher term from $b [term: 4]"
+elected m2 "$b" m1 "$a" 20:24:16 5
+diagnose "$folder"/m[123].log
+says "nor is one that only passes a term on" "because m3 had campaigned alone"
+m1_leads
+logged m1 20:24:08.000000 "received terminated signal, shutting down"
+logged m1 20:24:08.001000 "$a [term 2] starts to transfer leadership to $c"
+elected m3 "$c" m2 "$b" 20:24:08 3
+diagnose "$folder"/m[123].log
+says "a leader that hands over because of a signal was shut down" "m1, the leader, was shut down (20:24:08.000)"
+m1_leads
+elected m3 "$c" m2 "$b" 20:24:08 3
+diagnose "$folder"/m[123].log
+says "an open cause asks for no log that was given" "all their logs are here"
 
 # ---- many elections: time in proportion ----
 

@@ -166,6 +166,10 @@ void diagnose_advise(struct story *story, uint32_t seeds)
 
 void advice_text(const struct story *story, const struct loss *loss, struct text *text)
 {
-    if (loss_cause(loss) != LOST_COUNT)
-        text_add(text, "%s", text_of(&story->advice[loss_cause(loss)]));
+    enum lost_cause cause = loss_cause(loss);
+    /* A shorter timeout helps only where the others could elect a leader at once. */
+    bool waited = loss->after && elapsed_ns(lost_instant(loss), elected_instant(story, loss)) <
+                                     4 * story->election_ns;
+    if (cause != LOST_COUNT && (waited || (cause != LOST_EXIT && cause != LOST_ISOLATE)))
+        text_add(text, "%s", text_of(&story->advice[cause]));
 }

@@ -4,7 +4,6 @@
  * first that finds them decides. If none does, every cause stays possible that the logs at hand
  * could not have shown: a cause is sure only if a line says so. */
 #include "sim/analysis/diagnose/story.h"
-#include "sim/cluster/logs/match.h"
 
 #define BIT(cause) (UINT32_C(1) << LOST_##cause)
 
@@ -109,11 +108,16 @@ static bool handed_over(const struct context *context)
                 transfer->peer == context->loss->after->leader;
     if (!received && !done)
         return false;
-    add_evidence(context, next_near(context, KIND(STOPPED), context->leader, NULL));
+    /* etcd hands over when it is told to stop. */
+    const struct fact *stopped = next_near(context, KIND(STOPPED), context->leader, NULL);
+    const struct fact *first = transfer ? transfer : received;
+    stopped = stopped && stopped->low_ns <= first->high_ns ? stopped : NULL;
+    add_evidence(context, stopped);
     add_evidence(context, transfer);
     add_evidence(context, received);
-    lost_with(context, transfer ? transfer : received);
-    return is_sure(context, LOST_TRANSFER);
+    lost_with(context, stopped ? stopped : first);
+    return transfer || stopped ? is_sure(context, stopped ? LOST_STOP : LOST_TRANSFER)
+                               : is_open(context, BIT(TRANSFER));
 }
 
 static bool was_removed(const struct context *context)
@@ -298,11 +302,31 @@ static const struct fact *find_late_notice(const struct context *context)
 {
     const struct story *story = context->story;
     const struct fact *notice = context->no_quorum ? context->no_quorum : context->learns;
+    const struct fact *warning = context->no_quorum ? find_warning(context) : NULL;
     if (!context->logs->format->checks_quorum || !context->logs->election_ns || !notice ||
-        !context->loss->after || (context->no_quorum && find_warning(context)))
+        !context->loss->after || (warning && warning->took_ns < story->election_ns))
         return NULL;
     uint64_t elected_ns = context->logs->facts[context->end].high_ns;
     return notice->low_ns > elected_ns + story->election_ns ? notice : NULL;
+}
+
+/* The leader ran on after its successor's election, and still heard nothing of it. The line that
+ * shows this, or NULL. */
+static const struct fact *find_deaf_campaign(const struct context *context)
+{
+    if (!context->loss->after)
+        return NULL;
+    const struct fact *elected = &context->logs->facts[context->end];
+    const struct search own = {.kinds = KIND(CANDIDATE) | KIND(PRECANDIDATE) | KIND(TIMEOUT) |
+                                        KIND(FOLLOWS) | KIND(HIGHER_TERM) | KIND(START),
+                               .node = context->leader,
+                               .to = context->logs->count};
+    for (const struct fact *fact = search_next(context->logs, &own, context->no_quorum);
+         fact && (is_election(fact) || fact->kind == FACT_TIMEOUT);
+         fact = search_next(context->logs, &own, fact))
+        if (fact->low_ns > elected->high_ns + context->story->election_ns / 2)
+            return fact;
+    return NULL;
 }
 
 /* The leader itself says that too few members answered. */
@@ -339,6 +363,12 @@ static bool quorum_was_inactive(const struct context *context)
             lost_before(context, heard);
         add_evidence(context, &context->logs->facts[first->at]);
         return is_sure_by_clocks(context, LOST_ISOLATE);
+    }
+    const struct fact *deaf = others ? find_deaf_campaign(context) : NULL;
+    if (deaf) {
+        add_evidence(context, &context->logs->facts[context->end]);
+        add_evidence(context, deaf);
+        return is_open(context, BIT(ISOLATE));
     }
     return is_open(context, silent ? BIT(ISOLATE) | BIT(QUORUM) | BIT(LATE)
                                    : BIT(ISOLATE) | BIT(LATE) | BIT(QUORUM) | BIT(PAUSE));
@@ -429,10 +459,13 @@ static bool was_held_up(const struct context *context)
         bool disk = fact->kind == FACT_SYNC_SLOW;
         uint64_t begin_ns = fact->low_ns - fact->took_ns - (disk ? 0 : story->heartbeat_ns);
         uint64_t least_ns = story->election_ns / 10 * (disk ? 7 : 5);
-        /* It led on after the stall, until a member that had not been elected told it a later term.
-         */
-        bool recovered = context->learns && context->learns->by_reply &&
-                         context->learns->low_ns > fact->high_ns + story->election_ns;
+        /* It led on after the stall, until a member that had not been elected told it a later
+         * term. The stall is still the cause if it made that member campaign. */
+        bool provoked = context->first->low_ns > begin_ns + least_ns &&
+                        context->first->low_ns <= fact->high_ns + story->heartbeat_ns;
+        bool recovered =
+            context->learns && context->learns->by_reply &&
+            context->learns->low_ns > fact->high_ns + (provoked ? 3 : 1) * story->election_ns;
         if (fact->took_ns < least_ns || begin_ns > context->first->high_ns || recovered ||
             fact->high_ns + NS_PER_S < context->first->low_ns)
             continue;
@@ -450,9 +483,8 @@ static bool noticed_late(const struct context *context)
         return false;
     add_evidence(context, notice);
     add_evidence(context, &context->logs->facts[context->end]);
-    /* A system that logs slow writes would have logged this one. */
-    bool logs_disk = *log_phrase(context->logs->format, FACT_SYNC_SLOW).text;
-    return is_open(context, logs_disk ? BIT(PAUSE) : BIT(PAUSE) | BIT(DISK));
+    /* etcd would have logged a slow write, and hashicorp/raft sends heartbeats during one. */
+    return is_open(context, BIT(PAUSE));
 }
 
 /* Did the reply come from a follower of a leader that was elected without the old one? */
@@ -462,8 +494,25 @@ static bool was_replaced_before(const struct context *context, const struct fact
                                  .node = context->leader,
                                  .from = position(context, told),
                                  .to = context->end};
-    return context->loss->after && context->loss->after->term <= told->term &&
-           !search_first(context->logs, &votes);
+    const struct leadership *after = context->loss->after;
+    if (!after || after->term > told->term || search_first(context->logs, &votes))
+        return false;
+    const struct candidacy *won = candidacy_of(context->story, after->leader, after->term, false);
+    return !won || context->logs->facts[won->at].low_ns <= told->high_ns;
+}
+
+/* The member that began the term which the leader was told: the sender may only pass it on. */
+static uint64_t find_rival(const struct context *context, const struct fact *told)
+{
+    if (candidacy_of(context->story, told->peer, told->term, false))
+        return told->peer;
+    for (size_t i = 0; i < context->logs->member_count && !told->term_at_least; i++) {
+        const struct candidacy *candidacy =
+            candidacy_of(context->story, context->logs->members[i].id, told->term, false);
+        if (candidacy && candidacy->at < position(context, told))
+            return candidacy->node;
+    }
+    return told->peer;
 }
 
 /* Did the leader run, and fail to reach this peer, well before it learned the peer's term? */
@@ -498,7 +547,7 @@ static bool was_deposed(const struct context *context)
             told = fact;
     if (!told || (told->by_reply && was_replaced_before(context, told)))
         return false;
-    uint64_t rival = told->peer;
+    uint64_t rival = find_rival(context, told);
     const struct search starts = {
         .kinds = KIND(START), .node = rival, .from = context->begin, .to = position(context, told)};
     const struct search candidacies = {.kinds = KIND(CANDIDATE),
@@ -528,7 +577,9 @@ static bool was_deposed(const struct context *context)
     add_evidence(context, told);
     lost_with(context, told);
     if (own && (told->term_at_least ? led_without(context, told) : told->by_reply || alone))
-        return is_sure_by_clocks(context, LOST_REJOIN);
+        return alone || told->term > context->loss->before->term + 1
+                   ? is_sure_by_clocks(context, LOST_REJOIN)
+                   : is_open(context, BIT(REJOIN));
     return is_open(context, BIT(REJOIN) | BIT(PAUSE) | BIT(DISK) | BIT(ISOLATE) | BIT(LATE) |
                                 BIT(QUORUM) | BIT(STARTER));
 }
@@ -580,6 +631,20 @@ static const struct fact *first_sign(const struct context *context)
     return sign ? sign : loss->after ? &context->logs->facts[loss->after->at] : NULL;
 }
 
+/* A follower of hashicorp/raft looks for heartbeats only when its timer fires, so it notices a loss
+ * within three timeouts. The last one to notice bounds the time best. */
+static uint64_t earliest_silence_ns(const struct context *context)
+{
+    const uint64_t election_ns = context->story->election_ns;
+    const struct search losses = {.kinds = KIND(LEADER_LOST), .to = context->end};
+    uint64_t last_ns = context->first->low_ns;
+    for (const struct fact *fact = search_next(context->logs, &losses, context->first);
+         fact && fact->low_ns < context->first->low_ns + 2 * election_ns;
+         fact = search_next(context->logs, &losses, fact))
+        last_ns = fact->old == context->leader ? fact->low_ns : last_ns;
+    return last_ns - 3 * election_ns;
+}
+
 void find_loss_cause(const struct story *story, struct loss *loss)
 {
     static bool (*const rules[])(const struct context *) = {
@@ -612,6 +677,12 @@ void find_loss_cause(const struct story *story, struct loss *loss)
                                     .to = logs->count};
         context.first = search_first(logs, &stop);
     }
+    if (!context.first && story->end.leader_is_lost) {
+        const struct standing *standing = standing_of(&story->end, logs, context.leader);
+        context.first = standing->stance == STANCE_LEADS ? NULL : standing->since;
+    }
+    if (!context.first && story->end.leader_is_lost)
+        context.first = &logs->facts[logs->count - 1];
     if (!context.first)
         return; /* it leads to the end */
     uint64_t reach_ns = 3 * story->election_ns + 2 * story->heartbeat_ns;
@@ -623,6 +694,8 @@ void find_loss_cause(const struct story *story, struct loss *loss)
     /* Until a rule knows better: an election timeout before the first candidacy. */
     lost_at(&context, context.first->low_ns - 2 * story->election_ns,
             context.first->high_ns - story->election_ns);
+    if (logs->format->hides_votes)
+        loss->low_ns = earliest_silence_ns(&context);
     for (size_t i = 0; i < countof(rules); i++)
         if (rules[i](&context))
             return;

@@ -30,7 +30,7 @@ bool replay_text(const struct story *story, struct text *text, struct text *told
 bool diagnose_picture(const struct story *story, const char *command, const char *path,
                       struct error *error);
 
-/* Is a cause still open, so that another log would help? */
+/* Is a cause open, or does no line show a leader at the end? */
 bool diagnosis_is_open(const struct story *story);
 
 #endif

@@ -27,7 +27,7 @@ static void add_instant(cJSON *object, const char *name, uint64_t at_ns)
 static void add_member(cJSON *object, const char *name, const struct story *story, uint64_t id)
 {
     if (id)
-        cJSON_AddStringToObject(object, name, member_name(story->logs, id).text);
+        cJSON_AddStringToObject(object, name, name_text(story->logs, id).text);
     else
         cJSON_AddNullToObject(object, name);
 }
@@ -92,8 +92,8 @@ static cJSON *tree_of_candidacy(const struct story *story, const struct candidac
                   candidacy->trigger == TRIGGER_COUNT ? NULL : trigger_name(candidacy->trigger));
     cJSON *votes = cJSON_AddArrayToObject(tree, "votes");
     for (uint32_t i = 0; i < candidacy->vote_count; i++)
-        cJSON_AddItemToArray(
-            votes, cJSON_CreateString(member_name(story->logs, candidacy->votes[i]).text));
+        cJSON_AddItemToArray(votes,
+                             cJSON_CreateString(name_text(story->logs, candidacy->votes[i]).text));
     cJSON_AddBoolToObject(tree, "won", candidacy->won);
     tree_add_text(tree, "failure",
                   candidacy->known && !candidacy->won ? failure_name(candidacy->failure) : NULL);
@@ -106,7 +106,7 @@ static void add_members(cJSON *tree, const struct logs *logs)
     for (size_t i = 0; i < logs->member_count; i++) {
         cJSON *item = cJSON_CreateObject();
         tree_add_hash(item, "id", logs->members[i].id);
-        cJSON_AddStringToObject(item, "name", member_name(logs, logs->members[i].id).text);
+        cJSON_AddStringToObject(item, "name", name_text(logs, logs->members[i].id).text);
         cJSON_AddBoolToObject(item, "has_log", logs->members[i].has_log);
         cJSON_AddBoolToObject(item, "voter", logs->members[i].is_voter);
         cJSON_AddItemToArray(members, item);
@@ -124,6 +124,7 @@ void diagnose_json(const struct diagnosis *diagnosis)
     tree_add_text(tree, "version", *logs->version ? logs->version : NULL);
     answer_text(story, &text);
     add_words(tree, "answer", &text);
+    cJSON_AddItemToObject(tree, "end", tree_of_end(story));
     add_members(tree, logs);
     cJSON *losses = cJSON_AddArrayToObject(tree, "losses");
     for (size_t i = 0; i < story->loss_count; i++)
@@ -132,6 +133,7 @@ void diagnose_json(const struct diagnosis *diagnosis)
     cJSON *campaigns = cJSON_AddArrayToObject(tree, "campaigns");
     for (size_t i = 0; i < story->candidacy_count; i++)
         cJSON_AddItemToArray(campaigns, tree_of_candidacy(story, &story->candidacies[i]));
+    brokers_json(tree, story->brokers);
     tree_print(tree, diagnosis->out);
     cJSON_Delete(tree);
 }

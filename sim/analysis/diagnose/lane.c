@@ -123,12 +123,6 @@ static void add_elected(const struct story *story, uint64_t node, struct lane *l
     }
 }
 
-bool held_up(const struct story *story, const struct fact *fact)
-{
-    return (fact->kind == FACT_SYNC_SLOW || fact->kind == FACT_HEARTBEAT_LATE) &&
-           fact->took_ns >= story->election_ns / 2;
-}
-
 struct lane lane_of(const struct story *story, const struct member *member)
 {
     struct lane lane = {0};

@@ -6,20 +6,13 @@
 #include "sim/base/quantity.h"
 #include "sim/cluster/logs/stamp.h"
 
-enum { TEXT_COLUMN = 13 };
-
 /* ---- losses ---- */
 
 static void print_evidence(struct doc *doc, const struct story *story, const struct loss *loss)
 {
-    const struct logs *logs = story->logs;
-    for (uint32_t i = 0; i < loss->evidence_count; i++) {
-        const struct fact *fact = &logs->facts[loss->evidence[i]];
-        struct text *text = doc_paragraph(doc, i ? "" : "  lines", TEXT_COLUMN);
-        place_text(logs, fact, text);
-        text_add(text, " at %s: ", clock_text(instant_of(fact)).text);
-        quote_text(fact, text);
-    }
+    for (uint32_t i = 0; i < loss->evidence_count; i++)
+        line_text(story->logs, &story->logs->facts[loss->evidence[i]],
+                  doc_paragraph(doc, i ? "" : "  lines", LABEL_WIDTH));
 }
 
 /* Advice on a cause stands once on the page. */
@@ -44,12 +37,12 @@ static void print_loss(struct doc *doc, const struct story *story, const struct 
     else
         doc_print(doc, ": no later leader in these logs\n");
     if (count > 1)
-        loss_text(story, loss, doc_paragraph(doc, "  what", TEXT_COLUMN));
-    certainty_text(loss, doc_paragraph(doc, "  cause", TEXT_COLUMN));
+        loss_text(story, loss, doc_paragraph(doc, "  what", LABEL_WIDTH));
+    certainty_text(loss, doc_paragraph(doc, "  cause", LABEL_WIDTH));
     print_evidence(doc, story, loss);
-    fetch_text(story, loss, doc_paragraph(doc, "  fetch", TEXT_COLUMN));
+    fetch_text(story, loss, doc_paragraph(doc, "  fetch", LABEL_WIDTH));
     if (is_new_cause(story, loss))
-        advice_text(story, loss, doc_paragraph(doc, "  advice", TEXT_COLUMN));
+        advice_text(story, loss, doc_paragraph(doc, "  advice", LABEL_WIDTH));
 }
 
 static void print_losses(struct doc *doc, const struct story *story)
@@ -117,7 +110,8 @@ void diagnose_page(const struct diagnosis *diagnosis)
     const struct story *story = diagnosis->story;
     struct doc doc = {.columns = diagnosis->columns, .colour = diagnosis->colour};
     answer_text(story, doc_paragraph(&doc, "", 0));
-    silence_text(story, doc_paragraph(&doc, "", 0));
+    page_end(&doc, story);
+    brokers_page(&doc, story->brokers);
     print_losses(&doc, story);
     logs_text(story, doc_paragraph(&doc, "\n", 0));
     page_elections_of(&doc, story);

@@ -2,14 +2,21 @@
 #ifndef SIM_ANALYSIS_DIAGNOSE_PARTS_H
 #define SIM_ANALYSIS_DIAGNOSE_PARTS_H
 
+#include <cjson/cJSON.h>
+
 #include "sim/analysis/diagnose/diagnose.h"
 #include "sim/observe/timeline/strip.h"
 #include "sim/show/document.h"
+
+enum { LABEL_WIDTH = 13 }; /* after the labels of a section */
 
 /* When something happened, as exactly as the logs tell. */
 struct instant {
     uint64_t low_ns, high_ns;
 };
+
+/* For sentences: the whole name, where member_name would shorten it for a table. */
+struct short_text name_text(const struct logs *logs, uint64_t id);
 
 struct instant instant_of(const struct fact *fact);
 /* "20:24:07.076", "20:24:07.1" or "20:24:07". */
@@ -25,7 +32,7 @@ struct instant elected_instant(const struct story *story, const struct loss *los
 /* The loss that left the cluster without a leader for longest; NULL: no leader was lost. */
 const struct loss *longest_loss(const struct story *story);
 
-/* What the whole diagnosis comes to: one or two sentences. */
+/* What the whole diagnosis comes to: the state at the end, then the losses. */
 void answer_text(const struct story *story, struct text *text);
 /* "m1, the leader, crashed or was killed (20:24:07.076). m3 was elected 0.9 s later." */
 void loss_text(const struct story *story, const struct loss *loss, struct text *text);
@@ -35,20 +42,54 @@ void certainty_text(const struct loss *loss, struct text *text);
 void advice_text(const struct story *story, const struct loss *loss, struct text *text);
 /* Which log decides an open cause, from when to when, and what to look for in it. */
 void fetch_text(const struct story *story, const struct loss *loss, struct text *text);
-/* Where members ask for votes and no leader is known: which logs to fetch. */
+/* Where the state at the end is unexplained: which logs to fetch. */
 void silence_text(const struct story *story, struct text *text);
 /* "m1.log:72": the file's name, or its path where names are not enough. */
 void place_text(const struct logs *logs, const struct fact *fact, struct text *text);
 /* The line from its known text on, without the syntax of JSON. */
 void quote_text(const struct fact *fact, struct text *text);
 
+/* Its place, its time and the quote. */
+void line_text(const struct logs *logs, const struct fact *fact, struct text *text);
+
+/* What keeps the cluster from electing a leader at the end, or a member from taking part. */
+struct obstacle {
+    enum {
+        OBSTACLE_NONE,
+        OBSTACLE_DOWN,
+        OBSTACLE_LINKS,
+        OBSTACLE_DENIAL,
+        OBSTACLE_VOTERS,
+        OBSTACLE_NO_VOTER
+    } kind;
+    enum reason reason;
+    const struct fact *fact; /* that shows it, or NULL */
+};
+/* Are too many voters down for a quorum? */
+bool lacks_quorum(const struct story *story);
+struct obstacle obstacle_of(const struct story *story);
+/* "m1 cannot reach m2 and m3, because the host name does not resolve" */
+void obstacle_text(const struct story *story, const struct obstacle *obstacle, struct text *text);
+/* "connections are refused on port 2380" */
+void reason_text(const struct logs *logs, const struct fact *fact, struct text *text);
+/* Whom the link's node cannot reach. */
+void target_text(const struct logs *logs, const struct link *link, struct text *text);
+/* "m1 and m2": the voters with that stance. Returns how many. */
+size_t stance_names_text(const struct story *story, enum stance stance, struct text *text);
+/* Whether there is a leader at the end, the obstacle, and stalls that cost no leader. */
+void end_text(const struct story *story, struct text *text);
+/* What to do about the obstacle, and how that can lose data; nothing where neither is known. */
+void remedy_text(const struct story *story, struct text *text);
+void warning_text(const struct story *story, struct text *text);
+/* What is left if a quorum cannot come back; it begins with its warning. */
+void last_resort_text(const struct story *story, struct text *text);
+cJSON *tree_of_end(const struct story *story);
+
 /* The logged faults as a scenario; false: the logs allow none. Close it in either case. */
 bool replay_scenario(const struct story *story, struct scenario *scenario);
 
 /* What a member was over time, LOOK_ABSENT where the logs do not tell; the caller frees `items`. */
 struct lane lane_of(const struct story *story, const struct member *member);
-/* Does the line say that something blocked the member long enough for an election? */
-bool held_up(const struct story *story, const struct fact *fact);
 /* "crash of m1", "cold start" */
 void lost_by_text(const struct story *story, const struct loss *loss, struct text *text);
 /* The outage's first candidacy, of votes or of pre-votes, or NULL. */
@@ -57,6 +98,7 @@ const struct candidacy *first_asked(const struct story *story, const struct loss
 /* Which logs these are, and what they say of the settings. */
 void logs_text(const struct story *story, struct text *text);
 
+void page_end(struct doc *doc, const struct story *story);
 void page_elections_of(struct doc *doc, const struct story *story);
 void page_candidacies(struct doc *doc, const struct story *story);
 void page_timeline(struct doc *doc, const struct story *story, const struct loss *loss);

@@ -495,10 +495,7 @@ static void add_told(const struct drawing *drawing, const struct loss *loss, cJS
     certainty_text(loss, &text);
     tell(list, "cause", &text);
     for (uint32_t i = 0; i < loss->evidence_count; i++) {
-        const struct fact *fact = &drawing->logs->facts[loss->evidence[i]];
-        place_text(drawing->logs, fact, &text);
-        text_add(&text, " at %s: ", clock_text(instant_of(fact)).text);
-        quote_text(fact, &text);
+        line_text(drawing->logs, &drawing->logs->facts[loss->evidence[i]], &text);
         tell(list, i ? "" : "lines", &text);
     }
     fetch_text(drawing->story, loss, &text);
@@ -554,7 +551,9 @@ static void add_summary(const struct drawing *drawing, const char *command, cJSO
     cJSON_AddStringToObject(tree, "judged", "");
     answer_text(story, &text);
     add_words(tree, "verdict", &text);
-    silence_text(story, &text);
+    warning_text(story, &text);
+    text_add(&text, "%s", text.count ? " " : "");
+    remedy_text(story, &text);
     add_words(tree, "gist", &text);
     cJSON_AddBoolToObject(tree, "passed", !diagnosis_is_open(story));
     cJSON_AddStringToObject(tree, "replay", command);

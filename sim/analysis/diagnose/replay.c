@@ -418,11 +418,32 @@ static void add_description(const struct replay *replay, struct text *text)
     }
 }
 
+static size_t count_open(const struct story *story)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < story->loss_count; i++)
+        count += story->losses[i].before && loss_cause(&story->losses[i]) == LOST_COUNT;
+    return count;
+}
+
+/* A scenario needs a fault for each loss, but a guess must not pass for a finding. */
+static void add_guesses(const struct story *story, struct text *text)
+{
+    size_t count = count_open(story);
+    if (count)
+        text_add(text,
+                 " The cause of %s loss%s is open: a pause of the leader stands in for it, and "
+                 "advice against pauses may not apply.",
+                 short_count(count).text, count > 1 ? "es" : "");
+}
+
 static void write_scenario(const struct replay *replay, uint64_t seed, struct text *text)
 {
     text_clear(text);
     text_add(text, "{\n  \"name\": \"logged\",\n  \"description\": \"");
     add_description(replay, text);
+    text_add(text, "%s", count_open(replay->story) ? "." : "");
+    add_guesses(replay->story, text);
     text_add(text, "\",\n  \"seed\": %" PRIu64 ",\n  \"duration\": \"%" PRIu64 "ms\",\n", seed,
              replay->duration_ns / NS_PER_MS);
     text_add(text, "  \"cluster\": {\"nodes\": %u, \"raft\": ", replay->member_count);
@@ -610,6 +631,7 @@ bool replay_text(const struct story *story, struct text *text, struct text *told
                  "no seed elects the same leaders in the same terms; the nearest has the "
                  "first %u of %zu.",
                  likeness.alike, story->leadership_count);
+    add_guesses(story, told);
     free(replay->marks);
     free(replay);
     return written;

@@ -126,9 +126,8 @@ static void add_vote(struct candidacy *candidacy, uint64_t voter)
         candidacy->votes[candidacy->vote_count++] = voter;
 }
 
-/* The latest candidacy of that node for that term. */
-static struct candidacy *candidacy_of(const struct story *story, uint64_t node, uint64_t term,
-                                      bool prevote)
+struct candidacy *candidacy_of(const struct story *story, uint64_t node, uint64_t term,
+                               bool prevote)
 {
     const uint64_t *latest = map_find(&story->latest, node, term << 1 | prevote);
     return latest ? &story->candidacies[*latest - 1] : NULL;
@@ -305,8 +304,10 @@ static void end_candidacy(const struct story *story, struct candidacy *candidacy
     const uint64_t *leader = map_find(&story->leaders, candidacy->term, 0);
     const struct candidacy *vote = candidacy_of(story, candidacy->node, candidacy->term, false);
     candidacy->known = true;
-    if (candidacy->prevote ? vote && vote->at > candidacy->at
-                           : leader && *leader == candidacy->node)
+    if (candidacy->prevote
+            ? vote && vote->at > candidacy->at &&
+                  candidacy == candidacy_of(story, candidacy->node, candidacy->term, true)
+            : leader && *leader == candidacy->node)
         candidacy->won = true;
     else if (!candidacy->prevote && leader)
         candidacy->failure = FAILURE_ANOTHER;
@@ -327,7 +328,7 @@ static void end_candidacy(const struct story *story, struct candidacy *candidacy
 
 #define SETTINGS                                                                                   \
     (KIND(NAME) | KIND(SELF) | KIND(ADDED) | KIND(ADDRESS) | KIND(VOTERS) | KIND(VOTER) |          \
-     KIND(JOINS))
+     KIND(JOINS) | KIND(JOINED))
 
 bool is_before_start(const struct logs *logs, const struct fact *fact)
 {
@@ -340,6 +341,12 @@ bool is_before_start(const struct logs *logs, const struct fact *fact)
 bool is_gone(const struct fact *fact)
 {
     return fact->reason == REASON_GONE || fact->reason == REASON_REFUSED;
+}
+
+bool held_up(const struct story *story, const struct fact *fact)
+{
+    return (fact->kind == FACT_SYNC_SLOW || fact->kind == FACT_HEARTBEAT_LATE) &&
+           fact->took_ns >= story->election_ns / 2;
 }
 
 /* When a process that started again had ended: its peers lost their connections, or its own last
@@ -427,19 +434,6 @@ static void find_earlier_restart(struct story *story, struct loss *loss)
         loss->possible |= UINT32_C(1) << LOST_QUORUM | UINT32_C(1) << LOST_STOP;
 }
 
-/* Did a voter refuse the last candidate because it had just heard a leader? */
-static bool is_still_followed(const struct story *story)
-{
-    const struct logs *logs = story->logs;
-    const struct candidacy *last = &story->candidacies[story->candidacy_count - 1];
-    const struct search refusals = {.kinds = KIND(IGNORED), .peer = last->node, .to = logs->count};
-    for (const struct fact *fact = search_first(logs, &refusals); fact;
-         fact = search_next(logs, &refusals, fact))
-        if (fact->high_ns + 2 * story->election_ns > logs->facts[last->at].low_ns)
-            return true;
-    return false;
-}
-
 /* When the next leader last stopped following the one before; NULL: its log does not say. */
 static const struct fact *winner_lost_leader(const struct story *story, const struct loss *loss)
 {
@@ -504,16 +498,15 @@ static void add_loss(struct story *story, const struct leadership *before,
         find_loss_cause(story, &loss);
     else
         find_cold_start(story, &loss);
+    kraft_refine_loss(story, &loss);
     if (!before && story->begins_cold)
         find_earlier_restart(story, &loss);
-    /* The last leader leads to the end, unless a line says that it was lost. Pre-votes say only
-     * that one member did not hear it. */
-    bool stepped_down =
-        loss.evidence_count > 0 && story->logs->facts[loss.evidence[0]].kind == FACT_QUORUM_LOST;
-    /* Where votes are not logged, a pre-vote may be all that a voter's log shows of an election. */
+    /* Pre-votes say only that one member did not hear the last leader. But where votes are not
+     * logged, a pre-vote may be all that a voter's log shows of an election. */
     bool unlogged = story->logs->format->hides_votes && loss.first != SIZE_MAX;
-    if (!after && before && loss_cause(&loss) == LOST_COUNT && !stepped_down &&
-        (!(unlogged || begins_term(story, before)) || is_still_followed(story)))
+    if (!after && before && !story->end.leader_is_lost &&
+        (story->end.leading == LEADING_YES ||
+         (loss_cause(&loss) == LOST_COUNT && !unlogged && !begins_term(story, before))))
         return;
     story->losses =
         make_room(story->losses, &story->loss_room, story->loss_count + 1, sizeof *story->losses);
@@ -663,6 +656,7 @@ static void limit_downs(struct story *story)
 void story_open(struct story *story, struct logs *logs)
 {
     *story = (struct story){.logs = logs};
+    kraft_refine_facts(logs);
     logs_index(logs);
     story->heartbeat_ns = logs->heartbeat_ns ? logs->heartbeat_ns : logs->program->heartbeat_ns;
     story->election_ns = logs->election_ns ? logs->election_ns : logs->program->election_ns;
@@ -676,6 +670,7 @@ void story_open(struct story *story, struct logs *logs)
     find_leaderships(story);
     find_candidacies(story);
     find_downs(story);
+    end_open(&story->end, story, UINT64_MAX);
     for (size_t i = 0; i < story->candidacy_count; i++)
         end_candidacy(story, &story->candidacies[i]);
     for (size_t i = 0; i <= story->leadership_count; i++)
@@ -686,10 +681,13 @@ void story_open(struct story *story, struct logs *logs)
         if (story->losses[i].before)
             delay_campaigns(story, logs, &story->losses[i]);
     set_points(logs);
+    story->brokers = brokers_open(story);
     story->from_ns = logs->since.at_ns;
     story->to_ns = logs->until.grain_ns ? logs->until.at_ns : UINT64_MAX;
     if (!logs->since.grain_ns && !logs->until.grain_ns)
         return;
+    end_close(&story->end);
+    end_open(&story->end, story, story->to_ns);
     limit_losses(story);
     limit_candidacies(story);
     limit_leaderships(story);
@@ -698,6 +696,8 @@ void story_open(struct story *story, struct logs *logs)
 
 void story_close(struct story *story)
 {
+    end_close(&story->end);
+    brokers_close(story->brokers);
     free(story->leaderships);
     free(story->candidacies);
     free(story->losses);

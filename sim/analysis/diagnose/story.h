@@ -3,6 +3,8 @@
 #ifndef SIM_ANALYSIS_DIAGNOSE_STORY_H
 #define SIM_ANALYSIS_DIAGNOSE_STORY_H
 
+#include "sim/analysis/diagnose/end.h"
+#include "sim/analysis/diagnose/kafka.h"
 #include "sim/base/map.h"
 #include "sim/cluster/logs/search.h"
 #include "sim/observe/measure/measure.h"
@@ -88,7 +90,9 @@ struct down {
 
 struct story {
     const struct logs *logs;
-    struct down *downs; /* in the order of the starts */
+    struct end end;
+    struct logged_brokers *brokers; /* of Kafka, or NULL */
+    struct down *downs;             /* in the order of the starts */
     size_t down_count, down_room;
     struct leadership *leaderships; /* by term */
     size_t leadership_count, leadership_room;
@@ -112,6 +116,12 @@ struct story {
  */
 void story_open(struct story *story, struct logs *logs);
 void story_close(struct story *story);
+
+/* Does the line say that something blocked the member long enough for an election? */
+bool held_up(const struct story *story, const struct fact *fact);
+/* The node's latest candidacy for that term, or NULL. Only while the story is being opened. */
+struct candidacy *candidacy_of(const struct story *story, uint64_t node, uint64_t term,
+                               bool prevote);
 
 /* The cause if there is only one, else LOST_COUNT. */
 enum lost_cause loss_cause(const struct loss *loss);

@@ -1,10 +1,23 @@
 /* Sentences of a diagnosis. */
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/cluster/logs/match.h"
+
+struct short_text name_text(const struct logs *logs, uint64_t id)
+{
+    const struct member *member = logs_member(logs, id);
+    struct short_text text = member_name(logs, id);
+    const char *whole = !member ? "" : *member->name ? member->name : member->address;
+    if (*whole && strlen(whole) < sizeof text.text)
+        memcpy(text.text, whole, strlen(whole) + 1);
+    else if (!member && logs->format->ids == IDS_FROM_ZERO)
+        snprintf(text.text, sizeof text.text, "node %" PRIu64, id - 1);
+    return text;
+}
 
 /* ---- times ---- */
 
@@ -105,7 +118,7 @@ const struct loss *longest_loss(const struct story *story)
 
 static void add_name(const struct story *story, uint64_t id, struct text *text)
 {
-    text_add(text, "%s", member_name(story->logs, id).text);
+    text_add(text, "%s", name_text(story->logs, id).text);
 }
 
 static void add_sentence(const struct story *story, const struct loss *loss, enum lost_cause cause,
@@ -130,26 +143,32 @@ static void add_sentence(const struct story *story, const struct loss *loss, enu
 void loss_text(const struct story *story, const struct loss *loss, struct text *text)
 {
     enum lost_cause cause = loss_cause(loss);
+    bool stood_still = loss->possible == (UINT32_C(1) << LOST_PAUSE | UINT32_C(1) << LOST_DISK);
+    bool stepped_down =
+        loss->evidence_count && story->logs->facts[loss->evidence[0]].kind == FACT_QUORUM_LOST;
     if (loss->before->leader) {
         add_name(story, loss->before->leader, text);
         text_add(text, ", the leader, ");
     }
     if (!loss->before->leader)
         text_add(text, loss->sure ? "All members restarted" : "Most members restarted");
+    else if (stood_still)
+        text_add(text, "was paused, or blocked by its disk");
     else if (cause == LOST_COUNT)
-        text_add(text, "%s", "was lost");
+        text_add(text, "%s", stepped_down ? "stepped down because no quorum answered" : "was lost");
     else
         add_sentence(story, loss, cause, text);
-    if (cause == LOST_COUNT && !loss->after && loss->before->leader && loss->first != SIZE_MAX) {
+    if (cause == LOST_COUNT && !loss->after && loss->first != SIZE_MAX &&
+        !story->end.leader_is_lost && loss->before->leader) {
         /* Whoever asks for votes may be the one that was cut off. */
         text_add(text, ", at least to ");
         add_name(story, story->candidacies[loss->first].node, text);
     }
     text_add(text, " (%s). ", clock_text(lost_instant(loss)).text);
     if (cause == LOST_COUNT && loss->before->leader)
-        text_add(text, "These logs do not show why. ");
+        text_add(text, "These logs do not show %s. ", stood_still ? "which" : "why");
     if (!loss->after) {
-        text_add(text, "They show no later leader.");
+        text_add(text, "No later leader is logged.");
         return;
     }
     add_name(story, loss->after->leader, text);
@@ -259,9 +278,38 @@ static void add_member_at_length(const struct story *story, uint64_t id, struct 
         text_add(text, " (member %" PRIx64 ")", id);
 }
 
+/* "the logs of m2 and m3": of the voters that have none at that time. False: there are no such. */
+static bool add_missing_logs(const struct story *story, uint64_t at_ns, struct text *text)
+{
+    const struct logs *logs = story->logs;
+    uint32_t count = 0, position = 0;
+    bool *missing = allocate(logs->member_count + 1, sizeof *missing);
+    for (size_t i = 0; i < logs->member_count; i++) {
+        bool begun = false;
+        for (size_t j = 0; j < logs->source_count; j++)
+            begun |= logs->sources[j].node == logs->members[i].id &&
+                     logs->sources[j].first_ns - (uint64_t)logs->sources[j].ahead_ns <= at_ns;
+        missing[i] = story->end.standings[i].is_voter && !begun;
+        count += missing[i];
+    }
+    bool unnamed = !count && !story->voters_known && logs->member_count < 3;
+    if (count || unnamed)
+        text_add(text, "the log%s of %s", count == 1 ? "" : "s",
+                 unnamed ? "the other members" : "");
+    for (size_t i = 0; i < logs->member_count; i++)
+        if (missing[i]) {
+            text_add(text, "%s", position == 0 ? "" : position + 1 == count ? " and " : ", ");
+            add_member_at_length(story, logs->members[i].id, text);
+            position++;
+        }
+    free(missing);
+    return count || unnamed;
+}
+
 void fetch_text(const struct story *story, const struct loss *loss, struct text *text)
 {
     enum { AROUND_S = 10 };
+    const struct logs *logs = story->logs;
     uint64_t kinds = 0, leader = loss->before->leader;
     const struct member *member = logs_member(story->logs, leader);
     struct instant from = {loss->low_ns - AROUND_S * NS_PER_S, 0};
@@ -273,18 +321,18 @@ void fetch_text(const struct story *story, const struct loss *loss, struct text 
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
         if (loss->possible >> cause & 1 || !loss->possible)
             kinds |= signs_of(cause);
-    if (!leader) {
-        text_add(text, "the logs of the other members, %s to %s: they show who led.",
-                 clock_text(from).text, clock_text(to).text);
-        return;
-    }
     bool told = loss->evidence_count && story->logs->facts[loss->evidence[0]].node == leader;
-    if (member && member->has_log &&
-        (told || logs_cover(story->logs, leader, loss->low_ns, loss->high_ns))) {
-        text_add(text, "the logs of the other members, %s to %s: they show whether ",
-                 clock_text(from).text, clock_text(to).text);
-        add_name(story, leader, text);
-        text_add(text, " was reachable.");
+    if (!leader || (member && member->has_log &&
+                    (told || logs->facts[loss->before->at].node == leader ||
+                     logs_cover(logs, leader, loss->low_ns, loss->low_ns)))) {
+        if (add_missing_logs(story, to.high_ns, text))
+            text_add(text, ", %s to %s, to see %s.", clock_text(from).text, clock_text(to).text,
+                     leader ? "whether the leader was reachable" : "who led");
+        else
+            text_add(text,
+                     "nothing more from the members: all their logs are here. The kernel's "
+                     "logs and the metrics of disks and network, %s to %s, may decide.",
+                     clock_text(from).text, clock_text(to).text);
         return;
     }
     text_add(text, "the log of ");
@@ -303,7 +351,8 @@ static void add_vain(const struct story *story, struct text *text)
     bool one = true, prevote = true;
     for (size_t i = 0; i < story->candidacy_count; i++) {
         const struct candidacy *candidacy = &story->candidacies[i];
-        if (candidacy->won)
+        /* Several may ask at the first election, and the winner's pre-votes may fail at first. */
+        if (candidacy->won || (story->leadership_count && candidacy->at < story->leaderships[0].at))
             continue;
         first = first ? first : candidacy;
         last = candidacy;
@@ -323,7 +372,7 @@ static void add_vain(const struct story *story, struct text *text)
     else if (!prevote)
         text_add(text, " in term %" PRIu64, first->term);
     text_add(text, " from %s on", clock_text(instant_of(&story->logs->facts[first->at])).text);
-    text_add(text, story->leadership_count ? ", which changed nothing." : ".");
+    text_add(text, story->end.leading == LEADING_YES ? ", which cost no leader." : ".");
 }
 
 /* Does any line show that a member received a message from another? */
@@ -338,18 +387,14 @@ static bool shows_messages(const struct story *story)
 
 void silence_text(const struct story *story, struct text *text)
 {
-    enum { AROUND_S = 10 };
-    if (story->leadership_count || !story->candidacy_count)
+    if (story->end.leading == LEADING_YES || obstacle_of(story).kind != OBSTACLE_NONE ||
+        !add_missing_logs(story, UINT64_MAX, text))
         return;
-    const struct fact *facts = story->logs->facts;
-    uint64_t from_s = facts[story->candidacies[0].at].low_ns / NS_PER_S - AROUND_S;
-    uint64_t to_s =
-        facts[story->candidacies[story->candidacy_count - 1].at].low_ns / NS_PER_S + AROUND_S;
-    if (!shows_messages(story))
-        text_add(text, "No line says that a message from another member ever arrived. ");
-    text_add(text, "Fetch the logs of the other members, %s to %s, and look for ",
-             clock_text((struct instant){from_s * NS_PER_S, (from_s + 1) * NS_PER_S}).text,
-             clock_text((struct instant){to_s * NS_PER_S, (to_s + 1) * NS_PER_S}).text);
+    if (!story->candidacy_count) {
+        text_add(text, ", at the level info and back to the last election.");
+        return;
+    }
+    text_add(text, ". Look for ");
     add_texts_to_find(story, KIND(VOTED) | KIND(REJECTED) | KIND(IGNORED), text);
     text_add(text, *log_phrase(story->logs->format, FACT_VOTED).text
                        ? ": if there are none, the requests for votes never arrived."
@@ -371,34 +416,48 @@ static size_t count_losses(const struct story *story, bool *same)
     return count;
 }
 
-void answer_text(const struct story *story, struct text *text)
+static void add_history(const struct story *story, struct text *text)
 {
     bool same;
     size_t losses = count_losses(story, &same);
     const struct loss *longest = longest_loss(story);
     const struct search timeouts = {.kinds = KIND(TIMEOUT), .to = story->logs->count};
-    if (!story->leadership_count && !story->candidacy_count &&
-        search_first(story->logs, &timeouts)) {
-        text_add(text, "Election timeouts ran out in these logs, but no line names a term, so "
-                       "raftsim cannot tell the elections apart.");
-        return;
-    }
-    if (!losses) {
-        text_add(text, "%s",
-                 story->leadership_count  ? "No leader was lost in these logs."
-                 : story->candidacy_count ? "These logs show no leader."
-                                          : "These logs show no election.");
-        add_vain(story, text);
-        return;
-    }
-    if (losses == 1) {
+    if (losses > 1)
+        text_add(text, " %s%zu leaders were lost%s. The longest outage:",
+                 story->logs->forgotten_ns ? "At least " : "", losses,
+                 same && loss_cause(longest) != LOST_COUNT ? ", all for the same reason" : "");
+    if (losses) {
+        text_add(text, " ");
         loss_text(story, longest, text);
         return;
     }
-    text_add(text, "%s%zu leaders were lost%s. The longest outage: ",
-             story->logs->forgotten_ns ? "At least " : "", losses,
-             same && loss_cause(longest) != LOST_COUNT ? ", all for the same reason" : "");
-    loss_text(story, longest, text);
+    if (!story->leadership_count && !story->candidacy_count && search_first(story->logs, &timeouts))
+        text_add(text, " Election timeouts ran out, but no line names a term, so raftsim cannot "
+                       "tell the elections apart.");
+    if (story->end.leading == LEADING_YES && !brokers_have_trouble(story->brokers))
+        text_add(text, " No leader was lost.");
+    if (story->end.leading == LEADING_YES || obstacle_of(story).kind == OBSTACLE_NONE)
+        add_vain(story, text);
+    if (!story->leadership_count && story->candidacy_count && !shows_messages(story) &&
+        obstacle_of(story).kind == OBSTACLE_NONE)
+        text_add(text, " No line says that a message from another member ever arrived.");
+}
+
+void answer_text(const struct story *story, struct text *text)
+{
+    /* Without a controller no partition gets a new leader, so that comes first. */
+    bool partitions_first =
+        brokers_have_trouble(story->brokers) &&
+        (story->end.leading == LEADING_YES || obstacle_of(story).kind == OBSTACLE_NONE) &&
+        story->end.leading != LEADING_NO;
+    if (partitions_first) {
+        brokers_answer(story->brokers, text);
+        text_add(text, " ");
+    }
+    end_text(story, text);
+    add_history(story, text);
+    if (!partitions_first)
+        brokers_answer(story->brokers, text);
 }
 
 bool diagnosis_is_open(const struct story *story)
@@ -406,7 +465,7 @@ bool diagnosis_is_open(const struct story *story)
     for (size_t i = 0; i < story->loss_count; i++)
         if (story->losses[i].before && loss_cause(&story->losses[i]) == LOST_COUNT)
             return true;
-    return !story->leadership_count && story->candidacy_count;
+    return story->end.leading != LEADING_YES || brokers_are_open(story->brokers);
 }
 
 /* ---- lines of logs ---- */
@@ -455,4 +514,11 @@ void quote_text(const struct fact *fact, struct text *text)
     }
     text_escape(text, text_of(&plain));
     text_close(&plain);
+}
+
+void line_text(const struct logs *logs, const struct fact *fact, struct text *text)
+{
+    place_text(logs, fact, text);
+    text_add(text, " at %s: ", clock_text(instant_of(fact)).text);
+    quote_text(fact, text);
 }

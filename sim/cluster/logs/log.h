@@ -1,6 +1,6 @@
 /* What the members of a real cluster logged about elections, as plain values.
  *
- * A format is a table of texts in sim/logs/NAME.c and a row of sim/cluster/logs/logs.def. The
+ * A format is a table of texts in formats/NAME.c and a row of sim/cluster/logs/logs.def. The
  * reader (sim/cluster/logs/read.c) looks for these texts anywhere in a line, so whatever a journal,
  * kubectl or Docker put around it does no harm. */
 #ifndef SIM_CLUSTER_LOGS_LOG_H
@@ -35,9 +35,10 @@
     X(TICKS_SKIPPED, "ticks skipped") /* at the start, so it campaigns early */                    \
     X(DISCONNECTED, "disconnected")   /* from `peer`, or failed to reach it, for `reason` */       \
     X(DENIED, "denied")               /* a connection or request of `peer`, for `reason` */        \
+    X(JOIN_FAILED, "join failed")     /* no gossip or status from `host`, for `reason` */          \
+    X(JOINED, "joined")               /* gossip came from `host` */                                \
     X(NO_LEADER, "no leader")         /* a request failed because the node knows no leader */      \
     X(NO_VOTER, "no voter")           /* does not campaign: it is in no configuration */           \
-    X(EXPECTS, "expects")             /* `count` servers before it forms a cluster */              \
     X(FATAL, "fatal")                 /* the process ends itself, for `reason` */                  \
     X(CONNECTED, "connected")         /* to `peer` */                                              \
     X(UNANSWERED, "unanswered")       /* the leader has had no reply from a follower for `took` */ \
@@ -99,7 +100,7 @@ struct fact {
     char *text;         /* the line from the known text on; owned by the logs */
     uint32_t source;    /* whose lines: position in the logs' sources */
     uint16_t port;      /* that the error of the line names; 0: none */
-    uint16_t error_at;  /* where in `text` the error begins, unless `text` was cut before it */
+    uint16_t host_at;   /* where `text` has the address of a peer without an id; 0: nowhere */
     uint8_t kind;       /* enum fact_kind */
     uint8_t reason;     /* enum reason */
     bool prevote;       /* a request, vote, grant or refusal of a pre-vote */
@@ -114,15 +115,13 @@ bool fact_repeats(const struct fact *fact);
 
 /* `text`: literal characters, and fields in braces: {node} {peer} {old} {term} {old_term}
  * {log_term} {log_index} {peer_term} {peer_last} {count} {group} {took} {reason} {word} {voters}
- * {message} {granted} {refusal}; {} stands for anything. {reason} is the error of an open
+ * {host} {message} {granted} {refusal}; {} stands for anything. {reason} is the error of an open
  * connection, {refusal} that of an attempt, which may be old news; both take the rest of the line
  * or of the quotes.
  *
  * `fields`: "peer=remote-peer-id took=took": what a structured line has beside the text, under
  * which keys; _ also stands for a blank. "because=cluster" is no key: the text itself means the
- * reason of that name.
- *
- * A DISCONNECTED without a peer, such as an exception, gives its reason to the one before it. */
+ * reason of that name. */
 struct log_text {
     const char *text; /* NULL ends the table */
     enum fact_kind kind;
@@ -153,6 +152,7 @@ struct log_format {
     const char *prevote, *full_timeout;
     const struct log_program *programs;
     uint64_t silence_ns; /* after which a connection times out */
+    uint64_t probe_ns;   /* for so long a failed attempt may still be logged after a good one */
     bool checks_quorum;  /* a leader without replies always steps down */
     bool hides_votes;    /* no line shows a granted vote, so clocks cannot be compared */
     bool many_texts;     /* a line may have several, such as one for each member */

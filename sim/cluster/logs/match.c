@@ -267,6 +267,8 @@ static const struct {
     {"cluster ID mismatch", REASON_CLUSTER},
     {"INCONSISTENT_CLUSTER_ID", REASON_CLUSTER},
     {"permanently removed", REASON_STRANGER},
+    {"member count is unequal", REASON_STRANGER},
+    {"unmatched member while checking", REASON_STRANGER},
     {"failed to find local node", REASON_STRANGER},
     {"INCONSISTENT_VOTER_SET", REASON_STRANGER},
     {"INVALID_VOTER_KEY", REASON_STRANGER},
@@ -284,12 +286,15 @@ static const struct {
     {"Authentication failed", REASON_LOGIN},
     {"AUTHORIZATION_FAILED", REASON_LOGIN},
     {"keys could decrypt", REASON_LOGIN},
+    {"encryption is not configured", REASON_LOGIN},
+    {"remote state is not encrypted", REASON_LOGIN},
     {"no route to host", REASON_NO_ROUTE},
     {"No route to host", REASON_NO_ROUTE},
     {"etwork is unreachable", REASON_NO_ROUTE},
     {"host is down", REASON_NO_ROUTE},
     {"o space left on device", REASON_DISK_FULL},
     {"ddress already in use", REASON_PORT_TAKEN},
+    {"already been bootstrapped", REASON_DATA},
     {"crc mismatch", REASON_DATA},
     {"EOF", REASON_GONE},
     {"onnection reset", REASON_GONE},
@@ -339,7 +344,6 @@ static void take_reason(const char **at, struct match *match)
         i++;
     match->fact.reason = (uint8_t)(i < countof(errors) ? errors[i].reason : REASON_OTHER);
     match->fact.port = port_in(error);
-    match->error = *at;
     *at += size;
 }
 
@@ -420,6 +424,9 @@ static bool take_field(const struct log_format *format, const char *name, size_t
         take_reason(at, match);
     } else if (is_called(name, size, "refusal")) {
         take_refusal(at, match);
+    } else if (is_called(name, size, "host")) {
+        match->host = *at;
+        *at += word_size(*at);
     } else if (is_called(name, size, "message")) {
         take_word(at, match->word);
         fact->by_reply = strstr(match->word, "Resp") != NULL;
@@ -496,6 +503,20 @@ static const char *find_value(const char *line, const char *key, size_t size)
     return NULL;
 }
 
+uint32_t log_voters(const struct log_format *format, const struct fact *fact,
+                    uint64_t voters[VOTERS_MAX])
+{
+    struct match match = {0};
+    const char *at = find_value(fact->text, "voters", strlen("voters"));
+    if (!at)
+        return 0;
+    at += *at == '(';
+    if (!take_voters(&at, format->ids, &match) || !*at || match.fact.count != fact->count)
+        return 0;
+    memcpy(voters, match.voters, sizeof match.voters);
+    return (uint32_t)fact->count;
+}
+
 static uint8_t reason_called(const char *name, size_t size)
 {
     enum reason reason = 0;
@@ -533,8 +554,8 @@ static bool match_around(const struct needle *needle, const char *line, const ch
             if (match_here(needle->format, needle->text->text, begin, match) && match->end > at) {
                 take_fields(needle->format, needle->text->fields, begin, match);
                 match->fact.text = copy_text(begin);
-                if (match->error && match->error - begin <= UINT16_MAX)
-                    match->fact.error_at = (uint16_t)(match->error - begin);
+                if (match->host && match->host - begin <= UINT16_MAX)
+                    match->fact.host_at = (uint16_t)(match->host - begin);
                 return true;
             }
         }

@@ -17,13 +17,17 @@ struct match {
     uint64_t voters[VOTERS_MAX];
     /* What members are called where their ids are no hexadecimal numbers; else "". */
     char node[LABEL_SIZE], peer[LABEL_SIZE], old[LABEL_SIZE];
-    const char *error; /* in the line, or NULL */
-    const char *end;   /* in the line: what follows may hold another text */
+    const char *host; /* in the line, or NULL */
+    const char *end;  /* in the line: what follows may hold another text */
 };
 
 /* Words to search a log for: the longest literal part of the first text of that kind. Empty if the
  * format has none. */
 struct short_text log_phrase(const struct log_format *format, enum fact_kind kind);
+
+/* The ids that a fact of the kind VOTERS lists. Returns how many; 0 if its text lacks some. */
+uint32_t log_voters(const struct log_format *format, const struct fact *fact,
+                    uint64_t voters[VOTERS_MAX]);
 
 struct matcher;
 

@@ -1,0 +1,275 @@
+/* What keeps a cluster from electing a leader, or a member from taking part, and the sentence that
+ * says so. */
+#include <string.h>
+
+#include "sim/analysis/diagnose/parts.h"
+
+/* ---- lists of names ---- */
+
+enum { NAMES_MAX = 7 };
+
+struct names {
+    struct text items[NAMES_MAX];
+    size_t count; /* may be one more than there are items */
+};
+
+static bool names_have(const struct names *names, const char *name)
+{
+    for (size_t i = 0; i < names->count && i < NAMES_MAX; i++)
+        if (strcmp(text_of(&names->items[i]), name) == 0)
+            return true;
+    return false;
+}
+
+static void names_add(struct names *names, const char *name)
+{
+    if (names_have(names, name) || names->count > NAMES_MAX)
+        return;
+    if (names->count < NAMES_MAX)
+        text_add(&names->items[names->count], "%s", name);
+    names->count++;
+}
+
+static void names_text(const struct names *names, struct text *text)
+{
+    for (size_t i = 0; i < names->count; i++)
+        text_add(text, "%s%s",
+                 i == 0                  ? ""
+                 : i + 1 == names->count ? " and "
+                                         : ", ",
+                 i < NAMES_MAX ? text_of(&names->items[i]) : "others");
+}
+
+static void names_close(struct names *names)
+{
+    for (size_t i = 0; i < NAMES_MAX; i++)
+        text_close(&names->items[i]);
+}
+
+size_t stance_names_text(const struct story *story, enum stance stance, struct text *text)
+{
+    struct names names = {0};
+    for (size_t i = 0; i < story->logs->member_count; i++)
+        if (story->end.standings[i].stance == stance &&
+            (story->end.standings[i].is_voter || stance == STANCE_WAITS))
+            names_add(&names, name_text(story->logs, story->end.standings[i].id).text);
+    names_text(&names, text);
+    names_close(&names);
+    return names.count;
+}
+
+void target_text(const struct logs *logs, const struct link *link, struct text *text)
+{
+    if (link->peer)
+        text_add(text, "%s", name_text(logs, link->peer).text);
+    else
+        text_escape(text, link->host);
+}
+
+/* ---- the obstacle ---- */
+
+static bool is_down(const struct story *story, uint64_t id)
+{
+    const struct standing *standing = standing_of(&story->end, story->logs, id);
+    return standing && standing->stance == STANCE_DOWN;
+}
+
+/* The reason that tells most; of several such, the one that most links have. */
+static const struct fact *main_failure(const struct story *story)
+{
+    const struct fact *best = NULL;
+    size_t counts[REASON_COUNT] = {0};
+    for (size_t i = 0; i < story->end.link_count; i++) {
+        const struct fact *fact = story->end.links[i].shown;
+        if (is_down(story, story->end.links[i].peer))
+            continue;
+        counts[fact->reason]++;
+        int more = best ? reason_tells(fact->reason) - reason_tells(best->reason) : 1;
+        if (more > 0 || (more == 0 && counts[fact->reason] > counts[best->reason]))
+            best = fact;
+    }
+    return best;
+}
+
+static bool has_same_voters(const struct standing *one, const struct standing *other)
+{
+    uint32_t shared = 0;
+    for (uint32_t i = 0; i < one->voter_count; i++)
+        for (uint32_t j = 0; j < other->voter_count; j++)
+            shared += one->voters[i] == other->voters[j];
+    return shared == one->voter_count && shared == other->voter_count;
+}
+
+static bool voters_differ(const struct story *story)
+{
+    const struct standing *first = NULL;
+    for (size_t i = 0; i < story->logs->member_count; i++) {
+        const struct standing *standing = &story->end.standings[i];
+        if (!standing->voter_count || standing->stance == STANCE_DOWN)
+            continue;
+        if (first && !has_same_voters(first, standing))
+            return true;
+        first = standing;
+    }
+    return false;
+}
+
+bool lacks_quorum(const struct story *story)
+{
+    uint32_t down = count_voters(&story->end, story, STANCE_DOWN);
+    return down && story->voters <= down + story->voters / 2;
+}
+
+struct obstacle obstacle_of(const struct story *story)
+{
+    const struct end *end = &story->end;
+    const struct fact *failure = main_failure(story), *denial = NULL, *fatal = NULL;
+    bool has_leader = end->leading == LEADING_YES, waits = false;
+    for (size_t i = 0; i < story->logs->member_count; i++) {
+        const struct standing *standing = &end->standings[i];
+        if (standing->stance == STANCE_DOWN && standing->since->kind == FACT_FATAL)
+            fatal = standing->since;
+        /* Clients are refused too, so beside a leader only a member's denial counts. */
+        if (standing->denial && (!has_leader || standing->denial->reason == REASON_CLUSTER))
+            denial = standing->denial;
+        waits |= standing->stance == STANCE_WAITS && standing->doubt;
+    }
+    uint32_t down = count_voters(end, story, STANCE_DOWN);
+    const struct obstacle ended = {OBSTACLE_DOWN, fatal ? fatal->reason : REASON_OTHER, fatal};
+    if (lacks_quorum(story))
+        return ended;
+    if (denial && (!failure || reason_tells(failure->reason) < TELLS_MISTAKE))
+        return (struct obstacle){OBSTACLE_DENIAL, denial->reason, denial};
+    if (failure)
+        return (struct obstacle){OBSTACLE_LINKS, failure->reason, failure};
+    if (!has_leader && voters_differ(story))
+        return (struct obstacle){OBSTACLE_VOTERS, REASON_STRANGER, NULL};
+    if (waits)
+        return (struct obstacle){OBSTACLE_NO_VOTER, REASON_STRANGER, NULL};
+    return down ? ended : (struct obstacle){OBSTACLE_NONE, REASON_OTHER, NULL};
+}
+
+/* ---- its sentence ---- */
+
+void reason_text(const struct logs *logs, const struct fact *fact, struct text *text)
+{
+    static const char *const clauses[REASON_COUNT] = {
+        [REASON_OTHER] = "no reason is logged",
+        [REASON_GONE] = "the connection was closed",
+        [REASON_REFUSED] = "connections are refused",
+        [REASON_SILENT] = "connections time out",
+        [REASON_TIMEOUT] = "connections time out",
+        [REASON_FAILED] = "connections fail",
+        [REASON_NAME] = "the host name does not resolve",
+        [REASON_NO_ROUTE] = "there is no route to the host",
+        [REASON_CERTIFICATE] = "a TLS certificate is not accepted",
+        [REASON_PLAINTEXT] = "one side uses TLS and the other does not",
+        [REASON_LOGIN] = "the credentials are not accepted",
+        [REASON_CLUSTER] = "the cluster ids differ",
+        [REASON_STRANGER] = "one is not a member of the other's cluster",
+        [REASON_DISK_FULL] = "the disk is full",
+        [REASON_DATA] = "its data is damaged or incomplete",
+        [REASON_PORT_TAKEN] = "its port is in use",
+    };
+    bool gossips = logs->format->ids == IDS_NAMES;
+    text_add(text, "%s",
+             fact->reason == REASON_LOGIN && gossips ? "the gossip keys differ"
+                                                     : clauses[fact->reason]);
+    if (fact->port && (fact->reason == REASON_REFUSED || fact->reason == REASON_FAILED))
+        text_add(text, " on port %u", fact->port);
+}
+
+/* Kafka does not log why an attempt failed, but tries again at once. A closed port answers at once,
+ * whereas the search for a missing host takes three seconds. */
+static void add_guess(const struct link *link, struct text *text)
+{
+    if (link->count < 3)
+        return;
+    uint64_t apart_ns = (link->last_ns - link->first->low_ns) / (link->count - 1);
+    if (apart_ns < 3 * NS_PER_S / 2)
+        text_add(text, "; attempts fail at once, so probably nothing listens there");
+    else if (apart_ns < 4 * NS_PER_S)
+        text_add(text, "; each attempt takes seconds, so the host is probably unreachable");
+}
+
+static void add_links(const struct story *story, const struct fact *failure, struct text *text)
+{
+    const struct logs *logs = story->logs;
+    struct names nodes = {0}, peers = {0};
+    struct text peer = {0};
+    const struct link *shown = NULL;
+    bool all_run = true;
+    for (size_t i = 0; i < story->end.link_count; i++) {
+        const struct link *link = &story->end.links[i];
+        if (link->shown->reason != failure->reason || is_down(story, link->peer))
+            continue;
+        /* Beside a leader, the leader's view says who is left out. */
+        if (story->end.leading == LEADING_YES && link->node != failure->node)
+            continue;
+        shown = link->shown == failure ? link : shown;
+        text_clear(&peer);
+        target_text(logs, link, &peer);
+        names_add(&nodes, name_text(logs, link->node).text);
+        names_add(&peers, text_of(&peer));
+        all_run &= link->peer &&
+                   logs_cover(logs, link->peer, link->last_ns - NS_PER_S, link->last_ns - NS_PER_S);
+    }
+    bool mutual = nodes.count > 1 && peers.count > 1;
+    for (size_t i = 0; i < peers.count && i < NAMES_MAX; i++)
+        mutual &= names_have(&nodes, text_of(&peers.items[i]));
+    names_text(&nodes, text);
+    text_add(text, " cannot reach %s", mutual ? "each other" : "");
+    if (!mutual)
+        names_text(&peers, text);
+    text_add(text, ", because ");
+    reason_text(logs, failure, text);
+    if (all_run && failure->reason == REASON_REFUSED)
+        text_add(text, "; %s, but nothing listens there", peers.count > 1 ? "they run" : "it runs");
+    if (shown && failure->reason == REASON_FAILED)
+        add_guess(shown, text);
+    names_close(&nodes);
+    names_close(&peers);
+    text_close(&peer);
+}
+
+static void add_down(const struct story *story, const struct fact *fatal, struct text *text)
+{
+    size_t down = stance_names_text(story, STANCE_DOWN, text);
+    text_add(text, down > 1 ? " do not run" : " does not run");
+    if (fatal && fatal->reason != REASON_OTHER) {
+        text_add(text, " (%s exited because ", name_text(story->logs, fatal->node).text);
+        reason_text(story->logs, fatal, text);
+        text_add(text, ")");
+    }
+    if (story->voters_known && lacks_quorum(story))
+        text_add(text, ", and a quorum needs %u of the %u voters", story->voters / 2 + 1,
+                 story->voters);
+}
+
+void obstacle_text(const struct story *story, const struct obstacle *obstacle, struct text *text)
+{
+    switch (obstacle->kind) {
+    case OBSTACLE_DOWN:
+        add_down(story, obstacle->fact, text);
+        break;
+    case OBSTACLE_LINKS:
+        add_links(story, obstacle->fact, text);
+        break;
+    case OBSTACLE_DENIAL:
+        text_add(text, "%s rejects ", name_text(story->logs, obstacle->fact->node).text);
+        text_add(text, "%s, because ",
+                 obstacle->fact->peer ? name_text(story->logs, obstacle->fact->peer).text
+                                      : "connections");
+        reason_text(story->logs, obstacle->fact, text);
+        break;
+    case OBSTACLE_VOTERS:
+        text_add(text, "the members have different lists of voters");
+        break;
+    case OBSTACLE_NO_VOTER:
+        text_add(text, stance_names_text(story, STANCE_WAITS, text) > 1 ? " are" : " is");
+        text_add(text, " in no list of voters, and must not campaign");
+        break;
+    case OBSTACLE_NONE:
+        break;
+    }
+}
