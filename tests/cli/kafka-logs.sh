@@ -1,0 +1,207 @@
+# Logs of Kafka explained: fenced brokers, partitions at the end, and the controllers' outages.
+. tests/cli/lib/claims.sh
+
+id=Zm9vYmFyYmF6cXV4MTIzNA
+logged() # file, time after 10:00, logger, text ...
+{
+    printf '[2026-03-04 10:%s] INFO [%s] %s (kafka)\n' "$2" "$3" "${*:4}" >>"$folder/$1.log"
+}
+decided() { logged c "$1" "QuorumController id=9" "${@:2}"; } # time, text ...
+timed_out() { decided "$1" "Fencing broker $2 at epoch 7 because its session has timed out."; }
+unfenced() { decided "$1" "The request from broker $2 to unfence has been granted because it has caught up."; }
+registration() # replicas, ISR, leader, leader epoch, partition epoch
+{
+    echo "PartitionRegistration(replicas=[$1], directories=[], isr=[$2], removingReplicas=[]," \
+        "addingReplicas=[], elr=[], lastKnownElr=[], leader=$3, leaderRecoveryState=RECOVERED," \
+        "leaderEpoch=$4, partitionEpoch=$5)"
+}
+created() # time, partition, replicas
+{
+    decided "$1" "Replayed PartitionRecord for new partition $2 with topic ID $id and $(registration "$3" "$3" "${3%%,*}" 0 0)."
+}
+leads() # broker, time, partition, leader epoch, partition epoch, ISR
+{
+    logged "b$1" "$2" "Broker id=$1" "Leader $3 with topic id Some($id) starts at leader epoch $4 from offset 5" \
+        "with partition epoch $5, high watermark 5, ISR [$6], adding replicas [] and removing replicas [] ."
+}
+follows() # broker, time, partition, leader epoch, partition epoch, leader: as Kafka 3.9 writes it
+{
+    logged "b$1" "$2" "Broker id=$1" "Follower $3 starts at leader epoch $4 from offset 5 with partition epoch $5" \
+        "and high watermark 5. Current leader is $6. Previous leader Some($6) and previous leader epoch was $4."
+}
+begin() # a controller, and pay-0 on the brokers 0, 1 and 2, of which two must be in sync
+{
+    rm -f "$folder"/*.log
+    logged c 00:00,000 "RaftManager id=9" "Completed transition to Leader(localId=9, epoch=1) from CandidateState(epoch=1)"
+    decided 00:01,000 "Replayed ConfigRecord for ConfigResource(type=TOPIC, name='pay') which set" \
+        "configuration min.insync.replicas to 2"
+    created 00:01,000 pay-0 "0, 1, 2"
+    leads 0 00:01,100 pay-0 0 0 0,1,2
+    follows 1 00:01,100 pay-0 0 0 0
+    follows 2 00:01,100 pay-0 0 0 0
+}
+diagnose() { "$program" diagnose "$@" >"$folder/out" 2>"$folder/err"; }
+says() # name, words ...: the page has them, whatever its line breaks
+{
+    local name=$1 words
+    shift
+    for words in "$@"; do
+        tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$words" || {
+            echo "not ok $name: no '$words'"
+            indented "$folder/out" "$folder/err"
+            return
+        }
+    done
+    echo "ok $name"
+}
+gives() # name, filter of jq, its result, logs ...
+{
+    "$program" diagnose --format json "${@:4}" 2>"$folder/err" | jq -c "$2" >"$folder/out"
+    says "$1" "$3"
+}
+causes='[.handovers[] | [.broker, .cause, .new_leaders[].broker]]'
+states='[.partitions[] | [.name, .state, .leader, .isr]]'
+
+# ---- brokers ----
+
+begin
+logged b0 00:25,000 "BrokerServer id=0" "Transition from SHUTDOWN to STARTING"
+timed_out 00:20,000 0
+leads 1 00:19,900 pay-0 1 1 1,2
+follows 2 00:20,100 pay-0 1 1 1
+diagnose "$folder"/*.log
+says "a fenced broker is told with its time, its cause and its successor, whose clock is behind" \
+    "Broker 0 was fenced at 10:00:20.000 when its session timed out. It crashed or was killed; pay-0 went to broker 1." \
+    "still fenced at the end" "partition pay-0 has a replica that is not in sync"
+expect "without the brokers' logs the cause is open" 6 "$program" diagnose "$folder/c.log"
+says "and the page names the logs that would tell" "server.log of broker 0" "state-change.log of the brokers" \
+    "do not show whether the partitions have leaders"
+diagnose "$folder"/b[12].log
+says "without the controller's log the successor is known, and that log is named" \
+    "Broker 0 lost its leadership by 10:00:19.900; pay-0 went to broker 1." "controller.log of the active controller"
+gives "the old leader's own log shows its crash" "$causes" '[[0,"exit",1]]' "$folder"/b?.log
+
+logged b1 00:30,000 "BrokerLifecycleManager id=1" "Unable to send a heartbeat because the RPC got timed out."
+timed_out 00:35,000 1
+leads 2 00:35,100 pay-0 2 2 2
+gives "failed heartbeats show a broker that was cut off" "$causes" '[[0,"exit",1],[1,"isolate",2]]' "$folder"/*.log
+diagnose "$folder"/*.log
+says "one replica in sync is too few where the topic asks for two" \
+    "partition pay-0 has too few replicas in sync for writes with acks=all" "Brokers 0 and 1 are still fenced"
+gives "--until gives the state at that time" "$states" '[["pay-0","under-replicated",1,[1,2]]]' \
+    --until 10:00:28 "$folder"/*.log
+
+timed_out 00:50,000 2
+diagnose "$folder"/*.log
+says "a partition whose replicas are all fenced has no leader, although nobody is left to log that" \
+    "partition pay-0 has no leader" "can lose acknowledged records"
+gives "the controller's log alone shows that" "$states" '"no-leader"' "$folder/c.log"
+unfenced 01:00,000 0
+gives "whether a replica that returns may lead is unknown without its lines" "$states" '"under-min-isr",null,null' \
+    "$folder"/*.log
+follows 0 01:00,100 pay-0 3 3 -1
+gives "and its line says that there is no leader" "$states" '"no-leader"' "$folder"/*.log
+
+begin
+decided 00:10,000 "Unfenced broker 0 has requested and been granted a controlled shutdown."
+leads 2 00:10,100 pay-0 1 1 1,2
+timed_out 00:19,000 0
+unfenced 00:30,000 0
+leads 0 01:00,000 pay-0 2 3 0,1,2
+decided 01:30,000 "Replayed RemoveTopicRecord for topic old with ID b3RoZXJvdGhlcm90aGVyMQ."
+follows 1 01:20,000 pay-0 1 1 2
+gives "a shutdown counts once, and a move without a fencing is no fault" "$causes" '[[0,"stop",2],[2,"move",0]]' \
+    "$folder"/*.log
+gives "a replica that logs an old state late changes nothing" "$states" '[["pay-0","well",0,[0,1,2]]]' "$folder"/*.log
+logged b1 01:40,000 "Broker id=1" "Skipped the become-follower state change for pay-0 with topic id Some($id)" \
+    "and partition state LeaderAndIsrPartitionState(topicName='pay', partitionIndex=0, controllerEpoch=-1," \
+    "leader=0, leaderEpoch=2, isr=[0, 1], partitionEpoch=4, replicas=[0, 1, 2]) since it is already a follower."
+gives "a follower of Kafka 3.9 shows a smaller ISR" "$states" '"under-replicated",0,[0,1]' "$folder"/*.log
+logged b0 01:45,000 "Partition pay-0 broker=0" "ISR updated to 0 (under-min-isr) and version updated to 5"
+gives "the leader's log alone shows too few replicas in sync" "$states" '"under-min-isr",0,[0]' "$folder/b0.log"
+decided 01:50,000 "Replayed RemoveTopicRecord for topic pay with ID $id."
+gives "a deleted topic has no partitions at the end" "$states" '[]' "$folder"/*.log
+id=YW5vdGhlcmlkZm9ycGF5MQ created 01:55,000 pay-0 "2, 1"
+gives "a new topic of the same name begins with new epochs" "$states" '[["pay-0","well",2,[2,1]]]' "$folder"/*.log
+
+begin
+for standby in 7 8; do
+    for change in 20,00$standby:1 30,00$standby:-1; do
+        logged "s$standby" "00:${change%:*}" "QuorumController id=$standby" "Replayed BrokerRegistrationChangeRecord" \
+            "modifying the registration for broker 1: BrokerRegistrationChangeRecord(brokerId=1, brokerEpoch=7," \
+            "fenced=${change#*:}, inControlledShutdown=0)"
+    done
+done
+gives "standbys show one fencing, but not its cause" '[.handovers[] | [.broker, .cause, .fetch[:14]]]' \
+    '[[1,null,"controller.log"]]' "$folder"/s?.log
+
+begin
+seq 5000 | while read -r i; do
+    leads 0 00:02,000 "pay-$i" 0 0 0,1,2
+    leads $((1 + i % 2)) 00:20,100 "pay-$i" 1 1 1,2
+done
+timed_out 00:20,000 0
+diagnose "$folder"/*.log
+says "thousands of partitions are counted" "5,000 partitions went to broker 1 (2,500) and broker 2 (2,500)" \
+    "5,000 of 5,001 partitions have a replica that is not in sync"
+expect "and their page stays short" 0 test "$(wc -l <"$folder/out")" -lt 50
+
+# ---- controllers ----
+
+entered() { logged "n$1" "$2" "RaftManager id=$1" "Completed transition to $3 from $4"; } # node, time, new, old
+follower() { echo "FollowerState(fetchTimeoutMs=2000, epoch=$1, leader=$2, voters=[1, 2, 3])"; }
+prospective() { echo "ProspectiveState(epoch=$1, leaderId=OptionalInt[$2])"; }
+outage() # node 1 leads, falls silent at 10:01:00, and is replaced by node 2; node 3 was cut off long before
+{
+    rm -f "$folder"/*.log
+    entered 1 00:00,000 "Leader(localId=1, epoch=1)" "CandidateState(epoch=1)"
+    entered 2 00:00,100 "$(follower 1 1)" "UnattachedState(epoch=1, leaderId=OptionalInt.empty)"
+    entered 3 00:00,100 "$(follower 1 1)" "UnattachedState(epoch=1, voters=[1, 2, 3])"
+    entered 3 00:00,100 "UnattachedState(epoch=1, voters=[1, 2, 3])" "$(follower 1 1)"
+    entered 3 00:00,200 "$(follower 1 1)" "UnattachedState(epoch=1)"
+    entered 3 00:10,000 "$(prospective 1 1)" "$(follower 1 1)"
+    entered 3 00:11,000 "$(follower 1 1)" "$(prospective 1 1)"
+    entered 2 01:01,800 "$(prospective 1 1)" "$(follower 1 1)"
+    entered 2 01:01,900 "CandidateState(localId=2, epoch=2)" "$(prospective 1 1)"
+    entered 2 01:02,000 "Leader(localId=2, epoch=2)" "CandidateState(epoch=2)"
+    entered 3 01:02,100 "$(follower 2 2)" "$(follower 1 1)"
+}
+resigned() # when it resigned, when it followed
+{
+    logged n1 "$1" "RaftManager id=1" "Did not receive fetch request from the majority of the voters within 3000ms."
+    entered 1 "$1" "ResignedState(localId=1, epoch=1)" "Leader(localId=1, epoch=1)"
+    entered 1 "$2" "$(follower 2 2)" "ResignedState(localId=1, epoch=1)"
+}
+losses='[.losses[] | [.possible[], (.without_leader_ms / 500 | round) / 2]]'
+outage
+resigned 01:03,200 01:20,000
+gives "a leader that resigns on time was cut off, one fetch timeout before the election" "$losses" '[["isolate",2]]' \
+    "$folder"/n?.log
+outage
+resigned 01:20,000 01:20,030
+gives "one that resigns late was blocked" "$losses" '[["disk","pause",2]]' "$folder"/n?.log
+outage
+entered 1 01:20,000 "ResignedState(localId=1, epoch=1)" null
+gives "one that starts again without resigning crashed" "$losses" '[["exit",2]]' "$folder"/n?.log
+
+rm -f "$folder"/*.log
+entered 1 00:00,000 "Leader(localId=1, epoch=1)" "CandidateState(epoch=1)"
+entered 2 00:00,100 "$(follower 1 1)" "Unattached(epoch=1)"
+entered 3 00:00,100 "$(follower 1 1)" "Unattached(epoch=1)"
+entered 3 00:10,000 "CandidateState(localId=3, epoch=2)" "$(follower 1 1)"
+entered 3 00:30,000 "CandidateState(localId=3, epoch=9)" "CandidateState(localId=3, epoch=8)"
+entered 1 00:30,100 "Unattached(epoch=9, voters=[1, 2, 3])" "Leader(localId=1, epoch=1)"
+entered 1 00:31,000 "CandidateState(localId=1, epoch=10)" "Unattached(epoch=9)"
+entered 1 00:31,100 "Leader(localId=1, epoch=10)" "CandidateState(epoch=10)"
+gives "in Kafka 3.9 the outage begins when a lone candidate reaches the leader" "$losses" '[["rejoin",1]]' \
+    "$folder"/n?.log
+
+# ---- real logs ----
+
+tar xf tests/logs/kafka.tar.xz -C "$folder"
+real=$folder/history/kafka-partitions-1
+gives "real nodes in combined mode: a shutdown and a crash, each with its successors" \
+    '[.handovers[] | [.broker, .unfenced != null, ([.new_leaders[].partitions] | add)]]' '[[2,true,2],[1,false,3]]' \
+    "$real"/n?.log
+gives "all their partitions lack the dead broker's replica" '[.partitions[] | [.state, (.isr | sort)]] | unique' \
+    '[["under-replicated",[2,3]]]' "$real"/n?.log
