@@ -82,7 +82,7 @@ bool brokers_are_open(const struct logged_brokers *brokers)
     for (size_t i = 0; brokers && i < brokers->handover_count; i++)
         if (has_open_cause(&brokers->handovers[i]))
             return true;
-    return brokers_have_trouble(brokers) &&
+    return brokers && brokers_have_trouble(brokers) &&
            (!existing(brokers) || brokers->healths[HEALTH_UNKNOWN]);
 }
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 
 /* How far apart the lines of two nodes about one change may be, in either order. */
@@ -63,8 +64,8 @@ static size_t add_handover(struct logged_brokers *brokers, int32_t broker, const
 
 static struct kafka_line line_of(const struct fact *fact)
 {
-    const char *message =
-        *fact->text == '[' || *fact->text == 'm' ? fact->text : kafka_after(fact->text, "] ");
+    bool has_prefix = *fact->text == '=' || starts_with(fact->text, "Broker");
+    const char *message = has_prefix ? kafka_after(fact->text, "] ") : fact->text;
     struct kafka_line line = kafka_line_read(fact->kind == FACT_KAFKA ? message : NULL);
     if (line.event == KAFKA_LEADS)
         line.leader = (int32_t)(fact->node - 1);

@@ -108,7 +108,7 @@ static void refine_links(struct logs *logs)
         if (is_link)
             *map_put(is_closed ? &closed : &failed, fact->node, fact->peer, 0) = fact->low_ns;
         if (!is_link || (is_closed && failed_ns + series_ns > fact->low_ns))
-            drop(fact);
+            fact->reason = REASON_OTHER;
         else if (repeats)
             fact->reason = REASON_FAILED;
     }
@@ -154,7 +154,7 @@ static void refine_returns(struct logs *logs)
 }
 
 /* A node that is only a broker fetches the metadata log, but has no part in elections. It still
- * shows who led, and whom it cannot reach if no controller's log does. */
+ * shows who led, and whom it has failed to reach since it last received metadata. */
 static void refine_observers(struct logs *logs)
 {
     struct map controllers = {0}, brokers = {0};
@@ -167,22 +167,28 @@ static void refine_observers(struct logs *logs)
         else if (fact->kind == FACT_FOLLOWS)
             map_put(&controllers, fact->peer, 0, 1);
         else if (fact->kind == FACT_KAFKA && starts_with(fact->text, "Broker"))
-            map_put(&brokers, fact->node, 0, 1);
-    bool has_controller = false;
+            map_put(&brokers, fact->node, 0, 0);
+
     size_t kept = 0;
     for (size_t i = 0; i < logs->member_count; i++) {
         const struct member member = logs->members[i];
-        bool controller = map_find(&controllers, member.id, 0);
-        has_controller |= controller && member.has_log;
-        if (controller || member.has_log)
+
+        if (member.has_log || map_find(&controllers, member.id, 0))
             logs->members[kept++] = member;
     }
     logs->member_count = kept;
-    for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++)
-        if (map_find(&brokers, fact->node, 0) && !map_find(&controllers, fact->node, 0) &&
-            fact->kind != FACT_KAFKA && fact->kind != FACT_FOLLOWS && fact->kind != FACT_VOTERS &&
-            (has_controller || fact->kind != FACT_DISCONNECTED))
+    for (size_t i = logs->count; i-- > 0;) {
+        struct fact *fact = &logs->facts[i];
+        uint64_t *hears_later = map_find(&brokers, fact->node, 0);
+        if (!hears_later || map_find(&controllers, fact->node, 0))
+            continue;
+        if (fact->kind == FACT_FOLLOWS || fact->kind == FACT_KAFKA)
+            *hears_later |= fact->kind == FACT_FOLLOWS || strstr(fact->text, " with topic id ") ||
+                            starts_with(fact->text, "Broker id=");
+        else if (fact->kind != FACT_VOTERS && fact->kind != FACT_FATAL &&
+                 (fact->kind != FACT_DISCONNECTED || *hears_later))
             drop(fact);
+    }
     map_close(&controllers);
     map_close(&brokers);
 }

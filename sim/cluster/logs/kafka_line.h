@@ -13,6 +13,7 @@ const char *kafka_after(const char *text, const char *label);
 /* The number that follows the first `label`. False: there is none, or it is negative. */
 bool kafka_number(const char *text, const char *label, uint64_t *number);
 
+/* Readers test for a group by its first and its last event. */
 enum kafka_event {
     KAFKA_NOTHING,
     /* Logged by the active controller when it decides. */
