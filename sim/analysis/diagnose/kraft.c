@@ -116,6 +116,28 @@ static void refine_links(struct logs *logs)
     map_close(&closed);
 }
 
+/* Kafka does not log why an attempt failed, but the peer's log may show that it runs and listens on
+ * other ports. */
+static void find_wrong_ports(struct logs *logs)
+{
+    struct map listens = {0}; /* by node and port; port 0: on any */
+    for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
+        uint64_t port;
+        if (fact->kind != FACT_KAFKA || !starts_with(fact->text, "Awaiting socket "))
+            continue;
+        for (const char *at = fact->text; (at = kafka_after(at, ":")) != NULL;)
+            if (kafka_number(at, "", &port))
+                map_put(&listens, fact->node, port, 1);
+        map_put(&listens, fact->node, 0, 1);
+    }
+    for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++)
+        if (fact->kind == FACT_DISCONNECTED && fact->reason == REASON_FAILED && fact->port &&
+            map_find(&listens, fact->peer, 0) && !map_find(&listens, fact->peer, fact->port) &&
+            logs_cover(logs, fact->peer, fact->low_ns, fact->low_ns))
+            fact->reason = REASON_REFUSED;
+    map_close(&listens);
+}
+
 static bool changes_state(const struct fact *fact)
 {
     return fact->kind == FACT_FOLLOWS || fact->kind == FACT_LEADER_LOST ||
@@ -198,6 +220,7 @@ void kraft_refine_facts(struct logs *logs)
     if (logs->format != &log_kraft || !logs->count)
         return;
     refine_links(logs);
+    find_wrong_ports(logs);
     refine_returns(logs);
     refine_observers(logs);
     remove_dropped(logs);

@@ -74,6 +74,7 @@ static const struct log_text texts[] = {
     {"={node}] Replayed ConfigRecord for {} min.insync.replicas", FACT_KAFKA, NULL, false},
     {"={node}] Updating topic {} min.insync.replicas", FACT_KAFKA, NULL, false},
     {"={node}] Updating cluster configuration {}min.insync.replicas", FACT_KAFKA, NULL, false},
+    {"Awaiting socket connections on ", FACT_KAFKA, NULL, false},
     {"min.insync.replicas = {count}", FACT_KAFKA, NULL, false},
     {NULL, FACT_COUNT, NULL, false},
 };
