@@ -65,6 +65,8 @@ states='[.partitions[] | [.name, .state, .leader, .isr]]'
 # ---- brokers ----
 
 begin
+gives "a controller's log is no evidence that replicas are still in sync" "$states" '[["pay-0","unknown",null,null]]' \
+    "$folder/c.log"
 logged b0 00:25,000 "BrokerServer id=0" "Transition from SHUTDOWN to STARTING"
 timed_out 00:20,000 0
 leads 1 00:19,900 pay-0 1 1 1,2
@@ -122,6 +124,7 @@ gives "the leader's log alone shows too few replicas in sync" "$states" '"under-
 decided 01:50,000 "Replayed RemoveTopicRecord for topic pay with ID $id."
 gives "a deleted topic has no partitions at the end" "$states" '[]' "$folder"/*.log
 id=YW5vdGhlcmlkZm9ycGF5MQ created 01:55,000 pay-0 "2, 1"
+follows 1 01:55,100 pay-0 0 0 2
 gives "a new topic of the same name begins with new epochs" "$states" '[["pay-0","well",2,[2,1]]]' "$folder"/*.log
 
 begin
@@ -205,3 +208,5 @@ gives "real nodes in combined mode: a shutdown and a crash, each with its succes
     "$real"/n?.log
 gives "all their partitions lack the dead broker's replica" '[.partitions[] | [.state, (.isr | sort)]] | unique' \
     '[["under-replicated",[2,3]]]' "$real"/n?.log
+diagnose "$folder"/miswired/kafka-port/n?.log
+says "voters that listen on another port than their peers dial are found" "refused on port 9093"

@@ -224,7 +224,7 @@ static void state_text(const struct logged_brokers *brokers, struct text *text)
         count += brokers->healths[health] > 0;
     if (existing(brokers) == brokers->healths[HEALTH_UNKNOWN]) {
         text_add(text, "These logs do not show whether the partitions have leaders and enough "
-                       "replicas in sync at the end.");
+                       "replicas in sync at the end; state-change.log of all brokers would.");
         return;
     }
     if (count == 0 && lacks_controller(brokers)) {
@@ -308,7 +308,7 @@ static void history_text(const struct logged_brokers *brokers, struct text *text
 
 void brokers_answer(const struct logged_brokers *brokers, struct text *text)
 {
-    if (!brokers || (!brokers_have_trouble(brokers) && !shows_leaders(brokers)))
+    if (!brokers)
         return;
     begin_sentence(text);
     state_text(brokers, text);

@@ -416,6 +416,7 @@ static void take_state(struct reading *reading, const struct fact *fact,
         partition->moved = 0;
     }
     partition->under_min_isr |= line->under_min_isr;
+    partition->is_followed |= line->event != KAFKA_PARTITION_CREATED && !line->unclean;
     if (line->isr.count != KAFKA_UNSAID)
         partition->isr = line->isr;
     if (line->replicas.count > 0) {
@@ -488,7 +489,7 @@ static enum partition_health judge_partition(struct reading *reading,
     const struct kafka_brokers leader = {{partition->leader}, partition->leader >= 0};
     const struct kafka_brokers in_sync = unfenced_of(reading, &partition->isr);
     bool no_leader = partition->leader == KAFKA_NOBODY;
-    bool outdated = changed_later(reading, partition, &in_sync, false) ||
+    bool outdated = !partition->is_followed || changed_later(reading, partition, &in_sync, false) ||
                     changed_later(reading, partition, &leader, false) ||
                     (no_leader && changed_later(reading, partition, &running, true)) ||
                     unfenced_of(reading, &leader).count < leader.count;

@@ -71,6 +71,7 @@ struct logged_partition {
     size_t moved;      /* while lines are read: 1 + position of its handover, until found unclean */
     bool has_replicas; /* else `replicas` holds only those that were seen */
     bool under_min_isr;
+    bool is_followed;             /* a log that would show changes of its ISR names it */
     enum partition_health health; /* HEALTH_COUNT: it does not exist at the end */
 };
 
