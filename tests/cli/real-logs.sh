@@ -1,0 +1,40 @@
+# diagnose on the logs of real clusters in tests/logs, judged by scripts/score-diagnose.
+. tests/cli/lib/claims.sh
+
+for archive in tests/logs/*.tar.xz; do
+    tar -xf "$archive" -C "$folder"
+done
+
+histories=(etcd-3.6-{1,4,7,16} nomad-json-{11,17,23} nomad-text-{2,8,14,20} kafka-controllers-6)
+# The advice after a pause or a needless election is simulated, which takes a second a history.
+if at_full_speed; then
+    histories+=(etcd-3.4-text-12 etcd-3.4-json-3 nomad-json-5)
+fi
+scripts/score-diagnose "$program" "$folder/miswired" "${histories[@]/#/$folder/history/}" >"$folder/scores" 2>&1
+
+is_right() # cluster; prints the reasons if it is not
+{
+    sed -n "/^$1: /,/^[^ ]/{/^ /p}" "$folder/scores"
+    grep -qx "$1: right" "$folder/scores"
+}
+for cluster in {etcd,nomad,kafka}-{name,port,certificate,cluster,dead}; do
+    holds "the first sentence names the mistake in $cluster, also from each single log" is_right "$cluster"
+done
+for history in "${histories[@]}"; do
+    holds "each lost leader of $history is explained, and the leader at the end is told" is_right "$history"
+done
+
+# The score must notice a false answer. Here the truth is changed, and the logs stay.
+falsified() # name, the reason that the score gives, file, command of sed
+{
+    rm -rf "$folder/false-1"
+    cp -r "$folder/history/nomad-text-8" "$folder/false-1"
+    sed -i "$4" "$folder/false-1/$3"
+    scripts/score-diagnose "$program" "$folder/false-1" >"$folder/out" 2>"$folder/err"
+    holds "$1" said "^    \(sure and \)\?wrong: .*$2"
+}
+falsified "another cause is scored as wrong" "cause stop, but pause" faults.tsv 's/stop/pause/'
+falsified "another leader at the end is scored as wrong" "at the end is n9" trace.jsonl 's/"n2"/"n9"/g'
+falsified "another length is scored as wrong" " ms, but " trace.jsonl '/became_leader/s/,/0,/'
+
+holds "the kept logs stay below 1 MB" test "$(cat tests/logs/* | wc -c)" -lt 1000000
