@@ -42,7 +42,7 @@ mkdir "$folder/long"
 cp "$folder/bundle/east/etcd.log" "$folder/long/etcd-paris-production.log"
 cp "$folder/bundle/west/etcd.log" "$folder/long/etcd-tokyo-production.log"
 diagnose "$folder/long" >"$folder/out"
-holds "long names that are alike stay different" says "~cd-pari~, the leader"
+holds "long names that are alike stay different in tables" says " ~cd-pari~ "
 
 head -c 16M /dev/zero | gzip >"$folder/zeros.gz"
 for _ in $(seq 100); do cat "$folder/zeros.gz"; done | gzip >"$folder/bomb.gz"

@@ -226,7 +226,9 @@ def diagnose(program: str, folder: pathlib.Path, files: Files) -> Any:
 def essence(said: Any) -> Any:
     """Joined files do not name their members, so members count by their ids."""
     ids = {member["name"]: member["id"] for member in said["members"]}
-    return {"voters": sorted(member["id"] for member in said["members"] if member["voter"]),
+    end = said.get("end") or {}
+    return {"end": (end.get("has_leader"), ids.get(end.get("leader")), end.get("reason")),
+            "voters": sorted(member["id"] for member in said["members"] if member["voter"]),
             "won": [(ids.get(one["node"]), one["term"]) for one in said["campaigns"] if one["won"] and not one["prevote"]],
             "losses": [(loss["term"], ids.get(loss["leader"]), loss["cause"], loss["sure"], ids.get(loss["next_leader"]))
                        for loss in said["losses"]]}
