@@ -378,6 +378,9 @@ server 1 01.000 "agent.server.raft: no known peers, aborting election"
 server 1 02.000 "agent: (LAN) couldn't join: error=\"Failed to join 10.0.0.2:8301: No installed keys could decrypt the message\""
 diagnose "$folder/s1.log"
 says "a server that cannot join says why" "cannot reach 10.0.0.2, because the gossip keys differ" "serf/local.keyring"
+m1_leads
+sed -i '1i 2026-12-17 20:23:58.000000 W | netutil: failed to resolve URL Host' "$folder/m1.log"
+ends "similar words in a log of etcd do not make it one of Consul" '.leader == "m1"' "$folder"/m[123].log
 
 # ---- who is to blame ----
 

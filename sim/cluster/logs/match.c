@@ -366,6 +366,15 @@ static void take_word(const char **at, char *word)
     *at += size;
 }
 
+/* False: it is a plain word, as in the "failed to resolve URL" of other programs. */
+static bool take_host(const char **at, struct match *match)
+{
+    size_t size = word_size(*at);
+    match->host = *at;
+    *at += size;
+    return strcspn(match->host, ":0123456789") < size;
+}
+
 /* Decimal ids, apart by blanks or commas; perhaps none. */
 static bool take_voters(const char **at, enum log_ids ids, struct match *match)
 {
@@ -420,13 +429,12 @@ static bool take_field(const struct log_format *format, const char *name, size_t
         return take_duration_of(at, &fact->took_ns);
     if (is_called(name, size, "voters"))
         return take_voters(at, format->ids, match);
+    if (is_called(name, size, "host"))
+        return take_host(at, match);
     if (is_called(name, size, "reason")) {
         take_reason(at, match);
     } else if (is_called(name, size, "refusal")) {
         take_refusal(at, match);
-    } else if (is_called(name, size, "host")) {
-        match->host = *at;
-        *at += word_size(*at);
     } else if (is_called(name, size, "message")) {
         take_word(at, match->word);
         fact->by_reply = strstr(match->word, "Resp") != NULL;
