@@ -13,6 +13,7 @@ enum { ADVICE_SEEDS = 200 };
 struct diagnose_flags {
     const char *scenario, *page;
     struct stamp since, until;
+    uint64_t advice_seeds;
     bool json;
 };
 
@@ -33,6 +34,8 @@ static const struct flag flags[] = {
     {"scenario", "FILE",
      "also write a scenario that behaves like the cluster, to try other settings on it", take_text,
      offsetof(struct diagnose_flags, scenario)},
+    {"advice-seeds", "N", "simulate each piece of advice on N seeds (default: 200)", take_count,
+     offsetof(struct diagnose_flags, advice_seeds)},
     {"format", "NAME", "text (the default) or json", take_json,
      offsetof(struct diagnose_flags, json)},
     {0},
@@ -43,7 +46,9 @@ static const struct usage usage = {
     .operands = "LOG...",
     .help = "Reads the logs of a real cluster and says why it elected a new leader: what happened "
             "to the old one, which lines show it, and what would have helped. Give the logs of all "
-            "members if you can. They may be packed by gzip; - is standard input.",
+            "members if you can. A LOG may be a file, a folder, an archive or an export of a log "
+            "store; - is "
+            "standard input.",
     .examples = "example: raftsim diagnose m1.log m2.log m3.log\n"
                 "         journalctl -u etcd -o short-iso-precise | raftsim diagnose -\n"
                 "Exit status: 0 explained, 6 a cause is open, 2 no log that raftsim can read.\n",
@@ -61,6 +66,27 @@ static void print_scenario(const char *program, const char *path, const char *to
     text_add(command, "%s explain ", program);
     text_shell(command, path);
     doc_write(&doc, stdout);
+}
+
+/* What was left out. With JSON it goes to standard error. */
+static void print_skipped(const struct logs *logs, FILE *out)
+{
+    enum { NAMED_MAX = 10 };
+    struct doc doc = doc_terminal();
+    for (size_t i = 0; i < logs->skipped_count && i < NAMED_MAX; i++) {
+        struct text *text = doc_paragraph(&doc, i ? "" : "\nskipped", 11);
+        text_escape(text, logs->skipped[i].path);
+        text_add(text, ": %s", logs->skipped[i].why);
+    }
+    if (logs->skipped_count > NAMED_MAX)
+        text_add(doc_paragraph(&doc, "", 11), "and %s more",
+                 short_count(logs->skipped_count - NAMED_MAX).text);
+    if (logs->unowned_count)
+        text_add(doc_paragraph(&doc, "\nleft out", 11),
+                 "%s line%s whose member is unknown. Give one file for each member, or lines that "
+                 "begin with its name.",
+                 short_count(logs->unowned_count).text, logs->unowned_count == 1 ? "" : "s");
+    doc_write(&doc, out);
 }
 
 static void print_page(const char *path)
@@ -112,7 +138,7 @@ static int explain_logs(const struct diagnose_flags *given, char **argv, struct 
     struct error error;
     logs_order(logs);
     story_open(&story, logs);
-    diagnose_advise(&story, ADVICE_SEEDS);
+    diagnose_advise(&story, (uint32_t)min_u64(given->advice_seeds, UINT32_MAX));
     int status = verdict_status(diagnosis_is_open(&story) ? VERDICT_UNDECIDED : VERDICT_PASS);
     bool refused = !has_lines(&story) &&
                    !refuse(&error, "no line about elections between --since and --until");
@@ -125,6 +151,7 @@ static int explain_logs(const struct diagnose_flags *given, char **argv, struct 
         const struct diagnosis diagnosis = {&story, terminal_columns(), terminal_has_colours(),
                                             stdout};
         (given->json ? diagnose_json : diagnose_page)(&diagnosis);
+        print_skipped(logs, given->json ? stderr : stdout);
         if (given->scenario && !given->json)
             print_scenario(argv[0], given->scenario, text_of(&told));
         if (given->page && !given->json)
@@ -138,7 +165,7 @@ static int explain_logs(const struct diagnose_flags *given, char **argv, struct 
 
 static int command(int argc, char **argv)
 {
-    struct diagnose_flags given = {0};
+    struct diagnose_flags given = {.advice_seeds = ADVICE_SEEDS};
     int operands;
     enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
     if (end != FLAGS_GO)
@@ -149,7 +176,7 @@ static int command(int argc, char **argv)
     bool read = true;
     for (int i = operands; read && i < argc; i++)
         read = log_reader_read(reader, argv[i], &error);
-    log_reader_end(reader);
+    read = log_reader_end(reader, read ? &error : &(struct error){""}) && read;
     if (!read) {
         fprintf(stderr, "raftsim diagnose: %s\n", error.text);
         logs_close(&logs);

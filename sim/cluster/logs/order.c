@@ -12,6 +12,7 @@
 #define FAR INT64_MAX
 
 enum { SOURCES_MAX = 100, PASSES = 8 };
+enum { SLACK = 5000000 }; /* ns: lines are written a little after what they tell */
 
 /* What a fact can be the cause of; with members and a term it is the key of a map. */
 enum tie { TIE_ASKED, TIE_ANSWERED, TIE_ELECTED, TIE_IN_TERM };
@@ -22,25 +23,32 @@ static uint64_t *tie(struct map *map, enum tie kind, const uint64_t key[3], bool
                    key[2] << 3 | (uint64_t)kind << 1 | prevote, NONE);
 }
 
-static void note(uint64_t *first, size_t position)
+/* The earliest counts: a member that restarts logs its term again, perhaps in another file. */
+static void note(uint64_t *first, const struct fact *facts, size_t position)
 {
-    if (*first == NONE)
+    if (*first == NONE || (facts[position].source != facts[*first].source &&
+                           facts[position].at_ns < facts[*first].at_ns))
         *first = position;
 }
 
 /* Remembers what this fact may cause. */
-static void note_cause(struct map *map, const struct fact *fact, size_t position)
+static void note_cause(struct map *map, const struct logs *logs, size_t position)
 {
+    const struct fact *facts = logs->facts, *fact = &facts[position];
     uint64_t key[] = {fact->node, fact->peer, fact->term};
     if (fact->kind == FACT_ASKED)
-        note(tie(map, TIE_ASKED, key, fact->prevote), position);
+        note(tie(map, TIE_ASKED, key, fact->prevote), facts, position);
     if (fact->kind == FACT_VOTED || fact->kind == FACT_REJECTED)
-        note(tie(map, TIE_ANSWERED, key, fact->prevote), position);
+        note(tie(map, TIE_ANSWERED, key, fact->prevote), facts, position);
     key[1] = 0;
     if (fact->kind == FACT_LEADER)
-        note(tie(map, TIE_ELECTED, key, false), position);
-    if (fact->kind == FACT_LEADER || fact->kind == FACT_CANDIDATE || fact->kind == FACT_FOLLOWER)
-        note(tie(map, TIE_IN_TERM, key, false), position);
+        note(tie(map, TIE_ELECTED, key, false), facts, position);
+    /* A process that starts has been in its term since before; that log may be missing. */
+    bool starts =
+        position + 1 < logs->count && fact[1].kind == FACT_START && fact[1].source == fact->source;
+    if (fact->kind == FACT_LEADER || fact->kind == FACT_CANDIDATE ||
+        (fact->kind == FACT_FOLLOWER && !starts))
+        note(tie(map, TIE_IN_TERM, key, false), facts, position);
 }
 
 /* The fact without which this one could not have been logged, or NONE. */
@@ -75,7 +83,7 @@ static size_t *find_causes(const struct logs *logs)
     struct map map = {0};
     size_t *causes = allocate(logs->count + 1, sizeof *causes);
     for (size_t i = 0; i < logs->count; i++)
-        note_cause(&map, &logs->facts[i], i);
+        note_cause(&map, logs, i);
     for (size_t i = 0; i < logs->count; i++) {
         causes[i] = cause_of(&map, &logs->facts[i]);
         if (causes[i] != NONE && logs->facts[causes[i]].source == logs->facts[i].source)
@@ -104,12 +112,14 @@ static void tighten_bound(const struct clocks *clocks, size_t a, size_t b, int64
         *bound(clocks, a, b) = ns;
 }
 
+/* Pre-votes prove nothing about clocks: a member asks for them many times in one term, and not
+ * every answer is logged, so the line that seems to be the cause may be of a later round. */
 static void find_bounds(const struct clocks *clocks, const struct logs *logs, const size_t *causes)
 {
     for (size_t i = 0; i < clocks->count * clocks->count; i++)
         clocks->bound[i] = FAR;
     for (size_t i = 0; i < logs->count; i++)
-        if (causes[i] != NONE) {
+        if (causes[i] != NONE && !logs->facts[i].prevote) {
             const struct fact *cause = &logs->facts[causes[i]], *effect = &logs->facts[i];
             tighten_bound(clocks, cause->source, effect->source,
                           (int64_t)(effect->high_ns - cause->low_ns));
@@ -128,7 +138,6 @@ static void find_bounds(const struct clocks *clocks, const struct logs *logs, co
 /* How far b's clock is ahead of a's: 0 where that is possible, else the middle of what is. */
 static int64_t difference(const struct clocks *clocks, size_t a, size_t b)
 {
-    enum { SLACK = 5000000 }; /* ns: lines are written a little after what they tell */
     int64_t most = *bound(clocks, a, b), least = *bound(clocks, b, a);
     if (most >= -SLACK && (least == FAR || least >= -SLACK))
         return 0;
@@ -265,6 +274,10 @@ void logs_order(struct logs *logs)
         logs->facts[i].low_ns = logs->facts[i].at_ns;
     size_t *causes = find_causes(logs);
     set_clocks(logs, causes);
+    for (size_t i = 0; i < logs->count; i++)
+        if (causes[i] != NONE && logs->facts[i].prevote &&
+            logs->facts[causes[i]].low_ns > logs->facts[i].high_ns + SLACK)
+            causes[i] = NONE;
     narrow(logs, causes);
     merge(logs, causes);
     free(causes);
