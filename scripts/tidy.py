@@ -30,7 +30,7 @@ LAYERS = """
 MODULES = """
     sim/cluster/world sim/cluster/brokers sim/observe/measure sim/observe/run sim/show/plot sim/show/gnuplot
     sim/analysis/store sim/analysis/sweep sim/analysis/suite sim/analysis/shrink sim/analysis/report
-    sim/cluster/lab sim/cluster/live sim/analysis/live
+    sim/cluster/lab sim/cluster/live sim/analysis/live sim/analysis/diagnose
 """.split()
 # Each row of the table is a file of the folder, and the other way round.
 TABLES = {

@@ -5,7 +5,8 @@ for archive in tests/logs/*.tar.xz; do
     tar -xf "$archive" -C "$folder"
 done
 
-histories=(etcd-3.6-{1,4,7,16} nomad-json-{11,17,23} nomad-text-{2,8,14,20} kafka-controllers-6)
+histories=(etcd-3.6-{1,4,7,16} nomad-json-{11,17,23} nomad-text-{2,8,14,20} kafka-controllers-6
+    kafka-partitions-11)
 # The advice after a pause or a needless election is simulated, which takes a second a history.
 if at_full_speed; then
     histories+=(etcd-3.4-text-12 etcd-3.4-json-3 nomad-json-5)

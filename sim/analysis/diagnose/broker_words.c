@@ -222,14 +222,15 @@ static void state_text(const struct logged_brokers *brokers, struct text *text)
     size_t count = 0, position = 0;
     for (enum partition_health health = 0; health < HEALTH_WELL; health++)
         count += brokers->healths[health] > 0;
-    if (existing(brokers) == brokers->healths[HEALTH_UNKNOWN]) {
-        text_add(text, "These logs do not show whether the partitions have leaders and enough "
-                       "replicas in sync at the end; state-change.log of all brokers would.");
-        return;
-    }
-    if (count == 0 && lacks_controller(brokers)) {
+    bool none_known = existing(brokers) == brokers->healths[HEALTH_UNKNOWN];
+    if ((count == 0 || none_known) && lacks_controller(brokers)) {
         text_add(text, "Without an active controller, a dead broker keeps its partitions, so these "
                        "logs cannot show that all have a leader.");
+        return;
+    }
+    if (none_known) {
+        text_add(text, "These logs do not show whether the partitions have leaders and enough "
+                       "replicas in sync at the end; state-change.log of all brokers would.");
         return;
     }
     if (count == 0 && brokers->story->logs->forgotten_ns) {

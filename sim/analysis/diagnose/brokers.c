@@ -32,6 +32,7 @@ struct reading {
     struct map starts;     /* by controller: when it last started */
     struct map deciders;   /* the controllers of which there are decisions or records */
     int32_t static_min_isr;
+    const struct fact *last_resigns; /* the last active controller lost its quorum; or NULL */
     uint64_t witness; /* the standby whose lines stand in for the active controller's */
     uint64_t decider; /* the controller that logged the latest decision */
     size_t decided;   /* 1 + position of the fencing that it began; 0: none */
@@ -166,9 +167,31 @@ static void unfence(struct reading *reading, const struct fact *fact, int32_t id
         handover->cause = HANDOVER_SURVIVED;
 }
 
+/* A leader resigns when no majority has fetched for one and a half fetch timeouts. What it decided
+ * meanwhile is committed only if a later leader has it. */
+static bool is_never_committed(const struct reading *reading, const struct fact *decision)
+{
+    const struct fact *resigns = reading->last_resigns;
+    return resigns && decision->node == resigns->node &&
+           decision->low_ns + reading->brokers->story->election_ns * 3 / 2 > resigns->low_ns;
+}
+
+static const struct fact *find_last_resigns(const struct story *story, size_t fact_count)
+{
+    if (!story->leadership_count)
+        return NULL;
+    const struct leadership *last = &story->leaderships[story->leadership_count - 1];
+    return search_first(story->logs, &(struct search){.kinds = KIND(QUORUM_LOST),
+                                                      .node = last->leader,
+                                                      .from = last->at,
+                                                      .to = fact_count});
+}
+
 static void take_decision(struct reading *reading, const struct fact *fact,
                           const struct kafka_line *line)
 {
+    if (is_never_committed(reading, fact))
+        return;
     /* A controller that wakes from a pause still decides, but cannot commit. */
     uint64_t active = active_controller(reading->brokers->story, fact->low_ns);
     if (active && active != fact->node &&
@@ -489,7 +512,9 @@ static enum partition_health judge_partition(struct reading *reading,
     const struct kafka_brokers leader = {{partition->leader}, partition->leader >= 0};
     const struct kafka_brokers in_sync = unfenced_of(reading, &partition->isr);
     bool no_leader = partition->leader == KAFKA_NOBODY;
-    bool outdated = !partition->is_followed || changed_later(reading, partition, &in_sync, false) ||
+    /* Without a controller no broker is fenced, so a dead one stays in every ISR. */
+    bool outdated = !partition->is_followed || reading->last_resigns ||
+                    changed_later(reading, partition, &in_sync, false) ||
                     changed_later(reading, partition, &leader, false) ||
                     (no_leader && changed_later(reading, partition, &running, true)) ||
                     unfenced_of(reading, &leader).count < leader.count;
@@ -517,9 +542,8 @@ static void end_handover(struct reading *reading, struct handover *handover)
 {
     const struct logs *logs = reading->logs;
     uint64_t at_ns = handover->at->low_ns, member = member_of_broker(handover->broker);
-    const struct search own = {.kinds = UINT64_C(1) << FACT_KAFKA,
-                               .node = member,
-                               .to = (size_t)(handover->at - logs->facts)};
+    const struct search own = {
+        .kinds = KIND(KAFKA), .node = member, .to = (size_t)(handover->at - logs->facts)};
     if (handover->cause != HANDOVER_UNKNOWN || handover->broker == KAFKA_NOBODY)
         return;
     if (handover->registered)
@@ -590,6 +614,7 @@ struct logged_brokers *brokers_open(const struct story *story)
     while (count > 0 && logs->until.grain_ns && logs->facts[count - 1].low_ns > logs->until.at_ns)
         count--;
     brokers->story = story;
+    reading.last_resigns = find_last_resigns(story, count);
     /* Fencings first: by its own clock, a broker may lead before the controller has decided. */
     for (size_t i = 0; i < count; i++)
         read_broker_line(&reading, &logs->facts[i]);

@@ -133,6 +133,14 @@ void diagnose_json(const struct diagnosis *diagnosis)
     cJSON *campaigns = cJSON_AddArrayToObject(tree, "campaigns");
     for (size_t i = 0; i < story->candidacy_count; i++)
         cJSON_AddItemToArray(campaigns, tree_of_candidacy(story, &story->candidacies[i]));
+    cJSON *skipped = cJSON_AddArrayToObject(tree, "skipped");
+    for (size_t i = 0; i < logs->skipped_count; i++) {
+        cJSON *file = cJSON_CreateObject();
+        tree_add_text(file, "file", logs->skipped[i].path);
+        tree_add_text(file, "why", logs->skipped[i].why);
+        cJSON_AddItemToArray(skipped, file);
+    }
+    cJSON_AddNumberToObject(tree, "lines_without_member", (double)logs->unowned_count);
     brokers_json(tree, story->brokers);
     tree_print(tree, diagnosis->out);
     cJSON_Delete(tree);

@@ -51,7 +51,8 @@ static const struct usage usage = {
             "standard input.",
     .examples = "example: raftsim diagnose m1.log m2.log m3.log\n"
                 "         journalctl -u etcd -o short-iso-precise | raftsim diagnose -\n"
-                "Exit status: 0 explained, 6 a cause is open, 2 no log that raftsim can read.\n",
+                "Exit status: 0 a leader at the end and each loss explained, 6 otherwise,\n"
+                "2 no log that raftsim can read.\n",
     .flags = flags,
     .least = 1,
     .most = 1000,

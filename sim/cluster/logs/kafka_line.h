@@ -4,10 +4,6 @@
 
 #include "sim/cluster/logs/log.h"
 
-/* The kind of the facts whose text is for kafka_line_read. To the rules for elections such a line
- * only says which node wrote it. */
-#define FACT_KAFKA FACT_SELF
-
 /* What follows the first `label`, or NULL. Here and below, `text` may be NULL. */
 const char *kafka_after(const char *text, const char *label);
 /* The number that follows the first `label`. False: there is none, or it is negative. */

@@ -52,6 +52,7 @@
     X(NAME, "name")                   /* of the node: `word` */                                    \
     X(ADDRESS, "address")             /* of `peer`: `word` */                                      \
     X(SELF, "self")                   /* the node's own id: `peer` */                              \
+    X(KAFKA, "kafka")                 /* about brokers or partitions: see kafka_line_read */       \
     X(VERSION, "version")             /* `word` */                                                 \
     X(HEARTBEAT, "heartbeat")         /* interval, `took` */                                       \
     X(ELECTION, "election")           /* timeout, `took` */                                        \

@@ -343,7 +343,8 @@ static void take_reason(const char **at, struct match *match)
     while (i < countof(errors) && !strstr(error, errors[i].text))
         i++;
     match->fact.reason = (uint8_t)(i < countof(errors) ? errors[i].reason : REASON_OTHER);
-    match->fact.port = port_in(error);
+    match->fact.port =
+        match->fact.reason == REASON_NAME ? 0 : port_in(error); /* 53 is the resolver's */
     *at += size;
 }
 
