@@ -4,7 +4,7 @@
 says() { tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; }
 lacks() { [ -s "$folder/out" ] && ! says "$1"; }
 
-grep '^etcd[123]  |' docs/logs.md >"$folder/etcd.log"
+sed '/^## /q' docs/logs.md | grep '^etcd[123]  |' >"$folder/etcd.log"
 night=$folder/night.json
 expect "diagnose writes a scenario" 0 "$program" diagnose "$folder/etcd.log" --scenario "$night"
 holds "whose members talk over tcp" grep -q '"transport": "tcp"' "$night"
