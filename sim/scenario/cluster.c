@@ -72,7 +72,7 @@ const struct field start_fields[] = {
     {0},
 };
 
-static struct node_options options_of(const struct node_plan *node)
+struct node_options node_options_of(const struct node_plan *node)
 {
     return (struct node_options){node->options, node->burst, node->tick_phase_given,
                                  node->tick_phase_ns, node->host};
@@ -174,7 +174,7 @@ static bool read_raft(struct reader *reader, const cJSON *value, void *member)
     (void)member;
     struct scenario *scenario = reader->scenario;
     struct option_changes changes = {0};
-    struct node_options options = options_of(&scenario->nodes[1]), before = options;
+    struct node_options options = node_options_of(&scenario->nodes[1]), before = options;
     bool ok = bind_changes(reader, value, NULL, &changes) &&
               bind_applied(reader, value, &changes, &options);
     for (uint32_t id = 1; id <= scenario->node_count && ok; id++)
@@ -190,7 +190,7 @@ static bool read_raft(struct reader *reader, const cJSON *value, void *member)
 static bool override_node(struct reader *reader, const cJSON *value,
                           const struct option_changes *changes, struct node_plan *node)
 {
-    struct node_options options = options_of(node);
+    struct node_options options = node_options_of(node);
     if (changes->count && !bind_applied(reader, value, changes, &options))
         return false;
     keep_options(node, &options);

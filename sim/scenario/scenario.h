@@ -236,6 +236,8 @@ bool scenario_build(struct scenario *scenario, const char *file, const struct cJ
 /* Frees all of it, also after a refusal; {0} is what is left. */
 void scenario_close(struct scenario *scenario);
 
+/* The options that the node starts with. */
+struct node_options node_options_of(const struct node_plan *node);
 /* The topic of that name: its position, or layout.topic_count. */
 uint32_t scenario_topic(const struct scenario *scenario, const char *name);
 /* The defaults of the rules kraft under a preset (NULL: none), for this session timeout. */

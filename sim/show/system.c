@@ -30,11 +30,6 @@ static bool add_start(const struct scenario *scenario, const struct node_options
     return start != SYSTEM_STARTS;
 }
 
-static struct node_options options_of(const struct node_plan *node)
-{
-    return (struct node_options){.raft = node->options, .host = node->host};
-}
-
 /* The options that an action gives a node when it starts again. */
 static bool add_restarts(const struct scenario *scenario, const struct item *item,
                          struct text *text)
@@ -43,7 +38,7 @@ static bool add_restarts(const struct scenario *scenario, const struct item *ite
         const void *member = (const char *)item->params + field->offset;
         const struct option_changes *changes =
             field->kind == FIELD_OPTIONS ? *(struct option_changes *const *)member : NULL;
-        struct node_options options = options_of(&scenario->nodes[1]);
+        struct node_options options = node_options_of(&scenario->nodes[1]);
         if (!changes || changes->preset)
             continue;
         options_apply(&options, changes);
@@ -56,7 +51,7 @@ static bool add_restarts(const struct scenario *scenario, const struct item *ite
 void start_caveat(const struct scenario *scenario, struct text *text)
 {
     for (uint32_t id = 1; id <= scenario->node_count; id++) {
-        const struct node_options options = options_of(&scenario->nodes[id]);
+        const struct node_options options = node_options_of(&scenario->nodes[id]);
         if (add_start(scenario, &options, id > 1 ? scenario->nodes[id].name : NULL, text))
             return;
     }

@@ -271,17 +271,13 @@ static bool keeps_safe(struct search *search, struct advice *advice)
 
 /* ---- this seed ---- */
 
-static struct node_options options_of(const struct node_plan *node)
-{
-    return (struct node_options){.raft = node->options, .host = node->host};
-}
-
 /* Can the users of the system follow the advice on every node, and would the system start then? */
 static bool can_be_set(const struct scenario *was, const struct scenario *is,
                        const struct advice *advice)
 {
     for (uint32_t id = 1; id <= was->node_count; id++) {
-        struct node_options from = options_of(&was->nodes[id]), to = options_of(&is->nodes[id]);
+        struct node_options from = node_options_of(&was->nodes[id]),
+                            to = node_options_of(&is->nodes[id]);
         if (advice->by_command)
             to.host.hands_over = from.host.hands_over;
         if (!system_can_change(is->preset, &from, &to))
@@ -294,7 +290,8 @@ static bool can_be_set(const struct scenario *was, const struct scenario *is,
 static void name_settings(const struct scenario *was, const struct scenario *is,
                           struct advice *advice)
 {
-    const struct node_options from = options_of(usual_node(was)), to = options_of(usual_node(is));
+    const struct node_options from = node_options_of(usual_node(was)),
+                              to = node_options_of(usual_node(is));
     struct text own = {0};
     system_add_changes(is->preset, &from, &to, &own);
     kafka_settings_text(was, is, &own);

@@ -62,11 +62,6 @@ bool idea_default_timers(const struct usual *usual, struct advice *advice)
 
 /* ---- longer ---- */
 
-static uint64_t later(uint64_t a_ns, uint64_t b_ns)
-{
-    return a_ns > b_ns ? a_ns : b_ns;
-}
-
 /* The longest time that a distribution among the parameters of a deed gives; 0: it has none. */
 static uint64_t parameter_high_ns(const struct deed *deed, const char *name)
 {
@@ -85,7 +80,7 @@ static uint64_t longest_silence_ns(const struct usual *usual)
     for (uint32_t i = 1; i < explain->page.episode_count; i++) {
         const struct scene *scene = &explain->watch->scenes[i];
         if (explain->page.episodes[i].cause == CAUSE_DISK && scene->write_to_ns != NONE_NS)
-            longest_ns = later(longest_ns, scene->write_to_ns - scene->write_from_ns);
+            longest_ns = max_u64(longest_ns, scene->write_to_ns - scene->write_from_ns);
     }
     for (uint32_t i = 0; i < cluster->deed_count; i++) {
         const struct deed *deed = &cluster->deeds[i];
@@ -93,11 +88,11 @@ static uint64_t longest_silence_ns(const struct usual *usual)
             continue;
         if ((deed->action == &action_pause || deed->action == &action_hold) &&
             deed->end_ns < NS_MAX)
-            longest_ns = later(longest_ns, deed->end_ns - deed->began_ns);
+            longest_ns = max_u64(longest_ns, deed->end_ns - deed->began_ns);
         else if (deed->action == &action_slow)
-            longest_ns = later(longest_ns, parameter_high_ns(deed, "add"));
+            longest_ns = max_u64(longest_ns, parameter_high_ns(deed, "add"));
         else if (deed->action == &action_flap)
-            longest_ns = later(longest_ns, parameter_high_ns(deed, "down"));
+            longest_ns = max_u64(longest_ns, parameter_high_ns(deed, "down"));
     }
     return longest_ns;
 }
@@ -108,10 +103,10 @@ static uint64_t broadcast_ns(const struct usual *usual)
     const struct cluster_state *cluster = usual->explain->page.report->run->cluster;
     uint64_t link_ns = 0, added_ns = 0;
     for (uint32_t i = 0; i < usual->scenario->class_count; i++)
-        link_ns = later(link_ns, distribution_high(&usual->scenario->classes[i].latency));
+        link_ns = max_u64(link_ns, distribution_high(&usual->scenario->classes[i].latency));
     for (uint32_t i = 0; i < cluster->deed_count; i++)
         if (cluster->deeds[i].action == &action_delay)
-            added_ns = later(added_ns, parameter_high_ns(&cluster->deeds[i], "add"));
+            added_ns = max_u64(added_ns, parameter_high_ns(&cluster->deeds[i], "add"));
     return 2 * (link_ns + added_ns) + distribution_high(&usual->scenario->fsync);
 }
 
@@ -140,7 +135,7 @@ bool idea_long_enough(const struct usual *usual, struct advice *advice)
 static bool widen(const struct usual *usual, struct advice *advice)
 {
     struct raft_options wanted = *usual->options;
-    uint64_t width = later(wanted.election_max - wanted.election_min, wanted.election_min / 4);
+    uint64_t width = max_u64(wanted.election_max - wanted.election_min, wanted.election_min / 4);
     wanted.election_max = wanted.election_min + 3 * width;
     return set_timers(usual->options, &wanted, advice);
 }

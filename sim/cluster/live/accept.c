@@ -57,11 +57,6 @@ static bool refuse_unless(const struct check *check, bool possible, const char *
 
 /* ---- nodes ---- */
 
-static struct node_options options_of(const struct node_plan *node)
-{
-    return (struct node_options){.raft = node->options, .burst = node->burst, .host = node->host};
-}
-
 /* `where`: the item that changes the options; NULL: the nodes begin with them. */
 static bool accepts_options(const struct check *check, const struct node_options *options,
                             const cJSON *where)
@@ -83,7 +78,7 @@ static bool accepts_node(const struct check *check, uint32_t id)
 {
     const struct scenario *scenario = check->scenario;
     const struct node_plan *node = &scenario->nodes[id];
-    struct node_options options = options_of(node);
+    struct node_options options = node_options_of(node);
     bool has_role = raft_set_has(&scenario->members.voters, id) ||
                     (scenario->layout.partition_count > 0 && raft_set_has(&scenario->brokers, id));
     return refuse_unless(check, !node->backend.build, "backend", "run a library of your own") &&
@@ -178,7 +173,7 @@ static bool accepts_changes(const struct check *check, const struct item *item, 
         memcpy(&changes, (const char *)item->params + set->offset,
                sizeof(const struct option_changes *));
     for (uint32_t id = 1; changes && id <= check->scenario->node_count; id++) {
-        struct node_options options = options_of(&check->scenario->nodes[id]);
+        struct node_options options = node_options_of(&check->scenario->nodes[id]);
         options_apply(&options, changes);
         if (!accepts_options(check, &options, value))
             return false;
