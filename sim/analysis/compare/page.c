@@ -27,7 +27,7 @@ static void add_side(struct text *text, const struct compare_report *report, uin
         text_add(text, "%ssettings from %s", text->count ? ", " : "", variant->scenario.deployed);
 }
 
-/* A matrix may have many such sides: the rule is told for the first, and the others are named. */
+/* A matrix may have many such sides: print the rule for the first, and name the others. */
 static void add_unstarted(const struct compare_report *report, struct text *text)
 {
     uint32_t count = 0;

@@ -54,7 +54,7 @@ struct side_failure {
 struct side_failure side_failure(const struct runs *runs, uint32_t side, enum verdict verdict);
 /* Did a run of any side break safety? */
 bool compare_is_unsafe(const struct runs *runs);
-/* A paragraph for each way in which runs failed, the gravest first, with a command that shows it.
+/* A paragraph for each way in which runs failed, most serious first, with a command that shows it.
  */
 void compare_failures(const struct compare_report *report, struct doc *doc);
 

@@ -108,7 +108,7 @@ static bool handed_over(const struct context *context)
                 transfer->peer == context->loss->after->leader;
     if (!received && !done)
         return false;
-    /* etcd hands over when it is told to stop. */
+    /* etcd transfers leadership on SIGTERM. */
     const struct fact *stopped = next_near(context, KIND(STOPPED), context->leader, NULL);
     const struct fact *first = transfer ? transfer : received;
     stopped = stopped && stopped->low_ns <= first->high_ns ? stopped : NULL;

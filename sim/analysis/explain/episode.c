@@ -187,7 +187,7 @@ static uint32_t trigger_of(const struct explain *explain, uint32_t at)
     return before ? deposing : NO_CAMPAIGN;
 }
 
-/* The campaign that is told first; NO_CAMPAIGN: none. */
+/* The first campaign that the page describes; NO_CAMPAIGN: none. */
 static uint32_t first_told(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];

@@ -28,7 +28,7 @@ static void add_details(const struct suite_case *one, struct text *text)
     text_close(&detail);
 }
 
-/* The gravest first: a full page loses only the lesser. */
+/* Most serious first, so that a page that is cut off loses only the minor failures. */
 static void add_all_details(const struct suite *suite, struct text *text)
 {
     for (enum suite_kind kind = 0; kind < SUITE_PASSED; kind++)

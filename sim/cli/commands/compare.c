@@ -288,15 +288,15 @@ static enum verdict gate_verdict(const struct request *request, const struct com
 static int status_of(const struct request *request, const struct compare_report *report)
 {
     const struct runs *runs = report->runs;
-    enum verdict gravest = gate_verdict(request, report);
+    enum verdict worst = gate_verdict(request, report);
     if (interrupt_signal())
         return STATUS_SIGNAL + interrupt_signal();
     if (runs->lost)
         return STATUS_OWN_FAULT;
     for (uint32_t side = 0; side < runs->side_count; side++)
-        if (runs_verdict(runs, side) < gravest)
-            gravest = runs_verdict(runs, side);
-    return verdict_status(gravest);
+        if (runs_verdict(runs, side) < worst)
+            worst = runs_verdict(runs, side);
+    return verdict_status(worst);
 }
 
 /* False: it was said on stderr what cannot be written. */

@@ -44,11 +44,10 @@ static const struct flag flags[] = {
 static const struct usage usage = {
     .command = "diagnose",
     .operands = "LOG...",
-    .help = "Reads the logs of a real cluster and says why it elected a new leader: what happened "
-            "to the old one, which lines show it, and what would have helped. Give the logs of all "
-            "members if you can. A LOG may be a file, a folder, an archive or an export of a log "
-            "store; - is "
-            "standard input.",
+    .help = "Reads the logs of a real cluster and says whether it has a leader, and if not, why. "
+            "For each lost leader it gives the cause, the lines that show it, and what would have "
+            "helped. Give the logs of all members if you can. A LOG may be a file, a folder, an "
+            "archive or an export of a log store; - is standard input.",
     .examples = "example: raftsim diagnose m1.log m2.log m3.log\n"
                 "         journalctl -u etcd -o short-iso-precise | raftsim diagnose -\n"
                 "Exit status: 0 a leader at the end and each loss explained, 6 otherwise,\n"
