@@ -102,6 +102,19 @@ START_TEST(an_envelope_gives_its_origin_and_time_and_leaves_the_line)
         {"prod db-1 etcd 2026-12-17T21:24:08+01:00 " LINE, "db-1", "etcd", true},
         {"2026-12-17T20:24:08Z stdout F " LINE, "", "", true},
         {"Dec 17 20:24:08 db-1 etcd[12]: " LINE, "db-1", "etcd", true},
+        {"Dec 17 20:24:08 etcd[12]: " LINE, "", "etcd", true},
+        {"Dec 17 20:24:08 db-1 etcd: #033[1;31m" LINE "#033[0m", "db-1", "etcd", true},
+        {"d\303\251c. 17 20:24:08.000001 db-1 etcd[12]: " LINE, "db-1", "etcd", false},
+        {"Thu 2026-12-17 20:24:08 UTC db-1 etcd.service[12]: " LINE, "db-1", "etcd.service", true},
+        {"Thu 2026-12-17 20:24:08 -03 db-1 etcd[12]: " LINE, "db-1", "etcd", true},
+        {"Fri 2026-12-18 02:09:08 +0545 db-1 etcd[12]: " LINE, "db-1", "etcd", true},
+        {"[   81.000200] db-1 etcd[12]: " LINE, "db-1", "etcd", false},
+        {"[   81.000200 <    0.000100*>] db-1 etcd[12]: " LINE, "db-1", "etcd", false},
+        {"\036{\"MESSAGE\":\"" LINE "\",\"_HOSTNAME\":\"db-1\"}", "db-1", "", false},
+        {"data: {\"MESSAGE\":\"" LINE "\",\"_HOSTNAME\":\"db-1\"}", "db-1", "", false},
+        {"    MESSAGE=" LINE, "", "", false},
+        {"db-1 etcd 12-17 20:24:08 " LINE, "db-1", "etcd", false},
+        {"2026-12-17T20:24:08Z {pod=\"db-1\"}    " LINE, "db-1", "", true},
         {"1797539048.000000 db-1 etcd[12]: " LINE, "db-1", "etcd", true},
         {"<14>1 2026-12-17T20:24:08Z db-1 etcd 12 - [a b=\"\\]\"] " LINE, "db-1", "etcd", true},
         {"2026-12-17T20:24:08Z {job=\"a\", pod=\"db-1\"} " LINE, "db-1", "", true},
@@ -130,6 +143,7 @@ START_TEST(a_programs_own_words_are_no_envelope)
         "2026-12-17T20:24:08.077Z INFO raft: x",
         "raft2026/12/17 20:24:08 INFO: x",
         "info 2026-12-17 20:24:08 x",
+        "[2026-12-17 20:24:08,077] main Thread[1]: x",
         "{\"level\":\"warn\",\"ts\":1797539048.5,\"msg\":\"x\",\"host\":\"peer\"}",
         "{\"level\":\"INFO\",\"message\":\"x\",\"raft_id\":7}",
     };
@@ -170,11 +184,23 @@ START_TEST(records_are_found_in_any_layout_with_their_line_numbers)
                  "2 a:x ]} \";4 :y;4 :z;");
     assert_split("{\"log\":\"x\"}{\"log\":\"y\"}\n{\"log\":\"cut\n", "1 :x;1 :y;2 :cut;");
     assert_split("{\"MESSAGE\":[27,91,49,109,120],\"_HOSTNAME\":\"a\"}\n", "1 a:x;");
+    assert_split("{ \"MESSAGE\" : [ 120, 121 ] }\n", "1 :xy;");
+    assert_split("Thu 2026-12-17 21:24:08.000001 CET [s=1;i=2]\n    MESSAGE=x#011y\n", "2 :x\ty;");
     assert_split("{\"result\":[{\"stream\":{\"pod\":\"a\"},\"values\":[[\"1797539048\",\"x\"]]},"
                  "{\"stream\":{\"pod\":\"b\"},\"values\":[[\"1797539048\",\"y\"]]}]}\n",
                  "1 a:x;1 b:y;");
     assert_split("etcd.log\nx,y\n{\"text\":\"z\"}\n", "1 :etcd.log;2 :x,y;3 :{\"text\":\"z\"};");
     assert_split("host;Message\r\na;\"x;\"\"\r\ny\"\r\nb;z", "2 a:x;\";2 a:y;4 b:z;");
+}
+END_TEST
+
+START_TEST(the_parts_of_a_line_are_joined_within_one_stream)
+{
+#define CRI "2026-12-17T20:24:08Z std"
+    assert_split(CRI "err P term \n" CRI "err P 1\n" CRI "err F 2\n" CRI "err F x\n",
+                 "1 :term 12;4 :x;");
+    assert_split(CRI "err P x\n" CRI "out F y\n" CRI "out P z", "1 :x;2 :y;3 :z;");
+#undef CRI
 }
 END_TEST
 
@@ -320,6 +346,7 @@ Suite *suite_log_stages(void)
     tcase_add_test(cases, an_envelope_gives_its_origin_and_time_and_leaves_the_line);
     tcase_add_test(cases, a_programs_own_words_are_no_envelope);
     tcase_add_test(cases, records_are_found_in_any_layout_with_their_line_numbers);
+    tcase_add_test(cases, the_parts_of_a_line_are_joined_within_one_stream);
     tcase_add_test(cases, a_large_file_yields_known_lines_and_the_last_of_each_origin);
     tcase_add_test(cases, every_known_text_passes_the_sieve_at_every_place);
     tcase_add_test(cases, the_json_of_hclog_becomes_its_text);

@@ -10,27 +10,32 @@ struct remedies {
     const char *listen;  /* where a member's own port is set */
     const char *tls;     /* where certificates are set */
     const char *login, *cluster, *stranger;
+    const char *replace;     /* how a member whose data is damaged comes back */
     const char *status;      /* the command that shows the leader */
     const char *last_resort; /* without a quorum that can come back */
 };
 
-#define PEERS_JSON                                                                                 \
-    "stop the remaining servers, list only these in raft/peers.json in each one's data "           \
-    "directory, "                                                                                  \
-    "and start them"
+#define PEERS_JSON(path)                                                                           \
+    "stop the remaining servers, list only these (id and address) in " path                        \
+    " of each one's data directory, and start them"
 
 static const struct remedies all[] = {
-    {"etcd", "--initial-cluster (after the first start: etcdctl member list and member update)",
+    {"etcd",
+     "--initial-cluster (after the first start: etcdctl member update, which needs a leader)",
      "--listen-peer-urls", "--peer-cert-file, --peer-key-file and --peer-trusted-ca-file", NULL,
      "Members of a new cluster need the same --initial-cluster and --initial-cluster-token; both "
      "count only while the data directory is empty. To bring a member into a cluster that works: "
      "etcdctl member remove, etcdctl member add, then start it with an empty data directory and "
      "--initial-cluster-state=existing.",
-     "Compare etcdctl member list on each member. Add a missing one with etcdctl member add, and "
-     "start it with an empty data directory and --initial-cluster-state=existing.",
-     "etcdctl endpoint status --cluster",
-     "restore a snapshot (etcdutl snapshot restore), or start the member that has the newest data "
-     "with --force-new-cluster"},
+     "Compare the members' lists: curl PEER_URL/members answers without a leader. Once there is a "
+     "leader, add a missing member with etcdctl member add, and start it with an empty data "
+     "directory and --initial-cluster-state=existing.",
+     NULL,
+     /* With --cluster, etcdctl first asks for the members, and that needs a leader. */
+     "etcdctl endpoint status --endpoints URL,URL,URL",
+     "restore one snapshot on all members (etcdutl snapshot restore; for Kubernetes with "
+     "--bump-revision and --mark-compacted), or start the member that has the newest data "
+     "once with --force-new-cluster"},
     {"Nomad", "retry_join and the advertise block", "bind_addr and the ports block",
      "the tls block (the certificate must name server.REGION.nomad)",
      "Give all servers the same gossip key in encrypt. After the first start the key in "
@@ -39,7 +44,7 @@ static const struct remedies all[] = {
      "Compare nomad operator raft list-peers -stale with nomad server members. Join a missing "
      "server with nomad server join. A new cluster waits until bootstrap_expect servers have "
      "joined.",
-     "nomad operator raft list-peers -stale", PEERS_JSON},
+     NULL, "nomad operator raft list-peers -stale", PEERS_JSON("server/raft/peers.json")},
     {"Consul", "retry_join and advertise_addr", "bind_addr and ports",
      "tls.internal_rpc (the certificate must name server.DATACENTER.consul)",
      "Give all agents the same gossip key in encrypt. After the first start the key in "
@@ -47,23 +52,29 @@ static const struct remedies all[] = {
      NULL,
      "Compare consul operator raft list-peers -stale with consul members. Join a missing server "
      "with consul join. A new cluster waits until bootstrap_expect servers have joined.",
-     "consul operator raft list-peers -stale", PEERS_JSON},
+     NULL, "consul operator raft list-peers -stale", PEERS_JSON("raft/peers.json")},
     {"Vault", "cluster_addr and retry_join", "cluster_address of the listener",
      "the listener and retry_join (a sealed server also fails the handshake: see vault status)",
      NULL, NULL,
-     "Compare vault operator raft list-peers with the servers. Join a missing one with vault "
-     "operator raft join, and unseal it.",
-     "vault status", PEERS_JSON},
+     "Compare vault operator raft list-peers, which needs a leader, with the servers. Join a "
+     "missing one with vault operator raft join, and unseal it.",
+     NULL, "vault status", PEERS_JSON("raft/peers.json") ". Unseal each one"},
     {"KRaft", "controller.quorum.voters or controller.quorum.bootstrap.servers", "listeners",
      "ssl.keystore.location, ssl.truststore.location and listener.security.protocol.map",
      "Check sasl.mechanism.controller.protocol, the credentials in sasl.jaas.config, and "
      "super.users.",
      "Compare cluster.id in meta.properties of each node. Format a node that has the wrong one "
-     "again, from an empty directory: kafka-storage.sh format --cluster-id ID.",
-     "Give all nodes the same controller.quorum.voters, and each its own node.id of that list.",
+     "again, from an empty directory: kafka-storage.sh format --cluster-id ID --config FILE. To "
+     "join a quorum that has no controller.quorum.voters, a controller also needs "
+     "--no-initial-controllers.",
+     "Give all nodes the same controller.quorum.voters, and each controller its own node.id of "
+     "that list. A node that is only a broker needs an id that is not in the list.",
+     "Wait until the other controllers have a leader and no lag (kafka-metadata-quorum.sh with "
+     "describe --replication). Then format an empty directory for this node with the same cluster "
+     "id (kafka-storage.sh format), and start it.",
      "kafka-metadata-quorum.sh --bootstrap-controller HOST:PORT describe --status", NULL},
     {NULL, "the list of peers", "its listen address", "the TLS settings", NULL, NULL, NULL, NULL,
-     NULL},
+     NULL, NULL},
 };
 
 static const struct remedies *remedies_of(const struct logs *logs)
@@ -131,9 +142,11 @@ static void add_remedy(const struct remedies *remedies, enum reason reason, stru
                        "start the member.");
         break;
     case REASON_DATA:
-        text_add(text,
-                 "Once the other members have a leader, remove this one and add it again with "
-                 "an empty data directory.");
+        text_add(
+            text, "%s",
+            or_else(remedies->replace,
+                    "Once the other members have a leader, remove this one and add it again with "
+                    "an empty data directory."));
         break;
     case REASON_PORT_TAKEN:
         text_add(text,

@@ -55,6 +55,17 @@ static bool begins_line(const char *at, const struct date *today)
     return (at[0] == '{' && at[1] == '"') || stamp_take(&at, today, &stamp);
 }
 
+/* Moves on if the text begins with the shape, in which 0 stands for any digit. */
+static bool take_shape(const char **at, const char *shape)
+{
+    size_t size = 0;
+    for (; shape[size]; size++)
+        if (shape[size] == '0' ? !is_digit((*at)[size]) : (*at)[size] != shape[size])
+            return false;
+    *at += size;
+    return true;
+}
+
 /* Each of the following returns what is inside its envelope, or NULL if the line has another. */
 
 /* "etcd1  | " */
@@ -93,7 +104,8 @@ static const char *open_words(const char *at, struct entry *entry, const struct 
             return NULL;
         words[count] = at;
         at = skip_blanks(at + size + 1);
-        if (!begins_line(at, today))
+        /* stern --timestamps=short has neither year nor zone, so its time is of no use. */
+        if (!take_shape(&at, "00-00 00:00:00 ") && !begins_line(at, today))
             continue;
         const char *label = words[count ? count - 1 : 0];
         set_name(entry->origin.label, label, name_size(label));
@@ -103,20 +115,23 @@ static const char *open_words(const char *at, struct entry *entry, const struct 
     return NULL;
 }
 
-/* After the time: "HOST PROGRAM[PID]: ". */
+/* After the time: "HOST PROGRAM[PID]: ". Either the host or the PID may be missing. */
 static const char *open_syslog(const char *at, struct entry *entry)
 {
     size_t host = name_size(at);
-    if (!host || at[host] != ' ' || is_level(at, host))
+    bool has_host = at[host] == ' ';
+    if (!host || (!has_host && at[host] != '[') || is_level(at, host))
         return NULL;
-    const char *program = at + host + 1, *end = program + name_size(program), *colon = end;
+    const char *program = has_host ? at + host + 1 : at;
+    const char *end = program + name_size(program), *colon = end;
     if (*colon == '[') {
         colon += 1 + strspn(colon + 1, "0123456789");
         colon += *colon == ']';
     }
     if (end == program || colon[0] != ':' || (colon[1] != ' ' && colon[1] != '\0'))
         return NULL;
-    set_name(entry->origin.label, at, host);
+    if (has_host)
+        set_name(entry->origin.label, at, host);
     set_name(entry->origin.unit, program, (size_t)(end - program));
     return colon + 1;
 }
@@ -168,7 +183,14 @@ static const char *open_labels(const char *at, struct entry *entry)
             record_take(&record, use, value);
         at = skip_blanks(end + 1 + (end[1] == ','));
     }
-    return at + 1;
+    return skip_blanks(at + 1);
+}
+
+/* The innermost time is the nearest to the program's, but syslog's has no zone. */
+static void set_received(struct entry *entry, const struct stamp *stamp)
+{
+    if (stamp->has_zone || !entry->received.has_zone)
+        entry->received = *stamp;
 }
 
 /* The envelopes that begin with a time. */
@@ -186,26 +208,87 @@ static const char *open_timed(const char *at, struct entry *entry, const struct 
     inner = inner ? inner : begins_line(at, today) ? at : open_syslog(at, entry);
     inner = inner ? inner : open_labels(at, entry);
     inner = inner ? inner : open_words(at, entry, today);
-    /* The innermost time is the nearest to the program's, but syslog's has no zone. */
-    if (inner && (stamp.has_zone || !entry->received.has_zone))
-        entry->received = stamp;
+    if (inner)
+        set_received(entry, &stamp);
     return inner;
 }
 
+/* journalctl -o short-full and -o with-unit: "Thu 2026-12-17 21:24:08 CET HOST PROGRAM[PID]: ". */
+static const char *open_weekday(const char *at, struct entry *entry, const struct date *today)
+{
+    struct stamp stamp;
+    if (name_size(at) != 3 || at[3] != ' ' || *at < 'F' || *at > 'W')
+        return NULL;
+    at += 4;
+    if (!stamp_take(&at, today, &stamp) || *at != ' ')
+        return NULL;
+    if (!stamp.has_zone) {
+        stamp.has_zone = strncmp(at, " UTC ", 5) == 0;
+        at += 1 + strcspn(at + 1, " ");
+    }
+    /* -o verbose has a cursor here. Its local time must not pass for the program's. */
+    if (strncmp(at, " [s=", 4) == 0)
+        return at + strlen(at);
+    const char *inner = open_syslog(skip_blanks(at), entry);
+    if (inner)
+        set_received(entry, &stamp);
+    return inner;
+}
+
+/* The forms of journalctl that give no date. */
+static const char *open_undated(const char *at, struct entry *entry)
+{
+    if (strncmp(at, "MESSAGE=", 8) == 0) /* -o export, -o verbose */
+        return at + 8;
+    if (strncmp(at, "data: {", 7) == 0) /* -o json-sse */
+        return at + 6;
+    if (*at == '\036') /* -o json-seq */
+        return at + 1;
+    if (*at == '[') { /* -o short-monotonic, -o short-delta */
+        at += 1 + strspn(at + 1, "0123456789. <>*");
+        return take_shape(&at, "] ") ? open_syslog(at, entry) : NULL;
+    }
+    at += strcspn(at, " "); /* a month in the user's language */
+    if (!take_shape(&at, " 00 00:00:00"))
+        return NULL;
+    take_shape(&at, ".000000");
+    return open_syslog(skip_blanks(at), entry);
+}
+
+/* rsyslog writes an escape as #033 and a tab as #011. */
 static void remove_colours(char *line)
 {
-    char *to = strchr(line, '\033');
+    char *to = strpbrk(line, "\033#");
     if (!to)
         return;
     for (const char *at = to; *at;) {
-        if (at[0] == '\033' && at[1] == '[') {
-            at += 2 + strspn(at + 2, "0123456789;");
+        size_t escape = *at == '\033' ? 1 : strncmp(at, "#033", 4) == 0 ? 4 : 0;
+        if (escape && at[escape] == '[') {
+            at += escape + 1 + strspn(at + escape + 1, "0123456789;");
             at += *at != '\0';
+        } else if (strncmp(at, "#011", 4) == 0) {
+            *to++ = '\t';
+            at += 4;
         } else {
             *to++ = *at++;
         }
     }
     *to = '\0';
+}
+
+bool envelope_join(char line[LINE_SIZE], const char *next, size_t size)
+{
+    enum { STREAM = sizeof " stderr " - 1, TAGS = sizeof " stderr P " - 1 };
+    char *tags = strchr(line, ' ');
+    if (!tags || !open_cri(tags + 1) || tags[STREAM] != 'P' || !tags[STREAM + 1])
+        return false;
+    const char *end = next + size, *others = memchr(next, ' ', size);
+    if (!others || end - others < TAGS || memcmp(tags, others, STREAM) != 0)
+        return false;
+    size_t used = strcspn(line, "\n");
+    tags[STREAM] = others[STREAM];
+    snprintf(line + used, LINE_SIZE - used, "%.*s", (int)(end - others - TAGS), others + TAGS);
+    return true;
 }
 
 bool envelope_open(struct entry *entry, const struct date *today)
@@ -225,6 +308,8 @@ bool envelope_open(struct entry *entry, const struct date *today)
         const char *inner = open_timed(at, entry, today);
         inner = inner ? inner : open_compose(at, entry);
         inner = inner ? inner : open_kubectl(at, entry);
+        inner = inner ? inner : open_weekday(at, entry, today);
+        inner = inner ? inner : open_undated(at, entry);
         inner = inner ? inner : open_words(at, entry, today);
         if (!inner)
             break;

@@ -9,4 +9,8 @@
  * dates the times that have no year. False: the line is JSON, but no record; it may hold some. */
 bool envelope_open(struct entry *entry, const struct date *today);
 
+/* A container runtime may write a line in parts. If `line` is such a part and the `size` bytes at
+ * `next` are the following one, appends that and returns true. */
+bool envelope_join(char line[LINE_SIZE], const char *next, size_t size);
+
 #endif

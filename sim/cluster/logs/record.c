@@ -114,7 +114,8 @@ static void take_value(struct record_fields *record, const char *name, struct js
     char value[LINE_SIZE];
     if (!is_better(record, use))
         return;
-    if (*array == '[' && use.role == FIELD_LINE && array[1] >= '0' && array[1] <= '9') {
+    if (*array == '[' && use.role == FIELD_LINE &&
+        strspn(array + strspn(array, "[ "), "0123456789")) {
         copy_bytes(array, value, sizeof value);
     } else {
         /* Elasticsearch's "fields" are arrays of one value. */

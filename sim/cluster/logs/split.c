@@ -111,6 +111,10 @@ static void take_line(struct splitter *splitter)
 {
     const char *begin = splitter->at, *end = line_end(splitter, begin);
     struct entry *entry = load_line(splitter, begin, end);
+    while (envelope_join(entry->line, end, (size_t)(line_end(splitter, end) - end))) {
+        end = line_end(splitter, end);
+        splitter->number++;
+    }
     bool has_several = *begin == '{' && (end - begin >= LINE_SIZE || strstr(entry->line, "}{\""));
     uint64_t records = splitter->record_count;
     if (has_several || !envelope_open(entry, &splitter->splitting->today)) {
