@@ -71,7 +71,9 @@ static const struct remedies all[] = {
      "that list. A node that is only a broker needs an id that is not in the list.",
      "Wait until the other controllers have a leader and no lag (kafka-metadata-quorum.sh with "
      "describe --replication). Then format an empty directory for this node with the same cluster "
-     "id (kafka-storage.sh format), and start it.",
+     "id (kafka-storage.sh format), and start it. Without controller.quorum.voters, a new "
+     "directory is a new voter: use remove-controller and add-controller of "
+     "kafka-metadata-quorum.sh.",
      "kafka-metadata-quorum.sh --bootstrap-controller HOST:PORT describe --status", NULL},
     {NULL, "the list of peers", "its listen address", "the TLS settings", NULL, NULL, NULL, NULL,
      NULL, NULL},
