@@ -128,6 +128,31 @@ follows 1 01:55,100 pay-0 0 0 2
 gives "a new topic of the same name begins with new epochs" "$states" '[["pay-0","well",2,[2,1]]]' "$folder"/*.log
 
 begin
+timed_out 00:20,000 0
+leads 1 00:20,100 pay-0 1 1 1,2
+gives "a broker whose log just ends may hang" "$causes" '[[0,null,1]]' "$folder"/*.log
+logged b2 00:12,000 "ReplicaFetcher replicaId=2, leaderId=0, fetcherId=0" \
+    "Connection to node 0 (b0/10.0.0.5:9092) could not be established."
+gives "if its followers then fail to connect, it has crashed, although it never starts again" "$causes" \
+    '[[0,"exit",1]]' "$folder"/*.log
+gives "without its own log it may as well be cut off" "$causes" '[[0,null,1]]' "$folder"/{c,b1,b2}.log
+logged b0 00:14,000 "LogManager id=0" "Rolled a new segment."
+gives "and failed connections while it still logs show no crash" "$causes" '[[0,null,1]]' "$folder"/*.log
+
+begin
+long=$(printf 'x%.0s' {1..249})
+decided 00:02,000 "Replayed ConfigRecord for ConfigResource(type=TOPIC, name='$long') which set" \
+    "configuration min.insync.replicas to 3"
+for i in 1000 1001 1002; do created 00:02,000 "$long-$i" "0, 1, 2"; done
+leads 1 00:03,000 "$long-1000" 40 2147483647 1,2,0
+logged b0 00:03,000 "Partition $long-1001 broker=0" "ISR updated to 0,2  and version updated to 1"
+logged b1 00:03,000 "Broker id=1" "Skipped the become-follower state change for $long-1002 with topic id Some($id)," \
+    "partition registration $(registration "0, 1, 2" "" -1 1 1) and isNew=false since it is already a follower."
+gives "topics with the longest names keep their leader, ISR and min.insync.replicas" \
+    '[.partitions[1:][] | [(.name | length), .state, .leader, .isr]]' \
+    '[[254,"well",1,[1,2,0]],[254,"under-min-isr",0,[0,2]],[254,"no-leader",null,[]]]' "$folder"/*.log
+
+begin
 for standby in 7 8; do
     for change in 20,00$standby:1 30,00$standby:-1; do
         logged "s$standby" "00:${change%:*}" "QuorumController id=$standby" "Replayed BrokerRegistrationChangeRecord" \
@@ -198,6 +223,25 @@ entered 1 00:31,000 "CandidateState(localId=1, epoch=10)" "Unattached(epoch=9)"
 entered 1 00:31,100 "Leader(localId=1, epoch=10)" "CandidateState(epoch=10)"
 gives "in Kafka 3.9 the outage begins when a lone candidate reaches the leader" "$losses" '[["rejoin",1]]' \
     "$folder"/n?.log
+entered 2 00:30,100 "Unattached(epoch=9, voters=[1, 2, 3])" "$(follower 1 1)"
+entered 2 00:31,200 "$(follower 10 1)" "Unattached(epoch=10)"
+gives "without the leader's log, the follower that stayed dates the loss" \
+    '.losses[0] | [.cause, .without_leader_ms < 3200]' '[null,true]' "$folder"/n[23].log
+sed -i '1a [2026-03-04 10:00:08,200] INFO [RaftManager id=3] Node 1 disconnected.' "$folder/n3.log"
+gives "one closed connection is no crash while another follower's stays open" \
+    '.losses[0] | [.cause, any(.possible[]; . == "rejoin")]' '[null,true]' "$folder"/n[23].log
+
+rm -f "$folder"/*.log
+for node in 2 3; do
+    entered $node 00:00,000 "UnattachedState(epoch=0, voters=[1, 2, 3])" null
+    entered $node 00:02,000 "$(prospective 0 '')" "UnattachedState(epoch=0)"
+    for peer in 1 $((5 - node)); do
+        logged n$node "00:0$((2 + peer)),100" "RaftManager id=$node" "Unexpected error INCONSISTENT_CLUSTER_ID in VOTE response:" \
+            "InboundResponse(source=c$peer:9093 (id: $peer rack: null))"
+    done
+done
+diagnose "$folder"/n?.log
+says "a voter without a log is called by its node id" "n2 and n3 cannot reach each other or node 1, because the cluster ids"
 
 # ---- real logs ----
 

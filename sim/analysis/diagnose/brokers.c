@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 
 /* How far apart the lines of two nodes about one change may be, in either order. */
@@ -27,10 +26,11 @@ struct reading {
     size_t count, room;
     struct map positions;  /* of brokers, by id */
     struct map partitions; /* 1 + position, by the hash of the name */
-    struct map topic_ids;  /* by partition and id: it was seen; by 0 and id: the topic is removed */
-    struct map min_isrs;   /* by topic; 0 is the cluster's default */
-    struct map starts;     /* by controller: when it last started */
-    struct map deciders;   /* the controllers of which there are decisions or records */
+    struct map
+        topic_ids; /* by partition and id: it is replaced; by 0 and id: the topic is removed */
+    struct map min_isrs; /* by topic; 0 is the cluster's default */
+    struct map starts;   /* by controller: when it last started */
+    struct map deciders; /* the controllers of which there are decisions or records */
     int32_t static_min_isr;
     const struct fact *last_resigns; /* the last active controller lost its quorum; or NULL */
     uint64_t witness; /* the standby whose lines stand in for the active controller's */
@@ -63,21 +63,6 @@ static size_t add_handover(struct logged_brokers *brokers, int32_t broker, const
     return brokers->handover_count;
 }
 
-static struct kafka_line line_of(const struct fact *fact)
-{
-    bool has_prefix = *fact->text == '=' || starts_with(fact->text, "Broker");
-    const char *message = has_prefix ? kafka_after(fact->text, "] ") : fact->text;
-    struct kafka_line line = kafka_line_read(fact->kind == FACT_KAFKA ? message : NULL);
-    if (line.event == KAFKA_LEADS)
-        line.leader = (int32_t)(fact->node - 1);
-    if (line.event == KAFKA_KEEPS_ROLE || line.event == KAFKA_PARTITION_CREATED) {
-        line.leader = fact->peer ? (int32_t)(fact->peer - 1) : KAFKA_NOBODY;
-        line.leader_epoch = (int32_t)min_u64(fact->log_term, INT32_MAX);
-        line.partition_epoch = (int32_t)min_u64(fact->log_index, INT32_MAX);
-    }
-    return line;
-}
-
 uint64_t active_controller(const struct story *story, uint64_t at_ns)
 {
     size_t low = 0;
@@ -100,9 +85,10 @@ static void set_cause(struct handover *handover, enum handover_cause cause, cons
 }
 
 /* Sessions last 9 s unless they are configured; older lines are about other trouble. */
+enum { SESSION_MOST_S = 60 };
+
 static bool is_recent(const struct fact *sign, const struct fact *fact)
 {
-    enum { SESSION_MOST_S = 60 };
     return sign && sign->low_ns + SESSION_MOST_S * NS_PER_S > fact->low_ns;
 }
 
@@ -272,7 +258,7 @@ static void take_own_line(struct reading *reading, const struct fact *fact, enum
 
 static void read_broker_line(struct reading *reading, const struct fact *fact)
 {
-    const struct kafka_line line = line_of(fact);
+    const struct kafka_line line = kafka_fact_read(fact);
     if (line.event >= KAFKA_SESSION_ENDED && line.event <= KAFKA_TOPIC_REMOVED)
         map_put(&reading->deciders, fact->node, 0, 1);
     if (fact->kind == FACT_START && fact->count)
@@ -326,9 +312,10 @@ static struct logged_partition *partition_of(struct reading *reading, const stru
         return partition;
     if (map_find(&reading->topic_ids, *number, line->topic_id))
         return NULL;
-    map_put(&reading->topic_ids, *number, line->topic_id, 1);
-    if (partition->topic_id)
+    if (partition->topic_id) {
+        map_put(&reading->topic_ids, *number, partition->topic_id, 1);
         forget_state(partition);
+    }
     partition->topic_id = line->topic_id;
     return partition;
 }
@@ -453,7 +440,7 @@ static void take_state(struct reading *reading, const struct fact *fact,
 
 static void read_partition_line(struct reading *reading, const struct fact *fact)
 {
-    const struct kafka_line line = line_of(fact);
+    const struct kafka_line line = kafka_fact_read(fact);
     uint64_t topic = line.name ? hash_of(line.name, line.topic_size) : 0;
     if (line.event == KAFKA_MIN_ISR)
         *map_put(&reading->min_isrs, topic, 0, 0) = (uint64_t)line.number;
@@ -538,6 +525,24 @@ static enum partition_health judge_partition(struct reading *reading,
     return most < partition->replicas.count ? HEALTH_UNDER_REPLICATED : HEALTH_WELL;
 }
 
+/* A process that hangs still accepts connections. Returns the first line that shows a failed
+ * attempt to connect to the broker between its own last line and its fencing, or NULL. */
+static const struct fact *find_refusal(const struct logs *logs, const struct handover *fencing)
+{
+    const uint64_t at_ns = fencing->at->low_ns;
+    const struct search links = {
+        .kinds = KIND(KAFKA) | KIND(DISCONNECTED),
+        .peer = member_of_broker(fencing->broker),
+        .from = search_end(logs, at_ns - min_u64(at_ns, SESSION_MOST_S * NS_PER_S)),
+        .to = (size_t)(fencing->at - logs->facts)};
+    for (const struct fact *fact = search_first(logs, &links); fact;
+         fact = search_next(logs, &links, fact))
+        if ((fact->reason == REASON_FAILED || fact->reason == REASON_REFUSED) &&
+            !logs_cover(logs, links.peer, fact->low_ns, fact->low_ns))
+            return fact;
+    return NULL;
+}
+
 static void end_handover(struct reading *reading, struct handover *handover)
 {
     const struct logs *logs = reading->logs;
@@ -551,6 +556,9 @@ static void end_handover(struct reading *reading, struct handover *handover)
     else if (handover->fenced && !handover->back && search_first(logs, &own) &&
              !logs_cover(logs, member, at_ns, at_ns))
         handover->cause = HANDOVER_SILENT;
+    if (handover->cause == HANDOVER_SILENT && handover->timed_out &&
+        (handover->sign = find_refusal(logs, handover)) != NULL)
+        handover->cause = HANDOVER_GONE;
 }
 
 static int by_time(const void *a, const void *b)

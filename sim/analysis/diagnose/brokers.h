@@ -12,6 +12,8 @@
 /* Why a broker lost its partitions. X(id, name, sentence): the sentence follows "Broker 1 ". */
 #define HANDOVER_CAUSES(X)                                                                         \
     X(EXIT, "exit", "crashed or was killed")                                                       \
+    X(GONE, "exit",                                                                                \
+      "logged nothing more and took no connections, so it probably crashed or was killed")         \
     X(STOP, "stop", "was shut down")                                                               \
     X(ISOLATE, "isolate", "ran but could not reach the active controller")                         \
     X(PAUSE, "pause", "logged no failed heartbeat, so it was probably paused or overloaded")       \

@@ -175,6 +175,13 @@ static void refine_returns(struct logs *logs)
     map_close(&doubted);
 }
 
+/* Does the line show that a broker has received metadata? */
+static bool applies_metadata(const struct fact *fact)
+{
+    enum kafka_event event = kafka_fact_read(fact).event;
+    return event >= KAFKA_OPENS && event <= KAFKA_KEEPS_ROLE;
+}
+
 /* A node that is only a broker fetches the metadata log, but has no part in elections. It still
  * shows who led, and whom it has failed to reach since it last received metadata. */
 static void refine_observers(struct logs *logs)
@@ -188,13 +195,12 @@ static void refine_observers(struct logs *logs)
             map_put(&controllers, fact->node, 0, 1);
         else if (fact->kind == FACT_FOLLOWS)
             map_put(&controllers, fact->peer, 0, 1);
-        else if (fact->kind == FACT_KAFKA && starts_with(fact->text, "Broker"))
+        else if (applies_metadata(fact) || starts_with(fact->text, "Broker"))
             map_put(&brokers, fact->node, 0, 0);
 
     size_t kept = 0;
     for (size_t i = 0; i < logs->member_count; i++) {
         const struct member member = logs->members[i];
-
         if (member.has_log || map_find(&controllers, member.id, 0))
             logs->members[kept++] = member;
     }
@@ -205,8 +211,7 @@ static void refine_observers(struct logs *logs)
         if (!hears_later || map_find(&controllers, fact->node, 0))
             continue;
         if (fact->kind == FACT_FOLLOWS || fact->kind == FACT_KAFKA)
-            *hears_later |= fact->kind == FACT_FOLLOWS || strstr(fact->text, " with topic id ") ||
-                            starts_with(fact->text, "Broker id=");
+            *hears_later |= fact->kind == FACT_FOLLOWS || applies_metadata(fact);
         else if (fact->kind != FACT_VOTERS && fact->kind != FACT_FATAL &&
                  (fact->kind != FACT_DISCONNECTED || *hears_later))
             drop(fact);
@@ -314,7 +319,6 @@ static bool found_leader_at_once(const struct logs *logs, const struct fact *res
 static void explain_resignation(const struct logs *logs, struct loss *loss,
                                 const struct fact *resigned, const struct timeouts *timeouts)
 {
-
     bool late = resigned->low_ns > loss->high_ns + timeouts->fetch_ns / 2 * 3 + NS_PER_S;
     uint32_t possible = late ? BIT(PAUSE) | BIT(DISK) : BIT(ISOLATE);
     if (late != found_leader_at_once(logs, resigned))
@@ -349,6 +353,79 @@ static void explain_lone_resignation(const struct story *story, struct loss *los
         loss->sure = false;
     }
     map_close(&rejected);
+}
+
+/* The line with which a node left the lost leader for a later epoch without a timeout, or NULL. */
+static const struct fact *find_desertion(const struct logs *logs, const struct loss *loss,
+                                         uint64_t node)
+{
+    const struct search states = {.kinds = KIND(FOLLOWS) | KIND(LEADER_LOST) | KIND(FOLLOWER) |
+                                           KIND(START) | KIND(STOPPED),
+                                  .node = node,
+                                  .from = loss->before->at,
+                                  .to = loss->after->at};
+    bool follows = false;
+    for (const struct fact *fact = search_first(logs, &states); fact;
+         fact = search_next(logs, &states, fact)) {
+        if (fact->term > loss->before->term)
+            return follows && fact->kind == FACT_FOLLOWER ? fact : NULL;
+        follows = fact->kind == FACT_FOLLOWS;
+    }
+    return NULL;
+}
+
+/* The first line about a failed connection of the node around the loss, or NULL. */
+static const struct fact *find_break(const struct logs *logs, const struct loss *loss,
+                                     uint64_t node, uint64_t peer, uint64_t until_ns)
+{
+    const struct search links = {
+        .kinds = KIND(DISCONNECTED),
+        .node = node,
+        .peer = peer,
+        .from = search_end(logs, loss->low_ns - min_u64(loss->low_ns, NS_PER_S)),
+        .to = search_end(logs, until_ns)};
+    return search_first(logs, &links);
+}
+
+/* A closed connection is no sign of a crash if another follower's stayed open, or if its node lost
+ * all other voters at once although they went on to elect a leader. */
+static void doubt_crash(const struct story *story, struct loss *loss)
+{
+    const struct logs *logs = story->logs;
+    const uint64_t leader = loss->before->leader;
+    const uint64_t witness = logs->facts[loss->evidence[0]].node;
+    uint32_t unreachable = 0;
+    bool stayed_open = false;
+    for (size_t i = 0; i < logs->member_count; i++) {
+        uint64_t id = logs->members[i].id;
+        if (id == leader || id == witness)
+            continue;
+        const struct fact *left = find_desertion(logs, loss, id);
+        stayed_open |= left && !find_break(logs, loss, id, leader, left->high_ns + NS_PER_S);
+        unreachable += find_break(logs, loss, witness, id, loss->high_ns + FETCH_WAIT_NS) != NULL;
+    }
+    if (stayed_open || (unreachable && unreachable + 2 >= story->voters))
+        loss->possible |= BIT(STOP) | BIT(ISOLATE) | BIT(REJOIN);
+}
+
+/* One follower's timeout does not date the loss if a majority went on following: each of them had
+ * an answer from the leader less than a fetch timeout before it left. */
+static void time_by_majority(const struct story *story, struct loss *loss, uint64_t fetch_ns)
+{
+    const struct logs *logs = story->logs;
+    const struct fact *first = NULL;
+    uint32_t loyal = 1; /* the leader */
+    for (size_t i = 0; i < logs->member_count; i++) {
+        const struct fact *left = find_desertion(logs, loss, logs->members[i].id);
+        if (!left || left->low_ns < loss->high_ns + fetch_ns)
+            continue;
+        loyal++;
+        first = first && first < left ? first : left;
+    }
+    if (!first || loyal <= story->voters / 2)
+        return;
+    loss->low_ns = first->low_ns - fetch_ns;
+    loss->high_ns = first->high_ns;
 }
 
 /* A node that is a broker too leads the quorum until its partitions have moved. */
@@ -390,6 +467,8 @@ void kraft_refine_loss(const struct story *story, struct loss *loss)
     const struct fact *elected = loss->after ? &logs->facts[loss->after->at] : NULL;
     bool resigned = own && own->kind == FACT_QUORUM_LOST;
     bool had_quorum = story->voters > timeouts.count + story->voters / 2;
+    if (elected && !own && loss_cause(loss) == LOST_EXIT && loss->evidence_count)
+        doubt_crash(story, loss);
     if (own && own->kind == FACT_FOLLOWER && (!elected || own < elected) && had_quorum) {
         explain_deposal(story, loss, own);
     } else if (timeouts.last && loss_cause(loss) != LOST_EXIT &&
@@ -405,5 +484,7 @@ void kraft_refine_loss(const struct story *story, struct loss *loss)
     } else if (resigned && !timeouts.last) {
         explain_lone_resignation(story, loss, own, timeouts.fetch_ns);
     }
+    if (elected && !own && loss_cause(loss) != LOST_EXIT)
+        time_by_majority(story, loss, timeouts.fetch_ns);
     keep_after_win(story, loss);
 }

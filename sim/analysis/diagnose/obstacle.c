@@ -192,6 +192,22 @@ static void add_guess(const struct link *link, struct text *text)
         text_add(text, "; each attempt takes seconds, so the host is probably unreachable");
 }
 
+/* "a cannot reach b and c", "a and b cannot reach each other or c" */
+static void add_unreached(const struct names *nodes, const struct names *peers, struct text *text)
+{
+    struct names others = {0};
+    size_t shown = min_u64(peers->count, NAMES_MAX);
+    for (size_t i = 0; i < shown; i++)
+        if (!names_have(nodes, text_of(&peers->items[i])))
+            names_add(&others, text_of(&peers->items[i]));
+    bool mutual = shown > others.count + 1;
+    names_text(nodes, text);
+    text_add(text, " cannot reach %s%s", mutual ? "each other" : "",
+             mutual && others.count ? " or " : "");
+    names_text(mutual ? &others : peers, text);
+    names_close(&others);
+}
+
 static void add_links(const struct story *story, const struct fact *failure, struct text *text)
 {
     const struct logs *logs = story->logs;
@@ -214,13 +230,7 @@ static void add_links(const struct story *story, const struct fact *failure, str
         all_run &= link->peer &&
                    logs_cover(logs, link->peer, link->last_ns - NS_PER_S, link->last_ns - NS_PER_S);
     }
-    bool mutual = nodes.count > 1 && peers.count > 1;
-    for (size_t i = 0; i < peers.count && i < NAMES_MAX; i++)
-        mutual &= names_have(&nodes, text_of(&peers.items[i]));
-    names_text(&nodes, text);
-    text_add(text, " cannot reach %s", mutual ? "each other" : "");
-    if (!mutual)
-        names_text(&peers, text);
+    add_unreached(&nodes, &peers, text);
     text_add(text, ", because ");
     reason_text(logs, failure, text);
     if (all_run && failure->reason == REASON_REFUSED)

@@ -5,6 +5,7 @@
 
 #include "sim/base/escape.h"
 #include "sim/base/map.h"
+#include "sim/cluster/logs/kafka_line.h"
 #include "sim/cluster/logs/members.h"
 
 enum {
@@ -30,6 +31,22 @@ void collect_sweep(struct logs *logs)
         if (logs->facts[i].text)
             logs->facts[kept++] = logs->facts[i];
     logs->count = kept;
+}
+
+void collect_reorder(struct logs *logs, size_t *from)
+{
+    for (size_t first = 0; first < logs->count; first++) {
+        const struct fact lifted = logs->facts[first];
+        size_t hole = first;
+        while (from[hole] != first) {
+            size_t next = from[hole];
+            logs->facts[hole] = logs->facts[next];
+            from[hole] = hole;
+            hole = next;
+        }
+        logs->facts[hole] = lifted;
+        from[hole] = hole;
+    }
 }
 
 /* ---- memory ---- */
@@ -206,7 +223,7 @@ void collect_fact(struct logs *logs, struct match *match, bool newest_first)
         free(fact->text);
         return;
     }
-    if (fact->kind == FACT_NAME || strlen(fact->text) > TEXT_SIZE) {
+    if (!kafka_fact_pack(fact) && (fact->kind == FACT_NAME || strlen(fact->text) > TEXT_SIZE)) {
         char *whole = fact->text;
         if (fact->kind != FACT_NAME)
             whole[TEXT_SIZE] = '\0';

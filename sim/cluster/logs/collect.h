@@ -12,6 +12,8 @@ void collect_fact(struct logs *logs, struct match *match, bool newest_first);
 /* Marks a fact, which `collect_sweep` then removes. */
 void fact_drop(struct fact *fact);
 void collect_sweep(struct logs *logs);
+/* Moves the fact at from[i] to i, without a second copy of all facts. Overwrites `from`. */
+void collect_reorder(struct logs *logs, size_t *from);
 
 /* After the last file, with each source's facts in their order: drops the facts of all Raft groups
  * but one and those from before a cluster was formed, and finds the voters. */

@@ -6,6 +6,7 @@
 
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
+#include "sim/base/text.h"
 
 const char *kafka_after(const char *text, const char *label)
 {
@@ -201,16 +202,17 @@ static void read_values(const char *text, struct kafka_line *line)
     line->under_min_isr = strstr(text, "(under-min-isr)") != NULL;
 }
 
+static const struct kafka_line nothing = {.broker = KAFKA_UNSAID,
+                                          .leader = KAFKA_UNSAID,
+                                          .old_leader = KAFKA_UNSAID,
+                                          .leader_epoch = KAFKA_UNSAID,
+                                          .partition_epoch = KAFKA_UNSAID,
+                                          .number = KAFKA_UNSAID,
+                                          .isr.count = KAFKA_UNSAID,
+                                          .replicas.count = KAFKA_UNSAID};
+
 struct kafka_line kafka_line_read(const char *message)
 {
-    const struct kafka_line nothing = {.broker = KAFKA_UNSAID,
-                                       .leader = KAFKA_UNSAID,
-                                       .old_leader = KAFKA_UNSAID,
-                                       .leader_epoch = KAFKA_UNSAID,
-                                       .partition_epoch = KAFKA_UNSAID,
-                                       .number = KAFKA_UNSAID,
-                                       .isr.count = KAFKA_UNSAID,
-                                       .replicas.count = KAFKA_UNSAID};
     for (const struct form *form = forms; message && form < forms + countof(forms); form++) {
         if (!starts_with(message, form->begins) || !strstr(message, form->holds))
             continue;
@@ -222,4 +224,125 @@ struct kafka_line kafka_line_read(const char *message)
         return line;
     }
     return nothing;
+}
+
+/* ---- facts ---- */
+
+/* A packed text is what a page may quote, such as "leads orders-0"; the values follow its
+ * terminator. The hash of the topic's id is the fact's `count`. */
+static const char *const verbs[] = {
+    [KAFKA_PARTITION_CREATED] = "creates",
+    [KAFKA_PARTITION_CHANGED] = "changes",
+    [KAFKA_TOPIC_REMOVED] = "removes topic",
+    [KAFKA_OPENS] = "opens",
+    [KAFKA_LEADS] = "leads",
+    [KAFKA_FOLLOWS] = "follows",
+    [KAFKA_KEEPS_ROLE] = "keeps its role in",
+    [KAFKA_ISR_UPDATED] = "updates the ISR of",
+    [KAFKA_MIN_ISR] = "applies min.insync.replicas of",
+};
+
+/* Numbers count from KAFKA_UNSAID, in digits of base 128, the lowest first. All digits but the last
+ * have the high bit set, so most numbers take one byte. */
+enum { BASE = 128 };
+
+static void pack_number(struct text *text, int32_t number)
+{
+    int64_t rest = (int64_t)number - KAFKA_UNSAID;
+    do {
+        unsigned char digit = (unsigned char)(rest < BASE ? rest : BASE + rest % BASE);
+        text_bytes(text, (const char *)&digit, 1);
+        rest /= BASE;
+    } while (rest);
+}
+
+static int32_t unpack_number(const char **at)
+{
+    int64_t number = KAFKA_UNSAID;
+    for (int64_t weight = 1;; weight *= BASE) {
+        unsigned char digit = (unsigned char)*(*at)++;
+        number += digit % BASE * weight;
+        if (digit < BASE)
+            return (int32_t)number;
+    }
+}
+
+static void pack_brokers(struct text *text, const struct kafka_brokers *brokers)
+{
+    pack_number(text, brokers->count);
+    for (int32_t i = 0; i < brokers->count; i++)
+        pack_number(text, brokers->ids[i]);
+}
+
+static struct kafka_brokers unpack_brokers(const char **at)
+{
+    struct kafka_brokers brokers = {.count = unpack_number(at)};
+    must(brokers.count <= KAFKA_REPLICAS_MAX);
+    for (int32_t i = 0; i < brokers.count; i++)
+        brokers.ids[i] = unpack_number(at);
+    return brokers;
+}
+
+bool kafka_fact_pack(struct fact *fact)
+{
+    enum { NAME_MOST = 260 }; /* of a topic, a dash and a number */
+    const struct kafka_line line = kafka_fact_read(fact);
+    struct text text = {0};
+    if (!line.name || line.name_size > NAME_MOST)
+        return false;
+    must(line.event < countof(verbs) && verbs[line.event]);
+    text_add(&text, "%s %.*s", verbs[line.event], (int)line.name_size, line.name);
+    text_bytes(&text, "", 1);
+    pack_number(&text, (int32_t)line.event);
+    pack_number(&text, (int32_t)(line.name_size - line.topic_size));
+    pack_number(&text, line.leader);
+    pack_number(&text, line.old_leader);
+    pack_number(&text, line.leader_epoch);
+    pack_number(&text, line.partition_epoch);
+    pack_number(&text, line.number);
+    pack_number(&text, line.unclean | line.under_min_isr << 1);
+    pack_brokers(&text, &line.isr);
+    pack_brokers(&text, &line.replicas);
+    free(fact->text);
+    fact->text = memcpy(allocate(text.count, 1), text.data, text.count);
+    fact->packed = true;
+    fact->count = line.topic_id;
+    text_close(&text);
+    return true;
+}
+
+static struct kafka_line unpack(const struct fact *fact)
+{
+    struct kafka_line line = nothing;
+    line.name = strrchr(fact->text, ' ') + 1;
+    line.name_size = strlen(line.name);
+    line.topic_id = fact->count;
+    const char *at = line.name + line.name_size + 1;
+    line.event = (enum kafka_event)unpack_number(&at);
+    line.topic_size = line.name_size - (size_t)unpack_number(&at);
+    line.leader = unpack_number(&at);
+    line.old_leader = unpack_number(&at);
+    line.leader_epoch = unpack_number(&at);
+    line.partition_epoch = unpack_number(&at);
+    line.number = unpack_number(&at);
+    int32_t flags = unpack_number(&at);
+    line.unclean = flags & 1;
+    line.under_min_isr = flags & 2;
+    line.isr = unpack_brokers(&at);
+    line.replicas = unpack_brokers(&at);
+    return line;
+}
+
+struct kafka_line kafka_fact_read(const struct fact *fact)
+{
+    if (fact->kind != FACT_KAFKA)
+        return nothing;
+    if (fact->packed)
+        return unpack(fact);
+    bool has_prefix = *fact->text == '=' || starts_with(fact->text, "Broker");
+    struct kafka_line line =
+        kafka_line_read(has_prefix ? kafka_after(fact->text, "] ") : fact->text);
+    if (line.event == KAFKA_LEADS && fact->node - 1 <= INT32_MAX)
+        line.leader = (int32_t)(fact->node - 1);
+    return line;
 }

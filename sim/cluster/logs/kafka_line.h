@@ -64,4 +64,11 @@ struct kafka_line {
 /* `message` is what follows the logger's prefix, such as "[Broker id=1] ". */
 struct kafka_line kafka_line_read(const char *message);
 
+/* Replaces the text of a fact about a partition or a topic by a short one with its values. Such
+ * lines come by the hundred thousand, and their values stand behind a name that may be long. False:
+ * the fact is about something else. */
+bool kafka_fact_pack(struct fact *fact);
+/* What a fact of any kind says of brokers and partitions, packed or not. */
+struct kafka_line kafka_fact_read(const struct fact *fact);
+
 #endif

@@ -1,8 +1,7 @@
 /* What the members of a real cluster logged about elections, as plain values.
  *
- * A format is a table of texts in formats/NAME.c and a row of sim/cluster/logs/logs.def. The
- * reader (sim/cluster/logs/read.c) looks for these texts anywhere in a line, so whatever a journal,
- * kubectl or Docker put around it does no harm. */
+ * A format is a table of texts in formats/NAME.c and a row of logs.def. The reader (read.c) takes
+ * each line out of its container and envelope, and match.c looks for these texts anywhere in it. */
 #ifndef SIM_CLUSTER_LOGS_LOG_H
 #define SIM_CLUSTER_LOGS_LOG_H
 
@@ -52,7 +51,7 @@
     X(NAME, "name")                   /* of the node: `word` */                                    \
     X(ADDRESS, "address")             /* of `peer`: `word` */                                      \
     X(SELF, "self")                   /* the node's own id: `peer` */                              \
-    X(KAFKA, "kafka")                 /* about brokers or partitions: see kafka_line_read */       \
+    X(KAFKA, "kafka")                 /* about brokers or partitions: see kafka_fact_read */       \
     X(VERSION, "version")             /* `word` */                                                 \
     X(HEARTBEAT, "heartbeat")         /* interval, `took` */                                       \
     X(ELECTION, "election")           /* timeout, `took` */                                        \
@@ -98,7 +97,7 @@ struct fact {
     uint64_t took_ns, count;
     uint64_t group; /* of a server that is in many Raft groups: which one; else 0 */
     uint64_t line;
-    char *text;         /* the line from the known text on; owned by the logs */
+    char *text;         /* the line from the known text on, unless `packed`; owned by the logs */
     uint32_t source;    /* whose lines: position in the logs' sources */
     uint16_t port;      /* that the error of the line names; 0: none */
     uint16_t host_at;   /* where `text` has the address of a peer without an id; 0: nowhere */
@@ -109,6 +108,7 @@ struct fact {
     bool by_leader;     /* or from the leader of that term; else from a request for a vote */
     bool term_at_least; /* the line has no term: the true one may be higher */
     bool coarse;        /* `at_ns` is a whole second */
+    bool packed;        /* by kafka_fact_pack */
 };
 
 /* Is it of a kind that a cluster in trouble logs many times a second? */

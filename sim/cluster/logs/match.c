@@ -8,7 +8,9 @@
 #include "sim/base/quantity.h"
 
 /* A needle is the longest literal part of a text; the search looks for its first HEAD bytes. */
-enum { HEAD = 8, NEEDLES_MAX = 512, BUCKETS = 256, REACH = 320 };
+enum { HEAD = 8, NEEDLES_MAX = 512, BUCKETS = 256 };
+/* How far before its needle a text may begin. A Kafka topic's name has up to 249 characters. */
+enum { REACH = 400 };
 
 struct needle {
     const char *begin; /* in its text, which is a literal of the program */

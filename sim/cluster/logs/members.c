@@ -227,6 +227,10 @@ struct short_text member_name(const struct logs *logs, uint64_t id)
     struct short_text text = {{0}};
     if (member && *member->shown.text)
         return member->shown;
+    if (logs->format && logs->format->ids == IDS_FROM_ZERO && id) {
+        snprintf(text.text, sizeof text.text, "node %" PRIu64, id - 1);
+        return text;
+    }
     snprintf(text.text, sizeof text.text, "%.6" PRIx64, id);
     text.text[6] = '\0';
     return text;

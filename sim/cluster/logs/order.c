@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 #include "sim/base/map.h"
-#include "sim/cluster/logs/logs.h"
+#include "sim/cluster/logs/collect.h"
 
 #define NONE SIZE_MAX
 #define FAR INT64_MAX
@@ -236,7 +236,7 @@ static void merge(struct logs *logs, const size_t *causes)
     size_t count = logs->count, sources = logs->source_count;
     size_t *next = allocate(count + 1, sizeof *next), *heads = allocate(sources + 1, sizeof *heads);
     bool *done = allocate(count + 1, sizeof *done);
-    struct fact *merged = allocate(count + 1, sizeof *merged);
+    size_t *merged = allocate(count + 1, sizeof *merged);
     for (size_t i = 0; i < sources; i++)
         heads[i] = NONE;
     for (size_t i = count; i-- > 0;) {
@@ -258,11 +258,10 @@ static void merge(struct logs *logs, const size_t *causes)
             best = waiting;
         done[best] = true;
         heads[logs->facts[best].source] = next[best];
-        merged[placed] = logs->facts[best];
+        merged[placed] = best;
     }
-    free(logs->facts);
-    logs->facts = merged;
-    logs->room = count + 1;
+    collect_reorder(logs, merged);
+    free(merged);
     free(next);
     free(heads);
     free(done);

@@ -301,20 +301,26 @@ static void drop_copies(struct logs *logs)
 /* ---- one source for each member and file ---- */
 
 struct placed {
-    uint64_t node, first_ns; /* of its source */
-    uint64_t at_ns;          /* never less than that of the line before */
+    uint64_t at_ns; /* never less than that of the line before */
     const struct fact *fact;
 };
 
 static int by_place(const void *a, const void *b)
 {
     const struct placed *one = a, *other = b;
+    if (one->fact->source != other->fact->source)
+        return one->fact->source < other->fact->source ? -1 : 1;
+    int order = compare_numbers(&one->at_ns, &other->at_ns);
+    return order ? order : (one->fact > other->fact) - (one->fact < other->fact);
+}
+
+static int by_member(const void *a, const void *b)
+{
+    const struct source *one = *(const struct source *const *)a;
+    const struct source *other = *(const struct source *const *)b;
     int order = compare_numbers(&one->node, &other->node);
     order = order ? order : compare_numbers(&one->first_ns, &other->first_ns);
-    if (!order && one->fact->source != other->fact->source)
-        return one->fact->source < other->fact->source ? -1 : 1;
-    order = order ? order : compare_numbers(&one->at_ns, &other->at_ns);
-    return order ? order : (one->fact > other->fact) - (one->fact < other->fact);
+    return order ? order : (one > other) - (one < other);
 }
 
 /* A stretch's first and last line count for a member only if they are known to be its own. */
@@ -336,7 +342,7 @@ static void join_stretches(struct logs *logs, const struct writers *all, struct 
             own.last_ns = fact->at_ns;
         own.node = fact->node;
         latest_ns[fact->source] = max_u64(latest_ns[fact->source], fact->at_ns);
-        placed[i] = (struct placed){fact->node, 0, latest_ns[fact->source], fact};
+        placed[i] = (struct placed){latest_ns[fact->source], fact};
         uint64_t *position = map_put(&sources, own.file, own.node, logs->source_count);
         fact->source =
             *position == logs->source_count ? sources_add(logs, &own) : (uint32_t)*position;
@@ -350,28 +356,37 @@ static void join_stretches(struct logs *logs, const struct writers *all, struct 
     sources_free(stretches, stretch_count);
 }
 
-/* Sorts facts and sources by member and time, so that ties never depend on the order of files. */
+/* By member and time, so that ties never depend on the order of files. */
+static void sort_sources(struct logs *logs)
+{
+    size_t count = logs->source_count;
+    const struct source **sorted = allocate(count, sizeof(const struct source *));
+    struct source *sources = allocate(count + 1, sizeof *sources);
+    uint32_t *positions = allocate(count, sizeof *positions);
+    for (size_t i = 0; i < count; i++)
+        sorted[i] = &logs->sources[i];
+    qsort(sorted, count, sizeof(const struct source *), by_member);
+    for (size_t i = 0; i < count; i++) {
+        sources[i] = *sorted[i];
+        positions[sorted[i] - logs->sources] = (uint32_t)i;
+    }
+    for (size_t i = 0; i < logs->count; i++)
+        logs->facts[i].source = positions[logs->facts[i].source];
+    free(positions);
+    free(sorted);
+    free(logs->sources);
+    logs->sources = sources;
+    logs->source_room = count + 1;
+}
+
 static void sort_facts(struct logs *logs, struct placed *placed)
 {
-    struct source *sources = allocate(logs->source_count + 1, sizeof *sources);
-    struct fact *facts = allocate(logs->count + 1, sizeof *facts);
-    uint32_t count = 0;
-    for (size_t i = 0; i < logs->count; i++)
-        placed[i].first_ns = logs->sources[placed[i].fact->source].first_ns;
     qsort(placed, logs->count, sizeof *placed, by_place);
-    for (size_t i = 0; i < logs->count; i++) {
-        facts[i] = *placed[i].fact;
-        if (i == 0 || facts[i].source != placed[i - 1].fact->source)
-            sources[count++] = logs->sources[facts[i].source];
-        facts[i].source = count - 1;
-    }
-    must(count == logs->source_count);
-    free(logs->sources);
-    free(logs->facts);
-    logs->sources = sources;
-    logs->source_room = logs->source_count + 1;
-    logs->facts = facts;
-    logs->room = logs->count + 1;
+    size_t *from = allocate(logs->count, sizeof *from);
+    for (size_t i = 0; i < logs->count; i++)
+        from[i] = (size_t)(placed[i].fact - logs->facts);
+    collect_reorder(logs, from);
+    free(from);
 }
 
 void owners_find(struct logs *logs)
@@ -383,6 +398,7 @@ void owners_find(struct logs *logs)
     drop_copies(logs);
     struct placed *placed = allocate(logs->count + 1, sizeof *placed);
     join_stretches(logs, all, placed);
+    sort_sources(logs);
     sort_facts(logs, placed);
     free(placed);
     free(all);

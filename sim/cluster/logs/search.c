@@ -2,49 +2,64 @@
 
 #include <stdlib.h>
 
-/* A fact stands in the index once for each way to look for it. */
+/* The index has all facts once for each way to look for them: sorted by kind, then by that member,
+ * then by position. */
 enum way { BY_KIND, BY_NODE, BY_PEER, WAYS };
 
 struct index_entry {
-    uint64_t member; /* its node or its peer; 0 for BY_KIND */
-    uint32_t list;   /* kind * WAYS + way */
-    uint32_t position;
+    const struct fact *fact;
 };
 
-static int by_key(const void *a, const void *b)
+static int compare_keys(enum way way, const struct fact *one, const struct fact *other)
 {
-    const struct index_entry *one = a, *other = b;
-    if (one->list != other->list)
-        return one->list < other->list ? -1 : 1;
-    if (one->member != other->member)
-        return one->member < other->member ? -1 : 1;
-    return (one->position > other->position) - (one->position < other->position);
+    if (one->kind != other->kind)
+        return one->kind < other->kind ? -1 : 1;
+    return way == BY_NODE   ? compare_numbers(&one->node, &other->node)
+           : way == BY_PEER ? compare_numbers(&one->peer, &other->peer)
+                            : 0;
 }
 
-static struct index_entry key_of(uint32_t kind, enum way way, uint64_t node, uint64_t peer,
-                                 size_t position)
+static int compare_entries(enum way way, const struct index_entry *one,
+                           const struct index_entry *other)
 {
-    const uint64_t members[WAYS] = {[BY_NODE] = node, [BY_PEER] = peer};
-    return (struct index_entry){members[way], kind * WAYS + way, (uint32_t)position};
+    int order = compare_keys(way, one->fact, other->fact);
+    return order ? order : (one->fact > other->fact) - (one->fact < other->fact);
+}
+
+static int by_kind(const void *a, const void *b)
+{
+    return compare_entries(BY_KIND, a, b);
+}
+
+static int by_node(const void *a, const void *b)
+{
+    return compare_entries(BY_NODE, a, b);
+}
+
+static int by_peer(const void *a, const void *b)
+{
+    return compare_entries(BY_PEER, a, b);
 }
 
 void logs_index(struct logs *logs)
 {
+    static int (*const orders[WAYS])(const void *, const void *) = {by_kind, by_node, by_peer};
     struct log_index *index = &logs->index;
     uint64_t earliest_ns = UINT64_MAX;
-    must(!index->entries && logs->count < UINT32_MAX);
+    must(!index->entries);
     index->entries = allocate(logs->count * WAYS, sizeof *index->entries);
     index->earliest_ns = allocate(logs->count, sizeof *index->earliest_ns);
     for (size_t i = logs->count; i-- > 0;) {
         const struct fact *fact = &logs->facts[i];
         for (enum way way = 0; way < WAYS; way++)
-            index->entries[i * WAYS + way] = key_of(fact->kind, way, fact->node, fact->peer, i);
+            index->entries[way * logs->count + i].fact = fact;
         index->earliest_ns[i] = earliest_ns = min_u64(earliest_ns, fact->low_ns);
         index->kinds |= UINT64_C(1) << fact->kind;
         if (fact->kind == FACT_SYNC_SLOW || fact->kind == FACT_HEARTBEAT_LATE)
             index->longest_stall_ns = max_u64(index->longest_stall_ns, fact->took_ns);
     }
-    qsort(index->entries, logs->count * WAYS, sizeof *index->entries, by_key);
+    for (enum way way = 0; way < WAYS; way++)
+        qsort(index->entries + way * logs->count, logs->count, sizeof *index->entries, orders[way]);
 }
 
 static bool is_wanted(const struct search *search, const struct fact *fact)
@@ -59,19 +74,21 @@ static bool is_wanted(const struct search *search, const struct fact *fact)
 static size_t next_of_kind(const struct logs *logs, const struct search *search, uint32_t kind,
                            size_t from, size_t to)
 {
-    const struct index_entry *entries = logs->index.entries;
     enum way way = search->node ? BY_NODE : search->peer ? BY_PEER : BY_KIND;
-    struct index_entry key = key_of(kind, way, search->node, search->peer, from);
-    size_t low = 0, count = logs->count * WAYS;
-    for (size_t high = count; low < high;) {
+    const struct index_entry *entries = logs->index.entries + way * logs->count;
+    const struct fact key = {.kind = (uint8_t)kind, .node = search->node, .peer = search->peer};
+    size_t low = 0;
+    for (size_t high = logs->count; low < high;) {
         size_t middle = low + (high - low) / 2;
-        if (by_key(&entries[middle], &key) < 0)
+        int order = compare_keys(way, entries[middle].fact, &key);
+        if (order ? order < 0 : entries[middle].fact < logs->facts + from)
             low = middle + 1;
         else
             high = middle;
     }
-    bool found = low < count && entries[low].list == key.list && entries[low].member == key.member;
-    return found && entries[low].position < to ? entries[low].position : to;
+    if (low == logs->count || compare_keys(way, entries[low].fact, &key) != 0)
+        return to;
+    return min_u64((size_t)(entries[low].fact - logs->facts), to);
 }
 
 static const struct fact *search_from(const struct logs *logs, const struct search *search,

@@ -51,11 +51,8 @@ static const struct log_text texts[] = {
 
     {BROKER "Leader {} starts at leader epoch ", FACT_KAFKA, NULL, false},
     {BROKER "Follower {} starts at leader epoch ", FACT_KAFKA, NULL, false},
-    /* These values stand late in a long line, of which a fact may keep only the beginning. */
-    {"={node}] Skipped the become-{} partitionEpoch=", FACT_KAFKA,
-     "peer=leader log_term=leaderEpoch log_index=partitionEpoch", false},
-    {"={node}] Replayed PartitionRecord for new partition ", FACT_KAFKA,
-     "peer=leader log_term=leaderEpoch log_index=partitionEpoch", false},
+    {"={node}] Skipped the become-{} partitionEpoch=", FACT_KAFKA, NULL, false},
+    {"={node}] Replayed PartitionRecord for new partition ", FACT_KAFKA, NULL, false},
     {"={node}] Creating new partition ", FACT_KAFKA, NULL, false},
     {"[Partition {word} broker={node}] ISR updated to ", FACT_KAFKA, NULL, false},
     {"={node}] partition change for ", FACT_KAFKA, NULL, false},
@@ -70,6 +67,8 @@ static const struct log_text texts[] = {
     {"={node}] Replayed BrokerRegistrationChangeRecord ", FACT_KAFKA, NULL, false},
     {"BrokerServer id={node}] Transition from ", FACT_KAFKA, NULL, false},
     {"={node}] Unable to send a heartbeat ", FACT_KAFKA, NULL, false},
+    {"[ReplicaFetcher replicaId={node}, leaderId={peer}, {} could not be established", FACT_KAFKA,
+     "because=failed", false},
     {"={node}] Stopping serving replicas in dir ", FACT_KAFKA, NULL, false},
     {"={node}] Replayed ConfigRecord for {} min.insync.replicas", FACT_KAFKA, NULL, false},
     {"={node}] Updating topic {} min.insync.replicas", FACT_KAFKA, NULL, false},
