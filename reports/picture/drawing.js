@@ -196,13 +196,22 @@ function drawFaults(scene) {
 
 /* ---- lanes ---- */
 
+/* The logs tell nothing about the member here. */
+function questionMarks({g, ink}, from, to, y) {
+  g.font = PLAIN;
+  g.textAlign = 'left';
+  g.fillStyle = ink.faint;
+  for (let x = from + 4; x < to - 8; x += 16) g.fillText('?', x, y + 4);
+}
+
 function drawBand(scene, node, item, next) {
   const {g, ink, run} = scene, [from, number, term, campaign] = item, look = run.facts.looks[number];
   const at = stretch(scene, from, next ? next[0] : run.facts.end), y = laneOf(scene, node);
-  if (!at || Math.floor(at[1]) === Math.floor(at[0]) || look === 'ABSENT') return;
+  if (!at || Math.floor(at[1]) === Math.floor(at[0]) || (look === 'ABSENT' && origin === null)) return;
   const width = at[1] - at[0], height = HEIGHTS[look] ?? BAND, tall = height === BAND;
   g.fillStyle = ink[COLOURS[look]];
   if (height) g.fillRect(at[0], y - height / 2, width, height);
+  else if (look === 'ABSENT') questionMarks(scene, at[0], at[1], y);
   else if (width > 3) dotted(scene, at[0], at[1], y);
   if (width <= 3) return;
   if (tall && width > 12 && from > scene.from) { // two campaigns in a row have one colour
@@ -219,7 +228,7 @@ function drawBand(scene, node, item, next) {
   }
   scene.hits.push({box: [at[0], y - BAND / 2, at[1], y + BAND / 2], weak: true,
     campaign: campaign - 1, say: `${run.facts.nodes[node - 1].name}: ${run.facts.lookNames[number]},`
-      + ` ${TERM} ${term}, from ${clock(from)}`});
+      + `${look === 'ABSENT' ? '' : ` ${TERM} ${term},`} from ${clock(from)}`});
 }
 
 /* After the arrows, so that these pass behind the words. */

@@ -143,7 +143,8 @@ function fill(scene, body, items, rowOf) {
 function writeTables(scene) {
   const {facts} = scene.run, name = node => node ? facts.nodes[node - 1].name : 'none';
   fill(scene, $('outages'), facts.outages, outage => [`outage=${facts.outages.indexOf(outage) + 1}`,
-    clock(outage.at), lasting((outage.end ?? facts.end) - outage.at),
+    clock(outage.at),
+    origin !== null && outage.end === null ? 'no end is logged' : lasting((outage.end ?? facts.end) - outage.at),
     outage.cause || 'start-up', name(outage.leader)]);
   fill(scene, $('campaigns'), facts.campaigns, campaign => {
     const {at, node, term, votes, needs, won, failure, prevote} = campaign;

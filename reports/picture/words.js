@@ -56,6 +56,8 @@ function bandWords(run, look, term, campaign) {
   case 'CANDIDATE':
   case 'PRECANDIDATE': return campaign ? campaignWords(run, campaign) : [];
   case 'HELD': return ['blocked'];
+  case 'ABSENT': return ['unknown: the logs do not tell', 'unknown'];
+  case 'ISOLATED': return origin === null ? [] : ['knows no leader'];
   case 'DOWN': return ['down'];
   default: return [];
   }
@@ -97,6 +99,8 @@ function saidWords(run, arrival) {
 }
 
 function outageWords(run, outage) {
+  if (origin !== null && outage.end === null) // a member whose log is missing may lead
+    return [`${outage.cause}; no leader is logged after it`, 'no leader is logged'];
   const long = (outage.partitions > 1 ? 'up to ' : '') + lasting((outage.end ?? run.facts.end) - outage.at);
   const {partitions} = outage, many = partitions > 1 ? `${partitions} partitions` : 'a partition';
   const what = partitions ? `${many} without a leader for ${long}` : `${long} without a working leader`;

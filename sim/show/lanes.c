@@ -78,7 +78,7 @@ void lanes_glyph(struct lanes *lanes, size_t rank, struct glyph glyph)
     lanes->legend[rank] = glyph;
 }
 
-void lanes_look(struct lanes *lanes, enum look look)
+size_t lanes_rank(enum look look)
 {
     /* In the order in which a reader meets them. */
     static const enum look order[LOOK_COUNT] = {LOOK_LEADER,       LOOK_CUT_LEADER, LOOK_FOLLOWER,
@@ -87,7 +87,12 @@ void lanes_look(struct lanes *lanes, enum look look)
     size_t rank = 0;
     while (rank < LOOK_COUNT && order[rank] != look)
         rank++;
-    lanes_glyph(lanes, rank, (struct glyph){look_glyph(look), look, look_name(look)});
+    return rank;
+}
+
+void lanes_look(struct lanes *lanes, enum look look)
+{
+    lanes_glyph(lanes, lanes_rank(look), (struct glyph){look_glyph(look), look, look_name(look)});
 }
 
 void lanes_words(struct lanes *lanes, const char *words)

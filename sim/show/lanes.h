@@ -57,6 +57,7 @@ bool lanes_number(struct lanes *lanes, uint64_t at_ns, uint64_t number);
 void lanes_name(struct lanes *lanes, const char *name);
 /* `rank`: its place in the legend. */
 void lanes_glyph(struct lanes *lanes, size_t rank, struct glyph glyph);
+size_t lanes_rank(enum look look);
 void lanes_look(struct lanes *lanes, enum look look);
 void lanes_words(struct lanes *lanes, const char *words);
 

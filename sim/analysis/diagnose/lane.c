@@ -1,7 +1,21 @@
-/* What a member was over time: by its own log, else by who was elected. */
+/* What a member was over time: by its own log, else by who was elected. The story's losses and its
+ * state at the end overrule both, so that no drawing disagrees with the sentences. */
 #include <stdlib.h>
 
 #include "sim/analysis/diagnose/parts.h"
+#include "sim/base/quantity.h"
+
+struct glyph logged_glyph(enum look look)
+{
+    return look == LOOK_UNKNOWN      ? (struct glyph){'?', look, "unknown"}
+           : look == LOOK_LEADERLESS ? (struct glyph){'!', look, "knows no leader"}
+                                     : (struct glyph){look_glyph(look), look, look_name(look)};
+}
+
+static struct look_change last_of(const struct lane *lane)
+{
+    return lane->count ? lane->items[lane->count - 1] : (struct look_change){.look = LOOK_UNKNOWN};
+}
 
 static void add_change(struct lane *lane, struct look_change change)
 {
@@ -14,15 +28,20 @@ static void add_change(struct lane *lane, struct look_change change)
     lane->items[lane->count++] = change;
 }
 
+/* Replaces all that the lane holds from then on. */
+static void overrule(struct lane *lane, uint64_t from_ns, enum look look)
+{
+    uint64_t term = last_of(lane).term;
+    while (lane->count && last_of(lane).at_ns >= from_ns)
+        lane->count--;
+    add_change(lane, (struct look_change){.at_ns = from_ns, .term = term, .look = look});
+}
+
 /* A line says what the member was until then. */
 static void correct(struct lane *lane, uint64_t from_ns, uint64_t to_ns, enum look look)
 {
-    struct look_change now = {.look = LOOK_ABSENT};
-    if (lane->count)
-        now = lane->items[lane->count - 1];
-    while (lane->count && lane->items[lane->count - 1].at_ns >= from_ns)
-        lane->count--;
-    add_change(lane, (struct look_change){.at_ns = from_ns, .term = now.term, .look = look});
+    struct look_change now = last_of(lane);
+    overrule(lane, from_ns, look);
     now.at_ns = to_ns;
     add_change(lane, now);
 }
@@ -43,89 +62,175 @@ static enum look look_after(const struct fact *fact, enum look look)
     case FACT_FOLLOWS:
         return fact->peer == fact->node ? LOOK_LEADER : LOOK_FOLLOWER;
     default: /* any other line shows that the member runs */
-        return look == LOOK_ABSENT ? LOOK_FOLLOWER : look;
+        return look == LOOK_UNKNOWN ? LOOK_FOLLOWER : look;
     }
 }
 
-/* When another member was elected after that term; NS_MAX: never. */
-static uint64_t replaced_ns(const struct story *story, const struct look_change *leads)
+/* ---- lost leaders ---- */
+
+/* How the leader of that term was lost; NULL: the story does not tell. */
+static const struct loss *loss_of(const struct story *story, uint64_t node, uint64_t term)
 {
-    size_t next = 0;
-    for (size_t end = story->leadership_count; next < end;) {
-        size_t middle = next + (end - next) / 2;
-        if (story->leaderships[middle].term <= leads->term)
-            next = middle + 1;
+    size_t at = 0;
+    for (size_t end = story->loss_count; at < end;) {
+        size_t middle = at + (end - at) / 2;
+        const struct leadership *before = story->losses[middle].before;
+        if (!before || before == &story->earlier || before->term < term)
+            at = middle + 1;
         else
             end = middle;
     }
-    return next > 0 && next < story->leadership_count
-               ? story->logs->facts[story->leaderships[next].at].point_ns
-               : NS_MAX;
+    const struct loss *loss = at < story->loss_count ? &story->losses[at] : NULL;
+    return loss && loss->before->term == term && loss->before->leader == node ? loss : NULL;
 }
 
-/* Others have elected a new leader, and this one has not heard of it. */
-static void replace(const struct story *story, struct lane *lane, uint64_t until_ns)
+static uint64_t lost_ns(const struct loss *loss)
 {
-    if (!lane->count || lane->items[lane->count - 1].look != LOOK_LEADER)
-        return;
-    struct look_change cut = lane->items[lane->count - 1];
-    cut.at_ns = replaced_ns(story, &cut);
-    cut.look = LOOK_CUT_LEADER;
-    if (cut.at_ns < until_ns)
-        add_change(lane, cut);
+    return loss->low_ns + (loss->high_ns - loss->low_ns) / 2;
 }
 
-static void add_own(const struct story *story, uint64_t node, struct lane *lane)
+/* The time of the member's last line of any kind; 0: it has no log. */
+static uint64_t last_logged_ns(const struct logs *logs, uint64_t node)
+{
+    uint64_t last_ns = 0;
+    for (size_t i = 0; i < logs->source_count; i++)
+        if (logs->sources[i].node == node)
+            last_ns =
+                max_u64(last_ns, logs->sources[i].last_ns - (uint64_t)logs->sources[i].ahead_ns);
+    return last_ns;
+}
+
+/* A leader that is lost before `until_ns` and has not logged so. Only a log that goes on shows that
+ * it still believes that it leads. */
+static void depose(const struct story *story, uint64_t node, struct lane *lane, uint64_t until_ns)
+{
+    struct look_change change = last_of(lane);
+    const struct loss *loss = change.look == LOOK_LEADER ? loss_of(story, node, change.term) : NULL;
+    if (!loss || lost_ns(loss) >= until_ns)
+        return;
+    bool runs_on = last_logged_ns(story->logs, node) > lost_ns(loss);
+    change.at_ns = lost_ns(loss);
+    change.look = runs_on ? LOOK_CUT_LEADER : LOOK_UNKNOWN;
+    add_change(lane, change);
+}
+
+/* A leader whose process ended is down from its loss on; any other member from `from_ns` on. */
+static uint64_t down_from_ns(const struct story *story, uint64_t node, const struct lane *lane,
+                             uint64_t from_ns, uint64_t to_ns)
+{
+    struct look_change last = last_of(lane);
+    bool led =
+        last.look == LOOK_LEADER || last.look == LOOK_CUT_LEADER || last.look == LOOK_UNKNOWN;
+    const struct loss *loss = led ? loss_of(story, node, last.term) : NULL;
+    enum lost_cause cause = loss && lost_ns(loss) <= to_ns ? loss_cause(loss) : LOST_COUNT;
+    return cause == LOST_EXIT || cause == LOST_STOP ? lost_ns(loss) : from_ns;
+}
+
+/* ---- the end ---- */
+
+/* When the first member stopped following the last leader. */
+static uint64_t doubted_ns(const struct story *story)
+{
+    uint64_t first_ns = story->end.at_ns;
+    for (size_t i = 0; i < story->logs->member_count; i++)
+        if (story->end.standings[i].doubt)
+            first_ns = min_u64(first_ns, story->end.standings[i].doubt->point_ns);
+    return first_ns;
+}
+
+/* Makes the lane end in the member's stance. Its own log cannot: a killed process logs nothing. */
+static void settle(const struct story *story, uint64_t node, struct lane *lane)
+{
+    const struct end *end = &story->end;
+    const struct standing *standing = standing_of(end, story->logs, node);
+    bool leads = end->leading == LEADING_YES && end->leader == node;
+    if (!leads)
+        depose(story, node, lane, end->at_ns + 1);
+    struct look_change last = last_of(lane);
+    uint64_t since_ns = standing->since ? min_u64(standing->since->point_ns, end->at_ns) : 0;
+    bool campaigns = last.look == LOOK_CANDIDATE || last.look == LOOK_PRECANDIDATE;
+    if (leads) {
+        if (last.look != LOOK_LEADER)
+            add_change(lane, (struct look_change){since_ns, end->term, LOOK_LEADER});
+        return;
+    }
+    switch (standing->stance) {
+    case STANCE_DOWN:
+        overrule(lane, down_from_ns(story, node, lane, since_ns, end->at_ns), LOOK_DOWN);
+        break;
+    case STANCE_SEEKS:
+    case STANCE_WAITS:
+        if (!campaigns)
+            add_change(lane, (struct look_change){since_ns, last.term, LOOK_LEADERLESS});
+        break;
+    case STANCE_QUIET:
+    case STANCE_FOLLOWS:
+        if (last.look != LOOK_FOLLOWER && last.look != LOOK_UNKNOWN)
+            add_change(lane, (struct look_change){since_ns, last.term, LOOK_FOLLOWER});
+        break;
+    case STANCE_LEADS:
+    case STANCE_UNKNOWN:
+        if (last.look == LOOK_LEADER)
+            add_change(lane, (struct look_change){doubted_ns(story), last.term, LOOK_UNKNOWN});
+        break;
+    }
+}
+
+/* ---- the lane ---- */
+
+static void add_own(const struct story *story, uint64_t node, size_t from, size_t to,
+                    struct lane *lane)
 {
     const struct logs *logs = story->logs;
     size_t downs = 0; /* those before have started already */
-    for (size_t i = 0; i < logs->count; i++) {
+    while (downs < story->down_count && story->downs[downs].start < from)
+        downs++;
+    for (size_t i = from; i < to; i++) {
         const struct fact *fact = &logs->facts[i];
         bool restarts = downs < story->down_count && story->downs[downs].start == i;
         const struct down *down = restarts ? &story->downs[downs++] : NULL;
         if (fact->node != node || is_before_start(logs, fact))
             continue;
-        replace(story, lane, fact->point_ns);
-        const struct look_change *last = lane->count ? &lane->items[lane->count - 1] : NULL;
-        enum look before = last ? last->look : LOOK_ABSENT, look = look_after(fact, before);
+        depose(story, node, lane, down ? down->from_ns : fact->point_ns);
+        enum look before = last_of(lane).look, look = look_after(fact, before);
         if (down)
-            correct(lane, down->from_ns, fact->point_ns, LOOK_DOWN);
+            correct(lane, down_from_ns(story, node, lane, down->from_ns, fact->point_ns),
+                    fact->point_ns, LOOK_DOWN);
         else if (held_up(story, fact))
             correct(lane, fact->low_ns - fact->took_ns, fact->low_ns, LOOK_HELD);
         if (look != before || fact->kind == FACT_START || fact->kind == FACT_CANDIDATE ||
             fact->kind == FACT_PRECANDIDATE)
             add_change(lane, (struct look_change){fact->point_ns, fact->term, look});
     }
-    replace(story, lane, NS_MAX);
 }
 
 /* Without its log, a member is known only while it leads. */
-static void add_elected(const struct story *story, uint64_t node, struct lane *lane)
+static void add_elected(const struct story *story, uint64_t node, size_t from, size_t to,
+                        struct lane *lane)
 {
-    size_t lost = 0;
     for (size_t i = 0; i < story->leadership_count; i++) {
         const struct leadership *leadership = &story->leaderships[i];
-        bool leads = leadership->leader == node;
-        struct look_change change = {.at_ns = story->logs->facts[leadership->at].point_ns,
-                                     .term = leadership->term,
-                                     .look = leads ? LOOK_LEADER : LOOK_ABSENT};
-        add_change(lane, change);
-        size_t at = leads ? lost : story->loss_count;
-        while (at < story->loss_count && story->losses[at].before != leadership)
-            at++;
-        if (at < story->loss_count) {
-            const struct loss *loss = &story->losses[at];
-            lost = at + 1;
-            change.at_ns = loss->low_ns + (loss->high_ns - loss->low_ns) / 2;
-            change.look = LOOK_ABSENT;
-            add_change(lane, change);
-        }
+        if (leadership->at < from || leadership->at >= to)
+            continue;
+        uint64_t at_ns = story->logs->facts[leadership->at].point_ns;
+        depose(story, node, lane, at_ns);
+        if (leadership->leader == node)
+            add_change(lane, (struct look_change){at_ns, leadership->term, LOOK_LEADER});
+        else if (last_of(lane).look == LOOK_LEADER)
+            add_change(lane, (struct look_change){at_ns, last_of(lane).term, LOOK_UNKNOWN});
     }
 }
 
 struct lane lane_of(const struct story *story, const struct member *member)
 {
+    const struct logs *logs = story->logs;
     struct lane lane = {0};
-    (member->has_log ? add_own : add_elected)(story, member->id, &lane);
+    size_t end = logs->count; /* an outage that --until cuts is drawn whole */
+    while (end > 0 && logs->facts[end - 1].low_ns > story->end.at_ns)
+        end--;
+    add_change(&lane, last_of(&lane));
+    (member->has_log ? add_own : add_elected)(story, member->id, 0, end, &lane);
+    settle(story, member->id, &lane);
+    (member->has_log ? add_own : add_elected)(story, member->id, end, logs->count, &lane);
     return lane;
 }

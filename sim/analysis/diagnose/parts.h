@@ -7,6 +7,7 @@
 #include "sim/analysis/diagnose/diagnose.h"
 #include "sim/observe/timeline/strip.h"
 #include "sim/show/document.h"
+#include "sim/show/lanes.h"
 
 enum { LABEL_WIDTH = 13 }; /* after the labels of a section */
 
@@ -88,7 +89,11 @@ cJSON *tree_of_end(const struct story *story);
 /* The logged faults as a scenario; false: the logs allow none. Close it in either case. */
 bool replay_scenario(const struct story *story, struct scenario *scenario);
 
-/* What a member was over time, LOOK_ABSENT where the logs do not tell; the caller frees `items`. */
+/* Two looks of simulated nodes have another meaning in the lanes of logs. */
+#define LOOK_UNKNOWN LOOK_ABSENT
+#define LOOK_LEADERLESS LOOK_ISOLATED
+struct glyph logged_glyph(enum look look);
+/* What a member was over time, from time 0 on; the caller frees `items`. */
 struct lane lane_of(const struct story *story, const struct member *member);
 /* "crash of m1", "cold start" */
 void lost_by_text(const struct story *story, const struct loss *loss, struct text *text);

@@ -7,6 +7,7 @@
 
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/base/map.h"
+#include "sim/base/quantity.h"
 #include "sim/observe/timeline/film.h"
 #include "sim/record.h"
 
@@ -21,6 +22,9 @@ struct drawing {
     const struct story *story;
     const struct logs *logs;
     uint64_t origin_ns;
+    struct lane *lanes; /* of each member */
+    struct down *downs; /* as the lanes show them, by their beginning; to_ns 0: to the end */
+    size_t down_count, down_room;
     struct picture_record *records;
     size_t count, room;
     uint32_t *lines;  /* of each fact: 1 + the position of its record; 0: it has none */
@@ -260,7 +264,30 @@ static void add_campaign(struct drawing *drawing, const struct candidacy *candid
 static int by_end(const void *a, const void *b)
 {
     const struct down *one = a, *other = b;
+    if (one->from_ns == other->from_ns)
+        return (one->node > other->node) - (one->node < other->node);
     return (one->from_ns > other->from_ns) - (one->from_ns < other->from_ns);
+}
+
+static void find_lanes(struct drawing *drawing)
+{
+    const struct logs *logs = drawing->logs;
+    drawing->lanes = allocate(logs->member_count + 1, sizeof *drawing->lanes);
+    for (size_t i = 0; i < logs->member_count; i++) {
+        const struct lane lane = drawing->lanes[i] = lane_of(drawing->story, &logs->members[i]);
+        for (size_t k = 0; k < lane.count; k++) {
+            if (lane.items[k].look != LOOK_DOWN)
+                continue;
+            drawing->downs = make_room(drawing->downs, &drawing->down_room, drawing->down_count + 1,
+                                       sizeof *drawing->downs);
+            drawing->downs[drawing->down_count++] =
+                (struct down){.node = logs->members[i].id,
+                              .from_ns = lane.items[k].at_ns,
+                              .to_ns = k + 1 < lane.count ? lane.items[k + 1].at_ns : 0};
+        }
+    }
+    if (drawing->down_count)
+        qsort(drawing->downs, drawing->down_count, sizeof *drawing->downs, by_end);
 }
 
 static void add_crash(struct drawing *drawing, const struct down *down)
@@ -278,13 +305,10 @@ static void add_records(struct drawing *drawing)
     const struct story *story = drawing->story;
     const struct logs *logs = drawing->logs;
     size_t candidacy = 0, ended = 0;
-    struct down *downs = allocate(story->down_count + 1, sizeof *downs);
-    for (size_t i = 0; i < story->down_count; i++)
-        downs[i] = story->downs[i];
-    qsort(downs, story->down_count, sizeof *downs, by_end);
+    const struct down *downs = drawing->downs;
     for (size_t i = 0; i < logs->count; i++) {
         const struct fact *fact = &logs->facts[i];
-        for (; ended < story->down_count && downs[ended].from_ns <= fact->point_ns; ended++)
+        for (; ended < drawing->down_count && downs[ended].from_ns <= fact->point_ns; ended++)
             add_crash(drawing, &downs[ended]);
         for (; candidacy < story->candidacy_count && story->candidacies[candidacy].at == i;
              candidacy++)
@@ -297,7 +321,6 @@ static void add_records(struct drawing *drawing)
             drawing->lines[i] = drawing->lines[i] ? drawing->lines[i] : line;
         }
     }
-    free(downs);
 }
 
 /* The lines that show why a leader was lost lead to the first campaign after it. */
@@ -349,7 +372,7 @@ static uint32_t campaign_at(const struct drawing *drawing, uint64_t node,
 
 static cJSON *tree_of_lane(const struct drawing *drawing, const struct member *member)
 {
-    struct lane lane = lane_of(drawing->story, member);
+    const struct lane lane = drawing->lanes[member - drawing->logs->members];
     cJSON *list = cJSON_CreateArray();
     for (size_t i = 0; i < lane.count; i++) {
         const struct look_change *change = &lane.items[i];
@@ -360,7 +383,6 @@ static cJSON *tree_of_lane(const struct drawing *drawing, const struct member *m
         cJSON_AddItemToArray(item, number(campaign_at(drawing, member->id, change)));
         cJSON_AddItemToArray(list, item);
     }
-    free(lane.items);
     return list;
 }
 
@@ -385,7 +407,8 @@ static void add_fault(const struct drawing *drawing, cJSON *faults, const struct
     text_add(&text, "%s %s", member_name(drawing->logs, span->node).text, words);
     add_words(item, "words", &text);
     cJSON_AddItemToObject(item, "at", number(us_of(drawing, span->from_ns)));
-    cJSON_AddItemToObject(item, "end", number(us_of(drawing, span->to_ns)));
+    cJSON_AddItemToObject(item, "end",
+                          span->to_ns ? number(us_of(drawing, span->to_ns)) : cJSON_CreateNull());
     cJSON_AddItemToArray(cJSON_AddArrayToObject(item, "nodes"),
                          number(number_of(drawing, span->node)));
     cJSON_AddItemToArray(faults, item);
@@ -395,8 +418,8 @@ static void add_faults(const struct drawing *drawing, cJSON *tree)
 {
     const struct story *story = drawing->story;
     cJSON *faults = cJSON_AddArrayToObject(tree, "faults");
-    for (size_t i = 0; i < story->down_count; i++)
-        add_fault(drawing, faults, &story->downs[i], "is down");
+    for (size_t i = 0; i < drawing->down_count; i++)
+        add_fault(drawing, faults, &drawing->downs[i], "is down");
     for (size_t i = 0; i < drawing->logs->count; i++) {
         const struct fact *fact = &drawing->logs->facts[i];
         const struct down span = {
@@ -546,6 +569,7 @@ static void add_summary(const struct drawing *drawing, const char *command, cJSO
     const struct story *story = drawing->story;
     struct text text = {0};
     uint64_t last_us = drawing->count ? drawing->records[drawing->count - 1].at_us : 0;
+    last_us = max_u64(last_us, us_of(drawing, story->end.at_ns));
     cJSON_AddStringToObject(tree, "schema", "raftsim-picture/1");
     cJSON_AddStringToObject(tree, "settings", "");
     cJSON_AddStringToObject(tree, "judged", "");
@@ -586,10 +610,14 @@ bool diagnose_picture(const struct story *story, const char *command, const char
                               .sentences = cJSON_AddArrayToObject(tree, "sentences")};
     struct text description = {0};
     cJSON_AddItemToObject(tree, "words", cJSON_CreateStringArray(words, WORD_COUNT));
+    find_lanes(&drawing);
     add_records(&drawing);
     add_causes(&drawing);
     add_summary(&drawing, command, tree);
     picture_add_names(tree);
+    for (enum look look = 0; look < LOOK_COUNT; look++)
+        cJSON_ReplaceItemInArray(cJSON_GetObjectItem(tree, "lookNames"), (int)look,
+                                 cJSON_CreateString(logged_glyph(look).name));
     cJSON_AddItemToArray(cJSON_GetObjectItem(tree, "messages"),
                          cJSON_CreateString("my term is higher"));
     add_nodes(&drawing, tree);
@@ -609,6 +637,10 @@ bool diagnose_picture(const struct story *story, const char *command, const char
     text_close(&description);
     cJSON_Delete(tree);
     map_close(&drawing.sent);
+    for (size_t i = 0; i < logs->member_count; i++)
+        free(drawing.lanes[i].items);
+    free(drawing.lanes);
+    free(drawing.downs);
     free(drawing.records);
     free(drawing.lines);
     free(drawing.grants);

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "sim/analysis/diagnose/parts.h"
-#include "sim/show/lanes.h"
+#include "sim/base/quantity.h"
 
 /* A campaign keeps its column, however short it was. */
 static void fill_lane(const struct scope *scope, const struct lane *lane, uint8_t *columns)
@@ -22,15 +22,16 @@ static void fill_lane(const struct scope *scope, const struct lane *lane, uint8_
 static void draw_lane(struct lanes *lanes, const struct story *story, const struct member *member)
 {
     struct lane lane = lane_of(story, member);
-    uint8_t columns[COLUMNS_MOST] = {LOOK_ABSENT};
+    uint8_t columns[COLUMNS_MOST] = {LOOK_UNKNOWN};
     fill_lane(&lanes->scope, &lane, columns);
     free(lane.items);
     lanes_name(lanes, member_name(story->logs, member->id).text);
-    for (size_t i = 0; i < lanes->scope.columns; i++)
-        if (columns[i] == LOOK_ABSENT)
-            lanes_words(lanes, " ");
-        else
-            lanes_look(lanes, columns[i]);
+    /* As on the page, a lane stops an election timeout after the logs do. */
+    uint64_t last_ns =
+        max_u64(story->end.at_ns, story->logs->facts[story->logs->count - 1].high_ns) +
+        story->election_ns;
+    for (uint32_t i = 0; i < lanes->scope.columns && scope_ns(&lanes->scope, i) <= last_ns; i++)
+        lanes_glyph(lanes, lanes_rank(columns[i]), logged_glyph(columns[i]));
     lanes_words(lanes, member->has_log ? "\n" : " (no log)\n");
 }
 

@@ -1,0 +1,69 @@
+"""Compares what `raftsim diagnose` draws with what it says: lanes.py PROGRAM PAGE
+
+Each line of the input holds the arguments of one diagnosis. Prints each disagreement between the
+lanes of its page and its JSON, and exits 1 if there is one."""
+import base64
+import json
+import re
+import subprocess
+import sys
+import zlib
+from datetime import datetime
+
+CAMPAIGNS = {"precandidate", "candidate"}
+# The looks in which a lane may end, by the member's state, unless the member is the leader.
+ENDS = {
+    "unknown": {"unknown"},
+    "running": {"follower", "unknown"},
+    "follower": {"follower"},
+    "leader": {"leader, not effective", "unknown"},
+    "leaderless": CAMPAIGNS | {"knows no leader"},
+    "no-voter": CAMPAIGNS | {"knows no leader"},
+    "down": {"down"},
+}
+
+
+def facts_of(path):
+    with open(path, encoding="utf-8") as file:
+        packed = re.search(r'id="data"[^>]*>([^<]*)<', file.read())[1]
+    return json.loads(zlib.decompress(base64.b64decode(packed)).split(b"\n")[0])
+
+
+def disagreements(told, drawn):
+    names = [member["name"] for member in told["members"]]
+
+    def look(name, at_us):
+        lane = drawn["nodes"][names.index(name)]["lane"]
+        return drawn["lookNames"][([0] + [item[1] for item in lane if item[0] <= at_us])[-1]]
+
+    for member in told["end"]["members"]:
+        name, state = member["name"], member["state"]
+        last = look(name, drawn["end"])
+        if last not in ({"leader"} if name == told["end"]["leader"] else ENDS[state]):
+            yield f"at the end {name} is {state}, but drawn as {last}"
+    for loss in told["losses"]:
+        at = datetime.strptime(loss["at_latest"], "%Y-%m-%dT%H:%M:%S.%f%z")
+        at_us = (round(at.timestamp() * 1000) + 1 - drawn["origin"]) * 1000
+        if not loss["leader"]:
+            continue
+        lane = drawn["nodes"][names.index(loss["leader"])]["lane"]
+        _, number, term, _ = [item for item in lane if item[0] <= at_us][-1]
+        if drawn["lookNames"][number] == "leader" and term == loss["term"]:
+            yield f"{loss['leader']} is lost at {loss['at_latest']}, but drawn as the leader"
+        at = datetime.strptime(loss["at_earliest"], "%Y-%m-%dT%H:%M:%S.%f%z")
+        at_us = (round(at.timestamp() * 1000) - 1 - drawn["origin"]) * 1000
+        if loss["cause"] == "exit" and at_us > 0 and look(loss["leader"], at_us) == "down":
+            yield f"{loss['leader']} crashed at {loss['at_earliest']}, but is drawn as down before"
+
+
+def main(program, page):
+    command = [program, "diagnose", "--advice-seeds", "1", "--format", "json", "--page", page]
+    cases = sys.stdin.read().splitlines()
+    found = [] if cases else ["no logs were given"]
+    for case in cases:
+        told = subprocess.run(command + case.split(), stdout=subprocess.PIPE, check=False).stdout
+        found += [f"{case}: {what}" for what in disagreements(json.loads(told), facts_of(page))]
+    return "\n".join(found) or 0
+
+
+sys.exit(main(*sys.argv[1:]))

@@ -1,0 +1,54 @@
+# The lanes of diagnose, on the page and in the terminal, show what its sentences say.
+. tests/cli/lib/claims.sh
+
+agree() { python3 tests/cli/lib/lanes.py "$program" "$folder/page.html"; }
+
+for archive in tests/logs/*.tar.xz; do
+    tar -xf "$archive" -C "$folder"
+done
+for cluster in "$folder"/{history,miswired}/*/; do
+    echo "$cluster"n*.log >>"$folder/whole"
+    echo "$cluster"n1.log >>"$folder/single"
+done
+holds "the page of each real cluster ends as its JSON does, and no lost leader leads on" agree <"$folder/whole"
+if at_full_speed; then
+    holds "so does the page of a single log" agree <"$folder/single"
+fi
+
+ids=(- 1111111111111111 2222222222222222 3333333333333333)
+logged() # member's number, seconds, text
+{
+    printf '2026-12-17 09:00:%s I | %s\n' "$2" "$3" >>"$folder/m$1.log"
+}
+for n in 1 2 3; do
+    logged $n 00.000000 "embed: name = m$n"
+    logged $n 00.100000 "raft: newRaft ${ids[n]} [peers: [], term: 1, commit: 0, applied: 0, lastindex: 3, lastterm: 1]"
+    logged $n 00.200000 "raft: ${ids[n]} switched to configuration voters=(1229782938247303441 2459565876494606882 3689348814741910323)"
+done
+logged 1 01.100000 "raft: ${ids[1]} became candidate at term 2"
+logged 1 01.105000 "raft: ${ids[1]} became leader at term 2"
+for n in 2 3; do
+    logged $n 01.110000 "raft: raft.node: ${ids[n]} elected leader ${ids[1]} at term 2"
+done
+for n in 2 1; do
+    logged 3 1$((2 - n)).000000 "rafthttp: failed to read ${ids[n]} on stream Message (unexpected EOF)"
+done
+for second in 12 14 16; do
+    logged 3 $second.500000 "raft: ${ids[3]} became pre-candidate at term 2"
+done
+holds "members that were killed and never started again are drawn so, with any of the logs and at any --until" agree <<EOF
+$(echo "$folder"/m[123].log)
+$(echo "$folder"/m[13].log)
+$(echo "$folder"/m[23].log)
+$folder/m3.log
+$(echo "$folder"/m[123].log) --until 09:00:05
+$(echo "$folder"/m[123].log) --until 09:00:13
+$(echo "$folder"/m[123].log) --since 09:00:12
+EOF
+
+expect "two of three members have ended" 6 "$program" diagnose "$folder"/m[123].log
+holds "the terminal shows the leader as down" said '^  m1  *L[Lx]*x$'
+holds "and the follower" said '^  m2  *[.x]*x$'
+expect "the log of the follower is missing" 6 "$program" diagnose "$folder"/m[13].log
+holds "its lane is unknown, not healthy" said '  ??* (no log)$'
+holds "and the legend explains that" said '? unknown'
