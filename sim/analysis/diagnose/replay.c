@@ -478,7 +478,8 @@ static void write_scenario(const struct replay *replay, uint64_t seed, struct te
 /* How alike a run is: the leaders that both have, one after the other, and how far apart their
  * elections are. */
 struct likeness {
-    uint32_t alike, extra;
+    uint32_t alike;
+    bool differs; /* after these it has a leader that the logs lack */
     uint64_t apart_ns, seed, events;
 };
 
@@ -487,21 +488,18 @@ static struct likeness compare_run(const struct replay *replay, const struct run
     const struct story *story = replay->story;
     const struct term_begun *terms;
     uint32_t count = measures_terms(run->measures, &terms);
-    struct likeness likeness = {.seed = run->seed, .events = run->events};
+    struct likeness likeness = {0};
     uint64_t first_term = 0;
-    bool differs = false;
     for (uint32_t i = 0; i < count; i++) {
         if (!terms[i].leader)
             continue;
         first_term = first_term ? first_term : terms[i].term;
         const struct leadership *logged =
             likeness.alike < story->leadership_count ? &story->leaderships[likeness.alike] : NULL;
-        differs |= !logged || number_of(replay, logged->leader) != terms[i].leader ||
-                   logged->term - story->leaderships[0].term != terms[i].term - first_term;
-        if (differs) {
-            likeness.extra++;
-            continue;
-        }
+        likeness.differs = !logged || number_of(replay, logged->leader) != terms[i].leader ||
+                           logged->term - story->leaderships[0].term != terms[i].term - first_term;
+        if (likeness.differs)
+            break;
         struct instant at = instant_of(&story->logs->facts[logged->at]);
         uint64_t logged_ns = since(replay, at.low_ns + (at.high_ns - at.low_ns) / 2);
         likeness.alike++;
@@ -515,14 +513,14 @@ static bool is_better(const struct likeness *one, const struct likeness *other)
 {
     if (one->alike != other->alike)
         return one->alike > other->alike;
-    if (one->extra != other->extra)
-        return one->extra < other->extra;
+    if (one->differs != other->differs)
+        return other->differs;
     return one->apart_ns < other->apart_ns;
 }
 
 /* As many seeds as some seconds of work allow, counted in events so that every machine tries the
  * same ones. */
-enum { SEEDS_MAX = 10000, EVENTS_MAX = 20000000 };
+enum { SEEDS_MAX = 10000, EVENTS_MAX = 2000000 };
 
 struct seed_search {
     const struct replay *replay;
@@ -531,11 +529,20 @@ struct seed_search {
     uint64_t events;
 };
 
+/* A run ends at its first wrong leader. Most seeds have one early, and so cost little. */
 static void try_seed(void *context, struct run **worlds, uint64_t job, struct bytes *result)
 {
     const struct seed_search *search = context;
-    run_execute(worlds[0], &search->scenario, job + 1, NULL);
-    struct likeness likeness = compare_run(search->replay, worlds[0]);
+    enum { COMPARE_EVERY = 64 };
+    struct run *run = worlds[0];
+    uint64_t events = 0;
+    run_prepare(run, &search->scenario, job + 1, NULL);
+    while (run_step(run))
+        if (++events % COMPARE_EVERY == 0 && compare_run(search->replay, run).differs)
+            break;
+    struct likeness likeness = compare_run(search->replay, run);
+    likeness.seed = job + 1;
+    likeness.events = events;
     bytes_add(result, &likeness, sizeof likeness);
 }
 
@@ -581,7 +588,7 @@ static bool read_scenario(const struct replay *replay, struct scenario *scenario
 static bool write_nearest(struct replay *replay, struct text *text, struct likeness *best,
                           struct error *error)
 {
-    for (int idle = 0; idle < 2 && (best->alike < replay->story->leadership_count || best->extra);
+    for (int idle = 0; idle < 2 && (best->alike < replay->story->leadership_count || best->differs);
          idle++) {
         struct seed_search search = {.replay = replay};
         replay->idle = idle;
@@ -623,9 +630,12 @@ bool replay_text(const struct story *story, struct text *text, struct text *told
     struct likeness likeness = {0};
     begin_replay(replay, story);
     bool written = write_nearest(replay, text, &likeness, error);
-    if (likeness.alike == story->leadership_count && !likeness.extra)
+    if (likeness.alike == story->leadership_count && !likeness.differs)
         text_add(told, "its run elects the same leaders in the same terms, %s apart in all.",
                  short_duration(likeness.apart_ns / NS_PER_MS * NS_PER_MS).text);
+    else if (likeness.alike == story->leadership_count)
+        text_add(told, "its run elects the same leaders in the same terms, and then another that "
+                       "the logs do not show.");
     else
         text_add(told,
                  "no seed elects the same leaders in the same terms; the nearest has the "
