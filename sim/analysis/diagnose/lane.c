@@ -114,13 +114,14 @@ static void depose(const struct story *story, uint64_t node, struct lane *lane, 
     add_change(lane, change);
 }
 
-/* A leader whose process ended is down from its loss on; any other member from `from_ns` on. */
+/* A leader whose process ended is down from its loss on; any other member from `from_ns` on.
+ * A leader whose log is missing may have run again since its loss. */
 static uint64_t down_from_ns(const struct story *story, uint64_t node, const struct lane *lane,
                              uint64_t from_ns, uint64_t to_ns)
 {
     struct look_change last = last_of(lane);
-    bool led =
-        last.look == LOOK_LEADER || last.look == LOOK_CUT_LEADER || last.look == LOOK_UNKNOWN;
+    bool led = last.look == LOOK_LEADER || last.look == LOOK_CUT_LEADER ||
+               (last.look == LOOK_UNKNOWN && last_logged_ns(story->logs, node));
     const struct loss *loss = led ? loss_of(story, node, last.term) : NULL;
     enum lost_cause cause = loss && lost_ns(loss) <= to_ns ? loss_cause(loss) : LOST_COUNT;
     return cause == LOST_EXIT || cause == LOST_STOP ? lost_ns(loss) : from_ns;

@@ -25,7 +25,7 @@ ENDS = {
 
 def facts_of(path):
     with open(path, encoding="utf-8") as file:
-        packed = re.search(r'id="data"[^>]*>([^<]*)<', file.read())[1]
+        packed = re.findall(r'id="data"[^>]*>([^<]*)<', file.read())[0]
     return json.loads(zlib.decompress(base64.b64decode(packed)).split(b"\n")[0])
 
 
