@@ -262,8 +262,8 @@ s1_leads nomad.raft:
 wins 2 20 3 10.0.0.1:1
 server 2 20.006 "$raft failed to appendEntries to: peer=\"{Voter x 10.0.0.1:1}\" error=\"connect: connection refused\""
 diagnose "$folder"/s[12].log
-says "a closed port shows that Nomad's leader ended, one of Nomad's timeouts before" \
-    "s1, the leader, crashed or was killed (09:20:18)" "Nomad, 2026" "(3) 09:20:20.000 s2"
+says "a closed port shows that Nomad's leader ended, one to three of Nomad's timeouts before" \
+    "s1, the leader, crashed or was killed (between 09:20:17 and 09:20:20)" "Nomad, 2026" "(3) 09:20:20.000 s2"
 server 1 18.700 "nomad: shutting down server"
 diagnose "$folder"/s[12].log
 says "its own log tells a shutdown from a crash" "was shut down (09:20:18.700)"

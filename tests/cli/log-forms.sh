@@ -1,6 +1,5 @@
 # Logs in the forms in which people have them: containers, envelopes, and files of no use.
-# FORMS=all puts every real history into every form, which takes a minute. It fails for the limits that
-# docs/logs.md states.
+# FORMS=all puts every real history into every form, which takes a minute.
 . tests/cli/lib/claims.sh
 
 for archive in tests/logs/*.tar.xz; do tar -C "$folder" -xf "$archive"; done

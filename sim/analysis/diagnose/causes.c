@@ -18,6 +18,7 @@ struct context {
     const struct fact *learns;    /* when the leader heard of a later term, or NULL */
     const struct fact *no_quorum; /* when it stepped down for want of answers, or NULL */
     uint64_t early_ns, late_ns;   /* where lines about the cause may stand */
+    size_t own_end;               /* the leader's lines from here on are of a later loss */
     size_t near_end;              /* all facts from here on are later */
     bool own;                     /* the leader's own log covers that time */
 };
@@ -58,6 +59,7 @@ static void lost_at(const struct context *context, uint64_t low_ns, uint64_t hig
 static void lost_with(const struct context *context, const struct fact *fact)
 {
     lost_at(context, fact->low_ns, fact->high_ns);
+    context->loss->is_dated = true;
 }
 
 static void add_evidence(const struct context *context, const struct fact *fact)
@@ -85,6 +87,17 @@ static const struct fact *next_near(const struct context *context, uint64_t kind
 }
 
 /* ---- rules ---- */
+
+/* Might the leader's process have ended right after that line? The signal may be in a line that is
+ * missing, or whose member is unknown. */
+static bool may_have_ended(const struct context *context, const struct fact *after)
+{
+    const struct logs *logs = context->logs;
+    const struct search closed = {.kinds = KIND(DISCONNECTED),
+                                  .peer = context->leader,
+                                  .to = search_end(logs, after->high_ns + 2 * NS_PER_S)};
+    return search_next(logs, &closed, after) || logs->unowned_count > 0;
+}
 
 static bool handed_over(const struct context *context)
 {
@@ -116,8 +129,10 @@ static bool handed_over(const struct context *context)
     add_evidence(context, transfer);
     add_evidence(context, received);
     lost_with(context, stopped ? stopped : first);
-    return transfer || stopped ? is_sure(context, stopped ? LOST_STOP : LOST_TRANSFER)
-                               : is_open(context, BIT(TRANSFER));
+    if (stopped)
+        return is_sure(context, LOST_STOP);
+    return transfer && !may_have_ended(context, first) ? is_sure(context, LOST_TRANSFER)
+                                                       : is_open(context, BIT(TRANSFER));
 }
 
 static bool was_removed(const struct context *context)
@@ -156,6 +171,21 @@ static bool missed_the_loss(const struct context *context, const struct fact *st
     return start->high_ns + TIMEOUTS * context->story->election_ns > context->first->low_ns;
 }
 
+/* The members that restarted, and the others whose logs were begun by then. */
+static uint32_t count_witnesses(const struct context *context, const uint64_t *restarted,
+                                uint32_t count)
+{
+    uint32_t witnesses = count;
+    for (size_t i = 0; i < context->logs->member_count; i++) {
+        uint64_t id = context->logs->members[i].id;
+        bool other = logs_cover(context->logs, id, context->early_ns, 0);
+        for (uint32_t j = 0; j < count; j++)
+            other &= restarted[j] != id;
+        witnesses += other;
+    }
+    return witnesses;
+}
+
 /* Processes that had run before and began anew before anybody campaigned. */
 static bool all_restarted(const struct context *context)
 {
@@ -177,13 +207,17 @@ static bool all_restarted(const struct context *context)
         seen[count++] = fact->node;
         if (fact->node == context->leader) {
             own = true;
-            lost_with(context, fact);
+            lost_at(context, fact->low_ns, fact->high_ns);
         }
         last = fact;
         add_evidence(context, fact);
     }
     for (size_t i = 0; i < context->logs->member_count; i++)
         logs += context->logs->members[i].has_log;
+    /* A member whose log is missing may have outlived the leader, and campaigned. */
+    if (count > context->story->voters / 2 && own &&
+        count_witnesses(context, seen, count) < context->story->voters)
+        return is_open(context, BIT(RESTART) | BIT(EXIT) | BIT(STOP));
     if (count > context->story->voters / 2 && own)
         return is_sure_by_clocks(context, LOST_RESTART);
     if (count > context->story->voters / 2) /* whether the leader ran on, its own log would say */
@@ -203,7 +237,7 @@ static bool was_stopped(const struct context *context)
     const struct search signals = {.kinds = KIND(STOPPED) | KIND(START),
                                    .node = context->leader,
                                    .from = context->begin,
-                                   .to = context->logs->count};
+                                   .to = context->own_end};
     const struct fact *stopped = search_first(context->logs, &signals);
     if (!stopped || stopped->kind == FACT_START ||
         (context->no_quorum && stopped > context->no_quorum) ||
@@ -264,8 +298,10 @@ static void lost_before(const struct context *context, const struct fact *timed_
 {
     uint64_t silence_ns = context->logs->format->silence_ns;
     uint64_t heard_ns = timed_out->low_ns - silence_ns;
-    if (heard_ns + silence_ns / 3 < context->first->high_ns + context->story->election_ns)
-        lost_at(context, heard_ns, heard_ns + silence_ns / 3);
+    uint64_t election_ns = context->story->election_ns, latest_ns = heard_ns + silence_ns / 3;
+    if (latest_ns < context->first->high_ns + election_ns &&
+        latest_ns + 3 * election_ns > context->first->low_ns)
+        lost_at(context, heard_ns, latest_ns);
 }
 
 /* The quorum was gone when one member too many was; the leader noticed later. */
@@ -296,6 +332,28 @@ static const struct fact *find_warning(const struct context *context)
     return NULL;
 }
 
+/* Is the leader's log whole, and empty from its successor's election until shortly before that
+ * line?
+ */
+static bool stood_still(const struct context *context, const struct fact *woke)
+{
+    const struct logs *logs = context->logs;
+    const struct search any = {.kinds = UINT64_MAX,
+                               .node = context->leader,
+                               .from = context->end,
+                               .to = position(context, woke)};
+    const struct search step_downs = {.kinds =
+                                          KIND(FOLLOWER) | KIND(LEADER_LOST) | KIND(PRECANDIDATE),
+                                      .node = context->leader,
+                                      .from = context->begin + 1,
+                                      .to = any.to};
+    const struct fact *line = search_first(logs, &step_downs);
+    line = line ? line : search_first(logs, &any);
+    bool is_whole = !logs->unowned_count || logs->format->ids != IDS_NAMES;
+    return is_whole && logs_cover(logs, context->leader, context->first->high_ns, 0) &&
+           (!line || line->high_ns + NS_PER_S > woke->low_ns);
+}
+
 /* A leader that runs steps down within an election timeout of its successor's election, because no
  * quorum replies. This one took longer. The line with which it woke up, or NULL. */
 static const struct fact *find_late_notice(const struct context *context)
@@ -307,7 +365,8 @@ static const struct fact *find_late_notice(const struct context *context)
         !context->loss->after || (warning && warning->took_ns < story->election_ns))
         return NULL;
     uint64_t elected_ns = context->logs->facts[context->end].high_ns;
-    return notice->low_ns > elected_ns + story->election_ns ? notice : NULL;
+    return notice->low_ns > elected_ns + story->election_ns && stood_still(context, notice) ? notice
+                                                                                            : NULL;
 }
 
 /* The leader ran on after its successor's election, and still heard nothing of it. The line that
@@ -416,19 +475,23 @@ static bool process_ended(const struct context *context)
     const struct search again = {.kinds = KIND(START),
                                  .node = context->leader,
                                  .from = context->begin,
-                                 .to = context->logs->count};
+                                 .to = context->own_end};
     const struct fact *started = search_first(context->logs, &again);
     /* Its own log: the next that it says of itself after leading is that it starts. */
     bool ended_leading = started && (!context->learns || started < context->learns);
     const struct fact *closed =
         context->logs->format->hides_votes ? find_closed_port(context) : NULL;
-    if (closed && (ended_leading || !context->learns)) {
+    if (closed && (ended_leading ? closed < started : !context->learns)) {
         add_evidence(context, closed);
         add_evidence(context, ended_leading ? started : NULL);
         return ended_leading ? is_sure(context, LOST_EXIT) : is_open(context, BIT(EXIT));
     }
     const struct fact *end = find_end(context);
     if (ended_leading) {
+        if (end && end > started) { /* that is how a later process ended */
+            context->loss->evidence_count = 0;
+            end = NULL;
+        }
         add_evidence(context, started);
         if (!end) /* nobody saw it, so it may have hung first, or the others ended as well */
             return is_open(context, BIT(EXIT) | BIT(RESTART) | BIT(PAUSE) | BIT(DISK));
@@ -471,6 +534,7 @@ static bool was_held_up(const struct context *context)
             continue;
         add_evidence(context, fact);
         lost_at(context, begin_ns, begin_ns);
+        context->loss->is_dated = true;
         return is_sure(context, disk ? LOST_DISK : LOST_PAUSE);
     }
     return false;
@@ -483,8 +547,11 @@ static bool noticed_late(const struct context *context)
         return false;
     add_evidence(context, notice);
     add_evidence(context, &context->logs->facts[context->end]);
-    /* etcd would have logged a slow write, and hashicorp/raft sends heartbeats during one. */
-    return is_open(context, BIT(PAUSE));
+    /* etcd would have logged a slow write, and hashicorp/raft sends heartbeats during one. But the
+     * connections of a paused process stay open. */
+    bool closed =
+        context->logs->format->hides_votes ? find_closed_port(context) : find_end(context);
+    return is_open(context, closed ? BIT(PAUSE) | BIT(EXIT) | BIT(STOP) : BIT(PAUSE));
 }
 
 /* Did the reply come from a follower of a leader that was elected without the old one? */
@@ -563,6 +630,9 @@ static bool was_deposed(const struct context *context)
     const struct fact *skipped = search_first(context->logs, &skips);
     bool own = told->node == context->leader;
     context->loss->rival = rival;
+    /* A leader that checks its quorum ignores requests for votes: this one had stepped down. */
+    if (own && context->logs->format->checks_quorum && !told->by_reply && !told->term_at_least)
+        own = false;
     if (own && started && started->count && told->term == context->term + 1 &&
         told->low_ns < started->high_ns + 3 * context->story->election_ns) {
         add_evidence(context, started);
@@ -613,8 +683,28 @@ static const struct fact *when_it_learns(const struct context *context)
                                   .node = context->leader,
                                   .above_term = context->term,
                                   .from = context->begin,
-                                  .to = context->logs->count};
+                                  .to = context->own_end};
     return search_first(context->logs, &search);
+}
+
+/* Where lines are missing, the leader's next ones may tell how it lost a later term. */
+static size_t find_own_end(const struct story *story, const struct loss *loss)
+{
+    const struct leadership *end = story->leaderships + story->leadership_count;
+    const struct logs *logs = story->logs;
+    if (!loss->after)
+        return logs->count;
+    if (loss->after->leader == loss->before->leader)
+        return loss->after->at;
+    uint64_t elected_ns = logs->facts[loss->after->at].high_ns;
+    if (loss->after + 1 < end && !logs_cover(logs, loss->before->leader, elected_ns, 0))
+        return loss->after[1].at;
+    const struct search again = {.kinds = KIND(LEADER),
+                                 .node = loss->before->leader,
+                                 .from = loss->after->at,
+                                 .to = logs->count};
+    const struct fact *won = search_first(logs, &again);
+    return won ? (size_t)(won - logs->facts) : logs->count;
 }
 
 /* The first sign that others want a new leader. */
@@ -659,13 +749,14 @@ void find_loss_cause(const struct story *story, struct loss *loss)
                               .leader = loss->before->leader,
                               .term = loss->before->term,
                               .begin = loss->before->at,
-                              .end = loss->after ? loss->after->at : logs->count};
+                              .end = loss->after ? loss->after->at : logs->count,
+                              .own_end = find_own_end(story, loss)};
     context.learns = when_it_learns(&context);
     const struct search step_down = {.kinds = KIND(QUORUM_LOST),
                                      .node = context.leader,
                                      .from = context.begin,
                                      .to = context.learns ? position(&context, context.learns)
-                                                          : logs->count};
+                                                          : context.own_end};
     context.no_quorum = search_first(logs, &step_down);
     context.first = first_sign(&context);
     if (!context.first)

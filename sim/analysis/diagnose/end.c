@@ -340,6 +340,17 @@ static void take_follower(struct end *end, const struct logs *logs, const struct
     }
 }
 
+/* Did any member get a message from the link's peer after the link's last failure? */
+static bool was_heard_later(const struct end *end, const struct logs *logs, const struct link *link)
+{
+    const struct search messages = {.kinds = KIND(VOTED) | KIND(REJECTED) | KIND(IGNORED) |
+                                             KIND(GRANT) | KIND(REFUSAL) | KIND(FOLLOWS),
+                                    .peer = link->peer,
+                                    .from = search_end(logs, link->last_ns + NS_PER_S),
+                                    .to = search_end(logs, end->at_ns)};
+    return search_first(logs, &messages) != NULL;
+}
+
 /* A process that is killed logs nothing: others fail to reach it, and its log ends. Without its
  * log, a closed port shows as much, unless the cluster never worked and the port may be wrong. */
 static void find_ended(struct end *end, const struct story *story)
@@ -353,8 +364,9 @@ static void find_ended(struct end *end, const struct story *story)
             !(is_gone(link->first) || is_gone(link->shown) || link->first->reason == REASON_FAILED))
             continue;
         uint64_t last_ns = last_line_ns(end, logs, peer->id);
-        if (last_ns ? last_ns <= link->first->high_ns + NS_PER_S / 2
-                    : link->shown->reason == REASON_REFUSED)
+        if ((last_ns ? last_ns <= link->first->high_ns + NS_PER_S / 2
+                     : link->shown->reason == REASON_REFUSED) &&
+            !was_heard_later(end, logs, link))
             set_stance(peer, STANCE_DOWN, link->first);
     }
 }

@@ -54,8 +54,8 @@ static cJSON *tree_of_loss(const struct story *story, const struct loss *loss)
     struct text text = {0};
     add_member(tree, "leader", story, loss->before->leader);
     tree_add_count(tree, "term", loss->before->term);
-    add_instant(tree, "at_earliest", loss->low_ns);
-    add_instant(tree, "at_latest", loss->high_ns);
+    add_instant(tree, "at_earliest", loss->earliest_ns);
+    add_instant(tree, "at_latest", loss->latest_ns);
     tree_add_text(tree, "cause",
                   loss_cause(loss) == LOST_COUNT ? NULL : lost_name(loss_cause(loss)));
     cJSON_AddBoolToObject(tree, "sure", loss->sure);
@@ -70,6 +70,8 @@ static cJSON *tree_of_loss(const struct story *story, const struct loss *loss)
         tree_add_ms(tree, "without_leader_ms",
                     elapsed_ns(lost_instant(loss), elected_instant(story, loss)) / NS_PER_MS *
                         NS_PER_MS);
+        tree_add_count(tree, "without_leader_least_ms", loss->least_ns / NS_PER_MS);
+        tree_add_count(tree, "without_leader_most_ms", (loss->most_ns + NS_PER_MS - 1) / NS_PER_MS);
     }
     loss_text(story, loss, &text);
     add_words(tree, "text", &text);

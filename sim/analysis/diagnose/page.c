@@ -32,8 +32,7 @@ static void print_loss(struct doc *doc, const struct story *story, const struct 
              clock_text(lost_instant(loss)).text);
     doc_heading(doc, title);
     if (loss->after)
-        doc_print(doc, ": %s without a leader\n",
-                  elapsed_text(lost_instant(loss), elected_instant(story, loss)).text);
+        doc_print(doc, ": %s without a leader\n", outage_text(story, loss).text);
     else
         doc_print(doc, ": no later leader in these logs\n");
     if (count > 1)

@@ -30,6 +30,10 @@ uint64_t elapsed_ns(struct instant from, struct instant to);
 struct instant lost_instant(const struct loss *loss);
 /* When the next leader was elected; the end of the logs if there is none. */
 struct instant elected_instant(const struct story *story, const struct loss *loss);
+/* Can the most likely length of the outage be more than a second off? */
+bool is_vague(const struct story *story, const struct loss *loss);
+/* "0.951 s", "about 1 s", or for a vague loss "2 s to 7 s" */
+struct short_text outage_text(const struct story *story, const struct loss *loss);
 /* The loss that left the cluster without a leader for longest; NULL: no leader was lost. */
 const struct loss *longest_loss(const struct story *story);
 

@@ -300,7 +300,10 @@ static void add_isolations(struct replay *replay)
     const struct story *story = replay->story;
     for (size_t i = 0; i + 1 < story->candidacy_count && replay->fault_count < FAULTS_MAX; i++) {
         const struct candidacy *first = &story->candidacies[i];
-        if (first->won || !first->known || first->failure != FAILURE_UNREACHABLE ||
+        /* Before the first leader, the others may not have been started yet. */
+        bool is_early =
+            story->begins_cold && story->leadership_count && first->at < story->leaderships[0].at;
+        if (is_early || first->won || !first->known || first->failure != FAILURE_UNREACHABLE ||
             is_explained(replay, first))
             continue;
         uint64_t from_ns = story->logs->facts[first->at].low_ns - story->election_ns;

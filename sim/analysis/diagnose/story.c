@@ -508,6 +508,7 @@ static void add_loss(struct story *story, const struct leadership *before,
         (story->end.leading == LEADING_YES ||
          (loss_cause(&loss) == LOST_COUNT && !unlogged && !begins_term(story, before))))
         return;
+    bound_loss(story, &loss);
     story->losses =
         make_room(story->losses, &story->loss_room, story->loss_count + 1, sizeof *story->losses);
     story->losses[story->loss_count++] = loss;

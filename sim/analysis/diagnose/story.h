@@ -73,7 +73,10 @@ struct candidacy {
 struct loss {
     const struct leadership *before, *after; /* NULL: the logs begin, or end, without a leader */
     size_t first;                            /* the first candidacy in it, or SIZE_MAX */
-    uint64_t low_ns, high_ns;                /* when the leader was lost */
+    uint64_t low_ns, high_ns;                /* when the leader was lost, most likely */
+    uint64_t earliest_ns, latest_ns;         /* and what the logs allow */
+    uint64_t least_ns, most_ns;              /* without a leader, if there is a next one */
+    bool is_dated;                           /* by a line about the cause, and not by timeouts */
     uint32_t possible;           /* a bit for each enum lost_cause that the logs allow */
     bool sure;                   /* exactly one is, and a line says so */
     bool unseen;                 /* no log at hand was written then */
@@ -128,5 +131,7 @@ enum lost_cause loss_cause(const struct loss *loss);
 
 /* Finds out why the leader was lost: sets `possible`, `sure` and the evidence. */
 void find_loss_cause(const struct story *story, struct loss *loss);
+/* Sets what the logs allow of its times, once the cause is known. */
+void bound_loss(const struct story *story, struct loss *loss);
 
 #endif

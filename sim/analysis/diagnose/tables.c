@@ -82,6 +82,11 @@ static void election_row(struct doc *doc, const struct story *story, size_t numb
                                         [PHASE_VOTE] = ms_between(vote, elected)},
                              .total = ms_between(lost, elected),
                              .cause = text_of(&cause)};
+    if (is_vague(story, loss)) {
+        row.phases[PHASE_DETECT] = (struct short_text){""};
+        snprintf(row.total.text, sizeof row.total.text, "<%" PRIu64,
+                 (loss->most_ns + NS_PER_S - 1) / NS_PER_S * 1000);
+    }
     if (loss->after)
         row.leader = member_name(story->logs, loss->after->leader);
     outages_add(doc, &row);

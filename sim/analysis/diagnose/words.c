@@ -101,6 +101,43 @@ struct instant elected_instant(const struct story *story, const struct loss *los
     return logs->count ? instant_of(&logs->facts[logs->count - 1]) : (struct instant){0, 0};
 }
 
+bool is_vague(const struct story *story, const struct loss *loss)
+{
+    struct instant elected = elected_instant(story, loss);
+    uint64_t ns = elapsed_ns(lost_instant(loss), elected);
+    uint64_t slack_ns = NS_PER_S + (elected.high_ns - elected.low_ns) / 2;
+    return loss->before && loss->after &&
+           (loss->least_ns + slack_ns < ns || ns + slack_ns < loss->most_ns);
+}
+
+struct short_text outage_text(const struct story *story, const struct loss *loss)
+{
+    if (!is_vague(story, loss))
+        return elapsed_text(lost_instant(loss), elected_instant(story, loss));
+    struct short_text text;
+    uint64_t least_s = loss->least_ns / NS_PER_S,
+             most_s = (loss->most_ns + NS_PER_S - 1) / NS_PER_S;
+    struct short_text most = short_duration(most_s * NS_PER_S);
+    if (least_s)
+        snprintf(text.text, sizeof text.text, "%.14s to %.14s",
+                 short_duration(least_s * NS_PER_S).text, most.text);
+    else
+        snprintf(text.text, sizeof text.text, "at most %.14s", most.text);
+    return text;
+}
+
+/* "20:24:07.076", or "between 20:24:01 and 20:24:07" */
+static void add_when_lost(const struct loss *loss, struct text *text)
+{
+    const struct instant from = {loss->earliest_ns - NS_PER_S / 2,
+                                 loss->earliest_ns + NS_PER_S / 2};
+    const struct instant to = {loss->latest_ns, loss->latest_ns + 2 * NS_PER_S - 2};
+    if (loss->latest_ns - loss->earliest_ns > 2 * NS_PER_S)
+        text_add(text, "between %s and %s", clock_text(from).text, clock_text(to).text);
+    else
+        text_add(text, "%s", clock_text(lost_instant(loss)).text);
+}
+
 const struct loss *longest_loss(const struct story *story)
 {
     const struct loss *longest = NULL;
@@ -124,10 +161,12 @@ static void add_name(const struct story *story, uint64_t id, struct text *text)
 static void add_sentence(const struct story *story, const struct loss *loss, enum lost_cause cause,
                          struct text *text)
 {
-    const struct member *leader = logs_member(story->logs, loss->before->leader);
+    bool is_logged = logs_cover(story->logs, loss->before->leader, loss->high_ns, 0);
     const char *sentence = lost_sentence(cause), *at = strchr(sentence, '@');
-    if (cause == LOST_EXIT && !(leader && leader->has_log)) /* a signal would be in its own log */
+    if (cause == LOST_EXIT && !is_logged) /* a signal would be in its own log */
         sentence = "crashed, was killed or was shut down";
+    if (cause == LOST_TRANSFER && !loss->sure)
+        sentence = "transferred its leadership, perhaps because it was shut down";
     if (!at) {
         text_add(text, "%s", sentence);
         return;
@@ -164,7 +203,9 @@ void loss_text(const struct story *story, const struct loss *loss, struct text *
         text_add(text, ", at least to ");
         add_name(story, story->candidacies[loss->first].node, text);
     }
-    text_add(text, " (%s). ", clock_text(lost_instant(loss)).text);
+    text_add(text, " (");
+    add_when_lost(loss, text);
+    text_add(text, "). ");
     if (cause == LOST_COUNT && loss->before->leader)
         text_add(text, "These logs do not show %s. ", stood_still ? "which" : "why");
     if (!loss->after) {
@@ -174,7 +215,7 @@ void loss_text(const struct story *story, const struct loss *loss, struct text *
     add_name(story, loss->after->leader, text);
     text_add(text, " was elected %s%s later.",
              loss->after->leader == loss->before->leader ? "again " : "",
-             elapsed_text(lost_instant(loss), elected_instant(story, loss)).text);
+             outage_text(story, loss).text);
     if (cause == LOST_REJOIN || cause == LOST_STARTER)
         text_add(text, " This election was needless: the leader was healthy.");
 }
@@ -312,7 +353,7 @@ void fetch_text(const struct story *story, const struct loss *loss, struct text 
     const struct logs *logs = story->logs;
     uint64_t kinds = 0, leader = loss->before->leader;
     const struct member *member = logs_member(story->logs, leader);
-    struct instant from = {loss->low_ns - AROUND_S * NS_PER_S, 0};
+    struct instant from = {loss->earliest_ns - AROUND_S * NS_PER_S, 0};
     struct instant to = {elected_instant(story, loss).high_ns + AROUND_S * NS_PER_S, 0};
     if (loss_cause(loss) != LOST_COUNT)
         return;

@@ -43,11 +43,12 @@ static void note_cause(struct map *map, const struct logs *logs, size_t position
     key[1] = 0;
     if (fact->kind == FACT_LEADER)
         note(tie(map, TIE_ELECTED, key, false), facts, position);
-    /* A process that starts has been in its term since before; that log may be missing. */
-    bool starts =
-        position + 1 < logs->count && fact[1].kind == FACT_START && fact[1].source == fact->source;
+    /* A member also becomes a follower in a term that it has long been in, such as when it starts.
+     */
+    bool enters = position > 0 && fact[-1].source == fact->source &&
+                  fact[-1].kind == FACT_HIGHER_TERM && fact[-1].term == fact->term;
     if (fact->kind == FACT_LEADER || fact->kind == FACT_CANDIDATE ||
-        (fact->kind == FACT_FOLLOWER && !starts))
+        (fact->kind == FACT_FOLLOWER && enters))
         note(tie(map, TIE_IN_TERM, key, false), facts, position);
 }
 

@@ -35,8 +35,34 @@ struct writers {
     uint64_t first, last; /* nodes; 0: no fact names one */
     bool several;
     bool has_election;
-    uint64_t place; /* a hash of its label, or else of its file's stem */
+    uint64_t place;                     /* a hash of its label, or else of its file's stem */
+    const struct fact *role, *own_join; /* its latest so far, or NULL */
+    bool has_started;                   /* and not joined since */
 };
+
+/* Of two lines that end in "NAME.REGION ADDRESS" after the same text. */
+static bool names_differ(const struct fact *one, const struct fact *other)
+{
+    size_t size = strcspn(one->text, ".");
+    return strncmp(one->text, other->text, min_u64(size + 1, one->host_at)) != 0;
+}
+
+/* Can the member that wrote the lines so far not have written this one? A leader waits for no
+ * heartbeats, and the first member to join a process's gossip is its own. */
+static bool is_of_another(struct writers *writers, const struct fact *fact)
+{
+    const struct fact *role = writers->role, *joined = writers->own_join;
+    if (is_election(fact) || fact->kind == FACT_FOLLOWS || fact->kind == FACT_FOLLOWER ||
+        fact->kind == FACT_START || fact->kind == FACT_QUORUM_LOST)
+        writers->role = fact;
+    writers->has_started |= fact->kind == FACT_START;
+    if (fact->kind == FACT_JOINED && writers->has_started) {
+        writers->has_started = false;
+        writers->own_join = fact;
+        return joined && names_differ(joined, fact);
+    }
+    return fact->kind == FACT_LEADER_LOST && role && role->kind == FACT_LEADER;
+}
 
 static uint64_t place_of(const struct source *source)
 {
@@ -61,6 +87,8 @@ static struct writers *find_writers(struct logs *logs)
         struct writers *writers = &all[fact->source];
         writers->has_election |= is_election(fact) || fact->kind == FACT_FOLLOWS ||
                                  fact->kind == FACT_FOLLOWER || fact->kind == FACT_START;
+        if (!fact->node && logs->format->hides_votes && is_of_another(writers, fact))
+            logs->sources[fact->source].is_mixed = true;
         if (!fact->node || fact->node == writers->last)
             continue;
         logs->sources[fact->source].is_mixed |=

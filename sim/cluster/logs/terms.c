@@ -65,6 +65,29 @@ static void take_from_next(struct logs *logs, bool all)
     free(next);
 }
 
+/* The term in which a follower next lost that winner as its leader; 0: none did. */
+static uint64_t term_when_lost(const struct logs *logs, const struct fact *won)
+{
+    const struct fact *first = NULL;
+    for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++)
+        if (fact->kind == FACT_LEADER_LOST && fact->old == won->node && fact->at_ns > won->at_ns &&
+            (!first || fact->at_ns < first->at_ns))
+            first = fact;
+    return first ? first->term : 0;
+}
+
+/* A log may begin between a campaign, whose line has the term, and its win. */
+static void take_from_followers(struct logs *logs)
+{
+    bool *begun = allocate(logs->source_count + 1, sizeof *begun);
+    for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
+        if (fact->kind == FACT_LEADER && !fact->term && !begun[fact->source])
+            fact->term = term_when_lost(logs, fact);
+        begun[fact->source] |= is_election(fact);
+    }
+    free(begun);
+}
+
 static void take_from_before(struct logs *logs)
 {
     struct known *all = known_new(logs);
@@ -150,6 +173,7 @@ void logs_find_terms(struct logs *logs)
 {
     resolve_campaigns(logs);
     take_from_next(logs, false);
+    take_from_followers(logs);
     take_from_before(logs);
     take_from_next(logs, true);
     take_from_leaders(logs);

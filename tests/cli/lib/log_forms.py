@@ -242,11 +242,28 @@ def difference(full: Any, said: Any) -> Any:
             or [pair for pair in lengths if abs(pair[0] - pair[1]) > 1000])
 
 
+def miss_s(true: Any, loss: Any) -> float:
+    """By how much the times that are allowed of a loss miss its true begin or length."""
+    wanted, got = ([datetime.datetime.fromisoformat(one[key]).timestamp() for key in ("at_earliest", "at_latest")]
+                   for one in (true, loss))
+    misses = [0, got[0] - wanted[1], wanted[0] - got[1]]
+    if true["next_leader"] and loss["next_leader"]:
+        misses += [(loss["without_leader_least_ms"] - true["without_leader_ms"]) / 1000,
+                   (true["without_leader_ms"] - loss["without_leader_most_ms"]) / 1000]
+    return round(float(max(misses)), 1)
+
+
+def has_other_cause(true: Any, loss: Any) -> bool:
+    """From outside, a shutdown looks like a transfer or a crash; the sentence must then allow it."""
+    return loss["cause"] not in (None, true["cause"]) and not (true["cause"] == "stop" and "shut down" in loss["text"])
+
+
 def contradiction(full: Any, said: Any) -> Any:
-    """A sure cause for a term that has another sure cause in the whole logs."""
-    causes = {loss["term"]: loss["cause"] for loss in full["losses"] if loss["sure"]}
-    return [(loss["term"], causes[loss["term"]], loss["cause"]) for loss in said["losses"]
-            if loss["sure"] and causes.get(loss["term"], loss["cause"]) != loss["cause"]]
+    """Of the losses that are sure in the whole logs: those with another cause, or times over a second off."""
+    known = {loss["term"]: loss for loss in full["losses"] if loss["sure"]}
+    pairs = [(known[loss["term"]], loss) for loss in said["losses"] if loss["term"] in known]
+    return [(true["term"], true["cause"], loss["cause"], loss["sure"], miss_s(true, loss)) for true, loss in pairs
+            if has_other_cause(true, loss) or miss_s(true, loss) > 1]
 
 
 def main() -> None:
@@ -267,8 +284,12 @@ def main() -> None:
             faults.setdefault(f"real logs give the same answer {name}", []).extend(f"{history.name}: {one}" for one in found)
             name = list(LESS)[turn % len(LESS)]
             if turn - number * count < (count + 1) // 2:
-                found = contradiction(full, diagnose(program, folder, LESS[name](logs, random.Random(turn))))
-                faults.setdefault(f"no sure cause becomes another {name}", []).extend(f"{history.name}: {one}" for one in found)
+                said = diagnose(program, folder, LESS[name](logs, random.Random(turn)))
+                # A gap inside a log cannot be noticed, so what is inferred from silence may be wrong.
+                kind = "sure loss" if "tenth" in name else "loss"
+                said["losses"] = [loss for loss in said["losses"] if loss["sure"] or kind == "loss"]
+                faults.setdefault(f"a {kind} keeps its cause and time, or becomes open, {name}", []).extend(
+                    f"{history.name}: {one}" for one in contradiction(full, said))
     for claim, found in faults.items():
         print(("not ok " if found else "ok ") + claim + "".join(f"\n    {one}" for one in found))
 
