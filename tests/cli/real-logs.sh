@@ -25,6 +25,17 @@ for history in "${histories[@]}"; do
     holds "each lost leader of $history is explained, and the leader at the end is told" is_right "$history"
 done
 
+has_three_members() { "$program" diagnose --advice-seeds 1 --format json "$1" | jq -e '.members | length == 3'; }
+holds "a log of Nomad in JSON is the member that joined its gossip first, not a fourth one" \
+    has_three_members "$folder/history/nomad-json-11/n3.log"
+for round in 1 2 3 4 5; do
+    printf "2026-12-17 20:24:0$round.000 I | a1 %s\n" "became pre-candidate at term 2" \
+        "[logterm: 2, index: 9] sent MsgPreVote request to "{b2,c3}" at term 2"
+done | cat <(printf '2026-12-17 20:24:00.000 I | a1 %s\n' "switched to configuration voters=(161 178 195)" \
+    "became candidate at term 2") - >"$folder/asks.log"
+"$program" diagnose "$folder/asks.log" >"$folder/out"
+holds "a voter that is asked in five rounds of pre-votes counts once" said "a quorum is 2 of 3 voters"
+
 # The score must notice a false answer. Here the truth is changed, and the logs stay.
 falsified() # name, the reason that the score gives, file, command of sed
 {

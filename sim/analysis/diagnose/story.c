@@ -535,7 +535,7 @@ static void delay_campaigns(const struct story *story, struct logs *logs, const 
 static uint32_t count_asked(const struct logs *logs)
 {
     const struct fact *last = NULL;
-    uint32_t count = 1;
+    struct map peers = {0};
     for (size_t i = logs->count; i-- > 0 && !last;)
         last = logs->facts[i].kind == FACT_CANDIDATE ? &logs->facts[i] : NULL;
     if (!last)
@@ -548,8 +548,11 @@ static uint32_t count_asked(const struct logs *logs)
          fact = search_next(logs, &asked, fact)) {
         const struct search removal = {
             .kinds = KIND(REMOVED), .peer = fact->peer, .to = logs->count};
-        count += fact->peer && !search_first(logs, &removal);
+        if (fact->peer && !search_first(logs, &removal))
+            map_put(&peers, fact->peer, 0, 0);
     }
+    uint32_t count = (uint32_t)peers.count + 1;
+    map_close(&peers);
     return count;
 }
 

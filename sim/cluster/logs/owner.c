@@ -236,7 +236,28 @@ static uint64_t leader_named(const struct logs *logs, uint64_t writer)
                                               : named->old;
 }
 
-/* hclog's JSON never gives a server's own address, but the other lines may leave only one. */
+/* The member at the address with which the writer first joined its own gossip. */
+static uint64_t first_to_join(const struct logs *logs, uint64_t writer)
+{
+    const struct fact *joined = NULL;
+    bool has_started = false;
+    for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count && !joined; fact++)
+        if (logs->sources[fact->source].node == writer) {
+            has_started |= fact->kind == FACT_START;
+            joined = has_started && fact->kind == FACT_JOINED && fact->host_at ? fact : NULL;
+        }
+    if (!joined || joined->host_at >= strlen(joined->text))
+        return 0;
+    const char *host = joined->text + joined->host_at;
+    size_t size = strcspn(host, " \"");
+    for (size_t i = 0; i < logs->member_count; i++)
+        if (strlen(logs->members[i].address) == size &&
+            strncmp(logs->members[i].address, host, size) == 0)
+            return logs->members[i].id;
+    return 0;
+}
+
+/* Raft's lines in hclog's JSON never give a server's own address, but the other lines may. */
 static void identify_writers(struct logs *logs)
 {
     enum { SOURCES_MAX = 100 };
@@ -250,8 +271,11 @@ static void identify_writers(struct logs *logs)
     for (bool found = true; found;) {
         found = false;
         for (size_t i = 0; i < logs->source_count; i++) {
-            uint64_t writer = logs->sources[i].node, id = 0;
-            if (logs->sources[i].is_nameless && !(id = voter_left(logs, &peers, writer)))
+            if (!logs->sources[i].is_nameless)
+                continue;
+            uint64_t writer = logs->sources[i].node, id = voter_left(logs, &peers, writer);
+            id = id ? id : first_to_join(logs, writer);
+            if (!may_be(logs, &peers, writer, id))
                 id = leader_named(logs, writer);
             if (!may_be(logs, &peers, writer, id))
                 continue;
