@@ -105,7 +105,15 @@
       "tcp: a node lost a connection that it dialed, or its dial failed; not repeated")            \
     X(CONNECTED, "connected", 0, "peer", "channel", "", NONE, "tcp: a node is connected again")    \
     X(PRODUCED, "produced", 0, "", "partition", "produced", NONE,                                  \
-      "a client handed a record to its producer, which sends it as soon as it can")
+      "a client handed a record to its producer, which sends it as soon as it can")                \
+    X(SNAPSHOT_MADE, "snapshot_made", 0, "", "index", "first", NONE,                               \
+      "a node stored a snapshot up to an index, and compacted its log; first: of the log now")     \
+    X(SNAPSHOT_SENT, "snapshot_sent", 0, "to", "index", "bytes", NONE,                             \
+      "a leader began to send a snapshot, because its log lacks entries that a follower needs")    \
+    X(SNAPSHOT_FAILED, "snapshot_failed", 0, "to", "index", "", NONE,                              \
+      "a snapshot was lost on its way to a follower")                                              \
+    X(SNAPSHOT_RESTORED, "snapshot_restored", 0, "", "index", "before", NONE,                      \
+      "a node replaced its state by a leader's snapshot; before: what it had applied")
 
 enum record_kind {
 #define X(id, name, hashed, peer, index, value, detail, help) RECORD_##id,

@@ -72,6 +72,7 @@ bool bind_factor(struct reader *reader, const cJSON *value, uint64_t *member);
 bool bind_positive(struct reader *reader, const cJSON *value, void *member); /* uint32_t */
 bool bind_seed(struct reader *reader, const cJSON *value, void *member);     /* uint64_t */
 bool bind_size(struct reader *reader, const cJSON *value, void *member);     /* uint64_t bytes */
+bool bind_snapshot_size(struct reader *reader, const cJSON *value, void *member);
 bool bind_command_size(struct reader *reader, const cJSON *value, void *member);
 bool bind_bandwidth(struct reader *reader, const cJSON *value, void *member); /* uint64_t bit/s */
 bool bind_distribution(struct reader *reader, const cJSON *value, struct distribution *member);

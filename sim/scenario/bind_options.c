@@ -22,6 +22,45 @@ static bool bind_tick_phase(struct reader *reader, const cJSON *value, uint64_t 
     return refuse_got(reader, value, "\"random\" or a duration, such as \"10ms\"");
 }
 
+#define SNAPSHOT_KEY(key, member, ...)                                                             \
+    {                                                                                              \
+        .name = key, .offset = offsetof(struct snapshot_options, member), __VA_ARGS__              \
+    }
+const struct field snapshot_fields[] = {
+    SNAPSHOT_KEY("every", every, .kind = FIELD_COUNT,
+                 .help = "a node makes a snapshot when it has applied so many entries since its "
+                         "last one; default: 0, never"),
+    SNAPSHOT_KEY("keep", keep, .kind = FIELD_COUNT,
+                 .help = "entries up to the snapshot's index that stay in the log, for slow "
+                         "followers; default: 0"),
+    SNAPSHOT_KEY("size", bytes, .kind = FIELD_SPECIAL, .read = bind_snapshot_size, .schema = "size",
+                 .help =
+                     "of a snapshot on the network, such as \"100MB\"; default: next to nothing"),
+    SNAPSHOT_KEY("make", make_ns, .kind = FIELD_DURATION,
+                 .help = "time to make a snapshot, during which the node works on; default: 0s"),
+    SNAPSHOT_KEY(
+        "restore", restore_ns, .kind = FIELD_DURATION,
+        .help =
+            "time to load a leader's snapshot, during which the node applies nothing; default: 0s"),
+    {0},
+};
+
+/* One change for each key that is given, so that the other keys keep a preset's values. */
+static bool bind_snapshot(struct reader *reader, const cJSON *object, const struct field *field,
+                          struct option_changes *changes)
+{
+    struct snapshot_options given = {0};
+    if (!bind_fields(reader, object, snapshot_fields, &given))
+        return false;
+    for (size_t i = 0; i < SNAPSHOT_KEYS; i++) {
+        struct option_change change = {.field = field, .high = i};
+        memcpy(&change.bits, (char *)&given + snapshot_fields[i].offset, sizeof change.bits);
+        if (json_member(object, snapshot_fields[i].name))
+            changes->items[changes->count++] = change;
+    }
+    return true;
+}
+
 static void add_change(struct option_changes *changes, const struct field *field,
                        const union option_value *value)
 {
@@ -41,6 +80,8 @@ static bool bind_option(struct reader *reader, const cJSON *object, const struct
     const cJSON *value = json_member(object, field->name);
     if (!value)
         return true;
+    if (strcmp(field->name, "snapshot") == 0)
+        return bind_snapshot(reader, value, field, changes);
     bool ok = field->kind == FIELD_SPECIAL ? bind_tick_phase(reader, value, bound.range)
                                            : bind_value(reader, field, value, &bound);
     if (ok)
@@ -85,7 +126,7 @@ bool bind_changes(struct reader *reader, const cJSON *object, const struct field
     if (!cJSON_IsObject(object))
         return refuse_got(reader, object, field_kind_info(FIELD_OPTIONS)->expected);
     if (!changes->items) /* room for the preset's rows and the object's own */
-        changes->items = allocate(2 * option_count(), sizeof *changes->items);
+        changes->items = allocate(2 * (option_count() + SNAPSHOT_KEYS), sizeof *changes->items);
     for (const cJSON *value = object->child; value; value = value->next)
         if (!is_option(value->string) && !field_find(others, value->string))
             return refuse_option(reader, value);

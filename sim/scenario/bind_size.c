@@ -48,6 +48,14 @@ bool bind_size(struct reader *reader, const cJSON *value, void *member)
            refuse_got(reader, value, "a size from 1B to 1GiB, such as \"64KiB\" or \"1.5MB\"");
 }
 
+bool bind_snapshot_size(struct reader *reader, const cJSON *value, void *member)
+{
+    uint64_t bytes = bits_of(value, sizes) / 8;
+    *(uint64_t *)member = bytes;
+    return (bytes > 0 && bytes <= UINT64_C(1) << 37) ||
+           refuse_got(reader, value, "a size from 1B to 128GiB, such as \"100MB\" or \"2GiB\"");
+}
+
 bool bind_command_size(struct reader *reader, const cJSON *value, void *member)
 {
     uint64_t *largest = &reader->scenario->command_bytes_max;

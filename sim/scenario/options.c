@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/base/quantity.h"
 
@@ -235,6 +236,13 @@ static void apply_request_timeout(struct node_options *options, const struct opt
     options->host.request_ns = change->bits;
 }
 
+static void apply_snapshot(struct node_options *options, const struct option_change *change)
+{
+    must(change->high < SNAPSHOT_KEYS);
+    memcpy((char *)&options->host.snapshot + snapshot_fields[change->high].offset, &change->bits,
+           sizeof change->bits);
+}
+
 static const char *const flavors[] = {[RAFT_ETCD] = "etcd",
                                       [RAFT_RAFT_RS] = "raft-rs",
                                       [RAFT_PAPER] = "paper",
@@ -385,6 +393,9 @@ static const struct option options_table[] = {
         "a node fails the command of such a client if it is not applied within this and two "
         "election timeouts; without a leader the command waits for one (etcd); default: no limit, "
         "but without a leader it is refused at once"),
+    ROW_OF(WAY_ANY, apply_snapshot, .name = "snapshot", .kind = FIELD_SPECIAL, .schema = "snapshot",
+           .help = "log compaction: {\"every\": entries, \"keep\": entries, \"size\": bytes, "
+                   "\"make\": time, \"restore\": time}; default: never"),
 #define X(id, key, text) SWITCH(key, apply_##id, text),
     HOST_FAULTS(X)
 #undef X

@@ -34,6 +34,17 @@ const char *host_fault_key(enum host_fault fault);
 enum sync_blocks { SYNC_BLOCKS_WRITES, SYNC_BLOCKS_LOOP, SYNC_BLOCKS_NODE };
 extern const char *const sync_blocks_names[]; /* ends with NULL */
 
+/* When a node compacts its log, and what snapshots cost. */
+struct snapshot_options {
+    uint64_t every; /* applied entries between two snapshots; 0: the log is never compacted */
+    uint64_t keep;  /* entries up to a snapshot's index that stay in the log */
+    uint64_t bytes;
+    uint64_t make_ns, restore_ns;
+};
+enum { SNAPSHOT_KEYS = 5 };
+/* The keys of "snapshot". A change of one has its position here as `high`. */
+extern const struct field snapshot_fields[SNAPSHOT_KEYS + 1];
+
 /* How the program around the core runs it. {0}: nothing is in the core's way. */
 struct host_options {
     uint32_t faults; /* enum host_fault, a bit each */
@@ -52,6 +63,7 @@ struct host_options {
                             after it came; until then one that finds no leader waits. 0: never */
     uint64_t retry_min_ns, retry_max_ns; /* a leader's wait before it contacts a peer again that it
                                             could not reach; doubles each time. 0: none */
+    struct snapshot_options snapshot;
 };
 
 /* All that the options of one node say. {0} with nothing applied has no timers yet. */

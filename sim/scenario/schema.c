@@ -151,6 +151,7 @@ static const struct {
     {"start_state", start_fields, NULL},
     {"network", rule_fields, network_fields},
     {"connections", connection_fields, NULL},
+    {"snapshot", snapshot_fields, NULL},
     {"interface", interface_fields, NULL},
     {"link", link_fields, rule_fields},
     {"disk", disk_fields, NULL},
