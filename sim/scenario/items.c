@@ -120,6 +120,32 @@ bool read_condition(struct reader *reader, const cJSON *value, void *member)
     return bind_fields(reader, value, condition_fields, condition);
 }
 
+bool read_until(struct reader *reader, const cJSON *value, void *member)
+{
+    static const struct field recovered_fields[] = {
+        {.name = "recovered",
+         .kind = FIELD_DURATION,
+         .offset = offsetof(struct scenario, recovered_ns)},
+        {0},
+    };
+    struct scenario *scenario = reader->scenario;
+    const cJSON *recovered = cJSON_IsObject(value) ? json_member(value, "recovered") : NULL;
+    (void)member;
+    if (cJSON_IsObject(value) && !recovered)
+        return read_condition(reader, value, &scenario->until);
+    scenario->until_failover = cJSON_IsString(value) && !strcmp(value->valuestring, "failover");
+    if (!recovered && !scenario->until_failover)
+        return refuse_got(reader, value,
+                          "\"failover\", {\"recovered\": TIME} or {\"record\": KIND}");
+    if (scenario->layout.topic_count)
+        return refuse_value(reader, value,
+                            "a run with topics cannot end early by its Raft leader: partitions "
+                            "may still be without theirs; shorten \"duration\" instead");
+    return !recovered ||
+           (bind_fields(reader, value, recovered_fields, scenario) &&
+            (scenario->recovered_ns || refuse_got(reader, recovered, "more than 0s")));
+}
+
 /* ---- actions ---- */
 
 static bool read_do(struct reader *reader, const cJSON *value, void *member)

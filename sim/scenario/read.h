@@ -34,6 +34,7 @@ bool read_timeline(struct reader *reader, const cJSON *value, void *member);
 bool read_chaos(struct reader *reader, const cJSON *value, void *member);
 bool read_windows(struct reader *reader, const cJSON *value, void *member);
 bool read_sweep(struct reader *reader, const cJSON *value, void *member);
+bool read_until(struct reader *reader, const cJSON *value, void *member);
 /* These read into `member`: a struct condition, struct expectations. */
 bool read_condition(struct reader *reader, const cJSON *value, void *member);
 bool read_expect(struct reader *reader, const cJSON *value, void *member);

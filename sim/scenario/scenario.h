@@ -189,7 +189,9 @@ struct scenario {
     bool any_calls;      /* some client reads, or listens: commands are answered */
     uint32_t item_count; /* timeline first, then chaos */
     struct item *items;
-    struct condition until;
+    struct condition until; /* "until" is one of these three, or absent */
+    bool until_failover;
+    uint64_t recovered_ns;
     uint32_t window_count;
     struct window *windows;
     struct expectations expect, sweep_expect;

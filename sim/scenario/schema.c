@@ -87,6 +87,10 @@ static const struct {
     DEFINE("node", {"$ref": "#/$defs/text"})
     DEFINE("timeline", {"type": "array", "items": {"$ref": "#/$defs/item"}})
     DEFINE("chaos", {"type": "array", "items": {"$ref": "#/$defs/chaos_item"}})
+    DEFINE("until", {"anyOf": [{"$ref": "#/$defs/condition"}, {"const": "failover"},
+                               {"type": "object", "required": ["recovered"],
+                                "additionalProperties": false,
+                                "properties": {"recovered": {"$ref": "#/$defs/duration"}}}]})
     DEFINE("windows", {"type": "object", "additionalProperties": {"$ref": "#/$defs/range"}})
     DEFINE("expect", {"type": "object",
                       "properties": {

@@ -59,6 +59,7 @@ static const struct flag flags[] = {
 /* ---- times that suit the preset ---- */
 
 struct timing {
+    uint64_t heartbeat_ns;
     uint64_t phase_ns;   /* how late in it the crash comes decides how long the election takes: the
                             time between heartbeats, or a timeout that heartbeats do not restart */
     uint64_t slowest_ns; /* the greatest timeout of followers and candidates */
@@ -69,7 +70,8 @@ static struct timing timing_of(const struct raft_options *raft)
     uint64_t unit = timer_unit_ns(raft);
     bool restarts = raft->election_timer == RAFT_TIMER_RESTART;
     bool candidates = raft->candidate_max > raft->election_max;
-    return (struct timing){(restarts ? raft->heartbeat : raft->election_max) * unit,
+    return (struct timing){raft->heartbeat * unit,
+                           (restarts ? raft->heartbeat : raft->election_max) * unit,
                            (candidates ? raft->candidate_max : raft->election_max) * unit};
 }
 
@@ -189,18 +191,26 @@ static void add_disk(struct text *text, const struct new_flags *given)
     text_add(text, "},\n");
 }
 
+/* The run is as short as its question allows. The leader crashes soon after it first works, and
+ * returns once its successor works: the third "serving" record, as the second tells of the loss.
+ * The run goes on for one more timeout, in which the old leader could disturb the new one. Only a
+ * run that does not recover lasts for its duration, which is long enough to judge liveness. */
 static void add_plan(struct text *text, const struct timing *timing)
 {
-    uint64_t crash_ns = whole_seconds(5 * timing->slowest_ns);
-    uint64_t down_ns = whole_seconds(3 * timing->slowest_ns);
+    uint64_t crash_ns = 3 * timing->heartbeat_ns;
     text_add(text, "  \"clients\": [{\"propose\": {\"every\": \"100ms\"}}],\n");
-    text_add(text,
-             "  \"timeline\": [\n"
-             "    {\"at\": {\"uniform\": [\"%s\", \"%s\"]}, \"do\": \"crash\", \"node\": "
-             "\"leader\", \"for\": \"%s\"}\n"
-             "  ],\n",
-             duration_write(crash_ns).text, duration_write(crash_ns + timing->phase_ns).text,
-             duration_write(down_ns).text);
+    text_add(
+        text,
+        "  \"timeline\": [\n"
+        "    {\"when\": {\"record\": \"serving\"}, \"after\": {\"uniform\": [\"%s\", \"%s\"]},\n"
+        "     \"do\": \"crash\", \"node\": \"leader\", \"for\": \"%s\"},\n"
+        "    {\"id\": \"return after the failover\", \"do\": \"heal\",\n"
+        "     \"when\": {\"record\": \"serving\", \"count\": 3}, \"after\": \"%s\"}\n"
+        "  ],\n"
+        "  \"until\": {\"recovered\": \"%s\"},\n",
+        duration_write(crash_ns).text, duration_write(crash_ns + timing->phase_ns).text,
+        duration_write(whole_seconds(3 * timing->slowest_ns)).text,
+        duration_write(timing->heartbeat_ns).text, duration_write(timing->slowest_ns).text);
     text_add(text,
              "  \"expect\": {\n"
              "    \"safety\": \"holds\",\n"
@@ -215,27 +225,43 @@ static void add_plan(struct text *text, const struct timing *timing)
              duration_write(whole_seconds(3 * timing->slowest_ns)).text);
 }
 
-/* The producer begins when the cluster is up. The broker stays away for longer than its session,
- * and crashes at any instant between two of its heartbeats. */
-static void add_kafka_plan(struct text *text, const struct new_flags *given, uint64_t up_ns)
+/* The producer begins when the cluster is up. The broker crashes at any instant between two of its
+ * heartbeats, stays away for longer than its session, and has time to join the ISR again. */
+struct kafka_timing {
+    uint64_t up_ns, crash_ns, failover_ns, down_ns, end_ns;
+};
+
+static struct kafka_timing kafka_timing_of(const struct timing *timing, uint64_t rtt_ns)
 {
     const struct elector_options *kafka = &elector_kraft.options;
-    uint64_t replicas = min_u64(given->brokers, 3), crash_ns = up_ns + 10 * NS_PER_S;
-    uint64_t failover_ns =
-        whole_seconds(kafka->timeout_ns + kafka->heartbeat_ns + 5 * given->rtt_ns);
+    struct kafka_timing at = {.up_ns = whole_seconds(5 * timing->slowest_ns)};
+    at.crash_ns = at.up_ns + kafka->heartbeat_ns;
+    at.failover_ns = whole_seconds(kafka->timeout_ns + kafka->heartbeat_ns + 5 * rtt_ns);
+    at.down_ns = at.failover_ns + NS_PER_S;
+    at.end_ns = at.crash_ns + at.down_ns + whole_seconds(4 * kafka->heartbeat_ns + 10 * rtt_ns);
+    return at;
+}
+
+static void add_kafka_plan(struct text *text, const struct new_flags *given,
+                           const struct kafka_timing *at)
+{
+    const struct elector_options *kafka = &elector_kraft.options;
+    uint64_t replicas = min_u64(given->brokers, 3);
     text_add(text,
              "  \"topics\": [{\"name\": \"orders\", \"partitions\": %" PRIu64 ", "
              "\"replication_factor\": %" PRIu64 ", \"min_insync_replicas\": %" PRIu64 "}],\n"
              "  \"elector\": {\"rules\": \"kraft\"},\n"
              "  \"clients\": [{\"produce\": {\"topic\": \"orders\", \"every\": \"50ms\", "
              "\"acks\": \"all\", \"from\": \"%s\"}}],\n",
-             given->brokers, replicas, replicas - 1, duration_write(up_ns).text);
+             given->brokers, replicas, replicas - 1, duration_write(at->up_ns).text);
     text_add(text,
              "  \"timeline\": [\n"
              "    {\"at\": {\"uniform\": [\"%s\", \"%s\"]}, \"do\": \"crash\", \"node\": "
-             "\"partition-leader:orders/0\", \"for\": \"20s\"}\n"
+             "\"partition-leader:orders/0\", \"for\": \"%s\"}\n"
              "  ],\n",
-             duration_write(crash_ns).text, duration_write(crash_ns + kafka->heartbeat_ns).text);
+             duration_write(at->crash_ns).text,
+             duration_write(at->crash_ns + kafka->heartbeat_ns).text,
+             duration_write(at->down_ns).text);
     text_add(text,
              "  \"expect\": {\n"
              "    \"safety\": \"holds\",\n"
@@ -244,13 +270,13 @@ static void add_kafka_plan(struct text *text, const struct new_flags *given, uin
              "    \"produce.stall_ms\": \"<= %s\",\n"
              "    \"produce.lost\": \"== 0\"\n"
              "  },\n",
-             duration_write(failover_ns + NS_PER_S).text,
-             duration_write(failover_ns + 3 * NS_PER_S).text);
+             duration_write(at->failover_ns + NS_PER_S).text,
+             duration_write(at->failover_ns + 3 * NS_PER_S).text);
     text_add(text,
              "  \"sweep\": {\"seeds\": \"1..200\",\n"
              "            \"expect\": {\"partition[crash].total_ms.p99\": \"<= %s\"}}\n"
              "}\n",
-             duration_write(failover_ns).text);
+             duration_write(at->failover_ns).text);
 }
 
 static void add_raft(struct text *text, const struct new_flags *given)
@@ -267,9 +293,8 @@ static void add_scenario(struct text *text, const struct new_flags *given)
 {
     struct timing timing = timing_of(&given->setup.options.raft);
     text_add(text, "{\n  \"name\": \"%s\",\n", given->name);
-    uint64_t up_ns = whole_seconds(5 * timing.slowest_ns);
-    uint64_t end_ns =
-        given->brokers ? up_ns + 45 * NS_PER_S : whole_seconds(15 * timing.slowest_ns);
+    struct kafka_timing kafka = kafka_timing_of(&timing, given->rtt_ns);
+    uint64_t end_ns = given->brokers ? kafka.end_ns : whole_seconds(15 * timing.slowest_ns);
     text_add(text, "  \"description\": \"%s crashes at a random instant\",\n",
              given->brokers ? "a broker that leads a partition" : "the leader");
     text_add(text, "  \"seed\": 1,\n  \"duration\": \"%s\",\n", duration_write(end_ns).text);
@@ -280,7 +305,7 @@ static void add_scenario(struct text *text, const struct new_flags *given)
     add_network(text, given);
     add_disk(text, given);
     if (given->brokers)
-        add_kafka_plan(text, given, up_ns);
+        add_kafka_plan(text, given, &kafka);
     else
         add_plan(text, &timing);
 }

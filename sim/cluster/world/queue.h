@@ -33,6 +33,7 @@ enum event_kind {
     EVENT_EXIT,      /* node was removed from the cluster; number: incarnation */
     EVENT_HANGS,     /* does a disk write (number: of which sync) or a step still hold the node? */
     EVENT_ROUTE,     /* the timer of route `number` (sim/cluster/world/route.h) */
+    EVENT_UNTIL,     /* has the cluster recovered? (sim/cluster/world/until.h) */
     EVENT_AUTOPILOT, /* the leader looks at the members (sim/cluster/world/autopilot.h) */
 };
 

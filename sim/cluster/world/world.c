@@ -13,6 +13,7 @@
 #include "sim/cluster/world/node.h"
 #include "sim/cluster/world/plan.h"
 #include "sim/cluster/world/transport.h"
+#include "sim/cluster/world/until.h"
 
 #define EVENT_LIMIT UINT64_C(50000000)
 #define TIME_LIMIT_NS (3600 * NS_PER_S)
@@ -142,6 +143,7 @@ void world_begin(struct world *world)
     cluster_subscribe(&world->state, world->when_kinds,
                       (struct subscription){.observe = see_record, .state = world});
     world->state.end_ns = scenario->duration_given ? scenario->duration_ns : world->time_limit_ns;
+    until_begin(world);
     plan_begin(world);
     for (uint32_t id = 1; id <= world->state.node_count; id++)
         if (scenario->nodes[id].start == NODE_STARTS)
@@ -201,6 +203,9 @@ static inline void happen(struct world *world, struct event *event, struct momen
         break;
     case EVENT_EXIT:
         host_exit(world, event);
+        break;
+    case EVENT_UNTIL:
+        until_event(world);
         break;
     case EVENT_AUTOPILOT:
         autopilot_event(world);

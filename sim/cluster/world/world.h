@@ -152,6 +152,10 @@ struct world {
     uint32_t *item_seen;                  /* `when`: records counted so far; the last is `until` */
     uint8_t when_kinds[RECORD_KINDS + 1]; /* record kinds that some `when` waits for */
     bool until_met;
+    struct until {
+        bool served;    /* "failover": a leader has worked; "recovered": one works now */
+        uint64_t at_ns; /* "recovered": the run ends then, unless something happens before */
+    } until;
     struct client *clients;
     uint32_t client_room;
     const struct broker_hooks *broker_hooks;

@@ -1,0 +1,74 @@
+#include "sim/cluster/world/until.h"
+
+static void end_run(struct world *world)
+{
+    world->until_met = world->stream.stopped = true;
+}
+
+/* Has every item of the timeline begun? Those of the action `except` need not have. */
+static bool timeline_has_begun(const struct world *world, const struct action *except)
+{
+    const struct scenario *scenario = world->state.scenario;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct item *item = &scenario->items[i];
+        if (!item->chaos && item->action != except && world->item_turns[i] == 0)
+            return false;
+    }
+    return true;
+}
+
+/* An outage before the timeline's last fault is not the failover that the scenario is about. */
+static void see_failover(void *state, const struct cluster_state *cluster,
+                         const struct record *record)
+{
+    struct world *world = state;
+    (void)cluster;
+    if (!record->node)
+        return;
+    if (world->until.served && timeline_has_begun(world, &action_heal))
+        end_run(world);
+    world->until.served = true;
+}
+
+/* Each action and each change of the working leader starts the wait again. */
+static void see_change(void *state, const struct cluster_state *cluster,
+                       const struct record *record)
+{
+    struct world *world = state;
+    const struct scenario *scenario = cluster->scenario;
+    if (record->kind == RECORD_SERVING)
+        world->until.served = record->node != 0;
+    world->until.at_ns = cluster->now_ns + scenario->recovered_ns;
+    for (uint32_t i = 0; i < scenario->window_count; i++)
+        world->until.at_ns = max_u64(world->until.at_ns, scenario->windows[i].to_ns);
+    if (world->until.served)
+        queue_push(&world->queue, world->until.at_ns, (struct event){.kind = EVENT_UNTIL});
+}
+
+void until_begin(struct world *world)
+{
+    const struct scenario *scenario = world->state.scenario;
+    world->until = (struct until){0};
+    if (scenario->until_failover)
+        cluster_subscribe(&world->state, KINDS(RECORD_SERVING),
+                          (struct subscription){.observe = see_failover, .state = world});
+    /* Without actions there is nothing to recover from, and with chaos no end to them. */
+    bool ends = scenario->recovered_ns > 0 && scenario->item_count > 0;
+    for (uint32_t i = 0; ends && i < scenario->item_count; i++)
+        ends = !scenario->items[i].chaos;
+    if (ends)
+        cluster_subscribe(
+            &world->state,
+            KINDS(RECORD_SERVING, RECORD_ACTION_BEGIN, RECORD_ACTION_END, RECORD_ACTION_SKIPPED),
+            (struct subscription){.observe = see_change, .state = world});
+}
+
+void until_event(struct world *world)
+{
+    bool recovered = world->until.served && world->state.now_ns == world->until.at_ns &&
+                     timeline_has_begun(world, NULL);
+    for (uint32_t i = 0; recovered && i < world->state.deed_count; i++)
+        recovered = !world->state.deeds[i].running;
+    if (recovered)
+        end_run(world);
+}
