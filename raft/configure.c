@@ -10,7 +10,7 @@ static bool is_paper(const struct core *core)
 
 static struct raft_change change_at(const struct core *core, uint64_t index)
 {
-    return raft_change_of(core->log.entries[index - core->log.first].id);
+    return raft_change_of(log_entry(&core->log, index).id);
 }
 
 /* A change that makes no sense there changes nothing: only a disk that

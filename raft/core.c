@@ -140,6 +140,10 @@ static void take_input(struct core *core)
     case RAFT_COMPACT:
         snapshot_compact(core, input->value);
         return;
+    case RAFT_SNAPSHOT_ARRIVED:
+    case RAFT_SNAPSHOT_LOST:
+        snapshot_on_report(core, input->node, input->kind == RAFT_SNAPSHOT_ARRIVED);
+        return;
     case RAFT_CONFIGURE:
         configure_on_change(core, input->value);
         return;
@@ -199,7 +203,7 @@ static void issue_write(struct core *core)
     if (!from)
         return;
     core->output->write.entry_count = (uint32_t)(log->last + 1 - from);
-    core->output->write.entries = log->entries + (from - log->first);
+    core->output->write.entries = log_tail(log, from);
 }
 
 /* raft-rs, and etcd with storage of its own pace, apply only what is durable here. */
@@ -280,10 +284,13 @@ static const struct raft_view *view(const void *self)
 static struct raft_entry entry(const void *self, uint64_t index)
 {
     const struct core *core = self;
-    must(log_knows(&core->log, index));
-    if (index < core->log.first)
-        return (struct raft_entry){.term = core->log.previous_term};
-    return core->log.entries[index - core->log.first];
+    return log_entry(&core->log, index);
+}
+
+static void share(void *self, struct raft_ledger *ledger, uint64_t index)
+{
+    struct core *core = self;
+    log_share(&core->log, ledger, index);
 }
 
 static void shut(void *self)
@@ -304,5 +311,6 @@ const struct raft_backend raft_core = {
     .step = step,
     .view = view,
     .entry = entry,
+    .share = share,
     .close = shut,
 };

@@ -216,6 +216,7 @@ struct raft_members configure_at(const struct core *core, uint64_t index);
 /* snapshot.c */
 bool snapshot_send(struct core *core, struct peer *peer);
 void snapshot_on_message(struct core *core, const struct raft_message *message);
+void snapshot_on_report(struct core *core, uint32_t id, bool arrived);
 void snapshot_compact(struct core *core, uint64_t index);
 
 /* receive.c */

@@ -11,11 +11,11 @@ static struct raft_message *write_append(struct core *core, const struct peer *p
     struct raft_message *append =
         core_send(core, RAFT_MSG_APPEND, peer->id, size + (round ? (uint32_t)sizeof round : 0));
     append->index = peer->next - 1;
-    append->log_term = log_term(&core->log, append->index);
+    append->log_term = append->index ? log_term(&core->log, append->index) : 0;
     append->commit = core->view.commit;
     append->entry_count = (uint32_t)count;
     if (count)
-        memcpy(core_body(core, append), &core->log.entries[peer->next - core->log.first], size);
+        log_copy(&core->log, peer->next, count, core_body(core, append));
     if (round)
         memcpy((unsigned char *)core_body(core, append) + size, &round, sizeof round);
     return append;
@@ -75,32 +75,31 @@ void leader_send_all(struct core *core)
             try_append(core, peer, true);
 }
 
-/* While entries wait for the disk of a leader that writes them first, its heartbeats leave all the
- * same (hashicorp/raft): they build on nothing that the follower may lack. */
+/* A heartbeat that builds on nothing that the follower may lack. It leaves even while entries wait
+ * for the disk of a leader that writes them first (hashicorp/raft). */
 static void append_nothing(struct core *core, struct peer *peer)
 {
     uint64_t next = peer->next;
-    peer->next = peer->match + 1;
+    peer->next = log_knows(&core->log, peer->match) ? peer->match + 1 : 1;
     write_append(core, peer, 0)->wait = core->unmarked;
     peer->next = next;
 }
 
 /* Section 5.2: the paper's heartbeat is an append without entries, behind those on their way; a
- * follower still probed is sent its entries again, for they may be lost. So may a snapshot: who
- * lacks it refuses what comes after it. */
+ * follower still probed is sent its entries again, for they may be lost. A snapshot is too large
+ * for that: it is sent again only when the follower answers. */
 static void append_as_heartbeat(struct core *core, struct peer *peer)
 {
-    if (peer->state == PROGRESS_SNAPSHOT)
-        progress_probe(peer);
-    peer->paused = false;
-    if (is_paused(core, peer))
-        return;
-    if (core->options.leader_writes_first && core->unwritten > core->unmarked &&
-        log_knows(&core->log, peer->match)) {
+    if (peer->state == PROGRESS_SNAPSHOT || !log_knows(&core->log, peer->next - 1)) {
         append_nothing(core, peer);
         return;
     }
-    if (peer->state == PROGRESS_PROBE || !log_knows(&core->log, peer->next - 1))
+    peer->paused = false;
+    if (core->options.leader_writes_first && core->unwritten > core->unmarked) {
+        append_nothing(core, peer);
+        return;
+    }
+    if (peer->state == PROGRESS_PROBE)
         leader_send(core, peer);
     else
         write_append(core, peer, 0);
@@ -252,6 +251,16 @@ static void mark_active(struct core *core, struct peer *peer)
         peer->heard = timer_now(core);
 }
 
+/* The paper's follower has answered a heartbeat from before the leader's log. That shows only that
+ * it is reachable: a snapshot may have arrived since. */
+static void on_answer_before_log(struct core *core, struct peer *peer)
+{
+    if (log_knows(&core->log, peer->next - 1))
+        return;
+    peer->paused = false;
+    leader_send(core, peer);
+}
+
 void leader_on_append_reply(struct core *core, struct peer *peer, const struct raft_message *reply)
 {
     mark_active(core, peer);
@@ -262,6 +271,10 @@ void leader_on_append_reply(struct core *core, struct peer *peer, const struct r
         return;
     }
     peer->denied = false;
+    if (reply->index + 1 < core->log.first && core->options.flavor == RAFT_PAPER) {
+        on_answer_before_log(core, peer);
+        return;
+    }
     leader_acknowledge(core, peer, reply->index);
 }
 

@@ -40,24 +40,24 @@ static void reserve(struct raft_log *log, uint64_t count)
 void log_load(struct raft_log *log, const struct raft_durable *durable)
 {
     must(durable->first >= 1);
-    uint64_t last = durable->first - 1 + durable->count;
+    uint64_t last = durable->first - 1 + durable->count, own = durable->first + durable->shared;
     uint64_t same = least(least(durable->unchanged, log->last), last);
-    if (durable->first != log->first || same < durable->first) {
-        same = durable->first - 1;
-        log->change_count = 0;
+    if (durable->first != log->first || same < durable->first)
+        log_restore(log, durable->first - 1, durable->previous_term);
+    else
+        log_cut(log, same + 1);
+    while (log->last + 1 < own) {
+        struct raft_entry entry = ledger_entry(durable->ledger, log->last + 1);
+        log_append(log, &entry, 1);
+        log_share(log, durable->ledger, log->last);
     }
-    log->first = durable->first;
-    log->last = same;
-    log->previous_term = durable->previous_term;
-    forget_changes(log);
-    uint64_t skipped = same + 1 - durable->first;
-    if (durable->count > skipped)
-        log_append(log, durable->entries + skipped, durable->count - skipped);
+    if (last > log->last)
+        log_append(log, durable->entries + (log->last + 1 - own), last - log->last);
 }
 
 void log_append(struct raft_log *log, const struct raft_entry *entries, uint64_t count)
 {
-    uint64_t length = log->last + 1 - log->first;
+    uint64_t length = log->last + 1 - log->first - log->shared;
     reserve(log, length + count);
     if (count)
         memcpy(log->entries + length, entries, (size_t)count * sizeof *entries);
@@ -67,11 +67,43 @@ void log_append(struct raft_log *log, const struct raft_entry *entries, uint64_t
     log->last += count;
 }
 
+void log_copy(const struct raft_log *log, uint64_t from, uint64_t count, struct raft_entry *to)
+{
+    must(from >= log->first && from + count <= log->last + 1);
+    for (; count > 0 && from < log->first + log->shared; count--)
+        *to++ = ledger_entry(log->ledger, from++);
+    if (count > 0)
+        memcpy(to, log_tail(log, from), (size_t)count * sizeof *to);
+}
+
+/* Moves the entries after `index` to the front. */
+static void drop_copies(struct raft_log *log, uint64_t index)
+{
+    if (index >= log->first + log->shared)
+        memmove(log->entries, log_tail(log, index + 1),
+                (size_t)(log->last - index) * sizeof *log->entries);
+}
+
+void log_share(struct raft_log *log, struct raft_ledger *ledger, uint64_t index)
+{
+    uint64_t next = log->first + log->shared;
+    for (index = least(index, least(log->last, ledger->last)); next <= index; next++) {
+        struct raft_entry own = *log_tail(log, next), other = ledger_entry(ledger, next);
+        if (own.term != other.term || own.id != other.id)
+            break;
+    }
+    drop_copies(log, next - 1);
+    log->shared = next - log->first;
+    log->ledger = ledger;
+}
+
 void log_cut(struct raft_log *log, uint64_t from)
 {
     must(from >= log->first);
-    if (from <= log->last)
-        log->last = from - 1;
+    if (from > log->last)
+        return;
+    log->last = from - 1;
+    log->shared = least(log->shared, from - log->first);
     forget_changes(log);
 }
 
@@ -88,8 +120,8 @@ void log_compact(struct raft_log *log, uint64_t index)
     size_t kept = 0;
     must(index >= log->first && index <= log->last);
     log->previous_term = log_term(log, index);
-    memmove(log->entries, log->entries + (index + 1 - log->first),
-            (size_t)(log->last - index) * sizeof *log->entries);
+    drop_copies(log, index);
+    log->shared -= least(log->shared, index + 1 - log->first);
     log->first = index + 1;
     for (size_t i = 0; i < log->change_count; i++)
         if (log->changes[i] > index)
@@ -102,6 +134,7 @@ void log_restore(struct raft_log *log, uint64_t index, uint64_t term)
     log->first = index + 1;
     log->last = index;
     log->previous_term = term;
+    log->shared = 0;
     log->change_count = 0;
 }
 

@@ -3,16 +3,18 @@
 #ifndef RAFT_LOG_H
 #define RAFT_LOG_H
 
+#include "raft/ledger.h"
 #include "raft/must.h"
 #include "raft/raft.h"
 
-/* entries[0] has index `first`; last = first - 1 when there are none. All 0 but first = 1 is empty.
- */
+/* last = first - 1 when there are no entries. All 0 but first = 1 is empty. */
 struct raft_log {
     uint64_t first, last;
-    uint64_t previous_term; /* term at first - 1 */
-    struct raft_entry *entries;
+    uint64_t previous_term;     /* term at first - 1 */
+    uint64_t shared;            /* so many entries from `first` on are read from the ledger */
+    struct raft_entry *entries; /* the others */
     size_t room;
+    struct raft_ledger *ledger;
     uint64_t *changes; /* indexes of the entries that change the members, ascending */
     size_t change_count, change_room;
 };
@@ -23,10 +25,26 @@ static inline bool log_knows(const struct raft_log *log, uint64_t index)
     return index + 1 >= log->first && index <= log->last;
 }
 
+/* The entries from `index` on, none of which is shared: those that a step has just written. */
+static inline const struct raft_entry *log_tail(const struct raft_log *log, uint64_t index)
+{
+    return log->entries + (index - log->first - log->shared);
+}
+
+/* The entry before the log has its term, and id 0. */
+static inline struct raft_entry log_entry(const struct raft_log *log, uint64_t index)
+{
+    must(index <= log->last);
+    if (index >= log->first + log->shared)
+        return *log_tail(log, index);
+    must(index + 1 >= log->first);
+    return index < log->first ? (struct raft_entry){.term = log->previous_term}
+                              : ledger_entry(log->ledger, index);
+}
+
 static inline uint64_t log_term(const struct raft_log *log, uint64_t index)
 {
-    must(log_knows(log, index));
-    return index >= log->first ? log->entries[index - log->first].term : log->previous_term;
+    return log_entry(log, index).term;
 }
 
 static inline uint64_t log_last_term(const struct raft_log *log)
@@ -43,6 +61,10 @@ static inline bool log_matches(const struct raft_log *log, uint64_t index, uint6
  * in it that are unchanged: a restart costs no more as the log grows. */
 void log_load(struct raft_log *log, const struct raft_durable *durable);
 void log_append(struct raft_log *log, const struct raft_entry *entries, uint64_t count);
+/* Copies `count` entries from the index `from` on. */
+void log_copy(const struct raft_log *log, uint64_t from, uint64_t count, struct raft_entry *to);
+/* Drops its own copies of the entries up to `index`, as far as the ledger has the same. */
+void log_share(struct raft_log *log, struct raft_ledger *ledger, uint64_t index);
 /* Forgets the entries at `from` and above. */
 void log_cut(struct raft_log *log, uint64_t from);
 /* Forgets the entries up to `index`, which is in the log, and remembers its term. */

@@ -202,16 +202,21 @@ struct raft_write {
     const struct raft_snapshot *snapshot; /* replaces the log; a loan as entries are; or NULL */
 };
 
+struct raft_ledger; /* raft/ledger.h */
+
 /* What survives a crash. The simulator owns it. */
 struct raft_durable {
     uint64_t term;
     uint64_t commit;
     uint32_t vote;
-    uint64_t first;         /* index of entries[0], at least 1 */
+    uint64_t first;         /* of the log, at least 1; a snapshot stands for all before */
     uint64_t previous_term; /* term at first - 1 (0 at the log's beginning) */
     uint64_t count;
     const struct raft_entry *entries; /* a loan for the length of open() */
     uint64_t unchanged; /* an instance that is reused ended with the same entries up to here */
+    uint64_t shared;    /* so many of the `count` entries are in the ledger; entries[0] is the next.
+                           Always 0 for a backend without `share` */
+    struct raft_ledger *ledger;
 };
 
 enum raft_flavor { RAFT_ETCD, RAFT_RAFT_RS, RAFT_PAPER };
@@ -312,6 +317,8 @@ struct raft_config {
     X(FORGET_LEADER)                                                                               \
     X(UNREACHABLE)                                                                                 \
     X(CONFIGURE)                                                                                   \
+    X(SNAPSHOT_ARRIVED)                                                                            \
+    X(SNAPSHOT_LOST)                                                                               \
     X(COMPACT)
 
 enum raft_input_kind {
@@ -322,7 +329,7 @@ enum raft_input_kind {
 
 struct raft_input {
     enum raft_input_kind kind;
-    uint32_t node;       /* TRANSFER: the target; UNREACHABLE: the peer */
+    uint32_t node;       /* TRANSFER: the target; UNREACHABLE, SNAPSHOT_*: the peer */
     uint64_t now_ns;     /* the node's own clock; never goes back */
     uint64_t behind_ns;  /* now_ns + behind_ns is the machine's clock, which runs on while the
                             process is paused and misses ticks; modulo 2^64 */
@@ -453,6 +460,9 @@ struct raft_backend {
     const struct raft_view *(*view)(const void *self);
     /* view->first <= index <= view->last; index first - 1 gives the term before the log, id 0. */
     struct raft_entry (*entry)(const void *self, uint64_t index);
+    /* The backend may drop its copies of the entries up to `index`, and read them from the
+     * ledger. Its log stays the same. NULL: it keeps them. */
+    void (*share)(void *self, struct raft_ledger *ledger, uint64_t index);
     /* The node's process has ended, so what it had in memory is lost. View and entries stay as they
      * were until it is opened again. NULL: the backend need not know. */
     void (*crash)(void *self);

@@ -21,6 +21,19 @@ bool snapshot_send(struct core *core, struct peer *peer)
     return true;
 }
 
+/* etcd's MsgSnapStatus. Either way the leader waits for the follower's next answer before it sends
+ * more, so it does not send snapshot after snapshot to a node that is down. */
+void snapshot_on_report(struct core *core, uint32_t id, bool arrived)
+{
+    struct peer *peer = core_peer(core, id);
+    if (core->view.role != RAFT_LEADER || !peer || peer->state != PROGRESS_SNAPSHOT)
+        return;
+    if (!arrived)
+        peer->pending_snapshot = 0;
+    progress_probe(peer);
+    peer->paused = true;
+}
+
 void snapshot_compact(struct core *core, uint64_t index)
 {
     const struct raft_log *log = &core->log;

@@ -125,6 +125,8 @@ static void take_input(struct kraft *kraft, const struct raft_input *input)
         if (kraft->state != KRAFT_LEADER)
             kraft->view.timeout = kraft_min(input->value, UINT64_C(1) << 62);
         break;
+    case RAFT_SNAPSHOT_ARRIVED: /* a follower fetches a snapshot again if it has to */
+    case RAFT_SNAPSHOT_LOST:
     case RAFT_TIMEOUT:   /* every step looks at the timers */
     case RAFT_CONFIGURE: /* a change of voters counts as soon as it is in the log */
     case RAFT_READ:      /* these three: see `lacks` */

@@ -403,6 +403,8 @@ static void call_step(struct hosted *hosted)
     case RAFT_FORGET_LEADER:
     case RAFT_UNREACHABLE:
     case RAFT_CONFIGURE:
+    case RAFT_SNAPSHOT_ARRIVED:
+    case RAFT_SNAPSHOT_LOST:
     case RAFT_COMPACT:
         return;
     }
@@ -757,7 +759,7 @@ static const struct {
 
 struct raft_backend host_backend(const struct raftsim_library *library)
 {
-    uint32_t lacks = 1u << RAFT_SET_TIMEOUT;
+    uint32_t lacks = 1u << RAFT_SET_TIMEOUT | 1u << RAFT_COMPACT;
     for (size_t i = 0; i < countof(abilities); i++)
         if (library->version >= abilities[i].since && !(library->takes >> abilities[i].library & 1))
             lacks |= 1u << abilities[i].backend;

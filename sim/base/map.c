@@ -62,6 +62,21 @@ uint64_t *map_put(struct map *map, uint64_t a, uint64_t b, uint64_t value)
     return &slot->value;
 }
 
+/* The slots after the freed one are put in again, so that no search ends early at the gap. */
+void map_remove(struct map *map, uint64_t a, uint64_t b)
+{
+    if (!map_find(map, a, b))
+        return;
+    size_t mask = map->room - 1, at = (size_t)(seek(map, a, b) - map->slots);
+    map->slots[at].generation = 0;
+    map->count--;
+    for (at = (at + 1) & mask; in_use(map, &map->slots[at]); at = (at + 1) & mask) {
+        struct map_slot slot = map->slots[at];
+        map->slots[at].generation = 0;
+        *seek(map, slot.a, slot.b) = slot;
+    }
+}
+
 void map_close(struct map *map)
 {
     free(map->slots);

@@ -23,6 +23,8 @@ void map_clear(struct map *map);
 uint64_t *map_find(const struct map *map, uint64_t a, uint64_t b);
 /* The value of (a, b), which becomes `value` if there was none; good until the next map_put. */
 uint64_t *map_put(struct map *map, uint64_t a, uint64_t b, uint64_t value);
+/* Forgets (a, b), if the map has it. */
+void map_remove(struct map *map, uint64_t a, uint64_t b);
 void map_close(struct map *map);
 
 #endif

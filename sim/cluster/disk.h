@@ -2,7 +2,7 @@
 #ifndef SIM_CLUSTER_DISK_H
 #define SIM_CLUSTER_DISK_H
 
-#include "raft/raft.h"
+#include "raft/log.h"
 
 struct packet;
 
@@ -11,16 +11,17 @@ struct pending {
     struct raft_write write; /* entries: a copy, in `entries` */
     struct raft_entry *entries;
     size_t entry_room;
-    uint64_t number; /* of the node's writes */
-    bool done;       /* durable; its node, held, has not heard of it yet */
+    struct raft_snapshot *snapshot; /* room for a copy of the write's */
+    uint64_t number;                /* of the node's writes */
+    bool done;                      /* durable; its node, held, has not heard of it yet */
     struct packet *waiting, **waiting_end;
 };
 
 struct disk {
     struct raft_durable durable; /* what a crash leaves; entries in `log` */
-    struct raft_entry *log;
-    size_t log_room;
-    struct pending *queue; /* ring: oldest first, at [head .. head + count) & (room - 1) */
+    struct raft_log log;
+    struct raft_members *members; /* of its snapshot, if the log does not begin at 1 */
+    struct pending *queue;        /* ring: oldest first, at [head .. head + count) & (room - 1) */
     size_t room, head, count;
     struct pending *lied; /* said to be durable, and not: oldest first */
     size_t lied_count, lied_room;

@@ -46,6 +46,7 @@ struct node_state {
     /* KNOWS_LOGS: see node_entry. */
     struct raft_backend backend; /* a copy: those of a scenario end with it */
     void *raft;
+    struct raft_ledger *ledger; /* the cluster's */
     /* What keeps it from working. A real process shows none of this but its pauses. */
     uint32_t holds;        /* reasons to stand still: pauses, and a disk that blocks it */
     bool blocked;          /* its host's loop waits for the disk: no ticks, nothing is sent */
@@ -94,6 +95,7 @@ struct cluster_state {
     const struct node_state **nodes; /* [1 .. node_count]; [0] never runs */
     struct raft_members members;     /* as of the latest committed change; at first the plan's */
     uint64_t members_from;           /* its index; 0: of the plan */
+    struct raft_ledger *ledger; /* applied entries: at least those that some log has given up */
     /* Links: [from * stride + to]. */
     uint32_t stride;
     uint16_t *cuts; /* deeds that lose all on the link; up at 0 */
@@ -132,10 +134,18 @@ static inline bool node_runs(const struct cluster_state *cluster, uint32_t id)
     return cluster->nodes[id]->running && !cluster->nodes[id]->held;
 }
 
-/* The entry at an index of the node's log, as raft_backend.entry has it. */
+/* The entry at an index of the node's log, or of the snapshot before it. Index 0 has term 0. */
 static inline struct raft_entry node_entry(const struct node_state *node, uint64_t index)
 {
+    if (index < node->view->first && index > 0)
+        return ledger_entry(node->ledger, index);
     return node->backend.entry(node->raft, index);
+}
+
+/* What the node's snapshots take on the network. A user's library gives the size of its own. */
+static inline uint64_t snapshot_bytes(const struct node_state *node)
+{
+    return node->backend.lacks >> RAFT_COMPACT & 1 ? 0 : node->host.snapshot.bytes;
 }
 
 static inline bool host_has(const struct node_state *node, enum host_fault fault)

@@ -95,7 +95,8 @@ bool check_settings(const struct reader *reader, const cJSON *options, uint32_t 
     } settings[] = {{"pre_vote", ABILITY_PRE_VOTE},
                     {"check_quorum", ABILITY_CHECK_QUORUM},
                     {"stop_leaves", RAFT_CONFIGURE},
-                    {"remove_dead_after", RAFT_CONFIGURE}};
+                    {"remove_dead_after", RAFT_CONFIGURE},
+                    {"snapshot", RAFT_COMPACT}};
     const struct raft_backend *backend = &reader->scenario->nodes[id].backend;
     for (size_t i = 0; i < countof(settings); i++) {
         const cJSON *value = json_member(options, settings[i].name);

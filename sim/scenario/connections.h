@@ -29,6 +29,7 @@ struct channel_rule {
     uint32_t calls;  /* at one time; 0: no limit */
     uint32_t queue;  /* messages that may wait; 0: QUEUE_DEFAULT */
     uint64_t dial_ns, timeout_ns, keepalive_ns;
+    uint64_t timeout_bytes; /* a call with a snapshot has `timeout_ns` for each so many; 0: once */
     uint64_t retry_min_ns, retry_max_ns; /* wait after a failure; doubles with each further one */
     uint64_t beat_ns; /* the leader sends a heartbeat here 1 to 2 times this after the last ended */
     /* Shares of the least election timeout, added to the times above when a scenario is read. */

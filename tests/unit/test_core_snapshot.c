@@ -26,8 +26,7 @@ START_TEST(who_lacks_what_the_leader_has_forgotten_is_sent_a_snapshot)
 }
 END_TEST
 
-/* A heartbeat of the paper is an append: it tells the follower that there is a leader, and the
- * leader that the snapshot has not come. */
+/* A heartbeat of the paper is an append: its answer shows that the follower is reachable again. */
 START_TEST(in_the_paper_a_snapshot_that_was_lost_is_sent_again)
 {
     struct cluster *c = cluster_of(3, paper_options());
@@ -48,9 +47,12 @@ START_TEST(in_the_paper_a_snapshot_that_was_lost_is_sent_again)
             &(struct raft_entry){0}); /* a hint: at 0 the logs may agree */
     ck_assert_uint_eq(flying(c, RAFT_MSG_SNAPSHOT), 1);
     lose_all(c);
+    tell(c, 1, (struct raft_input){.kind = RAFT_SNAPSHOT_LOST, .node = 3});
+    propose(c, 1, 6);
+    ck_assert_uint_eq(flying(c, RAFT_MSG_SNAPSHOT), 0);
     heal(c);
     pass(c, 140 * MS);
-    ck_assert_uint_eq(c->node[3].view->last, 6);
+    ck_assert_uint_eq(c->node[3].view->last, 7);
     ck_assert_uint_eq(leader_of(c), 1);
     ck_assert_uint_eq(c->node[1].view->term, 1);
     cluster_free(c);

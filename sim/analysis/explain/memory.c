@@ -43,8 +43,8 @@ static uint64_t missing_entry(const struct cluster_state *cluster, uint32_t lead
 {
     const struct chains *chains = chains_of(cluster);
     uint64_t index = chains->committed_last;
-    while (index > 0 && (chains->committed[index].by_term >= cluster->nodes[leader]->term ||
-                         chain_at(cluster, leader, index) == chains->committed[index].chain))
+    while (index > 0 && (committed_at(cluster, index).by_term >= cluster->nodes[leader]->term ||
+                         chain_at(cluster, leader, index) == committed_at(cluster, index).chain))
         index--;
     return index;
 }

@@ -38,6 +38,8 @@ uint64_t message_bytes(const struct world *world, const struct raft_message *lab
 {
     const struct bandwidth *bandwidth = &world->bandwidth;
     uint64_t bytes = label->bytes;
+    if (label->kind == RAFT_MSG_SNAPSHOT)
+        return bytes + snapshot_bytes(&world->nodes[label->from].state);
     if (!(RAFT_MSGS_OF_LEADER >> label->kind & 1) || bandwidth->command_count == 0)
         return bytes;
     const struct node *node = &world->nodes[label->from];

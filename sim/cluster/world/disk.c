@@ -12,16 +12,32 @@
 /* Draws of a crash are apart from those of writes, which count up from 0. */
 #define CRASH_DRAWS (UINT64_C(1) << 40)
 
+/* Brings `durable` up to date after a change of the log. */
+static void describe_log(struct disk *disk)
+{
+    const struct raft_log *log = &disk->log;
+    disk->durable.first = log->first;
+    disk->durable.previous_term = log->previous_term;
+    disk->durable.count = log->last + 1 - log->first;
+    disk->durable.shared = log->shared;
+    disk->durable.entries = log->entries;
+}
+
 static void put_entries(struct disk *disk, uint64_t from, const struct raft_entry *entries,
                         size_t count)
 {
-    must(from >= disk->durable.first && from <= disk->durable.first + disk->durable.count);
-    size_t keep = (size_t)(from - disk->durable.first);
-    disk->log = make_room(disk->log, &disk->log_room, keep + count, sizeof *disk->log);
-    if (count > 0)
-        memcpy(disk->log + keep, entries, count * sizeof *entries);
-    disk->durable.count = keep + count;
-    disk->durable.entries = disk->log;
+    must(from <= disk->log.last + 1);
+    if (from <= disk->log.last)
+        log_cut(&disk->log, from);
+    log_append(&disk->log, entries, count);
+    describe_log(disk);
+}
+
+static void put_members(struct disk *disk, const struct raft_members *members)
+{
+    if (!disk->members)
+        disk->members = allocate(1, sizeof *disk->members);
+    *disk->members = *members;
 }
 
 static void make_durable(struct disk *disk, const struct raft_write *write)
@@ -29,6 +45,10 @@ static void make_durable(struct disk *disk, const struct raft_write *write)
     disk->durable.term = write->term;
     disk->durable.vote = write->vote;
     disk->durable.commit = write->commit;
+    if (write->snapshot) {
+        put_members(disk, &write->snapshot->members);
+        log_restore(&disk->log, write->snapshot->index, write->snapshot->term);
+    }
     if (write->from != 0)
         put_entries(disk, write->from, write->entries, write->entry_count);
 }
@@ -41,17 +61,24 @@ static void lose(struct disk *disk, const struct raft_write *write)
         disk->durable.unchanged = write->from - 1;
 }
 
+void disk_wipe(struct disk *disk)
+{
+    log_restore(&disk->log, 0, 0);
+    disk->durable = (struct raft_durable){.first = 1};
+}
+
 void disk_open(struct world *world, struct node *node)
 {
     const struct node_plan *plan = &world->state.scenario->nodes[node->state.id];
     struct disk *disk = &node->state.disk, kept = *disk;
     *disk = (struct disk){.log = kept.log,
-                          .log_room = kept.log_room,
+                          .members = kept.members,
                           .queue = kept.queue,
                           .room = kept.room,
                           .lied = kept.lied,
                           .lied_room = kept.lied_room};
-    disk->durable = (struct raft_durable){.first = 1, .term = plan->first_term};
+    disk_wipe(disk);
+    disk->durable.term = plan->first_term;
     for (uint32_t i = 0; i < plan->first_count; i++) {
         /* Id 0 is what a new leader appends of its own: the entry is the same wherever it stands
          * with the same term and index, also where a term of the plan's elects a leader again. */
@@ -62,8 +89,10 @@ void disk_open(struct world *world, struct node *node)
 
 static void free_pending(struct pending *items, size_t count)
 {
-    for (size_t i = 0; i < count; i++)
+    for (size_t i = 0; i < count; i++) {
         free(items[i].entries);
+        free(items[i].snapshot);
+    }
     free(items);
 }
 
@@ -71,7 +100,8 @@ void disk_free(struct disk *disk)
 {
     free_pending(disk->queue, disk->room);
     free_pending(disk->lied, disk->lied_room);
-    free(disk->log);
+    log_close(&disk->log);
+    free(disk->members);
 }
 
 static struct pending *at(const struct disk *disk, size_t position)
@@ -101,6 +131,12 @@ static void keep_write(struct pending *pending, const struct raft_write *write, 
         memcpy(pending->entries, write->entries, write->entry_count * sizeof *write->entries);
     pending->write = *write;
     pending->write.entries = pending->entries;
+    if (write->snapshot) {
+        if (!pending->snapshot)
+            pending->snapshot = allocate(1, sizeof *pending->snapshot);
+        *pending->snapshot = *write->snapshot;
+        pending->write.snapshot = pending->snapshot;
+    }
     pending->number = number;
     pending->done = false;
     pending->waiting = NULL;
@@ -425,6 +461,50 @@ void disk_crash(struct world *world, struct node *node)
     disk->overdue = disk->lose = disk->tear = false;
     say_hung(world, node, false);
     hold_node(world, node);
+}
+
+/* ---- snapshots ---- */
+
+const struct raft_members *disk_members(const struct world *world, const struct disk *disk)
+{
+    return disk->log.first > 1 ? disk->members : &world->state.scenario->members;
+}
+
+static bool rewrites(const struct raft_write *write, uint64_t index)
+{
+    return write->from != 0 && write->from <= index;
+}
+
+/* Is the entry durable, with no write on its way that changes the log up to there? */
+static bool is_settled(const struct disk *disk, uint64_t index, uint64_t term)
+{
+    for (size_t i = 0; i < disk->count; i++)
+        if (!at(disk, i)->done && rewrites(&at(disk, i)->write, index))
+            return false;
+    return disk->lied_count == 0 && log_matches(&disk->log, index, term);
+}
+
+bool disk_compact(struct world *world, struct node *node, uint64_t index, uint64_t term)
+{
+    struct disk *disk = &node->state.disk;
+    struct raft_log *log = &disk->log;
+    if (disk->stalls > 0 || disk->full > 0 || !is_settled(disk, index, term))
+        return false;
+    put_members(disk, disk_members(world, disk));
+    for (size_t i = 0; i < log->change_count && log->changes[i] <= index; i++) {
+        struct raft_change change = raft_change_of(log_entry(log, log->changes[i]).id);
+        members_change(disk->members, &change, &(struct raft_set){{0}});
+    }
+    log_compact(log, index);
+    describe_log(disk);
+    return true;
+}
+
+void disk_share(struct disk *disk, struct raft_ledger *ledger, uint64_t index)
+{
+    log_share(&disk->log, ledger, index);
+    disk->durable.ledger = ledger;
+    describe_log(disk);
 }
 
 /* ---- the disk of a real process ---- */

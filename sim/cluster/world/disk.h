@@ -7,6 +7,8 @@
 /* Prepares what the plan says is on the disk at the start. */
 void disk_open(struct world *world, struct node *node);
 void disk_free(struct disk *disk);
+/* Erases all that is durable. */
+void disk_wipe(struct disk *disk);
 
 /* A write failed: the node stops, until there is room again. */
 void disk_fail(struct world *world, struct node *node);
@@ -29,6 +31,14 @@ void disk_hangs(struct world *world, const struct event *event);
 
 /* The node crashes: what is not durable is lost, or torn, as the disk's state says. */
 void disk_crash(struct world *world, struct node *node);
+
+/* The members as of the entry before the disk's log. */
+const struct raft_members *disk_members(const struct world *world, const struct disk *disk);
+/* Stores a snapshot in place of the log up to an entry. False: the disk takes no writes now, or
+ * that entry is not durable yet. */
+bool disk_compact(struct world *world, struct node *node, uint64_t index, uint64_t term);
+/* See log_share. */
+void disk_share(struct disk *disk, struct raft_ledger *ledger, uint64_t index);
 
 /* The disk of a real process follows its reports: it asked for a write; all writes up to a ticket
  * are durable; its file held this when it started. */

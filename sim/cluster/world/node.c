@@ -7,6 +7,7 @@
 #include "sim/cluster/world/host.h"
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/plan.h"
+#include "sim/cluster/world/snapshot.h"
 
 static enum record_kind role_record(enum raft_role role)
 {
@@ -79,7 +80,8 @@ static void agree(struct world *world, struct node *node)
     node->member = members_have(view->members, node->state.id);
     if (was_member && !node->member)
         host_removed(world, node);
-    if (view->configured <= world->state.members_from)
+    /* The members of a snapshot were agreed on before it was made. */
+    if (view->configured <= world->state.members_from || view->configured < view->first)
         return;
     world->state.members = *view->members;
     world->state.members_from = view->configured;
@@ -250,6 +252,8 @@ struct follow {
 static void issue_write(struct world *world, struct node *node, struct follow *follow)
 {
     follow->write = world->output.write;
+    if (follow->write.snapshot)
+        snapshots_receive(world, node, &follow->write);
     follow->instant = disk_write(world, node, &follow->write);
     follow->more |= follow->instant;
 }
@@ -340,6 +344,14 @@ static inline void step_once(struct world *world, struct node *node, struct raft
     }
 }
 
+void node_apply(struct world *world, struct node *node, uint64_t before, bool discards)
+{
+    if (world->state.brokers)
+        world->broker_hooks->apply(world, node, before, node->state.applied, discards);
+    if (world->state.calls)
+        call_apply(world, node, discards ? node->state.applied : before, node->state.applied);
+}
+
 static void apply(struct world *world, struct node *node, const struct follow *follow)
 {
     uint64_t before = node->state.applied;
@@ -350,11 +362,18 @@ static void apply(struct world *world, struct node *node, const struct follow *f
                                .term = node->state.term,
                                .index = node->state.applied,
                                .value = before});
-    if (world->state.brokers)
-        world->broker_hooks->apply(world, node, before, node->state.applied, follow->discards);
-    if (world->state.calls)
-        call_apply(world, node, follow->discards ? node->state.applied : before,
-                   node->state.applied);
+    if (node->state.applied >= node->snapshots.due)
+        snapshots_applied(world, node);
+    node_apply(world, node, before, follow->discards);
+}
+
+/* What is committed while a snapshot is restored waits, and is applied with it. */
+static void await_restore(struct world *world, struct node *node, struct follow *follow)
+{
+    node->apply_later =
+        max_u64(node->apply_later, max_u64(follow->apply_to, node->snapshots.index));
+    follow->apply_to = snapshots_restore(world, node) ? node->apply_later : 0;
+    follow->discards = false;
 }
 
 static void send_waiting(struct world *world, struct node *node, struct pending *pending)
@@ -372,13 +391,16 @@ static void send_waiting(struct world *world, struct node *node, struct pending 
     }
 }
 
-/* The next input at this instant: entries to apply come first, then writes to hear of. */
+/* The next input at this instant: entries to apply come first, then writes to hear of, then a
+ * snapshot to compact the log by. */
 static bool next_input(struct world *world, struct node *node, struct follow *follow,
                        struct raft_input *input)
 {
     struct pending *pending;
     if (!node->state.running)
         return false;
+    if (node->snapshots.restoring)
+        await_restore(world, node, follow);
     if (follow->apply_to > node->state.applied) {
         apply(world, node, follow);
         *input = (struct raft_input){.kind = RAFT_APPLIED, .value = follow->apply_to};
@@ -393,7 +415,7 @@ static bool next_input(struct world *world, struct node *node, struct follow *fo
         follow->told = pending->write;
         disk_told(&node->state.disk);
     } else {
-        return false;
+        return node->snapshots.making && snapshots_store(world, node, input);
     }
     *input = (struct raft_input){.kind = RAFT_PERSISTED, .write = &follow->told};
     return true;

@@ -29,7 +29,10 @@ void node_timer(struct world *world, struct event *event, struct moment moment);
 /* A tick that fell while its host's loop was blocked happens now. */
 void node_catch_up(struct world *world, struct node *node);
 
-/* Writes have become durable: the node, unless it is held, hears of them. */
+/* The node's state machines take the entries after `before` that it has applied. */
+void node_apply(struct world *world, struct node *node, uint64_t before, bool discards);
+
+/* Writes have become durable, or a snapshot ready: the node, unless it is held, goes on. */
 void node_persisted(struct world *world, struct node *node);
 
 /* ---- sim/cluster/world/process.c ---- */

@@ -7,6 +7,7 @@
 #include "sim/cluster/world/host.h"
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/node.h"
+#include "sim/cluster/world/snapshot.h"
 #include "sim/cluster/world/transport.h"
 
 void node_choose_backend(struct node *node, const struct raft_backend *backend)
@@ -26,6 +27,7 @@ void node_open(struct world *world, uint32_t id)
     *node = (struct node){.state = {.id = id,
                                     .backend = kept.state.backend,
                                     .raft = kept.state.raft,
+                                    .ledger = &world->ledger,
                                     .disk = kept.state.disk,
                                     .options = plan->options,
                                     .host = plan->host},
@@ -72,19 +74,20 @@ static void start(struct world *world, struct node *node)
                                                        : START_FIRST;
     node->state.disk.wiped = false;
     node->tick_phase_ns = node_tick_phase(world, node);
-    node->state.raft = node->state.backend.open(
-        node->state.raft,
-        &(struct raft_config){
-            .id = node->state.id,
-            .nodes = world->state.node_count,
-            .context = node->state.backend.context,
-            .tick_phase_ns = node->tick_phase_ns,
-            .options = node->state.options,
-            .removed_at = node->seat.left_at,
-            .members =
-                host_has(&node->state, HOST_NO_VOTERS) ? &nobody : &world->state.scenario->members,
-        },
-        &node->state.disk.durable);
+    node->state.raft =
+        node->state.backend.open(node->state.raft,
+                                 &(struct raft_config){
+                                     .id = node->state.id,
+                                     .nodes = world->state.node_count,
+                                     .context = node->state.backend.context,
+                                     .tick_phase_ns = node->tick_phase_ns,
+                                     .options = node->state.options,
+                                     .removed_at = node->seat.left_at,
+                                     .members = host_has(&node->state, HOST_NO_VOTERS)
+                                                    ? &nobody
+                                                    : disk_members(world, &node->state.disk),
+                                 },
+                                 &node->state.disk.durable);
     node->state.view = node->state.backend.view(node->state.raft);
     node->state.disk.durable.unchanged = UINT64_MAX;
     node->state.running = true;
@@ -98,6 +101,7 @@ static void start(struct world *world, struct node *node)
     else if (node->state.host.retry_max_ns)
         net_keep_retries(world);
     see(node);
+    snapshots_start(node);
     world_emit(world, (struct record){.kind = RECORD_STARTED,
                                       .node = node->state.id,
                                       .term = node->state.term,
@@ -108,6 +112,8 @@ static void start(struct world *world, struct node *node)
         world->broker_hooks->start(world, node);
     if (world->state.calls)
         call_start(world, node);
+    if (node->state.applied > 0) /* from its snapshot */
+        node_apply(world, node, 0, false);
     if (!node->awaits_start)
         node_step(world, node, &(struct raft_input){.kind = RAFT_START});
     host_started(world, node);
@@ -284,7 +290,7 @@ void node_wipe(struct world *world, uint32_t id)
 {
     struct disk *disk = &world->nodes[id].state.disk;
     must(!world->nodes[id].state.running);
-    disk->durable = (struct raft_durable){.first = 1};
+    disk_wipe(disk);
     disk->wiped = world->nodes[id].state.incarnation > 0;
     if (world->state.brokers)
         world->broker_hooks->wipe(world, id);

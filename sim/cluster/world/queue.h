@@ -35,6 +35,7 @@ enum event_kind {
     EVENT_ROUTE,     /* the timer of route `number` (sim/cluster/world/route.h) */
     EVENT_UNTIL,     /* has the cluster recovered? (sim/cluster/world/until.h) */
     EVENT_AUTOPILOT, /* the leader looks at the members (sim/cluster/world/autopilot.h) */
+    EVENT_SNAPSHOT,  /* the node may have finished making or restoring a snapshot */
 };
 
 struct event {

@@ -24,6 +24,7 @@ struct socket {
     bool owes_answer;    /* the receiver has handled it; */
     uint64_t answer_end; /* it ends when the sender has read up to here; 0: not answered */
     uint64_t since_ns;   /* its timeout counts from here, at the earliest */
+    uint64_t extra_ns;   /* the call has so much longer, because it carries a snapshot */
 };
 
 struct channel {
@@ -180,6 +181,11 @@ static void write_message(struct world *world, struct socket *socket, enum end_n
     } else {
         if (rule->mode == CHANNEL_PLAIN && socket->opened && !holds_messages(socket))
             socket->since_ns = world->state.now_ns;
+        if (message->label.kind == RAFT_MSG_SNAPSHOT && rule->timeout_bytes &&
+            message->bytes > rule->timeout_bytes)
+            socket->extra_ns =
+                min_u64(message->bytes / rule->timeout_bytes - 1, NS_MAX / 2 / rule->timeout_ns) *
+                rule->timeout_ns;
         connection_write(&socket->connection, name, message);
     }
 }
@@ -249,7 +255,7 @@ static uint64_t expires_ns(const struct world *world, const struct awake *awake,
     if (rule->mode == CHANNEL_STREAM)
         return read_ns + timeout_ns;
     if (rule->mode == CHANNEL_CALLS)
-        return socket->calling ? socket->since_ns + timeout_ns : NS_MAX;
+        return socket->calling ? socket->since_ns + timeout_ns + socket->extra_ns : NS_MAX;
     return holds_messages(socket) ? max_u64(read_ns, ends[SENDER].read_ns) + timeout_ns : NS_MAX;
 }
 
@@ -389,7 +395,7 @@ static void begin_call(const struct world *world, struct awake *awake, struct so
     socket->calling = true;
     socket->followed = false;
     socket->term = awake->channels[channel].term;
-    socket->answer_end = 0;
+    socket->answer_end = socket->extra_ns = 0;
     socket->since_ns = world->state.now_ns;
 }
 

@@ -116,6 +116,9 @@ void world_open(struct world *world, const struct scenario *scenario, uint64_t s
     world->state.members = scenario->members;
     world->state.members_from = 0;
     world->autopilot = (struct autopilot){0};
+    world->state.ledger = &world->ledger;
+    world->any_snapshots = false;
+    ledger_clear(&world->ledger);
     stream_open(&world->stream);
     net_open(world);
     plan_open(world);
@@ -210,6 +213,10 @@ static inline void happen(struct world *world, struct event *event, struct momen
     case EVENT_AUTOPILOT:
         autopilot_event(world);
         break;
+    case EVENT_SNAPSHOT:
+        if (!world->nodes[event->node].state.blocked)
+            node_persisted(world, &world->nodes[event->node]);
+        break;
     case EVENT_HANGS:
         if (event->number)
             disk_hangs(world, event);
@@ -294,6 +301,7 @@ void world_free(struct world *world)
     calls_free(world);
     plan_free(world);
     net_free(world);
+    ledger_close(&world->ledger);
     raft_output_close(&world->output);
     queue_close(&world->queue);
     free(world->clients);

@@ -57,6 +57,16 @@ struct autopilot {
     uint64_t retry_ns;     /* when it proposes again, if no change is committed by then */
 };
 
+/* See sim/cluster/world/snapshot.h. */
+struct snapshots {
+    uint64_t due;       /* snapshots_applied has work once the node has applied this index */
+    uint64_t share_at;  /* the index at which it next hands entries over to the ledger */
+    uint64_t index;     /* of its latest snapshot, which may be under way; 0: none */
+    uint64_t restoring; /* ticket of the write of a leader's snapshot that is not restored yet */
+    bool making;
+    uint64_t ready_ns; /* when making or restoring has taken its time */
+};
+
 struct node {
     struct node_state state;
     /* As last seen, so that a change becomes a record. */
@@ -94,6 +104,7 @@ struct node {
     size_t inbox_first, inbox_count, inbox_room;
     uint64_t releases; /* the last of them goes through the inbox */
     struct seat seat;
+    struct snapshots snapshots;
 };
 
 struct client {
@@ -162,6 +173,8 @@ struct world {
     const struct processes *processes; /* NULL: the nodes are simulated */
     struct stream stream;
     struct autopilot autopilot;
+    struct raft_ledger ledger;
+    bool any_snapshots; /* some node has stored one */
 };
 
 /* ---- life of a run ---- */

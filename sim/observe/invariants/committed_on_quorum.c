@@ -10,8 +10,9 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         return;
     const struct raft_members *members = health_members(cluster, record->node);
     struct raft_set holders = {{0}};
+    uint64_t term = committed_at(cluster, record->index).term;
     for (uint32_t id = 1; id <= cluster->node_count; id++)
-        if (disk_holds(cluster, id, record->index, chains->committed[record->index].term))
+        if (disk_holds(cluster, id, record->index, term))
             raft_set_add(&holders, id);
     if (members_quorum(members, &holders))
         return;

@@ -3,14 +3,14 @@
 
 static void judge(const struct cluster_state *cluster, uint32_t leader, uint64_t index)
 {
-    const struct committed *entry = &chains_of(cluster)->committed[index];
-    if (index == 0 || chain_at(cluster, leader, index) == entry->chain)
+    struct committed entry = committed_at(cluster, index);
+    if (chain_at(cluster, leader, index) == entry.chain)
         return;
-    cluster_break(cluster, invariant_leader_completeness.name, leader, entry->by,
+    cluster_break(cluster, invariant_leader_completeness.name, leader, entry.by,
                   "%s leads term %llu without entry %llu of term %llu, committed in term %llu",
                   node_name(cluster, leader), (unsigned long long)cluster->nodes[leader]->term,
-                  (unsigned long long)index, (unsigned long long)entry->term,
-                  (unsigned long long)entry->by_term);
+                  (unsigned long long)index, (unsigned long long)entry.term,
+                  (unsigned long long)entry.by_term);
 }
 
 /* The last entry committed in a term older than the leader's; its chain vouches for all before. */
@@ -18,7 +18,7 @@ static void on_election(const struct cluster_state *cluster, const struct record
 {
     const struct chains *chains = chains_of(cluster);
     uint64_t index = chains->committed_last;
-    while (index > 0 && chains->committed[index].by_term >= record->term)
+    while (index > 0 && committed_at(cluster, index).by_term >= record->term)
         index--;
     if (index > 0)
         judge(cluster, record->node, index);

@@ -3,19 +3,29 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "raft/chance.h"
-
 enum { FORGOTTEN = 0 }; /* no chain: of an entry that never was, as far as anybody knows */
-
-static uint64_t link_entry(uint64_t chain, const struct raft_entry *entry)
-{
-    return chance_mix(chance_mix(chain ^ entry->term) + entry->id + 1);
-}
 
 uint64_t chain_at(const struct cluster_state *cluster, uint32_t node, uint64_t index)
 {
     const struct log_chain *log = &chains_of(cluster)->logs[node];
-    return index <= log->last ? log->chains[index] : 0;
+    if (index > log->last)
+        return 0;
+    return index >= log->base ? log->chains[index - log->base]
+                              : ledger_chain(cluster->ledger, index);
+}
+
+struct committed committed_at(const struct cluster_state *cluster, uint64_t index)
+{
+    const struct chains *chains = chains_of(cluster);
+    if (index > chains->forgotten)
+        return chains->committed[index - chains->forgotten];
+    const struct committer *by = &chains->committers[chains->committer_count - 1];
+    while (by->from > index)
+        by--;
+    return (struct committed){.chain = ledger_chain(cluster->ledger, index),
+                              .term = ledger_entry(cluster->ledger, index).term,
+                              .by_term = by->term,
+                              .by = by->node};
 }
 
 const struct raft_members *members_at(const struct cluster_state *cluster, uint32_t node,
@@ -30,13 +40,14 @@ const struct raft_members *members_at(const struct cluster_state *cluster, uint3
 
 /* Does the write replace or cut off the entry at the index? `term` is the term of the entry there,
  * 0 if none, before the write and then after it. */
-static bool replaces(const struct raft_write *write, uint64_t index, uint64_t *term)
+static bool replaces(const struct cluster_state *cluster, const struct raft_write *write,
+                     uint64_t index, uint64_t *term)
 {
-    uint64_t before = *term;
-    if (write->from == 0 || write->from > index)
-        return false;
-    uint64_t at = index - write->from;
-    *term = at < write->entry_count ? write->entries[at].term : 0;
+    uint64_t before = *term, at = index - write->from;
+    if (write->from != 0 && write->from <= index)
+        *term = at < write->entry_count ? write->entries[at].term : 0;
+    else if (write->snapshot)
+        *term = ledger_entry(cluster->ledger, index).term;
     return *term != before;
 }
 
@@ -45,16 +56,16 @@ static bool replaces(const struct raft_write *write, uint64_t index, uint64_t *t
 bool disk_holds(const struct cluster_state *cluster, uint32_t node, uint64_t index, uint64_t term)
 {
     const struct disk *disk = &cluster->nodes[node]->disk;
-    const struct raft_durable *durable = &disk->durable;
-    bool reaches = index >= durable->first && index < durable->first + durable->count;
-    uint64_t now = reaches ? durable->entries[index - durable->first].term : 0;
+    uint64_t now = index > disk->log.last    ? 0
+                   : index < disk->log.first ? ledger_entry(cluster->ledger, index).term
+                                             : log_term(&disk->log, index);
     for (size_t i = 0; i < disk->lied_count; i++)
-        replaces(&disk->lied[i].write, index, &now);
+        replaces(cluster, &disk->lied[i].write, index, &now);
     if (now != term)
         return false;
     for (size_t i = 0; i < disk->count; i++) {
         const struct pending *pending = &disk->queue[(disk->head + i) & (disk->room - 1)];
-        if (!pending->done && replaces(&pending->write, index, &now))
+        if (!pending->done && replaces(cluster, &pending->write, index, &now))
             return false;
     }
     return true;
@@ -73,6 +84,55 @@ static void add_change(struct log_chain *log, const struct cluster_state *cluste
     log->changes[log->change_count++] = (struct log_change){index, members};
 }
 
+/* The log is the ledger up to the index, and is about to be chained again after it. */
+static void rebase(struct log_chain *log, const struct cluster_state *cluster, uint64_t index)
+{
+    log->chains = make_room(log->chains, &log->room, 1, sizeof *log->chains);
+    log->base = index;
+    log->chains[0] = ledger_chain(cluster->ledger, index);
+}
+
+/* The log begins after a snapshot, which stands for the ledger up to its index. */
+static void restore(struct log_chain *log, const struct cluster_state *cluster, uint32_t node,
+                    uint64_t index)
+{
+    struct raft_ledger *ledger = cluster->ledger;
+    rebase(log, cluster, index);
+    log->restored = index;
+    log->change_count = 0;
+    for (size_t i = 0; i < ledger->change_count && ledger->changes[i] <= index; i++)
+        add_change(log, cluster, node, ledger->changes[i],
+                   ledger_entry(ledger, ledger->changes[i]).id);
+}
+
+/* Makes room for the chains up to `last`. Those before `from` that the ledger gives too are dropped
+ * first, if that frees half of the room. */
+static void make_chains(struct log_chain *log, const struct cluster_state *cluster, uint64_t from,
+                        uint64_t last)
+{
+    uint64_t base = min_u64(cluster->ledger->last, from - 1);
+    if (base > log->base + log->room / 2 &&
+        log->chains[base - log->base] == ledger_chain(cluster->ledger, base)) {
+        memmove(log->chains, log->chains + (base - log->base),
+                (size_t)(from - base) * sizeof *log->chains);
+        log->base = base;
+    }
+    log->chains =
+        make_room(log->chains, &log->room, (size_t)(last - log->base) + 1, sizeof *log->chains);
+}
+
+/* The chain that an entry of this index and term had first, which becomes `chain` if it is new. */
+static uint64_t first_chain(struct chains *chains, const struct cluster_state *cluster,
+                            uint64_t index, uint64_t term, uint64_t chain)
+{
+    if (index <= chains->forgotten && ledger_entry(cluster->ledger, index).term == term)
+        return ledger_chain(cluster->ledger, index);
+    uint64_t *first = map_put(&chains->entries, index, term, chain);
+    if (*first == FORGOTTEN)
+        *first = chain;
+    return *first;
+}
+
 /* Chains again what a step cut or wrote. An entry of some index and term has one chain in all
  * logs; the first that has another is where logs fail to match. */
 static void extend(struct chains *chains, const struct cluster_state *cluster, uint32_t node,
@@ -81,9 +141,14 @@ static void extend(struct chains *chains, const struct cluster_state *cluster, u
     struct log_chain *log = &chains->logs[node];
     const struct node_state *owner = cluster->nodes[node];
     uint64_t last = owner->view->last;
-    must(from >= 1 && from <= log->last + 1);
-    log->chains = make_room(log->chains, &log->room, (size_t)last + 1, sizeof *log->chains);
-    log->chains[0] = 0;
+    if (from == owner->view->first && from > 1)
+        restore(log, cluster, node, from - 1);
+    else
+        must(from >= 1 && from <= log->last + 1);
+    if (from - 1 <= log->base)
+        rebase(log, cluster, from - 1);
+    if (last - log->base >= log->room)
+        make_chains(log, cluster, from, last);
     log->conflict = 0;
     if (owner->role == RAFT_LEADER)
         log->led_term = owner->term;
@@ -91,12 +156,9 @@ static void extend(struct chains *chains, const struct cluster_state *cluster, u
         log->change_count--;
     for (uint64_t index = from; index <= last; index++) {
         struct raft_entry entry = node_entry(owner, index);
-        uint64_t chain = link_entry(log->chains[index - 1], &entry);
-        log->chains[index] = chain;
-        uint64_t *first = map_put(&chains->entries, index, entry.term, chain);
-        if (*first == FORGOTTEN)
-            *first = chain;
-        if (*first != chain && !log->conflict)
+        uint64_t chain = raft_chain(log->chains[index - 1 - log->base], entry);
+        log->chains[index - log->base] = chain;
+        if (first_chain(chains, cluster, index, entry.term, chain) != chain && !log->conflict)
             log->conflict = index;
         if (raft_is_change(entry.id))
             add_change(log, cluster, node, index, entry.id);
@@ -105,18 +167,51 @@ static void extend(struct chains *chains, const struct cluster_state *cluster, u
     log->last = last;
 }
 
+static void note_committer(struct chains *chains, uint64_t index, const struct committed *entry)
+{
+    size_t count = chains->committer_count;
+    if (count > 0 && chains->committers[count - 1].term == entry->by_term &&
+        chains->committers[count - 1].node == entry->by)
+        return;
+    chains->committers = make_room(chains->committers, &chains->committer_room, count + 1,
+                                   sizeof *chains->committers);
+    chains->committers[chains->committer_count++] =
+        (struct committer){index, entry->by_term, entry->by};
+}
+
+/* Drops the committed entries that the ledger holds too, if that frees half of their room. */
+static void forget_committed(struct chains *chains, const struct cluster_state *cluster)
+{
+    uint64_t to = min_u64(cluster->ledger->last, chains->committed_last);
+    if (to <= chains->forgotten + chains->committed_room / 2 ||
+        committed_at(cluster, to).chain != ledger_chain(cluster->ledger, to))
+        return;
+    for (uint64_t index = chains->forgotten + 1; index <= to; index++) {
+        const struct committed *entry = &chains->committed[index - chains->forgotten];
+        note_committer(chains, index, entry);
+        map_remove(&chains->entries, index, entry->term);
+    }
+    memmove(chains->committed + 1, chains->committed + 1 + (to - chains->forgotten),
+            (size_t)(chains->committed_last - to) * sizeof *chains->committed);
+    chains->forgotten = to;
+}
+
 /* Who commits first says what is committed; the judges compare all others with it. */
 static void commit(struct chains *chains, const struct cluster_state *cluster,
                    const struct record *record)
 {
+    chains->logs[record->node].commit = record->index;
     chains->fresh_from = chains->committed_last + 1;
     if (record->index <= chains->committed_last)
         return;
-    chains->committed = make_room(chains->committed, &chains->committed_room,
-                                  (size_t)record->index + 1, sizeof *chains->committed);
+    if (record->index - chains->forgotten >= chains->committed_room)
+        forget_committed(chains, cluster);
+    chains->committed =
+        make_room(chains->committed, &chains->committed_room,
+                  (size_t)(record->index - chains->forgotten) + 1, sizeof *chains->committed);
     const struct node_state *node = cluster->nodes[record->node];
     for (uint64_t index = chains->fresh_from; index <= record->index; index++)
-        chains->committed[index] = (struct committed){
+        chains->committed[index - chains->forgotten] = (struct committed){
             .chain = chain_at(cluster, record->node, index),
             .term = node_entry(node, index).term,
             .by_term = record->term,
@@ -154,12 +249,15 @@ static void forget_leadership(struct chains *chains, const struct cluster_state 
 static void restart(struct chains *chains, const struct cluster_state *cluster, uint32_t node)
 {
     struct log_chain *log = &chains->logs[node];
-    uint64_t last = cluster->nodes[node]->view->last;
+    const struct raft_view *view = cluster->nodes[node]->view;
     forget_leadership(chains, cluster, node);
     uint64_t from = log->lost_from ? log->lost_from : log->last + 1;
-    if (from > last + 1) /* a wiped disk, or one that lied */
-        from = last + 1;
+    if (from > view->last + 1) /* a wiped disk, or one that lied */
+        from = view->last + 1;
+    if (from < view->first || (log->lost_from && log->restored >= view->first))
+        from = view->first; /* the crash may have undone a snapshot, and the old log is back */
     extend(chains, cluster, node, from);
+    log->commit = view->commit;
     log->lost_from = 0;
 }
 
@@ -209,7 +307,8 @@ void chains_open(const struct cluster_state *cluster)
     struct chains *chains = cluster->observers->chains;
     make_logs(chains, cluster->node_count);
     map_clear(&chains->entries);
-    chains->committed_last = 0;
+    chains->committed_last = chains->forgotten = 0;
+    chains->committer_count = 0;
     chains->fresh_from = 1;
     cluster_subscribe(cluster,
                       KINDS(RECORD_LOG, RECORD_COMMITTED, RECORD_STARTED, RECORD_WRITE_LOST),
@@ -227,6 +326,7 @@ void chains_close(struct observers *observers)
     }
     free(chains->logs);
     free(chains->committed);
+    free(chains->committers);
     map_close(&chains->entries);
     free(chains);
     observers->chains = NULL;

@@ -1,0 +1,134 @@
+/* A full block is packed as runs of entries whose ids rise by the same step. A run is two or three
+ * numbers: twice its length, plus 1 if it begins a term; that term; the step. */
+#include "raft/ledger.h"
+
+#include "raft/must.h"
+#include "raft/room.h"
+
+enum { NUMBER_BYTES_MAX = 10 };
+
+/* Seven bits a byte, the lowest first; the eighth bit says that more follow. */
+static void put_number(struct raft_ledger *ledger, uint64_t number)
+{
+    ledger->bytes =
+        room_for(ledger->bytes, &ledger->byte_room, ledger->byte_count + NUMBER_BYTES_MAX, 1);
+    for (; number >= 0x80; number >>= 7)
+        ledger->bytes[ledger->byte_count++] = (unsigned char)(number | 0x80);
+    ledger->bytes[ledger->byte_count++] = (unsigned char)number;
+}
+
+static uint64_t take_number(const unsigned char **at)
+{
+    uint64_t number = 0;
+    for (unsigned shift = 0;; shift += 7) {
+        unsigned char byte = *(*at)++;
+        number |= (uint64_t)(byte & 0x7f) << shift;
+        if (byte < 0x80)
+            return number;
+    }
+}
+
+static void pack(struct raft_ledger *ledger, const struct raft_entry *entries)
+{
+    struct raft_entry before = {0};
+    for (uint32_t from = 0, to = 1; from < LEDGER_BLOCK; from = to++) {
+        uint64_t term = entries[from].term, step = entries[from].id - before.id;
+        while (to < LEDGER_BLOCK && entries[to].term == term &&
+               entries[to].id - entries[to - 1].id == step)
+            to++;
+        put_number(ledger, 2 * (uint64_t)(to - from) + (term != before.term));
+        if (term != before.term)
+            put_number(ledger, term);
+        put_number(ledger,
+                   step >> 63 ? ~(step << 1) : step << 1); /* a small step back is short too */
+        before = entries[to - 1];
+    }
+}
+
+static void unpack(const unsigned char *at, struct raft_entry *entries)
+{
+    struct raft_entry entry = {0};
+    for (const struct raft_entry *end = entries + LEDGER_BLOCK; entries < end;) {
+        uint64_t head = take_number(&at);
+        if (head & 1)
+            entry.term = take_number(&at);
+        uint64_t folded = take_number(&at), step = folded & 1 ? ~(folded >> 1) : folded >> 1;
+        for (uint64_t left = head / 2; left > 0; left--) {
+            entry.id += step;
+            *entries++ = entry;
+        }
+    }
+}
+
+static void begin_block(struct raft_ledger *ledger, size_t block)
+{
+    if (!ledger->pages)
+        ledger->pages = malloc((LEDGER_PAGES + 1) * sizeof *ledger->pages);
+    must(ledger->pages != NULL);
+    for (size_t i = 0; block == 0 && i < LEDGER_PAGES; i++)
+        ledger->pages[i].number = 0;
+    ledger->pages[LEDGER_PAGES].chained = 0;
+    ledger->blocks =
+        room_for(ledger->blocks, &ledger->block_room, block + 1, sizeof *ledger->blocks);
+    ledger->blocks[block] = (struct ledger_block){ledger->byte_count, ledger->chain};
+}
+
+void ledger_append(struct raft_ledger *ledger, struct raft_entry entry)
+{
+    size_t at = ledger->last % LEDGER_BLOCK;
+    if (at == 0)
+        begin_block(ledger, (size_t)(ledger->last / LEDGER_BLOCK));
+    ledger->pages[LEDGER_PAGES].entries[at] = entry;
+    ledger->chain = raft_chain(ledger->chain, entry);
+    ledger->last++;
+    if (at + 1 == LEDGER_BLOCK)
+        pack(ledger, ledger->pages[LEDGER_PAGES].entries);
+    if (!raft_is_change(entry.id))
+        return;
+    ledger->changes = room_for(ledger->changes, &ledger->change_room, ledger->change_count + 1,
+                               sizeof *ledger->changes);
+    ledger->changes[ledger->change_count++] = ledger->last;
+}
+
+static struct ledger_page *page_of(struct raft_ledger *ledger, uint64_t index)
+{
+    must(index >= 1 && index <= ledger->last);
+    uint64_t block = (index - 1) / LEDGER_BLOCK;
+    if (block == (ledger->last - 1) / LEDGER_BLOCK)
+        return &ledger->pages[LEDGER_PAGES];
+    struct ledger_page *page = &ledger->pages[block % LEDGER_PAGES];
+    if (page->number != block + 1) {
+        unpack(ledger->bytes + ledger->blocks[block].offset, page->entries);
+        page->number = block + 1;
+        page->chained = 0;
+    }
+    return page;
+}
+
+struct raft_entry ledger_entry(struct raft_ledger *ledger, uint64_t index)
+{
+    return page_of(ledger, index)->entries[(index - 1) % LEDGER_BLOCK];
+}
+
+uint64_t ledger_chain(struct raft_ledger *ledger, uint64_t index)
+{
+    if (index == 0)
+        return 0;
+    struct ledger_page *page = page_of(ledger, index);
+    uint32_t at = (index - 1) % LEDGER_BLOCK;
+    for (uint32_t i = page->chained; i <= at; i = ++page->chained) {
+        uint64_t before =
+            i > 0 ? page->chains[i - 1] : ledger->blocks[(index - 1) / LEDGER_BLOCK].chain;
+        page->chains[i] = raft_chain(before, page->entries[i]);
+    }
+    return page->chains[at];
+}
+
+void ledger_close(struct raft_ledger *ledger)
+{
+    free(ledger->bytes);
+    free(ledger->blocks);
+    free(ledger->changes);
+    free(ledger->pages);
+    *ledger = (struct raft_ledger){0};
+}

@@ -1,0 +1,152 @@
+#include "sim/cluster/world/snapshot.h"
+
+#include "sim/cluster/world/bandwidth.h"
+#include "sim/cluster/world/disk.h"
+
+/* A node hands entries over to the ledger each time that it has applied SHARE_EVERY more. The last
+ * SHARE_LAG stay in its log, where slow followers get them without unpacking. */
+enum { SHARE_EVERY = 4096, SHARE_LAG = 1024 };
+
+/* Tells a leader the outcome of its snapshot, as etcd's ReportSnapshot does. A leader that is
+ * fetched from does not wait for one. */
+static void report(struct world *world, uint32_t from, uint32_t to, uint64_t term,
+                   enum raft_input_kind outcome)
+{
+    const struct node_state *leader = &world->nodes[from].state;
+    if (leader->role == RAFT_LEADER && leader->term == term && !leader->backend.fetches)
+        queue_push(&world->queue, world->state.now_ns,
+                   (struct event){
+                       .kind = EVENT_INPUT, .input = (uint8_t)outcome, .node = from, .number = to});
+}
+
+static void observe_transfer(void *state, const struct cluster_state *cluster,
+                             const struct record *record)
+{
+    struct world *world = state;
+    bool arrived = record->kind == RECORD_DELIVERED;
+    uint32_t from = arrived ? record->peer : record->node,
+             to = arrived ? record->node : record->peer;
+    struct record told = {.node = from, .peer = to, .term = record->term, .index = record->index};
+    if (cluster->nodes[from]->backend.lacks >> RAFT_COMPACT & 1)
+        return;
+    if (record->kind == RECORD_SENT) {
+        told.kind = RECORD_SNAPSHOT_SENT;
+        told.value = snapshot_bytes(cluster->nodes[from]);
+        world_emit(world, told);
+    } else if (arrived) {
+        report(world, from, to, record->term, RAFT_SNAPSHOT_ARRIVED);
+    } else {
+        told.kind = RECORD_SNAPSHOT_FAILED;
+        world_emit(world, told);
+        report(world, from, to, record->term, RAFT_SNAPSHOT_LOST);
+    }
+}
+
+/* No snapshot is sent before the first is stored, so a shorter run pays for no subscription. */
+static void watch_transfers(struct world *world)
+{
+    if (world->any_snapshots)
+        return;
+    world->any_snapshots = true;
+    cluster_subscribe(&world->state, KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST),
+                      (struct subscription){.observe = observe_transfer,
+                                            .state = world,
+                                            .messages = RAFT_MSG_BIT(SNAPSHOT)});
+}
+
+/* The index at which the node begins its next snapshot; UINT64_MAX: never. */
+static uint64_t next_snapshot(const struct node *node)
+{
+    uint64_t every = node->state.host.snapshot.every;
+    return every && !(node->state.backend.lacks >> RAFT_COMPACT & 1) ? node->snapshots.index + every
+                                                                     : UINT64_MAX;
+}
+
+/* A node with a snapshot may send one of all that it has applied at any time, so the ledger has to
+ * keep up with it. */
+static void set_due(struct node *node)
+{
+    struct snapshots *snapshots = &node->snapshots;
+    snapshots->due = snapshots->index ? 0 : min_u64(snapshots->share_at, next_snapshot(node));
+}
+
+void snapshots_start(struct node *node)
+{
+    node->snapshots =
+        (struct snapshots){.index = node->state.disk.durable.first - 1,
+                           .share_at = node->state.backend.share ? SHARE_EVERY : UINT64_MAX};
+    set_due(node);
+}
+
+static void wake_after(struct world *world, struct node *node, uint64_t takes_ns)
+{
+    node->snapshots.ready_ns = world->state.now_ns + takes_ns;
+    if (takes_ns > 0)
+        queue_push(&world->queue, node->snapshots.ready_ns,
+                   (struct event){.kind = EVENT_SNAPSHOT, .node = node->state.id});
+}
+
+void snapshots_applied(struct world *world, struct node *node)
+{
+    struct snapshots *snapshots = &node->snapshots;
+    struct raft_ledger *ledger = &world->ledger;
+    uint64_t applied = node->state.applied;
+    while (ledger->last < applied)
+        ledger_append(ledger, node_entry(&node->state, ledger->last + 1));
+    if (applied >= snapshots->share_at) {
+        node->state.backend.share(node->state.raft, ledger, applied - SHARE_LAG);
+        disk_share(&node->state.disk, ledger, applied - SHARE_LAG);
+        snapshots->share_at = applied + SHARE_EVERY;
+    }
+    if (!snapshots->making && applied >= next_snapshot(node)) {
+        snapshots->making = true;
+        snapshots->index = applied;
+        wake_after(world, node, node->state.host.snapshot.make_ns);
+    }
+    set_due(node);
+}
+
+bool snapshots_store(struct world *world, struct node *node, struct raft_input *input)
+{
+    struct snapshots *snapshots = &node->snapshots;
+    uint64_t index = snapshots->index, first = node->state.view->first;
+    if (world->state.now_ns < snapshots->ready_ns || node->state.holds > 0 ||
+        !disk_compact(world, node, index, node_entry(&node->state, index).term))
+        return false;
+    snapshots->making = false;
+    watch_transfers(world);
+    uint64_t forgotten = index - min_u64(index, node->state.host.snapshot.keep);
+    world_emit(world, (struct record){.kind = RECORD_SNAPSHOT_MADE,
+                                      .node = node->state.id,
+                                      .term = node->state.term,
+                                      .index = index,
+                                      .value = max_u64(first, forgotten + 1)});
+    *input = (struct raft_input){.kind = RAFT_COMPACT, .value = forgotten};
+    return forgotten >= first;
+}
+
+/* A snapshot that the node is making or restoring is older, and is given up. */
+void snapshots_receive(struct world *world, struct node *node, const struct raft_write *write)
+{
+    struct snapshots *snapshots = &node->snapshots;
+    snapshots->making = false;
+    snapshots->restoring = write->ticket;
+    snapshots->index = write->snapshot->index;
+    wake_after(world, node, node->state.host.snapshot.restore_ns);
+    set_due(node);
+}
+
+bool snapshots_restore(struct world *world, struct node *node)
+{
+    struct snapshots *snapshots = &node->snapshots;
+    if (world->state.now_ns < snapshots->ready_ns || node->state.holds > 0 || node->state.blocked ||
+        node->state.disk.durable_ticket < snapshots->restoring)
+        return false;
+    snapshots->restoring = 0;
+    world_emit(world, (struct record){.kind = RECORD_SNAPSHOT_RESTORED,
+                                      .node = node->state.id,
+                                      .term = node->state.term,
+                                      .index = snapshots->index,
+                                      .value = node->state.applied});
+    return true;
+}
