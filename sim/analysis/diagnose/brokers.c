@@ -95,13 +95,15 @@ static bool is_recent(const struct fact *sign, const struct fact *fact)
 /* By what the broker itself logged before. */
 static void find_cause(const struct broker *broker, struct handover *handover)
 {
+    enum { HEARTBEAT_FAILS_S = 15 }; /* a broker that stays cut off logs it again within this */
+    const struct fact *failed = broker->heartbeat_failed;
     if (is_recent(broker->disk_failed, handover->at))
         set_cause(handover, HANDOVER_DISK, broker->disk_failed);
     else if (is_recent(broker->stopped, handover->at))
         set_cause(handover, HANDOVER_STOP, broker->stopped);
     else if (is_recent(broker->started, handover->at))
         set_cause(handover, HANDOVER_EXIT, broker->started);
-    else if (is_recent(broker->heartbeat_failed, handover->at))
+    else if (failed && failed->low_ns + HEARTBEAT_FAILS_S * NS_PER_S > handover->at->low_ns)
         set_cause(handover, HANDOVER_ISOLATE, broker->heartbeat_failed);
 }
 
