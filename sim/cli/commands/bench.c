@@ -238,7 +238,7 @@ static const char trial[] =
 enum { SECONDS = 20000, TRIALS = 20000, NODES_MAX = 8, TENFOLD = 10 };
 
 struct bench_flags {
-    const char *nodes, *format;
+    const char *nodes, *format, *scenario;
     uint64_t seconds, events, trials, partitions;
 };
 
@@ -251,6 +251,8 @@ static const struct flag flags[] = {
      take_count, offsetof(struct bench_flags, events)},
     {"trials", "N", "how many whole trials (20000)", take_count,
      offsetof(struct bench_flags, trials)},
+    {"scenario", "FILE", "only --trials runs of this scenario, not timed: to count instructions",
+     take_text, offsetof(struct bench_flags, scenario)},
     {"partitions", "N", "no cluster of more partitions than this (100000)", take_count,
      offsetof(struct bench_flags, partitions)},
     {"format", "NAME", "text (the default) or json", take_text,
@@ -449,6 +451,27 @@ static void measure(const struct bench_flags *given, const uint64_t *sizes, uint
     bench_partitions_print(partitions, partitioned);
 }
 
+static int repeat_scenario(const char *file, uint64_t count)
+{
+    struct scenario scenario;
+    struct error error;
+    uint64_t events = 0;
+    if (!scenario_read(&scenario, file, NULL, &error)) {
+        fprintf(stderr, "%s\n", error.text);
+        scenario_close(&scenario);
+        return STATUS_USAGE;
+    }
+    struct run *run = run_new();
+    for (uint64_t seed = 1; seed <= count; seed++) {
+        run_execute(run, &scenario, seed, NULL);
+        events += run->events;
+    }
+    printf("%" PRIu64 " events\n", events);
+    run_free(run);
+    scenario_close(&scenario);
+    return STATUS_HELD;
+}
+
 static int command(int argc, char **argv)
 {
     struct bench_flags given = {0};
@@ -463,6 +486,8 @@ static int command(int argc, char **argv)
                 RAFT_VOTERS_MAX);
         return STATUS_USAGE;
     }
+    if (given.scenario)
+        return repeat_scenario(given.scenario, given.trials ? given.trials : TRIALS);
     if (!given.events) {
         measure(&given, sizes, count);
         return STATUS_HELD;
