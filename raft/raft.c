@@ -15,6 +15,8 @@ uint32_t raft_set_count(const struct raft_set *set)
 uint32_t raft_set_after(const struct raft_set *set, size_t word)
 {
     const size_t words = sizeof set->bits / sizeof *set->bits;
+    if (raft_set_is_small(set))
+        return RAFT_NONE;
     while (++word < words)
         if (set->bits[word])
             return (uint32_t)(word * 64 + (uint32_t)__builtin_ctzll(set->bits[word]));

@@ -31,6 +31,15 @@ static inline void raft_set_remove(struct raft_set *set, uint32_t id)
     set->bits[id / 64] &= ~(UINT64_C(1) << (id % 64));
 }
 
+/* Are all its ids below 64, as in most clusters? Compilers test the other words at once. */
+static inline bool raft_set_is_small(const struct raft_set *set)
+{
+    uint64_t others = 0;
+    for (size_t i = 1; i < sizeof set->bits / sizeof *set->bits; i++)
+        others |= set->bits[i];
+    return others == 0;
+}
+
 /* How many ids the set holds. */
 uint32_t raft_set_count(const struct raft_set *set);
 

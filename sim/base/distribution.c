@@ -53,11 +53,12 @@ static uint64_t exp2_of(uint64_t fraction)
 }
 
 /* value * 2^exponent, 2^48 = 1. */
-static uint64_t times_power(uint64_t value, int64_t exponent)
+static inline uint64_t times_power(uint64_t value, int64_t exponent)
 {
     const int64_t one = INT64_C(1) << EXPONENT_POINT;
-    int64_t whole = exponent / one - (exponent % one < 0 ? 1 : 0);
-    uint64_t mantissa = exp2_of((uint64_t)(exponent - whole * one));
+    const uint64_t fraction = (uint64_t)exponent & (uint64_t)(one - 1);
+    int64_t whole = (exponent - (int64_t)fraction) / one;
+    uint64_t mantissa = exp2_of(fraction);
     if (whole >= 62)
         return value > 0 ? NS_MAX : 0;
     if (whole < -63)
@@ -93,10 +94,10 @@ static uint64_t normal_of(uint64_t mean, uint64_t sd, uint64_t bits)
     return mean > distance ? mean - distance : 0;
 }
 
+/* `floor` is sigma / ln 2, 2^48 = 1: made when the distribution was prepared. */
 static uint64_t lognormal_of(const struct distribution *distribution, uint64_t bits)
 {
-    uint64_t sigma = scaled(distribution->b, LOG2E_63, PARAMETER_POINT + 63 - EXPONENT_POINT);
-    int64_t exponent = (int64_t)scaled(sigma, deviation(bits), QUANTILE_POINT);
+    int64_t exponent = (int64_t)scaled(distribution->floor, deviation(bits), QUANTILE_POINT);
     return times_power(distribution->a, bits >> 63 ? exponent : -exponent);
 }
 
@@ -262,6 +263,7 @@ bool distribution_prepare(struct distribution *distribution, struct error *error
     case DISTRIBUTION_LOGNORMAL:
         if (a == 0)
             return refuse(error, "expected a median above 0");
+        distribution->floor = scaled(b, LOG2E_63, PARAMETER_POINT + 63 - EXPONENT_POINT);
         return b <= SIGMA_MAX || refuse(error, "expected a sigma of at most 16");
     case DISTRIBUTION_EXPONENTIAL:
         return a > 0 || refuse(error, "expected a mean above 0");

@@ -33,7 +33,7 @@ struct distribution {
     enum distribution_kind kind;
     uint64_t a;                 /* constant; min; mean; median */
     uint64_t b;                 /* uniform: max; normal: sd; lognormal, pareto: fixed point */
-    uint64_t floor;             /* normal: share of draws at or below 0, of 2^64 (see prepare) */
+    uint64_t floor;             /* what distribution_prepare computes once for all samples */
     size_t count;               /* mixture, histogram: parts; empirical: samples */
     struct distribution *parts; /* mixture; histogram: its buckets, each uniform; owned */
     uint64_t *upto;             /* mixture: cumulative share of 2^64 a part; owned */

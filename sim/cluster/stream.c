@@ -20,13 +20,16 @@ void cluster_subscribe(const struct cluster_state *cluster, const uint8_t *kinds
     struct stream *stream = cluster->stream;
     must(stream->subscription_count < SUBSCRIPTIONS_MAX);
     uint64_t bit = UINT64_C(1) << stream->subscription_count;
+    const uint64_t all = UINT64_MAX >> (64 - RAFT_MSG_KINDS);
+    const uint64_t messages = subscription.messages ? subscription.messages & all : all;
     stream->subscriptions[stream->subscription_count++] = subscription;
     for (; kinds && *kinds != RECORD_KINDS; kinds++) {
-        uint8_t kind = *kinds;
-        uint8_t count = kind < MESSAGE_RECORDS ? RAFT_MSG_KINDS : 1;
-        for (uint8_t message = 0; message < count; message++)
-            if (count == 1 || !subscription.messages || subscription.messages >> message & 1)
-                stream->audience[audience_of(kind, message)] |= bit;
+        if (*kinds >= MESSAGE_RECORDS) {
+            stream->audience[audience_of(*kinds, 0)] |= bit;
+            continue;
+        }
+        for (uint64_t left = messages; left; left &= left - 1)
+            stream->audience[audience_of(*kinds, (uint8_t)__builtin_ctzll(left))] |= bit;
     }
 }
 

@@ -31,7 +31,9 @@ void net_open(struct world *world)
     }
     memset(world->state.cuts, 0, links * sizeof *world->state.cuts);
     memset(world->resets, 0, links * sizeof *world->resets);
-    memset(world->link_sent, 0, links * RAFT_MSG_KINDS * sizeof *world->link_sent);
+    for (; world->kinds_sent; world->kinds_sent &= world->kinds_sent - 1)
+        memset(world->link_sent + (size_t)__builtin_ctzll(world->kinds_sent) * world->link_room, 0,
+               world->link_room * sizeof *world->link_sent);
     if (world->state.scenario->any_fifo)
         memset(world->link_last_ns, 0, links * sizeof *world->link_last_ns);
     world->state.stride = stride;
@@ -159,6 +161,19 @@ static inline const struct link_class *class_of(const struct world *world, size_
     return &scenario->classes[scenario->link_classes[link]];
 }
 
+static inline bool is_lost_by_chance(const struct world *world, const struct link_class *class,
+                                     const struct raft_message *label, uint64_t number)
+{
+    return class->loss && rng_chance(link_draw(world->loss_base, label, number), class->loss);
+}
+
+/* The message's number among those of its kind on its link. */
+static inline uint64_t count_sent(struct world *world, size_t link, uint8_t kind)
+{
+    world->kinds_sent |= UINT64_C(1) << kind;
+    return world->link_sent[kind * world->link_room + link]++;
+}
+
 static inline void launch(struct world *world, struct packet *packet, uint64_t delay_ns,
                           bool unordered)
 {
@@ -193,7 +208,7 @@ static bool decide_fate(struct world *world, const struct raft_message *label, s
     const struct link_class *class = class_of(world, link);
     uint64_t number = fate->number;
     fate->cut = world->state.cuts[link] > 0;
-    if (class->loss && rng_chance(link_draw(world->loss_base, label, number), class->loss))
+    if (is_lost_by_chance(world, class, label, number))
         fate->copies = 0;
     else if (class->duplicate &&
              rng_chance(link_draw(world->duplicate_base, label, number), class->duplicate))
@@ -293,8 +308,7 @@ __attribute__((noinline)) static void send_over_tcp(struct world *world,
     message->id = world->message_ids;
     const struct link_class *class = class_of(world, link_of(world, label));
     bool calm = transport_is_calm(world, label, &dial_ns);
-    bool lost =
-        calm && class->loss && rng_chance(link_draw(world->loss_base, label, number), class->loss);
+    bool lost = calm && is_lost_by_chance(world, class, label, number);
     if (calm && !lost) {
         message->connection = 0;
         message->exits = world->nodes[label->to].exits;
@@ -318,7 +332,7 @@ __attribute__((noinline)) static void send_through_faults(struct world *world,
         emit_lost(world, label, world->message_ids, reason);
 }
 
-/* Where nothing but the latency is drawn, as on most links at most times, that is all there is. The
+/* Where nothing but the latency befalls a message, as it does most, that is all there is. The
  * other cases are not inlined, which keeps this one short. */
 void net_send(struct world *world, const struct raft_message *label, const void *body)
 {
@@ -329,7 +343,7 @@ void net_send(struct world *world, const struct raft_message *label, const void 
     }
     size_t link = link_of(world, label);
     const struct link_class *class = class_of(world, link);
-    uint64_t number = world->link_sent[link * RAFT_MSG_KINDS + label->kind]++;
+    uint64_t number = count_sent(world, link, label->kind);
     uint64_t id = ++world->message_ids;
     emit_message(world, RECORD_SENT, label, id);
     if (world->state.tcp) {
@@ -337,7 +351,7 @@ void net_send(struct world *world, const struct raft_message *label, const void 
         return;
     }
     if (world->state.cuts[link] > 0 || world->state.sender_count > 0 || world->any_bandwidth ||
-        (class->loss | class->duplicate)) {
+        class->duplicate || is_lost_by_chance(world, class, label, number)) {
         send_through_faults(world, label, body, number);
         return;
     }
@@ -405,7 +419,7 @@ bool net_client(struct world *world, const struct client_message *message, uint6
     if (find_way(world, &plan->near, &label)) {
         size_t link = link_of(world, &label);
         class = class_of(world, link);
-        fate.number = world->link_sent[link * RAFT_MSG_KINDS + label.kind]++;
+        fate.number = count_sent(world, link, label.kind);
         lost = connects ? is_dropped(world, &label, fate.number)
                         : !decide_fate(world, &label, &fate, &reason);
     }

@@ -20,14 +20,17 @@ const struct raft_members *health_members(const struct cluster_state *cluster, u
 
 static bool is_majority(const struct raft_set *voters, const struct raft_set *set)
 {
-    uint32_t all = 0, some = 0;
-    for (size_t i = 0; i < countof(voters->bits); i++) {
-        if (!voters->bits[i])
-            continue;
-        all += (uint32_t)__builtin_popcountll(voters->bits[i]);
-        some += (uint32_t)__builtin_popcountll(voters->bits[i] & set->bits[i]);
+    const size_t words = raft_set_is_small(voters) ? 1 : countof(voters->bits);
+    uint64_t any = 0;
+    int lead = 0;
+    for (size_t i = 0; i < words; i++) {
+        any |= voters->bits[i];
+        for (uint64_t with = voters->bits[i] & set->bits[i]; with; with &= with - 1)
+            lead++;
+        for (uint64_t without = voters->bits[i] & ~set->bits[i]; without; without &= without - 1)
+            lead--;
     }
-    return all == 0 || some > all / 2;
+    return !any || lead > 0;
 }
 
 bool members_quorum(const struct raft_members *members, const struct raft_set *set)

@@ -174,14 +174,16 @@ static void widen(struct timing *timing, const struct raft_options *options, boo
 static uint64_t longest_latency_ns(const struct cluster_state *cluster, const struct raft_set *core)
 {
     const struct scenario *scenario = cluster->scenario;
+    const struct link_class *last = NULL;
     uint64_t longest_ns = 0;
     for (uint32_t a = raft_set_next(core, 0); a; a = raft_set_next(core, a))
         for (uint32_t b = raft_set_next(core, 0); b; b = raft_set_next(core, b)) {
             size_t link = (size_t)a * cluster->stride + b;
             const struct link_class *class = &scenario->classes[scenario->link_classes[link]];
-            uint64_t high_ns = distribution_high(&class->latency);
-            if (a != b && high_ns > longest_ns)
-                longest_ns = high_ns;
+            if (a == b || class == last)
+                continue;
+            last = class;
+            longest_ns = max_u64(longest_ns, distribution_high(&class->latency));
         }
     return longest_ns;
 }
