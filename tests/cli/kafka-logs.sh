@@ -93,7 +93,9 @@ says "one replica in sync is too few where the topic asks for two" \
 gives "--until gives the state at that time" "$states" '[["pay-0","under-replicated",1,[1,2]]]' \
     --until 10:00:28 "$folder"/*.log
 
+logged b2 00:20,000 "BrokerLifecycleManager id=2" "Unable to send a heartbeat because the RPC got timed out."
 timed_out 00:50,000 2
+gives "a heartbeat that failed half a minute earlier is not the cause" "$causes" '[2,null]' "$folder"/*.log
 diagnose "$folder"/*.log
 says "a partition whose replicas are all fenced has no leader, although nobody is left to log that" \
     "partition pay-0 has no leader" "can lose acknowledged records"
