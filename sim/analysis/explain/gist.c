@@ -312,7 +312,7 @@ void gist_text(const struct explain *explain, struct text *text)
         text_add(text, " ");
     }
     if (run->liveness_absent)
-        text_add(text, "Liveness is %s. ", run->liveness_why);
+        text_add(text, "Liveness is %s. ", run_liveness(run).text);
     bool topics = measures_of_topics(run->measures);
     bool office = has_controller(explain->page.report->run);
     uint32_t told = UINT32_MAX;
@@ -343,7 +343,7 @@ void gist_text(const struct explain *explain, struct text *text)
         connections_gist(explain, 0, text);
         failures_text(explain, 0, text);
     }
-    if (!run->liveness_absent && strcmp(run->liveness_why, "holds") != 0)
-        text_add(text, " Liveness is %s.", run->liveness_why);
+    if (!run->liveness_absent && !run->liveness_holds)
+        text_add(text, " Liveness is %s.", run_liveness(run).text);
     partition_gist(explain, told, text);
 }

@@ -76,7 +76,7 @@ static void note(const struct run *run, struct shrink_trial *outcome)
     outcome->simulated_ns = run->simulated_ns;
     outcome->absent = run->liveness_absent;
     snprintf(outcome->why, sizeof outcome->why, "%s",
-             run->verdict == VERDICT_UNDECIDED ? run->why : run->liveness_why);
+             run->verdict == VERDICT_UNDECIDED ? run->why : run_liveness(run).text);
     if (cluster->missed_item > 0)
         outcome->missed = run->scenario->items[cluster->missed_item - 1].key | 1;
     if (cluster->stream->judge.broken) {

@@ -133,7 +133,7 @@ static const char *detail_of(const struct run *run)
     case VERDICT_SAFETY:
         return run->cluster->stream->judge.detail;
     case VERDICT_LIVENESS:
-        return run->liveness_why;
+        return run->absence.text;
     case VERDICT_EXPECTATION:
         for (uint32_t i = 0; i < run->finding_count; i++)
             if (!run->findings[i].held)

@@ -188,7 +188,7 @@ void suite_write_failure(const struct suite *suite, const struct report *report,
         write_undecided(&page);
         break;
     case VERDICT_LIVENESS:
-        text_add(doc_paragraph(doc, "", 4), "%s", run->liveness_why);
+        text_add(doc_paragraph(doc, "", 4), "%s", run_liveness(run).text);
         break;
     case VERDICT_NONDETERMINISTIC:
         text_add(doc_paragraph(doc, "", 4), "%s", run->why);

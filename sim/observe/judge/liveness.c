@@ -354,6 +354,12 @@ void liveness_due(struct liveness *liveness, const struct cluster_state *cluster
     liveness->absent_until_ns = NS_MAX;
 }
 
+bool liveness_holds(const struct liveness *liveness, const struct cluster_state *cluster)
+{
+    return !liveness->absent &&
+           (health_of(cluster)->serving || (bears_outsiders(cluster->scenario) && is_led(cluster)));
+}
+
 void liveness_text(const struct liveness *liveness, const struct cluster_state *cluster, char *text,
                    size_t size)
 {
@@ -367,8 +373,7 @@ void liveness_text(const struct liveness *liveness, const struct cluster_state *
                  bears_outsiders(cluster->scenario) ? ", with voters outside it" : "");
         return;
     }
-    bool served =
-        health_of(cluster)->serving || (bears_outsiders(cluster->scenario) && is_led(cluster));
+    bool served = liveness_holds(liveness, cluster);
     const char *why = served ? NULL : objection(cluster, &within_ns);
     if (why)
         snprintf(text, size, "not required: %s", why);

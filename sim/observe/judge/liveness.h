@@ -19,6 +19,8 @@ void liveness_due(struct liveness *liveness, const struct cluster_state *cluster
 /* So long may progress that is owed take in this cluster; longer only where round trips are near
  * the spread of the timeouts and few can win. */
 uint64_t liveness_longest_ns(const struct scenario *scenario);
+/* Does a leader work now, and was one there whenever it was owed? */
+bool liveness_holds(const struct liveness *liveness, const struct cluster_state *cluster);
 /* "holds", "not required: ..", "absent: ..": written to `text`. */
 void liveness_text(const struct liveness *liveness, const struct cluster_state *cluster, char *text,
                    size_t size);

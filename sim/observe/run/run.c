@@ -178,6 +178,13 @@ static void drive(struct run *run, const struct scenario *scenario, uint64_t see
         keep_deadlines(run, run->cluster);
 }
 
+struct liveness_words run_liveness(const struct run *run)
+{
+    struct liveness_words words;
+    liveness_text(&run->liveness, run->cluster, words.text, sizeof words.text);
+    return words;
+}
+
 void run_judge(struct run *run)
 {
     const struct cluster_state *cluster = run->cluster;
@@ -186,7 +193,9 @@ void run_judge(struct run *run)
     run->events = cluster->events;
     run->simulated_ns = cluster->now_ns;
     run->liveness_absent = run->liveness.absent;
-    liveness_text(&run->liveness, cluster, run->liveness_why, sizeof run->liveness_why);
+    run->liveness_holds = liveness_holds(&run->liveness, cluster);
+    if (run->liveness_absent)
+        run->absence = run_liveness(run);
     run_check_linearizable(run);
     verdict_find(run);
     if (library_shares_process(&run->scenario->nodes[1].backend))

@@ -40,6 +40,10 @@ struct asked {
 };
 
 /* A run's machinery: world, observers, measures. Kept and reused from run to run. */
+struct liveness_words {
+    char text[160];
+};
+
 struct run {
     struct world *world;                 /* simulates the runs that have no other driver */
     const struct cluster_state *cluster; /* of the last run */
@@ -51,10 +55,11 @@ struct run {
     uint64_t seed;
     enum run_end end;
     enum verdict verdict;
-    char why[240];            /* undecided: what limit, or which item hit nothing */
-    const char *linearizable; /* "holds", "broken", "unknown"; the first if nobody asks */
-    bool liveness_absent;     /* owed and absent */
-    char liveness_why[160];   /* "holds", "not required: no quorum", "absent: ..." */
+    char why[240];                 /* undecided: what limit, or which item hit nothing */
+    const char *linearizable;      /* "holds", "broken", "unknown"; the first if nobody asks */
+    bool liveness_absent;          /* owed and absent */
+    bool liveness_holds;           /* else it is absent, or not required */
+    struct liveness_words absence; /* only if it is absent */
     uint64_t trace_hash;
     uint64_t events, simulated_ns;
     uint64_t edge_ns; /* the next edge of a window */
@@ -118,5 +123,8 @@ void run_judge(struct run *run);
 
 /* A metric of the whole run, by a name that must exist; 0 if it has no value. */
 double run_metric(const struct run *run, const char *name);
+
+/* "holds", "not required: no quorum ...", "absent: ..." */
+struct liveness_words run_liveness(const struct run *run);
 
 #endif

@@ -242,7 +242,7 @@ static void judge_word(struct run *run, const struct expectation *expectation)
         return;
     }
     finding->held = run->liveness_absent == (strncmp(expectation->word, "absent", 6) == 0);
-    bool owed = run->liveness_absent || strcmp(run->liveness_why, "holds") == 0;
+    bool owed = run->liveness_absent || run->liveness_holds;
     snprintf(finding->got_text, sizeof finding->got_text, "%s",
              run->liveness_absent ? "absent"
              : owed               ? "holds"

@@ -151,7 +151,7 @@ static void add_head(cJSON *object, const struct run *run)
     cJSON_AddNumberToObject(object, "exit_status", verdict_status(run->verdict));
     if (run->why[0])
         cJSON_AddStringToObject(object, "why", run->why);
-    cJSON_AddStringToObject(object, "liveness", run->liveness_why);
+    cJSON_AddStringToObject(object, "liveness", run_liveness(run).text);
     tree_add_ms(object, "simulated_ms", run->simulated_ns);
     if (simulated)
         tree_add_count(object, "events", run->events);

@@ -143,8 +143,7 @@ void verdict_text(const struct run *run, struct text *text)
     size_t rules = invariants_judging(run->scenario), checked = invariants_checking(run->cluster);
     if (checked < rules && !run->cluster->stream->judge.broken)
         text_add(text, " in the %zu of %zu rules that could be checked", checked, rules);
-    text_add(text, ", liveness %s",
-             strcmp(run->liveness_why, "holds") == 0 ? "held" : run->liveness_why);
+    text_add(text, ", liveness %s", run->liveness_holds ? "held" : run_liveness(run).text);
     add_expectations(run, text);
 }
 
