@@ -16,8 +16,8 @@ warnings  = -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Wvla -Wstrict-protot
             -Wwrite-strings -Wcast-qual -Wswitch-enum -Wno-format-truncation $(if $(WERROR),-Werror) \
             $(if $(filter __clang__,$(compiler)),-Wno-unknown-warning-option -Wno-enum-float-conversion)
 language := -std=c11 -D_POSIX_C_SOURCE=200809L -D_DARWIN_C_SOURCE -I.
-compile   = $(CC) $(language) $(warnings) $(CPPFLAGS) $(CFLAGS)
-link      = $(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(LDLIBS) $(libs)
+compile   = $(CC) $(language) $(warnings) $(CPPFLAGS) $(CFLAGS) $(PROFILE)
+link      = $(CC) $(CFLAGS) $(PROFILE) $(LDFLAGS) -o $@ $^ $(LDLIBS) $(libs)
 libs      = -lcjson -lsqlite3 -lyaml -lz -lm $(if $(io),$(io_libs))
 sanitize := -g1 -O1 -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=all
 
@@ -60,7 +60,7 @@ scenario := $(firstword $(wildcard scenarios/$(SCENARIO) scenarios/*/$(SCENARIO)
 setup    := $(filter setup,$(MAKECMDGOALS))
 goals    := $(filter-out setup,$(MAKECMDGOALS))
 # These need the compiler, the libraries and gnuplot; all others need what the tests need.
-plain    := all sim plot report regress install deb dist clean help $(BUILD)/raftsim
+plain    := all sim plot report regress install profiled deb dist clean help $(BUILD)/raftsim
 # The longest first.
 stages   := cli lint mutants docs same test tidy golden gate transcripts conformance
 programs := $(addprefix $(BUILD)/,raftsim unit replay conformance)
@@ -111,9 +111,10 @@ images: $(BUILD)/raftsim ## draw the images of the README and docs again; needs 
 	@scripts/images $<
 libraries: $(BUILD)/raftsim ## the same scenarios over the Raft libraries found here
 	@scripts/libraries $<
-bench: $(BUILD)/raftsim ## events and failovers a second; instructions an event
+bench: $(BUILD)/raftsim ## events and failovers a second; instructions; against libraft
 	@$< bench
 	@scripts/gate $< print
+	@scripts/bench-libraft $<
 
 check: ## all stages from tidy to gate, a line each
 	@echo "building raftsim, its tests and two variants"
@@ -150,7 +151,7 @@ same: $(BUILD)/raftsim $(variants) ## one trace hash from two compilers, -O0 and
 	@scripts/same $<
 mutants: build/same/clang-O3 ## every planted bug breaks the rule that it names
 	@scripts/mutants
-gate: $(BUILD)/raftsim ## instructions an event, by callgrind, against tests/gate.txt
+gate: $(BUILD)/raftsim ## instructions of what users wait for, by callgrind, against tests/gate/accepted.txt
 	@scripts/gate $< compare
 regress: $(BUILD)/raftsim ## all of scenarios/ with their sweeps, into build/junit.xml
 	@$< test scenarios/ --junit build/junit.xml
@@ -174,8 +175,10 @@ format: ## put every C file in the one format
 	clang-format -i $$(find raft sim tests -name '*.[ch]')
 install: $(BUILD)/raftsim ## program, manual, completions and scenarios, under PREFIX=/usr/local
 	@scripts/install $< $(DESTDIR)$(PREFIX)
-deb: $(BUILD)/raftsim ## a Debian package, in build/
-	@scripts/deb $< $(BUILD)
+profiled: ## build/profiled/raftsim, optimised by a profile of its own runs; needs gcc
+	@MAKE="$(MAKE)" scripts/profiled build/profiled
+deb: profiled ## a Debian package of that program, in build/
+	@scripts/deb build/profiled/raftsim $(BUILD)
 dist: $(BUILD)/raftsim ## the sources of the last commit as an archive, in build/
 	@name=raftsim-$$($< --version | cut -d ' ' -f 2) && \
 	    git archive --prefix=$$name/ -o $(BUILD)/$$name.tar.gz HEAD && echo $(BUILD)/$$name.tar.gz
