@@ -1,11 +1,26 @@
 #include "sim/cluster/calls.h"
 
+/* A call that its client gave up may still reach its node, and the answer its client. */
+static void erase_ended(void *rows)
+{
+    for (struct call *call = rows; call < (struct call *)rows + PACKED_PAGE; call++) {
+        if (call->outcome == CALL_OK || call->outcome == CALL_REFUSED)
+            *call = (struct call){.outcome = CALL_OK, .answer = CALL_OK};
+        else if (call->outcome == CALL_UNKNOWN)
+            call->to = call->prefix = call->hint = call->key = 0;
+    }
+}
+
+const struct row_type call_type = {sizeof(struct call), erase_ended, NULL};
+
 uint64_t call_value(const struct cluster_state *cluster, const struct call *call)
 {
-    const struct prefix *items = cluster->calls->prefixes.items;
-    uint32_t at = call->prefix;
-    while (at && (items[at].command > cluster->commands ||
-                  call_at(cluster, items[at].command)->key != call->key))
-        at = items[at].parent;
-    return at ? items[at].command : 0;
+    for (uint32_t at = call->prefix; at;) {
+        struct prefix prefix = prefix_at(&cluster->calls->prefixes, at);
+        if (prefix.command <= cluster->commands &&
+            call_at(cluster, prefix.command)->key == call->key)
+            return prefix.command;
+        at = prefix.parent;
+    }
+    return 0;
 }

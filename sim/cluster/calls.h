@@ -39,17 +39,28 @@ struct machine {
 
 struct calls {
     struct prefixes prefixes;
-    struct call *items; /* [id - 1]; ids are those of commands, reads take theirs from the same */
-    size_t room;
+    struct packed items;      /* see call_at */
+    struct packed applied;    /* [index - 1] of the Raft log: the prefix of the node that applied it
+                                 first, which is what a snapshot up to there holds */
     uint64_t arriving;        /* the command that its node is being told of; 0: none */
     struct caller *callers;   /* [client] */
     struct machine *machines; /* [node] */
     uint32_t caller_room, machine_room;
 };
 
+extern const struct row_type call_type;
+
+/* Ids are those of commands; reads take theirs from the same counter. Of an old call that has
+ * ended, only what a late message may still need is kept. */
 static inline struct call *call_at(const struct cluster_state *cluster, uint64_t id)
 {
-    return &cluster->calls->items[id - 1];
+    return packed_at(&cluster->calls->items, &call_type, id - 1);
+}
+
+/* Of a client's call, until it has ended. */
+static inline uint64_t call_sent_ns(const struct cluster_state *cluster, const struct call *call)
+{
+    return call->expires_ns - cluster->scenario->clients[call->client - 1].timeout_ns;
 }
 
 /* What is in the call's register in what it was answered with: the last command of that key; 0:

@@ -4,6 +4,7 @@
 #define SIM_CLUSTER_PREFIX_H
 
 #include "sim/base/map.h"
+#include "sim/base/packed.h"
 
 /* 0: nothing yet. */
 struct prefix {
@@ -12,12 +13,13 @@ struct prefix {
     uint32_t length;
 };
 
+static const struct row_type prefix_type = {.size = sizeof(struct prefix)};
+
 /* {0} is empty. */
 struct prefixes {
-    struct prefix *items; /* [number]; items[0] is the empty one, once there is another */
-    size_t room;
-    uint32_t count;       /* numbers given out are 1 .. count */
-    struct map firsts;    /* (command, 0) -> the first that ended with it */
+    struct packed items;  /* [number - 1] */
+    struct packed firsts; /* [command]: the first that ended with it */
+    struct map strays;    /* (command, 0) -> the same, of a command far beyond all others */
     struct map extension; /* (number, command) -> the number of both */
 };
 
@@ -30,9 +32,15 @@ uint32_t prefix_extend(struct prefixes *prefixes, uint32_t prefix, uint64_t comm
 /* The first `length` commands of it. It costs what it cuts off. */
 uint32_t prefix_cut(const struct prefixes *prefixes, uint32_t prefix, uint32_t length);
 
+/* Not of the empty one. */
+static inline struct prefix prefix_at(const struct prefixes *prefixes, uint32_t prefix)
+{
+    return *(const struct prefix *)packed_at(&prefixes->items, &prefix_type, prefix - 1);
+}
+
 static inline uint32_t prefix_length(const struct prefixes *prefixes, uint32_t prefix)
 {
-    return prefix ? prefixes->items[prefix].length : 0;
+    return prefix ? prefix_at(prefixes, prefix).length : 0;
 }
 
 #endif

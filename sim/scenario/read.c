@@ -161,6 +161,14 @@ static bool bind_scenario(struct scenario *scenario, const struct json *json, st
     return lay_out(&reader);
 }
 
+const struct expectation *expectation_find(const struct scenario *scenario, const char *text)
+{
+    for (uint32_t i = 0; i < scenario->expect.count; i++)
+        if (strcmp(scenario->expect.items[i].text, text) == 0)
+            return &scenario->expect.items[i];
+    return NULL;
+}
+
 bool scenario_parse(struct scenario *scenario, const char *file, const char *text, size_t size,
                     struct error *error)
 {

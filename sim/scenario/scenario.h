@@ -217,6 +217,9 @@ static inline enum sync_blocks sync_blocks_of(const struct scenario *scenario,
                                         : host->sync_blocks;
 }
 
+/* The expectation about "safety", a metric or the like; NULL: the scenario has none. */
+const struct expectation *expectation_find(const struct scenario *scenario, const char *text);
+
 /* Changes to the file before it is bound: "--set PATH=VALUE". */
 struct settings {
     uint32_t count;

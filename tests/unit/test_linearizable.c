@@ -130,8 +130,8 @@ static uint64_t state_of(const struct play *play, uint32_t prefix)
     uint64_t commands[CALLS + 1], state = 0;
     uint32_t length = prefix_length(&play->prefixes, prefix);
     for (uint32_t at = length; at > 0; at--) {
-        commands[at - 1] = play->prefixes.items[prefix].command;
-        prefix = play->prefixes.items[prefix].parent;
+        commands[at - 1] = prefix_at(&play->prefixes, prefix).command;
+        prefix = prefix_at(&play->prefixes, prefix).parent;
     }
     for (uint32_t at = 0; at < length; at++)
         state = linear_log.write(state, commands[at]);
@@ -159,10 +159,11 @@ static uint32_t distort(struct play *play, uint32_t log)
     if (how == 0 && length > 0)
         return prefix_cut(&play->prefixes, log, length - 1);
     if (how == 1 && length > 1) {
-        uint64_t last = play->prefixes.items[log].command;
-        uint32_t before = play->prefixes.items[log].parent;
-        uint32_t start = prefix_extend(&play->prefixes, play->prefixes.items[before].parent, last);
-        return prefix_extend(&play->prefixes, start, play->prefixes.items[before].command);
+        uint64_t last = prefix_at(&play->prefixes, log).command;
+        uint32_t before = prefix_at(&play->prefixes, log).parent;
+        uint32_t start =
+            prefix_extend(&play->prefixes, prefix_at(&play->prefixes, before).parent, last);
+        return prefix_extend(&play->prefixes, start, prefix_at(&play->prefixes, before).command);
     }
     return log;
 }
@@ -180,8 +181,8 @@ static void answer(struct play *play, size_t at)
     apply(play, at);
     uint32_t shown = play->log;
     if (call->writes)
-        while (play->prefixes.items[shown].command != call->value)
-            shown = play->prefixes.items[shown].parent;
+        while (prefix_at(&play->prefixes, shown).command != call->value)
+            shown = prefix_at(&play->prefixes, shown).parent;
     else
         shown = distort(play, shown);
     play->open[at] = false;

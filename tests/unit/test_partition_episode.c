@@ -250,7 +250,7 @@ static void check_ack(void *state, const struct cluster_state *cluster, const st
 {
     const struct partition_gap *gaps;
     size_t count = measures_partition_gaps(((struct run *)state)->measures, &gaps);
-    const struct produced *produced = &brokers_of(cluster)->records[record->value - 1];
+    const struct produced *produced = produced_at(brokers_of(cluster), record->value);
     if (count > 0 && produced->first_ns <= cluster->deeds[cluster->deed_count - 1].began_ns)
         return;
     for (size_t i = 0; i < count; i++)

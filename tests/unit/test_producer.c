@@ -71,7 +71,8 @@ static struct seen run_seed(const char *transport, const char *produce, const ch
     rig_run_to(&rig, 49999);
     const struct replica *replica = broker_replica(cluster, partition_leader(cluster, 0), 0);
     for (uint64_t i = 1; i < replica->end; i++)
-        seen.disorder |= replica->log[i].record <= replica->log[i - 1].record;
+        seen.disorder |=
+            replica_record_at(replica, i)->record <= replica_record_at(replica, i - 1)->record;
     seen.records = brokers_of(cluster)->record_count;
     seen.stored = (uint32_t)replica->end;
     text_close(&plan);

@@ -64,20 +64,24 @@ static void note_slow(struct brokers_seen *seen, const struct cluster_state *clu
     slow->leader = leader;
 }
 
+static uint64_t *arrived_ns(struct brokers_seen *seen, uint64_t record)
+{
+    static const struct row_type type = {.size = sizeof(uint64_t)};
+    return packed_reach(&seen->arrivals, &type, record - 1);
+}
+
 static void see_produce(struct brokers_seen *seen, const struct cluster_state *cluster,
                         const struct record *record)
 {
-    seen->arrived_ns = make_room(seen->arrived_ns, &seen->arrived_room, (size_t)record->value,
-                                 sizeof *seen->arrived_ns);
-    seen->arrived_ns[record->value - 1] = cluster->now_ns;
+    *arrived_ns(seen, record->value) = cluster->now_ns;
 }
 
 static void see_append(struct brokers_seen *seen, const struct cluster_state *cluster,
                        const struct record *record)
 {
     const struct replica *replica = broker_replica(cluster, record->node, (uint32_t)record->index);
-    uint64_t arrived_ns = seen->arrived_ns[replica->log[record->value].record - 1];
-    note_slow(seen, cluster, record->node, record->node, cluster->now_ns - arrived_ns);
+    uint64_t since_ns = *arrived_ns(seen, replica_record_at(replica, record->value)->record);
+    note_slow(seen, cluster, record->node, record->node, cluster->now_ns - since_ns);
 }
 
 /* The high watermark rises when the last replica in the ISR fetches. */
@@ -126,6 +130,7 @@ void brokers_seen_open(struct brokers_seen *seen, const struct cluster_state *cl
         seen->isr = isr_history_new();
     isr_history_open(seen->isr, cluster);
     seen->fencing_count = seen->cache_count = 0;
+    packed_clear(&seen->arrivals);
     if (!cluster->brokers)
         return;
     seen->contacts = make_room(seen->contacts, &seen->contact_room, count, sizeof *seen->contacts);
@@ -159,7 +164,7 @@ void brokers_seen_close(struct brokers_seen *seen)
     free(seen->elected_ns);
     free(seen->started_ns);
     free(seen->answered_ns);
-    free(seen->arrived_ns);
+    packed_close(&seen->arrivals);
     free(seen->slow);
     free(seen->fencings);
     free(seen->caches);

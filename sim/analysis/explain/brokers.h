@@ -3,6 +3,7 @@
 #ifndef SIM_ANALYSIS_EXPLAIN_BROKERS_H
 #define SIM_ANALYSIS_EXPLAIN_BROKERS_H
 
+#include "sim/base/packed.h"
 #include "sim/observe/timeline/isr.h"
 
 /* The controller decided that a broker may lead nothing. */
@@ -53,9 +54,9 @@ struct brokers_seen {
     struct {
         uint64_t at_ns, took_ns; /* since the leader's answer */
         uint32_t leader, follower;
-    } fetch;              /* the latest that reached a leader */
-    uint64_t *arrived_ns; /* [record - 1]: when a broker last received it */
-    size_t answered_room, slow_room, arrived_room;
+    } fetch;                /* the latest that reached a leader */
+    struct packed arrivals; /* [record - 1]: when a broker last received it */
+    size_t answered_room, slow_room;
     size_t contact_room, elected_room, started_room, fencing_count, fencing_room;
     size_t cache_count, cache_room;
 };

@@ -25,7 +25,7 @@ static void free_brokers(struct world *world)
         free(broker->touched);
     }
     for (size_t i = 0; i < brokers->replica_room; i++) {
-        free(brokers->replicas[i].log);
+        packed_close(&brokers->replicas[i].log);
         if (brokers->replicas[i].leadership)
             free(brokers->replicas[i].leadership->waiting);
         free(brokers->replicas[i].leadership);
@@ -37,7 +37,8 @@ static void free_brokers(struct world *world)
     free(brokers->parked.items);
     free(brokers->items);
     free(brokers->replicas);
-    free(brokers->records);
+    packed_close(&brokers->records);
+    free(brokers->logged);
     free(brokers->commands);
     free(brokers->stopped);
     free(brokers);
@@ -94,7 +95,8 @@ static void reset(struct world *world)
     for (size_t i = 0; i < brokers->command_count; i++)
         free(brokers->commands[i].changes);
     memset(brokers->stopped, 0, brokers->layout->partition_count * sizeof *brokers->stopped);
-    brokers->command_count = brokers->record_count = 0;
+    packed_clear(&brokers->records);
+    brokers->command_count = brokers->logged_count = 0;
     brokers->parked.first = brokers->parked.count = 0;
     brokers->parked.planned = false;
     brokers->applied = 0;

@@ -202,27 +202,49 @@ static void say_fence(struct world *world, const struct node *node,
                                           .peer = command->broker});
 }
 
-static const struct metadata_command *command_of(const struct world *world, const struct node *node,
-                                                 uint64_t index)
+static const struct metadata_command *command_of(const struct brokers *brokers, uint64_t id)
 {
-    uint64_t id = node_entry(&node->state, index).id;
-    return is_metadata_command(id) ? &world->state.brokers->commands[id - COMMAND_FIRST] : NULL;
+    return is_metadata_command(id) ? &brokers->commands[id - COMMAND_FIRST] : NULL;
 }
 
 /* Returns true if another broker may join ISRs, as it might not before. */
-static bool apply_entry(struct world *world, struct node *node, uint64_t index, bool discarded)
+static bool apply_entry(struct world *world, struct node *node, struct logged_command entry,
+                        bool discarded)
 {
     struct brokers *brokers = world->state.brokers;
-    const struct metadata_command *command = discarded ? NULL : command_of(world, node, index);
+    uint64_t index = entry.index;
+    const struct metadata_command *command = discarded ? NULL : command_of(brokers, entry.id);
     struct application application = {world, node, index > brokers->applied,
                                       command ? command->reason : METADATA_INITIAL};
     if (application.first)
         brokers->applied = index;
+    if (application.first && is_metadata_command(entry.id)) {
+        brokers->logged = make_room(brokers->logged, &brokers->logged_room,
+                                    brokers->logged_count + 1, sizeof *brokers->logged);
+        brokers->logged[brokers->logged_count++] = entry;
+    }
     if (command && application.first)
         say_fence(world, node, command);
     metadata_apply(&broker_of(world, node->state.id)->metadata, command, index, note_change,
                    &application);
     return command && command->kind == METADATA_UNFENCE && command->broker != node->state.id;
+}
+
+/* Loads the snapshot that stands for the entries up to `last`, which some node has applied. Returns
+ * what apply_entry does. */
+static bool restore_snapshot(struct world *world, struct node *node, uint64_t from, uint64_t last)
+{
+    const struct brokers *brokers = world->state.brokers;
+    struct metadata *metadata = &broker_of(world, node->state.id)->metadata;
+    bool others_back = false;
+    size_t i = brokers->logged_count;
+    while (i > 0 && brokers->logged[i - 1].index > from)
+        i--;
+    for (; i < brokers->logged_count && brokers->logged[i].index <= last; i++)
+        others_back = apply_entry(world, node, brokers->logged[i], false) || others_back;
+    if (metadata->applied < last)
+        metadata_apply(metadata, NULL, last, NULL, NULL);
+    return others_back;
 }
 
 /* Followers that are no longer fenced may join. */
@@ -249,10 +271,13 @@ void broker_apply(struct world *world, struct node *node, uint64_t from, uint64_
 {
     struct broker *broker = broker_of(world, node->state.id);
     struct metadata_broker before = broker->metadata.brokers[node->state.id];
-    bool others_back = false;
+    uint64_t compacted = min_u64(node->state.view->first - 1, to);
     broker->touched_count = 0;
-    for (uint64_t index = from + 1; index <= to; index++)
-        others_back = apply_entry(world, node, index, discarded) || others_back;
+    bool others_back = from < compacted && restore_snapshot(world, node, from, compacted);
+    for (uint64_t index = max_u64(from, compacted) + 1; index <= to; index++) {
+        struct logged_command entry = {index, node_entry(&node->state, index).id};
+        others_back = apply_entry(world, node, entry, discarded) || others_back;
+    }
     world_emit(world, (struct record){
                           .kind = RECORD_METADATA_APPLIED, .node = node->state.id, .index = to});
     const struct metadata_broker *now = &broker->metadata.brokers[node->state.id];

@@ -65,7 +65,7 @@ bool data_disk_holds(struct world *world, struct node *node, uint32_t record,
     const struct replica *replica =
         packet ? NULL
                : broker_replica(&world->state, node->state.id,
-                                world->state.brokers->records[record - 1].partition);
+                                produced_at(world->state.brokers, record)->partition);
     if (!world->state.brokers->rules->epochs || (!packet && !(replica && replica->leads)))
         return false;
     if (node->state.disk.full > 0) {

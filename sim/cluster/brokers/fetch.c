@@ -329,9 +329,9 @@ static bool add_partition(struct world *world, struct node *node, struct fetch_s
                               .offset = follower->end,
                               .high_watermark = replica->high_watermark};
     write_bytes(world->state.brokers, &fetched, sizeof fetched);
-    if (count > 0)
-        write_bytes(world->state.brokers, replica->log + follower->end,
-                    (size_t)count * sizeof *replica->log);
+    for (uint64_t i = 0; i < count; i++)
+        write_bytes(world->state.brokers, replica_record_at(replica, follower->end + i),
+                    sizeof(struct replica_record));
     return true;
 }
 

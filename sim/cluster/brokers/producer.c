@@ -54,7 +54,7 @@ void producers_free(struct world *world)
 
 static struct produced *record_of(const struct world *world, uint32_t record)
 {
-    return &world->state.brokers->records[record - 1];
+    return produced_at(world->state.brokers, record);
 }
 
 static struct backlog *backlog_of(const struct producer *producer, uint32_t partition)
@@ -68,7 +68,7 @@ uint64_t records_bytes(const struct world *world, const struct replica *replica,
     enum { BYTES_MAX = 1 << 20 }; /* replica.fetch.max.bytes; the first record may be larger */
     uint64_t bytes = 0;
     for (uint64_t i = 0; i < *count && (world->state.tcp || world->any_bandwidth); i++) {
-        uint32_t client = record_of(world, replica->log[offset + i].record)->client;
+        uint32_t client = record_of(world, replica_record_at(replica, offset + i)->record)->client;
         uint64_t size = producer_of(world, client)->plan->bytes;
         if (i > 0 && bytes + size > BYTES_MAX)
             *count = i;
@@ -317,14 +317,11 @@ void producer_tick(struct world *world, uint32_t number)
     struct backlog *backlog = backlog_of(producer, partition);
     if (brokers->stopped[partition])
         return;
-    uint32_t record = ++brokers->record_count;
-    brokers->records =
-        make_room(brokers->records, &brokers->record_room, record, sizeof *brokers->records);
-    *record_of(world, record) = (struct produced){.partition = partition,
-                                                  .client = number,
-                                                  .sequence = sequence,
-                                                  .acks = (uint8_t)producer->plan->acks,
-                                                  .first_ns = world->state.now_ns};
+    uint32_t record = produced_add(brokers, (struct produced){.partition = partition,
+                                                              .client = number,
+                                                              .sequence = sequence,
+                                                              .acks = (uint8_t)producer->plan->acks,
+                                                              .first_ns = world->state.now_ns});
     world_emit(world,
                (struct record){.kind = RECORD_PRODUCED, .index = partition, .value = record});
     *(backlog->oldest ? &record_of(world, backlog->newest)->next : &backlog->oldest) = record;

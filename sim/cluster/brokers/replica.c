@@ -11,8 +11,8 @@
 void replica_reset(struct replica *replica)
 {
     struct leadership *leadership = replica->leadership;
-    *replica =
-        (struct replica){.log = replica->log, .room = replica->room, .leadership = leadership};
+    packed_clear(&replica->log);
+    *replica = (struct replica){.log = replica->log, .leadership = leadership};
     if (leadership)
         *leadership = (struct leadership){.waiting = leadership->waiting,
                                           .waiting_room = leadership->waiting_room};
@@ -20,22 +20,21 @@ void replica_reset(struct replica *replica)
 
 static uint64_t chain_before(const struct replica *replica, uint64_t offset)
 {
-    return offset > 0 ? replica->log[offset - 1].chain : 0;
+    return offset > 0 ? replica_record_at(replica, offset - 1)->chain : 0;
 }
 
 void replica_append(struct replica *replica, uint32_t record, uint32_t epoch)
 {
-    replica->log =
-        make_room(replica->log, &replica->room, (size_t)replica->end + 1, sizeof *replica->log);
-    uint64_t chain = chance_mix(chain_before(replica, replica->end) ^
-                                ((uint64_t)record + 1) * UINT64_C(0x9e3779b97f4a7c15));
-    replica->log[replica->end++] = (struct replica_record){record, epoch, chain};
+    uint64_t chain = chain_extend(chain_before(replica, replica->end++), record);
+    struct replica_record *appended = packed_add(&replica->log, &replica_record_type);
+    *appended = (struct replica_record){record, epoch, chain};
 }
 
 void replica_truncate(struct world *world, struct node *node, uint32_t partition, uint64_t end)
 {
     struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     must(end < replica->end);
+    packed_cut(&replica->log, &replica_record_type, end);
     replica->end = end;
     replica->cache.synced = replica->cache.synced < end ? replica->cache.synced : end;
     replica->cache.aged = replica->cache.aged < end ? replica->cache.aged : end;
@@ -51,9 +50,11 @@ void replica_truncate(struct world *world, struct node *node, uint32_t partition
 uint64_t replica_epoch_end(const struct replica *replica, uint32_t epoch)
 {
     uint64_t low = 0, high = replica->end;
+    if (replica_epoch_before(replica, replica->log.first + (high > replica->log.first)) <= epoch)
+        low = replica->log.first; /* most often no old page has to be unpacked */
     while (low < high) {
         uint64_t middle = low + (high - low) / 2;
-        if (replica->log[middle].epoch <= epoch)
+        if (replica_record_at(replica, middle)->epoch <= epoch)
             low = middle + 1;
         else
             high = middle;
@@ -63,7 +64,7 @@ uint64_t replica_epoch_end(const struct replica *replica, uint32_t epoch)
 
 uint32_t replica_epoch_before(const struct replica *replica, uint64_t offset)
 {
-    return offset > 0 ? replica->log[offset - 1].epoch : 0;
+    return offset > 0 ? replica_record_at(replica, offset - 1)->epoch : 0;
 }
 
 /* ---- who leads ---- */
@@ -316,12 +317,13 @@ void replica_advance(struct world *world, struct node *node, uint32_t partition)
 static uint64_t find_record(const struct world *world, const struct replica *replica,
                             uint32_t record)
 {
-    const struct produced *records = world->state.brokers->records;
+    const struct brokers *brokers = world->state.brokers;
+    uint32_t client = produced_at(brokers, record)->client;
     for (uint64_t end = replica->end; end > 0; end--) {
-        uint32_t other = replica->log[end - 1].record;
+        uint32_t other = replica_record_at(replica, end - 1)->record;
         if (other == record)
             return end;
-        if (other && other < record && records[other - 1].client == records[record - 1].client)
+        if (other && other < record && produced_at(brokers, other)->client == client)
             break;
     }
     return 0;
@@ -365,25 +367,26 @@ static bool enough_in_sync(const struct world *world, const struct node *node,
 /* What was stored at an earlier try is not stored again (idempotent producers). */
 static uint64_t store(struct world *world, struct node *node, uint32_t record)
 {
-    const struct produced *produced = &world->state.brokers->records[record - 1];
-    struct replica *replica = broker_replica(&world->state, node->state.id, produced->partition);
+    const struct produced *produced = produced_at(world->state.brokers, record);
+    uint32_t partition = produced->partition;
+    struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     uint64_t end = produced->tries > 1 ? find_record(world, replica, record) : 0;
     if (end)
         return end;
     page_cache_store(replica, world->state.now_ns);
     replica_append(replica, record, replica->epoch);
-    page_cache_flush(world, replica, produced->partition);
+    page_cache_flush(world, replica, partition);
     world_emit(world, (struct record){.kind = RECORD_APPENDED,
                                       .node = node->state.id,
                                       .term = replica->epoch,
-                                      .index = produced->partition,
+                                      .index = partition,
                                       .value = replica->end - 1});
     return replica->end;
 }
 
 void replica_produce(struct world *world, struct node *node, uint32_t record)
 {
-    struct produced produced = world->state.brokers->records[record - 1];
+    struct produced produced = *produced_at(world->state.brokers, record);
     uint32_t partition = produced.partition;
     if (!takes(world, node, partition)) {
         producer_answer(world, record, node->state.id, ANSWER_NOT_LEADER);

@@ -1,7 +1,5 @@
 /* How partitions are replicated in Chronik: the leader pushes, and followers take what comes. What
  * is unfinished is looked at twice a second, whatever the rules. */
-#include <string.h>
-
 #include "sim/cluster/brokers/parts.h"
 #include "sim/cluster/world/net.h"
 
@@ -25,7 +23,8 @@ static void send_records(struct world *world, struct node *node, uint32_t partit
     uint64_t payload = records_bytes(world, replica, begin, &count);
     full.body =
         (struct broker_body){.partition = partition, .count = (uint32_t)count, .end = replica->end};
-    memcpy(full.records, replica->log + begin, (size_t)count * sizeof *full.records);
+    for (uint64_t i = 0; i < count; i++)
+        full.records[i] = *replica_record_at(replica, begin + i);
     struct raft_message label = broker_label(
         node, metadata_replica(world->state.brokers->layout, partition, position),
         RAFT_MSG_REPLICATE, (uint32_t)(sizeof full.body + count * sizeof *full.records));

@@ -1,5 +1,41 @@
 #include "sim/cluster/brokers/state.h"
 
+/* The first chain of a page gives all the others. */
+static void erase_chains(void *rows)
+{
+    struct replica_record *records = rows;
+    for (size_t i = 1; i < PACKED_PAGE; i++)
+        records[i].chain = records[0].chain;
+}
+
+static void restore_chains(void *rows)
+{
+    struct replica_record *records = rows;
+    for (size_t i = 1; i < PACKED_PAGE; i++)
+        records[i].chain = chain_extend(records[i - 1].chain, records[i].record);
+}
+
+const struct row_type replica_record_type = {sizeof(struct replica_record), erase_chains,
+                                             restore_chains};
+
+/* A late request or answer still needs the rest of a record that has left its backlog. */
+static void erase_finished(void *rows)
+{
+    struct produced *records = rows;
+    for (size_t i = 0; i < PACKED_PAGE; i++)
+        if (records[i].outcome != PRODUCE_PENDING)
+            records[i].first_ns = records[i].next = 0;
+}
+
+const struct row_type produced_type = {sizeof(struct produced), erase_finished, NULL};
+
+uint32_t produced_add(struct brokers *brokers, struct produced produced)
+{
+    must(brokers->records.count < UINT32_MAX);
+    *(struct produced *)packed_add(&brokers->records, &produced_type) = produced;
+    return (uint32_t)brokers->records.count;
+}
+
 struct replica *broker_replica(const struct cluster_state *cluster, uint32_t broker,
                                uint32_t partition)
 {

@@ -2,7 +2,9 @@
 #ifndef SIM_CLUSTER_BROKERS_STATE_H
 #define SIM_CLUSTER_BROKERS_STATE_H
 
+#include "raft/chance.h"
 #include "raft/electors/elector.h"
+#include "sim/base/packed.h"
 #include "sim/cluster/state.h"
 #include "sim/cluster/world/queue.h"
 
@@ -97,9 +99,8 @@ struct page_cache {
 /* One broker's copy of one partition. The log survives a crash of the process. If the machine loses
  * power, the records that are not synced are lost. */
 struct replica {
-    struct replica_record *log;
-    size_t room;
-    uint64_t end; /* log end offset */
+    struct packed log; /* see replica_record_at */
+    uint64_t end;      /* log end offset */
     uint64_t high_watermark;
     uint32_t epoch;  /* leader epoch that it follows or leads */
     uint16_t leader; /* of that epoch */
@@ -165,7 +166,13 @@ struct produced {
     uint32_t next;  /* its client's next record for this partition; 0: none yet */
     uint32_t after; /* the record before it, if that was in flight at its latest try; else 0 */
     uint8_t acks, outcome;
-    uint64_t first_ns; /* when the client handed it to its producer */
+    uint64_t first_ns; /* when the client handed it to its producer; read only until its outcome
+                          has been recorded */
+};
+
+/* Where a metadata command is in the Raft log. Together they stand for what snapshots hold. */
+struct logged_command {
+    uint64_t index, id;
 };
 
 struct brokers {
@@ -179,11 +186,11 @@ struct brokers {
     uint32_t broker_room;
     struct replica *replicas; /* [partition * stride + position] */
     size_t replica_room;
-    struct produced *records; /* [number - 1] */
-    uint32_t record_count;
-    size_t record_room;
+    struct packed records;             /* see produced_at */
     struct metadata_command *commands; /* [id - COMMAND_FIRST]: what entries of the Raft log mean */
     size_t command_count, command_room;
+    struct logged_command *logged; /* those that some node has applied, in the order of the log */
+    size_t logged_count, logged_room;
     struct parked_fetches parked;
     bool flushes;     /* some topic does, so writes to partition logs take disk.fsync */
     uint64_t applied; /* the highest index that any node has applied, in this run */
@@ -212,6 +219,30 @@ static inline struct replica *replica_at(const struct brokers *brokers, uint32_t
 {
     return &brokers->replicas[(size_t)partition * brokers->layout->stride + position];
 }
+
+/* The chain of a log that is extended by a record. */
+static inline uint64_t chain_extend(uint64_t chain, uint32_t record)
+{
+    return chance_mix(chain ^ ((uint64_t)record + 1) * UINT64_C(0x9e3779b97f4a7c15));
+}
+
+extern const struct row_type replica_record_type, produced_type;
+
+/* The record at an offset below the replica's end. */
+static inline const struct replica_record *replica_record_at(const struct replica *replica,
+                                                             uint64_t offset)
+{
+    return packed_at(&replica->log, &replica_record_type, offset);
+}
+
+/* A client's record by its number, from 1. */
+static inline struct produced *produced_at(const struct brokers *brokers, uint64_t number)
+{
+    return packed_at(&brokers->records, &produced_type, number - 1);
+}
+
+/* Returns the number of the new record. */
+uint32_t produced_add(struct brokers *brokers, struct produced produced);
 
 /* Who leads the partition now: the running broker that took it over last; 0: none. */
 uint32_t partition_leader(const struct cluster_state *cluster, uint32_t partition);

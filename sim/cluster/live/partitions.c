@@ -49,9 +49,9 @@ void partitions_take(struct live *live, struct record record)
 void partitions_answered(struct live *live, uint64_t number, enum call_outcome outcome)
 {
     struct brokers *brokers = live->world->state.brokers;
-    if (number < 1 || number > brokers->record_count)
+    if (number < 1 || number > brokers->records.count)
         return;
-    struct produced *produced = &brokers->records[number - 1];
+    struct produced *produced = produced_at(brokers, number);
     if (produced->outcome != PRODUCE_PENDING)
         return;
     produced->outcome = outcome == CALL_OK ? PRODUCE_ACKED : PRODUCE_UNKNOWN;
@@ -72,17 +72,16 @@ static void produce(struct world *world, struct event *event)
              sequence = (uint32_t)world->clients[client - 1].ticks;
     const struct client_plan *plan = &world->state.scenario->clients[client - 1];
     const struct metadata_topic *topic = &brokers->layout->topics[plan->topic];
-    uint32_t partition = topic->first + sequence % topic->count, number = ++brokers->record_count;
-    brokers->records =
-        make_room(brokers->records, &brokers->record_room, number, sizeof *brokers->records);
-    brokers->records[number - 1] =
+    uint32_t partition = topic->first + sequence % topic->count;
+    uint32_t number = produced_add(
+        brokers,
         (struct produced){.partition = partition,
                           .client = client,
                           .sequence = sequence,
                           .tries = 1,
                           .acks = (uint8_t)plan->acks,
                           .outcome = plan->acks == ACKS_NONE ? PRODUCE_ACKED : PRODUCE_PENDING,
-                          .first_ns = world->state.now_ns};
+                          .first_ns = world->state.now_ns});
     world_emit(world,
                (struct record){.kind = RECORD_PRODUCED, .index = partition, .value = number});
     world_emit(world, (struct record){.kind = RECORD_SENT,

@@ -3,11 +3,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+static const struct row_type size_type = {.size = sizeof(uint32_t)};
+
 void bandwidth_open(struct world *world)
 {
     struct bandwidth *bandwidth = &world->bandwidth;
     size_t links = (size_t)world->state.stride * world->state.stride;
-    bandwidth->command_count = 0;
+    packed_clear(&bandwidth->command_bytes);
     if (!world->state.scenario->any_bandwidth)
         return;
     bandwidth->idle_ns =
@@ -18,7 +20,7 @@ void bandwidth_open(struct world *world)
 void bandwidth_free(struct world *world)
 {
     free(world->bandwidth.idle_ns);
-    free(world->bandwidth.command_bytes);
+    packed_close(&world->bandwidth.command_bytes);
 }
 
 void command_has_size(struct world *world, uint64_t bytes)
@@ -26,11 +28,8 @@ void command_has_size(struct world *world, uint64_t bytes)
     struct bandwidth *bandwidth = &world->bandwidth;
     if (bytes == 0)
         return;
-    bandwidth->command_bytes = make_room(bandwidth->command_bytes, &bandwidth->command_room,
-                                         (size_t)world->state.commands + 1, sizeof(uint32_t));
-    while (bandwidth->command_count < world->state.commands)
-        bandwidth->command_bytes[bandwidth->command_count++] = 0;
-    bandwidth->command_bytes[bandwidth->command_count++] = (uint32_t)bytes;
+    uint32_t *size = packed_reach(&bandwidth->command_bytes, &size_type, world->state.commands);
+    *size = (uint32_t)bytes;
 }
 
 /* Only a backend can read a body, so the entries are looked up in the sender's log. */
@@ -40,14 +39,15 @@ uint64_t message_bytes(const struct world *world, const struct raft_message *lab
     uint64_t bytes = label->bytes;
     if (label->kind == RAFT_MSG_SNAPSHOT)
         return bytes + snapshot_bytes(&world->nodes[label->from].state);
-    if (!(RAFT_MSGS_OF_LEADER >> label->kind & 1) || bandwidth->command_count == 0)
+    if (!(RAFT_MSGS_OF_LEADER >> label->kind & 1) || bandwidth->command_bytes.count == 0)
         return bytes;
     const struct node *node = &world->nodes[label->from];
     uint64_t last = min_u64(label->index + label->entry_count, node->state.view->last);
     for (uint64_t index = max_u64(label->index + 1, node->state.view->first); index <= last;
          index++) {
         uint64_t id = node_entry(&node->state, index).id;
-        bytes += id < bandwidth->command_count ? bandwidth->command_bytes[id] : 0;
+        if (id < bandwidth->command_bytes.count)
+            bytes += *(const uint32_t *)packed_at(&bandwidth->command_bytes, &size_type, id);
     }
     return bytes;
 }

@@ -34,7 +34,8 @@ void calls_free(struct world *world)
         free(calls->machines[i].leaderless);
     }
     prefixes_close(&calls->prefixes);
-    free(calls->items);
+    packed_close(&calls->items);
+    packed_close(&calls->applied);
     free(calls->callers);
     free(calls->machines);
     free(calls);
@@ -65,6 +66,9 @@ void calls_open(struct world *world)
         make_calls(world);
     calls = world->state.calls;
     calls->arriving = 0;
+    packed_clear(&calls->items);
+    packed_clear(&calls->applied);
+    calls->items.keeps_all = expectation_find(scenario, "linearizable") != NULL;
     prefixes_clear(&calls->prefixes);
     for (uint32_t i = 0; i < calls->caller_room; i++) {
         struct caller *caller = &calls->callers[i];
@@ -114,8 +118,7 @@ static struct call *make_call(struct world *world, uint64_t id, uint32_t client,
                               enum call_kind kind)
 {
     struct calls *calls = world->state.calls;
-    calls->items = make_room(calls->items, &calls->room, (size_t)id, sizeof *calls->items);
-    struct call *call = call_at(&world->state, id);
+    struct call *call = packed_reach(&calls->items, &call_type, id - 1);
     *call = (struct call){.client = client, .kind = (uint8_t)kind};
     call->sequence = calls->callers[client].counts[kind]++;
     call->expires_ns = NS_MAX;
@@ -460,16 +463,31 @@ static void serve_waiting(struct world *world, struct node *node)
     machine->count = left;
 }
 
+static const struct row_type applied_type = {.size = sizeof(uint32_t)};
+
+/* The prefix that a snapshot up to this index holds. */
+static uint32_t snapshot_prefix(const struct calls *calls, uint64_t index)
+{
+    must(index <= calls->applied.count);
+    return *(const uint32_t *)packed_at(&calls->applied, &applied_type, index - 1);
+}
+
+/* Commands that reach a node in a snapshot are not answered: it cannot tell them apart. */
 void call_apply(struct world *world, struct node *node, uint64_t from, uint64_t to)
 {
     struct calls *calls = world->state.calls;
     struct machine *machine = &calls->machines[node->state.id];
-    for (uint64_t index = from + 1; index <= to; index++) {
+    uint64_t compacted = min_u64(node->state.view->first - 1, to);
+    if (from < compacted)
+        machine->prefix = snapshot_prefix(calls, compacted);
+    for (uint64_t index = max_u64(from, compacted) + 1; index <= to; index++) {
         uint64_t id = node_entry(&node->state, index).id;
-        if (id == 0 || id >= COMMAND_FIRST)
-            continue;
-        machine->prefix = prefix_extend(&calls->prefixes, machine->prefix, id);
-        if (id <= world->state.commands && owes(node, call_at(&world->state, id)))
+        bool is_command = id > 0 && id < COMMAND_FIRST;
+        if (is_command)
+            machine->prefix = prefix_extend(&calls->prefixes, machine->prefix, id);
+        while (calls->applied.count < index)
+            *(uint32_t *)packed_add(&calls->applied, &applied_type) = machine->prefix;
+        if (is_command && id <= world->state.commands && owes(node, call_at(&world->state, id)))
             serve(world, node, id, false);
     }
     if (machine->count > 0)

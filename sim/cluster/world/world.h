@@ -3,6 +3,7 @@
 #define SIM_CLUSTER_WORLD_WORLD_H
 
 #include "sim/base/base.h"
+#include "sim/base/packed.h"
 #include "sim/base/rng.h"
 #include "sim/cluster/driver.h"
 #include "sim/cluster/stream.h"
@@ -117,8 +118,7 @@ struct client {
 struct bandwidth {
     uint64_t *idle_ns; /* when a link's queue is empty; to 0, from 0: those of a node's own */
     size_t idle_room;
-    uint32_t *command_bytes; /* by id */
-    size_t command_count, command_room;
+    struct packed command_bytes; /* by id */
 };
 
 /* Real processes in place of simulated nodes (sim/cluster/live/). The world still times the

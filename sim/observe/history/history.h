@@ -20,7 +20,7 @@ struct history_call {
         own_written;   /* of that, its own client's commands were told to be in the first so many */
     uint32_t own_read; /* and its own client had been shown so many */
     uint32_t shown;    /* a command: where it is in the longest log that was shown; 0: not yet */
-    bool reads, refused;
+    bool reads, refused, given_up;
 };
 
 /* What is wrong with an answer; {0}: nothing. */
@@ -38,17 +38,14 @@ struct history_fault {
 /* {0} is empty. */
 struct history {
     const struct prefixes *prefixes; /* what prefixes of answers are numbers of; a loan */
-    struct history_call *calls;      /* [id - 1] */
-    size_t call_room;
-    uint64_t call_count;
+    struct packed calls;             /* see history_call_at */
     uint64_t order;
     struct history_session *sessions; /* [client] */
     size_t session_room;
     uint32_t session_count;
-    uint32_t *path; /* [length]: the longest log shown, cut to that length */
-    size_t path_room;
-    uint32_t length;   /* of it */
-    uint32_t finished; /* the longest that an answer has shown without fault */
+    struct packed path; /* [length - 1]: the longest log shown, cut to that length */
+    uint32_t length;    /* of it */
+    uint32_t finished;  /* the longest that an answer has shown without fault */
 };
 
 /* Forgets all and keeps the memory. */
@@ -60,5 +57,9 @@ void history_called(struct history *history, uint64_t id, uint32_t client, bool 
 struct history_fault history_answered(struct history *history, uint64_t id, uint32_t prefix);
 /* It is told: not done, and never will be. Only `phantom` can be wrong with that. */
 struct history_fault history_refused(struct history *history, uint64_t id);
+/* It stops waiting: the call may have happened or not. */
+void history_given_up(struct history *history, uint64_t id);
+/* Of an old call that has ended only the kind is kept, and how it ended, unless calls.keeps_all. */
+struct history_call *history_call_at(const struct history *history, uint64_t id);
 
 #endif

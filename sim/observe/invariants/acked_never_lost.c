@@ -1,5 +1,3 @@
-#include <stdlib.h>
-
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/judge/promise.h"
 
@@ -11,23 +9,35 @@ struct said {
 
 struct acked {
     struct promise_book book; /* of what clients were told */
-    struct said *said;        /* [record - 1] */
-    size_t count, room;
+    struct packed said;       /* [record - 1] */
 };
+
+/* A chain only shortens the walk in `judge`, so one for a page is enough. */
+static void erase_chains(void *rows)
+{
+    struct promise *promises = rows;
+    for (size_t i = 1; i < PACKED_PAGE; i++)
+        promises[i].chain = 0;
+}
+
+static const struct row_type promise_type = {sizeof(struct promise), erase_chains, NULL};
+static const struct row_type said_type = {.size = sizeof(struct said)};
+
+static struct promise *promise_at(const struct promises *promises, uint64_t position)
+{
+    return packed_at(&promises->items, &promise_type, position);
+}
 
 static void open(void *state, const struct cluster_state *cluster)
 {
     struct acked *acked = state;
-    acked->count = 0;
+    packed_clear(&acked->said);
     promise_book_open(&acked->book, cluster);
 }
 
 static struct said *said_of(struct acked *acked, uint64_t record)
 {
-    acked->said = make_room(acked->said, &acked->room, (size_t)record, sizeof *acked->said);
-    for (; acked->count < record; acked->count++)
-        acked->said[acked->count] = (struct said){0};
-    return &acked->said[record - 1];
+    return packed_reach(&acked->said, &said_type, record - 1);
 }
 
 static void tell(const struct cluster_state *cluster, uint32_t partition, uint32_t node,
@@ -45,7 +55,8 @@ static void tell(const struct cluster_state *cluster, uint32_t partition, uint32
 /* It is there, though what is before it may be other records, which nobody acknowledged. */
 static bool has_record(const struct replica *replica, const struct promise *promise)
 {
-    return promise->end <= replica->end && replica->log[promise->end - 1].record == promise->record;
+    return promise->end <= replica->end &&
+           replica_record_at(replica, promise->end - 1)->record == promise->record;
 }
 
 /* One chain that is the same vouches for all before it; only where logs part they are walked. */
@@ -54,8 +65,8 @@ static void judge(struct acked *acked, const struct cluster_state *cluster, uint
 {
     const struct promises *promises = &acked->book.partitions[partition];
     const struct replica *replica = broker_replica(cluster, node, partition);
-    for (size_t i = promises->count; i > 0; i--) {
-        const struct promise *promise = &promises->items[i - 1];
+    for (uint64_t i = promises->items.count; i > 0; i--) {
+        const struct promise *promise = promise_at(promises, i - 1);
         if (promise->epoch > replica->epoch)
             continue;
         if (promise_kept(replica, promise))
@@ -77,10 +88,11 @@ static bool enough_in_sync(const struct cluster_state *cluster, uint32_t node, u
 /* Its end in the log, most often where it was stored last; 0: it is not there. */
 static uint64_t end_of(const struct replica *replica, uint64_t record, uint64_t stored)
 {
-    if (stored > 0 && stored <= replica->end && replica->log[stored - 1].record == record)
+    if (stored > 0 && stored <= replica->end &&
+        replica_record_at(replica, stored - 1)->record == record)
         return stored;
     uint64_t end = replica->end;
-    while (end > 0 && replica->log[end - 1].record != record)
+    while (end > 0 && replica_record_at(replica, end - 1)->record != record)
         end--;
     return end;
 }
@@ -92,7 +104,7 @@ static void on_sent(struct acked *acked, const struct cluster_state *cluster,
 {
     uint32_t partition = (uint32_t)record->index;
     const struct replica *replica = broker_replica(cluster, record->node, partition);
-    bool all = brokers_of(cluster)->records[record->value - 1].acks == ACKS_ALL;
+    bool all = produced_at(brokers_of(cluster), record->value)->acks == ACKS_ALL;
     if (record->reject || !all || !enough_in_sync(cluster, record->node, partition))
         return;
     struct said *said = said_of(acked, record->value);
@@ -108,24 +120,25 @@ static void on_appended(struct acked *acked, const struct cluster_state *cluster
                         const struct record *record)
 {
     const struct replica *replica = broker_replica(cluster, record->node, (uint32_t)record->index);
-    said_of(acked, replica->log[record->value].record)->stored = record->value + 1;
+    said_of(acked, replica_record_at(replica, record->value)->record)->stored = record->value + 1;
 }
 
 static void keep(struct promises *promises, struct promise promise)
 {
-    size_t at = promises->count++;
-    promises->items =
-        make_room(promises->items, &promises->room, promises->count, sizeof *promises->items);
-    for (; at > 0 && promises->items[at - 1].end > promise.end; at--)
-        promises->items[at] = promises->items[at - 1];
-    promises->items[at] = promise;
+    uint64_t at = promises->items.count;
+    packed_add(&promises->items, &promise_type);
+    for (; at > 0 && promise_at(promises, at - 1)->end > promise.end; at--)
+        *promise_at(promises, at) = *promise_at(promises, at - 1);
+    *promise_at(promises, at) = promise;
 }
 
 static void on_acked(struct acked *acked, const struct cluster_state *cluster,
                      const struct record *record)
 {
     uint32_t partition = (uint32_t)record->index;
-    struct promise promise = said_of(acked, record->value)->promise;
+    struct said *said = said_of(acked, record->value);
+    struct promise promise = said->promise;
+    *said = (struct said){0}; /* a client is told only once */
     if (promise.end == 0)
         return;
     keep(&acked->book.partitions[partition], promise);
@@ -167,7 +180,7 @@ static void close(void *state)
 {
     struct acked *acked = state;
     promise_book_close(&acked->book);
-    free(acked->said);
+    packed_close(&acked->said);
 }
 
 const struct invariant invariant_acked_never_lost = {

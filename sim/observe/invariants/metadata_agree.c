@@ -1,5 +1,3 @@
-#include <stdlib.h>
-
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/judge/promise.h"
 
@@ -9,31 +7,19 @@ struct agreed {
     uint32_t broker; /* 0: nobody has stopped at this index */
 };
 
-struct agreement {
-    struct agreed *at; /* [index] */
-    size_t count, room;
-};
+static const struct row_type agreed_type = {.size = sizeof(struct agreed)};
 
+/* The state has a row for each index of the log. */
 static void open(void *state, const struct cluster_state *cluster)
 {
-    struct agreement *agreement = state;
     (void)cluster;
-    agreement->count = 0;
-}
-
-static struct agreed *agreed_at(struct agreement *agreement, uint64_t index)
-{
-    agreement->at =
-        make_room(agreement->at, &agreement->room, (size_t)index + 1, sizeof *agreement->at);
-    for (; agreement->count <= index; agreement->count++)
-        agreement->at[agreement->count] = (struct agreed){0};
-    return &agreement->at[index];
+    packed_clear(state);
 }
 
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     uint64_t digest = brokers_of(cluster)->items[record->node].metadata.digest;
-    struct agreed *agreed = agreed_at(state, record->index);
+    struct agreed *agreed = packed_reach(state, &agreed_type, record->index);
     if (!agreed->broker)
         *agreed = (struct agreed){digest, record->node};
     if (agreed->digest != digest)
@@ -45,8 +31,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 
 static void close(void *state)
 {
-    struct agreement *agreement = state;
-    free(agreement->at);
+    packed_close(state);
 }
 
 const struct invariant invariant_metadata_agree = {
@@ -56,7 +41,7 @@ const struct invariant invariant_metadata_agree = {
     .of_topics = true,
     .needs = KNOWS_REPLICAS,
     .kinds = KINDS(RECORD_METADATA_APPLIED),
-    .state_size = sizeof(struct agreement),
+    .state_size = sizeof(struct packed),
     .open = open,
     .observe = observe,
     .close = close,

@@ -12,7 +12,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
                       "%s answered client %u with %u command%s, which had read %u before",
                       node_name(cluster, record->peer), call->client, fault->shown,
                       fault->shown == 1 ? "" : "s",
-                      witness_of(cluster)->history.calls[record->value - 1].own_read);
+                      history_call_at(&witness_of(cluster)->history, record->value)->own_read);
 }
 
 const struct invariant invariant_read_never_back = {

@@ -1,18 +1,32 @@
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/judge/promise.h"
 
+static const struct row_type promise_type = {.size = sizeof(struct promise)};
+
+static struct promise *promise_at(const struct promises *promises, uint64_t position)
+{
+    return packed_at(&promises->items, &promise_type, position);
+}
+
 static void open(void *state, const struct cluster_state *cluster)
 {
     promise_book_open(state, cluster);
 }
 
-/* What could be read in this epoch, or one before it; NULL: nothing. One a leader epoch. */
+/* How many promises are of this epoch or one before it. There is one for each leader epoch. */
+static uint64_t count_until(const struct promises *promises, uint64_t epoch)
+{
+    uint64_t count = promises->items.count;
+    while (count > 0 && promise_at(promises, count - 1)->epoch > epoch)
+        count--;
+    return count;
+}
+
+/* What could be read in this epoch, or one before it; NULL: nothing. */
 static const struct promise *readable(const struct promises *promises, uint64_t epoch)
 {
-    size_t count = promises->count;
-    while (count > 0 && promises->items[count - 1].epoch > epoch)
-        count--;
-    return count > 0 ? &promises->items[count - 1] : NULL;
+    uint64_t count = count_until(promises, epoch);
+    return count > 0 ? promise_at(promises, count - 1) : NULL;
 }
 
 static void tell(const struct cluster_state *cluster, uint32_t partition, uint32_t node,
@@ -40,22 +54,21 @@ static void on_led(struct promises *promises, const struct cluster_state *cluste
 /* A new epoch begins with what could be read before it: its leader was seen to hold that. */
 static void keep(struct promises *promises, struct promise promise)
 {
-    const struct promise *before = readable(promises, promise.epoch);
-    size_t at = before ? (size_t)(before - promises->items) + 1 : 0;
+    uint64_t at = count_until(promises, promise.epoch);
+    struct promise *before = at > 0 ? promise_at(promises, at - 1) : NULL;
     if (before && before->end > promise.end && !promise_void(promises, before)) {
         uint32_t epoch = promise.epoch;
         promise = *before;
         promise.epoch = epoch;
     }
     if (before && before->epoch == promise.epoch) {
-        promises->items[at - 1] = promise;
+        *before = promise;
         return;
     }
-    promises->items =
-        make_room(promises->items, &promises->room, promises->count + 1, sizeof *promises->items);
-    for (size_t i = promises->count++; i > at; i--)
-        promises->items[i] = promises->items[i - 1];
-    promises->items[at] = promise;
+    packed_add(&promises->items, &promise_type);
+    for (uint64_t i = promises->items.count - 1; i > at; i--)
+        *promise_at(promises, i) = *promise_at(promises, i - 1);
+    *promise_at(promises, at) = promise;
 }
 
 static void on_high_watermark(struct promises *promises, const struct cluster_state *cluster,

@@ -13,7 +13,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
                       "acknowledged at place %u",
                       node_name(cluster, record->peer), call->client, fault->shown,
                       fault->shown == 1 ? "" : "s",
-                      witness_of(cluster)->history.calls[record->value - 1].own_written);
+                      history_call_at(&witness_of(cluster)->history, record->value)->own_written);
 }
 
 const struct invariant invariant_read_your_writes = {

@@ -11,7 +11,7 @@ void promise_book_open(struct promise_book *book, const struct cluster_state *cl
     if (book->room > before)
         memset(book->partitions + before, 0, (book->room - before) * sizeof *book->partitions);
     for (size_t i = 0; i < count; i++) {
-        book->partitions[i].count = 0;
+        packed_clear(&book->partitions[i].items);
         book->partitions[i].unclean = false;
         book->partitions[i].void_epoch = 0;
     }
@@ -21,7 +21,7 @@ void promise_book_open(struct promise_book *book, const struct cluster_state *cl
 void promise_book_close(struct promise_book *book)
 {
     for (size_t i = 0; i < book->room; i++)
-        free(book->partitions[i].items);
+        packed_close(&book->partitions[i].items);
     free(book->partitions);
     free(book->held);
 }
@@ -31,7 +31,7 @@ struct promise promise_of(const struct cluster_state *cluster, uint32_t node, ui
 {
     const struct replica *replica = broker_replica(cluster, node, partition);
     must(end > 0 && end <= replica->end);
-    const struct replica_record *last = &replica->log[end - 1];
+    const struct replica_record *last = replica_record_at(replica, end - 1);
     return (struct promise){.end = end,
                             .chain = last->chain,
                             .epoch = replica->epoch,
@@ -41,7 +41,8 @@ struct promise promise_of(const struct cluster_state *cluster, uint32_t node, ui
 
 bool promise_kept(const struct replica *replica, const struct promise *promise)
 {
-    return promise->end <= replica->end && replica->log[promise->end - 1].chain == promise->chain;
+    return promise->end <= replica->end &&
+           replica_record_at(replica, promise->end - 1)->chain == promise->chain;
 }
 
 uint32_t promise_forgotten_by(const struct cluster_state *cluster, uint32_t partition,

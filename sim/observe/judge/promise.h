@@ -15,8 +15,7 @@ struct promise {
 
 /* The promises of one partition, in order of `end`. */
 struct promises {
-    struct promise *items;
-    size_t count, room;
+    struct packed items; /* struct promise */
     bool unclean; /* a replica out of sync was elected, as its topic allows: nothing is owed */
     /* A leader of this epoch had lost the records from this offset on to a power failure: what was
      * promised of them before is void. Epoch 0: none had. */

@@ -14,8 +14,10 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
             history_answered(history, record->value, witness_call(cluster, record)->prefix);
     else if (record->detail == CALL_REFUSED)
         witness->last = history_refused(history, record->value);
-    else
+    else {
+        history_given_up(history, record->value);
         witness->last = (struct history_fault){0};
+    }
 }
 
 void witness_open(const struct cluster_state *cluster)
@@ -26,6 +28,7 @@ void witness_open(const struct cluster_state *cluster)
         cluster->observers->witness = allocate(1, sizeof(struct witness));
     struct witness *witness = cluster->observers->witness;
     history_open(&witness->history, &cluster->calls->prefixes);
+    witness->history.calls.keeps_all = cluster->calls->items.keeps_all;
     cluster_subscribe(cluster, KINDS(RECORD_CALLED, RECORD_ANSWERED),
                       (struct subscription){.observe = observe, .state = witness});
 }

@@ -5,23 +5,42 @@
 
 #include "sim/cluster/brokers/state.h"
 
-static struct acked *acked_of(struct partition_logs *logs, uint32_t record)
+/* One record that a client had acknowledged. */
+struct acked {
+    uint32_t record;  /* 0: it has been counted as lost */
+    uint32_t offset;  /* where it was seen last */
+    uint32_t highest; /* of its own offset and those before it */
+};
+
+/* The first record that a leader stored at an offset. */
+struct stored {
+    uint32_t record; /* 0: none */
+    uint16_t broker;
+    uint16_t reported; /* a conflict with it has been counted */
+};
+
+static const struct row_type acked_type = {.size = sizeof(struct acked)};
+static const struct row_type stored_type = {.size = sizeof(struct stored)};
+static const struct row_type offset_type = {.size = sizeof(uint32_t)};
+
+static struct acked *acked_at(const struct partition_log *log, uint64_t position)
 {
-    size_t before = logs->acked_room;
-    logs->acked = make_room(logs->acked, &logs->acked_room, record, sizeof *logs->acked);
-    if (logs->acked_room > before)
-        memset(logs->acked + before, 0, (logs->acked_room - before) * sizeof *logs->acked);
-    return &logs->acked[record - 1];
+    return packed_at(&log->acked, &acked_type, position);
+}
+
+static uint32_t *offset_of(struct partition_logs *logs, uint32_t record)
+{
+    return packed_reach(&logs->offsets, &offset_type, record - 1);
 }
 
 /* Nearly always where a leader stored it last; a log that another wrote may have it elsewhere. */
-static bool holds(struct partition_logs *logs, const struct replica *replica, uint32_t record)
+static bool holds(const struct replica *replica, struct acked *acked)
 {
-    struct acked *acked = acked_of(logs, record);
-    if (acked->offset < replica->end && replica->log[acked->offset].record == record)
+    if (acked->offset < replica->end &&
+        replica_record_at(replica, acked->offset)->record == acked->record)
         return true;
     for (uint64_t end = replica->end; end > 0; end--) {
-        if (replica->log[end - 1].record != record)
+        if (replica_record_at(replica, end - 1)->record != acked->record)
             continue;
         acked->offset = (uint32_t)(end - 1);
         return true;
@@ -33,9 +52,12 @@ static bool holds(struct partition_logs *logs, const struct replica *replica, ui
 static uint64_t common_end(const struct replica *a, const struct replica *b)
 {
     uint64_t low = 0, high = a->end < b->end ? a->end : b->end;
+    uint64_t recent = max_u64(a->log.first, b->log.first); /* spares the packed pages */
+    if (recent < high && replica_record_at(a, recent)->chain == replica_record_at(b, recent)->chain)
+        low = recent;
     while (low < high) {
         uint64_t middle = low + (high - low) / 2;
-        if (a->log[middle].chain == b->log[middle].chain)
+        if (replica_record_at(a, middle)->chain == replica_record_at(b, middle)->chain)
             low = middle + 1;
         else
             high = middle;
@@ -64,17 +86,16 @@ static void look_for_lost(struct partition_logs *logs, const struct replica *rep
                           struct records_lost lost)
 {
     struct partition_log *log = &logs->items[lost.partition];
-    uint32_t *link = &log->newest;
-    while (*link) {
-        struct acked *acked = &logs->acked[*link - 1];
+    for (uint64_t i = log->acked.count; i > 0; i--) {
+        struct acked *acked = acked_at(log, i - 1);
         if (acked->highest < safe)
             return;
-        if (holds(logs, replica, *link)) {
-            link = &acked->before;
-            continue;
+        if (acked->record && !holds(replica, acked)) {
+            count_lost(logs, lost);
+            acked->record = 0;
         }
-        count_lost(logs, lost);
-        *link = acked->before;
+        if (!acked->record && i == log->acked.count)
+            packed_cut(&log->acked, &acked_type, i - 1);
     }
 }
 
@@ -86,7 +107,7 @@ static void taken_over(struct partition_logs *logs, const struct cluster_state *
     if (log->leader && record->term < log->epoch)
         return;
     const struct replica *now = broker_replica(cluster, record->node, partition);
-    if (log->leader && log->newest)
+    if (log->leader && log->acked.count > 0)
         look_for_lost(logs, now, common_end(broker_replica(cluster, log->leader, partition), now),
                       (struct records_lost){.at_ns = cluster->now_ns,
                                             .partition = partition,
@@ -116,39 +137,40 @@ static void acknowledged(struct partition_logs *logs, const struct cluster_state
 {
     uint32_t number = (uint32_t)record->value;
     struct partition_log *log = &logs->items[record->index];
-    struct acked *acked = acked_of(logs, number);
+    struct acked acked = {.record = number, .offset = *offset_of(logs, number)};
+    *offset_of(logs, number) = 0;
     logs->tally.now[COUNT_ACKED]++;
     logs->tally.now[COUNT_WAITED_NS] +=
-        cluster->now_ns - brokers_of(cluster)->records[number - 1].first_ns;
+        cluster->now_ns - produced_at(brokers_of(cluster), number)->first_ns;
     if (!cluster_knows(cluster, KNOWS_REPLICAS))
         return;
     must(log->leader != 0);
-    if (!holds(logs, best_replica(cluster, (uint32_t)record->index, log->leader), number)) {
+    if (!holds(best_replica(cluster, (uint32_t)record->index, log->leader), &acked)) {
         count_lost(logs, (struct records_lost){.at_ns = cluster->now_ns,
                                                .partition = (uint32_t)record->index,
                                                .from = (uint16_t)record->node,
                                                .to = log->leader});
         return;
     }
-    uint32_t highest = log->newest ? logs->acked[log->newest - 1].highest : 0;
-    acked->before = log->newest;
-    acked->highest = acked->offset > highest ? acked->offset : highest;
-    log->newest = number;
+    uint32_t highest = log->acked.count ? acked_at(log, log->acked.count - 1)->highest : 0;
+    acked.highest = acked.offset > highest ? acked.offset : highest;
+    *(struct acked *)packed_add(&log->acked, &acked_type) = acked;
 }
 
 /* Two brokers stored different records at one offset, each as the leader. */
 static void stored(struct partition_logs *logs, const struct cluster_state *cluster,
                    const struct record *record)
 {
-    const uint64_t reported = UINT64_C(1) << 63;
     const struct replica *replica = broker_replica(cluster, record->node, (uint32_t)record->index);
-    uint32_t number = replica->log[record->value].record;
-    uint64_t own = number | (uint64_t)record->node << 32;
-    acked_of(logs, number)->offset = (uint32_t)record->value;
-    uint64_t *first = map_put(&logs->stored, record->index, record->value, own);
-    if (*first & reported || (uint32_t)*first == number || *first >> 32 == record->node)
+    uint32_t number = replica_record_at(replica, record->value)->record;
+    *offset_of(logs, number) = (uint32_t)record->value;
+    struct stored *first =
+        packed_reach(&logs->items[record->index].stored, &stored_type, record->value);
+    if (!first->record)
+        *first = (struct stored){.record = number, .broker = (uint16_t)record->node};
+    if (first->reported || first->record == number || first->broker == record->node)
         return;
-    *first |= reported;
+    first->reported = true;
     logs->tally.now[COUNT_CONFLICTING]++;
 }
 
@@ -171,7 +193,7 @@ void partition_logs_finish(void *state, const struct cluster_state *cluster)
     struct partition_logs *logs = state;
     for (uint32_t partition = 0; partition < logs->partition_count; partition++) {
         struct partition_log *log = &logs->items[partition];
-        if (log->newest)
+        if (log->acked.count > 0)
             look_for_lost(logs, best_replica(cluster, partition, log->leader), 0,
                           (struct records_lost){.at_ns = cluster->now_ns,
                                                 .partition = partition,
@@ -185,22 +207,29 @@ void partition_logs_open(void *state, const struct cluster_state *cluster)
     struct partition_logs *logs = state;
     uint32_t partitions = cluster->scenario->layout.partition_count;
     tally_open(&logs->tally, PRODUCE_COUNTS);
+    size_t before = logs->room;
     logs->items = make_room(logs->items, &logs->room, partitions, sizeof *logs->items);
-    memset(logs->items, 0, partitions * sizeof *logs->items);
-    if (logs->acked_room > 0)
-        memset(logs->acked, 0, logs->acked_room * sizeof *logs->acked);
+    memset(logs->items + before, 0, (logs->room - before) * sizeof *logs->items);
+    for (uint32_t i = 0; i < partitions; i++) {
+        packed_clear(&logs->items[i].acked);
+        packed_clear(&logs->items[i].stored);
+        logs->items[i].epoch = logs->items[i].leader = 0;
+    }
     logs->partition_count = partitions;
     logs->loss_count = 0;
-    map_clear(&logs->stored);
+    packed_clear(&logs->offsets);
 }
 
 void partition_logs_close(void *state)
 {
     struct partition_logs *logs = state;
     tally_close(&logs->tally);
+    for (size_t i = 0; i < logs->room; i++) {
+        packed_close(&logs->items[i].acked);
+        packed_close(&logs->items[i].stored);
+    }
     free(logs->items);
-    free(logs->acked);
     free(logs->losses);
-    map_close(&logs->stored);
+    packed_close(&logs->offsets);
     *logs = (struct partition_logs){0};
 }

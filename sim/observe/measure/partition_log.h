@@ -2,19 +2,13 @@
 #ifndef SIM_OBSERVE_MEASURE_PARTITION_LOG_H
 #define SIM_OBSERVE_MEASURE_PARTITION_LOG_H
 
-#include "sim/base/map.h"
+#include "sim/base/packed.h"
 #include "sim/observe/measure/metric.h"
-
-/* One record that a client had acknowledged. */
-struct acked {
-    uint32_t before;  /* acknowledged before it, of its partition; 0: none */
-    uint32_t offset;  /* where a leader stored it last */
-    uint32_t highest; /* of its own and those before it */
-};
 
 /* One partition. */
 struct partition_log {
-    uint32_t newest; /* acknowledged last, held by the leader when that took over; 0: none */
+    struct packed acked;  /* records in the order in which they were acknowledged */
+    struct packed stored; /* [offset]: record and broker of the leader that was first */
     uint32_t epoch;
     uint16_t leader; /* that took it over last; 0: none */
 };
@@ -41,10 +35,9 @@ enum produce_count {
 /* {0} is empty. */
 struct partition_logs {
     struct partition_log *items; /* [partition] */
-    struct acked *acked;         /* [record - 1] */
-    size_t room, acked_room;
+    struct packed offsets;       /* [record - 1]: where a leader stored it last */
+    size_t room;
     uint32_t partition_count;
-    struct map stored; /* (partition, offset) -> record and broker of the leader that was first */
     struct tally tally;
     struct records_lost *losses; /* oldest first */
     size_t loss_count, loss_room;

@@ -1,6 +1,7 @@
 #include "sim/observe/measure/produce_waits.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/cluster/brokers/state.h"
 
@@ -32,56 +33,70 @@ static void end_stall(struct produce_waits *waits, struct stalled *stalled, uint
     }
 }
 
-static void begin_wait(struct produce_waits *waits, const struct produced *produced,
-                       uint64_t number)
+static void begin_wait(struct produce_waits *waits, const struct produced *produced)
 {
     struct stalled *stalled = &waits->partitions[produced->partition];
     if (produced->acks == ACKS_NONE)
         return;
+    waits->any = true;
     if (stalled->waiting++ == 0)
         stalled->since_ns = produced->first_ns;
-    waits->records =
-        make_room(waits->records, &waits->record_room, (size_t)number, sizeof *waits->records);
-    while (waits->record_count < number)
-        waits->records[waits->record_count++] = (struct produce_wait){.sent_ns = NS_MAX};
-    waits->records[number - 1].sent_ns = produced->first_ns;
+}
+
+static void end_wait(struct produce_waits *waits, const struct cluster_state *cluster,
+                     uint64_t sent_ns)
+{
+    uint64_t now_ns = cluster->now_ns;
+    if (sent_ns >= cluster->end_ns) /* the last instant is outside the run, as of a window */
+        return;
+    latencies_add(&waits->latencies[0], now_ns - sent_ns);
+    for (uint32_t i = 0; i < waits->scenario->window_count; i++) {
+        const struct window *window = &waits->scenario->windows[i];
+        if (sent_ns >= window->from_ns && sent_ns < window->to_ns)
+            latencies_add(&waits->latencies[i + 1], now_ns - sent_ns);
+    }
 }
 
 void produce_waits_observe(void *state, const struct cluster_state *cluster,
                            const struct record *record)
 {
     struct produce_waits *waits = state;
-    const struct produced *produced = &brokers_of(cluster)->records[record->value - 1];
+    const struct produced *produced = produced_at(brokers_of(cluster), record->value);
     struct stalled *stalled = &waits->partitions[record->index];
     if (record->kind == RECORD_PRODUCED) {
-        begin_wait(waits, produced, record->value);
+        begin_wait(waits, produced);
         return;
     }
-    struct produce_wait *wait = &waits->records[record->value - 1];
-    wait->took_ns = cluster->now_ns - wait->sent_ns;
-    wait->acked = record->kind == RECORD_ACKED;
+    bool acked = record->kind == RECORD_ACKED;
+    end_wait(waits, cluster, produced->first_ns);
     stalled->waiting--;
-    if (wait->acked && !stalled->acked)
+    if (acked && !stalled->acked)
         stalled->since_ns = cluster->now_ns;
-    else if (wait->acked || !stalled->waiting)
+    else if (acked || !stalled->waiting)
         end_stall(waits, stalled, cluster->now_ns);
-    stalled->acked |= wait->acked;
+    stalled->acked |= acked;
 }
 
 void produce_waits_finish(void *state, const struct cluster_state *cluster)
 {
     struct produce_waits *waits = state;
+    uint64_t pending = 0;
     for (uint32_t partition = 0; partition < waits->partition_count; partition++) {
         struct stalled *stalled = &waits->partitions[partition];
         if (!stalled->waiting)
             continue;
+        pending += stalled->waiting;
         end_stall(waits, stalled, cluster->now_ns);
         stalled->longest.open = stalled->longest.to_ns == cluster->now_ns;
     }
-    for (size_t i = 0; i < waits->record_count; i++)
-        if (waits->records[i].sent_ns < NS_MAX &&
-            brokers_of(cluster)->records[i].outcome == PRODUCE_PENDING)
-            waits->records[i].took_ns = cluster->now_ns - waits->records[i].sent_ns;
+    for (uint64_t number = brokers_of(cluster)->records.count; pending > 0; number--) {
+        const struct produced *produced = produced_at(brokers_of(cluster), number);
+        if (produced->acks == ACKS_NONE || produced->outcome != PRODUCE_PENDING)
+            continue;
+        pending--;
+        if (produced->first_ns < cluster->now_ns)
+            end_wait(waits, cluster, produced->first_ns);
+    }
 }
 
 void produce_waits_open(void *state, const struct cluster_state *cluster)
@@ -96,15 +111,24 @@ void produce_waits_open(void *state, const struct cluster_state *cluster)
                                   scenario->window_count + 1u, sizeof *waits->longest_ns);
     for (uint32_t i = 0; i < waits->partition_count; i++)
         waits->partitions[i] = (struct stalled){0};
-    for (uint32_t i = 0; i <= scenario->window_count; i++)
+    size_t before = waits->latency_room;
+    waits->latencies = make_room(waits->latencies, &waits->latency_room,
+                                 scenario->window_count + 1u, sizeof *waits->latencies);
+    memset(waits->latencies + before, 0, (waits->latency_room - before) * sizeof *waits->latencies);
+    for (uint32_t i = 0; i <= scenario->window_count; i++) {
         waits->longest_ns[i] = 0;
-    waits->record_count = waits->long_count = 0;
+        latencies_clear(&waits->latencies[i]);
+    }
+    waits->long_count = 0;
+    waits->any = false;
 }
 
 void produce_waits_close(void *state)
 {
     struct produce_waits *waits = state;
-    free(waits->records);
+    for (size_t i = 0; i < waits->latency_room; i++)
+        latencies_close(&waits->latencies[i]);
+    free(waits->latencies);
     free(waits->partitions);
     free(waits->longest_ns);
     free(waits->long_waits);

@@ -2,16 +2,11 @@
 #ifndef SIM_OBSERVE_MEASURE_PRODUCE_WAITS_H
 #define SIM_OBSERVE_MEASURE_PRODUCE_WAITS_H
 
+#include "sim/base/latencies.h"
 #include "sim/observe/measure/metric.h"
 
 /* Followers fetch at least each half second: a healthy acknowledgement takes no longer. */
 #define STALL_MIN_NS NS_PER_S
-
-/* One record: first sent, and how long its client waited for the acknowledgement. */
-struct produce_wait {
-    uint64_t sent_ns, took_ns;
-    bool acked;
-};
 
 /* A time in which records of a partition waited and none of them was acknowledged. */
 struct stall {
@@ -29,8 +24,11 @@ struct stalled {
 
 /* {0} is empty. */
 struct produce_waits {
-    struct produce_wait *records; /* [record - 1] */
-    size_t record_count, record_room;
+    /* From first sent to acknowledged or given up. [0] of the run, [1 + window] of the records
+     * that were first sent in it. */
+    struct latencies *latencies;
+    size_t latency_room;
+    bool any; /* some record has waited for an acknowledgement */
     struct stalled *partitions;
     size_t partition_room;
     uint32_t partition_count;

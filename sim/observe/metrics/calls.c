@@ -1,5 +1,3 @@
-#include <stdlib.h>
-
 #include "sim/observe/judge/witness.h"
 #include "sim/observe/measure/metric.h"
 
@@ -41,8 +39,6 @@ static const struct metric metrics[] = {
 
 struct totals {
     struct tally tally;
-    uint64_t *sent_ns; /* [id - 1] */
-    size_t room;
 };
 
 static void open(void *state, const struct cluster_state *cluster)
@@ -51,8 +47,7 @@ static void open(void *state, const struct cluster_state *cluster)
     tally_open(&((struct totals *)state)->tally, ROWS);
 }
 
-static void on_answer(struct totals *totals, const struct cluster_state *cluster,
-                      const struct record *record)
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     static const enum row rows[2][4] = {
         [CALL_COMMAND] = {[CALL_OK] = COMMANDS,
@@ -60,9 +55,9 @@ static void on_answer(struct totals *totals, const struct cluster_state *cluster
                           [CALL_UNKNOWN] = COMMANDS_UNKNOWN},
         [CALL_READ] = {
             [CALL_OK] = READS, [CALL_REFUSED] = READS_REFUSED, [CALL_UNKNOWN] = READS_UNKNOWN}};
-    uint64_t *now = totals->tally.now;
+    uint64_t *now = ((struct totals *)state)->tally.now;
     bool reads = witness_call(cluster, record)->kind == CALL_READ;
-    uint64_t took_ns = record->at_ns - totals->sent_ns[record->value - 1];
+    uint64_t took_ns = record->at_ns - call_sent_ns(cluster, witness_call(cluster, record));
     now[rows[reads][record->detail]]++;
     if (record->detail != CALL_OK)
         return;
@@ -70,18 +65,6 @@ static void on_answer(struct totals *totals, const struct cluster_state *cluster
     now[READS_STALE] += reads && witness_of(cluster)->last.stale;
     if (reads && took_ns > now[READ_SLOWEST])
         now[READ_SLOWEST] = took_ns;
-}
-
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
-{
-    struct totals *totals = state;
-    if (record->kind == RECORD_ANSWERED) {
-        on_answer(totals, cluster, record);
-        return;
-    }
-    totals->sent_ns =
-        make_room(totals->sent_ns, &totals->room, (size_t)record->value, sizeof *totals->sent_ns);
-    totals->sent_ns[record->value - 1] = record->at_ns;
 }
 
 static void mark(void *state, const struct cluster_state *cluster, uint32_t mark)
@@ -111,14 +94,13 @@ static void close(void *state)
 {
     struct totals *totals = state;
     tally_close(&totals->tally);
-    free(totals->sent_ns);
 }
 
 const struct family family_calls = {
     .metrics = metrics,
     .count = ROWS,
     .of_calls = true,
-    .kinds = KINDS(RECORD_CALLED, RECORD_ANSWERED),
+    .kinds = KINDS(RECORD_ANSWERED),
     .state_size = sizeof(struct totals),
     .open = open,
     .observe = observe,

@@ -24,13 +24,13 @@ struct clients {
     struct patient *items; /* [client] */
     size_t room;
     bool any;             /* some client has sent something */
-    uint32_t *owners;     /* [command - 1], in a plan without calls: its client */
-    size_t owner_room;    /* of `owners` */
-    uint64_t commands;    /* that have an owner */
+    struct packed owners; /* [command - 1], in a plan without calls: its client */
     uint64_t committed;   /* highest index committed by anyone */
     uint64_t *longest_ns; /* [0] of the run, [1 + window] */
     size_t longest_room;
 };
+
+static const struct row_type owner_type = {.size = sizeof(uint32_t)};
 
 static void open(void *state, const struct cluster_state *cluster)
 {
@@ -45,7 +45,8 @@ static void open(void *state, const struct cluster_state *cluster)
     for (uint32_t i = 0; i <= scenario->window_count; i++)
         clients->longest_ns[i] = 0;
     clients->any = false;
-    clients->commands = clients->committed = 0;
+    clients->committed = 0;
+    packed_clear(&clients->owners);
 }
 
 /* ---- what happens to a client ---- */
@@ -100,11 +101,8 @@ static void on_end(struct clients *clients, const struct cluster_state *cluster)
 
 static void on_proposed(struct clients *clients, const struct record *record)
 {
-    clients->owners = make_room(clients->owners, &clients->owner_room, (size_t)record->value,
-                                sizeof *clients->owners);
-    while (clients->commands < record->value)
-        clients->owners[clients->commands++] = 0;
-    clients->owners[record->value - 1] = (uint32_t)record->index;
+    uint32_t *owner = packed_reach(&clients->owners, &owner_type, record->value - 1);
+    *owner = (uint32_t)record->index;
     on_sent(clients, (uint32_t)record->index, record->at_ns);
 }
 
@@ -115,8 +113,10 @@ static void on_committed(struct clients *clients, const struct cluster_state *cl
     for (; clients->committed < record->index; clients->committed++) {
         uint64_t index = clients->committed + 1;
         uint64_t id = index < node->view->first ? 0 : node_entry(node, index).id;
-        if (id > 0 && id <= clients->commands)
-            end_waiting(clients, cluster, clients->owners[id - 1], cluster->now_ns);
+        if (id == 0 || id > clients->owners.count)
+            continue;
+        const uint32_t *owner = packed_at(&clients->owners, &owner_type, id - 1);
+        end_waiting(clients, cluster, *owner, cluster->now_ns);
     }
 }
 
@@ -125,7 +125,7 @@ static void on_committed(struct clients *clients, const struct cluster_state *cl
 static const struct produced *produced_of(const struct cluster_state *cluster,
                                           const struct record *record)
 {
-    return &cluster->brokers->records[record->value - 1];
+    return produced_at(cluster->brokers, record->value);
 }
 
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
@@ -161,7 +161,7 @@ static void close(void *state)
 {
     struct clients *clients = state;
     free(clients->items);
-    free(clients->owners);
+    packed_close(&clients->owners);
     free(clients->longest_ns);
 }
 

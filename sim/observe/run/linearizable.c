@@ -13,11 +13,7 @@
 
 static const struct expectation *asked(const struct run *run)
 {
-    const struct expectations *expect = &run->scenario->expect;
-    for (uint32_t i = 0; i < expect->count; i++)
-        if (strcmp(expect->items[i].text, "linearizable") == 0)
-            return &expect->items[i];
-    return NULL;
+    return expectation_find(run->scenario, "linearizable");
 }
 
 /* Instants are twice the order of calls and answers: there is room between them. */
@@ -25,8 +21,8 @@ static size_t collect(const struct cluster_state *cluster, struct linear_call *c
 {
     const struct history *history = &witness_of(cluster)->history;
     size_t count = 0;
-    for (uint64_t id = 1; id <= history->call_count; id++) {
-        const struct history_call *known = &history->calls[id - 1];
+    for (uint64_t id = 1; id <= history->calls.count; id++) {
+        const struct history_call *known = history_call_at(history, id);
         const struct call *call = call_at(cluster, id);
         bool ended = known->answered > 0;
         if (known->refused || (known->reads && !ended))
@@ -68,7 +64,7 @@ void run_check_linearizable(struct run *run)
     static const char *const words[] = {
         [LINEAR_HOLDS] = "holds", [LINEAR_BROKEN] = "broken", [LINEAR_UNKNOWN] = "unknown"};
     struct linear_call *calls =
-        allocate((size_t)witness_of(cluster)->history.call_count, sizeof *calls);
+        allocate((size_t)witness_of(cluster)->history.calls.count, sizeof *calls);
     size_t count = linear_settle(calls, collect(cluster, calls));
     struct linear_result result = linear_check(calls, count, &linear_register, STEPS_MAX);
     free(calls);

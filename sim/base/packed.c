@@ -1,0 +1,281 @@
+#include "sim/base/packed.h"
+
+#include <stdlib.h>
+
+enum {
+    OPEN_MIN = 4,       /* unpacked pages that are kept: see packed_at */
+    CANDIDATES_MAX = 16 /* earlier places that are tried for a repetition */
+};
+
+/* An open page may have changed, so it is packed anew when it is closed. */
+struct page {
+    void *bytes; /* packed; or the rows themselves, if it is open */
+    bool open;
+};
+
+struct packed_pages {
+    struct page *items;
+    size_t count, room;
+    size_t *open; /* numbers of the open pages, the longest open first */
+    size_t open_count, open_room, open_max;
+    size_t opened; /* pages opened since open_max changed or a page was added */
+};
+
+/* ---- the format ----
+ *
+ * Rows are read as 32-bit words, a column at a time, and each word as its difference from the row
+ * before. A column is a sequence of varints: an even one is a difference, an odd one is the length
+ * of a repetition, and the next says how far back that begins. */
+
+static unsigned char *put_varint(unsigned char *at, uint64_t number)
+{
+    for (; number >= 128; number >>= 7)
+        *at++ = (unsigned char)(number | 128);
+    *at++ = (unsigned char)number;
+    return at;
+}
+
+static uint64_t take_varint(const unsigned char **at)
+{
+    uint64_t number = 0;
+    for (unsigned shift = 0;; shift += 7) {
+        unsigned char byte = *(*at)++;
+        number |= (uint64_t)(byte & 127) << shift;
+        if (byte < 128)
+            return number;
+    }
+}
+
+/* The differences of a column, and chains of the places whose differences hash alike. */
+struct column {
+    uint32_t steps[PACKED_PAGE];
+    uint16_t latest[256], earlier[PACKED_PAGE]; /* 1 + place; 0: none */
+    size_t chained;                             /* places before this one are in the chains */
+};
+
+static uint16_t *chain_of(struct column *column, size_t place)
+{
+    return &column->latest[(uint32_t)(column->steps[place] * UINT32_C(2654435761)) >> 24];
+}
+
+/* Returns the length of the longest repetition found at `place`. */
+static size_t find_repetition(struct column *column, size_t place, size_t *distance)
+{
+    for (; column->chained < place; column->chained++) {
+        column->earlier[column->chained] = *chain_of(column, column->chained);
+        *chain_of(column, column->chained) = (uint16_t)(column->chained + 1);
+    }
+    size_t longest = 0, from = *chain_of(column, place);
+    for (int tries = 0; from && tries < CANDIDATES_MAX && place + longest < PACKED_PAGE; tries++) {
+        size_t length = 0;
+        while (place + length < PACKED_PAGE &&
+               column->steps[from - 1 + length] == column->steps[place + length])
+            length++;
+        if (length > longest) {
+            longest = length;
+            *distance = place + 1 - from;
+        }
+        from = column->earlier[from - 1];
+    }
+    return longest;
+}
+
+static unsigned char *pack_column(unsigned char *at, const unsigned char *words, size_t stride)
+{
+    struct column column;
+    uint32_t before = 0;
+    memset(column.latest, 0, sizeof column.latest);
+    column.chained = 0;
+    for (size_t i = 0; i < PACKED_PAGE; i++) {
+        uint32_t word;
+        memcpy(&word, words + i * stride, sizeof word);
+        column.steps[i] = word - before;
+        before = word;
+    }
+    for (size_t i = 0; i < PACKED_PAGE;) {
+        size_t distance = 0, length = find_repetition(&column, i, &distance);
+        if (length > 2) {
+            at = put_varint(put_varint(at, length * 2 + 1), distance);
+            i += length;
+        } else {
+            uint32_t step = column.steps[i++];
+            at = put_varint(at, (uint64_t)(step >> 31 ? ~step * 2 + 1 : step * 2) * 2);
+        }
+    }
+    return at;
+}
+
+static void unpack_column(const unsigned char **at, unsigned char *words, size_t stride)
+{
+    uint32_t steps[PACKED_PAGE] = {0}, word = 0;
+    for (size_t i = 0; i < PACKED_PAGE;) {
+        uint64_t token = take_varint(at);
+        uint32_t number = (uint32_t)(token / 2);
+        if (token % 2 == 0) {
+            steps[i++] = number % 2 ? ~(number / 2) : number / 2;
+            continue;
+        }
+        for (size_t distance = (size_t)take_varint(at); number > 0; number--, i++)
+            steps[i] = steps[i - distance];
+    }
+    for (size_t i = 0; i < PACKED_PAGE; i++) {
+        word += steps[i];
+        memcpy(words + i * stride, &word, sizeof word);
+    }
+}
+
+/* A word takes at most 5 bytes. */
+static void *pack(const struct row_type *type, void *rows)
+{
+    unsigned char *buffer = malloc(type->size / 4 * 5 * PACKED_PAGE), *at = buffer;
+    must(buffer != NULL);
+    if (type->erase)
+        type->erase(rows);
+    for (size_t offset = 0; offset < type->size; offset += 4)
+        at = pack_column(at, (unsigned char *)rows + offset, type->size);
+    void *bytes = memcpy(allocate((size_t)(at - buffer), 1), buffer, (size_t)(at - buffer));
+    free(buffer);
+    return bytes;
+}
+
+static void *unpack(const struct row_type *type, const unsigned char *bytes)
+{
+    unsigned char *rows = allocate(PACKED_PAGE, type->size);
+    for (size_t offset = 0; offset < type->size; offset += 4)
+        unpack_column(&bytes, rows + offset, type->size);
+    if (type->restore)
+        type->restore(rows);
+    return rows;
+}
+
+/* ---- pages ---- */
+
+/* Closes the pages that have been open longest, until `count` are left. */
+static void close_pages(struct packed_pages *pages, const struct row_type *type, size_t count)
+{
+    if (pages->open_count <= count)
+        return;
+    size_t closed = pages->open_count - count;
+    for (size_t i = 0; i < closed; i++) {
+        struct page *page = &pages->items[pages->open[i]];
+        void *rows = page->bytes;
+        *page = (struct page){.bytes = pack(type, rows)};
+        free(rows);
+    }
+    memmove(pages->open, pages->open + closed, count * sizeof *pages->open);
+    pages->open_count = count;
+}
+
+/* A reader that goes through the same pages again and again, as through a long backlog, would spend
+ * its time on packing: then more pages stay open. */
+static void open_page(struct packed_pages *pages, const struct row_type *type, size_t number)
+{
+    if (++pages->opened > 2 * pages->count) {
+        pages->open_max *= 4;
+        pages->opened = 0;
+    }
+    close_pages(pages, type, pages->open_max - 1);
+    void *bytes = pages->items[number].bytes;
+    pages->items[number] = (struct page){.bytes = unpack(type, bytes), .open = true};
+    free(bytes);
+    pages->open =
+        make_room(pages->open, &pages->open_room, pages->open_count + 1, sizeof *pages->open);
+    pages->open[pages->open_count++] = number;
+}
+
+/* The page of a row that was just asked for must not be the next to be closed. */
+static void keep_open(struct packed_pages *pages, size_t number)
+{
+    for (size_t i = 0; i < OPEN_MIN && i + 1 < pages->open_count; i++) {
+        if (pages->open[i] != number)
+            continue;
+        memmove(pages->open + i, pages->open + i + 1,
+                (pages->open_count - i - 1) * sizeof *pages->open);
+        pages->open[pages->open_count - 1] = number;
+        return;
+    }
+}
+
+void *packed_old_row(const struct packed *array, const struct row_type *type, uint64_t index)
+{
+    struct packed_pages *pages = array->pages;
+    size_t number = (size_t)(index / PACKED_PAGE);
+    if (pages->items[number].open)
+        keep_open(pages, number);
+    else
+        open_page(pages, type, number);
+    return (unsigned char *)pages->items[number].bytes + index % PACKED_PAGE * type->size;
+}
+
+static void pack_older_half(struct packed *array, const struct row_type *type)
+{
+    const size_t half = PACKED_RECENT / 2;
+    if (!array->pages) {
+        array->pages = allocate(1, sizeof *array->pages);
+        array->pages->open_max = OPEN_MIN;
+    }
+    struct packed_pages *pages = array->pages;
+    pages->items = make_room(pages->items, &pages->room, pages->count + half / PACKED_PAGE,
+                             sizeof *pages->items);
+    for (size_t row = 0; row < half; row += PACKED_PAGE)
+        pages->items[pages->count++] =
+            (struct page){.bytes = pack(type, array->recent + row * type->size)};
+    memmove(array->recent, array->recent + half * type->size, (array->room - half) * type->size);
+    array->first += half;
+    if (pages->opened == 0 && pages->open_max > OPEN_MIN)
+        close_pages(pages, type, pages->open_max /= 2);
+    pages->opened = 0;
+}
+
+void packed_make_room(struct packed *array, const struct row_type *type)
+{
+    if (array->room >= PACKED_RECENT && !array->keeps_all) {
+        pack_older_half(array, type);
+        return;
+    }
+    array->room = array->room ? array->room * 2 : 8;
+    array->recent = realloc(array->recent, array->room * type->size);
+    must(array->recent != NULL);
+}
+
+static void drop_pages(struct packed_pages *pages, size_t count)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < pages->open_count; i++)
+        if (pages->open[i] < count)
+            pages->open[kept++] = pages->open[i];
+    pages->open_count = kept;
+    while (pages->count > count)
+        free(pages->items[--pages->count].bytes);
+}
+
+void packed_cut(struct packed *array, const struct row_type *type, uint64_t count)
+{
+    must(count <= array->count);
+    if (count < array->first) {
+        uint64_t first = count - count % PACKED_PAGE;
+        memcpy(array->recent, packed_old_row(array, type, first), PACKED_PAGE * type->size);
+        drop_pages(array->pages, (size_t)(first / PACKED_PAGE));
+        array->first = first;
+    }
+    array->count = count;
+}
+
+void packed_clear(struct packed *array)
+{
+    array->count = array->first = 0;
+    if (!array->pages)
+        return;
+    drop_pages(array->pages, 0);
+    free(array->pages->items);
+    free(array->pages->open);
+    free(array->pages);
+    array->pages = NULL;
+}
+
+void packed_close(struct packed *array)
+{
+    packed_clear(array);
+    free(array->recent);
+    *array = (struct packed){0};
+}
