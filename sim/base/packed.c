@@ -127,8 +127,7 @@ static void unpack_column(const unsigned char **at, unsigned char *words, size_t
 /* A word takes at most 5 bytes. */
 static void *pack(const struct row_type *type, void *rows)
 {
-    unsigned char *buffer = malloc(type->size / 4 * 5 * PACKED_PAGE), *at = buffer;
-    must(buffer != NULL);
+    unsigned char *buffer = allocate(type->size / 4 * 5, PACKED_PAGE), *at = buffer;
     if (type->erase)
         type->erase(rows);
     for (size_t offset = 0; offset < type->size; offset += 4)
@@ -233,9 +232,9 @@ void packed_make_room(struct packed *array, const struct row_type *type)
         pack_older_half(array, type);
         return;
     }
-    array->room = array->room ? array->room * 2 : 8;
-    array->recent = realloc(array->recent, array->room * type->size);
-    must(array->recent != NULL);
+    size_t room = 0; /* make_room gives twice the need, so `room` runs through the powers of two */
+    array->recent = make_room(array->recent, &room, array->room ? array->room : 8, type->size);
+    array->room = room;
 }
 
 static void drop_pages(struct packed_pages *pages, size_t count)

@@ -18,6 +18,7 @@ enum {
     AHEAD_MAX = 256,     /* jobs that a worker may be given before it answers */
     FLUSH_SIZE = 1 << 16 /* a worker answers when so much is ready, or when it has no more to do */
 };
+enum { OUT_OF_MEMORY = 71 }; /* a worker's exit status */
 #define TICK_NS (100 * NS_PER_MS)
 #define GRACE_NS NS_PER_S
 
@@ -43,7 +44,8 @@ struct crew {
     struct worker *workers;
     uint32_t count;
     uint64_t next, ended;
-    bool mourned;    /* some job's worker died, and said why */
+    bool out_of_memory; /* one job alone needs more than there is: so will the others */
+    bool mourned;       /* some job's worker died, and said why */
     uint64_t *again; /* jobs whose worker died with others under way: done once more, each alone */
     size_t again_count, again_room;
     uint64_t tick_ns, stop_ns; /* stop_ns 0: goes on */
@@ -117,6 +119,12 @@ static void do_jobs(const struct workers *plan, int from, int to)
     _exit(0);
 }
 
+/* The parent says so, once for all workers. */
+static void exit_out_of_memory(void)
+{
+    _Exit(OUT_OF_MEMORY);
+}
+
 /* ---- in the parent ---- */
 
 /* A new worker must not hold the pipes of the others open: they would outlive the parent. */
@@ -132,6 +140,7 @@ static void be_worker(struct crew *crew, int from, int to)
     signal(SIGINT, SIG_IGN); /* Ctrl-C and timeout(1) reach the whole group; the parent decides */
     signal(SIGTERM, SIG_IGN);
     signal(SIGPIPE, SIG_DFL);
+    at_quick_exit(exit_out_of_memory);
     do_jobs(crew->plan, from, to);
 }
 
@@ -232,7 +241,10 @@ static void bury(struct crew *crew, struct worker *worker)
         snprintf(why, sizeof why, "signal %d", WTERMSIG(status));
     else
         snprintf(why, sizeof why, "exit status %d", WEXITSTATUS(status));
-    if (worker->count == 1 && worker->fresh) {
+    if (worker->count == 1 && worker->fresh && WIFEXITED(status) &&
+        WEXITSTATUS(status) == OUT_OF_MEMORY) {
+        crew->out_of_memory = true;
+    } else if (worker->count == 1 && worker->fresh) {
         crew->mourned = true;
         crew->plan->lost(crew->plan->context, worker->given[0], why);
         crew->ended++;
@@ -328,13 +340,15 @@ uint64_t workers_run(const struct workers *plan)
     crew.workers = allocate(crew.count, sizeof *crew.workers);
     crew.tick_ns = wall_ns();
     sigaction(SIGPIPE, &ignored, &before);
-    while (goes_on(&crew)) {
+    while (goes_on(&crew) && !crew.out_of_memory) {
         for (uint32_t i = 0; i < crew.count && !crew.stop_ns; i++)
             give_more(&crew, &crew.workers[i]);
         listen_to_all(&crew);
         look_around(&crew);
     }
     dismiss(&crew);
+    if (crew.out_of_memory)
+        quick_exit(MUST_STATUS); /* as raft/must.c does */
     sigaction(SIGPIPE, &before, NULL);
     return crew.ended;
 }

@@ -291,6 +291,17 @@ bool take_setting(void *field, const char *argument, struct error *error)
     return add_setting(field, argument, error);
 }
 
+bool take_max_events(void *field, const char *argument, struct error *error)
+{
+    struct settings_flag *flag = field;
+    bool again = *flag->max_events;
+    uint64_t count = 0;
+    if (!take_count(&count, argument, error))
+        return false;
+    snprintf(flag->max_events, sizeof flag->max_events, SETTING_MAX_EVENTS "%" PRIu64, count);
+    return again || add_setting(flag, flag->max_events, error);
+}
+
 bool take_backend(void *field, const char *argument, struct error *error)
 {
     struct settings_flag *flag = field;

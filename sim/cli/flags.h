@@ -55,6 +55,7 @@ struct settings_flag {
     const char *items[SETTINGS_MAX];
     char backends[BACKENDS_MAX][BACKEND_SIZE]; /* those items that are --backend */
     uint32_t backend_count;
+    char max_events[32]; /* the item that is --max-events */
 };
 /* The row of every command that runs a scenario; `member` is its struct settings_flag. */
 #define FLAG_BACKEND(flags, member)                                                                \
@@ -63,6 +64,15 @@ struct settings_flag {
             "run your own Raft, a library such as ./libmine.so; NAME=FILE: for the nodes whose "   \
             "backend the scenario calls NAME",                                                     \
             take_backend, offsetof(flags, member)                                                  \
+    }
+
+/* Likewise. */
+#define FLAG_MAX_EVENTS(flags, member)                                                             \
+    {                                                                                              \
+        "max-events", "N",                                                                         \
+            "stop a run, undecided, after this many events (default: only if it makes no "         \
+            "progress)",                                                                           \
+            take_max_events, offsetof(flags, member)                                               \
     }
 
 enum flags_end { FLAGS_GO, FLAGS_HELPED, FLAGS_WRONG };
@@ -98,6 +108,8 @@ bool take_duration(void *field, const char *argument, struct error *error);  /* 
 bool take_tolerance(void *field, const char *argument, struct error *error); /* double: "5%" */
 bool take_setting(void *field, const char *argument,
                   struct error *error); /* struct settings_flag */
+bool take_max_events(void *field, const char *argument,
+                     struct error *error); /* struct settings_flag */
 bool take_backend(void *field, const char *argument,
                   struct error *error); /* struct settings_flag; loads the library */
 

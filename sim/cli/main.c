@@ -10,6 +10,7 @@
 #include "sim/base/base.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/suggest.h"
+#include "sim/base/terminal.h"
 #include "sim/cli/command.h"
 
 static void print_help(FILE *out)
@@ -86,9 +87,16 @@ static void *allocate_for_json(size_t size)
     return allocate(size, 1);
 }
 
+/* See raft/must.c. */
+static void say_out_of_memory(void)
+{
+    fprintf(stderr, "%sraftsim: out of memory\n", terminal_rewrites() ? "\r\033[K" : "");
+}
+
 /* A result that cannot be printed is lost, so the exit status is then 74 whatever the verdict. */
 int main(int argc, char **argv)
 {
+    at_quick_exit(say_out_of_memory);
     signal(SIGPIPE, SIG_IGN);
     sigaction(SIGXFSZ, &(struct sigaction){.sa_handler = survive_signal}, NULL);
     cJSON_InitHooks(&(cJSON_Hooks){allocate_for_json, free});

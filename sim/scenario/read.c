@@ -55,6 +55,11 @@ const struct field scenario_fields[] = {
           "simulated time; default: until the run's limits; 30s if the file gives only a number of "
           "nodes"),
      AT(duration_ns), .given = offsetof(struct scenario, duration_given)},
+    {.name = "max_events",
+     .kind = FIELD_COUNT,
+     AT(max_events),
+     .help = "a run stops, undecided, after this many events; --max-events sets it; default: 0, "
+             "only if it makes no progress"},
     {PART("cluster", read_cluster, "cluster", "the nodes and what they run"), .required = true},
     {PART("network", read_network, "network", "transport, latency, loss and bandwidth")},
     {PART("disk", read_disk, "disk", "how long writes take")},

@@ -152,7 +152,8 @@ struct scenario {
     char *given_name;         /* as it was written, for programs */
     uint64_t seed;
     uint64_t duration_ns;
-    bool duration_given; /* else the run stops at the limit of events and time, undecided */
+    uint64_t max_events; /* 0: only a run that makes no progress is stopped */
+    bool duration_given; /* else the run stops at the limit of time, undecided */
     uint32_t node_count;
     struct node_plan *nodes; /* [1 .. node_count] */
     struct raft_members members;

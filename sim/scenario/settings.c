@@ -241,6 +241,11 @@ bool scenario_tree(struct json *json, const char *file, const struct settings *s
 
 static void add_flag(const char *item, struct text *text)
 {
+    if (strncmp(item, SETTING_MAX_EVENTS, strlen(SETTING_MAX_EVENTS)) == 0) {
+        text_add(text, " --max-events ");
+        text_shell(text, item + strlen(SETTING_MAX_EVENTS));
+        return;
+    }
     text_add(text, is_backend(item) ? " --backend " : " --set ");
     text_shell(text, is_backend(item) ? item + strlen(SETTING_BACKEND) : item);
 }

@@ -22,6 +22,9 @@ bool scenario_tree(struct json *json, const char *file, const struct settings *s
  * one, so it only names a library: loading it is up to the command line. */
 #define SETTING_BACKEND "--backend="
 
+/* How the change begins that --max-events made. */
+#define SETTING_MAX_EVENTS "max_events="
+
 /* Adds " --backend FILE" for each of these changes, as a shell takes it: a scenario that was
  * written with all changes made needs these flags still. */
 void settings_add_backends(const struct settings *settings, struct text *text);

@@ -39,6 +39,8 @@ if at_full_speed; then # the sanitizers reserve more memory than any limit allow
     plan large '{"duration": "1s", "cluster": {"nodes": 3}, "topics": [{"name": "t", "partitions": 1000000}]}'
     expect "a run that needs more memory than it may have exits 70" 70 sh -c "ulimit -v 100000; '$program' run large.json"
     holds "with those words" test "$(cat err)" = "raftsim: out of memory"
+    expect "so does a sweep whose workers need more" 70 sh -c "ulimit -v 100000; '$program' sweep large.json --jobs 2"
+    holds "and says so once" test "$(cat out err)" = "raftsim: out of memory"
 fi
 
 # ---- files of samples belong to the scenario ----

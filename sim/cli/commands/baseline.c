@@ -48,6 +48,7 @@ static const struct flag flags[] = {
     {"set", "PATH=VALUE", "check: would this change pass?", take_setting,
      offsetof(struct baseline_flags, settings)},
     FLAG_BACKEND(struct baseline_flags, settings),
+    FLAG_MAX_EVENTS(struct baseline_flags, settings),
     {"jobs", "N", "workers (one for each processor)", take_count,
      offsetof(struct baseline_flags, jobs)},
     {"format", "NAME", "text (the default) or json", take_json,

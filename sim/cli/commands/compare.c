@@ -77,6 +77,7 @@ static const struct flag flags[] = {
     {"both", "PATH=VALUE", "change a key of A and of B alike", take_setting,
      offsetof(struct compare_flags, both)},
     FLAG_BACKEND(struct compare_flags, both),
+    FLAG_MAX_EVENTS(struct compare_flags, both),
     {"seeds", "A..B", "these seeds (default: the scenario's sweep.seeds, or 1..1000)", take_seeds,
      offsetof(struct compare_flags, seeds)},
     FLAG_RUNS(struct compare_flags, seeds),

@@ -31,6 +31,7 @@ static const struct flag flags[] = {
     {"set", "PATH=VALUE", "change a key of the scenario, such as cluster.raft.pre_vote=true",
      take_setting, offsetof(struct explain_flags, settings)},
     FLAG_BACKEND(struct explain_flags, settings),
+    FLAG_MAX_EVENTS(struct explain_flags, settings),
     {"seeds", "N", "check advice on this many other seeds (20; fewer if runs are long)", take_count,
      offsetof(struct explain_flags, options.seeds)},
     {"jobs", "N", "workers (one for each processor)", take_count,
@@ -62,6 +63,7 @@ static int explain_scenario(const char *program, const struct scenario *scenario
                             .settings = &given->settings.settings,
                             .flags = "",
                             .columns = (uint32_t)terminal_columns()};
+    run->shows_progress = true;
     watch_begin(watch, run, scenario, seed_of(&given->seed, scenario), NULL);
     (given->json ? explain_json : explain_page)(&report, watch, &given->options, stdout);
     watch_free(watch);

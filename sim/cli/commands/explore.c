@@ -49,6 +49,7 @@ static const struct flag flags[] = {
     {"out", "DIR", "write a scenario there for each failure", take_text, AT(folder)},
     {"set", "PATH=VALUE", "change a key of FILE", take_setting, AT(settings)},
     FLAG_BACKEND(struct explore_flags, settings),
+    FLAG_MAX_EVENTS(struct explore_flags, settings),
     {"format", "NAME", "text (the default) or json", take_json, AT(json)},
     {0},
 };

@@ -19,6 +19,7 @@ static const struct flag flags[] = {
     {"set", "PATH=VALUE", "change a key of the scenario", take_setting,
      offsetof(struct plot_flags, settings)},
     FLAG_BACKEND(struct plot_flags, settings),
+    FLAG_MAX_EVENTS(struct plot_flags, settings),
     {"out", "DIR", "write the files there (reports/out)", take_text,
      offsetof(struct plot_flags, folder)},
     {0},
@@ -104,6 +105,7 @@ static int plot_scenario(const char *program, const struct scenario *scenario, c
                             .program = program,
                             .settings = &given->settings.settings,
                             .flags = ""};
+    run->shows_progress = true;
     run_execute(run, scenario, seed,
                 &(struct run_options){.subscribe = strip_open, .context = strip});
     const char *folder = given->folder ? given->folder : "reports/out";

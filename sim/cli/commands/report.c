@@ -40,6 +40,7 @@ static const struct flag flags[] = {
     {"set", "PATH=VALUE", "change a key of the scenario", take_setting,
      offsetof(struct report_flags, settings)},
     FLAG_BACKEND(struct report_flags, settings),
+    FLAG_MAX_EVENTS(struct report_flags, settings),
     {"with", "OTHER.db", "draw the runs of this store beside them; up to 5", take_with, 0},
     {"store", "F.db", "store the runs in this file (runs.db in the folder)", take_text,
      offsetof(struct report_flags, store)},

@@ -14,7 +14,6 @@ struct run_flags {
     struct seed_flag seed;
     struct settings_flag settings;
     const char *format, *out, *trace, *colour;
-    uint64_t events_max;
     bool verify;
 };
 
@@ -24,6 +23,7 @@ static const struct flag flags[] = {
     {"set", "PATH=VALUE", "change a key of the scenario, such as cluster.raft.pre_vote=true",
      take_setting, offsetof(struct run_flags, settings)},
     FLAG_BACKEND(struct run_flags, settings),
+    FLAG_MAX_EVENTS(struct run_flags, settings),
     {"format", "NAME", "text (the default), json, trace, perfetto or golden", take_text,
      offsetof(struct run_flags, format)},
     {"out", "FILE", "write the output there, whole or not at all, instead of printing it",
@@ -32,8 +32,6 @@ static const struct flag flags[] = {
      offsetof(struct run_flags, trace)},
     {"verify", NULL, "run it twice and name the first record that differs", take_switch,
      offsetof(struct run_flags, verify)},
-    {"max-events", "N", "stop, undecided, after this many (default: 50 million)", take_count,
-     offsetof(struct run_flags, events_max)},
     {"color", "WHEN", "auto (on a terminal, the default), always or never", take_text,
      offsetof(struct run_flags, colour)},
     {0},
@@ -107,8 +105,7 @@ static int execute(struct run *run, struct watch *watch, const struct run_flags 
                    struct report *report)
 {
     struct error error;
-    struct run_options options = {
-        .event_limit = given->events_max, .subscribe = subscribe, .context = watch};
+    struct run_options options = {.subscribe = subscribe, .context = watch};
     const struct output *output = output_find(given->format ? given->format : "text");
     uint64_t seed = seed_of(&given->seed, watch->scenario);
     if (!output)
@@ -141,16 +138,14 @@ static int run_scenario(const char *program, const struct scenario *scenario, co
                           .strip = strip_new(),
                           .evidence = evidence_new(),
                           .film = {.run = run}};
-    char limit[40] = "";
-    if (given->events_max)
-        snprintf(limit, sizeof limit, " --max-events %llu", (unsigned long long)given->events_max);
+    run->shows_progress = true;
     struct report report = {.run = run,
                             .strip = watch.strip,
                             .evidence = watch.evidence,
                             .film = &watch.film,
                             .program = program,
                             .settings = &given->settings.settings,
-                            .flags = limit,
+                            .flags = "",
                             .columns = given->out ? COLUMNS_USUAL : (uint32_t)terminal_columns()};
     int status = is_coloured(given, &report.colour, &error) ? execute(run, &watch, given, &report)
                                                             : fault(error.text, STATUS_USAGE);

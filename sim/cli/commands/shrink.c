@@ -32,6 +32,7 @@ static const struct flag flags[] = {
     {"set", "PATH=VALUE", "change a key of the scenario first", take_setting,
      offsetof(struct shrink_flags, settings)},
     FLAG_BACKEND(struct shrink_flags, settings),
+    FLAG_MAX_EVENTS(struct shrink_flags, settings),
     {"budget", "TIME", "end the search after this time (60s)", take_duration,
      offsetof(struct shrink_flags, budget_ns)},
     {"jobs", "N", "workers (one for each processor)", take_count,

@@ -40,6 +40,7 @@ static const struct flag flags[] = {
     {"set", "PATH=VALUE", "change a key of every scenario", take_setting,
      offsetof(struct test_flags, settings)},
     FLAG_BACKEND(struct test_flags, settings),
+    FLAG_MAX_EVENTS(struct test_flags, settings),
     {0},
 };
 

@@ -43,6 +43,7 @@ static const struct flag flags[] = {
     {"out", "DIR", "draws the curve there with gnuplot, as SVG and PNG", take_text, AT(folder)},
     {"set", "PATH=VALUE", "changes a key of the scenario", take_setting, AT(settings)},
     FLAG_BACKEND(struct tune_flags, settings),
+    FLAG_MAX_EVENTS(struct tune_flags, settings),
     {"format", "NAME", "text (the default) or json", take_json, AT(json)},
     {0},
 };

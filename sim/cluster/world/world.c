@@ -15,7 +15,6 @@
 #include "sim/cluster/world/transport.h"
 #include "sim/cluster/world/until.h"
 
-#define EVENT_LIMIT UINT64_C(50000000)
 #define TIME_LIMIT_NS (3600 * NS_PER_S)
 
 static void set_alarm(void *driver, uint64_t at_ns)
@@ -108,7 +107,7 @@ void world_open(struct world *world, const struct scenario *scenario, uint64_t s
     world->state.scenario = scenario;
     world->seed = seed;
     world->state.now_ns = world->state.events = world->state.popped = world->state.commands = 0;
-    world->state.event_limit = EVENT_LIMIT;
+    world->state.event_limit = scenario->max_events ? scenario->max_events : UINT64_MAX;
     world->time_limit_ns = TIME_LIMIT_NS;
     world->costly_steps = costs_time(&scenario->step_time);
     world->until_met = world->ended = false;

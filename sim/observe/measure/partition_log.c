@@ -33,13 +33,15 @@ static uint32_t *offset_of(struct partition_logs *logs, uint32_t record)
     return packed_reach(&logs->offsets, &offset_type, record - 1);
 }
 
-/* Nearly always where a leader stored it last; a log that another wrote may have it elsewhere. */
-static bool holds(const struct replica *replica, struct acked *acked)
+/* Nearly always where it was seen last. A log that another leader wrote may have it elsewhere, but
+ * followers store a record at the offset that a leader gave it. */
+static bool holds(struct partition_logs *logs, const struct replica *replica, struct acked *acked)
 {
     if (acked->offset < replica->end &&
         replica_record_at(replica, acked->offset)->record == acked->record)
         return true;
-    for (uint64_t end = replica->end; end > 0; end--) {
+    uint64_t least = max_u64(*offset_of(logs, acked->record), 1);
+    for (uint64_t end = replica->end; end >= least; end--) {
         if (replica_record_at(replica, end - 1)->record != acked->record)
             continue;
         acked->offset = (uint32_t)(end - 1);
@@ -90,7 +92,7 @@ static void look_for_lost(struct partition_logs *logs, const struct replica *rep
         struct acked *acked = acked_at(log, i - 1);
         if (acked->highest < safe)
             return;
-        if (acked->record && !holds(replica, acked)) {
+        if (acked->record && !holds(logs, replica, acked)) {
             count_lost(logs, lost);
             acked->record = 0;
         }
@@ -137,15 +139,14 @@ static void acknowledged(struct partition_logs *logs, const struct cluster_state
 {
     uint32_t number = (uint32_t)record->value;
     struct partition_log *log = &logs->items[record->index];
-    struct acked acked = {.record = number, .offset = *offset_of(logs, number)};
-    *offset_of(logs, number) = 0;
+    struct acked acked = {.record = number, .offset = *offset_of(logs, number) - 1};
     logs->tally.now[COUNT_ACKED]++;
     logs->tally.now[COUNT_WAITED_NS] +=
         cluster->now_ns - produced_at(brokers_of(cluster), number)->first_ns;
     if (!cluster_knows(cluster, KNOWS_REPLICAS))
         return;
     must(log->leader != 0);
-    if (!holds(best_replica(cluster, (uint32_t)record->index, log->leader), &acked)) {
+    if (!holds(logs, best_replica(cluster, (uint32_t)record->index, log->leader), &acked)) {
         count_lost(logs, (struct records_lost){.at_ns = cluster->now_ns,
                                                .partition = (uint32_t)record->index,
                                                .from = (uint16_t)record->node,
@@ -163,7 +164,9 @@ static void stored(struct partition_logs *logs, const struct cluster_state *clus
 {
     const struct replica *replica = broker_replica(cluster, record->node, (uint32_t)record->index);
     uint32_t number = replica_record_at(replica, record->value)->record;
-    *offset_of(logs, number) = (uint32_t)record->value;
+    uint32_t *least = offset_of(logs, number);
+    if (!*least || record->value < *least)
+        *least = (uint32_t)record->value + 1;
     struct stored *first =
         packed_reach(&logs->items[record->index].stored, &stored_type, record->value);
     if (!first->record)

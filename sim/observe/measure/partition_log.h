@@ -35,7 +35,7 @@ enum produce_count {
 /* {0} is empty. */
 struct partition_logs {
     struct partition_log *items; /* [partition] */
-    struct packed offsets;       /* [record - 1]: where a leader stored it last */
+    struct packed offsets; /* [record - 1]: 1 + the least offset at which a leader stored it */
     size_t room;
     uint32_t partition_count;
     struct tally tally;

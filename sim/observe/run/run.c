@@ -81,6 +81,8 @@ static void subscribe(struct run *run, struct cluster_state *cluster, uint64_t s
     run->scenario = cluster->scenario;
     run->seed = seed;
     run->why[0] = '\0';
+    run->pace = (struct pace){0};
+    run->pace_due = PACE_EVERY;
     chains_open(cluster);
     witness_open(cluster);
     subscribe_invariants(run);
@@ -100,7 +102,7 @@ static void prepare(struct run *run, const struct scenario *scenario, uint64_t s
     world->state.yardstick = options ? options->yardstick : NULL;
     world_open(world, scenario, seed);
     if (options && options->event_limit)
-        world->state.event_limit = options->event_limit;
+        world->state.event_limit = min_u64(world->state.event_limit, options->event_limit);
     if (options && options->time_limit_ns)
         world->time_limit_ns = options->time_limit_ns;
     subscribe(run, &world->state, seed, options);
@@ -151,14 +153,40 @@ static void keep_deadlines(struct run *run, const struct cluster_state *cluster)
     cluster->stream->deadline_ns = min_u64(run->edge_ns, min_u64(health->stuck_ns, health->due_ns));
 }
 
+/* Only after a second, so that a short run prints nothing. */
+static void show_progress(struct run *run)
+{
+    if (run->pace_due == PACE_EVERY)
+        run->progress = progress_begin("simulated seconds");
+    else if (run->progress.shows && wall_s() > run->progress.since_s + 1)
+        progress_show(&run->progress, run->cluster->now_ns / NS_PER_S,
+                      run->cluster->end_ns / NS_PER_S);
+}
+
+/* A run with max_events goes on up to that limit, whatever its pace. */
+static void keep_pace(struct run *run)
+{
+    struct cluster_state *cluster = &run->world->state;
+    const struct queue *queue = &run->world->queue;
+    struct pace_point point = {cluster->popped, queue->slots_used - queue->free_count,
+                               cluster->now_ns, cluster->end_ns};
+    if (run->shows_progress)
+        show_progress(run);
+    run->pace_due += PACE_EVERY;
+    if (!run->scenario->max_events && !pace_holds(&run->pace, point))
+        cluster->event_limit = cluster->popped;
+}
+
 /* Runs until more than `last` events have happened; false: the run is over. */
 static bool run_events(struct run *run, uint64_t last)
 {
     do {
-        run->end = world_run(run->world, last);
+        run->end = world_run(run->world, min_u64(last, run->pace_due));
         if (run->end != RUN_GOES_ON)
             return false;
         keep_deadlines(run, run->cluster);
+        if (run->cluster->popped > run->pace_due)
+            keep_pace(run);
     } while (run->cluster->popped <= last);
     return true;
 }
@@ -188,6 +216,7 @@ struct liveness_words run_liveness(const struct run *run)
 void run_judge(struct run *run)
 {
     const struct cluster_state *cluster = run->cluster;
+    progress_end(&run->progress);
     measures_finish(run->measures, cluster);
     run->trace_hash = trace_hash_value(&cluster->stream->hash);
     run->events = cluster->events;

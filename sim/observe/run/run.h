@@ -2,10 +2,12 @@
 #ifndef SIM_OBSERVE_RUN_RUN_H
 #define SIM_OBSERVE_RUN_RUN_H
 
+#include "sim/base/terminal.h"
 #include "sim/cluster/driver.h"
 #include "sim/observe/judge/liveness.h"
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/measure/measure.h"
+#include "sim/observe/run/pace.h"
 
 /* The gravest first; the order in which they are tried. */
 #define VERDICTS(X)                                                                                \
@@ -70,10 +72,14 @@ struct run {
     size_t asked_room;
     uint64_t asked_by; /* the digest of that plan */
     double wall_ms;
+    struct pace pace;
+    uint64_t pace_due;   /* the pace is looked at after this many events */
+    bool shows_progress; /* of a long run, on a terminal; set by whoever made the run */
+    struct progress progress;
 };
 
 struct run_options {
-    uint64_t event_limit;               /* 0: the default, 50 million */
+    uint64_t event_limit;               /* besides the scenario's max_events; 0: none */
     uint64_t time_limit_ns;             /* simulated, when the plan has no duration; 0: one hour */
     const struct raft_backend *backend; /* NULL: the scenario's */
     const struct scenario *yardstick;   /* see struct cluster_state; a loan until the run is over */

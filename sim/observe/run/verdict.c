@@ -394,8 +394,11 @@ static bool is_undecided(struct run *run)
     }
     if (run->end != RUN_LIMIT)
         return has_unchecked(run) || (run->end == RUN_DURATION && nobody_led(run));
-    if (cluster->popped >= cluster->event_limit)
-        snprintf(run->why, sizeof run->why, "the limit of %s events was reached at %s",
+    if (run->pace.kind != PACE_GOOD)
+        pace_text(&run->pace, cluster->now_ns, run->why, sizeof run->why);
+    else if (cluster->popped >= cluster->event_limit)
+        snprintf(run->why, sizeof run->why,
+                 "the limit of %s events was reached at %s; --max-events sets it",
                  short_count(cluster->event_limit).text, short_at(cluster->now_ns).text);
     else
         snprintf(run->why, sizeof run->why,

@@ -1,0 +1,162 @@
+/* Long runs: what is packed reads as it was written, memory stays level, and only a run that makes
+ * no progress is stopped. */
+#include <stdlib.h>
+#ifdef __GLIBC__
+#include <malloc.h>
+#endif
+
+#include "raft/chance.h"
+#include "sim/base/latencies.h"
+#include "sim/base/packed.h"
+#include "sim/cluster/brokers/state.h"
+#include "tests/unit/stage.h"
+#include "tests/unit/unit.h"
+
+struct row {
+    uint64_t counting;
+    uint32_t periodic, random;
+};
+
+static const struct row_type row_type = {.size = sizeof(struct row)};
+
+/* Mostly appends; now and then an old row is changed, or the array is cut. */
+START_TEST(a_packed_array_holds_what_a_plain_one_does)
+{
+    enum { STEPS = 30000 };
+    struct packed array = {0};
+    struct row *plain = allocate(STEPS, sizeof *plain);
+    for (uint32_t step = 0; step < STEPS; step++) {
+        uint64_t bits = chance_draw((uint64_t)_i, step), old = (bits >> 20) % (array.count + 1);
+        struct row row = {UINT64_C(0xfffff000) + step, step % 6,
+                          (uint32_t)(bits >> (_i * 15 + 16))};
+        if (step == STEPS / 2)
+            packed_cut(&array, &row_type, old);
+        else if (bits % 100 == 0 && old < array.count)
+            *(struct row *)packed_at(&array, &row_type, old) = plain[old] = row;
+        else {
+            plain[array.count] = row;
+            *(struct row *)packed_add(&array, &row_type) = row;
+        }
+    }
+    ck_assert_uint_gt(array.first, 0);
+    for (uint64_t i = 0; i < array.count; i++)
+        assert_quietly(memcmp(packed_at(&array, &row_type, i), &plain[i], sizeof *plain) == 0);
+    packed_close(&array);
+    free(plain);
+}
+END_TEST
+
+START_TEST(quantiles_of_more_than_a_million_latencies_are_at_most_a_thousandth_too_high)
+{
+    struct latencies latencies = {0};
+    for (uint64_t i = 1; i <= 2 * (uint64_t)LATENCIES_EXACT; i++) {
+        latencies_add(&latencies, 7 * i);
+        if (i == 5000)
+            ck_assert_uint_eq(latencies_at(&latencies, 4950), 34650);
+    }
+    ck_assert_uint_eq(latencies.room, 0);
+    for (uint64_t rank = 1; rank <= latencies.count; rank *= 3) {
+        ck_assert_uint_ge(latencies_at(&latencies, rank), 7 * rank);
+        ck_assert_uint_le(latencies_at(&latencies, rank), 7 * rank + 7 * rank / 1000);
+    }
+    latencies_close(&latencies);
+}
+END_TEST
+
+#define KAFKA                                                                                      \
+    "'cluster': {'nodes': 3, 'raft': {'preset': 'kraft-4.0'}}, 'elector': {'rules': 'kraft'}, "    \
+    "'topics': [{'name': 'a', 'partitions': 2, 'min_insync_replicas': 2}], "                       \
+    "'clients': [{'produce': {'topic': 'a', 'every': '1ms', 'acks': 'all', 'from': '5s'}}]"
+
+START_TEST(a_wiped_broker_fetches_packed_records_from_the_beginning)
+{
+    struct stage stage;
+    stage_open(&stage, "{'duration': '35s', " KAFKA ", 'timeline': [{'at': '18s', 'do': 'crash', "
+                       "'node': 'n2'}, {'at': '19s', 'do': 'wipe', 'node': 'n2'}, "
+                       "{'at': '20s', 'do': 'restart', 'node': 'n2'}]}");
+    stage_run(&stage);
+    ck_assert_str_eq(stage_rule(&stage), "holds");
+    const struct replica *kept = broker_replica(stage.run->cluster, 1, 0);
+    const struct replica *wiped = broker_replica(stage.run->cluster, 2, 0);
+    ck_assert_uint_gt(wiped->log.first, 0);
+    uint64_t chain = 0;
+    for (uint64_t offset = 0; offset < min_u64(kept->end, wiped->end); offset++) {
+        chain = chain_extend(chain, replica_record_at(kept, offset)->record);
+        assert_quietly(replica_record_at(wiped, offset)->chain == chain);
+    }
+    ck_assert(run_metric(stage.run, "produce.lost") == 0);
+    stage_close(&stage);
+}
+END_TEST
+
+#if defined __GLIBC__ && !defined __SANITIZE_ADDRESS__
+static size_t bytes_in_use(void)
+{
+    struct mallinfo2 heap = mallinfo2();
+    return heap.uordblks + heap.hblkhd;
+}
+
+/* The second half of each run has 30,000 commands, calls or records; unpacked, one takes 100 to
+ * 360 bytes. The latencies of records take up to 16 until there are a million. */
+START_TEST(memory_stays_level_under_load)
+{
+    static const struct {
+        const char *plan;
+        size_t bytes_each;
+    } loads[] = {
+        {"{'duration': '60s', 'cluster': {'nodes': 3}, 'clients': [{'propose': {'every': '1ms'}}]}",
+         2},
+        {"{'duration': '60s', 'cluster': {'nodes': 3}, 'clients': [{'propose': {'every': '2ms'}, "
+         "'read': {'every': '2ms'}}]}",
+         2},
+        {"{'duration': '60s', " KAFKA "}", 2 + 16},
+    };
+    struct stage stage;
+    stage_open(&stage, loads[_i].plan);
+    run_prepare(stage.run, &stage.scenario, 1, NULL);
+    while (stage.run->cluster->now_ns < 30 * NS_PER_S)
+        assert_quietly(run_step(stage.run));
+    size_t halfway = bytes_in_use();
+    while (run_step(stage.run))
+        continue;
+    ck_assert_uint_le(bytes_in_use(), halfway + 30000 * loads[_i].bytes_each);
+    run_judge(stage.run);
+    ck_assert_int_eq(stage.run->verdict, VERDICT_PASS);
+    stage_close(&stage);
+}
+END_TEST
+#endif
+
+#define HOUR_NS (3600 * NS_PER_S)
+
+START_TEST(a_run_is_stopped_by_its_pace_and_not_by_its_length)
+{
+    struct pace pace = {0};
+    for (uint64_t i = 1; i <= 100; i++)
+        ck_assert(pace_holds(&pace, (struct pace_point){i * PACE_EVENTS, 9, i * HOUR_NS, NS_MAX}));
+    struct pace_point stuck = {101 * PACE_EVENTS, 9, 100 * HOUR_NS + NS_PER_S, NS_MAX};
+    struct pace near_the_end = pace;
+    ck_assert(!pace_holds(&pace, stuck) && pace.kind == PACE_STUCK);
+    stuck.end_ns = stuck.now_ns + NS_PER_MS;
+    ck_assert(pace_holds(&near_the_end, stuck));
+    pace = (struct pace){0};
+    ck_assert(!pace_holds(&pace, (struct pace_point){9, PACE_WAITING_MAX + 1, HOUR_NS, NS_MAX}));
+    ck_assert_int_eq(pace.kind, PACE_STORM);
+}
+END_TEST
+
+Suite *suite_long_runs(void)
+{
+    Suite *suite = suite_create("long_runs");
+    TCase *tests = tcase_create("long_runs");
+    tcase_add_loop_test(tests, a_packed_array_holds_what_a_plain_one_does, 0, 4);
+    tcase_add_test(tests,
+                   quantiles_of_more_than_a_million_latencies_are_at_most_a_thousandth_too_high);
+    tcase_add_test(tests, a_wiped_broker_fetches_packed_records_from_the_beginning);
+#if defined __GLIBC__ && !defined __SANITIZE_ADDRESS__
+    tcase_add_loop_test(tests, memory_stays_level_under_load, 0, 3);
+#endif
+    tcase_add_test(tests, a_run_is_stopped_by_its_pace_and_not_by_its_length);
+    suite_add_tcase(suite, tests);
+    return suite;
+}
