@@ -131,14 +131,15 @@ bool study_read(struct study *study)
     return true;
 }
 
-static uint64_t slowest_start(const struct sweep *sweep)
+static uint64_t slowest_start(const struct study *study)
 {
-    sqlite3_stmt *row = store_prepare(sweep->store,
+    const struct sweep *sweep = &study->sweep;
+    sqlite3_stmt *row = store_prepare(study->own.store,
                                       "SELECT seed FROM episode WHERE seed BETWEEN %" PRIu64
                                       " AND %" PRIu64 " ORDER BY total_ms DESC, seed LIMIT 1",
                                       sweep->range.first, sweep->range.last);
-    uint64_t seed =
-        store_step(sweep->store, row) ? (uint64_t)sqlite3_column_int64(row, 0) : sweep->range.first;
+    uint64_t seed = store_step(study->own.store, row) ? (uint64_t)sqlite3_column_int64(row, 0)
+                                                      : sweep->range.first;
     sqlite3_finalize(row);
     return seed;
 }
@@ -154,7 +155,7 @@ uint64_t study_worst_seed(const struct study *study)
     }
     if (gravest)
         return gravest->seed;
-    return sweep->worst_count ? sweep->worst[0].seed : slowest_start(sweep);
+    return sweep->worst_count ? sweep->worst[0].seed : slowest_start(study);
 }
 
 void study_close(struct study *study)

@@ -53,10 +53,14 @@ static bool add_run(struct store *store, const struct result *result)
     char hash[HASH_DIGITS + 1] = "";
     for (int i = 0; i < HASH_DIGITS; i++)
         hash[i] = "0123456789abcdef"[result->trace_hash >> (60 - 4 * i) & 15];
+    if (result->verdict == VERDICT_DIED)
+        sqlite3_clear_bindings(run);
     sqlite3_bind_int64(run, 1, (sqlite3_int64)result->seed);
     bind_text(run, 2, store_verdict(result->verdict));
     bind_text(run, 3, result->rule);
     bind_text(run, 4, result->detail);
+    if (result->verdict == VERDICT_DIED)
+        return insert(store, run);
     sqlite3_bind_int(run, 5, !result->broken);
     sqlite3_bind_int(run, 6, !result->absent);
     bind_text(run, 7, hash);
@@ -65,9 +69,9 @@ static bool add_run(struct store *store, const struct result *result)
     return insert(store, run);
 }
 
-static const char *outcome_name(uint32_t outcome)
+const char *store_outcome(uint32_t outcome)
 {
-    static const char *const names[] = {
+    static const char *const names[STORE_OUTCOMES] = {
         [OUTCOME_OPEN] = "open", [OUTCOME_ELECTED] = "elected", [OUTCOME_RESUMED] = "resumed"};
     return names[outcome];
 }
@@ -79,7 +83,7 @@ static bool add_episode(struct store *store, uint64_t seed, uint32_t number)
     sqlite3_bind_int64(episode, 1, (sqlite3_int64)seed);
     sqlite3_bind_int64(episode, 2, number);
     bind_text(episode, 3, cause_name((enum cause)result.cause));
-    bind_text(episode, 4, outcome_name(result.outcome));
+    bind_text(episode, 4, store_outcome(result.outcome));
     bind_number(episode, 5, ms_of(result.begin_ns));
     sqlite3_bind_int64(episode, 6, result.lost);
     sqlite3_bind_int64(episode, 7, result.leader);
@@ -88,12 +92,12 @@ static bool add_episode(struct store *store, uint64_t seed, uint32_t number)
     return insert(store, episode);
 }
 
-static const char *partition_outcome_name(uint32_t outcome)
+const char *store_partition_outcome(uint32_t outcome)
 {
-    static const char *const names[] = {[PARTITION_OPEN] = "open",
-                                        [PARTITION_ELECTED] = "elected",
-                                        [PARTITION_RESUMED] = "resumed",
-                                        [PARTITION_KEPT] = "kept"};
+    static const char *const names[STORE_PARTITION_OUTCOMES] = {[PARTITION_OPEN] = "open",
+                                                                [PARTITION_ELECTED] = "elected",
+                                                                [PARTITION_RESUMED] = "resumed",
+                                                                [PARTITION_KEPT] = "kept"};
     return names[outcome];
 }
 
@@ -105,7 +109,7 @@ static bool add_partition(struct store *store, uint64_t seed, uint32_t number)
     sqlite3_bind_int64(partition, 2, number);
     sqlite3_bind_int64(partition, 3, result.partition);
     bind_text(partition, 4, partition_cause_name((enum partition_cause)result.cause));
-    bind_text(partition, 5, partition_outcome_name(result.outcome));
+    bind_text(partition, 5, store_partition_outcome(result.outcome));
     bind_number(partition, 6, ms_of(result.begin_ns));
     sqlite3_bind_int64(partition, 7, result.lost);
     sqlite3_bind_int64(partition, 8, result.leader);
@@ -143,17 +147,6 @@ bool store_add(struct store *store, const struct bytes *packed)
         ok = add_asked(store, result.seed) && ok;
     unpack_end(&store->unpacking);
     return ok;
-}
-
-bool store_add_died(struct store *store, uint64_t seed, const char *why)
-{
-    if (!begin(store))
-        return false;
-    sqlite3_clear_bindings(store->run);
-    sqlite3_bind_int64(store->run, 1, (sqlite3_int64)seed);
-    bind_text(store->run, 2, store_verdict(VERDICT_DIED));
-    bind_text(store->run, 4, why);
-    return insert(store, store->run);
 }
 
 bool store_save(struct store *store)

@@ -36,6 +36,7 @@ void columns_open(struct columns *columns, const struct scenario *scenario)
     columns->run = allocate(metric_count(), sizeof *columns->run);
     columns->episode = allocate(metric_count(), sizeof *columns->episode);
     columns->partition = allocate(metric_count(), sizeof *columns->partition);
+    columns->values = allocate(metric_count(), sizeof *columns->values);
     columns->asked = allocate(expect->count, sizeof *columns->asked);
     columns->run_count = find_columns(columns->run, METRIC_RUN, topics);
     columns->episode_count = find_columns(columns->episode, METRIC_EPISODE, topics);
@@ -51,6 +52,7 @@ void columns_close(struct columns *columns)
     free(columns->episode);
     free(columns->partition);
     free(columns->asked);
+    free(columns->values);
 }
 
 /* ---- packing ---- */
@@ -68,10 +70,38 @@ struct row {
     uint32_t cause, outcome, lost, leader, partition, unused;
 };
 
-static void pack_value(struct bytes *out, struct value value)
+void pack_head(const struct columns *columns, const struct result *result, struct bytes *out)
 {
-    double number = value.known ? value.number : (double)NAN;
-    bytes_add(out, &number, sizeof number);
+    struct head head = {.seed = result->seed,
+                        .trace_hash = result->trace_hash,
+                        .events = result->events,
+                        .simulated_ns = result->simulated_ns,
+                        .verdict = result->verdict,
+                        .rule_size = (uint32_t)strlen(result->rule) + 1,
+                        .detail_size = (uint32_t)strlen(result->detail) + 1,
+                        .episode_count = result->episode_count,
+                        .partition_count = result->partition_count,
+                        .asked_count = result->asked_count,
+                        .broken = result->broken,
+                        .absent = result->absent};
+    bytes_add(out, &head, sizeof head);
+    bytes_add(out, result->rule, head.rule_size);
+    bytes_add(out, result->detail, head.detail_size);
+    if (result->verdict != VERDICT_DIED)
+        bytes_add(out, result->values, columns->run_count * sizeof(double));
+}
+
+void pack_episode(const struct episode_result *episode, uint32_t value_count, struct bytes *out)
+{
+    struct row row = {episode->begin_ns, episode->term,   episode->cause,     episode->outcome,
+                      episode->lost,     episode->leader, episode->partition, 0};
+    bytes_add(out, &row, sizeof row);
+    bytes_add(out, episode->values, value_count * sizeof(double));
+}
+
+static double number_of(struct value value)
+{
+    return value.known ? value.number : (double)NAN;
 }
 
 static void pack_episodes(const struct columns *columns, struct run *run, struct bytes *out)
@@ -80,13 +110,12 @@ static void pack_episodes(const struct columns *columns, struct run *run, struct
     uint32_t count = measures_episodes(run->measures, &episodes);
     for (uint32_t i = 0; i < count; i++) {
         const struct episode *one = &episodes[i];
-        struct row row = {one->begin_ns, one->term,   one->cause, one->outcome,
-                          one->lost,     one->leader, 0,          0};
-        bytes_add(out, &row, sizeof row);
-        for (uint32_t c = 0; c < columns->episode_count; c++) {
-            bool unended;
-            pack_value(out, episode_value(&columns->episode[c].ref, one, &unended));
-        }
+        bool unended;
+        for (uint32_t c = 0; c < columns->episode_count; c++)
+            columns->values[c] = number_of(episode_value(&columns->episode[c].ref, one, &unended));
+        pack_episode(&(struct episode_result){one->begin_ns, one->term, one->cause, one->outcome,
+                                              one->lost, one->leader, 0, columns->values},
+                     columns->episode_count, out);
     }
 }
 
@@ -96,13 +125,13 @@ static void pack_partitions(const struct columns *columns, struct run *run, stru
     uint32_t count = measures_partitions(run->measures, &episodes);
     for (uint32_t i = 0; i < count; i++) {
         const struct partition_episode *one = &episodes[i];
-        struct row row = {one->begin_ns, 0,           one->cause,     one->outcome,
-                          one->lost,     one->leader, one->partition, 0};
-        bytes_add(out, &row, sizeof row);
-        for (uint32_t c = 0; c < columns->partition_count; c++) {
-            bool unended;
-            pack_value(out, partition_value(&columns->partition[c].ref, one, &unended));
-        }
+        bool unended;
+        for (uint32_t c = 0; c < columns->partition_count; c++)
+            columns->values[c] =
+                number_of(partition_value(&columns->partition[c].ref, one, &unended));
+        pack_episode(&(struct episode_result){one->begin_ns, 0, one->cause, one->outcome, one->lost,
+                                              one->leader, one->partition, columns->values},
+                     columns->partition_count, out);
     }
 }
 
@@ -153,29 +182,27 @@ void columns_pack(const struct columns *columns, struct run *run, struct bytes *
 {
     const struct episode *episodes;
     const struct partition_episode *partitions;
-    const char *rule = run->verdict == VERDICT_SAFETY ? run->cluster->stream->judge.rule : "";
-    const char *detail = detail_of(run);
+    const struct judge *judge = &run->cluster->stream->judge;
     size_t at = out->size;
-    struct head head = {.seed = run->seed,
-                        .trace_hash = run->trace_hash,
-                        .events = run->events,
-                        .simulated_ns = run->simulated_ns,
-                        .verdict = run->verdict,
-                        .rule_size = (uint32_t)strlen(rule) + 1,
-                        .detail_size = (uint32_t)strlen(detail) + 1,
-                        .episode_count = measures_episodes(run->measures, &episodes),
-                        .partition_count = measures_partitions(run->measures, &partitions),
-                        .broken = run->cluster->stream->judge.broken,
-                        .absent = run->liveness_absent};
-    bytes_add(out, &head, sizeof head);
-    bytes_add(out, rule, head.rule_size);
-    bytes_add(out, detail, head.detail_size);
     for (uint32_t c = 0; c < columns->run_count; c++)
-        pack_value(out, measure_value(run->measures, &columns->run[c].ref, 0));
+        columns->values[c] = number_of(measure_value(run->measures, &columns->run[c].ref, 0));
+    struct result result = {.seed = run->seed,
+                            .trace_hash = run->trace_hash,
+                            .events = run->events,
+                            .simulated_ns = run->simulated_ns,
+                            .verdict = run->verdict,
+                            .broken = judge->broken,
+                            .absent = run->liveness_absent,
+                            .values = columns->values,
+                            .rule = run->verdict == VERDICT_SAFETY ? judge->rule : "",
+                            .detail = detail_of(run),
+                            .episode_count = measures_episodes(run->measures, &episodes),
+                            .partition_count = measures_partitions(run->measures, &partitions)};
+    pack_head(columns, &result, out);
     pack_episodes(columns, run, out);
     pack_partitions(columns, run, out);
-    head.asked_count = pack_asked(columns, run, out);
-    memcpy(out->data + at, &head, sizeof head);
+    uint32_t asked = pack_asked(columns, run, out);
+    memcpy(out->data + at + offsetof(struct head, asked_count), &asked, sizeof asked);
 }
 
 /* ---- unpacking ---- */
@@ -220,7 +247,8 @@ struct result unpack_head(struct unpacking *unpacking)
                             .asked_count = head.asked_count};
     result.rule = take(unpacking, head.rule_size);
     result.detail = take(unpacking, head.detail_size);
-    result.values = take_values(unpacking, unpacking->columns->run_count);
+    if (result.verdict != VERDICT_DIED)
+        result.values = take_values(unpacking, unpacking->columns->run_count);
     return result;
 }
 

@@ -20,6 +20,7 @@ struct columns {
     /* Positions in sweep.expect of those that are about a window: no column has their samples. */
     uint32_t *asked;
     uint32_t asked_count;
+    double *values; /* room for the row that is being packed */
 };
 
 /* Messages by kind are left out: they are for single runs. */
@@ -56,6 +57,9 @@ struct result {
 
 /* Packs a finished run. */
 void columns_pack(const struct columns *columns, struct run *run, struct bytes *out);
+/* The parts of that: the head, then its episodes, those of partitions, and each asked_result. */
+void pack_head(const struct columns *columns, const struct result *result, struct bytes *out);
+void pack_episode(const struct episode_result *episode, uint32_t value_count, struct bytes *out);
 
 /* Reads what was packed: first the head, then so many of each as it says, in this order. */
 struct unpacking {

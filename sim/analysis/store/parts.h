@@ -20,6 +20,11 @@ struct store {
     struct error error; /* the first: those after it are its consequences */
 };
 
+/* Outcomes of episodes, as the tables name them. */
+enum { STORE_OUTCOMES = 3, STORE_PARTITION_OUTCOMES = 4 };
+const char *store_outcome(uint32_t outcome);
+const char *store_partition_outcome(uint32_t outcome);
+
 /* Opens a connection that waits so long for another process's lock; path NULL: a temporary file.
  * The caller closes the handle, also after false. */
 enum { STORE_WAIT_S = 5 };

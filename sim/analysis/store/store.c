@@ -241,7 +241,7 @@ static bool set_up(struct store *store)
         return store_do(store, "PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = OFF;"
                                "PRAGMA synchronous = OFF");
     if (store->only_reads)
-        return store_share(store);
+        return (store->open = store_do(store, "BEGIN; SELECT count(*) FROM sqlite_schema"));
     return store_do(store, "BEGIN EXCLUSIVE; PRAGMA locking_mode = EXCLUSIVE; COMMIT");
 }
 
@@ -368,25 +368,4 @@ bool store_close(struct store *store, struct error *error)
         *error = store->error;
     drop(store);
     return ok;
-}
-
-/* The lock that no other process can pass is given up at the end of the next reading; then a
- * transaction that only reads keeps writers out. */
-bool store_share(struct store *store)
-{
-    return store->path && store_save(store) &&
-           store_do(store, "PRAGMA locking_mode = NORMAL; SELECT count(*) FROM sqlite_schema;"
-                           "BEGIN; SELECT count(*) FROM sqlite_schema") &&
-           (store->open = true);
-}
-
-struct store *store_reader(const struct store *store)
-{
-    struct store *reader = allocate(1, sizeof *reader);
-    reader->columns = store->columns;
-    reader->path = store->path;
-    if (store_connect(&reader->handle, reader->path, SQLITE_OPEN_READONLY))
-        return reader;
-    drop(reader);
-    return NULL;
 }

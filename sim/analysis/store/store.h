@@ -30,22 +30,17 @@ bool store_is_older(const struct store *store);
 /* Saves what is left; the file is then complete in itself. */
 bool store_close(struct store *store, struct error *error);
 
-/* Nothing more is added: other processes may read the file from now on, and none may write to it.
- * False: it has no name, so that nobody else can, or it failed. */
-bool store_share(struct store *store);
-/* In a forked process, which must not use its parent's: a connection of its own to a shared store,
- * for reading. NULL: it cannot be had. The end of the process closes it. */
-struct store *store_reader(const struct store *store);
-
 /* The seeds that the report is about. */
 bool store_ask(struct store *store, uint64_t first, uint64_t last);
 /* Calls `each` with every seed of first..last that has a result, ascending. */
 bool store_each_seed(struct store *store, uint64_t first, uint64_t last,
                      void (*each)(void *context, uint64_t seed), void *context);
+/* Calls `each` with the runs that `where` (SQL about `seed`) selects, packed as they were added.
+ * Only their `events` are not stored. */
+bool store_each_run(struct store *store, const char *where,
+                    void (*each)(void *context, const struct bytes *packed), void *context);
 /* Adds one run, as columns_pack packed it. */
 bool store_add(struct store *store, const struct bytes *packed);
-/* Adds a run that raftsim itself did not survive. */
-bool store_add_died(struct store *store, uint64_t seed, const char *why);
 /* What was added is safe from now on. */
 bool store_save(struct store *store);
 

@@ -85,28 +85,13 @@ enum { TERMS_COLUMN = 21 };
 
 static void print_terms_per_failover(const struct sweep *sweep, struct doc *doc)
 {
-    enum { SHOWN = 5 };
+    const struct terms_taken *taken = &sweep->terms;
     struct text *text = doc_paragraph(doc, "TERMS PER FAILOVER", TERMS_COLUMN);
-    struct text range = {0};
-    uint64_t more = 0, shown = 0;
-    int most = 0;
-    sqlite3_stmt *row = store_prepare(
-        sweep->store,
-        "SELECT terms, count(*) FROM episode %s AND number > 0 AND outcome = 'elected' "
-        "GROUP BY terms ORDER BY terms",
-        range_where(&sweep->range, &range));
-    while (store_step(sweep->store, row)) {
-        uint64_t count = (uint64_t)sqlite3_column_int64(row, 1);
-        most = sqlite3_column_int(row, 0);
-        if (shown++ < SHOWN)
-            text_add(text, "%s%d: %s", text->count ? ", " : "", most, short_count(count).text);
-        else
-            more += count;
-    }
-    sqlite3_finalize(row);
-    if (more)
-        text_add(text, ", more: %s (at most %d)", short_count(more).text, most);
-    text_close(&range);
+    for (uint32_t i = 0; i < taken->count; i++)
+        text_add(text, "%s%u: %s", i ? ", " : "", taken->rows[i].terms,
+                 short_count(taken->rows[i].failovers).text);
+    if (taken->more)
+        text_add(text, ", more: %s (at most %u)", short_count(taken->more).text, taken->most);
 }
 
 uint64_t sweep_failed_terms(const struct sweep *sweep, enum failure failure)
@@ -249,30 +234,23 @@ static void print_page(const struct sweep_report *report, struct doc *doc)
     print_foot(report, doc);
 }
 
-int sweep_print(struct sweep_output *output)
+int sweep_print(const struct sweep *sweep, struct sweep_report report, bool json)
 {
-    struct sweep_report *report = &output->report;
-    const struct expectations *expect = &output->columns->scenario->sweep_expect;
-    struct sweep sweep;
-    struct finding *findings = allocate(expect->count * 4 + 1, sizeof *findings);
-    int status = -1;
-    if (sweep_read(&sweep, output->columns, output->store, &output->range)) {
-        report->sweep = &sweep;
-        output->runs = sweep.runs;
-        report->findings = findings;
-        report->finding_count = sweep_findings(&sweep, findings);
-        if (output->json) {
-            cJSON *tree = sweep_tree(report);
-            tree_print(tree, stdout);
-            cJSON_Delete(tree);
-        } else {
-            struct doc doc = doc_terminal();
-            print_page(report, &doc);
-            doc_write(&doc, stdout);
-        }
-        status = sweep_status(&sweep, findings, report->finding_count);
+    size_t expectations = sweep->scenario->sweep_expect.count;
+    struct finding *findings = allocate(expectations * 4 + 1, sizeof *findings);
+    report.sweep = sweep;
+    report.findings = findings;
+    report.finding_count = sweep_findings(sweep, findings);
+    if (json) {
+        cJSON *tree = sweep_tree(&report);
+        tree_print(tree, stdout);
+        cJSON_Delete(tree);
+    } else {
+        struct doc doc = doc_terminal();
+        print_page(&report, &doc);
+        doc_write(&doc, stdout);
     }
+    int status = sweep_status(sweep, findings, report.finding_count);
     free(findings);
-    sweep_close(&sweep);
     return status;
 }

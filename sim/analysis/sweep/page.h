@@ -39,17 +39,9 @@ void sweep_expected(const struct sweep_report *report, struct doc *doc);
 /* Elections that nothing called for, as a rate with its interval. */
 void sweep_unplanned(const struct sweep *sweep, struct text *text);
 
-/* Reads the store and prints what it says, as text or JSON. Returns the exit status; -1: the store
- * failed, as closing it says. */
-struct sweep_output {
-    const struct columns *columns;
-    struct store *store;
-    struct seed_range range;
-    struct sweep_report report; /* sweep and findings are filled in */
-    bool json;
-    uint64_t runs; /* result: how many it is about */
-};
-int sweep_print(struct sweep_output *output);
+/* Prints the sweep as text or JSON, and returns the exit status. Fills in the sweep and the
+ * findings of the report. */
+int sweep_print(const struct sweep *sweep, struct sweep_report report, bool json);
 
 /* ---- tables.c: parts of the page ---- */
 

@@ -1,29 +1,70 @@
-/* What one reading of some columns found; for this folder alone. */
+/* What a sweep keeps of its runs until the last one is there; for this folder alone. */
 #ifndef SIM_ANALYSIS_SWEEP_PARTS_H
 #define SIM_ANALYSIS_SWEEP_PARTS_H
 
+#include "sim/analysis/sweep/spool.h"
 #include "sim/analysis/sweep/sweep.h"
 
-/* Samples of a metric; an episode that has not ended has no value yet. */
+/* The values of a metric in the order of their arrival; NaN: there is none. */
 struct pool {
-    double *items;
-    size_t count, room;
-    uint64_t unended;
+    struct spool values;
+    uint64_t unended; /* episodes that have no value yet */
 };
 
-static inline void pool_add(struct pool *pool, double value)
-{
-    pool->items = make_room(pool->items, &pool->room, pool->count + 1, sizeof *pool->items);
-    pool->items[pool->count++] = value;
-}
+/* Rows are kept apart by scope: the first episode of a run, and the others by cause. */
+enum {
+    SCOPE_FIRST = 0, /* of metrics of the whole run: the only one */
+    SCOPE_OF_CAUSE = 1,
+    SCOPES = SCOPE_OF_CAUSE + ((int)CAUSE_COUNT > (int)PARTITION_CAUSE_COUNT
+                                   ? (int)CAUSE_COUNT
+                                   : (int)PARTITION_CAUSE_COUNT)
+};
 
-/* Sorts the pool and appends what there is to say of it: its summary, and what sweep.expect asks of
- * it. `result` is for summary_take, in this process or in the one that forked it. */
-void summary_add(struct bytes *result, const struct scenario *scenario, const char *name,
-                 const struct metric_ref *ref, struct pool *pool);
-/* Puts all that summary_add appended, from `at` on, into the sweep. */
-void summary_take(struct sweep *sweep, const struct bytes *result, size_t at);
-/* The samples of a pool, sorted: a loan of it. */
-struct samples samples_of(struct pool *pool);
+/* The pools of all metrics of one kind. In one scope of episodes, the values at one position are
+ * of the same episode. */
+struct pools {
+    const struct column *columns;
+    uint32_t count;
+    struct pool *items; /* [scope * count + column] */
+};
+
+/* The longest outages so far, by `by` and then by seed. */
+struct ranking {
+    struct worst items[WORST_MAX];
+    double by[WORST_MAX];
+    uint32_t count;
+};
+
+struct totals {
+    const struct columns *columns;
+    struct sweep sweep;         /* the counts; the rest follows from the pools */
+    uint64_t whole_ms, rest_ns; /* simulated: sums of integers do not depend on the order */
+    struct pools pools[METRIC_PARTITION + 1]; /* [enum metric_kind] */
+    struct pool *asked;                       /* [position in sweep.expect] */
+    struct pool terms;                        /* of each failover that elected a leader */
+    struct pool new_leaders[PARTITION_CAUSE_COUNT];
+    struct ranking worst, worst_partitions;
+    struct {
+        uint32_t longest, partition_longest, stall; /* of runs */
+        uint32_t outage, terms;                     /* of episodes */
+        uint32_t partition_total;
+    } at; /* the columns of these metrics */
+    struct spool_file file;
+    struct unpacking unpacking;
+};
+
+/* The column of that metric, or pools->count. */
+uint32_t pools_find(const struct pools *pools, const char *name);
+
+/* ---- samples.c ---- */
+
+/* Fills in all that follows from the pools. One metric is in memory at a time. */
+void sweep_summarise(struct sweep *sweep, const struct totals *totals);
+
+/* ---- summary.c ---- */
+
+/* Appends the summary of these samples, and answers what sweep.expect asks of them. */
+struct summary *summary_add(struct sweep *sweep, const char *name, const struct metric_ref *ref,
+                            const struct samples *samples);
 
 #endif

@@ -1,4 +1,4 @@
-/* The runs of a sweep, by forked workers, into its store. */
+/* The runs of a sweep, by forked workers, into its store and its totals. */
 #include <stdlib.h>
 
 #include "sim/analysis/batch/batch.h"
@@ -41,8 +41,9 @@ static void pass_seed(void *context, uint64_t seed)
 static bool find_seeds(struct sweeping *sweeping)
 {
     const struct seed_range *range = &sweeping->plan->range;
+    struct store *store = sweeping->plan->store;
     sweeping->next = range->first + range->shard;
-    if (!store_each_seed(sweeping->plan->store, range->first, range->last, pass_seed, sweeping))
+    if (store && !store_each_seed(store, range->first, range->last, pass_seed, sweeping))
         return false;
     for (; sweeping->next <= range->last; sweeping->next += range->shards)
         add_seed(sweeping, sweeping->next);
@@ -64,18 +65,25 @@ static void work(void *context, struct run **worlds, uint64_t job, struct bytes 
 static bool take(void *context, uint64_t job, const struct bytes *result)
 {
     struct sweeping *sweeping = context;
+    const struct sweep_plan *plan = sweeping->plan;
     (void)job;
     sweeping->done++;
-    sweeping->failed = !store_add(sweeping->plan->store, result) || sweeping->failed;
+    if (plan->totals)
+        totals_add(plan->totals, result);
+    if (plan->store && !store_add(plan->store, result))
+        sweeping->failed = true;
     return !sweeping->failed;
 }
 
 static void lost(void *context, uint64_t job, const char *why)
 {
-    struct sweeping *sweeping = context;
-    sweeping->done++;
-    sweeping->failed =
-        !store_add_died(sweeping->plan->store, sweeping->seeds[job], why) || sweeping->failed;
+    const struct sweeping *sweeping = context;
+    struct result died = {
+        .seed = sweeping->seeds[job], .verdict = VERDICT_DIED, .rule = "", .detail = why};
+    struct bytes packed = {0};
+    pack_head(sweeping->plan->columns, &died, &packed);
+    take(context, job, &packed);
+    free(packed.data);
 }
 
 static enum workers_stop tick(void *context)
@@ -83,7 +91,7 @@ static enum workers_stop tick(void *context)
     struct sweeping *sweeping = context;
     const struct sweep_plan *plan = sweeping->plan;
     double passed_s = wall_s() - sweeping->since_s;
-    if (passed_s - sweeping->saved_s > SAVE_S) {
+    if (plan->store && passed_s - sweeping->saved_s > SAVE_S) {
         sweeping->failed = !store_save(plan->store) || sweeping->failed;
         sweeping->saved_s = passed_s;
     }
@@ -123,11 +131,13 @@ bool sweep_can_add(const struct sweep_plan *plan, const char *path, struct error
 bool sweep_run(struct sweep_plan *plan)
 {
     struct sweeping sweeping = {.plan = plan, .since_s = wall_s()};
-    bool ok = store_ask(plan->store, plan->range.first, plan->range.last) && find_seeds(&sweeping);
+    bool ok = !plan->store || (store_ask(plan->store, plan->range.first, plan->range.last) &&
+                               (!plan->totals || totals_read(plan->totals, plan->store)));
+    ok = ok && find_seeds(&sweeping);
     if (ok) {
         batch_run(&(struct batch){"runs", sweeping.count, plan->jobs, &sweeping, .work = work,
                                   .take = take, .lost = lost, .tick = tick});
-        ok = store_save(plan->store) && !sweeping.failed;
+        ok = (!plan->store || store_save(plan->store)) && !sweeping.failed;
     }
     plan->made = sweeping.done;
     free(sweeping.seeds);

@@ -1,312 +1,180 @@
-/* Every metric's samples over all runs, some columns of the store at a time: memory is bounded by
- * the number of samples of a few metrics, whatever the number of runs. */
-#include <inttypes.h>
+/* From the pools of a sweep to the summaries of its metrics. */
 #include <math.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/analysis/sweep/parts.h"
-#include "sim/base/system.h"
 
-/* So many values may be held at a time: 64 MB. */
-enum { VALUES_MAX = 8 << 20, COLUMNS_MAX = 8 };
-
-/* Pools of one column: of episodes by cause, with the first episode of a run (number 0) apart. */
-enum {
-    FIRST = 0, /* startup; of the whole run: the only one */
-    OF_CAUSE = 1,
-    CAUSES_MAX = (int)CAUSE_COUNT > (int)PARTITION_CAUSE_COUNT ? (int)CAUSE_COUNT
-                                                               : (int)PARTITION_CAUSE_COUNT,
-    POOLS = OF_CAUSE + CAUSES_MAX
+struct summarising {
+    struct sweep *sweep;
+    const struct totals *totals;
+    const struct pools *pools; /* of the metrics that are summarised now */
+    double *items;             /* the samples of one metric */
+    size_t count, room;
+    uint64_t unended;
 };
 
-static const struct table {
-    enum metric_kind kind;
-    const char *name;
-    const char *fixed; /* number, cause, outcome: what a row is about */
-    uint32_t causes;
-} tables[] = {
-    {METRIC_RUN, "run", "0, '', ''", 0},
-    {METRIC_EPISODE, "episode", "number, cause, outcome", CAUSE_COUNT},
-    {METRIC_PARTITION, "partition_episode", "1, cause, outcome", PARTITION_CAUSE_COUNT},
-};
+/* ---- samples ---- */
 
-/* The columns that one reading of a table goes through. */
-struct part {
-    const struct table *table;
-    const struct column *columns;
-    uint32_t count;
-};
-
-struct batch {
-    struct part part;
-    const struct sweep *sweep;
-    struct store *store; /* this process's own connection */
-    struct bytes *result;
-    struct pool pools[COLUMNS_MAX][POOLS];
-};
-
-/* ---- reading a table ---- */
-
-static uint32_t cause_of(const struct table *table, const char *text)
+/* Appends all values of a pool, also the NaNs. */
+static void load(struct summarising *work, const struct pool *pool)
 {
-    if (table->kind == METRIC_PARTITION)
-        return partition_cause_find(text);
-    for (uint32_t cause = 0; cause < table->causes; cause++)
-        if (strcmp(cause_name((enum cause)cause), text) == 0)
-            return cause;
-    return 0;
+    size_t count = spool_count(&pool->values);
+    work->items = make_room(work->items, &work->room, work->count + count + 1, sizeof *work->items);
+    spool_read(&pool->values, &work->totals->file, work->items + work->count);
+    work->count += count;
+    work->unended += pool->unended;
 }
 
-/* An episode that is open has no value yet; of partitions, what it has reached has one. */
-static void read_row(struct batch *batch, sqlite3_stmt *row)
+/* Sorts what was loaded: a loan until the next load, which begins anew. */
+static struct samples take_samples(struct summarising *work)
 {
-    bool first = sqlite3_column_int(row, 0) == 0;
-    uint32_t which =
-        first ? FIRST
-              : OF_CAUSE + cause_of(batch->part.table, (const char *)sqlite3_column_text(row, 1));
-    bool open = strcmp((const char *)sqlite3_column_text(row, 2), "open") == 0;
-    for (uint32_t i = 0; i < batch->part.count; i++) {
-        struct pool *pool = &batch->pools[i][which];
-        bool known = sqlite3_column_type(row, 3 + (int)i) != SQLITE_NULL;
-        if (open && (batch->part.table->kind == METRIC_EPISODE || !known)) {
-            pool->unended++;
-            continue;
-        }
-        if (known)
-            pool_add(pool, sqlite3_column_double(row, 3 + (int)i));
+    double *items = work->items;
+    size_t count = 0;
+    bool sorted = true;
+    for (size_t i = 0; i < work->count; i++)
+        if (!isnan(items[i]))
+            items[count++] = items[i];
+    for (size_t i = 1; sorted && i < count; i++)
+        sorted = items[i - 1] <= items[i];
+    if (!sorted)
+        statistics_sort(items, count);
+    must(count <= UINT32_MAX && work->unended <= UINT32_MAX);
+    struct samples samples = {
+        .count = (uint32_t)count, .unended = (uint32_t)work->unended, .items = items};
+    work->count = 0;
+    work->unended = 0;
+    return samples;
+}
+
+static struct samples samples_of(struct summarising *work, const struct pool *pool)
+{
+    load(work, pool);
+    return take_samples(work);
+}
+
+static const struct pool *pool_at(const struct pools *pools, size_t scope, uint32_t column)
+{
+    return &pools->items[scope * pools->count + column];
+}
+
+/* ---- metrics ---- */
+
+/* The mean of each phase in the failovers that took at least the p99. */
+static void add_slowest(struct summarising *work, struct summary *total, uint32_t column)
+{
+    size_t scope = SCOPE_OF_CAUSE + total->ref.cause;
+    struct text name = {0};
+    load(work, pool_at(work->pools, scope, column));
+    bool *slow = allocate(work->count, sizeof *slow);
+    for (size_t i = 0; i < work->count; i++)
+        slow[i] = work->items[i] >= total->quantiles[2].at.number;
+    work->count = 0;
+    for (enum phase phase = 0; phase < PHASE_COUNT; phase++) {
+        text_clear(&name);
+        text_add(&name, "%s_ms", phase_name(phase));
+        load(work, pool_at(work->pools, scope, pools_find(work->pools, text_of(&name))));
+        for (size_t i = 0; i < work->count; i++)
+            if (!slow[i])
+                work->items[i] = NAN;
+        work->unended = 0;
+        struct samples samples = take_samples(work);
+        total->slowest[phase] = sample_statistic(&samples, "mean");
     }
-}
-
-static bool read_rows(struct batch *batch)
-{
-    struct store *store = batch->store;
-    struct text names = {0}, range = {0};
-    for (uint32_t i = 0; i < batch->part.count; i++)
-        text_add(&names, ", \"%s\"", batch->part.columns[i].name);
-    /* Runs that raftsim did not survive have no values, not even in `run`. */
-    sqlite3_stmt *row =
-        store_prepare(store, "SELECT %s%s FROM %s %s%s", batch->part.table->fixed, text_of(&names),
-                      batch->part.table->name, range_where(&batch->sweep->range, &range),
-                      batch->part.table->kind == METRIC_RUN ? " AND hash NOT NULL" : "");
-    while (store_step(store, row))
-        read_row(batch, row);
-    bool ok = sqlite3_errcode(store_handle(store)) == SQLITE_DONE;
-    sqlite3_finalize(row);
-    text_close(&names);
-    text_close(&range);
-    return ok;
-}
-
-/* ---- all scopes of a column ---- */
-
-struct naming {
-    struct batch *batch;
-    uint32_t column;
-};
-
-static void join(struct pool *all, const struct pool *one)
-{
-    all->items = make_room(all->items, &all->room, all->count + one->count, sizeof *all->items);
-    if (one->count > 0)
-        memcpy(all->items + all->count, one->items, one->count * sizeof *one->items);
-    all->count += one->count;
-    all->unended += one->unended;
+    text_close(&name);
+    free(slow);
 }
 
 /* "failover.X" is of all causes together; "partition.X" of all but the start. */
-static void summarise_all(struct naming *naming, const char *name, const struct metric_ref *ref)
+static void load_scopes(struct summarising *work, const struct metric_ref *ref, uint32_t column)
 {
-    struct batch *batch = naming->batch;
-    struct pool all = {0};
-    bool said = false;
-    for (uint32_t cause = 0; cause < batch->part.table->causes; cause++) {
-        const struct pool *one = &batch->pools[naming->column][OF_CAUSE + cause];
-        if (batch->part.table->kind == METRIC_PARTITION && cause == PARTITION_LOST_START)
-            continue;
-        said = said || one->count + one->unended > 0;
-        join(&all, one);
-    }
-    if (said)
-        summary_add(batch->result, batch->sweep->scenario, name, ref, &all);
-    free(all.items);
-}
-
-/* Called with every name of every metric: those of this column are summarised. */
-static void name_scope(void *context, const char *name, const struct metric_ref *ref)
-{
-    struct naming *naming = context;
-    struct batch *batch = naming->batch;
-    if (ref->index != batch->part.columns[naming->column].ref.index)
+    if (ref->metric->kind == METRIC_RUN || ref->startup) {
+        load(work, pool_at(work->pools, SCOPE_FIRST, column));
         return;
-    bool all = ref->metric->kind != METRIC_RUN && !ref->startup && !ref->one_cause;
-    struct pool *pool =
-        &batch->pools[naming->column][ref->one_cause ? OF_CAUSE + ref->cause : FIRST];
-    if (all)
-        summarise_all(naming, name, ref);
-    else if (ref->metric->kind == METRIC_RUN || pool->count + pool->unended > 0)
-        summary_add(batch->result, batch->sweep->scenario, name, ref, pool);
-}
-
-/* Appends a byte that says that it was read, then what was found. */
-static bool read_part(const struct part *part, const struct sweep *sweep, struct store *store,
-                      struct bytes *result)
-{
-    struct batch *batch = allocate(1, sizeof *batch);
-    *batch = (struct batch){.part = *part, .sweep = sweep, .store = store, .result = result};
-    bool ok = read_rows(batch);
-    if (ok)
-        bytes_add(result, "", 1);
-    for (uint32_t i = 0; i < part->count; i++) {
-        struct naming naming = {batch, i};
-        if (ok)
-            metric_names(name_scope, &naming);
-        for (uint32_t which = 0; which < POOLS; which++)
-            free(batch->pools[i][which].items);
     }
-    free(batch);
-    return ok;
+    for (uint32_t cause = 0; SCOPE_OF_CAUSE + cause < SCOPES; cause++)
+        if (ref->one_cause ? cause == ref->cause
+                           : ref->metric->kind == METRIC_EPISODE || cause != PARTITION_LOST_START)
+            load(work, pool_at(work->pools, SCOPE_OF_CAUSE + cause, column));
 }
 
-/* ---- all parts, by forked readers where there is much to read ---- */
-
-struct parts {
-    const struct sweep *sweep;
-    struct part *items;
-    struct bytes *results; /* of each */
-    size_t count, room;
-    uint64_t rows; /* of all tables */
-};
-
-static uint64_t count_rows(const struct sweep *sweep, const struct table *table)
+/* Called with every name of every metric. */
+static void summarise(void *context, const char *name, const struct metric_ref *ref)
 {
-    sqlite3_stmt *row = store_prepare(sweep->store, "SELECT count(*) FROM %s", table->name);
-    uint64_t count = store_step(sweep->store, row) ? (uint64_t)sqlite3_column_int64(row, 0) : 0;
-    sqlite3_finalize(row);
-    return count;
+    struct summarising *work = context;
+    uint32_t column = 0;
+    while (column < work->pools->count && work->pools->columns[column].ref.index != ref->index)
+        column++;
+    if (column == work->pools->count)
+        return;
+    load_scopes(work, ref, column);
+    struct samples samples = take_samples(work);
+    if (ref->metric->kind != METRIC_RUN && samples.count + samples.unended == 0)
+        return;
+    struct summary *summary = summary_add(work->sweep, name, ref, &samples);
+    if (ref->metric->kind == METRIC_EPISODE && ref->one_cause && summary->quantiles[2].at.known &&
+        strcmp(ref->metric->name, "total_ms") == 0)
+        add_slowest(work, summary, column);
 }
 
-static void add_parts(struct parts *parts, const struct table *table, const struct column *columns,
-                      uint32_t count)
+/* Answers the expectations about windows. The others get the answer for a metric that no run had
+ * anything to say about, a count of 0 and nothing else, until summary_add finds their samples. */
+static void answer_asked(struct summarising *work)
 {
-    uint64_t rows = count_rows(parts->sweep, table);
-    uint32_t at_a_time =
-        rows > 0 && VALUES_MAX / rows < COLUMNS_MAX ? (uint32_t)(VALUES_MAX / rows) : COLUMNS_MAX;
-    at_a_time = at_a_time > 0 ? at_a_time : 1;
-    parts->rows += rows;
-    for (uint32_t at = 0; at < count; at += at_a_time) {
-        uint32_t here = count - at < at_a_time ? count - at : at_a_time;
-        parts->items =
-            make_room(parts->items, &parts->room, parts->count + 1, sizeof *parts->items);
-        parts->items[parts->count++] = (struct part){table, columns + at, here};
-    }
-}
-
-static void *open_reader(void *context)
-{
-    return store_reader(((const struct parts *)context)->sweep->store);
-}
-
-static void read_one(void *context, void *reader, uint64_t job, struct bytes *result)
-{
-    const struct parts *parts = context;
-    if (reader)
-        read_part(&parts->items[job], parts->sweep, reader, result);
-}
-
-static void take_one(void *context, uint64_t job, const struct bytes *result)
-{
-    struct parts *parts = context;
-    bytes_add(&parts->results[job], result->data, result->size);
-}
-
-static void lose_one(void *context, uint64_t job, const char *why)
-{
-    (void)context, (void)job, (void)why; /* it is read again, here */
-}
-
-/* What a reader could not read is read by this process, and so is all of a store that has no name;
- * if that fails too, the store says why. */
-static bool read_parts(struct parts *parts, struct sweep *sweep)
-{
-    enum { WORTH_A_FORK = 100000, READERS_MAX = 4 };
-    uint32_t processors = system_processors();
-    bool ok = true;
-    parts->results = allocate(parts->count, sizeof *parts->results);
-    if (parts->rows >= WORTH_A_FORK && processors > 1 && store_share(sweep->store))
-        workers_run(&(struct workers){.count = processors < READERS_MAX ? processors : READERS_MAX,
-                                      .jobs = parts->count,
-                                      .context = parts,
-                                      .open = open_reader,
-                                      .work = read_one,
-                                      .take = take_one,
-                                      .lost = lose_one});
-    for (size_t i = 0; i < parts->count; i++) {
-        struct bytes *result = &parts->results[i];
-        if (ok && result->size == 0)
-            ok = read_part(&parts->items[i], sweep, sweep->store, result);
-        if (ok)
-            summary_take(sweep, result, 1);
-        free(result->data);
-    }
-    free(parts->results);
-    free(parts->items);
-    return ok;
-}
-
-/* ---- what is about windows ---- */
-
-static bool read_asked(struct sweep *sweep, uint32_t expectation)
-{
-    const struct expectation *one = &sweep->scenario->sweep_expect.items[expectation];
-    struct text range = {0};
-    struct pool pool = {0};
-    struct metric_ref ref;
-    const char *statistic;
-    sqlite3_stmt *row =
-        store_prepare(sweep->store, "SELECT value FROM asked %s AND expectation = %u",
-                      range_where(&sweep->range, &range), expectation);
-    while (store_step(sweep->store, row)) {
-        if (sqlite3_column_type(row, 0) == SQLITE_NULL) {
-            pool.unended++;
-            continue;
-        }
-        pool_add(&pool, sqlite3_column_double(row, 0));
-    }
-    bool ok = sqlite3_errcode(store_handle(sweep->store)) == SQLITE_DONE;
-    sqlite3_finalize(row);
-    struct samples samples = samples_of(&pool);
-    bool known = expectation_resolve(one, &ref, &statistic);
-    must(known);
-    sweep->got[expectation] = sample_statistic(&samples, statistic);
-    free(pool.items);
-    text_close(&range);
-    return ok;
-}
-
-/* A metric that no run had anything to say about has a count of 0, and nothing else. */
-static void answer_with_nothing(struct sweep *sweep)
-{
-    const struct expectations *expect = &sweep->scenario->sweep_expect;
-    struct samples none = {0};
+    const struct expectations *expect = &work->sweep->scenario->sweep_expect;
+    work->sweep->got = allocate(expect->count, sizeof *work->sweep->got);
     for (uint32_t i = 0; i < expect->count; i++) {
         struct metric_ref ref;
         const char *statistic;
-        if (!expect->items[i].word && expectation_resolve(&expect->items[i], &ref, &statistic))
-            sweep->got[i] = sample_statistic(&none, statistic);
+        if (expect->items[i].word || !expectation_resolve(&expect->items[i], &ref, &statistic))
+            continue;
+        struct samples samples = samples_of(work, &work->totals->asked[i]);
+        work->sweep->got[i] = sample_statistic(&samples, statistic);
     }
 }
 
-bool sweep_summarise(struct sweep *sweep, const struct columns *columns)
+/* ---- what no metric has ---- */
+
+static void count_terms(struct summarising *work)
 {
-    struct parts parts = {.sweep = sweep};
-    answer_with_nothing(sweep);
-    add_parts(&parts, &tables[METRIC_RUN], columns->run, columns->run_count);
-    add_parts(&parts, &tables[METRIC_EPISODE], columns->episode, columns->episode_count);
-    add_parts(&parts, &tables[METRIC_PARTITION], columns->partition, columns->partition_count);
-    bool ok = read_parts(&parts, sweep);
-    for (uint32_t i = 0; i < columns->asked_count && ok; i++)
-        ok = read_asked(sweep, columns->asked[i]);
-    return ok;
+    struct samples samples = samples_of(work, &work->totals->terms);
+    struct terms_taken *taken = &work->sweep->terms;
+    for (uint32_t i = 0; i < samples.count; i++) {
+        uint32_t terms = (uint32_t)samples.items[i];
+        bool is_new = i == 0 || terms != taken->most;
+        taken->most = terms;
+        if (is_new && taken->count < TERMS_SHOWN)
+            taken->rows[taken->count++].terms = terms;
+        if (taken->rows[taken->count - 1].terms == terms)
+            taken->rows[taken->count - 1].failovers++;
+        else
+            taken->more++;
+    }
+}
+
+static void find_new_leaders(struct summarising *work)
+{
+    const struct pool *pools = work->totals->new_leaders;
+    uint64_t counts[PARTITION_CAUSE_COUNT];
+    for (size_t cause = 0; cause < countof(counts); cause++)
+        counts[cause] = spool_count(&pools[cause].values) + pools[cause].unended;
+    enum partition_cause usual = partition_usual_cause(counts);
+    struct samples samples = samples_of(work, &pools[usual]);
+    work->sweep->new_leaders =
+        (struct new_leaders){usual, counts[usual], sample_statistic(&samples, "p50"),
+                             sample_statistic(&samples, "p99"), sample_statistic(&samples, "max")};
+}
+
+void sweep_summarise(struct sweep *sweep, const struct totals *totals)
+{
+    struct summarising work = {.sweep = sweep, .totals = totals};
+    answer_asked(&work);
+    for (size_t kind = 0; kind < countof(totals->pools); kind++) {
+        work.pools = &totals->pools[kind];
+        if (work.pools->count > 0)
+            metric_names(summarise, &work);
+    }
+    count_terms(&work);
+    find_new_leaders(&work);
+    free(work.items);
 }

@@ -47,75 +47,39 @@ static void add_bins(struct summary *summary, const struct samples *samples)
     }
 }
 
-/* What is printed of a metric: an answer to one of sweep.expect, or its summary with its name after
- * it. It never leaves the program, so a pointer into constant data may go with it. */
-struct piece {
-    bool answers;
-    uint32_t expectation;
-    struct value got;
-    struct summary summary;
-    size_t name_size;
-};
-
-static void add_answers(struct bytes *result, const struct expectations *expect, const char *name,
-                        const struct samples *samples)
+static void add_answers(struct sweep *sweep, const char *name, const struct samples *samples)
 {
+    const struct expectations *expect = &sweep->scenario->sweep_expect;
+    size_t size = strlen(name);
     for (uint32_t i = 0; i < expect->count; i++) {
         const struct expectation *one = &expect->items[i];
         struct metric_ref ref;
         const char *statistic;
-        if (one->word || one->window > 0 || !expectation_resolve(one, &ref, &statistic))
+        if (one->word || one->window > 0 || strncmp(one->text, name, size) != 0 ||
+            !expectation_resolve(one, &ref, &statistic))
             continue;
-        size_t size = strlen(name);
-        if (strncmp(one->text, name, size) == 0 &&
-            (one->text[size] == '\0' || (statistic && one->text[size] == '.'))) {
-            struct piece piece = {true, i, sample_statistic(samples, statistic), {0}, 0};
-            bytes_add(result, &piece, sizeof piece);
-        }
+        if (one->text[size] == '\0' || (statistic && one->text[size] == '.'))
+            sweep->got[i] = sample_statistic(samples, statistic);
     }
 }
 
-struct samples samples_of(struct pool *pool)
+struct summary *summary_add(struct sweep *sweep, const char *name, const struct metric_ref *ref,
+                            const struct samples *samples)
 {
-    must(pool->count <= UINT32_MAX && pool->unended <= UINT32_MAX);
-    statistics_sort(pool->items, pool->count);
-    return (struct samples){
-        .count = (uint32_t)pool->count, .unended = (uint32_t)pool->unended, .items = pool->items};
-}
-
-void summary_add(struct bytes *result, const struct scenario *scenario, const char *name,
-                 const struct metric_ref *ref, struct pool *pool)
-{
-    struct samples samples = samples_of(pool);
-    struct piece piece = {.summary = {.ref = *ref,
-                                      .count = samples.count,
-                                      .unended = samples.unended,
-                                      .min = sample_statistic(&samples, "min"),
-                                      .max = sample_statistic(&samples, "max"),
-                                      .mean = sample_statistic(&samples, "mean")},
-                          .name_size = strlen(name) + 1};
+    sweep->summaries = make_room(sweep->summaries, &sweep->summary_room, sweep->summary_count + 1,
+                                 sizeof *sweep->summaries);
+    struct summary *summary = &sweep->summaries[sweep->summary_count++];
+    *summary = (struct summary){.name = copy_text(name),
+                                .ref = *ref,
+                                .count = samples->count,
+                                .unended = samples->unended,
+                                .min = sample_statistic(samples, "min"),
+                                .max = sample_statistic(samples, "max"),
+                                .mean = sample_statistic(samples, "mean")};
     for (size_t i = 0; i < QUANTILES; i++)
-        piece.summary.quantiles[i] = estimate_of(&samples, i);
+        summary->quantiles[i] = estimate_of(samples, i);
     if (ref->metric->unit == UNIT_MS)
-        add_bins(&piece.summary, &samples);
-    bytes_add(result, &piece, sizeof piece);
-    bytes_add(result, name, piece.name_size);
-    add_answers(result, &scenario->sweep_expect, name, &samples);
-}
-
-void summary_take(struct sweep *sweep, const struct bytes *result, size_t at)
-{
-    struct piece piece;
-    for (; at < result->size; at += piece.name_size) {
-        memcpy(&piece, result->data + at, sizeof piece);
-        at += sizeof piece;
-        if (piece.answers) {
-            sweep->got[piece.expectation] = piece.got;
-            continue;
-        }
-        sweep->summaries = make_room(sweep->summaries, &sweep->summary_room,
-                                     sweep->summary_count + 1, sizeof *sweep->summaries);
-        piece.summary.name = copy_text((const char *)result->data + at);
-        sweep->summaries[sweep->summary_count++] = piece.summary;
-    }
+        add_bins(summary, samples);
+    add_answers(sweep, name, samples);
+    return summary;
 }

@@ -1,4 +1,4 @@
-/* One plan, many seeds: what its store says of all of them together. Nothing here depends on the
+/* One plan, many seeds: what all of them come to together. Nothing here depends on the
  * order in which runs were made, nor on who made them. */
 #ifndef SIM_ANALYSIS_SWEEP_SWEEP_H
 #define SIM_ANALYSIS_SWEEP_SWEEP_H
@@ -34,8 +34,9 @@ struct summary {
     uint64_t count, unended;
     struct value min, max, mean;
     struct estimate quantiles[QUANTILES];
-    double bin_from, bin_step; /* step 0: too few samples for a picture */
-    uint64_t bins[BINS];       /* the last holds all above it too */
+    double bin_from, bin_step;         /* step 0: too few samples for a picture */
+    uint64_t bins[BINS];               /* the last holds all above it too */
+    struct value slowest[PHASE_COUNT]; /* of failover[cause].total_ms: means, from its p99 up */
 };
 
 /* Runs that failed alike (the same verdict and rule, or the same first missed expectation): told
@@ -65,9 +66,19 @@ struct new_leaders {
     struct value median, p99, longest; /* in ms; not known: above what has ended */
 };
 
+/* How many failovers took how many terms, the fewest terms first. */
+enum { TERMS_SHOWN = 5 };
+struct terms_taken {
+    struct {
+        uint32_t terms;
+        uint64_t failovers;
+    } rows[TERMS_SHOWN];
+    uint32_t count, most;
+    uint64_t more; /* failovers that are in no row */
+};
+
 struct sweep {
     const struct scenario *scenario;
-    struct store *store;
     struct seed_range range; /* that were asked for */
     uint64_t runs, verdicts[VERDICT_DIED + 1];
     uint64_t unsafe, absent;
@@ -77,6 +88,7 @@ struct sweep {
     uint64_t unplanned;
     uint64_t partition_outages; /* runs in which a partition had no working leader */
     struct new_leaders new_leaders;
+    struct terms_taken terms;
     struct summary *summaries; /* in the order of the table of metrics */
     size_t summary_count, summary_room;
     struct value *got; /* what each of sweep.expect came to; words: not known */
@@ -86,7 +98,7 @@ struct sweep {
     uint32_t worst_count;
 };
 
-/* Reads all that the store has of the range: one metric's samples at a time. False: store_error. */
+/* Reads all that the store has of the range. False: store_error. */
 bool sweep_read(struct sweep *sweep, const struct columns *columns, struct store *store,
                 const struct seed_range *range);
 void sweep_close(struct sweep *sweep);
@@ -98,16 +110,24 @@ uint32_t sweep_findings(const struct sweep *sweep, struct finding *findings);
 /* The exit status: the gravest of all runs and of what was expected of them together. */
 int sweep_status(const struct sweep *sweep, const struct finding *findings, uint32_t count);
 
-/* ---- samples.c ---- */
+/* ---- totals.c ---- */
 
-/* Summarises every metric of the columns, and what sweep.expect asks of them. */
-bool sweep_summarise(struct sweep *sweep, const struct columns *columns);
+/* Runs that are added up one by one, in any order. Their values wait in a temporary file. */
+struct totals;
+struct totals *totals_new(const struct columns *columns, const struct seed_range *range);
+/* Adds a run, as columns_pack packed it. */
+void totals_add(struct totals *totals, const struct bytes *packed);
+/* Adds all that the store has of the range. False: store_error. */
+bool totals_read(struct totals *totals, struct store *store);
+/* Fills the sweep, and frees the totals. */
+void totals_finish(struct totals *totals, struct sweep *sweep);
 
 /* ---- run.c ---- */
 
 struct sweep_plan {
     const struct columns *columns;
-    struct store *store;
+    struct store *store;   /* NULL: no run is kept */
+    struct totals *totals; /* get the stored runs and the new ones; may be NULL */
     struct seed_range range;
     uint32_t jobs;   /* workers; 0: one for each processor */
     double budget_s; /* begins no more runs after that; 0: no limit */

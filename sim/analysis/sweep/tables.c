@@ -105,31 +105,19 @@ static void print_means(const struct sweep *sweep, const char *group, const stru
 }
 
 /* What the slowest hundredth had in common: where its time went. */
-static void print_slowest(const struct sweep *sweep, const char *cause, const struct summary *total,
-                          struct doc *doc)
+static void print_slowest(const struct summary *total, struct doc *doc)
 {
     enum { FEWEST = 500 };
     if (total->count < FEWEST || !total->quantiles[2].at.known)
         return;
-    struct text range = {0}, means = {0}, words = {0};
-    for (enum phase phase = 0; phase < PHASE_COUNT; phase++)
-        text_add(&means, "%savg(%s_ms)", phase ? ", " : "", phase_name(phase));
-    sqlite3_stmt *row = store_prepare(
-        sweep->store,
-        "SELECT %s FROM episode %s AND number > 0 AND cause = '%s' AND total_ms >= %.17g",
-        text_of(&means), range_where(&sweep->range, &range), cause, total->quantiles[2].at.number);
-    if (store_step(sweep->store, row)) {
-        for (enum phase phase = 0; phase < PHASE_COUNT; phase++)
-            if (phase != PHASE_NO_QUORUM || sqlite3_column_double(row, (int)phase) > 0)
-                text_add(&words, "%s %s %s", words.count ? "," : "", phase_words(phase),
-                         sqlite3_column_type(row, (int)phase) == SQLITE_NULL
-                             ? "-"
-                             : short_number(sqlite3_column_double(row, (int)phase), 0).text);
-        doc_print(doc, "  The slowest 1 %%:%s\n", text_of(&words));
+    struct text words = {0};
+    for (enum phase phase = 0; phase < PHASE_COUNT; phase++) {
+        struct value mean = total->slowest[phase];
+        if (phase != PHASE_NO_QUORUM || mean.number > 0)
+            text_add(&words, "%s %s %s", words.count ? "," : "", phase_words(phase),
+                     mean.known ? short_number(mean.number, 0).text : "-");
     }
-    sqlite3_finalize(row);
-    text_close(&range);
-    text_close(&means);
+    doc_print(doc, "  The slowest 1 %%:%s\n", text_of(&words));
     text_close(&words);
 }
 
@@ -195,8 +183,7 @@ void sweep_phases_table(const struct sweep *sweep, const char *group, const char
     }
 }
 
-static void print_group(const struct sweep *sweep, const char *group, const char *cause,
-                        struct doc *doc)
+static void print_group(const struct sweep *sweep, const char *group, struct doc *doc)
 {
     const struct summary *total = sweep_phase(sweep, group, "total_ms");
     if (!total)
@@ -204,8 +191,8 @@ static void print_group(const struct sweep *sweep, const char *group, const char
     sweep_phases_table(sweep, group, group, doc);
     if (!total->unended && total->ref.metric->kind == METRIC_EPISODE)
         print_means(sweep, group, total, doc);
-    if (cause)
-        print_slowest(sweep, cause, total, doc);
+    if (total->ref.metric->kind == METRIC_EPISODE && total->ref.one_cause)
+        print_slowest(total, doc);
     print_histogram(total, doc);
 }
 
@@ -243,7 +230,7 @@ static bool print_cause(const struct sweep *sweep, bool partitions, const char *
     struct text group = {0};
     text_add(&group, "%s[%s]", partitions ? "partition" : "failover", cause);
     bool occurred = sweep_phase(sweep, text_of(&group), "total_ms") != NULL;
-    print_group(sweep, text_of(&group), partitions ? NULL : cause, doc);
+    print_group(sweep, text_of(&group), doc);
     text_close(&group);
     return occurred;
 }
@@ -259,5 +246,5 @@ void sweep_tables(const struct sweep *sweep, struct doc *doc)
     for (enum cause cause = 0; cause < CAUSE_COUNT; cause++)
         shown |= print_cause(sweep, false, cause_name(cause), doc);
     if (!shown)
-        print_group(sweep, "startup", NULL, doc);
+        print_group(sweep, "startup", doc);
 }

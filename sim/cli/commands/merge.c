@@ -84,16 +84,16 @@ static void print_missing(const struct merge *merge, uint64_t runs)
 
 static int print_result(struct merge *merge, struct store *store)
 {
-    struct sweep_output output = {.columns = &merge->columns,
-                                  .store = store,
-                                  .range = merge->range,
-                                  .json = merge->given->json,
-                                  .report = {.program = merge->program,
-                                             .file = merge->plan.file,
-                                             .settings = &merge->plan.settings}};
-    int status = sweep_print(&output);
-    print_missing(merge, output.runs);
-    return status < 0 ? STATUS_OUTPUT : status;
+    struct sweep sweep;
+    struct sweep_report report = {
+        .program = merge->program, .file = merge->plan.file, .settings = &merge->plan.settings};
+    int status = STATUS_OUTPUT; /* closing the store says why */
+    if (sweep_read(&sweep, &merge->columns, store, &merge->range)) {
+        status = sweep_print(&sweep, report, merge->given->json);
+        print_missing(merge, sweep.runs);
+    }
+    sweep_close(&sweep);
+    return status;
 }
 
 static int join(struct merge *merge, struct error *error)

@@ -85,19 +85,40 @@ static struct seed_range shard_of(const struct scenario *scenario, const struct 
     return range;
 }
 
-static int run_and_print(struct sweep_plan *plan, struct sweep_output *output)
+static int run_and_print(const char *program, struct sweep_plan *plan,
+                         const struct sweep_flags *given)
 {
+    struct sweep sweep;
+    struct sweep_report report = {.program = program,
+                                  .file = plan->columns->scenario->file,
+                                  .settings = &given->settings.settings};
     double since_s = wall_s();
     interrupt_watch();
-    if (!sweep_run(plan))
-        return STATUS_OUTPUT; /* closing the store says why */
-    output->report.elapsed_s = wall_s() - since_s;
-    output->report.made = plan->made;
-    output->report.ended = interrupt_signal() ? "interrupted" : "the time of --budget was over";
-    int status = sweep_print(output);
-    if (status < 0)
-        return STATUS_OUTPUT;
-    return interrupt_signal() ? STATUS_SIGNAL + interrupt_signal() : status;
+    plan->totals = totals_new(plan->columns, &plan->range);
+    bool ran = sweep_run(plan);
+    report.elapsed_s = wall_s() - since_s;
+    report.made = plan->made;
+    report.ended = interrupt_signal() ? "interrupted" : "the time of --budget was over";
+    totals_finish(plan->totals, &sweep);
+    int status = ran ? sweep_print(&sweep, report, given->json) : STATUS_OUTPUT;
+    sweep_close(&sweep);
+    return ran && interrupt_signal() ? STATUS_SIGNAL + interrupt_signal() : status;
+}
+
+static int run_with_store(const char *program, struct sweep_plan *plan,
+                          const struct sweep_flags *given, struct error *error)
+{
+    struct error ignored;
+    enum store_end end =
+        store_open(&plan->store, given->store, plan->columns, &given->settings.settings, error);
+    if (end != STORE_OPEN)
+        return end == STORE_FAILED ? STATUS_OUTPUT : STATUS_USAGE;
+    if (!sweep_can_add(plan, given->store, error)) {
+        store_close(plan->store, &ignored);
+        return STATUS_USAGE;
+    }
+    int status = run_and_print(program, plan, given);
+    return store_close(plan->store, error) ? status : STATUS_OUTPUT;
 }
 
 static int sweep_scenario(const char *program, const struct scenario *scenario,
@@ -108,29 +129,11 @@ static int sweep_scenario(const char *program, const struct scenario *scenario,
                               .range = shard_of(scenario, given),
                               .jobs = (uint32_t)given->jobs,
                               .budget_s = (double)given->budget_ns / 1e9};
-    struct sweep_output output = {.columns = &columns,
-                                  .range = plan.range,
-                                  .json = given->json,
-                                  .report = {.program = program,
-                                             .file = scenario->file,
-                                             .settings = &given->settings.settings}};
-    struct error ignored;
-    int status = STATUS_USAGE;
     if (!sweep_can_run(&plan.range, error))
-        return status;
+        return STATUS_USAGE;
     columns_open(&columns, scenario);
-    enum store_end end =
-        store_open(&plan.store, given->store, &columns, &given->settings.settings, error);
-    if (end == STORE_OPEN && !sweep_can_add(&plan, given->store, error)) {
-        store_close(plan.store, &ignored);
-    } else if (end == STORE_OPEN) {
-        output.store = plan.store;
-        status = run_and_print(&plan, &output);
-        if (!store_close(plan.store, error))
-            status = STATUS_OUTPUT;
-    } else if (end == STORE_FAILED) {
-        status = STATUS_OUTPUT;
-    }
+    int status = given->store ? run_with_store(program, &plan, given, error)
+                              : run_and_print(program, &plan, given);
     columns_close(&columns);
     return status;
 }

@@ -1,0 +1,177 @@
+/* Stored runs, read back as their workers packed them: one pass over each table. */
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/store/parts.h"
+
+/* Reads a table in the order of seeds, which are its first column. */
+struct cursor {
+    sqlite3_stmt *row;
+    bool has_row;
+};
+
+struct scan {
+    struct store *store;
+    struct cursor run, episode, partition, asked;
+    double *values;
+    struct bytes rows, packed; /* what follows the head of a run; the whole */
+};
+
+static void advance(struct scan *scan, struct cursor *cursor)
+{
+    cursor->has_row = store_step(scan->store, cursor->row);
+}
+
+static void open_cursor(struct scan *scan, struct cursor *cursor, const char *table,
+                        const char *where, const char *order)
+{
+    cursor->row =
+        store_prepare(scan->store, "SELECT * FROM %s %s ORDER BY %s", table, where, order);
+    advance(scan, cursor);
+}
+
+static uint64_t number_at(sqlite3_stmt *row, int column)
+{
+    return (uint64_t)sqlite3_column_int64(row, column);
+}
+
+/* Skips the rows of seeds that have no run. */
+static bool is_at(struct scan *scan, struct cursor *cursor, uint64_t seed)
+{
+    while (cursor->has_row && number_at(cursor->row, 0) < seed)
+        advance(scan, cursor);
+    return cursor->has_row && number_at(cursor->row, 0) == seed;
+}
+
+static double value_at(sqlite3_stmt *row, int column)
+{
+    sqlite3_value *value = sqlite3_column_value(row, column);
+    return sqlite3_value_type(value) == SQLITE_NULL ? (double)NAN : sqlite3_value_double(value);
+}
+
+static const double *values_at(struct scan *scan, sqlite3_stmt *row, int first, uint32_t count)
+{
+    for (uint32_t i = 0; i < count; i++)
+        scan->values[i] = value_at(row, first + (int)i);
+    return scan->values;
+}
+
+static uint64_t ns_at(sqlite3_stmt *row, int column)
+{
+    double ns = round(sqlite3_column_double(row, column) * (double)NS_PER_MS);
+    return (uint64_t)fmin(fmax(ns, 0), (double)INT64_MAX);
+}
+
+/* Which of `count` names stands in the column; `unknown` if none does. */
+static uint32_t name_at(const char *text, const char *(*name)(uint32_t), uint32_t count,
+                        uint32_t unknown)
+{
+    for (uint32_t i = 0; i < count; i++)
+        if (strcmp(name(i), text) == 0)
+            return i;
+    return unknown;
+}
+
+static const char *episode_cause(uint32_t cause)
+{
+    return cause_name((enum cause)cause);
+}
+
+static const char *partition_cause(uint32_t cause)
+{
+    return partition_cause_name((enum partition_cause)cause);
+}
+
+/* Columns are numbered as in schema.c. */
+static void read_episode(struct scan *scan, sqlite3_stmt *row)
+{
+    uint32_t count = scan->store->columns->episode_count;
+    struct episode_result episode = {
+        .cause = name_at(store_text(row, 2), episode_cause, CAUSE_COUNT, 0),
+        .outcome = name_at(store_text(row, 3), store_outcome, STORE_OUTCOMES, OUTCOME_OPEN),
+        .begin_ns = ns_at(row, 4),
+        .lost = (uint32_t)number_at(row, 5),
+        .leader = (uint32_t)number_at(row, 6),
+        .term = number_at(row, 7),
+        .values = values_at(scan, row, STORE_EPISODE_FIXED, count)};
+    pack_episode(&episode, count, &scan->rows);
+}
+
+static void read_partition(struct scan *scan, sqlite3_stmt *row)
+{
+    uint32_t count = scan->store->columns->partition_count;
+    struct episode_result episode = {
+        .partition = (uint32_t)number_at(row, 2),
+        .cause = name_at(store_text(row, 3), partition_cause, PARTITION_CAUSE_COUNT, 0),
+        .outcome = name_at(store_text(row, 4), store_partition_outcome, STORE_PARTITION_OUTCOMES,
+                           PARTITION_OPEN),
+        .begin_ns = ns_at(row, 5),
+        .lost = (uint32_t)number_at(row, 6),
+        .leader = (uint32_t)number_at(row, 7),
+        .values = values_at(scan, row, STORE_PARTITION_FIXED, count)};
+    pack_episode(&episode, count, &scan->rows);
+}
+
+static void read_rows(struct scan *scan, struct result *run)
+{
+    const struct columns *columns = scan->store->columns;
+    scan->rows.size = 0;
+    for (; is_at(scan, &scan->episode, run->seed); advance(scan, &scan->episode)) {
+        read_episode(scan, scan->episode.row);
+        run->episode_count++;
+    }
+    for (; columns->partition_count && is_at(scan, &scan->partition, run->seed);
+         advance(scan, &scan->partition)) {
+        read_partition(scan, scan->partition.row);
+        run->partition_count++;
+    }
+    for (; is_at(scan, &scan->asked, run->seed); advance(scan, &scan->asked)) {
+        struct asked_result asked = {number_at(scan->asked.row, 1), value_at(scan->asked.row, 2)};
+        if (asked.expectation >= columns->scenario->sweep_expect.count)
+            continue;
+        bytes_add(&scan->rows, &asked, sizeof asked);
+        run->asked_count++;
+    }
+}
+
+static void read_run(struct scan *scan, sqlite3_stmt *row)
+{
+    const struct columns *columns = scan->store->columns;
+    struct result run = {.seed = number_at(row, 0),
+                         .verdict =
+                             name_at(store_text(row, 1), store_verdict, VERDICT_DIED, VERDICT_DIED),
+                         .rule = store_text(row, 2),
+                         .detail = store_text(row, 3),
+                         .broken = !number_at(row, 4),
+                         .absent = !number_at(row, 5),
+                         .trace_hash = strtoull(store_text(row, 6), NULL, 16),
+                         .simulated_ns = ns_at(row, 7)};
+    read_rows(scan, &run);
+    run.values = values_at(scan, row, STORE_RUN_FIXED, columns->run_count);
+    scan->packed.size = 0;
+    pack_head(columns, &run, &scan->packed);
+    bytes_add(&scan->packed, scan->rows.data, scan->rows.size);
+}
+
+bool store_each_run(struct store *store, const char *where,
+                    void (*each)(void *context, const struct bytes *packed), void *context)
+{
+    struct scan scan = {.store = store, .values = allocate(metric_count(), sizeof(double))};
+    open_cursor(&scan, &scan.run, "run", where, "seed");
+    open_cursor(&scan, &scan.episode, "episode", where, "seed, number");
+    open_cursor(&scan, &scan.partition, "partition_episode", where, "seed, number");
+    open_cursor(&scan, &scan.asked, "asked", where, "seed");
+    for (; scan.run.has_row && !store->failed; advance(&scan, &scan.run)) {
+        read_run(&scan, scan.run.row);
+        each(context, &scan.packed);
+    }
+    sqlite3_finalize(scan.run.row);
+    sqlite3_finalize(scan.episode.row);
+    sqlite3_finalize(scan.partition.row);
+    sqlite3_finalize(scan.asked.row);
+    free(scan.values);
+    free(scan.rows.data);
+    free(scan.packed.data);
+    return !store->failed;
+}

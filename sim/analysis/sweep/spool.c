@@ -1,0 +1,120 @@
+#include "sim/analysis/sweep/spool.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include "sim/base/text.h"
+
+enum { BLOCK_ITEMS = 2048, BLOCK_SIZE = BLOCK_ITEMS * sizeof(double) };
+
+struct spool_block {
+    enum { BLOCK_CONSTANT, BLOCK_IN_FILE, BLOCK_IN_MEMORY } kind;
+    union {
+        double constant; /* most metrics are 0 in nearly all runs */
+        uint64_t offset;
+        double *items;
+    };
+};
+
+/* Not by tmpfile(), which ignores TMPDIR. */
+static FILE *open_temporary(void)
+{
+    const char *folder = getenv("TMPDIR");
+    struct text path = {0};
+    text_add(&path, "%s/raftsim-XXXXXX", folder && *folder ? folder : "/tmp");
+    int descriptor = mkstemp(path.data);
+    if (descriptor >= 0)
+        unlink(path.data);
+    text_close(&path);
+    return descriptor < 0 ? NULL : fdopen(descriptor, "w+");
+}
+
+/* A write beyond `ulimit -f` would kill the process. */
+static bool may_grow_to(uint64_t size)
+{
+    struct rlimit limit;
+    return getrlimit(RLIMIT_FSIZE, &limit) == 0 && size <= limit.rlim_cur;
+}
+
+static bool write_block(struct spool_file *file, const double *items)
+{
+    if (!file->stream && !file->failed)
+        file->stream = open_temporary();
+    file->failed = file->failed || !file->stream || !may_grow_to(file->size + BLOCK_SIZE) ||
+                   pwrite(fileno(file->stream), items, BLOCK_SIZE, (off_t)file->size) != BLOCK_SIZE;
+    return !file->failed;
+}
+
+static bool is_constant(const void *block)
+{
+    return memcmp(block, (const char *)block + sizeof(double), BLOCK_SIZE - sizeof(double)) == 0;
+}
+
+void spool_make_room(struct spool *spool, struct spool_file *file)
+{
+    if (spool->count < BLOCK_ITEMS) {
+        spool->items = make_room(spool->items, &spool->room, spool->count + 1, sizeof(double));
+        spool->room = (size_t)min_u64(spool->room, BLOCK_ITEMS);
+        return;
+    }
+    struct spool_block block;
+    if (is_constant(spool->items)) {
+        block = (struct spool_block){BLOCK_CONSTANT, .constant = spool->items[0]};
+    } else if (write_block(file, spool->items)) {
+        block = (struct spool_block){BLOCK_IN_FILE, .offset = file->size};
+        file->size += BLOCK_SIZE;
+    } else {
+        block = (struct spool_block){BLOCK_IN_MEMORY, .items = spool->items};
+        spool->items = allocate(BLOCK_ITEMS, sizeof(double));
+    }
+    spool->blocks =
+        make_room(spool->blocks, &spool->block_room, spool->block_count + 1, sizeof block);
+    spool->blocks[spool->block_count++] = block;
+    spool->count = 0;
+}
+
+size_t spool_count(const struct spool *spool)
+{
+    return spool->block_count * BLOCK_ITEMS + spool->count;
+}
+
+static void read_block(const struct spool_block *block, const struct spool_file *file, double *into)
+{
+    if (block->kind == BLOCK_CONSTANT) {
+        double constant = block->constant;
+        for (size_t i = 0; i < BLOCK_ITEMS; i++)
+            into[i] = constant;
+    } else if (block->kind == BLOCK_IN_MEMORY) {
+        memcpy(into, block->items, BLOCK_SIZE);
+    } else {
+        ssize_t got = pread(fileno(file->stream), into, BLOCK_SIZE, (off_t)block->offset);
+        must(got == BLOCK_SIZE);
+    }
+}
+
+void spool_read(const struct spool *spool, const struct spool_file *file, double *into)
+{
+    for (size_t i = 0; i < spool->block_count; i++, into += BLOCK_ITEMS)
+        read_block(&spool->blocks[i], file, into);
+    if (spool->count > 0)
+        memcpy(into, spool->items, spool->count * sizeof *into);
+}
+
+void spool_close(struct spool *spool)
+{
+    for (size_t i = 0; i < spool->block_count; i++)
+        if (spool->blocks[i].kind == BLOCK_IN_MEMORY)
+            free(spool->blocks[i].items);
+    free(spool->blocks);
+    free(spool->items);
+    *spool = (struct spool){0};
+}
+
+void spool_file_close(struct spool_file *file)
+{
+    if (file->stream)
+        fclose(file->stream);
+    *file = (struct spool_file){0};
+}

@@ -1,0 +1,267 @@
+/* Adds up runs as they come, from workers or from a store. No result depends on their order. */
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/sweep/parts.h"
+#include "sim/observe/measure/produce_waits.h"
+
+uint32_t pools_find(const struct pools *pools, const char *name)
+{
+    uint32_t column = 0;
+    while (column < pools->count && strcmp(pools->columns[column].name, name) != 0)
+        column++;
+    return column;
+}
+
+static struct pools pools_of(const struct column *columns, uint32_t count)
+{
+    return (struct pools){columns, count, allocate((size_t)SCOPES * count, sizeof(struct pool))};
+}
+
+struct totals *totals_new(const struct columns *columns, const struct seed_range *range)
+{
+    struct totals *totals = allocate(1, sizeof *totals);
+    struct pools *pools = totals->pools;
+    totals->columns = columns;
+    totals->sweep = (struct sweep){.scenario = columns->scenario, .range = *range};
+    pools[METRIC_RUN] = pools_of(columns->run, columns->run_count);
+    pools[METRIC_EPISODE] = pools_of(columns->episode, columns->episode_count);
+    pools[METRIC_PARTITION] = pools_of(columns->partition, columns->partition_count);
+    totals->asked = allocate(columns->scenario->sweep_expect.count, sizeof *totals->asked);
+    totals->at.longest = pools_find(&pools[METRIC_RUN], "outage.longest_ms");
+    totals->at.partition_longest = pools_find(&pools[METRIC_RUN], "partition.longest_outage_ms");
+    totals->at.stall = pools_find(&pools[METRIC_RUN], "produce.stall_ms");
+    totals->at.outage = pools_find(&pools[METRIC_EPISODE], "outage_ms");
+    totals->at.terms = pools_find(&pools[METRIC_EPISODE], "terms");
+    totals->at.partition_total = pools_find(&pools[METRIC_PARTITION], "total_ms");
+    return totals;
+}
+
+/* ---- one run ---- */
+
+/* Runs fail alike if they have the same verdict and rule, or miss the same expectation first. */
+static bool is_of(const struct failure_group *group, const struct result *run)
+{
+    return group->verdict == run->verdict && strcmp(group->rule, run->rule) == 0 &&
+           (run->verdict != VERDICT_EXPECTATION || strcmp(group->detail, run->detail) == 0);
+}
+
+static void add_failure(struct sweep *sweep, const struct result *run)
+{
+    size_t at = 0;
+    while (at < sweep->group_count && !is_of(&sweep->groups[at], run))
+        at++;
+    if (at == sweep->group_count) {
+        sweep->groups = make_room(sweep->groups, &sweep->group_room, at + 1, sizeof *sweep->groups);
+        sweep->groups[sweep->group_count++] =
+            (struct failure_group){.verdict = run->verdict, .rule = copy_text(run->rule)};
+    }
+    struct failure_group *group = &sweep->groups[at];
+    if (group->runs++ > 0 && group->seed < run->seed)
+        return;
+    free(group->detail);
+    group->detail = copy_text(run->detail);
+    group->seed = run->seed;
+}
+
+static void rank(struct ranking *ranking, double by, struct worst worst)
+{
+    uint32_t at = ranking->count;
+    ranking->count += ranking->count < WORST_MAX;
+    for (; at > 0; at--) {
+        double above = ranking->by[at - 1];
+        if (above > by || (above == by && ranking->items[at - 1].seed < worst.seed))
+            break;
+        if (at < WORST_MAX) {
+            ranking->items[at] = ranking->items[at - 1];
+            ranking->by[at] = above;
+        }
+    }
+    if (at < WORST_MAX) {
+        ranking->items[at] = worst;
+        ranking->by[at] = by;
+    }
+}
+
+/* NaN is an episode that has not ended. */
+static void add_or_unended(struct totals *totals, struct pool *pool, double value)
+{
+    if (isnan(value))
+        pool->unended++;
+    else
+        spool_add(&pool->values, &totals->file, value);
+}
+
+static void add_run(struct totals *totals, const struct result *run)
+{
+    struct sweep *sweep = &totals->sweep;
+    const struct pools *pools = &totals->pools[METRIC_RUN];
+    sweep->unsafe += run->broken;
+    sweep->absent += run->absent;
+    sweep->live += !run->absent && run->verdict != VERDICT_UNDECIDED;
+    sweep->hash += chance_mix(run->trace_hash ^ chance_mix(run->seed));
+    totals->whole_ms += run->simulated_ns / NS_PER_MS;
+    totals->rest_ns += run->simulated_ns % NS_PER_MS;
+    for (uint32_t i = 0; i < pools->count; i++)
+        spool_add(&pools->items[i].values, &totals->file, run->values[i]);
+    if (totals->at.partition_longest < pools->count &&
+        run->values[totals->at.partition_longest] > 0) {
+        double ms = fmax(run->values[totals->at.partition_longest], run->values[totals->at.stall]);
+        sweep->partition_outages++;
+        rank(&totals->worst_partitions, ms, (struct worst){run->seed, ms, .of_partition = true});
+    }
+}
+
+/* `worst` becomes this episode if it is the run's longest outage so far. */
+static void add_episode(struct totals *totals, const struct result *run, uint32_t number,
+                        struct worst *worst)
+{
+    const struct pools *pools = &totals->pools[METRIC_EPISODE];
+    struct episode_result episode = unpack_episode(&totals->unpacking);
+    size_t scope = number == 0 ? SCOPE_FIRST : SCOPE_OF_CAUSE + episode.cause;
+    struct pool *row = &pools->items[scope * pools->count];
+    bool open = episode.outcome == OUTCOME_OPEN;
+    for (uint32_t i = 0; i < pools->count; i++)
+        if (open)
+            row[i].unended++;
+        else
+            spool_add(&row[i].values, &totals->file, episode.values[i]);
+    totals->sweep.unplanned += is_unplanned_election(episode.cause, episode.outcome);
+    if (number == 0 && !open)
+        return;
+    double ms = episode.values[totals->at.outage], terms = episode.values[totals->at.terms];
+    struct worst outage = {run->seed, ms, (uint32_t)fmin(fmax(terms, 0), UINT32_MAX),
+                           .open = isnan(ms)};
+    if (outage.open)
+        outage.ms = value_ms(run->simulated_ns).number - value_ms(episode.begin_ns).number;
+    if (outage.ms > worst->ms)
+        *worst = outage;
+    if (episode.outcome == OUTCOME_ELECTED)
+        spool_add(&totals->terms.values, &totals->file, outage.terms);
+}
+
+/* The phases that an open episode of a partition has reached have their values. */
+static void add_partition(struct totals *totals)
+{
+    const struct pools *pools = &totals->pools[METRIC_PARTITION];
+    struct episode_result episode = unpack_partition(&totals->unpacking);
+    struct pool *row = &pools->items[(size_t)(SCOPE_OF_CAUSE + episode.cause) * pools->count];
+    bool open = episode.outcome == PARTITION_OPEN;
+    for (uint32_t i = 0; i < pools->count; i++)
+        if (open || !isnan(episode.values[i]))
+            add_or_unended(totals, &row[i], episode.values[i]);
+    if ((open || episode.outcome == PARTITION_ELECTED) && episode.cause != PARTITION_LOST_START)
+        add_or_unended(totals, &totals->new_leaders[episode.cause],
+                       episode.values[totals->at.partition_total]);
+}
+
+void totals_add(struct totals *totals, const struct bytes *packed)
+{
+    unpack_begin(&totals->unpacking, totals->columns, packed);
+    struct result run = unpack_head(&totals->unpacking);
+    totals->sweep.runs++;
+    totals->sweep.verdicts[run.verdict]++;
+    if (run.verdict != VERDICT_PASS)
+        add_failure(&totals->sweep, &run);
+    if (run.verdict == VERDICT_DIED)
+        return;
+    add_run(totals, &run);
+    double longest_ms = run.values[totals->at.longest];
+    struct worst worst = {.ms = -1};
+    for (uint32_t i = 0; i < run.episode_count; i++)
+        add_episode(totals, &run, i, &worst);
+    if (longest_ms > 0 && worst.ms >= 0)
+        rank(&totals->worst, longest_ms, worst);
+    for (uint32_t i = 0; i < run.partition_count; i++)
+        add_partition(totals);
+    for (uint32_t i = 0; i < run.asked_count; i++) {
+        struct asked_result asked = unpack_asked(&totals->unpacking);
+        add_or_unended(totals, &totals->asked[asked.expectation], asked.value);
+    }
+    unpack_end(&totals->unpacking);
+}
+
+static void add_stored(void *totals, const struct bytes *packed)
+{
+    totals_add(totals, packed);
+}
+
+bool totals_read(struct totals *totals, struct store *store)
+{
+    struct text where = {0};
+    bool ok = store_each_run(store, range_where(&totals->sweep.range, &where), add_stored, totals);
+    text_close(&where);
+    return ok;
+}
+
+/* ---- all runs ---- */
+
+static int by_seed(const void *a, const void *b)
+{
+    const struct failure_group *x = a, *y = b;
+    return (x->seed > y->seed) - (x->seed < y->seed);
+}
+
+/* Words for pages: a store is a file that anybody may have written. Frees `raw`. */
+static char *escaped(char *raw)
+{
+    struct text words = {0};
+    text_escape(&words, raw);
+    free(raw);
+    return words.data;
+}
+
+static void finish_groups(struct sweep *sweep)
+{
+    if (sweep->group_count > 1)
+        qsort(sweep->groups, sweep->group_count, sizeof *sweep->groups, by_seed);
+    for (size_t i = 0; i < sweep->group_count; i++) {
+        struct failure_group *group = &sweep->groups[i];
+        group->detail = escaped(group->detail);
+        group->rule = escaped(group->rule);
+        if (!group->rule[0]) {
+            free(group->rule);
+            group->rule = NULL;
+        }
+    }
+}
+
+/* Outages of partitions go before those of the controller, unless they are brief and shorter. */
+static const struct ranking *choose_worst(const struct totals *totals)
+{
+    const struct ranking *partitions = &totals->worst_partitions;
+    double least_ms = fmin(totals->worst.items[0].ms, value_ms(STALL_MIN_NS).number);
+    return partitions->count > 0 && partitions->items[0].ms >= least_ms ? partitions
+                                                                        : &totals->worst;
+}
+
+static void free_totals(struct totals *totals)
+{
+    for (size_t kind = 0; kind < countof(totals->pools); kind++) {
+        for (size_t i = 0; i < (size_t)SCOPES * totals->pools[kind].count; i++)
+            spool_close(&totals->pools[kind].items[i].values);
+        free(totals->pools[kind].items);
+    }
+    for (uint32_t i = 0; i < totals->columns->scenario->sweep_expect.count; i++)
+        spool_close(&totals->asked[i].values);
+    for (size_t i = 0; i < countof(totals->new_leaders); i++)
+        spool_close(&totals->new_leaders[i].values);
+    spool_close(&totals->terms.values);
+    spool_file_close(&totals->file);
+    unpack_close(&totals->unpacking);
+    free(totals->asked);
+    free(totals);
+}
+
+void totals_finish(struct totals *totals, struct sweep *sweep)
+{
+    const struct ranking *worst = choose_worst(totals);
+    *sweep = totals->sweep;
+    sweep->simulated_ms = (double)totals->whole_ms + value_ms(totals->rest_ns).number;
+    memcpy(sweep->worst, worst->items, sizeof sweep->worst);
+    sweep->worst_count = worst->count;
+    finish_groups(sweep);
+    sweep_summarise(sweep, totals);
+    free_totals(totals);
+}
