@@ -75,6 +75,14 @@ struct settings_flag {
             take_max_events, offsetof(flags, member)                                               \
     }
 
+/* The row of commands that compare failovers: short for the change until=failover. */
+#define FLAG_UNTIL_FAILOVER(flags, member)                                                         \
+    {                                                                                              \
+        "until-failover", NULL,                                                                    \
+            "stop each run once its failover is over: much faster, but without availability",      \
+            take_until_failover, offsetof(flags, member)                                           \
+    }
+
 enum flags_end { FLAGS_GO, FLAGS_HELPED, FLAGS_WRONG };
 
 /* Reads argv[1..] into the struct that the table's offsets are of. FLAGS_GO: *operands is the
@@ -110,6 +118,8 @@ bool take_setting(void *field, const char *argument,
                   struct error *error); /* struct settings_flag */
 bool take_max_events(void *field, const char *argument,
                      struct error *error); /* struct settings_flag */
+bool take_until_failover(void *field, const char *argument,
+                         struct error *error); /* struct settings_flag */
 bool take_backend(void *field, const char *argument,
                   struct error *error); /* struct settings_flag; loads the library */
 

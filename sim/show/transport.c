@@ -159,3 +159,12 @@ void transport_caveat(const struct scenario *scenario, const char *flag, struct 
     if (scenario->tcp && !scenario->connections.given)
         add_slower_versions(scenario, flag, text);
 }
+
+void until_caveat(const struct scenario *scenario, struct text *text)
+{
+    if (scenario->until_failover)
+        text_add(text,
+                 "%sEach run stopped when its failover was over. Nothing later was measured or "
+                 "checked, such as the old leader's return.",
+                 text->count ? " " : "");
+}

@@ -16,5 +16,7 @@ void transport_caveat(const struct scenario *scenario, const char *flag, struct 
 /* The system_caveat, and a sentence if the scenario has a KRaft preset but cannot run KRaft's
  * quorum. */
 void protocol_caveat(const struct scenario *scenario, struct text *text);
+/* That the runs stop at their failover, and what is therefore not measured; or nothing. */
+void until_caveat(const struct scenario *scenario, struct text *text);
 
 #endif

@@ -11,6 +11,18 @@ for jobs in 2 3; do
     holds "$jobs workers say what one says" cmp "$folder/whole" "$folder/$jobs"
 done
 
+# So many runs that their values do not stay in memory.
+plan first '{"duration": "5s", "cluster": {"nodes": 3}, "until": {"record": "serving"}}'
+many() { "$program" sweep "$folder/first.json" --runs 4500 --format json "$@" | grep -v elapsed_s; }
+many --store "$folder/many.db" >"$folder/many"
+holds "values that waited in a file give the mean that SQL gives" python3 -c "
+import json
+got = json.loads(open('$folder/many').read().replace('],\n}', ']}'))['metrics']['startup.total_ms']
+wanted = '$(sqlite3 "$folder/many.db" "SELECT count(total_ms), avg(total_ms) FROM episode WHERE number = 0")'.split('|')
+assert got['count'] == int(wanted[0]) == 4500 and abs(got['mean'] - float(wanted[1])) < 1e-5, (got, wanted)"
+TMPDIR=$folder/none many >"$folder/out"
+holds "without a temporary folder the result is the same" cmp "$folder/many" "$folder/out"
+
 for shard in 1 2 3 4 5 6 7; do
     sweep --shard $shard/7 --store "$folder/$shard.db" >/dev/null
 done

@@ -57,7 +57,7 @@ START_TEST(an_interval_of_a_change_holds_it_in_95_of_100_samples)
     close_samples(samples);
     for (uint64_t set = 0; set < SETS; set++) {
         open_samples(samples, set, CLUSTERS);
-        bootstrap_gaps(&samples[0], &samples[1], CLUSTERS, gaps, countof(gaps));
+        bootstrap_gaps(samples, CLUSTERS, gaps, countof(gaps), 1);
         for (size_t i = 0; i < countof(gaps); i++) {
             ck_assert(gaps[i].bounded);
             missed[i] += truth[i] < gaps[i].paired.low || truth[i] > gaps[i].paired.high;
@@ -74,6 +74,21 @@ START_TEST(an_interval_of_a_change_holds_it_in_95_of_100_samples)
 }
 END_TEST
 
+START_TEST(workers_change_no_interval)
+{
+    enum { CLUSTERS = 5001 };
+    struct quantile_gap gaps[] = {{.share = 90, .of = 100}, {.share = 90, .of = 100}};
+    struct sample samples[2];
+    open_samples(samples, 7, CLUSTERS);
+    bootstrap_gaps(samples, CLUSTERS, &gaps[0], 1, 1);
+    bootstrap_gaps(samples, CLUSTERS, &gaps[1], 1, 3);
+    ck_assert(gaps[0].bounded && gaps[1].bounded);
+    ck_assert_mem_eq(&gaps[0].paired, &gaps[1].paired, sizeof gaps[0].paired);
+    ck_assert_mem_eq(&gaps[0].apart, &gaps[1].apart, sizeof gaps[0].apart);
+    close_samples(samples);
+}
+END_TEST
+
 START_TEST(too_few_samples_have_no_interval)
 {
     static const struct {
@@ -86,7 +101,7 @@ START_TEST(too_few_samples_have_no_interval)
         struct quantile_gap gap = {.share = cases[i].share, .of = 100};
         struct sample samples[2];
         open_samples(samples, i, cases[i].clusters);
-        bootstrap_gaps(&samples[0], &samples[1], cases[i].clusters, &gap, 1);
+        bootstrap_gaps(samples, cases[i].clusters, &gap, 1, 1);
         ck_assert_msg(gap.bounded == cases[i].bounded, "case %zu", i);
         close_samples(samples);
     }
@@ -101,7 +116,7 @@ START_TEST(what_has_no_end_in_the_interval_has_no_interval)
     for (int which = 0; which < 2; which++)
         for (uint32_t i = 170; i < 200; i++)
             samples[which].items[i].value = INFINITY;
-    bootstrap_gaps(&samples[0], &samples[1], 200, gaps, 2);
+    bootstrap_gaps(samples, 200, gaps, 2, 1);
     ck_assert(gaps[0].bounded);
     ck_assert(!gaps[1].bounded);
     close_samples(samples);
@@ -369,6 +384,7 @@ Suite *suite_compare(void)
     tcase_set_timeout(each, 60); /* samples by the thousand, on a busy machine */
     tcase_add_test(each, an_interval_of_a_change_holds_it_in_95_of_100_samples);
     tcase_add_test(each, too_few_samples_have_no_interval);
+    tcase_add_test(each, workers_change_no_interval);
     tcase_add_test(each, what_has_no_end_in_the_interval_has_no_interval);
     tcase_add_test(each, episodes_are_pairs_by_their_order_within_a_seed);
     tcase_add_loop_test(each, a_verdict_is_what_an_operator_would_say, 0, countof(verdicts));

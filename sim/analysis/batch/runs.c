@@ -15,7 +15,7 @@ bool runs_can_hold(uint64_t first, uint64_t last, struct error *error)
 
 void runs_open(struct runs *runs, uint64_t first, uint64_t last)
 {
-    *runs = (struct runs){.first = first, .last = last};
+    *runs = (struct runs){.first = first, .last = last, .jobs = 1};
     bool known = metric_resolve("terms.failed", &runs->failed_terms, NULL);
     must(known);
 }
@@ -245,6 +245,7 @@ void runs_prepare(struct runs *runs)
 void runs_execute(struct runs *runs, uint32_t jobs, const char *what)
 {
     runs_prepare(runs);
+    runs->jobs = jobs;
     batch_run(&(struct batch){what, runs->last - runs->first + 1, jobs, runs, .work = work,
                               .take = take, .lost = lose});
 }

@@ -61,6 +61,7 @@ struct runs {
     uint64_t lost; /* at which raftsim itself ended */
     uint64_t lost_seed;
     char lost_why[48];
+    uint32_t jobs; /* the workers that ran them, and that may work on their results */
     uint32_t side_count, metric_count, table_count;
     struct side sides[SIDES_MAX];
     struct asked_metric metrics[METRICS_MAX];

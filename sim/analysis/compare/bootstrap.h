@@ -41,8 +41,9 @@ struct quantile_gap {
     struct confidence paired, strict /* the paired one at 99 % */, apart;
 };
 
-/* Fills the intervals of `count` quantiles, ascending. Clusters are numbered from 0. */
-void bootstrap_gaps(const struct sample *a, const struct sample *b, uint32_t clusters,
-                    struct quantile_gap *gaps, uint32_t count);
+/* Fills the intervals of `count` quantiles, ascending. Clusters are numbered from 0. The number of
+ * workers (0: one for each processor) changes no result. */
+void bootstrap_gaps(const struct sample samples[2], uint32_t clusters, struct quantile_gap *gaps,
+                    uint32_t count, uint32_t workers);
 
 #endif

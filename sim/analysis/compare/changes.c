@@ -47,8 +47,8 @@ static void find_quantiles(struct comparison *c)
     for (int i = 0; i < QUANTILES; i++)
         gaps[i] = (struct quantile_gap){.share = compare_quantiles[i].share,
                                         .of = compare_quantiles[i].of};
-    bootstrap_gaps(&c->samples[0], &c->samples[1], (uint32_t)(c->runs->last - c->runs->first + 1),
-                   gaps, countof(gaps));
+    bootstrap_gaps(c->samples, (uint32_t)(c->runs->last - c->runs->first + 1), gaps, countof(gaps),
+                   c->runs->jobs);
     for (size_t i = 0; i < countof(gaps); i++) {
         struct change *change = &c->changes[CHANGE_P50 + i];
         double a = sample_quantile(&c->samples[0], gaps[i].share, gaps[i].of);

@@ -237,8 +237,9 @@ static void count_rates(struct comparison *c, uint64_t seed, uint64_t simulated_
         c->unplanned[which] += (which ? b : a)->unplanned;
         simulated_ns[which] += (which ? b : a)->simulated_ns;
     }
-    count_rate(&c->rates[RATE_DISRUPTED], value_at(c, 0, c->disrupted, seed, 0) > 0,
-               value_at(c, 1, c->disrupted, seed, 0) > 0);
+    if (!c->until_failover)
+        count_rate(&c->rates[RATE_DISRUPTED], value_at(c, 0, c->disrupted, seed, 0) > 0,
+                   value_at(c, 1, c->disrupted, seed, 0) > 0);
     count_rate(&c->rates[RATE_BROKEN], a->broken, b->broken);
     count_rate(&c->rates[RATE_UNENDED], a->leaderless, b->leaderless);
     count_rate(&c->rates[RATE_RISING], a->failed_terms >= RISING_TERMS,
@@ -292,6 +293,7 @@ void compare_pairs(struct comparison *c, const struct runs *runs, uint32_t metri
                              .metric = metric,
                              .fell = {.seed = UINT64_MAX},
                              .rose = {.seed = UINT64_MAX}};
+    c->until_failover = runs->sides[b].plan && runs->sides[b].plan->until_failover;
     find_metrics(c);
     c->seed_gaps = allocate((size_t)(runs->last - runs->first + 1), sizeof *c->seed_gaps);
     uint64_t simulated_ns[2] = {0};

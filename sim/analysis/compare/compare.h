@@ -73,6 +73,7 @@ struct comparison {
     uint64_t seeds;           /* that ran under both */
     uint64_t pairs, unpaired; /* episodes of the same seed and the same place in it */
     bool more_is_better;
+    bool until_failover; /* the runs stop there: no disrupted leaders, no unplanned elections */
     struct tolerance tolerance;
     struct change changes[CHANGES];
     struct movers all, gained, lost; /* gained: the metric became better */

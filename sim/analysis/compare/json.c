@@ -99,6 +99,8 @@ static cJSON *tree_of_rates(const struct comparison *c)
     cJSON *object = cJSON_CreateObject();
     for (int i = c->has_terms ? 0 : 1; i < RATES; i++) {
         const struct rate *rate = &c->rates[i];
+        if (i == RATE_DISRUPTED && c->until_failover)
+            continue;
         cJSON *one = cJSON_AddObjectToObject(object, keys[i]);
         cJSON_AddStringToObject(one, "of", rate->of);
         for (int which = 0; which < 2; which++) {
@@ -160,7 +162,7 @@ static cJSON *tree_of_comparison(const struct compare_report *report, const stru
     cJSON_AddItemToObject(object, "gained", tree_of_movers(c, &c->gained));
     cJSON_AddItemToObject(object, "lost", tree_of_movers(c, &c->lost));
     cJSON_AddItemToObject(object, "rates", tree_of_rates(c));
-    for (int which = 0; which < 2; which++) {
+    for (int which = 0; which < 2 && !c->until_failover; which++) {
         struct confidence bounds = count_interval(c->unplanned[which]);
         double days = c->simulated_days[which];
         cJSON *one = cJSON_AddObjectToObject(object, which ? "b_unplanned" : "a_unplanned");
@@ -215,6 +217,8 @@ void compare_json(const struct compare_report *report, FILE *out)
     cJSON_AddStringToObject(object, "seeds", text_of(&seeds));
     tree_add_count(object, "done", runs->done);
     cJSON_AddBoolToObject(object, "complete", runs->done > runs->last - runs->first);
+    if (report->variants[0].scenario.until_failover)
+        cJSON_AddStringToObject(object, "until", "failover");
     cJSON *sides = cJSON_AddArrayToObject(object, "sides");
     for (uint32_t i = 0; i < runs->side_count; i++)
         cJSON_AddItemToArray(sides, tree_of_side(report, i));

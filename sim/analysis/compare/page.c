@@ -48,6 +48,7 @@ void compare_caveat(const struct compare_report *report, struct text *text)
 {
     struct text transport = {0};
     add_unstarted(report, text);
+    until_caveat(&report->variants[0].scenario, text);
     for (uint32_t i = 0; i < report->runs->side_count; i++)
         if (report->variants[i].scenario.tcp)
             return;
@@ -354,9 +355,11 @@ static void print_comparison(const struct compare_report *report, const struct c
     print_counts(c, doc);
     print_moved(c, doc);
     print_rates(c, doc);
-    doc_row(doc, "unplanned, a day");
-    doc_cell(doc, daily_text(c, 0).text);
-    doc_cell(doc, daily_text(c, 1).text);
+    if (!c->until_failover) {
+        doc_row(doc, "unplanned, a day");
+        doc_cell(doc, daily_text(c, 0).text);
+        doc_cell(doc, daily_text(c, 1).text);
+    }
     print_extremes(report, c, doc);
 }
 

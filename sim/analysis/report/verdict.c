@@ -5,6 +5,7 @@
 #include "sim/analysis/report/parts.h"
 #include "sim/analysis/report/report.h"
 #include "sim/show/terminal/page.h"
+#include "sim/show/transport.h"
 
 /* "12 broke safety, 3 missed an expectation": runs, the gravest first. */
 static void add_failures(const struct study *study, struct text *text)
@@ -63,6 +64,7 @@ bool report_verdict(const struct study *study, struct text *words)
     text_add(words, " Outages: ");
     sweep_outages_text(sweep, words);
     text_add(words, ".");
+    until_caveat(sweep->scenario, words);
     text_close(&incomplete);
     text_close(&failures);
     return held && whole;

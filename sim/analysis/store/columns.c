@@ -9,18 +9,21 @@
 
 /* ---- which ---- */
 
-static bool is_kept(const struct metric *metric, bool topics, const struct family *family)
+static bool is_kept(const struct metric *metric, const struct family *family,
+                    const struct scenario *scenario)
 {
     bool by_kind = strncmp(metric->name, "messages.", 9) == 0 && strchr(metric->name + 9, '.');
-    return !by_kind && (topics || !family->of_topics);
+    return !by_kind && (scenario->layout.partition_count > 0 || !family->of_topics) &&
+           metric_is_measured(metric, scenario);
 }
 
-static uint32_t find_columns(struct column *columns, enum metric_kind kind, bool topics)
+static uint32_t find_columns(struct column *columns, enum metric_kind kind,
+                             const struct scenario *scenario)
 {
     uint32_t count = 0, row;
     for (size_t i = 0; i < metric_count(); i++) {
         const struct metric *metric = metric_at(i);
-        if (metric->kind != kind || !is_kept(metric, topics, family_of((uint32_t)i, &row)))
+        if (metric->kind != kind || !is_kept(metric, family_of((uint32_t)i, &row), scenario))
             continue;
         columns[count++] = (struct column){
             metric->name, (struct metric_ref){.metric = metric, .index = (uint32_t)i}};
@@ -30,7 +33,6 @@ static uint32_t find_columns(struct column *columns, enum metric_kind kind, bool
 
 void columns_open(struct columns *columns, const struct scenario *scenario)
 {
-    bool topics = scenario->layout.partition_count > 0;
     const struct expectations *expect = &scenario->sweep_expect;
     *columns = (struct columns){.scenario = scenario};
     columns->run = allocate(metric_count(), sizeof *columns->run);
@@ -38,9 +40,9 @@ void columns_open(struct columns *columns, const struct scenario *scenario)
     columns->partition = allocate(metric_count(), sizeof *columns->partition);
     columns->values = allocate(metric_count(), sizeof *columns->values);
     columns->asked = allocate(expect->count, sizeof *columns->asked);
-    columns->run_count = find_columns(columns->run, METRIC_RUN, topics);
-    columns->episode_count = find_columns(columns->episode, METRIC_EPISODE, topics);
-    columns->partition_count = find_columns(columns->partition, METRIC_PARTITION, topics);
+    columns->run_count = find_columns(columns->run, METRIC_RUN, scenario);
+    columns->episode_count = find_columns(columns->episode, METRIC_EPISODE, scenario);
+    columns->partition_count = find_columns(columns->partition, METRIC_PARTITION, scenario);
     for (uint32_t i = 0; i < expect->count; i++)
         if (!expect->items[i].word && expect->items[i].window > 0)
             columns->asked[columns->asked_count++] = i;

@@ -23,7 +23,8 @@ struct columns {
     double *values; /* room for the row that is being packed */
 };
 
-/* Messages by kind are left out: they are for single runs. */
+/* Messages by kind are left out: they are for single runs. So is what a run that stops at its
+ * failover cannot measure. */
 void columns_open(struct columns *columns, const struct scenario *scenario);
 void columns_close(struct columns *columns);
 

@@ -15,8 +15,9 @@ struct outages sweep_outages(const struct sweep *sweep)
     outages.count = (uint64_t)(count->mean.number * (double)count->count + 0.5);
     outages.open = outages.count - (each ? each->count : 0);
     outages.longest = longest->max;
+    outages.share.known = !sweep->scenario->until_failover;
     if (sweep->simulated_ms > 0)
-        outages.share = total->mean.number * (double)total->count / sweep->simulated_ms;
+        outages.share.number = total->mean.number * (double)total->count / sweep->simulated_ms;
     if (each && outages.open == each->unended) {
         outages.median = each->quantiles[0].at;
         outages.p99 = each->quantiles[2].at;
@@ -51,8 +52,9 @@ static void raft_text(const struct sweep *sweep, struct text *text)
         add_length(text, ", p99", outages.p99);
     }
     add_length(text, outages.open ? ", longest at least" : ", longest", outages.longest);
-    text_add(text, "; no working leader for %s %% of the time",
-             short_number(100 * outages.share, outages.share < 0.1 ? 2 : 0).text);
+    if (outages.share.known)
+        text_add(text, "; no working leader for %s %% of the time",
+                 short_number(100 * outages.share.number, outages.share.number < 0.1 ? 2 : 0).text);
 }
 
 /* ---- partitions ---- */
@@ -161,5 +163,5 @@ void sweep_outages_tree(const struct sweep *sweep, cJSON *object)
     tree_add_value(item, "median_ms", outages.median);
     tree_add_value(item, "p99_ms", outages.p99);
     tree_add_value(item, "longest_ms", outages.longest);
-    tree_add_value(item, "share", (struct value){outages.known, outages.share});
+    tree_add_value(item, "share", outages.share);
 }

@@ -53,6 +53,7 @@ static void print_head(const struct sweep *sweep, struct doc *doc)
         text_add(text, ", shard %" PRIu64 " of %" PRIu64, sweep->range.shard + 1,
                  sweep->range.shards);
     text_add(text, "; times in ms, [..] = 95 %% interval");
+    until_caveat(scenario, doc_paragraph(doc, "", 0));
     protocol_caveat(scenario, doc_paragraph(doc, "", 0));
     transport_caveat(scenario, "--set", doc_paragraph(doc, "", 0));
 }
@@ -127,6 +128,10 @@ void sweep_failed_terms_text(const struct sweep *sweep, struct text *text)
 void sweep_unplanned(const struct sweep *sweep, struct text *text)
 {
     double days = sweep->simulated_ms / 86400e3;
+    if (sweep->scenario->until_failover) {
+        text_add(text, "not measured: the runs stopped at their failover");
+        return;
+    }
     text_add(text, "%s in %s h of simulated time", short_count(sweep->unplanned).text,
              short_number(days * 24, 1).text);
     if (days > 0 && sweep->unplanned == 0) {

@@ -69,7 +69,7 @@ struct outages {
     bool known; /* else the store is of a version that did not keep them */
     uint64_t count, open;
     struct value median, p99, longest; /* in ms; not known: above what has ended */
-    double share;                      /* of the simulated time */
+    struct value share;                /* of the simulated time */
 };
 struct outages sweep_outages(const struct sweep *sweep);
 /* The first lines of a sweep: with topics the outages of partitions, their failovers and the waits

@@ -70,8 +70,8 @@ static void add_unplanned(cJSON *object, const struct sweep *sweep)
     cJSON *unplanned = cJSON_AddObjectToObject(object, "unplanned");
     double days = sweep->simulated_ms / 86400e3;
     struct confidence interval = count_interval(sweep->unplanned);
-    bool known = days > 0;
-    tree_add_count(unplanned, "count", sweep->unplanned);
+    bool whole = !sweep->scenario->until_failover, known = whole && days > 0;
+    tree_add_value(unplanned, "count", (struct value){whole, (double)sweep->unplanned});
     tree_add_value(unplanned, "simulated_days", (struct value){true, days});
     tree_add_value(unplanned, "per_day",
                    (struct value){known, known ? (double)sweep->unplanned / days : 0});
@@ -88,6 +88,8 @@ cJSON *sweep_tree(const struct sweep_report *report)
     add_range(object, &sweep->range);
     tree_add_count(object, "runs", sweep->runs);
     cJSON_AddBoolToObject(object, "complete", sweep->runs >= range_count(&sweep->range));
+    if (sweep->scenario->until_failover)
+        cJSON_AddStringToObject(object, "until", "failover");
     tree_add_hash(object, "trace_hash", sweep->hash);
     cJSON *verdicts = cJSON_AddObjectToObject(object, "verdicts");
     for (uint32_t verdict = 0; verdict <= VERDICT_DIED; verdict++)

@@ -77,7 +77,7 @@ static void add_crash(struct text *timeline, const struct raft_options *timers)
 bool experiment_plan(const struct scenario *scenario, const struct candidate *candidate,
                      enum experiment experiment, uint64_t duration_ns, struct scenario *plan)
 {
-    enum { MORE = 3 };
+    enum { MORE = 2 };
     struct text texts[TIMER_OPTIONS_MAX + MORE] = {{0}};
     const char *items[countof(texts)];
     struct settings settings = {.items = items};
@@ -91,14 +91,14 @@ bool experiment_plan(const struct scenario *scenario, const struct candidate *ca
     for (uint32_t i = 0; i < count; i++)
         text_add(&texts[i], "cluster.raft.%s=%s", options[i].key, options[i].value.text);
     text_add(&texts[count++], "duration=%" PRIu64 "ns", whole_ns(scenario, duration_ns));
-    if (experiment == CRASH_OF_LEADER) {
+    if (experiment == CRASH_OF_LEADER)
         add_crash(&texts[count++], &candidate->timers);
-        text_add(&texts[count++], "until={\"record\": \"serving\", \"count\": 3}");
-    }
     for (; settings.count < count; settings.count++)
         items[settings.count] = text_of(&texts[settings.count]);
     char *text = json_text(json.root);
     ok = variant_read(plan, scenario->file, text, &settings, &error);
+    /* Not by the key "until", which is refused with topics: tune measures the Raft leader alone. */
+    plan->until_failover = experiment == CRASH_OF_LEADER;
     free(text);
     json_close(&json);
     for (uint32_t i = 0; i < count; i++)

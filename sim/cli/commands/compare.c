@@ -7,6 +7,7 @@
 #include "sim/base/interrupt.h"
 #include "sim/cli/command.h"
 #include "sim/cli/flags.h"
+#include "sim/observe/measure/metric.h"
 #include "sim/scenario/deployed.h"
 
 enum { ASKED_MAX = PARTITION_METRICS_MAX + 2 };
@@ -76,6 +77,7 @@ static const struct flag flags[] = {
      take_deployed, offsetof(struct compare_flags, deployed)},
     {"both", "PATH=VALUE", "change a key of A and of B alike", take_setting,
      offsetof(struct compare_flags, both)},
+    FLAG_UNTIL_FAILOVER(struct compare_flags, both),
     FLAG_BACKEND(struct compare_flags, both),
     FLAG_MAX_EVENTS(struct compare_flags, both),
     {"seeds", "A..B", "these seeds (default: the scenario's sweep.seeds, or 1..1000)", take_seeds,
@@ -205,6 +207,26 @@ static bool read_side(const struct request *request, struct variant *variant, ui
     if (side > 0)
         choose(variant, request->axes, request->axis_count, side);
     return variant_read(&variant->scenario, variant->file, NULL, &variant->settings, error);
+}
+
+/* Whole runs cannot be compared with runs that stop at their failover, nor can those be compared in
+ * what they do not measure. */
+static bool check_ends(const struct request *request, const struct variant *variants,
+                       struct error *error)
+{
+    const struct settings_flag *names = &request->given->metrics;
+    struct metric_ref ref;
+    for (uint32_t side = 1; side < request->sides; side++)
+        if (variants[side].scenario.until_failover != variants[0].scenario.until_failover)
+            return refuse(error, "raftsim compare: only one side stops at its failover; "
+                                 "--until-failover stops all");
+    for (uint32_t i = 0; i < names->settings.count; i++)
+        if (metric_resolve(names->items[i], &ref, NULL) &&
+            !metric_is_measured(ref.metric, &variants[0].scenario))
+            return refuse(error,
+                          "raftsim compare: runs that stop at their failover do not measure %s",
+                          names->items[i]);
+    return true;
 }
 
 static bool has_deployed(const struct variant *variant)
@@ -389,6 +411,7 @@ static int command(int argc, char **argv)
         variants[side].file = side > 0 && given.with ? given.with : argv[operands];
         good = read_side(&request, &variants[side], side, &error);
     }
+    good = good && check_ends(&request, variants, &error);
     if (good && given.deployed.count && !has_deployed(&variants[0]) && !has_deployed(&variants[1]))
         good = refuse(&error, "%.500s", variants[1].scenario.deployed);
     if (good) {

@@ -244,6 +244,20 @@ void metric_each(const struct measures *measures,
     metric_names(tell, &telling);
 }
 
+bool metric_is_measured(const struct metric *metric, const struct scenario *scenario)
+{
+    static const char *const of_elections[] = {"terms.failed", "terms.begun", "split_votes",
+                                               "campaigns", "outage."};
+    if (!scenario->until_failover)
+        return true;
+    if (metric->kind != METRIC_RUN)
+        return strcmp(metric->name, "announce_ms") != 0; /* it ends after the failover */
+    for (size_t i = 0; i < countof(of_elections); i++)
+        if (take(metric->name, of_elections[i], ""))
+            return true;
+    return false;
+}
+
 bool episode_counts(const struct metric_ref *ref, const struct episode *episode, uint32_t position)
 {
     if (ref->startup)

@@ -96,6 +96,9 @@ struct value episode_value(const struct metric_ref *ref, const struct episode *e
 /* What happened in an episode that has not ended has its value too. */
 struct value partition_value(const struct metric_ref *ref, const struct partition_episode *episode,
                              bool *unended);
+/* Is the metric known for a run of this scenario? One that stops at its failover says nothing of
+ * the time after it, so only what describes its elections is. */
+bool metric_is_measured(const struct metric *metric, const struct scenario *scenario);
 /* Has the family anything to measure in this run? */
 bool family_takes_part(const struct family *family, const struct measures *measures);
 /* The family of a metric and its row there. */

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/base/text.h"
+#include "sim/observe/measure/metric.h"
 
 static const char broken[] = "broken:";
 
@@ -116,6 +117,13 @@ static bool check_metric(const struct scenario *scenario, const struct expectati
                          "no statistic is called \"%s\": expected min, max, mean, count, first, "
                          "last, p1, p5, p10, p25, p50, p75, p90, p95, p99 or p999",
                          statistic);
+    if (!metric_is_measured(ref.metric, scenario) ||
+        (scenario->until_failover && expectation->window > 0))
+        return refuse_at(
+            error, scenario, &expectation->place,
+            "a run that stops at its failover cannot check this; remove it, or all with the change "
+            "'%sexpect={}'",
+            strncmp(expectation->place.path, "$.sweep", strlen("$.sweep")) == 0 ? "sweep." : "");
     return check_units(scenario, expectation, unit_of(ref.metric, statistic), error);
 }
 
