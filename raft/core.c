@@ -257,6 +257,7 @@ static void *open(void *memory, const struct raft_config *config,
     core->base = core->members = *config->members;
     timer_open(core, config->tick_phase_ns);
     log_load(&core->log, durable);
+    core->log.ledger = config->ledger;
     uint64_t first = core->log.first, last = core->log.last;
     uint64_t commit = durable->commit < first ? first - 1 : durable->commit;
     core->view = (struct raft_view){

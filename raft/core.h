@@ -11,7 +11,7 @@
  *   read.c         reads that need no entry of their own
  *   peers.c        who takes part, and what is known of each
  *   configure.c    that changes (thesis chapter 4)
- *   log.c, progress.c, quorum.c, membership.c   know nothing of this file */
+ *   log.c, ledger.c, progress.c, quorum.c, membership.c   know nothing of this file */
 #ifndef RAFT_CORE_H
 #define RAFT_CORE_H
 
@@ -24,7 +24,9 @@
 /* A message's size on the wire without its body. */
 enum { WIRE_HEADER = 40 };
 
-/* Bodies of messages: append carries its entries; the others one of these. */
+/* Bodies of messages: append carries its entries, but for the first ones if they are shared with
+ * the ledger: a probe of a dead node would copy an ever longer log. The others carry one of these.
+ */
 struct body_reject {
     uint64_t hint; /* append_reply: where the logs may agree; its term is the message's log_term */
 };

@@ -17,10 +17,17 @@ bool follower_follow(struct core *core, const struct raft_message *message)
     return true;
 }
 
+/* How many of the append's entries are in its body: the last ones. */
+static uint32_t carried_by(const struct raft_message *append)
+{
+    uint32_t room = append->body_size / sizeof(struct raft_entry);
+    return room < append->entry_count ? room : append->entry_count;
+}
+
 /* The round for reads that the append names behind its entries, or 0: the reply says it back. */
 static uint64_t round_of(const struct core *core, const struct raft_message *append)
 {
-    uint64_t round = 0, size = append->entry_count * sizeof(struct raft_entry);
+    uint64_t round = 0, size = carried_by(append) * sizeof(struct raft_entry);
     if (append->body_size >= size + sizeof round)
         memcpy(&round, (const unsigned char *)core->input->body + size, sizeof round);
     return round;
@@ -70,6 +77,18 @@ static bool accept(struct core *core, uint64_t index, const struct raft_entry *e
     return true;
 }
 
+static bool accept_append(struct core *core, const struct raft_message *append)
+{
+    uint32_t carried = carried_by(append), shared = append->entry_count - carried;
+    must(shared == 0 || core->log.ledger);
+    for (uint64_t index = append->index; index < append->index + shared; index++) {
+        struct raft_entry entry = ledger_entry(core->log.ledger, index + 1);
+        if (!accept(core, index, &entry, 1))
+            return false;
+    }
+    return accept(core, append->index + shared, core->input->body, carried);
+}
+
 void follower_on_append(struct core *core, const struct raft_message *append)
 {
     if (!follower_follow(core, append))
@@ -82,8 +101,7 @@ void follower_on_append(struct core *core, const struct raft_message *append)
         reject_append(core, append);
         return;
     }
-    must(append->body_size >= append->entry_count * sizeof(struct raft_entry));
-    if (!accept(core, append->index, core->input->body, append->entry_count))
+    if (!accept_append(core, append))
         return;
     uint64_t last = append->index + append->entry_count;
     if (append->commit > core->view.commit && last > core->view.commit)

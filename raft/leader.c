@@ -6,7 +6,8 @@
 
 static struct raft_message *write_append(struct core *core, const struct peer *peer, uint64_t count)
 {
-    uint32_t size = (uint32_t)(count * sizeof(struct raft_entry));
+    uint64_t shared = log_shared_from(&core->log, peer->next, count);
+    uint32_t size = (uint32_t)((count - shared) * sizeof(struct raft_entry));
     uint64_t round = core->options.flavor == RAFT_PAPER ? read_round(core) : 0;
     struct raft_message *append =
         core_send(core, RAFT_MSG_APPEND, peer->id, size + (round ? (uint32_t)sizeof round : 0));
@@ -14,8 +15,9 @@ static struct raft_message *write_append(struct core *core, const struct peer *p
     append->log_term = append->index ? log_term(&core->log, append->index) : 0;
     append->commit = core->view.commit;
     append->entry_count = (uint32_t)count;
-    if (count)
-        log_copy(&core->log, peer->next, count, core_body(core, append));
+    append->bytes += (uint32_t)(shared * sizeof(struct raft_entry));
+    if (size)
+        memcpy(core_body(core, append), log_tail(&core->log, peer->next + shared), size);
     if (round)
         memcpy((unsigned char *)core_body(core, append) + size, &round, sizeof round);
     return append;

@@ -31,6 +31,13 @@ static inline const struct raft_entry *log_tail(const struct raft_log *log, uint
     return log->entries + (index - log->first - log->shared);
 }
 
+/* How many of `count` entries from `index` on are shared. */
+static inline uint64_t log_shared_from(const struct raft_log *log, uint64_t index, uint64_t count)
+{
+    uint64_t own = log->first + log->shared;
+    return index >= own ? 0 : own - index < count ? own - index : count;
+}
+
 /* The entry before the log has its term, and id 0. */
 static inline struct raft_entry log_entry(const struct raft_log *log, uint64_t index)
 {

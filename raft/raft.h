@@ -310,6 +310,7 @@ struct raft_config {
     /* The node left the cluster by the change at this index, which its own log may lack. It must
      * not campaign by older members. 0: it never left. */
     uint64_t removed_at;
+    struct raft_ledger *ledger; /* the cluster's; NULL: no node is asked to `share` */
 };
 
 #define RAFT_INPUTS(X)                                                                             \

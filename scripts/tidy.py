@@ -13,7 +13,7 @@ import sys
 # files of a folder.
 LAYERS = """
     raft/must.* raft/room.* raft/chance.* raft/raft.* raft/membership.*
-    raft/log.* raft/progress.* raft/quorum.* raft raft/kraft raft/electors
+    raft/ledger.* raft/log.* raft/progress.* raft/quorum.* raft raft/kraft raft/electors
     sim/base sim sim/backends sim/scenario/syntax sim/scenario/lookup sim/scenario
     sim/cluster sim/cluster/world sim/cluster/brokers sim/cluster/actions sim/cluster/logs sim/cluster/logs/formats
     sim/cluster/lab sim/cluster/member sim/cluster/member/io sim/cluster/systems sim/cluster/live
@@ -41,7 +41,8 @@ TABLES = {
     "sim/analysis/report/charts.def": "sim/analysis/report/charts",
     "sim/cli/commands.def": "sim/cli/commands",
 }
-BOUNDARY = "raft/raft.h raft/membership.h raft/must.h raft/chance.h raft/electors/elector.h raft/electors/metadata.h"
+BOUNDARY = """raft/raft.h raft/membership.h raft/must.h raft/chance.h raft/ledger.h raft/log.h
+    raft/electors/elector.h raft/electors/metadata.h"""
 PRODUCT = "raft/* sim/*"
 # What moves the world: nothing in here may be a floating-point number.
 EXACT = """raft/* sim/base/base.* sim/base/rng.* sim/base/distribution.* sim/record.* sim/unanswered.h sim/scenario/action.*

@@ -6,12 +6,19 @@
 
 /* ---- messages ---- */
 
+/* An append's entries count even if its body leaves them to the ledger. */
+static uint64_t body_bytes(const struct raft_message *label)
+{
+    uint64_t entries = label->kind == RAFT_MSG_APPEND ? label->entry_count : 0;
+    return max_u64(label->body_size, entries * sizeof(struct raft_entry));
+}
+
 void messages_push(struct message_list *list, struct packet *message)
 {
     message->next = NULL;
     *(list->count++ ? &list->last->next : &list->first) = message;
     list->last = message;
-    list->body_bytes += message->label.body_size;
+    list->body_bytes += body_bytes(&message->label);
 }
 
 struct packet *messages_pop(struct message_list *list)
@@ -19,7 +26,7 @@ struct packet *messages_pop(struct message_list *list)
     struct packet *message = list->first;
     list->first = message->next;
     list->count--;
-    list->body_bytes -= message->label.body_size;
+    list->body_bytes -= body_bytes(&message->label);
     return message;
 }
 

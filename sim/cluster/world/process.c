@@ -82,6 +82,7 @@ static void start(struct world *world, struct node *node)
                                      .context = node->state.backend.context,
                                      .tick_phase_ns = node->tick_phase_ns,
                                      .options = node->state.options,
+                                     .ledger = &world->ledger,
                                      .removed_at = node->seat.left_at,
                                      .members = host_has(&node->state, HOST_NO_VOTERS)
                                                     ? &nobody

@@ -1,0 +1,105 @@
+#include "raft/log.h"
+#include "tests/unit/unit.h"
+
+enum { COUNT = 6 * LEDGER_BLOCK + 17 };
+
+/* Mostly consecutive commands; some are out of order, begin a term or have any id at all. */
+static struct raft_entry entry_at(uint64_t seed, uint64_t index)
+{
+    uint64_t bits = chance_draw(seed, index);
+    uint64_t id = bits % 50 == 0 ? bits : bits % 7 == 0 ? index - 2 : index;
+    return (struct raft_entry){.term = 1 + index / 700 * seed, .id = id};
+}
+
+static void fill(struct raft_ledger *ledger, uint64_t seed)
+{
+    ledger_clear(ledger);
+    for (uint64_t index = 1; index <= COUNT; index++)
+        ledger_append(ledger, entry_at(seed, index));
+}
+
+static bool is_same(struct raft_entry a, struct raft_entry b)
+{
+    return a.term == b.term && a.id == b.id;
+}
+
+START_TEST(a_ledger_gives_back_its_entries_and_chains_in_any_order_and_when_reused)
+{
+    struct raft_ledger ledger = {0};
+    uint64_t chains[COUNT + 1] = {0};
+    for (uint64_t seed = 1; seed <= 3; seed++) {
+        fill(&ledger, seed);
+        for (uint64_t index = 1; index <= COUNT; index++)
+            chains[index] = raft_chain(chains[index - 1], entry_at(seed, index));
+        for (uint64_t n = 0; n < 500; n++) {
+            uint64_t index = chance_between(chance_draw(seed + 9, n), 1, COUNT);
+            assert_quietly(is_same(ledger_entry(&ledger, index), entry_at(seed, index)));
+            assert_quietly(ledger_chain(&ledger, index) == chains[index]);
+        }
+    }
+    ledger_close(&ledger);
+}
+END_TEST
+
+START_TEST(consecutive_commands_take_a_few_bytes_a_block)
+{
+    struct raft_ledger ledger = {0};
+    for (uint64_t id = 1; id <= UINT64_C(20) * LEDGER_BLOCK; id++)
+        ledger_append(&ledger, (struct raft_entry){.term = 3, .id = id});
+    ck_assert_uint_le(ledger.byte_count, 200);
+    ledger_close(&ledger);
+}
+END_TEST
+
+static void assert_entries(const struct raft_log *log, uint64_t odd)
+{
+    for (uint64_t index = log->first; index <= log->last; index++) {
+        struct raft_entry copy;
+        log_copy(log, index, 1, &copy);
+        assert_quietly(is_same(copy, log_entry(log, index)));
+        assert_quietly(is_same(copy, entry_at(index == odd ? 2 : 1, index)));
+    }
+}
+
+START_TEST(a_log_shares_only_what_equals_the_ledger_and_reads_the_same_afterwards)
+{
+    enum { ODD = 3000 };
+    struct raft_ledger ledger = {0};
+    struct raft_log log = {.first = 1}, loaded = {.first = 1};
+    fill(&ledger, 1);
+    for (uint64_t index = 1; index <= COUNT; index++) {
+        struct raft_entry entry = entry_at(index == ODD ? 2 : 1, index);
+        log_append(&log, &entry, 1);
+    }
+    log_share(&log, &ledger, COUNT);
+    ck_assert_uint_eq(log.shared, ODD - 1);
+    log_compact(&log, 100);
+    assert_entries(&log, ODD);
+    log_load(&loaded, &(struct raft_durable){.first = 101,
+                                             .count = COUNT - 100,
+                                             .entries = log.entries,
+                                             .shared = log.shared,
+                                             .ledger = &ledger});
+    ck_assert_uint_eq(loaded.last, COUNT);
+    assert_entries(&loaded, ODD);
+    struct raft_entry other = entry_at(2, 2000);
+    log_cut(&log, 2000);
+    log_append(&log, &other, 1);
+    ck_assert_uint_eq(log.last, 2000);
+    assert_entries(&log, 2000);
+    log_close(&log);
+    log_close(&loaded);
+    ledger_close(&ledger);
+}
+END_TEST
+
+Suite *suite_ledger(void)
+{
+    Suite *suite = suite_create("ledger");
+    TCase *tests = tcase_create("core");
+    tcase_add_test(tests, a_ledger_gives_back_its_entries_and_chains_in_any_order_and_when_reused);
+    tcase_add_test(tests, consecutive_commands_take_a_few_bytes_a_block);
+    tcase_add_test(tests, a_log_shares_only_what_equals_the_ledger_and_reads_the_same_afterwards);
+    suite_add_tcase(suite, tests);
+    return suite;
+}
