@@ -34,7 +34,9 @@ static char *column_copy(sqlite3_stmt *statement, int column)
 /* Reads what a store says of itself, of whatever version it is. */
 static bool read_row(struct store_plan *plan, sqlite3 *handle)
 {
-    static const char sql[] = "SELECT file, plan, settings, first_seed, last_seed FROM sweep";
+    static const char sql[] =
+        "SELECT file, plan, settings, first_seed, last_seed, "
+        "digest || ' ' || raftsim || ' ' || tables || ' ' || trace_version FROM sweep";
     sqlite3_stmt *statement = NULL;
     bool ok = sqlite3_prepare_v2(handle, sql, -1, &statement, NULL) == SQLITE_OK &&
               sqlite3_step(statement) == SQLITE_ROW;
@@ -42,6 +44,7 @@ static bool read_row(struct store_plan *plan, sqlite3 *handle)
         const char *settings = (const char *)sqlite3_column_text(statement, 2);
         plan->file = column_copy(statement, 0);
         plan->plan = column_copy(statement, 1);
+        plan->kind = column_copy(statement, 5);
         plan->first = (uint64_t)sqlite3_column_int64(statement, 3);
         plan->last = (uint64_t)sqlite3_column_int64(statement, 4);
         ok = read_settings(plan, settings ? settings : "");
@@ -76,6 +79,7 @@ void store_plan_close(struct store_plan *plan)
     free(plan->items);
     free(plan->file);
     free(plan->plan);
+    free(plan->kind);
     *plan = (struct store_plan){.file = NULL};
 }
 

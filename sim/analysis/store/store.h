@@ -65,6 +65,7 @@ const char *store_text(sqlite3_stmt *row, int column);
 /* What a store says of its plan. */
 struct store_plan {
     char *file, *plan; /* the scenario's name as given, its text with all changes made */
+    char *kind;        /* scenario and version: only stores of one kind can be joined */
     struct settings settings;
     char **items; /* what `settings` points to */
     uint64_t first, last;

@@ -122,6 +122,20 @@ bool totals_read(struct totals *totals, struct store *store);
 /* Fills the sweep, and frees the totals. */
 void totals_finish(struct totals *totals, struct sweep *sweep);
 
+/* ---- join.c ---- */
+
+/* Stores of one scenario and one version of raftsim, and the range that holds all their seeds. */
+struct shards {
+    char **paths;
+    int count;
+    struct seed_range range;
+};
+enum join_end { JOINED, JOIN_REFUSED, JOIN_TWO_RUNS };
+/* Reads them as one sweep. Seeds that several have must agree in their hash. The caller closes the
+ * sweep, also after a failure, which `error` names. */
+enum join_end sweep_join(struct sweep *sweep, const struct columns *columns,
+                         const struct shards *shards, struct error *error);
+
 /* ---- run.c ---- */
 
 struct sweep_plan {

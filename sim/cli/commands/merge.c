@@ -50,6 +50,10 @@ static bool widen(struct merge *merge, struct error *error)
     for (int i = 1; i < merge->count; i++) {
         struct store_plan other;
         bool ok = store_plan_read(&other, merge->parts[i], error);
+        if (ok && strcmp(other.kind, merge->plan.kind) != 0)
+            ok =
+                refuse(error, "%s: holds runs of another scenario or of another version of raftsim",
+                       merge->parts[i]);
         if (ok && other.first < merge->range.first)
             merge->range.first = other.first;
         if (ok && other.last > merge->range.last)
@@ -82,34 +86,47 @@ static void print_missing(const struct merge *merge, uint64_t runs)
                 short_count(all - runs).text, short_count(all).text);
 }
 
-static int print_result(struct merge *merge, struct store *store)
+static int print_result(const struct merge *merge, const struct sweep *sweep)
 {
-    struct sweep sweep;
     struct sweep_report report = {
         .program = merge->program, .file = merge->plan.file, .settings = &merge->plan.settings};
-    int status = STATUS_OUTPUT; /* closing the store says why */
-    if (sweep_read(&sweep, &merge->columns, store, &merge->range)) {
-        status = sweep_print(&sweep, report, merge->given->json);
-        print_missing(merge, sweep.runs);
-    }
+    int status = sweep_print(sweep, report, merge->given->json);
+    print_missing(merge, sweep->runs);
+    return status;
+}
+
+/* The store may have runs of its own, so the result is read from it. */
+static int join_into_store(struct merge *merge, struct error *error)
+{
+    struct store *store;
+    struct sweep sweep = {0};
+    enum store_end end =
+        store_open(&store, merge->given->store, &merge->columns, &merge->plan.settings, error);
+    if (end != STORE_OPEN)
+        return end == STORE_FAILED ? STATUS_OUTPUT : STATUS_USAGE;
+    int status = absorb_all(merge, store, error);
+    if (status == STATUS_HELD && sweep_read(&sweep, &merge->columns, store, &merge->range))
+        status = print_result(merge, &sweep);
+    sweep_close(&sweep);
+    return store_close(store, error) ? status : STATUS_OUTPUT;
+}
+
+static int join_in_place(const struct merge *merge, struct error *error)
+{
+    struct sweep sweep;
+    struct shards shards = {merge->parts, merge->count, merge->range};
+    enum join_end end = sweep_join(&sweep, &merge->columns, &shards, error);
+    int status = end == JOINED          ? print_result(merge, &sweep)
+                 : end == JOIN_TWO_RUNS ? verdict_status(VERDICT_NONDETERMINISTIC)
+                                        : STATUS_USAGE;
     sweep_close(&sweep);
     return status;
 }
 
 static int join(struct merge *merge, struct error *error)
 {
-    struct store *store;
     columns_open(&merge->columns, &merge->scenario);
-    enum store_end end =
-        store_open(&store, merge->given->store, &merge->columns, &merge->plan.settings, error);
-    int status = end == STORE_FAILED ? STATUS_OUTPUT : STATUS_USAGE;
-    if (end == STORE_OPEN) {
-        status = absorb_all(merge, store, error);
-        if (status == STATUS_HELD)
-            status = print_result(merge, store);
-        if (!store_close(store, error))
-            status = STATUS_OUTPUT;
-    }
+    int status = merge->given->store ? join_into_store(merge, error) : join_in_place(merge, error);
     columns_close(&merge->columns);
     return status;
 }

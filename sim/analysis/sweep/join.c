@@ -1,0 +1,84 @@
+/* The stores of shards as one sweep, without a copy of them. */
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "sim/analysis/sweep/sweep.h"
+#include "sim/base/map.h"
+
+/* What is known of a seed: one of these, or the hash of its run with the lowest bit set. */
+enum { SEED_UNSEEN = 0, SEED_DIED = 2 };
+enum { PAGE_SEEDS = 512 };
+
+struct joining {
+    struct totals *totals;
+    struct unpacking unpacking;
+    const struct columns *columns;
+    /* Seeds may lie far apart, so they are kept by pages. */
+    struct map pages; /* seed / PAGE_SEEDS: its position in `seen` */
+    uint64_t **seen;
+    size_t page_room;
+    bool two_runs;
+    uint64_t seed; /* the first that gave two runs */
+};
+
+static uint64_t *seen_of(struct joining *joining, uint64_t seed)
+{
+    size_t count = joining->pages.count;
+    uint64_t page = *map_put(&joining->pages, seed / PAGE_SEEDS, 0, count);
+    if (page == count) {
+        joining->seen =
+            make_room(joining->seen, &joining->page_room, count + 1, sizeof *joining->seen);
+        joining->seen[page] = allocate(PAGE_SEEDS, sizeof **joining->seen);
+    }
+    return &joining->seen[page][seed % PAGE_SEEDS];
+}
+
+/* A seed that several parts have counts once. */
+static void add_once(void *context, const struct bytes *packed)
+{
+    struct joining *joining = context;
+    unpack_begin(&joining->unpacking, joining->columns, packed);
+    struct result run = unpack_head(&joining->unpacking);
+    uint64_t *seen = seen_of(joining, run.seed);
+    uint64_t now = run.verdict == VERDICT_DIED ? SEED_DIED : run.trace_hash | 1;
+    if (*seen == SEED_UNSEEN) {
+        *seen = now;
+        totals_add(joining->totals, packed);
+    } else if (*seen != now && *seen != SEED_DIED && now != SEED_DIED && !joining->two_runs) {
+        joining->two_runs = true;
+        joining->seed = run.seed;
+    }
+}
+
+static enum join_end add_part(struct joining *joining, const char *path, const char *where,
+                              struct error *error)
+{
+    struct store *store;
+    if (store_open_to_read(&store, path, joining->columns, NULL, error) != STORE_OPEN)
+        return JOIN_REFUSED;
+    store_each_run(store, where, add_once, joining);
+    if (!store_close(store, error))
+        return JOIN_REFUSED;
+    if (!joining->two_runs)
+        return JOINED;
+    refuse(error, "%s: seed %" PRIu64 " gave two different runs", path, joining->seed);
+    return JOIN_TWO_RUNS;
+}
+
+enum join_end sweep_join(struct sweep *sweep, const struct columns *columns,
+                         const struct shards *shards, struct error *error)
+{
+    struct joining joining = {.totals = totals_new(columns, &shards->range), .columns = columns};
+    struct text where = {0};
+    enum join_end end = JOINED;
+    for (int i = 0; i < shards->count && end == JOINED; i++)
+        end = add_part(&joining, shards->paths[i], range_where(&shards->range, &where), error);
+    for (size_t i = 0; i < joining.pages.count; i++)
+        free(joining.seen[i]);
+    free(joining.seen);
+    map_close(&joining.pages);
+    unpack_close(&joining.unpacking);
+    text_close(&where);
+    totals_finish(joining.totals, sweep);
+    return end;
+}
