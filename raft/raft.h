@@ -311,6 +311,9 @@ struct raft_config {
      * not campaign by older members. 0: it never left. */
     uint64_t removed_at;
     struct raft_ledger *ledger; /* the cluster's; NULL: no node is asked to `share` */
+    /* For a backend that `fetches`: the size of the host's snapshots, and how many entries up to
+     * one's index it keeps when it compacts. */
+    uint64_t snapshot_bytes, snapshot_keep;
 };
 
 #define RAFT_INPUTS(X)                                                                             \

@@ -34,8 +34,15 @@ uint64_t kraft_fetch(struct kraft *kraft)
     kraft->fetch_to = fetch_target(kraft);
     if (!kraft->fetch_to)
         return KRAFT_NEVER;
-    kraft_request(kraft, RAFT_MSG_METADATA_FETCH, kraft->fetch_to, &kraft->fetch)->commit =
-        kraft->view.commit;
+    if (kraft->download.index && kraft->fetch_to == kraft->leader) {
+        struct raft_message *request =
+            kraft_request(kraft, RAFT_MSG_SNAPSHOT_REPLY, kraft->fetch_to, &kraft->fetch);
+        request->index = kraft->download.index;
+        request->commit = kraft->download.position;
+    } else {
+        kraft_request(kraft, RAFT_MSG_METADATA_FETCH, kraft->fetch_to, &kraft->fetch)->commit =
+            kraft->view.commit;
+    }
     return kraft->fetch.ready_ns;
 }
 
@@ -78,13 +85,18 @@ void kraft_on_fetch_reply(struct kraft *kraft, const struct raft_message *reply,
     if (body->epoch < kraft->view.term)
         return;
     kraft_learn(kraft, body->epoch, body->leader);
-    if (reply->reject || kraft->view.lead != reply->from ||
-        (!body->diverges && reply->index != kraft->log.last))
+    if (reply->reject || kraft->view.lead != reply->from)
         return;
-    if (body->diverges)
+    if (reply->kind == RAFT_MSG_SNAPSHOT)
+        kraft_take_chunk(kraft, reply, body);
+    else if (body->answer == KRAFT_SNAPSHOT_ID)
+        kraft->download = (struct kraft_download){.index = reply->index};
+    else if (body->answer == KRAFT_DIVERGES)
         truncate_by_epoch(kraft, reply);
-    else
+    else if (reply->index == kraft->log.last)
         take_records(kraft, reply, body);
+    else
+        return;
     kraft->fetch = (struct kraft_request){0};
     kraft->fetch_failed = RAFT_NONE;
     kraft->has_fetched = true;

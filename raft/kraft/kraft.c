@@ -21,7 +21,7 @@ void kraft_store_election(struct kraft *kraft, uint64_t epoch, uint32_t vote)
     kraft->unwritten = kraft->unmarked = kraft->ticket + 1;
 }
 
-static void log_changed(struct kraft *kraft, uint64_t from)
+void kraft_log_changed(struct kraft *kraft, uint64_t from)
 {
     struct raft_view *view = &kraft->view;
     const struct raft_log *log = &kraft->log;
@@ -29,7 +29,8 @@ static void log_changed(struct kraft *kraft, uint64_t from)
     if (!view->changed_from || from < view->changed_from)
         view->changed_from = from;
     kraft->unwritten = kraft->ticket + 1;
-    if (view->configured != (log->change_count ? log->changes[log->change_count - 1] : 0))
+    if (view->configured !=
+        (log->change_count ? log->changes[log->change_count - 1] : kraft->base_from))
         kraft_read_voters(kraft);
 }
 
@@ -37,19 +38,19 @@ void kraft_append(struct kraft *kraft, const struct raft_entry *records, uint64_
 {
     uint64_t from = kraft->log.last + 1;
     log_append(&kraft->log, records, count);
-    log_changed(kraft, from);
+    kraft_log_changed(kraft, from);
 }
 
 void kraft_truncate(struct kraft *kraft, uint64_t last)
 {
     must(last >= kraft->view.commit && last < kraft->log.last);
     log_cut(&kraft->log, last + 1);
-    log_changed(kraft, last + 1);
+    kraft_log_changed(kraft, last + 1);
 }
 
 uint64_t kraft_epoch_end(const struct kraft *kraft, uint64_t epoch)
 {
-    uint64_t low = 0, high = kraft->log.last;
+    uint64_t low = kraft->log.first - 1, high = kraft->log.last;
     while (low < high) {
         uint64_t middle = high - (high - low) / 2;
         if (log_term(&kraft->log, middle) <= epoch)
@@ -125,13 +126,15 @@ static void take_input(struct kraft *kraft, const struct raft_input *input)
         if (kraft->state != KRAFT_LEADER)
             kraft->view.timeout = kraft_min(input->value, UINT64_C(1) << 62);
         break;
+    case RAFT_COMPACT:
+        kraft_compact(kraft, input->value);
+        break;
     case RAFT_SNAPSHOT_ARRIVED: /* a follower fetches a snapshot again if it has to */
     case RAFT_SNAPSHOT_LOST:
     case RAFT_TIMEOUT:   /* every step looks at the timers */
     case RAFT_CONFIGURE: /* a change of voters counts as soon as it is in the log */
-    case RAFT_READ:      /* these three: see `lacks` */
+    case RAFT_READ:      /* these two: see `lacks` */
     case RAFT_FORGET_LEADER:
-    case RAFT_COMPACT:
         break;
     }
 }
@@ -148,10 +151,12 @@ static void issue_write(struct kraft *kraft)
         .vote = kraft->view.vote,
         .from = from,
         .entry_count = from ? (uint32_t)(log->last + 1 - from) : 0,
-        .entries = from ? log->entries + (from - 1) : NULL,
+        .entries = from ? log_tail(log, from) : NULL,
         .last_index = log->last,
         .last_term = log_last_term(log),
+        .snapshot = kraft->restores ? &kraft->restored : NULL,
     };
+    kraft->restores = false;
 }
 
 static void run_timer(struct kraft *kraft)
@@ -183,24 +188,53 @@ static void step(void *self, const struct raft_input *input, struct raft_output 
         kraft_min(kraft_min(next_ns, kraft->requests_ns), kraft_timer_end_ns(kraft));
 }
 
+/* Kafka stores the leader with the epoch. Here the epoch's first record names it, which may be in
+ * the snapshot. */
+static uint32_t stored_leader(const struct kraft *kraft, struct raft_ledger *ledger)
+{
+    const struct raft_log *log = &kraft->log;
+    uint64_t epoch = kraft->view.term, first = 1;
+    if (epoch > log->previous_term)
+        first = kraft_epoch_end(kraft, epoch - 1) + 1;
+    else
+        for (uint64_t high = log->first - 1; first < high;) {
+            uint64_t middle = first + (high - first) / 2;
+            if (ledger_entry(ledger, middle).term < epoch)
+                first = middle + 1;
+            else
+                high = middle;
+        }
+    if (first > log->last)
+        return RAFT_NONE;
+    struct raft_entry record =
+        first < log->first ? ledger_entry(ledger, first) : log_entry(log, first);
+    uint64_t leader = record.id ^ kraft_leader_change(RAFT_NONE);
+    return leader <= RAFT_NODES_MAX ? (uint32_t)leader : RAFT_NONE;
+}
+
 static void *open(void *memory, const struct raft_config *config,
                   const struct raft_durable *durable)
 {
     struct kraft *kraft = memory ? memory : calloc(1, sizeof *kraft);
     must(kraft != NULL);
-    must(durable->first == 1);
     must(config->options.tick_ns == 0 && config->options.candidate_min > 0);
     memset(kraft, 0, offsetof(struct kraft, log));
     kraft->id = config->id;
     kraft->options = config->options;
     kraft->base = *config->members;
     kraft->voter_count = 0;
+    kraft->snapshot_bytes = config->snapshot_bytes;
+    kraft->snapshot_keep = config->snapshot_keep;
+    kraft->latest_snapshot = kraft->base_from = kraft->offered = durable->first - 1;
     log_load(&kraft->log, durable);
     kraft->view = (struct raft_view){.term = durable->term,
                                      .vote = durable->vote,
-                                     .first = 1,
+                                     .commit = durable->first - 1,
+                                     .applied = durable->first - 1,
+                                     .first = durable->first,
                                      .last = kraft->log.last,
                                      .members = &kraft->members};
+    kraft->leader = stored_leader(kraft, config->ledger);
     kraft_read_voters(kraft);
     return kraft;
 }
@@ -214,8 +248,13 @@ static const struct raft_view *view(const void *self)
 static struct raft_entry entry(const void *self, uint64_t index)
 {
     const struct kraft *kraft = self;
-    must(index <= kraft->log.last);
-    return index ? kraft->log.entries[index - 1] : (struct raft_entry){0};
+    return log_entry(&kraft->log, index);
+}
+
+static void share(void *self, struct raft_ledger *ledger, uint64_t index)
+{
+    struct kraft *kraft = self;
+    log_share(&kraft->log, ledger, index);
 }
 
 static void shut(void *self)
@@ -233,11 +272,12 @@ static void shut(void *self)
 const struct raft_backend raft_kraft = {
     .name = "kraft",
     .help = "the quorum of Kafka's controllers, whose followers fetch; the KRaft presets use it",
-    .lacks = 1u << RAFT_READ | 1u << RAFT_FORGET_LEADER | 1u << RAFT_COMPACT,
+    .lacks = 1u << RAFT_READ | 1u << RAFT_FORGET_LEADER,
     .fetches = true,
     .open = open,
     .step = step,
     .view = view,
     .entry = entry,
+    .share = share,
     .close = shut,
 };

@@ -8,6 +8,7 @@
  *   election.c   Vote, BeginQuorumEpoch and EndQuorumEpoch
  *   leader.c     appends, parked fetches, the high watermark, check quorum
  *   follower.c   fetches, and truncation by epoch
+ *   snapshot.c   compaction, and FetchSnapshot
  *   voters.c     the voters, which change one at a time */
 #ifndef RAFT_KRAFT_KRAFT_H
 #define RAFT_KRAFT_KRAFT_H
@@ -37,6 +38,15 @@ enum kraft_state {
     KRAFT_RESIGNED /* led this epoch, and asks the voters to elect a successor */
 };
 
+/* What a fetch reply brings. */
+enum kraft_answer {
+    KRAFT_RECORDS,
+    /* The logs differ. The label has the leader's last epoch that is no later than the follower's,
+     * and the index at which it ends. */
+    KRAFT_DIVERGES,
+    KRAFT_SNAPSHOT_ID /* the label's index is the snapshot to fetch; 0: that one is deleted */
+};
+
 /* The body of every message. The records of a fetch reply follow it. */
 struct kraft_body {
     uint64_t request; /* numbers a request; its reply repeats the number */
@@ -44,9 +54,7 @@ struct kraft_body {
     uint32_t leader;  /* of that epoch, as far as the sender knows */
     /* EndQuorumEpoch: the receiver's place among so many successors, from 0. */
     uint16_t place, successors;
-    /* A fetch reply: the logs differ. The label then has the leader's last epoch that is no later
-     * than the follower's, and the index at which it ends. */
-    uint64_t diverges;
+    uint64_t answer; /* enum kraft_answer */
 };
 
 /* At most one request to a node is under way. */
@@ -76,6 +84,12 @@ struct kraft_parked {
     uint64_t expires_ns;
 };
 
+/* The snapshot that a follower is fetching. */
+struct kraft_download {
+    uint64_t index;    /* 0: none */
+    uint64_t position; /* bytes that it has */
+};
+
 struct kraft {
     struct raft_view view;
     const struct raft_input *input; /* of the step under way */
@@ -101,6 +115,12 @@ struct kraft {
     uint32_t fetch_to;     /* where the last fetch went */
     uint32_t fetch_failed; /* the same if it failed: the next one goes elsewhere */
 
+    uint64_t snapshot_bytes, snapshot_keep; /* see struct raft_config */
+    uint64_t latest_snapshot;               /* its index; 0: none */
+    uint64_t base_from;                     /* the index that `base` comes from */
+    struct kraft_download download;
+    bool restores; /* this step writes `restored` */
+
     uint64_t ticket;    /* of the last write given out */
     uint64_t unwritten; /* the last write if it is not durable yet, this step's included; or 0 */
     uint64_t unmarked;  /* likewise, of writes with a new epoch or vote */
@@ -123,6 +143,7 @@ struct kraft {
     uint32_t voter_count;
     struct raft_options options;
     struct raft_members base, members; /* before the log's first record; after its last */
+    struct raft_snapshot restored;
 };
 
 static inline uint64_t kraft_min(uint64_t a, uint64_t b)
@@ -139,9 +160,11 @@ static inline uint64_t kraft_leader_change(uint32_t leader)
 /* kraft.c */
 void kraft_note(struct kraft *kraft, struct raft_note note);
 void kraft_store_election(struct kraft *kraft, uint64_t epoch, uint32_t vote);
+void kraft_log_changed(struct kraft *kraft, uint64_t from);
 void kraft_append(struct kraft *kraft, const struct raft_entry *records, uint64_t count);
 void kraft_truncate(struct kraft *kraft, uint64_t last);
-/* The index of the last record whose epoch is at most `epoch`; 0: there is none. */
+/* The index of the last record whose epoch is at most `epoch`; the one before the log's first if
+ * the log has none. */
 uint64_t kraft_epoch_end(const struct kraft *kraft, uint64_t epoch);
 
 /* state.c */
@@ -161,6 +184,8 @@ void kraft_resign(struct kraft *kraft, uint32_t first);
 /* request.c. A message and its body are good until the next one is sent. */
 struct raft_message *kraft_request(struct kraft *kraft, enum raft_message_kind kind, uint32_t to,
                                    struct kraft_request *request);
+struct raft_message *kraft_message(struct kraft *kraft, enum raft_message_kind kind, uint32_t to,
+                                   uint64_t request, size_t payload);
 struct raft_message *kraft_reply(struct kraft *kraft, enum raft_message_kind kind, uint32_t to,
                                  uint64_t request, uint32_t records);
 static inline struct kraft_body *kraft_body_of(const struct kraft *kraft,
@@ -190,6 +215,7 @@ uint64_t kraft_lead(struct kraft *kraft);
 void kraft_on_propose(struct kraft *kraft, uint64_t id);
 void kraft_on_fetch(struct kraft *kraft, const struct raft_message *request,
                     const struct kraft_body *body);
+void kraft_count_fetch(struct kraft *kraft, struct kraft_voter *voter);
 void kraft_update_high_watermark(struct kraft *kraft);
 
 /* follower.c */
@@ -199,7 +225,19 @@ void kraft_on_fetch_reply(struct kraft *kraft, const struct raft_message *reply,
                           const struct kraft_body *body);
 void kraft_fetch_failed(struct kraft *kraft);
 
+/* snapshot.c */
+void kraft_compact(struct kraft *kraft, uint64_t index);
+bool kraft_needs_snapshot(const struct kraft *kraft, const struct raft_message *fetch);
+void kraft_offer_snapshot(struct kraft *kraft, uint32_t to, uint64_t request);
+void kraft_on_fetch_snapshot(struct kraft *kraft, const struct raft_message *request,
+                             const struct kraft_body *body);
+void kraft_take_chunk(struct kraft *kraft, const struct raft_message *chunk,
+                      const struct kraft_body *body);
+
 /* voters.c */
+/* Applies the log's changes up to `index` to `members`, which are those before the log. Returns the
+ * index that they then come from. */
+uint64_t kraft_voters_at(const struct kraft *kraft, uint64_t index, struct raft_members *members);
 struct kraft_voter *kraft_voter(const struct kraft *kraft, uint32_t id);
 /* Puts the latest voters of the log in force. */
 void kraft_read_voters(struct kraft *kraft);

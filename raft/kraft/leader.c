@@ -12,7 +12,7 @@ static uint64_t high_watermark(const struct kraft *kraft)
 }
 
 /* Check quorum starts anew whenever a majority has fetched, the leader included. */
-static void count_fetch(struct kraft *kraft, struct kraft_voter *voter)
+void kraft_count_fetch(struct kraft *kraft, struct kraft_voter *voter)
 {
     size_t fetched = kraft->votes;
     voter->fetched = true;
@@ -45,8 +45,8 @@ static void send_records(struct kraft *kraft, const struct kraft_parked *fetch)
         count = kraft_min(count, kraft->options.entries_max);
     struct raft_message *reply = answer(kraft, fetch, (uint32_t)count);
     reply->commit = high_watermark(kraft);
-    memcpy(kraft_body_of(kraft, reply) + 1, kraft->log.entries + fetch->index,
-           (size_t)count * sizeof *kraft->log.entries);
+    log_copy(&kraft->log, fetch->index + 1, count,
+             (struct raft_entry *)(void *)(kraft_body_of(kraft, reply) + 1));
 }
 
 /* Kafka handles a parked fetch a second time when it wakes, so it counts for check quorum again. */
@@ -55,7 +55,7 @@ static void wake_parked(struct kraft *kraft)
     for (size_t i = kraft->parked_first; i < kraft->parked_count; i++) {
         struct kraft_voter *voter = kraft_voter(kraft, kraft->parked[i].from);
         if (voter)
-            count_fetch(kraft, voter);
+            kraft_count_fetch(kraft, voter);
         send_records(kraft, &kraft->parked[i]);
     }
     kraft->parked_first = kraft->parked_count = 0;
@@ -115,17 +115,21 @@ void kraft_on_fetch(struct kraft *kraft, const struct raft_message *request,
                                  .index = request->index,
                                  .expires_ns = kraft->now_ns + KRAFT_FETCH_WAIT_NS};
     bool leads = kraft->state == KRAFT_LEADER && body->epoch == kraft->view.term;
+    if (leads && kraft_needs_snapshot(kraft, request)) {
+        kraft_offer_snapshot(kraft, request->from, body->request);
+        return;
+    }
     if (leads && !log_matches(&kraft->log, request->index, request->log_term)) {
         fetch.index = kraft_epoch_end(kraft, request->log_term);
         struct raft_message *reply = answer(kraft, &fetch, 0);
         reply->log_term = log_term(&kraft->log, fetch.index);
-        kraft_body_of(kraft, reply)->diverges = true;
+        kraft_body_of(kraft, reply)->answer = KRAFT_DIVERGES;
         return;
     }
     struct kraft_voter *voter = leads ? kraft_voter(kraft, request->from) : NULL;
     if (voter) {
         voter->match = request->index;
-        count_fetch(kraft, voter);
+        kraft_count_fetch(kraft, voter);
         kraft_update_high_watermark(kraft);
     }
     if (!leads || kraft->state != KRAFT_LEADER) { /* it may have committed its own removal */

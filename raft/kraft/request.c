@@ -5,20 +5,28 @@
 enum { WIRE_HEADER = 40 };
 
 /* A leader sends records while it writes them; all other messages wait for the disk. */
-struct raft_message *kraft_reply(struct kraft *kraft, enum raft_message_kind kind, uint32_t to,
-                                 uint64_t request, uint32_t records)
+struct raft_message *kraft_message(struct kraft *kraft, enum raft_message_kind kind, uint32_t to,
+                                   uint64_t request, size_t payload)
 {
-    uint32_t size = (uint32_t)(sizeof(struct kraft_body) + records * sizeof(struct raft_entry));
+    uint32_t size = (uint32_t)(sizeof(struct kraft_body) + payload);
     struct raft_message *message = raft_output_message(kraft->output, size);
     message->kind = (uint8_t)kind;
     message->from = kraft->id;
     message->to = to;
     message->term = kraft->view.term;
-    message->entry_count = records;
     message->bytes = WIRE_HEADER + size;
     message->wait = kraft->state == KRAFT_LEADER ? kraft->unmarked : kraft->unwritten;
     *kraft_body_of(kraft, message) =
         (struct kraft_body){.request = request, .epoch = kraft->view.term, .leader = kraft->leader};
+    return message;
+}
+
+struct raft_message *kraft_reply(struct kraft *kraft, enum raft_message_kind kind, uint32_t to,
+                                 uint64_t request, uint32_t records)
+{
+    struct raft_message *message =
+        kraft_message(kraft, kind, to, request, records * sizeof(struct raft_entry));
+    message->entry_count = records;
     return message;
 }
 
@@ -94,7 +102,11 @@ void kraft_on_message(struct kraft *kraft, const struct raft_message *message,
     case RAFT_MSG_METADATA_FETCH:
         kraft_on_fetch(kraft, message, body);
         break;
+    case RAFT_MSG_SNAPSHOT_REPLY:
+        kraft_on_fetch_snapshot(kraft, message, body);
+        break;
     case RAFT_MSG_METADATA_FETCH_REPLY:
+    case RAFT_MSG_SNAPSHOT:
         kraft_on_fetch_reply(kraft, message, body);
         break;
     case RAFT_MSG_VOTE:

@@ -52,6 +52,7 @@ static void enter(struct kraft *kraft, enum kraft_state state)
     kraft->backs_off = kraft->has_fetched = false;
     kraft->fetch = (struct kraft_request){0};
     kraft->fetch_failed = RAFT_NONE;
+    kraft->download = (struct kraft_download){0};
     kraft->requests_ns = 0;
     for (uint32_t i = 0; i < kraft->voter_count; i++) {
         struct kraft_voter *voter = &kraft->voters[i];
@@ -144,21 +145,10 @@ void kraft_learn(struct kraft *kraft, uint64_t epoch, uint32_t leader)
         become_unattached(kraft);
 }
 
-/* The leader of the stored epoch, if the log has its first record. */
-static uint32_t logged_leader(const struct kraft *kraft)
-{
-    uint64_t first = kraft->view.term ? kraft_epoch_end(kraft, kraft->view.term - 1) + 1 : 1;
-    if (first > kraft->log.last)
-        return RAFT_NONE;
-    uint64_t leader = kraft->log.entries[first - 1].id ^ kraft_leader_change(RAFT_NONE);
-    return leader <= RAFT_NODES_MAX ? (uint32_t)leader : RAFT_NONE;
-}
-
 /* A leader that restarts must not lead on: it may have lost records that its followers hold, and
  * would write others in their place. It ranks no successors, so all of them campaign at once. */
 void kraft_start(struct kraft *kraft)
 {
-    kraft->leader = logged_leader(kraft);
     if (kraft->leader && kraft->leader != kraft->id) {
         become_follower(kraft, kraft->leader);
         return;

@@ -28,17 +28,23 @@ static void seat_voters(struct kraft *kraft)
     kraft->votes = raft_set_has(ids, kraft->id);
 }
 
-void kraft_read_voters(struct kraft *kraft)
+uint64_t kraft_voters_at(const struct kraft *kraft, uint64_t index, struct raft_members *members)
 {
     const struct raft_log *log = &kraft->log;
     struct raft_set fresh = {{0}};
-    kraft->members = kraft->base;
-    kraft->view.configured = 0;
-    for (size_t i = 0; i < log->change_count; i++) {
-        struct raft_change change = raft_change_of(log->entries[log->changes[i] - 1].id);
-        members_change(&kraft->members, &change, &fresh);
-        kraft->view.configured = log->changes[i];
+    uint64_t from = kraft->base_from;
+    for (size_t i = 0; i < log->change_count && log->changes[i] <= index; i++) {
+        from = log->changes[i];
+        struct raft_change change = raft_change_of(log_entry(log, from).id);
+        members_change(members, &change, &fresh);
     }
+    return from;
+}
+
+void kraft_read_voters(struct kraft *kraft)
+{
+    kraft->members = kraft->base;
+    kraft->view.configured = kraft_voters_at(kraft, kraft->log.last, &kraft->members);
     seat_voters(kraft);
 }
 

@@ -278,7 +278,7 @@ static cJSON *message_row(size_t index)
         [RAFT_MSG_PREVOTE] = "asks whether a vote would be granted",
         [RAFT_MSG_PREVOTE_REPLY] = "the answer to it",
         [RAFT_MSG_SNAPSHOT] = "a state instead of entries that are no longer kept",
-        [RAFT_MSG_SNAPSHOT_REPLY] = "the snapshot was stored",
+        [RAFT_MSG_SNAPSHOT_REPLY] = "the snapshot was stored; KRaft: asks for its next chunk",
         [RAFT_MSG_TIMEOUT_NOW] = "campaign now: a leadership transfer",
         [RAFT_MSG_PROPOSE] = "a command on its way to the leader",
         [RAFT_MSG_READ_INDEX] = "asks for the commit index, for a read",

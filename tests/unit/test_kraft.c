@@ -179,7 +179,7 @@ static void answer_fetch(struct bench *bench, struct raft_message label, bool di
     receive(bench, label,
             (struct payload){.body = {.request = bench->fetch.payload.body.request,
                                       .leader = 2,
-                                      .diverges = diverges}});
+                                      .answer = diverges ? KRAFT_DIVERGES : KRAFT_RECORDS}});
 }
 
 static const struct raft_durable empty = {0};

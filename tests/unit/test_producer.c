@@ -73,7 +73,7 @@ static struct seen run_seed(const char *transport, const char *produce, const ch
     for (uint64_t i = 1; i < replica->end; i++)
         seen.disorder |=
             replica_record_at(replica, i)->record <= replica_record_at(replica, i - 1)->record;
-    seen.records = brokers_of(cluster)->record_count;
+    seen.records = (uint32_t)brokers_of(cluster)->records.count;
     seen.stored = (uint32_t)replica->end;
     text_close(&plan);
     rig_close(&rig);

@@ -37,7 +37,7 @@ uint64_t message_bytes(const struct world *world, const struct raft_message *lab
 {
     const struct bandwidth *bandwidth = &world->bandwidth;
     uint64_t bytes = label->bytes;
-    if (label->kind == RAFT_MSG_SNAPSHOT)
+    if (label->kind == RAFT_MSG_SNAPSHOT && !world->nodes[label->from].state.backend.fetches)
         return bytes + snapshot_bytes(&world->nodes[label->from].state);
     if (!(RAFT_MSGS_OF_LEADER >> label->kind & 1) || bandwidth->command_bytes.count == 0)
         return bytes;

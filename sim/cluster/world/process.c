@@ -84,6 +84,8 @@ static void start(struct world *world, struct node *node)
                                      .options = node->state.options,
                                      .ledger = &world->ledger,
                                      .removed_at = node->seat.left_at,
+                                     .snapshot_bytes = node->state.host.snapshot.bytes,
+                                     .snapshot_keep = node->state.host.snapshot.keep,
                                      .members = host_has(&node->state, HOST_NO_VOTERS)
                                                     ? &nobody
                                                     : disk_members(world, &node->state.disk),

@@ -27,8 +27,8 @@ static void observe_transfer(void *state, const struct cluster_state *cluster,
     uint32_t from = arrived ? record->peer : record->node,
              to = arrived ? record->node : record->peer;
     struct record told = {.node = from, .peer = to, .term = record->term, .index = record->index};
-    if (cluster->nodes[from]->backend.lacks >> RAFT_COMPACT & 1)
-        return;
+    if (cluster->nodes[from]->backend.lacks >> RAFT_COMPACT & 1 || record->index == 0)
+        return; /* index 0: a later chunk of KRaft's */
     if (record->kind == RECORD_SENT) {
         told.kind = RECORD_SNAPSHOT_SENT;
         told.value = snapshot_bytes(cluster->nodes[from]);

@@ -1,0 +1,111 @@
+/* Snapshots (KIP-630). A leader answers a fetch from before its log with the id of its latest
+ * snapshot, and the follower then fetches that, one chunk at a time.
+ *
+ * A FetchSnapshot request is a SNAPSHOT_REPLY, with the snapshot as `index` and the position that
+ * it asks for as `commit`. A chunk is a SNAPSHOT, with the position after it as `commit`; only the
+ * first has an `index`, and the last has the members. A refusal is an empty fetch reply. */
+#include <string.h>
+
+#include "raft/kraft/kraft.h"
+
+/* controller.quorum.fetch.snapshot.max.bytes (KIP-1219). Before Kafka 4.3 a request has no limit,
+ * so the whole snapshot must arrive within the request timeout. */
+static uint64_t chunk_max(const struct kraft *kraft)
+{
+    return kraft->options.protocol >= RAFT_KRAFT_4_3 ? 1 << 20 : INT32_MAX;
+}
+
+void kraft_compact(struct kraft *kraft, uint64_t index)
+{
+    must(index <= kraft->view.applied);
+    if (index < kraft->log.first)
+        return;
+    kraft->latest_snapshot = kraft_min(index + kraft->snapshot_keep, kraft->view.applied);
+    kraft->base_from = kraft_voters_at(kraft, index, &kraft->base);
+    log_compact(&kraft->log, index);
+    kraft->view.first = kraft->log.first;
+}
+
+/* ---- the leader ---- */
+
+/* Where the logs differ cannot be found before the log's start (validateOffsetAndEpoch). */
+bool kraft_needs_snapshot(const struct kraft *kraft, const struct raft_message *fetch)
+{
+    const struct raft_log *log = &kraft->log;
+    if (fetch->index < log->first)
+        return !log_matches(log, fetch->index, fetch->log_term) && log->first > 1;
+    return fetch->log_term < log->previous_term;
+}
+
+/* A leader that is still loading a snapshot refuses. */
+void kraft_offer_snapshot(struct kraft *kraft, uint32_t to, uint64_t request)
+{
+    struct raft_message *reply = kraft_reply(kraft, RAFT_MSG_METADATA_FETCH_REPLY, to, request, 0);
+    reply->reject = kraft->view.applied < kraft->latest_snapshot;
+    reply->index = kraft->latest_snapshot;
+    kraft_body_of(kraft, reply)->answer = KRAFT_SNAPSHOT_ID;
+}
+
+static void send_chunk(struct kraft *kraft, const struct raft_message *request, uint64_t number)
+{
+    struct raft_members members = kraft->base;
+    uint64_t position = kraft_min(request->commit, kraft->snapshot_bytes);
+    uint64_t size = kraft_min(kraft->snapshot_bytes - position, chunk_max(kraft));
+    bool last = position + size == kraft->snapshot_bytes;
+    struct raft_message *chunk =
+        kraft_message(kraft, RAFT_MSG_SNAPSHOT, request->from, number, last ? sizeof members : 0);
+    chunk->index = position == 0 ? request->index : 0;
+    chunk->log_term = log_term(&kraft->log, request->index);
+    chunk->commit = position + size;
+    chunk->bytes += (uint32_t)size;
+    if (!last)
+        return;
+    kraft_voters_at(kraft, request->index, &members);
+    memcpy(kraft_body_of(kraft, chunk) + 1, &members, sizeof members);
+}
+
+/* A snapshot is deleted once the log starts after it. */
+void kraft_on_fetch_snapshot(struct kraft *kraft, const struct raft_message *request,
+                             const struct kraft_body *body)
+{
+    bool leads = kraft->state == KRAFT_LEADER && body->epoch == kraft->view.term;
+    if (!leads || !log_knows(&kraft->log, request->index)) {
+        struct raft_message *reply =
+            kraft_reply(kraft, RAFT_MSG_METADATA_FETCH_REPLY, request->from, body->request, 0);
+        reply->reject = !leads;
+        kraft_body_of(kraft, reply)->answer = KRAFT_SNAPSHOT_ID; /* 0: SNAPSHOT_NOT_FOUND */
+        return;
+    }
+    struct kraft_voter *voter = kraft_voter(kraft, request->from);
+    if (voter)
+        kraft_count_fetch(kraft, voter);
+    send_chunk(kraft, request, body->request);
+}
+
+/* ---- a follower ---- */
+
+/* The snapshot replaces the whole log. Only a disk that lost records can make it older than the
+ * high watermark, and Kafka exits then. */
+void kraft_take_chunk(struct kraft *kraft, const struct raft_message *chunk,
+                      const struct kraft_body *body)
+{
+    struct raft_snapshot *snapshot = &kraft->restored;
+    uint64_t index = kraft->download.index;
+    kraft->download.position = chunk->commit;
+    if (chunk->body_size < sizeof *body + sizeof snapshot->members)
+        return;
+    kraft->download = (struct kraft_download){0};
+    if (index <= kraft->view.commit) {
+        kraft->output->end = RAFT_PANICKED;
+        return;
+    }
+    *snapshot = (struct raft_snapshot){.index = index, .term = chunk->log_term};
+    memcpy(&snapshot->members, body + 1, sizeof snapshot->members);
+    log_restore(&kraft->log, index, snapshot->term);
+    kraft->base = snapshot->members;
+    kraft->base_from = kraft->latest_snapshot = kraft->view.commit = index;
+    kraft->view.first = index + 1;
+    kraft->restores = true;
+    kraft_read_voters(kraft);
+    kraft_log_changed(kraft, index + 1);
+}

@@ -1,0 +1,88 @@
+/* Snapshots of KRaft in whole runs: n3 is down while the others compact their logs. */
+#include "sim/cluster/brokers/state.h"
+#include "sim/cluster/calls.h"
+#include "tests/unit/stage.h"
+#include "tests/unit/unit.h"
+
+/* `more` is further keys, each after a comma. */
+static void run_with(struct stage *stage, const char *preset, const char *size, const char *more)
+{
+    struct text plan = {0};
+    text_add(
+        &plan,
+        "{'duration': '55s', 'cluster': {'nodes': 3, 'raft': {'preset': '%s', 'snapshot': "
+        "{'every': 60, 'size': '%s'}}}, 'timeline': [{'at': '8s', 'do': 'crash', 'node': 'n3', "
+        "'for': '30s'}]%s}",
+        preset, size, more);
+    stage_open(stage, text_of(&plan));
+    stage_run(stage);
+    ck_assert_str_eq(stage_rule(stage), "holds");
+    text_close(&plan);
+}
+
+static bool caught_up(const struct stage *stage)
+{
+    const struct cluster_state *cluster = stage->run->cluster;
+    return cluster->nodes[3]->applied + 2 >= cluster->nodes[1]->applied;
+}
+
+START_TEST(a_snapshot_comes_whole_before_4_3_and_in_chunks_of_a_mebibyte_since)
+{
+    struct stage stage;
+    run_with(&stage, _i ? "kraft-4.3" : "kraft-4.0", "2.5MiB", "");
+    ck_assert(caught_up(&stage) && stage.run->cluster->nodes[3]->view->first > 60);
+    ck_assert(run_metric(stage.run, "messages.snapshot.sent") == (_i ? 3 : 1));
+    stage_close(&stage);
+}
+END_TEST
+
+/* 20 MB take 4 s, twice the request timeout. */
+START_TEST(only_chunks_get_a_snapshot_over_a_slow_link)
+{
+    struct stage stage;
+    run_with(&stage, _i ? "kraft-4.3" : "kraft-4.0", "20MB",
+             ", 'network': {'bandwidth': '40Mbit/s'}");
+    ck_assert(caught_up(&stage) == (_i == 1));
+    stage_close(&stage);
+}
+END_TEST
+
+START_TEST(a_snapshot_restores_the_metadata_of_a_broker)
+{
+    struct stage stage;
+    run_with(&stage, "kraft-4.0", "1MB",
+             ", 'elector': {'rules': 'kraft'}, 'topics': [{'name': 'a', 'partitions': 6}]");
+    const struct broker *brokers = stage.run->cluster->brokers->items;
+    ck_assert(run_metric(stage.run, "messages.snapshot.sent") >= 1);
+    ck_assert_uint_eq(brokers[3].metadata.digest, brokers[1].metadata.digest);
+    ck_assert_uint_eq(brokers[3].metadata.commands, brokers[1].metadata.commands);
+    ck_assert_uint_eq(metadata_count(brokers[3].metadata.partitions[0].isr), 3);
+    stage_close(&stage);
+}
+END_TEST
+
+START_TEST(a_snapshot_restores_the_commands_that_a_node_has_applied)
+{
+    struct stage stage;
+    run_with(&stage, _i ? "kraft-4.3" : "etcd-3.5", "1MB",
+             ", 'clients': [{'propose': {'every': '100ms', 'until': '50s'}, 'timeout': '2s'}]");
+    const struct calls *calls = stage.run->cluster->calls;
+    ck_assert(run_metric(stage.run, "messages.snapshot.sent") >= 1);
+    ck_assert_uint_gt(prefix_length(&calls->prefixes, calls->machines[3].prefix), 300);
+    ck_assert_uint_eq(calls->machines[3].prefix, calls->machines[1].prefix);
+    stage_close(&stage);
+}
+END_TEST
+
+Suite *suite_kraft_snapshot(void)
+{
+    Suite *suite = suite_create("kraft_snapshot");
+    TCase *tests = tcase_create("kraft_snapshot");
+    tcase_add_loop_test(tests, a_snapshot_comes_whole_before_4_3_and_in_chunks_of_a_mebibyte_since,
+                        0, 2);
+    tcase_add_loop_test(tests, only_chunks_get_a_snapshot_over_a_slow_link, 0, 2);
+    tcase_add_test(tests, a_snapshot_restores_the_metadata_of_a_broker);
+    tcase_add_loop_test(tests, a_snapshot_restores_the_commands_that_a_node_has_applied, 0, 2);
+    suite_add_tcase(suite, tests);
+    return suite;
+}
