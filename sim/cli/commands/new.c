@@ -63,16 +63,23 @@ struct timing {
     uint64_t phase_ns;   /* how late in it the crash comes decides how long the election takes: the
                             time between heartbeats, or a timeout that heartbeats do not restart */
     uint64_t slowest_ns; /* the greatest timeout of followers and candidates */
+    uint64_t first_ns;   /* the greatest first timeout of a node that starts again */
 };
 
-static struct timing timing_of(const struct raft_options *raft)
+static struct timing timing_of(const struct node_options *options)
 {
+    /* etcd skips all but two ticks of its shortest timeout, and takes up to one more to connect. */
+    enum { TICKS_LEFT = 3 };
+    const struct raft_options *raft = &options->raft;
     uint64_t unit = timer_unit_ns(raft);
+    uint64_t slowest = max_u64(raft->candidate_max, raft->election_max);
     bool restarts = raft->election_timer == RAFT_TIMER_RESTART;
-    bool candidates = raft->candidate_max > raft->election_max;
-    return (struct timing){raft->heartbeat * unit,
-                           (restarts ? raft->heartbeat : raft->election_max) * unit,
-                           (candidates ? raft->candidate_max : raft->election_max) * unit};
+    bool skips = options->host.skip_first_ticks && raft->election_min > TICKS_LEFT;
+    return (struct timing){.heartbeat_ns = raft->heartbeat * unit,
+                           .phase_ns = (restarts ? raft->heartbeat : raft->election_max) * unit,
+                           .slowest_ns = slowest * unit,
+                           .first_ns =
+                               (slowest - (skips ? raft->election_min - TICKS_LEFT : 0)) * unit};
 }
 
 static uint64_t whole_seconds(uint64_t ns)
@@ -193,8 +200,9 @@ static void add_disk(struct text *text, const struct new_flags *given)
 
 /* The run is as short as its question allows. The leader crashes soon after it first works, and
  * returns once its successor works: the third "serving" record, as the second tells of the loss.
- * The run goes on for one more timeout, in which the old leader could disturb the new one. Only a
- * run that does not recover lasts for its duration, which is long enough to judge liveness. */
+ * The run goes on for the old leader's first timeout, after which it could disturb the new one.
+ * Only a run that does not recover lasts for its duration, which is long enough to judge liveness.
+ */
 static void add_plan(struct text *text, const struct timing *timing)
 {
     uint64_t crash_ns = 3 * timing->heartbeat_ns;
@@ -210,7 +218,7 @@ static void add_plan(struct text *text, const struct timing *timing)
         "  \"until\": {\"recovered\": \"%s\"},\n",
         duration_write(crash_ns).text, duration_write(crash_ns + timing->phase_ns).text,
         duration_write(whole_seconds(3 * timing->slowest_ns)).text,
-        duration_write(timing->heartbeat_ns).text, duration_write(timing->slowest_ns).text);
+        duration_write(timing->heartbeat_ns).text, duration_write(timing->first_ns).text);
     text_add(text,
              "  \"expect\": {\n"
              "    \"safety\": \"holds\",\n"
@@ -291,7 +299,7 @@ static void add_raft(struct text *text, const struct new_flags *given)
 
 static void add_scenario(struct text *text, const struct new_flags *given)
 {
-    struct timing timing = timing_of(&given->setup.options.raft);
+    struct timing timing = timing_of(&given->setup.options);
     text_add(text, "{\n  \"name\": \"%s\",\n", given->name);
     struct kafka_timing kafka = kafka_timing_of(&timing, given->rtt_ns);
     uint64_t end_ns = given->brokers ? kafka.end_ns : whole_seconds(15 * timing.slowest_ns);
