@@ -304,7 +304,7 @@ END_TEST
 static void assert_owners(const char *facts, const char *wanted)
 {
     char path[] = "a.log", none[] = "", got[20] = "";
-    struct logs logs = {.file_count = 1, .count = strlen(facts)};
+    struct logs logs = {.format = &log_etcd, .file_count = 1, .count = strlen(facts)};
     sources_add(&logs, &(struct source){.path = path, .label = none, .unit = none});
     logs.facts = allocate(logs.count, sizeof *logs.facts);
     memset(got, '-', logs.count);
