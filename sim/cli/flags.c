@@ -294,12 +294,12 @@ bool take_setting(void *field, const char *argument, struct error *error)
 bool take_max_events(void *field, const char *argument, struct error *error)
 {
     struct settings_flag *flag = field;
-    bool again = *flag->max_events;
-    uint64_t count = 0;
-    if (!take_count(&count, argument, error))
+    bool again = flag->max_events > 0;
+    if (!take_count(&flag->max_events, argument, error))
         return false;
-    snprintf(flag->max_events, sizeof flag->max_events, SETTING_MAX_EVENTS "%" PRIu64, count);
-    return again || add_setting(flag, flag->max_events, error);
+    snprintf(flag->max_events_item, sizeof flag->max_events_item, SETTING_MAX_EVENTS "%" PRIu64,
+             flag->max_events);
+    return again || add_setting(flag, flag->max_events_item, error);
 }
 
 bool take_until_failover(void *field, const char *argument, struct error *error)

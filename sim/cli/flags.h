@@ -55,7 +55,8 @@ struct settings_flag {
     const char *items[SETTINGS_MAX];
     char backends[BACKENDS_MAX][BACKEND_SIZE]; /* those items that are --backend */
     uint32_t backend_count;
-    char max_events[32]; /* the item that is --max-events */
+    uint64_t max_events; /* 0: not given */
+    char max_events_item[32];
 };
 /* The row of every command that runs a scenario; `member` is its struct settings_flag. */
 #define FLAG_BACKEND(flags, member)                                                                \

@@ -1,6 +1,7 @@
 /* Snapshots of KRaft in whole runs: n3 is down while the others compact their logs. */
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/calls.h"
+#include "tests/unit/quoted.h"
 #include "tests/unit/stage.h"
 #include "tests/unit/unit.h"
 
@@ -8,13 +9,15 @@
 static void run_with(struct stage *stage, const char *preset, const char *size, const char *more)
 {
     struct text plan = {0};
+    struct error error;
     text_add(
         &plan,
         "{'duration': '55s', 'cluster': {'nodes': 3, 'raft': {'preset': '%s', 'snapshot': "
         "{'every': 60, 'size': '%s'}}}, 'timeline': [{'at': '8s', 'do': 'crash', 'node': 'n3', "
         "'for': '30s'}]%s}",
         preset, size, more);
-    stage_open(stage, text_of(&plan));
+    ck_assert_msg(quoted_read(text_of(&plan), &stage->scenario, &error), "%s}", error.text);
+    stage->run = run_new();
     stage_run(stage);
     ck_assert_str_eq(stage_rule(stage), "holds");
     text_close(&plan);

@@ -71,9 +71,9 @@ END_TEST
 START_TEST(a_wiped_broker_fetches_packed_records_from_the_beginning)
 {
     struct stage stage;
-    stage_open(&stage, "{'duration': '35s', " KAFKA ", 'timeline': [{'at': '18s', 'do': 'crash', "
-                       "'node': 'n2'}, {'at': '19s', 'do': 'wipe', 'node': 'n2'}, "
-                       "{'at': '20s', 'do': 'restart', 'node': 'n2'}]}");
+    stage_open(&stage, "'duration': '35s', " KAFKA
+                       ", 'timeline': [{'at': '18s', 'do': 'crash', 'node': 'n2', 'for': '2s'}, "
+                       "{'at': '19s', 'do': 'wipe', 'node': 'n2'}]");
     stage_run(&stage);
     ck_assert_str_eq(stage_rule(&stage), "holds");
     const struct replica *kept = broker_replica(stage.run->cluster, 1, 0);
@@ -97,19 +97,20 @@ static size_t bytes_in_use(void)
 }
 
 /* The second half of each run has 30,000 commands, calls or records; unpacked, one takes 100 to
- * 360 bytes. The latencies of records take up to 16 until there are a million. */
+ * 360 bytes. Calls of two kinds pack to 4, and the latencies of records take up to 16 until there
+ * are a million. */
 START_TEST(memory_stays_level_under_load)
 {
     static const struct {
         const char *plan;
         size_t bytes_each;
     } loads[] = {
-        {"{'duration': '60s', 'cluster': {'nodes': 3}, 'clients': [{'propose': {'every': '1ms'}}]}",
+        {"'duration': '60s', 'cluster': {'nodes': 3}, 'clients': [{'propose': {'every': '1ms'}}]",
          2},
-        {"{'duration': '60s', 'cluster': {'nodes': 3}, 'clients': [{'propose': {'every': '2ms'}, "
-         "'read': {'every': '2ms'}}]}",
-         2},
-        {"{'duration': '60s', " KAFKA "}", 2 + 16},
+        {"'duration': '60s', 'cluster': {'nodes': 3}, 'clients': [{'propose': {'every': '2ms'}, "
+         "'read': {'every': '2ms'}}]",
+         5},
+        {"'duration': '60s', " KAFKA, 2 + 16},
     };
     struct stage stage;
     stage_open(&stage, loads[_i].plan);
@@ -117,9 +118,11 @@ START_TEST(memory_stays_level_under_load)
     while (stage.run->cluster->now_ns < 30 * NS_PER_S)
         assert_quietly(run_step(stage.run));
     size_t halfway = bytes_in_use();
+    while (stage.run->cluster->now_ns < 59 * NS_PER_S)
+        assert_quietly(run_step(stage.run));
+    ck_assert_uint_le(bytes_in_use(), halfway + 30000 * loads[_i].bytes_each);
     while (run_step(stage.run))
         continue;
-    ck_assert_uint_le(bytes_in_use(), halfway + 30000 * loads[_i].bytes_each);
     run_judge(stage.run);
     ck_assert_int_eq(stage.run->verdict, VERDICT_PASS);
     stage_close(&stage);

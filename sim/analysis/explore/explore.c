@@ -263,7 +263,9 @@ static void take_death(struct explore *explore, uint64_t seed, const char *how)
 static struct testbed *open_testbed(const struct explore *explore)
 {
     bool own = explore->swarm.base != NULL;
-    return testbed_open(explore->swarm.file, &explore->coverage, own ? 3000000 : 300000);
+    uint64_t usual = own ? 3000000 : 300000;
+    return testbed_open(explore->swarm.file, &explore->coverage,
+                        explore->max_events ? explore->max_events : usual);
 }
 
 static void *open_bed(void *context)

@@ -52,6 +52,7 @@ struct explore {
     const char *name;     /* of one schedule to run, or NULL */
     uint64_t first, last; /* seeds, or numbers of a systematic search */
     uint32_t jobs;
+    uint64_t max_events; /* of a schedule; 0: its usual budget */
     /* Asked some ten times a second whether to go on; NULL: to the last. */
     enum workers_stop (*tick)(void *context);
     void *context;

@@ -264,6 +264,7 @@ static int command(int argc, char **argv)
                                      : EXPLORE_DRAWN;
     explore->name = given.schedule;
     explore->jobs = (uint32_t)given.jobs;
+    explore->max_events = given.settings.max_events;
     if (check_flags(&given, file, &error) &&
         (!file || read_plan(file, &given.settings.settings, &json, &error)))
         status = search(explore, &given, json.root, &report);

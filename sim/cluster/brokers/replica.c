@@ -333,6 +333,11 @@ static void await(const struct world *world, const struct replica *replica, uint
                   uint32_t record)
 {
     struct leadership *leadership = replica->leadership;
+    if (leadership->waiting_first > leadership->waiting_count) { /* under load it is never empty */
+        memcpy(leadership->waiting, leadership->waiting + leadership->waiting_first,
+               leadership->waiting_count * sizeof *leadership->waiting);
+        leadership->waiting_first = 0;
+    }
     size_t count = leadership->waiting_first + leadership->waiting_count, at = count;
     leadership->waiting = make_room(leadership->waiting, &leadership->waiting_room, count + 1,
                                     sizeof *leadership->waiting);
