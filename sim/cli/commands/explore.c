@@ -123,7 +123,7 @@ static bool check_flags(const struct explore_flags *given, const char *file, str
     if (!file && (given->systematic || given->pairs))
         return refuse(error, "%s needs FILE: the scenario whose election is searched",
                       given->systematic ? "--systematic" : "--pairs");
-    if (!file && given->settings.settings.count)
+    if (!file && given->settings.settings.count > (given->settings.max_events > 0))
         return refuse(error, "expected FILE beside --set");
     if ((given->systematic || given->pairs) && given->hosts)
         return refuse(error, "expected --hosts beside drawn schedules only");
