@@ -18,7 +18,8 @@ enum knowledge {
     KNOWS_START = 1 << 5,    /* how long the first election took */
     KNOWS_EVENTS = 1 << 6,   /* the events of a simulation, and so the hash that repeats it */
     KNOWS_ANSWERS = 1 << 7,  /* which commands a node had applied when it answered a client */
-    KNOWS_ALL = (1 << 8) - 1
+    KNOWS_SNAPSHOTS = 1 << 8, /* which were sent, and which restored */
+    KNOWS_ALL = (1 << 9) - 1
 };
 
 /* The node's own clock: own = base_own + (now - base_ns) * (1 + ppm / 10^6). */

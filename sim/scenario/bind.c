@@ -313,8 +313,8 @@ static bool is_its_own(const struct scenario *scenario, const struct field *othe
 {
     uint64_t ns;
     const char *text = cJSON_IsString(value) ? value->valuestring : "";
-    bool time = duration_parse(text, &ns) && !scenario_node(scenario, text);
-    return !field_find(others, value->string) || time == first;
+    return !field_find(others, value->string) ||
+           (duration_parse(text, &ns) && !scenario_node(scenario, text)) == first;
 }
 
 static bool bind_rows(struct reader *reader, const cJSON *object, const struct binding *binding,

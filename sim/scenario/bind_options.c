@@ -42,6 +42,12 @@ const struct field snapshot_fields[] = {
         "restore", restore_ns, .kind = FIELD_DURATION,
         .help =
             "time to load a leader's snapshot, during which the node applies nothing; default: 0s"),
+    SNAPSHOT_KEY(
+        "interval", interval_ns, .kind = FIELD_DURATION,
+        .help = "least time from a node's start or snapshot to its next snapshot; default: 0s"),
+    SNAPSHOT_KEY("hold", hold_ns, .kind = FIELD_DURATION,
+                 .help = "a leader does not compact its log while it sends a snapshot, nor for so "
+                         "long afterwards (etcd); default: 0s, it compacts all the same"),
     {0},
 };
 

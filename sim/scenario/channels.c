@@ -96,13 +96,19 @@ static void add_channel(struct connections *connections, struct channel_rule rul
     connections->channels[connections->count++] = rule;
 }
 
+uint64_t append_entries_max(const struct scenario *scenario)
+{
+    const struct connection_style *style = scenario->connections.style;
+    if (!style || !scenario->command_bytes_max)
+        return 0;
+    return style->append_bytes ? max_u64(style->append_bytes / scenario->command_bytes_max, 1)
+                               : style->append_entries;
+}
+
 /* Where commands have a size, an append without a limit could take longer than any timeout. */
 static void limit_appends(struct scenario *scenario)
 {
-    const struct connection_style *style = scenario->connections.style;
-    uint64_t entries = style->append_bytes
-                           ? max_u64(style->append_bytes / scenario->command_bytes_max, 1)
-                           : style->append_entries;
+    uint64_t entries = append_entries_max(scenario);
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (!scenario->nodes[id].options.entries_max)
             scenario->nodes[id].options.entries_max = entries;

@@ -6,7 +6,7 @@
 #include "sim/scenario/bind.h"
 #include "sim/scenario/lookup/lookup.h"
 #include "sim/scenario/syntax/saved.h"
-#include "sim/scenario/system_settings.h"
+#include "sim/scenario/system_rows.h"
 
 enum { FILE_MAX = 1 << 20 };
 
@@ -89,8 +89,12 @@ static void want_settings(struct deployment *deployment)
         const char *argument = strchr(name, '='); /* of --etcd-arg=election-timeout */
         want(deployment,
              (struct wanted){argument ? argument + 1 : name + strspn(name, "-"),
-                             system_setting_is_switch(i)},
+                             system_setting_is_switch(i), setting_at(i)->section,
+                             setting_at(i)->key},
              (struct row){.name = name, .position = i});
+        /* Else a file that switches it off would compare as unchanged. */
+        if (setting_at(i)->on_by_default)
+            deployment->values[i] = (struct system_value){GIVEN, 1};
     }
     cJSON *topics = json_member(deployment->json->root, "topics");
     if (!topics || !preset_is_of("kraft", lookup->preset))
@@ -211,6 +215,23 @@ static void set_key(struct deployment *deployment, cJSON *object, const char *ke
     json_close(&text);
 }
 
+/* "snapshot.keep" goes into the object "snapshot", beside what the scenario has there. */
+static void set_option(struct deployment *deployment, const struct option_text *option)
+{
+    const char *dot = strchr(option->key, '.');
+    cJSON *object = deployment->raft;
+    if (dot) {
+        struct text name = {0};
+        text_bytes(&name, option->key, (size_t)(dot - option->key));
+        if (!json_member(object, text_of(&name)))
+            set_key(deployment, object, text_of(&name), "{}");
+        object = json_member(object, text_of(&name));
+        text_close(&name);
+    }
+    if (cJSON_IsObject(object))
+        set_key(deployment, object, dot ? dot + 1 : option->key, option->value.text);
+}
+
 static void set_of_broker(struct deployment *deployment, cJSON *object,
                           const struct broker_setting *setting, double number)
 {
@@ -298,7 +319,7 @@ static bool read_file(struct deployment *deployment, struct text *found, struct 
     ok = ok && set_up(deployment, &setup, error);
     if (ok) {
         for (uint32_t i = 0; i < setup.count; i++)
-            set_key(deployment, deployment->raft, setup.texts[i].key, setup.texts[i].value.text);
+            set_option(deployment, &setup.texts[i]);
         add_of_brokers(deployment);
         bool any = add_hits(deployment, &told);
         if (deployment->overridden.count)

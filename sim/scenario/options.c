@@ -395,7 +395,8 @@ static const struct option options_table[] = {
         "but without a leader it is refused at once"),
     ROW_OF(WAY_ANY, apply_snapshot, .name = "snapshot", .kind = FIELD_SPECIAL, .schema = "snapshot",
            .help = "log compaction: {\"every\": entries, \"keep\": entries, \"size\": bytes, "
-                   "\"make\": time, \"restore\": time}; default: never"),
+                   "\"make\": time, \"restore\": time, \"interval\": time, \"hold\": time}; "
+                   "default: never"),
 #define X(id, key, text) SWITCH(key, apply_##id, text),
     HOST_FAULTS(X)
 #undef X

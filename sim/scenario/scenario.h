@@ -258,4 +258,8 @@ uint64_t quorum_trip_ns(const struct scenario *scenario, const struct raft_set *
 bool refuse_at(struct error *error, const struct scenario *scenario, const struct place *place,
                const char *format, ...) __attribute__((format(printf, 4, 5)));
 
+/* The entries that the scenario's connections put into one append, where commands have a size and a
+ * node has no max_entries; 0: no limit. */
+uint64_t append_entries_max(const struct scenario *scenario);
+
 #endif

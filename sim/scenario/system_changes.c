@@ -43,7 +43,8 @@ static uint32_t differences(const struct node_options *a, const struct node_opti
 /* Advice is in whole numbers: some systems cut off the fraction of a millisecond. */
 static bool can_advise(const struct setting *setting, double value)
 {
-    return is_whole(value) && value >= setting->advised_from && setting_takes(setting, value);
+    return is_whole(value) && value >= setting->advised_from && setting_takes(setting, value) &&
+           (!setting->effective_to || value <= setting->effective_to);
 }
 
 bool system_can_change(const char *preset, const struct node_options *from,

@@ -188,6 +188,12 @@ double part_of(const struct node_options *options, uint32_t part)
         return options->host.min_voters;
     case READ_LEASE:
         return (double)raft->read_lease_ns;
+    case SNAPSHOT_EVERY:
+        return (double)options->host.snapshot.every;
+    case SNAPSHOT_KEEP:
+        return (double)options->host.snapshot.keep;
+    case SNAPSHOT_INTERVAL:
+        return (double)options->host.snapshot.interval_ns;
     default:
         return 0;
     }

@@ -27,7 +27,10 @@ enum parts {
     READ_LEASE = 1 << 17,
     STALE_CHECK = 1 << 18,
     LEADER_MISSING = 1 << 19,
-    OTHER = 1 << 20, /* no system lets its users set it */
+    SNAPSHOT_EVERY = 1 << 20,
+    SNAPSHOT_KEEP = 1 << 21,
+    SNAPSHOT_INTERVAL = 1 << 22,
+    OTHER = 1 << 23, /* no system lets its users set it */
     TIMERS = TICK | ELECTION | MINIMUM | SPREAD | CANDIDATE | HEARTBEAT | LEASE,
     /* Times that must suit the timers, but which a scenario may leave open. */
     COMPANIONS = READ_LEASE | STALE_CHECK | LEADER_MISSING
@@ -57,7 +60,12 @@ struct setting {
     uint32_t value;        /* in the preset; 0: the time of its first part. Times are in ms */
     uint32_t least, most;  /* that the system takes; 0: 1, and no limit */
     uint32_t advised_from; /* below it the preset would promise more than the system does */
-    bool seconds;          /* a time without a unit counts seconds */
+    uint32_t effective_to; /* a greater value acts as this one; 0: no limit */
+    /* In the system's own file, where they differ from its other settings: */
+    const char *section; /* "": at the top */
+    const char *key;
+    bool on_by_default; /* a switch that the system has on, and its preset off */
+    bool seconds;       /* a time without a unit counts seconds */
 };
 
 /* ---- whose rows (system_rows.c) ---- */

@@ -62,7 +62,7 @@ bool system_has_timeouts(const char *preset);
 /* Can they change all options? Those of the paper can, and those of no preset. */
 bool system_is_free(const char *preset);
 
-enum { SYSTEM_SETTINGS_MAX = 150 };
+enum { SYSTEM_SETTINGS_MAX = 180 };
 size_t system_setting_count(void);
 
 /* ---- values that users write, one for each row of the table (system_values.c) ---- */
@@ -84,10 +84,11 @@ bool system_setting_is_switch(size_t position);
  * takes it as written is for system_set_up to say. */
 bool system_value_parse(size_t position, const char *text, struct system_value *value);
 
-enum { SYSTEM_OPTIONS_MAX = TIMER_OPTIONS_MAX + 8 };
+enum { SYSTEM_OPTIONS_MAX = TIMER_OPTIONS_MAX + 11 };
 struct system_setup {
     struct node_options options;
-    /* The same as keys beside the preset: all timers, and each other option that was given. */
+    /* The same as keys beside the preset: all timers, and each other option that was given. The
+     * key of an option within an object has a dot: "snapshot.keep". */
     struct option_text texts[SYSTEM_OPTIONS_MAX];
     uint32_t count;
     size_t blamed; /* after a refusal, the position of a given value; or system_setting_count() */

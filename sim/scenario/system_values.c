@@ -1,5 +1,6 @@
 /* From the values that users write under a system's names to the options of a scenario. */
 #include <ctype.h>
+#include <inttypes.h>
 #include <math.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -229,6 +230,20 @@ static void set_other(const struct setting *setting, double value, struct system
         options->raft.priority = (int64_t)value;
     if (setting->parts & READ_LEASE)
         options->raft.read_lease_ns = rounded(value * NS_PER_MS);
+    if (setting->parts & SNAPSHOT_EVERY) {
+        options->host.snapshot.every =
+            rounded(setting->effective_to ? fmin(value, setting->effective_to) : value);
+        add_key(setup, "snapshot.every", "%" PRIu64, options->host.snapshot.every);
+    }
+    if (setting->parts & SNAPSHOT_KEEP) {
+        options->host.snapshot.keep = rounded(value);
+        add_key(setup, "snapshot.keep", "%" PRIu64, options->host.snapshot.keep);
+    }
+    if (setting->parts & SNAPSHOT_INTERVAL) {
+        options->host.snapshot.interval_ns = rounded(value * NS_PER_MS);
+        add_key(setup, "snapshot.interval", "\"%s\"",
+                duration_write(options->host.snapshot.interval_ns).text);
+    }
 }
 
 static bool means_default(const struct setting *setting, double value)

@@ -10,12 +10,11 @@ static void run_with(struct stage *stage, const char *preset, const char *size, 
 {
     struct text plan = {0};
     struct error error;
-    text_add(
-        &plan,
-        "{'duration': '55s', 'cluster': {'nodes': 3, 'raft': {'preset': '%s', 'snapshot': "
-        "{'every': 60, 'size': '%s'}}}, 'timeline': [{'at': '8s', 'do': 'crash', 'node': 'n3', "
-        "'for': '30s'}]%s}",
-        preset, size, more);
+    text_add(&plan,
+             "{'duration': '55s', 'cluster': {'nodes': 3, 'raft': {'preset': '%s', 'snapshot': "
+             "{'every': 60, 'keep': 0, 'interval': '0s', 'size': '%s'}}}, "
+             "'timeline': [{'at': '8s', 'do': 'crash', 'node': 'n3', 'for': '30s'}]%s}",
+             preset, size, more);
     ck_assert_msg(quoted_read(text_of(&plan), &stage->scenario, &error), "%s}", error.text);
     stage->run = run_new();
     stage_run(stage);

@@ -404,6 +404,24 @@ static void delay_packets(struct story *story)
     try(story, 2, (struct command){COUNT, 0, 0});
 }
 
+/* At 8,000 bits a second, a packet of 28 bytes or more takes at least 28 ms. */
+static void limit_bandwidth(struct story *story)
+{
+    start_agents(story);
+    story->links[1][2] = (struct lab_link){.bandwidth = 8000};
+    set_links(story);
+    uint64_t sent_ns = wall_ns();
+    order(story, 1, (struct command){BURST, 2, 3});
+    order(story, 1, (struct command){SEND, 2, 1});
+    claim(story, next(story).at_ns >= sent_ns + NS_PER_MS * 4 * 28, "queued");
+}
+
+START_TEST(packets_queue_for_the_bandwidth_of_a_link)
+{
+    expect(limit_bandwidth, (struct lab_plan){.delays = true, .buffer_bytes = 10000}, "queued; ");
+}
+END_TEST
+
 START_TEST(delays_add_up_and_keep_the_order_of_a_link)
 {
     expect(delay_packets, (struct lab_plan){.delays = true}, "delayed; n2 got 2; n2 100; ");
@@ -662,6 +680,7 @@ Suite *suite_lab(void)
     tcase_add_loop_test(links, a_reset_reaches_the_sender_although_the_way_back_is_cut, 0, 2);
     tcase_add_loop_test(links, blocked_dials_spare_open_connections_and_the_other_direction, 0, 2);
     tcase_add_loop_test(links, a_lossy_link_loses_its_share, 0, 2);
+    tcase_add_test(links, packets_queue_for_the_bandwidth_of_a_link);
     tcase_add_test(links, delays_add_up_and_keep_the_order_of_a_link);
     tcase_add_loop_test(links, no_route_leads_out, 0, 2);
     suite_add_tcase(suite, links);

@@ -244,7 +244,9 @@ START_TEST(a_server_accepts_only_the_options_that_it_can_be_set_to)
         {"etcd-3.4", "'preset': 'etcd-3.5'", ""},
         {"etcd-3.6", "'preset': 'kubespray', 'pre_vote': false, 'skip_first_ticks': false", ""},
         {"etcd-3.6", "'preset': 'etcd-3.7', 'tick_phase': '1ms', 'election_ticks': 500", ""},
-        {"etcd-3.6", "'preset': 'etcd-3.4'", ""},
+        {"etcd-3.6", "'preset': 'etcd-3.4', 'snapshot': {'every': 50, 'keep': 9}", ""},
+        {"etcd-3.6", "'preset': 'etcd-3.6', 'snapshot': {'every': 101}", "snapshot"},
+        {"etcd-3.4", "'preset': 'etcd-3.4', 'snapshot': {'keep': 9}", "snapshot"},
         {"etcd-3.6", "'preset': 'paper'", "flavor"},
         {"etcd-3.6", "'preset': 'etcd-3.6', 'check_quorum': false", "check_quorum"},
         {"etcd-3.6", "'preset': 'etcd-3.6', 'heartbeat_ticks': 2", "heartbeat_ticks"},
@@ -295,7 +297,7 @@ static struct node_options options_with(const struct field *field, uint64_t valu
 START_TEST(every_option_that_matters_to_a_live_run_is_compared)
 {
     const char *idle = "tick_phase timer_clock exit_on_removal step_down_on_removal "
-                       "unchecked_changes min_voters rejoin snapshot";
+                       "unchecked_changes min_voters rejoin";
     for (size_t i = 0; i < option_count(); i++) {
         struct node_options a = options_with(option_at(i), 0), b = options_with(option_at(i), 1);
         char name[64], list[256];

@@ -105,19 +105,36 @@ bool compare_partition_failover(const struct scenario *plan, uint64_t seed, stru
     return usual != PARTITION_LOST_START;
 }
 
-uint32_t compare_partition_metrics(const struct runs *runs,
-                                   const char *names[PARTITION_METRICS_MAX])
+bool compare_snapshots_differ(const struct runs *runs)
+{
+    const struct scenario *a = runs->sides[0].plan;
+    for (uint32_t side = 1; side < runs->side_count; side++) {
+        const struct scenario *b = runs->sides[side].plan;
+        for (uint32_t id = 1; a && b && id <= a->node_count && id <= b->node_count; id++)
+            if (memcmp(&a->nodes[id].host.snapshot, &b->nodes[id].host.snapshot,
+                       sizeof(struct snapshot_options)) != 0)
+                return true;
+    }
+    return false;
+}
+
+uint32_t compare_harms(const struct runs *runs, const char *names[HARMS_MAX])
 {
     static const struct {
         const char *name;
         double harmless;
-    } harms[PARTITION_METRICS_MAX] = {
-        {"produce.lost", 0}, {"partition.unavailable_ms", 0}, {"produce.stall_ms", 1000}};
-    bool seen[PARTITION_METRICS_MAX] = {false};
+        bool of_topics;
+    } harms[HARMS_MAX] = {{"produce.lost", 0, true},
+                          {"partition.unavailable_ms", 0, true},
+                          {"produce.stall_ms", 1000, true},
+                          {"snapshots.catch_up_ms", 0, false}};
+    bool seen[HARMS_MAX] = {false}, topics = true;
     uint32_t count = 0;
     for (uint32_t side = 0; side < runs->side_count; side++)
-        if (!runs->sides[side].plan->layout.partition_count)
-            return 0;
+        topics &= runs->sides[side].plan->layout.partition_count > 0;
+    const struct snapshot_options *snapshot = &runs->sides[0].plan->nodes[1].host.snapshot;
+    if (!topics && !snapshot->bytes && !snapshot->restore_ns && !compare_snapshots_differ(runs))
+        return 0;
     struct run *run = run_new();
     for (uint32_t i = 0; i < runs->side_count * TRIES; i++) {
         run_execute(run, runs->sides[i / TRIES].plan, runs->first + i % TRIES, NULL);
@@ -126,7 +143,7 @@ uint32_t compare_partition_metrics(const struct runs *runs,
     }
     run_free(run);
     for (size_t k = 0; k < countof(harms); k++)
-        if (seen[k])
+        if (seen[k] && (topics || !harms[k].of_topics))
             names[count++] = harms[k].name;
     return count;
 }

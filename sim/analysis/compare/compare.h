@@ -135,10 +135,11 @@ bool compare_default_metric(const struct scenario *plan, uint64_t seed, struct t
 double compare_cold_start_ms(const struct scenario *plan);
 /* The default metric of partitions: "partition[crash].total_ms". False: none changed its leader. */
 bool compare_partition_failover(const struct scenario *plan, uint64_t seed, struct text *name);
-/* What the clients of partitions suffer in the first runs of any side: lost records, time without a
- * leader, time without an acknowledgement. Returns how many metrics that is. */
-enum { PARTITION_METRICS_MAX = 3 };
-uint32_t compare_partition_metrics(const struct runs *runs,
-                                   const char *names[PARTITION_METRICS_MAX]);
+/* What clients of partitions and followers suffer in the first runs of any side: lost records, time
+ * without a leader or an acknowledgement, time to catch up. Returns how many metrics that is. */
+enum { HARMS_MAX = 4 };
+uint32_t compare_harms(const struct runs *runs, const char *names[HARMS_MAX]);
+/* Does any side compact its logs, or pay for snapshots, otherwise than the first? */
+bool compare_snapshots_differ(const struct runs *runs);
 
 #endif

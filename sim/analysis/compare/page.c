@@ -44,11 +44,37 @@ static void add_unstarted(const struct compare_report *report, struct text *text
     text_add(text, "%s", count > 1 ? "." : "");
 }
 
+static bool same_preset(const struct scenario *a, const struct scenario *b)
+{
+    return strcmp(a->preset ? a->preset : "", b->preset ? b->preset : "") == 0;
+}
+
+/* Else a change that only shows after days would pass as harmless. A side with another preset
+ * changes much more, and is left alone. */
+static void add_unjudged_snapshots(const struct compare_report *report, struct text *text)
+{
+    const struct runs *runs = report->runs;
+    for (uint32_t i = 0; i < runs->metric_count; i++)
+        if (strstr(runs->metrics[i].name, "snapshots."))
+            return;
+    for (uint32_t i = 1; i < runs->side_count; i++)
+        if (!same_preset(&report->variants[i].scenario, &report->variants[0].scenario))
+            return;
+    if (compare_snapshots_differ(runs))
+        text_add(
+            text,
+            "%sThe settings of snapshots differ, but that is NOT JUDGED: it takes a follower that "
+            "falls behind "
+            "by more entries than the leader keeps, and cluster.raft.snapshot.size or restore.",
+            text->count ? " " : "");
+}
+
 void compare_caveat(const struct compare_report *report, struct text *text)
 {
     struct text transport = {0};
     add_unstarted(report, text);
     until_caveat(&report->variants[0].scenario, text);
+    add_unjudged_snapshots(report, text);
     for (uint32_t i = 0; i < report->runs->side_count; i++)
         if (report->variants[i].scenario.tcp)
             return;

@@ -70,6 +70,8 @@ const char *plain_name(const struct comparison *c)
         return "time until a partition has a new leader";
     if (strcmp(name, "partition.unavailable_ms") == 0)
         return "time without a working leader, all partitions";
+    if (strcmp(name, "snapshots.catch_up_ms") == 0)
+        return "time until a follower has caught up by snapshot";
     if (strcmp(name, "produce.stall_ms") == 0)
         return "longest time without an acknowledgement";
     return failover && ends_with(name, ".total_ms") ? "time without a working leader" : name;

@@ -8,6 +8,7 @@
 #include "sim/analysis/explain/advice.h"
 #include "sim/analysis/explain/cause.h"
 #include "sim/analysis/explain/gist.h"
+#include "sim/analysis/explain/snapshots.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/system_settings.h"
 
@@ -496,8 +497,9 @@ static void check(struct search *search)
 }
 
 /* Advice is about the worst part of the run. */
-static struct aim find_aim(const struct run *run)
+static struct aim find_aim(const struct explain *explain)
 {
+    const struct run *run = explain->page.report->run;
     static const struct aim start = {.focus = FOCUS_START}, later = {.focus = FOCUS_FAILOVER},
                             topics = {.focus = FOCUS_PARTITIONS}, nothing = {FOCUS_NOTHING, 0};
     enum { CLIMBED_LEAST = 3 };
@@ -509,6 +511,8 @@ static struct aim find_aim(const struct run *run)
         return start;
     if (latency != UINT32_MAX)
         return (struct aim){FOCUS_LATENCY, latency};
+    if (catch_up_is_worst(explain))
+        return (struct aim){.focus = FOCUS_CATCH_UP};
     if (measures_of_topics(run->measures)) {
         struct score partitions = score_of(run, &topics), waits = score_of(run, &acks);
         uint64_t harm_ns = has_controller(run) ? 0 : failovers.without_ns;
@@ -531,7 +535,7 @@ void advices_find(const struct explain *explain, struct advices *advices)
     const struct run *shown = explain->page.report->run;
     struct search *search = allocate(1, sizeof *search);
     *search = (struct search){.explain = explain, .advices = advices};
-    *advices = (struct advices){.aim = find_aim(shown)};
+    *advices = (struct advices){.aim = find_aim(explain)};
     advices->here = score_of(shown, &advices->aim);
     choose_trials(search);
     if (advices->aim.focus != FOCUS_NOTHING) {
@@ -571,6 +575,10 @@ static void score_text(const struct aim *aim, const struct score *score, struct 
         text_add(text, "%s terms begun while a leader served", length.text);
     else if (aim->focus == FOCUS_ACKS)
         text_add(text, "%s without an acknowledgement", length.text);
+    else if (aim->focus == FOCUS_CATCH_UP && !score->without_ns)
+        text_add(text, "no snapshot needed");
+    else if (aim->focus == FOCUS_CATCH_UP)
+        text_add(text, "%scaught up after %s", score->unended ? "not " : "", length.text);
     else if (aim->focus == FOCUS_LATENCY)
         text_add(text, "%s", length.text);
     else if (aim->focus == FOCUS_START && score->unended)
@@ -611,7 +619,8 @@ static void seeds_text(const struct advices *advices, const struct advice *advic
         text_add(text, " The leader changes %s times instead of %s.",
                  short_count(sum->changes).text, short_count(before->changes).text);
     if (before->unended)
-        text_add(text, " Without a leader at the end: %s instead of %s.",
+        text_add(text, " %s at the end: %s instead of %s.",
+                 advices->aim.focus == FOCUS_CATCH_UP ? "Followers behind" : "Without a leader",
                  short_count(sum->unended).text, short_count(before->unended).text);
     if (sum->episodes > before->episodes && advices->aim.focus == FOCUS_FAILOVER)
         text_add(text, " But there are more outages: %s instead of %s.",

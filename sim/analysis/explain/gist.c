@@ -7,6 +7,7 @@
 #include "sim/analysis/explain/connections.h"
 #include "sim/analysis/explain/gist.h"
 #include "sim/analysis/explain/partitions.h"
+#include "sim/analysis/explain/snapshots.h"
 
 uint32_t longest_episode(const struct explain *explain)
 {
@@ -47,6 +48,17 @@ bool partitions_are_worst(const struct explain *explain)
             partition_headline(explain, raft_harm_ns(explain), NULL));
 }
 
+bool catch_up_is_worst(const struct explain *explain)
+{
+    const struct run *run = explain->page.report->run;
+    const struct catch_up *one = troubled_catch_up(run);
+    for (uint32_t i = 0; one && i < explain->page.episode_count; i++)
+        if (explain->page.episodes[i].outcome == OUTCOME_OPEN || starving_shipment(explain, i))
+            return false;
+    return one && !run->cluster->stream->judge.broken && !partitions_are_worst(explain) &&
+           one->end_ns - one->begin_ns > without_ns(explain);
+}
+
 void headline_text(const struct explain *explain, struct text *text)
 {
     const struct run *run = explain->page.report->run;
@@ -64,6 +76,8 @@ void headline_text(const struct explain *explain, struct text *text)
     else if (open && (!count || longest_episode(explain) == count))
         text_add(text, "NO %s AT THE END",
                  has_controller(explain->page.report->run) ? "CONTROLLER" : "LEADER");
+    else if (catch_up_is_worst(explain))
+        catch_up_text(run, troubled_catch_up(run), text);
     else if (records_lost_gist(explain, NULL))
         text_add(text, "%s acknowledged records lost",
                  short_count(records_lost_gist(explain, NULL)).text);
@@ -223,6 +237,7 @@ static void episode_text(const struct explain *explain, uint32_t at, struct text
         behind_text(explain, episode, text);
     }
     challenger_text(explain, at, text);
+    starved_text(explain, at, text);
     if (is_still_heard(explain, at))
         text_add(text, " %s still sends %s, so no follower campaigns.",
                  name_of(explain, episode->lost), leader_signs(explain));
@@ -346,4 +361,5 @@ void gist_text(const struct explain *explain, struct text *text)
     if (!run->liveness_absent && !run->liveness_holds)
         text_add(text, " Liveness is %s.", run_liveness(run).text);
     partition_gist(explain, told, text);
+    catch_up_gist(explain, text);
 }

@@ -11,6 +11,8 @@ void gist_text(const struct explain *explain, struct text *text);
 bool has_controller(const struct run *run);
 /* Did partitions lose acknowledged records, or harm clients for longer than the Raft leader? */
 bool partitions_are_worst(const struct explain *explain);
+/* Did a follower need snapshots for longer than leaders were missing, and cost no leader? */
+bool catch_up_is_worst(const struct explain *explain);
 /* The longest episode after the start, else the start's: what the gist is about. */
 uint32_t longest_episode(const struct explain *explain);
 

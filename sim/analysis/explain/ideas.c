@@ -402,8 +402,16 @@ static const struct idea ideas[] = {
      NULL},
     {idea_mend_links, 1, OUTAGES | TERMS | PARTITIONS | MOVES_LEADER, REMEDY_REMOVES,
      "the network mended: all servers reach each other, both ways and in time", NULL},
+    {idea_keep_more, 2, CATCH_UP, REMEDY_REMOVES,
+     "the leader's log still has the entries after a snapshot when the follower has restored it",
+     "a longer log on every server"},
     {idea_mend_bandwidth, 1, OUTAGES | PARTITIONS, REMEDY_REMOVES,
      "more bandwidth, or smaller transfers: no heartbeat waits behind data", NULL},
+    {idea_mend_bandwidth, 1, CATCH_UP, REMEDY_REMOVES, "more bandwidth: a snapshot arrives sooner",
+     NULL},
+    {idea_smaller_snapshots, 2, OUTAGES | CATCH_UP, REMEDY_REMOVES,
+     "less state, so that a snapshot is sent and restored sooner",
+     "data must be deleted, or moved to another cluster"},
     {idea_mend_clocks, 1, OUTAGES | PARTITIONS | MOVES_LEADER, REMEDY_REMOVES,
      "clocks that neither jump nor drift", NULL},
     {idea_stop_cleanly, 1, PARTITIONS | RECORDS, REMEDY_REMOVES,
@@ -431,12 +439,14 @@ static const struct idea ideas[] = {
     {idea_longer, 3, OUTAGES | STALL | ONLY_KRAFT, REMEDY_SOFTENS,
      "longer fetch and election timeouts: a late fetch reply starts no election", TOO_LONG},
     {idea_spread, 1, OUTAGES | NOT_KRAFT, REMEDY_SOFTENS,
-     "timeouts drawn from a wider range: fewer split votes",
-     "some elections begin later"},
+     "timeouts drawn from a wider range: fewer split votes", "some elections begin later"},
     {idea_shorter, 1, OUTAGES, REMEDY_SOFTENS,
      "shorter election timeouts: the loss of a leader is detected sooner", TOO_SHORT},
     {idea_heartbeat, 1, OUTAGES | NOT_KRAFT, REMEDY_SOFTENS,
      "heartbeats twice as often: a lost one starts no election", "twice as many messages"},
+    {idea_compact_less, 1, CATCH_UP, REMEDY_SOFTENS,
+     "the log is compacted less often, so seldom while a snapshot is on its way",
+     "a longer log, and a slower restart"},
     {disk_apart, 1, OUTAGES, REMEDY_SOFTENS,
      "a slow write delays what waits for it, not the whole node", NULL},
     {async_storage, 1, SAFETY | OUTAGES | NOT_KRAFT, REMEDY_SOFTENS,
@@ -506,6 +516,8 @@ static uint32_t wanted_cures(const struct explain *explain, const struct advices
         return RECORDS;
     if (advices->aim.focus == FOCUS_TERMS)
         return TERMS;
+    if (advices->aim.focus == FOCUS_CATCH_UP)
+        return CATCH_UP;
     if (!is_about_partitions(&advices->aim))
         return OUTAGES;
     return PARTITIONS | (explain->page.episode_count > 1 ? OUTAGES : 0);

@@ -17,6 +17,7 @@ enum cures {
     EARLY_CAMPAIGN = 32, /* a member campaigned right after its start */
     STALL = 64,          /* a disk write or a pause held the leader */
     TERMS = 128,         /* terms that climb on one node while a leader serves the others */
+    CATCH_UP = 256,      /* a follower that snapshots do not bring up to date */
 };
 
 /* The scenario that an idea changes. */
@@ -102,6 +103,12 @@ bool idea_restore_gone(const struct usual *usual, struct advice *advice);
 bool idea_leave_first(const struct usual *usual, struct advice *advice);
 bool idea_more_voters(const struct usual *usual, struct advice *advice);
 bool idea_voter_elsewhere(const struct usual *usual, struct advice *advice);
+
+/* ---- snapshots (snapshot_ideas.c) ---- */
+
+bool idea_keep_more(const struct usual *usual, struct advice *advice);
+bool idea_compact_less(const struct usual *usual, struct advice *advice);
+bool idea_smaller_snapshots(const struct usual *usual, struct advice *advice);
 
 /* ---- partitions (partition_ideas.c) ---- */
 

@@ -8,6 +8,7 @@
 #include "sim/analysis/explain/gist.h"
 #include "sim/analysis/explain/partitions.h"
 #include "sim/analysis/explain/sections.h"
+#include "sim/analysis/explain/snapshots.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/transport.h"
 
@@ -201,6 +202,8 @@ static void add_run(const struct explain *explain, cJSON *tree)
     add_lines(tree, "slow_replica", &lines);
     records_lost_lines(explain, &lines);
     add_lines(tree, "records_lost", &lines);
+    snapshot_lines(explain, &lines);
+    add_lines(tree, "snapshots", &lines);
     connection_lines(explain, &lines);
     add_lines(tree, "connections", &lines);
     recovery_lines(explain, &lines);

@@ -6,6 +6,7 @@
 #include "sim/analysis/explain/gist.h"
 #include "sim/analysis/explain/partitions.h"
 #include "sim/analysis/explain/sections.h"
+#include "sim/analysis/explain/snapshots.h"
 #include "sim/show/transport.h"
 
 enum { EPISODES_TOLD = 3 };
@@ -155,6 +156,8 @@ static void raft_leaders(const struct explain *explain)
     episodes(explain);
     idle_lines(explain, &lines);
     section(page, "CAMPAIGNS WHILE A LEADER SERVED", &lines);
+    snapshot_lines(explain, &lines);
+    section(page, "SNAPSHOTS", &lines);
     connection_lines(explain, &lines);
     section(page, "CONNECTIONS", &lines);
     recovery_lines(explain, &lines);

@@ -180,6 +180,12 @@ struct score score_of(const struct run *run, const struct aim *aim)
         score.episodes = count;
         return score;
     }
+    if (aim->focus == FOCUS_CATCH_UP) {
+        score.without_ns = (uint64_t)(run_metric(run, "snapshots.catch_up_ms") * (double)NS_PER_MS);
+        score.unended = (uint32_t)run_metric(run, "snapshots.behind");
+        score.episodes = count;
+        return score;
+    }
     if (is_about_partitions(aim)) {
         const char *name =
             aim->focus == FOCUS_ACKS ? "produce.stall_ms" : "partition.unavailable_ms";

@@ -34,6 +34,7 @@ enum focus {
     FOCUS_ACKS,       /* the longest time in which no record of a partition was acknowledged */
     FOCUS_LOST,       /* acknowledged records that are gone, not a time */
     FOCUS_TERMS,      /* terms that began while a leader served, not a time */
+    FOCUS_CATCH_UP,   /* the longest time in which a follower needed snapshots */
     FOCUS_LATENCY
 };
 struct aim {

@@ -48,6 +48,23 @@ static void put_rest(struct dice *dice, cJSON *raft, const struct raft_options *
     }
 }
 
+/* Short intervals, so that even the few entries of a schedule are compacted. Making and restoring
+ * a snapshot take long enough for faults to hit them. */
+static void put_snapshots(struct dice *dice, cJSON *raft, uint64_t slow_ns)
+{
+    static const uint8_t intervals[] = {1, 2, 10, 100};
+    cJSON *snapshot = cJSON_AddObjectToObject(raft, "snapshot");
+    uint64_t every = intervals[dice_between(dice, 0, countof(intervals) - 1)];
+    tree_add_count(snapshot, "every", every);
+    tree_add_count(snapshot, "keep", dice_once_in(dice, 2) ? 0 : dice_between(dice, 1, every));
+    put_time(snapshot, "interval", 0);
+    put_time(snapshot, "hold", dice_once_in(dice, 4) ? slow_ns : 0);
+    if (dice_once_in(dice, 2))
+        put_time(snapshot, "make", slow_ns >> dice_between(dice, 0, 4));
+    if (dice_once_in(dice, 2))
+        put_time(snapshot, "restore", slow_ns >> dice_between(dice, 0, 4));
+}
+
 /* ---- the cluster ---- */
 
 static uint64_t node_number(struct dice *dice)
@@ -191,6 +208,8 @@ cJSON *swarm_cluster_draw(struct dice *dice)
     /* The smaller share: messages that are lost and reordered one by one test safety harder. */
     if (dice_once_in(dice, 5))
         put_tcp(dice, json_member(plan, "network"));
+    if (dice_once_in(dice, 3))
+        put_snapshots(dice, raft, slow_of(&options.raft, unit_ns));
     return plan;
 }
 

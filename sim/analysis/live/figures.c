@@ -47,6 +47,8 @@ const struct figure *figure_at(size_t index)
         {"outage.total_ms", "outages of a run", FIGURE_TIME, false, NULL},
         {"client.outage_ms", "client's longest wait", FIGURE_TIME, false, NULL},
         {"produce.stall_ms", "producer's stall", FIGURE_TIME, false, NULL},
+        {"snapshots.delivery_ms", "snapshot restored", FIGURE_TIME, false, NULL},
+        {"snapshots.sent", "snapshots a run", FIGURE_COUNT, false, NULL},
     };
     _Static_assert(countof(figures) == FIGURES, "FIGURES counts the rows");
     must(index < FIGURES);

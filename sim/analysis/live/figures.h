@@ -17,7 +17,7 @@ struct figure {
     uint64_t (*count)(const struct run *run);
 };
 
-enum { FIGURES = 14 };
+enum { FIGURES = 16 };
 const struct figure *figure_at(size_t index);
 
 /* INFINITY: an outage that did not end. {0} is empty. */

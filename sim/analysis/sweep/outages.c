@@ -99,6 +99,24 @@ static void producer_text(const struct sweep *sweep, struct text *text)
     text_add(text, " (worst of a run)");
 }
 
+/* ---- followers that need a snapshot ---- */
+
+static void snapshots_text(const struct sweep *sweep, struct text *text)
+{
+    const struct summary *sent = sweep_find(sweep, "snapshots.sent");
+    const struct summary *behind = sweep_find(sweep, "snapshots.behind");
+    const struct summary *time = sweep_find(sweep, "snapshots.catch_up_ms");
+    if (!sent || !behind || !time || !(sent->max.number > 0))
+        return;
+    uint64_t followers = (uint64_t)(behind->mean.number * (double)behind->count + 0.5);
+    if (followers)
+        text_add(text, "%s follower%s NOT CAUGHT UP when %s ended; ", short_count(followers).text,
+                 followers == 1 ? "" : "s", followers == 1 ? "its run" : "their runs");
+    text_add(text, "%s sent in a run on average; the longest catch-up of a run%s: ",
+             short_number(sent->mean.number, 1).text, followers ? ", at least" : "");
+    add_spread(text, time);
+}
+
 /* ---- all of them ---- */
 
 static const struct line {
@@ -113,6 +131,9 @@ static const struct line {
 void sweep_outages_lines(const struct sweep *sweep, struct doc *doc)
 {
     enum { COLUMN = 10, TOPICS_COLUMN = 12 };
+    snapshots_text(sweep,
+                   doc_paragraph(doc, "SNAPSHOTS",
+                                 sweep->scenario->layout.partition_count ? TOPICS_COLUMN : COLUMN));
     if (!sweep->scenario->layout.partition_count) {
         raft_text(sweep, doc_paragraph(doc, "OUTAGES", COLUMN));
         return;
@@ -139,6 +160,11 @@ void sweep_outages_text(const struct sweep *sweep, struct text *text)
                  sweep->scenario->elector->controller ? "controller" : "Raft leader");
     }
     raft_text(sweep, text);
+    struct text snapshots = {0};
+    snapshots_text(sweep, &snapshots);
+    if (snapshots.count)
+        text_add(text, ". Snapshots: %s", text_of(&snapshots));
+    text_close(&snapshots);
 }
 
 static void add_partitions_tree(const struct sweep *sweep, cJSON *object)

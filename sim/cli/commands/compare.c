@@ -10,7 +10,7 @@
 #include "sim/observe/measure/metric.h"
 #include "sim/scenario/deployed.h"
 
-enum { ASKED_MAX = PARTITION_METRICS_MAX + 2 };
+enum { ASKED_MAX = HARMS_MAX + 2 };
 
 /* --matrix PATH=V1,V2: the values that one key takes. */
 struct axis {
@@ -267,7 +267,7 @@ struct chosen {
 static struct chosen ask(struct runs *runs, const struct request *request)
 {
     const struct settings_flag *names = &request->given->metrics;
-    const char *harms[PARTITION_METRICS_MAX];
+    const char *harms[HARMS_MAX];
     struct chosen chosen = {.count = 0};
     struct text name = {0};
     for (uint32_t i = 0; i < names->settings.count; i++)
@@ -276,7 +276,7 @@ static struct chosen ask(struct runs *runs, const struct request *request)
         return chosen;
     if (compare_partition_failover(runs->sides[0].plan, runs->first, &name))
         chosen.metrics[chosen.count++] = compare_ask(runs, text_of(&name));
-    uint32_t harm_count = compare_partition_metrics(runs, harms);
+    uint32_t harm_count = compare_harms(runs, harms);
     for (uint32_t i = 0; i < harm_count; i++)
         chosen.metrics[chosen.count++] = compare_ask(runs, harms[i]);
     text_clear(&name);

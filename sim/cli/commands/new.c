@@ -291,9 +291,19 @@ static void add_raft(struct text *text, const struct new_flags *given)
 {
     const struct option_text *options = given->setup.texts;
     text_add(text, "    \"raft\": {\"preset\": \"%s\"", given->preset->name);
-    for (uint32_t i = 0; i < given->setup.count; i++)
-        text_add(text, "%s\"%s\": %s", i % 3 ? ", " : ",\n             ", options[i].key,
-                 options[i].value.text);
+    struct text snapshot = {0};
+    for (uint32_t i = 0, told = 0; i < given->setup.count; i++) {
+        const char *dot = strchr(options[i].key, '.');
+        if (dot)
+            text_add(&snapshot, "%s\"%s\": %s", snapshot.count ? ", " : "", dot + 1,
+                     options[i].value.text);
+        else
+            text_add(text, "%s\"%s\": %s", told++ % 3 ? ", " : ",\n             ", options[i].key,
+                     options[i].value.text);
+    }
+    if (snapshot.count)
+        text_add(text, ",\n             \"snapshot\": {%s}", text_of(&snapshot));
+    text_close(&snapshot);
     text_add(text, "}\n  },\n");
 }
 

@@ -10,10 +10,11 @@
 enum { LAB_HOSTS_MAX = 32, LINK_DELAYS_MAX = 4, LAB_MESSAGE_MAX = 65536 };
 
 struct lab_plan {
-    uint64_t seed;       /* of the delays */
-    const char *data;    /* folder on a real disk for the hosts' files; NULL: in memory */
-    uint32_t host_count; /* hosts are 1 .. host_count */
-    bool delays;         /* some link will have a delay */
+    uint64_t seed;         /* of the delays */
+    const char *data;      /* folder on a real disk for the hosts' files; NULL: in memory */
+    uint32_t host_count;   /* hosts are 1 .. host_count */
+    bool delays;           /* some link will have a delay or a limited bandwidth */
+    uint64_t buffer_bytes; /* that may queue for the bandwidth of a link; more are dropped */
 };
 
 enum link_block { LINK_PASSES, LINK_DROPS, LINK_RESETS };
@@ -22,6 +23,7 @@ enum link_block { LINK_PASSES, LINK_DROPS, LINK_RESETS };
 struct lab_link {
     /* They add up; NULL ends the list. They must exist from before lab_open until lab_close. */
     const struct distribution *delays[LINK_DELAYS_MAX];
+    uint64_t bandwidth;      /* bits a second; 0: no limit. It needs a lab with delays */
     uint64_t loss;           /* share of 2^64 */
     enum link_block packets; /* all of them */
     enum link_block dials;   /* those that open a connection */

@@ -36,7 +36,8 @@ enum { ARRIVALS, DEPARTURES, ERRORS, TIMER, DESCRIPTORS };
 struct relay {
     pid_t process;
     uint32_t host_count;
-    uint64_t seed;
+    uint64_t seed, buffer_bytes;
+    _Atomic uint64_t bandwidths[LAB_HOSTS_MAX * LAB_HOSTS_MAX];
     const struct distribution *_Atomic delays[LAB_HOSTS_MAX * LAB_HOSTS_MAX][LINK_DELAYS_MAX];
 };
 
@@ -51,6 +52,7 @@ struct queue {
     struct packet *first, *last;
     size_t size;
     uint64_t draws;
+    uint64_t idle_ns; /* from then on the bandwidth of the link is free */
 };
 
 static uint32_t link_index(const struct relay *relay, uint32_t from, uint32_t to)
@@ -73,6 +75,17 @@ static void finish_checksum(struct packet *packet, const struct iphdr *header)
     memcpy(packet->bytes + field, &checksum, sizeof checksum);
 }
 
+/* Moves `at_ns` to when the packet's last bit has left. False: the link's buffer is full. */
+static bool take_bandwidth(const struct relay *relay, struct queue *queue, uint64_t rate,
+                           uint64_t size, uint64_t *at_ns)
+{
+    uint64_t start_ns = max_u64(queue->idle_ns, *at_ns);
+    if (start_ns - *at_ns > relay->buffer_bytes * 8 * NS_PER_S / rate)
+        return false;
+    *at_ns = queue->idle_ns = start_ns + size * 8 * NS_PER_S / rate;
+    return true;
+}
+
 static void enqueue(struct relay *relay, struct queue *queues, const struct tpacket2_hdr *frame,
                     uint64_t sent_ns)
 {
@@ -86,7 +99,9 @@ static void enqueue(struct relay *relay, struct queue *queues, const struct tpac
         return;
     uint32_t link = link_index(relay, from, to);
     struct queue *queue = &queues[link];
-    if (queue->size + frame->tp_snaplen > QUEUE_MAX)
+    uint64_t rate = relay->bandwidths[link];
+    if (queue->size + frame->tp_snaplen > QUEUE_MAX ||
+        (rate && !take_bandwidth(relay, queue, rate, frame->tp_snaplen, &sent_ns)))
         return;
 
     struct packet *packet = allocate(1, sizeof *packet + frame->tp_snaplen);
@@ -205,6 +220,7 @@ struct relay *relay_open(const struct lab_plan *plan, struct error *error)
     struct relay *relay = isolate_share(sizeof *relay);
     relay->host_count = plan->host_count;
     relay->seed = plan->seed;
+    relay->buffer_bytes = plan->buffer_bytes;
     int descriptors[DESCRIPTORS] = {[ARRIVALS] = socket(AF_PACKET, SOCK_DGRAM, 0),
                                     [DEPARTURES] = socket(AF_INET, SOCK_RAW, IPPROTO_RAW),
                                     [ERRORS] = dup(STDERR_FILENO),
@@ -222,10 +238,12 @@ struct relay *relay_open(const struct lab_plan *plan, struct error *error)
 void relay_set(struct relay *relay, const struct lab_link *links)
 {
     for (uint32_t from = 1; from <= relay->host_count; from++)
-        for (uint32_t to = 1; to <= relay->host_count; to++)
+        for (uint32_t to = 1; to <= relay->host_count; to++) {
+            const struct lab_link *link = &links[from * (relay->host_count + 1) + to];
+            atomic_store(&relay->bandwidths[link_index(relay, from, to)], link->bandwidth);
             for (size_t i = 0; i < LINK_DELAYS_MAX; i++)
-                atomic_store(&relay->delays[link_index(relay, from, to)][i],
-                             links[from * (relay->host_count + 1) + to].delays[i]);
+                atomic_store(&relay->delays[link_index(relay, from, to)][i], link->delays[i]);
+        }
 }
 
 void relay_close(struct relay *relay)

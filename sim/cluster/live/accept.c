@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/base/quantity.h"
+#include "sim/cluster/systems/possible.h"
 
 /* A server's files are in memory. Syncs of up to this share of an election timeout are left out. */
 enum { NEGLIGIBLE_SYNC = 20 };
@@ -65,7 +66,8 @@ static bool accepts_options(const struct check *check, const struct node_options
     const cJSON *root = check->tree->root, *cluster = json_member(root, "cluster");
     const char *key = "";
     struct error why;
-    if (server->system->accepts(server, check->scenario, options, &key, &why))
+    const struct node_options asked = options_asked(server, check->scenario, *options);
+    if (server->system->accepts(server, check->scenario, &asked, &key, &why))
         return true;
     if (where)
         return refuse_key(check, where, key, why.text);
@@ -107,8 +109,10 @@ static bool accepts_cluster(const struct check *check)
 {
     const struct scenario *scenario = check->scenario;
     const cJSON *root = check->tree->root;
-    bool duplicates = false;
+    bool duplicates = false, interfaces = false;
     char why[120];
+    for (uint32_t id = 1; id <= scenario->node_count; id++)
+        interfaces |= scenario->nodes[id].bandwidth > 0;
     for (uint32_t i = 0; i < scenario->class_count; i++)
         duplicates |= scenario->classes[i].duplicate > 0;
     snprintf(why, sizeof why, "live runs at most %d nodes and clients together", LAB_HOSTS_MAX - 1);
@@ -120,7 +124,8 @@ static bool accepts_cluster(const struct check *check)
     snprintf(why, sizeof why, "%s has no topics: use --server kafka", check->name);
     if (scenario->layout.partition_count > 0 && !check->plan->server->system->has_topics)
         return refuse_key(check, root, "topics", why);
-    return refuse_unless(check, !scenario->any_bandwidth, "network.bandwidth", "limit bandwidth") &&
+    return refuse_unless(check, !interfaces, "network.interfaces",
+                         "limit the bandwidth of a node, only that of links") &&
            refuse_unless(check, !duplicates, "network.duplicate", "duplicate packets") &&
            refuse_unless(check, distribution_high(&scenario->step_time) == 0, "cluster.step",
                          "slow a process down") &&

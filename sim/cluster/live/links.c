@@ -56,6 +56,7 @@ static void follow_between_nodes(struct live *live, struct lab_link *link, uint3
     const struct link_class *class = &scenario->classes[scenario->link_classes[at]];
     add_delay(link, &class->latency);
     link->loss = class->loss;
+    link->bandwidth = class->bandwidth;
     if (world->state.cuts[at] > 0)
         link->packets = world->resets[at] == world->state.cuts[at] ? LINK_RESETS : LINK_DROPS;
     uint8_t spoiled = add_deeds(live, link, from, to);

@@ -54,7 +54,8 @@ struct incident *live_incident(struct live *live, uint32_t node, uint32_t peer, 
 
 static uint32_t knowledge_of(const struct server *server)
 {
-    uint32_t knows = KNOWS_START | (server->system->shows_grants ? KNOWS_GRANTS : 0);
+    uint32_t knows = KNOWS_START | (server->system->shows_grants ? KNOWS_GRANTS : 0) |
+                     (server->system->shows_snapshots ? KNOWS_SNAPSHOTS : 0);
     return knows | (server_reports_steps(server) ? KNOWS_MESSAGES | KNOWS_LOGS | KNOWS_DISKS : 0);
 }
 
@@ -68,7 +69,7 @@ static uint32_t count_hosts(const struct server *server, const struct scenario *
 
 static bool has_delays(const struct scenario *scenario)
 {
-    bool any = false;
+    bool any = scenario->any_bandwidth;
     for (uint32_t i = 0; i < scenario->class_count; i++)
         any |= distribution_high(&scenario->classes[i].latency) > 0;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
@@ -103,7 +104,8 @@ static struct cluster_state *open_run(void *self, const struct scenario *scenari
     live->lab = lab_open(&(struct lab_plan){.seed = seed,
                                             .data = live->plan.data,
                                             .host_count = live->host_count,
-                                            .delays = has_delays(scenario)},
+                                            .delays = has_delays(scenario),
+                                            .buffer_bytes = scenario->buffer_bytes},
                          &live->facts.failure);
     live->deployment = (struct deployment){.server = server,
                                            .scenario = scenario,

@@ -95,6 +95,10 @@ static void take_other(struct mirror *mirror, struct record record)
     if (record.kind == RECORD_DELIVERED) {
         mirror->takes_over |= record.message == RAFT_MSG_TIMEOUT_NOW;
         world_emit(mirror->live->world, record);
+    } else if (kinds_have(
+                   KINDS(RECORD_SNAPSHOT_SENT, RECORD_SNAPSHOT_FAILED, RECORD_SNAPSHOT_RESTORED),
+                   record.kind)) {
+        world_emit(mirror->live->world, record);
     } else if (record.kind == RECORD_REFUSED) {
         mirror_tell(mirror, &note, 1);
     } else if (record.kind == RECORD_STEPPED_DOWN && leads) {

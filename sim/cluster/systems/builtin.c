@@ -44,6 +44,11 @@ static bool accepts(const struct server *server, const struct scenario *scenario
         return refuse(error, "live nodes cannot change their members: remove %s, or use `run`",
                       *key);
     }
+    if (options->host.snapshot.every || options->host.snapshot.keep) {
+        *key = "snapshot";
+        return refuse(error,
+                      "live nodes never compact their logs: remove snapshot, or use --server etcd");
+    }
     if (scenario_is_kraft(scenario)) {
         *key = "preset";
         return refuse(error, "live nodes run the ordinary Raft core, not KRaft's quorum: give "

@@ -41,6 +41,13 @@ static bool accepts_timers(const struct node_options *options, const char **key,
     return starts;
 }
 
+#define SETTABLE "tick, election_ticks, pre_vote, skip_first_ticks, snapshot.every"
+
+static bool is_since_3_6(const struct server *server)
+{
+    return !preset_is_of("etcd-3.4 etcd-3.5", server->preset);
+}
+
 static bool accepts(const struct server *server, const struct scenario *scenario,
                     const struct node_options *options, const char **key, struct error *error)
 {
@@ -54,10 +61,16 @@ static bool accepts(const struct server *server, const struct scenario *scenario
     possible.raft.self_vote_durable = options->raft.self_vote_durable;
     possible.raft.pre_vote = options->raft.pre_vote;
     possible.host.skip_first_ticks = options->host.skip_first_ticks;
+    uint64_t every = options->host.snapshot.every, keep = options->host.snapshot.keep;
+    if (every && (!is_since_3_6(server) || every <= possible.host.snapshot.every))
+        possible.host.snapshot.every = every;
+    if (keep && is_since_3_6(server))
+        possible.host.snapshot.keep = keep;
     *key = option_that_differs(options, &possible);
     if (*key)
-        return refuse_impossible(server, *key,
-                                 "tick, election_ticks, pre_vote and skip_first_ticks", error);
+        return refuse_impossible(
+            server, *key,
+            is_since_3_6(server) ? SETTABLE " up to 100, and snapshot.keep" : SETTABLE, error);
     return accepts_timers(options, key, error) && http_client_accepts(scenario, key, error);
 }
 
@@ -94,6 +107,11 @@ static bool start_member(struct deployment *deployment, uint32_t id,
     arguments_add(&flags, "--pre-vote=%s", options->raft.pre_vote ? "true" : "false");
     arguments_add(&flags, "--initial-election-tick-advance=%s",
                   options->host.skip_first_ticks ? "true" : "false");
+    const struct snapshot_options usual = server_options(deployment->server).host.snapshot;
+    if (options->host.snapshot.every != usual.every)
+        arguments_add(&flags, "--snapshot-count=%" PRIu64, options->host.snapshot.every);
+    if (options->host.snapshot.keep != usual.keep)
+        arguments_add(&flags, "--snapshot-catchup-entries=%" PRIu64, options->host.snapshot.keep);
     bool started = logged_start(deployment, id, flags.items, error);
     arguments_close(&flags);
     return started;
@@ -194,8 +212,43 @@ static void take(struct deployment *deployment, uint32_t id, const struct match 
                                                     .term = fact->term});
 }
 
+/* Lines of the server, in zap's JSON. */
+static const struct {
+    const char *message, *index;
+    enum record_kind record;
+} snapshot_lines[] = {
+    {"\"msg\":\"sending database snapshot\"", "\"snapshot-index\":", RECORD_SNAPSHOT_SENT},
+    {"\"msg\":\"failed to send database snapshot\"", "\"snapshot-index\":", RECORD_SNAPSHOT_FAILED},
+    {"\"msg\":\"applied snapshot\"",
+     "\"incoming-leader-snapshot-index\":", RECORD_SNAPSHOT_RESTORED},
+};
+
+/* The number after a key; 0: the line has no such key. */
+static uint64_t number_after(const char *line, const char *key, int base)
+{
+    const char *at = strstr(line, key);
+    return at ? strtoull(at + strlen(key), NULL, base) : 0;
+}
+
+static void read_snapshot(struct deployment *deployment, uint32_t id, const char *line)
+{
+    for (size_t i = 0; i < countof(snapshot_lines); i++) {
+        if (!strstr(line, snapshot_lines[i].message))
+            continue;
+        uint32_t peer = node_named(deployment, number_after(line, "\"remote-peer-id\":\"", 16));
+        if (peer || snapshot_lines[i].record == RECORD_SNAPSHOT_RESTORED)
+            logged_tell(deployment,
+                        (struct record){.kind = (uint8_t)snapshot_lines[i].record,
+                                        .node = id,
+                                        .peer = peer,
+                                        .index = number_after(line, snapshot_lines[i].index, 10),
+                                        .value = number_after(line, "\"bytes\":", 10)});
+    }
+}
+
 static void read_line(struct deployment *deployment, uint32_t id, const char *line)
 {
+    read_snapshot(deployment, id, line);
     logged_read(deployment, id, line, &(struct log_reader){&log_etcd, take});
 }
 
@@ -205,6 +258,7 @@ const struct system system_etcd = {
     .state_size = sizeof(struct logged),
     .start_ns = 30 * NS_PER_S,
     .shows_grants = true,
+    .shows_snapshots = true,
     .find = find,
     .accepts = accepts,
     .start_member = start_member,

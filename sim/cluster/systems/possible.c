@@ -9,6 +9,25 @@ struct node_options server_options(const struct server *server)
     return preset_options(preset);
 }
 
+struct node_options options_asked(const struct server *server, const struct scenario *scenario,
+                                  struct node_options options)
+{
+    struct snapshot_options *snapshot = &options.host.snapshot, preset = {0}, own = {0};
+    if (options.raft.entries_max == append_entries_max(scenario))
+        options.raft.entries_max = 0;
+    if (scenario->preset)
+        preset = preset_options(preset_find(scenario->preset)).host.snapshot;
+    if (*server->preset)
+        own = server_options(server).host.snapshot;
+    if (snapshot->every == preset.every)
+        snapshot->every = own.every;
+    if (snapshot->keep == preset.keep)
+        snapshot->keep = own.keep;
+    if (snapshot->interval_ns == preset.interval_ns)
+        snapshot->interval_ns = own.interval_ns;
+    return options;
+}
+
 const char *option_that_differs(const struct node_options *a, const struct node_options *b)
 {
 #define DIFFERS(member) (a->member != b->member)
@@ -52,6 +71,8 @@ const char *option_that_differs(const struct node_options *a, const struct node_
         {"remove_dead_after", DIFFERS(host.dead_after_ns)},
         {"followers", DIFFERS(host.refuses)},
         {"request_timeout", DIFFERS(host.request_ns)},
+        {"snapshot", DIFFERS(host.snapshot.every) || DIFFERS(host.snapshot.keep) ||
+                         DIFFERS(host.snapshot.interval_ns) || DIFFERS(host.snapshot.hold_ns)},
     };
 #undef DIFFERS
     for (size_t i = 0; i < countof(options); i++)

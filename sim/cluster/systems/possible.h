@@ -6,6 +6,10 @@
 
 /* The options of the server's preset, which must exist. */
 struct node_options server_options(const struct server *server);
+/* The options without what the scenario's author did not ask for: a server limits its appends and
+ * compacts its log as its own version does. */
+struct node_options options_asked(const struct server *server, const struct scenario *scenario,
+                                  struct node_options options);
 
 /* The key of the first option in which the two differ, or NULL. Options without effect in a live
  * run do not count: the phase of ticks, the kind of clock, and rules for changes of members. */

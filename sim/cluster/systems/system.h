@@ -39,10 +39,11 @@ struct deployment {
 struct system {
     const char *name, *help;
     size_t state_size;
-    uint64_t start_ns;  /* the longest that members and clients may need to start */
-    bool has_topics;    /* its clients produce; otherwise they propose */
-    bool shows_grants;  /* a candidate logs each answer to its requests for votes */
-    bool shows_commits; /* otherwise a write to each new leader shows when it commits */
+    uint64_t start_ns;    /* the longest that members and clients may need to start */
+    bool has_topics;      /* its clients produce; otherwise they propose */
+    bool shows_grants;    /* a candidate logs each answer to its requests for votes */
+    bool shows_snapshots; /* those that a leader sends, and those that a follower restores */
+    bool shows_commits;   /* otherwise a write to each new leader shows when it commits */
     /* Fills in path, version and preset. `path` is the user's, or NULL. */
     bool (*find)(struct server *server, const char *path, struct error *error);
     /* Can this version be set up like this? If not, `*key` is the option of cluster.raft, or the

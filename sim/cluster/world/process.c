@@ -104,7 +104,7 @@ static void start(struct world *world, struct node *node)
     else if (node->state.host.retry_max_ns)
         net_keep_retries(world);
     see(node);
-    snapshots_start(node);
+    snapshots_start(world, node);
     world_emit(world, (struct record){.kind = RECORD_STARTED,
                                       .node = node->state.id,
                                       .term = node->state.term,

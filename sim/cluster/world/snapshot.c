@@ -19,6 +19,20 @@ static void report(struct world *world, uint32_t from, uint32_t to, uint64_t ter
                        .kind = EVENT_INPUT, .input = (uint8_t)outcome, .node = from, .number = to});
 }
 
+/* See `hold` of the options. A copy of a snapshot may arrive after the snapshot itself. */
+static void end_transfer(struct world *world, struct node *leader, bool arrived)
+{
+    leader->snapshots.sending -= leader->snapshots.sending > 0;
+    if (arrived)
+        leader->snapshots.held_ns = world->state.now_ns + leader->state.host.snapshot.hold_ns;
+}
+
+static bool holds_log(const struct world *world, const struct node *node)
+{
+    return node->state.host.snapshot.hold_ns &&
+           (node->snapshots.sending > 0 || world->state.now_ns < node->snapshots.held_ns);
+}
+
 static void observe_transfer(void *state, const struct cluster_state *cluster,
                              const struct record *record)
 {
@@ -29,7 +43,10 @@ static void observe_transfer(void *state, const struct cluster_state *cluster,
     struct record told = {.node = from, .peer = to, .term = record->term, .index = record->index};
     if (cluster->nodes[from]->backend.lacks >> RAFT_COMPACT & 1 || record->index == 0)
         return; /* index 0: a later chunk of KRaft's */
+    if (record->kind != RECORD_SENT)
+        end_transfer(world, &world->nodes[from], arrived);
     if (record->kind == RECORD_SENT) {
+        world->nodes[from].snapshots.sending++;
         told.kind = RECORD_SNAPSHOT_SENT;
         told.value = snapshot_bytes(cluster->nodes[from]);
         world_emit(world, told);
@@ -70,10 +87,11 @@ static void set_due(struct node *node)
     snapshots->due = snapshots->index ? 0 : min_u64(snapshots->share_at, next_snapshot(node));
 }
 
-void snapshots_start(struct node *node)
+void snapshots_start(const struct world *world, struct node *node)
 {
     node->snapshots =
         (struct snapshots){.index = node->state.disk.durable.first - 1,
+                           .begun_ns = world->state.now_ns,
                            .share_at = node->state.backend.share ? SHARE_EVERY : UINT64_MAX};
     set_due(node);
 }
@@ -98,7 +116,9 @@ void snapshots_applied(struct world *world, struct node *node)
         disk_share(&node->state.disk, ledger, applied - SHARE_LAG);
         snapshots->share_at = applied + SHARE_EVERY;
     }
-    if (!snapshots->making && applied >= next_snapshot(node)) {
+    if (!snapshots->making && applied >= next_snapshot(node) &&
+        world->state.now_ns - snapshots->begun_ns >= node->state.host.snapshot.interval_ns) {
+        snapshots->begun_ns = world->state.now_ns;
         snapshots->making = true;
         snapshots->index = applied;
         wake_after(world, node, node->state.host.snapshot.make_ns);
@@ -115,7 +135,8 @@ bool snapshots_store(struct world *world, struct node *node, struct raft_input *
         return false;
     snapshots->making = false;
     watch_transfers(world);
-    uint64_t forgotten = index - min_u64(index, node->state.host.snapshot.keep);
+    uint64_t keep = holds_log(world, node) ? index : node->state.host.snapshot.keep;
+    uint64_t forgotten = index - min_u64(index, keep);
     world_emit(world, (struct record){.kind = RECORD_SNAPSHOT_MADE,
                                       .node = node->state.id,
                                       .term = node->state.term,

@@ -9,7 +9,7 @@
 #include "sim/cluster/world/world.h"
 
 /* The node has started from its disk. */
-void snapshots_start(struct node *node);
+void snapshots_start(const struct world *world, struct node *node);
 /* The node has applied entries up to snapshots.due, or beyond. */
 void snapshots_applied(struct world *world, struct node *node);
 /* The node writes a leader's snapshot, and applies nothing until it is restored. */

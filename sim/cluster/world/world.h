@@ -66,6 +66,9 @@ struct snapshots {
     uint64_t restoring; /* ticket of the write of a leader's snapshot that is not restored yet */
     bool making;
     uint64_t ready_ns; /* when making or restoring has taken its time */
+    uint64_t begun_ns; /* when it began its latest snapshot, or started */
+    uint32_t sending;  /* its snapshots that are on their way to followers */
+    uint64_t held_ns;  /* until then it keeps its log for the follower that got the last one */
 };
 
 struct node {

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "sim/observe/measure/catch_up.h"
 #include "sim/observe/measure/episode.h"
 #include "sim/observe/measure/metric.h"
 #include "sim/observe/measure/partition_episode.h"
@@ -258,6 +259,11 @@ size_t measures_records_lost(const struct measures *measures, const struct recor
     const struct partition_logs *logs = state_of(measures, &family_produce);
     *losses = logs->losses;
     return measures_of_topics(measures) ? logs->loss_count : 0;
+}
+
+const struct catch_ups *measures_catch_ups(const struct measures *measures)
+{
+    return state_of(measures, &family_snapshots);
 }
 
 /* ---- values ---- */

@@ -113,11 +113,12 @@ static void assume_containers(const struct judge *judge, bool prefixed)
 }
 
 static struct reason spelling(const struct program *program, const struct mention *mention,
-                              const char *name)
+                              const struct wanted *wanted)
 {
-    const char *rest = mention->word + mention->prefix;
+    const char *rest = mention->word + mention->prefix, *name = wanted->name;
     if (mention->in_own_file) {
-        const char *section = program->section;
+        const char *section = section_of(program, wanted);
+        name = wanted->key ? wanted->key : name;
         /* Go's decoders take any case; those of Java and Rust do not. */
         bool any_case = program->syntax == SYNTAX_YAML || program->syntax == SYNTAX_HCL;
         if ((any_case ? strcasecmp : strcmp)(rest, name) != 0 ||
@@ -142,7 +143,7 @@ static struct reason spelling(const struct program *program, const struct mentio
 }
 
 static struct reason why_unused(const struct judge *judge, const struct mention *mention,
-                                const char *name)
+                                const struct wanted *wanted)
 {
     const struct program *program = judge->lookup->program;
     struct reason reason = whose(judge, mention);
@@ -150,7 +151,7 @@ static struct reason why_unused(const struct judge *judge, const struct mention 
         return reason;
     if (judge->config_file && !mention->in_own_file)
         return because("ignored beside --", program->config_flag, "");
-    return spelling(program, mention, name);
+    return spelling(program, mention, wanted);
 }
 
 /* ---- what is in force ---- */
@@ -210,12 +211,19 @@ static bool take(struct judge *judge, const struct mention *mention)
     struct lookup *lookup = judge->lookup;
     struct owners *owners = &judge->walk->owners;
     const struct owner *topic = owners_nearest(owners, mention->owner, OWNER_TOPIC);
+    const struct owner *broker = owners_nearest(owners, mention->owner, OWNER_BROKER);
     const struct owner *command = owners_nearest(owners, mention->owner, OWNER_COMMAND);
     if (!check_mention(judge, mention) || !check_shadow(judge, mention))
         return false;
     if (topic && (!topic->name || !*topic->name || strchr(topic->name, '$')))
         return refuse(judge->error, "%.200s:%u: cannot tell for which topic %s is set",
                       lookup->file, mention->line, lookup->wanted[mention->setting].name);
+    if (broker)
+        return refuse(judge->error,
+                      "%.200s:%u: %s is set for broker %.40s alone, and raftsim gives all brokers "
+                      "the same settings: use --entity-default, or leave the line out",
+                      lookup->file, mention->line, lookup->wanted[mention->setting].name,
+                      broker->name);
     if (!topic)
         owners_mark(owners, mention->owner, UINT64_C(1) << mention->setting, 0);
     lookup->found = make_room(lookup->found, &lookup->found_room, lookup->found_count + 1,
@@ -241,7 +249,8 @@ static void take_context(struct judge *judge, const struct mention *mention)
         owners_mark(owners, mention->owner, 0, name_hash(word ? mention->value : ""));
     } else if (mention->value && *mention->value && !mention->in_own_file &&
                (mention->form == FORM_VARIABLE
-                    ? !spelling(program, mention, program->config_flag).given
+                    ? !spelling(program, mention, &(struct wanted){.name = program->config_flag})
+                           .given
                     : strcmp(mention->word, program->config_flag) == 0)) {
         judge->config_file = judge->config_file ? judge->config_file : mention;
         owners_mark(owners, mention->owner, UINT64_C(1) << MENTION_CONFIG_FILE, 0);
@@ -305,7 +314,7 @@ static bool judge_mentions(struct judge *judge)
         const struct mention *mention = &walk->mentions[i];
         if (mention->setting >= WANTED_MAX)
             continue;
-        struct reason reason = why_unused(judge, mention, lookup->wanted[mention->setting].name);
+        struct reason reason = why_unused(judge, mention, &lookup->wanted[mention->setting]);
         if (reason.given)
             lookup_leave_out(lookup, mention->word, mention->line, reason.text);
         else if (!take(judge, mention))

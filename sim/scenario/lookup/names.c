@@ -11,8 +11,9 @@ static const struct program programs[] = {
 
 /* Words that say where a setting stands, and not whose it is. */
 static const char neutral[] =
-    "additional agent all arg args arguments bin broker brokers cfg cluster cmd command common "
-    "conf config configs configuration container containers controller controllers cp custom d "
+    "additional agent all arg args arguments autopilot bin broker brokers cfg cluster cmd command "
+    "common conf config configs configuration container containers controller controllers cp "
+    "custom d "
     "daemon data default defaults env environment exe extra file files flag flags gflags global "
     "hcl host hosts ini j java json jvm local main master masters member members node nodes "
     "option options opts override overrides parameters params performance properties raft "

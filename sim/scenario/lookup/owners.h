@@ -16,7 +16,8 @@ enum owner_kind {
     OWNER_PROGRAM, /* a container, a service or a unit */
     OWNER_COMMAND,
     OWNER_TOPIC,
-    OWNER_PROSE /* descriptions and labels, which set nothing */
+    OWNER_BROKER, /* a command that changes one broker alone */
+    OWNER_PROSE   /* descriptions and labels, which set nothing */
 };
 
 struct owner {

@@ -27,7 +27,7 @@ struct context {
     /* Of the innermost document: */
     enum syntax syntax;
     unsigned level; /* of keys; 0: the document itself */
-    bool own_file, has_sections, in_section;
+    bool own_file, has_sections;
 };
 
 static void visit(struct walk *walk, const struct entry *entry, const struct context *context);
@@ -52,8 +52,7 @@ static enum kinship kinship_of_name(const struct walk *walk, const char *name)
 }
 
 /* The context of a value under `key`. */
-static struct context context_under(const struct walk *walk, const struct context *outer,
-                                    const char *key)
+static struct context context_under(const struct context *outer, const char *key)
 {
     struct context context = *outer;
     context.outer = outer;
@@ -62,7 +61,6 @@ static struct context context_under(const struct walk *walk, const struct contex
     context.level++;
     context.in_command = key ? is_one_of(COMMAND_KEYS, key) : outer->in_command;
     context.in_variables = key ? is_one_of("env environment", key) : outer->in_variables;
-    context.in_section |= key && walk->program && is_one_of(walk->program->section, key);
     return context;
 }
 
@@ -171,7 +169,7 @@ static bool note(struct walk *walk, struct mention mention, const struct excerpt
 static void visit_value(struct walk *walk, const char *name, struct excerpt value,
                         const struct context *outer)
 {
-    struct context context = context_under(walk, outer, name);
+    struct context context = context_under(outer, name);
     struct entry text = {.kind = ENTRY_TEXT, .line = value.lines[0], .key = name, .value = value};
     context.nesting++;
     visit(walk, &text, &context);
@@ -187,6 +185,14 @@ static bool is_command(const struct entry *words, const struct context *context)
             (is_assignment(word_of(item)) && context->syntax == SYNTAX_SHELL))
             return true;
     return context->in_command;
+}
+
+/* The broker that a kafka-configs command is about; NULL: all of them, or none. */
+static const char *single_broker(const struct entry *words)
+{
+    return is_one_of("brokers", flag_value(words, "--entity-type"))
+               ? flag_value(words, "--entity-name")
+               : flag_value(words, "--broker");
 }
 
 static void add_command(struct walk *walk, const struct entry *words, struct context *context)
@@ -217,6 +223,9 @@ static void add_command(struct walk *walk, const struct entry *words, struct con
     add_owner(walk, context, owner);
     if (topic)
         add_owner(walk, context, (struct owner){.kind = OWNER_TOPIC, .name = topic});
+    else if (single_broker(words))
+        add_owner(walk, context,
+                  (struct owner){.kind = OWNER_BROKER, .name = single_broker(words)});
 }
 
 /* --name=value, --name value, --switch, --noswitch or -Dname=value. Returns the last word used. */
@@ -327,7 +336,7 @@ static void visit_list(struct walk *walk, const struct entry *list, const struct
 {
     struct context context = *outer;
     add_command(walk, list, &context);
-    struct context inner = context_under(walk, &context, NULL);
+    struct context inner = context_under(&context, NULL);
     const char *before = "";
     bool unclear = is_one_of("sed", word_of(list->first));
     struct script script = {0};
@@ -379,17 +388,29 @@ static const char *dotted_key(const struct walk *walk, const struct context *con
     return key;
 }
 
+static bool is_within(const char *section, const struct context *context)
+{
+    for (; context && context->level > 0; context = context->outer)
+        if (context->key && is_one_of(section, context->key))
+            return true;
+    return false;
+}
+
 static bool is_misplaced(const struct walk *walk, const char *key, const struct context *map)
 {
-    const char *section = walk->program->section;
+    struct mention mention = {.form = FORM_KEY};
+    const char *section = identify(walk, key, strlen(key), &mention)
+                              ? section_of(walk->program, &walk->wanted[mention.setting])
+                              : NULL;
     if (!section || !*section)
         return section && map->level > 0;
-    return map->has_sections && !map->in_section && !is_among(section, key, strcspn(key, "."));
+    return map->has_sections && !is_within(section, map) &&
+           !is_among(section, key, strcspn(key, "."));
 }
 
 static void visit_member(struct walk *walk, const struct entry *member, const struct context *map)
 {
-    struct context context = context_under(walk, map, member->key);
+    struct context context = context_under(map, member->key);
     walk->work += member->key ? strlen(member->key) : 0;
     if (member->key) {
         const char *key = dotted_key(walk, &context);

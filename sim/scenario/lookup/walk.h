@@ -9,7 +9,14 @@
 struct wanted {
     const char *name; /* as the system spells it */
     bool is_switch;
+    /* In the system's own file. NULL: the program's section, and `name`. */
+    const char *section, *key;
 };
+
+static inline const char *section_of(const struct program *program, const struct wanted *wanted)
+{
+    return wanted->section ? wanted->section : program->section;
+}
 
 enum form {
     FORM_KEY,      /* name: value */

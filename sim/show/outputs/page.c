@@ -57,6 +57,7 @@ static void write_page(const struct report *report, FILE *out)
     page_elections(&page);
     page_terms(&page);
     page_members(&page);
+    page_snapshots(&page);
     page_panics(&page);
     page_processes(&page);
     if (!partitions_drawn || page.episode_count > 1)

@@ -53,6 +53,10 @@ void settings_words(const struct scenario *scenario, struct text *text);
  * outages of partitions come first. */
 void run_outages_text(const struct run *run, struct text *text);
 
+struct catch_up;
+/* "n3 has not caught up after 41 s and 4 snapshots" */
+void catch_up_text(const struct run *run, const struct catch_up *one, struct text *text);
+
 /* "EXPECTATION MISSED" */
 const char *verdict_headline(const struct run *run);
 /* "no working leader for 420 ms of 4 s, safety held, liveness held, .." */
@@ -67,6 +71,7 @@ void page_violation(const struct page *page);
 void page_elections(const struct page *page);
 void page_terms(const struct page *page);
 void page_members(const struct page *page);
+void page_snapshots(const struct page *page);
 void page_panics(const struct page *page);
 void page_partitions(const struct page *page);
 /* The leader and the ISR of partitions around their worst outage; false: there was none. */

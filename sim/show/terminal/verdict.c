@@ -2,6 +2,7 @@
 
 #include "sim/observe/judge/health.h"
 #include "sim/observe/judge/promise.h"
+#include "sim/observe/measure/catch_up.h"
 #include "sim/observe/measure/partition_outage.h"
 #include "sim/observe/measure/produce_waits.h"
 #include "sim/show/terminal/page.h"
@@ -79,8 +80,8 @@ static void add_partitions(const struct run *run, struct text *text)
     uint32_t partitions = measures_stalls(run->measures, &stalled), worst = 0;
     uint64_t lost = (uint64_t)run_metric(run, "produce.lost"), wait_ns = 0;
     if (lost)
-        text_add(text, "%s acknowledged record%s lost", short_count(lost).text,
-                 lost == 1 ? "" : "s");
+        text_add(text, "%s%s acknowledged record%s lost", text->count ? ", " : "",
+                 short_count(lost).text, lost == 1 ? "" : "s");
     while (at < count && !(outages[at].episode &&
                            (outages[at].length_ns || partition_outage_is_late(&outages[at]))))
         at++;
@@ -105,6 +106,13 @@ static void add_partitions(const struct run *run, struct text *text)
                  short_duration(tidy_ns(gap_ns)).text);
 }
 
+/* A follower that has not caught up when the run ends; NULL: there is none. */
+static const struct catch_up *left_behind(const struct run *run)
+{
+    const struct catch_up *worst = catch_ups_worst(measures_catch_ups(run->measures));
+    return worst && worst->end == CATCH_UP_OPEN ? worst : NULL;
+}
+
 void run_outages_text(const struct run *run, struct text *text)
 {
     struct metric_ref leaderless;
@@ -118,6 +126,8 @@ void run_outages_text(const struct run *run, struct text *text)
     bool open = episodes[count - 1].outcome == OUTCOME_OPEN;
     bool controller = run->scenario->elector && run->scenario->elector->controller;
     const char *office = controller ? "controller" : "leader";
+    if (left_behind(run))
+        catch_up_text(run, left_behind(run), text);
     if (run->scenario->elector)
         add_partitions(run, text);
     if (without_ns == 0)
@@ -153,8 +163,8 @@ void page_verdict(const struct page *page)
     bool passed = run->verdict == VERDICT_PASS;
     doc_print(page->doc, "\n%s%s%s", doc_colour(page->doc, passed ? PAINT_GOOD : PAINT_BAD),
               verdict_headline(run), doc_colour(page->doc, PAINT_NONE));
-    struct text *text =
-        doc_paragraph(page->doc, passed && is_long_outage(page) ? ", but " : "   ", 0);
+    bool harmed = is_long_outage(page) || left_behind(run);
+    struct text *text = doc_paragraph(page->doc, passed && harmed ? ", but " : "   ", 0);
     verdict_text(run, text);
     if (page->report->verified && run->verdict != VERDICT_NONDETERMINISTIC)
         text_add(text, ", run twice alike");

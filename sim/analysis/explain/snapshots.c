@@ -1,0 +1,183 @@
+#include "sim/analysis/explain/snapshots.h"
+
+#include "sim/analysis/explain/explain.h"
+
+enum { SHIPMENTS_TOLD = 4 };
+
+static const struct catch_ups *all_of(const struct explain *explain)
+{
+    return measures_catch_ups(explain->page.report->run->measures);
+}
+
+static struct short_text size_text(uint64_t bytes)
+{
+    static const char *const units[] = {"B", "kB", "MB", "GB"};
+    struct short_text text;
+    double size = (double)bytes;
+    size_t unit = 0;
+    for (; size >= 999.5 && unit + 1 < countof(units); unit++)
+        size /= 1000;
+    snprintf(text.text, sizeof text.text, "%.3g %s", size, units[unit]);
+    return text;
+}
+
+/* ---- heartbeats behind a snapshot ---- */
+
+static uint64_t tighter(uint64_t a, uint64_t b)
+{
+    return a && b ? min_u64(a, b) : a + b;
+}
+
+/* The least bandwidth on the snapshot's way that the leader's messages to `node` pass too, in bits
+ * a second; 0: they share no limit. */
+static uint64_t shared_bandwidth(const struct scenario *scenario, const struct shipment *shipment,
+                                 uint32_t node)
+{
+    size_t link = (size_t)shipment->from * (scenario->node_count + 1) + shipment->to;
+    uint64_t sender = scenario->nodes[shipment->from].bandwidth;
+    uint64_t rest = tighter(scenario->classes[scenario->link_classes[link]].bandwidth,
+                            scenario->nodes[shipment->to].bandwidth);
+    return node == shipment->to ? tighter(sender, rest) : sender;
+}
+
+static uint64_t sending_ns(const struct shipment *shipment, uint64_t bandwidth)
+{
+    return (uint64_t)((double)shipment->bytes * 8 / (double)bandwidth * (double)NS_PER_S);
+}
+
+/* A snapshot of `leader` that filled the way to `node` at that time, for long enough to matter. */
+static const struct shipment *in_the_way(const struct explain *explain, uint32_t leader,
+                                         uint32_t node, uint64_t at_ns)
+{
+    const struct catch_ups *all = all_of(explain);
+    uint64_t timeout_ns = explain->page.report->run->cluster->shortest_timeout_ns;
+    for (size_t i = all->shipment_count; i-- > 0;) {
+        const struct shipment *shipment = &all->shipments[i];
+        uint64_t bandwidth = shared_bandwidth(explain->page.scenario, shipment, node);
+        if (shipment->from == leader && shipment->sent_ns <= at_ns && at_ns <= shipment->end_ns &&
+            bandwidth && sending_ns(shipment, bandwidth) >= timeout_ns / 2)
+            return shipment;
+    }
+    return NULL;
+}
+
+/* Without a challenger the leader has lost its quorum, which only its own interface explains. */
+const struct shipment *starving_shipment(const struct explain *explain, uint32_t at)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    if (episode->cause != CAUSE_UNPLANNED)
+        return NULL;
+    const struct shipment *shipment =
+        in_the_way(explain, episode->lost, episode->by, episode->noticed_ns);
+    return shipment ? shipment : in_the_way(explain, episode->lost, episode->by, episode->begin_ns);
+}
+
+void starved_text(const struct explain *explain, uint32_t at, struct text *text)
+{
+    const struct shipment *shipment = starving_shipment(explain, at);
+    if (!shipment)
+        return;
+    uint64_t bandwidth =
+        shared_bandwidth(explain->page.scenario, shipment, explain->page.episodes[at].by);
+    text_add(text,
+             " The %s of %s waited behind a snapshot of %s, which it began to send to %s at %s and "
+             "which fills the bandwidth for %s.",
+             leader_signs(explain), name_of(explain, shipment->from),
+             size_text(shipment->bytes).text, name_of(explain, shipment->to),
+             short_at(shipment->sent_ns).text, length_text(sending_ns(shipment, bandwidth)).text);
+}
+
+/* ---- snapshots that are out of date ---- */
+
+const struct catch_up *troubled_catch_up(const struct run *run)
+{
+    const struct catch_up *worst = catch_ups_worst(measures_catch_ups(run->measures));
+    return worst && (worst->end == CATCH_UP_OPEN || worst->outdated) ? worst : NULL;
+}
+
+static bool is_of(const struct shipment *shipment, const struct catch_up *one)
+{
+    return shipment->to == one->node && shipment->sent_ns >= one->begin_ns &&
+           shipment->sent_ns <= one->end_ns;
+}
+
+const struct shipment *most_outdated(const struct catch_ups *all, const struct catch_up *one)
+{
+    const struct shipment *most = NULL;
+    for (size_t i = 0; i < all->shipment_count; i++) {
+        const struct shipment *shipment = &all->shipments[i];
+        if (is_of(shipment, one) && shipment->outdated_by &&
+            (!most || shipment->written > most->written))
+            most = shipment;
+    }
+    return most;
+}
+
+void catch_up_gist(const struct explain *explain, struct text *text)
+{
+    const struct run *run = explain->page.report->run;
+    const struct catch_up *one = troubled_catch_up(run);
+    if (!one)
+        return;
+    const struct shipment *outdated = most_outdated(all_of(explain), one);
+    text_add(text, " ");
+    catch_up_text(run, one, text);
+    if (outdated)
+        text_add(text,
+                 ". %s of them %s out of date when restored: in the %s that one took, %s entries "
+                 "were written, and %s keeps %s when it compacts its log.",
+                 short_count(one->outdated).text, one->outdated == 1 ? "was" : "were",
+                 length_text(outdated->end_ns - outdated->sent_ns).text,
+                 short_count(outdated->written).text, name_of(explain, outdated->from),
+                 short_count(run->cluster->nodes[outdated->from]->host.snapshot.keep).text);
+    else if (one->restored_ns == NS_MAX)
+        text_add(text, ": no snapshot was restored before the run ended.");
+    else
+        text_add(text, ": it restored one at %s, and is still %s entries behind.",
+                 short_at(one->restored_ns).text, short_count(one->lag).text);
+}
+
+/* ---- the section ---- */
+
+static void shipment_text(const struct explain *explain, const struct shipment *shipment,
+                          struct text *text)
+{
+    text_add(text, "At %s %s began to send %s a snapshot up to index %s",
+             short_at(shipment->sent_ns).text, name_of(explain, shipment->from),
+             name_of(explain, shipment->to), short_count(shipment->index).text);
+    if (shipment->end_ns == NS_MAX)
+        text_add(text, ". It was not restored when the run ended.");
+    else
+        text_add(text,
+                 shipment->restored ? ". It was restored %s later." : ". It was given up %s later.",
+                 length_text(shipment->end_ns - shipment->sent_ns).text);
+    if (shipment->outdated_by)
+        text_add(text, " The leader's log then began at %s, so another had to follow.",
+                 short_count(shipment->outdated_by).text);
+}
+
+void snapshot_lines(const struct explain *explain, struct lines *lines)
+{
+    const struct catch_ups *all = all_of(explain);
+    const struct catch_up *one = catch_ups_worst(all);
+    uint32_t starved = 0;
+    if (!one)
+        return;
+    for (size_t i = 0; i < all->shipment_count && lines->count < SHIPMENTS_TOLD; i++)
+        if (is_of(&all->shipments[i], one))
+            shipment_text(explain, &all->shipments[i], lines_add(lines, "snapshot"));
+    struct text *text = lines_add(lines, "result");
+    catch_up_text(explain->page.report->run, one, text);
+    text_add(text, ".%s",
+             one->end == CATCH_UP_OPEN && is_voter(explain->page.report->run->cluster, one->node)
+                 ? " Until it has, it does not help to commit, so one failure fewer is tolerated."
+                 : "");
+    if (all->count > 1)
+        text_add(text, " It is the worst of %s catch-ups.", short_count(all->count).text);
+    for (uint32_t i = 1; i < explain->page.episode_count; i++)
+        starved += starving_shipment(explain, i) != NULL;
+    if (starved)
+        text_add(lines_add(lines, "leaders"),
+                 "The leader was lost %s time%s while its %s waited behind a snapshot.",
+                 short_count(starved).text, starved == 1 ? "" : "s", leader_signs(explain));
+}

@@ -1,0 +1,186 @@
+#include "sim/observe/measure/catch_up.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+void catch_ups_open(struct catch_ups *all)
+{
+    all->count = all->shipment_count = 0;
+}
+
+void catch_ups_close(struct catch_ups *all)
+{
+    free(all->items);
+    free(all->shipments);
+    free(all->open);
+}
+
+static uint64_t highest_commit(const struct cluster_state *cluster)
+{
+    uint64_t commit = 0;
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        if (cluster->nodes[id]->running)
+            commit = max_u64(commit, cluster->nodes[id]->view->commit);
+    return commit;
+}
+
+static uint64_t committed_since(const struct cluster_state *cluster, uint64_t index)
+{
+    return max_u64(highest_commit(cluster), index) - index;
+}
+
+static struct catch_up *open_of(const struct catch_ups *all, uint32_t node)
+{
+    return all->open[node] ? &all->items[all->open[node] - 1] : NULL;
+}
+
+static void end_shipment(struct catch_ups *all, const struct cluster_state *cluster,
+                         const struct catch_up *one)
+{
+    struct shipment *shipment = &all->shipments[one->shipment];
+    if (shipment->end_ns != NS_MAX)
+        return;
+    shipment->end_ns = cluster->now_ns;
+    shipment->written = committed_since(cluster, one->sent_commit);
+}
+
+static void end(struct catch_ups *all, const struct cluster_state *cluster, struct catch_up *one,
+                enum catch_up_end how)
+{
+    end_shipment(all, cluster, one);
+    one->end = how;
+    one->end_ns = cluster->now_ns;
+    all->open[one->node] = 0;
+}
+
+static void begin_round(const struct cluster_state *cluster, struct catch_up *one)
+{
+    one->round_ns = cluster->now_ns;
+    one->round_index = highest_commit(cluster);
+}
+
+/* A snapshot alone, however quick, does not show that the follower can follow the log. */
+static void progress(struct catch_ups *all, const struct cluster_state *cluster,
+                     struct catch_up *one, uint64_t applied, bool by_log)
+{
+    if (applied < one->round_index)
+        return;
+    bool quick = by_log && cluster->now_ns - one->round_ns <= cluster->shortest_timeout_ns;
+    begin_round(cluster, one);
+    if (quick || applied >= one->round_index)
+        end(all, cluster, one, CATCH_UP_DONE);
+}
+
+static void restored(struct catch_ups *all, const struct cluster_state *cluster,
+                     struct catch_up *one, uint64_t index)
+{
+    one->restored_ns = min_u64(one->restored_ns, cluster->now_ns);
+    if (index >= all->shipments[one->shipment].index) {
+        all->shipments[one->shipment].restored = true;
+        end_shipment(all, cluster, one);
+    }
+    if (cluster_knows(cluster, KNOWS_LOGS))
+        progress(all, cluster, one, index, false);
+    else
+        end(all, cluster, one, CATCH_UP_DONE);
+}
+
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    struct catch_ups *all = state;
+    struct catch_up *one =
+        open_of(all, record->kind == RECORD_SNAPSHOT_FAILED ? record->peer : record->node);
+    if (!one)
+        return;
+    if (record->kind == RECORD_APPLIED)
+        progress(all, cluster, one, record->index, true);
+    else if (record->kind == RECORD_SNAPSHOT_RESTORED)
+        restored(all, cluster, one, record->index);
+    else if (record->kind == RECORD_CRASHED)
+        end(all, cluster, one, CATCH_UP_NODE_GONE);
+    else if (record->node == all->shipments[one->shipment].from)
+        end_shipment(all, cluster, one);
+}
+
+static void subscribe(struct catch_ups *all, const struct cluster_state *cluster)
+{
+    size_t size = cluster->node_count + 1u;
+    all->open = make_room(all->open, &all->open_room, size, sizeof *all->open);
+    memset(all->open, 0, size * sizeof *all->open);
+    cluster_subscribe(
+        cluster,
+        KINDS(RECORD_APPLIED, RECORD_SNAPSHOT_RESTORED, RECORD_SNAPSHOT_FAILED, RECORD_CRASHED),
+        (struct subscription){.observe = observe, .state = all});
+}
+
+static struct catch_up *begin(struct catch_ups *all, const struct cluster_state *cluster,
+                              uint32_t node)
+{
+    all->items = make_room(all->items, &all->room, all->count + 1, sizeof *all->items);
+    struct catch_up *one = &all->items[all->count++];
+    *one = (struct catch_up){.node = node, .begin_ns = cluster->now_ns, .restored_ns = NS_MAX};
+    all->open[node] = all->count;
+    begin_round(cluster, one);
+    return one;
+}
+
+/* A snapshot for a node that is down is not counted: no byte of it leaves the leader. */
+void catch_ups_observe_sent(void *state, const struct cluster_state *cluster,
+                            const struct record *record)
+{
+    struct catch_ups *all = state;
+    if (!cluster->nodes[record->peer]->running)
+        return;
+    if (all->count == 0)
+        subscribe(all, cluster);
+    struct catch_up *one = open_of(all, record->peer);
+    if (one) {
+        struct shipment *last = &all->shipments[one->shipment];
+        uint64_t first = cluster->nodes[record->node]->view->first;
+        end_shipment(all, cluster, one);
+        if (last->restored && first > last->index + 1) {
+            last->outdated_by = first;
+            one->outdated++;
+        }
+    } else {
+        one = begin(all, cluster, record->peer);
+    }
+    one->sent++;
+    one->sent_commit = highest_commit(cluster);
+    one->shipment = all->shipment_count++;
+    all->shipments =
+        make_room(all->shipments, &all->shipment_room, all->shipment_count, sizeof *all->shipments);
+    all->shipments[one->shipment] = (struct shipment){.from = record->node,
+                                                      .to = record->peer,
+                                                      .index = record->index,
+                                                      .bytes = record->value,
+                                                      .sent_ns = cluster->now_ns,
+                                                      .end_ns = NS_MAX};
+}
+
+void catch_ups_finish(struct catch_ups *all, const struct cluster_state *cluster)
+{
+    for (uint32_t id = 1; all->count && id <= cluster->node_count; id++) {
+        struct catch_up *one = open_of(all, id);
+        if (!one)
+            continue;
+        one->end_ns = cluster->now_ns;
+        one->lag = committed_since(cluster, cluster->nodes[id]->applied);
+        if (!members_have(&cluster->members, id))
+            end(all, cluster, one, CATCH_UP_NODE_GONE);
+    }
+}
+
+const struct catch_up *catch_ups_worst(const struct catch_ups *all)
+{
+    const struct catch_up *worst = NULL;
+    for (size_t i = 0; i < all->count; i++) {
+        const struct catch_up *one = &all->items[i];
+        bool open = one->end == CATCH_UP_OPEN;
+        if (!worst || (open != (worst->end == CATCH_UP_OPEN)
+                           ? open
+                           : one->end_ns - one->begin_ns > worst->end_ns - worst->begin_ns))
+            worst = one;
+    }
+    return worst;
+}

@@ -1,0 +1,104 @@
+#include "sim/observe/measure/catch_up.h"
+#include "sim/observe/measure/metric.h"
+
+enum row { SENT, OUTDATED, DELIVERY, CATCH_UP, BEHIND, ROWS };
+
+static const struct metric metrics[] = {
+    [SENT] = {"snapshots.sent", "snapshots that leaders began to send to running followers",
+              UNIT_COUNT, METRIC_RUN},
+    [OUTDATED] = {"snapshots.outdated",
+                  "restored snapshots that another had to follow: the leader had compacted the "
+                  "entries after them",
+                  UNIT_COUNT, METRIC_RUN},
+    [DELIVERY] = {"snapshots.delivery_ms",
+                  "longest time from a follower's first snapshot until it had restored one, or "
+                  "until the run ended",
+                  UNIT_MS, METRIC_RUN},
+    [CATCH_UP] = {"snapshots.catch_up_ms",
+                  "longest time from a follower's first snapshot until it had caught up, or until "
+                  "the run ended",
+                  UNIT_MS, METRIC_RUN},
+    [BEHIND] = {"snapshots.behind",
+                "followers that were sent a snapshot and have not caught up at the end", UNIT_COUNT,
+                METRIC_RUN},
+};
+
+static const uint32_t row_needs[ROWS] = {
+    [OUTDATED] = KNOWS_LOGS, [CATCH_UP] = KNOWS_LOGS, [BEHIND] = KNOWS_LOGS};
+
+static void open(void *state, const struct cluster_state *cluster)
+{
+    (void)cluster;
+    catch_ups_open(state);
+}
+
+static void finish(void *state, const struct cluster_state *cluster)
+{
+    catch_ups_finish(state, cluster);
+}
+
+static bool begins_in(const struct period *period, uint64_t at_ns)
+{
+    return period->window == 0 || period_has(period, at_ns);
+}
+
+static struct value count_shipments(const struct catch_ups *all, uint32_t row,
+                                    const struct period *period)
+{
+    uint32_t count = 0;
+    for (size_t i = 0; i < all->shipment_count; i++)
+        count += begins_in(period, all->shipments[i].sent_ns) &&
+                 (row == SENT || all->shipments[i].outdated_by);
+    return value_of(count);
+}
+
+static struct value count_behind(const struct catch_ups *all, const struct period *period)
+{
+    uint32_t count = 0;
+    for (size_t i = 0; i < all->count; i++) {
+        const struct catch_up *one = &all->items[i];
+        count += one->begin_ns <= period->to_ns &&
+                 (one->end == CATCH_UP_OPEN || one->end_ns > period->to_ns);
+    }
+    return value_of(count);
+}
+
+static struct value longest(const struct catch_ups *all, uint32_t row, const struct period *period)
+{
+    uint64_t longest_ns = 0;
+    for (size_t i = 0; i < all->count; i++) {
+        const struct catch_up *one = &all->items[i];
+        uint64_t end_ns = row == DELIVERY ? min_u64(one->restored_ns, one->end_ns) : one->end_ns;
+        if (begins_in(period, one->begin_ns))
+            longest_ns = max_u64(longest_ns, end_ns - one->begin_ns);
+    }
+    return value_ms(longest_ns);
+}
+
+static struct value value(const void *state, const struct measures *measures, uint32_t row,
+                          const struct period *period)
+{
+    (void)measures;
+    if (row == SENT || row == OUTDATED)
+        return count_shipments(state, row, period);
+    return row == BEHIND ? count_behind(state, period) : longest(state, row, period);
+}
+
+static void close(void *state)
+{
+    catch_ups_close(state);
+}
+
+const struct family family_snapshots = {
+    .metrics = metrics,
+    .count = ROWS,
+    .needs = KNOWS_SNAPSHOTS,
+    .row_needs = row_needs,
+    .kinds = KINDS(RECORD_SNAPSHOT_SENT),
+    .state_size = sizeof(struct catch_ups),
+    .open = open,
+    .observe = catch_ups_observe_sent,
+    .finish = finish,
+    .value = value,
+    .close = close,
+};

@@ -1,0 +1,42 @@
+# Followers that need a snapshot: what run, sweep, explain and compare say of them.
+. tests/cli/lib/claims.sh
+
+says() { tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; }
+loop=scenarios/reported/snapshot-loop.json
+starved=scenarios/reported/snapshot-starves-heartbeats.json
+
+expect "a follower that never catches up breaks no rule" 0 "$program" run "$loop"
+holds "  but the verdict names it" says "PASS, but n3 has not caught up after"
+expect "  and an expectation fails the run" 1 "$program" run "$loop" --set 'expect.snapshots.behind=== 0'
+"$program" sweep "$loop" --runs 3 --jobs 1 >"$folder/out"
+holds "a sweep counts such followers" says "3 followers NOT CAUGHT UP"
+expect "a leader that holds its log, as etcd does, needs one snapshot" 0 "$program" run "$loop" \
+    --set cluster.raft.snapshot.hold=30s --set 'expect={"snapshots.sent": "== 1", "snapshots.behind": "== 0"}'
+expect "no log is compacted within the interval" 0 "$program" run "$loop" \
+    --set cluster.raft.snapshot.interval=100s --set 'expect={"snapshots.sent": "== 0"}'
+
+"$program" explain "$loop" --seeds 5 >"$folder/out"
+holds "explain names the loop of snapshots" says "out of date when restored"
+holds "  and advises more trailing logs" says "(consul: raft_trailing_logs = "
+holds "  in 80 columns" fits
+"$program" explain "$starved" --seeds 5 >"$folder/out"
+holds "explain names the snapshot that starves heartbeats" says "waited behind a snapshot of 60 MB"
+holds "  and advises bandwidth first" says " 1 network.interfaces[0].bandwidth="
+
+printf 'raft_trailing_logs = 20000\n' >"$folder/long.hcl"
+printf 'raft_trailing_logs = 100\n' >"$folder/short.hcl"
+expect "fewer trailing logs in a settings file are worse" 1 "$program" compare "$loop" --runs 20 \
+    --both 'expect={}' --settings "$folder/long.hcl" --settings "$folder/short.hcl" --out "$folder/chart"
+holds "  by the time to catch up" says "snapshots.catch_up_ms"
+plan quiet '{"duration": "60s", "cluster": {"nodes": 3, "raft": {"preset": "consul"}},
+  "timeline": [{"at": "25s", "do": "crash", "node": "leader"}]}'
+"$program" compare "$folder/quiet.json" --runs 20 --settings "$folder/long.hcl" \
+    --settings "$folder/short.hcl" --out "$folder/chart" >"$folder/out"
+holds "a scenario without snapshots does not clear them" says "snapshots differ, but that is NOT JUDGED"
+
+printf 'autopilot { cleanup_dead_servers = false }\n' >"$folder/off.hcl"
+plan dying '{"duration": "150s", "cluster": {"nodes": 5, "raft": {"preset": "consul"}},
+  "timeline": [{"at": "30s", "do": "crash", "node": "n1"}, {"at": "70s", "do": "crash", "node": "n2"},
+               {"at": "110s", "do": "crash", "node": "n3"}]}'
+expect "to switch off the clean-up of dead servers is worse" 1 "$program" compare "$folder/dying.json" \
+    --runs 20 --settings "$folder/long.hcl" --settings "$folder/off.hcl" --out "$folder/chart"
