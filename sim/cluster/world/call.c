@@ -465,11 +465,12 @@ static void serve_waiting(struct world *world, struct node *node)
 
 static const struct row_type applied_type = {.size = sizeof(uint32_t)};
 
-/* The prefix that a snapshot up to this index holds. */
+/* The prefix that a snapshot up to this index holds. It ends sooner where every host so far has
+ * thrown an entry away instead of applying it. */
 static uint32_t snapshot_prefix(const struct calls *calls, uint64_t index)
 {
-    must(index <= calls->applied.count);
-    return *(const uint32_t *)packed_at(&calls->applied, &applied_type, index - 1);
+    uint64_t known = min_u64(index, calls->applied.count);
+    return known ? *(const uint32_t *)packed_at(&calls->applied, &applied_type, known - 1) : 0;
 }
 
 /* Commands that reach a node in a snapshot are not answered: it cannot tell them apart. */
