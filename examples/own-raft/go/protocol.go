@@ -1,0 +1,149 @@
+package raftsim
+
+import (
+	"encoding/json"
+	"time"
+)
+
+// Name is that of a call, or of a setting in Library.Takes.
+type Name string
+
+const (
+	hello Name = "hello"
+
+	Start   Name = "start"
+	Time    Name = "time"    // the time that Answer.Wake asked for has come
+	Receive Name = "receive" // a message
+	Stored  Name = "stored"  // a write is done: the log is durable up to the index Value
+	Propose Name = "propose" // Value is a client's command
+
+	// These come only to a library that takes them.
+	Campaign    Name = "campaign"
+	Transfer    Name = "transfer"     // Value is the node that is to lead
+	Read        Name = "read"         // Value is the number of the read, for Answer.Reads
+	OneChange   Name = "change"       // one node joins or leaves
+	JointChange Name = "joint_change" // several at once
+
+	// Settings that a library may follow.
+	PreVote     Name = "pre_vote"
+	CheckQuorum Name = "check_quorum"
+)
+
+// Call is one input of a node. Times are those of the node's own clock.
+type Call struct {
+	Name    Name          `json:"call"`
+	Node    uint64        `json:"node"` // tells the nodes of a process apart; not the node's ID
+	Now     time.Duration `json:"now"`
+	Random  uint64        `json:"random"` // a new number for each call
+	Value   uint64        `json:"value"`
+	Changes []Change      `json:"changes"` // OneChange, JointChange
+	Term    uint64        `json:"term"`    // Start: the stored term; Receive: the message's
+
+	// Receive: the fields of the Message that was sent.
+	From   uint64          `json:"from"`
+	Kind   Kind            `json:"kind"`
+	Index  uint64          `json:"index"`
+	Reject bool            `json:"reject"`
+	Body   json.RawMessage `json:"body"`
+
+	// Start: what the disk holds.
+	ID       uint64   `json:"id"`
+	Vote     uint64   `json:"vote"`     // 0: none
+	Snapshot Position `json:"snapshot"` // its last entry; zero: there is no snapshot
+	Log      []Entry  `json:"log"`      // the entries after the snapshot
+	// The members as of the snapshot; without one, those of the scenario.
+	Voters   []uint64 `json:"voters"`
+	Learners []uint64 `json:"learners"`
+	Outgoing []uint64 `json:"outgoing"` // in a joint configuration, the voters before it
+
+	// Start: the scenario's settings.
+	ElectionMin time.Duration `json:"election_min"`
+	ElectionMax time.Duration `json:"election_max"`
+	Heartbeat   time.Duration `json:"heartbeat"`
+	Tick        time.Duration `json:"tick"`       // 0: the timers have no ticks
+	TickPhase   time.Duration `json:"tick_phase"` // ticks fall at TickPhase + n*Tick
+	PreVote     bool          `json:"pre_vote"`
+	CheckQuorum bool          `json:"check_quorum"`
+}
+
+// Answer is what a node does in one step, and its state afterwards.
+type Answer struct {
+	Save    *Ballot       `json:"save,omitempty"`    // durable before any later message leaves
+	Restore bool          `json:"restore,omitempty"` // the snapshot of this call replaces the log
+	Append  *Write        `json:"append,omitempty"`  // see AppendAt
+	Compact uint64        `json:"compact,omitempty"` // a snapshot now covers the log up to here
+	Send    []Message     `json:"send,omitempty"`
+	Reads   []ReadIndex   `json:"reads,omitempty"`
+	Wake    time.Duration `json:"wake,omitempty"`    // call Time then; 0: as asked before
+	Refused bool          `json:"refused,omitempty"` // the request has no effect
+
+	// The state is sent whole: set it in every step.
+	Role       Role          `json:"role"`
+	Term       uint64        `json:"term"`
+	Vote       uint64        `json:"vote"`   // 0: none
+	Leader     uint64        `json:"leader"` // 0: unknown
+	Commit     uint64        `json:"commit"`
+	Applied    uint64        `json:"applied"`
+	Members    uint64        `json:"members"`    // votes are counted by the members as of this entry
+	Transferee uint64        `json:"transferee"` // the leader hands over to this node; 0: none
+	Timeout    time.Duration `json:"timeout"`    // the election timeout in force; 0: until Wake
+}
+
+// Role is a node's part in the protocol.
+type Role string
+
+const (
+	Follower     Role = "follower"
+	PreCandidate Role = "precandidate"
+	Candidate    Role = "candidate"
+	Leader       Role = "leader"
+)
+
+// Kind is what a message is.
+type Kind string
+
+const (
+	MsgAppend         Kind = "append"       // Index: of the entry before the first that is sent
+	MsgAppendReply    Kind = "append_reply" // Index: the log is stored up to there
+	MsgHeartbeat      Kind = "heartbeat"
+	MsgHeartbeatReply Kind = "heartbeat_reply"
+	MsgVote           Kind = "vote" // Index: of the candidate's last entry
+	MsgVoteReply      Kind = "vote_reply"
+	MsgPreVote        Kind = "prevote"
+	MsgPreVoteReply   Kind = "prevote_reply"
+	MsgSnapshot       Kind = "snapshot" // Index: of the last entry that the snapshot covers
+	MsgSnapshotReply  Kind = "snapshot_reply"
+	MsgTimeoutNow     Kind = "timeout_now"
+	MsgOther          Kind = "other"
+)
+
+// Message is sent to another node. The safety rules rely on Kind, Term, Index and Reject.
+type Message struct {
+	To          uint64 `json:"to"`
+	Kind        Kind   `json:"kind"`
+	Term        uint64 `json:"term"`
+	Index       uint64 `json:"index,omitempty"`
+	Reject      bool   `json:"reject,omitempty"`
+	AfterAppend bool   `json:"after_append,omitempty"` // leaves once all earlier writes are durable
+	Entries     int    `json:"entries,omitempty"`      // how many the body carries; only shown
+	Body        any    `json:"body,omitempty"`         // arrives as JSON in Call.Body
+}
+
+// Write replaces the log from the index From on.
+type Write struct {
+	From    uint64  `json:"from"`
+	Entries []Entry `json:"entries"`
+}
+
+// AppendAt replaces the log from index on by the entries. An answer holds one write, so several
+// are joined. With no entries it only cuts the log.
+func (a *Answer) AppendAt(index uint64, entries ...Entry) {
+	if a.Append == nil || index < a.Append.From {
+		a.Append = &Write{From: index, Entries: []Entry{}}
+	}
+	write := a.Append
+	if index > write.From+uint64(len(write.Entries)) {
+		panic("raftsim: an append leaves a gap in the log")
+	}
+	write.Entries = append(write.Entries[:index-write.From], entries...)
+}

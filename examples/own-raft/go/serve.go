@@ -1,0 +1,92 @@
+// Package raftsim runs a Raft library in raftsim: it speaks the protocol of docs/own-raft.md, so an
+// adapter holds only what is special to its library.
+//
+//	func main() {
+//		raftsim.Main(raftsim.Library{Name: "mine", Open: open})
+//	}
+//
+// An adapter's go.mod names this folder:
+//
+//	require raftsim v0.0.0
+//	replace raftsim => ../go
+package raftsim
+
+import (
+	"bufio"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+)
+
+const protocolVersion = 1
+
+// Library describes a Raft library to raftsim.
+type Library struct {
+	Name string `json:"name"`
+	// Takes lists the optional calls and the settings that the library supports. raftsim refuses
+	// a scenario that needs another.
+	Takes []Name `json:"takes,omitempty"`
+	// OneNode gives each node a process of its own, which a crash kills.
+	OneNode bool `json:"one_node,omitempty"`
+	// Open makes a node from the call Start, also after a crash. The node's first Step gets the
+	// same call.
+	Open func(start *Call) Node `json:"-"`
+}
+
+// Node is one node of a cluster. It must change only while Step runs, and take time and randomness
+// from the call alone.
+type Node interface {
+	// Step carries out the call and fills in the answer, which comes zeroed.
+	Step(call *Call, answer *Answer)
+}
+
+// Main serves raftsim on standard input and output, and exits when the input ends.
+func Main(library Library) {
+	if err := Serve(library, os.Stdin, os.Stdout); err != nil {
+		fmt.Fprintf(os.Stderr, "%s: %v\n", library.Name, err)
+		os.Exit(1)
+	}
+	os.Exit(0)
+}
+
+// Serve answers each call from in with one line to out, until in ends.
+func Serve(library Library, in io.Reader, out io.Writer) error {
+	calls, answers := json.NewDecoder(bufio.NewReader(in)), json.NewEncoder(out)
+	nodes := map[uint64]Node{}
+	for {
+		var call Call
+		if err := calls.Decode(&call); errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return fmt.Errorf("cannot read a call: %w", err)
+		}
+		answer, err := library.answer(nodes, &call)
+		if err != nil {
+			return err
+		}
+		if err := answers.Encode(answer); err != nil {
+			return fmt.Errorf("cannot answer %q: %w", call.Name, err)
+		}
+	}
+}
+
+func (l *Library) answer(nodes map[uint64]Node, call *Call) (any, error) {
+	switch call.Name {
+	case hello:
+		return struct {
+			Version int `json:"version"`
+			*Library
+		}{protocolVersion, l}, nil
+	case Start:
+		nodes[call.Node] = l.Open(call)
+	}
+	node, started := nodes[call.Node]
+	if !started {
+		return nil, fmt.Errorf("got %q for node %d, which has not started", call.Name, call.Node)
+	}
+	var answer Answer
+	node.Step(call, &answer)
+	return &answer, nil
+}

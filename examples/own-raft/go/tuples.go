@@ -1,0 +1,98 @@
+package raftsim
+
+// The types that the protocol writes as JSON lists.
+
+import (
+	"encoding/json"
+	"fmt"
+	"strconv"
+)
+
+// EntryKind is what a log entry holds.
+type EntryKind int
+
+const (
+	EntryEmpty   EntryKind = iota // what a new leader appends
+	EntryCommand                  // a client's command
+	EntryMembers                  // changes the members
+	EntryOwn                      // any other entry of the library
+)
+
+// Entry is one entry of the log.
+type Entry struct {
+	Term    uint64
+	Kind    EntryKind
+	Command uint64 // EntryCommand
+	// EntryMembers: several changes begin a joint configuration, and none end it.
+	Changes []Change
+	// EntryOwn: JSON that is neither a number nor null. Equal bytes are equal entries.
+	Own json.RawMessage
+}
+
+// ChangeKind is what happens to a member.
+type ChangeKind string
+
+const (
+	AddVoter   ChangeKind = "add_voter"
+	AddLearner ChangeKind = "add_learner"
+	Remove     ChangeKind = "remove"
+)
+
+// Change makes one node join or leave.
+type Change struct {
+	Kind ChangeKind
+	Node uint64
+}
+
+// Position names a log entry.
+type Position struct{ Index, Term uint64 }
+
+// Ballot is what a node stores beside its log.
+type Ballot struct{ Term, Vote uint64 }
+
+// ReadIndex lets a node answer a read once it has applied the log up to Index.
+type ReadIndex struct{ Read, Index uint64 }
+
+func (b Ballot) MarshalJSON() ([]byte, error)    { return marshalList(b.Term, b.Vote) }
+func (r ReadIndex) MarshalJSON() ([]byte, error) { return marshalList(r.Read, r.Index) }
+func (c Change) MarshalJSON() ([]byte, error)    { return marshalList(c.Kind, c.Node) }
+
+func (c *Change) UnmarshalJSON(data []byte) error   { return unmarshalList(data, &c.Kind, &c.Node) }
+func (p *Position) UnmarshalJSON(data []byte) error { return unmarshalList(data, &p.Index, &p.Term) }
+
+func (e Entry) MarshalJSON() ([]byte, error) {
+	switch e.Kind {
+	case EntryEmpty:
+		return marshalList(e.Term, nil)
+	case EntryCommand:
+		return marshalList(e.Term, e.Command)
+	case EntryMembers:
+		return marshalList(e.Term, "members", append([]Change{}, e.Changes...)) // never null
+	case EntryOwn:
+		return marshalList(e.Term, e.Own)
+	}
+	return nil, fmt.Errorf("unknown kind of entry %d", e.Kind)
+}
+
+func (e *Entry) UnmarshalJSON(data []byte) error {
+	var value json.RawMessage
+	*e = Entry{}
+	if err := unmarshalList(data, &e.Term, &value, &e.Changes); err != nil {
+		return err
+	}
+	command, err := strconv.ParseUint(string(value), 10, 64)
+	switch {
+	case e.Changes != nil:
+		e.Kind = EntryMembers
+	case err == nil:
+		e.Kind, e.Command = EntryCommand, command
+	case len(value) > 0 && string(value) != "null":
+		e.Kind, e.Own = EntryOwn, value
+	}
+	return nil
+}
+
+func marshalList(values ...any) ([]byte, error) { return json.Marshal(values) }
+
+// unmarshalList stores each value of a list through the pointer at its place.
+func unmarshalList(data []byte, pointers ...any) error { return json.Unmarshal(data, &pointers) }
