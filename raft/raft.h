@@ -314,6 +314,7 @@ struct raft_config {
     /* For a backend that `fetches`: the size of the host's snapshots, and how many entries up to
      * one's index it keeps when it compacts. */
     uint64_t snapshot_bytes, snapshot_keep;
+    uint64_t snapshot_every; /* for a library, which makes its own snapshots; 0: not set */
 };
 
 #define RAFT_INPUTS(X)                                                                             \

@@ -6,7 +6,9 @@ enum ability {
     ABILITY_JOINT_CHANGES = 24, /* several members in one change */
     /* It follows the raft options of that name. */
     ABILITY_PRE_VOTE,
-    ABILITY_CHECK_QUORUM
+    ABILITY_CHECK_QUORUM,
+    ABILITY_SNAPSHOTS, /* it compacts its log by "every" and "keep" of the option "snapshot" */
+    ABILITY_DISORDER   /* it copes with messages that overtake each other or arrive twice */
 };
 
 #endif

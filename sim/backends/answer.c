@@ -46,7 +46,7 @@ const char *call_name(uint32_t input)
 static const char *ability_name(uint32_t number)
 {
     enum { INPUTS = RAFTSIM_JOINT_CHANGE + 1 - RAFTSIM_CAMPAIGN };
-    static const char *const settings[] = {"pre_vote", "check_quorum"};
+    static const char *const settings[] = {"pre_vote", "check_quorum", "snapshot", "append_limits"};
     if (number < INPUTS)
         return call_name(RAFTSIM_CAMPAIGN + number);
     return number < INPUTS + countof(settings) ? settings[number - INPUTS] : NULL;
@@ -58,6 +58,11 @@ static uint32_t ability_bit(uint32_t number)
     return 1u << (input <= RAFTSIM_JOINT_CHANGE
                       ? input
                       : input - RAFTSIM_JOINT_CHANGE - 1 + RAFTSIM_PRE_VOTE);
+}
+
+static const char *need_name(uint32_t need)
+{
+    return need == RAFTSIM_TCP ? "tcp" : NULL;
 }
 
 const char *change_name(uint32_t kind)
@@ -383,6 +388,16 @@ static bool take_optional(struct cursor *cursor, void *context)
     return true;
 }
 
+static bool take_need(struct cursor *cursor, void *context)
+{
+    struct greeting *greeting = context;
+    uint32_t need = 0;
+    if (!take_name(cursor, "needs", need_name, &need))
+        return false;
+    greeting->needs |= 1u << need;
+    return true;
+}
+
 static bool take_greeting(struct cursor *cursor, uint32_t key, void *context)
 {
     struct greeting *greeting = context;
@@ -393,6 +408,8 @@ static bool take_greeting(struct cursor *cursor, uint32_t key, void *context)
         return take_list(cursor, "takes", take_optional, greeting);
     if (key == 3)
         return take_small(cursor, "one_node", &greeting->one_node);
+    if (key == 4)
+        return take_list(cursor, "needs", take_need, greeting);
     if (peek(cursor) != '"')
         return unexpected(cursor, "name", "a name");
     if (!take_value(cursor, &name))
@@ -405,7 +422,7 @@ static bool take_greeting(struct cursor *cursor, uint32_t key, void *context)
 
 bool greeting_read(struct greeting *greeting, const char *line, size_t size, struct error *error)
 {
-    static const char *const keys[] = {"version", "name", "takes", "one_node", NULL};
+    static const char *const keys[] = {"version", "name", "takes", "one_node", "needs", NULL};
     struct cursor cursor = {line, line, line + size, error};
     *greeting = (struct greeting){0};
     return take_line(&cursor, keys, take_greeting, greeting);
@@ -512,6 +529,23 @@ static bool take_read(struct cursor *cursor, void *context)
            (skip(cursor, ']') || wrong(cursor, "expected ]"));
 }
 
+/* [node, next, match] */
+static bool take_progress(struct cursor *cursor, void *context)
+{
+    struct answer *answer = context;
+    uint32_t number = answer->progress_count++;
+    answer->progress =
+        make_room(answer->progress, &answer->progress_room, number + 1, sizeof *answer->progress);
+    struct raftsim_progress *progress = &answer->progress[number];
+    return (skip(cursor, '[') || unexpected(cursor, "progress", "[node, next, match]")) &&
+           take_small(cursor, "progress", &progress->node) &&
+           (skip(cursor, ',') || wrong(cursor, "expected a next index")) &&
+           take_whole(cursor, "progress", &progress->next) &&
+           (skip(cursor, ',') || wrong(cursor, "expected a match index")) &&
+           take_whole(cursor, "progress", &progress->match) &&
+           (skip(cursor, ']') || wrong(cursor, "expected ]"));
+}
+
 static bool take_append(struct cursor *cursor, uint32_t key, void *context)
 {
     struct answer *answer = context;
@@ -582,6 +616,8 @@ enum {
     TRANSFEREE,
     READS,
     COMPACT,
+    SAVE_COMMIT,
+    PROGRESS,
     RESTORE
 };
 
@@ -626,6 +662,12 @@ static bool take_member(struct cursor *cursor, uint32_t key, void *context)
         return take_list(cursor, "reads", take_read, answer);
     case COMPACT:
         return take_whole(cursor, "compact", &answer->compact);
+    case SAVE_COMMIT:
+        answer->saves_commit = true;
+        return take_whole(cursor, "save_commit", &answer->commit);
+    case PROGRESS:
+        answer->shows_progress = true;
+        return take_list(cursor, "progress", take_progress, answer);
     default:
         return take_small(cursor, "restore", &answer->restores);
     }
@@ -634,21 +676,32 @@ static bool take_member(struct cursor *cursor, uint32_t key, void *context)
 bool answer_read(struct answer *answer, const char *line, size_t size, struct raftsim_state *state,
                  struct error *error)
 {
-    static const char *const keys[] = {[SAVE] = "save",       [APPEND] = "append",
-                                       [SEND] = "send",       [WAKE] = "wake",
-                                       [ROLE] = "role",       [STATE_TERM] = "term",
-                                       [VOTE] = "vote",       [LEADER] = "leader",
-                                       [COMMIT] = "commit",   [APPLIED] = "applied",
-                                       [REFUSED] = "refused", [TIMEOUT] = "timeout",
-                                       [MEMBERS] = "members", [TRANSFEREE] = "transferee",
-                                       [READS] = "reads",     [COMPACT] = "compact",
-                                       [RESTORE] = "restore", NULL};
+    static const char *const keys[] = {[SAVE] = "save",
+                                       [APPEND] = "append",
+                                       [SEND] = "send",
+                                       [WAKE] = "wake",
+                                       [ROLE] = "role",
+                                       [STATE_TERM] = "term",
+                                       [VOTE] = "vote",
+                                       [LEADER] = "leader",
+                                       [COMMIT] = "commit",
+                                       [APPLIED] = "applied",
+                                       [REFUSED] = "refused",
+                                       [TIMEOUT] = "timeout",
+                                       [MEMBERS] = "members",
+                                       [TRANSFEREE] = "transferee",
+                                       [READS] = "reads",
+                                       [COMPACT] = "compact",
+                                       [SAVE_COMMIT] = "save_commit",
+                                       [PROGRESS] = "progress",
+                                       [RESTORE] = "restore",
+                                       NULL};
     struct cursor cursor = {line, line, line + size, error};
     struct reading reading = {answer, state, false};
-    answer->saves = answer->appends = false;
+    answer->saves = answer->saves_commit = answer->appends = answer->shows_progress = false;
     answer->entry_count = answer->message_count = answer->change_count = answer->read_count = 0;
     answer->from = answer->wake = answer->compact = 0;
-    answer->restores = 0;
+    answer->restores = answer->progress_count = 0;
     state->refused = 0;
     if (!take_line(&cursor, keys, take_member, &reading))
         return false;
@@ -673,5 +726,6 @@ void answer_close(struct answer *answer)
     free(answer->messages);
     free(answer->changes);
     free(answer->reads);
+    free(answer->progress);
     *answer = (struct answer){0};
 }

@@ -7,11 +7,12 @@
 
 /* Its arrays are kept from answer to answer. What they point to is in the line. */
 struct answer {
-    bool saves, appends;
+    bool saves, saves_commit, appends;
     uint32_t restores;
     uint64_t term; /* saves */
     uint32_t vote;
-    uint64_t from; /* appends */
+    uint64_t commit; /* saves_commit */
+    uint64_t from;   /* appends */
     uint32_t entry_count, message_count;
     struct raftsim_entry *entries;
     uint64_t *commands;             /* [i] is the data of entry i, if that is a command */
@@ -22,6 +23,10 @@ struct answer {
     uint32_t change_count, read_count;
     struct raftsim_message *messages;
     size_t entry_room, command_room, message_room, change_room, read_room;
+    bool shows_progress;
+    struct raftsim_progress *progress;
+    uint32_t progress_count;
+    size_t progress_room;
     uint64_t wake, compact; /* 0: no request */
 };
 
@@ -32,8 +37,8 @@ void answer_close(struct answer *answer);
 
 struct greeting {
     uint64_t version;
-    uint32_t takes;    /* as in raftsim_library */
-    uint32_t one_node; /* 1: each node needs a process of its own, which its crash kills */
+    uint32_t takes, needs; /* as in raftsim_library */
+    uint32_t one_node;     /* 1: each node needs a process of its own, which its crash kills */
     char name[64];
 };
 bool greeting_read(struct greeting *greeting, const char *line, size_t size, struct error *error);

@@ -48,7 +48,7 @@ struct hosted {
     uint64_t ticket;      /* of the last write */
     uint64_t save_ticket; /* of the last that had term or vote */
     bool writes;          /* this step does */
-    uint64_t saved_term;
+    uint64_t saved_term, saved_commit;
     uint32_t saved_vote;
     uint64_t deadline_ns, draws;
     uint64_t wait_ns;    /* to that deadline, when it was set */
@@ -92,6 +92,12 @@ static void host_save(void *sim, uint64_t term, uint32_t vote)
     hosted->saved_vote = vote;
     hosted->writes = true;
     hosted->save_ticket = hosted->ticket + 1;
+}
+
+static void host_save_commit(void *sim, uint64_t index)
+{
+    struct hosted *hosted = sim;
+    hosted->saved_commit = index;
 }
 
 static void note_change(struct hosted *hosted, uint64_t from)
@@ -257,6 +263,7 @@ static const struct raftsim_host host = {
     .answer_read = host_answer_read,
     .compact = host_compact,
     .restore = host_restore,
+    .save_commit = host_save_commit,
 };
 
 static void call_crash(void *context)
@@ -314,6 +321,11 @@ static void call_open(struct hosted *hosted)
         .learner_count = list_ids(&members.learners, learners),
         .outgoing = outgoing,
         .outgoing_count = list_ids(&members.outgoing, outgoing),
+        .commit = max_u64(hosted->saved_commit, after),
+        .max_entries = options->entries_max,
+        .max_inflight = options->inflight_max,
+        .snapshot_every = hosted->config.snapshot_every,
+        .snapshot_keep = hosted->config.snapshot_keep,
     };
     hosted->node = hosted->library->open(&host, hosted, &start);
     free(entries);
@@ -444,6 +456,7 @@ static void check_state(struct hosted *hosted)
     if (state->transferee && !is_node(hosted, state->transferee))
         fail(hosted, "transfers leadership to node %u, which does not exist", state->transferee);
     check_index(hosted, "committed", state->commit);
+    check_index(hosted, "saved the commit", hosted->saved_commit);
     check_index(hosted, "applied", state->applied);
     check_index(hosted, "uses the members as of", state->members_index);
     if (hosted->snapshot_index > state->applied)
@@ -612,6 +625,7 @@ static void issue_write(struct hosted *hosted)
     hosted->output->write = (struct raft_write){
         .ticket = ++hosted->ticket,
         .term = hosted->saved_term,
+        .commit = hosted->saved_commit,
         .vote = hosted->saved_vote,
         .entry_count = from ? (uint32_t)(log->last + 1 - from) : 0,
         .from = from,
@@ -704,6 +718,7 @@ static void *open(void *memory, const struct raft_config *config,
                               .unstored = kept.unstored,
                               .unstored_room = kept.unstored_room,
                               .saved_term = durable->term,
+                              .saved_commit = min_u64(durable->commit, durable->count),
                               .saved_vote = durable->vote,
                               .deadline_ns = UINT64_MAX};
     hosted_log_load(&hosted->log, durable);
@@ -763,6 +778,10 @@ struct raft_backend host_backend(const struct raftsim_library *library)
     for (size_t i = 0; i < countof(abilities); i++)
         if (library->version >= abilities[i].since && !(library->takes >> abilities[i].library & 1))
             lacks |= 1u << abilities[i].backend;
+    if (library->version < 3 || !(library->takes >> RAFTSIM_SNAPSHOTS & 1))
+        lacks |= 1u << ABILITY_SNAPSHOTS;
+    if (library->version >= 3 && library->needs >> RAFTSIM_TCP & 1)
+        lacks |= 1u << ABILITY_DISORDER;
     return (struct raft_backend){
         .name = library->name,
         .help = "a library",

@@ -57,6 +57,8 @@ struct node {
     size_t number; /* its id is not enough: `run --verify` runs two clusters side by side */
     struct link own;
     struct raftsim_state state;
+    struct raftsim_progress *progress; /* of `state` */
+    size_t progress_room;
 };
 
 static struct link *link_of(struct node *node)
@@ -166,6 +168,7 @@ static bool greet(struct program *program, const struct link *link)
                       greeting->version, PROTOCOL);
     program->library.name = greeting->name;
     program->library.takes = greeting->takes;
+    program->library.needs = greeting->needs;
     return *greeting->name || refuse(&program->error, "answered \"hello\" without its \"name\"");
 }
 
@@ -201,9 +204,27 @@ static bool make_ready(struct program *program, struct link *link)
     return greet(program, link);
 }
 
-static void do_answer(const struct node *node)
+/* All nodes share one answer, so a node keeps a copy. It lasts while the node leads. */
+static void keep_progress(struct node *node, const struct answer *answer)
+{
+    if (node->state.role != RAFTSIM_LEADER) {
+        node->state.progress_count = 0;
+    } else if (answer->shows_progress) {
+        node->progress = make_room(node->progress, &node->progress_room, answer->progress_count,
+                                   sizeof *node->progress);
+        for (uint32_t i = 0; i < answer->progress_count; i++)
+            node->progress[i] = answer->progress[i];
+        node->state.progress = node->progress;
+        node->state.progress_count = answer->progress_count;
+    }
+}
+
+static void do_answer(struct node *node)
 {
     const struct answer *answer = &node->program->answer;
+    keep_progress(node, answer);
+    if (answer->saves_commit)
+        node->host->save_commit(node->sim, answer->commit);
     if (answer->saves)
         node->host->save(node->sim, answer->term, answer->vote);
     if (answer->restores)
@@ -276,7 +297,7 @@ static void add_ids(struct text *text, const char *before, const uint32_t *ids, 
     add(text, "]");
 }
 
-static void add_start(struct text *text, const struct raftsim_start *start)
+static void add_start(struct text *text, const struct raftsim_start *start, uint32_t takes)
 {
     add_whole(text, ",\"id\":", start->id);
     add_whole(text, ",\"now\":", start->now_ns);
@@ -304,6 +325,16 @@ static void add_start(struct text *text, const struct raftsim_start *start)
     add_whole(text, ",\"tick_phase\":", start->tick_phase_ns);
     add_truth(text, ",\"pre_vote\":", start->pre_vote);
     add_truth(text, ",\"check_quorum\":", start->check_quorum);
+    if (start->commit > start->snapshot_index)
+        add_whole(text, ",\"commit\":", start->commit);
+    if (takes >> RAFTSIM_APPEND_LIMITS & 1) {
+        add_whole(text, ",\"max_entries\":", start->max_entries);
+        add_whole(text, ",\"max_inflight\":", start->max_inflight);
+    }
+    if (takes >> RAFTSIM_SNAPSHOTS & 1) {
+        add_whole(text, ",\"snapshot_every\":", start->snapshot_every);
+        add_whole(text, ",\"snapshot_keep\":", start->snapshot_keep);
+    }
 }
 
 /* The least number that no running node has, so that a program forgets those that were. */
@@ -334,7 +365,7 @@ static void *open(const struct raftsim_host *host, void *sim, const struct rafts
     }
     begin_question(program, "start");
     add_whole(&program->question, ",\"node\":", node->number);
-    add_start(&program->question, start);
+    add_start(&program->question, start, program->library.takes);
     finish_question(node);
     return node;
 }
@@ -383,6 +414,7 @@ static void crash(void *self)
     node->program->running[node->number] = false;
     child_kill(&node->own.child);
     end_link(&node->own);
+    free(node->progress);
     free(node);
 }
 

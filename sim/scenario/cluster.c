@@ -96,7 +96,7 @@ bool check_settings(const struct reader *reader, const cJSON *options, uint32_t 
                     {"check_quorum", ABILITY_CHECK_QUORUM},
                     {"stop_leaves", RAFT_CONFIGURE},
                     {"remove_dead_after", RAFT_CONFIGURE},
-                    {"snapshot", RAFT_COMPACT}};
+                    {"snapshot", ABILITY_SNAPSHOTS}};
     const struct raft_backend *backend = &reader->scenario->nodes[id].backend;
     for (size_t i = 0; i < countof(settings); i++) {
         const cJSON *value = json_member(options, settings[i].name);
@@ -104,6 +104,16 @@ bool check_settings(const struct reader *reader, const cJSON *options, uint32_t 
             return refuse_key(reader, value, "the Raft library %s does not support \"%s\"",
                               backend->name, settings[i].name);
     }
+    if (!(backend->lacks >> RAFT_COMPACT & 1))
+        return true;
+    /* The other keys describe the snapshots that raftsim makes; a library makes its own. */
+    const cJSON *snapshot = json_member(options, "snapshot");
+    for (const cJSON *key = snapshot ? snapshot->child : NULL; key; key = key->next)
+        if (strcmp(key->string, "every") != 0 && strcmp(key->string, "keep") != 0)
+            return refuse_key(
+                reader, key,
+                "the Raft library %s takes only \"every\" and \"keep\" of \"snapshot\"",
+                backend->name);
     return true;
 }
 

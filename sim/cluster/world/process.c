@@ -86,6 +86,7 @@ static void start(struct world *world, struct node *node)
                                      .removed_at = node->seat.left_at,
                                      .snapshot_bytes = node->state.host.snapshot.bytes,
                                      .snapshot_keep = node->state.host.snapshot.keep,
+                                     .snapshot_every = node->state.host.snapshot.every,
                                      .members = host_has(&node->state, HOST_NO_VOTERS)
                                                     ? &nobody
                                                     : disk_members(world, &node->state.disk),
