@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Name is that of a call, or of a setting in Library.Takes.
+// Name is that of a call, of a setting in Library.Takes, or of a need in Library.Needs.
 type Name string
 
 const (
@@ -25,8 +25,13 @@ const (
 	JointChange Name = "joint_change" // several at once
 
 	// Settings that a library may follow.
-	PreVote     Name = "pre_vote"
-	CheckQuorum Name = "check_quorum"
+	PreVote      Name = "pre_vote"
+	CheckQuorum  Name = "check_quorum"
+	Snapshots    Name = "snapshot"      // Call.SnapshotEvery and SnapshotKeep
+	AppendLimits Name = "append_limits" // Call.MaxEntries and MaxInflight
+
+	// TCP is a need: messages to a peer arrive in order and at most once.
+	TCP Name = "tcp"
 )
 
 // Call is one input of a node. Times are those of the node's own clock.
@@ -51,19 +56,24 @@ type Call struct {
 	Vote     uint64   `json:"vote"`     // 0: none
 	Snapshot Position `json:"snapshot"` // its last entry; zero: there is no snapshot
 	Log      []Entry  `json:"log"`      // the entries after the snapshot
+	Commit   uint64   `json:"commit"`   // the last durable SaveCommit, but at least Snapshot.Index
 	// The members as of the snapshot; without one, those of the scenario.
 	Voters   []uint64 `json:"voters"`
 	Learners []uint64 `json:"learners"`
 	Outgoing []uint64 `json:"outgoing"` // in a joint configuration, the voters before it
 
 	// Start: the scenario's settings.
-	ElectionMin time.Duration `json:"election_min"`
-	ElectionMax time.Duration `json:"election_max"`
-	Heartbeat   time.Duration `json:"heartbeat"`
-	Tick        time.Duration `json:"tick"`       // 0: the timers have no ticks
-	TickPhase   time.Duration `json:"tick_phase"` // ticks fall at TickPhase + n*Tick
-	PreVote     bool          `json:"pre_vote"`
-	CheckQuorum bool          `json:"check_quorum"`
+	ElectionMin   time.Duration `json:"election_min"`
+	ElectionMax   time.Duration `json:"election_max"`
+	Heartbeat     time.Duration `json:"heartbeat"`
+	Tick          time.Duration `json:"tick"`       // 0: the timers have no ticks
+	TickPhase     time.Duration `json:"tick_phase"` // ticks fall at TickPhase + n*Tick
+	PreVote       bool          `json:"pre_vote"`
+	CheckQuorum   bool          `json:"check_quorum"`
+	MaxEntries    uint64        `json:"max_entries"`    // in one append; 0: no limit
+	MaxInflight   uint64        `json:"max_inflight"`   // unacknowledged appends to one follower; 0: no limit
+	SnapshotEvery uint64        `json:"snapshot_every"` // applied entries between snapshots; 0: not set
+	SnapshotKeep  uint64        `json:"snapshot_keep"`  // entries of a snapshot that stay for slow followers
 }
 
 // Answer is what a node does in one step, and its state afterwards.
@@ -77,6 +87,10 @@ type Answer struct {
 	Wake    time.Duration `json:"wake,omitempty"`    // call Time then; 0: as asked before
 	Refused bool          `json:"refused,omitempty"` // the request has no effect
 
+	// SaveCommit stores the commit index. It starts no write: it is durable with the next Save or
+	// Append, those of this answer included.
+	SaveCommit uint64 `json:"save_commit,omitempty"`
+
 	// The state is sent whole: set it in every step.
 	Role       Role          `json:"role"`
 	Term       uint64        `json:"term"`
@@ -84,9 +98,10 @@ type Answer struct {
 	Leader     uint64        `json:"leader"` // 0: unknown
 	Commit     uint64        `json:"commit"`
 	Applied    uint64        `json:"applied"`
-	Members    uint64        `json:"members"`    // votes are counted by the members as of this entry
-	Transferee uint64        `json:"transferee"` // the leader hands over to this node; 0: none
-	Timeout    time.Duration `json:"timeout"`    // the election timeout in force; 0: until Wake
+	Members    uint64        `json:"members"`            // votes are counted by the members as of this entry
+	Transferee uint64        `json:"transferee"`         // the leader hands over to this node; 0: none
+	Timeout    time.Duration `json:"timeout"`            // the election timeout in force; 0: until Wake
+	Progress   []Progress    `json:"progress,omitempty"` // optional, of a leader; empty: as before
 }
 
 // Role is a node's part in the protocol.

@@ -28,6 +28,8 @@ type Library struct {
 	// Takes lists the optional calls and the settings that the library supports. raftsim refuses
 	// a scenario that needs another.
 	Takes []Name `json:"takes,omitempty"`
+	// Needs lists what the library requires of the simulation.
+	Needs []Name `json:"needs,omitempty"`
 	// OneNode gives each node a process of its own, which a crash kills.
 	OneNode bool `json:"one_node,omitempty"`
 	// Open makes a node from the call Start, also after a crash. The node's first Step gets the
@@ -80,6 +82,7 @@ func (l *Library) answer(nodes map[uint64]Node, call *Call) (any, error) {
 			*Library
 		}{protocolVersion, l}, nil
 	case Start:
+		call.Commit = max(call.Commit, call.Snapshot.Index)
 		nodes[call.Node] = l.Open(call)
 	}
 	node, started := nodes[call.Node]

@@ -53,6 +53,10 @@ type Ballot struct{ Term, Vote uint64 }
 // ReadIndex lets a node answer a read once it has applied the log up to Index.
 type ReadIndex struct{ Read, Index uint64 }
 
+// Progress is what a leader knows of a follower's log (figure 2 of the Raft paper).
+type Progress struct{ Node, Next, Match uint64 }
+
+func (p Progress) MarshalJSON() ([]byte, error)  { return marshalList(p.Node, p.Next, p.Match) }
 func (b Ballot) MarshalJSON() ([]byte, error)    { return marshalList(b.Term, b.Vote) }
 func (r ReadIndex) MarshalJSON() ([]byte, error) { return marshalList(r.Read, r.Index) }
 func (c Change) MarshalJSON() ([]byte, error)    { return marshalList(c.Kind, c.Node) }
