@@ -326,6 +326,7 @@ static void call_open(struct hosted *hosted)
         .max_inflight = options->inflight_max,
         .snapshot_every = hosted->config.snapshot_every,
         .snapshot_keep = hosted->config.snapshot_keep,
+        .step_down_on_removal = options->step_down_on_removal,
     };
     hosted->node = hosted->library->open(&host, hosted, &start);
     free(entries);
