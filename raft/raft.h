@@ -442,6 +442,13 @@ static inline void raft_output_clear(struct raft_output *output)
 
 void raft_output_close(struct raft_output *output);
 
+/* A leader's next and match index for a follower, after a step that changed either. */
+struct raft_progress {
+    uint32_t follower;
+    uint64_t next, match;
+    uint64_t match_before; /* 0 if the leader has just begun to track the follower */
+};
+
 /* What everyone may look at. The backend keeps it current; the pointer is good until close. */
 struct raft_view {
     enum raft_role role;
@@ -453,7 +460,9 @@ struct raft_view {
     uint64_t configured;   /* index of the entry that `members` come from; 0: those of open() */
     uint32_t
         transferee; /* of a leader; of one that has resigned on TRANSFER, its first successor */
+    uint32_t progress_count;
     const struct raft_members *members;
+    const struct raft_progress *progress; /* of the last step; a backend need not show any */
 };
 
 struct raft_backend {

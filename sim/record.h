@@ -113,7 +113,11 @@
     X(SNAPSHOT_FAILED, "snapshot_failed", 0, "to", "index", "", NONE,                              \
       "a snapshot was lost on its way to a follower")                                              \
     X(SNAPSHOT_RESTORED, "snapshot_restored", 0, "", "index", "before", NONE,                      \
-      "a node replaced its state by a leader's snapshot; before: what it had applied")
+      "a node replaced its state by a leader's snapshot; before: what it had applied")             \
+    X(MATCH_INDEX, "match_index", 0, "follower", "index", "before", NONE,                          \
+      "a library's leader changed the match index of a follower")                                  \
+    X(NEXT_INDEX, "next_index", 0, "follower", "index", "match", NONE,                             \
+      "a library's leader has this next index for a follower; said when either index changes")
 
 enum record_kind {
 #define X(id, name, hashed, peer, index, value, detail, help) RECORD_##id,

@@ -10,6 +10,7 @@
 #include "sim/backends/ability.h"
 #include "sim/backends/guard.h"
 #include "sim/backends/log.h"
+#include "sim/backends/progress.h"
 #include "sim/base/base.h"
 
 enum {
@@ -41,8 +42,10 @@ struct hosted {
     struct raft_view view;
     struct raftsim_state state; /* after the last step */
     struct hosted_log log;
+    struct hosted_progress progress;
     uint64_t changed_from;     /* the log, by this step; 0: not */
     uint64_t snapshot_index;   /* the library has forgotten the log up to there; 0: nothing */
+    uint64_t restored_index;   /* of the last snapshot that it took from a leader */
     struct unstored *unstored; /* oldest first */
     size_t unstored_count, unstored_room;
     uint64_t ticket;      /* of the last write */
@@ -248,7 +251,7 @@ static void host_restore(void *sim)
     const unsigned char *body = input->body;
     note_change(hosted,
                 hosted_log_unpack(&hosted->log, message->index, body + log_offset(message->bytes)));
-    hosted->snapshot_index = message->index;
+    hosted->snapshot_index = hosted->restored_index = message->index;
 }
 
 /* ---- calls of the library ---- */
@@ -424,6 +427,26 @@ static void call_step(struct hosted *hosted)
     hosted->library->step(hosted->node, &input);
 }
 
+/* Runs within the guarded call, so that a bad pointer is a crash of the library. */
+static void check_progress(struct hosted *hosted)
+{
+    const struct raftsim_state *state = &hosted->state;
+    struct raft_set seen = {{0}};
+    if (state->role != RAFTSIM_LEADER)
+        return;
+    if (state->progress_count > 0 && !state->progress)
+        fail(hosted, "shows the progress of %u followers at NULL", state->progress_count);
+    for (uint32_t i = 0; i < state->progress_count && !hosted->failed; i++) {
+        uint32_t id = state->progress[i].node;
+        if (!is_node(hosted, id))
+            fail(hosted, "shows the progress of node %u, which does not exist", id);
+        else if (raft_set_has(&seen, id))
+            fail(hosted, "shows the progress of node %u twice", id);
+        else
+            raft_set_add(&seen, id);
+    }
+}
+
 static void call_library(void *context)
 {
     struct hosted *hosted = context;
@@ -434,6 +457,7 @@ static void call_library(void *context)
     hosted->state = (struct raftsim_state){0};
     if (!hosted->failed)
         hosted->library->state(hosted->node, &hosted->state);
+    check_progress(hosted);
 }
 
 /* ---- results of a step ---- */
@@ -460,7 +484,8 @@ static void check_state(struct hosted *hosted)
     check_index(hosted, "saved the commit", hosted->saved_commit);
     check_index(hosted, "applied", state->applied);
     check_index(hosted, "uses the members as of", state->members_index);
-    if (hosted->snapshot_index > state->applied)
+    /* A leader's snapshot may be applied at once, or when it is durable. */
+    if (hosted->snapshot_index > max_u64(state->applied, hosted->restored_index))
         fail(hosted, "has a snapshot up to index %" PRIu64 ", but applied only %" PRIu64,
              hosted->snapshot_index, state->applied);
 }
@@ -610,6 +635,7 @@ static void update_view(struct hosted *hosted)
     view->last = hosted->log.last;
     view->changed_from = hosted->changed_from;
     update_members(hosted);
+    hosted_progress_update(&hosted->progress, state, hosted->config.id, view);
     uint64_t timeout_ns = state->timeout_ns ? state->timeout_ns : hosted->wait_ns;
     if (timeout_ns != hosted->timeout_ns)
         view->timeout = timeout_ns / (options->tick_ns ? options->tick_ns : 1);
@@ -669,6 +695,7 @@ static void step(void *self, const struct raft_input *input, struct raft_output 
     hosted->output = output;
     hosted->writes = false;
     hosted->changed_from = hosted->view.changed_from = 0;
+    hosted->view.progress_count = 0;
     if (!hosted->failed) {
         hosted->call = input->chance_key + input->now_ns * (SAME_TIME_MAX + 3) + hosted->same_times;
         const char *ended = guard_call(hosted->guard, hosted->call, call_library, hosted);
@@ -715,6 +742,7 @@ static void *open(void *memory, const struct raft_config *config,
                               .first_members = *config->members,
                               .members = *config->members,
                               .log = kept.log,
+                              .progress = kept.progress,
                               .snapshot_index = durable_snapshot(kept.snapshot_index, durable),
                               .unstored = kept.unstored,
                               .unstored_room = kept.unstored_room,
@@ -723,6 +751,7 @@ static void *open(void *memory, const struct raft_config *config,
                               .saved_vote = durable->vote,
                               .deadline_ns = UINT64_MAX};
     hosted_log_load(&hosted->log, durable);
+    hosted_progress_open(&hosted->progress, config->nodes);
     hosted->view = (struct raft_view){.vote = durable->vote,
                                       .term = durable->term,
                                       .first = 1,
@@ -755,6 +784,7 @@ static void close_host(void *self)
         return;
     free_node(hosted);
     hosted_log_close(&hosted->log);
+    hosted_progress_close(&hosted->progress);
     free(hosted->unstored);
     free(hosted);
 }

@@ -117,8 +117,9 @@ static void limit_appends(struct scenario *scenario)
 void connections_complete(struct scenario *scenario)
 {
     struct connections *connections = &scenario->connections;
+    /* A preset's system may use several connections to a peer, with no order between them. */
     if (!connections->style)
-        connections->style = connection_style_of(scenario->preset);
+        connections->style = connection_style_of(scenario->needs_tcp ? NULL : scenario->preset);
     for (size_t i = 0; i < COMMON_CHANNELS; i++) {
         struct channel_rule rule = common_channels[i];
         if (rule.of_session && scenario->elector_options.timeout_ns)

@@ -302,6 +302,13 @@ static bool read_start(struct reader *reader, const cJSON *value, void *member)
 bool read_cluster(struct reader *reader, const cJSON *value, void *member)
 {
     (void)member;
-    return bind_fields(reader, value, cluster_fields, reader->scenario) &&
-           complete_members(reader, value);
+    struct scenario *scenario = reader->scenario;
+    if (!bind_fields(reader, value, cluster_fields, scenario))
+        return false;
+    for (uint32_t id = 1; id <= scenario->node_count; id++)
+        if (scenario->nodes[id].backend.lacks >> ABILITY_DISORDER & 1) {
+            scenario->needs_tcp = scenario->nodes[id].backend.name;
+            scenario->tcp = scenario->any_fifo = true;
+        }
+    return complete_members(reader, value);
 }

@@ -80,6 +80,11 @@ static bool read_transport(struct reader *reader, const cJSON *value, void *memb
     uint32_t tcp = 0;
     if (!bind_value(reader, &(struct field){.kind = FIELD_CHOICE, .choices = names}, value, &tcp))
         return false;
+    if (!tcp && reader->scenario->needs_tcp)
+        return refuse_value(reader, value,
+                            "the Raft library %s needs \"tcp\": single messages may overtake each "
+                            "other or arrive twice",
+                            reader->scenario->needs_tcp);
     reader->scenario->transport_given = true;
     reader->scenario->tcp = reader->scenario->any_fifo = tcp;
     rule->class.fifo = tcp;
@@ -268,7 +273,7 @@ static bool read_links(struct reader *reader, const cJSON *value, void *member)
 bool read_network(struct reader *reader, const cJSON *value, void *member)
 {
     (void)member;
-    struct rule rule = {.both = false};
+    struct rule rule = {.class.fifo = reader->scenario->tcp};
     struct making making = {.scenario = reader->scenario};
     reader->scenario->buffer_bytes = BUFFER_DEFAULT_BYTES;
     bool ok = read_rule(reader, value, network_fields, &rule);
@@ -286,5 +291,6 @@ bool read_network(struct reader *reader, const cJSON *value, void *member)
 void network_default(struct scenario *scenario)
 {
     struct making making = {.scenario = scenario};
-    add_class(&making, (struct link_class){.latency = {.a = LATENCY_DEFAULT_NS}});
+    add_class(&making,
+              (struct link_class){.latency = {.a = LATENCY_DEFAULT_NS}, .fifo = scenario->tcp});
 }

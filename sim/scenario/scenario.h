@@ -168,6 +168,7 @@ struct scenario {
     uint16_t *link_classes; /* [from * (node_count + 1) + to], positions in classes */
     bool any_fifo, any_bandwidth;
     bool tcp, transport_given;
+    const char *needs_tcp;          /* the name of a node's library that does; NULL: none */
     struct connections connections; /* if `tcp` */
     uint64_t buffer_bytes;          /* packets that may queue for want of bandwidth */
     uint64_t command_bytes_max;     /* 0: no command has a size */

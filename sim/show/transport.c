@@ -46,7 +46,9 @@ static void add_bandwidth(const struct scenario *scenario, struct text *text)
 static void add_connections(const struct scenario *scenario, struct text *text)
 {
     const struct connections *connections = &scenario->connections;
-    if (connections->style == connection_style_of(NULL))
+    if (connections->style == connection_style_of(NULL) && scenario->needs_tcp)
+        text_add(text, ", tcp (the library needs it: one connection to each peer");
+    else if (connections->style == connection_style_of(NULL))
         text_add(text, ", tcp (plain connections: a default, not read from any system");
     else
         text_add(text, ", tcp (connections like %s", connections->style->name);
@@ -151,7 +153,7 @@ void protocol_caveat(const struct scenario *scenario, struct text *text)
 
 void transport_caveat(const struct scenario *scenario, const char *flag, struct text *text)
 {
-    if (!scenario->preset || strcmp(scenario->preset, "paper") == 0)
+    if (scenario->needs_tcp || !scenario->preset || strcmp(scenario->preset, "paper") == 0)
         return;
     const char *fault = scenario->transport_given ? NULL : fault_of_scenario(scenario);
     if (fault)

@@ -119,6 +119,23 @@ static void emit_log(struct world *world, struct node *node)
     }
 }
 
+static void emit_progress(struct world *world, const struct node *node,
+                          const struct raft_progress *progress)
+{
+    struct record record = {.kind = RECORD_MATCH_INDEX,
+                            .node = node->state.id,
+                            .peer = progress->follower,
+                            .term = node->state.term,
+                            .index = progress->match,
+                            .value = progress->match_before};
+    if (progress->match != progress->match_before)
+        world_emit(world, record);
+    record.kind = RECORD_NEXT_INDEX;
+    record.index = progress->next;
+    record.value = progress->match;
+    world_emit(world, record);
+}
+
 /* What a step reports becomes a record. */
 static void emit_note(struct world *world, struct node *node, const struct raft_note *note)
 {
@@ -183,6 +200,8 @@ static void emit_changes(struct world *world, struct node *node)
         emit_log(world, node);
     if (view->configured != node->configured)
         emit_members(world, node);
+    for (uint32_t i = 0; i < view->progress_count; i++)
+        emit_progress(world, node, &view->progress[i]);
     if (view->transferee != node->transferee) {
         node->transferee = view->transferee;
         world_emit(world, (struct record){.kind = RECORD_TRANSFERRING,

@@ -1,21 +1,15 @@
 #include "sim/observe/judge/chain.h"
-#include "sim/observe/judge/health.h"
 #include "sim/observe/judge/observer.h"
+#include "sim/observe/judge/quorum.h"
 
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     (void)state;
     const struct chains *chains = chains_of(cluster);
-    if (chains->fresh_from > chains->committed_last)
+    if (chains->fresh_from > chains->committed_last ||
+        quorum_holds(cluster, record->node, record->index))
         return;
-    const struct raft_members *members = health_members(cluster, record->node);
-    struct raft_set holders = {{0}};
-    uint64_t term = committed_at(cluster, record->index).term;
-    for (uint32_t id = 1; id <= cluster->node_count; id++)
-        if (disk_holds(cluster, id, record->index, term))
-            raft_set_add(&holders, id);
-    if (members_quorum(members, &holders))
-        return;
+    struct raft_set holders = quorum_holders(cluster, record->node, record->index);
     cluster_break(cluster, invariant_committed_on_quorum.name, record->node, 0,
                   "%s committed entry %llu in term %llu; only %u disks hold it",
                   node_name(cluster, record->node), (unsigned long long)record->index,

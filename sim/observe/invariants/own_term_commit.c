@@ -1,4 +1,20 @@
+#include "sim/observe/judge/chain.h"
 #include "sim/observe/judge/observer.h"
+#include "sim/observe/judge/quorum.h"
+
+/* A library may report only a part of what it has committed, such as what its own disk holds. That
+ * part may end in an older term, if it was committed before or an entry of this term commits it. */
+static bool is_part_of_commit(const struct cluster_state *cluster, const struct record *record)
+{
+    const struct node_state *node = cluster->nodes[record->node];
+    const struct chains *chains = chains_of(cluster);
+    if (chains->fresh_from > chains->committed_last)
+        return true;
+    for (uint64_t index = record->index + 1; index <= node->view->last; index++)
+        if (node_entry(node, index).term == node->term)
+            return quorum_holds(cluster, record->node, index);
+    return false;
+}
 
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
@@ -7,7 +23,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     if (node->role != RAFT_LEADER)
         return;
     uint64_t term = node_entry(node, record->index).term;
-    if (term != node->term)
+    if (term != node->term && !(node->backend.build && is_part_of_commit(cluster, record)))
         cluster_break(cluster, invariant_own_term_commit.name, record->node, 0,
                       "%s, leader of term %llu, committed entry %llu of term %llu by counting",
                       node_name(cluster, record->node), (unsigned long long)node->term,

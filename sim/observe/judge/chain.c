@@ -251,6 +251,7 @@ static void restart(struct chains *chains, const struct cluster_state *cluster, 
     struct log_chain *log = &chains->logs[node];
     const struct raft_view *view = cluster->nodes[node]->view;
     forget_leadership(chains, cluster, node);
+    log->crashed_with = max_u64(log->crashed_with, log->last);
     uint64_t from = log->lost_from ? log->lost_from : log->last + 1;
     if (from > view->last + 1) /* a wiped disk, or one that lied */
         from = view->last + 1;

@@ -23,12 +23,16 @@ struct log_chain {
     struct log_change *changes; /* by ascending index */
     size_t change_count, change_room;
     uint64_t last;
-    uint64_t last_before; /* as it was before the last change */
-    uint64_t commit;      /* as the records have told it */
-    uint64_t restored;    /* index of the last snapshot that replaced the log */
-    uint64_t lost_from;   /* least index of a write that the last crash lost; 0: none */
-    uint64_t led_term;    /* of its latest leadership */
-    uint64_t conflict;    /* least index of the last change whose chain is not the one of all */
+    uint64_t last_before;  /* as it was before the last change */
+    uint64_t commit;       /* as the records have told it */
+    uint64_t restored;     /* index of the last snapshot that replaced the log */
+    uint64_t lost_from;    /* least index of a write that the last crash lost; 0: none */
+    uint64_t led_term;     /* of its latest leadership */
+    uint64_t conflict;     /* least index of the last change whose chain is not the one of all */
+    uint64_t crashed_with; /* the greatest `last` at any of its crashes */
+    /* Kept by quorum.c: */
+    uint64_t configured; /* index of the entry that its members came from before this step */
+    uint64_t replicated, replicated_chain; /* the last entry on a quorum of its earlier members */
 };
 
 /* An entry when it was first committed anywhere. */

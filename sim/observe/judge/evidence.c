@@ -27,7 +27,8 @@ static const uint8_t *const rare_kinds =
           RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_TRUNCATED);
 static const uint8_t *const frequent_kinds =
     KINDS(RECORD_LOG, RECORD_COMMITTED, RECORD_APPLIED, RECORD_WRITE, RECORD_DURABLE,
-          RECORD_METADATA_APPLIED, RECORD_APPENDED, RECORD_HIGH_WATERMARK, RECORD_ACKED);
+          RECORD_METADATA_APPLIED, RECORD_APPENDED, RECORD_HIGH_WATERMARK, RECORD_ACKED,
+          RECORD_MATCH_INDEX, RECORD_NEXT_INDEX);
 
 /* Records of one partition, which is their index. */
 static const uint8_t *const partition_kinds =
@@ -137,6 +138,9 @@ static bool contradicts(const struct record *record, const struct record *last,
 {
     if (last->kind == RECORD_SENT && raft_message_acknowledges(last->message))
         return record->node == last->node && record->kind == RECORD_DURABLE;
+    if (last->kind == RECORD_MATCH_INDEX || last->kind == RECORD_NEXT_INDEX)
+        return record->kind == last->kind && record->node == last->node &&
+               record->peer == last->peer;
     return concerns(record, rule, nodes) && !is_foreign(record, last);
 }
 
@@ -250,6 +254,8 @@ static const char *const sentences[RECORD_KINDS] = {
     [RECORD_STALLED] = "the $m from $n to $p waited $w",
     [RECORD_DISCONNECTED] = "$n has no connection to $p ($c): $d",
     [RECORD_CONNECTED] = "$n is connected to $p again ($c)",
+    [RECORD_MATCH_INDEX] = "$n has match index $i for $p, before $v, in term $t",
+    [RECORD_NEXT_INDEX] = "$n has next index $i for $p, match index $v, in term $t",
 };
 
 static void add_wait(const struct record *stall, struct text *text)

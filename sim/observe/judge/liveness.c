@@ -292,16 +292,26 @@ static void look_again_at(const struct cluster_state *cluster, uint64_t at_ns)
     cluster_alarm(cluster, at_ns);
 }
 
+static bool is_of_fault(const struct cluster_state *cluster, const struct record *record)
+{
+    if (record->kind == RECORD_ACTION_BEGIN || record->kind == RECORD_ACTION_END)
+        return cluster->deeds[record->value].action->cause != CAUSE_START;
+    return record->kind != RECORD_MEMBERS;
+}
+
 /* A change starts the wait anew. It is looked into only when the wait is over, for until then
  * nothing has changed: so a run that is well pays nothing for this. */
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct liveness *liveness = state;
     struct health *health = cluster->observers->health;
-    if (record->kind != RECORD_SERVING)
+    if (record->kind != RECORD_SERVING) {
         liveness->quiet_since_ns = cluster->now_ns;
-    else if (record->node && liveness->absent && liveness->absent_until_ns == NS_MAX)
+        if (is_of_fault(cluster, record))
+            liveness->fault_ns = cluster->now_ns;
+    } else if (record->node && liveness->absent && liveness->absent_until_ns == NS_MAX) {
         liveness->absent_until_ns = cluster->now_ns;
+    }
     if (!health->serving && health->due_ns == NS_MAX && !liveness->absent)
         look_again_at(cluster, cluster->now_ns + patience_ns(cluster));
 }
@@ -332,6 +342,15 @@ static bool is_led(const struct cluster_state *cluster)
     return false;
 }
 
+/* The effective leader, if it has appended no entry of its term: it can commit nothing. */
+static uint32_t idle_leader(const struct cluster_state *cluster)
+{
+    const struct node_state *node = cluster->nodes[health_of(cluster)->effective];
+    bool idle = node->running && node->backend.build &&
+                node_entry(node, node->view->last).term < node->term;
+    return idle ? node->id : 0;
+}
+
 void liveness_due(struct liveness *liveness, const struct cluster_state *cluster)
 {
     struct health *health = cluster->observers->health;
@@ -350,6 +369,7 @@ void liveness_due(struct liveness *liveness, const struct cluster_state *cluster
         return;
     }
     liveness->absent = true;
+    liveness->idle_leader = idle_leader(cluster);
     liveness->absent_from_ns = since_ns;
     liveness->absent_until_ns = NS_MAX;
 }
@@ -360,8 +380,19 @@ bool liveness_holds(const struct liveness *liveness, const struct cluster_state 
            (health_of(cluster)->serving || (bears_outsiders(cluster->scenario) && is_led(cluster)));
 }
 
-void liveness_text(const struct liveness *liveness, const struct cluster_state *cluster, char *text,
-                   size_t size)
+/* What began the wait for a leader that the end of the run cut short. */
+static const char *wait_began(const struct liveness *liveness, const struct cluster_state *cluster,
+                              uint64_t within_ns)
+{
+    if (liveness->fault_ns + within_ns > cluster->now_ns)
+        return "the start or the last fault";
+    if (liveness->quiet_since_ns + within_ns > cluster->now_ns)
+        return "the last action or change of members";
+    return "the last leader stopped working";
+}
+
+static void judgement_text(const struct liveness *liveness, const struct cluster_state *cluster,
+                           char *text, size_t size)
 {
     uint64_t until_ns = liveness->absent_until_ns, within_ns = 0;
     if (liveness->absent) {
@@ -380,9 +411,20 @@ void liveness_text(const struct liveness *liveness, const struct cluster_state *
     else if (served)
         snprintf(text, size, "holds");
     else
-        snprintf(text, size,
-                 "not required: the run ends less than %.3f s after the start or the last fault",
-                 (double)within_ns / (double)NS_PER_S);
+        snprintf(text, size, "not required: the run ends less than %.3f s after %s",
+                 (double)within_ns / (double)NS_PER_S, wait_began(liveness, cluster, within_ns));
+}
+
+void liveness_text(const struct liveness *liveness, const struct cluster_state *cluster, char *text,
+                   size_t size)
+{
+    uint32_t idle = liveness->absent ? liveness->idle_leader : idle_leader(cluster);
+    judgement_text(liveness, cluster, text, size);
+    size_t length = strlen(text);
+    if (idle && !liveness_holds(liveness, cluster))
+        snprintf(text + length, size - length,
+                 "; %s was elected but appended no empty entry, so it could commit nothing",
+                 node_name(cluster, idle));
 }
 
 const char *liveness_needs(const struct liveness *liveness, const struct cluster_state *cluster,

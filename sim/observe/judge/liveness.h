@@ -10,6 +10,8 @@ struct liveness {
     uint64_t absent_from_ns;  /* nobody served from here, though it was owed, */
     uint64_t absent_until_ns; /* to here: when somebody served again; NS_MAX: nobody did */
     uint64_t quiet_since_ns;  /* when what it depends on last changed */
+    uint64_t fault_ns;        /* when a fault last did that */
+    uint32_t idle_leader;     /* absent: it led, and had appended no entry of its term; 0: none */
 };
 
 /* Subscribes; call after health_open. */

@@ -22,14 +22,15 @@ const struct invariant *invariant_at(size_t index)
 bool invariant_judges(const struct invariant *invariant, const struct scenario *scenario)
 {
     return (!invariant->of_topics || (scenario && scenario->layout.partition_count > 0)) &&
-           (!invariant->of_reads || (scenario && scenario->any_reads));
+           (!invariant->of_reads || (scenario && scenario->any_reads)) &&
+           (!invariant->of_progress || (scenario && scenario->nodes[1].backend.build));
 }
 
 size_t invariants_judging(const struct scenario *scenario)
 {
     size_t count = 0;
     for (size_t i = 0; i < countof(invariants); i++)
-        count += invariant_judges(invariants[i], scenario);
+        count += !invariants[i]->of_progress && invariant_judges(invariants[i], scenario);
     return count;
 }
 
@@ -43,7 +44,7 @@ size_t invariants_checking(const struct cluster_state *cluster)
 {
     size_t count = 0;
     for (size_t i = 0; i < countof(invariants); i++)
-        count += invariant_checks(invariants[i], cluster);
+        count += !invariants[i]->of_progress && invariant_checks(invariants[i], cluster);
     return count;
 }
 

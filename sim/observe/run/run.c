@@ -8,6 +8,7 @@
 #include "sim/backends/library.h"
 #include "sim/cluster/brokers/broker.h"
 #include "sim/observe/judge/chain.h"
+#include "sim/observe/judge/quorum.h"
 #include "sim/observe/judge/witness.h"
 #include "sim/observe/run/verdict.h"
 
@@ -84,6 +85,7 @@ static void subscribe(struct run *run, struct cluster_state *cluster, uint64_t s
     run->pace = (struct pace){0};
     run->pace_due = PACE_EVERY;
     chains_open(cluster);
+    quorum_open(cluster);
     witness_open(cluster);
     subscribe_invariants(run);
     measures_open(run->measures, cluster);

@@ -43,7 +43,7 @@ struct asked {
 
 /* A run's machinery: world, observers, measures. Kept and reused from run to run. */
 struct liveness_words {
-    char text[160];
+    char text[240];
 };
 
 struct run {

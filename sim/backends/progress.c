@@ -1,0 +1,44 @@
+#include "sim/backends/progress.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/base.h"
+
+void hosted_progress_open(struct hosted_progress *progress, uint32_t nodes)
+{
+    progress->shown =
+        make_room(progress->shown, &progress->shown_room, nodes + 1u, sizeof *progress->shown);
+    progress->changed =
+        make_room(progress->changed, &progress->changed_room, nodes, sizeof *progress->changed);
+    memset(progress->shown, 0, (nodes + 1u) * sizeof *progress->shown);
+    progress->step = 1;
+}
+
+void hosted_progress_close(struct hosted_progress *progress)
+{
+    free(progress->shown);
+    free(progress->changed);
+}
+
+/* A leader starts anew in each term, and may do so for a node whose membership changes. */
+void hosted_progress_update(struct hosted_progress *progress, const struct raftsim_state *state,
+                            uint32_t leader, struct raft_view *view)
+{
+    bool anew = view->term != progress->term || view->configured != progress->configured;
+    progress->step += anew ? 2 : 1;
+    progress->term = view->term;
+    progress->configured = view->configured;
+    view->progress = progress->changed;
+    view->progress_count = 0;
+    for (uint32_t i = 0; view->role == RAFT_LEADER && i < state->progress_count; i++) {
+        const struct raftsim_progress *now = &state->progress[i];
+        struct shown_progress *before = &progress->shown[now->node];
+        bool known = before->step + 1 == progress->step;
+        if (now->node != leader &&
+            (!known || now->next != before->next || now->match != before->match))
+            progress->changed[view->progress_count++] =
+                (struct raft_progress){now->node, now->next, now->match, known ? before->match : 0};
+        *before = (struct shown_progress){now->next, now->match, progress->step};
+    }
+}

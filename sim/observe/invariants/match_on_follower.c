@@ -1,0 +1,38 @@
+#include "sim/observe/judge/chain.h"
+#include "sim/observe/judge/observer.h"
+
+/* While the acknowledgement was on its way, the follower may have lost entries in a crash, or a
+ * newer leader may have replaced them. */
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    (void)state;
+    const struct log_chain *log = &chains_of(cluster)->logs[record->peer];
+    uint64_t match = record->index;
+    if (match <= record->value || match <= log->crashed_with ||
+        cluster->nodes[record->peer]->term > record->term)
+        return;
+    const char *leader = node_name(cluster, record->node);
+    const char *follower = node_name(cluster, record->peer);
+    if (match > log->last)
+        cluster_break(cluster, invariant_match_on_follower.name, record->node, record->peer,
+                      "%s, leader of term %llu, raised the match index of %s to %llu; the log of "
+                      "%s ends at %llu",
+                      leader, (unsigned long long)record->term, follower, (unsigned long long)match,
+                      follower, (unsigned long long)log->last);
+    else if (chain_at(cluster, record->peer, match) != chain_at(cluster, record->node, match))
+        cluster_break(cluster, invariant_match_on_follower.name, record->node, record->peer,
+                      "%s, leader of term %llu, raised the match index of %s to %llu, but their "
+                      "logs differ up to there",
+                      leader, (unsigned long long)record->term, follower,
+                      (unsigned long long)match);
+}
+
+const struct invariant invariant_match_on_follower = {
+    .name = "match-on-follower",
+    .help = "a follower holds the leader's log up to its match index, where a library shows that",
+    .source = "Raft paper, figure 2: matchIndex is known to be replicated on the server",
+    .of_progress = true,
+    .needs = KNOWS_LOGS,
+    .kinds = KINDS(RECORD_MATCH_INDEX),
+    .observe = observe,
+};

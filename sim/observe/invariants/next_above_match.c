@@ -1,0 +1,23 @@
+#include "sim/observe/judge/observer.h"
+
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    (void)state;
+    if (record->index <= record->value)
+        cluster_break(cluster, invariant_next_above_match.name, record->node, record->peer,
+                      "%s, leader of term %llu, has next index %llu for %s, which is not above its "
+                      "match index %llu",
+                      node_name(cluster, record->node), (unsigned long long)record->term,
+                      (unsigned long long)record->index, node_name(cluster, record->peer),
+                      (unsigned long long)record->value);
+}
+
+const struct invariant invariant_next_above_match = {
+    .name = "next-above-match",
+    .help = "a follower's next index is above its match index, where a library shows them",
+    .source = "Raft paper, figure 2; etcd/raft, tracker.Progress: 0 <= Match < Next",
+    .of_progress = true,
+    .needs = KNOWS_LOGS,
+    .kinds = KINDS(RECORD_NEXT_INDEX),
+    .observe = observe,
+};

@@ -1,0 +1,70 @@
+#include "sim/observe/judge/quorum.h"
+
+#include "sim/observe/judge/chain.h"
+#include "sim/observe/judge/health.h"
+
+struct raft_set quorum_holders(const struct cluster_state *cluster, uint32_t node, uint64_t index)
+{
+    struct raft_set holders = {{0}};
+    uint64_t term = node_entry(cluster->nodes[node], index).term;
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        if (disk_holds(cluster, id, index, term))
+            raft_set_add(&holders, id);
+    return holders;
+}
+
+/* One step may commit a change, apply it, commit more by the new members, and apply the next. */
+static bool is_quorum_in_step(const struct cluster_state *cluster, uint32_t node,
+                              const struct raft_set *holders)
+{
+    const struct log_chain *log = &chains_of(cluster)->logs[node];
+    uint64_t configured = cluster->nodes[node]->view->configured;
+    for (size_t i = log->change_count; i-- > 0 && log->changes[i].index > log->configured;)
+        if (log->changes[i].index <= configured &&
+            members_quorum(members_at(cluster, node, log->changes[i].index - 1), holders))
+            return true;
+    return false;
+}
+
+bool quorum_holds(const struct cluster_state *cluster, uint32_t node, uint64_t index)
+{
+    const struct log_chain *log = &chains_of(cluster)->logs[node];
+    struct raft_set holders = quorum_holders(cluster, node, index);
+    return members_quorum(health_members(cluster, node), &holders) ||
+           is_quorum_in_step(cluster, node, &holders) ||
+           (index <= log->replicated &&
+            chain_at(cluster, node, log->replicated) == log->replicated_chain);
+}
+
+/* A library may hand out in parts what it has committed at once. So its leader may still report
+ * entries that the old members hold now. */
+static void note_replicated(struct log_chain *log, const struct cluster_state *cluster,
+                            uint32_t node)
+{
+    for (uint64_t index = log->last; index > log->commit; index--) {
+        struct raft_set holders = quorum_holders(cluster, node, index);
+        if (is_quorum_in_step(cluster, node, &holders)) {
+            log->replicated = index;
+            log->replicated_chain = chain_at(cluster, node, index);
+            return;
+        }
+    }
+}
+
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    struct chains *chains = state;
+    struct log_chain *log = &chains->logs[record->node];
+    const struct node_state *node = cluster->nodes[record->node];
+    if (record->kind == RECORD_MEMBERS && node->backend.build && node->role == RAFT_LEADER)
+        note_replicated(log, cluster, record->node);
+    log->configured = node->view->configured;
+}
+
+void quorum_open(const struct cluster_state *cluster)
+{
+    if (cluster_knows(cluster, KNOWS_LOGS | KNOWS_DISKS))
+        cluster_subscribe(
+            cluster, KINDS(RECORD_MEMBERS, RECORD_STARTED),
+            (struct subscription){.observe = observe, .state = cluster->observers->chains});
+}
