@@ -1,0 +1,138 @@
+/* Do the followers catch up after the faults? Measured in rounds: a round ends when every member
+ * that is connected to the leader has applied what any node had applied at the round's start. */
+#include "sim/observe/judge/health.h"
+#include "sim/observe/measure/metric.h"
+
+enum row { LAG, ROWS };
+
+static const struct metric metrics[] = {
+    [LAG] = {"followers.lag_ms",
+             "since the last fault, the longest time that a member connected to the leader lacked "
+             "an entry that another node had applied",
+             UNIT_MS, METRIC_RUN},
+};
+
+struct followers {
+    struct tally tally;        /* the value at each mark: 1 + ns; 0: no leader since the fault */
+    struct raft_set connected; /* members that run and exchange messages with the leader */
+    struct raft_set waiting;   /* those of them that lack round_index */
+    uint32_t waiting_count;    /* 0: no round is open */
+    uint64_t round_index, round_ns;
+    uint64_t highest;      /* index that any node has applied */
+    uint64_t members_from; /* of the members that `connected` was made from */
+    uint64_t longest_ns;   /* of the rounds that have ended since the last fault */
+    uint64_t fault_ns;     /* when a fault last began or ended */
+    bool led;              /* there has been a leader since the last fault */
+};
+
+static void open(void *state, const struct cluster_state *cluster)
+{
+    struct followers *followers = state;
+    (void)cluster;
+    *followers = (struct followers){.tally = followers->tally};
+    tally_open(&followers->tally, ROWS);
+}
+
+static void begin_round(struct followers *followers, const struct cluster_state *cluster)
+{
+    const struct raft_set *connected = &followers->connected;
+    followers->round_index = followers->highest;
+    followers->round_ns = cluster->now_ns;
+    for (uint32_t id = raft_set_next(connected, 0); id; id = raft_set_next(connected, id))
+        if (cluster->nodes[id]->applied < followers->highest) {
+            raft_set_add(&followers->waiting, id);
+            followers->waiting_count++;
+        }
+}
+
+static bool is_connected(const struct cluster_state *cluster, uint32_t id, uint32_t leader)
+{
+    return (is_voter(cluster, id) || raft_set_has(&cluster->members.learners, id)) &&
+           node_runs(cluster, id) && link_up(cluster, leader, id) && link_up(cluster, id, leader);
+}
+
+/* An open round goes on under a new leader: a follower that lags may be why the leader changed. */
+static void follow(struct followers *followers, const struct cluster_state *cluster,
+                   uint32_t leader)
+{
+    followers->led = followers->led || leader;
+    followers->connected = (struct raft_set){{0}};
+    for (uint32_t id = 1; leader && id <= cluster->node_count; id++)
+        if (is_connected(cluster, id, leader))
+            raft_set_add(&followers->connected, id);
+    if (followers->waiting_count == 0)
+        begin_round(followers, cluster);
+}
+
+/* A fault began or ended, or the members changed: all that was measured is forgotten. */
+static void restart(struct followers *followers, const struct cluster_state *cluster)
+{
+    *followers = (struct followers){.tally = followers->tally,
+                                    .highest = followers->highest,
+                                    .members_from = cluster->members_from,
+                                    .fault_ns = cluster->now_ns};
+    follow(followers, cluster, health_of(cluster)->effective);
+}
+
+static void on_applied(struct followers *followers, const struct cluster_state *cluster,
+                       const struct record *record)
+{
+    followers->highest = max_u64(followers->highest, record->index);
+    if (record->index >= followers->round_index &&
+        raft_set_has(&followers->waiting, record->node)) {
+        raft_set_remove(&followers->waiting, record->node);
+        followers->waiting_count--;
+        followers->longest_ns =
+            max_u64(followers->longest_ns, cluster->now_ns - followers->round_ns);
+    }
+    if (followers->waiting_count == 0 && followers->highest > followers->round_index)
+        begin_round(followers, cluster);
+}
+
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    struct followers *followers = state;
+    if (record->kind == RECORD_APPLIED)
+        on_applied(followers, cluster, record);
+    else if (record->kind == RECORD_EFFECTIVE && cluster->now_ns > followers->fault_ns)
+        follow(followers, cluster, record->node);
+    else /* also when the fault has just cost the leader its place */
+        restart(followers, cluster);
+    if (followers->members_from != cluster->members_from)
+        restart(followers, cluster);
+}
+
+static void mark(void *state, const struct cluster_state *cluster, uint32_t mark)
+{
+    struct followers *followers = state;
+    uint64_t open_ns = followers->waiting_count ? cluster->now_ns - followers->round_ns : 0;
+    followers->tally.now[LAG] = followers->led ? 1 + max_u64(followers->longest_ns, open_ns) : 0;
+    tally_mark(&followers->tally, mark);
+}
+
+static struct value value(const void *state, const struct measures *measures, uint32_t row,
+                          const struct period *period)
+{
+    const struct followers *followers = state;
+    struct value kept = tally_at_end(&followers->tally, measures, row, period);
+    return kept.known && kept.number > 0 ? value_ms((uint64_t)kept.number - 1) : (struct value){0};
+}
+
+static void close(void *state)
+{
+    tally_close(&((struct followers *)state)->tally);
+}
+
+const struct family family_followers = {
+    .metrics = metrics,
+    .count = ROWS,
+    .kinds = KINDS(RECORD_APPLIED, RECORD_EFFECTIVE, RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED,
+                   RECORD_RESUMED, RECORD_LINKS, RECORD_ACTION_END),
+    .needs = KNOWS_LOGS,
+    .state_size = sizeof(struct followers),
+    .open = open,
+    .observe = observe,
+    .mark = mark,
+    .value = value,
+    .close = close,
+};
