@@ -43,21 +43,43 @@ void stream_notify(const struct cluster_state *cluster, const struct record *rec
     }
 }
 
-static bool continues_after(const struct scenario *scenario, const char *rule)
+static bool shows_loss(const char *rule)
 {
-    for (uint32_t i = 0; i < scenario->continue_count; i++)
-        if (strcmp(scenario->continue_after[i].name, rule) == 0)
+    static const char *const rules[] = {"leader-completeness", "state-machine-safety",
+                                        "write-never-lost", "acked-never-lost", "read-never-lost"};
+    for (size_t i = 0; i < countof(rules); i++)
+        if (strcmp(rules[i], rule) == 0)
             return true;
     return false;
 }
 
-/* A rule is recorded once, however often it breaks. */
-static bool is_broken(const struct stream *stream, const char *rule)
+static bool continues_after(const struct scenario *scenario, const char *rule)
+{
+    bool ends_all = shows_loss(rule) || strcmp(rule, LIBRARY_FAILED) == 0;
+    for (uint32_t i = 0; i < scenario->continue_count; i++) {
+        const char *name = scenario->continue_after[i].name;
+        if (strcmp(name, rule) == 0 || (strcmp(name, UNTIL_LOSS) == 0 && !ends_all))
+            return true;
+    }
+    return false;
+}
+
+const struct judge *stream_find_break(const struct stream *stream, const char *rule)
 {
     for (uint32_t i = 0; i < stream->damage_count; i++)
         if (strcmp(stream->damage[i].rule, rule) == 0)
-            return true;
-    return strcmp(stream->judge.rule, rule) == 0;
+            return &stream->damage[i];
+    return stream->judge.broken && strcmp(stream->judge.rule, rule) == 0 ? &stream->judge : NULL;
+}
+
+const struct judge *stream_find_loss(const struct stream *stream)
+{
+    if (stream->judge.broken && shows_loss(stream->judge.rule))
+        return &stream->judge;
+    for (uint32_t i = 0; i < stream->damage_count; i++)
+        if (shows_loss(stream->damage[i].rule))
+            return &stream->damage[i];
+    return NULL;
 }
 
 void cluster_break(const struct cluster_state *cluster, const char *rule, uint32_t a, uint32_t b,
@@ -65,7 +87,8 @@ void cluster_break(const struct cluster_state *cluster, const char *rule, uint32
 {
     struct stream *stream = cluster->stream;
     struct judge *judge = &stream->judge;
-    if (judge->broken && (stream->stopped || is_broken(stream, rule)))
+    /* A rule is recorded once, however often it breaks. */
+    if (judge->broken && (stream->stopped || stream_find_break(stream, rule)))
         return;
     if (judge->broken)
         judge = &stream->damage[stream->damage_count++];

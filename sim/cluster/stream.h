@@ -10,6 +10,9 @@
  * it, the node's output says so. */
 #define LIBRARY_FAILED "library-failed"
 
+/* In continue_after: every rule but those that show lost data. */
+#define UNTIL_LOSS "until-loss"
+
 /* The verdict of an invariant. The first ends the run, unless the scenario continues after it. */
 struct judge {
     bool broken;
@@ -88,6 +91,11 @@ void cluster_subscribe(const struct cluster_state *cluster, const uint8_t *kinds
  * rule. `a` and `b` are ids of nodes, 0 = none. */
 void cluster_break(const struct cluster_state *cluster, const char *rule, uint32_t a, uint32_t b,
                    const char *format, ...) __attribute__((format(printf, 5, 6)));
+
+/* How the rule was broken, first or later; NULL: it was not. */
+const struct judge *stream_find_break(const struct stream *stream, const char *rule);
+/* The first break that shows committed or acknowledged data to be gone, or NULL. */
+const struct judge *stream_find_loss(const struct stream *stream);
 
 /* An observer wants to look at the cluster after the first step at or after that time. */
 static inline void cluster_wake_by(const struct cluster_state *cluster, uint64_t at_ns)

@@ -79,7 +79,8 @@ const struct field scenario_fields[] = {
     {PART("windows", read_windows, "windows", "times that expectations may be about")},
     {PART("expect", read_expect, "expect", "what must hold of a run"), AT(expect)},
     {PART("continue_after", read_rules, "safety_rules",
-          "safety rules that do not end the run when they break, to see what follows")},
+          "safety rules that do not end the run when they break, to see what follows; until-loss: "
+          "all but those that show lost data")},
     {PART("sweep", read_sweep, "sweep", "seeds, and what must hold of all their runs")},
     {0},
 };

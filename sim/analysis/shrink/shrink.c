@@ -6,6 +6,7 @@
 
 #include "sim/analysis/shrink/parts.h"
 #include "sim/backends/library.h"
+#include "sim/base/suggest.h"
 #include "sim/scenario/find.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/json/tree.h"
@@ -183,15 +184,49 @@ static bool set_goal(struct shrink *shrink, struct error *error)
     return true;
 }
 
+static bool check_rule(const char *rule, struct error *error)
+{
+    struct suggestion nearest = {.word = rule};
+    if (!rule || invariant_find(rule) || strcmp(rule, LIBRARY_FAILED) == 0)
+        return true;
+    for (size_t i = 0; i < invariant_count(); i++)
+        suggest_try(&nearest, invariant_at(i)->name);
+    suggest_try(&nearest, LIBRARY_FAILED);
+    return refuse(error, "--rule: no rule is called \"%.100s\"%s", rule,
+                  suggest_hint(&nearest).text);
+}
+
+/* A run is noted under the rule that its plan expects, so the plan expects this one. */
+static bool aim_at(struct shrink *shrink, const char *rule, struct error *error)
+{
+    snprintf(shrink->first.rule, sizeof shrink->first.rule, "%s", rule);
+    expect_failure(shrink);
+    shrink->first = probe_plan(shrink);
+    const char *broken = shrink->first.rule;
+    if (shrink->first.refused || strcmp(broken, rule) == 0)
+        return true;
+    if (!*broken)
+        return refuse(error, "%.300s: no rule breaks with seed %" PRIu64, shrink->file,
+                      shrink->seed);
+    return refuse(error, "%.200s: seed %" PRIu64 " breaks %s, but not %s%s", shrink->file,
+                  shrink->seed, broken, rule,
+                  json_member(shrink->plan, "continue_after")
+                      ? ""
+                      : "; to go on after that, add --set continue_after=" UNTIL_LOSS);
+}
+
 bool shrink_open(struct shrink *shrink, const char *file, const struct settings *settings,
-                 const uint64_t *seed, struct error *error)
+                 struct shrink_aim aim, struct error *error)
 {
     *shrink = (struct shrink){.state = allocate(1, sizeof *shrink->state)};
-    if (!scenario_find(file, &shrink->file, error) || !check_plan(shrink, settings, seed, error) ||
-        !read_plan(shrink, settings, error))
+    if (!check_rule(aim.rule, error) || !scenario_find(file, &shrink->file, error) ||
+        !check_plan(shrink, settings, aim.seed, error) || !read_plan(shrink, settings, error))
         return false;
     write_seed(shrink);
-    shrink->first = probe_plan(shrink);
+    if (!aim.rule)
+        shrink->first = probe_plan(shrink);
+    else if (!aim_at(shrink, aim.rule, error))
+        return false;
     shrink->before.faults = shrink->first.faults;
     shrink->before.nodes = shrink->first.nodes;
     shrink->before.events = shrink->first.events;

@@ -57,10 +57,16 @@ struct shrink {
     struct shrink_state *state;
 };
 
+/* Which failure to shrink. */
+struct shrink_aim {
+    const uint64_t *seed; /* NULL: the plan's own */
+    const char *rule;     /* that must still break, first or later; NULL: what fails first */
+};
+
 /* Reads the plan and runs it. False: `error` says why there is nothing to shrink. Close it
- * whatever came of it. `seed` NULL: the plan's own. Set jobs, go_on and context after it. */
+ * whatever came of it. Set jobs, go_on and context after it. */
 bool shrink_open(struct shrink *shrink, const char *file, const struct settings *settings,
-                 const uint64_t *seed, struct error *error);
+                 struct shrink_aim aim, struct error *error);
 /* Shrinks until nothing more can be left out, or go_on had enough. */
 void shrink_run(struct shrink *shrink);
 /* How large the plan is now. */

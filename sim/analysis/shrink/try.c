@@ -64,6 +64,16 @@ static void note_missed(const struct run *run, struct shrink_trial *outcome)
     }
 }
 
+/* The broken rule that the scenario expects, else the first. */
+static const struct judge *aimed_break(const struct run *run)
+{
+    const struct stream *stream = run->cluster->stream;
+    const struct expectation *safety = expectation_find(run->scenario, "safety");
+    const char *colon = safety ? strchr(safety->word, ':') : NULL;
+    const struct judge *expected = colon ? stream_find_break(stream, colon + 1) : NULL;
+    return expected ? expected : &stream->judge;
+}
+
 static void note(const struct run *run, struct shrink_trial *outcome)
 {
     const struct cluster_state *cluster = run->cluster;
@@ -80,8 +90,9 @@ static void note(const struct run *run, struct shrink_trial *outcome)
     if (cluster->missed_item > 0)
         outcome->missed = run->scenario->items[cluster->missed_item - 1].key | 1;
     if (cluster->stream->judge.broken) {
-        snprintf(outcome->rule, SHRINK_WORD, "%s", cluster->stream->judge.rule);
-        outcome->broken_ns = cluster->stream->judge.at_ns;
+        const struct judge *judge = aimed_break(run);
+        snprintf(outcome->rule, SHRINK_WORD, "%s", judge->rule);
+        outcome->broken_ns = judge->at_ns;
     }
     note_missed(run, outcome);
 }

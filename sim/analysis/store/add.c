@@ -65,6 +65,7 @@ static bool add_run(struct store *store, const struct result *result)
     sqlite3_bind_int(run, 6, !result->absent);
     bind_text(run, 7, hash);
     bind_number(run, 8, ms_of(result->simulated_ns));
+    bind_text(run, 9, result->later);
     bind_values(run, STORE_RUN_FIXED + 1, result->values, store->columns->run_count);
     return insert(store, run);
 }

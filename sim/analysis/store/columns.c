@@ -63,7 +63,7 @@ void columns_close(struct columns *columns)
 struct head {
     uint64_t seed, trace_hash, events, simulated_ns;
     uint32_t verdict, rule_size, detail_size, episode_count, partition_count, asked_count;
-    uint32_t broken, absent;
+    uint32_t broken, absent, later_size, unused;
 };
 
 /* The fixed part of an episode; its values follow. */
@@ -74,6 +74,7 @@ struct row {
 
 void pack_head(const struct columns *columns, const struct result *result, struct bytes *out)
 {
+    const char *later = result->later ? result->later : "";
     struct head head = {.seed = result->seed,
                         .trace_hash = result->trace_hash,
                         .events = result->events,
@@ -85,9 +86,11 @@ void pack_head(const struct columns *columns, const struct result *result, struc
                         .partition_count = result->partition_count,
                         .asked_count = result->asked_count,
                         .broken = result->broken,
-                        .absent = result->absent};
+                        .absent = result->absent,
+                        .later_size = (uint32_t)strlen(later) + 1};
     bytes_add(out, &head, sizeof head);
     bytes_add(out, result->rule, head.rule_size);
+    bytes_add(out, later, head.later_size);
     bytes_add(out, result->detail, head.detail_size);
     if (result->verdict != VERDICT_DIED)
         bytes_add(out, result->values, columns->run_count * sizeof(double));
@@ -184,8 +187,12 @@ void columns_pack(const struct columns *columns, struct run *run, struct bytes *
 {
     const struct episode *episodes;
     const struct partition_episode *partitions;
-    const struct judge *judge = &run->cluster->stream->judge;
+    const struct stream *stream = run->cluster->stream;
+    const struct judge *judge = &stream->judge;
+    struct text later = {0};
     size_t at = out->size;
+    for (uint32_t i = 0; i < stream->damage_count; i++)
+        text_add(&later, "%s%s", i ? " " : "", stream->damage[i].rule);
     for (uint32_t c = 0; c < columns->run_count; c++)
         columns->values[c] = number_of(measure_value(run->measures, &columns->run[c].ref, 0));
     struct result result = {.seed = run->seed,
@@ -197,10 +204,12 @@ void columns_pack(const struct columns *columns, struct run *run, struct bytes *
                             .absent = run->liveness_absent,
                             .values = columns->values,
                             .rule = run->verdict == VERDICT_SAFETY ? judge->rule : "",
+                            .later = text_of(&later),
                             .detail = detail_of(run),
                             .episode_count = measures_episodes(run->measures, &episodes),
                             .partition_count = measures_partitions(run->measures, &partitions)};
     pack_head(columns, &result, out);
+    text_close(&later);
     pack_episodes(columns, run, out);
     pack_partitions(columns, run, out);
     uint32_t asked = pack_asked(columns, run, out);
@@ -248,6 +257,7 @@ struct result unpack_head(struct unpacking *unpacking)
                             .partition_count = head.partition_count,
                             .asked_count = head.asked_count};
     result.rule = take(unpacking, head.rule_size);
+    result.later = take(unpacking, head.later_size);
     result.detail = take(unpacking, head.detail_size);
     if (result.verdict != VERDICT_DIED)
         result.values = take_values(unpacking, unpacking->columns->run_count);

@@ -52,6 +52,7 @@ struct result {
     bool broken, absent;
     const double *values; /* [run_count]; NaN: null. NULL: it died */
     const char *rule;     /* safety; "" */
+    const char *later;    /* rules that broke after the first, with blanks between; "" or NULL */
     const char *detail;   /* why it did not pass; "" */
     uint32_t episode_count, partition_count, asked_count;
 };

@@ -146,7 +146,8 @@ static void read_run(struct scan *scan, sqlite3_stmt *row)
                          .broken = !number_at(row, 4),
                          .absent = !number_at(row, 5),
                          .trace_hash = strtoull(store_text(row, 6), NULL, 16),
-                         .simulated_ns = ns_at(row, 7)};
+                         .simulated_ns = ns_at(row, 7),
+                         .later = store_text(row, 8)};
     read_rows(scan, &run);
     run.values = values_at(scan, row, STORE_RUN_FIXED, columns->run_count);
     scan->packed.size = 0;

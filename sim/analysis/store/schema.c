@@ -21,7 +21,8 @@ static const char head[] =
     "  detail TEXT, -- why it did not pass\n"
     "  safe INTEGER, live INTEGER, -- 1 or 0, whatever was expected\n"
     "  hash TEXT, -- of its trace\n"
-    "  simulated_ms REAL,\n";
+    "  simulated_ms REAL,\n"
+    "  later_rules TEXT, -- that broke after the first (continue_after), with blanks between\n";
 
 static const char episode[] =
     "  PRIMARY KEY (seed));\n"

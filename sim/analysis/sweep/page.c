@@ -179,6 +179,20 @@ static void print_failures(const struct sweep_report *report, struct doc *doc)
     }
 }
 
+static void print_later_rules(const struct sweep_report *report, struct doc *doc)
+{
+    for (size_t i = 0; i < report->sweep->later_count; i++) {
+        const struct later_rule *later = &report->sweep->later[i];
+        text_add(doc_paragraph(doc, "\n", 0), "after the first rule, in %s run%s: %s",
+                 short_count(later->runs).text, later->runs == 1 ? "" : "s", later->rule);
+        struct text *command = doc_command(doc, "", 2);
+        sweep_seed_command(report, "shrink", later->seed, command);
+        text_add(command, " --rule ");
+        text_shell(command, later->rule);
+        text_add(command, " --out min.json");
+    }
+}
+
 void sweep_worst_text(const struct worst *worst, struct text *text)
 {
     text_add(text, "%s%s ms", worst->open ? "at least " : "", sweep_number(worst->ms).text);
@@ -235,6 +249,7 @@ static void print_page(const struct sweep_report *report, struct doc *doc)
     sweep_unplanned(sweep, doc_paragraph(doc, "UNPLANNED ELECTIONS", TERMS_COLUMN));
     sweep_expected(report, doc);
     print_failures(report, doc);
+    print_later_rules(report, doc);
     print_worst(report, doc);
     print_foot(report, doc);
 }

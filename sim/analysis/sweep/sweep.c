@@ -34,6 +34,9 @@ void sweep_close(struct sweep *sweep)
 {
     for (size_t i = 0; i < sweep->summary_count; i++)
         free(sweep->summaries[i].name);
+    for (size_t i = 0; i < sweep->later_count; i++)
+        free(sweep->later[i].rule);
+    free(sweep->later);
     for (size_t i = 0; i < sweep->group_count; i++) {
         free(sweep->groups[i].rule);
         free(sweep->groups[i].detail);

@@ -48,6 +48,12 @@ struct failure_group {
     char *detail;
 };
 
+/* A rule that broke after the first one of a run (continue_after). */
+struct later_rule {
+    char *rule;
+    uint64_t seed, runs; /* the least seed */
+};
+
 /* The longest outage of a run. */
 struct worst {
     uint64_t seed;
@@ -94,6 +100,8 @@ struct sweep {
     struct value *got; /* what each of sweep.expect came to; words: not known */
     struct failure_group *groups;
     size_t group_count, group_room;
+    struct later_rule *later; /* the most frequent first */
+    size_t later_count, later_room;
     struct worst worst[WORST_MAX];
     uint32_t worst_count;
 };

@@ -65,6 +65,27 @@ static void add_failure(struct sweep *sweep, const struct result *run)
     group->seed = run->seed;
 }
 
+static void add_later_rule(struct sweep *sweep, const char *rule, uint64_t seed)
+{
+    size_t at = 0;
+    while (at < sweep->later_count && strcmp(sweep->later[at].rule, rule) != 0)
+        at++;
+    if (at == sweep->later_count) {
+        sweep->later = make_room(sweep->later, &sweep->later_room, at + 1, sizeof *sweep->later);
+        sweep->later[sweep->later_count++] = (struct later_rule){copy_text(rule), seed, 0};
+    }
+    sweep->later[at].seed = min_u64(sweep->later[at].seed, seed);
+    sweep->later[at].runs++;
+}
+
+static void add_later_rules(struct sweep *sweep, const struct result *run)
+{
+    char *rules = copy_text(run->later), *rest = NULL;
+    for (char *rule = strtok_r(rules, " ", &rest); rule; rule = strtok_r(NULL, " ", &rest))
+        add_later_rule(sweep, rule, run->seed);
+    free(rules);
+}
+
 static void rank(struct ranking *ranking, double by, struct worst worst)
 {
     uint32_t at = ranking->count;
@@ -167,6 +188,8 @@ void totals_add(struct totals *totals, const struct bytes *packed)
     if (run.verdict == VERDICT_DIED)
         return;
     add_run(totals, &run);
+    if (run.later[0])
+        add_later_rules(&totals->sweep, &run);
     double longest_ms = run.values[totals->at.longest];
     struct worst worst = {.ms = -1};
     for (uint32_t i = 0; i < run.episode_count; i++)
@@ -227,6 +250,20 @@ static void finish_groups(struct sweep *sweep)
     }
 }
 
+static int by_runs(const void *a, const void *b)
+{
+    const struct later_rule *x = a, *y = b;
+    return x->runs != y->runs ? compare_numbers(&y->runs, &x->runs) : strcmp(x->rule, y->rule);
+}
+
+static void finish_later_rules(struct sweep *sweep)
+{
+    if (sweep->later_count > 1)
+        qsort(sweep->later, sweep->later_count, sizeof *sweep->later, by_runs);
+    for (size_t i = 0; i < sweep->later_count; i++)
+        sweep->later[i].rule = escaped(sweep->later[i].rule);
+}
+
 /* Outages of partitions go before those of the controller, unless they are brief and shorter. */
 static const struct ranking *choose_worst(const struct totals *totals)
 {
@@ -262,6 +299,7 @@ void totals_finish(struct totals *totals, struct sweep *sweep)
     memcpy(sweep->worst, worst->items, sizeof sweep->worst);
     sweep->worst_count = worst->count;
     finish_groups(sweep);
+    finish_later_rules(sweep);
     sweep_summarise(sweep, totals);
     free_totals(totals);
 }

@@ -52,6 +52,18 @@ static cJSON *tree_of_group(const struct sweep_report *report, const struct fail
     return item;
 }
 
+static void add_later_rules(cJSON *object, const struct sweep *sweep)
+{
+    cJSON *list = cJSON_AddArrayToObject(object, "later_rules");
+    for (size_t i = 0; i < sweep->later_count; i++) {
+        cJSON *item = cJSON_CreateObject();
+        cJSON_AddStringToObject(item, "rule", sweep->later[i].rule);
+        tree_add_count(item, "runs", sweep->later[i].runs);
+        tree_add_count(item, "seed", sweep->later[i].seed);
+        cJSON_AddItemToArray(list, item);
+    }
+}
+
 static void add_range(cJSON *object, const struct seed_range *range)
 {
     struct text text = {0};
@@ -107,6 +119,8 @@ cJSON *sweep_tree(const struct sweep_report *report)
     list = cJSON_AddArrayToObject(object, "failures");
     for (size_t i = 0; i < sweep->group_count; i++)
         cJSON_AddItemToArray(list, tree_of_group(report, &sweep->groups[i]));
+    if (sweep->scenario->continue_count > 0)
+        add_later_rules(object, sweep);
     tree_add_value(object, "elapsed_s", (struct value){true, report->elapsed_s});
     return object;
 }

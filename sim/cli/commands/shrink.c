@@ -19,7 +19,7 @@
 struct shrink_flags {
     struct seed_flag seed;
     struct settings_flag settings;
-    const char *out;
+    const char *out, *rule;
     bool json;
     uint64_t budget_ns, jobs;
 };
@@ -27,6 +27,8 @@ struct shrink_flags {
 static const struct flag flags[] = {
     {"seed", "N", "the failing seed (default: the scenario's)", take_seed,
      offsetof(struct shrink_flags, seed)},
+    {"rule", "NAME", "keep this rule broken, though another breaks first (continue_after)",
+     take_text, offsetof(struct shrink_flags, rule)},
     {"out", "MIN.json", "write the small scenario there", take_text,
      offsetof(struct shrink_flags, out)},
     {"set", "PATH=VALUE", "change a key of the scenario first", take_setting,
@@ -270,8 +272,8 @@ static int command(int argc, char **argv)
         return fault("expected --out MIN.json: write the small scenario there", STATUS_USAGE);
     interrupt_watch();
     int status = STATUS_USAGE;
-    if (shrink_open(&shrink, argv[operands], &given.settings.settings,
-                    given.seed.given ? &given.seed.seed : NULL, &error))
+    struct shrink_aim aim = {given.seed.given ? &given.seed.seed : NULL, given.rule};
+    if (shrink_open(&shrink, argv[operands], &given.settings.settings, aim, &error))
         status = work(&shrink, argv[0], &given);
     else
         fprintf(stderr, "%s\n", error.text);

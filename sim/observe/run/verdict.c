@@ -136,6 +136,8 @@ static bool check_rule(const struct scenario *scenario, const struct place *plac
             return true;
         suggest_try(&nearest, invariant_at(i)->name);
     }
+    if (strstr(place->path, "continue_after"))
+        suggest_try(&nearest, UNTIL_LOSS);
     return refuse_at(error, scenario, place, "no rule is called \"%s\"%s", rule,
                      suggest_hint(&nearest).text);
 }
@@ -200,7 +202,8 @@ bool expectations_check(const struct scenario *scenario, struct error *error)
 {
     for (uint32_t i = 0; i < scenario->continue_count; i++) {
         const struct rule_name *rule = &scenario->continue_after[i];
-        if (!check_rule(scenario, &rule->place, rule->name, error))
+        if (strcmp(rule->name, UNTIL_LOSS) != 0 &&
+            !check_rule(scenario, &rule->place, rule->name, error))
             return false;
     }
     return check_all(scenario, &scenario->expect, error) &&
@@ -239,7 +242,9 @@ static void judge_word(struct run *run, const struct expectation *expectation)
         return;
     }
     if (safety) {
-        finding->held = wanted ? judge->broken && strcmp(judge->rule, wanted) == 0 : !judge->broken;
+        const struct judge *named = wanted ? stream_find_break(run->cluster->stream, wanted) : NULL;
+        finding->held = wanted ? named != NULL : !judge->broken;
+        judge = named ? named : judge;
         snprintf(finding->got_text, sizeof finding->got_text, "%s%s",
                  judge->broken ? broken : "holds", judge->broken ? judge->rule : "");
         return;
