@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/escape.h"
 #include "sim/base/quantity.h"
 #include "sim/base/text.h"
 
@@ -27,6 +28,18 @@ bool refuse_key(const struct reader *reader, const cJSON *value, const char *for
     refuse_place(reader->error, reader->json->file, &place, format, arguments);
     va_end(arguments);
     return false;
+}
+
+bool refuse_unsupported(const struct reader *reader, const cJSON *value, bool key,
+                        const char *format, ...)
+{
+    char *why = reader->scenario->unsupported, raw[sizeof reader->scenario->unsupported];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(raw, sizeof raw, format, arguments);
+    va_end(arguments);
+    escape_into(why, sizeof raw, raw);
+    return (key ? refuse_key : refuse_value)(reader, value, "%s", raw);
 }
 
 bool refuse_got(const struct reader *reader, const cJSON *value, const char *expected)

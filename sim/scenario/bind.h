@@ -20,6 +20,9 @@ bool refuse_value(const struct reader *reader, const cJSON *value, const char *f
     __attribute__((format(printf, 3, 4)));
 bool refuse_key(const struct reader *reader, const cJSON *value, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+/* The same, at the key or the value, for what the scenario's Raft library does not support. */
+bool refuse_unsupported(const struct reader *reader, const cJSON *value, bool key,
+                        const char *format, ...) __attribute__((format(printf, 4, 5)));
 /* "expected WHAT, got VALUE" */
 bool refuse_got(const struct reader *reader, const cJSON *value, const char *expected);
 /* The same where names may stand: one that looks like a number needs quotes. */

@@ -101,8 +101,9 @@ bool check_settings(const struct reader *reader, const cJSON *options, uint32_t 
     for (size_t i = 0; i < countof(settings); i++) {
         const cJSON *value = json_member(options, settings[i].name);
         if (value && !cJSON_IsFalse(value) && backend->lacks >> settings[i].ability & 1)
-            return refuse_key(reader, value, "the Raft library %s does not support \"%s\"",
-                              backend->name, settings[i].name);
+            return refuse_unsupported(reader, value, true,
+                                      "the Raft library %s does not support \"%s\"", backend->name,
+                                      settings[i].name);
     }
     if (!(backend->lacks >> RAFT_COMPACT & 1))
         return true;
@@ -110,8 +111,8 @@ bool check_settings(const struct reader *reader, const cJSON *options, uint32_t 
     const cJSON *snapshot = json_member(options, "snapshot");
     for (const cJSON *key = snapshot ? snapshot->child : NULL; key; key = key->next)
         if (strcmp(key->string, "every") != 0 && strcmp(key->string, "keep") != 0)
-            return refuse_key(
-                reader, key,
+            return refuse_unsupported(
+                reader, key, true,
                 "the Raft library %s takes only \"every\" and \"keep\" of \"snapshot\"",
                 backend->name);
     return true;

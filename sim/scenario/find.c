@@ -65,7 +65,8 @@ static void add_scenarios(struct paths *paths, const char *place)
     text_close(&folder);
 }
 
-/* At the place: the name as a path, or as that of a scenario. All scenarios there are kept. */
+/* At the place: the name as a path, or as that of a scenario or of a folder in scenarios/. All
+ * scenarios there are kept. */
 static char *find_at(const char *place, const char *name, struct paths *known)
 {
     struct text path = {0};
@@ -80,6 +81,10 @@ static char *find_at(const char *place, const char *name, struct paths *known)
     for (size_t i = first; i < known->count; i++)
         if (is_named(known->items[i], name))
             return copy_text(known->items[i]);
+    text_add(&path, "%sscenarios/%s", place, name);
+    if (*name && is_there(text_of(&path)))
+        return path.data;
+    text_close(&path);
     return NULL;
 }
 

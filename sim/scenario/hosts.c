@@ -220,8 +220,9 @@ static bool read_read(struct reader *reader, const cJSON *value, void *member)
     read->given = reader->scenario->any_reads = true;
     for (uint32_t id = 1; id <= reader->scenario->node_count; id++)
         if (reader->scenario->nodes[id].backend.lacks >> RAFT_READ & 1)
-            return refuse_key(reader, value, "the Raft library %s does not support reads",
-                              reader->scenario->nodes[id].backend.name);
+            return refuse_unsupported(reader, value, true,
+                                      "the Raft library %s does not support reads",
+                                      reader->scenario->nodes[id].backend.name);
     return bind_fields(reader, value, read_fields, read) &&
            check_times(reader, value, &read->every, read->from_ns, read->until_ns);
 }

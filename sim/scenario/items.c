@@ -297,9 +297,9 @@ static bool check_support(const struct reader *reader, const cJSON *value, const
         return false;
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (scenario->nodes[id].backend.lacks & item->action->inputs)
-            return refuse_value(reader, json_member(value, "do"),
-                                "the Raft library %s does not support \"%s\"",
-                                scenario->nodes[id].backend.name, item->action->name);
+            return refuse_unsupported(reader, json_member(value, "do"), false,
+                                      "the Raft library %s does not support \"%s\"",
+                                      scenario->nodes[id].backend.name, item->action->name);
     return true;
 }
 

@@ -198,6 +198,7 @@ struct scenario {
     struct window *windows;
     struct expectations expect, sweep_expect;
     uint32_t continue_count;
+    char unsupported[240]; /* of one that is refused: what its Raft library lacks, if that is why */
     struct rule_name *continue_after;
     bool seeds_given;
     uint64_t sweep_first, sweep_last; /* seeds, if given */

@@ -250,6 +250,14 @@ static void add_flag(const char *item, struct text *text)
     text_shell(text, is_backend(item) ? item + strlen(SETTING_BACKEND) : item);
 }
 
+bool settings_have_backend(const struct settings *settings)
+{
+    for (uint32_t i = 0; i < settings->count; i++)
+        if (is_backend(settings->items[i]))
+            return true;
+    return false;
+}
+
 void settings_add_backends(const struct settings *settings, struct text *text)
 {
     for (uint32_t i = 0; i < settings->count; i++)

@@ -166,7 +166,11 @@ static void write_commands(const struct suite *suite, const struct page *page)
         text_add(again, "%s", verdict == VERDICT_NONDETERMINISTIC ? " --verify" : "");
     } else if (suite->can_shrink) {
         struct text *small = page_command(page, "    small");
+        const struct stream *stream = page->report->run->cluster->stream;
+        const struct judge *loss = stream_find_loss(stream);
         page_seed_command(page, "shrink", small);
+        if (loss && loss != &stream->judge)
+            text_add(small, " --rule %s", loss->rule);
         text_add(small, " --out min.json");
     }
     if (suite->can_explain && verdict != VERDICT_NONDETERMINISTIC)
@@ -177,8 +181,11 @@ void suite_write_failure(const struct suite *suite, const struct report *report,
 {
     const struct run *run = report->run;
     const struct page page = {report, run->scenario, doc, .name_width = PAGE_NAME_WIDTH_MAX};
+    const struct judge *loss = stream_find_loss(run->cluster->stream);
     switch (run->verdict) {
     case VERDICT_SAFETY:
+        if (loss)
+            text_add(doc_paragraph(doc, "", 4), "DATA LOST: %s", loss->detail);
         page_violation(&page);
         break;
     case VERDICT_EXPECTATION:

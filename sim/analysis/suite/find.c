@@ -22,7 +22,7 @@ static uint64_t weigh(const struct scenario *scenario)
     return 1 + ms * scenario->node_count * (scenario->layout.partition_count ? 2 : 1);
 }
 
-static void add_file(struct suite *suite, const char *path)
+static void add_file(struct suite *suite, const char *path, bool may_skip)
 {
     enum { SEEDS_DEFAULT = 1000 };
     struct error error;
@@ -33,8 +33,9 @@ static void add_file(struct suite *suite, const char *path)
     *one = (struct suite_case){.kind = SUITE_NOT_RUN};
     struct scenario *scenario = &one->scenario;
     if (!variant_read(scenario, path, NULL, suite->settings, &error)) {
-        one->refusal = copy_text(error.text);
-        one->kind = SUITE_REFUSED;
+        bool skips = may_skip && scenario->unsupported[0];
+        one->refusal = copy_text(skips ? scenario->unsupported : error.text);
+        one->kind = skips ? SUITE_SKIPPED : SUITE_REFUSED;
         one->over = true;
         scenario_close(scenario);
         scenario->file = copy_text(path);
@@ -54,13 +55,14 @@ static void add_file(struct suite *suite, const char *path)
     one->weight = weigh(scenario);
 }
 
-bool suite_files_add(struct paths *files, const char *name, struct error *error)
+static bool add_paths(struct paths *files, const char *name, bool *folder, struct error *error)
 {
     struct stat status;
     size_t before = files->count;
     char *path = NULL;
     bool read = scenario_find(name, &path, error);
-    if (read && stat(path, &status) == 0 && S_ISDIR(status.st_mode))
+    *folder = read && stat(path, &status) == 0 && S_ISDIR(status.st_mode);
+    if (*folder)
         read = paths_below(files, path, ".json", error) &&
                (files->count > before ||
                 refuse(error, "%.300s: no scenario (*.json) in this folder", name));
@@ -70,12 +72,18 @@ bool suite_files_add(struct paths *files, const char *name, struct error *error)
     return read;
 }
 
+bool suite_files_add(struct paths *files, const char *name, struct error *error)
+{
+    bool folder;
+    return add_paths(files, name, &folder, error);
+}
+
 bool suite_add(struct suite *suite, const char *path, struct error *error)
 {
     struct paths files = {0};
-    bool read = suite_files_add(&files, path, error);
+    bool folder, read = add_paths(&files, path, &folder, error);
     for (size_t i = 0; read && i < files.count; i++)
-        add_file(suite, files.items[i]);
+        add_file(suite, files.items[i], folder);
     paths_close(&files);
     return read;
 }

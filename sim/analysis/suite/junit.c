@@ -101,7 +101,7 @@ static void add_outcome(struct text *text, const struct suite_case *one)
     struct text detail = {0};
     text_add(text, "      <%s", element);
     add_message(text, one);
-    if (one->kind == SUITE_NOT_RUN) {
+    if (one->kind == SUITE_NOT_RUN || one->kind == SUITE_SKIPPED) {
         text_add(text, "/>\n");
         return;
     }

@@ -10,7 +10,8 @@ enum { DETAILS_SIZE_MAX = 900 << 10 };
 static void add_row(const struct suite *suite, const struct suite_case *one, struct doc *doc)
 {
     doc_row(doc, suite_name(one));
-    doc_cell(doc, suite_kind_name(one->kind));
+    text_add(doc_cell(doc, suite_kind_name(one->kind)), "%s",
+             suite_loses(one) ? ", data lost" : "");
     text_add(doc_cell(doc, ""), "%d", suite_kind_status(one->kind));
     suite_seeds(one, doc_cell(doc, ""));
     suite_replay(suite, one, doc_cell(doc, ""));
@@ -31,9 +32,9 @@ static void add_details(const struct suite_case *one, struct text *text)
 /* Most serious first, so that a page that is cut off loses only the minor failures. */
 static void add_all_details(const struct suite *suite, struct text *text)
 {
-    for (enum suite_kind kind = 0; kind < SUITE_PASSED; kind++)
+    for (int rank = 0; rank < suite_rank_of(SUITE_PASSED); rank++)
         for (uint32_t i = 0; i < suite->count && text->count < DETAILS_SIZE_MAX; i++)
-            if (suite->cases[i].kind == kind)
+            if (suite_rank(&suite->cases[i]) == rank)
                 add_details(&suite->cases[i], text);
     if (text->count >= DETAILS_SIZE_MAX)
         text_add(text, "\nThere is more, but a page of CI is full: see the log.\n");
@@ -77,15 +78,18 @@ void suite_markdown(const struct suite *suite, const struct suite_end *end, FILE
               short_number(end->elapsed_s, 1).text, RAFTSIM_VERSION);
     if (not_run)
         doc_print(&doc, " It was ended early: %u scenarios were not run to their end.", not_run);
+    if (suite_count(suite, SUITE_SKIPPED))
+        doc_print(&doc, " Skipped, for the library lacks what they need: %u.",
+                  suite_count(suite, SUITE_SKIPPED));
     for (uint32_t i = 0; i < suite->count; i++)
         baselines += suite->cases[i].has_baseline;
     if (baselines)
         doc_print(&doc, " Baselines checked: %u.", baselines);
     doc_print(&doc, "\n");
     doc_table(&doc, columns);
-    for (enum suite_kind kind = 0; kind < SUITE_PASSED; kind++)
+    for (int rank = 0; rank < suite_rank_of(SUITE_PASSED); rank++)
         for (uint32_t i = 0; i < suite->count; i++)
-            if (suite->cases[i].kind == kind)
+            if (suite_rank(&suite->cases[i]) == rank)
                 add_row(suite, &suite->cases[i], &doc);
     add_outages(suite, &doc);
     add_all_details(suite, doc_text(&doc));

@@ -2,6 +2,7 @@
 
 #include <ctype.h>
 #include <inttypes.h>
+#include <string.h>
 
 #include "sim/show/document.h"
 
@@ -33,9 +34,25 @@ static void add_seconds(struct text *text, uint64_t ns)
     text_add(text, "%s s", short_number((double)ns / 1e9, ns < 10 * NS_PER_S ? 1 : 0).text);
 }
 
+static void print_skipped(const struct suite_case *one, uint32_t number, FILE *out)
+{
+    struct doc doc = doc_terminal();
+    const char *slash = strrchr(one->scenario.file, '/');
+    const char *name = slash ? slash + 1 : one->scenario.file;
+    struct text *text = doc_paragraph(&doc, "", 0);
+    text_add(text, "skipped %u - ", number + 1);
+    text_escape(text, name);
+    text_add(doc_paragraph(&doc, "", 4), "%s", one->refusal);
+    doc_write(&doc, out);
+}
+
 void suite_page_case(const struct suite *suite, uint32_t number, FILE *out)
 {
     const struct suite_case *one = &suite->cases[number];
+    if (one->kind == SUITE_SKIPPED) {
+        print_skipped(one, number, out);
+        return;
+    }
     struct text text = {0};
     bool passed = one->kind == SUITE_PASSED;
     size_t narrower = is_narrow() ? NARROWER : 0;
@@ -84,7 +101,24 @@ static void print_kinds(const struct suite *suite, const struct suite_end *end, 
     print_kind(suite, SUITE_PASSED, 0, &doc);
     for (enum suite_kind kind = SUITE_PASSED; kind-- > 0;)
         print_kind(suite, kind, suite_kind_status(kind), &doc);
+    print_kind(suite, SUITE_SKIPPED, 0, &doc);
     print_kind(suite, SUITE_NOT_RUN, end->signal ? 128 + end->signal : 74, &doc);
+    doc_write(&doc, out);
+}
+
+static void print_losses(const struct suite *suite, FILE *out)
+{
+    struct doc doc = doc_terminal();
+    struct text *names = NULL;
+    for (uint32_t i = 0; i < suite->count; i++) {
+        if (!suite_loses(&suite->cases[i]))
+            continue;
+        if (names)
+            text_add(names, ", ");
+        else
+            names = doc_paragraph(&doc, "DATA LOST in", 13);
+        text_escape(names, suite_name(&suite->cases[i]));
+    }
     doc_write(&doc, out);
 }
 
@@ -103,6 +137,7 @@ void suite_page_end(const struct suite *suite, const struct suite_end *end, FILE
     struct text text = {0};
     uint32_t not_run = suite_count(suite, SUITE_NOT_RUN);
     print_kinds(suite, end, out);
+    print_losses(suite, out);
     add_seconds(&text, (uint64_t)(end->elapsed_s * 1e9));
     text_add(&text, ", %s run%s", short_count(suite->ended).text, suite->ended == 1 ? "" : "s");
     if (slow && slow->work_ns > 0) {
@@ -121,6 +156,9 @@ void suite_page_end(const struct suite *suite, const struct suite_end *end, FILE
     if (not_run > 0)
         fprintf(out, "%s: %u of %u scenarios were not run to their end\n",
                 end->signal ? "interrupted" : "stopped", not_run, suite->count);
-    fprintf(out, "%u passed, %u failed\n", suite_count(suite, SUITE_PASSED), suite_failed(suite));
+    fprintf(out, "%u passed, %u failed", suite_count(suite, SUITE_PASSED), suite_failed(suite));
+    if (suite_count(suite, SUITE_SKIPPED))
+        fprintf(out, ", %u skipped", suite_count(suite, SUITE_SKIPPED));
+    fputc('\n', out);
     text_close(&text);
 }

@@ -10,7 +10,8 @@
 /* What a worker says of a run; the key, the detail, the outages and what was measured follow. */
 struct suite_result {
     enum suite_kind kind;
-    bool own; /* it was of the scenario's own seed */
+    bool own;   /* it was of the scenario's own seed */
+    bool loses; /* committed data */
     uint32_t key_size, detail_size, outages_size, line;
     uint64_t work_ns;
 };

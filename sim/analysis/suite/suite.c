@@ -98,6 +98,8 @@ static int graver_first(const void *a, const void *b)
     const struct suite_failure *x = a, *y = b;
     if (x->kind != y->kind)
         return x->kind < y->kind ? -1 : 1;
+    if (x->loses != y->loses)
+        return x->loses ? -1 : 1;
     if (x->source != y->source)
         return x->source < y->source ? -1 : 1;
     if (x->own != y->own)
@@ -155,6 +157,7 @@ static void take(void *context, uint64_t job, const struct bytes *result)
     if (head.kind != SUITE_PASSED) {
         struct suite_failure *failure = failure_like(one, head.kind, key);
         failure->line = head.line;
+        failure->loses = head.loses;
         add_run(failure, suite_seed_of(one, job), head.own, detail);
     }
     if (job >= suite_baseline_job(one))
@@ -286,7 +289,16 @@ uint32_t suite_count(const struct suite *suite, enum suite_kind kind)
 
 uint32_t suite_failed(const struct suite *suite)
 {
-    return suite->count - suite_count(suite, SUITE_PASSED) - suite_count(suite, SUITE_NOT_RUN);
+    return suite->count - suite_count(suite, SUITE_PASSED) - suite_count(suite, SUITE_SKIPPED) -
+           suite_count(suite, SUITE_NOT_RUN);
+}
+
+bool suite_loses(const struct suite_case *one)
+{
+    for (uint32_t i = 0; i < one->failure_count; i++)
+        if (one->failures[i].loses)
+            return true;
+    return false;
 }
 
 enum suite_kind suite_gravest(const struct suite *suite)

@@ -23,6 +23,7 @@
     X(CHANGED, "behaviour changed", 1, "failure")                                                  \
     X(UNDECIDED, "undecided", 6, "error")                                                          \
     X(PASSED, "passed", 0, NULL)                                                                   \
+    X(SKIPPED, "skipped", 0, "skipped")                                                            \
     X(NOT_RUN, "not run", 0, "skipped")
 
 #define X(id, name, status, junit) SUITE_##id,
@@ -47,11 +48,12 @@ struct suite_failure {
     uint64_t seed; /* of runs: the scenario's own, else the least */
     uint64_t runs; /* of runs: how many of the sweep; of a baseline: pairs that were compared */
     bool own;      /* the scenario's own seed fails so */
+    bool loses;    /* committed data was lost, and `key` is the rule that shows it */
 };
 
 struct suite_case {
     struct scenario scenario; /* of a refused one only `file` is good */
-    char *refusal;            /* the sentence; NULL: it was read */
+    char *refusal;            /* why it is refused or skipped; NULL: it was read */
     enum suite_kind kind;
     uint64_t first_job, jobs, ended; /* the own seed, then the sweep's, then the baseline's */
     uint64_t seeds;                  /* of the sweep; 0: none */
@@ -96,8 +98,9 @@ struct suite_plan {
  * it. */
 bool suite_files_add(struct paths *files, const char *name, struct error *error);
 
-/* Adds the scenarios of a file or a folder. A scenario that is refused becomes a case as well.
- * False: as suite_files_add. */
+/* Adds the scenarios of a file or a folder. A scenario that is refused becomes a case as well;
+ * one of a folder is skipped if it needs what the Raft library does not support. False: as
+ * suite_files_add. */
 bool suite_add(struct suite *suite, const char *path, struct error *error);
 /* Runs everything. Cases that were not over when it was interrupted are SUITE_NOT_RUN. */
 void suite_run(struct suite *suite, const struct suite_plan *plan);
@@ -106,6 +109,17 @@ void suite_close(struct suite *suite);
 uint32_t suite_count(const struct suite *suite, enum suite_kind kind);
 /* Cases that are over and did not pass. */
 uint32_t suite_failed(const struct suite *suite);
+/* Did a run of it lose committed data? */
+bool suite_loses(const struct suite_case *one);
+/* The order in which cases are listed, from 0: those that lose data, then by kind. */
+static inline int suite_rank_of(enum suite_kind kind)
+{
+    return 1 + (int)kind;
+}
+static inline int suite_rank(const struct suite_case *one)
+{
+    return suite_loses(one) ? 0 : suite_rank_of(one->kind);
+}
 /* The gravest kind of all cases. */
 enum suite_kind suite_gravest(const struct suite *suite);
 /* Which seeds it was run with, such as "seed 7" or "12 of 1,000 seeds"; of the gravest failure, or

@@ -46,12 +46,17 @@ enum suite_kind suite_kind_of(enum verdict verdict)
     return kinds[verdict];
 }
 
+static const struct judge *loss_of(const struct run *run)
+{
+    return run->verdict == VERDICT_SAFETY ? stream_find_loss(run->cluster->stream) : NULL;
+}
+
 /* What makes runs of one kind alike. */
 static const char *key_of(const struct run *run)
 {
     switch (run->verdict) {
     case VERDICT_SAFETY:
-        return run->cluster->stream->judge.rule;
+        return (loss_of(run) ? loss_of(run) : &run->cluster->stream->judge)->rule;
     case VERDICT_EXPECTATION:
         for (uint32_t i = 0; i < run->finding_count; i++)
             if (!run->findings[i].held)
@@ -186,6 +191,7 @@ void suite_work(const struct suite *suite, void *worker, uint64_t job, struct by
     now.kind = head.kind;
     now.key = key_of(run);
     head.line = line_of(run);
+    head.loses = loss_of(run) != NULL;
     if (head.kind != SUITE_PASSED && (head.own || is_news(state, &now))) {
         if (!head.own)
             run_execute(run, &one->scenario, now.seed, &options);

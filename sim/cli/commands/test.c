@@ -15,6 +15,7 @@
 #include "sim/base/workers.h"
 #include "sim/cli/command.h"
 #include "sim/cli/flags.h"
+#include "sim/scenario/settings.h"
 
 enum { WORKERS_MAX = 1024 };
 
@@ -50,8 +51,12 @@ static const struct usage usage = {
     .help = "Runs scenarios (default: those in scenarios/) and checks everything they expect: "
             "expect with the scenario's own seed and with each of sweep.seeds, sweep.expect over "
             "all of these together, the accepted trace hash (tests/golden), and the baseline "
-            "beside it (raftsim baseline save). Prints why each failed and how to replay it.",
+            "beside it (raftsim baseline save). Prints why each failed and how to replay it. "
+            "The folder library holds general tests of a Raft library; it is the default with "
+            "--backend if there is no scenarios/ here. Scenarios of a folder that need what the "
+            "library does not support are skipped, and lost data is listed first.",
     .examples = "example: raftsim test scenarios/ --junit build/junit.xml\n"
+                "         raftsim test library --backend ./libmine.so\n"
                 "\n"
                 "exit status, that of the most serious failure: 2 an error in the input,\n"
                 "  70 raftsim itself failed, 5 the same seed gave two runs, 3 safety broken,\n"
@@ -67,6 +72,7 @@ struct session {
     const struct test_flags *given;
     struct file_out junit, summary;
     bool terminal;
+    bool of_library; /* --backend was given */
     double began_s;
     char timestamp[32];
 };
@@ -77,14 +83,32 @@ static void clear_progress(const struct session *session)
         fputs("\r\033[K", stderr);
 }
 
+/* The page of a library begins with lost data, so its other failures wait for the end. */
+static bool waits(const struct session *session, const struct suite_case *one)
+{
+    return session->of_library && one->kind != SUITE_PASSED && !suite_loses(one);
+}
+
 static void show_case(void *context, const struct suite *suite, uint32_t number)
 {
     const struct session *session = context;
-    if (suite->cases[number].kind == SUITE_PASSED && !session->given->verbose)
+    const struct suite_case *one = &suite->cases[number];
+    if (waits(session, one) || (one->kind == SUITE_PASSED && !session->given->verbose))
         return;
     clear_progress(session);
     suite_page_case(suite, number, stdout);
     fflush(stdout);
+}
+
+static void show_waiting(const struct session *session, const struct suite *suite)
+{
+    for (enum suite_kind kind = 0; kind < SUITE_NOT_RUN; kind++) {
+        if (kind == SUITE_SKIPPED && suite_count(suite, kind) > 0)
+            putchar('\n');
+        for (uint32_t i = 0; i < suite->count; i++)
+            if (suite->cases[i].kind == kind && waits(session, &suite->cases[i]))
+                suite_page_case(suite, i, stdout);
+    }
 }
 
 /* How much of all has been done, by what runs may cost. */
@@ -160,6 +184,7 @@ static int run_suite(struct session *session, struct suite *suite)
     suite_page_head(suite, workers, session->given->verbose, stdout);
     suite_run(suite, &plan);
     clear_progress(session);
+    show_waiting(session, suite);
     struct suite_end end = {.elapsed_s = wall_s() - session->began_s,
                             .signal = interrupt_signal(),
                             .files = {session->given->junit, session->given->summary}};
@@ -175,13 +200,14 @@ static int run_suite(struct session *session, struct suite *suite)
 
 static bool add_all(struct suite *suite, char **paths, int count, struct error *error)
 {
-    char folder[] = "scenarios", *all[] = {folder};
-    if (count == 0)
-        return add_all(suite, all, 1, error);
+    bool library = settings_have_backend(suite->settings) && access("scenarios", F_OK) != 0;
+    if (count == 0 && !suite_add(suite, library ? "scenarios/library" : "scenarios", error))
+        return false;
     for (int i = 0; i < count; i++)
         if (!suite_add(suite, paths[i], error))
             return false;
-    return true;
+    return suite_count(suite, SUITE_SKIPPED) < suite->count ||
+           refuse(error, "every scenario would be skipped: %s", suite->cases[0].refusal);
 }
 
 static int command(int argc, char **argv)
@@ -200,6 +226,7 @@ static int command(int argc, char **argv)
              gmtime_r(&now, &date));
     suite.runs = given.runs;
     suite.quick = given.quick;
+    session.of_library = settings_have_backend(suite.settings);
     session.terminal = terminal_rewrites();
     suite.can_shrink = command_find("shrink") != NULL;
     suite.can_explain = command_find("explain") != NULL;
