@@ -20,6 +20,8 @@ works()
     holds "  its header builds a Raft library" "${CC:-cc}" -shared -fPIC -I"$folder/root/include" \
         -o "$folder/elsewhere/libminimal.so" "$folder/root/share/raftsim/examples/own-raft/minimal.c"
     outside "  which it runs" 0 run leader-crash --backend ./libminimal.so
+    outside "  and tests on the installed scenarios" 0 test --quick --backend ./libminimal.so -v
+    holds "  which are those for libraries" said '^ok .* storm-of-cuts'
     holds "  the manual is that of the program" grep -q 'RAFTSIM SWEEP' <(zcat -f "$folder"/root/share/man/man1/raftsim.1*)
     holds "  bash completes commands" sh -c "bash -c '. $folder/root/share/bash-completion/completions/raftsim
         COMP_WORDS=(raftsim swe) COMP_CWORD=1; _raftsim; test \"\${COMPREPLY[*]}\" = sweep'"

@@ -1,0 +1,79 @@
+# One command tests a Raft library: what it finds, skips and lists first; the rules that break after
+# the first one; followers that do not catch up.
+. tests/cli/lib/claims.sh
+example=examples/own-raft
+
+library() # name, sed script: the minimal library with that change
+{
+    sed -E "$2" $example/minimal.c >"$folder/$1.c"
+    "${CC:-cc}" -shared -fPIC -I$example -o "$folder/lib$1.so" "$folder/$1.c"
+}
+field() { jq -e "$1" "$folder/out"; }
+
+# ---- skipping ----
+
+expect "the built-in core passes the tests for libraries" 0 "$program" test library --quick
+library plain 's/1 << RAFTSIM_(READ|SNAPSHOTS)/0/'
+plain=$folder/libplain.so
+expect "so does a library without reads and snapshots" 0 "$program" test library --quick --backend "$plain" \
+    --junit "$folder/junit.xml"
+holds "  what it cannot run is named" said '^skipped .* reads-in-a-storm'
+holds "  with the reason" said 'does not support reads'
+holds "  and counted" said '^10 passed, 0 failed, 8 skipped$'
+holds "  also for JUnit" grep -q 'skipped="8"' "$folder/junit.xml"
+holds "  within 80 columns" fits
+expect "a scenario that is named is never skipped" 2 "$program" test reads-in-a-storm --backend "$plain"
+mkdir "$folder/some"
+cp scenarios/library/reads-in-a-storm.json "$folder/some"
+refused "skipping all is no success" "every scenario would be skipped" test "$folder/some" --backend "$plain"
+plan some/typo '{"duraton": "1s"}'
+expect "a mistake in a folder is still an error" 2 "$program" test "$folder/some" --backend "$plain"
+
+# ---- later rules ----
+
+library hasty 's/!has_quorum\(node, node->match, index\)/0/'
+hasty=$folder/libhasty.so
+plan harmless '{"duration": "1s", "cluster": {"nodes": 3}, "expect": {"safety": "holds"}}'
+expect "a library that commits without a quorum fails" 3 "$program" test "$folder/harmless.json" storm-of-cuts \
+    --runs 5 --backend "$hasty"
+holds "  lost data is listed first" test "$(grep '^not ok' "$folder/out" | cut -d' ' -f3 | xargs)" = "2 1"
+holds "  and named at the end" said '^DATA LOST in storm-of-cuts$'
+holds "  with the command that shrinks the loss" said '--rule leader-completeness'
+
+losses=0
+for seed in 1 2 3 4 5 6; do
+    "$program" run storm-of-cuts --seed $seed --backend "$hasty" | grep -q 'then rule leader-completeness' &&
+        losses=$((losses + 1)) lossy=$seed
+done
+counted=".later_rules[] | select(.rule == \"leader-completeness\") | .runs == $losses"
+expect "a sweep goes on after the first rule" 3 "$program" sweep storm-of-cuts --runs 6 --backend "$hasty" \
+    --store "$folder/runs.db" --format json
+holds "  and counts the runs in which a later one broke" field "$counted"
+expect "its store is read again" 3 "$program" sweep storm-of-cuts --runs 6 --backend "$hasty" --store "$folder/runs.db"
+holds "  with the same count" said "after the first rule, in $losses runs\?: leader-completeness"
+
+expect "shrink aims at a later rule" 0 "$program" shrink storm-of-cuts --seed "$lossy" --backend "$hasty" \
+    --rule leader-completeness --budget 1s --jobs 1 --out "$folder/min.json"
+holds "  the small scenario expects it" grep -q 'broken:leader-completeness' "$folder/min.json"
+expect "  and passes while it breaks" 0 "$program" run "$folder/min.json" --backend "$hasty"
+expect "  but not once that is fixed" 1 "$program" run "$folder/min.json" --backend "$plain"
+refused "a rule that the run does not reach is refused" "continue_after=until-loss" shrink "$folder/harmless.json" \
+    --backend "$hasty" --rule leader-completeness --out "$folder/none.json"
+refused "so is one that does not exist" 'did you mean "log-matching"' shrink storm-of-cuts --rule log-maching \
+    --out "$folder/none.json"
+
+# ---- catching up ----
+
+lag() # what it shows, timeline, bounds
+{
+    plan lag '{"duration": "5s", "cluster": {"nodes": 3}, "clients": [{"propose": {"every": "100ms"}}],
+        "timeline": ['"$2"'], "expect": {"followers.lag_ms": '"$3"'}}'
+    expect "$1" 0 "$program" run "$folder/lag.json"
+}
+lag "a follower that returns catches up at once" '{"at": "1s", "do": "crash", "node": "follower", "for": "2s"}' \
+    '["> 0ms", "< 300ms"]'
+lag "one that is down does not count" '{"at": "1s", "do": "crash", "node": "follower"}' '"< 100ms"'
+lag "nor does one that is cut off" '{"at": "1s", "do": "isolate", "node": "follower"}' '"< 100ms"'
+lag "one whose disk hangs lags to the end" '{"at": "1s", "do": "disk-stall", "node": "follower"}' '["> 3800ms", "<= 4s"]'
+lag "without a leader there is no value" '{"at": "1s", "do": "crash", "node": "follower"},
+    {"at": "2s", "do": "crash", "node": "leader"}' '"== null"'
