@@ -81,10 +81,11 @@ static bool read_transport(struct reader *reader, const cJSON *value, void *memb
     if (!bind_value(reader, &(struct field){.kind = FIELD_CHOICE, .choices = names}, value, &tcp))
         return false;
     if (!tcp && reader->scenario->needs_tcp)
-        return refuse_value(reader, value,
-                            "the Raft library %s needs \"tcp\": single messages may overtake each "
-                            "other or arrive twice",
-                            reader->scenario->needs_tcp);
+        return refuse_unsupported(
+            reader, value, false,
+            "the Raft library %s needs \"tcp\": single messages may overtake each "
+            "other or arrive twice",
+            reader->scenario->needs_tcp);
     reader->scenario->transport_given = true;
     reader->scenario->tcp = reader->scenario->any_fifo = tcp;
     rule->class.fifo = tcp;

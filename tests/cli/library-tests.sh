@@ -66,7 +66,8 @@ refused "so is one that does not exist" 'did you mean "log-matching"' shrink sto
 
 lag() # what it shows, timeline, bounds
 {
-    plan lag '{"duration": "5s", "cluster": {"nodes": 3}, "clients": [{"propose": {"every": "100ms"}}],
+    plan lag '{"duration": "5s", "cluster": {"nodes": 3, "raft": {"flavor": "etcd"}},
+        "clients": [{"propose": {"every": "100ms"}}],
         "timeline": ['"$2"'], "expect": {"followers.lag_ms": '"$3"'}}'
     expect "$1" 0 "$program" run "$folder/lag.json"
 }
@@ -74,6 +75,7 @@ lag "a follower that returns catches up at once" '{"at": "1s", "do": "crash", "n
     '["> 0ms", "< 300ms"]'
 lag "one that is down does not count" '{"at": "1s", "do": "crash", "node": "follower"}' '"< 100ms"'
 lag "nor does one that is cut off" '{"at": "1s", "do": "isolate", "node": "follower"}' '"< 100ms"'
-lag "one whose disk hangs lags to the end" '{"at": "1s", "do": "disk-stall", "node": "follower"}' '["> 3800ms", "<= 4s"]'
+lag "one that gets only heartbeats lags to the end" '{"at": "1s", "do": "drop", "kinds": ["append"], "to": "follower"}' \
+    '["> 3800ms", "<= 4s"]'
 lag "without a leader there is no value" '{"at": "1s", "do": "crash", "node": "follower"},
     {"at": "2s", "do": "crash", "node": "leader"}' '"== null"'

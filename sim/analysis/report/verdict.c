@@ -135,6 +135,16 @@ static void add_failure(const struct leaf *leaf, const struct failure_group *gro
     text_close(&words);
 }
 
+static void add_later_rule(const struct leaf *leaf, const struct later_rule *later, struct doc *doc)
+{
+    struct text words = {0};
+    text_add(&words, "After the first rule, in %s run%s: %s", short_count(later->runs).text,
+             later->runs == 1 ? "" : "s", later->rule);
+    html_element(doc_text(doc), "h3", text_of(&words));
+    sweep_seed_command(&leaf->study->report, "run", later->seed, doc_command(doc, "", 0));
+    text_close(&words);
+}
+
 void part_failures(const struct leaf *leaf, struct doc *doc)
 {
     const struct sweep *sweep = &leaf->study->sweep;
@@ -146,6 +156,8 @@ void part_failures(const struct leaf *leaf, struct doc *doc)
                    "shows it. Each command works as printed.</p>\n");
     for (size_t i = 0; i < sweep->group_count; i++)
         add_failure(leaf, &sweep->groups[i], doc);
+    for (size_t i = 0; i < sweep->later_count; i++)
+        add_later_rule(leaf, &sweep->later[i], doc);
     doc_print(doc, "</section>");
 }
 
