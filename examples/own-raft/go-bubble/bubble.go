@@ -1,0 +1,128 @@
+// Package bubble runs a Raft library that has goroutines and timers in simulated time.
+//
+// Each start of a node gets a bubble of testing/synctest, and so a clock of its own. The clock stands
+// still between calls. A call moves it, lets the goroutines run until all are blocked, and asks
+// raftsim to wake the node at its next timer.
+//
+// Only one goroutine runs at a time, until it blocks, so an adapter needs no locks. Build the
+// program with the overlay that the script `overlay` writes.
+package bubble
+
+import (
+	"runtime"
+	"runtime/debug"
+	"runtime/metrics"
+	"testing/synctest"
+	"time"
+
+	"raftsim"
+)
+
+// Node is an adapter's node. Its methods are called in its bubble and must not block: use a
+// goroutine for each call of the library that may.
+type Node interface {
+	// Handle begins to carry out a call. Timers that were due have fired before.
+	Handle(call *raftsim.Call)
+	// Report fills in the node's state, once all goroutines are blocked.
+	Report()
+	// Close ends the goroutines of a node that has crashed, to free their memory.
+	Close()
+}
+
+// Open makes a node in its bubble. The node and its goroutines may keep the answer and write to it
+// at any time: it is sent and zeroed at the end of each call.
+type Open func(start *raftsim.Call, answer *raftsim.Answer) Node
+
+// Main is raftsim.Main for a library whose nodes run in bubbles; open replaces library.Open.
+func Main(library raftsim.Library, open Open) {
+	raftsim.Main(inBubbles(library, open))
+}
+
+func inBubbles(library raftsim.Library, open Open) raftsim.Library {
+	runtime.GOMAXPROCS(1)
+	garbage := newCollector()
+	running := map[uint64]*bubble{}
+	library.Open = func(start *raftsim.Call) raftsim.Node {
+		if crashed := running[start.Node]; crashed != nil {
+			close(crashed.calls)
+			<-crashed.done
+		}
+		// The channels are made outside the bubble, so waiting for them does not move its clock.
+		b := &bubble{calls: make(chan *raftsim.Call), done: make(chan struct{}), garbage: garbage}
+		running[start.Node] = b
+		go func() {
+			run(func() { b.serve(open) })
+			close(b.done)
+		}()
+		return b
+	}
+	return library
+}
+
+type bubble struct {
+	calls   chan *raftsim.Call
+	done    chan struct{} // a call has been carried out; closed when the bubble has ended
+	answer  raftsim.Answer
+	garbage *collector
+}
+
+func (b *bubble) Step(call *raftsim.Call, answer *raftsim.Answer) {
+	b.calls <- call
+	<-b.done
+	*answer, b.answer = b.answer, raftsim.Answer{}
+	b.garbage.collect()
+}
+
+func (b *bubble) serve(open Open) {
+	var node Node
+	var now time.Duration
+	for call := range b.calls {
+		if node == nil {
+			advance(0, call.Random)
+			node = open(call, &b.answer)
+		} else {
+			// Go's timers use the monotonic clock, which does not follow a jump back.
+			advance(int64(max(call.Now-now, 0)), call.Random)
+			synctest.Wait()
+			node.Handle(call)
+		}
+		now = call.Now
+		synctest.Wait()
+		node.Report()
+		if wait, ok := nextTimer(); ok {
+			b.answer.Wake = now + time.Duration(wait)
+		}
+		b.done <- struct{}{}
+	}
+	node.Close()
+	synctest.Wait()
+}
+
+// collector frees memory between calls only: the automatic one would preempt goroutines.
+type collector struct {
+	calls int
+	limit uint64 // bytes of heap at which to collect next
+}
+
+const (
+	callsPerLook = 64
+	heapSlack    = 8 << 20
+)
+
+func newCollector() *collector {
+	debug.SetGCPercent(-1)
+	return &collector{limit: heapSlack}
+}
+
+func (c *collector) collect() {
+	if c.calls++; c.calls%callsPerLook == 0 && heapSize() > c.limit {
+		runtime.GC()
+		c.limit = 2*heapSize() + heapSlack
+	}
+}
+
+func heapSize() uint64 {
+	sample := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}}
+	metrics.Read(sample)
+	return sample[0].Value.Uint64()
+}

@@ -1,0 +1,21 @@
+package bubble
+
+// These calls are in runtime.go.in. A program that is built without the overlay does not link.
+
+import _ "unsafe" // for go:linkname
+
+// run calls f in a new bubble, as synctest.Test does, but needs no test. Goroutines that are still
+// blocked when f returns stay so.
+//
+//go:linkname run
+func run(f func())
+
+// advance moves the clock of the caller's bubble in one jump, and seeds its random numbers.
+//
+//go:linkname advance
+func advance(ns int64, seed uint64)
+
+// nextTimer returns the time until the first timer of the caller's bubble ends, if one is set.
+//
+//go:linkname nextTimer
+func nextTimer() (ns int64, ok bool)

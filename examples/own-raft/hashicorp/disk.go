@@ -1,0 +1,194 @@
+package main
+
+import (
+	"bytes"
+	"io"
+
+	"github.com/hashicorp/raft"
+
+	"raftsim"
+)
+
+// The library's keys in its StableStore.
+const (
+	keyTerm      = "CurrentTerm"
+	keyVoteTerm  = "LastVoteTerm"
+	keyCandidate = "LastVoteCand"
+)
+
+// disk is the library's LogStore, StableStore and SnapshotStore. It reads from memory, and passes
+// each write on to raftsim.
+type disk struct {
+	*raft.InmemStore
+	answer   *raftsim.Answer
+	ballot   raftsim.Ballot
+	snapshot raft.SnapshotMeta // the latest; Index 0: there is none
+
+	// The end of the log and of its durable part, by raftsim's indexes.
+	last, durable uint64
+	writing       bool          // the library's main loop waits for written
+	written       chan struct{} // closed after a crash
+}
+
+func openDisk(start *raftsim.Call, answer *raftsim.Answer) *disk {
+	d := &disk{InmemStore: raft.NewInmemStore(), answer: answer, written: make(chan struct{})}
+	d.last = start.Snapshot.Index + uint64(len(start.Log))
+	d.durable = d.last
+	d.ballot = raftsim.Ballot{Term: start.Term, Vote: start.Vote}
+	check(d.InmemStore.SetUint64([]byte(keyTerm), start.Term))
+	if start.Vote != 0 {
+		check(d.InmemStore.SetUint64([]byte(keyVoteTerm), start.Term))
+		check(d.InmemStore.Set([]byte(keyCandidate), []byte(address(start.Vote))))
+	}
+	d.loadLog(start)
+	return d
+}
+
+func (d *disk) loadLog(start *raftsim.Call) {
+	var members raft.Configuration
+	for _, node := range start.Voters {
+		members.Servers = append(members.Servers, server(node, raft.Voter))
+	}
+	for _, node := range start.Learners {
+		members.Servers = append(members.Servers, server(node, raft.Nonvoter))
+	}
+	first := &raft.Log{Index: libraryIndex(start.Snapshot.Index)}
+	switch {
+	case start.Snapshot.Index > 0:
+		// Of the trailing entries that a real store keeps, raftsim knows only the term of the last.
+		// The library compares that term, and cannot send the entry without the one before it.
+		first.Term, first.Type = start.Snapshot.Term, raft.LogNoop
+		d.snapshot = raft.SnapshotMeta{Version: raft.SnapshotVersionMax, Index: first.Index,
+			Term: first.Term, Configuration: members.Clone(), ConfigurationIndex: first.Index}
+	case len(start.Log) > 0 || find(members, serverID(start.ID)) >= 0:
+		// What raft.BootstrapCluster writes.
+		first.Term, first.Type, first.Data = 1, raft.LogConfiguration, raft.EncodeConfiguration(members)
+		check(d.SetUint64([]byte(keyTerm), max(start.Term, 1)))
+	default:
+		return // a node that is to join starts empty
+	}
+	logs := []*raft.Log{first}
+	for i, entry := range start.Log {
+		logs = append(logs, libraryEntry(first.Index+1+uint64(i), entry, &members))
+	}
+	check(d.InmemStore.StoreLogs(logs))
+}
+
+// ---- term and vote: these writes do not block, but raftsim holds back later messages ----
+
+func (d *disk) SetUint64(key []byte, value uint64) error {
+	if string(key) == keyTerm && value != d.ballot.Term {
+		d.save(raftsim.Ballot{Term: value})
+	}
+	return d.InmemStore.SetUint64(key, value)
+}
+
+func (d *disk) Set(key, value []byte) error {
+	if string(key) == keyCandidate {
+		term := must(d.GetUint64([]byte(keyVoteTerm)))
+		d.save(raftsim.Ballot{Term: term, Vote: nodeID(string(value))})
+	}
+	return d.InmemStore.Set(key, value)
+}
+
+func (d *disk) save(ballot raftsim.Ballot) {
+	d.ballot, d.answer.Save = ballot, &ballot
+}
+
+// ---- the log ----
+
+func (d *disk) StoreLog(log *raft.Log) error { return d.StoreLogs([]*raft.Log{log}) }
+
+// StoreLogs also reports a cut of the log: the library cuts only just before it stores.
+func (d *disk) StoreLogs(logs []*raft.Log) error {
+	check(d.InmemStore.StoreLogs(logs))
+	d.write(logs[0].Index)
+	return nil
+}
+
+// write passes on the log from this index, and blocks until it is durable.
+func (d *disk) write(from uint64) {
+	from = max(from, d.snapshot.Index+1, libraryIndex(1))
+	var entries []raftsim.Entry
+	var log raft.Log
+	for index := from; d.GetLog(index, &log) == nil; index++ {
+		entries = append(entries, simEntry(&log, func() raft.Configuration { return d.membersAt(index - 1) }))
+	}
+	d.answer.AppendAt(simIndex(from), entries...)
+	d.last = simIndex(from) - 1 + uint64(len(entries))
+	d.durable = min(d.durable, simIndex(from)-1)
+	d.writing = true
+	<-d.written
+}
+
+func (d *disk) stored(index uint64) {
+	if d.writing && index == d.last {
+		d.writing, d.durable = false, index
+		d.written <- struct{}{}
+	}
+}
+
+func (d *disk) membersAt(index uint64) raft.Configuration {
+	var log raft.Log
+	for ; index > d.snapshot.Index; index-- {
+		if check(d.GetLog(index, &log)); log.Type == raft.LogConfiguration {
+			return raft.DecodeConfiguration(log.Data)
+		}
+	}
+	return d.snapshot.Configuration
+}
+
+// termAt returns the term of an entry, and 0 if it is no longer known.
+func (d *disk) termAt(index uint64) uint64 {
+	var log raft.Log
+	if index == d.snapshot.Index {
+		return d.snapshot.Term
+	} else if d.GetLog(index, &log) != nil {
+		return 0
+	}
+	return log.Term
+}
+
+// ---- snapshots ----
+
+// received is the content of a snapshot that comes from the leader. The node's own are empty.
+const received = "received"
+
+type sink struct {
+	bytes.Buffer
+	disk *disk
+	meta raft.SnapshotMeta
+}
+
+func (d *disk) Create(version raft.SnapshotVersion, index, term uint64, members raft.Configuration,
+	membersIndex uint64, _ raft.Transport) (raft.SnapshotSink, error) {
+	return &sink{disk: d, meta: raft.SnapshotMeta{Version: version, Index: index, Term: term,
+		Configuration: members, ConfigurationIndex: membersIndex}}, nil
+}
+
+func (s *sink) ID() string    { return s.meta.ID }
+func (s *sink) Cancel() error { return nil }
+
+func (s *sink) Close() error {
+	d := s.disk
+	if s.String() == received {
+		d.snapshot, d.answer.Restore = s.meta, true
+		d.write(s.meta.Index + 1) // the library keeps the entries after the snapshot
+	} else if s.meta.Index > d.snapshot.Index {
+		d.snapshot, d.answer.Compact = s.meta, simIndex(s.meta.Index)
+	}
+	return nil
+}
+
+func (d *disk) List() ([]*raft.SnapshotMeta, error) {
+	if d.snapshot.Index == 0 {
+		return nil, nil
+	}
+	meta := d.snapshot
+	return []*raft.SnapshotMeta{&meta}, nil
+}
+
+func (d *disk) Open(string) (*raft.SnapshotMeta, io.ReadCloser, error) {
+	meta := d.snapshot
+	return &meta, io.NopCloser(&bytes.Buffer{}), nil
+}

@@ -1,0 +1,106 @@
+package main
+
+// Names, indexes and log entries, as the library has them and as raftsim does.
+
+import (
+	"encoding/binary"
+	"encoding/json"
+	"slices"
+	"strconv"
+
+	"github.com/hashicorp/raft"
+
+	"raftsim"
+)
+
+func serverID(node uint64) raft.ServerID     { return raft.ServerID(strconv.FormatUint(node, 10)) }
+func address(node uint64) raft.ServerAddress { return raft.ServerAddress(serverID(node)) }
+
+// nodeID returns the node of a server's ID or address, and 0 for none.
+func nodeID(name string) uint64 {
+	if name == "" {
+		return 0
+	}
+	return must(strconv.ParseUint(name, 10, 64))
+}
+
+func server(node uint64, suffrage raft.ServerSuffrage) raft.Server {
+	return raft.Server{Suffrage: suffrage, ID: serverID(node), Address: address(node)}
+}
+
+// The library's first entry holds the first members. raftsim keeps those outside the log, so its
+// indexes are lower by one.
+func simIndex(index uint64) uint64     { return max(index, 1) - 1 }
+func libraryIndex(index uint64) uint64 { return index + 1 }
+
+func command(value uint64) []byte { return binary.BigEndian.AppendUint64(nil, value) }
+
+// sameMembers stands for a configuration entry that changes nothing. An empty list of changes would
+// end a joint configuration.
+const sameMembers = `"same members"`
+
+// simEntry converts an entry. before returns the members before it.
+func simEntry(log *raft.Log, before func() raft.Configuration) raftsim.Entry {
+	entry := raftsim.Entry{Term: log.Term}
+	switch log.Type {
+	case raft.LogCommand:
+		entry.Kind, entry.Command = raftsim.EntryCommand, binary.BigEndian.Uint64(log.Data)
+	case raft.LogConfiguration:
+		entry.Kind = raftsim.EntryMembers
+		entry.Changes = difference(before(), raft.DecodeConfiguration(log.Data))
+		if len(entry.Changes) == 0 {
+			entry.Kind, entry.Own = raftsim.EntryOwn, json.RawMessage(sameMembers)
+		}
+	}
+	return entry
+}
+
+// libraryEntry converts an entry, and applies its changes to the members.
+func libraryEntry(index uint64, entry raftsim.Entry, members *raft.Configuration) *raft.Log {
+	log := &raft.Log{Index: index, Term: entry.Term, Type: raft.LogNoop}
+	switch entry.Kind {
+	case raftsim.EntryCommand:
+		log.Type, log.Data = raft.LogCommand, command(entry.Command)
+	case raftsim.EntryMembers, raftsim.EntryOwn:
+		for _, change := range entry.Changes {
+			apply(members, change)
+		}
+		log.Type, log.Data = raft.LogConfiguration, raft.EncodeConfiguration(*members)
+	}
+	return log
+}
+
+func find(members raft.Configuration, id raft.ServerID) int {
+	return slices.IndexFunc(members.Servers, func(s raft.Server) bool { return s.ID == id })
+}
+
+func apply(members *raft.Configuration, change raftsim.Change) {
+	if at := find(*members, serverID(change.Node)); at >= 0 {
+		members.Servers = slices.Delete(members.Servers, at, at+1)
+	}
+	switch change.Kind {
+	case raftsim.AddVoter:
+		members.Servers = append(members.Servers, server(change.Node, raft.Voter))
+	case raftsim.AddLearner:
+		members.Servers = append(members.Servers, server(change.Node, raft.Nonvoter))
+	}
+}
+
+func difference(before, after raft.Configuration) (changes []raftsim.Change) {
+	for _, s := range before.Servers {
+		if find(after, s.ID) < 0 {
+			changes = append(changes, raftsim.Change{Kind: raftsim.Remove, Node: nodeID(string(s.ID))})
+		}
+	}
+	for _, s := range after.Servers {
+		if slices.Contains(before.Servers, s) {
+			continue
+		}
+		kind := raftsim.AddLearner
+		if s.Suffrage == raft.Voter {
+			kind = raftsim.AddVoter
+		}
+		changes = append(changes, raftsim.Change{Kind: kind, Node: nodeID(string(s.ID))})
+	}
+	return changes
+}

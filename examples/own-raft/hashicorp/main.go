@@ -1,0 +1,196 @@
+// The adapter of hashicorp/raft. The library is unmodified: it gets a transport and stores that
+// lead to raftsim, and runs in a bubble.
+package main
+
+import (
+	"cmp"
+	"io"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft"
+
+	"raftsim"
+	"raftsim/bubble"
+)
+
+func main() {
+	bubble.Main(raftsim.Library{
+		Name: "hashicorp/raft 1.7.3",
+		Takes: []raftsim.Name{raftsim.Transfer, raftsim.OneChange, raftsim.Read,
+			raftsim.PreVote, raftsim.Snapshots, raftsim.AppendLimits},
+		Needs: []raftsim.Name{raftsim.TCP},
+	}, open)
+}
+
+type node struct {
+	raft      *raft.Raft
+	disk      *disk
+	transport *transport
+	answer    *raftsim.Answer
+	timeout   time.Duration // the least election timeout
+
+	current       *raftsim.Call // the call that is being handled; nil: none
+	transferee    uint64
+	snapshotEvery uint64 // entries; 0: never
+	snapshotAsked uint64 // the applied index when the last snapshot was asked for
+}
+
+func open(start *raftsim.Call, answer *raftsim.Answer) bubble.Node {
+	n := &node{
+		disk:          openDisk(start, answer),
+		answer:        answer,
+		timeout:       start.ElectionMin,
+		snapshotEvery: start.SnapshotEvery,
+		snapshotAsked: start.Snapshot.Index,
+	}
+	n.transport = newTransport(start, answer, &n.disk.ballot)
+	n.raft = must(raft.NewRaft(configure(start), machine{}, n.disk, n.disk, n.disk, n.transport))
+	return n
+}
+
+// configure keeps the proportions of the library's defaults, which the preset hashicorp gives.
+func configure(start *raftsim.Call) *raft.Config {
+	config := raft.DefaultConfig()
+	config.LocalID = serverID(start.ID)
+	config.Logger = hclog.NewNullLogger()
+	config.HeartbeatTimeout = start.ElectionMin
+	config.ElectionTimeout = start.ElectionMin
+	config.LeaderLeaseTimeout = start.ElectionMin / 2
+	config.CommitTimeout = start.Heartbeat * 2 / 3 // the library waits 1 to 2 times as long
+	config.PreVoteDisabled = !start.PreVote
+	config.ShutdownOnRemove = false // a scenario may add the node again
+	config.SnapshotThreshold = math.MaxUint64
+	config.TrailingLogs = start.SnapshotKeep
+	if start.MaxEntries > 0 {
+		config.MaxAppendEntries = int(min(start.MaxEntries, 1024)) // the library's limit
+	}
+	return config
+}
+
+func (n *node) Handle(call *raftsim.Call) {
+	n.current = call
+	switch call.Name {
+	case raftsim.Receive:
+		n.transport.receive(call)
+	case raftsim.Stored:
+		n.disk.stored(call.Value)
+	case raftsim.Propose:
+		n.request(func() error { return n.raft.Apply(command(call.Value), 0).Error() })
+	case raftsim.OneChange:
+		n.request(func() error { return n.change(call.Changes[0]).Error() })
+	case raftsim.Transfer:
+		n.request(func() error { return n.transfer(call.Value) })
+	case raftsim.Read:
+		n.request(func() error { return n.read(call.Value) })
+	}
+	if applied := n.applied(); n.snapshotEvery > 0 && applied >= n.snapshotAsked+n.snapshotEvery {
+		n.snapshotAsked = applied
+		go n.raft.Snapshot()
+	}
+}
+
+// request runs a client's or an operator's request. It counts as refused if it fails within the
+// same call; after a later failure it may still take effect.
+func (n *node) request(do func() error) {
+	call := n.current
+	go func() {
+		if do() != nil && n.current == call {
+			n.answer.Refused = true
+		}
+	}()
+}
+
+func (n *node) change(change raftsim.Change) raft.Future {
+	id, address := serverID(change.Node), address(change.Node)
+	members := n.raft.GetConfiguration().Configuration()
+	switch {
+	case change.Kind == raftsim.AddVoter:
+		return n.raft.AddVoter(id, address, 0, n.timeout)
+	case change.Kind == raftsim.Remove:
+		return n.raft.RemoveServer(id, 0, n.timeout)
+	case slices.Contains(members.Servers, server(change.Node, raft.Voter)):
+		return n.raft.DemoteVoter(id, 0, n.timeout)
+	}
+	return n.raft.AddNonvoter(id, address, 0, n.timeout)
+}
+
+func (n *node) transfer(to uint64) error {
+	if n.transferee == 0 { // the library refuses a second transfer
+		n.transferee = to
+		defer func() { n.transferee = 0 }()
+	}
+	return n.raft.LeadershipTransferToServer(serverID(to), address(to)).Error()
+}
+
+// read is ReadIndex (section 6.4 of Ongaro's thesis), with VerifyLeader as its round of heartbeats.
+func (n *node) read(number uint64) error {
+	term, commit := n.raft.CurrentTerm(), n.raft.CommitIndex()
+	if n.raft.State() != raft.Leader || n.disk.termAt(commit) != term {
+		return raft.ErrNotLeader
+	}
+	if err := n.raft.VerifyLeader().Error(); err != nil {
+		return err
+	}
+	if n.raft.CurrentTerm() != term {
+		return raft.ErrLeadershipLost
+	}
+	n.answer.Reads = append(n.answer.Reads, raftsim.ReadIndex{Read: number, Index: simIndex(commit)})
+	return nil
+}
+
+// applied includes a snapshot that is still being written, as raftsim requires.
+func (n *node) applied() uint64 {
+	return simIndex(max(n.raft.AppliedIndex(), n.disk.snapshot.Index))
+}
+
+func (n *node) Report() {
+	a := n.answer
+	n.current = nil
+	switch state := n.raft.State(); {
+	case state == raft.Leader:
+		a.Role, a.Transferee = raftsim.Leader, n.transferee
+	case state == raft.Candidate && n.transport.preVoting:
+		a.Role = raftsim.PreCandidate
+	case state == raft.Candidate:
+		a.Role = raftsim.Candidate
+	default:
+		a.Role = raftsim.Follower
+	}
+	_, leader := n.raft.LeaderWithID()
+	a.Term, a.Vote, a.Leader = n.disk.ballot.Term, n.disk.ballot.Vote, nodeID(string(leader))
+	a.Commit, a.Applied = n.applied(), n.applied()
+	a.Members = n.disk.durable // the library follows a configuration once it is stored
+	a.Timeout = n.timeout
+	// The library keeps reads in a map by their addresses, which differ from run to run.
+	slices.SortFunc(a.Reads, func(x, y raftsim.ReadIndex) int { return cmp.Compare(x.Read, y.Read) })
+}
+
+func (n *node) Close() {
+	n.raft.Shutdown()
+	close(n.disk.written)
+	close(n.transport.closed)
+}
+
+// machine is a state machine without state: raftsim has the real one.
+type machine struct{}
+
+func (machine) Apply(*raft.Log) any                           { return nil }
+func (machine) StoreConfiguration(uint64, raft.Configuration) {}
+func (machine) Snapshot() (raft.FSMSnapshot, error)           { return machine{}, nil }
+func (machine) Restore(io.ReadCloser) error                   { return nil }
+func (machine) Persist(raft.SnapshotSink) error               { return nil }
+func (machine) Release()                                      {}
+
+func must[T any](value T, err error) T {
+	check(err)
+	return value
+}
+
+func check(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
