@@ -1,0 +1,301 @@
+//! Runs unmodified raft-rs in raftsim: a `RawNode` with asynchronous writes.
+
+mod convert;
+mod store;
+
+use std::collections::VecDeque;
+use std::ffi::CStr;
+use std::mem::take;
+use std::ops::RangeInclusive;
+
+use raft::prelude::{ConfState, Config, Entry, HardState, MessageType, RawNode, Ready};
+use raft::prelude::{SnapshotMetadata, SnapshotStatus};
+use raft::{StateRole, INVALID_ID, NO_LIMIT};
+use raftsim_node::{Ability, Host, Input, Node, Progress, Refused, Role, Start, State, Ticker};
+
+use store::Store;
+
+/// About the size of an entry with a command: raft-rs limits an append by bytes, not by entries.
+const ENTRY_BYTES: u64 = 16;
+/// raft-rs always limits the appends in flight, and reserves memory for that many.
+const MANY_INFLIGHT: usize = 1 << 13;
+
+/// A `Ready` whose entries or snapshot are not durable yet.
+struct Write {
+    ready_number: u64,
+    last_index: u64,
+}
+
+struct RaftRs {
+    raw: RawNode<Store>,
+    ticker: Ticker,
+    timeouts: RangeInclusive<u64>,
+    /// The election timeout in ticks, and the term and role for which it was drawn.
+    timeout: usize,
+    drawn_for: Option<(u64, StateRole)>,
+    writes: VecDeque<Write>,
+    /// Followers that were sent a snapshot since the last tick.
+    snapshots_sent: Vec<u64>,
+    snapshot_index: u64,
+    snapshot_every: u64,
+    snapshot_keep: u64,
+    step_down_on_removal: bool,
+}
+
+raftsim_node::export!(RaftRs);
+
+impl Node for RaftRs {
+    const NAME: &'static CStr = c"raft-rs";
+    const TAKES: &'static [Ability] = &[
+        Ability::Campaign,
+        Ability::Transfer,
+        Ability::Read,
+        Ability::Change,
+        Ability::JointChange,
+        Ability::PreVote,
+        Ability::CheckQuorum,
+        Ability::Snapshots,
+        Ability::AppendLimits,
+    ];
+
+    fn open(host: &Host, start: Start) -> Self {
+        let ticker = Ticker::start(host, &start);
+        let config = config(&start, &ticker);
+        let logger = slog::Logger::root(slog::Discard, slog::o!());
+        let raw = RawNode::new(&config, load(&start), &logger);
+        let mut node = Self {
+            raw: raw.unwrap_or_else(|error| panic!("raft-rs refuses to start: {error}")),
+            ticker,
+            timeouts: config.election_tick as u64..=config.max_election_tick as u64 - 1,
+            timeout: 0,
+            drawn_for: None,
+            writes: VecDeque::new(),
+            snapshots_sent: Vec::new(),
+            snapshot_index: start.snapshot_index,
+            snapshot_every: start.snapshot_every,
+            snapshot_keep: start.snapshot_keep,
+            step_down_on_removal: start.step_down_on_removal,
+        };
+        node.handle_readies(host);
+        node
+    }
+
+    fn step(&mut self, host: &Host, now_ns: u64, input: Input) -> Result<(), Refused> {
+        let mut result = Ok(());
+        match input {
+            Input::Time => self.tick(host, now_ns),
+            // An error means that the message is dropped, for example because its sender has left.
+            Input::Receive(message) => drop(self.raw.step(convert::received(message))),
+            Input::Stored(index) => self.on_stored(index),
+            Input::Propose(value) => result = self.raw.propose(vec![], value.to_le_bytes().into()),
+            Input::Campaign => result = self.raw.campaign(),
+            Input::Transfer(to) => self.raw.transfer_leader(to.into()),
+            Input::Read(read) => self.raw.read_index(read.to_le_bytes().into()),
+            Input::Change(changes) => {
+                result = (self.raw).propose_conf_change(vec![], convert::conf_change(&changes));
+            }
+        }
+        self.handle_readies(host);
+        result.map_err(|_| Refused)
+    }
+
+    fn state(&self) -> State {
+        let raft = &self.raw.raft;
+        let applied = self.raw.store().applied.index;
+        let followers = (raft.prs().iter())
+            .filter(|(&id, _)| raft.state == StateRole::Leader && id != raft.id)
+            .map(|(&id, progress)| Progress {
+                node: id as u32,
+                next: progress.next_idx,
+                matched: progress.matched,
+            });
+        State {
+            role: match raft.state {
+                StateRole::Follower => Role::Follower,
+                StateRole::PreCandidate => Role::PreCandidate,
+                StateRole::Candidate => Role::Candidate,
+                StateRole::Leader => Role::Leader,
+            },
+            term: raft.term,
+            vote: raft.vote as u32,
+            leader: raft.leader_id as u32,
+            commit: raft.raft_log.committed,
+            applied,
+            timeout_ns: self.ticker.duration_ns(self.timeout),
+            members_index: applied,
+            transferee: raft.lead_transferee.unwrap_or(INVALID_ID) as u32,
+            progress: followers.collect(),
+        }
+    }
+}
+
+fn config(start: &Start, ticker: &Ticker) -> Config {
+    Config {
+        id: start.id.into(),
+        election_tick: ticker.ticks(start.election_min_ns),
+        max_election_tick: ticker.ticks(start.election_max_ns) + 1,
+        heartbeat_tick: ticker.ticks(start.heartbeat_ns),
+        applied: start.snapshot_index,
+        pre_vote: start.pre_vote,
+        check_quorum: start.check_quorum,
+        max_size_per_msg: match start.max_entries {
+            0 => NO_LIMIT,
+            1 => 0,
+            entries => entries * ENTRY_BYTES,
+        },
+        max_inflight_msgs: match start.max_inflight {
+            0 => MANY_INFLIGHT,
+            appends => appends as usize,
+        },
+        ..Config::default()
+    }
+}
+
+fn load(start: &Start) -> Store {
+    let ids = |nodes: &[u32]| nodes.iter().map(|&id| id.into()).collect();
+    let hard_state = HardState {
+        term: start.term,
+        vote: start.vote.into(),
+        commit: start.commit,
+        ..Default::default()
+    };
+    let members = ConfState {
+        voters: ids(&start.voters),
+        learners: ids(&start.learners),
+        voters_outgoing: ids(&start.outgoing),
+        auto_leave: !start.outgoing.is_empty(),
+        ..Default::default()
+    };
+    let snapshot = SnapshotMetadata {
+        index: start.snapshot_index,
+        term: start.snapshot_term,
+        conf_state: Some(members).into(),
+        ..Default::default()
+    };
+    let entries = (start.snapshot_index + 1..).zip(&start.entries);
+    let entries = entries.map(|(index, entry)| convert::from_sim(index, entry));
+    Store::new(hard_state, snapshot, entries.collect())
+}
+
+impl RaftRs {
+    fn tick(&mut self, host: &Host, now_ns: u64) {
+        // raftsim does not say whether a snapshot arrived. If it did not, the next probe shows that.
+        for follower in take(&mut self.snapshots_sent) {
+            self.raw.report_snapshot(follower, SnapshotStatus::Finish);
+        }
+        for _ in 0..self.ticker.advance(host, now_ns) {
+            self.raw.raft.set_randomized_election_timeout(self.timeout);
+            self.raw.tick();
+            self.handle_readies(host);
+        }
+    }
+
+    fn on_stored(&mut self, index: u64) {
+        // A later write may end at a lower index, if it cut the log.
+        if let Some(last) = self.writes.iter().rposition(|w| w.last_index <= index) {
+            self.raw.on_persist_ready(self.writes[last].ready_number);
+            self.writes.drain(..=last);
+            self.advance_apply();
+        }
+    }
+
+    fn handle_readies(&mut self, host: &Host) {
+        while self.raw.has_ready() {
+            let mut ready = self.raw.ready();
+            self.write(host, &mut ready);
+            self.send(host, &mut ready);
+            let (number, committed) = (ready.number(), ready.take_committed_entries());
+            self.raw.advance_append_async(ready);
+            if self.writes.is_empty() {
+                self.raw.on_persist_ready(number);
+            }
+            for entry in &committed {
+                self.apply(host, entry);
+            }
+            self.advance_apply();
+        }
+        self.draw_timeout(host);
+    }
+
+    fn write(&mut self, host: &Host, ready: &mut Ready) {
+        let store = self.raw.mut_store();
+        let (entries, snapshot) = (ready.take_entries(), ready.snapshot());
+        let changes_log = !snapshot.is_empty() || !entries.is_empty();
+        if !snapshot.is_empty() {
+            host.restore();
+            store.restore(snapshot.get_metadata().clone());
+            self.snapshot_index = store.applied.index;
+        }
+        if let Some(first) = entries.first() {
+            let converted: Vec<_> = entries.iter().map(convert::to_sim).collect();
+            host.append(first.index, &converted);
+            store.append(first.index, entries);
+        }
+        if let Some(new) = ready.hs() {
+            if (new.term, new.vote) != (store.hard_state.term, store.hard_state.vote) {
+                host.save(new.term, new.vote as u32);
+            }
+            host.save_commit(new.commit);
+            store.hard_state = new.clone();
+        }
+        if changes_log {
+            self.writes.push_back(Write {
+                ready_number: ready.number(),
+                last_index: store.last(),
+            });
+        }
+    }
+
+    fn send(&mut self, host: &Host, ready: &mut Ready) {
+        for message in ready.messages() {
+            convert::send(host, message, false);
+            if message.msg_type == MessageType::MsgSnapshot {
+                self.snapshots_sent.push(message.to);
+            }
+        }
+        for message in ready.persisted_messages() {
+            convert::send(host, message, true);
+        }
+        for read in ready.read_states() {
+            host.answer_read(convert::number(&read.request_ctx), read.index);
+        }
+    }
+
+    fn apply(&mut self, host: &Host, entry: &Entry) {
+        // raft-rs refuses a change that would leave no voter only now, on each node alike.
+        let change = convert::conf_change_in(entry);
+        if let Some(Ok(members)) = change.map(|change| self.raw.apply_conf_change(&change)) {
+            self.raw.mut_store().applied.set_conf_state(members);
+            let raft = &mut self.raw.raft;
+            if self.step_down_on_removal && raft.state == StateRole::Leader && !raft.promotable() {
+                raft.become_follower(raft.term, INVALID_ID);
+            }
+        }
+        let store = self.raw.mut_store();
+        (store.applied.index, store.applied.term) = (entry.index, entry.term);
+        if self.snapshot_every > 0 && entry.index - self.snapshot_index >= self.snapshot_every {
+            host.compact(entry.index);
+            store.compact(entry.index.saturating_sub(self.snapshot_keep));
+            self.snapshot_index = entry.index;
+        }
+    }
+
+    /// raft-rs must not be told that a snapshot is applied before it is durable.
+    fn advance_apply(&mut self) {
+        let (applied, log) = (self.raw.store().applied.index, &self.raw.raft.raft_log);
+        if log.applied < applied && applied <= log.persisted {
+            self.raw.advance_apply_to(applied);
+        }
+    }
+
+    /// raft-rs draws a timeout from the thread's generator at each new term or role, except that of
+    /// a pre-candidate. This draw replaces it before each tick, so that a seed repeats.
+    fn draw_timeout(&mut self, host: &Host) {
+        let (term, role) = (self.raw.raft.term, self.raw.raft.state);
+        if self.drawn_for.replace((term, role)) != Some((term, role))
+            && role != StateRole::PreCandidate
+        {
+            self.timeout = host.random(self.timeouts.clone()) as usize;
+        }
+    }
+}

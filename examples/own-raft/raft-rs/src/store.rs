@@ -1,0 +1,102 @@
+//! The log as raft-rs reads it. It holds all that was written, durable or not.
+//!
+//! The library's `MemStorage` does not fit: after `compact` it forgets the term of the last
+//! compacted entry, and it makes snapshots at the commit index with the members of the applied one.
+
+use raft::prelude::{Entry, HardState, RaftState, Snapshot, SnapshotMetadata, Storage};
+use raft::{GetEntriesContext, Result, StorageError, NO_LIMIT};
+
+pub struct Store {
+    pub hard_state: HardState,
+    /// The state machine: the last applied entry and the members as of it. A follower gets this
+    /// as its snapshot, for it refuses an older one that does not list it as a member.
+    pub applied: SnapshotMetadata,
+    /// Index and term of the entry before `entries`.
+    compacted: (u64, u64),
+    entries: Vec<Entry>,
+}
+
+impl Store {
+    pub fn new(hard_state: HardState, snapshot: SnapshotMetadata, entries: Vec<Entry>) -> Self {
+        Self {
+            hard_state,
+            compacted: (snapshot.index, snapshot.term),
+            applied: snapshot,
+            entries,
+        }
+    }
+
+    fn first(&self) -> u64 {
+        self.compacted.0 + 1
+    }
+
+    pub fn last(&self) -> u64 {
+        self.compacted.0 + self.entries.len() as u64
+    }
+
+    pub fn append(&mut self, from: u64, entries: Vec<Entry>) {
+        self.entries.truncate((from - self.first()) as usize);
+        self.entries.extend(entries);
+    }
+
+    /// Forgets the entries up to `index`.
+    pub fn compact(&mut self, index: u64) {
+        let count = index.saturating_sub(self.compacted.0) as usize;
+        if let Some(last) = self.entries.drain(..count).next_back() {
+            self.compacted = (last.index, last.term);
+        }
+    }
+
+    pub fn restore(&mut self, snapshot: SnapshotMetadata) {
+        *self = Self::new(self.hard_state.clone(), snapshot, Vec::new());
+    }
+
+    fn offset(&self, index: u64) -> Result<usize> {
+        let offset = index.checked_sub(self.first());
+        Ok(offset.ok_or(StorageError::Compacted)? as usize)
+    }
+}
+
+impl Storage for Store {
+    fn initial_state(&self) -> Result<RaftState> {
+        let members = self.applied.get_conf_state().clone();
+        Ok(RaftState::new(self.hard_state.clone(), members))
+    }
+
+    fn entries(
+        &self,
+        low: u64,
+        high: u64,
+        max_size: impl Into<Option<u64>>,
+        _: GetEntriesContext,
+    ) -> Result<Vec<Entry>> {
+        // An entry has at least one byte. Copying more than can fit would make catching up quadratic.
+        let max_size = max_size.into();
+        let high = high.min((low + 1).saturating_add(max_size.unwrap_or(NO_LIMIT)));
+        let mut entries = self.entries[self.offset(low)?..self.offset(high)?].to_vec();
+        raft::util::limit_size(&mut entries, max_size);
+        Ok(entries)
+    }
+
+    fn term(&self, index: u64) -> Result<u64> {
+        if index == self.compacted.0 {
+            return Ok(self.compacted.1);
+        }
+        let entry = self.entries.get(self.offset(index)?);
+        Ok(entry.ok_or(StorageError::Unavailable)?.term)
+    }
+
+    fn first_index(&self) -> Result<u64> {
+        Ok(self.first())
+    }
+
+    fn last_index(&self) -> Result<u64> {
+        Ok(self.last())
+    }
+
+    fn snapshot(&self, _request_index: u64, _to: u64) -> Result<Snapshot> {
+        let mut snapshot = Snapshot::default();
+        snapshot.set_metadata(self.applied.clone());
+        Ok(snapshot)
+    }
+}

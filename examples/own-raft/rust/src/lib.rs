@@ -1,0 +1,51 @@
+//! Runs a Raft library that is written in Rust in raftsim.
+//!
+//! Implement [`Node`], name the type in [`export!`], and build the crate as a `cdylib`. A panic ends
+//! the run with the verdict `LIBRARY FAILED`, which quotes its file, line and message.
+//!
+//! The types follow `raftsim_node.h`, which says what the safety rules rely on.
+
+mod export;
+mod host;
+mod panics;
+mod sys;
+mod ticker;
+mod types;
+
+pub use host::Host;
+#[doc(hidden)]
+pub use sys::Library;
+pub use ticker::Ticker;
+pub use types::*;
+
+/// One process of a cluster. All nodes live in one thread, and must share no state. A crash drops
+/// the node.
+pub trait Node: Sized {
+    /// The library's name on pages and in stores.
+    const NAME: &'static std::ffi::CStr;
+
+    /// raftsim refuses a scenario that needs an ability which is not listed here.
+    const TAKES: &'static [Ability] = &[];
+
+    /// The library relies on messages that arrive in order and at most once.
+    const NEEDS_TCP: bool = false;
+
+    /// Starts the process from what its disk holds.
+    fn open(host: &Host, start: Start) -> Self;
+
+    /// Handles one input at the time `now_ns` of the node's clock.
+    fn step(&mut self, host: &Host, now_ns: u64, input: Input) -> Result<(), Refused>;
+
+    /// raftsim asks for the state after `open` and after each `step`.
+    fn state(&self) -> State;
+}
+
+/// Exports a [`Node`] as the symbol `raftsim_library`, which `--backend` looks for.
+#[macro_export]
+macro_rules! export {
+    ($node:ty) => {
+        #[no_mangle]
+        #[allow(non_upper_case_globals)]
+        pub static raftsim_library: $crate::Library = $crate::Library::of::<$node>();
+    };
+}

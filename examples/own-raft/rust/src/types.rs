@@ -1,0 +1,180 @@
+//! What a node and raftsim tell each other. Node ids begin at 1; 0 means none. Times are in ns.
+
+/// An optional input, or a setting of the scenario that a library follows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Ability {
+    Campaign = 4,
+    Transfer,
+    Read,
+    Change,
+    JointChange,
+    PreVote = 24,
+    CheckQuorum,
+    Snapshots,
+    AppendLimits,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Role {
+    #[default]
+    Follower,
+    PreCandidate,
+    Candidate,
+    Leader,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum MessageKind {
+    /// `index` is that of the entry before the first one that is sent.
+    Append,
+    /// The log is stored up to `index`, unless `reject` is set.
+    AppendReply,
+    Heartbeat,
+    HeartbeatReply,
+    /// `index` is that of the candidate's last entry.
+    Vote,
+    VoteReply,
+    PreVote,
+    PreVoteReply,
+    /// `index` is that of the last entry that the snapshot stands for.
+    Snapshot,
+    SnapshotReply,
+    TimeoutNow,
+    #[default]
+    Other,
+}
+
+/// The safety rules rely on `kind`, `term`, `index` and `reject` of replies.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Message<'a> {
+    pub kind: MessageKind,
+    /// The receiver of a message that is sent, the sender of one that is received.
+    pub peer: u32,
+    pub reject: bool,
+    /// The message leaves once all entries that were appended before it are durable.
+    pub after_append: bool,
+    pub term: u64,
+    pub index: u64,
+    /// How many entries the body carries. It is shown, not judged.
+    pub entry_count: u32,
+    /// The library's own encoding, which raftsim copies to the receiver.
+    pub body: &'a [u8],
+}
+
+/// What a change of members does to one node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Change {
+    AddVoter(u32),
+    AddLearner(u32),
+    Remove(u32),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Payload {
+    /// The value of an [`Input::Propose`].
+    Command(u64),
+    /// The entry that a new leader appends.
+    Empty,
+    /// Any other entry. Equal bytes are equal entries.
+    Own(Vec<u8>),
+    /// Several changes begin a joint configuration; an entry without any ends it.
+    Members(Vec<Change>),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Entry {
+    pub term: u64,
+    pub payload: Payload,
+}
+
+/// What a node's disk holds, and the scenario's settings.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Start {
+    pub id: u32,
+    pub term: u64,
+    pub vote: u32,
+    /// The last durable [`Host::save_commit`](crate::Host::save_commit), but at least
+    /// `snapshot_index`.
+    pub commit: u64,
+    /// Index and term of the last entry in the snapshot; 0 if there is no snapshot.
+    pub snapshot_index: u64,
+    pub snapshot_term: u64,
+    /// The log from `snapshot_index + 1` on.
+    pub entries: Vec<Entry>,
+    /// The members as of the snapshot; without one, those of the scenario.
+    pub voters: Vec<u32>,
+    pub learners: Vec<u32>,
+    /// In a joint configuration, the voters before it.
+    pub outgoing: Vec<u32>,
+    pub pre_vote: bool,
+    pub check_quorum: bool,
+    pub step_down_on_removal: bool,
+    /// Entries in one append, and unacknowledged appends to one follower; 0 means no limit.
+    pub max_entries: u64,
+    pub max_inflight: u64,
+    /// Compact once this many entries were applied since the last snapshot; 0 means never.
+    pub snapshot_every: u64,
+    /// Keep this many entries of a snapshot in memory, for slow followers.
+    pub snapshot_keep: u64,
+    pub now_ns: u64,
+    /// An election timeout is drawn from this range, both ends included.
+    pub election_min_ns: u64,
+    pub election_max_ns: u64,
+    pub heartbeat_ns: u64,
+    /// 0 if the scenario's timers have no ticks. See [`Ticker`](crate::Ticker).
+    pub tick_ns: u64,
+    pub tick_phase_ns: u64,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Input<'a> {
+    /// The time that [`Host::wake`](crate::Host::wake) asked for has come.
+    Time,
+    Receive(Message<'a>),
+    /// The log is durable up to this index.
+    Stored(u64),
+    /// A client's command.
+    Propose(u64),
+    /// An operator requests an election.
+    Campaign,
+    /// An operator wants this node to lead.
+    Transfer(u32),
+    /// A client's read, for [`Host::answer_read`](crate::Host::answer_read).
+    Read(u64),
+    /// An operator changes the members: one node, or several by a joint configuration.
+    Change(Vec<Change>),
+}
+
+/// The input was a request, and has no effect.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Refused;
+
+/// What a leader knows of a follower's log. It is also `raftsim_progress`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[repr(C)]
+pub struct Progress {
+    pub node: u32,
+    /// The index of the next entry to send.
+    pub next: u64,
+    /// The follower has acknowledged the leader's log up to here.
+    pub matched: u64,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct State {
+    pub role: Role,
+    pub term: u64,
+    pub vote: u32,
+    pub leader: u32,
+    pub commit: u64,
+    pub applied: u64,
+    /// The election timeout in force; 0 means as long as `wake` last asked for.
+    pub timeout_ns: u64,
+    /// The node counts votes and copies by the members as of this entry.
+    pub members_index: u64,
+    /// The node that this leader is transferring leadership to.
+    pub transferee: u32,
+    /// A leader may list its followers here, for the safety rules.
+    pub progress: Vec<Progress>,
+}
