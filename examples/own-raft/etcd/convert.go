@@ -1,0 +1,118 @@
+package main
+
+// The library's entries and messages in raftsim's terms, and back.
+
+import (
+	"encoding/binary"
+	"encoding/json"
+
+	"go.etcd.io/raft/v3"
+	"go.etcd.io/raft/v3/raftpb"
+
+	"raftsim"
+)
+
+// commandEntryBytes is the encoded size of a command's entry while term and index are below 128.
+const commandEntryBytes = 16
+
+var roles = map[raft.StateType]raftsim.Role{
+	raft.StateFollower:     raftsim.Follower,
+	raft.StatePreCandidate: raftsim.PreCandidate,
+	raft.StateCandidate:    raftsim.Candidate,
+	raft.StateLeader:       raftsim.Leader,
+}
+
+var messageKinds = map[raftpb.MessageType]raftsim.Kind{
+	raftpb.MsgApp:           raftsim.MsgAppend,
+	raftpb.MsgAppResp:       raftsim.MsgAppendReply,
+	raftpb.MsgHeartbeat:     raftsim.MsgHeartbeat,
+	raftpb.MsgHeartbeatResp: raftsim.MsgHeartbeatReply,
+	raftpb.MsgVote:          raftsim.MsgVote,
+	raftpb.MsgVoteResp:      raftsim.MsgVoteReply,
+	raftpb.MsgPreVote:       raftsim.MsgPreVote,
+	raftpb.MsgPreVoteResp:   raftsim.MsgPreVoteReply,
+	raftpb.MsgSnap:          raftsim.MsgSnapshot,
+	raftpb.MsgTimeoutNow:    raftsim.MsgTimeoutNow,
+}
+
+var changeTypes = map[raftsim.ChangeKind]raftpb.ConfChangeType{
+	raftsim.AddVoter:   raftpb.ConfChangeAddNode,
+	raftsim.AddLearner: raftpb.ConfChangeAddLearnerNode,
+	raftsim.Remove:     raftpb.ConfChangeRemoveNode,
+}
+
+var changeKinds = map[raftpb.ConfChangeType]raftsim.ChangeKind{
+	raftpb.ConfChangeAddNode:        raftsim.AddVoter,
+	raftpb.ConfChangeAddLearnerNode: raftsim.AddLearner,
+	raftpb.ConfChangeRemoveNode:     raftsim.Remove,
+}
+
+func numberData(number uint64) []byte { return binary.LittleEndian.AppendUint64(nil, number) }
+func dataNumber(data []byte) uint64   { return binary.LittleEndian.Uint64(data) }
+
+func confChange(changes []raftsim.Change) (change raftpb.ConfChangeV2) {
+	for _, one := range changes {
+		change.Changes = append(change.Changes,
+			raftpb.ConfChangeSingle{Type: changeTypes[one.Kind], NodeID: one.Node})
+	}
+	return change
+}
+
+func entryChange(entry *raftpb.Entry) (change raftpb.ConfChangeV2) {
+	check(change.Unmarshal(entry.Data))
+	return change
+}
+
+func writtenEntry(entry *raftpb.Entry) raftsim.Entry {
+	written := raftsim.Entry{Term: entry.Term}
+	if entry.Type == raftpb.EntryConfChangeV2 {
+		written.Kind = raftsim.EntryMembers
+		for _, one := range entryChange(entry).Changes {
+			written.Changes = append(written.Changes,
+				raftsim.Change{Kind: changeKinds[one.Type], Node: one.NodeID})
+		}
+	} else if len(entry.Data) > 0 {
+		written.Kind, written.Command = raftsim.EntryCommand, dataNumber(entry.Data)
+	}
+	return written
+}
+
+func loadedEntry(written raftsim.Entry, index uint64) raftpb.Entry {
+	entry := raftpb.Entry{Term: written.Term, Index: index}
+	switch written.Kind {
+	case raftsim.EntryCommand:
+		entry.Data = numberData(written.Command)
+	case raftsim.EntryMembers:
+		change := confChange(written.Changes)
+		entry.Type, entry.Data = raftpb.EntryConfChangeV2, must(change.Marshal())
+	}
+	return entry
+}
+
+func sentMessage(message *raftpb.Message, afterAppend bool) raftsim.Message {
+	kind, known := messageKinds[message.Type]
+	if !known {
+		kind = raftsim.MsgOther
+	}
+	index := message.Index
+	if message.Type == raftpb.MsgSnap {
+		index = message.Snapshot.Metadata.Index
+	}
+	return raftsim.Message{
+		To:          message.To,
+		Kind:        kind,
+		Term:        message.Term,
+		Index:       index,
+		Reject:      message.Reject,
+		AfterAppend: afterAppend,
+		Entries:     len(message.Entries),
+		Body:        must(message.Marshal()),
+	}
+}
+
+func receivedMessage(call *raftsim.Call) (message raftpb.Message) {
+	var data []byte
+	check(json.Unmarshal(call.Body, &data))
+	check(message.Unmarshal(data))
+	return message
+}
