@@ -151,7 +151,7 @@ same: $(BUILD)/raftsim $(variants) ## one trace hash from two compilers, -O0 and
 	@scripts/same $<
 mutants: build/same/clang-O3 ## every planted bug breaks the rule that it names
 	@scripts/mutants
-gate: $(BUILD)/raftsim ## instructions of what users wait for, by callgrind, against tests/gate/accepted.txt
+gate: $(BUILD)/raftsim ## instructions by callgrind, against tests/gate/accepted.txt
 	@scripts/gate $< compare
 regress: $(BUILD)/raftsim ## all of scenarios/ with their sweeps, into build/junit.xml
 	@$< test scenarios/ --junit build/junit.xml
@@ -175,7 +175,7 @@ format: ## put every C file in the one format
 	clang-format -i $$(find raft sim tests -name '*.[ch]')
 install: $(BUILD)/raftsim ## program, manual, completions and scenarios, under PREFIX=/usr/local
 	@scripts/install $< $(DESTDIR)$(PREFIX)
-profiled: ## build/profiled/raftsim, optimised by a profile of its own runs; needs gcc
+profiled: ## build/profiled/raftsim, optimised by a profile of its runs
 	@MAKE="$(MAKE)" scripts/profiled build/profiled
 deb: profiled ## a Debian package of that program, in build/
 	@scripts/deb build/profiled/raftsim $(BUILD)

@@ -55,7 +55,8 @@ void peers_seat(struct core *core)
     for (size_t i = 0; i < sizeof all.bits / sizeof *all.bits; i++)
         all.bits[i] |= members->outgoing.bits[i] | members->learners.bits[i];
     uint32_t count = 0, greatest = 0;
-    for (uint32_t i = 0; i < sizeof all.bits / sizeof *all.bits; i++)
+    const uint32_t words = raft_set_is_small(&all) ? 1 : sizeof all.bits / sizeof *all.bits;
+    for (uint32_t i = 0; i < words; i++)
         if (all.bits[i]) {
             count += (uint32_t)__builtin_popcountll(all.bits[i]);
             greatest = i * 64 + 63 - (uint32_t)__builtin_clzll(all.bits[i]);

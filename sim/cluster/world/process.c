@@ -22,20 +22,28 @@ void node_choose_backend(struct node *node, const struct raft_backend *backend)
 
 void node_open(struct world *world, uint32_t id)
 {
-    struct node *node = &world->nodes[id], kept = *node;
+    struct node *node = &world->nodes[id];
     const struct node_plan *plan = &world->state.scenario->nodes[id];
-    *node = (struct node){.state = {.id = id,
-                                    .backend = kept.state.backend,
-                                    .raft = kept.state.raft,
-                                    .ledger = &world->ledger,
-                                    .disk = kept.state.disk,
-                                    .options = plan->options,
-                                    .host = plan->host},
-                          .downs = 1,
-                          .inbox = kept.inbox,
-                          .inbox_room = kept.inbox_room,
-                          .burst = plan->burst,
-                          .chance_key = rng_key(world->seed, RNG_ELECTION, id, 0)};
+    const struct raft_backend backend = node->state.backend;
+    void *raft = node->state.raft;
+    struct event *inbox = node->inbox;
+    const size_t inbox_room = node->inbox_room;
+    /* All but the disk, which keeps its memory. */
+    _Static_assert(offsetof(struct node, state.disk) + sizeof(struct disk) == sizeof node->state,
+                   "the disk is the last of a node's state");
+    memset(node, 0, offsetof(struct node, state.disk));
+    memset((char *)node + sizeof node->state, 0, sizeof *node - sizeof node->state);
+    node->state.id = id;
+    node->state.backend = backend;
+    node->state.raft = raft;
+    node->state.ledger = &world->ledger;
+    node->state.options = plan->options;
+    node->state.host = plan->host;
+    node->downs = 1;
+    node->inbox = inbox;
+    node->inbox_room = inbox_room;
+    node->burst = plan->burst;
+    node->chance_key = rng_key(world->seed, RNG_ELECTION, id, 0);
     clock_open(world, node);
     disk_open(world, node);
 }

@@ -44,14 +44,18 @@ uint32_t health_reach(const struct cluster_state *cluster, uint32_t id, bool bot
     const struct raft_members *members = health_members(cluster, id);
     uint32_t count = 0;
     *reached = (struct raft_set){{0}};
-    for (uint32_t to = 1; to <= cluster->node_count; to++) {
-        if (!members_vote(members, to))
-            continue;
-        if (!node_runs(cluster, to) || !link_up(cluster, id, to) ||
-            (both && !link_up(cluster, to, id)))
-            continue;
-        raft_set_add(reached, to);
-        count++;
+    for (uint32_t word = 0; word <= cluster->node_count / 64; word++) {
+        uint64_t found = 0;
+        for (uint64_t left = members->voters.bits[word] | members->outgoing.bits[word]; left;
+             left &= left - 1) {
+            uint32_t to = word * 64 + (uint32_t)__builtin_ctzll(left);
+            if (to > cluster->node_count || !node_runs(cluster, to) || !link_up(cluster, id, to) ||
+                (both && !link_up(cluster, to, id)))
+                continue;
+            found |= left & -left;
+            count++;
+        }
+        reached->bits[word] = found;
     }
     return count;
 }

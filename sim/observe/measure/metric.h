@@ -55,6 +55,9 @@ void tally_mark(struct tally *tally, uint32_t mark);
 /* How much `which` grew within the period. */
 struct value tally_value(const struct tally *tally, const struct measures *measures, uint32_t which,
                          const struct period *period);
+/* The same of `first` and every `step`-th after it, added up. */
+struct value tally_sum(const struct tally *tally, const struct measures *measures, uint32_t first,
+                       uint32_t step, const struct period *period);
 /* What `which` was at the end of the period. */
 struct value tally_at_end(const struct tally *tally, const struct measures *measures,
                           uint32_t which, const struct period *period);

@@ -63,10 +63,7 @@ static struct value value(const void *state, const struct measures *measures, ui
     const struct tally *tally = &((const struct messages *)state)->tally;
     if (row >= FATE_COUNT)
         return tally_value(tally, measures, row - FATE_COUNT, period);
-    double sum = 0;
-    for (uint32_t which = row; which < WIDTH; which += FATE_COUNT)
-        sum += tally_value(tally, measures, which, period).number;
-    return value_of(sum);
+    return tally_sum(tally, measures, row, FATE_COUNT, period);
 }
 
 static void close(void *state)
