@@ -4,7 +4,7 @@
     apt-get install python3-pysyncobj
     raftsim run leader-crash --backend ./pysyncobj_node.py
 
-PySyncObj 0.3.11 stores neither term nor vote, so a node that restarts votes again in an old term, and the rules say so
+PySyncObj (0.3.11 to 0.3.14) stores neither term nor vote, so a node that restarts votes again in an old term, and the rules say so
 at the first vote. PYSYNCOBJ_SAVES=1 stores them for it, to see what else there is."""
 import base64
 import json
@@ -100,6 +100,7 @@ class Node:
         self.raft = SyncObj(self.peers[start["id"]], others, conf, transport=self.wire)
         self.log.changed_from = 0
         self.saved = start["term"], start["vote"]
+        self.stored = len(start["log"])
         if SAVES:
             self.raft._SyncObj__raftCurrentTerm = start["term"]
             self.raft._SyncObj__votedForNodeId = start["vote"] or None
@@ -115,13 +116,19 @@ class Node:
             self.wire._onMessageReceived(self.peers[call["from"]], pickle.loads(base64.b64decode(call["body"])))
         elif call["call"] == "propose":
             self.raft._applyCommand(command_of(call["value"]), None)
+        elif call["call"] == "stored":
+            self.stored = call["value"]
         self.raft.doTick()
+        if self.log.changed_from:
+            self.stored = min(self.stored, self.log.changed_from - 1)
+        # Its journal returns only when an entry is written, so it commits nothing before that.
+        commit = min(self.own("raftCommitIndex") - 1, self.stored)
         while self.wake <= call["now"]:
             self.wake += TICK_NS
         leader = self.own("raftLeader")
         state = self.own("raftCurrentTerm"), self.own("votedForNodeId") or 0
         out: Call = {"role": ROLES[self.own("raftState")], "term": state[0], "vote": state[1],
-                     "leader": leader.id if leader else 0, "commit": self.own("raftCommitIndex") - 1, "wake": self.wake}
+                     "leader": leader.id if leader else 0, "commit": commit, "wake": self.wake}
         if SAVES and state != self.saved:
             self.saved = state
             out["save"] = state
@@ -149,7 +156,7 @@ nodes: dict[int, Node] = {}
 for line in sys.stdin:
     question = json.loads(line)
     if question["call"] == "hello":
-        print('{"version": 1, "name": "PySyncObj"}', flush=True)
+        print('{"version": 1, "name": "PySyncObj", "needs": ["tcp"]}', flush=True)
         continue
     clock.now_ns = question["now"]
     random.seed(question["random"])
