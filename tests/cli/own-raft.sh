@@ -1,16 +1,7 @@
 # A Raft of the user's own: libraries and programs that the command line names, and what becomes of
 # those that misbehave.
-. tests/cli/lib/claims.sh
-example=examples/own-raft
+. tests/cli/lib/libraries.sh
 
-library() # name, sed script: the minimal library with that change
-{
-    sed -E "$2" $example/minimal.c >"$folder/$1.c"
-    if [ -n "$2" ] && cmp -s "$folder/$1.c" $example/minimal.c; then
-        echo "not ok $1: its change changes nothing"
-    fi
-    "${CC:-cc}" -shared -fPIC -I$example -include unistd.h -include signal.h -include locale.h -o "$folder/lib$1.so" "$folder/$1.c"
-}
 hash_of() { grep -o 'trace [0-9a-f]*' "$folder/out"; }
 
 library minimal ''
@@ -56,20 +47,6 @@ endless=$! # ends after the 30 s that a call may take, while the other tests run
 
 # ---- planted bugs: each is found by the rule that names it ----
 
-breaks() # rule, scenario: within 100 seeds
-{
-    for seeds in 1..4 5..20 21..50 51..100; do
-        "$program" sweep "$2" --seeds $seeds --backend "$folder/libbug.so" --format json 2>"$folder/err" |
-            grep -o '"rule":.*' | sort -u | tee "$folder/out"
-        ! said "\"$1\"" || return 0
-    done
-    return 1
-}
-finds() # bug, rule, sed script, scenario
-{
-    library bug "$3"
-    holds "$1: $2" breaks "$2" "${4:-tests/mutants/storm.json}"
-}
 finds "a vote is not saved" durable-before-claimed 's/^    node->host->save\(.*//'
 finds "a node votes twice" one-vote-per-term 's/free_to_vote = .*/free_to_vote = 1;/'
 finds "a candidate wins without a quorum" election-safety 's/agree > voters \/ 2/agree > 1/'

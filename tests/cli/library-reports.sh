@@ -1,0 +1,147 @@
+# What a Raft library reports and asks for: every correct way to report passes, and a wrong one breaks
+# its rule.
+. tests/cli/lib/libraries.sh
+
+says() { tr -s '\n ' ' ' <"$folder/out" | grep -qF -- "$1"; } # however the page wraps it
+in_state() { printf 's/^    \\*state = .*/&\\n    struct node *node = (struct node *)self;\\n    %s/' "$1"; }
+library minimal ''
+
+# ---- commits ----
+
+# It hands out only what its own disk holds, also after a snapshot of the leader.
+library late "s/^    uint64_t now_ns, heard_leader_ns;/&\\n    uint64_t handed;/
+$(in_state 'uint64_t to = state->commit < node->stored ? state->commit : node->stored;\
+    state->commit = state->applied = node->handed = to > node->handed ? to : node->handed;')
+s/^    uint64_t index = node->state.applied < node->stored .*/    uint64_t index = node->handed;/"
+plan slow-disk '{"duration": "2s", "cluster": {"nodes": 3}, "disk": {"fsync": "2ms"},
+ "timeline": [{"at": "1ms", "do": "campaign", "node": "n1"}, {"at": "500ms", "do": "cut", "to": "n1", "for": "100ms"},
+              {"at": "510ms", "do": "propose", "node": "n1"}, {"at": "550ms", "do": "campaign", "node": "n2"},
+              {"at": "553ms", "do": "disk-stall", "node": "n2", "for": "120ms"}]}'
+expect "a leader may hand out the part of its commit that ends in an older term" 0 "$program" run \
+    "$folder/slow-disk.json" --backend "$folder/liblate.so"
+plan behind '{"duration": "3s", "cluster": {"nodes": 3}, "disk": {"fsync": "2ms"}, "clients": [{"propose": {"every": "5ms"}}],
+ "timeline": [{"at": "500ms", "do": "crash", "node": "follower", "for": "1500ms"}]}'
+expect "a follower may apply the leader's snapshot once it is durable" 0 "$program" run "$folder/behind.json" \
+    --backend "$folder/liblate.so"
+
+# A change of members counts once it is applied, as in etcd.
+applied='s/index <= node->last; index\+\+/index <= node->state.commit; index++/
+s/members_index = node->last/members_index = node->state.commit/
+s/^        node->state.commit = node->state.applied = index;/&\n    update_members(node);/'
+plan grows '{"duration": "2s", "cluster": {"nodes": 4, "voters": 3}, "disk": {"fsync": "2ms"},
+ "timeline": [{"at": "1ms", "do": "campaign", "node": "n1"}, {"at": "400ms", "do": "crash", "node": "n3", "for": "600ms"},
+              {"at": "500ms", "do": "add-node", "node": "n4"}], "expect": {"members.changed": ">= 1"}}'
+library applied "$applied"
+expect "a change that is committed and applied in one step is judged by the old members" 0 "$program" run \
+    "$folder/grows.json" --backend "$folder/libapplied.so"
+finds "  but not without their quorum" committed-on-quorum "$applied
+s/!has_quorum\\(node, node->match, index\\)/at(node, index)->kind != RAFTSIM_MEMBERS \\&\\& &/" "$folder/grows.json"
+
+library parts "$applied
+s/^    uint64_t now_ns, heard_leader_ns;/&\\n    uint64_t handed;/
+$(in_state 'state->commit = state->applied = node->handed = node->changed_at > node->handed ? node->changed_at : state->commit;')"
+sed 's/{"at": "500ms"/{"at": "490ms", "do": "cut", "from": "n1", "to": "n2", "for": "30ms"},\
+ {"at": "510ms", "do": "propose", "node": "n1"}, &/' "$folder/grows.json" >"$folder/both.json"
+expect "  and so are entries that were committed with it, and are handed out later" 0 "$program" run \
+    "$folder/both.json" --backend "$folder/libparts.so"
+
+# ---- next and match index ----
+
+finds "entries count as stored once they are sent" match-on-follower \
+    's/^    free\(body\);/&\n    node->match[peer] = node->last;\n    node->next[peer] = node->last + 1;/'
+finds "a late reply lowers the match index" match-never-back 's/if \(message->index > node->match\[peer\]\)/if (1)/'
+finds "a late refusal lowers the next index" next-above-match 's/ && message->index >= node->match\[peer\]//'
+expect "  and the failure is explained" 0 "$program" explain tests/mutants/storm.json --backend "$folder/libbug.so"
+holds "  by the indexes of that follower" says 'has next index'
+plan wipes '{"duration": "3s", "cluster": {"nodes": 3}, "network": {"latency": "20ms"}, "clients": [{"propose": {"every": "5ms"}}],
+ "timeline": [{"at": "1s", "do": "wipe", "node": "follower"}]}'
+library forgiving 's/^    if \(!message->reject\) \{/    if (message->reject \&\& message->index == 0)\n        node->match[peer] = 0;\n&/'
+expect "a follower that lost its disk is not its leader's bug, who may start over" 0 "$program" run "$folder/wipes.json" \
+    --backend "$folder/libforgiving.so"
+
+library stranger 's/^    node->state.progress_count = count;/&\n    node->progress[0].node = 77;/'
+expect "progress of a node that does not exist is a failure of the library" 3 "$program" run "$folder/wipes.json" \
+    --backend "$folder/libstranger.so"
+holds "  which says so" says 'shows the progress of node 77'
+
+# ---- liveness ----
+
+library idle 's/^    propose\(node, .*RAFTSIM_EMPTY.*//'
+plan quiet '{"duration": "10s", "cluster": {"nodes": 3}}'
+expect "a leader that appends nothing does not work" 4 "$program" run "$folder/quiet.json" --backend "$folder/libidle.so"
+holds "  and the verdict says why" says 'was elected but appended no empty entry'
+
+# n3 ignores its leader, and so campaigns again and again.
+deaf='s/^    if \(kind == RAFTSIM_PREVOTE\) \{/    if (from_leader \&\& node->start.id == 3 \&\& node->last > 0)\n        return;\n&/'
+plan early '{"duration": "20s", "cluster": {"nodes": 3}, "timeline": [{"at": "1s", "do": "isolate", "node": "n3", "for": "1s"}]}'
+library refusing "$deaf
+s/node->start.check_quorum && !body->transfer && //"
+"$program" run "$folder/early.json" --backend "$folder/librefusing.so" >"$folder/out"
+holds "a leader works although a node that it refuses campaigns in higher terms" says 'liveness held'
+library deposing "$deaf"
+for seed in 1 2 3 4 5 6 7 8; do
+    "$program" run "$folder/early.json" --seed $seed --backend "$folder/libdeposing.so"
+done >"$folder/out"
+holds "a run that ends without a leader does not blame a fault that is long over" says \
+    'after the last leader stopped working'
+
+# ---- settings ----
+
+plan compacts '{"duration": "1s", "cluster": {"nodes": 3,
+  "raft": {"snapshot": {"every": 7, "keep": 3}, "max_entries": 5, "max_inflight": 9}}}'
+library plain 's/ \| 1 << RAFTSIM_SNAPSHOTS//'
+refused "a snapshot interval is refused for a library that does not take it" 'does not support "snapshot"' run \
+    "$folder/compacts.json" --backend "$folder/libplain.so"
+refused "and what describes the snapshots of raftsim for any" 'takes only "every" and "keep"' run \
+    "$folder/compacts.json" --backend "$folder/libminimal.so" --set cluster.raft.snapshot.make=1s
+
+# The only voter stores commit index 1 with its second entry, and 2 without a write.
+starter() # name, the rest of its greeting: a program that prints each start
+{
+    cat >"$folder/$1.py" <<PYTHON
+#!/usr/bin/env python3
+import json, sys
+for line in sys.stdin:
+    call, answer = json.loads(line), {}
+    if call["call"] == "hello":
+        answer = {"version": 1, "name": "starter", $2}
+    elif call["call"] == "start":
+        print(line, end="", file=sys.stderr)
+        if not call["log"]:
+            answer = {"save": [1, 0], "append": {"from": 1, "entries": [[1, None], [1, 5]]}, "save_commit": 1}
+    elif call["call"] == "stored":
+        answer = {"save_commit": 2}
+    print(json.dumps(answer), flush=True)
+PYTHON
+    chmod +x "$folder/$1.py"
+}
+starter taker '"takes": ["snapshot", "append_limits"]'
+"$program" run "$folder/compacts.json" --backend "$folder/taker.py" \
+    --set 'timeline=[{"at": "500ms", "do": "restart", "node": "n1"}]' >"$folder/out" 2>"$folder/err"
+holds "a program gets the settings that it takes" complained \
+    '"max_entries":5,"max_inflight":9,"snapshot_every":7,"snapshot_keep":3'
+holds "  and the commit index of its last write" complained '"commit":1,'
+starter old ''
+"$program" run "$folder/quiet.json" --set cluster.raft.preset=etcd-3.5 --backend "$folder/old.py" >"$folder/out" 2>"$folder/err"
+holds "one that takes none gets no new key" complained '"check_quorum":true,"random"'
+
+# ---- tcp ----
+
+# It fails on an append that is not newer than the last one of its sender.
+ordered='s/^    uint64_t now_ns, heard_leader_ns;/&\n    uint64_t count, seen[NODES_MAX + 1];/
+s/^    memcpy\(body \+ 1, .*/&\n    body->transfer = ++node->count;/
+s/^    uint64_t before = message->index;/&\n    if (body->transfer <= node->seen[message->peer])\n        node->host->fail(node->sim, "out of order");\n    node->seen[message->peer] = body->transfer;/'
+plan disorder '{"duration": "3s", "cluster": {"nodes": 3}, "clients": [{"propose": {"every": "5ms"}}],
+ "network": {"latency": {"uniform": ["1ms", "20ms"]}, "duplicate": 0.1},
+ "timeline": [{"at": "1s", "do": "reorder", "probability": 0.3, "add": "50ms", "for": "1s"}]}'
+library ordered "$ordered"
+expect "messages overtake each other and arrive twice" 3 "$program" run "$folder/disorder.json" --backend "$folder/libordered.so"
+library ordered "$ordered
+s/^    \\.crash = crash,/&\\n    .needs = 1 << RAFTSIM_TCP,/"
+expect "  unless the library needs tcp" 0 "$program" run "$folder/disorder.json" --backend "$folder/libordered.so"
+holds "  which the page says" says 'tcp (the library needs it'
+refused "  and which a scenario cannot turn off" 'the Raft library minimal needs "tcp"' run "$folder/disorder.json" \
+    --backend "$folder/libordered.so" --set network.transport=messages
+starter connected '"needs": ["tcp"]'
+"$program" run "$folder/quiet.json" --backend "$folder/connected.py" >"$folder/out" 2>"$folder/err"
+holds "a program may need it too" says 'tcp (the library needs it'
