@@ -139,7 +139,8 @@ refused "and takes no runs of another" "holds runs of another scenario" sweep sc
 
 # Every call and key of the JSON lines: members, transfers, reads, snapshots sent and started from.
 cp tests/own-raft/bridge.py "$folder"
-plan all '{"duration": "4s", "cluster": {"nodes": 4, "voters": 3, "raft": {"preset": "etcd-3.5"}},
+plan all '{"duration": "4s", "cluster": {"nodes": 4, "voters": 3,
+                                        "raft": {"preset": "etcd-3.5", "snapshot": {"every": 40, "keep": 5}}},
  "clients": [{"propose": {"every": "15ms"}}, {"read": {"every": "200ms"}}],
  "timeline": [{"at": "1500ms", "do": "crash", "node": "follower", "for": "1200ms"},
               {"at": "3s", "do": "transfer", "to": "follower"}, {"at": "3200ms", "do": "replace-node", "node": "leader"},

@@ -36,7 +36,8 @@ class Start(c.Structure):
                 ("now_ns", U64), ("election_min_ns", U64), ("election_max_ns", U64), ("heartbeat_ns", U64),
                 ("tick_ns", U64), ("tick_phase_ns", U64), ("snapshot_index", U64), ("snapshot_term", U64),
                 ("learners", c.POINTER(U32)), ("outgoing", c.POINTER(U32)), ("learner_count", U32),
-                ("outgoing_count", U32)]
+                ("outgoing_count", U32), ("commit", U64), ("max_entries", U64), ("max_inflight", U64),
+                ("snapshot_every", U64), ("snapshot_keep", U64), ("step_down_on_removal", U32)]
 
 
 class Input(c.Structure):
@@ -44,9 +45,14 @@ class Input(c.Structure):
                 ("changes", c.POINTER(Change)), ("change_count", U32)]
 
 
+class Progress(c.Structure):
+    _fields_ = [("node", U32), ("next", U64), ("match", U64)]
+
+
 class State(c.Structure):
     _fields_ = [("role", U32), ("vote", U32), ("leader", U32), ("refused", U32), ("term", U64), ("commit", U64),
-                ("applied", U64), ("timeout_ns", U64), ("members_index", U64), ("transferee", U32)]
+                ("applied", U64), ("timeout_ns", U64), ("members_index", U64), ("transferee", U32),
+                ("progress", c.POINTER(Progress)), ("progress_count", U32)]
 
 
 SAVE = c.CFUNCTYPE(None, PTR, U64, U32)
@@ -61,7 +67,8 @@ RESTORE = c.CFUNCTYPE(None, PTR)
 
 class Host(c.Structure):
     _fields_ = [("save", SAVE), ("append", APPEND), ("send", SEND), ("wake", WAKE), ("random_between", RANDOM),
-                ("fail", FAIL), ("answer_read", ANSWER_READ), ("compact", WAKE), ("restore", RESTORE)]
+                ("fail", FAIL), ("answer_read", ANSWER_READ), ("compact", WAKE), ("restore", RESTORE),
+                ("save_commit", WAKE)]
 
 
 class Library(c.Structure):
@@ -103,7 +110,8 @@ host = Host(
     WAKE(lambda _, at: answer.update(wake=at)), RANDOM(lambda _, low, high: random.randint(low, high)),
     FAIL(lambda _, why: sys.exit(why)),
     ANSWER_READ(lambda _, read, index: answer.setdefault("reads", []).append([read, index])),
-    WAKE(lambda _, index: answer.update(compact=index)), RESTORE(lambda _: answer.update(restore=True)))
+    WAKE(lambda _, index: answer.update(compact=index)), RESTORE(lambda _: answer.update(restore=True)),
+    WAKE(lambda _, index: answer.update(save_commit=index)))
 library = Library.in_dll(c.CDLL(str(pathlib.Path(__file__).parent / "libminimal.so")), "raftsim_library")
 
 
@@ -132,7 +140,8 @@ def start(call: dict[str, Any]) -> int:
     return int(library.open(c.byref(host), None, c.byref(Start(
         call["id"], call["vote"], call["term"], log, len(log), voters, len(voters), call["pre_vote"],
         call["check_quorum"], call["now"], call["election_min"], call["election_max"], call["heartbeat"], call["tick"],
-        call["tick_phase"], index, term, learners, outgoing, len(learners), len(outgoing)))))
+        call["tick_phase"], index, term, learners, outgoing, len(learners), len(outgoing), call.get("commit", index),
+        call["max_entries"], call["max_inflight"], call["snapshot_every"], call["snapshot_keep"]))))
 
 
 def step(node: int, call: dict[str, Any]) -> None:
@@ -154,7 +163,8 @@ for line in sys.stdin:
     answer.clear()
     kept: list[Any] = []  # what pointers point to
     if question["call"] == "hello":
-        answer.update(version=1, name="bridge", takes=CALLS[4:] + ["pre_vote", "check_quorum"])
+        answer.update(version=1, name="bridge",
+                      takes=CALLS[4:] + ["pre_vote", "check_quorum", "snapshot", "append_limits"])
     else:
         random.seed(question["random"])
         number, state = question["node"], State()
@@ -165,5 +175,6 @@ for line in sys.stdin:
         library.state(nodes[number], c.byref(state))
         answer.update(role=ROLES[state.role], term=state.term, vote=state.vote, leader=state.leader,
                       refused=bool(state.refused), commit=state.commit, applied=state.applied,
-                      members=state.members_index, transferee=state.transferee)
+                      members=state.members_index, transferee=state.transferee,
+                      progress=[[one.node, one.next, one.match] for one in state.progress[:state.progress_count]])
     print(json.dumps(answer), flush=True)
