@@ -109,7 +109,8 @@ static void enqueue(struct core *core, const struct waiting_read *read)
     core->reads[core->read_count++] = *read;
 }
 
-/* raft-rs does not wait for the entry of its term; etcd since 3.5, and the thesis, do. */
+/* raft-rs does not wait for the entry of its term; etcd since 3.5, and the thesis, do.
+ * etcd's only voter does not, and may serve a stale read after a restart; here it waits too. */
 static void take(struct core *core, struct waiting_read read)
 {
     read.index = core->view.commit;

@@ -12,6 +12,7 @@ type echo struct{ start Call }
 
 func (e *echo) Step(_ *Call, answer *Answer) {
 	answer.AppendAt(e.start.Snapshot.Index+1, e.start.Log...)
+	answer.SaveCommit = e.start.Commit
 }
 
 func serve(calls string) (string, error) {
@@ -34,6 +35,17 @@ func TestEachKindOfEntryIsWrittenAsItWasRead(t *testing.T) {
 	got, err := serve(`{"call":"start","snapshot":[7,1],"log":` + log + `}`)
 	if !strings.Contains(got, `"append":{"from":8,"entries":`+log+`}`) || err != nil {
 		t.Errorf("got %s, %v", got, err)
+	}
+}
+
+func TestTheStoredCommitIndexIsAtLeastThatOfTheSnapshot(t *testing.T) {
+	for start, want := range map[string]string{
+		`{"call":"start","snapshot":[7,1]}`:            `"save_commit":7,`,
+		`{"call":"start","snapshot":[7,1],"commit":9}`: `"save_commit":9,`,
+	} {
+		if got, err := serve(start); !strings.Contains(got, want) || err != nil {
+			t.Errorf("%s: got %s, %v", start, got, err)
+		}
 	}
 }
 
