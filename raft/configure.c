@@ -71,6 +71,15 @@ static void settle(struct core *core)
         role_follower(core, core->view.term, RAFT_NONE);
 }
 
+/* raft-rs 0.7 unwraps a leader's own progress when it commits and when its entries become durable
+ * (src/raft.rs, lines 943 and 1055). A leader that was removed has none, and panics. */
+void configure_require_self(struct core *core)
+{
+    if (core->options.flavor == RAFT_RAFT_RS && core->view.role == RAFT_LEADER &&
+        !core_peer(core, core->id))
+        core->output->end = RAFT_PANICKED;
+}
+
 void configure_on_change(struct core *core, uint64_t index)
 {
     struct raft_set fresh = {{0}};

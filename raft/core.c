@@ -104,8 +104,10 @@ static void on_persisted(struct core *core, const struct raft_write *write)
         election_count_self(core);
     if (!still_holds(core, write))
         return;
-    if (write->last_index > core->stable)
+    if (write->last_index > core->stable) {
         core->stable = write->last_index;
+        configure_require_self(core);
+    }
     struct peer *self = core_peer(core, core->id);
     if (core->view.role == RAFT_LEADER && self)
         leader_acknowledge(core, self, write->last_index);

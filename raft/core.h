@@ -211,6 +211,7 @@ bool configure_allows(const struct core *core, uint64_t id);
 void configure_proposed(struct core *core);
 void configure_on_change(struct core *core, uint64_t index);
 void configure_on_applied(struct core *core, uint64_t before);
+void configure_require_self(struct core *core);
 void configure_latest(struct core *core);
 /* The members that all up to `index`, which is applied, makes. */
 struct raft_members configure_at(const struct core *core, uint64_t index);

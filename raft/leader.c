@@ -153,6 +153,7 @@ static bool maybe_commit(struct core *core)
         log_term(&core->log, index) != core->view.term)
         return false;
     core_commit(core, index);
+    configure_require_self(core);
     return true;
 }
 

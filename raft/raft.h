@@ -399,9 +399,10 @@ struct raft_read {
     bool dropped;
 };
 
-/* What becomes of the node after a step. PANICKED: the process ends itself, for its disk has lost
- * entries that it acknowledged; of the output only the notes count. FAILED: the implementation did
- * what no Raft may do, such as a commit beyond its log, and cannot go on: the run ends. */
+/* What becomes of the node after a step. PANICKED: the process ends itself, a follower because
+ * its disk has lost entries that it acknowledged, a leader of raft-rs because it was removed; of
+ * the output only the notes count. FAILED: the implementation did what no Raft may do, such as a
+ * commit beyond its log, and cannot go on: the run ends. */
 enum raft_end { RAFT_GOES_ON, RAFT_PANICKED, RAFT_FAILED };
 
 /* What a step wants done, in this order: notes said, the write issued, messages sent, entries

@@ -208,8 +208,8 @@ enum call_kind { CALL_COMMAND, CALL_READ };
 enum call_outcome { CALL_OPEN, CALL_OK, CALL_REFUSED, CALL_UNKNOWN };
 
 /* PANIC: the node ended itself, for its log lacks what it once acknowledged. EXITED: a real
- * process ended by itself. */
-enum crash_how { CRASH_PLAN, CRASH_PANIC, CRASH_REMOVED, CRASH_EXITED };
+ * process ended by itself. LED_ON: a leader of raft-rs panicked after its own removal. */
+enum crash_how { CRASH_PLAN, CRASH_PANIC, CRASH_REMOVED, CRASH_EXITED, CRASH_LED_ON };
 
 enum start_how { START_FIRST, START_AGAIN, START_WIPED };
 

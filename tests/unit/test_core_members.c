@@ -257,6 +257,30 @@ START_TEST(a_leader_that_is_removed_leads_on_or_steps_down)
 }
 END_TEST
 
+/* A command follows the removal. Rows: the flavor, and whether the leader steps down. */
+START_TEST(only_in_raft_rs_a_removed_leader_panics_at_its_next_commit)
+{
+    struct raft_options options = etcd_options();
+    options.flavor = _i == 0 ? RAFT_ETCD : RAFT_RAFT_RS;
+    options.step_down_on_removal = _i == 1;
+    struct cluster *c = cluster_of(3, options);
+    elect(c, 1);
+    ask(c, 1, "r1");
+    c->node[1].slow = true; /* so raft-rs takes no further step to apply the command */
+    propose(c, 1, 9);
+    lose_all(c);
+    struct raft_message reply = {.kind = RAFT_MSG_APPEND_REPLY, .to = 1, .term = 1};
+    for (reply.index = 2; reply.index <= 3; reply.index++) {
+        for (reply.from = 2; reply.from <= 3; reply.from++) {
+            ck_assert_int_eq(c->node[1].output.end, RAFT_GOES_ON);
+            receive(c, reply, NULL);
+        }
+    }
+    ck_assert_int_eq(c->node[1].output.end, _i == 2 ? RAFT_PANICKED : RAFT_GOES_ON);
+    cluster_free(c);
+}
+END_TEST
+
 START_TEST(in_the_paper_a_removed_leader_steps_down_when_that_is_committed)
 {
     struct cluster *c = cluster_of(3, paper_options());
@@ -340,6 +364,7 @@ Suite *suite_core_members(void)
     tcase_add_test(tests, a_change_without_steps_is_taken_only_in_a_joint_configuration);
     tcase_add_loop_test(tests, a_joint_configuration_ends_by_itself, 0, 2);
     tcase_add_loop_test(tests, a_leader_that_is_removed_leads_on_or_steps_down, 0, 2);
+    tcase_add_loop_test(tests, only_in_raft_rs_a_removed_leader_panics_at_its_next_commit, 0, 3);
     tcase_add_test(tests, in_the_paper_a_removed_leader_steps_down_when_that_is_committed);
     tcase_add_test(tests,
                    in_the_paper_a_removed_server_is_elected_while_its_removal_is_not_committed);

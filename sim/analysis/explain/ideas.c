@@ -150,7 +150,7 @@ static bool removes_nodes(const struct scenario *scenario)
 static bool step_down(const struct usual *usual, struct advice *advice)
 {
     idea_set(advice, "cluster.raft.step_down_on_removal=true");
-    return removes_nodes(usual->scenario) && usual->options->flavor == RAFT_ETCD &&
+    return removes_nodes(usual->scenario) && usual->options->flavor != RAFT_PAPER &&
            !usual->options->step_down_on_removal;
 }
 

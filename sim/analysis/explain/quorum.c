@@ -273,6 +273,7 @@ static void removed_text(const struct explain *explain, const struct no_quorum *
 enum absent {
     ABSENT_UNSTARTED,
     ABSENT_PANICKED,
+    ABSENT_LED_ON,
     ABSENT_DOWN,
     ABSENT_CUT,
     ABSENT_PAUSED,
@@ -331,20 +332,21 @@ static struct absence absence_of(const struct explain *explain, const struct no_
                                                             : ABSENT_SLOW;
     const struct deed *deed = deed_of_absence(explain, missing, id, how);
     if (how == ABSENT_DOWN && !deed && node->panicked)
-        how = ABSENT_PANICKED;
+        how = node->led_on ? ABSENT_LED_ON : ABSENT_PANICKED;
     return (struct absence){how, deed};
 }
 
 static const char *absent_words(enum absent how)
 {
-    static const char *const words[] = {[ABSENT_UNSTARTED] = "never started",
-                                        [ABSENT_PANICKED] =
-                                            "down: its log lacks committed entries, so it panicked",
-                                        [ABSENT_DOWN] = "down",
-                                        [ABSENT_CUT] = "cut off",
-                                        [ABSENT_PAUSED] = "paused",
-                                        [ABSENT_WRITING] = "blocked by disk writes",
-                                        [ABSENT_SLOW] = "blocked by slow steps"};
+    static const char *const words[] = {
+        [ABSENT_UNSTARTED] = "never started",
+        [ABSENT_PANICKED] = "down: its log lacks committed entries, so it panicked",
+        [ABSENT_LED_ON] = "down: it led on after its removal, so it panicked",
+        [ABSENT_DOWN] = "down",
+        [ABSENT_CUT] = "cut off",
+        [ABSENT_PAUSED] = "paused",
+        [ABSENT_WRITING] = "blocked by disk writes",
+        [ABSENT_SLOW] = "blocked by slow steps"};
     return words[how];
 }
 

@@ -249,8 +249,10 @@ void node_panic(struct world *world, uint32_t id, enum crash_how how)
     node->panicked = node->stops == 0; /* else the action that stopped it starts it again */
     node->downs += node->panicked;
     node->starting = false;
+    /* A node whose log is too short panics as a follower. */
+    node->led_on = how == CRASH_PANIC && node->state.role == RAFT_LEADER;
     if (node->state.running)
-        stop(world, node, how);
+        stop(world, node, node->led_on ? CRASH_LED_ON : how);
 }
 
 void node_exit(struct world *world, uint32_t id)

@@ -167,6 +167,8 @@ static void observe_node(void *context, const struct cluster_state *cluster,
     observe_process(&strip->states[record->node], record);
     if (record->kind == RECORD_CRASHED && record->detail == CRASH_PANIC && lane->panics++ == 0)
         lane->panic_ns = record->at_ns;
+    if (record->kind == RECORD_CRASHED && record->detail == CRASH_LED_ON)
+        lane->led_on_ns = record->at_ns;
     note_term(strip, record->at_ns, record->term);
     if (record->kind == RECORD_PAUSED && record->value)
         forget_since(lane, record->at_ns - record->value);
@@ -257,7 +259,7 @@ static void make_lanes(struct strip *strip, uint32_t node_count)
     }
     strip->node_count = node_count;
     for (uint32_t node = 0; node <= node_count; node++) {
-        strip->lanes[node].count = strip->lanes[node].panics = 0;
+        strip->lanes[node].count = strip->lanes[node].led_on_ns = strip->lanes[node].panics = 0;
         strip->states[node] = (struct state){0};
     }
 }

@@ -37,8 +37,9 @@ struct look_change {
 struct lane {
     struct look_change *items;
     size_t count, room;
-    uint64_t panic_ns; /* when the node first ended itself (CRASH_PANIC) */
-    uint32_t panics;   /* how often it did */
+    uint64_t panic_ns;  /* when the node first ended itself (CRASH_PANIC) */
+    uint32_t panics;    /* how often it did */
+    uint64_t led_on_ns; /* when it last panicked as a removed leader (CRASH_LED_ON); 0: never */
 };
 
 struct term_change {

@@ -16,17 +16,30 @@ static void panic_row(const struct page *page, uint32_t id)
     text_add(words, " Remove this member, and add it again as a new one.");
 }
 
+static void led_on_row(const struct page *page, uint32_t id)
+{
+    text_add(page_event(page, strip_lane(page->report->strip, id)->led_on_ns),
+             "%s panicked: it had removed itself and still led, with entries under way. raft-rs "
+             "does not survive that. Transfer leadership first, or make a removed leader step "
+             "down (\"step_down_on_removal\").",
+             page_node(page, id).text);
+}
+
 void page_panics(const struct page *page)
 {
     bool any = false;
     for (uint32_t id = 1; id <= page->scenario->node_count; id++) {
-        if (!strip_lane(page->report->strip, id)->panics)
+        const struct lane *lane = strip_lane(page->report->strip, id);
+        if (!lane->panics && !lane->led_on_ns)
             continue;
         if (!any) {
             doc_heading(page->doc, "PANICS");
             doc_print(page->doc, "\n");
         }
         any = true;
-        panic_row(page, id);
+        if (lane->panics)
+            panic_row(page, id);
+        if (lane->led_on_ns)
+            led_on_row(page, id);
     }
 }
