@@ -119,8 +119,9 @@ static void emit_log(struct world *world, struct node *node)
     }
 }
 
-static void emit_progress(struct world *world, const struct node *node,
-                          const struct raft_progress *progress)
+/* Not inlined: only libraries show progress. */
+__attribute__((noinline)) static void emit_progress(struct world *world, const struct node *node,
+                                                    const struct raft_progress *progress)
 {
     struct record record = {.kind = RECORD_MATCH_INDEX,
                             .node = node->state.id,
@@ -188,7 +189,8 @@ static void emit_note(struct world *world, struct node *node, const struct raft_
 }
 
 /* What the step changed, in a fixed order. Most steps change nothing that is a record. */
-static void emit_changes(struct world *world, struct node *node)
+__attribute__((always_inline)) static inline void emit_changes(struct world *world,
+                                                               struct node *node)
 {
     const struct raft_view *view = node->state.view;
     for (uint32_t i = 0; i < world->output.note_count; i++)
