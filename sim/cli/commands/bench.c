@@ -101,7 +101,8 @@ static const char partitions_plan[] =
     "{\"duration\": \"%" PRIu64 "s\", \"cluster\": {\"nodes\": %" PRIu64
     ", \"voters\": 5, \"learners\": %" PRIu64
     ", \"raft\": {\"preset\": \"raft-rs-0.7\", \"tick\": \"100ms\", \"election_ticks\": 10, "
-    "\"heartbeat_ticks\": 2}}, \"network\": {\"latency\": {\"uniform\": [\"1ms\", \"5ms\"]}}, "
+    "\"heartbeat_ticks\": 2, \"max_entries\": 0}}, "
+    "\"network\": {\"latency\": {\"uniform\": [\"1ms\", \"5ms\"]}}, "
     "\"topics\": [{\"name\": \"orders\", \"partitions\": %" PRIu64
     ", \"min_insync_replicas\": 2}], \"elector\": {\"rules\": \"kraft\"}, "
     "\"clients\": [{\"produce\": {\"topic\": \"orders\", \"every\": \"%s\", \"acks\": \"all\"}}], "
