@@ -122,7 +122,7 @@ test('a search finds words and times', async () => {
   assert.match(await text(page, '#why .chosen'), /^\S+ s n3 refuses to vote for \S+ in term 2/);
   await page.locator('#find').fill('3.5s');
   await page.keyboard.press('Enter');
-  assert.match(page.url(), /#at=3\.5s$/);
+  await page.waitForURL(/#at=3\.5s$/, {timeout: 10000});
   await page.locator('#find').fill('nobody says this');
   await page.keyboard.press('Enter');
   assert.equal(await text(page, '#found'), 'not found');
