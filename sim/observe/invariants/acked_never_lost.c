@@ -138,7 +138,7 @@ static void on_acked(struct acked *acked, const struct cluster_state *cluster,
     uint32_t partition = (uint32_t)record->index;
     struct said *said = said_of(acked, record->value);
     struct promise promise = said->promise;
-    *said = (struct said){0}; /* a client is told only once */
+    *said = (struct said){0}; /* each record is acknowledged only once */
     if (promise.end == 0)
         return;
     keep(&acked->book.partitions[partition], promise);
