@@ -4,28 +4,14 @@
 
 #include "raft/must.h"
 #include "raft/room.h"
+#include "raft/varint.h"
 
-enum { NUMBER_BYTES_MAX = 10 };
-
-/* Seven bits a byte, the lowest first; the eighth bit says that more follow. */
 static void put_number(struct raft_ledger *ledger, uint64_t number)
 {
     ledger->bytes =
-        room_for(ledger->bytes, &ledger->byte_room, ledger->byte_count + NUMBER_BYTES_MAX, 1);
-    for (; number >= 0x80; number >>= 7)
-        ledger->bytes[ledger->byte_count++] = (unsigned char)(number | 0x80);
-    ledger->bytes[ledger->byte_count++] = (unsigned char)number;
-}
-
-static uint64_t take_number(const unsigned char **at)
-{
-    uint64_t number = 0;
-    for (unsigned shift = 0;; shift += 7) {
-        unsigned char byte = *(*at)++;
-        number |= (uint64_t)(byte & 0x7f) << shift;
-        if (byte < 0x80)
-            return number;
-    }
+        room_for(ledger->bytes, &ledger->byte_room, ledger->byte_count + VARINT_BYTES_MAX, 1);
+    unsigned char *end = varint_put(ledger->bytes + ledger->byte_count, number);
+    ledger->byte_count = (size_t)(end - ledger->bytes);
 }
 
 static void pack(struct raft_ledger *ledger, const struct raft_entry *entries)
@@ -49,10 +35,10 @@ static void unpack(const unsigned char *at, struct raft_entry *entries)
 {
     struct raft_entry entry = {0};
     for (const struct raft_entry *end = entries + LEDGER_BLOCK; entries < end;) {
-        uint64_t head = take_number(&at);
+        uint64_t head = varint_take(&at);
         if (head & 1)
-            entry.term = take_number(&at);
-        uint64_t folded = take_number(&at), step = folded & 1 ? ~(folded >> 1) : folded >> 1;
+            entry.term = varint_take(&at);
+        uint64_t folded = varint_take(&at), step = folded & 1 ? ~(folded >> 1) : folded >> 1;
         for (uint64_t left = head / 2; left > 0; left--) {
             entry.id += step;
             *entries++ = entry;

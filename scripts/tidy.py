@@ -12,7 +12,7 @@ import sys
 # A file may include its own layer and earlier ones. A layer is a folder without its subfolders, or
 # files of a folder.
 LAYERS = """
-    raft/must.* raft/room.* raft/chance.* raft/raft.* raft/membership.*
+    raft/must.* raft/room.* raft/varint.* raft/chance.* raft/raft.* raft/membership.*
     raft/ledger.* raft/log.* raft/progress.* raft/quorum.* raft raft/kraft raft/electors
     sim/base sim sim/backends sim/scenario/syntax sim/scenario/lookup sim/scenario
     sim/cluster sim/cluster/world sim/cluster/brokers sim/cluster/actions sim/cluster/logs sim/cluster/logs/formats
@@ -42,7 +42,7 @@ TABLES = {
     "sim/cli/commands.def": "sim/cli/commands",
 }
 BOUNDARY = """raft/raft.h raft/membership.h raft/must.h raft/chance.h raft/ledger.h raft/log.h
-    raft/electors/elector.h raft/electors/metadata.h"""
+    raft/varint.h raft/electors/elector.h raft/electors/metadata.h"""
 PRODUCT = "raft/* sim/*"
 # What moves the world: nothing in here may be a floating-point number.
 EXACT = """raft/* sim/base/base.* sim/base/rng.* sim/base/distribution.* sim/record.* sim/unanswered.h sim/scenario/action.*

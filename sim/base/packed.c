@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include "raft/varint.h"
+
 enum {
     OPEN_MIN = 4,       /* unpacked pages that are kept: see packed_at */
     CANDIDATES_MAX = 16 /* earlier places that are tried for a repetition */
@@ -26,25 +28,6 @@ struct packed_pages {
  * Rows are read as 32-bit words, a column at a time, and each word as its difference from the row
  * before. A column is a sequence of varints: an even one is a difference, an odd one is the length
  * of a repetition, and the next says how far back that begins. */
-
-static unsigned char *put_varint(unsigned char *at, uint64_t number)
-{
-    for (; number >= 128; number >>= 7)
-        *at++ = (unsigned char)(number | 128);
-    *at++ = (unsigned char)number;
-    return at;
-}
-
-static uint64_t take_varint(const unsigned char **at)
-{
-    uint64_t number = 0;
-    for (unsigned shift = 0;; shift += 7) {
-        unsigned char byte = *(*at)++;
-        number |= (uint64_t)(byte & 127) << shift;
-        if (byte < 128)
-            return number;
-    }
-}
 
 /* The differences of a column, and chains of the places whose differences hash alike. */
 struct column {
@@ -95,11 +78,11 @@ static unsigned char *pack_column(unsigned char *at, const unsigned char *words,
     for (size_t i = 0; i < PACKED_PAGE;) {
         size_t distance = 0, length = find_repetition(&column, i, &distance);
         if (length > 2) {
-            at = put_varint(put_varint(at, length * 2 + 1), distance);
+            at = varint_put(varint_put(at, length * 2 + 1), distance);
             i += length;
         } else {
             uint32_t step = column.steps[i++];
-            at = put_varint(at, (uint64_t)(step >> 31 ? ~step * 2 + 1 : step * 2) * 2);
+            at = varint_put(at, (uint64_t)(step >> 31 ? ~step * 2 + 1 : step * 2) * 2);
         }
     }
     return at;
@@ -109,13 +92,13 @@ static void unpack_column(const unsigned char **at, unsigned char *words, size_t
 {
     uint32_t steps[PACKED_PAGE] = {0}, word = 0;
     for (size_t i = 0; i < PACKED_PAGE;) {
-        uint64_t token = take_varint(at);
+        uint64_t token = varint_take(at);
         uint32_t number = (uint32_t)(token / 2);
         if (token % 2 == 0) {
             steps[i++] = number % 2 ? ~(number / 2) : number / 2;
             continue;
         }
-        for (size_t distance = (size_t)take_varint(at); number > 0; number--, i++)
+        for (size_t distance = (size_t)varint_take(at); number > 0; number--, i++)
             steps[i] = steps[i - distance];
     }
     for (size_t i = 0; i < PACKED_PAGE; i++) {

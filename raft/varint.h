@@ -1,0 +1,29 @@
+/* Numbers as bytes: seven bits a byte, the lowest first; the eighth bit says that more follow. */
+#ifndef RAFT_VARINT_H
+#define RAFT_VARINT_H
+
+#include <stdint.h>
+
+enum { VARINT_BYTES_MAX = 10 };
+
+/* Returns the end of what it wrote. */
+static inline unsigned char *varint_put(unsigned char *at, uint64_t number)
+{
+    for (; number >= 0x80; number >>= 7)
+        *at++ = (unsigned char)(number | 0x80);
+    *at++ = (unsigned char)number;
+    return at;
+}
+
+static inline uint64_t varint_take(const unsigned char **at)
+{
+    uint64_t number = 0;
+    for (unsigned shift = 0;; shift += 7) {
+        unsigned char byte = *(*at)++;
+        number |= (uint64_t)(byte & 0x7f) << shift;
+        if (byte < 0x80)
+            return number;
+    }
+}
+
+#endif
