@@ -46,7 +46,8 @@ const char *call_name(uint32_t input)
 static const char *ability_name(uint32_t number)
 {
     enum { INPUTS = RAFTSIM_JOINT_CHANGE + 1 - RAFTSIM_CAMPAIGN };
-    static const char *const settings[] = {"pre_vote", "check_quorum", "snapshot", "append_limits"};
+    static const char *const settings[] = {"pre_vote", "check_quorum", "snapshot", "append_limits",
+                                           "step_down_on_removal"};
     if (number < INPUTS)
         return call_name(RAFTSIM_CAMPAIGN + number);
     return number < INPUTS + countof(settings) ? settings[number - INPUTS] : NULL;

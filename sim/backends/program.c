@@ -335,6 +335,8 @@ static void add_start(struct text *text, const struct raftsim_start *start, uint
         add_whole(text, ",\"snapshot_every\":", start->snapshot_every);
         add_whole(text, ",\"snapshot_keep\":", start->snapshot_keep);
     }
+    if (takes >> RAFTSIM_STEP_DOWN_ON_REMOVAL & 1)
+        add_truth(text, ",\"step_down_on_removal\":", start->step_down_on_removal);
 }
 
 /* The least number that no running node has, so that a program forgets those that were. */

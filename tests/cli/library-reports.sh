@@ -115,11 +115,11 @@ for line in sys.stdin:
 PYTHON
     chmod +x "$folder/$1.py"
 }
-starter taker '"takes": ["snapshot", "append_limits"]'
+starter taker '"takes": ["snapshot", "append_limits", "step_down_on_removal"]'
 "$program" run "$folder/compacts.json" --backend "$folder/taker.py" \
     --set 'timeline=[{"at": "500ms", "do": "restart", "node": "n1"}]' >"$folder/out" 2>"$folder/err"
 holds "a program gets the settings that it takes" complained \
-    '"max_entries":5,"max_inflight":9,"snapshot_every":7,"snapshot_keep":3'
+    '"max_entries":5,"max_inflight":9,"snapshot_every":7,"snapshot_keep":3,"step_down_on_removal":'
 holds "  and the commit index of its last write" complained '"commit":1,'
 starter old ''
 "$program" run "$folder/quiet.json" --set cluster.raft.preset=etcd-3.5 --backend "$folder/old.py" >"$folder/out" 2>"$folder/err"

@@ -29,7 +29,7 @@ func main() {
 		Name: "etcd raft 3.6",
 		Takes: []raftsim.Name{
 			raftsim.Campaign, raftsim.Transfer, raftsim.Read, raftsim.OneChange, raftsim.JointChange,
-			raftsim.PreVote, raftsim.CheckQuorum, raftsim.Snapshots, raftsim.AppendLimits,
+			raftsim.PreVote, raftsim.CheckQuorum, raftsim.Snapshots, raftsim.AppendLimits, raftsim.StepDown,
 		},
 		Open: func(start *raftsim.Call) raftsim.Node { return open(start, random) },
 	})
@@ -55,16 +55,17 @@ func open(start *raftsim.Call, random *rand.ChaCha8) *node {
 	}
 	n.nextTick = start.Now + n.tick - (start.Now-start.TickPhase%n.tick)%n.tick
 	config := raft.Config{
-		ID:              start.ID,
-		ElectionTick:    int(start.ElectionMin / n.tick),
-		HeartbeatTick:   int(start.Heartbeat / n.tick),
-		Storage:         n.storage,
-		Applied:         start.Snapshot.Index,
-		MaxSizePerMsg:   math.MaxUint64,
-		MaxInflightMsgs: math.MaxInt32,
-		CheckQuorum:     start.CheckQuorum,
-		PreVote:         start.PreVote,
-		Logger:          &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)},
+		ID:                start.ID,
+		ElectionTick:      int(start.ElectionMin / n.tick),
+		HeartbeatTick:     int(start.Heartbeat / n.tick),
+		Storage:           n.storage,
+		Applied:           start.Snapshot.Index,
+		MaxSizePerMsg:     math.MaxUint64,
+		MaxInflightMsgs:   math.MaxInt32,
+		CheckQuorum:       start.CheckQuorum,
+		PreVote:           start.PreVote,
+		StepDownOnRemoval: start.StepDown,
+		Logger:            &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)},
 	}
 	if start.MaxEntries > 0 { // the library limits bytes
 		config.MaxSizePerMsg = start.MaxEntries * commandEntryBytes

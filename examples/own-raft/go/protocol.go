@@ -27,8 +27,9 @@ const (
 	// Settings that a library may follow.
 	PreVote      Name = "pre_vote"
 	CheckQuorum  Name = "check_quorum"
-	Snapshots    Name = "snapshot"      // Call.SnapshotEvery and SnapshotKeep
-	AppendLimits Name = "append_limits" // Call.MaxEntries and MaxInflight
+	Snapshots    Name = "snapshot"             // Call.SnapshotEvery and SnapshotKeep
+	AppendLimits Name = "append_limits"        // Call.MaxEntries and MaxInflight
+	StepDown     Name = "step_down_on_removal" // Call.StepDown
 
 	// TCP is a need: messages to a peer arrive in order and at most once.
 	TCP Name = "tcp"
@@ -70,10 +71,11 @@ type Call struct {
 	TickPhase     time.Duration `json:"tick_phase"` // ticks fall at TickPhase + n*Tick
 	PreVote       bool          `json:"pre_vote"`
 	CheckQuorum   bool          `json:"check_quorum"`
-	MaxEntries    uint64        `json:"max_entries"`    // in one append; 0: no limit
-	MaxInflight   uint64        `json:"max_inflight"`   // unacknowledged appends to one follower; 0: no limit
-	SnapshotEvery uint64        `json:"snapshot_every"` // applied entries between snapshots; 0: not set
-	SnapshotKeep  uint64        `json:"snapshot_keep"`  // entries of a snapshot that stay for slow followers
+	MaxEntries    uint64        `json:"max_entries"`          // in one append; 0: no limit
+	MaxInflight   uint64        `json:"max_inflight"`         // unacknowledged appends to one follower; 0: no limit
+	SnapshotEvery uint64        `json:"snapshot_every"`       // applied entries between snapshots; 0: not set
+	SnapshotKeep  uint64        `json:"snapshot_keep"`        // entries of a snapshot that stay for slow followers
+	StepDown      bool          `json:"step_down_on_removal"` // a leader that is no voter any more becomes a follower
 }
 
 // Answer is what a node does in one step, and its state afterwards.

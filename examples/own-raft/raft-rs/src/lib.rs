@@ -56,6 +56,7 @@ impl Node for RaftRs {
         Ability::CheckQuorum,
         Ability::Snapshots,
         Ability::AppendLimits,
+        Ability::StepDownOnRemoval,
     ];
 
     fn open(host: &Host, start: Start) -> Self {

@@ -183,6 +183,10 @@ mod tests {
             ("RAFTSIM_JOINT_CHANGE", JOINT_CHANGE as usize),
             ("RAFTSIM_JOINT_CHANGE", Ability::JointChange as usize),
             ("RAFTSIM_APPEND_LIMITS", Ability::AppendLimits as usize),
+            (
+                "RAFTSIM_STEP_DOWN_ON_REMOVAL",
+                Ability::StepDownOnRemoval as usize,
+            ),
             ("RAFTSIM_OTHER_MESSAGE", MessageKind::Other as usize),
             ("RAFTSIM_LEADER", Role::Leader as usize),
         ];

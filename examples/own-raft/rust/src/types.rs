@@ -12,6 +12,7 @@ pub enum Ability {
     CheckQuorum,
     Snapshots,
     AppendLimits,
+    StepDownOnRemoval,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
