@@ -188,6 +188,11 @@ static void apply_skip_first_ticks(struct node_options *options, const struct op
     options->host.skip_first_ticks = change->bits;
 }
 
+static void apply_restore_blocks(struct node_options *options, const struct option_change *change)
+{
+    options->host.restore_blocks = change->bits;
+}
+
 static void apply_peer_backoff(struct node_options *options, const struct option_change *change)
 {
     options->host.retry_min_ns = change->bits;
@@ -367,6 +372,9 @@ static const struct option options_table[] = {
     VALUE("peer_backoff", FIELD_RANGE, WAY_ANY, apply_peer_backoff,
           "[min, max]: how long a leader waits before it contacts a peer again that it could not "
           "reach, twice as long each time (hashicorp/raft); default: not at all"),
+    SWITCH("restore_blocks", apply_restore_blocks,
+           "a follower acknowledges a snapshot only when it has restored it, so it gets no entries "
+           "meanwhile (hashicorp/raft)"),
     SWITCH("stop_hands_over", apply_stop_hands_over,
            "on SIGTERM a leader transfers its leadership before it exits (etcd)"),
     SWITCH("stop_leaves", apply_stop_leaves,

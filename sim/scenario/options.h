@@ -66,6 +66,7 @@ struct host_options {
     uint64_t retry_min_ns, retry_max_ns; /* a leader's wait before it contacts a peer again that it
                                             could not reach; doubles each time. 0: none */
     struct snapshot_options snapshot;
+    bool restore_blocks; /* a follower acknowledges a snapshot only when it has restored it */
 };
 
 /* All that the options of one node say. {0} with nothing applied has no timers yet. */

@@ -82,11 +82,6 @@ void system_caveat(const struct scenario *scenario, struct text *text)
     start_caveat(scenario, text);
     if (gap)
         add_sentence(text, before, gap);
-    if (scenario->preset && scenario->nodes[1].host.snapshot.restore_ns &&
-        preset_is_of("hashicorp rqlite nomad consul vault", scenario->preset))
-        add_sentence(text, before,
-                     "A follower takes entries while it restores a snapshot here, but not in "
-                     "hashicorp/raft: there a slow restore alone can start a loop of snapshots.");
     if (restarts_too_fast(scenario))
         add_sentence(text, before,
                      "Brokers start in no time here. Real ones take seconds, and a rolling restart "

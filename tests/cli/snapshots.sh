@@ -15,6 +15,14 @@ expect "a leader that holds its log, as etcd does, needs one snapshot" 0 "$progr
 expect "no log is compacted within the interval" 0 "$program" run "$loop" \
     --set cluster.raft.snapshot.interval=100s --set 'expect={"snapshots.sent": "== 0"}'
 
+slow_restore=(--set cluster.raft.snapshot.size=2MB --set cluster.raft.snapshot.restore=12s)
+for transport in messages tcp; do
+    expect "a slow restore alone starts the loop in Consul, over $transport" 0 "$program" run "$loop" \
+        "${slow_restore[@]}" --set network.transport=$transport
+done
+expect "  but not where followers take entries meanwhile" 0 "$program" run "$loop" "${slow_restore[@]}" \
+    --set cluster.raft.restore_blocks=false --set 'expect={"snapshots.sent": "== 1", "snapshots.behind": "== 0"}'
+
 "$program" explain "$loop" --seeds 5 >"$folder/out"
 holds "explain names the loop of snapshots" says "out of date when restored"
 holds "  and advises more trailing logs" says "(consul: raft_trailing_logs = "
@@ -30,9 +38,9 @@ expect "fewer trailing logs in a settings file are worse" 1 "$program" compare "
 holds "  by the time to catch up" says "snapshots.catch_up_ms"
 plan quiet '{"duration": "60s", "cluster": {"nodes": 3, "raft": {"preset": "consul"}},
   "timeline": [{"at": "25s", "do": "crash", "node": "leader"}]}'
-"$program" compare "$folder/quiet.json" --runs 20 --settings "$folder/long.hcl" \
-    --settings "$folder/short.hcl" --out "$folder/chart" >"$folder/out"
-holds "a scenario without snapshots does not clear them" says "snapshots differ, but that is NOT JUDGED"
+expect "a scenario without snapshots does not clear them" 6 "$program" compare "$folder/quiet.json" \
+    --runs 20 --settings "$folder/long.hcl" --settings "$folder/short.hcl" --out "$folder/chart"
+holds "  and says so" says "snapshots differ, but that is NOT JUDGED"
 
 printf 'autopilot { cleanup_dead_servers = false }\n' >"$folder/off.hcl"
 plan dying '{"duration": "150s", "cluster": {"nodes": 5, "raft": {"preset": "consul"}},

@@ -49,24 +49,16 @@ static bool same_preset(const struct scenario *a, const struct scenario *b)
     return strcmp(a->preset ? a->preset : "", b->preset ? b->preset : "") == 0;
 }
 
-/* Else a change that only shows after days would pass as harmless. A side with another preset
- * changes much more, and is left alone. */
-static void add_unjudged_snapshots(const struct compare_report *report, struct text *text)
+bool compare_leaves_snapshots_unjudged(const struct compare_report *report)
 {
     const struct runs *runs = report->runs;
     for (uint32_t i = 0; i < runs->metric_count; i++)
         if (strstr(runs->metrics[i].name, "snapshots."))
-            return;
+            return false;
     for (uint32_t i = 1; i < runs->side_count; i++)
         if (!same_preset(&report->variants[i].scenario, &report->variants[0].scenario))
-            return;
-    if (compare_snapshots_differ(runs))
-        text_add(
-            text,
-            "%sThe settings of snapshots differ, but that is NOT JUDGED: it takes a follower that "
-            "falls behind "
-            "by more entries than the leader keeps, and cluster.raft.snapshot.size or restore.",
-            text->count ? " " : "");
+            return false;
+    return compare_snapshots_differ(runs);
 }
 
 void compare_caveat(const struct compare_report *report, struct text *text)
@@ -74,7 +66,12 @@ void compare_caveat(const struct compare_report *report, struct text *text)
     struct text transport = {0};
     add_unstarted(report, text);
     until_caveat(&report->variants[0].scenario, text);
-    add_unjudged_snapshots(report, text);
+    if (compare_leaves_snapshots_unjudged(report))
+        text_add(text,
+                 "%sThe settings of snapshots differ, but that is NOT JUDGED: it takes a follower "
+                 "that falls behind by more entries than the leader keeps, and "
+                 "cluster.raft.snapshot.size or restore.",
+                 text->count ? " " : "");
     for (uint32_t i = 0; i < report->runs->side_count; i++)
         if (report->variants[i].scenario.tcp)
             return;

@@ -33,6 +33,9 @@ struct compare_report {
 
 /* "A", "B"; of a matrix "A", "1", "2" .. */
 struct short_text side_name(const struct compare_report *report, uint32_t side);
+/* Do the sides differ in settings of snapshots that no run has used? Such a change shows only after
+ * days, and must not pass as harmless. A side with another preset changes much more: false. */
+bool compare_leaves_snapshots_unjudged(const struct compare_report *report);
 /* The sides under which the system would not start; then the first transport_caveat of a side,
  * unless another side runs over TCP. */
 void compare_caveat(const struct compare_report *report, struct text *text);

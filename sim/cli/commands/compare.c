@@ -305,7 +305,7 @@ static enum verdict gate_verdict(const struct request *request, const struct com
     for (uint32_t side = 1; side < runs->side_count; side++)
         if (side_failure(runs, side, VERDICT_UNDECIDED).runs == runs->done)
             return VERDICT_UNDECIDED;
-    return VERDICT_PASS;
+    return compare_leaves_snapshots_unjudged(report) ? VERDICT_UNDECIDED : VERDICT_PASS;
 }
 
 static int status_of(const struct request *request, const struct compare_report *report)

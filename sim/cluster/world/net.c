@@ -7,6 +7,7 @@
 #include "sim/cluster/world/broker_hooks.h"
 #include "sim/cluster/world/node.h"
 #include "sim/cluster/world/plan.h"
+#include "sim/cluster/world/snapshot.h"
 #include "sim/cluster/world/transport.h"
 
 enum { CLASS_BYTES = 160 }; /* of the smallest block: a label without a body */
@@ -554,9 +555,10 @@ __attribute__((always_inline)) static inline void deliver(struct world *world, s
         net_lose(world, packet, LOSS_DOWN);
         return;
     }
-    if (node_defers(world, node, event))
-        return;
     const struct raft_message *label = &packet->label;
+    if ((label->kind == RAFT_MSG_SNAPSHOT && snapshots_delay(world, node, event)) ||
+        node_defers(world, node, event))
+        return;
     bool connected = tcp && packet->connection;
     emit_delivered(world, packet);
     if (connected)

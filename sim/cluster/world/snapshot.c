@@ -146,6 +146,17 @@ bool snapshots_store(struct world *world, struct node *node, struct raft_input *
     return forgotten >= first;
 }
 
+bool snapshots_delay(struct world *world, const struct node *node, struct event *event)
+{
+    const struct host_options *host = &node->state.host;
+    if (!host->restore_blocks || !host->snapshot.restore_ns ||
+        event->number == node->state.incarnation)
+        return false;
+    event->number = node->state.incarnation; /* a process that starts meanwhile begins again */
+    queue_push(&world->queue, world->state.now_ns + host->snapshot.restore_ns, *event);
+    return true;
+}
+
 /* A snapshot that the node is making or restoring is older, and is given up. */
 void snapshots_receive(struct world *world, struct node *node, const struct raft_write *write)
 {
@@ -153,7 +164,8 @@ void snapshots_receive(struct world *world, struct node *node, const struct raft
     snapshots->making = false;
     snapshots->restoring = write->ticket;
     snapshots->index = write->snapshot->index;
-    wake_after(world, node, node->state.host.snapshot.restore_ns);
+    wake_after(world, node,
+               node->state.host.restore_blocks ? 0 : node->state.host.snapshot.restore_ns);
     set_due(node);
 }
 

@@ -12,6 +12,9 @@
 void snapshots_start(const struct world *world, struct node *node);
 /* The node has applied entries up to snapshots.due, or beyond. */
 void snapshots_applied(struct world *world, struct node *node);
+/* A leader's snapshot arrives. True: the node restores it before its Raft takes it
+ * (restore_blocks), and the event comes again then. */
+bool snapshots_delay(struct world *world, const struct node *node, struct event *event);
 /* The node writes a leader's snapshot, and applies nothing until it is restored. */
 void snapshots_receive(struct world *world, struct node *node, const struct raft_write *write);
 /* Ends the restore if its time is over and the snapshot is durable. Returns whether it did. */
