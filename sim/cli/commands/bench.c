@@ -241,6 +241,7 @@ enum { SECONDS = 20000, TRIALS = 20000, NODES_MAX = 8, TENFOLD = 10 };
 struct bench_flags {
     const char *nodes, *format, *scenario;
     uint64_t seconds, events, trials, partitions;
+    struct settings_flag settings;
 };
 
 static const struct flag flags[] = {
@@ -254,6 +255,7 @@ static const struct flag flags[] = {
      offsetof(struct bench_flags, trials)},
     {"scenario", "FILE", "only --trials runs of this scenario, not timed: to count instructions",
      take_text, offsetof(struct bench_flags, scenario)},
+    FLAG_MAX_EVENTS(struct bench_flags, settings),
     {"partitions", "N", "no cluster of more partitions than this (100000)", take_count,
      offsetof(struct bench_flags, partitions)},
     {"format", "NAME", "text (the default) or json", take_text,
@@ -452,12 +454,12 @@ static void measure(const struct bench_flags *given, const uint64_t *sizes, uint
     bench_partitions_print(partitions, partitioned);
 }
 
-static int repeat_scenario(const char *file, uint64_t count)
+static int repeat_scenario(const char *file, const struct settings *settings, uint64_t count)
 {
     struct scenario scenario;
     struct error error;
     uint64_t events = 0;
-    if (!scenario_read(&scenario, file, NULL, &error)) {
+    if (!scenario_read(&scenario, file, settings, &error)) {
         fprintf(stderr, "%s\n", error.text);
         scenario_close(&scenario);
         return STATUS_USAGE;
@@ -488,7 +490,12 @@ static int command(int argc, char **argv)
         return STATUS_USAGE;
     }
     if (given.scenario)
-        return repeat_scenario(given.scenario, given.trials ? given.trials : TRIALS);
+        return repeat_scenario(given.scenario, &given.settings.settings,
+                               given.trials ? given.trials : TRIALS);
+    if (given.settings.max_events) {
+        fprintf(stderr, "raftsim bench: --max-events needs --scenario\n");
+        return STATUS_USAGE;
+    }
     if (!given.events) {
         measure(&given, sizes, count);
         return STATUS_HELD;
