@@ -7,7 +7,7 @@ SCENARIO ?= split-vote.json
 SERVERS  ?= build/servers
 
 # GCC clears and copies small structs by `rep`, which takes longer to begin than the rest takes.
-inline   := unrolled_loop:512:noalign,libcall:-1:noalign
+inline   := vector_loop:512:noalign,libcall:-1:noalign
 strings   = $(if $(filter __x86_64__,$(compiler)),-mmemset-strategy=$(inline) -mmemcpy-strategy=$(inline))
 # The compiler is asked what it is when it is first used: `make setup` may have to install it.
 compiler  = $(eval compiler := $(filter __clang__ __x86_64__,$(shell $(CC) -dM -E -x c /dev/null)))$(compiler)

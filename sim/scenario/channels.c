@@ -92,6 +92,7 @@ static void add_channel(struct connections *connections, struct channel_rule rul
     rule.retry_max_ns = max_u64(rule.retry_min_ns, rule.retry_max_ns);
     connections->replies |= rule.replies;
     connections->streams |= (uint8_t)((rule.mode == CHANNEL_STREAM) << connections->count);
+    connections->beating |= (uint8_t)((rule.beat_ns > 0) << connections->count);
     connections->pooled |= (uint8_t)(rule.pooled << connections->count);
     connections->channels[connections->count++] = rule;
 }

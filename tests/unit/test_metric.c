@@ -125,8 +125,7 @@ static bool is_of_one_kind(const struct metric *metric)
  * test_call.c. */
 static bool is_told_elsewhere(size_t index)
 {
-    uint32_t row;
-    const struct family *family = family_of((uint32_t)index, &row);
+    const struct family *family = family_at(metric_ref_at(index).family);
     return family->of_topics || family->of_calls;
 }
 

@@ -20,13 +20,11 @@ static bool is_kept(const struct metric *metric, const struct family *family,
 static uint32_t find_columns(struct column *columns, enum metric_kind kind,
                              const struct scenario *scenario)
 {
-    uint32_t count = 0, row;
+    uint32_t count = 0;
     for (size_t i = 0; i < metric_count(); i++) {
-        const struct metric *metric = metric_at(i);
-        if (metric->kind != kind || !is_kept(metric, family_of((uint32_t)i, &row), scenario))
-            continue;
-        columns[count++] = (struct column){
-            metric->name, (struct metric_ref){.metric = metric, .index = (uint32_t)i}};
+        struct metric_ref ref = metric_ref_at(i);
+        if (ref.metric->kind == kind && is_kept(ref.metric, family_at(ref.family), scenario))
+            columns[count++] = (struct column){ref.metric->name, ref};
     }
     return count;
 }

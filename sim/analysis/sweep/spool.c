@@ -54,9 +54,9 @@ static bool is_constant(const void *block)
 
 void spool_make_room(struct spool *spool, struct spool_file *file)
 {
-    if (spool->count < BLOCK_ITEMS) {
-        spool->items = make_room(spool->items, &spool->room, spool->count + 1, sizeof(double));
-        spool->room = (size_t)min_u64(spool->room, BLOCK_ITEMS);
+    if (!spool->items) {
+        spool->items = allocate(BLOCK_ITEMS, sizeof(double));
+        spool->room = BLOCK_ITEMS;
         return;
     }
     struct spool_block block;

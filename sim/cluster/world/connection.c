@@ -201,20 +201,28 @@ static void note_failure(struct connection *connection, enum disconnect failure)
         connection->failure = failure;
 }
 
+/* Returns the end's next deadline; now, if it has just given up. */
+static uint64_t flush_end(struct world *world, struct connection *connection, enum end_name name)
+{
+    struct tcp *tcp = &connection->ends[name].tcp;
+    struct wire wire = {.to = !name};
+    while (tcp_output(tcp, world->state.now_ns, &wire.tcp))
+        transmit(world, connection, &wire);
+    if (tcp->state != TCP_CLOSED)
+        return tcp_deadline_ns(tcp);
+    note_failure(connection, DISCONNECT_TIMEOUT);
+    return world->state.now_ns;
+}
+
 uint64_t connection_flush(struct world *world, struct connection *connection)
 {
     uint64_t next_ns = NS_MAX;
     for (enum end_name name = SENDER; name <= RECEIVER; name++) {
-        struct tcp *tcp = &connection->ends[name].tcp;
-        struct wire wire = {.to = !name};
-        if (tcp->state == TCP_CLOSED)
-            continue;
-        while (tcp_output(tcp, world->state.now_ns, &wire.tcp))
-            transmit(world, connection, &wire);
-        if (tcp->state == TCP_CLOSED)
-            note_failure(connection, DISCONNECT_TIMEOUT);
-        next_ns =
-            min_u64(next_ns, tcp->state == TCP_CLOSED ? world->state.now_ns : tcp_deadline_ns(tcp));
+        const struct tcp *tcp = &connection->ends[name].tcp;
+        uint64_t due_ns = tcp_deadline_ns(tcp);
+        if (due_ns <= world->state.now_ns || tcp_has_unsent(tcp))
+            due_ns = flush_end(world, connection, name);
+        next_ns = min_u64(next_ns, due_ns);
     }
     return next_ns;
 }

@@ -94,7 +94,10 @@ static struct tcp *tcp_of(struct socket *socket, enum end_name name)
 static struct socket *socket_new(struct world *world, struct route *route, uint32_t channel)
 {
     struct awake *awake = route->awake;
-    struct socket *socket = allocate(1, sizeof *socket);
+    struct socket *socket = world->spare_sockets;
+    if (socket)
+        world->spare_sockets = socket->next;
+    socket = socket ? memset(socket, 0, sizeof *socket) : allocate(1, sizeof *socket);
     socket->connection.id = (uint64_t)route->number << 32 | ++route->dials;
     socket->connection.near = awake->client ? &awake->client->near : NULL;
     socket->connection.dialer = dialer_of(world, channel);
@@ -153,7 +156,16 @@ static void socket_free(struct world *world, struct awake *awake, struct socket 
     for (uint32_t i = 0; i < CHANNELS_MAX; i++)
         if (awake->channels[i].answering == socket)
             awake->channels[i].answering = NULL;
-    free(socket);
+    socket->next = world->spare_sockets;
+    world->spare_sockets = socket;
+}
+
+void route_free_spares(struct world *world)
+{
+    for (struct socket *next; world->spare_sockets; world->spare_sockets = next) {
+        next = world->spare_sockets->next;
+        free(world->spare_sockets);
+    }
 }
 
 static bool holds_messages(const struct socket *socket)
@@ -567,9 +579,18 @@ static bool is_idle(const struct connection_end *end)
     return end->tcp.state == TCP_OPEN && end->tcp.timeouts == 0 && end->messages.count == 0;
 }
 
+/* The usual reason why a route stays awake, and the quickest to see. */
+static bool ends_run(const struct world *world, const struct awake *awake)
+{
+    return awake->client || (world->nodes[awake->nodes[SENDER]].state.running &&
+                             world->nodes[awake->nodes[RECEIVER]].state.running);
+}
+
 static void try_to_calm(struct world *world, struct route *route)
 {
     const struct awake *awake = route->awake;
+    if (!ends_run(world, awake))
+        return;
     uint8_t open = awake->client ? 0 : world->state.scenario->connections.kept_open;
     for (const struct socket *socket = awake->sockets; socket; socket = socket->next) {
         const struct connection_end *ends = socket->connection.ends;
@@ -593,21 +614,34 @@ static void try_to_calm(struct world *world, struct route *route)
     route->open = open;
 }
 
+/* Most channels have nothing waiting and no timers of their own. */
+static uint64_t service_channels(struct world *world, struct route *route)
+{
+    const struct connections *connections = &world->state.scenario->connections;
+    const struct awake *awake = route->awake;
+    uint32_t timed = awake->client ? 0 : connections->streams | connections->beating, busy = timed;
+    uint64_t next_ns = NS_MAX;
+    for (uint32_t i = 0; i < CHANNELS_MAX; i++)
+        busy |= (uint32_t)(awake->channels[i].waiting.count > 0) << i;
+    for (; busy; busy &= busy - 1) {
+        uint32_t i = (uint32_t)__builtin_ctz(busy);
+        if ((timed & connections->streams) >> i & 1)
+            next_ns = min_u64(next_ns, keep_stream(world, route, i));
+        if ((timed & connections->beating) >> i & 1)
+            next_ns = min_u64(next_ns, keep_beating(world, route, i));
+        if (awake->channels[i].waiting.count > 0)
+            next_ns = min_u64(next_ns, send_waiting(world, route, i));
+    }
+    return next_ns;
+}
+
 /* Does all that is due. It looks at states, not at changes, so it may be called at any time. */
 static void service(struct world *world, struct route *route)
 {
     struct awake *awake = route->awake;
-    uint64_t next_ns = NS_MAX;
     for (struct socket *socket = awake->sockets; socket; socket = socket->next)
         tend(world, awake, socket);
-    for (uint32_t i = 0; i < world->state.scenario->connections.count; i++) {
-        const struct channel_rule *rule = rule_of(world, i);
-        if (rule->mode == CHANNEL_STREAM && !awake->client)
-            next_ns = min_u64(next_ns, keep_stream(world, route, i));
-        if (rule->beat_ns && !awake->client)
-            next_ns = min_u64(next_ns, keep_beating(world, route, i));
-        next_ns = min_u64(next_ns, send_waiting(world, route, i));
-    }
+    uint64_t next_ns = service_channels(world, route);
     for (struct socket *socket = awake->sockets, *next = NULL; socket; socket = next) {
         next = socket->next;
         if (gone_ns(awake, socket) <= world->state.now_ns) {

@@ -37,6 +37,8 @@ void route_review(struct world *world, struct route *route);
 void route_wake(struct world *world, struct route *route);
 /* Frees its connections and messages without a record. */
 void route_clear(struct world *world, struct route *route);
+/* Frees the sockets that are kept for later connections. */
+void route_free_spares(struct world *world);
 
 /* All of the following are for routes that are awake. */
 

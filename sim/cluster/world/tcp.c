@@ -54,13 +54,6 @@ void tcp_close(struct tcp *tcp)
     *tcp = (struct tcp){.received = tcp->received, .written = tcp->written};
 }
 
-uint64_t tcp_deadline_ns(const struct tcp *tcp)
-{
-    if (tcp->state == TCP_CLOSED)
-        return NS_MAX;
-    return min_u64(tcp->ack_ns, min_u64(tcp->timeout_ns, tcp->probe_ns));
-}
-
 /* ---- timers ---- */
 
 /* RFC 6298, section 2, as Linux has it (tcp_rtt_estimator): a round trip that got shorter hardly

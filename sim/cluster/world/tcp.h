@@ -90,7 +90,19 @@ void tcp_receive(struct tcp *tcp, uint64_t now_ns, const struct tcp_packet *pack
 /* The next packet to send now; false: none. Call it until then after each other call, and at the
  * deadline. The end closes when it has retransmitted too often. */
 bool tcp_output(struct tcp *tcp, uint64_t now_ns, struct tcp_packet *packet);
+
 /* NS_MAX: it waits for nothing. */
-uint64_t tcp_deadline_ns(const struct tcp *tcp);
+static inline uint64_t tcp_deadline_ns(const struct tcp *tcp)
+{
+    if (tcp->state == TCP_CLOSED)
+        return NS_MAX;
+    return min_u64(tcp->ack_ns, min_u64(tcp->timeout_ns, tcp->probe_ns));
+}
+
+/* False: tcp_output has nothing to do before the deadline. */
+static inline bool tcp_has_unsent(const struct tcp *tcp)
+{
+    return tcp->state == TCP_OPEN && (tcp->sent < tcp->written || tcp->counts[SEGMENT_LOST] > 0);
+}
 
 #endif

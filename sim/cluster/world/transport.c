@@ -42,6 +42,7 @@ void transport_open(struct world *world)
 void transport_free(struct world *world)
 {
     clear_routes(world);
+    route_free_spares(world);
     free(world->routes);
 }
 

@@ -156,6 +156,7 @@ struct world {
     bool any_retries;     /* some node has the option */
     bool any_bandwidth;   /* as in the scenario: each message asks */
     struct route *routes; /* sim/cluster/world/route.h */
+    struct socket *spare_sockets;
     size_t route_count, route_room;
     struct bandwidth bandwidth;
     uint64_t message_ids;

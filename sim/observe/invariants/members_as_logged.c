@@ -1,13 +1,11 @@
+#include <string.h>
+
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/judge/observer.h"
 
 static bool are_same(const struct raft_members *a, const struct raft_members *b)
 {
-    for (size_t i = 0; i < countof(a->voters.bits); i++)
-        if (a->voters.bits[i] != b->voters.bits[i] || a->outgoing.bits[i] != b->outgoing.bits[i] ||
-            a->learners.bits[i] != b->learners.bits[i])
-            return false;
-    return true;
+    return memcmp(a, b, offsetof(struct raft_members, learners_next)) == 0;
 }
 
 /* Judged at elections too: a node that keeps a configuration whose entry was cut off its log emits

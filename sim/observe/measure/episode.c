@@ -307,12 +307,10 @@ static void announce(struct episodes *episodes, const struct record *record)
     elected->prevote_ns = min_u64(elected->prevote_ns, record->at_ns - episodes->voted_ns);
 }
 
-/* Records that may bring a quorum of voters together, or part it. */
-#define QUORUM_KINDS                                                                               \
-    RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED, RECORD_LINKS, RECORD_MEMBERS
-
-const uint8_t *const episodes_kinds = KINDS(RECORD_SERVING, RECORD_CAMPAIGN, RECORD_BECAME_LEADER,
-                                            RECORD_BECAME_FOLLOWER, RECORD_FOLLOWS, QUORUM_KINDS);
+const uint8_t *const episodes_kinds = KINDS(
+    RECORD_SERVING, RECORD_CAMPAIGN, RECORD_BECAME_LEADER, RECORD_BECAME_FOLLOWER, RECORD_FOLLOWS,
+    /* These may bring a quorum of voters together, or part it. */
+    RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED, RECORD_LINKS, RECORD_MEMBERS);
 
 void episodes_observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
@@ -326,7 +324,8 @@ void episodes_observe(void *state, const struct cluster_state *cluster, const st
         attach(episodes, &episodes->campaigns->items[episodes->campaigns->count - 1]);
     else if (record->kind == RECORD_BECAME_LEADER)
         announce(episodes, record);
-    else if (episodes->open && kinds_have(KINDS(QUORUM_KINDS), record->kind))
+    else if (episodes->open && record->kind != RECORD_BECAME_FOLLOWER &&
+             record->kind != RECORD_FOLLOWS)
         review_quorum(episodes, cluster);
     if (episodes->announcing && episodes->announced_ns == UINT64_MAX)
         review_announcement(episodes, cluster);

@@ -272,20 +272,18 @@ bool measure_is_seen(const struct measures *measures, const struct metric_ref *r
 {
     if (measures->cluster->knows == KNOWS_ALL)
         return true;
-    uint32_t row;
-    const struct family *family = family_of(ref->index, &row);
+    const struct family *family = family_at(ref->family);
     bool of_start = ref->metric->kind == METRIC_PARTITION
                         ? ref->one_cause && ref->cause == PARTITION_LOST_START
                         : ref->startup;
-    return cluster_knows(measures->cluster, family->needs |
-                                                (family->row_needs ? family->row_needs[row] : 0) |
-                                                (of_start ? KNOWS_START : 0));
+    return cluster_knows(measures->cluster,
+                         family->needs | (family->row_needs ? family->row_needs[ref->row] : 0) |
+                             (of_start ? KNOWS_START : 0));
 }
 
 struct value measure_value(struct measures *measures, const struct metric_ref *ref, uint32_t window)
 {
-    uint32_t row;
-    const struct family *family = family_of(ref->index, &row);
+    const struct family *family = family_at(ref->family);
     struct period period = period_of(measures, window);
     if (ref->metric->kind != METRIC_RUN) {
         struct samples samples = measure_samples(measures, ref, window);
@@ -295,7 +293,7 @@ struct value measure_value(struct measures *measures, const struct metric_ref *r
     if (!family_takes_part(family, measures) || !measure_is_seen(measures, ref) ||
         (window > 0 && period.from_ns >= measures->end_ns))
         return (struct value){0};
-    return family->value(state_of(measures, family), measures, row, &period);
+    return family->value(measures->states[ref->family], measures, ref->row, &period);
 }
 
 static int ascending(const void *a, const void *b)

@@ -149,8 +149,9 @@ struct metric {
 /* A metric by its full name, resolved once. */
 struct metric_ref {
     const struct metric *metric;
-    uint32_t index; /* as metric_at counts */
-    bool startup;   /* episode metrics: of the first episode, else of the others */
+    uint32_t index;       /* as metric_at counts */
+    uint16_t family, row; /* as family_at counts, and within that family */
+    bool startup;         /* episode metrics: of the first episode, else of the others */
     bool one_cause;
     uint32_t cause; /* enum cause; partitions: enum partition_cause */
 };

@@ -26,17 +26,15 @@ const struct family *family_at(size_t index)
     return families[index];
 }
 
-const struct family *family_of(uint32_t index, uint32_t *row)
+struct metric_ref metric_ref_at(size_t index)
 {
-    for (size_t i = 0; i < countof(families); i++) {
-        if (index < families[i]->count) {
-            *row = index;
-            return families[i];
-        }
-        index -= families[i]->count;
-    }
-    must(false);
-    return NULL;
+    size_t family = 0, row = index;
+    for (; row >= family_at(family)->count; family++)
+        row -= family_at(family)->count;
+    return (struct metric_ref){.metric = &family_at(family)->metrics[row],
+                               .index = (uint32_t)index,
+                               .family = (uint16_t)family,
+                               .row = (uint16_t)row};
 }
 
 size_t metric_count(void)
@@ -49,9 +47,7 @@ size_t metric_count(void)
 
 const struct metric *metric_at(size_t index)
 {
-    uint32_t row;
-    const struct family *family = family_of((uint32_t)index, &row);
-    return &family->metrics[row];
+    return metric_ref_at(index).metric;
 }
 
 const char *trigger_name(enum trigger trigger)
@@ -127,7 +123,7 @@ void metric_names(void (*each)(void *context, const char *name, const struct met
 {
     char name[NAME_MAX_SIZE];
     for (size_t i = 0; i < metric_count(); i++) {
-        struct metric_ref ref = {.metric = metric_at(i), .index = (uint32_t)i};
+        struct metric_ref ref = metric_ref_at(i);
         const struct scopes *scopes = &scopes_of[ref.metric->kind];
         for (uint32_t scope = 0; scope < scope_count(scopes); scope++) {
             scope_at(scopes, &ref, scope);
@@ -172,11 +168,13 @@ static const char *take_scope(const char *name, const struct scopes *scopes, str
 static bool find(const char *name, enum metric_kind kind, struct metric_ref *ref)
 {
     for (size_t i = 0; i < metric_count(); i++) {
-        const struct metric *metric = metric_at(i);
-        if (metric->kind != kind || strcmp(metric->name, name) != 0)
+        struct metric_ref found = metric_ref_at(i);
+        if (found.metric->kind != kind || strcmp(found.metric->name, name) != 0)
             continue;
-        ref->metric = metric;
-        ref->index = (uint32_t)i;
+        found.startup = ref->startup;
+        found.one_cause = ref->one_cause;
+        found.cause = ref->cause;
+        *ref = found;
         return true;
     }
     return false;
@@ -209,8 +207,8 @@ static bool is_said(const struct measures *measures, const struct metric_ref *re
 {
     const struct episode *episodes;
     const struct partition_episode *partitions;
-    uint32_t row, count = 0;
-    if (!family_takes_part(family_of(ref->index, &row), measures))
+    uint32_t count = 0;
+    if (!family_takes_part(families[ref->family], measures))
         return false;
     if (ref->metric->kind == METRIC_RUN)
         return true;
@@ -268,10 +266,8 @@ bool episode_counts(const struct metric_ref *ref, const struct episode *episode,
 struct value episode_value(const struct metric_ref *ref, const struct episode *episode,
                            bool *unended)
 {
-    uint32_t row;
-    const struct family *family = family_of(ref->index, &row);
     *unended = episode->outcome == OUTCOME_OPEN;
-    return *unended ? (struct value){0} : family->episode(episode, row);
+    return *unended ? (struct value){0} : families[ref->family]->episode(episode, ref->row);
 }
 
 bool partition_counts(const struct metric_ref *ref, const struct partition_episode *episode)
@@ -282,9 +278,7 @@ bool partition_counts(const struct metric_ref *ref, const struct partition_episo
 struct value partition_value(const struct metric_ref *ref, const struct partition_episode *episode,
                              bool *unended)
 {
-    uint32_t row;
-    const struct family *family = family_of(ref->index, &row);
-    struct value value = family->partition(episode, row);
+    struct value value = families[ref->family]->partition(episode, ref->row);
     *unended = !value.known && episode->outcome == PARTITION_OPEN;
     return value;
 }

@@ -55,9 +55,6 @@ void tally_mark(struct tally *tally, uint32_t mark);
 /* How much `which` grew within the period. */
 struct value tally_value(const struct tally *tally, const struct measures *measures, uint32_t which,
                          const struct period *period);
-/* The same of `first` and every `step`-th after it, added up. */
-struct value tally_sum(const struct tally *tally, const struct measures *measures, uint32_t first,
-                       uint32_t step, const struct period *period);
 /* What `which` was at the end of the period. */
 struct value tally_at_end(const struct tally *tally, const struct measures *measures,
                           uint32_t which, const struct period *period);
@@ -104,8 +101,8 @@ struct value partition_value(const struct metric_ref *ref, const struct partitio
 bool metric_is_measured(const struct metric *metric, const struct scenario *scenario);
 /* Has the family anything to measure in this run? */
 bool family_takes_part(const struct family *family, const struct measures *measures);
-/* The family of a metric and its row there. */
-const struct family *family_of(uint32_t index, uint32_t *row);
+/* The metric that metric_at gives for this index, without a scope. */
+struct metric_ref metric_ref_at(size_t index);
 size_t family_count(void);
 const struct family *family_at(size_t index);
 

@@ -18,23 +18,13 @@ void tally_mark(struct tally *tally, uint32_t mark)
     memcpy(tally->marks + at, tally->now, tally->width * sizeof *tally->now);
 }
 
-struct value tally_sum(const struct tally *tally, const struct measures *measures, uint32_t first,
-                       uint32_t step, const struct period *period)
-{
-    uint32_t begin, end;
-    uint64_t sum = 0;
-    measures_marks(measures, period, &begin, &end);
-    for (uint32_t which = first; which < tally->width; which += step)
-        sum += tally->marks[(size_t)end * tally->width + which];
-    for (uint32_t which = first; begin != UINT32_MAX && which < tally->width; which += step)
-        sum -= tally->marks[(size_t)begin * tally->width + which];
-    return value_of((double)sum);
-}
-
 struct value tally_value(const struct tally *tally, const struct measures *measures, uint32_t which,
                          const struct period *period)
 {
-    return tally_sum(tally, measures, which, tally->width, period);
+    uint32_t begin, end;
+    measures_marks(measures, period, &begin, &end);
+    uint64_t before = begin == UINT32_MAX ? 0 : tally->marks[(size_t)begin * tally->width + which];
+    return value_of((double)(tally->marks[(size_t)end * tally->width + which] - before));
 }
 
 struct value tally_at_end(const struct tally *tally, const struct measures *measures,

@@ -67,11 +67,17 @@ static void follow(struct followers *followers, const struct cluster_state *clus
 /* A fault began or ended, or the members changed: all that was measured is forgotten. */
 static void restart(struct followers *followers, const struct cluster_state *cluster)
 {
-    *followers = (struct followers){.tally = followers->tally,
-                                    .highest = followers->highest,
-                                    .members_from = cluster->members_from,
-                                    .fault_ns = cluster->now_ns};
-    follow(followers, cluster, health_of(cluster)->effective);
+    uint32_t leader = health_of(cluster)->effective;
+    bool measured = followers->led;
+    followers->members_from = cluster->members_from;
+    followers->fault_ns = cluster->now_ns;
+    if (!measured && !leader)
+        return;
+    followers->waiting = (struct raft_set){{0}};
+    followers->waiting_count = 0;
+    followers->longest_ns = 0;
+    followers->led = false;
+    follow(followers, cluster, leader);
 }
 
 static void on_applied(struct followers *followers, const struct cluster_state *cluster,

@@ -38,8 +38,6 @@ static const struct metric metrics[] = {
 #undef FATE_METRIC
 };
 
-enum { WIDTH = (int)RAFT_MSG_KINDS * FATE_COUNT };
-
 struct messages {
     struct tally tally;
 };
@@ -47,23 +45,26 @@ struct messages {
 static void open(void *state, const struct cluster_state *cluster)
 {
     (void)cluster;
-    tally_open(&((struct messages *)state)->tally, WIDTH);
+    tally_open(&((struct messages *)state)->tally, countof(metrics));
 }
 
 static void mark(void *state, const struct cluster_state *cluster, uint32_t mark)
 {
     struct tally *tally = &((struct messages *)state)->tally;
-    memcpy(tally->now, cluster->stream->fates, sizeof cluster->stream->fates);
+    const uint64_t *fates = cluster->stream->fates;
+    uint64_t all[FATE_COUNT] = {0};
+    for (size_t kind = 0; kind < RAFT_MSG_KINDS; kind++)
+        for (size_t fate = 0; fate < FATE_COUNT; fate++)
+            all[fate] += fates[kind * FATE_COUNT + fate];
+    memcpy(tally->now, all, sizeof all);
+    memcpy(tally->now + FATE_COUNT, fates, sizeof cluster->stream->fates);
     tally_mark(tally, mark);
 }
 
 static struct value value(const void *state, const struct measures *measures, uint32_t row,
                           const struct period *period)
 {
-    const struct tally *tally = &((const struct messages *)state)->tally;
-    if (row >= FATE_COUNT)
-        return tally_value(tally, measures, row - FATE_COUNT, period);
-    return tally_sum(tally, measures, row, FATE_COUNT, period);
+    return tally_value(&((const struct messages *)state)->tally, measures, row, period);
 }
 
 static void close(void *state)
