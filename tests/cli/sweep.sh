@@ -187,6 +187,9 @@ holds "the worst is that one, with its terms" said "^WORST   seed 1  [45][0-9]* 
 plan mute '{"duration": "8m", "cluster": {"nodes": 3, "raft": {"preset": "nats"}}, "network": {"rtt": "20s"}}'
 expect "runs in which nobody ever led are undecided" 6 "$program" sweep "$folder/mute.json" --runs 3
 holds "and not called live" said "^3 runs   3 safe   0 live   3 undecided"
+expect "runs whose nodes are all cut off pass" 0 "$program" sweep scenarios/chronik-no-transport.json --seeds 2..4
+holds "but are not called live" said "^3 runs   3 safe   0 live   0 undecided"
+holds "and the page says why" said "^NO LEADER at the end of 3, which liveness did not judge; first seed 2$"
 
 # A store as a version wrote it that did not count outages.
 if command -v sqlite3 >/dev/null; then

@@ -57,10 +57,12 @@ bool report_verdict(const struct study *study, struct text *words)
     else if (sweep->unsafe + sweep->absent > 0)
         text_add(words, "All %s runs failed as the scenario expects.", runs.text);
     else
-        text_add(words,
-                 "All %s runs were safe, elected a leader when they could, and met every "
-                 "expectation%s.",
-                 runs.text, missed ? " of a single run" : "");
+        text_add(words, "All %s runs were safe%s and met every expectation%s.", runs.text,
+                 sweep->leaderless ? "" : ", elected a leader when they could,",
+                 missed ? " of a single run" : "");
+    if (sweep->leaderless)
+        text_add(words, " No leader works at the end of %s, which liveness did not judge.",
+                 short_count(sweep->leaderless).text);
     text_add(words, " Outages: ");
     sweep_outages_text(sweep, words);
     text_add(words, ".");

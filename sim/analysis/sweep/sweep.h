@@ -88,7 +88,9 @@ struct sweep {
     struct seed_range range; /* that were asked for */
     uint64_t runs, verdicts[VERDICT_DIED + 1];
     uint64_t unsafe, absent;
-    uint64_t live; /* decided, and not absent */
+    uint64_t live; /* decided, not absent, and a leader works at the end */
+    /* Runs that end without a working leader, where liveness required none; the least seed. */
+    uint64_t leaderless, leaderless_seed;
     uint64_t hash; /* of all runs, whatever their order */
     double simulated_ms;
     uint64_t unplanned;

@@ -120,7 +120,6 @@ static void add_run(struct totals *totals, const struct result *run)
     const struct pools *pools = &totals->pools[METRIC_RUN];
     sweep->unsafe += run->broken;
     sweep->absent += run->absent;
-    sweep->live += !run->absent && run->verdict != VERDICT_UNDECIDED;
     sweep->hash += chance_mix(run->trace_hash ^ chance_mix(run->seed));
     totals->whole_ms += run->simulated_ns / NS_PER_MS;
     totals->rest_ns += run->simulated_ns % NS_PER_MS;
@@ -134,8 +133,9 @@ static void add_run(struct totals *totals, const struct result *run)
     }
 }
 
-/* `worst` becomes this episode if it is the run's longest outage so far. */
-static void add_episode(struct totals *totals, const struct result *run, uint32_t number,
+/* `worst` becomes this episode if it is the run's longest outage so far. Returns whether the
+ * episode has not ended. */
+static bool add_episode(struct totals *totals, const struct result *run, uint32_t number,
                         struct worst *worst)
 {
     const struct pools *pools = &totals->pools[METRIC_EPISODE];
@@ -150,7 +150,7 @@ static void add_episode(struct totals *totals, const struct result *run, uint32_
             spool_add(&row[i].values, &totals->file, episode.values[i]);
     totals->sweep.unplanned += is_unplanned_election(episode.cause, episode.outcome);
     if (number == 0 && !open)
-        return;
+        return false;
     double ms = episode.values[totals->at.outage], terms = episode.values[totals->at.terms];
     struct worst outage = {run->seed, ms, (uint32_t)fmin(fmax(terms, 0), UINT32_MAX),
                            .open = isnan(ms)};
@@ -160,6 +160,18 @@ static void add_episode(struct totals *totals, const struct result *run, uint32_
         *worst = outage;
     if (episode.outcome == OUTCOME_ELECTED)
         spool_add(&totals->terms.values, &totals->file, outage.terms);
+    return open;
+}
+
+/* A run that broke a safety rule was cut off, so its last outage says nothing. */
+static void add_liveness(struct sweep *sweep, const struct result *run, bool ends_open)
+{
+    if (run->absent || run->verdict == VERDICT_UNDECIDED)
+        return;
+    if (!ends_open)
+        sweep->live++;
+    else if (!run->broken && (sweep->leaderless++ == 0 || run->seed < sweep->leaderless_seed))
+        sweep->leaderless_seed = run->seed;
 }
 
 /* The phases that an open episode of a partition has reached have their values. */
@@ -192,8 +204,10 @@ void totals_add(struct totals *totals, const struct bytes *packed)
         add_later_rules(&totals->sweep, &run);
     double longest_ms = run.values[totals->at.longest];
     struct worst worst = {.ms = -1};
+    bool ends_open = false;
     for (uint32_t i = 0; i < run.episode_count; i++)
-        add_episode(totals, &run, i, &worst);
+        ends_open = add_episode(totals, &run, i, &worst);
+    add_liveness(&totals->sweep, &run, ends_open);
     if (longest_ms > 0 && worst.ms >= 0)
         rank(&totals->worst, longest_ms, worst);
     for (uint32_t i = 0; i < run.partition_count; i++)
