@@ -150,6 +150,8 @@ void verdict_text(const struct run *run, struct text *text)
              run->cluster->stream->judge.broken && !library_failed(run) ? "broken" : "held");
     if (run->cluster->stream->judge.broken && !library_failed(run) && run->verdict == VERDICT_PASS)
         text_add(text, " as expected");
+    if (library_failed(run) && run->verdict == VERDICT_PASS)
+        text_add(text, ", the library failed as expected");
     size_t rules = invariants_judging(run->scenario), checked = invariants_checking(run->cluster);
     if (checked < rules && !run->cluster->stream->judge.broken)
         text_add(text, " in the %zu of %zu rules that could be checked", checked, rules);
