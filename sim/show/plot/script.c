@@ -105,6 +105,7 @@ static const char *title_word(enum verdict verdict)
 
 static void title(const struct sheet *sheet)
 {
+    enum { SUBTITLE_COLUMNS = 135 }; /* a longer line would leave the picture */
     const struct run *run = sheet->plot->report->run;
     const struct scenario *scenario = run->scenario;
     struct text text = {0}, name = {0};
@@ -124,8 +125,11 @@ static void title(const struct sheet *sheet)
              scenario->node_count == 1 ? "" : "s");
     if (scenario->preset)
         text_add(&text, ", preset %s", scenario->preset);
+    size_t needed = text.count;
     text_add(&text, ", %s events, trace %016" PRIx64, short_count(run->events).text,
              run->trace_hash);
+    if (text.count > SUBTITLE_COLUMNS)
+        text.data[text.count = needed] = '\0';
     put(sheet, MARGIN, sheet->faults - (HEAD - SUBTITLE), text_of(&text),
         "left font ',10' tc rgb '" GREY "'");
     text_close(&name);
