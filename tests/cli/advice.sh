@@ -1,7 +1,6 @@
 # Which settings explain and tune may advise.
 . tests/cli/lib/claims.sh
 
-says() { tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; }
 lacks() { [ -s "$folder/out" ] && ! says "$1"; }
 
 sed '/^## /q' docs/logs.md | grep '^etcd[123]  |' >"$folder/etcd.log"

@@ -87,7 +87,6 @@ expect "a leader that waits 5 s for its disk is an outage under any election tim
     "$program" compare scenarios/stalled-disk-leader.json --set cluster.raft.election_ticks=60 --seeds 1..20
 holds "so a longer one is worse" grep -q "^B IS WORSE" "$folder/out"
 
-says() { tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; }
 begins() { head -n 1 "$1" | grep -q "$2"; } # file, pattern
 
 # ---- broken safety comes first ----

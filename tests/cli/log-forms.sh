@@ -6,7 +6,6 @@ for archive in tests/logs/*.tar.xz; do tar -C "$folder" -xf "$archive"; done
 python3 tests/cli/lib/log_forms.py "$(realpath "$program")" "$folder/form" "${FORMS:-2}" "$folder"/history/* ||
     echo "not ok real logs are put into other forms"
 
-says() { tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; }
 line() { printf '2026-12-17 20:24:%s I | %s\n' "$1" "$2"; }
 mkdir -p "$folder"/bundle/{east,west}
 {

@@ -1,7 +1,6 @@
 # The steps that diagnose advises use the paths and options of each system.
 . tests/cli/lib/claims.sh
 
-says() { tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; }
 diagnose() { "$program" diagnose --advice-seeds 1 "$folder/a.log" >"$folder/out"; }
 
 # A server of this module campaigns, and neither peer answers.

@@ -1,7 +1,6 @@
 # Followers that need a snapshot: what run, sweep, explain and compare say of them.
 . tests/cli/lib/claims.sh
 
-says() { tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; }
 loop=scenarios/reported/snapshot-loop.json
 starved=scenarios/reported/snapshot-starves-heartbeats.json
 

@@ -3,7 +3,6 @@
 plan crash '{"duration": "60s", "cluster": {"nodes": 3, "raft": {"preset": "tikv"}},
   "network": {"latency": {"uniform": ["1ms", "3ms"]}}, "timeline": [{"at": "30s", "do": "crash", "node": "leader"}]}'
 crash=$folder/crash.json
-says() { tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; }
 lacks() { ! says "$1"; }
 
 refused "k3s inherits the rules of etcd" "at least 5 heartbeats in k3s" new --preset k3s --election-timeout 1000

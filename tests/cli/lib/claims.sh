@@ -49,6 +49,7 @@ refused() # name, what the sentence holds, words of raftsim ...: one sentence, a
 
 # What holds of the last command that was expected.
 said() { grep -q -- "$1" "$folder/out"; }
+says() { tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; } # whatever the line breaks
 complained() { grep -q -- "$1" "$folder/err"; }
 fits() # file, or what was said: 80 columns hold it, and there is something
 {
