@@ -580,7 +580,7 @@ static bool is_idle(const struct connection_end *end)
 }
 
 /* The usual reason why a route stays awake, and the quickest to see. */
-static bool ends_run(const struct world *world, const struct awake *awake)
+static bool both_ends_run(const struct world *world, const struct awake *awake)
 {
     return awake->client || (world->nodes[awake->nodes[SENDER]].state.running &&
                              world->nodes[awake->nodes[RECEIVER]].state.running);
@@ -589,7 +589,7 @@ static bool ends_run(const struct world *world, const struct awake *awake)
 static void try_to_calm(struct world *world, struct route *route)
 {
     const struct awake *awake = route->awake;
-    if (!ends_run(world, awake))
+    if (!both_ends_run(world, awake))
         return;
     uint8_t open = awake->client ? 0 : world->state.scenario->connections.kept_open;
     for (const struct socket *socket = awake->sockets; socket; socket = socket->next) {
