@@ -32,6 +32,8 @@ impossible() # name, sentence, keys, flags ...
     scenario impossible "$3"
     refused "$1" "$2" live "$folder/impossible.json" "${@:4}"
 }
+refused "a limit on events, which real processes would ignore" "only the simulated runs" \
+    live leader-crash --max-events 20
 impossible "an action that cannot be done is refused with its line" \
     'impossible.json:3:27: $.timeline[0].do: live cannot do "disk-stall"' \
     '"timeline": [{"at": "1s", "do": "disk-stall", "node": "n1", "for": "1s"}]'

@@ -188,6 +188,8 @@ static int run_many(const struct prepared *prepared)
 
 static bool check_flags(const struct live_flags *given, struct error *error)
 {
+    if (given->settings.max_events && !given->runs)
+        return refuse(error, "--max-events limits only the simulated runs of --runs");
     if (given->runs > RUNS_MAX)
         return refuse(error, "--runs: expected at most %s", short_count(RUNS_MAX).text);
     if (!given->runs && (given->out || given->jobs))
