@@ -61,7 +61,7 @@ bool report_verdict(const struct study *study, struct text *words)
                  sweep->leaderless ? "" : ", elected a leader when they could,",
                  missed ? " of a single run" : "");
     if (sweep->leaderless)
-        text_add(words, " No leader works at the end of %s, which liveness did not judge.",
+        text_add(words, " At the end of %s of them no leader works, and none was required.",
                  short_count(sweep->leaderless).text);
     text_add(words, " Outages: ");
     sweep_outages_text(sweep, words);

@@ -75,8 +75,9 @@ static void print_counts(const struct sweep_report *report, struct doc *doc)
                   short_count(sweep->verdicts[VERDICT_SAFETY]).text);
     if (sweep->leaderless)
         doc_print(doc,
-                  "\nNO LEADER at the end of %s, which liveness did not judge; first seed %" PRIu64,
-                  short_count(sweep->leaderless).text, sweep->leaderless_seed);
+                  "\nNO LEADER at the end of %s run%s; none was required (first seed %" PRIu64 ")",
+                  short_count(sweep->leaderless).text, sweep->leaderless == 1 ? "" : "s",
+                  sweep->leaderless_seed);
     if (missed)
         doc_print(doc, "\n%u expectation%s of all runs MISSED", missed, missed == 1 ? "" : "s");
     if (died)

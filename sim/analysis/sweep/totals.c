@@ -163,12 +163,15 @@ static bool add_episode(struct totals *totals, const struct result *run, uint32_
     return open;
 }
 
-/* A run that broke a safety rule was cut off, so its last outage says nothing. */
+/* The last outage says nothing if the scenario's `until` or a broken rule cut it short. */
 static void add_liveness(struct sweep *sweep, const struct result *run, bool ends_open)
 {
     if (run->absent || run->verdict == VERDICT_UNDECIDED)
         return;
-    if (!ends_open)
+    const struct scenario *scenario = sweep->scenario;
+    bool met_until = scenario->until.given &&
+                     (!scenario->duration_given || run->simulated_ns < scenario->duration_ns);
+    if (!ends_open || met_until)
         sweep->live++;
     else if (!run->broken && (sweep->leaderless++ == 0 || run->seed < sweep->leaderless_seed))
         sweep->leaderless_seed = run->seed;
