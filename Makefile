@@ -26,15 +26,14 @@ io_libs  := -luv -lssl -lcrypto
 io       := $(shell echo 'int main(void) { return OPENSSL_VERSION_MAJOR; }' | \
                 $(CC) $(language) $(CPPFLAGS) $(filter -L%,$(LDFLAGS)) -o /dev/null -x c - $(io_libs) \
                 $(addprefix -include ,sys/timerfd.h uv.h openssl/opensslv.h) 2>/dev/null && echo yes)
-with_io  := $(wildcard sim/cluster/member/io/* tests/unit/test_mesh.c tests/unit/test_member.c)
-no_io    := sim/cluster/member/no_io.c tests/unit/no_io.c
+with_io  := $(wildcard sim/live/member/io/* tests/unit/test_mesh.c tests/unit/test_member.c)
+no_io    := sim/live/member/no_io.c tests/unit/no_io.c
 
 objects   = $(patsubst %.c,$(BUILD)/%.o,$(filter-out $(if $(io),$(no_io),$(with_io)),$(wildcard $(1))))
 below     = $(call objects,$(sort $(shell find $(1) -name '*.c')))
 folders   = $(call below,$(addprefix sim/,$(1)))
 # What no run depends on. A variant with REST=FOLDER takes these objects from that build.
-rest     := $(call folders,$(addprefix cluster/,logs lab member systems live) show analysis cli) \
-            $(BUILD)/reports/templates.o
+rest     := $(call folders,logs live show analysis cli) $(BUILD)/reports/templates.o
 product  := $(filter-out $(rest),$(call below,raft sim)) $(rest:$(BUILD)/%=$(or $(REST),$(BUILD))/%)
 library  := $(filter-out $(BUILD)/sim/cli/main.o,$(product))
 unit     := $(call objects,tests/unit/*.c)
@@ -43,7 +42,7 @@ replay   := $(call objects,tests/transcripts/replay.c)
 fuzzers  := $(call objects,tests/fuzz/*.c)
 tests    := $(unit) $(conform) $(replay) $(fuzzers)
 # Only the simulation gains from -O3 and from optimising across files; the rest builds faster without.
-warm     := $(call folders,scenario cluster/actions cluster/logs observe/timeline \
+warm     := $(call folders,config logs scenario cluster/actions observe/timeline \
                 $(addprefix analysis/,baseline batch compare store sweep))
 ifeq ($(origin CFLAGS),file)
 $(warm): CFLAGS += -O2 -fno-lto
@@ -227,7 +226,7 @@ $(call objects,$(filter %.c,$(with_io) $(no_io))): $(BUILD)/io.$(or $(io),no)
 $(BUILD)/io.$(or $(io),no): $(if $(wildcard $(BUILD)/io.$(or $(io),no)),,FORCE)
 	@mkdir -p $(@D) && rm -f $(@D)/io.* && : >$@
 $(BUILD)/reports/templates.o: scripts/embed $(wildcard reports/page.* reports/picture/*) \
-    sim/cluster/systems/kafka_client.java | $(setup)
+    sim/live/servers/kafka_client.java | $(setup)
 	@mkdir -p $(@D) && scripts/embed >$(@:.o=.c)
 	$(quiet)$(CC) -c -o $@ $(@:.o=.c)
 

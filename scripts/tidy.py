@@ -14,14 +14,15 @@ import sys
 LAYERS = """
     raft/must.* raft/room.* raft/varint.* raft/chance.* raft/raft.* raft/membership.*
     raft/ledger.* raft/log.* raft/progress.* raft/quorum.* raft raft/kraft raft/electors
-    sim/base sim sim/backends sim/scenario/syntax sim/scenario/lookup sim/scenario
-    sim/cluster sim/cluster/world sim/cluster/brokers sim/cluster/actions sim/cluster/logs sim/cluster/logs/formats
-    sim/cluster/lab sim/cluster/member sim/cluster/member/io sim/cluster/systems sim/cluster/live
+    sim/base sim/config/syntax sim/config/lookup sim/logs sim/logs/formats sim sim/backends sim/scenario
+    sim/cluster sim/cluster/world sim/cluster/brokers sim/cluster/actions
+    sim/live/lab sim/live/member sim/live/member/io sim/live/servers sim/live/driver
     sim/observe/history sim/observe/judge sim/observe/invariants sim/observe/measure sim/observe/metrics
     sim/observe/run sim/observe/timeline
     sim/show sim/show/json sim/show/gnuplot sim/show/terminal sim/show/outputs sim/show/plot sim/show/browser
-    sim/analysis/store sim/analysis/batch sim/analysis/explain sim/analysis/explain/picture
-    sim/analysis/diagnose sim/analysis/sweep sim/analysis/compare sim/analysis/tune sim/analysis/baseline
+    sim/analysis/store sim/analysis/batch sim/analysis/explain sim/analysis/explain/page/picture
+    sim/analysis/explain/page sim/analysis/diagnose/infer sim/analysis/diagnose
+    sim/analysis/sweep sim/analysis/compare sim/analysis/tune sim/analysis/baseline
     sim/analysis/suite sim/analysis/shrink sim/analysis/explore sim/analysis/report sim/analysis/report/charts
     sim/analysis/live sim/cli sim/cli/commands
     tests/*
@@ -30,12 +31,12 @@ LAYERS = """
 MODULES = """
     sim/cluster/world sim/cluster/brokers sim/observe/measure sim/observe/run sim/show/plot sim/show/gnuplot
     sim/analysis/store sim/analysis/sweep sim/analysis/suite sim/analysis/shrink sim/analysis/report
-    sim/cluster/lab sim/cluster/live sim/analysis/live sim/analysis/diagnose
+    sim/live/lab sim/live/driver sim/analysis/live sim/analysis/diagnose/infer
 """.split()
 # Each row of the table is a file of the folder, and the other way round.
 TABLES = {
     "sim/scenario/actions.def": "sim/cluster/actions",
-    "sim/cluster/logs/logs.def": "sim/cluster/logs/formats",
+    "sim/logs/logs.def": "sim/logs/formats",
     "sim/observe/judge/invariants.def": "sim/observe/invariants",
     "sim/show/outputs.def": "sim/show/outputs",
     "sim/analysis/report/charts.def": "sim/analysis/report/charts",
@@ -45,15 +46,15 @@ BOUNDARY = """raft/raft.h raft/membership.h raft/must.h raft/chance.h raft/ledge
     raft/varint.h raft/electors/elector.h raft/electors/metadata.h"""
 PRODUCT = "raft/* sim/*"
 # What moves the world: nothing in here may be a floating-point number.
-EXACT = """raft/* sim/base/base.* sim/base/rng.* sim/base/distribution.* sim/record.* sim/unanswered.h sim/scenario/action.*
+EXACT = """raft/* sim/base/base.* sim/base/rng.* sim/base/distribution.* sim/record.* sim/scenario/action.*
     sim/cluster sim/cluster/world sim/cluster/brokers sim/cluster/actions"""
-REAL_TIME = """sim/base/workers.* sim/base/stopwatch.* sim/base/terminal.* sim/cluster/logs/read.c sim/observe/run
+REAL_TIME = """sim/base/workers.* sim/base/stopwatch.* sim/base/terminal.* sim/logs/read.c sim/observe/run
     sim/show/outputs sim/analysis/sweep/run.c sim/analysis/suite/work.c sim/cli/commands
-    sim/cluster/lab sim/cluster/member/io sim/cluster/systems sim/cluster/live sim/analysis/live"""
+    sim/live/lab sim/live/member/io sim/live/servers sim/live/driver sim/analysis/live"""
 BANNED = [  # words, files, where they are allowed, why
     (r"\b(s?rand|random|drand48|rand_r)\s*\(", PRODUCT, "", "chance is drawn from keyed streams"),
     (r"\b(time|clock|gettimeofday|localtime|gmtime)\s*\(", PRODUCT, "", "time comes from the world"),
-    (r"\bclock_gettime\s*\(", PRODUCT, "sim/base/stopwatch.c sim/cluster/lab/timing.c",
+    (r"\bclock_gettime\s*\(", PRODUCT, "sim/base/stopwatch.c sim/live/lab/timing.c",
      "real time is in sim/base/stopwatch.h"),
     (r"\b(wall_n?s|date_n?s|processor_s)\s*\(", PRODUCT, REAL_TIME, "time comes from the world"),
     (r"\b(malloc|calloc|realloc)\s*\(", "sim/*", "sim/base/base.c", "use allocate, make_room"),

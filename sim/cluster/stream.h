@@ -3,8 +3,8 @@
 #define SIM_CLUSTER_STREAM_H
 
 #include "sim/cluster/state.h"
+#include "sim/cluster/unanswered.h"
 #include "sim/record.h"
-#include "sim/unanswered.h"
 
 /* The rule that is broken when an implementation cannot go on (RAFT_FAILED): no invariant judges
  * it, the node's output says so. */

@@ -3,9 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/config/lookup/lookup.h"
+#include "sim/config/syntax/saved.h"
 #include "sim/scenario/bind.h"
-#include "sim/scenario/lookup/lookup.h"
-#include "sim/scenario/syntax/saved.h"
 #include "sim/scenario/system_rows.h"
 
 enum { FILE_MAX = 1 << 20 };

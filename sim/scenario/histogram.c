@@ -6,9 +6,9 @@
 
 #include "sim/base/map.h"
 #include "sim/base/quantity.h"
+#include "sim/config/syntax/buckets.h"
+#include "sim/config/syntax/saved.h"
 #include "sim/scenario/bind.h"
-#include "sim/scenario/syntax/buckets.h"
-#include "sim/scenario/syntax/saved.h"
 
 enum { FILE_SIZE_MAX = 16 << 20, BUCKETS_MAX = 1000 };
 

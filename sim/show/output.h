@@ -9,7 +9,7 @@
 #include "sim/observe/timeline/strip.h"
 
 struct evidence;
-struct live_facts; /* sim/cluster/live/facts.h */
+struct live_facts; /* sim/live/driver/facts.h */
 struct film;       /* sim/observe/timeline/film.h */
 
 struct report {

@@ -6,7 +6,7 @@ mkdir -p "$folder"/tree/{raft,sim,scripts,reports,bin}
 cp Makefile "$folder/tree"
 cp scripts/{check,embed} "$folder/tree/scripts"
 cp -r reports/page.* reports/picture "$folder/tree/reports"
-cp --parents sim/cluster/systems/kafka_client.java "$folder/tree"
+cp --parents sim/live/servers/kafka_client.java "$folder/tree"
 cd "$folder/tree" || exit 1
 
 echo 'int main(void) { int unused; return 0; }' >sim/main.c
@@ -37,10 +37,10 @@ for tools in base64 "sha256sum shasum"; do
     holds "  and says what to install" complained 'cannot hash the templates: install'
 done
 
-mkdir -p sim/cluster/member/io
+mkdir -p sim/live/member/io
 echo 'int io(void); int main(void) { return io(); }' >sim/main.c
-echo 'int io(void); int io(void) { return 0; }' >sim/cluster/member/io/member.c
-echo 'int io(void); int io(void) { return 3; }' >sim/cluster/member/no_io.c
+echo 'int io(void); int io(void) { return 0; }' >sim/live/member/io/member.c
+echo 'int io(void); int io(void) { return 3; }' >sim/live/member/no_io.c
 build_and_run() { make BUILD=optional CFLAGS=-O0 "$@" && optional/raftsim; }
 expect "without libuv and OpenSSL the build takes no_io.c" 3 build_and_run io_libs=-lmissing
 if [ -e /usr/include/uv.h ] && [ -e /usr/include/openssl/ssl.h ]; then

@@ -3,7 +3,7 @@
 #ifndef TESTS_FUZZ_CHECKSUM_H
 #define TESTS_FUZZ_CHECKSUM_H
 
-#include "sim/cluster/member/encoding.h"
+#include "sim/live/member/encoding.h"
 
 /* Writes the checksum of `count` bytes at `from` behind them. False: the input ends before. */
 static inline bool mend_checksum(uint8_t *bytes, size_t size, uint64_t from, uint64_t count)

@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cluster/member/codec.h"
-#include "sim/cluster/member/frame.h"
+#include "sim/live/member/codec.h"
+#include "sim/live/member/frame.h"
 #include "tests/fuzz/checksum.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

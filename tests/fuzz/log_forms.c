@@ -2,10 +2,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cluster/logs/container.h"
-#include "sim/cluster/logs/line.h"
-#include "sim/cluster/logs/split.h"
-#include "sim/cluster/logs/track.h"
+#include "sim/logs/container.h"
+#include "sim/logs/line.h"
+#include "sim/logs/split.h"
+#include "sim/logs/track.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/scenario/lookup/lookup.h"
-#include "sim/scenario/syntax/buckets.h"
+#include "sim/config/lookup/lookup.h"
+#include "sim/config/syntax/buckets.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

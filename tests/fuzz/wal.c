@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cluster/member/wal.h"
+#include "sim/live/member/wal.h"
 #include "tests/fuzz/checksum.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/cluster/member/member.h"
+#include "sim/live/member/member.h"
 #include "tests/unit/unit.h"
 
 Suite *suite_mesh(void)

@@ -2,9 +2,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cluster/member/codec.h"
-#include "sim/cluster/member/encoding.h"
-#include "sim/cluster/member/frame.h"
+#include "sim/live/member/codec.h"
+#include "sim/live/member/encoding.h"
+#include "sim/live/member/frame.h"
 #include "tests/unit/unit.h"
 
 static struct bytes example(void)

@@ -9,7 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "sim/cluster/systems/http_client.h"
+#include "sim/live/servers/http_client.h"
 #include "tests/unit/unit.h"
 
 #define FOR_EVER_NS (1000 * NS_PER_S)

@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 
 #include "sim/base/paths.h"
-#include "sim/cluster/systems/kafka_settings.h"
+#include "sim/live/servers/kafka_settings.h"
 #include "tests/unit/unit.h"
 
 #define CLUSTER(raft) "\"cluster\": {\"nodes\": 3, \"raft\": {" raft "}}"

@@ -15,7 +15,7 @@
 #include <unistd.h>
 
 #include "sim/base/stopwatch.h"
-#include "sim/cluster/lab/lab.h"
+#include "sim/live/lab/lab.h"
 
 enum { HOSTS = 3, PORT = 7000, HOPS = 300, LARGE = 200000, WRITES = 5000 };
 

@@ -2,8 +2,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cluster/logs/match.h"
-#include "sim/cluster/logs/stamp.h"
+#include "sim/logs/match.h"
+#include "sim/logs/stamp.h"
 #include "tests/unit/unit.h"
 
 /* 2026-12-17 20:24:08 UTC */

@@ -4,13 +4,13 @@
 #include <zlib.h>
 
 #include "sim/base/text.h"
-#include "sim/cluster/logs/container.h"
-#include "sim/cluster/logs/envelope.h"
-#include "sim/cluster/logs/line.h"
-#include "sim/cluster/logs/members.h"
-#include "sim/cluster/logs/owner.h"
-#include "sim/cluster/logs/split.h"
-#include "sim/cluster/logs/track.h"
+#include "sim/logs/container.h"
+#include "sim/logs/envelope.h"
+#include "sim/logs/line.h"
+#include "sim/logs/members.h"
+#include "sim/logs/owner.h"
+#include "sim/logs/split.h"
+#include "sim/logs/track.h"
 #include "tests/unit/unit.h"
 
 /* 2026-12-17 20:24:08 UTC */

@@ -11,9 +11,9 @@
 
 #include "sim/base/stopwatch.h"
 #include "sim/base/system.h"
-#include "sim/cluster/member/member.h"
-#include "sim/cluster/member/report.h"
-#include "sim/cluster/systems/system.h"
+#include "sim/live/member/member.h"
+#include "sim/live/member/report.h"
+#include "sim/live/servers/system.h"
 #include "tests/unit/loopback.h"
 #include "tests/unit/quoted.h"
 

@@ -5,9 +5,9 @@
 #include <unistd.h>
 
 #include "sim/base/stopwatch.h"
-#include "sim/cluster/member/frame.h"
-#include "sim/cluster/member/io/keys.h"
-#include "sim/cluster/member/io/mesh.h"
+#include "sim/live/member/frame.h"
+#include "sim/live/member/io/keys.h"
+#include "sim/live/member/io/mesh.h"
 #include "tests/unit/loopback.h"
 
 enum { NODES = 3, QUEUE = 8 };

@@ -8,8 +8,8 @@
 #include <unistd.h>
 
 #include "sim/base/stopwatch.h"
-#include "sim/cluster/systems/possible.h"
-#include "sim/cluster/systems/program.h"
+#include "sim/live/servers/possible.h"
+#include "sim/live/servers/program.h"
 #include "tests/unit/unit.h"
 
 static void assert_has(const char *text, const char *part)

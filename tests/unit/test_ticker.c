@@ -1,4 +1,4 @@
-#include "sim/cluster/member/ticker.h"
+#include "sim/live/member/ticker.h"
 #include "tests/unit/unit.h"
 
 /* Ticks fall at 130, 230 ... of the core's time, which is 5000 behind the machine's. */

@@ -1,7 +1,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cluster/member/wal.h"
+#include "sim/live/member/wal.h"
 #include "tests/unit/unit.h"
 
 static const struct raft_entry first[] = {{1, 0}, {1, 10}, {1, 11}}, later[] = {{2, 0}};

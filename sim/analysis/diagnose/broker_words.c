@@ -2,10 +2,10 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "sim/analysis/diagnose/brokers.h"
+#include "sim/analysis/diagnose/infer/brokers.h"
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/base/quantity.h"
-#include "sim/cluster/logs/stamp.h"
+#include "sim/logs/stamp.h"
 #include "sim/show/json/tree.h"
 
 enum { TEXT_COLUMN = 16, HANDOVERS_SHOWN = 8, PARTITIONS_SHOWN = 3, NAMES_SHOWN = 4 };

@@ -4,7 +4,7 @@
 
 #include <stdio.h>
 
-#include "sim/analysis/diagnose/story.h"
+#include "sim/analysis/diagnose/infer/story.h"
 
 struct diagnosis {
     const struct story *story;

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "sim/analysis/diagnose/parts.h"
-#include "sim/cluster/logs/stamp.h"
+#include "sim/logs/stamp.h"
 #include "sim/show/json/tree.h"
 
 static void add_words(cJSON *object, const char *name, struct text *text)

@@ -4,7 +4,7 @@
 
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/base/quantity.h"
-#include "sim/cluster/logs/stamp.h"
+#include "sim/logs/stamp.h"
 
 /* ---- losses ---- */
 

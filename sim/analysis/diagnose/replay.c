@@ -7,7 +7,7 @@
 
 #include "sim/analysis/batch/batch.h"
 #include "sim/analysis/diagnose/parts.h"
-#include "sim/cluster/logs/stamp.h"
+#include "sim/logs/stamp.h"
 
 enum { FAULTS_MAX = 60, MEMBERS_MAX = 15, AFTER_TIMEOUTS = 8, QUIET_TIMEOUTS = 20 };
 enum { EXIT_MS = 100 }; /* from its removal until a member exits */

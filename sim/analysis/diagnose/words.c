@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "sim/analysis/diagnose/parts.h"
-#include "sim/cluster/logs/match.h"
+#include "sim/logs/match.h"
 
 struct short_text name_text(const struct logs *logs, uint64_t id)
 {

@@ -3,8 +3,8 @@
 #define SIM_ANALYSIS_LIVE_KEEP_H
 
 #include "sim/base/file.h"
-#include "sim/cluster/live/facts.h"
 #include "sim/cluster/stream.h"
+#include "sim/live/driver/facts.h"
 
 /* {0} keeps nothing. */
 struct keep {

@@ -3,7 +3,7 @@
 #define SIM_ANALYSIS_LIVE_TRIAL_H
 
 #include "sim/analysis/live/keep.h"
-#include "sim/cluster/live/live.h"
+#include "sim/live/driver/live.h"
 #include "sim/observe/judge/evidence.h"
 #include "sim/observe/run/run.h"
 #include "sim/observe/timeline/strip.h"

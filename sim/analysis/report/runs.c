@@ -1,7 +1,7 @@
 /* Pages of the runs that a reader of the report will want to see. */
 #include <inttypes.h>
 
-#include "sim/analysis/explain/picture/run.h"
+#include "sim/analysis/explain/page/picture/run.h"
 #include "sim/analysis/report/parts.h"
 #include "sim/base/file.h"
 

@@ -10,7 +10,7 @@
 #include "sim/base/terminal.h"
 #include "sim/cli/command.h"
 #include "sim/cli/flags.h"
-#include "sim/cluster/live/accept.h"
+#include "sim/live/driver/accept.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/output.h"
 

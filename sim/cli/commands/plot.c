@@ -1,7 +1,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "sim/analysis/explain/picture/run.h"
+#include "sim/analysis/explain/page/picture/run.h"
 #include "sim/base/file.h"
 #include "sim/cli/command.h"
 #include "sim/cli/flags.h"

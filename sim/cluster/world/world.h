@@ -125,7 +125,7 @@ struct bandwidth {
     struct packed command_bytes; /* by id */
 };
 
-/* Real processes in place of simulated nodes (sim/cluster/live/). The world still times the
+/* Real processes in place of simulated nodes (sim/live/driver/). The world still times the
  * scenario's actions and clients, and keeps what they want of each node and link. */
 struct processes {
     void *self;

@@ -1,4 +1,4 @@
-#include "sim/cluster/live/facts.h"
+#include "sim/live/driver/facts.h"
 #include "sim/show/json/tree.h"
 
 cJSON *tree_of_server(const struct server *server)

@@ -2,7 +2,7 @@
 #include <inttypes.h>
 
 #include "sim/base/quantity.h"
-#include "sim/cluster/live/facts.h"
+#include "sim/live/driver/facts.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/terminal/page.h"
 

@@ -1,0 +1,660 @@
+/* From the lines about brokers and partitions to their history and their last state. */
+#include "sim/analysis/diagnose/infer/brokers.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/quantity.h"
+
+/* How far apart the lines of two nodes about one change may be, in either order. */
+#define NEAR_NS (3 * NS_PER_S)
+
+/* What is known of a broker up to the line that is being read. */
+struct broker {
+    size_t latest;      /* 1 + position of its latest fencing; 0: none */
+    size_t current;     /* the same: the fencing that lines about partitions have reached */
+    size_t moves;       /* the same: its latest handover without a fencing */
+    size_t unexplained; /* the same, until the broker itself logs something */
+    bool out;
+    const struct fact *started, *stopped, *disk_failed, *heartbeat_failed; /* since it was back */
+};
+
+struct reading {
+    struct logged_brokers *brokers;
+    const struct logs *logs;
+    struct broker *items;
+    size_t count, room;
+    struct map positions;  /* of brokers, by id */
+    struct map partitions; /* 1 + position, by the hash of the name */
+    struct map
+        topic_ids; /* by partition and id: it is replaced; by 0 and id: the topic is removed */
+    struct map min_isrs; /* by topic; 0 is the cluster's default */
+    struct map starts;   /* by controller: when it last started */
+    struct map deciders; /* the controllers of which there are decisions or records */
+    int32_t static_min_isr;
+    const struct fact *last_resigns; /* the last active controller lost its quorum; or NULL */
+    uint64_t witness; /* the standby whose lines stand in for the active controller's */
+    uint64_t decider; /* the controller that logged the latest decision */
+    size_t decided;   /* 1 + position of the fencing that it began; 0: none */
+};
+
+static struct broker *broker_of(struct reading *reading, int32_t id)
+{
+    size_t position = *map_put(&reading->positions, (uint64_t)id, 0, reading->count);
+    if (position == reading->count) {
+        reading->items =
+            make_room(reading->items, &reading->room, reading->count + 1, sizeof *reading->items);
+        reading->items[reading->count++] = (struct broker){0};
+    }
+    return &reading->items[position];
+}
+
+static struct handover *handover_at(const struct reading *reading, size_t number)
+{
+    return number ? &reading->brokers->handovers[number - 1] : NULL;
+}
+
+static size_t add_handover(struct logged_brokers *brokers, int32_t broker, const struct fact *fact)
+{
+    brokers->handovers = make_room(brokers->handovers, &brokers->handover_room,
+                                   brokers->handover_count + 1, sizeof *brokers->handovers);
+    brokers->handovers[brokers->handover_count++] = (struct handover){
+        .broker = broker, .at = fact, .cause = HANDOVER_UNKNOWN, .changed = KAFKA_UNSAID};
+    return brokers->handover_count;
+}
+
+uint64_t active_controller(const struct story *story, uint64_t at_ns)
+{
+    size_t low = 0;
+    for (size_t high = story->leadership_count; low < high;) {
+        size_t middle = low + (high - low) / 2;
+        if (story->logs->facts[story->leaderships[middle].at].low_ns <= at_ns)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low ? story->leaderships[low - 1].leader : 0;
+}
+
+/* ---- fencing ---- */
+
+static void set_cause(struct handover *handover, enum handover_cause cause, const struct fact *sign)
+{
+    handover->cause = cause;
+    handover->sign = sign;
+}
+
+/* Sessions last 9 s unless they are configured; older lines are about other trouble. */
+enum { SESSION_MOST_S = 60 };
+
+static bool is_recent(const struct fact *sign, const struct fact *fact)
+{
+    return sign && sign->low_ns + SESSION_MOST_S * NS_PER_S > fact->low_ns;
+}
+
+/* By what the broker itself logged before. */
+static void find_cause(const struct broker *broker, struct handover *handover)
+{
+    enum { HEARTBEAT_FAILS_S = 15 }; /* a broker that stays cut off logs it again within this */
+    const struct fact *failed = broker->heartbeat_failed;
+    if (is_recent(broker->disk_failed, handover->at))
+        set_cause(handover, HANDOVER_DISK, broker->disk_failed);
+    else if (is_recent(broker->stopped, handover->at))
+        set_cause(handover, HANDOVER_STOP, broker->stopped);
+    else if (is_recent(broker->started, handover->at))
+        set_cause(handover, HANDOVER_EXIT, broker->started);
+    else if (failed && failed->low_ns + HEARTBEAT_FAILS_S * NS_PER_S > handover->at->low_ns)
+        set_cause(handover, HANDOVER_ISOLATE, broker->heartbeat_failed);
+}
+
+static void fence(struct reading *reading, const struct fact *fact, const struct kafka_line *line)
+{
+    struct broker *broker = broker_of(reading, line->broker);
+    if (broker->out)
+        return;
+    size_t number = add_handover(reading->brokers, line->broker, fact);
+    struct handover *handover = handover_at(reading, number);
+    if (broker->latest)
+        handover_at(reading, broker->latest)->next = number;
+    else
+        broker->current = number;
+    reading->decided = broker->latest = number;
+    broker->out = handover->fenced = true;
+    handover->timed_out = line->event == KAFKA_SESSION_ENDED;
+    if (line->event == KAFKA_SHUTDOWN_GRANTED || line->event == KAFKA_EXIT_GRANTED ||
+        line->event == KAFKA_SHUTTING_DOWN)
+        set_cause(handover, HANDOVER_STOP, NULL);
+    else if (line->event == KAFKA_FENCING_GRANTED)
+        set_cause(handover, HANDOVER_REQUEST, NULL);
+    else
+        find_cause(broker, handover);
+}
+
+static void forget_signs(struct broker *broker)
+{
+    broker->started = broker->stopped = broker->disk_failed = broker->heartbeat_failed = NULL;
+}
+
+static void unfence(struct reading *reading, const struct fact *fact, int32_t id)
+{
+    struct broker *broker = broker_of(reading, id);
+    struct handover *handover = broker->out ? handover_at(reading, broker->latest) : NULL;
+    broker->out = false;
+    forget_signs(broker);
+    if (!handover)
+        return;
+    handover->back = fact;
+    if (handover->cause != HANDOVER_UNKNOWN || !handover->timed_out)
+        return;
+    if (handover->registered)
+        handover->cause = HANDOVER_RESTARTED;
+    else if (logs_cover(reading->logs, member_of_broker(id), handover->at->low_ns - NEAR_NS,
+                        handover->at->low_ns))
+        handover->cause = HANDOVER_PAUSE;
+    else
+        handover->cause = HANDOVER_SURVIVED;
+}
+
+/* A leader resigns when no majority has fetched for one and a half fetch timeouts. What it decided
+ * meanwhile is committed only if a later leader has it. */
+static bool is_never_committed(const struct reading *reading, const struct fact *decision)
+{
+    const struct fact *resigns = reading->last_resigns;
+    return resigns && decision->node == resigns->node &&
+           decision->low_ns + reading->brokers->story->election_ns * 3 / 2 > resigns->low_ns;
+}
+
+static const struct fact *find_last_resigns(const struct story *story, size_t fact_count)
+{
+    if (!story->leadership_count)
+        return NULL;
+    const struct leadership *last = &story->leaderships[story->leadership_count - 1];
+    return search_first(story->logs, &(struct search){.kinds = KIND(QUORUM_LOST),
+                                                      .node = last->leader,
+                                                      .from = last->at,
+                                                      .to = fact_count});
+}
+
+static void take_decision(struct reading *reading, const struct fact *fact,
+                          const struct kafka_line *line)
+{
+    if (is_never_committed(reading, fact))
+        return;
+    /* A controller that wakes from a pause still decides, but cannot commit. */
+    uint64_t active = active_controller(reading->brokers->story, fact->low_ns);
+    if (active && active != fact->node &&
+        active_controller(reading->brokers->story, fact->low_ns + NEAR_NS) != fact->node &&
+        logs_cover(reading->logs, active, fact->low_ns - NEAR_NS, fact->low_ns - NEAR_NS))
+        return;
+    struct handover *decided = handover_at(reading, reading->decided);
+    reading->decider = fact->node;
+    reading->decided = 0;
+    if (line->event == KAFKA_PARTITIONS_CHANGE) {
+        if (decided && fact->low_ns < decided->at->high_ns + NEAR_NS)
+            decided->changed = line->number;
+    } else if (line->event == KAFKA_UNFENCING_GRANTED) {
+        unfence(reading, fact, line->broker);
+    } else if (line->event == KAFKA_EXIT_GRANTED) {
+        fence(reading, fact, line);
+        handover_at(reading, broker_of(reading, line->broker)->latest)->exit = fact;
+    } else if (line->event != KAFKA_REGISTERED_AGAIN) {
+        fence(reading, fact, line);
+    } else if (broker_of(reading, line->broker)->out) {
+        handover_at(reading, broker_of(reading, line->broker)->latest)->registered = true;
+    }
+}
+
+/* Every controller logs a record, each at its own pace, and again when it starts. So these lines
+ * count only where the decisions are missing, and only those of one standby. */
+static void take_record(struct reading *reading, const struct fact *fact,
+                        const struct kafka_line *line)
+{
+    enum { CATCH_UP_S = 10 };
+    const struct logs *logs = reading->logs;
+    uint64_t active = active_controller(reading->brokers->story, fact->low_ns);
+    const uint64_t *started_ns = map_find(&reading->starts, fact->node, 0);
+    active = active ? active : reading->decider;
+    if (map_find(&reading->deciders, active, 0) &&
+        logs_cover(logs, active, fact->low_ns - NEAR_NS, fact->low_ns - NEAR_NS))
+        return;
+    if (!reading->witness || !logs_cover(logs, reading->witness, fact->low_ns, fact->low_ns))
+        reading->witness = fact->node;
+    if (line->event == KAFKA_UNFENCED && fact->node == reading->witness)
+        unfence(reading, fact, line->broker);
+    else if (fact->node == reading->witness &&
+             (!started_ns || *started_ns + CATCH_UP_S * NS_PER_S < fact->low_ns))
+        fence(reading, fact, line);
+}
+
+static bool is_own_line(enum kafka_event event)
+{
+    return event >= KAFKA_STARTS && event <= KAFKA_DISK_FAILED;
+}
+
+static struct broker *writer_of(struct reading *reading, const struct fact *fact)
+{
+    return broker_of(reading, (int32_t)(fact->node - 1));
+}
+
+/* `lost`: 1 + position of the handover that a start would explain, or 0. */
+static void take_own_line(struct reading *reading, const struct fact *fact, enum kafka_event event,
+                          size_t lost)
+{
+    struct broker *broker = writer_of(reading, fact);
+    struct handover *handover = handover_at(reading, lost);
+    if (event == KAFKA_STOPS)
+        broker->stopped = fact;
+    if (event == KAFKA_DISK_FAILED)
+        broker->disk_failed = fact;
+    if (event == KAFKA_HEARTBEAT_FAILED)
+        broker->heartbeat_failed = fact;
+    /* A log that begins with a start does not show how the process before it ended. */
+    if (event != KAFKA_STARTS ||
+        !logs_cover(reading->logs, fact->node, fact->low_ns - 2 * NEAR_NS, fact->low_ns))
+        return;
+    broker->started = fact;
+    if (handover && handover->cause == HANDOVER_UNKNOWN && !broker->stopped &&
+        logs_cover(reading->logs, fact->node, handover->at->low_ns, fact->low_ns))
+        set_cause(handover, HANDOVER_EXIT, fact);
+}
+
+static void read_broker_line(struct reading *reading, const struct fact *fact)
+{
+    const struct kafka_line line = kafka_fact_read(fact);
+    if (line.event >= KAFKA_SESSION_ENDED && line.event <= KAFKA_TOPIC_REMOVED)
+        map_put(&reading->deciders, fact->node, 0, 1);
+    if (fact->kind == FACT_START && fact->count)
+        *map_put(&reading->starts, fact->node, 0, 0) = fact->low_ns;
+    if (line.event >= KAFKA_SESSION_ENDED && line.event <= KAFKA_PARTITIONS_CHANGE)
+        take_decision(reading, fact, &line);
+    else if (line.event >= KAFKA_FENCED && line.event <= KAFKA_SHUTTING_DOWN)
+        take_record(reading, fact, &line);
+    else if (is_own_line(line.event))
+        take_own_line(reading, fact, line.event,
+                      writer_of(reading, fact)->out ? writer_of(reading, fact)->latest : 0);
+}
+
+/* ---- partitions ---- */
+
+static uint64_t hash_of(const char *name, size_t size)
+{
+    char copy[256] = "";
+    memcpy(copy, name, min_u64(size, sizeof copy - 1));
+    return name_hash(copy);
+}
+
+static void forget_state(struct logged_partition *partition)
+{
+    *partition = (struct logged_partition){.name = partition->name,
+                                           .topic = partition->topic,
+                                           .leader = KAFKA_UNSAID,
+                                           .leader_epoch = KAFKA_UNSAID,
+                                           .partition_epoch = KAFKA_UNSAID,
+                                           .isr.count = KAFKA_UNSAID};
+}
+
+/* NULL: the line is about an earlier topic of the same name. */
+static struct logged_partition *partition_of(struct reading *reading, const struct kafka_line *line)
+{
+    struct logged_brokers *brokers = reading->brokers;
+    uint64_t *number = map_put(&reading->partitions, hash_of(line->name, line->name_size), 0, 0);
+    if (!*number) {
+        struct text name = {0};
+        text_bytes(&name, line->name, line->name_size);
+        brokers->partitions = make_room(brokers->partitions, &brokers->partition_room,
+                                        brokers->partition_count + 1, sizeof *brokers->partitions);
+        *number = ++brokers->partition_count;
+        brokers->partitions[*number - 1] = (struct logged_partition){
+            .name = copy_text(text_of(&name)), .topic = hash_of(line->name, line->topic_size)};
+        forget_state(&brokers->partitions[*number - 1]);
+        text_close(&name);
+    }
+    struct logged_partition *partition = &brokers->partitions[*number - 1];
+    if (!line->topic_id || line->topic_id == partition->topic_id)
+        return partition;
+    if (map_find(&reading->topic_ids, *number, line->topic_id))
+        return NULL;
+    if (partition->topic_id) {
+        map_put(&reading->topic_ids, *number, partition->topic_id, 1);
+        forget_state(partition);
+    }
+    partition->topic_id = line->topic_id;
+    return partition;
+}
+
+static bool holds(const struct kafka_brokers *brokers, int32_t id)
+{
+    for (int32_t i = 0; i < brokers->count; i++)
+        if (brokers->ids[i] == id)
+            return true;
+    return false;
+}
+
+static void see_replica(struct logged_partition *partition, int32_t id)
+{
+    struct kafka_brokers *replicas = &partition->replicas;
+    if (!partition->has_replicas && id >= 0 && !holds(replicas, id) &&
+        replicas->count < KAFKA_REPLICAS_MAX)
+        replicas->ids[replicas->count++] = id;
+}
+
+/* Would these logs show a fencing just before that time? A controller's server.log does not. */
+static bool shows_decisions(const struct reading *reading, uint64_t at_ns)
+{
+    uint64_t active = active_controller(reading->brokers->story, at_ns);
+    active = active ? active : reading->decider;
+    return map_find(&reading->deciders, active, 0) &&
+           logs_cover(reading->logs, active, at_ns - NEAR_NS, at_ns);
+}
+
+/* The fencing during which the line was written, or else a handover for such lines. */
+static struct handover *handover_for(struct reading *reading, int32_t from, const struct fact *fact)
+{
+    struct broker *broker = broker_of(reading, from);
+    struct handover *fencing = handover_at(reading, broker->current);
+    while (fencing && fencing->next &&
+           handover_at(reading, fencing->next)->at->low_ns < fact->low_ns + NEAR_NS)
+        fencing = handover_at(reading, broker->current = fencing->next);
+    if (fencing && fencing->at->low_ns < fact->low_ns + NEAR_NS &&
+        (!fencing->back || fact->low_ns < fencing->back->high_ns + NEAR_NS))
+        return fencing;
+    struct handover *moves = handover_at(reading, broker->moves);
+    if (moves && moves->last->high_ns + NEAR_NS >= fact->low_ns)
+        return moves;
+    broker->unexplained = broker->moves = add_handover(reading->brokers, from, fact);
+    moves = handover_at(reading, broker->moves);
+    if (from >= 0 && shows_decisions(reading, fact->low_ns))
+        moves->cause = HANDOVER_MOVE;
+    else
+        find_cause(broker, moves);
+    return moves;
+}
+
+static void add_move(struct handover *handover, const struct fact *fact, int32_t to,
+                     const char *partition)
+{
+    size_t i = 0;
+    while (i < handover->taker_count && handover->takers[i].broker != to)
+        i++;
+    if (i == handover->taker_count) {
+        handover->takers =
+            make_room(handover->takers, &handover->taker_room, i + 1, sizeof *handover->takers);
+        handover->takers[handover->taker_count++] = (struct taker){.broker = to};
+    }
+    handover->takers[i].count++;
+    handover->last = fact;
+    if (handover->led++ == 0)
+        handover->example = partition;
+}
+
+static void take_leader(struct reading *reading, struct logged_partition *partition,
+                        const struct fact *fact, const struct kafka_line *line)
+{
+    int32_t from = line->old_leader;
+    if (partition->leader_epoch != KAFKA_UNSAID &&
+        (from == KAFKA_UNSAID || line->leader_epoch - 1 == partition->leader_epoch))
+        from = partition->leader;
+    if (from != KAFKA_UNSAID && from != line->leader) {
+        struct handover *handover = handover_for(reading, from, fact);
+        add_move(handover, fact, line->leader, partition->name);
+        partition->moved = (size_t)(handover - reading->brokers->handovers) + 1;
+    }
+    partition->leader = line->leader;
+    partition->leader_epoch = line->leader_epoch;
+}
+
+/* Each replica logs a state at another time, so the epochs say which is the latest. */
+static void take_state(struct reading *reading, const struct fact *fact,
+                       const struct kafka_line *line)
+{
+    struct logged_partition *partition = partition_of(reading, line);
+    if (!partition || line->partition_epoch < 0 ||
+        line->partition_epoch < partition->partition_epoch)
+        return;
+    if (line->partition_epoch > partition->partition_epoch) {
+        bool keeps_isr = line->event == KAFKA_PARTITION_CHANGED &&
+                         line->partition_epoch - 1 == partition->partition_epoch;
+        partition->isr.count = keeps_isr ? partition->isr.count : KAFKA_UNSAID;
+        partition->partition_epoch = line->partition_epoch;
+        partition->under_min_isr = false;
+        partition->at = fact;
+    }
+    if (line->leader != KAFKA_UNSAID && line->leader_epoch > partition->leader_epoch)
+        take_leader(reading, partition, fact, line);
+    else if (line->event == KAFKA_ISR_UPDATED && partition->leader == KAFKA_UNSAID)
+        partition->leader = line->leader;
+    if (line->unclean && line->leader >= 0 && partition->moved) {
+        handover_at(reading, partition->moved)->unclean++;
+        partition->moved = 0;
+    }
+    partition->under_min_isr |= line->under_min_isr;
+    partition->is_followed |= line->event != KAFKA_PARTITION_CREATED && !line->unclean;
+    if (line->isr.count != KAFKA_UNSAID)
+        partition->isr = line->isr;
+    if (line->replicas.count > 0) {
+        partition->replicas = line->replicas;
+        partition->has_replicas = true;
+    }
+    for (int32_t i = 0; i < line->isr.count; i++)
+        see_replica(partition, line->isr.ids[i]);
+    see_replica(partition, line->event == KAFKA_FOLLOWS ? (int32_t)(fact->node - 1) : line->leader);
+}
+
+static void read_partition_line(struct reading *reading, const struct fact *fact)
+{
+    const struct kafka_line line = kafka_fact_read(fact);
+    uint64_t topic = line.name ? hash_of(line.name, line.topic_size) : 0;
+    if (line.event == KAFKA_MIN_ISR)
+        *map_put(&reading->min_isrs, topic, 0, 0) = (uint64_t)line.number;
+    else if (line.event == KAFKA_STATIC_MIN_ISR && line.number > reading->static_min_isr)
+        reading->static_min_isr = line.number;
+    else if (line.event == KAFKA_TOPIC_REMOVED && line.topic_id)
+        map_put(&reading->topic_ids, 0, line.topic_id, 1);
+    else if (line.event != KAFKA_TOPIC_REMOVED && line.name)
+        take_state(reading, fact, &line);
+    else if (is_own_line(line.event))
+        take_own_line(reading, fact, line.event, writer_of(reading, fact)->unexplained);
+    if (line.event == KAFKA_LEADS)
+        forget_signs(writer_of(reading, fact));
+    if (line.event >= KAFKA_STARTS && line.event <= KAFKA_ISR_UPDATED)
+        writer_of(reading, fact)->unexplained = 0;
+}
+
+/* ---- the end ---- */
+
+/* 0: no line says it. */
+static int32_t min_isr_of(const struct reading *reading, uint64_t topic)
+{
+    const uint64_t *own = map_find(&reading->min_isrs, topic, 0);
+    const uint64_t *all = map_find(&reading->min_isrs, 0, 0);
+    return own && *own ? (int32_t)*own : all && *all ? (int32_t)*all : reading->static_min_isr;
+}
+
+static struct kafka_brokers unfenced_of(struct reading *reading, const struct kafka_brokers *all)
+{
+    struct kafka_brokers unfenced = {.count = all->count < 0 ? KAFKA_UNSAID : 0};
+    for (int32_t i = 0; i < all->count; i++)
+        if (!broker_of(reading, all->ids[i])->out)
+            unfenced.ids[unfenced.count++] = all->ids[i];
+    return unfenced;
+}
+
+/* Was one of these brokers fenced, or unfenced, after the partition's last line? */
+static bool changed_later(struct reading *reading, const struct logged_partition *partition,
+                          const struct kafka_brokers *brokers, bool unfenced)
+{
+    for (int32_t i = 0; i < brokers->count; i++) {
+        const struct handover *fencing =
+            handover_at(reading, broker_of(reading, brokers->ids[i])->latest);
+        const struct fact *change = !fencing ? NULL : unfenced ? fencing->back : fencing->at;
+        if (change && change->low_ns > partition->at->high_ns + NEAR_NS)
+            return true;
+    }
+    return false;
+}
+
+/* A fenced broker neither leads nor is in sync, whether or not a replica was left to log that. */
+static enum partition_health judge_partition(struct reading *reading,
+                                             struct logged_partition *partition)
+{
+    const struct kafka_brokers running = unfenced_of(reading, &partition->replicas);
+    const struct kafka_brokers leader = {{partition->leader}, partition->leader >= 0};
+    const struct kafka_brokers in_sync = unfenced_of(reading, &partition->isr);
+    bool no_leader = partition->leader == KAFKA_NOBODY;
+    /* Without a controller no broker is fenced, so a dead one stays in every ISR. */
+    bool outdated = !partition->is_followed || reading->last_resigns ||
+                    changed_later(reading, partition, &in_sync, false) ||
+                    changed_later(reading, partition, &leader, false) ||
+                    (no_leader && changed_later(reading, partition, &running, true)) ||
+                    unfenced_of(reading, &leader).count < leader.count;
+    partition->isr = outdated ? (struct kafka_brokers){.count = KAFKA_UNSAID} : in_sync;
+    if (outdated)
+        partition->leader = KAFKA_UNSAID;
+    if ((partition->has_replicas && running.count == 0) || (no_leader && !outdated)) {
+        partition->leader = KAFKA_NOBODY;
+        return HEALTH_LEADERLESS;
+    }
+    int32_t most = partition->isr.count >= 0 ? partition->isr.count
+                   : partition->has_replicas ? running.count
+                                             : INT32_MAX;
+    /* Kafka never asks for more replicas in sync than the partition has. */
+    int32_t least = partition->min_isr < partition->replicas.count ? partition->min_isr
+                                                                   : partition->replicas.count;
+    if (most < least || (partition->under_min_isr && !outdated))
+        return HEALTH_UNDER_MIN_ISR;
+    if (partition->leader == KAFKA_UNSAID || partition->isr.count == KAFKA_UNSAID)
+        return HEALTH_UNKNOWN;
+    return most < partition->replicas.count ? HEALTH_UNDER_REPLICATED : HEALTH_WELL;
+}
+
+/* A process that hangs still accepts connections. Returns the first line that shows a failed
+ * attempt to connect to the broker between its own last line and its fencing, or NULL. */
+static const struct fact *find_refusal(const struct logs *logs, const struct handover *fencing)
+{
+    const uint64_t at_ns = fencing->at->low_ns;
+    const struct search links = {
+        .kinds = KIND(KAFKA) | KIND(DISCONNECTED),
+        .peer = member_of_broker(fencing->broker),
+        .from = search_end(logs, at_ns - min_u64(at_ns, SESSION_MOST_S * NS_PER_S)),
+        .to = (size_t)(fencing->at - logs->facts)};
+    for (const struct fact *fact = search_first(logs, &links); fact;
+         fact = search_next(logs, &links, fact))
+        if ((fact->reason == REASON_FAILED || fact->reason == REASON_REFUSED) &&
+            !logs_cover(logs, links.peer, fact->low_ns, fact->low_ns))
+            return fact;
+    return NULL;
+}
+
+static void end_handover(struct reading *reading, struct handover *handover)
+{
+    const struct logs *logs = reading->logs;
+    uint64_t at_ns = handover->at->low_ns, member = member_of_broker(handover->broker);
+    const struct search own = {
+        .kinds = KIND(KAFKA), .node = member, .to = (size_t)(handover->at - logs->facts)};
+    if (handover->cause != HANDOVER_UNKNOWN || handover->broker == KAFKA_NOBODY)
+        return;
+    if (handover->registered)
+        handover->cause = HANDOVER_RESTARTED;
+    else if (handover->fenced && !handover->back && search_first(logs, &own) &&
+             !logs_cover(logs, member, at_ns, at_ns))
+        handover->cause = HANDOVER_SILENT;
+    if (handover->cause == HANDOVER_SILENT && handover->timed_out &&
+        (handover->sign = find_refusal(logs, handover)) != NULL)
+        handover->cause = HANDOVER_GONE;
+}
+
+static int by_time(const void *a, const void *b)
+{
+    const struct handover *one = a, *other = b;
+    return (one->at > other->at) - (one->at < other->at);
+}
+
+/* "orders-2" comes before "orders-10". */
+static int by_name(const void *a, const void *b)
+{
+    const struct logged_partition *one = a, *other = b;
+    size_t size = strlen(one->name), other_size = strlen(other->name);
+    if (one->topic == other->topic && size != other_size)
+        return size < other_size ? -1 : 1;
+    size_t topic = (size_t)(strrchr(one->name, '-') - one->name);
+    size_t other_topic = (size_t)(strrchr(other->name, '-') - other->name);
+    int order = strncmp(one->name, other->name, min_u64(topic, other_topic));
+    if (order || topic == other_topic)
+        return order ? order : strcmp(one->name, other->name);
+    return topic < other_topic ? -1 : 1;
+}
+
+static void end_reading(struct reading *reading)
+{
+    struct logged_brokers *brokers = reading->brokers;
+    for (size_t i = 0; i < brokers->partition_count; i++) {
+        struct logged_partition *partition = &brokers->partitions[i];
+        bool exists = partition->at && !map_find(&reading->topic_ids, 0, partition->topic_id);
+        partition->min_isr = min_isr_of(reading, partition->topic);
+        partition->health = exists ? judge_partition(reading, partition) : HEALTH_COUNT;
+        brokers->healths[partition->health]++;
+    }
+    uint64_t active = active_controller(brokers->story, UINT64_MAX);
+    brokers->has_decisions = map_find(&reading->deciders, active ? active : reading->decider, 0);
+    size_t kept = 0;
+    for (size_t i = 0; i < brokers->handover_count; i++) {
+        struct handover handover = brokers->handovers[i];
+        const struct fact *end = handover.fenced ? handover.back : handover.last;
+        end_handover(reading, &handover);
+        if (end && end->low_ns < brokers->story->logs->since.at_ns)
+            free(handover.takers);
+        else
+            brokers->handovers[kept++] = handover;
+    }
+    brokers->handover_count = kept;
+    if (kept)
+        qsort(brokers->handovers, kept, sizeof *brokers->handovers, by_time);
+    if (brokers->partition_count)
+        qsort(brokers->partitions, brokers->partition_count, sizeof *brokers->partitions, by_name);
+}
+
+struct logged_brokers *brokers_open(const struct story *story)
+{
+    const struct logs *logs = story->logs;
+    if (logs->format != &log_kraft)
+        return NULL;
+    struct logged_brokers *brokers = allocate(1, sizeof *brokers);
+    struct reading reading = {.brokers = brokers, .logs = logs};
+    size_t count = logs->count;
+    while (count > 0 && logs->until.grain_ns && logs->facts[count - 1].low_ns > logs->until.at_ns)
+        count--;
+    brokers->story = story;
+    reading.last_resigns = find_last_resigns(story, count);
+    /* Fencings first: by its own clock, a broker may lead before the controller has decided. */
+    for (size_t i = 0; i < count; i++)
+        read_broker_line(&reading, &logs->facts[i]);
+    for (size_t i = 0; i < reading.count; i++)
+        forget_signs(&reading.items[i]);
+    for (size_t i = 0; i < count; i++)
+        read_partition_line(&reading, &logs->facts[i]);
+    end_reading(&reading);
+    free(reading.items);
+    map_close(&reading.positions);
+    map_close(&reading.partitions);
+    map_close(&reading.topic_ids);
+    map_close(&reading.min_isrs);
+    map_close(&reading.starts);
+    map_close(&reading.deciders);
+    if (brokers->handover_count || brokers->partition_count > brokers->healths[HEALTH_COUNT])
+        return brokers;
+    brokers_close(brokers);
+    return NULL;
+}
+
+void brokers_close(struct logged_brokers *brokers)
+{
+    if (!brokers)
+        return;
+    for (size_t i = 0; i < brokers->handover_count; i++)
+        free(brokers->handovers[i].takers);
+    for (size_t i = 0; i < brokers->partition_count; i++)
+        free(brokers->partitions[i].name);
+    free(brokers->handovers);
+    free(brokers->partitions);
+    free(brokers);
+}

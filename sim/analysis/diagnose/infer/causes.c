@@ -1,0 +1,793 @@
+/* Why a leader was lost.
+ *
+ * Each rule looks for lines that only its cause can leave behind. They are tried in order, and the
+ * first that finds them decides. If none does, every cause stays possible that the logs at hand
+ * could not have shown: a cause is sure only if a line says so. */
+#include "sim/analysis/diagnose/infer/story.h"
+
+#define BIT(cause) (UINT32_C(1) << LOST_##cause)
+
+/* What the rules look at. Positions are those of facts; times are on the common clock. */
+struct context {
+    const struct story *story;
+    const struct logs *logs;
+    struct loss *loss;
+    uint64_t leader, term;
+    size_t begin, end;            /* from the leader's first sign to the next one's */
+    const struct fact *first;     /* the first sign that others want a new leader; never NULL */
+    const struct fact *learns;    /* when the leader heard of a later term, or NULL */
+    const struct fact *no_quorum; /* when it stepped down for want of answers, or NULL */
+    uint64_t early_ns, late_ns;   /* where lines about the cause may stand */
+    size_t own_end;               /* the leader's lines from here on are of a later loss */
+    size_t near_end;              /* all facts from here on are later */
+    bool own;                     /* the leader's own log covers that time */
+};
+
+static size_t position(const struct context *context, const struct fact *fact)
+{
+    return (size_t)(fact - context->logs->facts);
+}
+
+/* These lines say it. */
+static bool is_sure(const struct context *context, enum lost_cause cause)
+{
+    context->loss->possible = UINT32_C(1) << cause;
+    context->loss->sure = true;
+    return true;
+}
+
+static bool is_open(const struct context *context, uint32_t possible)
+{
+    context->loss->possible = possible;
+    return true;
+}
+
+/* The lines of several logs say it together, if their clocks agree. */
+static bool is_sure_by_clocks(const struct context *context, enum lost_cause cause)
+{
+    is_sure(context, cause);
+    context->loss->sure = !context->logs->format->hides_votes;
+    return true;
+}
+
+static void lost_at(const struct context *context, uint64_t low_ns, uint64_t high_ns)
+{
+    context->loss->low_ns = low_ns;
+    context->loss->high_ns = high_ns;
+}
+
+static void lost_with(const struct context *context, const struct fact *fact)
+{
+    lost_at(context, fact->low_ns, fact->high_ns);
+    context->loss->is_dated = true;
+}
+
+static void add_evidence(const struct context *context, const struct fact *fact)
+{
+    struct loss *loss = context->loss;
+    if (!fact || loss->evidence_count == QUOTED_MAX)
+        return;
+    for (uint32_t i = 0; i < loss->evidence_count; i++)
+        if (loss->evidence[i] == position(context, fact))
+            return;
+    loss->evidence[loss->evidence_count++] = position(context, fact);
+}
+
+/* The next fact of the leader's time that was logged when the cause may have been. */
+static const struct fact *next_near(const struct context *context, uint64_t kinds, uint64_t node,
+                                    const struct fact *after)
+{
+    const struct search search = {
+        .kinds = kinds, .node = node, .from = context->begin, .to = context->near_end};
+    const struct fact *fact =
+        after ? search_next(context->logs, &search, after) : search_first(context->logs, &search);
+    while (fact && (fact->high_ns < context->early_ns || fact->low_ns > context->late_ns))
+        fact = search_next(context->logs, &search, fact);
+    return fact;
+}
+
+/* ---- rules ---- */
+
+/* Might the leader's process have ended right after that line? The signal may be in a line that is
+ * missing, or whose member is unknown. */
+static bool may_have_ended(const struct context *context, const struct fact *after)
+{
+    const struct logs *logs = context->logs;
+    const struct search closed = {.kinds = KIND(DISCONNECTED),
+                                  .peer = context->leader,
+                                  .to = search_end(logs, after->high_ns + 2 * NS_PER_S)};
+    return search_next(logs, &closed, after) || logs->unowned_count > 0;
+}
+
+static bool handed_over(const struct context *context)
+{
+    const struct search now = {.kinds = KIND(TIMEOUT_NOW),
+                               .peer = context->leader,
+                               .from = context->begin,
+                               .to = context->end + 1};
+    const struct search begun = {.kinds = KIND(TRANSFER),
+                                 .node = context->leader,
+                                 .from = context->begin,
+                                 .to = context->end + 1};
+    const struct search failed = {.kinds = KIND(TRANSFER_FAILED),
+                                  .node = context->leader,
+                                  .from = context->begin,
+                                  .to = context->logs->count};
+    const struct fact *received = search_first(context->logs, &now);
+    const struct fact *transfer = search_first(context->logs, &begun);
+    while (received && received->term != context->term)
+        received = search_next(context->logs, &now, received);
+    bool done = transfer && !search_first(context->logs, &failed) && context->loss->after &&
+                transfer->peer == context->loss->after->leader;
+    if (!received && !done)
+        return false;
+    /* etcd transfers leadership on SIGTERM. */
+    const struct fact *stopped = next_near(context, KIND(STOPPED), context->leader, NULL);
+    const struct fact *first = transfer ? transfer : received;
+    stopped = stopped && stopped->low_ns <= first->high_ns ? stopped : NULL;
+    add_evidence(context, stopped);
+    add_evidence(context, transfer);
+    add_evidence(context, received);
+    lost_with(context, stopped ? stopped : first);
+    if (stopped)
+        return is_sure(context, LOST_STOP);
+    return transfer && !may_have_ended(context, first) ? is_sure(context, LOST_TRANSFER)
+                                                       : is_open(context, BIT(TRANSFER));
+}
+
+static bool was_removed(const struct context *context)
+{
+    for (const struct fact *fact = next_near(context, KIND(REMOVED), 0, NULL); fact;
+         fact = next_near(context, KIND(REMOVED), 0, fact))
+        if (fact->peer == context->leader) {
+            add_evidence(context, fact);
+            lost_with(context, fact);
+            return is_sure(context, LOST_REMOVAL);
+        }
+    return false;
+}
+
+/* Was the member's process down when the leader was lost? If it ran, before or after this start,
+ * its own log shows that it followed or lost that leader. */
+static bool missed_the_loss(const struct context *context, const struct fact *start)
+{
+    enum { TIMEOUTS = 8 }; /* Vault waits up to 6 after its start */
+    const struct search signs = {.kinds = KIND(FOLLOWS) | KIND(LEADER_LOST),
+                                 .node = start->node,
+                                 .from = position(context, start),
+                                 .to = context->end};
+    for (const struct fact *fact = search_first(context->logs, &signs); fact;
+         fact = search_next(context->logs, &signs, fact))
+        if (fact->kind == FACT_FOLLOWS ? fact->term == context->term : fact->old == context->leader)
+            return false;
+    /* Or the leader's log shows that it still ran, as in a rolling restart. */
+    const struct search own = {.kinds = KIND(STOPPED) | KIND(START),
+                               .node = context->leader,
+                               .from = position(context, start),
+                               .to = context->end};
+    const struct fact *next = search_first(context->logs, &own);
+    if (next && next->kind == FACT_STOPPED)
+        return false;
+    return start->high_ns + TIMEOUTS * context->story->election_ns > context->first->low_ns;
+}
+
+/* The members that restarted, and the others whose logs were begun by then. */
+static uint32_t count_witnesses(const struct context *context, const uint64_t *restarted,
+                                uint32_t count)
+{
+    uint32_t witnesses = count;
+    for (size_t i = 0; i < context->logs->member_count; i++) {
+        uint64_t id = context->logs->members[i].id;
+        bool other = logs_cover(context->logs, id, context->early_ns, 0);
+        for (uint32_t j = 0; j < count; j++)
+            other &= restarted[j] != id;
+        witnesses += other;
+    }
+    return witnesses;
+}
+
+/* Processes that had run before and began anew before anybody campaigned. */
+static bool all_restarted(const struct context *context)
+{
+    const struct search starts = {
+        .kinds = KIND(START), .from = context->begin, .to = position(context, context->first)};
+    uint64_t seen[VOTES_MAX];
+    uint32_t count = 0, logs = 0;
+    const struct fact *last = NULL;
+    bool own = false;
+    if (context->no_quorum)
+        return false; /* the leader was there to see the others go */
+    for (const struct fact *fact = search_first(context->logs, &starts); fact;
+         fact = search_next(context->logs, &starts, fact)) {
+        bool again = !fact->count || count == VOTES_MAX || !missed_the_loss(context, fact);
+        for (uint32_t i = 0; i < count; i++)
+            again |= seen[i] == fact->node;
+        if (again)
+            continue;
+        seen[count++] = fact->node;
+        if (fact->node == context->leader) {
+            own = true;
+            lost_at(context, fact->low_ns, fact->high_ns);
+        }
+        last = fact;
+        add_evidence(context, fact);
+    }
+    for (size_t i = 0; i < context->logs->member_count; i++)
+        logs += context->logs->members[i].has_log;
+    /* A member whose log is missing may have outlived the leader, and campaigned. */
+    if (count > context->story->voters / 2 && own &&
+        count_witnesses(context, seen, count) < context->story->voters)
+        return is_open(context, BIT(RESTART) | BIT(EXIT) | BIT(STOP));
+    if (count > context->story->voters / 2 && own)
+        return is_sure_by_clocks(context, LOST_RESTART);
+    if (count > context->story->voters / 2) /* whether the leader ran on, its own log would say */
+        return is_open(context, BIT(RESTART) | BIT(QUORUM));
+    if (last && count == logs && !own) {
+        /* Whatever ended the leader, nobody was there to log it. */
+        context->loss->unseen = true;
+        return is_open(context, 0);
+    }
+    context->loss->evidence_count = 0;
+    return false;
+}
+
+/* Its own log has the signal, perhaps long before the others elect: it tries to hand over first. */
+static bool was_stopped(const struct context *context)
+{
+    const struct search signals = {.kinds = KIND(STOPPED) | KIND(START),
+                                   .node = context->leader,
+                                   .from = context->begin,
+                                   .to = context->own_end};
+    const struct fact *stopped = search_first(context->logs, &signals);
+    if (!stopped || stopped->kind == FACT_START ||
+        (context->no_quorum && stopped > context->no_quorum) ||
+        (context->learns && stopped > context->learns) || stopped->low_ns > context->late_ns)
+        return false;
+    add_evidence(context, stopped);
+    lost_with(context, stopped);
+    return is_sure(context, LOST_STOP);
+}
+
+/* Did the process of this member not run after that line? Its own next start says so, or others
+ * whom nobody answers at its address. */
+static bool ended_after(const struct context *context, uint64_t member, const struct fact *after)
+{
+    const struct search starts = {.kinds = KIND(START), .node = member, .to = context->logs->count};
+    const struct search refusals = {
+        .kinds = KIND(DISCONNECTED), .peer = member, .to = context->logs->count};
+    const uint64_t until_ns = after->high_ns + 30 * NS_PER_S;
+    if (search_next(context->logs, &starts, after))
+        return true;
+    for (const struct fact *fact = after; fact && fact->low_ns < until_ns;
+         fact = search_next(context->logs, &refusals, fact))
+        if (fact->peer == member && fact->reason == REASON_REFUSED)
+            return true;
+    return false;
+}
+
+/* How many voters the leader had lost for that reason when it stepped down. */
+static uint32_t count_lost(const struct context *context, enum reason reason, uint64_t until_ns)
+{
+    const struct search ends = {.kinds = KIND(DISCONNECTED) | KIND(CONNECTED),
+                                .node = context->leader,
+                                .from = context->begin,
+                                .to = context->logs->count};
+    const struct fact *lost[VOTES_MAX];
+    uint32_t count = 0;
+    for (const struct fact *fact = search_first(context->logs, &ends);
+         fact && fact->low_ns <= until_ns; fact = search_next(context->logs, &ends, fact)) {
+        uint32_t at = 0;
+        while (at < count && lost[at]->peer != fact->peer)
+            at++;
+        bool counts = reason == REASON_GONE ? is_gone(fact) : fact->reason == reason;
+        if (fact->kind == FACT_CONNECTED && at < count && fact < context->no_quorum) {
+            for (count--; at < count; at++)
+                lost[at] = lost[at + 1];
+        } else if (fact->kind == FACT_DISCONNECTED && counts && at == count && count < VOTES_MAX) {
+            lost[count++] = fact;
+        }
+    }
+    for (uint32_t i = 0; i < count; i++)
+        add_evidence(context, lost[i]);
+    return count;
+}
+
+/* A connection ends when nothing came for some seconds; idle peers of etcd still send something
+ * three times as often. */
+static void lost_before(const struct context *context, const struct fact *timed_out)
+{
+    uint64_t silence_ns = context->logs->format->silence_ns;
+    uint64_t heard_ns = timed_out->low_ns - silence_ns;
+    uint64_t election_ns = context->story->election_ns, latest_ns = heard_ns + silence_ns / 3;
+    if (latest_ns < context->first->high_ns + election_ns &&
+        latest_ns + 3 * election_ns > context->first->low_ns)
+        lost_at(context, heard_ns, latest_ns);
+}
+
+/* The quorum was gone when one member too many was; the leader noticed later. */
+static bool lost_quorum(const struct context *context)
+{
+    const struct fact *facts = context->logs->facts;
+    uint32_t decisive = context->story->voters - context->story->voters / 2;
+    if (decisive < context->loss->evidence_count)
+        lost_with(context, &facts[context->loss->evidence[decisive]]);
+    is_sure(context, LOST_QUORUM);
+    for (uint32_t i = 1; i < context->loss->evidence_count; i++) {
+        const struct fact *ended = &facts[context->loss->evidence[i]];
+        context->loss->sure &= ended_after(context, ended->peer, ended);
+    }
+    return true;
+}
+
+/* The leader's warning, just before it stepped down, that a follower is silent; or NULL. */
+static const struct fact *find_warning(const struct context *context)
+{
+    const struct fact *step_down = context->no_quorum;
+    for (size_t i = position(context, step_down); i-- > context->begin;) {
+        const struct fact *fact = &context->logs->facts[i];
+        if (fact->kind == FACT_UNANSWERED && fact->node == context->leader)
+            return fact->high_ns + context->story->election_ns / 10 > step_down->low_ns ? fact
+                                                                                        : NULL;
+    }
+    return NULL;
+}
+
+/* Is the leader's log whole, and empty from its successor's election until shortly before that
+ * line?
+ */
+static bool stood_still(const struct context *context, const struct fact *woke)
+{
+    const struct logs *logs = context->logs;
+    const struct search any = {.kinds = UINT64_MAX,
+                               .node = context->leader,
+                               .from = context->end,
+                               .to = position(context, woke)};
+    const struct search step_downs = {.kinds =
+                                          KIND(FOLLOWER) | KIND(LEADER_LOST) | KIND(PRECANDIDATE),
+                                      .node = context->leader,
+                                      .from = context->begin + 1,
+                                      .to = any.to};
+    const struct fact *line = search_first(logs, &step_downs);
+    line = line ? line : search_first(logs, &any);
+    bool is_whole = !logs->unowned_count || logs->format->ids != IDS_NAMES;
+    return is_whole && logs_cover(logs, context->leader, context->first->high_ns, 0) &&
+           (!line || line->high_ns + NS_PER_S > woke->low_ns);
+}
+
+/* A leader that runs steps down within an election timeout of its successor's election, because no
+ * quorum replies. This one took longer. The line with which it woke up, or NULL. */
+static const struct fact *find_late_notice(const struct context *context)
+{
+    const struct story *story = context->story;
+    const struct fact *notice = context->no_quorum ? context->no_quorum : context->learns;
+    const struct fact *warning = context->no_quorum ? find_warning(context) : NULL;
+    if (!context->logs->format->checks_quorum || !context->logs->election_ns || !notice ||
+        !context->loss->after || (warning && warning->took_ns < story->election_ns))
+        return NULL;
+    uint64_t elected_ns = context->logs->facts[context->end].high_ns;
+    return notice->low_ns > elected_ns + story->election_ns && stood_still(context, notice) ? notice
+                                                                                            : NULL;
+}
+
+/* The leader ran on after its successor's election, and still heard nothing of it. The line that
+ * shows this, or NULL. */
+static const struct fact *find_deaf_campaign(const struct context *context)
+{
+    if (!context->loss->after)
+        return NULL;
+    const struct fact *elected = &context->logs->facts[context->end];
+    const struct search own = {.kinds = KIND(CANDIDATE) | KIND(PRECANDIDATE) | KIND(TIMEOUT) |
+                                        KIND(FOLLOWS) | KIND(HIGHER_TERM) | KIND(START),
+                               .node = context->leader,
+                               .to = context->logs->count};
+    for (const struct fact *fact = search_next(context->logs, &own, context->no_quorum);
+         fact && (is_election(fact) || fact->kind == FACT_TIMEOUT);
+         fact = search_next(context->logs, &own, fact))
+        if (fact->low_ns > elected->high_ns + context->story->election_ns / 2)
+            return fact;
+    return NULL;
+}
+
+/* The leader itself says that too few members answered. */
+static bool quorum_was_inactive(const struct context *context)
+{
+    enum { SLACK_S = 3 };
+    const struct fact *step_down = context->no_quorum;
+    if (!step_down || find_late_notice(context))
+        return false;
+    add_evidence(context, step_down);
+    uint32_t gone = count_lost(context, REASON_GONE, step_down->high_ns);
+    if (context->story->voters - gone < context->story->voters / 2 + 1)
+        return lost_quorum(context);
+    context->loss->evidence_count = 1;
+    uint32_t silent =
+        count_lost(context, REASON_SILENT,
+                   step_down->high_ns + context->logs->format->silence_ns + SLACK_S * NS_PER_S);
+    /* If others campaigned meanwhile, they ran, and did not hear the leader either. */
+    const struct candidacy *first = context->loss->first == SIZE_MAX
+                                        ? NULL
+                                        : &context->story->candidacies[context->loss->first];
+    const struct fact *warning = find_warning(context);
+    /* hashicorp/raft steps down after half a timeout, and its followers campaign after up to 3. */
+    uint64_t within_ns = context->story->election_ns * (warning ? 3 : 1);
+    bool others = first && context->logs->facts[first->at].low_ns < step_down->low_ns + within_ns;
+    if (warning)
+        lost_at(context, warning->low_ns - warning->took_ns,
+                warning->low_ns - warning->took_ns + context->story->election_ns / 10);
+    else if (!first || step_down < context->first)
+        lost_at(context, step_down->low_ns - 2 * context->story->election_ns, step_down->high_ns);
+    if (silent && others) {
+        const struct fact *heard = &context->logs->facts[context->loss->evidence[1]];
+        if (!warning)
+            lost_before(context, heard);
+        add_evidence(context, &context->logs->facts[first->at]);
+        return is_sure_by_clocks(context, LOST_ISOLATE);
+    }
+    const struct fact *deaf = others ? find_deaf_campaign(context) : NULL;
+    if (deaf) {
+        add_evidence(context, &context->logs->facts[context->end]);
+        add_evidence(context, deaf);
+        return is_open(context, BIT(ISOLATE));
+    }
+    return is_open(context, silent ? BIT(ISOLATE) | BIT(QUORUM) | BIT(LATE)
+                                   : BIT(ISOLATE) | BIT(LATE) | BIT(QUORUM) | BIT(PAUSE));
+}
+
+/* Had somebody moved on to a later term before the first election? Then its connections may have
+ * ended for another reason, such as a network that was mended. */
+static bool has_later_term(const struct context *context, const struct fact *until)
+{
+    const struct search later = {.kinds = KIND(HIGHER_TERM) | KIND(CANDIDATE) | KIND(IGNORED) |
+                                          KIND(REJECTED) | KIND(VOTED),
+                                 .above_term = context->term,
+                                 .from = context->begin,
+                                 .to = position(context, until)};
+    return search_first(context->logs, &later) != NULL;
+}
+
+/* Others lost their connections to it, and an election timeout later they campaigned. */
+static const struct fact *find_end(const struct context *context)
+{
+    const struct fact *first = NULL;
+    for (const struct fact *fact = next_near(context, KIND(DISCONNECTED), 0, NULL); fact;
+         fact = next_near(context, KIND(DISCONNECTED), 0, fact))
+        if (fact->peer == context->leader && fact->node != context->leader && is_gone(fact) &&
+            fact->low_ns <= context->first->high_ns) {
+            add_evidence(context, fact);
+            first = first ? first : fact;
+        }
+    return first;
+}
+
+/* Members that keep no connection to the leader find its port closed when they ask for votes. */
+static const struct fact *find_closed_port(const struct context *context)
+{
+    for (const struct fact *fact = next_near(context, KIND(DISCONNECTED), 0, NULL); fact;
+         fact = next_near(context, KIND(DISCONNECTED), 0, fact))
+        if (fact->peer == context->leader && is_gone(fact) &&
+            fact->low_ns < context->first->high_ns + context->story->election_ns / 2)
+            return fact;
+    return NULL;
+}
+
+static bool process_ended(const struct context *context)
+{
+    const struct search again = {.kinds = KIND(START),
+                                 .node = context->leader,
+                                 .from = context->begin,
+                                 .to = context->own_end};
+    const struct fact *started = search_first(context->logs, &again);
+    /* Its own log: the next that it says of itself after leading is that it starts. */
+    bool ended_leading = started && (!context->learns || started < context->learns);
+    const struct fact *closed =
+        context->logs->format->hides_votes ? find_closed_port(context) : NULL;
+    if (closed && (ended_leading ? closed < started : !context->learns)) {
+        add_evidence(context, closed);
+        add_evidence(context, ended_leading ? started : NULL);
+        return ended_leading ? is_sure(context, LOST_EXIT) : is_open(context, BIT(EXIT));
+    }
+    const struct fact *end = find_end(context);
+    if (ended_leading) {
+        if (end && end > started) { /* that is how a later process ended */
+            context->loss->evidence_count = 0;
+            end = NULL;
+        }
+        add_evidence(context, started);
+        if (!end) /* nobody saw it, so it may have hung first, or the others ended as well */
+            return is_open(context, BIT(EXIT) | BIT(RESTART) | BIT(PAUSE) | BIT(DISK));
+    } else if (!end || context->own || has_later_term(context, end) ||
+               context->first->high_ns < end->low_ns + context->story->election_ns / 5 * 3) {
+        context->loss->evidence_count = 0;
+        return false;
+    }
+    lost_with(context, end);
+    is_sure(context, LOST_EXIT);
+    context->loss->sure = ended_leading || ended_after(context, context->leader, end);
+    return true;
+}
+
+/* The leader's own log shows that something held it up when the others began to campaign. Such
+ * lines are written afterwards, and say how long it took. */
+static bool was_held_up(const struct context *context)
+{
+    const struct story *story = context->story;
+    uint64_t until_ns =
+        context->first->high_ns + context->logs->index.longest_stall_ns + story->heartbeat_ns;
+    const struct search stalls = {.kinds = KIND(SYNC_SLOW) | KIND(HEARTBEAT_LATE),
+                                  .node = context->leader,
+                                  .from = context->begin,
+                                  .to = search_end(context->logs, until_ns)};
+    for (const struct fact *fact = search_first(context->logs, &stalls); fact;
+         fact = search_next(context->logs, &stalls, fact)) {
+        bool disk = fact->kind == FACT_SYNC_SLOW;
+        uint64_t begin_ns = fact->low_ns - fact->took_ns - (disk ? 0 : story->heartbeat_ns);
+        uint64_t least_ns = story->election_ns / 10 * (disk ? 7 : 5);
+        /* It led on after the stall, until a member that had not been elected told it a later
+         * term. The stall is still the cause if it made that member campaign. */
+        bool provoked = context->first->low_ns > begin_ns + least_ns &&
+                        context->first->low_ns <= fact->high_ns + story->heartbeat_ns;
+        bool recovered =
+            context->learns && context->learns->by_reply &&
+            context->learns->low_ns > fact->high_ns + (provoked ? 3 : 1) * story->election_ns;
+        if (fact->took_ns < least_ns || begin_ns > context->first->high_ns || recovered ||
+            fact->high_ns + NS_PER_S < context->first->low_ns)
+            continue;
+        add_evidence(context, fact);
+        lost_at(context, begin_ns, begin_ns);
+        context->loss->is_dated = true;
+        return is_sure(context, disk ? LOST_DISK : LOST_PAUSE);
+    }
+    return false;
+}
+
+static bool noticed_late(const struct context *context)
+{
+    const struct fact *notice = find_late_notice(context);
+    if (!notice)
+        return false;
+    add_evidence(context, notice);
+    add_evidence(context, &context->logs->facts[context->end]);
+    /* etcd would have logged a slow write, and hashicorp/raft sends heartbeats during one. But the
+     * connections of a paused process stay open. */
+    bool closed =
+        context->logs->format->hides_votes ? find_closed_port(context) : find_end(context);
+    return is_open(context, closed ? BIT(PAUSE) | BIT(EXIT) | BIT(STOP) : BIT(PAUSE));
+}
+
+/* Did the reply come from a follower of a leader that was elected without the old one? */
+static bool was_replaced_before(const struct context *context, const struct fact *told)
+{
+    const struct search votes = {.kinds = KIND(VOTED),
+                                 .node = context->leader,
+                                 .from = position(context, told),
+                                 .to = context->end};
+    const struct leadership *after = context->loss->after;
+    if (!after || after->term > told->term || search_first(context->logs, &votes))
+        return false;
+    const struct candidacy *won = candidacy_of(context->story, after->leader, after->term, false);
+    return !won || context->logs->facts[won->at].low_ns <= told->high_ns;
+}
+
+/* The member that began the term which the leader was told: the sender may only pass it on. */
+static uint64_t find_rival(const struct context *context, const struct fact *told)
+{
+    if (candidacy_of(context->story, told->peer, told->term, false))
+        return told->peer;
+    for (size_t i = 0; i < context->logs->member_count && !told->term_at_least; i++) {
+        const struct candidacy *candidacy =
+            candidacy_of(context->story, context->logs->members[i].id, told->term, false);
+        if (candidacy && candidacy->at < position(context, told))
+            return candidacy->node;
+    }
+    return told->peer;
+}
+
+/* Did the leader run, and fail to reach this peer, well before it learned the peer's term? */
+static bool led_without(const struct context *context, const struct fact *told)
+{
+    const struct search links = {.kinds = KIND(DISCONNECTED) | KIND(CONNECTED),
+                                 .node = context->leader,
+                                 .peer = told->peer,
+                                 .from = context->begin,
+                                 .to = position(context, told)};
+    bool lost = false;
+    for (const struct fact *fact = search_first(context->logs, &links);
+         fact && fact->high_ns + context->story->election_ns < told->low_ns;
+         fact = search_next(context->logs, &links, fact))
+        lost = fact->kind == FACT_DISCONNECTED;
+    return lost;
+}
+
+/* A member that could not win has moved on to later terms; its term makes the leader step down. */
+static bool was_deposed(const struct context *context)
+{
+    const struct search higher = {.kinds = KIND(HIGHER_TERM),
+                                  .above_term = context->term,
+                                  .from = context->begin,
+                                  .to = context->end};
+    const struct fact *told = NULL;
+    for (const struct fact *fact = search_first(context->logs, &higher); fact;
+         fact = search_next(context->logs, &higher, fact))
+        if (!fact->by_leader && (fact->node == context->leader || !told) &&
+            (fact->node == context->leader || fact->old_term == context->term) &&
+            (!told || told->node != context->leader))
+            told = fact;
+    if (!told || (told->by_reply && was_replaced_before(context, told)))
+        return false;
+    uint64_t rival = find_rival(context, told);
+    const struct search starts = {
+        .kinds = KIND(START), .node = rival, .from = context->begin, .to = position(context, told)};
+    const struct search candidacies = {.kinds = KIND(CANDIDATE),
+                                       .node = rival,
+                                       .from = context->begin,
+                                       .to = position(context, told)};
+    const struct search skips = {.kinds = KIND(TICKS_SKIPPED),
+                                 .node = rival,
+                                 .from = context->begin,
+                                 .to = position(context, told)};
+    const struct fact *alone = search_first(context->logs, &candidacies);
+    const struct fact *started = search_first(context->logs, &starts);
+    const struct fact *skipped = search_first(context->logs, &skips);
+    bool own = told->node == context->leader;
+    context->loss->rival = rival;
+    /* A leader that checks its quorum ignores requests for votes: this one had stepped down. */
+    if (own && context->logs->format->checks_quorum && !told->by_reply && !told->term_at_least)
+        own = false;
+    if (own && started && started->count && told->term == context->term + 1 &&
+        told->low_ns < started->high_ns + 3 * context->story->election_ns) {
+        add_evidence(context, started);
+        add_evidence(context, skipped);
+        add_evidence(context, told);
+        lost_with(context, told);
+        return is_sure_by_clocks(context, LOST_STARTER);
+    }
+    if (told->term < context->term + 2 && !(own && told->by_reply))
+        return false;
+    add_evidence(context, alone);
+    add_evidence(context, told);
+    lost_with(context, told);
+    if (own && (told->term_at_least ? led_without(context, told) : told->by_reply || alone))
+        return alone || told->term > context->loss->before->term + 1
+                   ? is_sure_by_clocks(context, LOST_REJOIN)
+                   : is_open(context, BIT(REJOIN));
+    return is_open(context, BIT(REJOIN) | BIT(PAUSE) | BIT(DISK) | BIT(ISOLATE) | BIT(LATE) |
+                                BIT(QUORUM) | BIT(STARTER));
+}
+
+/* No line names the cause: what remains is what these logs could not have shown. */
+static bool fell_silent(const struct context *context)
+{
+    uint32_t possible =
+        BIT(PAUSE) | BIT(DISK) | BIT(ISOLATE) | BIT(LATE) | BIT(REJOIN) | BIT(STARTER);
+    bool silent = false;
+    for (const struct fact *fact = next_near(context, KIND(DISCONNECTED), 0, NULL); fact;
+         fact = next_near(context, KIND(DISCONNECTED), 0, fact))
+        if (fact->peer == context->leader && fact->reason == REASON_SILENT) {
+            add_evidence(context, fact);
+            if (!silent)
+                lost_before(context, fact);
+            silent = true;
+        }
+    add_evidence(context, context->first);
+    if (!context->own || !context->learns)
+        possible |= BIT(TRANSFER) | BIT(QUORUM) | BIT(STOP) | BIT(EXIT);
+    if (!context->own && next_near(context, KIND(START), 0, NULL))
+        possible |= BIT(RESTART);
+    return is_open(context, possible);
+}
+
+static const struct fact *when_it_learns(const struct context *context)
+{
+    const struct search search = {.kinds = KIND(FOLLOWER) | KIND(CANDIDATE) | KIND(HIGHER_TERM) |
+                                           KIND(FOLLOWS),
+                                  .node = context->leader,
+                                  .above_term = context->term,
+                                  .from = context->begin,
+                                  .to = context->own_end};
+    return search_first(context->logs, &search);
+}
+
+/* Where lines are missing, the leader's next ones may tell how it lost a later term. */
+static size_t find_own_end(const struct story *story, const struct loss *loss)
+{
+    const struct leadership *end = story->leaderships + story->leadership_count;
+    const struct logs *logs = story->logs;
+    if (!loss->after)
+        return logs->count;
+    if (loss->after->leader == loss->before->leader)
+        return loss->after->at;
+    uint64_t elected_ns = logs->facts[loss->after->at].high_ns;
+    if (loss->after + 1 < end && !logs_cover(logs, loss->before->leader, elected_ns, 0))
+        return loss->after[1].at;
+    const struct search again = {.kinds = KIND(LEADER),
+                                 .node = loss->before->leader,
+                                 .from = loss->after->at,
+                                 .to = logs->count};
+    const struct fact *won = search_first(logs, &again);
+    return won ? (size_t)(won - logs->facts) : logs->count;
+}
+
+/* The first sign that others want a new leader. */
+static const struct fact *first_sign(const struct context *context)
+{
+    const struct loss *loss = context->loss;
+    const struct search signs = {.kinds = KIND(HIGHER_TERM) | KIND(VOTED) | KIND(LEADER_LOST),
+                                 .above_term = context->term,
+                                 .from = context->begin,
+                                 .to = context->end};
+    if (loss->first != SIZE_MAX)
+        return &context->logs->facts[context->story->candidacies[loss->first].at];
+    const struct fact *sign = search_first(context->logs, &signs);
+    return sign ? sign : loss->after ? &context->logs->facts[loss->after->at] : NULL;
+}
+
+/* A follower of hashicorp/raft looks for heartbeats only when its timer fires, so it notices a loss
+ * within three timeouts. The last one to notice bounds the time best. */
+static uint64_t earliest_silence_ns(const struct context *context)
+{
+    const uint64_t election_ns = context->story->election_ns;
+    const struct search losses = {.kinds = KIND(LEADER_LOST), .to = context->end};
+    uint64_t last_ns = context->first->low_ns;
+    for (const struct fact *fact = search_next(context->logs, &losses, context->first);
+         fact && fact->low_ns < context->first->low_ns + 2 * election_ns;
+         fact = search_next(context->logs, &losses, fact))
+        last_ns = fact->old == context->leader ? fact->low_ns : last_ns;
+    return last_ns - 3 * election_ns;
+}
+
+void find_loss_cause(const struct story *story, struct loss *loss)
+{
+    static bool (*const rules[])(const struct context *) = {
+        handed_over,   was_removed, all_restarted, was_stopped, quorum_was_inactive,
+        process_ended, was_held_up, noticed_late,  was_deposed, fell_silent,
+    };
+    const struct logs *logs = story->logs;
+    must(logs->facts != NULL);
+    struct context context = {.story = story,
+                              .logs = logs,
+                              .loss = loss,
+                              .leader = loss->before->leader,
+                              .term = loss->before->term,
+                              .begin = loss->before->at,
+                              .end = loss->after ? loss->after->at : logs->count,
+                              .own_end = find_own_end(story, loss)};
+    context.learns = when_it_learns(&context);
+    const struct search step_down = {.kinds = KIND(QUORUM_LOST),
+                                     .node = context.leader,
+                                     .from = context.begin,
+                                     .to = context.learns ? position(&context, context.learns)
+                                                          : context.own_end};
+    context.no_quorum = search_first(logs, &step_down);
+    context.first = first_sign(&context);
+    if (!context.first)
+        context.first = context.no_quorum;
+    if (!context.first) {
+        const struct search stop = {.kinds = KIND(STOPPED),
+                                    .node = context.leader,
+                                    .from = context.begin,
+                                    .to = logs->count};
+        context.first = search_first(logs, &stop);
+    }
+    if (!context.first && story->end.leader_is_lost) {
+        const struct standing *standing = standing_of(&story->end, logs, context.leader);
+        context.first = standing->stance == STANCE_LEADS ? NULL : standing->since;
+    }
+    if (!context.first && story->end.leader_is_lost)
+        context.first = &logs->facts[logs->count - 1];
+    if (!context.first)
+        return; /* it leads to the end */
+    uint64_t reach_ns = 3 * story->election_ns + 2 * story->heartbeat_ns;
+    const struct fact *last = loss->after ? &logs->facts[loss->after->at] : context.first;
+    context.early_ns = context.first->low_ns > reach_ns ? context.first->low_ns - reach_ns : 0;
+    context.late_ns = last->high_ns + NS_PER_S / 2;
+    context.near_end = search_end(logs, context.late_ns);
+    context.own = logs_cover(logs, context.leader, context.early_ns, context.first->high_ns);
+    /* Until a rule knows better: an election timeout before the first candidacy. */
+    lost_at(&context, context.first->low_ns - 2 * story->election_ns,
+            context.first->high_ns - story->election_ns);
+    if (logs->format->hides_votes)
+        loss->low_ns = earliest_silence_ns(&context);
+    for (size_t i = 0; i < countof(rules); i++)
+        if (rules[i](&context))
+            return;
+}

@@ -1,0 +1,137 @@
+/* What the facts of all logs add up to: who led when, who campaigned, and why each leader was lost.
+ */
+#ifndef SIM_ANALYSIS_DIAGNOSE_INFER_STORY_H
+#define SIM_ANALYSIS_DIAGNOSE_INFER_STORY_H
+
+#include "sim/analysis/diagnose/infer/end.h"
+#include "sim/analysis/diagnose/infer/kafka.h"
+#include "sim/base/map.h"
+#include "sim/logs/search.h"
+#include "sim/observe/measure/measure.h"
+
+/* Why a leader was lost. X(id, name, row, sentence, noun): `row` is for tables, before the leader's
+ * name; `sentence` goes on after "m1, the leader, ", with @ for the member that made it step down;
+ * `noun` is for lists of what is possible. */
+#define LOST_CAUSES(X)                                                                             \
+    X(EXIT, "exit", "crash of", "crashed or was killed", "a crash")                                \
+    X(STOP, "stop", "shutdown of", "was shut down", "a shutdown")                                  \
+    X(TRANSFER, "transfer", "transfer by", "transferred its leadership", "a transfer")             \
+    X(REMOVAL, "removal", "removal of", "was removed from the cluster", "its removal")             \
+    X(RESTART, "restart", "restart of all", "restarted together with most other members",          \
+      "a restart of most members")                                                                 \
+    X(QUORUM, "quorum", "no quorum for",                                                           \
+      "stepped down because too few other members were running", "too few running members")        \
+    X(ISOLATE, "isolate", "isolation of", "was cut off from the other members",                    \
+      "a broken network")                                                                          \
+    X(LATE, "late", "late replies to", "stepped down because too few members replied in time",     \
+      "late replies")                                                                              \
+    X(REJOIN, "rejoin", "return of",                                                               \
+      "stepped down because @ had campaigned alone and came back with a higher term",              \
+      "a member that came back with a higher term")                                                \
+    X(STARTER, "starter", "start of", "stepped down because @ campaigned right after its start",   \
+      "a member that campaigned right after its start")                                            \
+    X(DISK, "disk", "disk of", "was blocked by its disk", "a slow disk")                           \
+    X(PAUSE, "pause", "pause of", "was paused, or so busy that it sent no heartbeats",             \
+      "a paused or overloaded process")
+
+#define X(id, name, row, sentence, noun) LOST_##id,
+enum lost_cause { LOST_CAUSES(X) LOST_COUNT };
+#undef X
+
+/* Was the line written by a process that has not said yet that it starts? */
+bool is_before_start(const struct logs *logs, const struct fact *fact);
+
+/* Of a lost connection: does it look as if the peer's process ended? */
+bool is_gone(const struct fact *fact);
+
+const char *lost_name(enum lost_cause cause);
+const char *lost_row(enum lost_cause cause);
+const char *lost_sentence(enum lost_cause cause);
+const char *lost_noun(enum lost_cause cause);
+
+/* A leader and its term. */
+struct leadership {
+    uint64_t term, leader;
+    size_t at; /* position of the first fact that tells of it */
+};
+
+enum { VOTES_MAX = 16, QUOTED_MAX = 6 };
+
+/* A member that asks for votes, or pre-votes, in one term. */
+struct candidacy {
+    uint64_t node, term; /* a pre-vote: the term that it would begin */
+    size_t at;           /* its fact */
+    bool prevote, seen;  /* seen: by its own log; else only voters tell of it */
+    enum trigger trigger;
+    uint64_t votes[VOTES_MAX];
+    uint32_t vote_count, log_refusals, lease_refusals, refusals;
+    bool won, known;      /* known: the logs say how it ended */
+    enum failure failure; /* if it is known and not won */
+};
+
+/* A time without a leader. */
+struct loss {
+    const struct leadership *before, *after; /* NULL: the logs begin, or end, without a leader */
+    size_t first;                            /* the first candidacy in it, or SIZE_MAX */
+    uint64_t low_ns, high_ns;                /* when the leader was lost, most likely */
+    uint64_t earliest_ns, latest_ns;         /* and what the logs allow */
+    uint64_t least_ns, most_ns;              /* without a leader, if there is a next one */
+    bool is_dated;                           /* by a line about the cause, and not by timeouts */
+    uint32_t possible;           /* a bit for each enum lost_cause that the logs allow */
+    bool sure;                   /* exactly one is, and a line says so */
+    bool unseen;                 /* no log at hand was written then */
+    size_t evidence[QUOTED_MAX]; /* positions of facts */
+    uint32_t evidence_count;
+    uint64_t rival; /* who made the leader step down; 0: nobody */
+};
+
+/* A process that ended and was started again later. */
+struct down {
+    uint64_t node, from_ns, to_ns;
+    size_t start; /* position of the fact of its next start */
+};
+
+struct story {
+    const struct logs *logs;
+    struct end end;
+    struct logged_brokers *brokers; /* of Kafka, or NULL */
+    struct down *downs;             /* in the order of the starts */
+    size_t down_count, down_room;
+    struct leadership *leaderships; /* by term */
+    size_t leadership_count, leadership_room;
+    struct map leaders;            /* by term: who led */
+    struct candidacy *candidacies; /* in the order of their facts */
+    size_t candidacy_count, candidacy_room;
+    struct map latest; /* by node and term: 1 + position of its latest candidacy */
+    struct loss *losses;
+    size_t loss_count, loss_room;
+    uint64_t heartbeat_ns, election_ns; /* as logged, or the program's defaults */
+    uint32_t voters;                    /* as many as there are at the end */
+    bool voters_known;                  /* else: everybody who was heard of */
+    bool begins_cold;                   /* the first election followed the start of the members */
+    uint64_t from_ns, to_ns;            /* what is told */
+    struct text advice[LOST_COUNT];     /* by cause; see diagnose_advise */
+    struct leadership earlier; /* of nobody known, before logs that begin with a restart of all */
+};
+
+/* Narrows the times of facts further: an election timeout passes before a member campaigns. Outages
+ * and candidacies outside logs->since and until are left out; their lines still count as evidence.
+ */
+void story_open(struct story *story, struct logs *logs);
+void story_close(struct story *story);
+
+/* Does the line say that something blocked the member long enough for an election? */
+bool held_up(const struct story *story, const struct fact *fact);
+/* The node's latest candidacy for that term, or NULL. Only while the story is being opened. */
+struct candidacy *candidacy_of(const struct story *story, uint64_t node, uint64_t term,
+                               bool prevote);
+
+/* The cause if there is only one, else LOST_COUNT. */
+enum lost_cause loss_cause(const struct loss *loss);
+
+/* Finds out why the leader was lost: sets `possible`, `sure` and the evidence. */
+void find_loss_cause(const struct story *story, struct loss *loss);
+/* Sets what the logs allow of its times, once the cause is known. */
+void bound_loss(const struct story *story, struct loss *loss);
+
+#endif

@@ -1,0 +1,275 @@
+/* What the picture shows beside the records: nodes, faults, outages and campaigns, in words. */
+#include <inttypes.h>
+
+#include "sim/analysis/explain/page/picture/parts.h"
+#include "sim/show/epochs.h"
+#include "sim/show/json/tree.h"
+#include "sim/show/terminal/page.h"
+
+static const struct scenario *scenario_of(const struct facts *facts)
+{
+    return facts->report->run->scenario;
+}
+
+static struct told told_of(const struct facts *facts)
+{
+    return (struct told){facts->report, facts->watch};
+}
+
+/* ---- small things ---- */
+
+/* Exact in JavaScript's numbers for 285 years. */
+cJSON *tree_of_us(uint64_t ns)
+{
+    uint64_t us = ns / NS_PER_US;
+    return ns >= NS_MAX ? cJSON_CreateNull() : cJSON_CreateNumber((double)us);
+}
+
+static void add_us(cJSON *object, const char *name, uint64_t ns)
+{
+    cJSON_AddItemToObject(object, name, tree_of_us(ns));
+}
+
+static void add_text(cJSON *object, const char *name, struct text *text)
+{
+    cJSON_AddStringToObject(object, name, text_of(text));
+    text_close(text);
+}
+
+static void add_numbers(cJSON *object, const char *name, const struct raft_set *set)
+{
+    cJSON *list = cJSON_AddArrayToObject(object, name);
+    for (uint32_t id = raft_set_next(set, 0); id; id = raft_set_next(set, id))
+        cJSON_AddItemToArray(list, cJSON_CreateNumber(id));
+}
+
+/* ---- nodes ---- */
+
+static uint32_t campaign_at(const struct facts *facts, uint32_t node,
+                            const struct look_change *look)
+{
+    const struct campaign *campaigns;
+    uint32_t count = measures_campaigns(facts->report->run->measures, &campaigns);
+    uint32_t low = 0, high = count;
+    if (look->look != LOOK_CANDIDATE && look->look != LOOK_PRECANDIDATE)
+        return 0;
+    while (low < high) { /* the first that began later */
+        uint32_t middle = low + (high - low) / 2;
+        if (campaigns[middle].at_ns <= look->at_ns)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    while (low-- > 0)
+        if (campaigns[low].node == node)
+            return campaigns[low].prevote == (look->look == LOOK_PRECANDIDATE) ? low + 1 : 0;
+    return 0;
+}
+
+/* [from, look, term, 1 + campaign], each up to the next. */
+static cJSON *tree_of_lane(const struct facts *facts, uint32_t node)
+{
+    const struct lane *lane = strip_lane(facts->report->strip, node);
+    cJSON *list = cJSON_CreateArray();
+    for (size_t i = 0; i < lane->count; i++) {
+        const struct look_change *change = &lane->items[i];
+        cJSON *item = cJSON_CreateArray();
+        cJSON_AddItemToArray(item, tree_of_us(change->at_ns));
+        cJSON_AddItemToArray(item, cJSON_CreateNumber(change->look));
+        cJSON_AddItemToArray(item, cJSON_CreateNumber((double)change->term));
+        cJSON_AddItemToArray(item, cJSON_CreateNumber(campaign_at(facts, node, change)));
+        cJSON_AddItemToArray(list, item);
+    }
+    return list;
+}
+
+static void add_nodes(const struct facts *facts, cJSON *tree)
+{
+    cJSON *nodes = cJSON_AddArrayToObject(tree, "nodes");
+    for (uint32_t node = 1; node <= scenario_of(facts)->node_count; node++) {
+        cJSON *item = cJSON_CreateObject();
+        cJSON_AddStringToObject(item, "name", scenario_of(facts)->nodes[node].name);
+        cJSON_AddItemToObject(item, "lane", tree_of_lane(facts, node));
+        cJSON_AddItemToObject(item, "leads", tree_of_leads(facts->film, node));
+        cJSON_AddItemToArray(nodes, item);
+    }
+}
+
+/* ---- the scenario's actions ---- */
+
+static cJSON *tree_of_fault(const struct facts *facts, const struct span *span)
+{
+    const struct deed *deed = &facts->report->run->cluster->deeds[span->number];
+    struct page page = {
+        .report = facts->report, .scenario = scenario_of(facts), .name_width = PAGE_NAME_WIDTH_MAX};
+    struct text words = {0};
+    cJSON *item = cJSON_CreateObject();
+    deed_text(&page, deed, &words);
+    add_text(item, "words", &words);
+    add_us(item, "at", span->begin_ns);
+    add_us(item, "end", deed_is_lasting(deed) ? span->end_ns : span->begin_ns);
+    add_numbers(item, "nodes", &deed->nodes);
+    return item;
+}
+
+static void add_faults(const struct facts *facts, cJSON *tree)
+{
+    const struct span *spans;
+    size_t count = strip_spans(facts->report->strip, &spans);
+    cJSON *faults = cJSON_AddArrayToObject(tree, "faults");
+    for (size_t i = 0; i < count; i++)
+        cJSON_AddItemToArray(faults, tree_of_fault(facts, &spans[i]));
+}
+
+/* ---- campaigns ---- */
+
+static cJSON *tree_of_campaign(const struct facts *facts, uint32_t at)
+{
+    const struct campaign *campaigns;
+    struct told told = told_of(facts);
+    struct text words = {0};
+    measures_campaigns(facts->report->run->measures, &campaigns);
+    const struct campaign *campaign = &campaigns[at];
+    cJSON *item = cJSON_CreateObject();
+    cJSON_AddNumberToObject(item, "node", campaign->node);
+    add_us(item, "at", campaign->at_ns);
+    add_us(item, "heard", told_heard_ns(&told, at));
+    struct text silence = {0};
+    told_silence(&told, at, &silence);
+    add_text(item, "silence", &silence);
+    tree_add_count(item, "term", campaign->term);
+    if (campaign->episode != UINT32_MAX)
+        cJSON_AddNumberToObject(item, "outage", campaign->episode);
+    cJSON_AddBoolToObject(item, "prevote", campaign->prevote);
+    cJSON_AddStringToObject(item, "why", trigger_name(campaign->trigger));
+    add_numbers(item, "votes", &campaign->votes);
+    tree_add_count(item, "needs", campaign->voters / 2 + 1);
+    cJSON_AddBoolToObject(item, "won", campaign->won);
+    cJSON_AddStringToObject(item, "failure",
+                            campaign->ended ? failure_name(campaign->failure) : "");
+    told_campaign(&told, at, &words);
+    add_text(item, "words", &words);
+    return item;
+}
+
+static void add_campaigns(const struct facts *facts, cJSON *tree)
+{
+    const struct campaign *campaigns;
+    uint32_t count = measures_campaigns(facts->report->run->measures, &campaigns);
+    cJSON *list = cJSON_AddArrayToObject(tree, "campaigns");
+    for (uint32_t i = 0; i < count; i++)
+        cJSON_AddItemToArray(list, tree_of_campaign(facts, i));
+}
+
+/* ---- outages ---- */
+
+void add_part(cJSON *parts, const char *words, uint64_t end_ns)
+{
+    cJSON *part = cJSON_CreateArray();
+    cJSON_AddItemToArray(part, cJSON_CreateString(words));
+    cJSON_AddItemToArray(part, tree_of_us(end_ns));
+    cJSON_AddItemToArray(parts, part);
+}
+
+static void add_phases(cJSON *item, const struct episode *episode)
+{
+    static const char *const words[PHASE_COUNT] = {
+        [PHASE_NO_QUORUM] = "too few nodes for a majority",
+        [PHASE_DETECT] = "until a node campaigns",
+        [PHASE_PREVOTE] = "pre-votes",
+        [PHASE_VOTE] = "voting",
+        [PHASE_COMMIT] = "first entry",
+    };
+    cJSON *parts = cJSON_AddArrayToObject(item, "parts");
+    uint64_t before_ns = episode->begin_ns;
+    if (episode->outcome != OUTCOME_ELECTED)
+        return;
+    for (enum phase phase = 0; phase < PHASE_COUNT; phase++) {
+        uint64_t end_ns = phase_begins_ns(episode, phase + 1);
+        if (end_ns <= before_ns || end_ns > episode->end_ns)
+            continue;
+        add_part(parts, words[phase], end_ns);
+        before_ns = end_ns;
+    }
+}
+
+static cJSON *tree_of_episode(const struct facts *facts, uint32_t at)
+{
+    const struct episode *episodes;
+    struct told told = told_of(facts);
+    struct text cause = {0};
+    measures_episodes(facts->report->run->measures, &episodes);
+    const struct episode *episode = &episodes[at];
+    cJSON *item = cJSON_CreateObject();
+    add_us(item, "at", episode->begin_ns);
+    add_us(item, "end", episode->end_ns);
+    told_cause(&told, at, &cause);
+    add_text(item, "cause", &cause);
+    cJSON_AddNumberToObject(item, "leader", episode->leader);
+    add_phases(item, episode);
+    cJSON_AddItemToObject(item, "told", told_episode(&told, at));
+    return item;
+}
+
+static void add_outages(const struct facts *facts, cJSON *tree)
+{
+    const struct episode *episodes;
+    uint32_t count = measures_episodes(facts->report->run->measures, &episodes);
+    cJSON *list = cJSON_AddArrayToObject(tree, "outages");
+    for (uint32_t i = 0; i < count; i++)
+        cJSON_AddItemToArray(list, tree_of_episode(facts, i));
+    partitions_add(facts, tree, list);
+}
+
+/* ---- the run ---- */
+
+static void add_broken(const struct facts *facts, cJSON *tree)
+{
+    const struct run *run = facts->report->run;
+    struct told told = told_of(facts);
+    if (!run->cluster->stream->judge.broken)
+        return;
+    cJSON *broken = cJSON_AddObjectToObject(tree, "broken");
+    add_us(broken, "at", run->cluster->stream->judge.at_ns);
+    cJSON_AddStringToObject(broken, "rule", run->cluster->stream->judge.rule);
+    cJSON_AddItemToObject(broken, "told", told_violation(&told));
+}
+
+static void add_run(const struct facts *facts, cJSON *tree)
+{
+    const struct run *run = facts->report->run;
+    struct text settings = {0}, verdict = {0}, gist = {0}, replay = {0};
+    struct told told = told_of(facts);
+    cJSON_AddStringToObject(tree, "schema", "raftsim-picture/1");
+    settings_words(run->scenario, &settings);
+    text_add(&settings, ", seed %" PRIu64, run->seed);
+    add_text(tree, "settings", &settings);
+    cJSON_AddStringToObject(tree, "verdict", verdict_headline(run));
+    verdict_text(run, &verdict);
+    add_text(tree, "judged", &verdict);
+    cJSON_AddBoolToObject(tree, "passed", run->verdict == VERDICT_PASS);
+    told_gist(&told, &gist);
+    if (scenario_is_kraft(run->scenario)) {
+        say_epochs(&gist);
+        cJSON_AddBoolToObject(tree, "kraft", true);
+    }
+    add_text(tree, "gist", &gist);
+    report_replay(facts->report, &replay);
+    add_text(tree, "replay", &replay);
+    add_us(tree, "end", run->simulated_ns);
+    tree_add_count(tree, "count", facts->film->count);
+    tree_add_count(tree, "seen", facts->film->seen);
+}
+
+cJSON *facts_tree(const struct facts *facts)
+{
+    cJSON *tree = cJSON_CreateObject();
+    add_run(facts, tree);
+    add_broken(facts, tree);
+    picture_add_names(tree);
+    add_nodes(facts, tree);
+    add_faults(facts, tree);
+    add_campaigns(facts, tree);
+    add_outages(facts, tree);
+    return tree;
+}

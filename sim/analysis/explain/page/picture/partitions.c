@@ -1,0 +1,279 @@
+/* Partitions: when they had no leader, who led them, and which replicas were in sync. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/explain/page/picture/parts.h"
+#include "sim/observe/judge/promise.h"
+#include "sim/observe/measure/partition_outage.h"
+#include "sim/show/json/tree.h"
+
+enum { ROWS_MAX = 8, NAMES_MAX = 3 };
+
+static uint64_t length_of(const struct run *run, const struct partition_episode *episode)
+{
+    uint64_t end_ns = episode->outcome == PARTITION_OPEN ? run->simulated_ns : episode->end_ns;
+    return end_ns - episode->begin_ns;
+}
+
+/* Did a partition that had a leader lose it? */
+static bool is_loss(const struct partition_episode *episode)
+{
+    return episode->cause != PARTITION_LOST_START && episode->outcome != PARTITION_KEPT;
+}
+
+/* ---- outages ---- */
+
+/* How many records the film has up to that time. */
+static size_t film_until(const struct film *film, uint64_t at_ns)
+{
+    size_t low = 0, high = film->count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (film->shots[middle].record.at_ns <= at_ns)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+/* When the controller last heard from the broker that was lost; NS_MAX: not within two sessions. */
+static uint64_t heard_ns(const struct facts *facts, const struct partition_episode *episode)
+{
+    uint64_t session_ns = facts->report->run->scenario->elector_options.timeout_ns;
+    const struct shot *shots = facts->film->shots;
+    for (size_t i = film_until(facts->film, episode->decided_ns); i-- > 0;) {
+        const struct record *record = &shots[i].record;
+        if (record->at_ns + 2 * session_ns < episode->decided_ns)
+            break;
+        if (record->kind == RECORD_DELIVERED && record->message == RAFT_MSG_BROKER_HEARTBEAT &&
+            record->peer == episode->lost)
+            return record->at_ns;
+    }
+    return NS_MAX;
+}
+
+/* Its broker's session had to end first: [broker, from, to]. */
+static bool add_session(const struct facts *facts, const struct partition_episode *episode,
+                        cJSON *item)
+{
+    static const uint32_t losses = 1u << PARTITION_LOST_CRASH | 1u << PARTITION_LOST_PAUSE |
+                                   1u << PARTITION_LOST_ISOLATE | 1u << PARTITION_LOST_SESSION;
+    bool waits = facts->report->run->scenario->elector->controller && losses >> episode->cause & 1;
+    uint64_t from_ns = waits && episode->decided_ns < NS_MAX ? heard_ns(facts, episode) : NS_MAX;
+    if (from_ns >= NS_MAX)
+        return false;
+    cJSON *session = cJSON_AddArrayToObject(item, "session");
+    cJSON_AddItemToArray(session, cJSON_CreateNumber(episode->lost));
+    cJSON_AddItemToArray(session, tree_of_us(from_ns));
+    cJSON_AddItemToArray(session, tree_of_us(episode->decided_ns));
+    return true;
+}
+
+static void add_phases(const struct facts *facts, const struct partition_episode *episode,
+                       cJSON *item)
+{
+    bool session = add_session(facts, episode, item);
+    cJSON *parts = cJSON_AddArrayToObject(item, "parts");
+    struct text words = {0};
+    if (episode->outcome != PARTITION_ELECTED || episode->decided_ns <= episode->begin_ns ||
+        episode->elected_ns < episode->decided_ns || episode->end_ns < episode->elected_ns)
+        return;
+    if (session)
+        text_add(&words, "until the session of %s ends",
+                 facts->report->run->scenario->nodes[episode->lost].name);
+    else
+        text_add(&words, "until a leader is chosen");
+    add_part(parts, text_of(&words), episode->decided_ns);
+    add_part(parts, "to commit that", episode->elected_ns);
+    add_part(parts, "until the new leader has read it", episode->end_ns);
+    text_close(&words);
+}
+
+/* The worst are told one by one. */
+static void add_told(const struct facts *facts, const struct partition_episode *episode,
+                     const cJSON *told, cJSON *item)
+{
+    struct partition_outage outages[PARTITION_OUTAGES_MAX];
+    uint32_t count = measures_partition_outages(facts->report->run->measures, outages);
+    for (uint32_t i = 0; i < count && i < (uint32_t)cJSON_GetArraySize(told); i++)
+        if (outages[i].episode && outages[i].from_ns == episode->begin_ns) {
+            cJSON_AddItemToObject(item, "told",
+                                  cJSON_Duplicate(cJSON_GetArrayItem(told, (int)i), true));
+            return;
+        }
+}
+
+/* "its leader's broker crashed", of several: "their leader's broker crashed". */
+static void add_cause(const struct partition_episode *episode, bool several, struct text *text)
+{
+    const char *help = partition_cause_help((enum partition_cause)episode->cause);
+    if (several && strncmp(help, "its ", 4) == 0)
+        text_add(text, ": their %s", help + 4);
+    else
+        text_add(text, ": %s", help);
+}
+
+/* Partitions that lost their leaders at one instant, for one reason, are one outage. */
+static cJSON *tree_of_group(const struct facts *facts, const struct partition_episode *items,
+                            uint32_t count, const cJSON *told)
+{
+    const struct run *run = facts->report->run;
+    const struct partition_episode *longest = items;
+    struct text names = {0};
+    for (uint32_t i = 0; i < count; i++) {
+        if (i < NAMES_MAX)
+            text_add(&names, "%s%s", i ? ", " : "",
+                     partition_name(run->scenario, items[i].partition).text);
+        if (length_of(run, &items[i]) > length_of(run, longest))
+            longest = &items[i];
+    }
+    if (count > NAMES_MAX)
+        text_add(&names, " and %u more", count - NAMES_MAX);
+    add_cause(items, count > 1, &names);
+    cJSON *item = cJSON_CreateObject();
+    cJSON_AddNumberToObject(item, "partitions", count);
+    cJSON_AddItemToObject(item, "at", tree_of_us(items->begin_ns));
+    cJSON_AddItemToObject(
+        item, "end", tree_of_us(longest->outcome == PARTITION_OPEN ? NS_MAX : longest->end_ns));
+    cJSON_AddStringToObject(item, "cause", text_of(&names));
+    cJSON_AddNumberToObject(item, "leader", longest->leader);
+    add_phases(facts, longest, item);
+    add_told(facts, items, told, item);
+    text_close(&names);
+    return item;
+}
+
+static void add_groups(const struct facts *facts, cJSON *outages)
+{
+    const struct partition_episode *items;
+    uint32_t count = measures_partitions(facts->report->run->measures, &items);
+    cJSON *told = told_partition_outages(&(struct told){facts->report, facts->watch});
+    for (uint32_t first = 0, end; first < count; first = end) {
+        end = first + 1;
+        while (end < count && items[end].begin_ns == items[first].begin_ns &&
+               items[end].cause == items[first].cause && is_loss(&items[end]))
+            end++;
+        if (is_loss(&items[first]))
+            cJSON_AddItemToArray(outages, tree_of_group(facts, &items[first], end - first, told));
+    }
+    cJSON_Delete(told);
+}
+
+/* ---- rows ---- */
+
+/* Marks those that were longest without a leader, then the first of the others. */
+static bool *choose(const struct facts *facts)
+{
+    const struct run *run = facts->report->run;
+    const struct partition_episode *items;
+    uint32_t count = run->scenario->layout.partition_count;
+    uint32_t episodes = measures_partitions(run->measures, &items);
+    uint64_t *worth = allocate(count, sizeof *worth);
+    bool *chosen = allocate(count, sizeof *chosen);
+    for (uint32_t i = 0; i < episodes; i++) {
+        uint64_t *most = &worth[items[i].partition];
+        if (is_loss(&items[i]) && length_of(run, &items[i]) > *most)
+            *most = length_of(run, &items[i]);
+    }
+    for (uint32_t row = 0; row < ROWS_MAX && row < count; row++) {
+        uint32_t best = UINT32_MAX;
+        for (uint32_t i = 0; i < count; i++)
+            if (!chosen[i] && (best == UINT32_MAX || worth[i] > worth[best]))
+                best = i;
+        chosen[best] = true;
+    }
+    free(worth);
+    return chosen;
+}
+
+/* [from, leader, in sync ..], each up to the next. */
+static cJSON *tree_of_change(const struct facts *facts, const struct move *move)
+{
+    const struct metadata_layout *layout = &facts->report->run->scenario->layout;
+    cJSON *item = cJSON_CreateArray();
+    cJSON_AddItemToArray(item, tree_of_us(move->at_ns));
+    cJSON_AddItemToArray(item, cJSON_CreateNumber(move->node));
+    for (uint32_t position = 0; position < layout->stride; position++)
+        if (move->isr & metadata_at(position))
+            cJSON_AddItemToArray(
+                item, cJSON_CreateNumber(metadata_replica(layout, move->partition, position)));
+    return item;
+}
+
+static cJSON *tree_of_row(const struct facts *facts, uint32_t partition)
+{
+    const struct run *run = facts->report->run;
+    const struct partition_episode *items;
+    uint32_t count = measures_partitions(run->measures, &items);
+    cJSON *row = cJSON_CreateObject();
+    cJSON_AddStringToObject(row, "name", partition_name(run->scenario, partition).text);
+    cJSON *changes = cJSON_AddArrayToObject(row, "changes");
+    for (size_t i = 0; i < facts->film->move_count; i++) {
+        const struct move *move = &facts->film->moves[i];
+        if (move->partition == partition && move->kind == RECORD_PARTITION_CHANGED)
+            cJSON_AddItemToArray(changes, tree_of_change(facts, move));
+    }
+    cJSON *without = cJSON_AddArrayToObject(row, "without");
+    for (uint32_t i = 0; i < count; i++) {
+        if (items[i].partition != partition || items[i].outcome == PARTITION_KEPT)
+            continue;
+        cJSON *times = cJSON_CreateArray();
+        cJSON_AddItemToArray(times, tree_of_us(items[i].begin_ns));
+        cJSON_AddItemToArray(
+            times, tree_of_us(items[i].outcome == PARTITION_OPEN ? NS_MAX : items[i].end_ns));
+        cJSON_AddItemToArray(without, times);
+    }
+    return row;
+}
+
+void partitions_add(const struct facts *facts, cJSON *tree, cJSON *outages)
+{
+    uint32_t count = facts->report->run->scenario->layout.partition_count;
+    struct told told = {facts->report, facts->watch};
+    if (!count)
+        return;
+    add_groups(facts, outages);
+    cJSON *partitions = cJSON_AddObjectToObject(tree, "partitions");
+    tree_add_count(partitions, "count", count);
+    cJSON_AddBoolToObject(partitions, "controller",
+                          facts->report->run->scenario->elector->controller);
+    cJSON_AddItemToObject(partitions, "told", told_partitions(&told));
+    cJSON *rows = cJSON_AddArrayToObject(partitions, "rows");
+    bool *chosen = choose(facts);
+    for (uint32_t i = 0; i < count; i++)
+        if (chosen[i])
+            cJSON_AddItemToArray(rows, tree_of_row(facts, i));
+    free(chosen);
+}
+
+/* ---- brokers ---- */
+
+static void add_lead(cJSON *list, uint64_t at_ns, uint32_t count)
+{
+    cJSON *item = cJSON_CreateArray();
+    cJSON_AddItemToArray(item, tree_of_us(at_ns));
+    cJSON_AddItemToArray(item, cJSON_CreateNumber(count));
+    cJSON_AddItemToArray(list, item);
+}
+
+cJSON *tree_of_leads(const struct film *film, uint32_t node)
+{
+    cJSON *list = cJSON_CreateArray();
+    uint64_t since_ns = 0;
+    uint32_t count = 0, told = 0;
+    for (size_t i = 0; i < film->move_count; i++) {
+        const struct move *move = &film->moves[i];
+        if (move->node != node || move->kind == RECORD_PARTITION_CHANGED)
+            continue;
+        if (move->at_ns != since_ns && count != told) { /* all of one instant are one change */
+            add_lead(list, since_ns, count);
+            told = count;
+        }
+        since_ns = move->at_ns;
+        count += move->kind == RECORD_PARTITION_LED ? 1 : UINT32_MAX;
+    }
+    if (count != told)
+        add_lead(list, since_ns, count);
+    return list;
+}

@@ -1,0 +1,64 @@
+/* Runs a scenario with the observers that its picture needs, and writes the page. */
+#include "sim/analysis/explain/page/picture/run.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "sim/analysis/explain/page/picture/parts.h"
+#include "sim/base/file.h"
+
+struct picture_observers {
+    struct strip *strip;
+    struct film *film;
+};
+
+static bool write_run(const struct facts *facts, const char *path, struct error *error)
+{
+    const struct scenario *scenario = facts->report->run->scenario;
+    struct picture_page page = {.name = scenario->name,
+                                .description = scenario->description,
+                                .facts = facts_tree(facts),
+                                .count = facts->film->count};
+    struct picture_record *records = records_of(facts, page.facts);
+    page.records = records;
+    bool ok = picture_write_page(&page, path, error);
+    free(records);
+    cJSON_Delete(page.facts);
+    return ok;
+}
+
+static void subscribe(void *context, const struct cluster_state *cluster)
+{
+    struct picture_observers *observers = context;
+    strip_open(observers->strip, cluster);
+    film_open(observers->film, cluster);
+}
+
+bool picture_write(const struct picture_plan *picture, struct text *name, struct error *error)
+{
+    struct run *run = run_new();
+    struct watch *watch = watch_new();
+    struct film film = {.run = run};
+    struct picture_observers observers = {strip_new(), &film};
+    struct run_options options = {.subscribe = subscribe, .context = &observers};
+    struct record evidence[EVIDENCE_MAX];
+    struct text path = {0};
+    struct report report = {.run = run,
+                            .strip = observers.strip,
+                            .program = picture->program,
+                            .settings = picture->settings,
+                            .flags = ""};
+    watch_begin(watch, run, picture->scenario, picture->seed, &options);
+    watch_go(watch, NS_MAX);
+    film_finish(&film, evidence, told_evidence(&(struct told){&report, watch}, evidence));
+    text_file_name(name, picture->scenario->given_name);
+    text_add(name, "-seed%" PRIu64 ".html", picture->seed);
+    text_add(&path, "%s/%s", picture->folder, text_of(name));
+    bool ok = write_run(&(struct facts){&report, watch, &film}, text_of(&path), error);
+    text_close(&path);
+    film_close(&film);
+    strip_free(observers.strip);
+    watch_free(watch);
+    run_free(run);
+    return ok;
+}

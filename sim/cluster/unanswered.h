@@ -1,0 +1,34 @@
+/* Since when each node has owed one leader an answer, read from the records of messages. It is
+ * kept inline, like the trace hash: an observer of every heartbeat would slow all runs by 5 %. */
+#ifndef SIM_CLUSTER_UNANSWERED_H
+#define SIM_CLUSTER_UNANSWERED_H
+
+#include "raft/raft.h"
+#include "sim/record.h"
+
+#define ALL_ANSWERED UINT64_MAX
+
+struct unanswered {
+    uint32_t leader; /* 0: none */
+    uint64_t term;
+    uint64_t sent_ns; /* its last message that proves it alive */
+    /* [id]: the first of them since that node's last reply, or ALL_ANSWERED */
+    uint64_t since_ns[RAFT_NODES_MAX + 1];
+};
+
+__attribute__((always_inline)) static inline void unanswered_add(struct unanswered *unanswered,
+                                                                 const struct record *record)
+{
+    if (record->node != unanswered->leader)
+        return;
+    if (record->kind == RECORD_SENT && RAFT_MSGS_OF_LEADER >> record->message & 1) {
+        unanswered->sent_ns = record->at_ns;
+        if (unanswered->since_ns[record->peer] == ALL_ANSWERED)
+            unanswered->since_ns[record->peer] = record->at_ns;
+    } else if (record->kind == RECORD_DELIVERED && RAFT_MSGS_OF_FOLLOWER >> record->message & 1 &&
+               record->term <= unanswered->term) {
+        unanswered->since_ns[record->peer] = ALL_ANSWERED;
+    }
+}
+
+#endif

@@ -1,0 +1,384 @@
+#include "sim/config/lookup/lookup.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "sim/base/json.h"
+#include "sim/base/map.h"
+#include "sim/base/quantity.h"
+
+enum { UNUSED_SHOWN = 20 };
+
+struct judge {
+    struct lookup *lookup;
+    struct walk *walk;
+    const struct mention *config_file; /* the flag beside which only that file counts, or NULL */
+    struct map lines;                  /* by container, setting and form: where it is in force */
+    struct error *error;
+};
+
+/* Why a mention does not count; "" may be all that there is to say. */
+struct reason {
+    bool given;
+    char text[160];
+};
+
+static struct reason because(const char *before, const char *name, const char *after)
+{
+    struct reason reason = {.given = true};
+    snprintf(reason.text, sizeof reason.text, "%s%.60s%s", before, name, after);
+    return reason;
+}
+
+void lookup_leave_out(struct lookup *lookup, const char *name, uint32_t line, const char *why)
+{
+    struct text *text = &lookup->unused;
+    if (++lookup->unused_count > UNUSED_SHOWN) {
+        text_add(text, "%s", lookup->unused_count == UNUSED_SHOWN + 1 ? " and more" : "");
+        return;
+    }
+    text_add(text, "%s", text->count ? ", " : "");
+    text_escape(text, name);
+    text_add(text, " (line %u%s", line, *why ? ": " : "");
+    text_escape(text, why);
+    text_add(text, ")");
+}
+
+/* ---- whose, and whether the system reads it ---- */
+
+static enum kinship kinship_of_prefix(const struct program *program, const struct mention *mention)
+{
+    size_t size = mention->prefix;
+    const char *word = mention->word;
+    if (!size)
+        return KIN_NEUTRAL;
+    if (!program) /* a group, or the prefix of a variable; not the "min" of min_election_tick */
+        return strchr(word, '.') || is_capitals(word, strlen(word)) ? KIN_NEUTRAL : KIN_NONE;
+    size_t last = size - 1;
+    while (last && word[last - 1] != '.')
+        last--;
+    if (is_among(program->section, word + last, size - 1 - last))
+        return KIN_NEUTRAL;
+    return kinship_of(program, word, size);
+}
+
+static struct reason whose(const struct judge *judge, const struct mention *mention)
+{
+    enum kinship prefix = kinship_of_prefix(judge->lookup->program, mention);
+    const struct owner *other =
+        owners_other(&judge->walk->owners, mention->owner, prefix == KIN_OURS);
+    if (other)
+        return because(other->kind == OWNER_PROSE ? "in " : "belongs to ",
+                       other->name ? other->name : "another program", "");
+    bool bare = mention->form == FORM_KEY && !mention->prefix && !mention->in_own_file &&
+                judge->walk->owners.items[mention->owner].has_prefixed;
+    return (struct reason){.given = bare || (prefix != KIN_OURS && prefix != KIN_NEUTRAL)};
+}
+
+/* The settings themselves show where the system is: beside one of them an unknown section is
+ * another's, and so is a key that lacks the prefix of its neighbours. */
+static void mark_neighbours(const struct judge *judge)
+{
+    const struct walk *walk = judge->walk;
+    for (size_t i = 0; i < walk->mention_count; i++) {
+        const struct mention *mention = &walk->mentions[i];
+        struct owner *owner = &walk->owners.items[mention->owner];
+        if (mention->setting >= WANTED_MAX || mention->form != FORM_KEY)
+            continue;
+        bool prefixed = kinship_of_prefix(walk->program, mention) == KIN_OURS;
+        owner->has_prefixed |= prefixed;
+        owner->has_our_children |= prefixed || !mention->prefix;
+    }
+}
+
+/* Where no program is named after the system, the containers with its settings stand for it.
+ * `prefixed`: only those count in which a setting has the system's name as its prefix. */
+static void assume_containers(const struct judge *judge, bool prefixed)
+{
+    struct walk *walk = judge->walk;
+    struct owners *owners = &walk->owners;
+    if (owners->items->has_our_program)
+        return;
+    for (size_t i = 0; i < walk->mention_count; i++) {
+        const struct mention *mention = &walk->mentions[i];
+        struct owner *container = owners_nearest(owners, mention->owner, OWNER_PROGRAM);
+        if (container && mention->setting < WANTED_MAX && !whose(judge, mention).given &&
+            (!prefixed || kinship_of_prefix(walk->program, mention) == KIN_OURS))
+            container->assumed = true;
+    }
+    owners_assume(owners);
+}
+
+static struct reason spelling(const struct program *program, const struct mention *mention,
+                              const struct wanted *wanted)
+{
+    const char *rest = mention->word + mention->prefix, *name = wanted->name;
+    if (mention->in_own_file) {
+        const char *section = section_of(program, wanted);
+        name = wanted->key ? wanted->key : name;
+        /* Go's decoders take any case; those of Java and Rust do not. */
+        bool any_case = program->syntax == SYNTAX_YAML || program->syntax == SYNTAX_HCL;
+        if ((any_case ? strcasecmp : strcmp)(rest, name) != 0 ||
+            (mention->prefix && !is_among(section, mention->word, mention->prefix - 1)))
+            return because("ignored unless it is spelled ", name, "");
+        if (mention->misplaced)
+            return because(*section ? "ignored outside " : "ignored below the top level", section,
+                           "");
+    }
+    if (mention->form == FORM_VARIABLE && program->variables &&
+        !(is_among(program->variables, mention->word, mention->prefix) &&
+          is_capitals(mention->word, mention->prefix) && is_variable_of(rest, name))) {
+        struct text right = {0};
+        text_bytes(&right, program->variables, strcspn(program->variables, " "));
+        for (; *name; name++)
+            text_add(&right, "%c", strchr("-.", *name) ? '_' : toupper((unsigned char)*name));
+        struct reason reason = because("ignored unless it is spelled ", text_of(&right), "");
+        text_close(&right);
+        return reason;
+    }
+    return (struct reason){0};
+}
+
+static struct reason why_unused(const struct judge *judge, const struct mention *mention,
+                                const struct wanted *wanted)
+{
+    const struct program *program = judge->lookup->program;
+    struct reason reason = whose(judge, mention);
+    if (reason.given || !program || mention->form == FORM_TEXT)
+        return reason;
+    if (judge->config_file && !mention->in_own_file)
+        return because("ignored beside --", program->config_flag, "");
+    return spelling(program, mention, wanted);
+}
+
+/* ---- what is in force ---- */
+
+static bool check_mention(const struct judge *judge, const struct mention *mention)
+{
+    const struct lookup *lookup = judge->lookup;
+    const struct wanted *wanted = &lookup->wanted[mention->setting];
+    const char *file = lookup->file, *name = wanted->name;
+    uint32_t line = mention->line;
+    if (!mention->value && mention->form == FORM_FLAG && wanted->is_switch)
+        return refuse(judge->error,
+                      "%.200s:%u: a switch takes its value after \"=\": write --%s=false", file,
+                      line, name);
+    if (mention->form == FORM_TEXT)
+        return refuse(judge->error,
+                      "%.200s:%u: %s is named here, but raftsim cannot tell its value", file, line,
+                      name);
+    if (!mention->value)
+        return refuse(judge->error, "%.200s:%u: the value of %s is not in this file", file, line,
+                      name);
+    if (strstr(mention->value, TEMPLATE_EXPRESSION) || lookup->outline.conditional[line])
+        return refuse(judge->error,
+                      "%.200s:%u: expected the value of %s, got a template that decides it: give "
+                      "the rendered file",
+                      file, line, name);
+    if (mention->form == FORM_FLAG && lookup->program && lookup->program->exact_flags &&
+        strcmp(mention->word, name) != 0)
+        return refuse(judge->error, "%.200s:%u: %s has no flag --%.60s; did you mean --%s?", file,
+                      line, lookup->preset, mention->word, name);
+    return true;
+}
+
+/* etcd stops at "conflicting environment variable is shadowed by corresponding command-line flag".
+ */
+static bool check_shadow(struct judge *judge, const struct mention *mention)
+{
+    const struct lookup *lookup = judge->lookup;
+    const struct owners *owners = &judge->walk->owners;
+    const struct owner *container = owners_nearest(owners, mention->owner, OWNER_PROGRAM);
+    bool flag = mention->form == FORM_FLAG;
+    if (!container || !lookup->program || !lookup->program->exact_flags ||
+        (!flag && mention->form != FORM_VARIABLE))
+        return true;
+    uint64_t index = (uint64_t)(container - owners->items);
+    map_put(&judge->lines, index, mention->setting * 2 + flag, mention->line);
+    const uint64_t *other = map_find(&judge->lines, index, mention->setting * 2 + !flag);
+    return !other ||
+           refuse(judge->error,
+                  "%.200s:%u: %s does not start with %s as both a flag and a variable (line %u)",
+                  lookup->file, mention->line, lookup->preset,
+                  lookup->wanted[mention->setting].name, (unsigned)*other);
+}
+
+static bool take(struct judge *judge, const struct mention *mention)
+{
+    struct lookup *lookup = judge->lookup;
+    struct owners *owners = &judge->walk->owners;
+    const struct owner *topic = owners_nearest(owners, mention->owner, OWNER_TOPIC);
+    const struct owner *broker = owners_nearest(owners, mention->owner, OWNER_BROKER);
+    const struct owner *command = owners_nearest(owners, mention->owner, OWNER_COMMAND);
+    if (!check_mention(judge, mention) || !check_shadow(judge, mention))
+        return false;
+    if (topic && (!topic->name || !*topic->name || strchr(topic->name, '$')))
+        return refuse(judge->error, "%.200s:%u: cannot tell for which topic %s is set",
+                      lookup->file, mention->line, lookup->wanted[mention->setting].name);
+    if (broker)
+        return refuse(judge->error,
+                      "%.200s:%u: %s is set for broker %.40s alone, and raftsim gives all brokers "
+                      "the same settings: use --entity-default, or leave the line out",
+                      lookup->file, mention->line, lookup->wanted[mention->setting].name,
+                      broker->name);
+    if (!topic)
+        owners_mark(owners, mention->owner, UINT64_C(1) << mention->setting, 0);
+    lookup->found = make_room(lookup->found, &lookup->found_room, lookup->found_count + 1,
+                              sizeof *lookup->found);
+    lookup->found[lookup->found_count++] =
+        (struct finding){.setting = mention->setting,
+                         .value = mention->value,
+                         .line = mention->line,
+                         .topic = topic ? topic->name : NULL,
+                         .program = command && command->kinship == KIN_NONE ? command->name : NULL};
+    return true;
+}
+
+/* The roles of nodes, and whether they read nothing but their own file. */
+static void take_context(struct judge *judge, const struct mention *mention)
+{
+    const struct program *program = judge->lookup->program;
+    struct owners *owners = &judge->walk->owners;
+    if (whose(judge, mention).given)
+        return;
+    if (mention->setting == MENTION_ROLE) {
+        bool word = mention->value && mention->form != FORM_FLAG;
+        owners_mark(owners, mention->owner, 0, name_hash(word ? mention->value : ""));
+    } else if (mention->value && *mention->value && !mention->in_own_file &&
+               (mention->form == FORM_VARIABLE
+                    ? !spelling(program, mention, &(struct wanted){.name = program->config_flag})
+                           .given
+                    : strcmp(mention->word, program->config_flag) == 0)) {
+        judge->config_file = judge->config_file ? judge->config_file : mention;
+        owners_mark(owners, mention->owner, UINT64_C(1) << MENTION_CONFIG_FILE, 0);
+    }
+}
+
+static struct reason node_name(const struct owners *owners, const struct owner *node)
+{
+    const struct owner *container =
+        owners_nearest(owners, (uint32_t)(node - owners->items), OWNER_PROGRAM);
+    const char *name = container && container->name ? container->name : node->name;
+    struct reason shown;
+    snprintf(shown.text, sizeof shown.text, "%.40s (line %u)", name ? name : "one node",
+             node->line);
+    return shown;
+}
+
+static bool check_nodes(const struct judge *judge)
+{
+    const struct lookup *lookup = judge->lookup;
+    const struct owners *owners = &judge->walk->owners;
+    struct difference difference;
+    if (!owners_differ(owners, &difference))
+        return true;
+    return refuse(
+        judge->error,
+        "%.150s:%u: %s is set for %s, but not for %s: give the file of one node, and what "
+        "differs in cluster.overrides",
+        lookup->file, difference.with->line,
+        difference.setting == MENTION_CONFIG_FILE ? lookup->program->config_flag
+                                                  : lookup->wanted[difference.setting].name,
+        node_name(owners, difference.with).text, node_name(owners, difference.without).text);
+}
+
+/* Settings of the system that raftsim does not simulate; each once, though every node has it. */
+static void leave_out_unknown(struct lookup *lookup, const struct walk *walk)
+{
+    struct map listed = {0};
+    for (size_t i = 0; i < walk->mention_count; i++) {
+        const struct mention *mention = &walk->mentions[i];
+        if (mention->setting == MENTION_UNKNOWN &&
+            !owners_other(&walk->owners, mention->owner, false) &&
+            *map_put(&listed, name_hash(mention->word), 0, i) == i)
+            lookup_leave_out(lookup, mention->word, mention->line, "");
+    }
+    map_close(&listed);
+}
+
+static bool judge_mentions(struct judge *judge)
+{
+    struct lookup *lookup = judge->lookup;
+    const struct walk *walk = judge->walk;
+    mark_neighbours(judge);
+    assume_containers(judge, true);
+    assume_containers(judge, false);
+    for (size_t i = 0; i < walk->mention_count; i++)
+        if (walk->mentions[i].setting == MENTION_CONFIG_FILE ||
+            walk->mentions[i].setting == MENTION_ROLE)
+            take_context(judge, &walk->mentions[i]);
+    for (size_t i = 0; i < walk->mention_count; i++) {
+        const struct mention *mention = &walk->mentions[i];
+        if (mention->setting >= WANTED_MAX)
+            continue;
+        struct reason reason = why_unused(judge, mention, &lookup->wanted[mention->setting]);
+        if (reason.given)
+            lookup_leave_out(lookup, mention->word, mention->line, reason.text);
+        else if (!take(judge, mention))
+            return false;
+    }
+    leave_out_unknown(lookup, walk);
+    const struct mention *flag = judge->config_file;
+    if (flag && !lookup->found_count && !walk->any_own_file && !lookup->defaults_line)
+        return refuse(judge->error,
+                      "%.200s:%u: beside --%s, %s ignores all flags and variables: give %s itself",
+                      lookup->file, flag->line, lookup->program->config_flag, lookup->preset,
+                      text_shown(flag->value).text);
+    return check_nodes(judge);
+}
+
+/* The line of DEFAULTS_MARK, which JSON writes as a key and a value; 0: there is none. */
+static uint32_t find_defaults_mark(struct excerpt file)
+{
+    for (size_t at = 0; at < file.size; at++) {
+        const char *text = file.text + at;
+        if (strncmp(text, "raftsim", strlen("raftsim")) != 0)
+            continue;
+        text += strlen("raftsim");
+        text += *text == '"';
+        const char *value = text + strspn(text, ": \"");
+        if (*text == ':' && strncmp(value, "defaults", strlen("defaults")) == 0)
+            return file.lines[at];
+    }
+    return 0;
+}
+
+bool lookup_run(struct lookup *lookup, const char *text, struct error *error)
+{
+    must(lookup->wanted_count <= WANTED_MAX);
+    lookup->outline.file = lookup->file;
+    struct parse parse = {.outline = &lookup->outline,
+                          .source = excerpt_of_file(&lookup->outline, text),
+                          .error = error};
+    struct walk walk = {.outline = &lookup->outline,
+                        .program = lookup->program,
+                        .wanted = lookup->wanted,
+                        .wanted_count = lookup->wanted_count};
+    lookup->defaults_line = find_defaults_mark(parse.source);
+    enum syntax syntax = syntax_parse_file(&parse);
+    bool ok = syntax != SYNTAX_UNKNOWN;
+    if (ok && !walk_file(&walk, parse.documents, syntax))
+        ok = refuse(error, "%.200s: nested too deeply, or too many aliases", lookup->file);
+    struct judge judge = {.lookup = lookup, .walk = &walk, .error = error};
+    ok = ok && judge_mentions(&judge);
+    map_close(&judge.lines);
+    if (ok && !walk.any_content && !lookup->defaults_line)
+        ok = refuse(
+            error,
+            "%.200s: the file sets nothing, as after a failed export; if the cluster runs on "
+            "defaults, add the comment \"" DEFAULTS_MARK "\"",
+            lookup->file);
+    free(walk.mentions);
+    free(walk.owners.items);
+    return ok;
+}
+
+void lookup_close(struct lookup *lookup)
+{
+    free(lookup->found);
+    text_close(&lookup->unused);
+    outline_close(&lookup->outline);
+}

@@ -1,0 +1,114 @@
+#include "sim/config/lookup/names.h"
+
+#include <ctype.h>
+#include <string.h>
+
+static const struct program programs[] = {
+#define ROW(of, named, ...) {.presets = of, .words = named, __VA_ARGS__},
+#include "sim/config/lookup/programs.def"
+#undef ROW
+};
+
+/* Words that say where a setting stands, and not whose it is. */
+static const char neutral[] =
+    "additional agent all arg args arguments autopilot bin broker brokers cfg cluster cmd command "
+    "common conf config configs configuration container containers controller controllers cp "
+    "custom d "
+    "daemon data default defaults env environment exe extra file files flag flags gflags global "
+    "hcl host hosts ini j java json jvm local main master masters member members node nodes "
+    "option options opts override overrides parameters params performance properties raft "
+    "raftstore server servers service services set setting settings sh spec start storage "
+    "template toml tserver v values var variables vars wrapper x xml yaml yml";
+
+size_t program_count(void)
+{
+    return countof(programs);
+}
+
+const struct program *program_at(size_t index)
+{
+    must(index < countof(programs));
+    return &programs[index];
+}
+
+static bool begins_camel_word(const char *name, size_t at)
+{
+    return at && isupper((unsigned char)name[at]) && islower((unsigned char)name[at - 1]);
+}
+
+/* "etcdctl" begins with one of "etcd". */
+static bool begins_with_one_of(const char *words, const char *word, size_t size)
+{
+    enum { SHORTEST = 4, LONGEST = 12 };
+    for (size_t length = SHORTEST; length < size && length <= LONGEST; length++)
+        if (is_among(words, word, length))
+            return true;
+    return false;
+}
+
+static bool is_of_any_program(const char *word, size_t size)
+{
+    for (size_t i = 0; i < countof(programs); i++)
+        if (is_among(programs[i].words, word, size))
+            return true;
+    return false;
+}
+
+enum kinship kinship_of(const struct program *program, const char *name, size_t size)
+{
+    enum { LONGEST = 200 };
+    bool ours = false, near = false, foreign = false, unknown = size > LONGEST;
+    if (!program)
+        return KIN_NEUTRAL;
+    for (size_t at = 0, end; at < size && at < LONGEST; at = end) {
+        end = at + 1;
+        if (!isalpha((unsigned char)name[at]))
+            continue;
+        while (end < size && isalpha((unsigned char)name[end]) && !begins_camel_word(name, end))
+            end++;
+        size_t whole = end; /* "k3s" and "rke2" are one word, "etcd2" is not */
+        while (whole < size && whole < at + LONGEST && isalnum((unsigned char)name[whole]))
+            whole++;
+        if (is_of_any_program(name + at, whole - at))
+            end = whole;
+        if (is_among(program->words, name + at, end - at)) {
+            ours = true;
+        } else if (is_of_any_program(name + at, end - at)) {
+            foreign = true;
+        } else if (!is_among(neutral, name + at, end - at)) {
+            unknown = true;
+            near = near || begins_with_one_of(program->words, name + at, end - at);
+        }
+    }
+    if (ours || near)
+        return unknown || foreign ? KIN_NEAR : KIN_OURS;
+    return unknown ? KIN_NONE : foreign ? KIN_FOREIGN : KIN_NEUTRAL;
+}
+
+enum kinship kinship_of_path(const struct program *program, const char *path)
+{
+    const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
+    return kinship_of(program, name, strcspn(name, ":@"));
+}
+
+bool ends_in_name(const char *word, size_t size, const char *name, size_t *prefix)
+{
+    for (size_t left = strlen(name); left-- > 0;) {
+        if (!isalnum((unsigned char)name[left]))
+            continue;
+        while (size && strchr("_-.", word[size - 1]))
+            size--;
+        if (!size || tolower((unsigned char)word[--size]) != tolower((unsigned char)name[left]))
+            return false;
+    }
+    *prefix = size;
+    return !size || !isalnum((unsigned char)word[size - 1]) || begins_camel_word(word, size);
+}
+
+bool is_variable_of(const char *text, const char *name)
+{
+    for (; *name; name++, text++)
+        if (*text != (isalnum((unsigned char)*name) ? toupper((unsigned char)*name) : '_'))
+            return false;
+    return !*text;
+}

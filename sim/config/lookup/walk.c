@@ -1,0 +1,650 @@
+#include "sim/config/lookup/walk.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#include "sim/base/quantity.h"
+#include "sim/config/lookup/words.h"
+
+enum { WORK_MAX = 20 << 20, WORK_OF_ENTRY = 8, NESTING_MAX = 6, WORD_MAX = 200 };
+
+#define COMMAND_KEYS "command entrypoint cmd args ExecStart Exec"
+#define PROSE_KEYS                                                                                 \
+    "annotations labels managedFields description documentation comment comments help summary "    \
+    "message msg notes status"
+/* Keys that bring settings from other files. */
+#define INCLUDE_KEYS "EnvironmentFile env_file envFrom flagfile"
+
+/* Where the walk is. */
+struct context {
+    uint32_t owner;
+    const struct context *outer;
+    const char *key; /* under which it is, or NULL */
+    unsigned depth;
+    unsigned nesting; /* how many texts around it were parsed again */
+    bool in_command;  /* under a key whose value is a command line */
+    bool in_variables;
+    /* Of the innermost document: */
+    enum syntax syntax;
+    unsigned level; /* of keys; 0: the document itself */
+    bool own_file, has_sections;
+};
+
+static void visit(struct walk *walk, const struct entry *entry, const struct context *context);
+static void visit_text(struct walk *walk, struct excerpt text, const struct context *context);
+
+static struct owner *owner_at(const struct walk *walk, const struct context *context)
+{
+    return &walk->owners.items[context->owner];
+}
+
+/* Prose owns all that is within it. */
+static void add_owner(struct walk *walk, struct context *context, struct owner owner)
+{
+    owner.parent = context->owner;
+    if (owner_at(walk, context)->kind != OWNER_PROSE)
+        context->owner = owners_add(&walk->owners, owner);
+}
+
+static enum kinship kinship_of_name(const struct walk *walk, const char *name)
+{
+    return name ? kinship_of(walk->program, name, strlen(name)) : KIN_NEUTRAL;
+}
+
+/* The context of a value under `key`. */
+static struct context context_under(const struct context *outer, const char *key)
+{
+    struct context context = *outer;
+    context.outer = outer;
+    context.key = key;
+    context.depth++;
+    context.level++;
+    context.in_command = key ? is_one_of(COMMAND_KEYS, key) : outer->in_command;
+    context.in_variables = key ? is_one_of("env environment", key) : outer->in_variables;
+    return context;
+}
+
+/* ---- names ---- */
+
+/* Sets `setting` and `prefix` by the longest name that the word ends in. */
+static bool identify(const struct walk *walk, const char *word, size_t size,
+                     struct mention *mention)
+{
+    const struct program *program = walk->program;
+    size_t prefix;
+    mention->setting = MENTION_UNKNOWN;
+    mention->prefix = size;
+    for (size_t i = 0; i < walk->wanted_count && size <= WORD_MAX; i++)
+        if (ends_in_name(word, size, walk->wanted[i].name, &prefix) && prefix < mention->prefix) {
+            mention->setting = i;
+            mention->prefix = prefix;
+        }
+    if (mention->setting != MENTION_UNKNOWN || !program || mention->form == FORM_TEXT)
+        return mention->setting != MENTION_UNKNOWN;
+    if (program->config_flag && ends_in_name(word, size, program->config_flag, &mention->prefix))
+        mention->setting = MENTION_CONFIG_FILE;
+    else if (program->role && ends_in_name(word, size, program->role, &mention->prefix))
+        mention->setting = MENTION_ROLE;
+    return false;
+}
+
+/* Does it seem to change elections, by its name and a number, a time or a switch as its value? */
+static bool seems_relevant(const struct mention *mention)
+{
+    static const char *const stems[] = {"elect",     "heart",      "vote",           "raft",
+                                        "quorum",    "snapshot",   "broker.session", "replica",
+                                        "rebalance", "controlled", "lease"};
+    char lower[WORD_MAX + 1] = "";
+    bool time;
+    double number;
+    if (is_one_of(INCLUDE_KEYS, mention->word))
+        return true;
+    if (!mention->value || mention->word[name_size(mention->word)] ||
+        !(measure_parse(mention->value, &number, &time) || is_one_of("true false", mention->value)))
+        return false;
+    for (size_t i = 0; i < WORD_MAX && mention->word[i]; i++)
+        lower[i] = (char)tolower((unsigned char)mention->word[i]);
+    for (size_t i = 0; i < countof(stems); i++) {
+        const char *at = strstr(lower, stems[i]);
+        if (at && !(at - lower >= 2 && strncmp(at - 2, "release", strlen("release")) == 0))
+            return true;
+    }
+    return false;
+}
+
+static void add_mention(struct walk *walk, struct mention mention, const struct context *context)
+{
+    mention.owner = context->owner;
+    walk->mentions = make_room(walk->mentions, &walk->mention_room, walk->mention_count + 1,
+                               sizeof *walk->mentions);
+    walk->mentions[walk->mention_count++] = mention;
+}
+
+/* Text that was not understood may still name a setting. */
+static void search_text(struct walk *walk, struct excerpt text, const struct context *context)
+{
+    for (size_t at = 0; at < text.size; at++) {
+        size_t dashes = strspn(text.text + at, "-"), end = at + name_size(text.text + at);
+        struct mention mention = {.form = FORM_TEXT, .line = text.lines[at]};
+        if (identify(walk, text.text + at + dashes, end - at - dashes, &mention)) {
+            mention.word = excerpt_trimmed(walk->outline, text, at + dashes, end).text;
+            add_mention(walk, mention, context);
+        }
+        at = end;
+    }
+}
+
+static void search_key(struct walk *walk, const struct entry *member, const struct context *context)
+{
+    struct draft key = {0};
+    for (const char *at = member->key; *at; at++)
+        draft_add(&key, *at, member->line);
+    search_text(walk, draft_finish(&key, walk->outline, member->line), context);
+}
+
+/* Notes a name with its value (or NULL). False: it is no wanted one, so its value may hold some. */
+static bool note(struct walk *walk, struct mention mention, const struct excerpt *value,
+                 const struct context *context)
+{
+    walk->any_content = true;
+    if (mention.form != FORM_FLAG &&
+        (context->in_variables || is_capitals(mention.word, strlen(mention.word))) &&
+        !mention.in_own_file)
+        mention.form = FORM_VARIABLE;
+    bool wanted = identify(walk, mention.word, strlen(mention.word), &mention);
+    if (value) {
+        struct excerpt trimmed = *value;
+        if (value->size && (isspace((unsigned char)*value->text) ||
+                            isspace((unsigned char)value->text[value->size - 1])))
+            trimmed = excerpt_trimmed(walk->outline, *value, 0, value->size);
+        mention.value = trimmed.text;
+        mention.line = (uint32_t)max_u64(mention.line, trimmed.size ? trimmed.lines[0] : 0);
+    }
+    if (mention.setting != MENTION_UNKNOWN || seems_relevant(&mention))
+        add_mention(walk, mention, context);
+    return wanted;
+}
+
+/* A value under a name that is no setting: --etcd-arg=VALUE, JAVA_OPTS=VALUE. */
+static void visit_value(struct walk *walk, const char *name, struct excerpt value,
+                        const struct context *outer)
+{
+    struct context context = context_under(outer, name);
+    struct entry text = {.kind = ENTRY_TEXT, .line = value.lines[0], .key = name, .value = value};
+    context.nesting++;
+    visit(walk, &text, &context);
+}
+
+/* ---- command lines ---- */
+
+/* A list is a command if it stands where one is expected, or has a flag or an assignment. */
+static bool is_command(const struct entry *words, const struct context *context)
+{
+    for (const struct entry *item = words->first; item && !context->in_command; item = item->next)
+        if (is_flag(word_of(item)) ||
+            (is_assignment(word_of(item)) && context->syntax == SYNTAX_SHELL))
+            return true;
+    return context->in_command;
+}
+
+/* The broker that a kafka-configs command is about; NULL: all of them, or none. */
+static const char *single_broker(const struct entry *words)
+{
+    return is_one_of("brokers", flag_value(words, "--entity-type"))
+               ? flag_value(words, "--entity-name")
+               : flag_value(words, "--broker");
+}
+
+static void add_command(struct walk *walk, const struct entry *words, struct context *context)
+{
+    const struct entry *program = program_word(walk->program, words);
+    const char *name = base_name(word_of(program)), *topic = flag_value(words, "--topic");
+    struct owner owner = {.kind = OWNER_COMMAND, .name = name, .line = words->line};
+    if (is_one_of("echo printf cat tee", name)) { /* they write a file, or a message */
+        if (!flag_value(words, ">") && is_one_of("echo printf", name))
+            add_owner(walk, context, (struct owner){.kind = OWNER_PROSE, .name = name});
+        return;
+    }
+    if (!program || !is_command(words, context) || is_one_of("sed yq", name))
+        return;
+    if (!topic && is_one_of("topics", flag_value(words, "--entity-type")))
+        topic = flag_value(words, "--entity-name");
+    owner.kinship = kinship_of_path(walk->program, name);
+    if (owner.kinship == KIN_OURS && flag_value(words, "--version -version version --help"))
+        owner.kinship = KIN_NEAR;
+    walk->any_content |= owner.kinship == KIN_OURS;
+    /* `k3s server` and `k3s agent` are no peers, nor are containers that run different programs. */
+    const char *next = word_of(program->next);
+    if (*next && !next[strspn(next, "abcdefghijklmnopqrstuvwxyz")])
+        owner.peers = name_hash(next);
+    struct owner *container = owners_nearest(&walk->owners, context->owner, OWNER_PROGRAM);
+    if (container && context->in_command && !container->peers)
+        container->peers = name_hash(name);
+    add_owner(walk, context, owner);
+    if (topic)
+        add_owner(walk, context, (struct owner){.kind = OWNER_TOPIC, .name = topic});
+    else if (single_broker(words))
+        add_owner(walk, context,
+                  (struct owner){.kind = OWNER_BROKER, .name = single_broker(words)});
+}
+
+/* --name=value, --name value, --switch, --noswitch or -Dname=value. Returns the last word used. */
+static const struct entry *visit_flag(struct walk *walk, const struct entry *item,
+                                      const struct context *context)
+{
+    struct excerpt word = item->value;
+    size_t begin = word.text[1] == '-' || word.text[1] == 'D' ? 2 : 1;
+    size_t end = begin + name_size(word.text + begin);
+    struct mention mention = {.form = word.text[1] == 'D' ? FORM_PAIR : FORM_FLAG,
+                              .word = excerpt_trimmed(walk->outline, word, begin, end).text,
+                              .line = word.lines[0]};
+    if (word.text[end] == '=') {
+        struct excerpt value = excerpt_from(word, end + 1);
+        if (!note(walk, mention, &value, context))
+            visit_value(walk, mention.word, value, context);
+        return item;
+    }
+    const char *next = word_of(item->next);
+    bool negated = strncmp(mention.word, "no", 2) == 0 &&
+                   identify(walk, mention.word + 2, end - begin - 2, &mention) &&
+                   walk->wanted[mention.setting].is_switch;
+    mention.word += negated ? 2 : 0;
+    bool wanted = identify(walk, mention.word, strlen(mention.word), &mention);
+    if (wanted && walk->wanted[mention.setting].is_switch) {
+        /* A switch takes no next word: "--pre-vote false" does not turn it off. */
+        mention.value = is_one_of("true false 0 1 yes no on off", next) ? NULL
+                        : negated                                       ? "false"
+                                                                        : "true";
+        note(walk, mention, NULL, context);
+        return item;
+    }
+    bool has_value = *next && !is_flag(next);
+    if (note(walk, mention, has_value ? &item->next->value : NULL, context))
+        return has_value ? item->next : item;
+    if (!has_value || !is_assignment(next) || end - begin == 1)
+        return item;
+    visit_value(walk, mention.word, item->next->value, context);
+    return item->next;
+}
+
+/* A word without white space in its name. Returns the last word used. */
+static const struct entry *visit_word(struct walk *walk, const struct entry *item,
+                                      const char *before, const struct context *context)
+{
+    struct excerpt word = item->value;
+    size_t size = name_size(word.text);
+    if (is_flag(word.text) && strchr("=", word.text[size]))
+        return visit_flag(walk, item, context);
+    struct mention mention = {.form = FORM_PAIR, .line = word.lines[0]};
+    if (is_assignment(word.text)) {
+        struct excerpt value = excerpt_from(word, size + 1);
+        mention.word = excerpt_trimmed(walk->outline, word, 0, size).text;
+        if (!note(walk, mention, &value, context))
+            visit_value(walk, mention.word, value, context);
+        return item;
+    }
+    /* "ENV NAME value" in a Dockerfile, and "name: value" in a template that is not YAML. */
+    bool keyed =
+        size && (strcmp(before, "ENV") == 0 ? !word.text[size]
+                                            : !*before && strcmp(word.text + size, ":") == 0);
+    if (keyed && item->next && !item->next->next && identify(walk, word.text, size, &mention)) {
+        mention.word = excerpt_trimmed(walk->outline, word, 0, size).text;
+        note(walk, mention, &item->next->value, context);
+        return item->next;
+    }
+    if (strcmp(before, "export") != 0)
+        search_text(walk, word, context);
+    return item;
+}
+
+/* Is the text one word of a command: a flag or an assignment, whatever its value is? */
+static bool is_one_word(const char *text, bool alone)
+{
+    size_t size = name_size(text);
+    if (!text[strcspn(text, " \t\n{<")])
+        return true;
+    const char *value = text + size + 1;
+    return !alone && size && text[size] == '=' &&
+           !(isdigit((unsigned char)*value) && strpbrk(value, " \n")) && !strchr(value, '\n');
+}
+
+/* What came before a command of a script. */
+struct script {
+    unsigned branches; /* that are open */
+    bool after_program;
+};
+
+/* Is it unknown whether the words reach a program? Flags on the line after a command lack the
+ * backslash that would give them to it, and an assignment in a branch may not be carried out. */
+static bool is_in_doubt(const struct walk *walk, const struct entry *command, struct script *script,
+                        const struct context *context)
+{
+    const struct entry *first = command->first;
+    if (is_one_of("then else do", word_of(first)))
+        first = first->next;
+    if (is_one_of("if case", word_of(first)))
+        script->branches++;
+    else if (is_one_of("fi esac", word_of(first)) && script->branches)
+        script->branches--;
+    bool runs = program_word(walk->program, command) != NULL;
+    bool stray = script->after_program && !context->nesting && is_flag(word_of(first));
+    script->after_program = stray || runs;
+    return stray || (script->branches && !runs);
+}
+
+static void visit_list(struct walk *walk, const struct entry *list, const struct context *outer)
+{
+    struct context context = *outer;
+    add_command(walk, list, &context);
+    struct context inner = context_under(&context, NULL);
+    const char *before = "";
+    bool unclear = is_one_of("sed", word_of(list->first));
+    struct script script = {0};
+    for (const struct entry *item = list->first; item; item = item->next) {
+        const char *word = word_of(item);
+        walk->work += WORK_OF_ENTRY + item->value.size;
+        if (walk->work > WORK_MAX)
+            return;
+        /* Outside a shell '#' is an argument, at which a program stops reading flags. */
+        unclear = unclear || strcmp(word, "#") == 0;
+        /* Without a shell, "--name value" in one item is a flag that no program knows. */
+        bool glued = context.in_command && context.syntax != SYNTAX_SHELL && is_flag(word) &&
+                     word[name_size(word)] == ' ' && walk->program && walk->program->exact_flags;
+        if (context.syntax == SYNTAX_SHELL && is_in_doubt(walk, item, &script, &context))
+            for (const struct entry *part = item->first; part; part = part->next)
+                search_text(walk, part->value, &context);
+        else if (item->kind != ENTRY_TEXT)
+            visit(walk, item, &inner);
+        else if (unclear || glued)
+            search_text(walk, item->value, &context);
+        else if (is_one_word(word, strcmp(before, "-c") == 0))
+            item = visit_word(walk, item, before, &context);
+        else
+            visit_text(walk, item->value, &inner);
+        before = word_of(item);
+    }
+}
+
+/* ---- maps ---- */
+
+/* "controller: {quorum: ..}" for a name with dots. Returns the member's key if it is none. */
+static const char *dotted_key(const struct walk *walk, const struct context *context)
+{
+    const char *key = context->key;
+    for (size_t i = 0; i < walk->wanted_count; i++) {
+        const char *name = walk->wanted[i].name;
+        size_t left = strlen(name);
+        for (const struct context *at = context; at && at->key; at = at->outer) {
+            size_t size = strnlen(at->key, WORD_MAX);
+            if (size > left || strncmp(name + left - size, at->key, size) != 0)
+                break;
+            if (size == left)
+                return name;
+            if (name[left - size - 1] != '.')
+                break;
+            left -= size + 1;
+        }
+    }
+    return key;
+}
+
+static bool is_within(const char *section, const struct context *context)
+{
+    for (; context && context->level > 0; context = context->outer)
+        if (context->key && is_one_of(section, context->key))
+            return true;
+    return false;
+}
+
+static bool is_misplaced(const struct walk *walk, const char *key, const struct context *map)
+{
+    struct mention mention = {.form = FORM_KEY};
+    const char *section = identify(walk, key, strlen(key), &mention)
+                              ? section_of(walk->program, &walk->wanted[mention.setting])
+                              : NULL;
+    if (!section || !*section)
+        return section && map->level > 0;
+    return map->has_sections && !is_within(section, map) &&
+           !is_among(section, key, strcspn(key, "."));
+}
+
+static void visit_member(struct walk *walk, const struct entry *member, const struct context *map)
+{
+    struct context context = context_under(map, member->key);
+    walk->work += member->key ? strlen(member->key) : 0;
+    if (member->key) {
+        const char *key = dotted_key(walk, &context);
+        struct mention mention = {.form = FORM_KEY,
+                                  .word = key + strspn(key, "-"),
+                                  .line = member->line,
+                                  .in_own_file = map->own_file,
+                                  .misplaced = map->own_file && is_misplaced(walk, key, map)};
+        bool text = member->kind == ENTRY_TEXT;
+        if (note(walk, mention, text ? &member->value : NULL, map) && text)
+            return;
+        if (key[name_size(key)] && !identify(walk, key, strlen(key), &mention))
+            search_key(walk, member, map);
+    }
+    visit(walk, member, &context);
+}
+
+static void visit_map(struct walk *walk, const struct entry *map, const struct context *context)
+{
+    const struct entry *name = entry_member(map, "name"), *value = entry_member(map, "value");
+    /* {name: .., value: ..}, as containers list their variables and Hadoop its properties. */
+    bool pair = name && name->kind == ENTRY_TEXT && (value || context->in_variables);
+    if (pair) {
+        struct mention mention = {.form = FORM_PAIR, .word = name->value.text, .line = name->line};
+        bool text = value && value->kind == ENTRY_TEXT;
+        if (note(walk, mention, text ? &value->value : NULL, context))
+            return;
+        if (text)
+            visit_value(walk, name->value.text, value->value, context);
+        else
+            value = NULL;
+    }
+    bool compose = context->level == 0 && entry_member(map, "services");
+    for (const struct entry *member = map->first; member; member = member->next) {
+        bool title = member == name && strchr(member->value.text, ' '); /* of a task or a step */
+        /* Compose's x- keys only hold anchors: they count where a service uses them. */
+        bool fragment = compose && member->key && strncmp(member->key, "x-", 2) == 0;
+        if (!title && !fragment && !(pair && member == value) && walk->work <= WORK_MAX)
+            visit_member(walk, member, context);
+        walk->any_content |= member->key != NULL;
+    }
+}
+
+/* ---- owners ---- */
+
+/* The key of the list or map in which the context is. */
+static const char *outer_key(const struct context *context)
+{
+    return context->outer ? context->outer->key : NULL;
+}
+
+static struct owner owner_of_object(const struct walk *walk, const struct entry *map)
+{
+    const char *kind = entry_text(map, "kind"),
+               *name = entry_text(entry_member(map, "metadata"), "name");
+    if (is_one_of("KafkaTopic", kind)) {
+        const char *topic = entry_text(entry_member(map, "spec"), "topicName");
+        return (struct owner){.kind = OWNER_TOPIC, .name = topic ? topic : name};
+    }
+    enum kinship kinship = kinship_of_name(walk, kind);
+    if (kinship != KIN_OURS && kinship != KIN_NEAR)
+        kinship = kinship_of_name(walk, name);
+    return (struct owner){.kind = OWNER_OBJECT, .name = name, .kinship = kinship};
+}
+
+static struct owner owner_of_program(const struct walk *walk, const struct entry *map,
+                                     const char *key)
+{
+    const char *name = key ? key : entry_text(map, "name"), *image = entry_text(map, "image");
+    enum kinship by_name = kinship_of_name(walk, name);
+    enum kinship by_image = image ? kinship_of_path(walk->program, image) : KIN_NONE;
+    bool named = by_name == KIN_OURS && by_image != KIN_FOREIGN;
+    return (struct owner){.kind = OWNER_PROGRAM,
+                          .name = name ? name : image,
+                          .image = image ? name_hash(image) : 0,
+                          .kinship = named ? KIN_OURS : by_image};
+}
+
+static bool ends_with(const char *text, const char *ending)
+{
+    size_t prefix;
+    return text && ends_in_name(text, strlen(text), ending, &prefix);
+}
+
+/* What a value is to the settings within it. */
+static struct owner owner_of(const struct walk *walk, const struct entry *entry,
+                             const struct context *context)
+{
+    const char *key = context->key, *outer = outer_key(context);
+    const struct entry *map = entry->kind == ENTRY_MAP ? entry : NULL;
+    const char *name = key ? key : entry_text(map, "name host");
+    /* Properties and TOML that the system reads itself hold no commands and no other files. */
+    bool plain = context->own_file && entry->kind == ENTRY_TEXT &&
+                 (context->syntax == SYNTAX_PROPERTIES || context->syntax == SYNTAX_TOML);
+    if (is_one_of(PROSE_KEYS, key) || (plain && key))
+        return (struct owner){.kind = OWNER_PROSE, .name = key};
+    if (entry_text(map, "kind") && entry_member(map, "metadata spec apiVersion"))
+        return owner_of_object(walk, map);
+    if (map && (ends_with(outer, "topics") || is_one_of("kafka_topic", outer) ||
+                (is_one_of("topic", key) && !entry_member(map, "image")))) {
+        const char *topic = entry_text(map, "name topic");
+        return (struct owner){.kind = OWNER_TOPIC, .name = topic ? topic : key};
+    }
+    if (map &&
+        (entry_text(map, "image") || is_one_of("services containers initContainers task", outer) ||
+         (context->syntax == SYNTAX_UNIT && context->level == 0)))
+        return owner_of_program(walk, map, key);
+    struct owner owner = {.name = name, .kinship = kinship_of_name(walk, key)};
+    if (is_one_of("configMap configMapRef configMapKeyRef secret secretRef", key))
+        owner.uses = entry_text(map, "name secretName");
+    /* Nodes are the items of "hosts" and the like, or keys that differ in a number at their end. */
+    size_t stem = key ? strlen(key) : 0;
+    while (stem && isdigit((unsigned char)key[stem - 1]))
+        stem--;
+    bool listed = is_one_of("hosts nodes members", outer) || ends_with(outer, "servers");
+    if (listed ? map || (key && !entry->value.size) : map && key && key[stem]) {
+        owner.kind = OWNER_NODE;
+        owner.peers = (uint64_t)context->owner << 16 | (listed ? 0 : stem + 1);
+        owner.kinship = owner.kinship == KIN_NONE ? KIN_NEUTRAL : owner.kinship;
+    }
+    return owner;
+}
+
+static void visit(struct walk *walk, const struct entry *entry, const struct context *outer)
+{
+    struct context context = *outer;
+    walk->work += WORK_OF_ENTRY + entry->value.size;
+    if (context.depth > 2 * OUTLINE_DEPTH_MAX)
+        walk->work = WORK_MAX + 1;
+    if (walk->work > WORK_MAX)
+        return;
+    struct owner owner = owner_of(walk, entry, &context);
+    owner.line = entry->line;
+    /* A plain value, such as `etcd: true`, holds no settings and says nothing of its neighbours. */
+    if (entry->kind != ENTRY_TEXT || owner.kind != OWNER_SECTION ||
+        strpbrk(entry->value.text, " =\n"))
+        add_owner(walk, &context, owner);
+    switch (entry->kind) {
+    case ENTRY_MAP:
+        visit_map(walk, entry, &context);
+        break;
+    case ENTRY_LIST:
+        visit_list(walk, entry, &context);
+        break;
+    case ENTRY_TEXT:
+        visit_text(walk, entry->value, &context);
+        break;
+    case ENTRY_UNPARSED:
+        search_text(walk, entry->value, &context);
+        break;
+    }
+}
+
+/* ---- documents ---- */
+
+/* YAML is also what deploys a system. It is the system's own file if it has one of its marks or a
+ * setting in its spelling, or is flat and like neither variables nor the values of a chart. */
+static bool is_own_file(const struct walk *walk, const struct entry *document, enum syntax syntax)
+{
+    const struct program *program = walk->program;
+    if (!program || document->kind != ENTRY_MAP ||
+        program->syntax != (syntax == SYNTAX_JSON ? SYNTAX_YAML : syntax))
+        return false;
+    if (program->syntax != SYNTAX_YAML || entry_member(document, program->marks))
+        return true;
+    bool flat = !entry_member(document, "image replicas replicaCount value"), exact = false;
+    for (const struct entry *member = document->first; member; member = member->next) {
+        enum kinship kinship = kinship_of_name(walk, member->key);
+        if (kinship == KIN_OURS || kinship == KIN_NEAR)
+            return false;
+        flat = flat && member->kind == ENTRY_TEXT;
+        for (size_t i = 0; i < walk->wanted_count; i++)
+            exact = exact || is_one_of(walk->wanted[i].name, member->key);
+    }
+    return flat || exact;
+}
+
+static void visit_documents(struct walk *walk, const struct entry *documents, enum syntax syntax,
+                            const struct context *outer)
+{
+    for (const struct entry *document = documents->first; document; document = document->next) {
+        struct context context = {.owner = outer->owner,
+                                  .depth = outer->depth + 1,
+                                  .nesting = outer->nesting,
+                                  .in_command = outer->in_command,
+                                  .syntax = syntax,
+                                  .own_file = is_own_file(walk, document, syntax)};
+        for (const struct entry *member = document->first; member; member = member->next)
+            context.has_sections |= member->kind == ENTRY_MAP;
+        if (context.own_file && entry_member(document, walk->program->marks)) {
+            const char *name = entry_text(document, "name");
+            walk->any_own_file = true;
+            add_owner(walk, &context,
+                      (struct owner){.kind = OWNER_NODE,
+                                     .kinship = KIN_OURS,
+                                     .line = document->line,
+                                     .name = name ? name : outer->key,
+                                     .peers = 1});
+        }
+        visit(walk, document, &context);
+    }
+}
+
+/* A text is a word, or a command or a file of its own. */
+static void visit_text(struct walk *walk, struct excerpt text, const struct context *outer)
+{
+    struct context context = *outer;
+    struct error ignored;
+    struct parse parse = {.outline = walk->outline, .source = text, .error = &ignored};
+    if (context.nesting++ > NESTING_MAX) {
+        search_text(walk, text, outer);
+        return;
+    }
+    if (is_one_word(text.text, true) && !context.in_command) {
+        visit_word(walk, &(struct entry){.kind = ENTRY_TEXT, .value = text}, "", outer);
+        return;
+    }
+    enum syntax syntax = syntax_of(context.key, text.text);
+    const char *first = text.text + strspn(text.text, " \t\n");
+    bool one_line = !strchr(text.text, '\n');
+    if ((context.in_command && !strchr("[{", *first) && syntax != SYNTAX_YAML) ||
+        (syntax == SYNTAX_PROPERTIES && one_line))
+        syntax = SYNTAX_SHELL;
+    syntax = syntax_parse(&parse, syntax);
+    if (syntax)
+        visit_documents(walk, parse.documents, syntax, &context);
+    else
+        search_text(walk, text, outer);
+}
+
+bool walk_file(struct walk *walk, const struct entry *documents, enum syntax syntax)
+{
+    owners_add(&walk->owners, (struct owner){.kinship = KIN_NEUTRAL});
+    visit_documents(walk, documents, syntax, &(struct context){0});
+    owners_finish(&walk->owners);
+    return walk->work <= WORK_MAX;
+}

@@ -1,0 +1,67 @@
+#include "sim/config/lookup/words.h"
+
+#include <ctype.h>
+#include <string.h>
+
+bool is_flag(const char *word)
+{
+    return word[0] == '-' && isalpha((unsigned char)word[1 + (word[1] == '-')]);
+}
+
+bool is_assignment(const char *word)
+{
+    return name_size(word) && word[name_size(word)] == '=';
+}
+
+const char *word_of(const struct entry *item)
+{
+    return item && item->kind == ENTRY_TEXT ? item->value.text : "";
+}
+
+const char *base_name(const char *path)
+{
+    return strrchr(path, '/') ? strrchr(path, '/') + 1 : path;
+}
+
+const char *flag_value(const struct entry *words, const char *flags)
+{
+    for (const struct entry *item = words->first; item; item = item->next) {
+        const char *word = word_of(item);
+        size_t size = strcspn(word, "=");
+        if (is_among(flags, word, size))
+            return word[size] ? word + size + 1 : word_of(item->next);
+    }
+    return NULL;
+}
+
+const struct entry *program_word(const struct program *system, const struct entry *words)
+{
+    static const char wrappers[] =
+        "exec env sudo nohup setsid nice ionice chrt taskset numactl timeout time tini dumb-init "
+        "sh bash ash dash if then else do ! { - export declare readonly local set ENV CMD "
+        "CMD-SHELL ENTRYPOINT RUN";
+    const struct entry *item = words->first;
+    for (bool wrapped = false; item; item = item->next) {
+        const char *word = word_of(item);
+        if (is_one_of(wrappers, base_name(word)))
+            wrapped = true;
+        else if (wrapped && is_one_of("-u -g", word) && item->next)
+            item = item->next;
+        else if (is_flag(word) && !wrapped)
+            return NULL;
+        else if (*word != '-' && !isdigit((unsigned char)*word) && !is_assignment(word))
+            break;
+    }
+    const char *word = word_of(item);
+    if (!*word || strpbrk(word, " \t\n$[") || word[strlen(word) - 1] == ':')
+        return NULL;
+    bool launcher =
+        is_one_of("java gosu su-exec chroot", base_name(word)) ||
+        (is_one_of("docker podman nerdctl", base_name(word)) && flag_value(words, "run"));
+    const struct entry *program = item;
+    for (const struct entry *later = item; launcher && later; later = later->next)
+        if (*word_of(later) != '-' && !strpbrk(word_of(later), "= ") &&
+            kinship_of_path(system, word_of(later)) == KIN_OURS)
+            program = later;
+    return program;
+}

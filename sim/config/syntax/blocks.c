@@ -1,0 +1,264 @@
+/* The scanner of HCL and TOML: assignments, within blocks in braces or under [headers]. It knows
+ * each one's comments and quotes, and evaluates nothing: an expression stays text. */
+#include <string.h>
+
+#include "sim/config/syntax/syntax.h"
+
+struct scanner {
+    const struct parse *parse;
+    const char *text;
+    size_t at;
+    bool toml;
+    bool failed; /* parse->error says why */
+};
+
+static bool sees(const struct scanner *scanner, const char *mark)
+{
+    return strncmp(scanner->text + scanner->at, mark, strlen(mark)) == 0;
+}
+
+static char peek(const struct scanner *scanner)
+{
+    return scanner->text[scanner->at];
+}
+
+static uint32_t line_of(const struct scanner *scanner)
+{
+    return scanner->parse->source.lines[scanner->at];
+}
+
+/* Stops the scanner by moving it to the end. */
+static void fail(struct scanner *scanner, size_t at, const char *why)
+{
+    if (!scanner->failed)
+        refuse_syntax(scanner->parse, at, why);
+    scanner->failed = true;
+    scanner->at = scanner->parse->source.size;
+}
+
+/* ---- comments and strings ---- */
+
+static bool sees_comment(const struct scanner *scanner)
+{
+    return sees(scanner, "#") || (!scanner->toml && (sees(scanner, "//") || sees(scanner, "/*")));
+}
+
+/* Skips comments and these characters. */
+static void skip(struct scanner *scanner, const char *characters)
+{
+    const char *text = scanner->text;
+    for (;;) {
+        scanner->at += strspn(text + scanner->at, characters);
+        if (!sees_comment(scanner))
+            return;
+        if (!sees(scanner, "/*")) {
+            scanner->at += strcspn(text + scanner->at, "\n");
+            continue;
+        }
+        size_t end = scanner->at + 2;
+        while (text[end] && (text[end] != '*' || text[end + 1] != '/'))
+            end++;
+        if (text[end])
+            scanner->at = end + 2;
+        else
+            fail(scanner, scanner->at, "this comment has no end");
+    }
+}
+
+static bool sees_string(const struct scanner *scanner)
+{
+    return sees(scanner, "\"") || sees(scanner, "'");
+}
+
+/* A string in one quote ends with its line at the latest, one in three quotes has no such limit. */
+static struct excerpt take_string(struct scanner *scanner)
+{
+    struct excerpt source = scanner->parse->source;
+    struct draft string = {0};
+    size_t begin = scanner->at;
+    bool escapes = peek(scanner) == '"';
+    const char *three = escapes ? "\"\"\"" : "'''";
+    const char *quote = sees(scanner, three) ? three : three + 2;
+    scanner->at += strlen(quote);
+    while (peek(scanner) && !sees(scanner, quote) && (quote == three || peek(scanner) != '\n')) {
+        char character = scanner->text[scanner->at++];
+        if (escapes && character == '\\' && peek(scanner)) {
+            character = scanner->text[scanner->at++];
+            if (character == '\n') {
+                scanner->at += strspn(scanner->text + scanner->at, " \t\n");
+                continue;
+            }
+            character = character == 'n' ? '\n' : character == 't' ? '\t' : character;
+        }
+        draft_add(&string, character, source.lines[scanner->at - 1]);
+    }
+    if (sees(scanner, quote))
+        scanner->at += strlen(quote);
+    else if (quote == three)
+        fail(scanner, begin, "this string has no end");
+    return draft_finish(&string, scanner->parse->outline, source.lines[begin]);
+}
+
+/* A string, a name, or else one character. */
+static struct excerpt take_token(struct scanner *scanner)
+{
+    if (sees_string(scanner))
+        return take_string(scanner);
+    size_t begin = scanner->at;
+    scanner->at += max_u64(name_size(scanner->text + begin), 1);
+    return excerpt_trimmed(scanner->parse->outline, scanner->parse->source, begin, scanner->at);
+}
+
+/* ---- values ---- */
+
+static void scan_members(struct scanner *scanner, struct entry *map, unsigned depth);
+static struct entry *scan_value(struct scanner *scanner, struct entry *parent, unsigned depth);
+
+static bool ends_value(const struct scanner *scanner)
+{
+    return strchr("\n,;}])", peek(scanner)) || sees_comment(scanner);
+}
+
+static struct entry *scan_list(struct scanner *scanner, struct entry *parent, unsigned depth)
+{
+    struct entry *list = outline_add(scanner->parse->outline, parent, ENTRY_LIST, line_of(scanner));
+    scanner->at++;
+    for (skip(scanner, " \t\n,;})"); peek(scanner) && peek(scanner) != ']';
+         skip(scanner, " \t\n,;})"))
+        scan_value(scanner, list, depth + 1);
+    scanner->at += peek(scanner) == ']';
+    return list;
+}
+
+/* A string, a number or an expression, up to the end of the value or to a block within it. */
+static struct excerpt take_expression(struct scanner *scanner)
+{
+    size_t begin = scanner->at, end = begin;
+    bool quoted = sees_string(scanner);
+    for (bool first = true; !ends_value(scanner) && !sees(scanner, "{"); first = false) {
+        bool url = !sees_string(scanner) && sees(scanner, "://");
+        struct excerpt token = take_token(scanner);
+        scanner->at += url ? 2 : 0;
+        end = scanner->at;
+        skip(scanner, " \t");
+        if (first && quoted && ends_value(scanner))
+            return token;
+    }
+    return excerpt_trimmed(scanner->parse->outline, scanner->parse->source, begin, end);
+}
+
+static struct entry *scan_value(struct scanner *scanner, struct entry *parent, unsigned depth)
+{
+    struct outline *outline = scanner->parse->outline;
+    if (depth > OUTLINE_DEPTH_MAX)
+        fail(scanner, scanner->at, "nested too deeply");
+    if (sees(scanner, "["))
+        return scan_list(scanner, parent, depth);
+    if (sees(scanner, "{")) {
+        struct entry *map = outline_add(outline, parent, ENTRY_MAP, line_of(scanner));
+        scanner->at++;
+        scan_members(scanner, map, depth + 1);
+        return map;
+    }
+    if (!sees(scanner, "<<"))
+        return outline_add_text(outline, parent, take_expression(scanner));
+    size_t begin = scanner->at + strspn(scanner->text + scanner->at, "<-");
+    scanner->at = begin + strcspn(scanner->text + begin, "\n");
+    struct excerpt delimiter = excerpt_trimmed(outline, scanner->parse->source, begin, scanner->at);
+    return outline_add_text(outline, parent,
+                            here_document(scanner->parse, &scanner->at, delimiter.text));
+}
+
+/* ---- members ---- */
+
+static struct entry *add_section(struct outline *outline, struct entry *map, struct excerpt name)
+{
+    struct entry *section = outline_add(outline, map, ENTRY_MAP, name.lines[0]);
+    section->key = name.text;
+    return section;
+}
+
+/* [a.b] or [[a.b]] is the map b in the map a. */
+static struct entry *scan_header(struct scanner *scanner, struct entry *map)
+{
+    const struct parse *parse = scanner->parse;
+    scanner->at += strspn(scanner->text + scanner->at, "[ \t\"'");
+    for (unsigned depth = 0; !strchr("]\n", peek(scanner)) && depth < OUTLINE_DEPTH_MAX; depth++) {
+        size_t begin = scanner->at, end = begin + strcspn(scanner->text + begin, ".]\n\"'");
+        map = add_section(parse->outline, map,
+                          excerpt_trimmed(parse->outline, parse->source, begin, end));
+        scanner->at = end + strspn(scanner->text + end, ". \t\"'");
+    }
+    scanner->at += strspn(scanner->text + scanner->at, "]");
+    return map;
+}
+
+/* `key = value`, or a block: `storage "raft" { .. }` is the map raft in the map storage. */
+static void scan_member(struct scanner *scanner, struct entry *map, unsigned depth)
+{
+    struct outline *outline = scanner->parse->outline;
+    struct excerpt names[4];
+    size_t count = 0;
+    while (count < countof(names) && !ends_value(scanner) && !strchr("=:{[", peek(scanner))) {
+        names[count++] = take_token(scanner);
+        skip(scanner, " \t");
+    }
+    bool block = sees(scanner, "{"), assigned = sees(scanner, "=") || sees(scanner, ":");
+    /* TOML has one name before the sign. More are a host and its variable, as Ansible has them. */
+    bool keyed = count && (block || (assigned && (count == 1 || !scanner->toml)));
+    for (size_t i = 0; i + keyed < count; i++)
+        if (block)
+            map = add_section(outline, map, names[i]);
+        else
+            outline_add_unparsed(outline, map, names[i]);
+    if (!assigned && !block && !sees(scanner, "["))
+        return;
+    scanner->at += assigned;
+    skip(scanner, " \t");
+    struct entry *member = scan_value(scanner, map, depth);
+    if (keyed) {
+        member->key = names[count - 1].text;
+        member->line = names[count - 1].lines[0];
+    }
+}
+
+/* Up to the closing brace; at depth 0 to the end of the text. */
+static void scan_members(struct scanner *scanner, struct entry *map, unsigned depth)
+{
+    struct entry *section = map;
+    size_t begin = scanner->at;
+    const char *between = scanner->toml ? " \t\n,])" : " \t\n,]);";
+    for (skip(scanner, between); peek(scanner); skip(scanner, between)) {
+        if (sees(scanner, "}")) {
+            scanner->at++;
+            if (depth)
+                return;
+        } else if (sees(scanner, ";")) { /* a comment in INI files, which pass as TOML */
+            scanner->at += strcspn(scanner->text + scanner->at, "\n");
+        } else if (scanner->toml && !depth && sees(scanner, "[")) {
+            section = scan_header(scanner, map);
+        } else {
+            scan_member(scanner, section, depth);
+        }
+    }
+    if (depth)
+        fail(scanner, begin - 1, "this brace is not closed");
+}
+
+static bool scan(const struct parse *parse, bool toml)
+{
+    struct scanner scanner = {.parse = parse, .text = parse->source.text, .toml = toml};
+    scan_members(&scanner,
+                 outline_add(parse->outline, parse->documents, ENTRY_MAP, line_of(&scanner)), 0);
+    return !scanner.failed;
+}
+
+bool parse_hcl(const struct parse *parse)
+{
+    return scan(parse, false);
+}
+
+bool parse_toml(const struct parse *parse)
+{
+    return scan(parse, true);
+}

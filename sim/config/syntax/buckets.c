@@ -1,0 +1,213 @@
+#include "sim/config/syntax/buckets.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "raft/chance.h"
+#include "sim/base/json.h"
+#include "sim/base/quantity.h"
+
+#define BLANKS " \t\n"
+
+struct source {
+    const char *file;
+    struct bucket_samples *samples;
+    struct error *error;
+};
+
+static void close_sample(struct bucket_sample *sample)
+{
+    free(sample->name);
+    free(sample->bound);
+    free(sample->count);
+}
+
+void buckets_close(struct bucket_samples *samples)
+{
+    for (size_t i = 0; i < samples->count; i++)
+        close_sample(&samples->items[i]);
+    free(samples->items);
+    *samples = (struct bucket_samples){0};
+}
+
+static void set_label(struct bucket_sample *sample, const char *key, const char *value)
+{
+    if (strcmp(key, "le") == 0) {
+        free(sample->bound);
+        sample->bound = copy_text(value);
+    } else if (strcmp(key, "__name__") == 0) {
+        free(sample->name);
+        sample->name = copy_text(value);
+    } else {
+        sample->series += chance_mix(name_hash(key) ^ chance_mix(name_hash(value)));
+        sample->to_peer |= strcmp(key, "To") == 0;
+    }
+}
+
+/* Takes the sample over. */
+static void add_sample(struct bucket_samples *samples, struct bucket_sample sample)
+{
+    static const char ending[] = "_bucket";
+    if (!sample.name)
+        sample.name = copy_text("");
+    size_t size = strlen(sample.name);
+    if (size > strlen(ending) && strcmp(sample.name + size - strlen(ending), ending) == 0)
+        sample.name[size - strlen(ending)] = '\0';
+    samples->items = make_room(samples->items, &samples->room, samples->count + 1, sizeof sample);
+    samples->items[samples->count++] = sample;
+}
+
+/* The points of a range may be counters, rates or overlapping increases: no sum suits all. */
+static bool refuse_range(const struct source *source)
+{
+    return refuse(source->error,
+                  "%.200s: expected one count for each bucket, got a range of them: use an instant "
+                  "query, such as increase(NAME_bucket[1d])",
+                  source->file);
+}
+
+/* ---- text ---- */
+
+static const char *skip(const char *at, const char *characters)
+{
+    return at + strspn(at, characters);
+}
+
+static bool is_word(char character)
+{
+    return isalnum((unsigned char)character) || character == '_' || character == ':';
+}
+
+/* A word, or a text in quotes within one line. */
+static bool take_token(const char **at, struct text *token)
+{
+    const char *begin = skip(*at, " \t"), *end = begin;
+    bool quoted = *begin == '"';
+    if (quoted)
+        for (end = ++begin; !strchr("\"\n", *end); end++)
+            end += *end == '\\' && end[1];
+    while (!quoted && is_word(*end))
+        end++;
+    text_clear(token);
+    text_bytes(token, begin, (size_t)(end - begin));
+    *at = skip(end + (quoted && *end == '"'), " \t");
+    return quoted ? *end == '"' : end > begin;
+}
+
+/* The labels after a brace. Prometheus 3 may put the metric's name among them, in quotes. */
+static bool take_labels(const char **at, struct bucket_sample *sample)
+{
+    struct text key = {0}, value = {0};
+    for (; take_token(at, &key); *at = skip(*at, ", ")) {
+        if (**at != '=') {
+            set_label(sample, "__name__", text_of(&key));
+            continue;
+        }
+        ++*at;
+        if (take_token(at, &value))
+            set_label(sample, text_of(&key), text_of(&value));
+    }
+    text_close(&key);
+    text_close(&value);
+    return **at == '}';
+}
+
+/* `NAME{..} 812` or `{..} => 812 @[TIME]`; the count may also stand on the next line. */
+static bool parse_text(const struct source *source, const char *at)
+{
+    for (; *(at = skip(at, BLANKS)); at += strcspn(at, "\n")) {
+        const char *brace = at + strcspn(at, "{#\n"), *name = brace;
+        if (*brace != '{')
+            continue;
+        while (name > at && is_word(name[-1]))
+            name--;
+        struct bucket_sample sample = {.name = allocate((size_t)(brace - name) + 1, 1)};
+        memcpy(sample.name, name, (size_t)(brace - name));
+        at = brace + 1;
+        if (!take_labels(&at, &sample) || !sample.bound) {
+            close_sample(&sample);
+            continue;
+        }
+        at = skip(at + 1, BLANKS ",=>");
+        sample.count = allocate(strcspn(at, BLANKS) + 1, 1);
+        memcpy(sample.count, at, strcspn(at, BLANKS));
+        add_sample(source->samples, sample);
+        const char *next = skip(at + strcspn(at, "\n"), BLANKS);
+        if (isdigit((unsigned char)*next) && next[strcspn(next, "@{\n")] == '@')
+            return refuse_range(source);
+    }
+    return true;
+}
+
+/* ---- JSON ---- */
+
+/* {"metric": {"le": "0.001"}, "value": [TIME, "812"]} */
+static bool take_series(const struct source *source, const cJSON *series, const cJSON *labels)
+{
+    if (json_member(series, "histogram") || json_member(series, "histograms"))
+        return refuse(source->error, "%.200s: expected buckets with \"le\", got a native histogram",
+                      source->file);
+    if (!cJSON_IsString(json_member(labels, "le")))
+        return true;
+    if (json_member(series, "values"))
+        return refuse_range(source);
+    const char *count = cJSON_GetStringValue(cJSON_GetArrayItem(json_member(series, "value"), 1));
+    struct bucket_sample sample = {.count = copy_text(count ? count : "")};
+    for (const cJSON *label = labels->child; label; label = label->next)
+        if (cJSON_IsString(label))
+            set_label(&sample, label->string, label->valuestring);
+    add_sample(source->samples, sample);
+    return true;
+}
+
+/* A whole answer, or a part that jq or promtool has taken from one. */
+static bool take_answer(const struct source *source, const cJSON *value)
+{
+    const char *why = cJSON_GetStringValue(json_member(value, "error"));
+    const cJSON *labels = json_member(value, "metric");
+    if (why && *why)
+        return refuse(source->error, "%.200s: Prometheus answered with an error: %s", source->file,
+                      text_shown(why).text);
+    if (cJSON_IsObject(labels))
+        return take_series(source, value, labels);
+    for (const cJSON *child = value->child; child; child = child->next)
+        if (!take_answer(source, child))
+            return false;
+    return true;
+}
+
+static bool parse_answers(const struct source *source, const char *at)
+{
+    bool ok = true;
+    for (const char *end = at + strlen(at); ok && *(at = skip(at, BLANKS ","));) {
+        cJSON *answer = cJSON_ParseWithLengthOpts(at, (size_t)(end - at), &at, false);
+        ok = answer ? take_answer(source, answer)
+                    : refuse(source->error, "%.200s: damaged or cut off JSON", source->file);
+        cJSON_Delete(answer);
+    }
+    return ok;
+}
+
+/* Where the first line of JSON begins, which headers of HTTP may precede; NULL: there is none. */
+static const char *find_json(const char *at)
+{
+    for (; *(at = skip(at, BLANKS)); at += strcspn(at, "\n")) {
+        const char *brace = *at == '[' ? skip(at + 1, BLANKS) : at;
+        if (*brace != '{')
+            continue;
+        const char *key = skip(brace + 1, BLANKS);
+        bool json =
+            *key == '"' && strchr(key + 1, '"') && *skip(strchr(key + 1, '"') + 1, BLANKS) == ':';
+        return json ? at : NULL;
+    }
+    return NULL;
+}
+
+bool buckets_parse(const char *file, const char *text, struct bucket_samples *samples,
+                   struct error *error)
+{
+    const struct source source = {file, samples, error};
+    const char *json = find_json(text);
+    return json ? parse_answers(&source, json) : parse_text(&source, text);
+}

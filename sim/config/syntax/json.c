@@ -1,0 +1,60 @@
+/* JSON, from the tree of cJSON and the places that sim/base/json.h adds to it. */
+#include "sim/base/json.h"
+
+#include <stdlib.h>
+
+#include "sim/config/syntax/syntax.h"
+
+struct converter {
+    struct outline *outline;
+    const struct json *json;
+    const uint32_t *lines; /* of the file, by the line of the JSON text */
+};
+
+static struct excerpt in_line(struct outline *outline, const char *text, uint32_t line)
+{
+    struct draft draft = {0};
+    for (; *text; text++)
+        draft_add(&draft, *text, line);
+    return draft_finish(&draft, outline, line);
+}
+
+static void convert(const struct converter *converter, const cJSON *value, struct entry *parent)
+{
+    struct outline *outline = converter->outline;
+    const struct json_mark *mark = &converter->json->marks[value->valueint];
+    uint32_t line = converter->lines[mark->value.line];
+    struct entry *entry;
+    if (cJSON_IsObject(value) || cJSON_IsArray(value)) {
+        entry = outline_add(outline, parent, cJSON_IsObject(value) ? ENTRY_MAP : ENTRY_LIST, line);
+    } else {
+        struct shown shown = json_shown(value);
+        const char *text = value->valuestring ? value->valuestring : shown.text;
+        entry = outline_add_text(outline, parent, in_line(outline, text, line));
+    }
+    if (value->string) {
+        entry->line = converter->lines[mark->key.line];
+        entry->key = in_line(outline, value->string, entry->line).text;
+    }
+    for (const cJSON *child = value->child; child; child = child->next)
+        convert(converter, child, entry);
+}
+
+bool parse_json(const struct parse *parse)
+{
+    struct excerpt source = parse->source;
+    struct json json;
+    bool ok = json_open(&json, parse->outline->file, source.text, source.size, parse->error);
+    if (ok) {
+        uint32_t *lines = allocate(source.size + 2, sizeof *lines);
+        for (size_t at = 0, line = 1; at < source.size; at++)
+            if (source.text[at] == '\n')
+                line++;
+            else
+                lines[line] = source.lines[at];
+        convert(&(struct converter){parse->outline, &json, lines}, json.root, parse->documents);
+        free(lines);
+    }
+    json_close(&json);
+    return ok;
+}

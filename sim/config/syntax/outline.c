@@ -1,0 +1,169 @@
+#include "sim/config/syntax/outline.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+/* ---- memory ---- */
+
+static void *keep(struct outline *outline, void *block)
+{
+    outline->blocks = make_room(outline->blocks, &outline->block_room, outline->block_count + 1,
+                                sizeof *outline->blocks);
+    outline->blocks[outline->block_count++] = block;
+    return block;
+}
+
+void *outline_allocate(struct outline *outline, size_t count, size_t size)
+{
+    return keep(outline, allocate(count, size));
+}
+
+void outline_close(struct outline *outline)
+{
+    for (size_t i = 0; i < outline->block_count; i++)
+        free(outline->blocks[i]);
+    free(outline->blocks);
+    *outline = (struct outline){0};
+}
+
+/* ---- entries ---- */
+
+struct entry *outline_add(struct outline *outline, struct entry *parent, enum entry_kind kind,
+                          uint32_t line)
+{
+    struct entry *entry = outline_allocate(outline, 1, sizeof *entry);
+    *entry = (struct entry){.kind = kind, .line = line, .value = {"", &entry->line, 0}};
+    outline->entry_count++;
+    if (parent) {
+        *(parent->last ? &parent->last->next : &parent->first) = entry;
+        parent->last = entry;
+    }
+    return entry;
+}
+
+struct entry *outline_add_text(struct outline *outline, struct entry *parent, struct excerpt value)
+{
+    struct entry *entry = outline_add(outline, parent, ENTRY_TEXT, value.lines[0]);
+    entry->value = value;
+    return entry;
+}
+
+void outline_add_unparsed(struct outline *outline, struct entry *parent, struct excerpt text)
+{
+    if (text.size)
+        outline_add_text(outline, parent, text)->kind = ENTRY_UNPARSED;
+}
+
+const struct entry *entry_member(const struct entry *map, const char *keys)
+{
+    for (const struct entry *member = map ? map->first : NULL; member; member = member->next)
+        if (is_one_of(keys, member->key))
+            return member;
+    return NULL;
+}
+
+const char *entry_text(const struct entry *map, const char *keys)
+{
+    const struct entry *member = entry_member(map, keys);
+    return member && member->kind == ENTRY_TEXT ? member->value.text : NULL;
+}
+
+/* ---- texts ---- */
+
+void draft_add(struct draft *draft, char character, uint32_t line)
+{
+    size_t at = draft->text.count;
+    draft->lines = make_room(draft->lines, &draft->room, at + 1, sizeof *draft->lines);
+    draft->lines[at] = line;
+    text_bytes(&draft->text, &character, 1);
+}
+
+void draft_copy(struct draft *draft, struct excerpt from, size_t begin, size_t end)
+{
+    for (size_t i = begin; i < end; i++)
+        draft_add(draft, from.text[i], from.lines[i]);
+}
+
+struct excerpt draft_finish(struct draft *draft, struct outline *outline, uint32_t line)
+{
+    size_t size = draft->text.count;
+    uint32_t *lines = outline_allocate(outline, 1, (size + 1) * (sizeof *lines + 1));
+    char *text = (char *)(lines + size + 1);
+    memcpy(text, text_of(&draft->text), size);
+    if (size)
+        memcpy(lines, draft->lines, size * sizeof *lines);
+    lines[size] = size ? lines[size - 1] : line;
+    text_close(&draft->text);
+    free(draft->lines);
+    *draft = (struct draft){0};
+    return (struct excerpt){text, lines, size};
+}
+
+struct excerpt excerpt_of_file(struct outline *outline, const char *text)
+{
+    size_t size = strlen(text);
+    uint32_t *lines = outline_allocate(outline, size + 1, sizeof *lines);
+    lines[0] = 1;
+    for (size_t i = 0; i < size; i++)
+        lines[i + 1] = lines[i] + (text[i] == '\n');
+    return (struct excerpt){text, lines, size};
+}
+
+struct excerpt excerpt_from(struct excerpt excerpt, size_t begin)
+{
+    must(begin <= excerpt.size);
+    return (struct excerpt){excerpt.text + begin, excerpt.lines + begin, excerpt.size - begin};
+}
+
+struct excerpt excerpt_trimmed(struct outline *outline, struct excerpt from, size_t begin,
+                               size_t end)
+{
+    struct draft draft = {0};
+    while (begin < end && isspace((unsigned char)from.text[begin]))
+        begin++;
+    while (begin < end && isspace((unsigned char)from.text[end - 1]))
+        end--;
+    draft_copy(&draft, from, begin, end);
+    return draft_finish(&draft, outline, from.lines[begin]);
+}
+
+/* ---- words ---- */
+
+bool is_among(const char *words, const char *word, size_t size)
+{
+    while (words && *words) {
+        size_t length = 0;
+        while (words[length] && words[length] != ' ')
+            length++;
+        if (length == size && strncasecmp(words, word, size) == 0)
+            return true;
+        words += length + (words[length] == ' ');
+    }
+    return false;
+}
+
+bool is_one_of(const char *words, const char *word)
+{
+    return word && is_among(words, word, strlen(word));
+}
+
+size_t name_size(const char *text)
+{
+    size_t size = 0;
+    while (isalnum((unsigned char)text[size]) || (text[size] && strchr("_-.", text[size])))
+        size++;
+    return size;
+}
+
+bool is_capitals(const char *word, size_t size)
+{
+    bool any = false;
+    for (size_t i = 0; i < size; i++) {
+        if (islower((unsigned char)word[i]))
+            return false;
+        any = any || isupper((unsigned char)word[i]);
+    }
+    return any;
+}

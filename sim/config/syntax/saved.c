@@ -1,0 +1,86 @@
+#include "sim/config/syntax/saved.h"
+
+#include <errno.h>
+#include <string.h>
+#include <zlib.h>
+
+#include "sim/base/input.h"
+#include "sim/base/scan.h"
+
+static bool read_bytes(const char *path, size_t limit, struct text *bytes, struct error *error)
+{
+    char block[16384];
+    int count, problem;
+    gzFile file = gzopen(path, "rb");
+    if (!file)
+        return refuse(error, "cannot read %.300s: %s", path, strerror(errno));
+    while (bytes->count <= limit && (count = gzread(file, block, sizeof block)) > 0)
+        text_bytes(bytes, block, (size_t)count);
+    int reason = errno;
+    gzerror(file, &problem);
+    gzclose(file);
+    if (problem == Z_ERRNO)
+        return refuse(error, "cannot read %.300s: %s", path, strerror(reason));
+    if (problem != Z_OK)
+        return refuse(error, "%.300s: damaged or cut off gzip file", path);
+    return bytes->count <= limit ||
+           refuse(error, "%.300s: expected at most %zu MiB", path, limit >> 20);
+}
+
+/* No setting's name or value has a character that takes two units of UTF-16: each becomes '?'. */
+static void add_character(struct text *text, unsigned code)
+{
+    if (code >= 0xd800 && code < 0xe000)
+        code = '?';
+    size_t size = code < 0x80 ? 1 : code < 0x800 ? 2 : 3;
+    unsigned char bytes[3];
+    for (size_t i = size - 1; i > 0; i--, code >>= 6)
+        bytes[i] = (unsigned char)(0x80 | (code & 0x3f));
+    bytes[0] = (unsigned char)(code | (size == 1 ? 0 : size == 2 ? 0xc0 : 0xe0));
+    text_bytes(text, (const char *)bytes, size);
+}
+
+static void decode(const struct text *bytes, struct text *text)
+{
+    const unsigned char *at = (const unsigned char *)text_of(bytes);
+    if (is_utf16(text_of(bytes), bytes->count)) {
+        size_t high = at[0] == 0xfe || at[0] == 0 ? 0 : 1;
+        for (size_t i = 0; i + 1 < bytes->count; i += 2)
+            add_character(text, (unsigned)at[i + high] << 8 | at[i + 1 - high]);
+    } else if (scan_is_utf8(text_of(bytes))) {
+        text_bytes(text, text_of(bytes), bytes->count);
+    } else {
+        for (size_t i = strncmp(text_of(bytes), "\xef\xbb\xbf", 3) == 0 ? 3 : 0; i < bytes->count;
+             i++)
+            add_character(text, at[i] >= 0x80 && at[i] < 0xa0 ? '?' : at[i]);
+    }
+}
+
+/* Files that were joined have a byte order mark at the beginning of each. */
+static void drop_marks_and_returns(struct text *text)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < text->count; i++)
+        if (strncmp(text->data + i, "\xef\xbb\xbf", 3) == 0)
+            i += 2;
+        else if (text->data[i] != '\r')
+            text->data[kept++] = text->data[i];
+        else if (text->data[i + 1] != '\n' && text->data[i + 1] != '\r')
+            text->data[kept++] = '\n';
+    if (text->data)
+        text->data[kept] = '\0';
+    text->count = kept;
+}
+
+bool saved_read(const char *path, size_t limit, struct text *text, struct error *error)
+{
+    struct text bytes = {0};
+    bool ok = read_bytes(path, limit, &bytes, error);
+    if (ok) {
+        decode(&bytes, text);
+        drop_marks_and_returns(text);
+    }
+    text_close(&bytes);
+    return ok && (strlen(text_of(text)) == text->count ||
+                  refuse(error, "%.300s: expected text, got a zero byte", path));
+}

@@ -1,0 +1,167 @@
+/* Command lines, split as a POSIX shell splits them: a list of commands, each a list of words.
+ * Nothing is expanded. A here-document is a word of its command; so is ">", for any output that
+ * goes to a file or a pipe. */
+#include <string.h>
+
+#include "sim/config/syntax/syntax.h"
+
+#define BLANKS " \t\n"
+#define OPERATORS ";&|()<>"
+
+/* Copies $(..) or ${..} as it is, so that its blanks and operators stay within the word. */
+static size_t copy_expansion(struct draft *word, struct excerpt source, size_t at)
+{
+    char open = source.text[at + 1], close = open == '(' ? ')' : '}';
+    size_t end = at + 2;
+    for (size_t depth = 1; depth && end < source.size; end++)
+        depth += (size_t)(source.text[end] == open) - (size_t)(source.text[end] == close);
+    draft_copy(word, source, at, end);
+    return end;
+}
+
+/* The word at *at, up to one of `ends` outside quotes. */
+static struct excerpt take_word(struct outline *outline, struct excerpt source, size_t *at,
+                                const char *ends)
+{
+    const char *text = source.text;
+    struct draft word = {0};
+    size_t i = *at;
+    for (char quote = 0; text[i] && (quote || !strchr(ends, text[i]));) {
+        if (quote ? text[i] == quote : text[i] == '"' || text[i] == '\'') {
+            quote = quote ? 0 : text[i];
+            i++;
+        } else if (quote != '\'' && text[i] == '$' && (text[i + 1] == '(' || text[i + 1] == '{')) {
+            i = copy_expansion(&word, source, i);
+        } else if (quote != '\'' && text[i] == '\\' && text[i + 1] &&
+                   (!quote || strchr("$`\"\\\n", text[i + 1]))) {
+            if (text[i + 1] != '\n')
+                draft_copy(&word, source, i + 1, i + 2);
+            i += 2;
+        } else {
+            draft_copy(&word, source, i, i + 1);
+            i++;
+        }
+    }
+    *at = i;
+    return draft_finish(&word, outline, source.lines[i]);
+}
+
+void split_words(struct outline *outline, struct excerpt line, struct entry *list)
+{
+    for (size_t at = 0; line.text[at += strspn(line.text + at, BLANKS)];)
+        outline_add_text(outline, list, take_word(outline, line, &at, BLANKS));
+}
+
+struct excerpt here_document(const struct parse *parse, size_t *at, const char *delimiter)
+{
+    struct excerpt source = parse->source;
+    struct draft body = {0};
+    size_t size = strlen(delimiter);
+    while (source.text[*at]) {
+        size_t begin = *at + 1, first = begin + strspn(source.text + begin, " \t");
+        *at = first + strcspn(source.text + first, "\n");
+        if (*at - first == size && memcmp(source.text + first, delimiter, size) == 0)
+            break;
+        draft_copy(&body, source, begin, *at);
+        draft_add(&body, '\n', source.lines[*at]);
+    }
+    return draft_finish(&body, parse->outline, source.lines[*at]);
+}
+
+struct shell {
+    const struct parse *parse;
+    size_t at;
+    struct entry *script, *command; /* command NULL: the next word begins one */
+    struct entry *delimiter;        /* of a here-document that begins after this line, or NULL */
+    bool in_array;                  /* NAME=( .. ), whose lines are one command */
+};
+
+static struct entry *add_word(struct shell *shell, struct excerpt word)
+{
+    struct outline *outline = shell->parse->outline;
+    if (!shell->command)
+        shell->command = outline_add(outline, shell->script, ENTRY_LIST, word.lines[0]);
+    return outline_add_text(outline, shell->command, word);
+}
+
+static struct entry *take_argument(struct shell *shell)
+{
+    const struct parse *parse = shell->parse;
+    return add_word(shell, take_word(parse->outline, parse->source, &shell->at, BLANKS OPERATORS));
+}
+
+/* A Dockerfile's CMD ["etcd", "--name", "a"]. */
+static bool sees_exec_form(const struct shell *shell)
+{
+    const struct entry *command = shell->command;
+    return shell->parse->source.text[shell->at] == '[' && command &&
+           command->first == command->last &&
+           is_one_of("CMD ENTRYPOINT", command->first->value.text);
+}
+
+static void take_exec_form(struct shell *shell)
+{
+    const struct parse *parse = shell->parse;
+    const char *text = parse->source.text;
+    for (;;) {
+        shell->at += strspn(text + shell->at, " \t[,]");
+        if (text[shell->at] == '\\' && text[shell->at + 1] == '\n')
+            shell->at += 2;
+        else if (text[shell->at] == '"')
+            add_word(shell, take_word(parse->outline, parse->source, &shell->at, BLANKS ",]"));
+        else
+            return;
+    }
+}
+
+static void take_operator(struct shell *shell)
+{
+    const char *text = shell->parse->source.text + shell->at;
+    if (strncmp(text, "<<", 2) == 0 && text[2] != '<') {
+        shell->at += 2 + strspn(text + 2, "- \t");
+        shell->delimiter = take_argument(shell);
+        return;
+    }
+    if (*text == '>' || (*text == '|' && text[1] != '|'))
+        add_word(shell, (struct excerpt){">", shell->parse->source.lines + shell->at, 1});
+    if (*text == '<' || *text == '>') {
+        shell->at += strspn(text, "<>&");
+        return;
+    }
+    shell->in_array = *text == '(' && shell->at && text[-1] == '=';
+    shell->at += *text == '|' && text[1] == '|' ? 2 : 1;
+    shell->command = shell->in_array ? shell->command : NULL;
+}
+
+bool parse_shell(const struct parse *parse)
+{
+    const char *text = parse->source.text;
+    struct shell shell = {.parse = parse};
+    shell.script =
+        outline_add(parse->outline, parse->documents, ENTRY_LIST, parse->source.lines[0]);
+    for (bool fresh = true; text[shell.at += strspn(text + shell.at, " \t")];) {
+        char first = text[shell.at];
+        if (first == '\n' && shell.in_array) {
+            shell.at++;
+        } else if (first == '\n') {
+            if (shell.delimiter)
+                shell.delimiter->value =
+                    here_document(parse, &shell.at, shell.delimiter->value.text);
+            else
+                shell.at++;
+            shell.command = shell.delimiter = NULL;
+        } else if (first == '\\' && text[shell.at + 1] == '\n') {
+            shell.at += 2;
+        } else if (first == '#' || (first == ';' && fresh)) { /* ';': in systemd's files */
+            shell.at += strcspn(text + shell.at, "\n");
+        } else if (strchr(OPERATORS, first)) {
+            take_operator(&shell);
+        } else if (sees_exec_form(&shell)) {
+            take_exec_form(&shell);
+        } else {
+            take_argument(&shell);
+        }
+        fresh = first == '\n';
+    }
+    return true;
+}

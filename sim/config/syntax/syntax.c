@@ -1,0 +1,155 @@
+#include "sim/config/syntax/syntax.h"
+
+#include <ctype.h>
+#include <string.h>
+
+static const struct {
+    const char *endings;
+    bool (*parse)(const struct parse *parse);
+} syntaxes[] = {
+    [SYNTAX_YAML] = {"yaml yml", parse_yaml},
+    [SYNTAX_JSON] = {"json", parse_json},
+    [SYNTAX_PROPERTIES] = {"properties", parse_properties},
+    [SYNTAX_SHELL] = {"sh bash env", parse_shell},
+    [SYNTAX_UNIT] = {"service container", parse_unit},
+    [SYNTAX_HCL] = {"hcl tf tfvars nomad js", parse_hcl},
+    [SYNTAX_TOML] = {"toml", parse_toml},
+    [SYNTAX_XML] = {"xml", parse_xml},
+};
+
+bool refuse_syntax(const struct parse *parse, size_t at, const char *why)
+{
+    return refuse(parse->error, "%.200s:%u: %s", parse->outline->file, parse->source.lines[at],
+                  why);
+}
+
+/* ---- which syntax ---- */
+
+static bool begins(const char *text, const char *beginning)
+{
+    return strncmp(text, beginning, strlen(beginning)) == 0;
+}
+
+/* A line that begins with a bracket: a header, or a list. */
+static enum syntax syntax_of_header(const char *line)
+{
+    size_t size = name_size(line + 1);
+    if (is_among("Unit Service Install Container", line + 1, size) &&
+        isupper((unsigned char)line[1]))
+        return SYNTAX_UNIT;
+    if (line[1] == ' ' && line[2] != '"' && line[2] != '{')
+        return SYNTAX_SHELL;
+    return isalpha((unsigned char)line[1 + (line[1] == '[')]) && line[1 + size] != ','
+               ? SYNTAX_TOML
+               : SYNTAX_JSON;
+}
+
+/* A line that begins with a name. `likely` is set where several syntaxes have such lines. */
+static enum syntax syntax_of_assignment(const char *line, enum syntax *likely)
+{
+    size_t quote = *line == '"' || *line == '\'', size = name_size(line + quote);
+    const char *end = line + quote + size + (quote && line[quote + size] == *line);
+    const char *sign = end + strspn(end, " \t"), *stop = line + strcspn(line, "\n");
+    const char *value = sign + strspn(sign, "= \t");
+    bool dotted = isalpha((unsigned char)*line) && memchr(line, '.', size) &&
+                  !begins(end - min_u64(size, 3), ".sh");
+    if (*sign == ':' && strchr(" \t\n", sign[1]))
+        return SYNTAX_YAML;
+    if (*end == '=' && (begins(line, "Exec") || begins(line, "Environment")))
+        return SYNTAX_UNIT;
+    if (*line == '-' || (*end == '=' && is_capitals(line, size)))
+        return SYNTAX_SHELL;
+    if (*sign == '{' || (*end == '(' && end[1] != ')') || (*sign == '=' && *value == '{') ||
+        (*sign == '"' && memchr(sign, '{', (size_t)(stop - sign)) &&
+         !memchr(sign, '$', (size_t)(stop - sign))))
+        return SYNTAX_HCL;
+    if (dotted && *value != '"' && *value != '-' && stop[-1] != ';')
+        return SYNTAX_PROPERTIES;
+    if (*sign != '=')
+        return *likely ? *likely : SYNTAX_SHELL;
+    if (!*likely)
+        *likely = sign > end ? SYNTAX_HCL : SYNTAX_SHELL;
+    return SYNTAX_UNKNOWN;
+}
+
+static enum syntax syntax_of_line(const char *line, enum syntax *likely)
+{
+    if (begins(line, "#!/"))
+        return SYNTAX_SHELL;
+    if (strchr("#;\n", *line))
+        return SYNTAX_UNKNOWN;
+    if (begins(line, "---") || begins(line, "%YAML") || (*line == '-' && strchr(" \n", line[1])))
+        return SYNTAX_YAML;
+    if (begins(line, "//") || begins(line, "/*"))
+        return SYNTAX_HCL;
+    switch (*line) {
+    case '!':
+        return SYNTAX_PROPERTIES;
+    case '<':
+        return SYNTAX_XML;
+    case '{':
+        return SYNTAX_JSON;
+    case '[':
+        return syntax_of_header(line);
+    default:
+        return syntax_of_assignment(line, likely);
+    }
+}
+
+enum syntax syntax_of(const char *name, const char *text)
+{
+    const char *dot = name ? strrchr(name, '.') : NULL;
+    for (enum syntax syntax = SYNTAX_YAML; dot && syntax < countof(syntaxes); syntax++)
+        if (is_one_of(syntaxes[syntax].endings, dot + 1))
+            return syntax;
+    enum syntax syntax = SYNTAX_UNKNOWN, likely = SYNTAX_UNKNOWN;
+    for (; !syntax && *(text += strspn(text, " \t\n")); text += strcspn(text, "\n"))
+        syntax = syntax_of_line(text, &likely);
+    return syntax ? syntax : likely ? likely : SYNTAX_SHELL;
+}
+
+/* ---- parsing ---- */
+
+static bool parse_as(struct parse *parse, enum syntax syntax)
+{
+    parse->documents = outline_add(parse->outline, NULL, ENTRY_LIST, parse->source.lines[0]);
+    return syntaxes[syntax].parse(parse);
+}
+
+/* The syntax of a text that begins like JSON or YAML and is not; SYNTAX_UNKNOWN: none. */
+static enum syntax second_guess(enum syntax syntax, const char *text)
+{
+    if (syntax == SYNTAX_JSON) /* YAML would take a comment of JavaScript for a key */
+        return strstr(text, " //") || strstr(text, "\n//") || strstr(text, "/*") ? SYNTAX_HCL
+                                                                                 : SYNTAX_YAML;
+    while (*(text += strspn(text, " \t\n")) == '#')
+        text += strcspn(text, "\n");
+    return syntax == SYNTAX_YAML && memchr(text, '.', name_size(text)) ? SYNTAX_PROPERTIES
+                                                                       : SYNTAX_UNKNOWN;
+}
+
+enum syntax syntax_parse(struct parse *parse, enum syntax syntax)
+{
+    if (parse_as(parse, syntax))
+        return syntax;
+    struct error first = *parse->error;
+    syntax = second_guess(syntax, parse->source.text);
+    if (syntax && parse_as(parse, syntax))
+        return syntax;
+    *parse->error = first;
+    return SYNTAX_UNKNOWN;
+}
+
+enum syntax syntax_parse_file(struct parse *parse)
+{
+    struct entry *actions = outline_add(parse->outline, NULL, ENTRY_LIST, 1);
+    parse->documents = actions;
+    bool template = strip_template(parse);
+    enum syntax syntax = syntax_parse(parse, syntax_of(parse->outline->file, parse->source.text));
+    /* The branches of a template need not add up to valid text. Its lines still have words. */
+    if (!syntax && template)
+        syntax = syntax_parse(parse, SYNTAX_SHELL);
+    for (const struct entry *action = actions->first; action; action = action->next)
+        outline_add_unparsed(parse->outline, parse->documents, action->value);
+    return syntax;
+}

@@ -1,0 +1,108 @@
+/* Templates of Go (Helm) and Jinja (Ansible). Nothing is evaluated: comments and control actions
+ * are dropped, an expression becomes one word, and the lines in a branch are marked, since only the
+ * rendered file shows whether they are in force. */
+#include <string.h>
+
+#include "sim/config/syntax/syntax.h"
+
+struct stripper {
+    const struct parse *parse;
+    struct draft text; /* what is left */
+    bool *conditional;
+    uint32_t depth;     /* of branches */
+    uint32_t outermost; /* 1 while a branch is open that began before all text: "if enabled" */
+    size_t ends[3];     /* how far the search for the end of each kind of action has come */
+    bool any_text, line_has_text;
+};
+
+/* The end of the action that begins at `at`; 0: none does. Only one that begins its line may span
+ * several: braces in a comment must not hide what follows. */
+static size_t action_end(struct stripper *stripper, size_t at)
+{
+    static const char opening[] = "{%#", closing[] = "}%#";
+    struct excerpt source = stripper->parse->source;
+    const char *text = source.text;
+    const char *second = text[at] == '{' && text[at + 1] ? strchr(opening, text[at + 1]) : NULL;
+    if (!second || (at && text[at - 1] == '$'))
+        return 0;
+    size_t kind = (size_t)(second - opening), *end = &stripper->ends[kind];
+    *end = max_u64(*end, at + 2);
+    while (text[*end] && (text[*end] != closing[kind] || text[*end + 1] != '}'))
+        ++*end;
+    bool spans = source.lines[*end] != source.lines[at];
+    return text[*end] && !(spans && stripper->line_has_text) ? *end + 2 : 0;
+}
+
+static void add_expression(struct stripper *stripper, size_t begin, size_t end)
+{
+    const struct parse *parse = stripper->parse;
+    struct excerpt source = parse->source;
+    if (!stripper->line_has_text &&
+        strchr("\n", source.text[end + strspn(source.text + end, " ")])) {
+        outline_add_unparsed(parse->outline, parse->documents,
+                             excerpt_trimmed(parse->outline, source, begin, end));
+        return;
+    }
+    for (const char *mark = TEMPLATE_EXPRESSION; *mark; mark++)
+        draft_add(&stripper->text, *mark, source.lines[begin]);
+    for (size_t i = begin + 2; i < end - 2; i++) {
+        size_t size = min_u64(name_size(source.text + i), end - 2 - i);
+        draft_copy(&stripper->text, source, i, i + size);
+        draft_add(&stripper->text, '~', source.lines[begin]);
+        i += size;
+    }
+    stripper->line_has_text = true;
+}
+
+static void take_action(struct stripper *stripper, size_t begin, size_t end)
+{
+    const char *action = stripper->parse->source.text + begin;
+    const char *word = action + 2 + strspn(action + 2, "-+ \t\n");
+    size_t size = strspn(word, "abcdefghijklmnopqrstuvwxyz_");
+    if (action[1] == '#' || strncmp(word, "/*", 2) == 0)
+        return;
+    if (is_among("if range with for define block macro", word, size)) {
+        if (!stripper->depth++ && !stripper->any_text)
+            stripper->outermost = 1;
+    } else if (is_among("end endif endwith endfor endblock endmacro", word, size)) {
+        stripper->depth -= stripper->depth > 0;
+        if (!stripper->depth)
+            stripper->outermost = 0;
+    } else if (is_among("else elif", word, size)) {
+        if (stripper->depth == 1)
+            stripper->outermost = 0;
+    } else {
+        add_expression(stripper, begin, end);
+    }
+}
+
+bool strip_template(struct parse *parse)
+{
+    struct excerpt source = parse->source;
+    struct stripper stripper = {.parse = parse};
+    stripper.conditional = outline_allocate(parse->outline, source.lines[source.size] + 1,
+                                            sizeof *stripper.conditional);
+    bool any = false, comment = false;
+    for (size_t at = 0; at < source.size;) {
+        size_t end = action_end(&stripper, at);
+        if (end) {
+            take_action(&stripper, at, end);
+            any = true;
+            at = end;
+            continue;
+        }
+        char character = source.text[at];
+        if (character == '\n') {
+            stripper.line_has_text = comment = false;
+        } else if (character != ' ' && character != '\t' && !comment) {
+            comment = character == '#' && !stripper.line_has_text;
+            stripper.any_text = stripper.any_text || !comment;
+            stripper.line_has_text = true;
+            stripper.conditional[source.lines[at]] |= stripper.depth > stripper.outermost;
+        }
+        draft_add(&stripper.text, character, source.lines[at++]);
+    }
+    parse->source = draft_finish(&stripper.text, parse->outline, 1);
+    parse->outline->conditional = stripper.conditional;
+    return any;
+}

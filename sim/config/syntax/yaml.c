@@ -1,0 +1,219 @@
+/* YAML, from the events of libyaml: documents, anchors, aliases and merge keys. */
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <yaml.h>
+
+#include "sim/base/map.h"
+#include "sim/base/quantity.h"
+#include "sim/config/syntax/syntax.h"
+
+struct loader {
+    const struct parse *parse;
+    yaml_parser_t parser;
+    yaml_event_t event;     /* the current one */
+    size_t line, offset;    /* a line of the source, from 0, and where it begins */
+    size_t column, reached; /* a column of that line, and where it is */
+    struct map anchors;     /* hash of a name -> index of `anchored` */
+    const struct entry **anchored;
+    size_t anchored_count, anchored_room;
+};
+
+/* Where a mark of libyaml is in the source. Marks come in order, so this only moves on. */
+static size_t offset_of(struct loader *loader, yaml_mark_t mark)
+{
+    const char *text = loader->parse->source.text;
+    for (; loader->line < mark.line; loader->line++) {
+        loader->offset += strcspn(text + loader->offset, "\n");
+        loader->offset += text[loader->offset] == '\n';
+        loader->reached = loader->offset;
+        loader->column = 0;
+    }
+    for (; loader->column < mark.column && text[loader->reached]; loader->column++)
+        do
+            loader->reached++;
+        while (((unsigned char)text[loader->reached] & 0xc0) == 0x80);
+    return loader->reached;
+}
+
+static bool refuse_event(struct loader *loader, const char *why)
+{
+    return refuse_syntax(loader->parse, offset_of(loader, loader->event.start_mark), why);
+}
+
+static bool next_event(struct loader *loader)
+{
+    const yaml_parser_t *parser = &loader->parser;
+    char why[200];
+    yaml_event_delete(&loader->event);
+    if (yaml_parser_parse(&loader->parser, &loader->event))
+        return true;
+    snprintf(why, sizeof why, "not YAML: %s", parser->problem ? parser->problem : "out of memory");
+    return refuse_syntax(loader->parse,
+                         parser->error == YAML_READER_ERROR
+                             ? min_u64(parser->problem_offset, loader->parse->source.size)
+                             : offset_of(loader, parser->problem_mark),
+                         why);
+}
+
+/* Folding and escapes change white space and drop characters, so each other character of the value
+ * gets the line of the next one like it in the source. */
+static struct excerpt scalar_of(struct loader *loader)
+{
+    const yaml_event_t *event = &loader->event;
+    struct excerpt source = loader->parse->source;
+    struct draft draft = {0};
+    size_t at = offset_of(loader, event->start_mark), end = offset_of(loader, event->end_mark);
+    uint32_t line = source.lines[at];
+    if (event->data.scalar.style == YAML_LITERAL_SCALAR_STYLE ||
+        event->data.scalar.style == YAML_FOLDED_SCALAR_STYLE)
+        at += strcspn(source.text + at, "\n");
+    for (size_t i = 0; i < event->data.scalar.length; i++) {
+        char character = (char)event->data.scalar.value[i];
+        if (isgraph((unsigned char)character)) {
+            while (at < end && source.text[at] != character)
+                at++;
+            line = at < end ? source.lines[at++] : line;
+        }
+        draft_add(&draft, character ? character : ' ', line);
+    }
+    return draft_finish(&draft, loader->parse->outline, line);
+}
+
+static void add_copy(struct outline *outline, struct entry *parent, const struct entry *original)
+{
+    struct entry *copy = outline_add(outline, parent, original->kind, original->line);
+    *copy = *original;
+    copy->next = NULL;
+}
+
+static void merge_members(struct outline *outline, struct entry *map, const struct entry *from,
+                          struct map *keys)
+{
+    for (const struct entry *member = from->first; member; member = member->next) {
+        size_t known = keys->count;
+        map_put(keys, member->key ? name_hash(member->key) : 0, 0, 0);
+        if (keys->count > known || !member->key)
+            add_copy(outline, map, member);
+        else
+            outline->entry_count++; /* the limit is on work, too */
+    }
+}
+
+/* "<<: *a" or "<<: [*a, *b]": the map's own keys win, then those that were merged first. */
+static void merge(struct outline *outline, struct entry *map, const struct entry *merges)
+{
+    struct map keys = {0};
+    for (const struct entry *member = map->first; member; member = member->next)
+        map_put(&keys, member->key ? name_hash(member->key) : 0, 0, 0);
+    for (const struct entry *value = merges->first; value; value = value->next) {
+        const struct entry *from = value->kind == ENTRY_LIST ? value->first : value;
+        for (; from && outline->entry_count++ <= OUTLINE_ENTRIES_MAX;
+             from = from == value ? NULL : from->next)
+            if (from->first)
+                merge_members(outline, map, from, &keys);
+            else
+                outline_add_unparsed(outline, map, from->value);
+    }
+    map_close(&keys);
+}
+
+static bool load(struct loader *loader, struct entry *parent, unsigned depth);
+
+static bool load_members(struct loader *loader, struct entry *map, unsigned depth)
+{
+    struct outline *outline = loader->parse->outline;
+    struct entry merges = {0};
+    while (next_event(loader)) {
+        struct entry keys = {0};
+        if (loader->event.type == YAML_MAPPING_END_EVENT) {
+            if (merges.first)
+                merge(outline, map, &merges);
+            return true;
+        }
+        if (!load(loader, &keys, depth) || !next_event(loader))
+            return false;
+        const struct entry *key = keys.first;
+        struct entry *parent = strcmp(key->value.text, "<<") == 0 ? &merges : map;
+        if (key->kind != ENTRY_TEXT)
+            add_copy(outline, map, key);
+        if (!load(loader, parent, depth))
+            return false;
+        parent->last->key = key->value.text;
+        parent->last->line = key->line;
+    }
+    return false;
+}
+
+static bool load_items(struct loader *loader, struct entry *list, unsigned depth)
+{
+    while (next_event(loader)) {
+        if (loader->event.type == YAML_SEQUENCE_END_EVENT)
+            return true;
+        if (!load(loader, list, depth))
+            return false;
+    }
+    return false;
+}
+
+static bool load_alias(struct loader *loader, struct entry *parent)
+{
+    const char *name = (const char *)loader->event.data.alias.anchor;
+    const uint64_t *index = map_find(&loader->anchors, name_hash(name), 0);
+    if (!index)
+        return refuse_event(loader, "not YAML: this alias has no anchor before it");
+    add_copy(loader->parse->outline, parent, loader->anchored[*index]);
+    parent->last->key = NULL;
+    return true;
+}
+
+/* Adds the entry that begins with the current event. An anchor counts once its entry is complete,
+ * so the outline has no cycles. */
+static bool load(struct loader *loader, struct entry *parent, unsigned depth)
+{
+    const yaml_event_t *event = &loader->event;
+    struct outline *outline = loader->parse->outline;
+    if (depth > OUTLINE_DEPTH_MAX || outline->entry_count > OUTLINE_ENTRIES_MAX)
+        return refuse_event(loader, "nested too deeply, or too many aliases");
+    if (event->type == YAML_ALIAS_EVENT)
+        return load_alias(loader, parent);
+    bool scalar = event->type == YAML_SCALAR_EVENT, map = event->type == YAML_MAPPING_START_EVENT;
+    const yaml_char_t *anchor = scalar ? event->data.scalar.anchor
+                                : map  ? event->data.mapping_start.anchor
+                                       : event->data.sequence_start.anchor;
+    uint64_t name = anchor ? name_hash((const char *)anchor) : 0;
+    if (scalar && event->data.scalar.tag && strcmp((const char *)event->data.scalar.tag, "!") == 0)
+        return refuse_event(loader, "a comment of YAML begins with #, not with !");
+    uint32_t line = loader->parse->source.lines[offset_of(loader, event->start_mark)];
+    struct entry *entry = scalar ? outline_add_text(outline, parent, scalar_of(loader))
+                                 : outline_add(outline, parent, map ? ENTRY_MAP : ENTRY_LIST, line);
+    if (!scalar && !(map ? load_members : load_items)(loader, entry, depth + 1))
+        return false;
+    if (name) {
+        loader->anchored = make_room(loader->anchored, &loader->anchored_room,
+                                     loader->anchored_count + 1, sizeof *loader->anchored);
+        *map_put(&loader->anchors, name, 0, 0) = loader->anchored_count;
+        loader->anchored[loader->anchored_count++] = entry;
+    }
+    return true;
+}
+
+bool parse_yaml(const struct parse *parse)
+{
+    struct loader loader = {.parse = parse};
+    bool ok = yaml_parser_initialize(&loader.parser);
+    must(ok);
+    yaml_parser_set_input_string(&loader.parser, (const unsigned char *)parse->source.text,
+                                 parse->source.size);
+    while (ok && loader.event.type != YAML_STREAM_END_EVENT) {
+        ok = next_event(&loader);
+        if (ok && loader.event.type == YAML_DOCUMENT_START_EVENT)
+            ok = next_event(&loader) && load(&loader, parse->documents, 0);
+    }
+    yaml_event_delete(&loader.event);
+    yaml_parser_delete(&loader.parser);
+    map_close(&loader.anchors);
+    free(loader.anchored);
+    return ok;
+}

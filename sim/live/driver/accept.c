@@ -1,0 +1,285 @@
+#include "sim/live/driver/accept.h"
+
+#include <cjson/cJSON.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/base/quantity.h"
+#include "sim/live/servers/possible.h"
+
+/* A server's files are in memory. Syncs of up to this share of an election timeout are left out. */
+enum { NEGLIGIBLE_SYNC = 20 };
+
+struct check {
+    const struct live_plan *plan;
+    const struct scenario *scenario;
+    const struct json *tree;
+    const char *name; /* of the system */
+    bool builtin;
+    struct error *error;
+};
+
+/* The first key of that name in a value, at any depth; or NULL. */
+static const cJSON *find_key(const cJSON *value, const char *key)
+{
+    const cJSON *found = cJSON_IsObject(value) ? json_member(value, key) : NULL;
+    for (const cJSON *child = value->child; child && !found; child = child->next)
+        found = find_key(child, key);
+    return found;
+}
+
+/* Points at the keys of "a.b", each somewhere below the one before, as far as the file has them. */
+static bool refuse_key(const struct check *check, const cJSON *from, const char *path,
+                       const char *why)
+{
+    struct place place;
+    const cJSON *value = from;
+    while (*path) {
+        char key[64];
+        size_t length = strcspn(path, ".");
+        snprintf(key, sizeof key, "%.*s", (int)length, path);
+        const cJSON *below = find_key(value, key);
+        if (!below)
+            break;
+        value = below;
+        path += length + (path[length] == '.');
+    }
+    json_place(check->tree, value, value->string != NULL, &place);
+    return refuse_at(check->error, check->scenario, &place, "%s", why);
+}
+
+static bool refuse_unless(const struct check *check, bool possible, const char *path,
+                          const char *what)
+{
+    char why[200];
+    snprintf(why, sizeof why, "live cannot %s: remove it, or use `raftsim run`", what);
+    return possible || refuse_key(check, check->tree->root, path, why);
+}
+
+/* ---- nodes ---- */
+
+/* `where`: the item that changes the options; NULL: the nodes begin with them. */
+static bool accepts_options(const struct check *check, const struct node_options *options,
+                            const cJSON *where)
+{
+    const struct server *server = check->plan->server;
+    const cJSON *root = check->tree->root, *cluster = json_member(root, "cluster");
+    const char *key = "";
+    struct error why;
+    const struct node_options asked = options_asked(server, check->scenario, *options);
+    if (server->system->accepts(server, check->scenario, &asked, &key, &why))
+        return true;
+    if (where)
+        return refuse_key(check, where, key, why.text);
+    if (strchr(key, '.') || find_key(root, key))
+        return refuse_key(check, root, key, why.text);
+    return refuse_key(check, cluster ? cluster : root, "raft.preset", why.text);
+}
+
+static bool accepts_node(const struct check *check, uint32_t id)
+{
+    const struct scenario *scenario = check->scenario;
+    const struct node_plan *node = &scenario->nodes[id];
+    struct node_options options = node_options_of(node);
+    bool has_role = raft_set_has(&scenario->members.voters, id) ||
+                    (scenario->layout.partition_count > 0 && raft_set_has(&scenario->brokers, id));
+    return refuse_unless(check, !node->backend.build, "backend", "run a library of your own") &&
+           refuse_unless(check, !node->drift_ppm && !node->clock_offset_ns, "clock",
+                         "give a node a clock of its own") &&
+           refuse_unless(check, check->builtin || (!node->first_term && !node->first_count),
+                         "cluster.nodes.term", "give a server a term or a log to begin with") &&
+           refuse_unless(check, check->builtin || has_role, "cluster.voters",
+                         "run a server that does not vote") &&
+           accepts_options(check, &options, NULL);
+}
+
+static bool accepts_disk(const struct check *check)
+{
+    const struct scenario *scenario = check->scenario;
+    const struct raft_options *options = &scenario->nodes[1].options;
+    uint64_t timeout_ns = options->election_min * timer_unit_ns(options);
+    return check->builtin || check->plan->data ||
+           distribution_high(&scenario->fsync) <= timeout_ns / NEGLIGIBLE_SYNC ||
+           refuse_key(check, check->tree->root, "disk.fsync",
+                      "live cannot slow a server's disk: remove it, or put the server's files on "
+                      "such a disk with --data DIR");
+}
+
+static bool accepts_cluster(const struct check *check)
+{
+    const struct scenario *scenario = check->scenario;
+    const cJSON *root = check->tree->root;
+    bool duplicates = false, interfaces = false;
+    char why[120];
+    for (uint32_t id = 1; id <= scenario->node_count; id++)
+        interfaces |= scenario->nodes[id].bandwidth > 0;
+    for (uint32_t i = 0; i < scenario->class_count; i++)
+        duplicates |= scenario->classes[i].duplicate > 0;
+    snprintf(why, sizeof why, "live runs at most %d nodes and clients together", LAB_HOSTS_MAX - 1);
+    if (scenario->node_count + scenario->client_count >= LAB_HOSTS_MAX)
+        return refuse_key(check, root, "cluster.nodes", why);
+    if (!scenario->duration_given)
+        return refuse_key(check, root, "",
+                          "live takes real time: give the scenario a \"duration\"");
+    snprintf(why, sizeof why, "%s has no topics: use --server kafka", check->name);
+    if (scenario->layout.partition_count > 0 && !check->plan->server->system->has_topics)
+        return refuse_key(check, root, "topics", why);
+    return refuse_unless(check, !interfaces, "network.interfaces",
+                         "limit the bandwidth of a node, only that of links") &&
+           refuse_unless(check, !duplicates, "network.duplicate", "duplicate packets") &&
+           refuse_unless(check, distribution_high(&scenario->step_time) == 0, "cluster.step",
+                         "slow a process down") &&
+           accepts_disk(check);
+}
+
+/* ---- clients ---- */
+
+static bool accepts_client(const struct check *check, const struct client_plan *client,
+                           const cJSON *value)
+{
+    bool produces = client->kind == CLIENT_PRODUCES;
+    if (client->read.given)
+        return refuse_key(check, value, "read",
+                          "live clients only write: remove the reads, or use `raftsim run`");
+    if (client->placed)
+        return refuse_key(check, value, "at",
+                          "live clients reach every node: remove it, or use `raftsim run`");
+    if (check->builtin && client->bytes > 0)
+        return refuse_key(
+            check, value, "size",
+            "the commands of built-in nodes have no size: remove it, or use --server");
+    return produces == check->plan->server->system->has_topics ||
+           refuse_key(check, value, "propose",
+                      "Kafka's clients produce to a topic: write \"produce\"");
+}
+
+/* ---- actions ---- */
+
+static bool accepts_links(const struct check *check, const struct item *item, const cJSON *value)
+{
+    struct link_effect effect = item->action->link_effect(item->params);
+    bool by_network = effect.refusal == DISCONNECT_NONE || effect.refusal == DISCONNECT_REFUSED;
+    if (effect.choosy)
+        return refuse_key(check, value, effect.choosy,
+                          "a real link treats all packets alike: remove it, or use `raftsim run`");
+    return by_network || (check->builtin && effect.refusal != DISCONNECT_NAME) ||
+           refuse_key(check, value, "by",
+                      check->builtin
+                          ? "live nodes dial addresses, not names: use \"port\""
+                          : "live blocks a server's dials by \"firewall\" or \"port\" only");
+}
+
+/* Whichever node the item hits may come back with these options. */
+static bool accepts_changes(const struct check *check, const struct item *item, const cJSON *value)
+{
+    const struct field *set = item->action->fields ? field_find(item->action->fields, "set") : NULL;
+    const struct option_changes *changes = NULL;
+    if (set)
+        memcpy(&changes, (const char *)item->params + set->offset,
+               sizeof(const struct option_changes *));
+    for (uint32_t id = 1; changes && id <= check->scenario->node_count; id++) {
+        struct node_options options = node_options_of(&check->scenario->nodes[id]);
+        options_apply(&options, changes);
+        if (!accepts_options(check, &options, value))
+            return false;
+    }
+    return true;
+}
+
+static bool accepts_item(const struct check *check, const struct item *item, const cJSON *value)
+{
+    const struct action *action = item->action;
+    char why[160];
+    snprintf(why, sizeof why, "live cannot do \"%s\" to %s: remove it, or use `raftsim run`",
+             action->name, action->traits & ACTION_LIVE ? check->name : "real processes");
+    if (!(action->traits & ACTION_LIVE) || (action->inputs && !check->builtin))
+        return refuse_key(check, value, "do", why);
+    if (check->scenario->layout.partition_count > 0 && cJSON_IsTrue(json_member(value, "power")))
+        return refuse_key(
+            check, value, "power",
+            "live cannot take a broker's page cache away: remove it, or use `raftsim run`");
+    return (!action->link_effect || accepts_links(check, item, value)) &&
+           accepts_changes(check, item, value);
+}
+
+/* Whether a record of this kind can be waited for. */
+static bool accepts_condition(const struct check *check, const struct condition *condition,
+                              const cJSON *value, const char *key)
+{
+    const uint8_t *told = KINDS(
+        RECORD_TERM, RECORD_BECAME_FOLLOWER, RECORD_BECAME_PRECANDIDATE, RECORD_BECAME_CANDIDATE,
+        RECORD_BECAME_LEADER, RECORD_CAMPAIGN, RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED,
+        RECORD_RESUMED, RECORD_LINKS, RECORD_ACTION_BEGIN, RECORD_ACTION_END, RECORD_EFFECTIVE,
+        RECORD_SERVING, RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_PARTITION_LEFT,
+        RECORD_BROKER_FENCED, RECORD_BROKER_UNFENCED);
+    char why[160];
+    if (!condition->given || check->builtin || kinds_have(told, (uint8_t)condition->kind))
+        return true;
+    snprintf(why, sizeof why,
+             "the log of %s does not show every \"%s\": wait for a role, or give a time",
+             check->name, record_info(condition->kind)->name);
+    return refuse_key(check, value, key, why);
+}
+
+static const cJSON *value_of_item(const struct check *check, uint32_t index)
+{
+    const cJSON *timeline = json_member(check->tree->root, "timeline");
+    int before = cJSON_GetArraySize(timeline);
+    return (int)index < before
+               ? cJSON_GetArrayItem(timeline, (int)index)
+               : cJSON_GetArrayItem(json_member(check->tree->root, "chaos"), (int)index - before);
+}
+
+bool live_accepts(const struct live_plan *plan, const struct scenario *scenario,
+                  const struct json *tree, struct error *error)
+{
+    const struct check check = {
+        plan, scenario, tree, plan->server->system->name, server_reports_steps(plan->server),
+        error};
+    bool ok =
+        accepts_cluster(&check) && accepts_condition(&check, &scenario->until, tree->root, "until");
+    for (uint32_t id = 1; ok && id <= scenario->node_count; id++)
+        ok = accepts_node(&check, id);
+    for (uint32_t i = 0; ok && i < scenario->client_count; i++)
+        ok = accepts_client(&check, &scenario->clients[i],
+                            cJSON_GetArrayItem(json_member(tree->root, "clients"), (int)i));
+    for (uint32_t i = 0; ok && i < scenario->item_count; i++) {
+        const cJSON *value = value_of_item(&check, i);
+        ok = accepts_item(&check, &scenario->items[i], value) &&
+             accepts_condition(&check, &scenario->items[i].when, value, "when");
+    }
+    return ok;
+}
+
+/* ---- what real processes are like ---- */
+
+static uint32_t add_change(struct text *changes, bool needed, const char *change)
+{
+    if (needed)
+        text_bytes(changes, change, strlen(change) + 1);
+    return needed;
+}
+
+uint32_t live_changes(const struct live_plan *plan, const struct scenario *scenario,
+                      struct text *changes)
+{
+    const struct node_plan *first = &scenario->nodes[1];
+    bool builtin = server_reports_steps(plan->server);
+    uint32_t count = add_change(changes, !scenario->tcp, "network.transport=tcp");
+    count += add_change(changes, builtin && !scenario->connections.given,
+                        "network.connections.like=plain");
+    count += add_change(changes, builtin && !scenario->connections.given,
+                        "network.connections.dial_ahead=true");
+    count += add_change(changes, !builtin && !plan->data && distribution_high(&scenario->fsync) > 0,
+                        "disk.fsync=0s");
+    for (uint32_t i = 0; i < scenario->client_count; i++) {
+        const struct client_plan *client = &scenario->clients[i];
+        char change[80];
+        snprintf(
+            change, sizeof change, "clients[%u].timeout=%s", i,
+            duration_write(client->timeout_ns + request_limit_ns(&first->host, &first->options))
+                .text);
+        count += add_change(changes, client->kind == CLIENT_PROPOSES && !client->listens, change);
+    }
+    return count;
+}

@@ -1,0 +1,131 @@
+/* Commands on their way to real nodes, and their answers. A server's log does not say when its
+ * leader commits, so acknowledged writes stand for that. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/paths.h"
+#include "sim/cluster/world/call.h"
+#include "sim/live/driver/parts.h"
+
+#define PROBE_AGAIN_NS (10 * NS_PER_MS)
+
+bool clients_write(struct live *live, uint32_t client, uint64_t id, uint32_t target)
+{
+    const struct scenario *scenario = live->world->state.scenario;
+    uint64_t bytes = client <= scenario->client_count ? scenario->clients[client - 1].bytes : 0;
+    char line[80];
+    int size = snprintf(line, sizeof line, "write %" PRIu64 " %u %" PRIu64 "\n", id, target, bytes);
+    return lab_send(live->lab, scenario->node_count + client, line, (size_t)size);
+}
+
+/* The running leader of the highest term, also if it is paused; 0: none. */
+static uint32_t latest_leader(const struct live *live)
+{
+    uint32_t leader = RAFT_NONE;
+    for (uint32_t id = 1; id <= live->world->state.node_count; id++)
+        if (live->world->nodes[id].state.role == RAFT_LEADER &&
+            (!leader || live->mirrors[id].view.term > live->mirrors[leader].view.term))
+            leader = id;
+    return leader;
+}
+
+static bool write_to_server(struct live *live, uint32_t id, uint32_t client, uint64_t command)
+{
+    uint32_t leader = latest_leader(live);
+    struct raft_view *view = &live->mirrors[leader].view;
+    view->last += id == leader && command;
+    live->writes =
+        make_room(live->writes, &live->write_room, live->write_count + 1, sizeof *live->writes);
+    live->writes[live->write_count++] = (struct write){
+        .command = command, .leader = leader, .term = view->term, .index = view->last};
+    return clients_write(live, client, live->write_count, id);
+}
+
+void clients_propose(void *self, uint32_t id, uint32_t client, uint64_t command)
+{
+    struct live *live = self;
+    struct world *world = live->world;
+    const struct node_state *node = &world->nodes[id].state;
+    if (!server_reports_steps(live->plan.server)) {
+        bool sent = write_to_server(live, id, client, command);
+        if (!sent)
+            call_answered(world, command, CALL_REFUSED);
+        else if (node->running)
+            world_emit(world, (struct record){.kind = RECORD_PROPOSED,
+                                              .node = id,
+                                              .term = node->term,
+                                              .index = client,
+                                              .value = command});
+    } else if (node->running) {
+        mirror_order(live, id,
+                     (struct member_order){.kind = MEMBER_INPUT,
+                                           .input = RAFT_PROPOSE,
+                                           .awaited = true,
+                                           .node = client,
+                                           .value = command});
+    } else if (!world->nodes[id].unpowered) {
+        call_answered(world, command, CALL_REFUSED);
+    }
+}
+
+void clients_disconnect(struct live *live, uint32_t id)
+{
+    struct world *world = live->world;
+    if (!world->state.calls || !server_reports_steps(live->plan.server) ||
+        world->nodes[id].unpowered)
+        return;
+    for (uint32_t client = 1; client <= world->state.scenario->client_count; client++) {
+        const struct caller *caller = &world->state.calls->callers[client];
+        for (size_t i = caller->first; i < caller->count; i++)
+            if (call_at(&world->state, caller->open[i])->to == id)
+                call_answered(world, caller->open[i], CALL_UNKNOWN);
+    }
+}
+
+uint64_t clients_probe(struct live *live)
+{
+    const struct cluster_state *cluster = &live->world->state;
+    uint32_t leader = latest_leader(live);
+    struct mirror *mirror = &live->mirrors[leader];
+    if (!leader || !mirror->probe_ns)
+        return NS_MAX;
+    if (mirror->probe_ns > cluster->now_ns)
+        return mirror->probe_ns;
+    mirror->probe_ns = 0;
+    write_to_server(live, leader, cluster->scenario->client_count + 1, 0);
+    return NS_MAX;
+}
+
+/* Whichever node acknowledges a write, it was committed by the leader that was the latest both when
+ * it was sent and now. */
+static void take_answer(struct live *live, struct write write, enum call_outcome outcome)
+{
+    struct mirror *leader = &live->mirrors[write.leader];
+    bool same =
+        write.leader && write.leader == latest_leader(live) && leader->view.term == write.term;
+    if (same && outcome == CALL_OK)
+        server_commits(leader, write.index);
+    else if (same && !write.command && leader->committed_term != write.term)
+        leader->probe_ns = live->world->state.now_ns + PROBE_AGAIN_NS;
+    if (write.command)
+        call_answered(live->world, write.command, outcome);
+}
+
+void clients_take_line(struct live *live, uint32_t client, const char *line)
+{
+    static const char *const words[] = {
+        [CALL_OK] = "ok ", [CALL_REFUSED] = "refused ", [CALL_UNKNOWN] = "unknown "};
+    if (strcmp(line, "ready") == 0)
+        process_started(live, live->world->state.node_count + client);
+    for (enum call_outcome outcome = CALL_OK; outcome <= CALL_UNKNOWN; outcome++) {
+        if (!starts_with(line, words[outcome]))
+            continue;
+        uint64_t id = strtoull(line + strlen(words[outcome]), NULL, 10);
+        if (live->world->state.brokers)
+            partitions_answered(live, id, outcome);
+        else if (id >= 1 && id <= live->write_count)
+            take_answer(live, live->writes[id - 1], outcome);
+    }
+}

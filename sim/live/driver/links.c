@@ -1,0 +1,97 @@
+/* The links of the lab, as the scenario and its running actions want them. */
+#include "sim/live/driver/parts.h"
+
+/* A packet gets through if neither loses it. Shares of 2^64. */
+static uint64_t loss_of_both(uint64_t a, uint64_t b)
+{
+    return a == 0 || b == 0 ? a + b : a + ((UINT64_MAX - a) >> 32) * (b >> 32);
+}
+
+static bool add_delay(struct lab_link *link, const struct distribution *delay)
+{
+    size_t count = 0;
+    while (count < LINK_DELAYS_MAX && link->delays[count])
+        count++;
+    if (count == LINK_DELAYS_MAX)
+        return false;
+    link->delays[count] = distribution_high(delay) > 0 ? delay : NULL;
+    return true;
+}
+
+/* Returns what the dialer itself must do wrong: enum disconnect. */
+static uint8_t add_deeds(struct live *live, struct lab_link *link, uint32_t from, uint32_t to)
+{
+    const struct cluster_state *cluster = &live->world->state;
+    uint8_t spoiled = DISCONNECT_NONE;
+    for (uint32_t i = 0; i < cluster->sender_count; i++) {
+        const struct deed *deed = &cluster->deeds[cluster->senders[i]];
+        if (!deed_covers(deed, from, to))
+            continue;
+        struct link_effect effect = deed->action->link_effect(deed->params);
+        link->loss = loss_of_both(link->loss, effect.loss);
+        if (effect.delay && !add_delay(link, effect.delay)) {
+            refuse(&live->facts.failure,
+                   "more than %d delays overlap on the link from %s to %s at %s", LINK_DELAYS_MAX,
+                   node_name(cluster, from), node_name(cluster, to),
+                   short_at(cluster->now_ns).text);
+            live_fail(live, 0);
+        }
+        if (!effect.blocks_dials)
+            continue;
+        if (effect.refusal == DISCONNECT_NONE || effect.refusal == DISCONNECT_REFUSED)
+            link->dials = effect.refusal == DISCONNECT_NONE ? LINK_DROPS : LINK_RESETS;
+        else
+            spoiled = effect.refusal;
+    }
+    return spoiled;
+}
+
+static void follow_between_nodes(struct live *live, struct lab_link *link, uint32_t from,
+                                 uint32_t to)
+{
+    const struct world *world = live->world;
+    const struct scenario *scenario = world->state.scenario;
+    struct process *dialer = &live->processes[from];
+    size_t at = (size_t)from * world->state.stride + to;
+    const struct link_class *class = &scenario->classes[scenario->link_classes[at]];
+    add_delay(link, &class->latency);
+    link->loss = class->loss;
+    link->bandwidth = class->bandwidth;
+    if (world->state.cuts[at] > 0)
+        link->packets = world->resets[at] == world->state.cuts[at] ? LINK_RESETS : LINK_DROPS;
+    uint8_t spoiled = add_deeds(live, link, from, to);
+    if (spoiled == dialer->spoiled[to])
+        return;
+    dialer->spoiled[to] = spoiled;
+    mirror_order(live, from,
+                 (struct member_order){.kind = MEMBER_SPOIL_DIALS, .node = to, .value = spoiled});
+}
+
+static bool is_unpowered(const struct world *world, uint32_t host)
+{
+    return host <= world->state.node_count && world->nodes[host].unpowered > 0;
+}
+
+/* The scenario's clients have the network's latency and none of its faults, as in the simulation.
+ * raftsim's own client has neither. */
+void links_follow(struct live *live)
+{
+    const struct scenario *scenario = live->world->state.scenario;
+    struct lab_link links[(LAB_HOSTS_MAX + 1) * (LAB_HOSTS_MAX + 1)];
+    uint32_t stride = live->host_count + 1;
+    uint64_t since_ns;
+    for (uint32_t i = 0; i < stride * stride; i++) {
+        uint32_t from = i / stride, to = i % stride, last = from > to ? from : to;
+        links[i] = (struct lab_link){0};
+        if (!from || !to || from == to)
+            continue;
+        if (last <= scenario->node_count)
+            follow_between_nodes(live, &links[i], from, to);
+        else if (last <= scenario->node_count + scenario->client_count)
+            add_delay(&links[i], &scenario->classes[0].latency);
+        if (is_unpowered(live->world, from) || is_unpowered(live->world, to))
+            links[i].packets = LINK_DROPS;
+    }
+    if (!live->facts.failed && !lab_set_links(live->lab, links, &since_ns, &live->facts.failure))
+        live_fail(live, 0);
+}

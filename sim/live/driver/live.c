@@ -1,0 +1,255 @@
+#include <stdlib.h>
+
+#include "sim/base/stopwatch.h"
+#include "sim/live/driver/parts.h"
+
+/* Shares of the shortest election timeout by which the machine may be late: in one wake of a
+ * hundred, and once. */
+enum { OFTEN_LATE = 50, ONCE_LATE = 4 };
+
+struct live *live_new(const struct live_plan *plan)
+{
+    struct live *live = allocate(1, sizeof *live);
+    live->plan = *plan;
+    live->facts.server = plan->server;
+    live->hooks = (struct processes){live, process_kill, clients_propose};
+    live->broker_hooks = partitions_hooks();
+    live->world = world_new(&live->broker_hooks);
+    live->world->processes = &live->hooks;
+    return live;
+}
+
+void live_fail(struct live *live, uint32_t host)
+{
+    const struct process *process = &live->processes[host];
+    uint64_t first = process->line_count > LAST_LINES ? process->line_count - LAST_LINES : 0;
+    for (uint64_t i = first; i < process->line_count && !live->facts.failed; i++) {
+        text_escape(&live->facts.last_lines, process->last_lines[i % LAST_LINES]);
+        text_add(&live->facts.last_lines, "\n");
+    }
+    live->facts.failed = live->world->stream.stopped = true;
+}
+
+struct incident *live_incident(struct live *live, uint32_t node, uint32_t peer, uint8_t refusal)
+{
+    struct live_facts *facts = &live->facts;
+    struct incident *incident = facts->incidents;
+    for (size_t i = 0; i < facts->incident_count; i++, incident++)
+        if (incident->node == node && incident->peer == peer && incident->refusal == refusal) {
+            incident->count++;
+            return incident;
+        }
+    facts->incidents = make_room(facts->incidents, &facts->incident_room, facts->incident_count + 1,
+                                 sizeof *facts->incidents);
+    incident = &facts->incidents[facts->incident_count++];
+    *incident = (struct incident){.at_ns = live->world->state.now_ns,
+                                  .count = 1,
+                                  .node = node,
+                                  .peer = peer,
+                                  .refusal = refusal};
+    return incident;
+}
+
+/* ---- opening ---- */
+
+static uint32_t knowledge_of(const struct server *server)
+{
+    uint32_t knows = KNOWS_START | (server->system->shows_grants ? KNOWS_GRANTS : 0) |
+                     (server->system->shows_snapshots ? KNOWS_SNAPSHOTS : 0);
+    return knows | (server_reports_steps(server) ? KNOWS_MESSAGES | KNOWS_LOGS | KNOWS_DISKS : 0);
+}
+
+static uint32_t count_hosts(const struct server *server, const struct scenario *scenario)
+{
+    if (server_reports_steps(server))
+        return scenario->node_count;
+    bool extra = scenario->layout.partition_count > 0 || !server->system->shows_commits;
+    return scenario->node_count + scenario->client_count + extra;
+}
+
+static bool has_delays(const struct scenario *scenario)
+{
+    bool any = scenario->any_bandwidth;
+    for (uint32_t i = 0; i < scenario->class_count; i++)
+        any |= distribution_high(&scenario->classes[i].latency) > 0;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct item *item = &scenario->items[i];
+        any |= item->action->link_effect && item->action->link_effect(item->params).delay;
+    }
+    return any;
+}
+
+/* The clock stands at 0 during the warm-up, so an election that begins then cannot be timed. */
+static void observe_campaign(void *state, const struct cluster_state *cluster,
+                             const struct record *record)
+{
+    struct live *live = state;
+    (void)cluster, (void)record;
+    if (!live->zero_ns)
+        live->world->state.knows &= ~(uint32_t)KNOWS_START;
+}
+
+static struct cluster_state *open_run(void *self, const struct scenario *scenario, uint64_t seed)
+{
+    struct live *live = self;
+    const struct server *server = live->plan.server;
+    struct world *world = live->world;
+    live->host_count = count_hosts(server, scenario);
+    live->backend = mirror_backend(live);
+    world->forced_backend = &live->backend;
+    world->state.knows = knowledge_of(server);
+    world_open(world, scenario, seed);
+    cluster_subscribe(&world->state, KINDS(RECORD_CAMPAIGN),
+                      (struct subscription){.observe = observe_campaign, .state = live});
+    live->lab = lab_open(&(struct lab_plan){.seed = seed,
+                                            .data = live->plan.data,
+                                            .host_count = live->host_count,
+                                            .delays = has_delays(scenario),
+                                            .buffer_bytes = scenario->buffer_bytes},
+                         &live->facts.failure);
+    live->deployment = (struct deployment){.server = server,
+                                           .scenario = scenario,
+                                           .lab = live->lab,
+                                           .seed = seed,
+                                           .state = allocate(1, server->system->state_size),
+                                           .tell = server_tells,
+                                           .context = live};
+    if (!live->lab)
+        live_fail(live, 0);
+    return &world->state;
+}
+
+static void begin_run(void *self)
+{
+    struct live *live = self;
+    world_begin(live->world);
+    cluster_alarm(&live->world->state, live->world->state.end_ns); /* the queue never runs empty */
+    live->opened_ns = wall_ns();
+}
+
+/* ---- steps ---- */
+
+static void take(struct live *live, const struct lab_event *event)
+{
+    if (event->kind == LAB_OUTPUT) {
+        process_printed(live, event);
+    } else if (event->kind == LAB_EXIT) {
+        process_exited(live, event);
+    } else if (event->kind == LAB_INTERRUPT) {
+        refuse(&live->facts.failure, "interrupted");
+        live_fail(live, 0);
+    }
+}
+
+void live_catch_up(struct live *live)
+{
+    uint64_t until_ns = wall_ns();
+    struct lab_event event;
+    do {
+        event = lab_wait(live->lab, until_ns);
+        take(live, &event);
+    } while (event.kind != LAB_TIME && !live->facts.failed);
+}
+
+/* Real servers need seconds to start, which no scenario allows for. So time 0 lasts until every
+ * process that starts then is ready. */
+static void warm_up(struct live *live)
+{
+    uint32_t awaited = processes_awaited(live);
+    if (!awaited) {
+        live->zero_ns = wall_ns();
+        live->facts.warm_up_ns = live->zero_ns - live->opened_ns;
+        lab_lateness(live->lab);
+        return;
+    }
+    uint64_t limit_ns = live->plan.server->system->start_ns;
+    if (wall_ns() > live->opened_ns + limit_ns) {
+        refuse(&live->facts.failure, "%s was not ready within %s", process_name(live, awaited).text,
+               short_duration(limit_ns).text);
+        live_fail(live, awaited);
+        return;
+    }
+    uint64_t until_ns = min_u64(processes_follow(live), live->opened_ns + limit_ns + 1);
+    if (live->facts.failed)
+        return;
+    struct lab_event event = lab_wait(live->lab, until_ns);
+    take(live, &event);
+}
+
+/* Actions keep the times that the scenario gives them; how much later they took effect is part of
+ * the machine's lateness. */
+static enum run_end step_world(struct live *live)
+{
+    enum run_end end = world_step(live->world);
+    if (end != RUN_GOES_ON)
+        return end;
+    links_follow(live);
+    if (!live->zero_ns)
+        return end;
+    processes_follow(live);
+    live->latest_ns =
+        max_u64(live->latest_ns, wall_ns() - live->zero_ns - live->world->state.now_ns);
+    return end;
+}
+
+static enum run_end step(void *self)
+{
+    struct live *live = self;
+    struct cluster_state *cluster = &live->world->state;
+    uint64_t next_ns = min_u64(queue_next_ns(&live->world->queue), cluster->end_ns);
+    if (live->world->stream.stopped || (!live->zero_ns && next_ns == 0))
+        return step_world(live);
+    if (!live->zero_ns) {
+        warm_up(live);
+        return RUN_GOES_ON;
+    }
+    uint64_t until_ns =
+        min_u64(processes_follow(live), live->zero_ns + min_u64(next_ns, clients_probe(live)));
+    struct lab_event event = lab_wait(live->lab, until_ns);
+    if (event.kind == LAB_TIME && until_ns == live->zero_ns + next_ns)
+        return step_world(live);
+    uint64_t at_ns = event.kind == LAB_TIME ? until_ns : max_u64(event.at_ns, live->zero_ns);
+    cluster->now_ns = max_u64(cluster->now_ns, min_u64(at_ns - live->zero_ns, next_ns));
+    take(live, &event);
+    return RUN_GOES_ON;
+}
+
+struct driver live_driver(struct live *live)
+{
+    return (struct driver){.self = live, .open = open_run, .begin = begin_run, .step = step};
+}
+
+/* ---- the end ---- */
+
+const struct live_facts *live_finish(struct live *live)
+{
+    struct live_facts *facts = &live->facts;
+    uint64_t timeout_ns = live->world->state.shortest_timeout_ns;
+    if (!live->lab)
+        return facts;
+    facts->lateness = lab_lateness(live->lab);
+    facts->lateness.max_ns = max_u64(facts->lateness.max_ns, live->latest_ns);
+    facts->spoiled = facts->lateness.p99_ns > timeout_ns / OFTEN_LATE ||
+                     facts->lateness.max_ns > timeout_ns / ONCE_LATE;
+    lab_close(live->lab);
+    live->lab = NULL;
+    return facts;
+}
+
+void live_free(struct live *live)
+{
+    const struct system *system = live->plan.server->system;
+    live_finish(live);
+    if (live->deployment.state && system->close)
+        system->close(&live->deployment);
+    free(live->deployment.state);
+    world_free(live->world);
+    for (uint32_t host = 1; host <= live->host_count; host++) {
+        text_close(&live->processes[host].line);
+        free(live->mirrors[host].log);
+    }
+    text_close(&live->facts.last_lines);
+    free(live->facts.incidents);
+    free(live->writes);
+    free(live);
+}

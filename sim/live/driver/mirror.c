@@ -1,0 +1,233 @@
+/* The backend that stands for a real node in the world, and the reports of raftsim's own nodes,
+ * which keep it current. */
+#include <inttypes.h>
+
+#include "sim/cluster/calls.h"
+#include "sim/cluster/world/call.h"
+#include "sim/cluster/world/disk.h"
+#include "sim/cluster/world/node.h"
+#include "sim/live/driver/parts.h"
+
+static struct node *node_of(const struct mirror *mirror)
+{
+    return &mirror->live->world->nodes[mirror->id];
+}
+
+void mirror_order(struct live *live, uint32_t id, struct member_order order)
+{
+    enum process_phase phase = live->processes[id].phase;
+    if (phase == PROCESS_STARTS || phase == PROCESS_RUNS)
+        lab_send(live->lab, id, &order, sizeof order);
+}
+
+/* ---- the backend ---- */
+
+static void *open_mirror(void *memory, const struct raft_config *config,
+                         const struct raft_durable *durable)
+{
+    struct live *live = config->context;
+    (void)memory, (void)durable;
+    live->mirrors[config->id].view.members = config->members;
+    return &live->mirrors[config->id];
+}
+
+/* RECEIVE is a step that the process has taken. Inputs of the scenario go on to the process. */
+static void step(void *self, const struct raft_input *input, struct raft_output *output)
+{
+    struct mirror *mirror = self;
+    for (uint32_t i = 0; input->kind == RAFT_RECEIVE && i < mirror->note_count; i++)
+        raft_output_note(output, mirror->notes[i]);
+    if (input->kind != RAFT_RECEIVE && input->kind != RAFT_START)
+        mirror_order(mirror->live, mirror->id,
+                     (struct member_order){.kind = MEMBER_INPUT,
+                                           .input = (uint8_t)input->kind,
+                                           .node = input->node,
+                                           .value = input->value});
+}
+
+static const struct raft_view *view(const void *self)
+{
+    return &((const struct mirror *)self)->view;
+}
+
+static struct raft_entry entry(const void *self, uint64_t index)
+{
+    const struct mirror *mirror = self;
+    if (index == 0)
+        return (struct raft_entry){0};
+    return mirror->log ? mirror->log[index - 1]
+                       : (struct raft_entry){.term = mirror->committed_term, .id = index};
+}
+
+static void close_mirror(void *self)
+{
+    (void)self; /* it is part of its struct live */
+}
+
+struct raft_backend mirror_backend(struct live *live)
+{
+    const struct server *server = live->plan.server;
+    for (uint32_t id = 1; id <= LAB_HOSTS_MAX; id++)
+        live->mirrors[id] = (struct mirror){.live = live, .id = id, .view = {.first = 1}};
+    return (struct raft_backend){.name = server_reports_steps(server) ? raft_core.name
+                                                                      : server->system->name,
+                                 .context = live,
+                                 .open = open_mirror,
+                                 .step = step,
+                                 .view = view,
+                                 .entry = entry,
+                                 .close = close_mirror};
+}
+
+void mirror_tell(struct mirror *mirror, const struct raft_note *notes, uint32_t count)
+{
+    mirror->notes = notes;
+    mirror->note_count = count;
+    node_step(mirror->live->world, node_of(mirror), &(struct raft_input){.kind = RAFT_RECEIVE});
+    mirror->view.changed_from = 0;
+}
+
+/* ---- the log and its file ---- */
+
+static bool same_entry(struct raft_entry a, struct raft_entry b)
+{
+    return a.term == b.term && a.id == b.id;
+}
+
+static void take_entries(struct mirror *mirror, const struct member_entries *entries)
+{
+    mirror->log = make_room(mirror->log, &mirror->log_room, (size_t)entries->from + entries->count,
+                            sizeof *mirror->log);
+    for (uint64_t i = 0, index = entries->from; i < entries->count; i++, index++) {
+        bool differs =
+            index <= mirror->view.last && !same_entry(mirror->log[index - 1], entries->items[i]);
+        if (differs && (!mirror->rewritten_from || index < mirror->rewritten_from))
+            mirror->rewritten_from = index;
+        mirror->log[index - 1] = entries->items[i];
+    }
+}
+
+void mirror_forget_writes(struct mirror *mirror)
+{
+    struct disk *disk = &node_of(mirror)->state.disk;
+    mirror->untouched = disk->durable.count;
+    for (; disk->count > 0; disk_told(disk))
+        if (disk->queue[disk->head].write.from > 0)
+            mirror->untouched = min_u64(mirror->untouched, disk->queue[disk->head].write.from - 1);
+}
+
+/* The file may hold more than its node had reported durable, but never less. */
+static void check_file(const struct mirror *mirror, const struct raft_view *file)
+{
+    const struct cluster_state *cluster = &mirror->live->world->state;
+    const struct raft_durable *durable = &cluster->nodes[mirror->id]->disk.durable;
+    uint64_t owed = min_u64(mirror->untouched, durable->count), held = 0;
+    while (held < min_u64(owed, file->last) &&
+           same_entry(mirror->log[held], durable->entries[held]))
+        held++;
+    bool forgot_vote = file->term < durable->term || (file->term == durable->term &&
+                                                      durable->vote && file->vote != durable->vote);
+    if (held < owed || forgot_vote)
+        cluster_break(cluster, "durable-before-claimed", mirror->id, 0,
+                      "%s had synced term %" PRIu64 ", its vote and %" PRIu64
+                      " entries; its file holds term %" PRIu64 ", %s vote and %" PRIu64 " of them",
+                      node_name(cluster, mirror->id), durable->term, owed, file->term,
+                      forgot_vote ? "another" : "that", held);
+}
+
+static void set_view(struct mirror *mirror, const struct raft_view *view)
+{
+    const struct raft_members *members = mirror->view.members;
+    mirror->view = *view;
+    mirror->view.members = members;
+    mirror->rewritten_from = 0;
+}
+
+static void take_opened(struct mirror *mirror, const struct raft_view *file)
+{
+    struct disk *disk = &node_of(mirror)->state.disk;
+    uint64_t lost_from = mirror->rewritten_from           ? mirror->rewritten_from
+                         : file->last < mirror->view.last ? file->last + 1
+                                                          : 0;
+    check_file(mirror, file);
+    if (lost_from && !disk->wiped)
+        world_emit(mirror->live->world, (struct record){.kind = RECORD_WRITE_LOST,
+                                                        .node = mirror->id,
+                                                        .term = file->term,
+                                                        .index = lost_from});
+    disk_found(disk, &(struct raft_write){.term = file->term,
+                                          .vote = file->vote,
+                                          .commit = file->commit,
+                                          .from = 1,
+                                          .entries = mirror->log,
+                                          .entry_count = (uint32_t)file->last});
+    set_view(mirror, file);
+    mirror->view.changed_from = 0;
+    process_started(mirror->live, mirror->id);
+}
+
+/* ---- steps ---- */
+
+/* A node answers the commands that were sent to it. */
+static void answer(const struct mirror *mirror, uint64_t command, enum call_outcome outcome)
+{
+    struct world *world = mirror->live->world;
+    if (world->state.calls && command > 0 && command <= world->state.commands &&
+        call_at(&world->state, command)->to == mirror->id)
+        call_answered(world, command, outcome);
+}
+
+static void take_step(struct mirror *mirror, const struct member_step *step)
+{
+    struct live *live = mirror->live;
+    set_view(mirror, &step->view);
+    mirror_tell(mirror, step->notes, step->note_count);
+    if (step->panicked) {
+        process_kill(live, mirror->id);
+        node_panic(live->world, mirror->id, CRASH_PANIC);
+    } else if (step->has_write) {
+        struct raft_write write = step->write;
+        write.entries = write.from ? &mirror->log[write.from - 1] : NULL;
+        disk_requested(live->world, node_of(mirror), &write);
+    }
+}
+
+static void take_record(struct mirror *mirror, const struct record *record)
+{
+    struct live *live = mirror->live;
+    if (record->kind == RECORD_DURABLE) {
+        disk_synced(live->world, node_of(mirror), record->value);
+        return;
+    }
+    if (record->kind == RECORD_APPLIED)
+        node_of(mirror)->state.applied = record->index;
+    world_emit(live->world, *record);
+    if (record->kind == RECORD_APPLIED)
+        for (uint64_t index = record->value; index < record->index; index++)
+            answer(mirror, mirror->log[index].id, CALL_OK);
+    else if (record->kind == RECORD_PROPOSAL_DROPPED)
+        answer(mirror, record->value, CALL_REFUSED);
+    else if (record->kind == RECORD_DISCONNECTED && record->detail >= DISCONNECT_CERTIFICATE)
+        live_incident(live, record->node, record->peer, record->detail);
+}
+
+void mirror_take_report(struct mirror *mirror, const struct member_report *report)
+{
+    bool starts = mirror->live->processes[mirror->id].phase == PROCESS_STARTS;
+    if (!starts && !node_of(mirror)->state.running)
+        return;
+    switch ((enum member_report_kind)report->kind) {
+    case MEMBER_ENTRIES:
+        take_entries(mirror, &report->entries);
+        break;
+    case MEMBER_OPENED:
+        take_opened(mirror, &report->step.view);
+        break;
+    case MEMBER_STEPPED:
+        take_step(mirror, &report->step);
+        break;
+    case MEMBER_RECORD:
+        take_record(mirror, &report->record);
+        break;
+    }
+}

@@ -1,0 +1,132 @@
+/* The partitions of real brokers and the records of real producers, kept where observers look for
+ * the simulated ones. */
+#include "sim/cluster/brokers/broker.h"
+#include "sim/live/driver/parts.h"
+
+static void set_leads(struct world *world, struct record record)
+{
+    struct replica *replica = broker_replica(&world->state, record.node, (uint32_t)record.index);
+    bool leads = record.kind == RECORD_PARTITION_LED;
+    if (!replica || (leads == replica->leads && (!leads || replica->epoch == record.term)))
+        return;
+    replica->leads = leads;
+    replica->epoch = record.term ? (uint32_t)record.term : replica->epoch;
+    world_emit(world, record);
+}
+
+/* A server names the brokers of an ISR; the metadata has their positions among the replicas. */
+static void change(struct world *world, struct record record)
+{
+    struct brokers *brokers = world->state.brokers;
+    uint32_t partition = (uint32_t)record.index;
+    uint16_t isr = 0;
+    for (uint32_t id = 1; id <= world->state.node_count; id++)
+        if (record.value >> (id - 1) & 1)
+            isr |= metadata_bit(brokers->layout, partition, id);
+    brokers->items[record.node].metadata.partitions[partition] =
+        (struct metadata_partition){.leader_epoch = (uint32_t)record.term,
+                                    .leader = (uint16_t)record.peer,
+                                    .isr = isr,
+                                    .replicas = metadata_all(brokers->layout, partition),
+                                    .assigned = true,
+                                    .has_isr = true};
+    record.value = 0;
+    world_emit(world, record);
+}
+
+void partitions_take(struct live *live, struct record record)
+{
+    if (!live->world->state.brokers)
+        return;
+    if (record.kind == RECORD_PARTITION_LED || record.kind == RECORD_PARTITION_LEFT)
+        set_leads(live->world, record);
+    else if (record.kind == RECORD_PARTITION_CHANGED)
+        change(live->world, record);
+    else
+        world_emit(live->world, record);
+}
+
+void partitions_answered(struct live *live, uint64_t number, enum call_outcome outcome)
+{
+    struct brokers *brokers = live->world->state.brokers;
+    if (number < 1 || number > brokers->records.count)
+        return;
+    struct produced *produced = produced_at(brokers, number);
+    if (produced->outcome != PRODUCE_PENDING)
+        return;
+    produced->outcome = outcome == CALL_OK ? PRODUCE_ACKED : PRODUCE_UNKNOWN;
+    world_emit(live->world,
+               (struct record){.kind = outcome == CALL_OK ? RECORD_ACKED : RECORD_PRODUCE_GIVEN_UP,
+                               .index = produced->partition,
+                               .value = number});
+}
+
+/* ---- hooks ---- */
+
+/* A producer's next record is due. It takes the partitions of its topic in turn. */
+static void produce(struct world *world, struct event *event)
+{
+    struct live *live = world->processes->self;
+    struct brokers *brokers = world->state.brokers;
+    uint32_t client = (uint32_t)event->number,
+             sequence = (uint32_t)world->clients[client - 1].ticks;
+    const struct client_plan *plan = &world->state.scenario->clients[client - 1];
+    const struct metadata_topic *topic = &brokers->layout->topics[plan->topic];
+    uint32_t partition = topic->first + sequence % topic->count;
+    uint32_t number = produced_add(
+        brokers,
+        (struct produced){.partition = partition,
+                          .client = client,
+                          .sequence = sequence,
+                          .tries = 1,
+                          .acks = (uint8_t)plan->acks,
+                          .outcome = plan->acks == ACKS_NONE ? PRODUCE_ACKED : PRODUCE_PENDING,
+                          .first_ns = world->state.now_ns});
+    world_emit(world,
+               (struct record){.kind = RECORD_PRODUCED, .index = partition, .value = number});
+    world_emit(world, (struct record){.kind = RECORD_SENT,
+                                      .message = RAFT_MSG_PRODUCE,
+                                      .index = partition,
+                                      .value = number});
+    if (!clients_write(live, client, number, partition))
+        partitions_answered(live, number, CALL_REFUSED);
+}
+
+static void start(struct world *world, struct node *node)
+{
+    struct brokers *brokers = world->state.brokers;
+    metadata_open(&brokers->items[node->state.id].metadata, brokers->layout);
+}
+
+static void stop(struct world *world, struct node *node)
+{
+    const struct partition_list *held = &world->state.brokers->items[node->state.id].held;
+    for (size_t i = 0; i < held->count; i++)
+        set_leads(world, (struct record){.kind = RECORD_PARTITION_LEFT,
+                                         .node = node->state.id,
+                                         .index = held->items[i]});
+}
+
+static void leave_to_broker(struct world *world, struct node *node)
+{
+    (void)world, (void)node;
+}
+
+static void leave_wipe_to_broker(struct world *world, uint32_t id)
+{
+    (void)world, (void)id;
+}
+
+/* The other hooks are called only for what live_accepts refuses, or by simulated nodes. */
+struct broker_hooks partitions_hooks(void)
+{
+    return (struct broker_hooks){.open = broker_hooks.open,
+                                 .close = broker_hooks.close,
+                                 .partition_leader = broker_hooks.partition_leader,
+                                 .start = start,
+                                 .stop = stop,
+                                 .event = produce,
+                                 .role = leave_to_broker,
+                                 .stays = leave_to_broker,
+                                 .wipe = leave_wipe_to_broker};
+}

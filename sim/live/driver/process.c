@@ -1,0 +1,244 @@
+/* The processes of nodes and clients: started, signalled, listened to, and buried. */
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/wait.h>
+
+#include "sim/base/stopwatch.h"
+#include "sim/cluster/world/node.h"
+#include "sim/live/driver/parts.h"
+
+static bool is_node(const struct live *live, uint32_t host)
+{
+    return host <= live->world->state.node_count;
+}
+
+struct short_text process_name(const struct live *live, uint32_t host)
+{
+    const struct scenario *scenario = live->world->state.scenario;
+    struct short_text name;
+    if (is_node(live, host))
+        snprintf(name.text, sizeof name.text, "%s", scenario->nodes[host].name);
+    else if (host - scenario->node_count <= scenario->client_count)
+        snprintf(name.text, sizeof name.text, "client %u", host - scenario->node_count);
+    else
+        snprintf(name.text, sizeof name.text, "raftsim's own client");
+    return name;
+}
+
+/* ---- what the world wants ---- */
+
+static bool is_to_start(const struct live *live, uint32_t host)
+{
+    return is_node(live, host) ? live->world->nodes[host].starting
+                               : live->processes[host].phase != PROCESS_RUNS;
+}
+
+uint32_t processes_awaited(const struct live *live)
+{
+    for (uint32_t host = 1; host <= live->host_count; host++)
+        if (is_to_start(live, host))
+            return host;
+    return 0;
+}
+
+static bool launch_node(struct live *live, const struct node *node)
+{
+    struct node_options options = {
+        .raft = node->state.options, .burst = node->burst, .host = node->state.host};
+    struct error *error = &live->facts.failure;
+    return (!node->state.disk.wiped || lab_empty_folder(live->lab, node->state.id, error)) &&
+           live->plan.server->system->start_member(&live->deployment, node->state.id, &options,
+                                                   error);
+}
+
+static void launch(struct live *live, uint32_t host)
+{
+    struct process *process = &live->processes[host];
+    uint32_t nodes = live->world->state.node_count;
+    text_clear(&process->line);
+    *process = (struct process){.phase = PROCESS_STARTS, .line = process->line};
+    if (is_node(live, host) ? launch_node(live, &live->world->nodes[host])
+                            : live->plan.server->system->start_client(
+                                  &live->deployment, host - nodes, &live->facts.failure))
+        links_follow(live);
+    else
+        live_fail(live, 0);
+}
+
+/* Servers that start together tick together, and would split votes more often than those of a real
+ * cluster. So each first waits for the phase that the simulation draws. */
+static uint64_t launch_when_due(struct live *live, uint32_t host)
+{
+    struct process *process = &live->processes[host];
+    bool waits = !live->zero_ns && is_node(live, host) && !server_reports_steps(live->plan.server);
+    if (!process->launch_ns)
+        process->launch_ns =
+            wall_ns() + (waits ? node_tick_phase(live->world, &live->world->nodes[host]) : 0);
+    if (wall_ns() < process->launch_ns)
+        return process->launch_ns;
+    launch(live, host);
+    return NS_MAX;
+}
+
+static void signal_node(struct live *live, uint32_t id)
+{
+    struct process *process = &live->processes[id];
+    const struct node *node = &live->world->nodes[id];
+    if (node->stops > 0 && !process->terminated) {
+        process->terminated = true;
+        lab_signal(live->lab, id, SIGTERM);
+    }
+    if (process->stopped != (node->state.holds > 0)) {
+        process->stopped = !process->stopped;
+        lab_signal(live->lab, id, process->stopped ? SIGSTOP : SIGCONT);
+    }
+}
+
+/* In the warm-up servers start in turn: new etcd members that start together wait a second for each
+ * other, and JVMs would only share the processors. Clients start once all nodes run. */
+uint64_t processes_follow(struct live *live)
+{
+    uint32_t first =
+        live->zero_ns || server_reports_steps(live->plan.server) ? 0 : processes_awaited(live);
+    uint64_t again_ns = NS_MAX;
+    for (uint32_t host = 1; host <= live->host_count && !live->facts.failed; host++) {
+        enum process_phase phase = live->processes[host].phase;
+        bool its_turn = !first || host == first || !is_node(live, first);
+        if (phase == PROCESS_NONE && its_turn && is_to_start(live, host))
+            again_ns = min_u64(again_ns, launch_when_due(live, host));
+        else if (phase == PROCESS_RUNS && is_node(live, host))
+            signal_node(live, host);
+    }
+    return again_ns;
+}
+
+void process_kill(void *self, uint32_t id)
+{
+    struct live *live = self;
+    struct process *process = &live->processes[id];
+    if (process->phase == PROCESS_NONE || process->killed)
+        return;
+    links_follow(live); /* a machine without power sends no resets */
+    lab_signal(live->lab, id, SIGKILL);
+    process->killed = true;
+    live_catch_up(live);
+    if (process->phase != PROCESS_NONE)
+        process->phase = PROCESS_DIES;
+    mirror_forget_writes(&live->mirrors[id]);
+    clients_disconnect(live, id);
+}
+
+/* ---- what processes do ---- */
+
+void process_started(struct live *live, uint32_t id)
+{
+    struct process *process = &live->processes[id];
+    if (process->phase != PROCESS_STARTS)
+        return;
+    process->phase = PROCESS_RUNS;
+    if (is_node(live, id))
+        node_started(live->world,
+                     &(struct event){.node = id, .number = live->world->nodes[id].processes});
+}
+
+static void take_line(struct live *live, uint32_t host)
+{
+    struct process *process = &live->processes[host];
+    const char *line = text_of(&process->line);
+    snprintf(process->last_lines[process->line_count++ % LAST_LINES], LAST_LINE_SIZE, "%s", line);
+    if (!is_node(live, host)) {
+        clients_take_line(live, host - live->world->state.node_count, line);
+    } else {
+        if (live->plan.line)
+            live->plan.line(live->plan.context, host, line);
+        if (!server_reports_steps(live->plan.server))
+            live->plan.server->system->read(&live->deployment, host, line);
+    }
+    text_clear(&process->line);
+}
+
+void process_printed(struct live *live, const struct lab_event *event)
+{
+    const char *at = event->bytes, *end = at + event->size;
+    struct text *line = &live->processes[event->host].line;
+    if (at < end && *at == '\0' && server_reports_steps(live->plan.server)) {
+        mirror_take_report(&live->mirrors[event->host], event->bytes);
+        return;
+    }
+    while (at < end) {
+        const char *newline = memchr(at, '\n', (size_t)(end - at));
+        if (line->count < LAB_MESSAGE_MAX)
+            text_bytes(line, at, (size_t)((newline ? newline : end) - at));
+        if (newline)
+            take_line(live, event->host);
+        at = newline ? newline + 1 : end;
+    }
+}
+
+static struct short_text exit_words(int status)
+{
+    struct short_text words;
+    if (WIFSIGNALED(status))
+        snprintf(words.text, sizeof words.text, "died of signal %d", WTERMSIG(status));
+    else
+        snprintf(words.text, sizeof words.text, "exited with status %d", WEXITSTATUS(status));
+    return words;
+}
+
+/* The `stop` may have ended before the process did: then the node starts again at once. */
+static void finish_stop(struct live *live, struct node *node)
+{
+    bool returns = node->stops == 0;
+    node->stops -= !returns;
+    node_take_down(live->world, node->state.id);
+    if (returns)
+        node_let_up(live->world, node->state.id);
+}
+
+/* A server may have its reasons, as etcd has after a wipe. raftsim's own node has none but those
+ * that it reports. */
+static void note_exit(struct live *live, const struct lab_event *event)
+{
+    const struct process *process = &live->processes[event->host];
+    struct text words = {0};
+    text_add(&words, "%s", exit_words(event->status).text);
+    if (process->line_count > 0) {
+        text_add(&words, ": ");
+        text_escape(&words, process->last_lines[(process->line_count - 1) % LAST_LINES]);
+    }
+    struct incident *incident = live_incident(live, event->host, 0, DISCONNECT_NONE);
+    size_t size = words.count < sizeof incident->words ? words.count : sizeof incident->words - 3;
+    while ((words.data[size] & 0xc0) == 0x80) /* not within a character */
+        size--;
+    snprintf(incident->words, sizeof incident->words, "%.*s%s", (int)size, words.data,
+             size < words.count ? ".." : "");
+    if (server_reports_steps(live->plan.server))
+        cluster_break(&live->world->state, LIBRARY_FAILED, event->host, 0, "%s %s",
+                      process_name(live, event->host).text, incident->words);
+    text_close(&words);
+    node_panic(live->world, event->host, CRASH_EXITED);
+}
+
+void process_exited(struct live *live, const struct lab_event *event)
+{
+    uint32_t host = event->host;
+    struct process *process = &live->processes[host];
+    if (process->line.count > 0)
+        take_line(live, host);
+    process->phase = PROCESS_NONE;
+    if (process->killed || live->facts.failed)
+        return;
+    if (!is_node(live, host) || !live->zero_ns) {
+        refuse(&live->facts.failure, "%s %s%s", process_name(live, host).text,
+               exit_words(event->status).text, live->zero_ns ? "" : " before the run began");
+        live_fail(live, host);
+        return;
+    }
+    mirror_forget_writes(&live->mirrors[host]);
+    clients_disconnect(live, host);
+    if (process->terminated)
+        finish_stop(live, &live->world->nodes[host]);
+    else
+        note_exit(live, event);
+}

@@ -1,0 +1,141 @@
+/* What the lines of a real server say of it, carried into its mirror. */
+#include "sim/live/driver/parts.h"
+
+static void enter_term(struct raft_view *view, uint64_t term)
+{
+    if (term == 0 || term == view->term)
+        return;
+    view->term = term;
+    view->vote = view->lead = RAFT_NONE;
+    view->role = RAFT_FOLLOWER;
+    view->transferee = RAFT_NONE;
+}
+
+/* A server that does not log its term has the one of its last process, unless that was wiped. */
+static void start(struct mirror *mirror, uint64_t term)
+{
+    struct live *live = mirror->live;
+    if (live->processes[mirror->id].phase != PROCESS_STARTS)
+        return;
+    if (term == 0 && !live->world->nodes[mirror->id].state.disk.wiped)
+        term = mirror->view.term;
+    mirror->view = (struct raft_view){.term = term, .first = 1};
+    mirror->probe_ns = 0;
+    mirror->takes_over = false;
+    process_started(live, mirror->id);
+}
+
+static void campaign(struct mirror *mirror, const struct record *record)
+{
+    struct raft_view *view = &mirror->view;
+    bool prevote = record->kind == RECORD_BECAME_PRECANDIDATE;
+    if (!prevote && view->role == RAFT_CANDIDATE && record->term == view->term)
+        return;
+    struct raft_note note = {.kind = RAFT_NOTE_CAMPAIGN_TIMEOUT, .prevote = prevote};
+    if (mirror->takes_over)
+        note.kind = RAFT_NOTE_CAMPAIGN_TRANSFER;
+    else if (!prevote && view->role == RAFT_PRE_CANDIDATE)
+        note.kind = RAFT_NOTE_CAMPAIGN_PREVOTE_WON;
+    mirror->takes_over = false;
+    enter_term(view, record->term);
+    view->role = prevote ? RAFT_PRE_CANDIDATE : RAFT_CANDIDATE;
+    view->vote = prevote ? view->vote : mirror->id;
+    view->lead = view->transferee = RAFT_NONE;
+    note.term = view->term + prevote;
+    mirror_tell(mirror, &note, 1);
+}
+
+static void lead(struct mirror *mirror, uint64_t term)
+{
+    const struct live *live = mirror->live;
+    enter_term(&mirror->view, term);
+    if (mirror->view.role == RAFT_LEADER)
+        return;
+    mirror->view.role = RAFT_LEADER;
+    mirror->view.lead = mirror->view.vote = mirror->id;
+    mirror->view.last = mirror->view.commit;
+    if (!live->plan.server->system->shows_commits)
+        mirror->probe_ns = max_u64(live->world->state.now_ns, 1);
+    mirror_tell(mirror, NULL, 0);
+}
+
+static void follow(struct mirror *mirror, const struct record *record)
+{
+    struct raft_view *view = &mirror->view;
+    enter_term(view, record->term);
+    if (record->kind == RECORD_BECAME_FOLLOWER || record->peer) {
+        view->role = RAFT_FOLLOWER;
+        view->transferee = RAFT_NONE;
+    }
+    if (record->kind == RECORD_FOLLOWS ? view->role != RAFT_LEADER : view->lead == mirror->id)
+        view->lead = record->kind == RECORD_FOLLOWS ? record->peer : RAFT_NONE;
+    mirror_tell(mirror, NULL, 0);
+}
+
+void server_commits(struct mirror *leader, uint64_t index)
+{
+    struct raft_view *view = &leader->view;
+    view->commit = max_u64(view->commit + 1, index);
+    view->last = max_u64(view->last, view->commit);
+    leader->committed_term = view->term;
+    leader->probe_ns = 0;
+    mirror_tell(leader, NULL, 0);
+}
+
+/* Records that say nothing of the node's role. */
+static void take_other(struct mirror *mirror, struct record record)
+{
+    struct raft_view *view = &mirror->view;
+    struct raft_note note = {.kind = record.detail,
+                             .prevote = record.prevote,
+                             .peer = record.peer,
+                             .term = record.term ? record.term : view->term};
+    bool current = record.term == 0 || record.term >= view->term;
+    bool leads = view->role == RAFT_LEADER && (record.term == 0 || record.term == view->term);
+    if (record.kind == RECORD_DELIVERED) {
+        mirror->takes_over |= record.message == RAFT_MSG_TIMEOUT_NOW;
+        world_emit(mirror->live->world, record);
+    } else if (kinds_have(
+                   KINDS(RECORD_SNAPSHOT_SENT, RECORD_SNAPSHOT_FAILED, RECORD_SNAPSHOT_RESTORED),
+                   record.kind)) {
+        world_emit(mirror->live->world, record);
+    } else if (record.kind == RECORD_REFUSED) {
+        mirror_tell(mirror, &note, 1);
+    } else if (record.kind == RECORD_STEPPED_DOWN && leads) {
+        note.kind = RAFT_NOTE_QUORUM_LOST;
+        mirror_tell(mirror, &note, 1);
+    } else if (record.kind == RECORD_VOTED && current) {
+        enter_term(view, record.term);
+        view->vote = record.peer;
+        mirror_tell(mirror, NULL, 0);
+    } else if (record.kind == RECORD_FOLLOWS && current && record.peer != mirror->id) {
+        follow(mirror, &record);
+    } else if (record.kind == RECORD_TRANSFERRING && leads) {
+        view->transferee = record.peer;
+        mirror_tell(mirror, NULL, 0);
+    } else if (record.kind == RECORD_COMMITTED && leads) {
+        server_commits(mirror, 0);
+    }
+}
+
+/* A node's role is taken with whatever term its line has, so that the rules see a term that goes
+ * back. Other lines may come from its peers and be out of date. */
+void server_tells(void *self, struct record record)
+{
+    struct live *live = self;
+    struct mirror *mirror = &live->mirrors[record.node];
+    if (record.kind == RECORD_STARTED)
+        start(mirror, record.term);
+    else if (!live->world->nodes[record.node].state.running)
+        return;
+    else if (record.kind >= RECORD_PARTITION_DECIDED && record.kind <= RECORD_PARTITION_LEFT)
+        partitions_take(live, record);
+    else if (record.kind == RECORD_BECAME_FOLLOWER)
+        follow(mirror, &record);
+    else if (record.kind == RECORD_BECAME_PRECANDIDATE || record.kind == RECORD_BECAME_CANDIDATE)
+        campaign(mirror, &record);
+    else if (record.kind == RECORD_BECAME_LEADER)
+        lead(mirror, record.term);
+    else
+        take_other(mirror, record);
+}

@@ -1,0 +1,77 @@
+#include "sim/live/lab/linux.h"
+
+#include "sim/live/lab/folders.h"
+
+#ifdef LAB_LINUX
+#include <errno.h>
+#include <ftw.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mount.h>
+#include <sys/stat.h>
+
+#include "sim/base/file.h"
+#include "sim/base/text.h"
+
+/* A mount point made for the purpose would outlast SIGKILL, and a mount on /tmp would hide the
+ * user's files. This folder is on every Linux, and holds nothing that a server reads. */
+#define MOUNT_POINT "/proc/fs"
+
+static int remove_entry(const char *path, const struct stat *status, int kind, struct FTW *walk)
+{
+    (void)status, (void)kind, (void)walk;
+    return remove(path);
+}
+
+static bool remove_tree(const char *path)
+{
+    return !nftw(path, remove_entry, 16, FTW_DEPTH | FTW_PHYS | FTW_MOUNT) || errno == ENOENT;
+}
+
+/* Not a tmpfs: there fallocate takes memory, and etcd asks for 128 MB a member. */
+static char *mount_memory(struct error *error)
+{
+    /* Without MS_PRIVATE the mount would spread to the machine's namespace. */
+    if (!mount("none", "/proc", NULL, MS_REC | MS_PRIVATE, NULL) &&
+        !mount("raftsim", MOUNT_POINT, "ramfs", MS_NOSUID | MS_NODEV, "mode=700"))
+        return copy_text(MOUNT_POINT);
+    refuse(error, "cannot mount a private ramfs (%s): allow mounts, or name a folder for the data",
+           strerror(errno));
+    return NULL;
+}
+
+char *folders_open(const char *data, struct error *error)
+{
+    if (!data)
+        return mount_memory(error);
+    if (!directories_make(data, error))
+        return NULL;
+    struct text root = {0};
+    char *absolute = realpath(data, NULL);
+    if (absolute)
+        text_add(&root, "%s/raftsim-XXXXXX", absolute);
+    if (!absolute || !mkdtemp(root.data)) {
+        refuse(error, "cannot make a folder in %s: %s", data, strerror(errno));
+        text_close(&root);
+    }
+    free(absolute);
+    return root.data;
+}
+
+void folders_close(char *root)
+{
+    if (root && !strcmp(root, MOUNT_POINT))
+        umount2(root, MNT_DETACH);
+    else if (root)
+        remove_tree(root);
+    free(root);
+}
+
+bool folder_renew(const char *path, struct error *error)
+{
+    if (!remove_tree(path) || mkdir(path, 0700))
+        return refuse(error, "cannot make the empty folder %s: %s", path, strerror(errno));
+    return true;
+}
+#endif

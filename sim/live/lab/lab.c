@@ -1,0 +1,244 @@
+#include "sim/live/lab/linux.h"
+
+#include "sim/live/lab/lab.h"
+
+#include <stdio.h>
+
+#include "sim/live/lab/network.h"
+
+struct short_text lab_address(uint32_t host)
+{
+    struct short_text address;
+    snprintf(address.text, sizeof address.text, "%d.%d.0.%u", LAB_SUBNET >> 24,
+             LAB_SUBNET >> 16 & 255, host);
+    return address;
+}
+
+#ifdef LAB_LINUX
+#include <errno.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "sim/base/interrupt.h"
+#include "sim/base/stopwatch.h"
+#include "sim/live/lab/firewall.h"
+#include "sim/live/lab/folders.h"
+#include "sim/live/lab/process.h"
+#include "sim/live/lab/relay.h"
+#include "sim/live/lab/sleeper.h"
+#include "sim/live/lab/timing.h"
+
+/* Arrays are indexed by host. */
+struct lab {
+    uint32_t host_count;
+    int networks[LAB_HOSTS_MAX + 1];
+    struct text folders[LAB_HOSTS_MAX + 1];
+    struct process processes[LAB_HOSTS_MAX + 1];
+    char *root; /* of the folders */
+    struct firewall *firewall;
+    struct relay *relay; /* NULL without delays */
+    struct sleeper *sleeper;
+    int timer;
+    uint64_t offset_ns; /* of stamp_to_wall */
+    uint64_t last_ns;   /* of the last event */
+    uint64_t due_ns;    /* when lab_wait saw that its time had come; 0 once it has said so */
+};
+
+static bool build(struct lab *lab, const struct lab_plan *plan, struct error *error)
+{
+    if (lab->timer < 0)
+        return refuse(error, "cannot make a timer: %s", strerror(errno));
+    if (!network_open(plan, lab->networks, error))
+        return false;
+    lab->root = folders_open(plan->data, error);
+    if (!lab->root)
+        return false;
+    for (uint32_t host = 1; host <= lab->host_count; host++) {
+        text_add(&lab->folders[host], "%s/n%u", lab->root, host);
+        if (!lab_empty_folder(lab, host, error))
+            return false;
+    }
+    lab->firewall = firewall_open(plan, error);
+    if (!lab->firewall)
+        return false;
+    lab->relay = plan->delays ? relay_open(plan, error) : NULL;
+    if (plan->delays && !lab->relay)
+        return false;
+    lab->sleeper = sleeper_open(error);
+    return lab->sleeper != NULL;
+}
+
+struct lab *lab_open(const struct lab_plan *plan, struct error *error)
+{
+    must(plan->host_count <= LAB_HOSTS_MAX);
+    interrupt_watch();
+    struct lab *lab = allocate(1, sizeof *lab);
+    lab->host_count = plan->host_count;
+    for (uint32_t host = 1; host <= lab->host_count; host++)
+        lab->networks[host] = -1;
+    lab->timer = alarm_open();
+    if (build(lab, plan, error))
+        return lab;
+    lab_close(lab);
+    return NULL;
+}
+
+void lab_close(struct lab *lab)
+{
+    if (!lab)
+        return;
+    for (uint32_t host = 1; host <= lab->host_count; host++)
+        lab_signal(lab, host, SIGKILL); /* they die side by side */
+    for (uint32_t host = 1; host <= lab->host_count; host++) {
+        process_close(&lab->processes[host]);
+        text_close(&lab->folders[host]);
+        if (lab->networks[host] >= 0)
+            close(lab->networks[host]);
+    }
+    folders_close(lab->root);
+    sleeper_close(lab->sleeper);
+    relay_close(lab->relay);
+    firewall_close(lab->firewall);
+    if (lab->timer >= 0)
+        close(lab->timer);
+    free(lab);
+}
+
+static struct process *process_of(struct lab *lab, uint32_t host)
+{
+    must(host >= 1 && host <= lab->host_count);
+    return &lab->processes[host];
+}
+
+const char *lab_folder(const struct lab *lab, uint32_t host)
+{
+    must(host >= 1 && host <= lab->host_count);
+    return text_of(&lab->folders[host]);
+}
+
+bool lab_empty_folder(struct lab *lab, uint32_t host, struct error *error)
+{
+    struct process *process = process_of(lab, host);
+    if (!process->open)
+        process_close(process); /* a killed process may still be writing */
+    return folder_renew(lab_folder(lab, host), error);
+}
+
+bool lab_set_links(struct lab *lab, const struct lab_link *links, uint64_t *since_ns,
+                   struct error *error)
+{
+    if (!firewall_set(lab->firewall, links, error))
+        return false;
+    if (lab->relay)
+        relay_set(lab->relay, links);
+    *since_ns = wall_ns();
+    return true;
+}
+
+bool lab_start(struct lab *lab, uint32_t host, const struct lab_process *process,
+               struct error *error)
+{
+    const char *folder = lab_folder(lab, host);
+    return process_start(process_of(lab, host), process,
+                         (struct process_place){host, lab->networks[host], folder}, error);
+}
+
+void lab_signal(struct lab *lab, uint32_t host, int signal)
+{
+    process_signal(process_of(lab, host), signal);
+    lab->due_ns = 0; /* the next LAB_TIME follows all that was written before the signal */
+}
+
+bool lab_send(struct lab *lab, uint32_t host, const void *bytes, size_t size)
+{
+    const struct process *process = process_of(lab, host);
+    return process->open && send(process->socket, bytes, size, MSG_DONTWAIT | MSG_NOSIGNAL) >= 0;
+}
+
+/* Fills sockets[1 .. host_count] with those whose next event is not known. */
+static void list_sockets(const struct lab *lab, struct pollfd *sockets)
+{
+    for (uint32_t host = 1; host <= lab->host_count; host++) {
+        const struct process *process = &lab->processes[host];
+        bool wanted = process->open && !process->has_next;
+        sockets[host] = (struct pollfd){.fd = wanted ? process->socket : -1, .events = POLLIN};
+    }
+}
+
+/* Looks at every socket. Returns the host with the earliest event, or 0. */
+static uint32_t read_events(struct lab *lab)
+{
+    struct pollfd sockets[LAB_HOSTS_MAX + 1];
+    list_sockets(lab, sockets);
+    while (poll(sockets + 1, lab->host_count, 0) < 0 && errno == EINTR)
+        continue;
+    uint32_t first = 0;
+    for (uint32_t host = 1; host <= lab->host_count; host++) {
+        struct process *process = &lab->processes[host];
+        if (sockets[host].revents)
+            process_read(process, &lab->offset_ns);
+        if (process->has_next && (!first || process->next.at_ns < lab->processes[first].next.at_ns))
+            first = host;
+    }
+    return first;
+}
+
+static void sleep_until(const struct lab *lab, uint64_t until_ns)
+{
+    struct pollfd awaited[LAB_HOSTS_MAX + 1] = {{.fd = lab->timer, .events = POLLIN}};
+    list_sockets(lab, awaited);
+    alarm_set(lab->timer, until_ns);
+    /* A signal between the test and the sleep must end the sleep too. */
+    sigset_t all, before;
+    sigfillset(&all);
+    sigprocmask(SIG_BLOCK, &all, &before);
+    if (!interrupt_signal())
+        ppoll(awaited, lab->host_count + 1, NULL, &before);
+    sigprocmask(SIG_SETMASK, &before, NULL);
+}
+
+static struct lab_event next_event(struct lab *lab, uint64_t until_ns)
+{
+    while (!interrupt_signal()) {
+        uint64_t now_ns = wall_ns();
+        /* Later output waits, or a process that writes without end would hold the time up. */
+        if (lab->due_ns < max_u64(until_ns, 1))
+            lab->due_ns = now_ns >= until_ns ? now_ns : 0;
+        /* Every write that ended before now is seen by the look that follows. A later write may
+         * have its cause in a socket that was looked at too early, and waits for the next look. */
+        uint64_t known_ns = lab->due_ns ? lab->due_ns : now_ns;
+        uint32_t host = read_events(lab);
+        const struct lab_event *next = &lab->processes[host].next;
+        if (host && (next->at_ns <= known_ns || next->kind == LAB_EXIT)) {
+            struct lab_event event = process_take(&lab->processes[host]);
+            event.host = host;
+            event.at_ns = min_u64(event.at_ns, known_ns);
+            return event;
+        }
+        if (lab->due_ns) {
+            lab->due_ns = 0;
+            return (struct lab_event){.kind = LAB_TIME, .at_ns = known_ns};
+        }
+        if (!host)
+            sleep_until(lab, until_ns);
+    }
+    return (struct lab_event){.kind = LAB_INTERRUPT, .at_ns = wall_ns()};
+}
+
+struct lab_event lab_wait(struct lab *lab, uint64_t until_ns)
+{
+    struct lab_event event = next_event(lab, until_ns);
+    /* A write is stamped a moment before it can be read, and the machine's date can be set. */
+    lab->last_ns = event.at_ns = max_u64(event.at_ns, lab->last_ns);
+    return event;
+}
+
+struct lateness lab_lateness(struct lab *lab)
+{
+    return sleeper_take(lab->sleeper);
+}
+#endif

@@ -1,0 +1,219 @@
+#include "sim/live/lab/linux.h"
+
+#include "sim/live/lab/network.h"
+
+#ifdef LAB_LINUX
+#include <arpa/inet.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <net/if.h>
+#include <sched.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <linux/rtnetlink.h>
+#include <linux/veth.h>
+
+#include "sim/base/file.h"
+#include "sim/live/lab/netlink.h"
+
+enum { LOOPBACK = 1, HOST_PORT = 2, GATEWAY = LAB_SUBNET + 254, CREATE = NLM_F_CREATE };
+
+/* All veths have this address: each is alone with its peer. */
+static const uint8_t hardware_address[6] = {2, 0, 0, 0, 0, 1};
+
+static bool write_setting(const char *path, const char *value)
+{
+    int file = open(path, O_WRONLY | O_CLOEXEC);
+    if (file < 0)
+        return false;
+    bool written = write(file, value, strlen(value)) >= 0;
+    close(file);
+    return written;
+}
+
+static bool refuse_namespaces(struct error *error)
+{
+    static const struct {
+        const char *path, *forbids, *remedy;
+    } settings[] = {
+        {"/proc/sys/user/max_net_namespaces", "0\n", "user.max_net_namespaces=10000"},
+        {"/proc/sys/user/max_user_namespaces", "0\n", "user.max_user_namespaces=10000"},
+        {"/proc/sys/kernel/unprivileged_userns_clone", "0\n", "kernel.unprivileged_userns_clone=1"},
+        {"/proc/sys/kernel/apparmor_restrict_unprivileged_userns", "1\n",
+         "kernel.apparmor_restrict_unprivileged_userns=0"},
+    };
+    int cause = errno;
+    for (size_t i = 0; i < countof(settings); i++) {
+        char *value = file_text(settings[i].path);
+        bool forbids = value && !strcmp(value, settings[i].forbids);
+        free(value);
+        if (forbids)
+            return refuse(error, "the kernel forbids private networks: allow them with `sysctl %s`",
+                          settings[i].remedy);
+    }
+    return refuse(error, "cannot make a private network (%s): %s", strerror(cause),
+                  cause == ENOSPC
+                      ? "raise the sysctls user.max_{user,net,mnt}_namespaces"
+                      : "in a chroot, run as root with /proc mounted; a container needs a seccomp "
+                        "profile that allows namespaces, as with --privileged");
+}
+
+/* Files still belong to the same user, who is called root in the new namespace. */
+static bool enter_user_namespace(void)
+{
+    char user[32], group[32];
+    snprintf(user, sizeof user, "0 %u 1", geteuid());
+    snprintf(group, sizeof group, "0 %u 1", getegid());
+    return !unshare(CLONE_NEWUSER) && write_setting("/proc/self/setgroups", "deny") &&
+           write_setting("/proc/self/uid_map", user) && write_setting("/proc/self/gid_map", group);
+}
+
+/* Returns a descriptor of the new namespace, or -1. */
+static int enter_new_network(void)
+{
+    if (unshare(CLONE_NEWNET))
+        return -1;
+    /* The file is missing where the kernel has no IPv6. */
+    write_setting("/proc/sys/net/ipv6/conf/default/disable_ipv6", "1");
+    return open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
+}
+
+static void bring_up(struct netlink *request, int device)
+{
+    struct ifinfomsg link = {.ifi_index = device, .ifi_flags = IFF_UP, .ifi_change = IFF_UP};
+    netlink_message(request, RTM_NEWLINK, 0, &link, sizeof link);
+}
+
+static void add_veth(struct netlink *request, uint32_t host, int hub)
+{
+    struct ifinfomsg near = {.ifi_index = HOST_PORT}, far = {.ifi_index = HUB_PORTS + (int)host};
+    netlink_message(request, RTM_NEWLINK, CREATE, &near, sizeof near);
+    netlink_string(request, IFLA_IFNAME, "eth0");
+    netlink_put(request, IFLA_ADDRESS, hardware_address, sizeof hardware_address);
+    netlink_u32(request, IFLA_GSO_MAX_SEGS, 1); /* loss is drawn for each segment */
+    netlink_begin(request, IFLA_LINKINFO);
+    netlink_string(request, IFLA_INFO_KIND, "veth");
+    netlink_begin(request, IFLA_INFO_DATA);
+    netlink_begin(request, VETH_INFO_PEER);
+    netlink_bytes(request, &far, sizeof far);
+    netlink_put(request, IFLA_ADDRESS, hardware_address, sizeof hardware_address);
+    netlink_u32(request, IFLA_NET_NS_FD, (uint32_t)hub);
+    netlink_end(request);
+    netlink_end(request);
+    netlink_end(request);
+}
+
+static void add_address(struct netlink *request, uint32_t address)
+{
+    struct ifaddrmsg header = {.ifa_family = AF_INET, .ifa_prefixlen = 32, .ifa_index = HOST_PORT};
+    netlink_message(request, RTM_NEWADDR, CREATE, &header, sizeof header);
+    netlink_u32(request, IFA_LOCAL, htonl(address));
+}
+
+/* A permanent neighbour needs no ARP, which would add delays of its own. */
+static void add_neighbour(struct netlink *request, int device, uint32_t address)
+{
+    struct ndmsg header = {
+        .ndm_family = AF_INET, .ndm_ifindex = device, .ndm_state = NUD_PERMANENT};
+    netlink_message(request, RTM_NEWNEIGH, CREATE, &header, sizeof header);
+    netlink_u32(request, NDA_DST, htonl(address));
+    netlink_put(request, NDA_LLADDR, hardware_address, sizeof hardware_address);
+}
+
+/* To one host, or to LAB_SUBNET by the gateway. */
+static void add_route(struct netlink *request, int device, uint32_t address)
+{
+    bool direct = address != LAB_SUBNET;
+    struct rtmsg header = {.rtm_family = AF_INET,
+                           .rtm_dst_len = direct ? 32 : 24,
+                           .rtm_table = RT_TABLE_MAIN,
+                           .rtm_protocol = RTPROT_STATIC,
+                           .rtm_scope = direct ? RT_SCOPE_LINK : RT_SCOPE_UNIVERSE,
+                           .rtm_type = RTN_UNICAST,
+                           .rtm_flags = direct ? 0 : RTNH_F_ONLINK};
+    netlink_message(request, RTM_NEWROUTE, CREATE, &header, sizeof header);
+    netlink_u32(request, RTA_DST, htonl(address));
+    netlink_u32(request, RTA_OIF, (uint32_t)device);
+    if (direct)
+        return;
+    netlink_u32(request, RTA_GATEWAY, htonl(GATEWAY));
+    /* Recovery from loss must not depend on the machine's default. */
+    netlink_begin(request, RTA_METRICS);
+    netlink_string(request, RTAX_CC_ALGO, "cubic");
+    netlink_end(request);
+}
+
+/* Carries out the request in the caller's present namespace, and frees it. */
+static bool configure(struct netlink *request)
+{
+    int kernel = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
+    bool done = kernel >= 0 && netlink_send(request, kernel);
+    if (kernel >= 0)
+        close(kernel);
+    text_close(&request->bytes);
+    return done;
+}
+
+static bool configure_host(uint32_t host, int hub)
+{
+    struct netlink request = {0};
+    add_veth(&request, host, hub);
+    bring_up(&request, LOOPBACK);
+    bring_up(&request, HOST_PORT);
+    add_address(&request, LAB_SUBNET + host);
+    add_neighbour(&request, HOST_PORT, GATEWAY);
+    add_route(&request, HOST_PORT, LAB_SUBNET);
+    return configure(&request);
+}
+
+static bool configure_hub(const struct lab_plan *plan)
+{
+    struct netlink request = {0};
+    bring_up(&request, LOOPBACK);
+    for (uint32_t host = 1; host <= plan->host_count; host++) {
+        int port = HUB_PORTS + (int)host;
+        bring_up(&request, port);
+        add_neighbour(&request, port, LAB_SUBNET + host);
+        /* The relay reads the loopback too, so it delays the firewall's resets like any answer. */
+        add_route(&request, plan->delays ? LOOPBACK : port, LAB_SUBNET + host);
+    }
+    return configure(&request);
+}
+
+static bool build(const struct lab_plan *plan, int hub, int *namespaces, struct error *error)
+{
+    /* A new namespace inherits this setting from the machine. */
+    if (!write_setting("/proc/sys/net/ipv4/ip_forward", plan->delays ? "0" : "1"))
+        return refuse_namespaces(error);
+    for (uint32_t host = 1; host <= plan->host_count; host++) {
+        namespaces[host] = enter_new_network();
+        if (namespaces[host] < 0)
+            return refuse_namespaces(error);
+        if (configure_host(host, hub))
+            continue;
+        if (errno == EPERM)
+            return refuse_namespaces(error);
+        return refuse(error, "cannot connect a host (%s): the kernel needs veth and tcp_cubic",
+                      strerror(errno));
+    }
+    if (setns(hub, CLONE_NEWNET) || !configure_hub(plan))
+        return refuse(error, "cannot connect the hosts: %s", strerror(errno));
+    return true;
+}
+
+bool network_open(const struct lab_plan *plan, int *namespaces, struct error *error)
+{
+    if (unshare(CLONE_NEWNS) && (!enter_user_namespace() || unshare(CLONE_NEWNS)))
+        return refuse_namespaces(error);
+    int hub = enter_new_network();
+    if (hub < 0)
+        return refuse_namespaces(error);
+    bool built = build(plan, hub, namespaces, error);
+    close(hub);
+    return built;
+}
+#endif

@@ -1,0 +1,215 @@
+#include "sim/live/lab/linux.h"
+
+#include "sim/live/lab/process.h"
+
+#ifdef LAB_LINUX
+#include <errno.h>
+#include <fcntl.h>
+#include <sched.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdio_ext.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "sim/base/stopwatch.h"
+#include "sim/base/system.h"
+#include "sim/live/lab/isolate.h"
+#include "sim/live/lab/timing.h"
+
+/* The keeper's descriptors beside the standard ones. */
+enum { REPORT = 3, NETWORK };
+/* The size of a socket's buffer, which no write can exceed. net.core.wmem_max may allow less. */
+enum { WRITE_MAX = 2 << 20 };
+
+static void report(int number)
+{
+    if (write(REPORT, &number, sizeof number) < 0)
+        _exit(MUST_STATUS);
+}
+
+static _Noreturn void fail_to_start(void)
+{
+    report(errno);
+    _exit(127);
+}
+
+static void set_environment(char *const *settings, const char *folder)
+{
+    const char *inherited = getenv("PATH");
+    char *path = copy_text(inherited ? inherited : "/usr/bin:/bin");
+    clearenv();
+    setenv("PATH", path, 1);
+    setenv("HOME", folder, 1);
+    free(path);
+    for (; settings && *settings; settings++)
+        putenv(*settings);
+}
+
+/* `started` is closed when the program or the function begins. */
+static _Noreturn void run(const struct lab_process *what, struct process_place place, int started)
+{
+    set_environment(what->environment, place.folder);
+    if (what->function) {
+        __fpurge(stdout); /* the caller's unwritten output is not this host's */
+        system_close_from(REPORT);
+        int status = what->function(what->context, place.host);
+        fflush(stdout);
+        _exit(status);
+    }
+    execvp(what->argv[0], what->argv);
+    dup2(started, REPORT);
+    fail_to_start();
+}
+
+static _Noreturn void keep(const struct lab_process *what, struct process_place place)
+{
+    int started[2], failure = 0, status = 0;
+    if (setns(NETWORK, CLONE_NEWNET) || close(NETWORK) || chdir(place.folder) ||
+        fcntl(REPORT, F_SETFD, FD_CLOEXEC) || pipe2(started, O_CLOEXEC))
+        fail_to_start();
+    pid_t child = fork();
+    if (child < 0)
+        fail_to_start();
+    if (child == 0)
+        run(what, place, started[1]);
+    close(started[1]);
+    report(read(started[0], &failure, sizeof failure) < 0 ? errno : failure);
+    for (pid_t ended = 0; ended != child && ended >= 0;) /* orphans end here too */
+        ended = wait(&status);
+    report(status);
+    _exit(0);
+}
+
+static void enlarge(int socket)
+{
+    int size = WRITE_MAX / 2; /* the kernel doubles it */
+    if (setsockopt(socket, SOL_SOCKET, SO_SNDBUFFORCE, &size, sizeof size))
+        setsockopt(socket, SOL_SOCKET, SO_SNDBUF, &size, sizeof size);
+}
+
+bool process_start(struct process *process, const struct lab_process *what,
+                   struct process_place place, struct error *error)
+{
+    must(!process->open);
+    process_close(process);
+    int ends[2], reports[2];
+    if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends))
+        return refuse(error, "cannot start a process: %s", strerror(errno));
+    if (pipe2(reports, O_CLOEXEC)) {
+        close(ends[0]);
+        close(ends[1]);
+        return refuse(error, "cannot start a process: %s", strerror(errno));
+    }
+    enlarge(ends[0]);
+    enlarge(ends[1]);
+    must(!setsockopt(ends[0], SOL_SOCKET, SO_TIMESTAMPNS, &(int){1}, sizeof(int)));
+
+    int descriptors[] = {ends[1], ends[1],
+                         ends[1], [REPORT] = reports[1], [NETWORK] = place.network};
+    pid_t keeper = isolate_fork(descriptors, countof(descriptors), error);
+    if (keeper == 0)
+        keep(what, place);
+    close(ends[1]);
+    close(reports[1]);
+    *process = (struct process){.keeper = keeper,
+                                .open = true,
+                                .socket = ends[0],
+                                .report = reports[0],
+                                .buffer = allocate(WRITE_MAX, 1)};
+    int failure = ECHILD;
+    while (read(process->report, &failure, sizeof failure) < 0 && errno == EINTR)
+        continue;
+    if (!failure) {
+        fcntl(process->report, F_SETFL, O_NONBLOCK);
+        return true;
+    }
+    if (keeper > 0)
+        refuse(error, "cannot start %s: %s", what->function ? "a process" : what->argv[0],
+               strerror(failure));
+    process_close(process);
+    return false;
+}
+
+void process_signal(struct process *process, int signal)
+{
+    if (!process->open)
+        return;
+    kill(-process->keeper, signal);
+    /* A large process takes a while to die. Its output ends now, and so its exit can follow. */
+    if (signal == SIGKILL)
+        shutdown(process->socket, SHUT_RD);
+}
+
+static struct lab_event exit_event(const struct process *process)
+{
+    struct lab_event event = {.kind = LAB_EXIT, .at_ns = wall_ns()};
+    /* A keeper reports the status unless it was killed, and its process with it. */
+    if (read(process->report, &event.status, sizeof event.status) != sizeof event.status)
+        event.status = SIGKILL; /* the status of a process that a signal ended is its number */
+    kill(process->keeper, SIGKILL);
+    return event;
+}
+
+void process_read(struct process *process, uint64_t *offset_ns)
+{
+    while (!process->has_next) {
+        struct timespec stamp;
+        _Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof stamp)];
+        struct msghdr message = {.msg_iov = &(struct iovec){process->buffer, WRITE_MAX},
+                                 .msg_iovlen = 1,
+                                 .msg_control = control,
+                                 .msg_controllen = sizeof control};
+        ssize_t size = recvmsg(process->socket, &message, MSG_DONTWAIT);
+        if (size < 0 && errno == ECONNRESET)
+            continue; /* it ended with unread input; its output is still to come */
+        if (size < 0)
+            return;
+        struct cmsghdr *stamped = CMSG_FIRSTHDR(&message);
+        if (stamped) { /* an empty write has a stamp, the end of the output has none */
+            memcpy(&stamp, CMSG_DATA(stamped), sizeof stamp);
+            process->next = (struct lab_event){.kind = LAB_OUTPUT,
+                                               .at_ns = stamp_to_wall(offset_ns, stamp),
+                                               .bytes = process->buffer,
+                                               .size = (size_t)size};
+        } else {
+            process->next = exit_event(process);
+        }
+        process->has_next = size > 0 || !stamped;
+    }
+}
+
+static void close_descriptors(struct process *process)
+{
+    close(process->socket);
+    close(process->report);
+    process->open = false;
+}
+
+struct lab_event process_take(struct process *process)
+{
+    struct lab_event event = process->next;
+    if (event.size > LAB_MESSAGE_MAX) {
+        event.size = LAB_MESSAGE_MAX;
+        process->next.bytes = (const char *)event.bytes + event.size;
+        process->next.size -= event.size;
+        return event;
+    }
+    process->has_next = false;
+    if (event.kind == LAB_EXIT)
+        close_descriptors(process);
+    return event;
+}
+
+void process_close(struct process *process)
+{
+    isolate_end(process->keeper);
+    if (process->open)
+        close_descriptors(process);
+    free(process->buffer);
+    *process = (struct process){0};
+}
+#endif

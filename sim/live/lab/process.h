@@ -1,0 +1,38 @@
+/* The process of one host, and its output. It runs below a keeper, the first process of its PID
+ * namespace: that one ignores signals without a handler, so a server must not be the first. */
+#ifndef SIM_LIVE_LAB_PROCESS_H
+#define SIM_LIVE_LAB_PROCESS_H
+
+#include <sys/types.h>
+
+#include "sim/live/lab/lab.h"
+
+/* Where a process runs. */
+struct process_place {
+    uint32_t host;
+    int network; /* descriptor of the namespace */
+    const char *folder;
+};
+
+/* {0} has not been started. */
+struct process {
+    pid_t keeper;  /* not 0 until it is reaped */
+    bool open;     /* from the start until the exit is taken */
+    int socket;    /* its standard input, output and error */
+    int report;    /* pipe: the errno of its start, then its exit status */
+    bool has_next; /* `next` is read and not yet taken */
+    struct lab_event next;
+    char *buffer;
+};
+
+bool process_start(struct process *process, const struct lab_process *what,
+                   struct process_place place, struct error *error);
+void process_signal(struct process *process, int signal);
+/* Reads the next event if there is one, without waiting. `offset_ns`: of stamp_to_wall. */
+void process_read(struct process *process, uint64_t *offset_ns);
+/* Returns `next`; of a write that is larger than LAB_MESSAGE_MAX, the next piece. */
+struct lab_event process_take(struct process *process);
+/* Kills what still runs, and waits until its files and ports are free. */
+void process_close(struct process *process);
+
+#endif

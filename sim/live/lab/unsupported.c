@@ -1,0 +1,73 @@
+/* lab.h on a system without Linux's namespaces: no lab can be opened. */
+#include "sim/live/lab/linux.h"
+
+#include "sim/live/lab/lab.h"
+
+#ifndef LAB_LINUX
+static bool refuse_system(struct error *error)
+{
+    return refuse(error, "real processes need network namespaces: build raftsim on Linux, with the "
+                         "kernel's headers (linux-libc-dev)");
+}
+
+struct lab *lab_open(const struct lab_plan *plan, struct error *error)
+{
+    (void)plan;
+    refuse_system(error);
+    return NULL;
+}
+
+void lab_close(struct lab *lab)
+{
+    (void)lab;
+}
+
+const char *lab_folder(const struct lab *lab, uint32_t host)
+{
+    (void)lab, (void)host;
+    return "";
+}
+
+bool lab_empty_folder(struct lab *lab, uint32_t host, struct error *error)
+{
+    (void)lab, (void)host;
+    return refuse_system(error);
+}
+
+bool lab_set_links(struct lab *lab, const struct lab_link *links, uint64_t *since_ns,
+                   struct error *error)
+{
+    (void)lab, (void)links, (void)since_ns;
+    return refuse_system(error);
+}
+
+bool lab_start(struct lab *lab, uint32_t host, const struct lab_process *process,
+               struct error *error)
+{
+    (void)lab, (void)host, (void)process;
+    return refuse_system(error);
+}
+
+void lab_signal(struct lab *lab, uint32_t host, int signal)
+{
+    (void)lab, (void)host, (void)signal;
+}
+
+bool lab_send(struct lab *lab, uint32_t host, const void *bytes, size_t size)
+{
+    (void)lab, (void)host, (void)bytes, (void)size;
+    return false;
+}
+
+struct lab_event lab_wait(struct lab *lab, uint64_t until_ns)
+{
+    (void)lab;
+    return (struct lab_event){.kind = LAB_TIME, .at_ns = until_ns};
+}
+
+struct lateness lab_lateness(struct lab *lab)
+{
+    (void)lab;
+    return (struct lateness){0};
+}
+#endif

@@ -1,0 +1,78 @@
+#include "sim/live/member/codec.h"
+
+#include "sim/live/member/encoding.h"
+#include "sim/live/member/frame.h"
+
+enum { FIELDS = 52, WORD = sizeof(uint64_t), FLAG_REJECT = 1, FLAG_TRANSFER = 2 };
+
+_Static_assert(FIELDS + CODEC_ENTRIES_MAX * sizeof(struct raft_entry) + WORD <= FRAME_PAYLOAD_MAX,
+               "the longest append fits into a frame");
+
+/* The bodies of these kinds consist of 64-bit numbers. Live nodes neither compact nor read. */
+static const uint64_t known_kinds = RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(APPEND_REPLY) |
+                                    RAFT_MSG_BIT(HEARTBEAT) | RAFT_MSG_BIT(HEARTBEAT_REPLY) |
+                                    RAFT_MSG_BIT(VOTE) | RAFT_MSG_BIT(VOTE_REPLY) |
+                                    RAFT_MSG_BIT(PREVOTE) | RAFT_MSG_BIT(PREVOTE_REPLY) |
+                                    RAFT_MSG_BIT(TIMEOUT_NOW) | RAFT_MSG_BIT(PROPOSE);
+
+void codec_encode(struct bytes *out, uint64_t id, const struct raft_message *message,
+                  const void *body)
+{
+    const uint64_t *words = body;
+    must(known_kinds >> message->kind & 1 && message->body_size % WORD == 0);
+    put_u32(out, message->kind);
+    put_u32(out, (message->reject ? FLAG_REJECT : 0u) | (message->transfer ? FLAG_TRANSFER : 0u));
+    put_u32(out, message->entry_count);
+    put_u64(out, id);
+    put_u64(out, message->term);
+    put_u64(out, message->index);
+    put_u64(out, message->log_term);
+    put_u64(out, message->commit);
+    for (size_t i = 0; i < message->body_size / WORD; i++)
+        put_u64(out, words[i]);
+}
+
+/* The core trusts a body to hold what the fields announce. It would also take node ids from an
+ * entry that changes the members, which a live cluster never does. */
+static bool is_body_complete(const struct raft_message *message, const uint64_t *body, size_t words)
+{
+    if (message->kind == RAFT_MSG_PROPOSE)
+        return words == 1 && body[0] != 0 && !raft_is_change(body[0]);
+    if (message->kind == RAFT_MSG_APPEND_REPLY && message->reject)
+        return words == 1;
+    if (message->entry_count > words / 2)
+        return false;
+    for (size_t i = 0; i < message->entry_count; i++)
+        if (raft_is_change(body[2 * i + 1]))
+            return false;
+    return true;
+}
+
+bool codec_decode(const uint8_t *bytes, size_t size, struct letter *letter)
+{
+    const uint8_t *at = bytes;
+    if (size < FIELDS || size > FRAME_PAYLOAD_MAX || (size - FIELDS) % WORD != 0)
+        return false;
+    uint32_t kind = take_u32(&at);
+    uint32_t flags = take_u32(&at);
+    if (kind >= RAFT_MSG_KINDS || !(known_kinds >> kind & 1) ||
+        flags > (FLAG_REJECT | FLAG_TRANSFER))
+        return false;
+    struct raft_message *message = &letter->message;
+    *message = (struct raft_message){.kind = (uint8_t)kind,
+                                     .reject = flags & FLAG_REJECT,
+                                     .transfer = flags & FLAG_TRANSFER,
+                                     .bytes = (uint32_t)size,
+                                     .body_size = (uint32_t)(size - FIELDS)};
+    message->entry_count = take_u32(&at);
+    letter->id = take_u64(&at);
+    message->term = take_u64(&at);
+    message->index = take_u64(&at);
+    message->log_term = take_u64(&at);
+    message->commit = take_u64(&at);
+    size_t words = message->body_size / WORD;
+    letter->body = make_room(letter->body, &letter->body_room, words, WORD);
+    for (size_t i = 0; i < words; i++)
+        letter->body[i] = take_u64(&at);
+    return is_body_complete(message, letter->body, words);
+}

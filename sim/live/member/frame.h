@@ -1,0 +1,39 @@
+/* Frames cut a stream of bytes into messages (docs/transport.md has the format). No I/O here. */
+#ifndef SIM_LIVE_MEMBER_FRAME_H
+#define SIM_LIVE_MEMBER_FRAME_H
+
+#include "sim/base/workers.h"
+
+enum {
+    FRAME_VERSION = 1,
+    FRAME_HEADER = 32, /* bytes before the payload */
+    FRAME_TRAILER = 4, /* and after it */
+    FRAME_PAYLOAD_MAX = 2 << 20,
+};
+
+struct frame {
+    uint32_t version;
+    uint64_t cluster;
+    uint32_t from, to;
+    const uint8_t *payload; /* a loan */
+    size_t size;            /* of the payload */
+};
+
+enum frame_status {
+    FRAME_WHOLE,
+    FRAME_INCOMPLETE,    /* no fault so far: read more */
+    FRAME_OTHER_VERSION, /* its layout is unknown, so the rest was not looked at */
+    FRAME_DAMAGED,       /* not a frame, a wrong checksum, or too long */
+};
+
+void frame_encode(struct bytes *out, const struct frame *frame);
+/* Decodes the first frame of the bytes; `frame` is set if it is WHOLE. */
+enum frame_status frame_decode(const uint8_t *bytes, size_t size, uint32_t version,
+                               struct frame *frame);
+
+static inline size_t frame_length(const struct frame *frame)
+{
+    return FRAME_HEADER + frame->size + FRAME_TRAILER;
+}
+
+#endif

@@ -1,0 +1,602 @@
+/* The loop around the core: messages, orders, deadlines and finished syncs become inputs, and
+ * outputs go to the log file and the mesh. A node only ever ends by exiting on the spot, so a stop
+ * and a crash leave the same behind, and nothing here is freed. */
+#include "sim/live/member/member.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/signalfd.h>
+#include <sys/timerfd.h>
+#include <unistd.h>
+
+#include "raft/membership.h"
+#include "sim/base/rng.h"
+#include "sim/base/stopwatch.h"
+#include "sim/live/member/codec.h"
+#include "sim/live/member/io/keys.h"
+#include "sim/live/member/io/mesh.h"
+#include "sim/live/member/io/storage.h"
+#include "sim/live/member/reporter.h"
+#include "sim/live/member/ticker.h"
+
+/* A message that waits for a write, or for a blocked loop. */
+struct held {
+    struct held *next;
+    struct raft_message message;
+    uint64_t body[];
+};
+
+struct member {
+    const struct member_plan *plan;
+    const struct host_options *host;
+    uv_loop_t loop;
+    struct reporter reporter;
+
+    void *core;
+    const struct raft_view *view;
+    struct raft_output output;
+    uint64_t apply_to;
+
+    struct ticker ticker;
+    uint64_t deadline_ns; /* by the core's time */
+    int alarm;            /* a timerfd: libuv's timers count whole milliseconds */
+    uv_poll_t alarm_poll, order_poll;
+
+    struct storage storage;
+    struct raft_write *writes; /* those after `persisted`, in their order */
+    size_t write_count, write_room;
+    uint64_t durable, persisted; /* tickets: the disk has it; the core knows that */
+    bool blocked;                /* a sync stops the core's time, its sending and its applying */
+
+    struct mesh *mesh;
+    uint32_t channel; /* of Raft's messages, as the simulation numbers it */
+    struct held *held, **held_end;
+    uint64_t message_count;
+    struct bytes encoded;
+    struct letter received;
+
+    uv_poll_t sigterm_poll;
+    uv_timer_t dial_timer, start_timer, stop_timer;
+    uint64_t started_ns, stop_by_ns;
+    uint64_t *acknowledged; /* [1 .. node_count]: how long each peer's log was when it last said */
+};
+
+static _Noreturn void fail(const char *sentence)
+{
+    dprintf(STDERR_FILENO, "%s\n", sentence);
+    _exit(1);
+}
+
+static bool has_fault(const struct member *member, enum host_fault fault)
+{
+    return member->host->faults >> fault & 1;
+}
+
+static void report(struct member *member, struct record record)
+{
+    record.node = member->plan->id;
+    reporter_record(&member->reporter, record);
+}
+
+/* ---- sending ---- */
+
+static struct record record_of(enum record_kind kind, const struct raft_message *message,
+                               uint32_t peer, uint64_t id)
+{
+    return (struct record){.kind = (uint8_t)kind,
+                           .peer = peer,
+                           .message = message->kind,
+                           .reject = message->reject,
+                           .term = message->term,
+                           .index = message->index,
+                           .value = id};
+}
+
+/* No other node, and no other start of this one, makes the same. */
+static uint64_t new_message_id(struct member *member)
+{
+    const struct member_plan *plan = member->plan;
+    uint64_t number = ((uint64_t)plan->start << 32) + member->message_count++;
+    return number * plan->scenario->node_count + plan->id;
+}
+
+static void report_loss(struct member *member, const struct raft_message *message, uint64_t id,
+                        enum loss_reason why)
+{
+    struct record lost = record_of(RECORD_LOST, message, message->to, id);
+    lost.detail = (uint8_t)why;
+    report(member, lost);
+}
+
+static void transmit(struct member *member, const struct raft_message *message, const void *body)
+{
+    struct bytes *encoded = &member->encoded;
+    uint64_t id = new_message_id(member);
+    report(member, record_of(RECORD_SENT, message, message->to, id));
+    encoded->size = 0;
+    codec_encode(encoded, id, message, body);
+    mesh_send(member->mesh, &(struct mesh_message){message->to, encoded->data, encoded->size});
+}
+
+/* A vote or an acknowledgement must not leave before what it promises is durable. */
+static bool may_leave(const struct member *member, const struct raft_message *message)
+{
+    return message->wait <= member->persisted && !member->blocked;
+}
+
+static void hold(struct member *member, const struct raft_message *message, const void *body)
+{
+    struct held *held = allocate(1, sizeof *held + message->body_size);
+    held->message = *message;
+    if (message->body_size > 0)
+        memcpy(held->body, body, message->body_size);
+    *member->held_end = held;
+    member->held_end = &held->next;
+}
+
+static void release_held(struct member *member)
+{
+    struct held **at = &member->held;
+    while (*at) {
+        struct held *held = *at;
+        if (!may_leave(member, &held->message)) {
+            at = &held->next;
+            continue;
+        }
+        *at = held->next;
+        transmit(member, &held->message, held->body);
+        free(held);
+    }
+    member->held_end = at;
+}
+
+static void send_output(struct member *member)
+{
+    const struct raft_output *output = &member->output;
+    for (uint32_t i = 0; i < output->message_count; i++) {
+        const struct raft_message *message = &output->messages[i];
+        const void *body = message->body_size > 0 ? output->bodies + message->body : NULL;
+        if (has_fault(member, HOST_NO_LOOP))
+            report_loss(member, message, new_message_id(member), LOSS_DISCARDED);
+        else if (has_fault(member, HOST_NO_TRANSPORT))
+            report_loss(member, message, new_message_id(member), LOSS_NO_TRANSPORT);
+        else if (may_leave(member, message))
+            transmit(member, message, body);
+        else
+            hold(member, message, body);
+    }
+}
+
+/* ---- stepping ---- */
+
+static uint64_t core_time(struct member *member)
+{
+    return member->blocked ? member->ticker.now_ns : ticker_read(&member->ticker, wall_ns());
+}
+
+static void step(struct member *member, struct raft_input input)
+{
+    const struct member_plan *plan = member->plan;
+    struct raft_output *output = &member->output;
+    raft_output_clear(output);
+    input.now_ns = core_time(member);
+    input.chance_key = rng_key(plan->seed, RNG_ELECTION, plan->id, 0);
+    raft_core.step(member->core, &input, output);
+    if (has_fault(member, HOST_NO_LOOP)) {
+        output->has_write = false;
+        output->apply_to = 0;
+        output->deadline_ns = UINT64_MAX;
+    }
+    reporter_step(&member->reporter, output);
+    if (output->end != RAFT_GOES_ON)
+        fail("the log lacks entries that this node acknowledged: restore it, or replace this node");
+    if (output->has_write) {
+        storage_append(&member->storage, &output->write);
+        member->writes = make_room(member->writes, &member->write_room, member->write_count + 1,
+                                   sizeof *member->writes);
+        member->writes[member->write_count++] = output->write;
+    }
+    send_output(member);
+    member->apply_to = max_u64(member->apply_to, output->apply_to);
+    member->deadline_ns = output->deadline_ns;
+}
+
+/* The commands are numbers, and no state machine takes them: to apply them is to report it. */
+static void apply(struct member *member)
+{
+    if (member->apply_to <= member->view->applied || member->blocked)
+        return;
+    report(member, (struct record){.kind = RECORD_APPLIED,
+                                   .term = member->view->term,
+                                   .index = member->apply_to,
+                                   .value = member->view->applied});
+    step(member, (struct raft_input){.kind = RAFT_APPLIED, .value = member->apply_to});
+}
+
+static void set_alarm(struct member *member)
+{
+    uint64_t at_ns = ticker_next(&member->ticker, member->deadline_ns);
+    struct itimerspec when = {0}; /* never */
+    if (at_ns != UINT64_MAX && !member->blocked)
+        when.it_value = (struct timespec){.tv_sec = (time_t)(at_ns / NS_PER_S),
+                                          .tv_nsec = (long)(at_ns % NS_PER_S)};
+    must(timerfd_settime(member->alarm, TFD_TIMER_ABSTIME, &when, NULL) == 0);
+}
+
+static uint64_t draw_sync_ns(const struct member *member)
+{
+    const struct member_plan *plan = member->plan;
+    uint64_t number = ((uint64_t)plan->start << 32) + member->durable;
+    uint64_t bits = chance_draw(rng_key(plan->seed, RNG_DISK, plan->id, 0), number);
+    return distribution_sample(&plan->scenario->fsync, bits);
+}
+
+/* Ends the handling of each event. */
+static void settle(struct member *member)
+{
+    enum sync_blocks blocks = sync_blocks_of(member->plan->scenario, member->host);
+    apply(member);
+    if (storage_can_sync(&member->storage)) {
+        member->blocked = blocks == SYNC_BLOCKS_LOOP;
+        storage_sync(&member->storage, blocks == SYNC_BLOCKS_NODE ? NULL : &member->loop,
+                     draw_sync_ns(member));
+    }
+    set_alarm(member);
+}
+
+/* ---- events ---- */
+
+static void on_synced(void *context, uint64_t ticket, const struct error *error)
+{
+    struct member *member = context;
+    size_t told = 0;
+    if (error)
+        fail(error->text);
+    report(member, (struct record){.kind = RECORD_DURABLE, .value = ticket});
+    member->durable = ticket;
+    member->blocked = false;
+    while (member->persisted < member->durable) {
+        struct raft_write write = member->writes[told++]; /* a step may move the array */
+        member->persisted = write.ticket;
+        release_held(member);
+        step(member, (struct raft_input){.kind = RAFT_PERSISTED, .write = &write});
+        apply(member);
+    }
+    member->write_count -= told;
+    memmove(member->writes, member->writes + told, member->write_count * sizeof *member->writes);
+    settle(member);
+}
+
+static bool on_received(void *context, const struct mesh_message *received)
+{
+    struct member *member = context;
+    struct letter *letter = &member->received;
+    struct raft_message *message = &letter->message;
+    if (!codec_decode(received->bytes, received->size, letter))
+        return false;
+    message->from = received->peer;
+    message->to = member->plan->id;
+    if (message->kind == RAFT_MSG_APPEND_REPLY && !message->reject)
+        member->acknowledged[message->from] = message->index;
+    report(member, record_of(RECORD_DELIVERED, message, message->from, letter->id));
+    step(member,
+         (struct raft_input){.kind = RAFT_RECEIVE, .message = message, .body = letter->body});
+    settle(member);
+    return true;
+}
+
+static void on_lost(void *context, const struct mesh_message *lost, enum loss_reason why)
+{
+    struct letter letter = {0};
+    must(codec_decode(lost->bytes, lost->size, &letter));
+    letter.message.to = lost->peer;
+    report_loss(context, &letter.message, letter.id, why);
+    free(letter.body);
+}
+
+static void on_connection_changed(void *context, uint32_t peer, enum disconnect why)
+{
+    struct member *member = context;
+    report(member, (struct record){.kind = why ? RECORD_DISCONNECTED : RECORD_CONNECTED,
+                                   .peer = peer,
+                                   .index = member->channel,
+                                   .detail = (uint8_t)why});
+}
+
+/* Setting the alarm also clears it, so it need not be read. */
+static void on_alarm(uv_poll_t *poll, int status, int events)
+{
+    struct member *member = poll->loop->data;
+    (void)events;
+    must(status == 0);
+    if (core_time(member) >= member->deadline_ns)
+        step(member, (struct raft_input){.kind = RAFT_TIMEOUT});
+    settle(member);
+}
+
+static void propose(struct member *member, const struct member_order *order)
+{
+    const struct raft_view *view = member->view;
+    struct record record = {.kind = RECORD_PROPOSED, .term = view->term, .value = order->value};
+    if (order->awaited && member->host->refuses && view->role != RAFT_LEADER) {
+        record.kind = RECORD_PROPOSAL_DROPPED;
+        record.peer = view->lead;
+        report(member, record);
+        return;
+    }
+    record.index = order->node;
+    report(member, record);
+    step(member, (struct raft_input){.kind = RAFT_PROPOSE, .value = order->value});
+}
+
+static void on_order(uv_poll_t *poll, int status, int events)
+{
+    struct member *member = poll->loop->data;
+    const struct member_plan *plan = member->plan;
+    struct member_order order;
+    (void)events;
+    ssize_t size = recv(STDIN_FILENO, &order, sizeof order, MSG_DONTWAIT);
+    if (status == 0 && size < 0 && errno == EAGAIN)
+        return;
+    if (size <= 0)
+        _exit(0);
+    must(size == sizeof order);
+    if (order.kind == MEMBER_SPOIL_DIALS) {
+        struct identity shown = keys_identity(plan->keys, plan->id, (enum disconnect)order.value);
+        mesh_dial_as(member->mesh, order.node, &shown);
+    } else if (order.input == RAFT_PROPOSE) {
+        propose(member, &order);
+    } else {
+        step(member,
+             (struct raft_input){.kind = order.input, .node = order.node, .value = order.value});
+    }
+    settle(member);
+}
+
+enum { DIAL_AHEAD_MS = 100 };
+
+/* Followers send each other nothing until their leader is lost. Without this, the first request for
+ * a vote and the vote would each wait for a handshake, in which time a rival may time out. */
+static void dial_all(uv_timer_t *timer)
+{
+    const struct member *member = timer->loop->data;
+    for (uint32_t id = 1; id <= member->plan->scenario->node_count; id++)
+        if (id != member->plan->id && members_have(member->view->members, id))
+            mesh_dial(member->mesh, id);
+}
+
+/* ---- what etcd does at a start and at a stop ---- */
+
+static void skip_ticks_but(struct member *member, uint64_t left)
+{
+    const struct raft_options *options = &member->plan->options->raft;
+    if (options->election_base > left)
+        ticker_advance(&member->ticker, (options->election_base - left) * options->tick_ns);
+    settle(member);
+}
+
+/* skip_first_ticks: once two peers are connected, if that is within five seconds. */
+static void look_for_peers(uv_timer_t *timer)
+{
+    struct member *member = timer->loop->data;
+    uint32_t connected = 0;
+    for (uint32_t id = 1; id <= member->plan->scenario->node_count; id++)
+        if (id != member->plan->id && members_have(member->view->members, id)) {
+            mesh_dial(member->mesh, id);
+            connected += mesh_is_connected(member->mesh, id);
+        }
+    if (connected >= 2 || wall_ns() - member->started_ns >= 5 * NS_PER_S)
+        uv_timer_stop(timer);
+    if (connected >= 2)
+        skip_ticks_but(member, 2);
+}
+
+static void skip_first_ticks(struct member *member)
+{
+    enum { LOOK_MS = 50 };
+    const struct raft_members *members = member->view->members;
+    if (raft_set_count(&members->voters) + raft_set_count(&members->learners) == 1)
+        skip_ticks_but(member, 1);
+    else
+        uv_timer_start(&member->start_timer, look_for_peers, 0, LOOK_MS);
+}
+
+/* The connected voter with the longest log, or none. */
+static uint32_t successor(const struct member *member)
+{
+    uint32_t best = RAFT_NONE;
+    for (uint32_t id = 1; id <= member->plan->scenario->node_count; id++)
+        if (raft_set_has(&member->view->members->voters, id) &&
+            mesh_is_connected(member->mesh, id) &&
+            (!best || member->acknowledged[id] > member->acknowledged[best]))
+            best = id;
+    return best;
+}
+
+static void exit_if_replaced(uv_timer_t *timer)
+{
+    const struct member *member = timer->loop->data;
+    if ((member->view->role != RAFT_LEADER && member->view->lead) ||
+        wall_ns() >= member->stop_by_ns)
+        _exit(0);
+}
+
+/* stop_hands_over: a leader tries for as long as a request may take, or two election timeouts. */
+static void on_sigterm(uv_poll_t *poll, int status, int events)
+{
+    struct member *member = poll->loop->data;
+    const struct raft_options *options = &member->plan->options->raft;
+    uint64_t unit_ns = timer_unit_ns(options);
+    (void)events;
+    must(status == 0);
+    uv_poll_stop(poll);
+    uint32_t to = successor(member);
+    if (!member->host->hands_over || member->view->role != RAFT_LEADER || !to)
+        _exit(0);
+    member->stop_by_ns = wall_ns() + max_u64(request_limit_ns(member->host, options),
+                                             2 * options->election_base * unit_ns);
+    uint64_t beat_ms = max_u64(options->heartbeat * unit_ns / NS_PER_MS, 1);
+    uv_timer_start(&member->stop_timer, exit_if_replaced, beat_ms, beat_ms);
+    step(member, (struct raft_input){.kind = RAFT_TRANSFER, .node = to});
+    settle(member);
+}
+
+/* ---- starting ---- */
+
+static void open_storage(struct member *member, struct wal *wal)
+{
+    const struct member_plan *plan = member->plan;
+    const struct node_plan *node = &plan->scenario->nodes[plan->id];
+    struct raft_entry *entries = allocate(node->first_count, sizeof *entries);
+    for (uint32_t i = 0; i < node->first_count; i++)
+        entries[i].term = node->first_terms[i];
+    const struct raft_write wiped = {0}, planned = {.term = node->first_term,
+                                                    .from = 1,
+                                                    .entries = entries,
+                                                    .entry_count = node->first_count};
+    struct error error;
+    member->storage = (struct storage){.path = plan->file, .context = member, .synced = on_synced};
+    if (!storage_open(&member->storage, plan->start == 0 ? &planned : &wiped, wal, &error))
+        fail(error.text);
+    free(entries);
+}
+
+static uint64_t tick_phase(const struct member_plan *plan)
+{
+    const struct node_plan *node = &plan->scenario->nodes[plan->id];
+    uint64_t tick_ns = plan->options->raft.tick_ns;
+    uint64_t bits = chance_draw(rng_key(plan->seed, RNG_TICK_PHASE, plan->id, 0), plan->start);
+    if (tick_ns == 0)
+        return 0;
+    return node->tick_phase_given ? node->tick_phase_ns % tick_ns
+                                  : chance_between(bits, 0, tick_ns - 1);
+}
+
+static void open_core(struct member *member, const struct raft_durable *durable)
+{
+    static const struct raft_members nobody = {0};
+    const struct member_plan *plan = member->plan;
+    struct raft_config config = {
+        .id = plan->id,
+        .nodes = plan->scenario->node_count,
+        .tick_phase_ns = tick_phase(plan),
+        .options = plan->options->raft,
+        .members = has_fault(member, HOST_NO_VOTERS) ? &nobody : &plan->scenario->members,
+    };
+    if (config.options.entries_max == 0 || config.options.entries_max > CODEC_ENTRIES_MAX)
+        config.options.entries_max = CODEC_ENTRIES_MAX;
+    member->core = raft_core.open(NULL, &config, durable);
+    member->view = raft_core.view(member->core);
+    /* The core's time begins a tick before the origin, so that it is never below the phase. */
+    uint64_t behind_ns = plan->origin_ns - config.options.tick_ns;
+    member->started_ns = wall_ns();
+    member->ticker = (struct ticker){.tick_ns = plan->options->burst ? 0 : config.options.tick_ns,
+                                     .phase_ns = config.tick_phase_ns,
+                                     .now_ns = member->started_ns - behind_ns,
+                                     .behind_ns = behind_ns};
+}
+
+/* Those of the simulation's plain connections, as the scenario changes them. */
+static struct mesh_limits limits_of(const struct member_plan *plan)
+{
+    const struct channel_rule *plain = connection_style_of(NULL)->channels;
+    const struct connections *given = &plan->scenario->connections;
+    const struct host_options *host = &plan->options->host;
+    return (struct mesh_limits){
+        .dial_ns = given->dial_ns ? given->dial_ns : plain->dial_ns,
+        .timeout_ns = given->timeout_ns ? given->timeout_ns : plain->timeout_ns,
+        .retry_min_ns = host->retry_max_ns ? host->retry_min_ns : plain->retry_min_ns,
+        .retry_max_ns = host->retry_max_ns ? host->retry_max_ns : plain->retry_max_ns,
+        .queue_count = QUEUE_DEFAULT,
+        .queue_bytes = 16 << 20,
+    };
+}
+
+static void open_mesh(struct member *member)
+{
+    const struct member_plan *plan = member->plan;
+    const struct mesh_plan mesh = {.self = keys_identity(plan->keys, plan->id, DISCONNECT_NONE),
+                                   .limits = limits_of(plan),
+                                   .addresses = plan->addresses,
+                                   .node_count = plan->scenario->node_count,
+                                   .listener = plan->listener,
+                                   .context = member,
+                                   .received = on_received,
+                                   .lost = on_lost,
+                                   .changed = on_connection_changed};
+    struct error error;
+    member->channel = plan->scenario->connections.channel_of[RAFT_MSG_APPEND];
+    member->mesh = mesh_open(&member->loop, &mesh, &error);
+    if (!member->mesh)
+        fail(error.text);
+}
+
+static bool watch(uv_loop_t *loop, uv_poll_t *poll, int descriptor, uv_poll_cb on_readable)
+{
+    return descriptor >= 0 && uv_poll_init(loop, poll, descriptor) == 0 &&
+           uv_poll_start(poll, UV_READABLE, on_readable) == 0;
+}
+
+/* Not uv_signal_t: it relies on a pipe of the whole process, which may have been closed after the
+ * fork that made this one. */
+static int open_sigterm(void)
+{
+    sigset_t set;
+    sigemptyset(&set);
+    sigaddset(&set, SIGTERM);
+    sigprocmask(SIG_BLOCK, &set, NULL);
+    return signalfd(-1, &set, SFD_CLOEXEC);
+}
+
+static void open_loop(struct member *member)
+{
+    uv_loop_t *loop = &member->loop;
+    int flags = fcntl(STDIN_FILENO, F_GETFL);
+    member->alarm = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
+    if (uv_loop_init(loop) != 0 || !watch(loop, &member->alarm_poll, member->alarm, on_alarm) ||
+        !watch(loop, &member->order_poll, STDIN_FILENO, on_order) ||
+        !watch(loop, &member->sigterm_poll, open_sigterm(), on_sigterm))
+        fail("cannot open an event loop: raise the limit of open files (ulimit -n)");
+    uv_timer_init(loop, &member->dial_timer);
+    uv_timer_init(loop, &member->start_timer);
+    uv_timer_init(loop, &member->stop_timer);
+    loop->data = member;
+    /* libuv has made standard input non-blocking, and with it the output, which is the same socket.
+     * Reports must wait for room. */
+    fcntl(STDIN_FILENO, F_SETFL, flags);
+}
+
+void member_run(const struct member_plan *plan)
+{
+    struct member *member = allocate(1, sizeof *member);
+    struct wal wal;
+    member->plan = plan;
+    member->host = &plan->options->host;
+    member->held_end = &member->held;
+    member->acknowledged = allocate(plan->scenario->node_count + 1, sizeof *member->acknowledged);
+    signal(SIGPIPE, SIG_IGN);
+    tls_reseed();
+    open_loop(member);
+    open_storage(member, &wal);
+    open_mesh(member);
+    open_core(member, &wal.durable);
+    free(wal.entries);
+    reporter_open(&member->reporter, member->core);
+    step(member, (struct raft_input){.kind = RAFT_START});
+    settle(member);
+    if (member->plan->scenario->connections.dial_ahead)
+        uv_timer_start(&member->dial_timer, dial_all, DIAL_AHEAD_MS, DIAL_AHEAD_MS);
+    if (member->host->skip_first_ticks)
+        skip_first_ticks(member);
+    uv_run(&member->loop, UV_RUN_DEFAULT);
+    must(false);
+}
+
+bool member_is_built(struct error *error)
+{
+    (void)error;
+    return true;
+}

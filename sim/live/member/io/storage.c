@@ -1,0 +1,136 @@
+#include "sim/live/member/io/storage.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <libgen.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "sim/base/stopwatch.h"
+
+/* These three return false with errno set. */
+
+static bool read_all(int file, struct bytes *into)
+{
+    uint8_t block[65536];
+    ssize_t count;
+    while ((count = read(file, block, sizeof block)) > 0)
+        bytes_add(into, block, (size_t)count);
+    return count == 0;
+}
+
+static bool append_durably(int file, const struct bytes *bytes)
+{
+    for (size_t done = 0; done < bytes->size;) {
+        ssize_t count = write(file, bytes->data + done, bytes->size - done);
+        if (count < 0 && errno != EINTR)
+            return false;
+        done += count > 0 ? (size_t)count : 0;
+    }
+    return fdatasync(file) == 0;
+}
+
+/* A new file's name is durable only once its folder is synced. */
+static bool sync_folder_of(const char *path)
+{
+    char *copy = copy_text(path);
+    int folder = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    free(copy);
+    if (folder < 0)
+        return false;
+    bool synced = fsync(folder) == 0;
+    close(folder);
+    return synced;
+}
+
+static bool cannot(struct error *error, const char *verb, const char *path, int reason)
+{
+    return refuse(error, "cannot %s %s: %s", verb, path, strerror(reason));
+}
+
+/* The sync is needed even if nothing is cut or added: what a killed process wrote may be only in
+ * the page cache, and the node is about to vouch for it. */
+static bool recover(struct storage *storage, struct bytes *contents, const struct raft_write *first,
+                    struct wal *wal, struct error *error)
+{
+    const struct bytes nothing = {0};
+    if (wal_decode(contents->data, contents->size, wal) == WAL_DAMAGED)
+        return refuse(error, "%s is damaged at byte %zu: restore it, or replace this node",
+                      storage->path, wal->sound);
+    bool is_new = wal->sound == 0;
+    if (ftruncate(storage->file, (off_t)wal->sound) < 0)
+        return cannot(error, "cut", storage->path, errno);
+    if (is_new) {
+        contents->size = 0;
+        wal_encode_header(contents);
+        wal_encode(contents, first);
+        must(wal_decode(contents->data, contents->size, wal) == WAL_WHOLE);
+    }
+    return (append_durably(storage->file, is_new ? contents : &nothing) &&
+            sync_folder_of(storage->path)) ||
+           cannot(error, "write", storage->path, errno);
+}
+
+bool storage_open(struct storage *storage, const struct raft_write *first, struct wal *wal,
+                  struct error *error)
+{
+    struct bytes contents = {0};
+    storage->file = open(storage->path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+    bool opened = storage->file >= 0 && read_all(storage->file, &contents)
+                      ? recover(storage, &contents, first, wal, error)
+                      : cannot(error, "read", storage->path, errno);
+    free(contents.data);
+    return opened;
+}
+
+void storage_append(struct storage *storage, const struct raft_write *write)
+{
+    wal_encode(&storage->collected, write);
+    storage->collected_ticket = write->ticket;
+}
+
+bool storage_can_sync(const struct storage *storage)
+{
+    return storage->collected.size > 0 && !storage->syncing;
+}
+
+static void sync_batch(uv_work_t *work)
+{
+    struct storage *storage = work->data;
+    const struct timespec until = {.tv_sec = (time_t)(storage->until_ns / NS_PER_S),
+                                   .tv_nsec = (long)(storage->until_ns % NS_PER_S)};
+    storage->failure = append_durably(storage->file, &storage->batch) ? 0 : errno;
+    while (clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &until, NULL) == EINTR)
+        ;
+}
+
+static void on_batch_synced(uv_work_t *work, int status)
+{
+    struct storage *storage = work->data;
+    struct error error;
+    must(status == 0);
+    storage->syncing = false;
+    if (storage->failure)
+        cannot(&error, "write", storage->path, storage->failure);
+    storage->synced(storage->context, storage->batch_ticket, storage->failure ? &error : NULL);
+}
+
+void storage_sync(struct storage *storage, uv_loop_t *loop, uint64_t least_ns)
+{
+    struct bytes spare = {.data = storage->batch.data, .room = storage->batch.room};
+    must(storage_can_sync(storage));
+    storage->batch = storage->collected;
+    storage->batch_ticket = storage->collected_ticket;
+    storage->collected = spare;
+    storage->syncing = true;
+    storage->until_ns = wall_ns() + least_ns;
+    storage->work.data = storage;
+    if (loop) {
+        must(uv_queue_work(loop, &storage->work, sync_batch, on_batch_synced) == 0);
+        return;
+    }
+    sync_batch(&storage->work);
+    on_batch_synced(&storage->work, 0);
+}

@@ -1,0 +1,309 @@
+#include "sim/live/member/io/stream.h"
+
+#include <netinet/tcp.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/live/member/frame.h"
+
+enum state {
+    HANDSHAKING,
+    OPEN,
+    /* It waits for the dialer to close. Closing with unread data would send a reset, which can
+     * overtake the greeting or alert that says why. */
+    REFUSING,
+    FAILING, /* a call has failed, and the timer tells the owner */
+    CLOSED,
+};
+
+struct stream {
+    struct stream_plan plan;
+    uv_tcp_t tcp;
+    uv_timer_t timer;
+    uv_connect_t connect;
+    struct tls *tls;
+    enum state state;
+    enum disconnect why; /* it fails for this reason when the timer ends */
+    uint32_t peer;
+    bool dialed;
+    struct bytes in, out; /* decrypted bytes of an incomplete frame; room to encode one */
+    char block[16384];    /* for one read */
+};
+
+struct write {
+    uv_write_t request;
+    char bytes[];
+};
+
+static uv_stream_t *socket_of(struct stream *stream)
+{
+    return (uv_stream_t *)&stream->tcp;
+}
+
+/* ---- the end ---- */
+
+static void on_timer_closed(uv_handle_t *timer)
+{
+    struct stream *stream = timer->data;
+    tls_free(stream->tls);
+    free(stream->in.data);
+    free(stream->out.data);
+    free(stream);
+}
+
+static void on_socket_closed(uv_handle_t *tcp)
+{
+    struct stream *stream = tcp->data;
+    uv_close((uv_handle_t *)&stream->timer, on_timer_closed);
+}
+
+void stream_close(struct stream *stream)
+{
+    stream->state = CLOSED;
+    uv_timer_stop(&stream->timer);
+    uv_close((uv_handle_t *)&stream->tcp, on_socket_closed);
+}
+
+static void fail(struct stream *stream, enum disconnect why)
+{
+    if (stream->state == CLOSED)
+        return;
+    stream_close(stream);
+    stream->plan.handlers->failed(stream->plan.owner, stream, why);
+}
+
+static void on_timer(uv_timer_t *timer)
+{
+    struct stream *stream = timer->data;
+    fail(stream, stream->why);
+}
+
+static void fail_after(struct stream *stream, uint64_t ns, enum disconnect why)
+{
+    stream->why = why;
+    uv_update_time(stream->timer.loop);
+    uv_timer_start(&stream->timer, on_timer, (ns + NS_PER_MS - 1) / NS_PER_MS, 0);
+}
+
+/* For errors in a call of the owner, which must not be called back meanwhile. */
+static void fail_soon(struct stream *stream, enum disconnect why)
+{
+    stream->state = FAILING;
+    fail_after(stream, 0, why);
+}
+
+static void refuse_peer(struct stream *stream, enum disconnect why)
+{
+    if (stream->dialed) {
+        fail(stream, why);
+        return;
+    }
+    stream->state = REFUSING;
+    fail_after(stream, stream->plan.dial_ns, why);
+}
+
+static enum disconnect reason_of(ssize_t status)
+{
+    return status == UV_ETIMEDOUT ? DISCONNECT_TIMEOUT : DISCONNECT_RESET;
+}
+
+/* ---- writing ---- */
+
+static void on_written(uv_write_t *request, int status)
+{
+    struct stream *stream = request->handle->data;
+    free(request);
+    if (status < 0)
+        fail(stream, reason_of(status));
+    else if (stream->dialed && stream_is_writable(stream))
+        stream->plan.handlers->writable(stream->plan.owner, stream);
+}
+
+static void flush(struct stream *stream)
+{
+    size_t size = tls_output_size(stream->tls);
+    if (size == 0)
+        return;
+    struct write *write = allocate(1, sizeof *write + size);
+    uv_buf_t buffer = uv_buf_init(write->bytes, (unsigned)size);
+    tls_output(stream->tls, write->bytes, size);
+    if (uv_write(&write->request, socket_of(stream), &buffer, 1, on_written) < 0) {
+        free(write);
+        fail_soon(stream, DISCONNECT_RESET);
+    }
+}
+
+bool stream_is_writable(const struct stream *stream)
+{
+    return stream->state == OPEN &&
+           uv_stream_get_write_queue_size((const uv_stream_t *)&stream->tcp) == 0;
+}
+
+void stream_send(struct stream *stream, const uint8_t *bytes, size_t size)
+{
+    const struct identity *self = &stream->plan.self;
+    must(stream->state == OPEN);
+    stream->out.size = 0;
+    frame_encode(&stream->out, &(struct frame){.version = self->version,
+                                               .cluster = self->cluster,
+                                               .from = self->id,
+                                               .to = stream->peer,
+                                               .payload = bytes,
+                                               .size = size});
+    tls_send(stream->tls, stream->out.data, stream->out.size);
+    flush(stream);
+}
+
+/* ---- reading ---- */
+
+static void opened(struct stream *stream)
+{
+    uv_timer_stop(&stream->timer);
+    stream->plan.handlers->opened(stream->plan.owner, stream);
+}
+
+/* The dialer does not wait for the greeting before it sends: that would cost a round trip, and the
+ * other end checks each frame anyway. */
+static void end_handshake(struct stream *stream)
+{
+    uint32_t peer = tls_peer(stream->tls);
+    if (stream->dialed && peer != stream->peer) {
+        fail(stream, DISCONNECT_CERTIFICATE);
+        return;
+    }
+    stream->state = OPEN;
+    stream->peer = peer;
+    if (stream->dialed) {
+        stream->plan.handlers->writable(stream->plan.owner, stream);
+        return;
+    }
+    stream_send(stream, NULL, 0);
+    if (stream->state == OPEN)
+        opened(stream);
+}
+
+static void take_frame(struct stream *stream, const struct frame *frame)
+{
+    const struct stream_plan *plan = &stream->plan;
+    if (frame->cluster != plan->self.cluster)
+        refuse_peer(stream, DISCONNECT_CLUSTER);
+    else if (frame->from != stream->peer || frame->to != plan->self.id)
+        refuse_peer(stream, DISCONNECT_CERTIFICATE);
+    else if (stream->dialed)
+        opened(stream);
+    else if (!plan->handlers->received(plan->owner, stream, frame->payload, frame->size))
+        fail(stream, DISCONNECT_RESET);
+}
+
+static void take_frames(struct stream *stream)
+{
+    struct bytes *in = &stream->in;
+    size_t taken = 0;
+    while (stream->state == OPEN && taken < in->size) {
+        struct frame frame;
+        enum frame_status status =
+            frame_decode(in->data + taken, in->size - taken, stream->plan.self.version, &frame);
+        if (status == FRAME_INCOMPLETE)
+            break;
+        if (status == FRAME_OTHER_VERSION) {
+            refuse_peer(stream, DISCONNECT_VERSION);
+        } else if (status == FRAME_DAMAGED) {
+            fail(stream, DISCONNECT_RESET);
+        } else {
+            taken += frame_length(&frame);
+            take_frame(stream, &frame);
+        }
+    }
+    in->size -= taken;
+    if (taken > 0)
+        memmove(in->data, in->data + taken, in->size);
+}
+
+static void lend_block(uv_handle_t *tcp, size_t suggested, uv_buf_t *buffer)
+{
+    struct stream *stream = tcp->data;
+    (void)suggested;
+    *buffer = uv_buf_init(stream->block, sizeof stream->block);
+}
+
+static void on_read(uv_stream_t *tcp, ssize_t size, const uv_buf_t *buffer)
+{
+    struct stream *stream = tcp->data;
+    if (size < 0)
+        fail(stream, reason_of(size));
+    if (size <= 0 || (stream->state != HANDSHAKING && stream->state != OPEN))
+        return;
+    enum tls_status status = tls_receive(stream->tls, buffer->base, (size_t)size, &stream->in);
+    flush(stream);
+    if (status == TLS_BAD_CERTIFICATE)
+        refuse_peer(stream, DISCONNECT_CERTIFICATE);
+    else if (status == TLS_BROKEN)
+        fail(stream, DISCONNECT_RESET);
+    else if (stream->state == HANDSHAKING && tls_peer(stream->tls))
+        end_handshake(stream);
+    take_frames(stream);
+}
+
+/* ---- the beginning ---- */
+
+static struct stream *stream_new(uv_loop_t *loop, const struct stream_plan *plan, bool dialed)
+{
+    struct stream *stream = allocate(1, sizeof *stream);
+    stream->plan = *plan;
+    stream->dialed = dialed;
+    stream->tls = tls_new(plan->self.credentials, dialed);
+    must(uv_tcp_init(loop, &stream->tcp) == 0 && uv_timer_init(loop, &stream->timer) == 0);
+    stream->tcp.data = stream->timer.data = stream;
+    fail_after(stream, plan->dial_ns, DISCONNECT_DIAL_TIMEOUT);
+    return stream;
+}
+
+/* A write succeeds once the kernel has the bytes, so only the kernel can tell that none get
+ * through. Without TCP_USER_TIMEOUT it retransmits for a quarter of an hour. */
+static void begin_handshake(struct stream *stream)
+{
+    unsigned timeout_ms = (unsigned)(stream->plan.timeout_ns / NS_PER_MS);
+    uv_os_fd_t socket;
+    if (uv_fileno((uv_handle_t *)&stream->tcp, &socket) < 0 ||
+        setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof timeout_ms) < 0 ||
+        uv_tcp_nodelay(&stream->tcp, true) < 0 ||
+        uv_read_start(socket_of(stream), lend_block, on_read) < 0)
+        fail_soon(stream, DISCONNECT_RESET);
+    else
+        flush(stream);
+}
+
+static void on_connected(uv_connect_t *connect, int status)
+{
+    struct stream *stream = connect->handle->data;
+    if (status < 0)
+        fail(stream, status == UV_ETIMEDOUT ? DISCONNECT_DIAL_TIMEOUT : DISCONNECT_REFUSED);
+    else
+        begin_handshake(stream);
+}
+
+struct stream *stream_dial(uv_loop_t *loop, const struct stream_plan *plan, uint32_t peer,
+                           const struct sockaddr_in *address)
+{
+    struct stream *stream = stream_new(loop, plan, true);
+    const struct sockaddr *to = (const struct sockaddr *)address;
+    stream->peer = peer;
+    if (uv_tcp_connect(&stream->connect, &stream->tcp, to, on_connected) < 0)
+        fail_soon(stream, DISCONNECT_REFUSED);
+    return stream;
+}
+
+struct stream *stream_accept(uv_tcp_t *listener, const struct stream_plan *plan)
+{
+    struct stream *stream = stream_new(listener->loop, plan, false);
+    if (uv_accept((uv_stream_t *)listener, socket_of(stream)) < 0)
+        fail_soon(stream, DISCONNECT_RESET);
+    else
+        begin_handshake(stream);
+    return stream;
+}
+
+uint32_t stream_peer(const struct stream *stream)
+{
+    return stream->peer;
+}

@@ -1,0 +1,25 @@
+/* Takes the place of io/ in a build without its libraries. */
+#include "sim/live/member/member.h"
+
+bool member_is_built(struct error *error)
+{
+    return refuse(error, "live nodes of the built-in core need Linux, libuv and OpenSSL 3: install "
+                         "libuv1-dev and libssl-dev, then run make again");
+}
+
+struct member_keys *member_keys_new(uint32_t node_count)
+{
+    (void)node_count;
+    must(false);
+}
+
+void member_keys_free(struct member_keys *keys)
+{
+    must(keys == NULL);
+}
+
+void member_run(const struct member_plan *plan)
+{
+    (void)plan;
+    must(false);
+}

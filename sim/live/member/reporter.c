@@ -1,0 +1,82 @@
+#include "sim/live/member/reporter.h"
+
+#include <errno.h>
+#include <unistd.h>
+
+#include "sim/base/base.h"
+
+/* Sends the report up to `end`. */
+static void send_report(struct reporter *reporter, enum member_report_kind kind, const void *end)
+{
+    struct member_report *report = &reporter->report;
+    report->kind = (uint8_t)kind;
+    while (write(STDOUT_FILENO, report, (size_t)((const char *)end - (char *)report)) < 0)
+        if (errno != EINTR)
+            _exit(1);
+}
+
+/* At least one report, for a log that was cut may have no new entries. */
+static void report_entries(struct reporter *reporter, uint64_t from)
+{
+    struct member_entries *entries = &reporter->report.entries;
+    uint64_t last = raft_core.view(reporter->core)->last;
+    do {
+        entries->from = from;
+        for (entries->count = 0; entries->count < MEMBER_ENTRIES_MAX && from <= last; from++)
+            entries->items[entries->count++] = raft_core.entry(reporter->core, from);
+        send_report(reporter, MEMBER_ENTRIES, entries->items + entries->count);
+    } while (from <= last);
+}
+
+static void report_view(struct reporter *reporter, enum member_report_kind kind,
+                        const struct member_step *step)
+{
+    reporter->report.step = *step;
+    send_report(reporter, kind, &reporter->report.step + 1);
+    reporter->told = step->view;
+    reporter->told.changed_from = 0;
+}
+
+void reporter_open(struct reporter *reporter, const void *core)
+{
+    reporter->core = core;
+    report_entries(reporter, 1);
+    report_view(reporter, MEMBER_OPENED, &(struct member_step){.view = *raft_core.view(core)});
+}
+
+static bool is_same_view(const struct raft_view *a, const struct raft_view *b)
+{
+    return a->role == b->role && a->vote == b->vote && a->lead == b->lead && a->term == b->term &&
+           a->commit == b->commit && a->applied == b->applied && a->last == b->last &&
+           a->changed_from == b->changed_from && a->timeout == b->timeout &&
+           a->configured == b->configured && a->transferee == b->transferee;
+}
+
+void reporter_step(struct reporter *reporter, const struct raft_output *output)
+{
+    const struct raft_view *view = raft_core.view(reporter->core);
+    struct member_step step = {.view = reporter->told};
+    /* A burst of ticks can make more notes than a report holds. They go ahead with the old view. */
+    for (uint32_t i = 0; i < output->note_count; i++) {
+        if (step.note_count == MEMBER_NOTES_MAX) {
+            report_view(reporter, MEMBER_STEPPED, &step);
+            step.note_count = 0;
+        }
+        step.notes[step.note_count++] = output->notes[i];
+    }
+    step.view = *view;
+    step.panicked = output->end == RAFT_PANICKED;
+    step.has_write = output->has_write && !step.panicked;
+    if (step.has_write)
+        step.write = output->write;
+    if (view->changed_from)
+        report_entries(reporter, view->changed_from);
+    if (step.note_count || step.panicked || step.has_write || !is_same_view(view, &reporter->told))
+        report_view(reporter, MEMBER_STEPPED, &step);
+}
+
+void reporter_record(struct reporter *reporter, struct record record)
+{
+    reporter->report.record = record;
+    send_report(reporter, MEMBER_RECORD, &reporter->report.record + 1);
+}

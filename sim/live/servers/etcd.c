@@ -1,0 +1,268 @@
+/* etcd 3.4 to 3.7. Its raft library logs every step of an election, with the term. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/live/servers/http_client.h"
+#include "sim/live/servers/logged.h"
+#include "sim/live/servers/possible.h"
+#include "sim/live/servers/program.h"
+#include "sim/scenario/system_settings.h"
+
+enum { CLIENT_PORT = 2379, PEER_PORT = 2380 };
+/* etcd refuses to start beyond these (server/embed/config.go). */
+
+static bool find(struct server *server, const char *path, struct error *error)
+{
+    struct version version;
+    if (!program_find(server->path, sizeof server->path, "etcd", path, error) ||
+        !program_version(server->path, "--version", "etcd Version: ", &version, error))
+        return false;
+    snprintf(server->version, sizeof server->version, "%s", version.text);
+    snprintf(server->preset, sizeof server->preset, "etcd-%" PRIu32 ".%" PRIu32, version.major,
+             version.minor);
+    return preset_find(server->preset) ||
+           refuse(error, "%s is etcd %s: use a version that raftsim list presets names",
+                  server->path, version.text);
+}
+
+/* ---- settings ---- */
+
+static bool accepts_timers(const struct node_options *options, const char **key,
+                           struct error *error)
+{
+    struct text why = {0};
+    bool starts = system_starts("etcd-3.5", options, &why) == SYSTEM_STARTS;
+    *key = options->raft.tick_ns % NS_PER_MS ? "tick" : "election_ticks";
+    if (!starts)
+        refuse(error, "etcd would not start: %s", text_of(&why));
+    text_close(&why);
+    return starts;
+}
+
+#define SETTABLE "tick, election_ticks, pre_vote, skip_first_ticks, snapshot.every"
+
+static bool is_since_3_6(const struct server *server)
+{
+    return !preset_is_of("etcd-3.4 etcd-3.5", server->preset);
+}
+
+static bool accepts(const struct server *server, const struct scenario *scenario,
+                    const struct node_options *options, const char **key, struct error *error)
+{
+    struct node_options possible = server_options(server);
+    if (options->raft.tick_ns) {
+        possible.raft.tick_ns = options->raft.tick_ns;
+        possible.raft.election_base = possible.raft.election_min = options->raft.election_base;
+        possible.raft.election_max = 2 * options->raft.election_base - 1;
+    }
+    /* The version fixes this, but it moves an election by one fsync at most. */
+    possible.raft.self_vote_durable = options->raft.self_vote_durable;
+    possible.raft.pre_vote = options->raft.pre_vote;
+    possible.host.skip_first_ticks = options->host.skip_first_ticks;
+    uint64_t every = options->host.snapshot.every, keep = options->host.snapshot.keep;
+    if (every && (!is_since_3_6(server) || every <= possible.host.snapshot.every))
+        possible.host.snapshot.every = every;
+    if (keep && is_since_3_6(server))
+        possible.host.snapshot.keep = keep;
+    *key = option_that_differs(options, &possible);
+    if (*key)
+        return refuse_impossible(
+            server, *key,
+            is_since_3_6(server) ? SETTABLE " up to 100, and snapshot.keep" : SETTABLE, error);
+    return accepts_timers(options, key, error) && http_client_accepts(scenario, key, error);
+}
+
+static void add_addresses(struct arguments *flags, const struct raft_set *voters, uint32_t id)
+{
+    struct short_text own = lab_address(id);
+    struct text all = {0};
+    for (uint32_t peer = raft_set_next(voters, 0); peer; peer = raft_set_next(voters, peer))
+        text_add(&all, "%sn%" PRIu32 "=http://%s:%d", all.count ? "," : "", peer,
+                 lab_address(peer).text, PEER_PORT);
+    arguments_add(flags, "--initial-cluster=%s", text_of(&all));
+    arguments_add(flags, "--listen-peer-urls=http://%s:%d", own.text, PEER_PORT);
+    arguments_add(flags, "--initial-advertise-peer-urls=http://%s:%d", own.text, PEER_PORT);
+    arguments_add(flags, "--listen-client-urls=http://%s:%d", own.text, CLIENT_PORT);
+    arguments_add(flags, "--advertise-client-urls=http://%s:%d", own.text, CLIENT_PORT);
+    text_close(&all);
+}
+
+/* Every start has the same flags. So a wiped member exits if a peer remembers it, as it does under
+ * an init system: etcd wants it removed and added again. */
+static bool start_member(struct deployment *deployment, uint32_t id,
+                         const struct node_options *options, struct error *error)
+{
+    uint64_t tick_ms = options->raft.tick_ns / NS_PER_MS;
+    struct arguments flags = {0};
+    arguments_add(&flags, "%s", deployment->server->path);
+    arguments_add(&flags, "--name=n%" PRIu32, id);
+    arguments_add(&flags, "--data-dir=data");
+    arguments_add(&flags, "--logger=zap");
+    arguments_add(&flags, "--log-outputs=stderr");
+    add_addresses(&flags, &deployment->scenario->members.voters, id);
+    arguments_add(&flags, "--heartbeat-interval=%" PRIu64, tick_ms);
+    arguments_add(&flags, "--election-timeout=%" PRIu64, tick_ms * options->raft.election_base);
+    arguments_add(&flags, "--pre-vote=%s", options->raft.pre_vote ? "true" : "false");
+    arguments_add(&flags, "--initial-election-tick-advance=%s",
+                  options->host.skip_first_ticks ? "true" : "false");
+    const struct snapshot_options usual = server_options(deployment->server).host.snapshot;
+    if (options->host.snapshot.every != usual.every)
+        arguments_add(&flags, "--snapshot-count=%" PRIu64, options->host.snapshot.every);
+    if (options->host.snapshot.keep != usual.keep)
+        arguments_add(&flags, "--snapshot-catchup-entries=%" PRIu64, options->host.snapshot.keep);
+    bool started = logged_start(deployment, id, flags.items, error);
+    arguments_close(&flags);
+    return started;
+}
+
+static bool start_client(struct deployment *deployment, uint32_t number, struct error *error)
+{
+    static const struct http_write put = {
+        .method = "POST",
+        .path = "/v3/kv/put",
+        .before = "{\"key\":\"aw==\",\"value\":\"",
+        .after = "\"}",
+        .base64 = true,
+        .port = CLIENT_PORT,
+    };
+    return http_client_start(deployment, number, &put, error);
+}
+
+/* ---- lines ---- */
+
+/* A member logs its own id when its Raft starts, so before any peer can hear of it. 0: unknown. */
+static uint32_t node_named(const struct deployment *deployment, uint64_t name)
+{
+    for (uint32_t id = 1; name && id <= deployment->scenario->node_count; id++)
+        if (logged_member(deployment, id)->name == name)
+            return id;
+    return 0;
+}
+
+static bool is_log_behind(const struct fact *fact)
+{
+    return fact->peer_term < fact->log_term ||
+           (fact->peer_term == fact->log_term && fact->peer_last < fact->log_index);
+}
+
+/* The line has the voter's term, vote and log but no reason: apply the library's rules to them. */
+static void take_rejection(struct deployment *deployment, uint32_t id, uint32_t candidate,
+                           const struct match *match)
+{
+    const struct fact *fact = &match->fact;
+    uint64_t term = logged_member(deployment, candidate)->campaign_term;
+    uint64_t vote = strtoull(match->word, NULL, 16);
+    enum raft_note_kind why;
+    if (!fact->prevote && term != (fact->old_term ? fact->old_term : fact->term))
+        return; /* a request of an earlier campaign */
+    if (term < fact->term)
+        why = RAFT_NOTE_REFUSED_STALE;
+    else if (term == fact->term && vote && vote != fact->peer)
+        why = RAFT_NOTE_REFUSED_VOTED;
+    else if (is_log_behind(fact))
+        why = RAFT_NOTE_REFUSED_LOG;
+    else if (term == fact->term && !vote)
+        why = RAFT_NOTE_REFUSED_LEADER;
+    else
+        return;
+    logged_refusal(deployment, id, candidate, fact->prevote, why);
+}
+
+/* Lines that are one record each, with the line's term and peer. */
+static const struct {
+    enum fact_kind fact;
+    enum record_kind record;
+    enum raft_message_kind message;
+} plain[] = {
+    {.fact = FACT_START, .record = RECORD_STARTED},
+    {.fact = FACT_FOLLOWER, .record = RECORD_BECAME_FOLLOWER},
+    {.fact = FACT_PRECANDIDATE, .record = RECORD_BECAME_PRECANDIDATE},
+    {.fact = FACT_CANDIDATE, .record = RECORD_BECAME_CANDIDATE},
+    {.fact = FACT_LEADER, .record = RECORD_BECAME_LEADER},
+    {.fact = FACT_FOLLOWS, .record = RECORD_FOLLOWS},
+    {.fact = FACT_LEADER_LOST, .record = RECORD_FOLLOWS},
+    {.fact = FACT_VOTED, .record = RECORD_VOTED},
+    {.fact = FACT_QUORUM_LOST, .record = RECORD_STEPPED_DOWN},
+    {.fact = FACT_TRANSFER, .record = RECORD_TRANSFERRING},
+    {.fact = FACT_TIMEOUT_NOW, .record = RECORD_DELIVERED, .message = RAFT_MSG_TIMEOUT_NOW},
+};
+
+static void take(struct deployment *deployment, uint32_t id, const struct match *match)
+{
+    const struct fact *fact = &match->fact;
+    if (fact->kind == FACT_START)
+        logged_member(deployment, id)->name = fact->node;
+    uint32_t peer = node_named(deployment, fact->peer);
+    if ((fact->peer && !peer) || (fact->kind == FACT_VOTED && fact->prevote))
+        return;
+    if (fact->kind == FACT_GRANT || fact->kind == FACT_REFUSAL)
+        logged_answer(deployment, id, peer, fact);
+    else if (fact->kind == FACT_IGNORED)
+        logged_refusal(deployment, id, peer, fact->prevote, RAFT_NOTE_REFUSED_LEASE);
+    else if (fact->kind == FACT_REJECTED && peer)
+        take_rejection(deployment, id, peer, match);
+    for (size_t i = 0; i < countof(plain); i++)
+        if (plain[i].fact == fact->kind)
+            logged_tell(deployment, (struct record){.kind = (uint8_t)plain[i].record,
+                                                    .message = (uint8_t)plain[i].message,
+                                                    .node = id,
+                                                    .peer = peer,
+                                                    .term = fact->term});
+}
+
+/* Lines of the server, in zap's JSON. */
+static const struct {
+    const char *message, *index;
+    enum record_kind record;
+} snapshot_lines[] = {
+    {"\"msg\":\"sending database snapshot\"", "\"snapshot-index\":", RECORD_SNAPSHOT_SENT},
+    {"\"msg\":\"failed to send database snapshot\"", "\"snapshot-index\":", RECORD_SNAPSHOT_FAILED},
+    {"\"msg\":\"applied snapshot\"",
+     "\"incoming-leader-snapshot-index\":", RECORD_SNAPSHOT_RESTORED},
+};
+
+/* The number after a key; 0: the line has no such key. */
+static uint64_t number_after(const char *line, const char *key, int base)
+{
+    const char *at = strstr(line, key);
+    return at ? strtoull(at + strlen(key), NULL, base) : 0;
+}
+
+static void read_snapshot(struct deployment *deployment, uint32_t id, const char *line)
+{
+    for (size_t i = 0; i < countof(snapshot_lines); i++) {
+        if (!strstr(line, snapshot_lines[i].message))
+            continue;
+        uint32_t peer = node_named(deployment, number_after(line, "\"remote-peer-id\":\"", 16));
+        if (peer || snapshot_lines[i].record == RECORD_SNAPSHOT_RESTORED)
+            logged_tell(deployment,
+                        (struct record){.kind = (uint8_t)snapshot_lines[i].record,
+                                        .node = id,
+                                        .peer = peer,
+                                        .index = number_after(line, snapshot_lines[i].index, 10),
+                                        .value = number_after(line, "\"bytes\":", 10)});
+    }
+}
+
+static void read_line(struct deployment *deployment, uint32_t id, const char *line)
+{
+    read_snapshot(deployment, id, line);
+    logged_read(deployment, id, line, &(struct log_reader){&log_etcd, take});
+}
+
+const struct system system_etcd = {
+    .name = "etcd",
+    .help = "etcd 3.4 to 3.7; PATH is the program or its folder",
+    .state_size = sizeof(struct logged),
+    .start_ns = 30 * NS_PER_S,
+    .shows_grants = true,
+    .shows_snapshots = true,
+    .find = find,
+    .accepts = accepts,
+    .start_member = start_member,
+    .start_client = start_client,
+    .read = read_line,
+    .close = logged_close,
+};

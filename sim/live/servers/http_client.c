@@ -1,0 +1,369 @@
+#include "sim/live/servers/http_client.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "sim/base/paths.h"
+#include "sim/base/stopwatch.h"
+
+enum { HEAD_MAX = 4096, ORDER_MAX = 128, IDLE_MAX = 8, WAIT_MAX_MS = 1000 };
+
+#define PROBE_TIMEOUT_NS (2 * NS_PER_S)
+
+/* SENDING includes the dial, whose failure shows as an error of the first send. DRAINING: the write
+ * was answered, and the rest of the response's body is still to come. */
+enum phase { CLOSED, SENDING, WAITING, DRAINING, IDLE };
+
+struct connection {
+    enum phase phase;
+    int socket;
+    uint32_t node;
+    uint64_t id, until_ns; /* of its write */
+    struct text request, head;
+    size_t sent;     /* of the request */
+    uint64_t unread; /* of the response's body */
+};
+
+struct pool {
+    const struct http_client *client;
+    int input, output;
+    char order[ORDER_MAX]; /* the line so far */
+    size_t order_size;     /* ORDER_MAX: it is too long to be an order */
+    struct connection connections[HTTP_WRITES_MAX];
+    char bytes[LAB_MESSAGE_MAX]; /* a smaller read would cut a message of the lab */
+};
+
+static void answer(const struct pool *pool, const char *outcome, uint64_t id)
+{
+    dprintf(pool->output, "%s %" PRIu64 "\n", outcome, id);
+}
+
+static void hang_up(struct connection *connection)
+{
+    /* A reset, so that the kernel does not go on resending a write that was given up. */
+    struct linger at_once = {.l_onoff = 1};
+    setsockopt(connection->socket, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
+    close(connection->socket);
+    text_close(&connection->request);
+    text_close(&connection->head);
+    *connection = (struct connection){.phase = CLOSED};
+}
+
+static void give_up(const struct pool *pool, struct connection *connection, const char *outcome)
+{
+    if (connection->phase != DRAINING && connection->phase != IDLE)
+        answer(pool, outcome, connection->id);
+    hang_up(connection);
+}
+
+static bool must_wait(void)
+{
+    return errno == EAGAIN || errno == EINTR;
+}
+
+/* ---- requests ---- */
+
+/* Of `bytes` bytes, and at least one: letters, or in base64 zeros. */
+static void add_value(struct text *body, bool base64, uint64_t bytes)
+{
+    bytes = max_u64(bytes, 1);
+    for (uint64_t i = base64 ? (4 * bytes + 2) / 3 : bytes; i > 0; i--)
+        text_bytes(body, "A", 1);
+    if (base64)
+        text_bytes(body, "==", (3 - bytes % 3) % 3);
+}
+
+static void make_request(const struct http_client *client, struct connection *connection,
+                         uint64_t bytes)
+{
+    const struct http_write *write = &client->write;
+    struct text body = {0};
+    if (write->before) {
+        text_add(&body, "%s", write->before);
+        add_value(&body, write->base64, bytes);
+        text_add(&body, "%s", write->after);
+    }
+    text_add(&connection->request, "%s %s HTTP/1.1\r\nHost: %s:%u\r\nContent-Length: %zu\r\n\r\n%s",
+             write->method, write->path, client->address(connection->node).text,
+             (unsigned)write->port, body.count, text_of(&body));
+    connection->sent = 0;
+    text_close(&body);
+}
+
+static void send_request(const struct pool *pool, struct connection *connection)
+{
+    ssize_t count = write(connection->socket, connection->request.data + connection->sent,
+                          connection->request.count - connection->sent);
+    if (count < 0 && !must_wait()) {
+        give_up(pool, connection, connection->sent ? "unknown" : "refused");
+        return;
+    }
+    connection->sent += count > 0 ? (size_t)count : 0;
+    if (connection->sent == connection->request.count) {
+        connection->phase = WAITING;
+        text_close(&connection->request);
+    }
+}
+
+static bool dial(const struct http_client *client, struct connection *connection, uint32_t node)
+{
+    struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(client->write.port)};
+    int on = 1, dialed = socket(AF_INET, SOCK_STREAM, 0);
+    if (dialed < 0)
+        return false;
+    if (inet_pton(AF_INET, client->address(node).text, &address.sin_addr) != 1 ||
+        fcntl(dialed, F_SETFL, O_NONBLOCK) != 0 ||
+        setsockopt(dialed, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on) != 0 ||
+        (connect(dialed, (struct sockaddr *)&address, sizeof address) && errno != EINPROGRESS)) {
+        close(dialed);
+        return false;
+    }
+    *connection = (struct connection){.phase = SENDING, .socket = dialed, .node = node};
+    return true;
+}
+
+/* An idle connection to the node, or a new one. NULL: all are busy, or the dial failed. */
+static struct connection *connection_to(struct pool *pool, uint32_t node)
+{
+    struct connection *spare = NULL;
+    for (size_t i = 0; i < countof(pool->connections); i++) {
+        struct connection *connection = &pool->connections[i];
+        if (connection->phase == IDLE && connection->node == node)
+            return connection;
+        bool better = !spare || (spare->phase == IDLE && connection->phase == CLOSED);
+        if ((connection->phase == CLOSED || connection->phase == IDLE) && better)
+            spare = connection;
+    }
+    if (spare && spare->phase == IDLE)
+        hang_up(spare);
+    return spare && dial(pool->client, spare, node) ? spare : NULL;
+}
+
+static void begin_write(struct pool *pool, uint64_t id, uint64_t node, uint64_t bytes)
+{
+    bool possible = node >= 1 && node <= pool->client->node_count && bytes <= HTTP_VALUE_MAX;
+    struct connection *connection = possible ? connection_to(pool, (uint32_t)node) : NULL;
+    if (!connection) {
+        answer(pool, "refused", id);
+        return;
+    }
+    connection->id = id;
+    connection->until_ns = wall_ns() + pool->client->timeout_ns;
+    make_request(pool->client, connection, bytes);
+    connection->phase = SENDING;
+}
+
+/* ---- responses ---- */
+
+/* The value of the header that begins with `name`, or NULL. */
+static const char *header(const char *head, const char *name)
+{
+    for (const char *line = head; (line = strstr(line, "\r\n")) != NULL;) {
+        line += 2;
+        if (strncasecmp(line, name, strlen(name)) == 0)
+            return line + strlen(name) + strspn(line + strlen(name), " \t");
+    }
+    return NULL;
+}
+
+/* A burst of writes leaves only a few connections open. */
+static bool has_enough_idle(const struct pool *pool, uint32_t node)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < countof(pool->connections); i++)
+        count += pool->connections[i].phase == IDLE && pool->connections[i].node == node;
+    return count >= IDLE_MAX;
+}
+
+static void skip_body(const struct pool *pool, struct connection *connection, size_t count)
+{
+    if (count < connection->unread)
+        connection->unread -= count;
+    else if (count == connection->unread && !has_enough_idle(pool, connection->node))
+        connection->phase = IDLE;
+    else
+        hang_up(connection);
+}
+
+/* The status decides the write. The connection is kept only if the body's length is known. */
+static void take_head(const struct pool *pool, struct connection *connection, size_t count)
+{
+    text_bytes(&connection->head, pool->bytes, count);
+    char *head = connection->head.data, *end = strstr(head, "\r\n\r\n");
+    if (!end) {
+        if (connection->head.count > HEAD_MAX)
+            give_up(pool, connection, "unknown");
+        return;
+    }
+    size_t body_count = connection->head.count - (size_t)(end + 4 - head);
+    *end = '\0';
+    const char *length = header(head, "Content-Length:"), *wish = header(head, "Connection:");
+    bool keep = length && !(wish && !strncasecmp(wish, "close", 5));
+    answer(pool, starts_with(head, "HTTP/1.1 200 ") ? "ok" : "unknown", connection->id);
+    if (!keep) {
+        hang_up(connection);
+        return;
+    }
+    connection->unread = strtoull(length, NULL, 10);
+    connection->phase = DRAINING;
+    text_close(&connection->head);
+    skip_body(pool, connection, body_count);
+}
+
+static void receive(struct pool *pool, struct connection *connection)
+{
+    ssize_t count = read(connection->socket, pool->bytes, sizeof pool->bytes);
+    if (count < 0 && must_wait())
+        return;
+    if (count <= 0 || connection->phase == IDLE)
+        give_up(pool, connection, "unknown");
+    else if (connection->phase == DRAINING)
+        skip_body(pool, connection, (size_t)count);
+    else
+        take_head(pool, connection, (size_t)count);
+}
+
+/* ---- orders ---- */
+
+static bool take_number(const char **at, uint64_t *number)
+{
+    char *end;
+    if ((*at)[0] != ' ' || (*at)[1] < '0' || (*at)[1] > '9')
+        return false;
+    errno = 0;
+    *number = strtoull(*at, &end, 10);
+    *at = end;
+    return errno == 0;
+}
+
+static void take_order(struct pool *pool, const char *line)
+{
+    uint64_t id, node, bytes;
+    const char *at = starts_with(line, "write") ? line + strlen("write") : "";
+    if (take_number(&at, &id) && take_number(&at, &node) && take_number(&at, &bytes) && !*at)
+        begin_write(pool, id, node, bytes);
+    else
+        dprintf(pool->output, "ignored a line that is not \"write ID NODE BYTES\"\n");
+}
+
+/* False: the input has ended. */
+static bool read_orders(struct pool *pool)
+{
+    ssize_t count = read(pool->input, pool->bytes, sizeof pool->bytes);
+    if (count <= 0)
+        return count < 0 && must_wait();
+    for (ssize_t i = 0; i < count; i++) {
+        if (pool->bytes[i] == '\n') {
+            pool->order[pool->order_size < ORDER_MAX ? pool->order_size : 0] = '\0';
+            pool->order_size = 0;
+            take_order(pool, pool->order);
+        } else if (pool->order_size < ORDER_MAX) {
+            pool->order[pool->order_size++] = pool->bytes[i];
+        }
+    }
+    return true;
+}
+
+/* ---- the loop ---- */
+
+/* Gives up the writes whose time is over. Returns the milliseconds until the next one's is. */
+static int expire(struct pool *pool)
+{
+    uint64_t now_ns = wall_ns(), wait_ns = WAIT_MAX_MS * NS_PER_MS;
+    for (size_t i = 0; i < countof(pool->connections); i++) {
+        struct connection *connection = &pool->connections[i];
+        if (connection->phase == CLOSED || connection->phase == IDLE)
+            continue;
+        if (connection->until_ns <= now_ns)
+            give_up(pool, connection, "unknown");
+        else
+            wait_ns = min_u64(wait_ns, connection->until_ns - now_ns);
+    }
+    return (int)((wait_ns + NS_PER_MS - 1) / NS_PER_MS);
+}
+
+/* Orders come last, so that no write is sent on a connection that is known to be closed. */
+static bool turn(struct pool *pool)
+{
+    struct pollfd polled[HTTP_WRITES_MAX + 1];
+    struct connection *owners[HTTP_WRITES_MAX];
+    int wait_ms = expire(pool);
+    nfds_t count = 0;
+    for (size_t i = 0; i < countof(pool->connections); i++) {
+        struct connection *connection = &pool->connections[i];
+        if (connection->phase == CLOSED)
+            continue;
+        owners[count] = connection;
+        polled[count++] = (struct pollfd){
+            .fd = connection->socket, .events = connection->phase == SENDING ? POLLOUT : POLLIN};
+    }
+    polled[count] = (struct pollfd){.fd = pool->input, .events = POLLIN};
+    if (poll(polled, count + 1, wait_ms) < 0)
+        return must_wait();
+    for (nfds_t i = 0; i < count; i++) {
+        if (polled[i].revents && owners[i]->phase == SENDING)
+            send_request(pool, owners[i]);
+        else if (polled[i].revents)
+            receive(pool, owners[i]);
+    }
+    return !polled[count].revents || read_orders(pool);
+}
+
+int http_client_run(const struct http_client *client, int input, int output)
+{
+    struct pool *pool = allocate(1, sizeof *pool);
+    pool->client = client;
+    pool->input = input;
+    pool->output = output;
+    signal(SIGPIPE, SIG_IGN);
+    dprintf(output, "ready\n");
+    while (turn(pool))
+        ;
+    for (size_t i = 0; i < countof(pool->connections); i++)
+        if (pool->connections[i].phase != CLOSED)
+            hang_up(&pool->connections[i]);
+    free(pool);
+    return 0;
+}
+
+static int run_in_lab(void *client, uint32_t host)
+{
+    (void)host;
+    return http_client_run(client, STDIN_FILENO, STDOUT_FILENO);
+}
+
+bool http_client_start(struct deployment *deployment, uint32_t number,
+                       const struct http_write *write, struct error *error)
+{
+    const struct scenario *scenario = deployment->scenario;
+    struct http_client client = {
+        .write = *write,
+        .address = lab_address,
+        .timeout_ns = number <= scenario->client_count ? scenario->clients[number - 1].timeout_ns
+                                                       : PROBE_TIMEOUT_NS,
+        .node_count = scenario->node_count,
+    };
+    struct lab_process process = {.function = run_in_lab, .context = &client};
+    return lab_start(deployment->lab, scenario->node_count + number, &process, error);
+}
+
+bool http_client_accepts(const struct scenario *scenario, const char **key, struct error *error)
+{
+    if (scenario->command_bytes_max <= HTTP_VALUE_MAX)
+        return true;
+    *key = "clients";
+    return refuse(error, "a live client writes at most %s bytes at a time: use smaller commands",
+                  short_count(HTTP_VALUE_MAX).text);
+}

@@ -1,0 +1,34 @@
+/* The client of a server that takes writes over HTTP/1.1: carries out the lines that system.h
+ * describes, many at once, each on a connection that is kept for later writes. */
+#ifndef SIM_LIVE_SERVERS_HTTP_CLIENT_H
+#define SIM_LIVE_SERVERS_HTTP_CLIENT_H
+
+#include "sim/live/servers/system.h"
+
+/* A write beyond these limits is refused. */
+enum { HTTP_WRITES_MAX = 512, HTTP_VALUE_MAX = 1 << 20 };
+
+/* A request that writes one value. Only the status 200 is a success. */
+struct http_write {
+    const char *method, *path;
+    const char *before, *after; /* the body around the value; NULL: there is no body */
+    bool base64;                /* of the value */
+    uint16_t port;
+};
+
+struct http_client {
+    struct http_write write;
+    struct short_text (*address)(uint32_t node); /* IPv4 */
+    uint64_t timeout_ns;                         /* of each write */
+    uint32_t node_count;
+};
+
+/* Reads orders from `input` until it ends, and answers them on `output`. Returns an exit status. */
+int http_client_run(const struct http_client *client, int input, int output);
+
+/* For `start_client` and `accepts` of a system. */
+bool http_client_start(struct deployment *deployment, uint32_t number,
+                       const struct http_write *write, struct error *error);
+bool http_client_accepts(const struct scenario *scenario, const char **key, struct error *error);
+
+#endif

@@ -1,0 +1,346 @@
+/* Apache Kafka with KRaft: finds its jars and Java, and starts its servers and clients. */
+#define _XOPEN_SOURCE 700 /* for realpath */
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/utsname.h>
+#include <unistd.h>
+
+#include "sim/base/file.h"
+#include "sim/base/paths.h"
+#include "sim/live/servers/kafka_partitions.h"
+#include "sim/live/servers/kafka_quorum.h"
+#include "sim/live/servers/kafka_settings.h"
+#include "sim/live/servers/program.h"
+
+enum { PATH_SIZE = 4096 };
+
+/* kafka_client.java, by scripts/embed. */
+extern const char kafka_client_source[];
+
+struct kafka {
+    struct kafka_voter voters[LAB_HOSTS_MAX + 1];
+    struct kafka_partitions partitions;
+};
+
+/* Kafka 4 has pre-vote, and logs by Log4j 2. */
+static bool is_kafka_4(const struct server *server)
+{
+    return version_after(server->version, "").major >= 4;
+}
+
+/* ---- what is installed ---- */
+
+/* A program of the Java in JAVA_HOME, or else in PATH. */
+static bool find_java(char path[PATH_SIZE], const char *name)
+{
+    const char *home = getenv("JAVA_HOME");
+    char folder[PATH_SIZE];
+    struct error ignored;
+    snprintf(folder, sizeof folder, "%s/bin", home ? home : "");
+    return program_find(path, PATH_SIZE, name, home && *home ? folder : NULL, &ignored);
+}
+
+static bool need_java(char path[PATH_SIZE], struct error *error)
+{
+    return find_java(path, "java") ||
+           refuse(error,
+                  "Kafka needs Java: set JAVA_HOME to it, or unset that and put java in PATH");
+}
+
+/* The name of the first jar that begins so, without ".jar"; "": there is none. */
+static struct short_text find_jar(const char *folder, const char *start)
+{
+    struct short_text found = {""};
+    struct paths files = {0};
+    struct error ignored;
+    paths_in(&files, folder, &ignored);
+    for (size_t i = 0; i < files.count && !found.text[0]; i++) {
+        const char *name = strrchr(files.items[i], '/') + 1;
+        if (starts_with(name, start) && ends_with(name, ".jar"))
+            snprintf(found.text, sizeof found.text, "%.*s", (int)(strrchr(name, '.') - name), name);
+    }
+    paths_close(&files);
+    return found;
+}
+
+/* The distribution whose bin/ has the start script that is in PATH. The caller frees it. */
+static char *home_from_path(void)
+{
+    char script[PATH_SIZE];
+    struct error ignored;
+    if (!program_find(script, sizeof script, "kafka-server-start.sh", NULL, &ignored) &&
+        !program_find(script, sizeof script, "kafka-server-start", NULL, &ignored))
+        return NULL;
+    char *home = realpath(script, NULL);
+    for (int up = 0; up < 2 && home && strrchr(home, '/'); up++)
+        *strrchr(home, '/') = '\0';
+    return home;
+}
+
+static bool find_jars(struct server *server, const char *home, struct error *error)
+{
+    static const char *const places[] = {"/libs", "/libexec/libs" /* Homebrew */, ""};
+    for (size_t i = 0; i < countof(places); i++) {
+        char folder[PATH_SIZE];
+        snprintf(folder, sizeof folder, "%s%s", home, places[i]);
+        /* kafka_2.13-4.3.1.jar: the first version is Scala's. */
+        struct version version = version_after(find_jar(folder, "kafka_2.").text, "-");
+        if (!version.text[0])
+            continue;
+        snprintf(server->version, sizeof server->version, "%s", version.text);
+        if (version.major < 3 || (version.major == 3 && version.minor < 9))
+            return refuse(error, "raftsim cannot read the log of Kafka %s: use 3.9 or later",
+                          version.text);
+        return (path_absolute(server->path, sizeof server->path, folder) &&
+                !strchr(server->path, ':')) ||
+               refuse(error, "Java cannot load jars from %s: use a shorter path without ':'",
+                      folder);
+    }
+    return refuse(error,
+                  "no kafka_2.*.jar in %s or its libs/: give the folder of Kafka, or of its "
+                  "jars",
+                  home);
+}
+
+/* Kafka 4.1 and 4.2 are nearer to 4.3 than to 4.0. */
+static const char *preset_of(const struct server *server)
+{
+    struct version version = version_after(server->version, "");
+    if (version.major < 4)
+        return "kraft-3.9";
+    return version.major == 4 && version.minor == 0 ? "kraft-4.0" : "kraft-4.3";
+}
+
+static bool find(struct server *server, const char *path, struct error *error)
+{
+    const char *home = path ? path : getenv("KAFKA_HOME");
+    char *found = home && *home ? copy_text(home) : home_from_path();
+    if (!found)
+        return refuse(error,
+                      "cannot find Kafka: give --server kafka=FOLDER, set KAFKA_HOME, or put "
+                      "kafka-server-start.sh in PATH");
+    bool has_jars = find_jars(server, found, error);
+    free(found);
+    if (!has_jars)
+        return false;
+    snprintf(server->preset, sizeof server->preset, "%s", preset_of(server));
+    const char *binding = is_kafka_4(server) ? "log4j-slf4j" : "slf4j-reload4j";
+    if (!find_jar(server->path, binding).text[0])
+        return refuse(error, "Kafka would log nothing: add %s*.jar and what it needs to %s",
+                      binding, server->path);
+    char java[PATH_SIZE];
+    return need_java(java, error);
+}
+
+static bool accepts(const struct server *server, const struct scenario *scenario,
+                    const struct node_options *options, const char **key, struct error *error)
+{
+    char javac[PATH_SIZE];
+    if (!kafka_can_run(server, scenario, options, key, error))
+        return false;
+    *key = "topics";
+    return !scenario->layout.partition_count || find_java(javac, "javac") ||
+           refuse(error, "Kafka's clients run from source, which needs a JDK, and this Java has no "
+                         "javac: install a JDK, or set JAVA_HOME to one");
+}
+
+/* ---- a host's files ---- */
+
+static bool write_file(const char *folder, const char *name, const char *content,
+                       struct error *error)
+{
+    char path[PATH_SIZE];
+    struct file_out file = {0};
+    snprintf(path, sizeof path, "%s/%s", folder, name);
+    if (!file_out_open(&file, path, error))
+        return false;
+    fputs(content, file.stream);
+    return file_out_keep(&file, error);
+}
+
+/* Closes the text. */
+static bool write_text(const char *folder, const char *name, struct text *text, struct error *error)
+{
+    bool written = write_file(folder, name, text_of(text), error);
+    text_close(text);
+    return written;
+}
+
+/* In Kafka's usual layout, which `raftsim diagnose` reads. */
+static bool write_logging(const struct deployment *deployment, const char *folder,
+                          const char *root_level, struct error *error)
+{
+    static const struct {
+        const char *name, *level;
+        bool for_topics;
+    } loggers[] = {
+        /* Why a follower refuses a pre-vote. */
+        {"org.apache.kafka.raft.FollowerState", "DEBUG", false},
+        /* What changes in a partition, and when that is committed. */
+        {"org.apache.kafka.controller.ReplicationControlManager", "DEBUG", true},
+        {"org.apache.kafka.controller.QuorumController", "DEBUG", true},
+        /* These repeat themselves many times a second while a node is down. */
+        {"org.apache.kafka.clients.NetworkClient", "ERROR", false},
+        {"org.apache.kafka.image.loader.MetadataLoader", "WARN", false},
+        /* A broker would list all its settings five times. */
+        {"org.apache.kafka.common.config.AbstractConfig", "WARN", true},
+    };
+    bool two = is_kafka_4(deployment->server);
+    struct text text = {0};
+    text_add(&text,
+             two ? "rootLogger.level=%s\n"
+                   "rootLogger.appenderRef.out.ref=out\n"
+                   "appender.out.type=Console\n"
+                   "appender.out.name=out\n"
+                   "appender.out.layout.type=PatternLayout\n"
+                   "appender.out.layout.pattern=%s\n"
+                 : "log4j.rootLogger=%s,out\n"
+                   "log4j.appender.out=org.apache.log4j.ConsoleAppender\n"
+                   "log4j.appender.out.layout=org.apache.log4j.PatternLayout\n"
+                   "log4j.appender.out.layout.ConversionPattern=%s\n",
+             root_level, "[%d] %p %m (%c)%n");
+    for (size_t i = 0; i < countof(loggers); i++) {
+        if (loggers[i].for_topics && !deployment->scenario->layout.partition_count)
+            continue;
+        if (two)
+            text_add(&text, "logger.l%zu.name=%s\nlogger.l%zu.level=%s\n", i, loggers[i].name, i,
+                     loggers[i].level);
+        else
+            text_add(&text, "log4j.logger.%s=%s\n", loggers[i].name, loggers[i].level);
+    }
+    return write_text(folder, "logging.properties", &text, error);
+}
+
+/* Java looks up the name of the machine, and Log4j 2 prints a stack trace if it has no address. */
+static bool write_hosts(const struct deployment *deployment, uint32_t host, struct error *error)
+{
+    struct utsname machine = {0};
+    struct text text = {0};
+    uname(&machine);
+    text_add(&text, "127.0.0.1 localhost %s\n", machine.nodename);
+    return write_text(lab_folder(deployment->lab, host), "hosts", &text, error);
+}
+
+/* Takes the place of `kafka-storage format`, which would cost the start of a JVM. Kafka adds a
+ * directory id, and starts at its latest metadata.version, with the optional features off. */
+static bool format(const char *folder, uint32_t id, struct error *error)
+{
+    char data[PATH_SIZE], path[PATH_SIZE];
+    snprintf(data, sizeof data, "%s/" KAFKA_DATA, folder);
+    snprintf(path, sizeof path, "%s/meta.properties", data);
+    if (access(path, F_OK) == 0)
+        return true;
+    if (!directories_make(data, error))
+        return false;
+    struct text text = {0};
+    text_add(&text, "version=1\ncluster.id=raftsim0raftsim0raftsQ\nnode.id=%" PRIu32 "\n", id);
+    return write_text(data, "meta.properties", &text, error);
+}
+
+/* ---- processes ---- */
+
+/* `arguments` end with NULL. */
+static bool start_java(const struct deployment *deployment, uint32_t host,
+                       const char *const *arguments, struct error *error)
+{
+    static const char *const options[] = {
+        /* Many JVMs share few processors, and run for a minute. */
+        "-Xms32m", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+        /* No files outside the host's folder, and no questions to a name server. */
+        "-XX:-UsePerfData", "-Djava.io.tmpdir=.", "-Djdk.net.hosts.file=hosts",
+        "-Djava.net.preferIPv4Stack=true",
+        /* Log4j 2 would stop before Kafka has logged its shutdown. */
+        "-Dlog4j2.shutdownHookEnabled=false", "-Dlog4j2.disableJmx=true"};
+    char java[PATH_SIZE];
+    if (!need_java(java, error) || !write_hosts(deployment, host, error))
+        return false;
+    struct arguments argv = {0};
+    arguments_add(&argv, "%s", java);
+    for (size_t i = 0; i < countof(options); i++)
+        arguments_add(&argv, "%s", options[i]);
+    arguments_add(&argv, "-D%slogging.properties",
+                  is_kafka_4(deployment->server) ? "log4j2.configurationFile="
+                                                 : "log4j.configuration=file:");
+    arguments_add(&argv, "-cp");
+    arguments_add(&argv, "%s/*", deployment->server->path);
+    while (*arguments)
+        arguments_add(&argv, "%s", *arguments++);
+    bool started =
+        lab_start(deployment->lab, host, &(struct lab_process){.argv = argv.items}, error);
+    arguments_close(&argv);
+    return started;
+}
+
+static bool start_member(struct deployment *deployment, uint32_t id,
+                         const struct node_options *options, struct error *error)
+{
+    static const char *const arguments[] = {"kafka.Kafka", "server.properties", NULL};
+    const char *folder = lab_folder(deployment->lab, id);
+    struct text settings = {0};
+    kafka_member_settings(&settings, deployment->scenario, id, options);
+    return write_text(folder, "server.properties", &settings, error) &&
+           write_logging(deployment, folder, "INFO", error) && format(folder, id, error) &&
+           start_java(deployment, id, arguments, error);
+}
+
+static bool start_client(struct deployment *deployment, uint32_t number, struct error *error)
+{
+    const struct scenario *scenario = deployment->scenario;
+    const struct client_plan *plan =
+        number <= scenario->client_count ? &scenario->clients[number - 1] : NULL;
+    uint32_t host = scenario->node_count + number;
+    const char *folder = lab_folder(deployment->lab, host);
+    struct text text = {0};
+    kafka_client_settings(&text, scenario, plan);
+    if (!write_text(folder, "client.properties", &text, error) ||
+        !write_logging(deployment, folder, "ERROR", error) ||
+        !write_file(folder, "Client.java", kafka_client_source, error))
+        return false;
+    if (!plan) {
+        const char *elr = scenario->elector_options.elr ? "true" : "false";
+        const char *arguments[] = {"Client.java", "create", "client.properties",
+                                   "topics",      elr,      NULL};
+        kafka_topics(&text, scenario);
+        return write_text(folder, "topics", &text, error) &&
+               start_java(deployment, host, arguments, error);
+    }
+    struct short_text topic, first;
+    snprintf(topic.text, sizeof topic.text, "t%" PRIu32, plan->topic);
+    snprintf(first.text, sizeof first.text, "%" PRIu32, scenario->topics[plan->topic].first);
+    const char *arguments[] = {"Client.java", "produce",  "client.properties",
+                               topic.text,    first.text, NULL};
+    return start_java(deployment, host, arguments, error);
+}
+
+static void read_line(struct deployment *deployment, uint32_t id, const char *line)
+{
+    struct kafka *kafka = deployment->state;
+    must(id < countof(kafka->voters));
+    kafka_quorum_read(&kafka->voters[id], deployment, id, line);
+    if (deployment->scenario->layout.partition_count)
+        kafka_partitions_read(&kafka->partitions, deployment, id, line);
+}
+
+static void close_kafka(struct deployment *deployment)
+{
+    struct kafka *kafka = deployment->state;
+    kafka_partitions_close(&kafka->partitions);
+}
+
+const struct system system_kafka = {
+    .name = "kafka",
+    .help = "Apache Kafka 3.9 or later: its controllers, and with topics its brokers and producer",
+    .state_size = sizeof(struct kafka),
+    .start_ns = 240 * NS_PER_S,
+    .has_topics = true,
+    .shows_commits = true,
+    .find = find,
+    .accepts = accepts,
+    .start_member = start_member,
+    .start_client = start_client,
+    .read = read_line,
+    .close = close_kafka,
+};

@@ -1,0 +1,301 @@
+#include "sim/live/servers/kafka_partitions.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/paths.h"
+#include "sim/logs/kafka_line.h"
+
+/* A position in the metadata log. */
+struct position {
+    uint64_t epoch, offset;
+};
+
+/* BROKER_FENCED, BROKER_UNFENCED or PARTITION_CHANGED, with the fields that the controller set. */
+struct kafka_change {
+    struct record record;
+    struct position written; /* the end of its operation */
+    bool sets_leader, sets_isr, unclean;
+};
+
+struct leadership {
+    uint64_t epoch;
+    bool leads;
+};
+
+struct kafka_partition {
+    struct record agreed;                     /* its last PARTITION_CHANGED */
+    struct leadership led[LAB_HOSTS_MAX + 1]; /* as each broker believes */
+};
+
+/* How the name of a controller's operation, or of a step of one, begins. */
+struct kafka_cause {
+    const char *name;
+    enum metadata_reason reason;
+};
+
+static const struct kafka_cause causes[] = {
+    {"createTopics", METADATA_INITIAL},
+    {"handleBrokerFenced", METADATA_FENCED},
+    {"handleBrokerUnfenced", METADATA_UNFENCED},
+    {"enterControlledShutdown", METADATA_SHUTDOWN},
+    {"registerBroker", METADATA_REGISTERED},
+    {"maybeBalancePartitionLeaders", METADATA_PREFERRED}, /* 3.9 */
+    {"electPreferred", METADATA_PREFERRED},
+    {"maybeElectUncleanLeaders", METADATA_UNCLEAN}, /* 3.9 */
+    {"electUnclean", METADATA_UNCLEAN},
+};
+
+static const struct kafka_cause *cause_named(const char *text)
+{
+    for (size_t i = 0; i < countof(causes); i++)
+        if (starts_with(text, causes[i].name))
+            return &causes[i];
+    return NULL;
+}
+
+static void add_change(struct kafka_changes *changes, const struct kafka_change *change)
+{
+    changes->items =
+        make_room(changes->items, &changes->room, changes->count + 1, sizeof *changes->items);
+    changes->items[changes->count++] = *change;
+}
+
+/* ---- values ---- */
+
+/* `text` begins with a partition as Kafka names it: "t1-0". */
+static bool read_partition(const struct deployment *deployment, const char *text,
+                           uint64_t *partition)
+{
+    const struct metadata_layout *layout = &deployment->scenario->layout;
+    uint64_t topic, within;
+    if (!text || *text != 't' || !kafka_number(text, "t", &topic) || topic >= layout->topic_count ||
+        !kafka_number(text, "-", &within) || within >= layout->topics[topic].count)
+        return false;
+    *partition = layout->topics[topic].first + within;
+    return true;
+}
+
+static uint32_t node_of(const struct deployment *deployment, int32_t broker)
+{
+    return broker > 0 && (uint32_t)broker <= deployment->scenario->node_count ? (uint32_t)broker
+                                                                              : RAFT_NONE;
+}
+
+static uint64_t set_of(const struct deployment *deployment, const struct kafka_brokers *brokers)
+{
+    uint64_t set = 0;
+    for (int32_t i = 0; i < brokers->count; i++) {
+        uint32_t node = node_of(deployment, brokers->ids[i]);
+        set |= node ? UINT64_C(1) << (node - 1) : 0;
+    }
+    return set;
+}
+
+/* ---- changes take effect ---- */
+
+static void apply(struct kafka_partitions *partitions, const struct deployment *deployment,
+                  uint32_t id, const struct kafka_change *change)
+{
+    struct record record = change->record;
+    record.node = id;
+    if (record.kind == RECORD_PARTITION_CHANGED) {
+        struct record *agreed = &partitions->items[record.index].agreed;
+        if (!change->sets_leader) {
+            record.peer = agreed->peer;
+            record.term = max_u64(record.term, agreed->term);
+        }
+        if (!change->sets_isr)
+            record.value = agreed->value;
+        /* Without another reason, the partition's leader asked for it. */
+        if (record.detail == METADATA_ISR_KEPT && record.value != agreed->value)
+            record.detail =
+                agreed->value & ~record.value ? METADATA_ISR_SHRINK : METADATA_ISR_EXPAND;
+        *agreed = record;
+    }
+    deployment->tell(deployment->context, record);
+}
+
+/* Controllers log each committed batch in order. So a change of an earlier epoch that is still
+ * uncommitted was cut from the log. */
+static void commit(struct kafka_partitions *partitions, const struct deployment *deployment,
+                   uint32_t id, struct position to)
+{
+    struct kafka_changes *changes = &partitions->uncommitted;
+    size_t kept = 0;
+    for (size_t i = 0; i < changes->count; i++) {
+        const struct kafka_change *change = &changes->items[i];
+        if (change->written.epoch == to.epoch && change->written.offset <= to.offset)
+            apply(partitions, deployment, id, change);
+        else if (change->written.epoch >= to.epoch)
+            changes->items[kept++] = *change;
+    }
+    changes->count = kept;
+}
+
+/* ---- controllers ---- */
+
+static void read_partition_change(struct kafka_controller *controller,
+                                  const struct deployment *deployment,
+                                  const struct kafka_line *line)
+{
+    struct kafka_change change = {.record.kind = RECORD_PARTITION_CHANGED};
+    if (!read_partition(deployment, line->name, &change.record.index))
+        return;
+    change.sets_leader = line->leader != KAFKA_UNSAID;
+    change.sets_isr = line->isr.count != KAFKA_UNSAID;
+    change.record.peer = node_of(deployment, line->leader);
+    change.record.value = set_of(deployment, &line->isr);
+    change.record.term = line->leader_epoch > 0 ? (uint64_t)line->leader_epoch : 0;
+    change.unclean = line->unclean && change.record.peer;
+    add_change(&controller->operation, &change);
+}
+
+static void read_fencing(struct kafka_controller *controller, const struct deployment *deployment,
+                         const struct kafka_line *line)
+{
+    bool fenced = line->event == KAFKA_FENCED;
+    struct kafka_change change = {
+        .record = {.kind = fenced ? RECORD_BROKER_FENCED : RECORD_BROKER_UNFENCED,
+                   .peer = node_of(deployment, line->broker)}};
+    if (change.record.peer)
+        add_change(&controller->operation, &change);
+}
+
+/* `text` is "NAME(HASH) will be completed when the log reaches offset N". */
+static void end_operation(struct kafka_partitions *partitions, const struct deployment *deployment,
+                          uint32_t id, const char *text)
+{
+    struct kafka_controller *controller = &partitions->controllers[id];
+    const struct kafka_cause *cause = controller->cause ? controller->cause : cause_named(text);
+    struct position written = {.epoch = controller->epoch};
+    size_t count = controller->operation.count;
+    controller->operation.count = 0;
+    controller->cause = NULL;
+    if (count == 0 || !kafka_number(text, " reaches offset ", &written.offset))
+        return;
+    partitions->operations++;
+    for (size_t i = 0; i < count; i++) {
+        struct kafka_change *change = &controller->operation.items[i];
+        change->written = written;
+        if (change->record.kind == RECORD_PARTITION_CHANGED)
+            change->record.detail = (uint8_t)(change->unclean ? METADATA_UNCLEAN
+                                              : cause         ? cause->reason
+                                                              : METADATA_ISR_KEPT);
+        add_change(&partitions->uncommitted, change);
+        if (!change->sets_leader || (!cause && !change->unclean))
+            continue;
+        deployment->tell(deployment->context, (struct record){.kind = RECORD_PARTITION_DECIDED,
+                                                              .node = id,
+                                                              .peer = change->record.peer,
+                                                              .index = change->record.index,
+                                                              .value = partitions->operations,
+                                                              .detail = change->record.detail});
+    }
+}
+
+static void read_active(struct kafka_partitions *partitions, const struct deployment *deployment,
+                        uint32_t id, const char *text)
+{
+    struct kafka_controller *controller = &partitions->controllers[id];
+    const struct kafka_line line = kafka_line_read(text);
+    if (line.event == KAFKA_PARTITION_CREATED || line.event == KAFKA_PARTITION_CHANGED)
+        read_partition_change(controller, deployment, &line);
+    else if (line.event == KAFKA_FENCED || line.event == KAFKA_UNFENCED)
+        read_fencing(controller, deployment, &line);
+    else if (starts_with(text, "Read-write operation "))
+        end_operation(partitions, deployment, id, kafka_after(text, " operation "));
+    else if (strstr(text, ": changing partition(s): "))
+        controller->cause = cause_named(text);
+}
+
+static void set_active(struct kafka_controller *controller, uint64_t epoch)
+{
+    controller->epoch = epoch;
+    controller->operation.count = 0;
+    controller->cause = NULL;
+}
+
+static void read_controller(struct kafka_partitions *partitions,
+                            const struct deployment *deployment, uint32_t id, const char *text)
+{
+    struct kafka_controller *controller = &partitions->controllers[id];
+    struct position at;
+    /* A standby logs the changes that it replays in the words of an active controller. */
+    bool replays = starts_with(text, "Replaying commits from the active node ");
+    if (replays || starts_with(text, "Starting to load snapshot "))
+        set_active(controller, 0);
+    if (replays || starts_with(text, "Completing purgatory items ")) {
+        if (kafka_number(text, " offset ", &at.offset) && kafka_number(text, " epoch ", &at.epoch))
+            commit(partitions, deployment, id, at);
+    } else if (kafka_number(text, "Becoming the active controller at epoch ", &at.epoch))
+        set_active(controller, at.epoch);
+    else if (controller->epoch)
+        read_active(partitions, deployment, id, text);
+}
+
+/* ---- brokers ---- */
+
+/* A broker may log that it leads before a controller logs the commit that made it the leader. */
+static void commit_election(struct kafka_partitions *partitions,
+                            const struct deployment *deployment, const struct record *led)
+{
+    for (size_t i = partitions->uncommitted.count; i-- > 0;) {
+        const struct kafka_change *change = &partitions->uncommitted.items[i];
+        if (change->sets_leader && change->record.index == led->index &&
+            change->record.peer == led->node && change->record.term == led->term) {
+            commit(partitions, deployment, led->node, change->written);
+            return;
+        }
+    }
+}
+
+/* The line of a new follower does not show whether it led: Kafka 3.9 names the new leader as the
+ * previous one. */
+static void read_broker(struct kafka_partitions *partitions, const struct deployment *deployment,
+                        uint32_t id, const char *text)
+{
+    const struct kafka_line line = kafka_line_read(text);
+    bool leads = line.event == KAFKA_LEADS, follows = line.event == KAFKA_FOLLOWS;
+    struct record record = {.node = id};
+    if (!(leads || follows || line.event == KAFKA_OPENS) ||
+        !read_partition(deployment, line.name, &record.index))
+        return;
+    struct leadership *led = &partitions->items[record.index].led[id];
+    kafka_number(text, " from offset ", &record.value);
+    if (leads && line.leader_epoch >= 0) {
+        record.term = (uint64_t)line.leader_epoch;
+        record.kind = RECORD_PARTITION_LED;
+        commit_election(partitions, deployment, &record);
+        deployment->tell(deployment->context, record);
+    } else if (follows && led->leads) {
+        record.kind = RECORD_PARTITION_LEFT;
+        record.term = led->epoch;
+        deployment->tell(deployment->context, record);
+    }
+    /* Each process creates its partitions anew, so this forgets what the last one led. */
+    *led = (struct leadership){.epoch = record.term, .leads = leads};
+}
+
+void kafka_partitions_read(struct kafka_partitions *partitions, const struct deployment *deployment,
+                           uint32_t id, const char *line)
+{
+    if (!partitions->items)
+        partitions->items =
+            allocate(deployment->scenario->layout.partition_count, sizeof *partitions->items);
+    const char *controller = kafka_after(kafka_after(line, " [QuorumController id="), "] ");
+    const char *broker = kafka_after(kafka_after(line, " [Broker id="), "] ");
+    if (controller)
+        read_controller(partitions, deployment, id, controller);
+    else if (broker)
+        read_broker(partitions, deployment, id, broker);
+}
+
+void kafka_partitions_close(struct kafka_partitions *partitions)
+{
+    for (size_t id = 0; id < countof(partitions->controllers); id++)
+        free(partitions->controllers[id].operation.items);
+    free(partitions->uncommitted.items);
+    free(partitions->items);
+    *partitions = (struct kafka_partitions){0};
+}

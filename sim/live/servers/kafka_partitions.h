@@ -1,0 +1,34 @@
+/* Reads the fencing of brokers and the leaders of partitions from the logs of all Kafka nodes.
+ *
+ * The active controller logs each change when it decides on it, and then the offset at which it
+ * wrote it. The change takes effect when any controller logs that this offset is committed. So a
+ * change that is lost with its controller is never recorded, and a replayed one only once. */
+#ifndef SIM_LIVE_SERVERS_KAFKA_PARTITIONS_H
+#define SIM_LIVE_SERVERS_KAFKA_PARTITIONS_H
+
+#include "sim/live/servers/system.h"
+
+struct kafka_changes {
+    struct kafka_change *items;
+    size_t count, room;
+};
+
+struct kafka_controller {
+    uint64_t epoch;                  /* in which it is active; 0: it is a standby */
+    struct kafka_changes operation;  /* the changes of the operation that it is carrying out */
+    const struct kafka_cause *cause; /* of that operation; NULL: not known yet */
+};
+
+/* {0}: no line was read. */
+struct kafka_partitions {
+    struct kafka_controller controllers[LAB_HOSTS_MAX + 1];
+    struct kafka_changes uncommitted; /* in the order in which they were written */
+    struct kafka_partition *items;    /* [partition_count] */
+    uint64_t operations;              /* that changed something */
+};
+
+void kafka_partitions_read(struct kafka_partitions *partitions, const struct deployment *deployment,
+                           uint32_t id, const char *line);
+void kafka_partitions_close(struct kafka_partitions *partitions);
+
+#endif

@@ -1,0 +1,146 @@
+#include "sim/live/servers/kafka_quorum.h"
+
+#include <string.h>
+
+#include "sim/base/paths.h"
+#include "sim/logs/kafka_line.h"
+
+/* A state of KRaft: how its name begins, and the role that it is. */
+struct state {
+    const char *name;
+    enum raft_role role;
+    enum record_kind became;
+    const char *leader, *vote; /* what stands before these nodes; NULL: it has none */
+};
+
+static const struct state states[] = {
+    {"Unattached", RAFT_FOLLOWER, RECORD_BECAME_FOLLOWER, NULL, "ReplicaKey(id="},
+    {"Voted", RAFT_FOLLOWER, RECORD_BECAME_FOLLOWER, NULL, "ReplicaKey(id="},
+    {"Follower", RAFT_FOLLOWER, RECORD_BECAME_FOLLOWER, " leader=", "ReplicaKey(id="},
+    {"Resigned", RAFT_FOLLOWER, RECORD_BECAME_FOLLOWER, NULL, "localId="},
+    {"Prospective", RAFT_PRE_CANDIDATE, RECORD_BECAME_PRECANDIDATE, NULL,
+     "votedKey=Optional[ReplicaKey(id="},
+    {"Candidate", RAFT_CANDIDATE, RECORD_BECAME_CANDIDATE, NULL, "localId="},
+    {"Leader", RAFT_LEADER, RECORD_BECAME_LEADER, "ReplicaKey(id=", "ReplicaKey(id="},
+};
+
+static const struct state *state_named(const char *text)
+{
+    for (size_t i = 0; i < countof(states); i++)
+        if (starts_with(text, states[i].name))
+            return &states[i];
+    return NULL;
+}
+
+/* The node whose id follows the first `label`, or RAFT_NONE. */
+static uint32_t kafka_node(const struct deployment *deployment, const char *text, const char *label)
+{
+    uint64_t id;
+    return kafka_number(text, label, &id) && id <= deployment->scenario->node_count ? (uint32_t)id
+                                                                                    : RAFT_NONE;
+}
+
+/* `text` is "NEW(...) from OLD(...)". Both have the same fields, so only those before `end` count.
+ */
+static uint32_t node_before(const struct deployment *deployment, const char *text,
+                            const char *label, const char *end)
+{
+    const char *at = label ? kafka_after(text, label) : NULL;
+    return at && at < end ? kafka_node(deployment, at, "") : RAFT_NONE;
+}
+
+static void tell(const struct deployment *deployment, struct record record, enum record_kind kind,
+                 uint32_t peer)
+{
+    record.kind = (uint8_t)kind;
+    record.peer = peer;
+    deployment->tell(deployment->context, record);
+}
+
+static void read_transition(struct kafka_voter *voter, const struct deployment *deployment,
+                            uint32_t id, const char *text)
+{
+    const struct state *state = state_named(text);
+    const char *old = kafka_after(text, ") from ");
+    struct record record = {.node = id};
+    if (!state || !old || !kafka_number(text, "epoch=", &record.term))
+        return;
+    uint32_t leader = node_before(deployment, text, state->leader, old);
+    uint32_t vote = node_before(deployment, text, state->vote, old);
+    if (starts_with(old, "null")) {
+        *voter = (struct kafka_voter){0};
+        tell(deployment, record, RECORD_STARTED, RAFT_NONE);
+    }
+    if (voter->lost_quorum)
+        tell(deployment, record, RECORD_STEPPED_DOWN, RAFT_NONE);
+    /* A prospective node enters its state again when it votes. That is no further campaign. */
+    if (state->role != RAFT_PRE_CANDIDATE || voter->role != RAFT_PRE_CANDIDATE)
+        tell(deployment, record, state->became, leader);
+    tell(deployment, record, RECORD_FOLLOWS, leader);
+    bool voted_before = voter->voted && voter->epoch == record.term;
+    if (vote && !voted_before)
+        tell(deployment, record, RECORD_VOTED, vote);
+    /* An unattached or prospective node may still know the leader that it no longer follows. */
+    bool knows_leader = leader || node_before(deployment, text, "leaderId=OptionalInt[", old);
+    *voter = (struct kafka_voter){.epoch = record.term,
+                                  .role = state->role,
+                                  .knows_leader = knows_leader,
+                                  .voted = vote || voted_before};
+}
+
+/* As canGrantVote of the voter's state decides. A request of an older epoch is not logged. */
+static enum raft_note_kind reason_of_refusal(const struct kafka_voter *voter, bool prevote)
+{
+    if (prevote)
+        return voter->role == RAFT_LEADER || voter->has_fetched ? RAFT_NOTE_REFUSED_LEASE
+                                                                : RAFT_NOTE_REFUSED_LOG;
+    if (voter->voted)
+        return RAFT_NOTE_REFUSED_VOTED;
+    return voter->knows_leader ? RAFT_NOTE_REFUSED_LEADER : RAFT_NOTE_REFUSED_LOG;
+}
+
+static void read_refusal(struct kafka_voter *voter, const struct deployment *deployment,
+                         uint32_t id, const char *request)
+{
+    uint64_t epoch;
+    uint32_t candidate = kafka_node(deployment, request, "candidateId=");
+    if (!candidate)
+        candidate = kafka_node(deployment, request, "replicaId=");
+    if (!candidate || !kafka_number(request, " with epoch ", &epoch) || epoch != voter->epoch)
+        return;
+    bool prevote = strstr(request, "preVote=true");
+    /* KRaft asks for a pre-vote in its present epoch; the campaign is for the next. */
+    struct record record = {.node = id,
+                            .term = epoch + prevote,
+                            .detail = (uint8_t)reason_of_refusal(voter, prevote),
+                            .prevote = prevote};
+    tell(deployment, record, RECORD_REFUSED, candidate);
+}
+
+/* Only a leader says what its high watermark is based on. Offsets count from 0 and it is the first
+ * that is not committed, so it equals the commit index. */
+static void read_first_commit(const struct deployment *deployment, uint32_t id, const char *text)
+{
+    struct record record = {.node = id};
+    if (strstr(text, " based on ") && kafka_number(text, "offset=", &record.index) &&
+        kafka_number(text, " for the first time for epoch ", &record.term))
+        tell(deployment, record, RECORD_COMMITTED, RAFT_NONE);
+}
+
+void kafka_quorum_read(struct kafka_voter *voter, const struct deployment *deployment, uint32_t id,
+                       const char *line)
+{
+    const char *text = kafka_after(kafka_after(line, " [RaftManager id="), "] ");
+    if (!text)
+        return;
+    if (starts_with(text, "Completed transition to "))
+        read_transition(voter, deployment, id, kafka_after(text, " to "));
+    else if (starts_with(text, "Vote request ") && strstr(text, " is rejected"))
+        read_refusal(voter, deployment, id, text);
+    else if (starts_with(text, "Rejecting Vote request "))
+        voter->has_fetched = strstr(text, "hasFetchedFromLeader=true");
+    else if (starts_with(text, "High watermark set to "))
+        read_first_commit(deployment, id, text);
+    else if (starts_with(text, "Did not receive fetch request from the majority"))
+        voter->lost_quorum = true;
+}

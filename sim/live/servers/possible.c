@@ -1,0 +1,93 @@
+#include "sim/live/servers/possible.h"
+
+#include "sim/scenario/bind.h"
+
+struct node_options server_options(const struct server *server)
+{
+    const struct preset *preset = preset_find(server->preset);
+    must(preset != NULL);
+    return preset_options(preset);
+}
+
+struct node_options options_asked(const struct server *server, const struct scenario *scenario,
+                                  struct node_options options)
+{
+    struct snapshot_options *snapshot = &options.host.snapshot, preset = {0}, own = {0};
+    if (options.raft.entries_max == append_entries_max(scenario))
+        options.raft.entries_max = 0;
+    if (scenario->preset)
+        preset = preset_options(preset_find(scenario->preset)).host.snapshot;
+    if (*server->preset)
+        own = server_options(server).host.snapshot;
+    if (snapshot->every == preset.every)
+        snapshot->every = own.every;
+    if (snapshot->keep == preset.keep)
+        snapshot->keep = own.keep;
+    if (snapshot->interval_ns == preset.interval_ns)
+        snapshot->interval_ns = own.interval_ns;
+    return options;
+}
+
+const char *option_that_differs(const struct node_options *a, const struct node_options *b)
+{
+#define DIFFERS(member) (a->member != b->member)
+    bool ticks = a->raft.tick_ns > 0;
+    const struct {
+        const char *key;
+        bool differs;
+    } options[] = {
+        {"flavor", DIFFERS(raft.flavor)},
+        {ticks ? "tick" : "election_timeout", DIFFERS(raft.tick_ns)},
+        {ticks ? "election_ticks" : "election_timeout", DIFFERS(raft.election_base)},
+        {ticks ? "min_election_ticks" : "election_timeout", DIFFERS(raft.election_min)},
+        {ticks ? "max_election_ticks" : "election_timeout", DIFFERS(raft.election_max)},
+        {ticks ? "heartbeat_ticks" : "heartbeat", DIFFERS(raft.heartbeat)},
+        {"candidate_timeout", DIFFERS(raft.candidate_min) || DIFFERS(raft.candidate_max)},
+        {"election_timer", DIFFERS(raft.election_timer)},
+        {"timeout_grain", DIFFERS(raft.grain)},
+        {"backoff", DIFFERS(raft.backoff)},
+        {"pre_vote", DIFFERS(raft.pre_vote)},
+        {"pre_vote_ignores_log", DIFFERS(raft.pre_vote_ignores_log)},
+        {"protocol", DIFFERS(raft.protocol)},
+        {"check_quorum", DIFFERS(raft.check_quorum)},
+        {"quorum_timeout", DIFFERS(raft.quorum_timeout)},
+        {"sticky", DIFFERS(raft.sticky)},
+        {"refuse_until_timeout", DIFFERS(raft.refuse_until_timeout)},
+        {"candidates_refuse", DIFFERS(raft.candidates_refuse)},
+        {"priority", DIFFERS(raft.priority)},
+        {"read", DIFFERS(raft.read)},
+        {"read_lease", DIFFERS(raft.read_lease_ns)},
+        {"async_storage", DIFFERS(raft.async_storage)},
+        {"self_vote", DIFFERS(raft.self_vote_durable)},
+        {"leader_writes_first", DIFFERS(raft.leader_writes_first)},
+        {"max_inflight", DIFFERS(raft.inflight_max)},
+        {"max_entries", DIFFERS(raft.entries_max)},
+        {"missed_ticks", DIFFERS(burst)},
+        {"sync_blocks", DIFFERS(host.sync_blocks)},
+        {"skip_first_ticks", DIFFERS(host.skip_first_ticks)},
+        {"peer_backoff", DIFFERS(host.retry_min_ns) || DIFFERS(host.retry_max_ns)},
+        {"stop_hands_over", DIFFERS(host.hands_over)},
+        {"stop_leaves", DIFFERS(host.leaves)},
+        {"remove_dead_after", DIFFERS(host.dead_after_ns)},
+        {"followers", DIFFERS(host.refuses)},
+        {"request_timeout", DIFFERS(host.request_ns)},
+        {"snapshot", DIFFERS(host.snapshot.every) || DIFFERS(host.snapshot.keep) ||
+                         DIFFERS(host.snapshot.interval_ns) || DIFFERS(host.snapshot.hold_ns)},
+    };
+#undef DIFFERS
+    for (size_t i = 0; i < countof(options); i++)
+        if (options[i].differs)
+            return options[i].key;
+    for (enum host_fault fault = 0; fault < HOST_FAULT_COUNT; fault++)
+        if ((a->host.faults ^ b->host.faults) >> fault & 1)
+            return host_fault_key(fault);
+    return NULL;
+}
+
+bool refuse_impossible(const struct server *server, const char *key, const char *settable,
+                       struct error *error)
+{
+    return refuse(error,
+                  "%s %s cannot be set to this \"%s\": use \"preset\": \"%s\" and change only %s",
+                  server->system->name, server->version, key, server->preset, settable);
+}

@@ -1,0 +1,55 @@
+#include "sim/live/servers/system.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/suggest.h"
+
+static const struct system *const systems[] = {
+#define ROW(name) &system_##name,
+#include "sim/live/servers/servers.def"
+#undef ROW
+};
+
+size_t system_count(void)
+{
+    return countof(systems);
+}
+
+const struct system *system_at(size_t index)
+{
+    must(index < countof(systems));
+    return systems[index];
+}
+
+static const struct system *system_named(const char *name, struct error *error)
+{
+    struct suggestion suggestion = {.word = name};
+    struct text known = {0};
+    for (size_t i = 0; i < countof(systems); i++)
+        if (strcmp(systems[i]->name, name) == 0)
+            return systems[i];
+    for (size_t i = 0; i < countof(systems); i++) {
+        suggest_try(&suggestion, systems[i]->name);
+        text_add(&known, "%s%s", i ? ", " : "", systems[i]->name);
+    }
+    refuse(error, "unknown server \"%.80s\": expected NAME or NAME=PATH with one of %s%s", name,
+           text_of(&known), suggest_hint(&suggestion).text);
+    text_close(&known);
+    return NULL;
+}
+
+bool server_find(struct server *server, const char *choice, struct error *error)
+{
+    size_t length = strcspn(choice, "=");
+    const char *path = choice[length] ? choice + length + 1 : NULL;
+    char *name = copy_text(choice);
+    name[length] = '\0';
+    *server = (struct server){.system = system_named(name, error)};
+    free(name);
+    if (!server->system)
+        return false;
+    if (path && !*path)
+        return refuse(error, "expected a path after %s", choice);
+    return server->system->find(server, path, error);
+}

@@ -1,0 +1,348 @@
+#include "sim/logs/collect.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/escape.h"
+#include "sim/base/map.h"
+#include "sim/logs/kafka_line.h"
+#include "sim/logs/members.h"
+
+enum {
+    TEXT_SIZE = 320,    /* what is kept of a line */
+    FACTS_MAX = 200000, /* kept in memory */
+    LISTS_MAX = 1000,   /* different lists of voters */
+};
+
+struct voter_list {
+    uint64_t count, ids[VOTERS_MAX];
+};
+
+void fact_drop(struct fact *fact)
+{
+    free(fact->text);
+    fact->text = NULL;
+}
+
+void collect_sweep(struct logs *logs)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < logs->count; i++)
+        if (logs->facts[i].text)
+            logs->facts[kept++] = logs->facts[i];
+    logs->count = kept;
+}
+
+void collect_reorder(struct logs *logs, size_t *from)
+{
+    for (size_t first = 0; first < logs->count; first++) {
+        const struct fact lifted = logs->facts[first];
+        size_t hole = first;
+        while (from[hole] != first) {
+            size_t next = from[hole];
+            logs->facts[hole] = logs->facts[next];
+            from[hole] = hole;
+            hole = next;
+        }
+        logs->facts[hole] = lifted;
+        from[hole] = hole;
+    }
+}
+
+/* ---- memory ---- */
+
+static bool is_campaign(const struct fact *fact)
+{
+    return is_election(fact) || fact->kind == FACT_FOLLOWS || fact->kind == FACT_QUORUM_LOST;
+}
+
+/* Of what happens all the time, only what is near an election or near the end can matter. */
+static void forget_repeated(struct logs *logs)
+{
+    enum { NEAR_S = 60 };
+    const uint64_t near_ns = NEAR_S * NS_PER_S;
+    uint64_t *latest_ns = allocate(logs->source_count, sizeof *latest_ns);
+    struct map minutes = {0};
+    for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
+        latest_ns[fact->source] = max_u64(latest_ns[fact->source], fact->at_ns);
+        if (is_campaign(fact))
+            map_put(&minutes, fact->at_ns / near_ns, 0, 0);
+    }
+    for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
+        uint64_t minute = fact->at_ns / near_ns;
+        if (fact_repeats(fact) && fact->at_ns + near_ns < latest_ns[fact->source] &&
+            !map_find(&minutes, minute - 1, 0) && !map_find(&minutes, minute, 0) &&
+            !map_find(&minutes, minute + 1, 0))
+            fact_drop(fact);
+    }
+    map_close(&minutes);
+    free(latest_ns);
+    collect_sweep(logs);
+}
+
+static bool names_members(const struct fact *fact)
+{
+    return fact->kind == FACT_NAME || fact->kind == FACT_SELF || fact->kind == FACT_VOTERS ||
+           fact->kind == FACT_VOTER;
+}
+
+/* The earlier half in time, whatever the order of files and lines. */
+static void forget_earlier(struct logs *logs)
+{
+    size_t spared = FACTS_MAX / 100, quota = logs->count / 2;
+    uint64_t *times = allocate(logs->count, sizeof *times);
+    for (size_t i = 0; i < logs->count; i++)
+        times[i] = logs->facts[i].at_ns;
+    qsort(times, logs->count, sizeof *times, compare_numbers);
+    logs->forgotten_ns = max_u64(logs->forgotten_ns, times[quota]);
+    for (size_t i = 0; times[i] < logs->forgotten_ns && quota; i++)
+        quota--;
+    free(times);
+    /* Many facts may have the very time of the limit; `quota` of them go too. */
+    for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
+        if (fact->at_ns > logs->forgotten_ns || (fact->at_ns == logs->forgotten_ns && !quota))
+            continue;
+        quota -= fact->at_ns == logs->forgotten_ns;
+        if (names_members(fact) && spared)
+            spared--;
+        else
+            fact_drop(fact);
+    }
+    collect_sweep(logs);
+}
+
+static void make_place(struct logs *logs)
+{
+    if (logs->count == FACTS_MAX) {
+        forget_repeated(logs);
+        if (logs->count >= (size_t)FACTS_MAX / 4 * 3)
+            forget_earlier(logs);
+    }
+    logs->facts = make_room(logs->facts, &logs->room, logs->count + 1, sizeof *logs->facts);
+}
+
+/* Connections to a dead peer fail many times a second: the first of each second tells as much, of
+ * stalls the longest. Removes the fact that this one replaces. */
+static bool is_news(struct logs *logs, const struct fact *fact, bool newest_first)
+{
+    enum { NEAR = 64 };
+    for (size_t i = logs->count, least = i > NEAR ? i - NEAR : 0; i-- > least;) {
+        struct fact *before = &logs->facts[i];
+        if (before->source != fact->source ||
+            (fact->node && before->node && before->node != fact->node))
+            continue;
+        if (before->at_ns / NS_PER_S != fact->at_ns / NS_PER_S || !fact_repeats(before))
+            break;
+        if (before->kind != fact->kind || before->peer != fact->peer ||
+            before->reason != fact->reason)
+            continue;
+        bool by_length = fact->took_ns != before->took_ns && fact->kind != FACT_UNANSWERED;
+        if (by_length ? fact->took_ns < before->took_ns : !newest_first)
+            return false;
+        free(before->text);
+        memmove(before, before + 1, (--logs->count - i) * sizeof *before);
+        break;
+    }
+    return true;
+}
+
+/* ---- one match ---- */
+
+bool collect_setting(struct logs *logs, const struct match *match)
+{
+    const struct fact *fact = &match->fact;
+    switch ((int)fact->kind) {
+    case FACT_VERSION:
+        if (*match->word)
+            escape_into(logs->version, NAME_SIZE, match->word);
+        return true;
+    case FACT_HEARTBEAT:
+        logs->heartbeat_ns = fact->took_ns;
+        return true;
+    case FACT_ELECTION:
+        logs->election_ns = fact->took_ns;
+        return true;
+    case FACT_PREVOTE:
+        logs->prevote |= strcmp(match->word, "true") == 0;
+        logs->prevote_known = true;
+        return true;
+    default:
+        return false;
+    }
+}
+
+/* hashicorp/raft first warns of a silent follower when its lease is over. The lease is half of the
+ * election timeout, and that is a whole number of seconds: the multiplier. */
+static void learn_timeout(struct logs *logs, uint64_t silent_ns)
+{
+    enum { LATE_MS = 20, MULTIPLIER_MAX = 10 };
+    uint64_t multiplier = silent_ns / (NS_PER_S / 2);
+    if (multiplier == 0 || multiplier > MULTIPLIER_MAX ||
+        silent_ns % (NS_PER_S / 2) > LATE_MS * NS_PER_MS)
+        return;
+    if (!logs->election_ns || multiplier * NS_PER_S < logs->election_ns)
+        logs->election_ns = multiplier * NS_PER_S;
+}
+
+/* 1 + the position of the match's voters among the lists; 0: there are too many lists. A fact has
+ * it in `point_ns`, which gets its meaning only when the facts are ordered. */
+static size_t list_of(struct logs *logs, const struct match *match)
+{
+    struct voter_list list = {.count = min_u64(match->fact.count, VOTERS_MAX)};
+    memcpy(list.ids, match->voters, list.count * sizeof *list.ids);
+    for (size_t i = logs->list_count; i-- > 0;)
+        if (memcmp(&logs->lists[i], &list, sizeof list) == 0)
+            return i + 1;
+    if (logs->list_count == LISTS_MAX)
+        return 0;
+    logs->lists = make_room(logs->lists, &logs->list_room, logs->list_count + 1, sizeof list);
+    logs->lists[logs->list_count++] = list;
+    return logs->list_count;
+}
+
+void collect_fact(struct logs *logs, struct match *match, bool newest_first)
+{
+    struct fact *fact = &match->fact;
+    if (fact->kind == FACT_FOLLOWS && !fact->peer)
+        fact->kind = FACT_FOLLOWER;
+    if (fact->kind == FACT_SELF && !fact->node)
+        fact->node = fact->peer;
+    members_add_address(logs, fact->node, match->node);
+    members_add_address(logs, fact->peer, match->peer);
+    members_add_address(logs, fact->old, match->old);
+    if (fact->kind == FACT_ADDED || fact->kind == FACT_ADDRESS)
+        members_add_address(logs, fact->peer, match->word);
+    if (fact->kind == FACT_VOTERS)
+        fact->point_ns = list_of(logs, match);
+    if (fact->kind == FACT_UNANSWERED)
+        learn_timeout(logs, fact->took_ns);
+    logs->prevote |= fact->kind == FACT_PRECANDIDATE;
+    if ((fact->kind == FACT_LEADER_LOST && !fact->old) ||
+        (fact->at_ns < logs->forgotten_ns && !names_members(fact)) ||
+        (fact_repeats(fact) && !is_news(logs, fact, newest_first))) {
+        free(fact->text);
+        return;
+    }
+    if (!kafka_fact_pack(fact) && (fact->kind == FACT_NAME || strlen(fact->text) > TEXT_SIZE)) {
+        char *whole = fact->text;
+        if (fact->kind != FACT_NAME)
+            whole[TEXT_SIZE] = '\0';
+        fact->text = copy_text(fact->kind == FACT_NAME ? match->word : whole);
+        free(whole);
+    }
+    make_place(logs);
+    logs->facts[logs->count++] = *fact;
+}
+
+/* ---- the end ---- */
+
+/* Servers such as TiKV's are in thousands of Raft groups, whose lines are mixed. */
+static void choose_group(struct logs *logs)
+{
+    struct map elections = {0};
+    uint64_t most = 0;
+    for (size_t i = 0; i < logs->count; i++) {
+        const struct fact *fact = &logs->facts[i];
+        if (!fact->group || !is_election(fact))
+            continue;
+        uint64_t *count = map_put(&elections, fact->group, 0, 0);
+        logs->group_count += *count == 0;
+        if (++*count > most) {
+            most = *count;
+            logs->group = fact->group;
+        }
+    }
+    map_close(&elections);
+    for (size_t i = 0; i < logs->count; i++)
+        if (logs->facts[i].group && logs->facts[i].group != logs->group)
+            fact_drop(&logs->facts[i]);
+    collect_sweep(logs);
+}
+
+/* Vault has an entry in its log when it first starts, and `vault operator init` runs a Raft of one
+ * node before that. Neither is a restart. */
+static void find_first_starts(struct logs *logs)
+{
+    struct later {
+        struct fact *start;
+        bool initialized;
+    } *all = allocate(logs->source_count + 1, sizeof *all);
+    for (size_t i = logs->count; i-- > 0;) {
+        struct fact *fact = &logs->facts[i];
+        struct later *later = &all[fact->source];
+        if (later->initialized) {
+            fact_drop(fact);
+            continue;
+        }
+        later->initialized = fact->kind == FACT_INITIALIZED;
+        if (later->start && (later->initialized || fact->kind == FACT_JOINS))
+            later->start->count = 0;
+        later->start = fact->kind == FACT_START ? fact : NULL;
+    }
+    free(all);
+    collect_sweep(logs);
+}
+
+/* A process that has started applies its log again, so it names the members one after the other:
+ * until it knows as many as before, that is no news. */
+static void take_voters(struct logs *logs, const struct voter_list *list, bool *replays)
+{
+    uint64_t known = 0;
+    for (size_t i = 0; i < logs->member_count; i++)
+        known += logs->members[i].is_voter;
+    if ((*replays && list->count < known) || (list->count == 0 && !logs->format->many_texts))
+        return;
+    *replays &= known == 0;
+    for (size_t i = 0; i < logs->member_count; i++)
+        logs->members[i].is_voter = false;
+    for (uint64_t i = 0; i < list->count; i++) {
+        struct member *voter = members_add(logs, list->ids[i]);
+        if (voter)
+            voter->is_voter = true;
+    }
+}
+
+struct timed {
+    uint64_t at_ns;
+    const struct fact *fact;
+};
+
+static int by_time(const void *a, const void *b)
+{
+    const struct timed *one = a, *other = b;
+    int order = compare_numbers(&one->at_ns, &other->at_ns);
+    return order ? order : (one->fact > other->fact) - (one->fact < other->fact);
+}
+
+/* The voters are those of the latest list in any log. */
+static void find_voters(struct logs *logs)
+{
+    struct timed *timed = allocate(logs->count + 1, sizeof *timed);
+    bool *replays = allocate(logs->source_count + 1, sizeof *replays);
+    size_t count = 0;
+    for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++)
+        if (fact->kind == FACT_START || fact->kind == FACT_VOTER || fact->point_ns)
+            timed[count++] = (struct timed){fact->at_ns, fact};
+    qsort(timed, count, sizeof *timed, by_time);
+    for (size_t i = 0; i < count; i++) {
+        const struct fact *fact = timed[i].fact;
+        struct member *voter = fact->kind == FACT_VOTER ? logs_member(logs, fact->peer) : NULL;
+        if (voter)
+            voter->is_voter = true;
+        replays[fact->source] |= fact->kind == FACT_START;
+        if (fact->point_ns)
+            take_voters(logs, &logs->lists[fact->point_ns - 1], &replays[fact->source]);
+    }
+    free(timed);
+    free(replays);
+}
+
+void collect_end(struct logs *logs)
+{
+    size_t count = logs->count;
+    choose_group(logs);
+    find_first_starts(logs);
+    find_voters(logs);
+    if (logs->count < count)
+        members_forget_strangers(logs);
+}

@@ -1,0 +1,181 @@
+#include "sim/logs/container.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "sim/base/text.h"
+#include "sim/logs/unpack.h"
+
+struct walk;
+
+/* The bytes that came out of one layer of the current file; layer 0 is the file itself. */
+struct layer {
+    struct walk *walk;
+    uint64_t bytes;
+};
+
+struct walk {
+    const struct container_visitor *visitor;
+    const char *path; /* as it was given */
+    struct error *error;
+    bool refused;
+    size_t files, depth;
+    struct layer layers[CONTAINER_DEPTH + 1];
+};
+
+static bool allow_bytes(void *meter, size_t count)
+{
+    struct layer *layer = meter;
+    struct walk *walk = layer->walk;
+    layer->bytes += count;
+    if (!walk->refused && layer->bytes > CONTAINER_FREE + CONTAINER_RATIO * walk->layers[0].bytes)
+        walk->refused = !refuse(walk->error,
+                                "%.300s: unpacks to more than %d times its size: unpack it and "
+                                "give the logs",
+                                walk->path, CONTAINER_RATIO);
+    return !walk->refused;
+}
+
+static bool allow_file(struct walk *walk)
+{
+    if (!walk->refused && ++walk->files > CONTAINER_FILES)
+        walk->refused = !refuse(walk->error, "%.300s: holds more than %s files: give only the logs",
+                                walk->path, short_count(CONTAINER_FILES).text);
+    return !walk->refused;
+}
+
+static void skip(const struct walk *walk, const char *name, const char *why)
+{
+    if (!walk->refused)
+        walk->visitor->skip(walk->visitor->context, name, why);
+}
+
+/* Reads what the visitor left: libarchive would unpack it too, but past the meter. */
+static void drain(struct stream *stream)
+{
+    char rest[1 << 14];
+    while (stream_read(stream, rest, sizeof rest) == sizeof rest)
+        ;
+}
+
+static bool open_stream(void *context, struct stream *stream)
+{
+    struct walk *walk = context;
+    struct error why;
+    walk->layers[walk->depth].walk = walk;
+    stream->allow = allow_bytes;
+    stream->meter = &walk->layers[walk->depth];
+    /* A compressed file keeps its name, and counts once. */
+    if ((!stream->outer || stream->name != stream->outer->name) && !allow_file(walk))
+        return false;
+    stream_peek(stream);
+    if (!is_packed(stream)) {
+        walk->visitor->file(walk->visitor->context, stream);
+    } else if (walk->depth == CONTAINER_DEPTH) {
+        walk->refused = !refuse(walk->error, "%.300s: is packed more than %d times over: unpack it",
+                                walk->path, CONTAINER_DEPTH);
+    } else {
+        walk->depth++;
+        if (!unpack(stream, open_stream, walk, &why))
+            skip(walk, stream->name, why.text);
+        walk->depth--;
+    }
+    if (stream->outer && !walk->refused)
+        drain(stream);
+    return !walk->refused;
+}
+
+static size_t fill_from_file(struct stream *stream, char *bytes, size_t room)
+{
+    ssize_t count;
+    while ((count = read(*(int *)stream->state, bytes, room)) < 0 && errno == EINTR)
+        ;
+    if (count < 0)
+        refuse(&stream->problem, "%s", strerror(errno));
+    return count < 0 ? 0 : (size_t)count;
+}
+
+static void open_file(struct walk *walk, const char *name, int file)
+{
+    struct stat status;
+    struct stream stream = {.name = name, .fill = fill_from_file, .state = &file};
+    if (fstat(file, &status) == 0 && S_ISREG(status.st_mode) && status.st_mtime > 0)
+        stream.changed_s = (uint64_t)status.st_mtime;
+    memset(walk->layers, 0, sizeof walk->layers);
+    open_stream(walk, &stream);
+}
+
+static bool open_path(struct walk *walk, const char *path);
+
+/* Links to files are followed, as /var/log/containers has them; links to folders could loop. */
+static void open_entry(struct walk *walk, const char *path)
+{
+    struct stat own, target;
+    bool exists = lstat(path, &own) == 0 && stat(path, &target) == 0;
+    if (exists && !S_ISDIR(own.st_mode) && !S_ISREG(target.st_mode))
+        skip(walk, path, S_ISDIR(target.st_mode) ? "a link to a folder" : "not a regular file");
+    else if (!exists || !open_path(walk, path))
+        skip(walk, path, strerror(errno));
+}
+
+static bool open_folder(struct walk *walk, const char *path)
+{
+    struct dirent **entries;
+    struct text inner = {0};
+    int count = scandir(path, &entries, NULL, alphasort);
+    if (count < 0)
+        return false;
+    for (int i = 0; i < count; i++) {
+        const char *name = entries[i]->d_name;
+        text_clear(&inner);
+        text_add(&inner, "%s%s%s", path, path[strlen(path) - 1] == '/' ? "" : "/", name);
+        if (!walk->refused && strcmp(name, ".") != 0 && strcmp(name, "..") != 0)
+            open_entry(walk, text_of(&inner));
+        free(entries[i]);
+    }
+    free((void *)entries);
+    text_close(&inner);
+    return true;
+}
+
+/* False: errno says why it cannot be opened. */
+static bool open_path(struct walk *walk, const char *path)
+{
+    struct stat status;
+    if (stat(path, &status) == 0 && S_ISDIR(status.st_mode))
+        return open_folder(walk, path);
+    int file = open(path, O_RDONLY | O_CLOEXEC);
+    if (file < 0)
+        return false;
+    open_file(walk, path, file);
+    close(file);
+    return true;
+}
+
+bool container_walk(const char *path, const struct container_visitor *visitor, struct error *error)
+{
+    bool piped = strcmp(path, "-") == 0;
+    struct walk walk = {
+        .visitor = visitor, .path = piped ? "standard input" : path, .error = error};
+    if (piped)
+        open_file(&walk, walk.path, STDIN_FILENO);
+    else if (!open_path(&walk, path))
+        return refuse(error, "cannot read %.300s: %s", path,
+                      errno == ENOENT ? "no such file" : strerror(errno));
+    return !walk.refused;
+}
+
+bool container_open(struct stream *stream, const struct container_visitor *visitor,
+                    struct error *error)
+{
+    struct walk walk = {.visitor = visitor, .path = stream->name, .error = error};
+    bool read = open_stream(&walk, stream);
+    stream->allow = NULL;
+    stream->meter = NULL;
+    return read;
+}

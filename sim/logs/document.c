@@ -1,0 +1,258 @@
+#include "sim/logs/document.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/logs/record.h"
+
+enum { TEXT_SIZE = 1 << 18, DEPTH_MAX = 32, COLUMNS_MAX = 256, HEADER_MAX = 8192 };
+
+/* An object or array that has not ended yet. */
+struct opened {
+    size_t begin; /* in the text */
+    uint64_t number;
+    bool had_records;
+};
+
+struct document {
+    enum document_kind kind;
+    void (*take)(void *, struct entry *);
+    void *context;
+    uint64_t number; /* of the current line */
+    struct entry entry;
+    bool quoted, escaped;
+    /* JSON: the open values without blanks and without the records that were taken. CSV: a cell. */
+    char text[TEXT_SIZE];
+    size_t size, string_size;
+
+    struct opened opened[DEPTH_MAX];
+    size_t depth;
+
+    char separator; /* 0 until the header shows it */
+    bool has_header;
+    size_t column;
+    struct field_use uses[COLUMNS_MAX];
+    bool has_labels[COLUMNS_MAX]; /* the column holds them as JSON */
+    struct record_fields row;
+};
+
+static void clear_entry(struct entry *entry, uint64_t number)
+{
+    entry->origin.label[0] = entry->origin.unit[0] = entry->line[0] = '\0';
+    entry->received = (struct stamp){0};
+    entry->number = number;
+}
+
+static void add_byte(struct document *document, char c)
+{
+    if (document->size + 1 < TEXT_SIZE)
+        document->text[document->size++] = c ? c : ' ';
+}
+
+/* ---- JSON ---- */
+
+/* A record is a value at the top or in an array. Loki has the labels of its records before their
+ * array: {"stream": {"pod": "etcd-0"}, "values": [RECORD, ..]}. */
+static bool take_record(struct document *document, const struct opened *value)
+{
+    struct entry *entry = &document->entry;
+    char *json = document->text + value->begin;
+    clear_entry(entry, value->number);
+    if (record_read(json, entry) == RECORD_NONE)
+        return false;
+    if (*json == '[' && document->depth >= 2 && value->begin - value[-2].begin < LINE_SIZE) {
+        struct record_fields labels = {.entry = entry,
+                                       .ranks = {[FIELD_LINE] = 1, [FIELD_TIME] = 1}};
+        *json = '\0';
+        record_take_json(&labels, document->text + value[-2].begin);
+    }
+    document->take(document->context, entry);
+    return true;
+}
+
+static void close_value(struct document *document)
+{
+    if (--document->depth >= DEPTH_MAX)
+        return;
+    struct opened *value = &document->opened[document->depth];
+    bool is_top = document->depth == 0;
+    document->text[document->size] = '\0';
+    if (!value->had_records && (is_top || document->text[value[-1].begin] == '['))
+        value->had_records = take_record(document, value);
+    if (value->had_records && !is_top)
+        value[-1].had_records = true;
+    if (value->had_records || is_top || document->size + 1 == TEXT_SIZE)
+        document->size = value->begin - (value->begin && document->text[value->begin - 1] == ',');
+}
+
+static void add_to_string(struct document *document, char c)
+{
+    bool ends = c == '"' && !document->escaped;
+    /* Of a long string the beginning is kept, up to a whole escape. */
+    if (ends || document->string_size < LINE_SIZE) {
+        add_byte(document, c);
+        document->string_size += c != '\\' || document->escaped;
+    }
+    document->escaped = c == '\\' && !document->escaped;
+    document->quoted = !ends;
+}
+
+static void add_to_json(struct document *document, char c)
+{
+    bool opens = c == '{' || c == '[';
+    if (document->quoted && c == '\n') { /* no JSON: look for the next value */
+        document_restart(document, document->number);
+    } else if (document->quoted) {
+        add_to_string(document, c);
+    } else if ((unsigned char)c > ' ' && (opens || document->depth)) {
+        if (opens && document->depth++ < DEPTH_MAX)
+            document->opened[document->depth - 1] =
+                (struct opened){document->size, document->number, false};
+        add_byte(document, c);
+        document->quoted = c == '"';
+        document->string_size = 0;
+        if (c == '}' || c == ']')
+            close_value(document);
+    }
+}
+
+/* ---- CSV, by RFC 4180 ---- */
+
+static void end_cell(struct document *document)
+{
+    size_t column = document->column++;
+    char *cell = document->text;
+    cell[document->size] = '\0';
+    document->size = 0;
+    if (column >= COLUMNS_MAX)
+        return;
+    if (!document->has_header) {
+        document->uses[column] = field_use(cell);
+        document->has_labels[column] = strcmp(cell, "labels") == 0;
+    } else if (document->has_labels[column]) {
+        record_take_json(&document->row, cell);
+    } else {
+        record_take(&document->row, document->uses[column], cell);
+    }
+}
+
+static void end_row(struct document *document)
+{
+    end_cell(document);
+    if (document->row.ranks[FIELD_LINE])
+        document->take(document->context, &document->entry);
+    /* The header is the first row with a line's column: "sep=," may stand before it. */
+    for (size_t i = 0; i < document->column && i < COLUMNS_MAX; i++)
+        document->has_header |= document->uses[i].role == FIELD_LINE;
+    document->column = 0;
+    document->row = (struct record_fields){.entry = &document->entry};
+    clear_entry(&document->entry, document->number + 1);
+}
+
+static void add_to_csv(struct document *document, char c)
+{
+    bool after_quote = document->escaped;
+    document->escaped = c == '"' && document->quoted;
+    if (!document->separator && !document->quoted && (c == ',' || c == ';' || c == '\t'))
+        document->separator = c;
+    if (c == '"' && (document->quoted || after_quote || document->size == 0)) {
+        document->quoted = !document->quoted;
+        if (after_quote)
+            add_byte(document, c);
+    } else if (!document->quoted && c == '\n') {
+        end_row(document);
+    } else if (!document->quoted && c && c == document->separator) {
+        end_cell(document);
+    } else if (c != '\r' && (document->has_header || c != '\\')) { /* Kibana: "host\.name" */
+        add_byte(document, c);
+    }
+}
+
+/* ---- both ---- */
+
+/* A header has names only, and one of them is that of a line. "etcd.log" alone is a title. */
+static bool is_header(const char *at, const char *end)
+{
+    bool has_line = false;
+    for (size_t column = 0; at < end; column++) {
+        char name[ORIGIN_SIZE];
+        size_t size = 0;
+        for (; at < end && *at != ',' && *at != ';' && *at != '\t'; at++) {
+            if (size + 1 == sizeof name || *at == ':' || *at == '{')
+                return false;
+            if (*at != '"' && *at != '\r' && *at != '\\')
+                name[size++] = *at;
+        }
+        at += at < end;
+        name[size] = '\0';
+        struct field_use use = field_use(name);
+        has_line |= use.role == FIELD_LINE && !strpbrk(name, column || at < end ? "/ " : "/ .");
+    }
+    return has_line;
+}
+
+static const char *skip_space(const char *at, const char *end)
+{
+    while (at < end && (unsigned char)*at <= ' ')
+        at++;
+    return at;
+}
+
+enum document_kind document_kind(const char *bytes, size_t size)
+{
+    const char *end = bytes + size, *first = skip_space(bytes, end);
+    if (end - first < 2)
+        return DOCUMENT_NONE;
+    const char *second = skip_space(first + 1, end);
+    const char *newline = memchr(first, '\n', (size_t)(end - first));
+    if (*first == '[' && second < end && (*second == '{' || *second == '['))
+        return DOCUMENT_JSON;
+    if (*first == '{') {
+        const char *last = newline ? newline - 1 - (newline[-1] == '\r') : NULL;
+        bool goes_on = !last || *last == '{' || *last == '[' || *last == ',';
+        return goes_on ? DOCUMENT_JSON : DOCUMENT_NONE;
+    }
+    if (newline && newline - first > 4 && memcmp(first, "sep=", 4) == 0) {
+        first = newline + 1;
+        newline = memchr(first, '\n', (size_t)(end - first));
+    }
+    return newline && newline - first < HEADER_MAX && is_header(first, newline) ? DOCUMENT_CSV
+                                                                                : DOCUMENT_NONE;
+}
+
+struct document *document_new(enum document_kind kind, void (*take)(void *, struct entry *),
+                              void *context)
+{
+    struct document *document = allocate(1, sizeof *document);
+    document->kind = kind;
+    document->take = take;
+    document->context = context;
+    document->row.entry = &document->entry;
+    document->number = 1;
+    return document;
+}
+
+void document_restart(struct document *document, uint64_t number)
+{
+    document->number = number;
+    document->depth = document->size = 0;
+    document->quoted = document->escaped = false;
+}
+
+void document_add(struct document *document, const char *bytes, size_t size)
+{
+    for (size_t i = 0; i < size; i++) {
+        if (document->kind == DOCUMENT_JSON)
+            add_to_json(document, bytes[i]);
+        else
+            add_to_csv(document, bytes[i]);
+        document->number += bytes[i] == '\n';
+    }
+}
+
+void document_end(struct document *document)
+{
+    if (document->kind == DOCUMENT_CSV)
+        end_row(document);
+    free(document);
+}

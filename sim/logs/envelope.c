@@ -1,0 +1,320 @@
+#include "sim/logs/envelope.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#include "sim/logs/record.h"
+
+enum { ENVELOPES_MAX = 6 };
+
+static bool is_digit(char c)
+{
+    return c >= '0' && c <= '9';
+}
+
+static size_t name_size(const char *at)
+{
+    size_t size = 0;
+    for (char c; (c = at[size]) != '\0'; size++)
+        if (!is_digit(c) && !((c | ' ') >= 'a' && (c | ' ') <= 'z') && c != '-' && c != '_' &&
+            c != '.' && c != '/' && c != '@')
+            break;
+    return size;
+}
+
+static const char *skip_blanks(const char *at)
+{
+    while (*at == ' ' || *at == '\t')
+        at++;
+    return at;
+}
+
+static void set_name(char name[ORIGIN_SIZE], const char *word, size_t size)
+{
+    size = min_u64(size, ORIGIN_SIZE - 1);
+    memcpy(name, word, size);
+    name[size] = '\0';
+}
+
+static bool is_level(const char *word, size_t size)
+{
+    static const char *const levels[] = {"trace",   "debug", "info",  "notice", "warn",
+                                         "warning", "error", "fatal", "crit",   "debg"};
+    for (size_t i = 0; i < countof(levels); i++)
+        if (strlen(levels[i]) == size && strncasecmp(levels[i], word, size) == 0)
+            return true;
+    return size == 1 && *word >= 'A' && *word <= 'Z';
+}
+
+/* Does a line begin here: with JSON, or with a time as in "[2026-..." and "raft2026/..."? */
+static bool begins_line(const char *at, const struct date *today)
+{
+    struct stamp stamp;
+    at += *at == '[' ? 1 : strncmp(at, "raft", 4) == 0 ? 4 : 0;
+    return (at[0] == '{' && at[1] == '"') || stamp_take(&at, today, &stamp);
+}
+
+/* Moves on if the text begins with the shape, in which 0 stands for any digit. */
+static bool take_shape(const char **at, const char *shape)
+{
+    size_t size = 0;
+    for (; shape[size]; size++)
+        if (shape[size] == '0' ? !is_digit((*at)[size]) : (*at)[size] != shape[size])
+            return false;
+    *at += size;
+    return true;
+}
+
+/* Each of the following returns what is inside its envelope, or NULL if the line has another. */
+
+/* "etcd1  | " */
+static const char *open_compose(const char *at, struct entry *entry)
+{
+    size_t size = name_size(at);
+    const char *bar = skip_blanks(at + size);
+    if (!size || *bar != '|' || is_level(at, size))
+        return NULL;
+    set_name(entry->origin.label, at, size);
+    return bar + 1;
+}
+
+/* "[pod/etcd-0/etcd] " */
+static const char *open_kubectl(const char *at, struct entry *entry)
+{
+    if (strncmp(at, "[pod/", 5) != 0)
+        return NULL;
+    const char *pod = at + 5, *end = pod + name_size(pod), *slash = strchr(pod, '/');
+    if (*end != ']' || !slash || slash > end)
+        return NULL;
+    set_name(entry->origin.label, pod, (size_t)(slash - pod));
+    set_name(entry->origin.unit, slash + 1, (size_t)(end - slash - 1));
+    return end + 1;
+}
+
+/* stern's "[NAMESPACE] POD CONTAINER ", the "STREAM " of aws logs tail, and grep's "FILE:". */
+static const char *open_words(const char *at, struct entry *entry, const struct date *today)
+{
+    const char *words[3];
+    for (size_t count = 0; count < countof(words); count++) {
+        size_t size = name_size(at);
+        bool is_file = count == 0 && at[size] == ':' && memchr(at, '.', size);
+        if (!size || (at[size] != ' ' && !is_file) || is_level(at, size) ||
+            (*at >= 'A' && *at <= 'Z'))
+            return NULL;
+        words[count] = at;
+        at = skip_blanks(at + size + 1);
+        /* stern --timestamps=short has neither year nor zone, so its time is of no use. */
+        if (!take_shape(&at, "00-00 00:00:00 ") && !begins_line(at, today))
+            continue;
+        const char *label = words[count ? count - 1 : 0];
+        set_name(entry->origin.label, label, name_size(label));
+        set_name(entry->origin.unit, words[count], count ? size : 0);
+        return at;
+    }
+    return NULL;
+}
+
+/* After the time: "HOST PROGRAM[PID]: ". Either the host or the PID may be missing. */
+static const char *open_syslog(const char *at, struct entry *entry)
+{
+    size_t host = name_size(at);
+    bool has_host = at[host] == ' ';
+    if (!host || (!has_host && at[host] != '[') || is_level(at, host))
+        return NULL;
+    const char *program = has_host ? at + host + 1 : at;
+    const char *end = program + name_size(program), *colon = end;
+    if (*colon == '[') {
+        colon += 1 + strspn(colon + 1, "0123456789");
+        colon += *colon == ']';
+    }
+    if (end == program || colon[0] != ':' || (colon[1] != ' ' && colon[1] != '\0'))
+        return NULL;
+    if (has_host)
+        set_name(entry->origin.label, at, host);
+    set_name(entry->origin.unit, program, (size_t)(end - program));
+    return colon + 1;
+}
+
+/* After the time, by RFC 5424: "HOST PROGRAM PID ID DATA ", where DATA is "-" or in brackets. */
+static const char *open_rfc5424(const char *at, struct entry *entry)
+{
+    for (int i = 0; i < 4; i++) {
+        size_t size = strcspn(at, " ");
+        if (i < 2)
+            set_name(i ? entry->origin.unit : entry->origin.label, at, size);
+        at = skip_blanks(at + size);
+    }
+    if (*at == '-')
+        return at + 1;
+    while (*at == '[') {
+        while (*at && *at != ']')
+            at += at[0] == '\\' && at[1] ? 2 : 1;
+        at += *at == ']';
+    }
+    return at;
+}
+
+/* After the time: "stdout F ", or P for a part of a long line. */
+static const char *open_cri(const char *at)
+{
+    bool is_one = (strncmp(at, "stdout ", 7) == 0 || strncmp(at, "stderr ", 7) == 0) &&
+                  (at[7] == 'F' || at[7] == 'P') && (at[8] == ' ' || !at[8]);
+    return is_one ? at + 8 : NULL;
+}
+
+/* After the time, from logcli: {pod="etcd-0", container="etcd"}. */
+static const char *open_labels(const char *at, struct entry *entry)
+{
+    struct record_fields record = {.entry = entry};
+    if (*at++ != '{')
+        return NULL;
+    while (*at != '}') {
+        char name[ORIGIN_SIZE], value[ORIGIN_SIZE];
+        size_t size = name_size(at);
+        const char *end =
+            at[size] == '=' && at[size + 1] == '"' ? strchr(at + size + 2, '"') : NULL;
+        if (!end)
+            return NULL;
+        set_name(name, at, size);
+        set_name(value, at + size + 2, (size_t)(end - at) - size - 2);
+        struct field_use use = field_use(name);
+        if (use.role != FIELD_LINE)
+            record_take(&record, use, value);
+        at = skip_blanks(end + 1 + (end[1] == ','));
+    }
+    return skip_blanks(at + 1);
+}
+
+/* The innermost time is the nearest to the program's, but syslog's has no zone. */
+static void set_received(struct entry *entry, const struct stamp *stamp)
+{
+    if (stamp->has_zone || !entry->received.has_zone)
+        entry->received = *stamp;
+}
+
+/* The envelopes that begin with a time. */
+static const char *open_timed(const char *at, struct entry *entry, const struct date *today)
+{
+    struct stamp stamp;
+    size_t priority = *at == '<' ? strspn(at + 1, "0123456789") : 0;
+    at += priority && at[priority + 1] == '>' ? priority + 2 : 0;
+    bool is_rfc5424 = priority && strncmp(at, "1 ", 2) == 0;
+    at += is_rfc5424 ? 2 : 0;
+    if (!stamp_take(&at, today, &stamp) || (*at != ' ' && *at != '\t'))
+        return NULL;
+    at = skip_blanks(at);
+    const char *inner = is_rfc5424 ? open_rfc5424(at, entry) : open_cri(at);
+    inner = inner ? inner : begins_line(at, today) ? at : open_syslog(at, entry);
+    inner = inner ? inner : open_labels(at, entry);
+    inner = inner ? inner : open_words(at, entry, today);
+    if (inner)
+        set_received(entry, &stamp);
+    return inner;
+}
+
+/* journalctl -o short-full and -o with-unit: "Thu 2026-12-17 21:24:08 CET HOST PROGRAM[PID]: ". */
+static const char *open_weekday(const char *at, struct entry *entry, const struct date *today)
+{
+    struct stamp stamp;
+    if (name_size(at) != 3 || at[3] != ' ' || *at < 'F' || *at > 'W')
+        return NULL;
+    at += 4;
+    if (!stamp_take(&at, today, &stamp) || *at != ' ')
+        return NULL;
+    if (!stamp.has_zone) {
+        stamp.has_zone = strncmp(at, " UTC ", 5) == 0;
+        at += 1 + strcspn(at + 1, " ");
+    }
+    /* -o verbose has a cursor here. Its local time must not pass for the program's. */
+    if (strncmp(at, " [s=", 4) == 0)
+        return at + strlen(at);
+    const char *inner = open_syslog(skip_blanks(at), entry);
+    if (inner)
+        set_received(entry, &stamp);
+    return inner;
+}
+
+/* The forms of journalctl that give no date. */
+static const char *open_undated(const char *at, struct entry *entry)
+{
+    if (strncmp(at, "MESSAGE=", 8) == 0) /* -o export, -o verbose */
+        return at + 8;
+    if (strncmp(at, "data: {", 7) == 0) /* -o json-sse */
+        return at + 6;
+    if (*at == '\036') /* -o json-seq */
+        return at + 1;
+    if (*at == '[') { /* -o short-monotonic, -o short-delta */
+        at += 1 + strspn(at + 1, "0123456789. <>*");
+        return take_shape(&at, "] ") ? open_syslog(at, entry) : NULL;
+    }
+    at += strcspn(at, " "); /* a month in the user's language */
+    if (!take_shape(&at, " 00 00:00:00"))
+        return NULL;
+    take_shape(&at, ".000000");
+    return open_syslog(skip_blanks(at), entry);
+}
+
+/* rsyslog writes an escape as #033 and a tab as #011. */
+static void remove_colours(char *line)
+{
+    char *to = strpbrk(line, "\033#");
+    if (!to)
+        return;
+    for (const char *at = to; *at;) {
+        size_t escape = *at == '\033' ? 1 : strncmp(at, "#033", 4) == 0 ? 4 : 0;
+        if (escape && at[escape] == '[') {
+            at += escape + 1 + strspn(at + escape + 1, "0123456789;");
+            at += *at != '\0';
+        } else if (strncmp(at, "#011", 4) == 0) {
+            *to++ = '\t';
+            at += 4;
+        } else {
+            *to++ = *at++;
+        }
+    }
+    *to = '\0';
+}
+
+bool envelope_join(char line[LINE_SIZE], const char *next, size_t size)
+{
+    enum { STREAM = sizeof " stderr " - 1, TAGS = sizeof " stderr P " - 1 };
+    char *tags = strchr(line, ' ');
+    if (!tags || !open_cri(tags + 1) || tags[STREAM] != 'P' || !tags[STREAM + 1])
+        return false;
+    const char *end = next + size, *others = memchr(next, ' ', size);
+    if (!others || end - others < TAGS || memcmp(tags, others, STREAM) != 0)
+        return false;
+    size_t used = strcspn(line, "\n");
+    tags[STREAM] = others[STREAM];
+    snprintf(line + used, LINE_SIZE - used, "%.*s", (int)(end - others - TAGS), others + TAGS);
+    return true;
+}
+
+bool envelope_open(struct entry *entry, const struct date *today)
+{
+    char *line = entry->line;
+    for (int i = 0; i < ENVELOPES_MAX; i++) {
+        remove_colours(line);
+        const char *at = skip_blanks(line + (strncmp(line, "\xef\xbb\xbf", 3) == 0 ? 3 : 0));
+        if (at[0] == '{' && *skip_blanks(at + 1) == '"') {
+            char json[LINE_SIZE];
+            memcpy(json, at, strlen(at) + 1);
+            enum record_kind kind = record_read(json, entry);
+            if (kind != RECORD_ENVELOPE)
+                return kind == RECORD_PROGRAM;
+            continue;
+        }
+        const char *inner = open_timed(at, entry, today);
+        inner = inner ? inner : open_compose(at, entry);
+        inner = inner ? inner : open_kubectl(at, entry);
+        inner = inner ? inner : open_weekday(at, entry, today);
+        inner = inner ? inner : open_undated(at, entry);
+        inner = inner ? inner : open_words(at, entry, today);
+        if (!inner)
+            break;
+        inner += *inner == ' ';
+        memmove(line, inner, strlen(inner) + 1);
+    }
+    return true;
+}

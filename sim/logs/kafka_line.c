@@ -1,0 +1,348 @@
+#include "sim/logs/kafka_line.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/paths.h"
+#include "sim/base/quantity.h"
+#include "sim/base/text.h"
+
+const char *kafka_after(const char *text, const char *label)
+{
+    const char *at = text ? strstr(text, label) : NULL;
+    return at ? at + strlen(label) : NULL;
+}
+
+bool kafka_number(const char *text, const char *label, uint64_t *number)
+{
+    const char *at = kafka_after(text, label);
+    if (!at || !isdigit((unsigned char)*at))
+        return false;
+    *number = strtoull(at, NULL, 10);
+    return true;
+}
+
+/* ---- values ---- */
+
+static int32_t value_at(const char *at)
+{
+    uint64_t number;
+    if (at && starts_with(at, "-1"))
+        return KAFKA_NOBODY;
+    return kafka_number(at, "", &number) && number <= INT32_MAX ? (int32_t)number : KAFKA_UNSAID;
+}
+
+static int32_t value_after(const char *text, const char *label)
+{
+    return value_at(kafka_after(text, label));
+}
+
+/* "[1, 3]", "[1,3]" or "1,3 ". A list that the end of the text cuts off is unsaid. */
+static struct kafka_brokers brokers_at(const char *at)
+{
+    struct kafka_brokers brokers = {0};
+    for (at = at ? at + (*at == '[') : ""; value_at(at) >= 0;) {
+        if (brokers.count == KAFKA_REPLICAS_MAX)
+            return (struct kafka_brokers){.count = KAFKA_UNSAID};
+        brokers.ids[brokers.count++] = value_at(at);
+        at += strspn(at, "0123456789");
+        at += *at == ',' ? strspn(at, ", ") : 0;
+    }
+    return *at == ']' || *at == ' ' ? brokers : (struct kafka_brokers){.count = KAFKA_UNSAID};
+}
+
+/* A whole partition has "name=VALUE" for each field; a change has "name: OLD -> VALUE" for those
+ * that change. */
+static const char *new_value(const char *text, const char *name)
+{
+    for (const char *at = kafka_after(text, name); at; at = kafka_after(at, name))
+        if (*at == '=' || *at == ':')
+            return *at == '=' ? at + 1 : kafka_after(at, " -> ");
+    return NULL;
+}
+
+static size_t name_size(const char *at)
+{
+    return strspn(at, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-");
+}
+
+static uint64_t topic_id_in(const char *text)
+{
+    enum { ID_SIZE = 22 };
+    char id[ID_SIZE + 1] = "";
+    const char *at = kafka_after(text, " with topic ");
+    at = at ? at : kafka_after(text, " with ");
+    if (!at || !(starts_with(at, "id ") || starts_with(at, "ID ")))
+        return 0;
+    at += strlen(starts_with(at + 3, "Some(") ? "id Some(" : "id ");
+    if (name_size(at) < ID_SIZE)
+        return 0;
+    memcpy(id, at, ID_SIZE);
+    return name_hash(id);
+}
+
+/* ---- lines ---- */
+
+enum subject { OF_NOTHING, OF_BROKER, OF_TOPIC, OF_PARTITION };
+
+/* The subject follows `begins`. The first row that fits counts. */
+static const struct form {
+    const char *begins, *holds;
+    enum kafka_event event;
+    enum subject subject;
+} forms[] = {
+#define CHANGE "Replayed BrokerRegistrationChangeRecord modifying the registration for broker "
+#define CONFIG "Replayed ConfigRecord for ConfigResource(type="
+    {"Leader ", " starts at leader epoch ", KAFKA_LEADS, OF_PARTITION},
+    {"Follower ", " starts at leader epoch ", KAFKA_FOLLOWS, OF_PARTITION},
+    {"Skipped the become-leader state change for ", "", KAFKA_KEEPS_ROLE, OF_PARTITION},
+    {"Skipped the become-follower state change for ", "", KAFKA_KEEPS_ROLE, OF_PARTITION},
+    {"Creating new partition ", "", KAFKA_OPENS, OF_PARTITION},
+    {"[Partition ", "] ISR updated to ", KAFKA_ISR_UPDATED, OF_PARTITION},
+    {"partition change for ", "", KAFKA_PARTITION_CHANGED, OF_PARTITION},
+    {"UNCLEAN partition change for ", "", KAFKA_PARTITION_CHANGED, OF_PARTITION},
+    {"Replayed PartitionRecord for new partition ", "", KAFKA_PARTITION_CREATED, OF_PARTITION},
+    {"Replayed RemoveTopicRecord for topic ", "", KAFKA_TOPIC_REMOVED, OF_TOPIC},
+    {"Fencing broker ", " session has timed out", KAFKA_SESSION_ENDED, OF_BROKER},
+    {"Unfenced broker ", " shutdown", KAFKA_SHUTDOWN_GRANTED, OF_BROKER},
+    {"Unfenced broker ", " granted fencing", KAFKA_FENCING_GRANTED, OF_BROKER},
+    {"The request from broker ", " to unfence has been", KAFKA_UNFENCING_GRANTED, OF_BROKER},
+    {"The request from broker ", " to shut down has been", KAFKA_EXIT_GRANTED, OF_BROKER},
+    {"Registering a new incarnation of broker ", "", KAFKA_REGISTERED_AGAIN, OF_BROKER},
+    {"handleBrokerFenced", ": changing ", KAFKA_PARTITIONS_CHANGE, OF_NOTHING},
+    {"enterControlledShutdown", ": changing ", KAFKA_PARTITIONS_CHANGE, OF_NOTHING},
+    {CHANGE, " fenced=1,", KAFKA_FENCED, OF_BROKER},
+    {CHANGE, " fenced=-1,", KAFKA_UNFENCED, OF_BROKER},
+    {CHANGE, " inControlledShutdown=1", KAFKA_SHUTTING_DOWN, OF_BROKER},
+    {"Transition from SHUTDOWN to STARTING", "", KAFKA_STARTS, OF_NOTHING},
+    {"Transition from STARTED to SHUTTING_DOWN", "", KAFKA_STOPS, OF_NOTHING},
+    {"Unable to send a heartbeat ", "", KAFKA_HEARTBEAT_FAILED, OF_NOTHING},
+    {"Stopping serving replicas in dir ", "", KAFKA_DISK_FAILED, OF_NOTHING},
+    {CONFIG "TOPIC, name='", " min.insync.replicas", KAFKA_MIN_ISR, OF_TOPIC},
+    {CONFIG "BROKER, name='')", " min.insync.replicas", KAFKA_MIN_ISR, OF_NOTHING},
+    {"Updating topic ", " min.insync.replicas", KAFKA_MIN_ISR, OF_TOPIC},
+    {"Updating cluster configuration ", " min.insync.replicas", KAFKA_MIN_ISR, OF_NOTHING},
+    {"min.insync.replicas = ", "", KAFKA_STATIC_MIN_ISR, OF_NOTHING},
+#undef CHANGE
+#undef CONFIG
+};
+
+/* False: the text does not begin with such a subject. */
+static bool read_subject(enum subject subject, const char *at, struct kafka_line *line)
+{
+    if (subject == OF_NOTHING)
+        return true;
+    if (subject == OF_BROKER)
+        return (line->broker = value_at(at)) >= 0;
+    line->name = at;
+    line->topic_size = line->name_size = name_size(at);
+    line->topic_id = topic_id_in(at);
+    if (subject == OF_TOPIC)
+        return line->name_size > 0;
+    size_t dash = line->name_size;
+    while (dash > 0 && isdigit((unsigned char)at[dash - 1]))
+        dash--;
+    line->topic_size = dash - 1;
+    return dash > 1 && dash < line->name_size && at[dash - 1] == '-';
+}
+
+static void read_fields(const char *text, struct kafka_line *line)
+{
+    const char *replicas = new_value(text, "(replicas");
+    line->leader = value_at(new_value(text, " leader"));
+    line->old_leader = value_after(text, " leader: ");
+    line->leader_epoch = value_at(new_value(text, " leaderEpoch"));
+    line->partition_epoch = value_at(new_value(text, " partitionEpoch"));
+    line->isr = brokers_at(new_value(text, " isr"));
+    line->replicas = brokers_at(replicas ? replicas : new_value(text, " replicas"));
+}
+
+static void read_role(const char *text, struct kafka_line *line)
+{
+    line->leader = value_after(text, " Current leader is ");
+    line->old_leader = value_after(text, " Previous leader Some(");
+    line->leader_epoch = value_after(text, " starts at leader epoch ");
+    line->partition_epoch = value_after(text, " with partition epoch ");
+    line->isr = brokers_at(kafka_after(text, " ISR "));
+    /* A follower of Kafka 3.9 names the new leader as the previous one. */
+    if (line->old_leader == line->leader)
+        line->old_leader = KAFKA_UNSAID;
+}
+
+static void read_values(const char *text, struct kafka_line *line)
+{
+    const char *setting = kafka_after(text, "min.insync.replicas ");
+    switch ((int)line->event) {
+    case KAFKA_PARTITION_CREATED:
+    case KAFKA_PARTITION_CHANGED:
+    case KAFKA_KEEPS_ROLE:
+        read_fields(text, line);
+        break;
+    case KAFKA_LEADS:
+    case KAFKA_FOLLOWS:
+        read_role(text, line);
+        break;
+    case KAFKA_ISR_UPDATED:
+        line->leader = value_after(text, " broker=");
+        line->isr = brokers_at(kafka_after(text, " updated to "));
+        line->partition_epoch = value_after(text, " version updated to ");
+        break;
+    case KAFKA_PARTITIONS_CHANGE:
+        line->number = value_after(text, ": changing ");
+        break;
+    case KAFKA_MIN_ISR:
+    case KAFKA_STATIC_MIN_ISR: /* "to 2", "-> 2" or "= 2" */
+        line->number = value_after(setting, " ") > 0 ? value_after(setting, " ") : 0;
+        break;
+    default:
+        break;
+    }
+    line->unclean = starts_with(text, "UNCLEAN ");
+    line->under_min_isr = strstr(text, "(under-min-isr)") != NULL;
+}
+
+static const struct kafka_line nothing = {.broker = KAFKA_UNSAID,
+                                          .leader = KAFKA_UNSAID,
+                                          .old_leader = KAFKA_UNSAID,
+                                          .leader_epoch = KAFKA_UNSAID,
+                                          .partition_epoch = KAFKA_UNSAID,
+                                          .number = KAFKA_UNSAID,
+                                          .isr.count = KAFKA_UNSAID,
+                                          .replicas.count = KAFKA_UNSAID};
+
+struct kafka_line kafka_line_read(const char *message)
+{
+    for (const struct form *form = forms; message && form < forms + countof(forms); form++) {
+        if (!starts_with(message, form->begins) || !strstr(message, form->holds))
+            continue;
+        struct kafka_line line = nothing;
+        line.event = form->event;
+        if (!read_subject(form->subject, message + strlen(form->begins), &line))
+            break;
+        read_values(message, &line);
+        return line;
+    }
+    return nothing;
+}
+
+/* ---- facts ---- */
+
+/* A packed text is what a page may quote, such as "leads orders-0"; the values follow its
+ * terminator. The hash of the topic's id is the fact's `count`. */
+static const char *const verbs[] = {
+    [KAFKA_PARTITION_CREATED] = "creates",
+    [KAFKA_PARTITION_CHANGED] = "changes",
+    [KAFKA_TOPIC_REMOVED] = "removes topic",
+    [KAFKA_OPENS] = "opens",
+    [KAFKA_LEADS] = "leads",
+    [KAFKA_FOLLOWS] = "follows",
+    [KAFKA_KEEPS_ROLE] = "keeps its role in",
+    [KAFKA_ISR_UPDATED] = "updates the ISR of",
+    [KAFKA_MIN_ISR] = "applies min.insync.replicas of",
+};
+
+/* Numbers count from KAFKA_UNSAID, in digits of base 128, the lowest first. All digits but the last
+ * have the high bit set, so most numbers take one byte. */
+enum { BASE = 128 };
+
+static void pack_number(struct text *text, int32_t number)
+{
+    int64_t rest = (int64_t)number - KAFKA_UNSAID;
+    do {
+        unsigned char digit = (unsigned char)(rest < BASE ? rest : BASE + rest % BASE);
+        text_bytes(text, (const char *)&digit, 1);
+        rest /= BASE;
+    } while (rest);
+}
+
+static int32_t unpack_number(const char **at)
+{
+    int64_t number = KAFKA_UNSAID;
+    for (int64_t weight = 1;; weight *= BASE) {
+        unsigned char digit = (unsigned char)*(*at)++;
+        number += digit % BASE * weight;
+        if (digit < BASE)
+            return (int32_t)number;
+    }
+}
+
+static void pack_brokers(struct text *text, const struct kafka_brokers *brokers)
+{
+    pack_number(text, brokers->count);
+    for (int32_t i = 0; i < brokers->count; i++)
+        pack_number(text, brokers->ids[i]);
+}
+
+static struct kafka_brokers unpack_brokers(const char **at)
+{
+    struct kafka_brokers brokers = {.count = unpack_number(at)};
+    must(brokers.count <= KAFKA_REPLICAS_MAX);
+    for (int32_t i = 0; i < brokers.count; i++)
+        brokers.ids[i] = unpack_number(at);
+    return brokers;
+}
+
+bool kafka_fact_pack(struct fact *fact)
+{
+    enum { NAME_MOST = 260 }; /* of a topic, a dash and a number */
+    const struct kafka_line line = kafka_fact_read(fact);
+    struct text text = {0};
+    if (!line.name || line.name_size > NAME_MOST)
+        return false;
+    must(line.event < countof(verbs) && verbs[line.event]);
+    text_add(&text, "%s %.*s", verbs[line.event], (int)line.name_size, line.name);
+    text_bytes(&text, "", 1);
+    pack_number(&text, (int32_t)line.event);
+    pack_number(&text, (int32_t)(line.name_size - line.topic_size));
+    pack_number(&text, line.leader);
+    pack_number(&text, line.old_leader);
+    pack_number(&text, line.leader_epoch);
+    pack_number(&text, line.partition_epoch);
+    pack_number(&text, line.number);
+    pack_number(&text, line.unclean | line.under_min_isr << 1);
+    pack_brokers(&text, &line.isr);
+    pack_brokers(&text, &line.replicas);
+    free(fact->text);
+    fact->text = memcpy(allocate(text.count, 1), text.data, text.count);
+    fact->packed = true;
+    fact->count = line.topic_id;
+    text_close(&text);
+    return true;
+}
+
+static struct kafka_line unpack(const struct fact *fact)
+{
+    struct kafka_line line = nothing;
+    line.name = strrchr(fact->text, ' ') + 1;
+    line.name_size = strlen(line.name);
+    line.topic_id = fact->count;
+    const char *at = line.name + line.name_size + 1;
+    line.event = (enum kafka_event)unpack_number(&at);
+    line.topic_size = line.name_size - (size_t)unpack_number(&at);
+    line.leader = unpack_number(&at);
+    line.old_leader = unpack_number(&at);
+    line.leader_epoch = unpack_number(&at);
+    line.partition_epoch = unpack_number(&at);
+    line.number = unpack_number(&at);
+    int32_t flags = unpack_number(&at);
+    line.unclean = flags & 1;
+    line.under_min_isr = flags & 2;
+    line.isr = unpack_brokers(&at);
+    line.replicas = unpack_brokers(&at);
+    return line;
+}
+
+struct kafka_line kafka_fact_read(const struct fact *fact)
+{
+    if (fact->kind != FACT_KAFKA)
+        return nothing;
+    if (fact->packed)
+        return unpack(fact);
+    bool has_prefix = *fact->text == '=' || starts_with(fact->text, "Broker");
+    struct kafka_line line =
+        kafka_line_read(has_prefix ? kafka_after(fact->text, "] ") : fact->text);
+    if (line.event == KAFKA_LEADS && fact->node - 1 <= INT32_MAX)
+        line.leader = (int32_t)(fact->node - 1);
+    return line;
+}

@@ -1,0 +1,113 @@
+#include "sim/logs/line.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/base/text.h"
+#include "sim/logs/loose_json.h"
+
+enum { VALUE_SIZE = 4096, WORD_ROOM = 160 };
+
+/* hclog sorts the keys of its JSON. In its text, the subject of a message comes first. */
+static const char *const subjects[] = {"peer",      "target",  "from",   "server-id",
+                                       "candidate", "node",    "leader", "follower",
+                                       "index",     "command", "address"};
+
+static size_t rank_of(const char *key)
+{
+    size_t rank = 0;
+    while (rank < countof(subjects) && strcmp(subjects[rank], key) != 0)
+        rank++;
+    return rank;
+}
+
+struct word {
+    char text[WORD_ROOM];
+};
+
+static struct word word_of(const char *object, const char *key)
+{
+    struct word word = {""};
+    struct json_item item;
+    if (json_find(object, key, &item))
+        json_copy(&item, word.text, sizeof word.text);
+    return word;
+}
+
+/* A raft.Server as Go prints it, by %+v in a list and by %v alone. False: it is something else. */
+static bool add_server(struct text *text, const char *object, bool with_keys)
+{
+    struct word suffrage = word_of(object, "Suffrage");
+    if (*object != '{' || !*suffrage.text)
+        return false;
+    text_add(text, with_keys ? "{Suffrage:%s ID:%s Address:%s}" : "{%s %s %s}",
+             strchr("0V", *suffrage.text) ? "Voter" : "Nonvoter", word_of(object, "ID").text,
+             word_of(object, "Address").text);
+    return true;
+}
+
+static void add_value(struct text *text, const struct json_item *item)
+{
+    char value[VALUE_SIZE];
+    size_t digits = strspn(item->value, "0123456789");
+    const char *list = item->value;
+    struct json_item server;
+    if (*list == '[' && json_find(list + 1, "Suffrage", &server)) {
+        text_add(text, "\"[");
+        for (size_t i = 0; json_next(&list, &server); i++) {
+            text_add(text, "%s", i ? " " : "");
+            add_server(text, server.value, true);
+        }
+        text_add(text, "]\"");
+    } else if (*list == '{' && json_find(list, "Suffrage", &server)) {
+        text_add(text, "\"");
+        add_server(text, item->value, false);
+        text_add(text, "\"");
+    } else if (digits && digits < 20 && strcmp(item->key, "time") == 0) { /* a Duration */
+        text_add(text, "%.*sns", (int)digits, item->value);
+    } else {
+        json_copy(item, value, sizeof value);
+        text_add(text, strpbrk(value, " \t") ? "\"%s\"" : "%s", value);
+    }
+}
+
+static void hclog_as_text(char line[LINE_SIZE], const struct json_item *message)
+{
+    struct text text = {0};
+    char words[VALUE_SIZE];
+    struct word module = word_of(line, "@module"), level = word_of(line, "@level");
+    for (char *c = level.text; *c; c++)
+        *c = (char)(*c >= 'a' && *c <= 'z' ? *c - 'a' + 'A' : *c);
+    json_copy(message, words, sizeof words);
+    text_add(&text, "%s [%s] %s%s%s", word_of(line, "@timestamp").text, level.text, module.text,
+             *module.text ? ": " : "", words);
+    size_t bare = text.count, first = countof(subjects);
+    struct json_item item;
+    for (const char *at = line; json_next(&at, &item);)
+        first = min_u64(first, rank_of(item.key));
+    for (int pass = 0; pass < 2; pass++)
+        for (const char *at = line; json_next(&at, &item);) {
+            bool is_first = first < countof(subjects) && rank_of(item.key) == first;
+            /* A raft.Raft has no public fields, so it is {}. */
+            if (is_first == (pass == 1) || *item.key == '@' || strncmp(item.value, "{}", 2) == 0)
+                continue;
+            text_add(&text, "%s %s=", text.count == bare ? ":" : "", item.key);
+            add_value(&text, &item);
+        }
+    snprintf(line, LINE_SIZE, "%s", text_of(&text));
+    text_close(&text);
+}
+
+void line_normalize(char line[LINE_SIZE])
+{
+    struct json_item message;
+    if (*line == '{' && strstr(line, "\"@message\"") && json_find(line, "@message", &message))
+        hclog_as_text(line, &message);
+    char *to = strchr(line, '\\');
+    if (!to)
+        return;
+    for (const char *at = to; *at; at++)
+        if (at[0] != '\\' || at[1] != '"')
+            *to++ = *at;
+    *to = '\0';
+}

@@ -1,0 +1,170 @@
+/* What the members of a real cluster logged about elections, as plain values.
+ *
+ * A format is a table of texts in formats/NAME.c and a row of logs.def. The reader (read.c) takes
+ * each line out of its container and envelope, and match.c looks for these texts anywhere in it. */
+#ifndef SIM_LOGS_LOG_H
+#define SIM_LOGS_LOG_H
+
+#include "sim/base/base.h"
+
+/* `node` is the member that logged it, `peer` the other one. X(id, name) */
+#define FACTS(X)                                                                                   \
+    X(TIMEOUT, "timeout")            /* its election timeout ran out in `term` */                  \
+    X(PRECANDIDATE, "pre-candidate") /* asks for pre-votes; `term` has not changed */              \
+    X(CANDIDATE, "candidate")        /* asks for votes in `term` */                                \
+    X(CAMPAIGN, "campaign")          /* for `term`; the line does not say whether by a pre-vote */ \
+    X(LEADER, "leader")              /* won `term` */                                              \
+    X(FOLLOWER, "follower")          /* entered `term`, or stepped down in it */                   \
+    X(ASKED, "asked")                /* sent a request for a vote to `peer` */                     \
+    X(VOTED, "voted")                /* for `peer` */                                              \
+    X(REJECTED, "rejected")          /* the request of `peer` */                                   \
+    X(IGNORED, "ignored")            /* the request of `peer`: its leader's lease is not over */   \
+    X(GRANT, "grant")                /* received from `peer` */                                    \
+    X(REFUSAL, "refusal")            /* received from `peer` */                                    \
+    X(HIGHER_TERM, "higher term")    /* `peer` is in `term`, the node was in `old_term` */         \
+    X(QUORUM_LOST, "quorum lost")    /* the leader steps down: too few answer */                   \
+    X(TIMEOUT_NOW, "timeout now")    /* the leader `peer` hands over to the node */                \
+    X(TRANSFER, "transfer")          /* the node, a leader, begins to hand over to `peer` */       \
+    X(TRANSFER_FAILED, "transfer failed")                                                          \
+    X(FOLLOWS, "follows")             /* the leader `peer`; `old`: whom it followed */             \
+    X(LEADER_LOST, "leader lost")     /* the node follows `old` no more */                         \
+    X(START, "start")                 /* of the process; `count`: entries committed before */      \
+    X(JOINS, "joins")                 /* the node is new: its next start is its first */           \
+    X(INITIALIZED, "initialized")     /* the same, and its lines so far were of no cluster */      \
+    X(TICKS_SKIPPED, "ticks skipped") /* at the start, so it campaigns early */                    \
+    X(DISCONNECTED, "disconnected")   /* from `peer`, or failed to reach it, for `reason` */       \
+    X(DENIED, "denied")               /* a connection or request of `peer`, for `reason` */        \
+    X(JOIN_FAILED, "join failed")     /* no gossip or status from `host`, for `reason` */          \
+    X(JOINED, "joined")               /* gossip came from `host` */                                \
+    X(NO_LEADER, "no leader")         /* a request failed because the node knows no leader */      \
+    X(NO_VOTER, "no voter")           /* does not campaign: it is in no configuration */           \
+    X(FATAL, "fatal")                 /* the process ends itself, for `reason` */                  \
+    X(CONNECTED, "connected")         /* to `peer` */                                              \
+    X(UNANSWERED, "unanswered")       /* the leader has had no reply from a follower for `took` */ \
+    X(HEARTBEAT_LATE, "late")         /* the leader sent it `took` too late */                     \
+    X(SYNC_SLOW, "slow sync")         /* a write to its disk took `took` */                        \
+    X(REMOVED, "removed")             /* `peer` is no member any more */                           \
+    X(ADDED, "added")                 /* `peer` is a member; `word`: its address */                \
+    X(VOTERS, "voters")               /* are `count` by the node's log */                          \
+    X(VOTER, "voter")                 /* is `peer`, beside others of the same line */              \
+    X(STOPPED, "stopped")             /* the process was told to end */                            \
+    X(NAME, "name")                   /* of the node: `word` */                                    \
+    X(ADDRESS, "address")             /* of `peer`: `word` */                                      \
+    X(SELF, "self")                   /* the node's own id: `peer` */                              \
+    X(KAFKA, "kafka")                 /* about brokers or partitions: see kafka_fact_read */       \
+    X(VERSION, "version")             /* `word` */                                                 \
+    X(HEARTBEAT, "heartbeat")         /* interval, `took` */                                       \
+    X(ELECTION, "election")           /* timeout, `took` */                                        \
+    X(PREVOTE, "prevote")             /* `word`: "true" */
+
+#define X(id, name) FACT_##id,
+enum fact_kind { FACTS(X) FACT_COUNT };
+#undef X
+
+/* Why a connection ended or failed, or a process ended. X(id, name) */
+#define REASONS(X)                                                                                 \
+    X(OTHER, "other")       /* closed on purpose, or not said */                                   \
+    X(GONE, "closed")       /* end of file or reset: the peer's process ended, or a proxy's */     \
+    X(REFUSED, "refused")   /* nobody listens there */                                             \
+    X(SILENT, "silent")     /* nothing came for the time that an open connection allows */         \
+    X(TIMEOUT, "timeout")   /* an attempt got no answer; the line does not say since when */       \
+    X(FAILED, "failed")     /* no connection came about, and the line does not say why */          \
+    X(NAME, "name")         /* the peer's name does not resolve */                                 \
+    X(NO_ROUTE, "no-route") /* to the peer's host or network */                                    \
+    X(CERTIFICATE, "certificate") /* the TLS handshake failed */                                   \
+    X(PLAINTEXT, "plaintext")     /* one side uses TLS and the other does not */                   \
+    X(LOGIN, "login")             /* credentials or a shared key were not accepted */              \
+    X(CLUSTER, "cluster")         /* the two have different cluster ids */                         \
+    X(STRANGER, "not-member")     /* one is not in the other's list of members */                  \
+    X(DISK_FULL, "disk-full")                                                                      \
+    X(DATA, "data")             /* its data is damaged, or less than it once acknowledged */       \
+    X(PORT_TAKEN, "port-taken") /* another process listens on its port */
+
+#define X(id, name) REASON_##id,
+enum reason { REASONS(X) REASON_COUNT };
+#undef X
+
+const char *reason_name(enum reason reason);
+
+struct fact {
+    uint64_t at_ns;                /* as logged, from 1970 on, on the member's own clock */
+    uint64_t low_ns, high_ns;      /* when it happened, on the clock that all logs share */
+    uint64_t point_ns;             /* one instant of that, in the order of all facts */
+    uint64_t node, peer, old;      /* members: their ids, or a hash of their names; 0: not said */
+    uint64_t term, old_term;       /* 0: not said */
+    uint64_t log_term, log_index;  /* where the node's log ends */
+    uint64_t peer_term, peer_last; /* where that of the peer ends */
+    uint64_t took_ns, count;
+    uint64_t group; /* of a server that is in many Raft groups: which one; else 0 */
+    uint64_t line;
+    char *text;         /* the line from the known text on, unless `packed`; owned by the logs */
+    uint32_t source;    /* whose lines: position in the logs' sources */
+    uint16_t port;      /* that the error of the line names; 0: none */
+    uint16_t host_at;   /* where `text` has the address of a peer without an id; 0: nowhere */
+    uint8_t kind;       /* enum fact_kind */
+    uint8_t reason;     /* enum reason */
+    bool prevote;       /* a request, vote, grant or refusal of a pre-vote */
+    bool by_reply;      /* HIGHER_TERM: learned from an answer, */
+    bool by_leader;     /* or from the leader of that term; else from a request for a vote */
+    bool term_at_least; /* the line has no term: the true one may be higher */
+    bool coarse;        /* `at_ns` is a whole second */
+    bool packed;        /* by kafka_fact_pack */
+};
+
+/* Is it of a kind that a cluster in trouble logs many times a second? */
+bool fact_repeats(const struct fact *fact);
+
+/* `text`: literal characters, and fields in braces: {node} {peer} {old} {term} {old_term}
+ * {log_term} {log_index} {peer_term} {peer_last} {count} {group} {took} {reason} {word} {voters}
+ * {host} {message} {granted} {refusal}; {} stands for anything. {reason} is the error of an open
+ * connection, {refusal} that of an attempt, which may be old news; both take the rest of the line
+ * or of the quotes.
+ *
+ * `fields`: "peer=remote-peer-id took=took": what a structured line has beside the text, under
+ * which keys; _ also stands for a blank. "because=cluster" is no key: the text itself means the
+ * reason of that name. */
+struct log_text {
+    const char *text; /* NULL ends the table */
+    enum fact_kind kind;
+    const char *fields; /* or NULL */
+    bool prevote;
+};
+
+enum log_ids { IDS_HEXADECIMAL, IDS_DECIMAL, IDS_FROM_ZERO, IDS_NAMES };
+
+/* A program that writes a format, with its default settings. */
+struct log_program {
+    const char *mark; /* what its lines hold; NULL: the last row, for all other programs */
+    const char *name;
+    const char *preset;                 /* whose settings a simulation of it has */
+    uint64_t heartbeat_ns, election_ns; /* where the logs do not say them */
+};
+
+struct log_format {
+    const char *name;
+    const char *help; /* whose logs these are, for people */
+    enum log_ids ids;
+    const struct log_text *texts;
+    /* Further texts, or NULL: those that can only be used where all members' logs are complete and
+     * on one clock, as in a live run. They are tried before `texts`. */
+    const struct log_text *live_texts;
+    /* Flags of the system, or NULL: what turns pre-votes on, and what makes a member wait for a
+     * whole election timeout after its start. */
+    const char *prevote, *full_timeout;
+    const struct log_program *programs;
+    uint64_t silence_ns; /* after which a connection times out */
+    uint64_t probe_ns;   /* for so long a failed attempt may still be logged after a good one */
+    bool checks_quorum;  /* a leader without replies always steps down */
+    bool hides_votes;    /* no line shows a granted vote, so clocks cannot be compared */
+    bool many_texts;     /* a line may have several, such as one for each member */
+    bool terms_before;   /* a line without a term belongs to that of the lines before it */
+};
+
+#define ROW(name) extern const struct log_format log_##name;
+#include "sim/logs/logs.def"
+#undef ROW
+
+size_t log_format_count(void);
+const struct log_format *log_format_at(size_t index);
+
+#endif

@@ -1,0 +1,106 @@
+/* Logs of a cluster's members, read once from beginning to end: what is known to tell of elections
+ * is kept as facts, the rest is forgotten, so memory does not grow with the files. */
+#ifndef SIM_LOGS_LOGS_H
+#define SIM_LOGS_LOGS_H
+
+#include "sim/base/text.h"
+#include "sim/logs/log.h"
+#include "sim/logs/stamp.h"
+
+enum { NAME_SIZE = 64 };
+
+/* The lines of one member in one file. A file of `docker compose logs` has several. */
+struct source {
+    char *path;
+    char *label, *unit; /* by the envelope, such as the pod "etcd-0" and its container; or "" */
+    uint32_t file;
+    uint64_t node;
+    uint64_t first_ns, last_ns; /* of its first and last line, on its own clock */
+    int64_t ahead_ns;           /* of the clock that all logs share */
+    bool has_year;
+    bool is_nameless; /* no line gives the member's id, so `node` is made up */
+    bool is_mixed;    /* while reading: its lines may be those of several members */
+};
+
+/* A file that is of no use. */
+struct skipped {
+    char *path, *why;
+};
+
+/* What is known of a member, from its own log or another's. */
+struct member {
+    uint64_t id;
+    char name[NAME_SIZE];    /* "" if only the id is known */
+    char address[NAME_SIZE]; /* or "" */
+    struct short_text shown; /* see member_name */
+    bool has_log;
+    bool is_voter; /* at the end of the logs */
+};
+
+/* See search.h. */
+struct log_index {
+    struct index_entry *entries;
+    uint64_t *earliest_ns; /* [position]: the least low_ns of the facts from there on */
+    uint64_t kinds;        /* a bit for each that occurs */
+    uint64_t longest_stall_ns;
+};
+
+struct logs {
+    /* The stretch that is told; grain_ns 0: no limit. The reader adds a missing date: it is the
+     * first such time after the logs begin. */
+    struct stamp since, until;
+    const struct log_format *format; /* of all files */
+    const struct log_program *program;
+    struct fact *facts; /* in the order of files and lines, until they are ordered */
+    size_t count, room;
+    struct log_index index;
+    struct source *sources;
+    size_t source_count, source_room;
+    struct member *members;
+    size_t member_count, member_room;
+    struct voter_list *lists; /* see collect.c */
+    size_t list_count, list_room;
+    size_t file_count; /* without those that were skipped */
+    struct skipped *skipped;
+    size_t skipped_count, skipped_room;
+    size_t unowned_count; /* facts that were left out because their member is unknown */
+    size_t group_count; /* Raft groups in the logs; only the one with the most elections is kept */
+    uint64_t group;
+    uint64_t forgotten_ns; /* facts before this time were too many to keep; 0: none */
+    /* Settings, 0 if no log says them. */
+    uint64_t heartbeat_ns, election_ns;
+    bool prevote, prevote_known;
+    char version[NAME_SIZE];
+    bool has_zone; /* times are UTC; else in the zone of the logs, whatever that is */
+};
+
+/* Reads a file, a folder or an archive; "-" is standard input. False: it cannot be opened, or is
+ * past a limit. */
+struct log_reader;
+struct log_reader *log_reader_new(struct logs *logs);
+bool log_reader_read(struct log_reader *reader, const char *path, struct error *error);
+/* After the last file: says whose lines are whose, and frees the reader. False: no file was of use.
+ */
+bool log_reader_end(struct log_reader *reader, struct error *error);
+
+/* Puts the facts of all logs in one order, on one clock. */
+void logs_order(struct logs *logs);
+/* Gives a term to the facts whose lines have none (terms.c). */
+void logs_find_terms(struct logs *logs);
+
+static inline bool is_election(const struct fact *fact)
+{
+    return fact->kind == FACT_CANDIDATE || fact->kind == FACT_PRECANDIDATE ||
+           fact->kind == FACT_CAMPAIGN || fact->kind == FACT_LEADER;
+}
+
+void logs_close(struct logs *logs);
+
+/* The member of that id, or NULL. */
+struct member *logs_member(const struct logs *logs, uint64_t id);
+/* How a page calls it: its name, else its address, else its id. */
+struct short_text member_name(const struct logs *logs, uint64_t id);
+/* Does any source have lines of this member at that time? */
+bool logs_cover(const struct logs *logs, uint64_t id, uint64_t from_ns, uint64_t to_ns);
+
+#endif

@@ -1,0 +1,601 @@
+#include "sim/logs/match.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/quantity.h"
+
+/* A needle is the longest literal part of a text; the search looks for its first HEAD bytes. */
+enum { HEAD = 8, NEEDLES_MAX = 512, BUCKETS = 256 };
+/* How far before its needle a text may begin. A Kafka topic's name has up to 249 characters. */
+enum { REACH = 400 };
+
+struct needle {
+    const char *begin; /* in its text, which is a literal of the program */
+    size_t size;
+    const struct log_format *format;
+    const struct log_text *text;
+    uint16_t next; /* of the same bucket; 0: none. Needles count from 1 */
+};
+
+struct matcher {
+    uint8_t shift[1 << 16]; /* by the last two bytes of a window of HEAD bytes */
+    uint16_t buckets[BUCKETS];
+    uint16_t count;
+    struct needle needles[NEEDLES_MAX + 1];
+};
+
+static size_t pair_at(const char *at)
+{
+    return (size_t)(unsigned char)at[0] << 8 | (unsigned char)at[1];
+}
+
+static size_t bucket_of(const char *head)
+{
+    uint64_t word;
+    memcpy(&word, head, sizeof word);
+    return (size_t)(word * UINT64_C(0x9e3779b97f4a7c15) >> 56);
+}
+
+static bool is_word(char c)
+{
+    return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+}
+
+/* Does a field begin here? "{Name:" is text. */
+static bool is_field(const char *at)
+{
+    return at[0] == '{' && (at[1] == '}' || (at[1] >= 'a' && at[1] <= 'z'));
+}
+
+static size_t literal_size(const char *at)
+{
+    size_t size = 0;
+    while (at[size] && !is_field(at + size))
+        size++;
+    return size;
+}
+
+static void longest_literal(const char *text, struct needle *needle)
+{
+    needle->size = 0;
+    while (*text) {
+        size_t size = literal_size(text);
+        if (size > needle->size) {
+            needle->size = size;
+            needle->begin = text;
+        }
+        text += size;
+        if (*text)
+            text = strchr(text, '}') + 1;
+    }
+}
+
+/* As words to search for: from a letter on, and without the mark at its end. */
+static void trim_literal(struct needle *needle)
+{
+    while (needle->size && strchr(" ]", *needle->begin)) {
+        needle->begin++;
+        needle->size--;
+    }
+    while (needle->size && strchr(" ([:", needle->begin[needle->size - 1]))
+        needle->size--;
+}
+
+struct short_text log_phrase(const struct log_format *format, enum fact_kind kind)
+{
+    struct short_text phrase = {{0}};
+    const struct log_text *text = format->texts;
+    while (text->text && text->kind != kind)
+        text++;
+    struct needle longest = {0};
+    for (const char *at = text->text; at && *at;) {
+        struct needle here = {.begin = at, .size = literal_size(at)};
+        at += here.size;
+        if (*at)
+            at = strchr(at, '}') + 1;
+        trim_literal(&here);
+        if (here.size > longest.size && is_word(*here.begin))
+            longest = here;
+    }
+    /* Whole words, as many as there is room for. */
+    size_t size = longest.size;
+    if (size >= sizeof phrase.text)
+        for (size = sizeof phrase.text - 1; size && longest.begin[size] != ' '; size--)
+            ;
+    if (size)
+        memcpy(phrase.text, longest.begin, size);
+    return phrase;
+}
+
+static void add_text(struct matcher *matcher, const struct log_format *format,
+                     const struct log_text *text)
+{
+    struct needle needle = {.format = format, .text = text};
+    longest_literal(text->text, &needle);
+    must(needle.size >= HEAD && matcher->count < NEEDLES_MAX);
+    for (size_t i = 0; i + 1 < HEAD; i++) {
+        uint8_t *shift = &matcher->shift[pair_at(needle.begin + i)];
+        uint8_t least = (uint8_t)(HEAD - 2 - i);
+        *shift = *shift < least ? *shift : least;
+    }
+    /* At the end of its bucket, so that texts are tried in the order of their table. */
+    uint16_t *last = &matcher->buckets[bucket_of(needle.begin)];
+    while (*last)
+        last = &matcher->needles[*last].next;
+    *last = ++matcher->count;
+    matcher->needles[matcher->count] = needle;
+}
+
+static void add_texts(struct matcher *matcher, const struct log_format *format,
+                      const struct log_text *texts)
+{
+    for (const struct log_text *text = texts; text && text->text; text++)
+        add_text(matcher, format, text);
+}
+
+static struct matcher *empty_matcher(void)
+{
+    struct matcher *matcher = allocate(1, sizeof *matcher);
+    memset(matcher->shift, HEAD - 1, sizeof matcher->shift);
+    return matcher;
+}
+
+struct matcher *matcher_new(void)
+{
+    struct matcher *matcher = empty_matcher();
+    for (size_t i = 0; i < log_format_count(); i++)
+        add_texts(matcher, log_format_at(i), log_format_at(i)->texts);
+    return matcher;
+}
+
+struct matcher *matcher_new_live(const struct log_format *format)
+{
+    struct matcher *matcher = empty_matcher();
+    add_texts(matcher, format, format->live_texts);
+    add_texts(matcher, format, format->texts);
+    return matcher;
+}
+
+void matcher_free(struct matcher *matcher)
+{
+    free(matcher);
+}
+
+static bool is_needle_at(const struct needle *needle, const char *at, const char *end)
+{
+    return (size_t)(end - at) >= needle->size && memcmp(at, needle->begin, needle->size) == 0;
+}
+
+const char *matcher_next(const struct matcher *matcher, const char *at, const char *end)
+{
+    while (end - at >= HEAD) {
+        uint8_t shift = matcher->shift[pair_at(at + HEAD - 2)];
+        if (shift) {
+            at += shift;
+            continue;
+        }
+        for (uint16_t i = matcher->buckets[bucket_of(at)]; i; i = matcher->needles[i].next)
+            if (is_needle_at(&matcher->needles[i], at, end))
+                return at;
+        at++;
+    }
+    return NULL;
+}
+
+/* ---- fields ---- */
+
+static int digit_of(char c, unsigned base)
+{
+    int digit = c >= '0' && c <= '9' ? c - '0' : c >= 'a' && c <= 'f' ? c - 'a' + 10 : 99;
+    return digit < (int)base ? digit : -1;
+}
+
+static bool take_number(const char **at, unsigned base, uint64_t *number)
+{
+    const char *begin = *at;
+    *number = 0;
+    for (int digit; (digit = digit_of(**at, base)) >= 0; (*at)++) {
+        if (*number > (UINT64_MAX - (uint64_t)digit) / base)
+            return false;
+        *number = *number * base + (uint64_t)digit;
+    }
+    return *at > begin && !is_word(**at);
+}
+
+/* Up to a blank, a quote or a closing bracket. */
+static size_t word_size(const char *at)
+{
+    return strcspn(at, " \t\",}])");
+}
+
+/* A member's name or address; what a value of hashicorp/raft has before it is left out. */
+static bool take_name(const char **at, uint64_t *id, char label[LABEL_SIZE])
+{
+    static const char before[] = "Node at ";
+    if (strncmp(*at, before, strlen(before)) == 0)
+        *at += strlen(before);
+    size_t size = word_size(*at);
+    if (size == 0 || size >= LABEL_SIZE || !is_word(**at))
+        return false;
+    memcpy(label, *at, size);
+    label[size] = '\0';
+    *id = name_hash(label);
+    *at += size;
+    return true;
+}
+
+static bool take_member(const char **at, enum log_ids ids, uint64_t *id, char label[LABEL_SIZE])
+{
+    if (ids == IDS_NAMES)
+        return take_name(at, id, label);
+    if (!take_number(at, ids == IDS_HEXADECIMAL ? 16 : 10, id))
+        return false;
+    if (ids != IDS_HEXADECIMAL)
+        snprintf(label, LABEL_SIZE, "%s%" PRIu64, *id < 10000 ? "node " : "", *id);
+    *id += ids == IDS_FROM_ZERO; /* 0 is no member elsewhere */
+    return true;
+}
+
+/* Go's durations: "1m2.5s", "1.501768079s", "487.594µs". */
+static bool take_duration_of(const char **at, uint64_t *ns)
+{
+    char text[64];
+    size_t size = 0;
+    for (; is_word(**at) || **at == '.' || (unsigned char)**at >= 0x80; (*at)++) {
+        if (size + 1 >= sizeof text)
+            return false;
+        if ((unsigned char)**at >= 0x80 && (unsigned char)(*at)[1] >= 0x80)
+            text[size++] = 'u', (*at)++; /* a micro sign, of either kind, has two bytes */
+        else
+            text[size++] = **at;
+    }
+    text[size] = '\0';
+    return duration_parse(text, ns);
+}
+
+/* The errors of Go and Java. The first that is found counts: a lookup that times out is a fault of
+ * the name. */
+static const struct {
+    const char *text;
+    enum reason reason;
+} errors[] = {
+    {"no such host", REASON_NAME},
+    {"lookup ", REASON_NAME},
+    {"UnknownHost", REASON_NAME},
+    {"UnresolvedAddress", REASON_NAME},
+    {"cluster ID mismatch", REASON_CLUSTER},
+    {"INCONSISTENT_CLUSTER_ID", REASON_CLUSTER},
+    {"permanently removed", REASON_STRANGER},
+    {"member count is unequal", REASON_STRANGER},
+    {"unmatched member while checking", REASON_STRANGER},
+    {"failed to find local node", REASON_STRANGER},
+    {"INCONSISTENT_VOTER_SET", REASON_STRANGER},
+    {"INVALID_VOTER_KEY", REASON_STRANGER},
+    {"does not look like a TLS handshake", REASON_PLAINTEXT},
+    {"HTTP response to HTTPS client", REASON_PLAINTEXT},
+    {"HTTP request to an HTTPS server", REASON_PLAINTEXT},
+    {"malformed HTTP response", REASON_PLAINTEXT},
+    {"oversized record received", REASON_PLAINTEXT},
+    {"plaintext connection", REASON_PLAINTEXT},
+    {"Unrecognized SSL message", REASON_PLAINTEXT},
+    {"x509: ", REASON_CERTIFICATE},
+    {"tls: ", REASON_CERTIFICATE},
+    {"SSL handshake failed", REASON_CERTIFICATE},
+    {"PKIX path", REASON_CERTIFICATE},
+    {"Authentication failed", REASON_LOGIN},
+    {"AUTHORIZATION_FAILED", REASON_LOGIN},
+    {"keys could decrypt", REASON_LOGIN},
+    {"encryption is not configured", REASON_LOGIN},
+    {"remote state is not encrypted", REASON_LOGIN},
+    {"no route to host", REASON_NO_ROUTE},
+    {"No route to host", REASON_NO_ROUTE},
+    {"etwork is unreachable", REASON_NO_ROUTE},
+    {"host is down", REASON_NO_ROUTE},
+    {"o space left on device", REASON_DISK_FULL},
+    {"ddress already in use", REASON_PORT_TAKEN},
+    {"already been bootstrapped", REASON_DATA},
+    {"crc mismatch", REASON_DATA},
+    {"EOF", REASON_GONE},
+    {"onnection reset", REASON_GONE},
+    {"onnection refused", REASON_REFUSED},
+    {"broken pipe", REASON_GONE},
+    {"i/o timeout", REASON_SILENT},
+    {"timed out", REASON_TIMEOUT},
+    {"deadline exceeded", REASON_TIMEOUT},
+    {"Timeout exceeded", REASON_TIMEOUT},
+    {"handshake timeout", REASON_TIMEOUT},
+};
+
+/* The last port in an error is the peer's: "read tcp 10.0.0.1:41822->10.0.0.2:2380: ". */
+static uint16_t port_in(const char *error)
+{
+    uint16_t port = 0;
+    for (const char *at = error; (at = strchr(at, ':')) != NULL;) {
+        uint64_t number;
+        at++;
+        if (take_number(&at, 10, &number) && number <= UINT16_MAX)
+            port = (uint16_t)number;
+    }
+    return port;
+}
+
+/* An error ends with its line, or with the quotes that it stands in. It may have quotes of its own:
+ * Get "http://10.0.0.2:2380/version": dial tcp. */
+static size_t error_size(const char *at)
+{
+    size_t size = 0;
+    for (bool inner = false; at[size] && at[size] != '\n'; size++) {
+        if (at[size] != '"')
+            continue;
+        if (!inner && (!size || !strchr(" \\[", at[size - 1])))
+            break;
+        inner = !inner;
+    }
+    return size;
+}
+
+static void take_reason(const char **at, struct match *match)
+{
+    char error[1024];
+    size_t size = error_size(*at), i = 0;
+    snprintf(error, sizeof error, "%.*s", (int)size, *at);
+    while (i < countof(errors) && !strstr(error, errors[i].text))
+        i++;
+    match->fact.reason = (uint8_t)(i < countof(errors) ? errors[i].reason : REASON_OTHER);
+    match->fact.port =
+        match->fact.reason == REASON_NAME ? 0 : port_in(error); /* 53 is the resolver's */
+    *at += size;
+}
+
+/* A failed attempt does not say when the peer ended or fell silent. */
+static void take_refusal(const char **at, struct match *match)
+{
+    take_reason(at, match);
+    if (match->fact.reason == REASON_GONE)
+        match->fact.reason = REASON_FAILED;
+    if (match->fact.reason == REASON_SILENT)
+        match->fact.reason = REASON_TIMEOUT;
+}
+
+static void take_word(const char **at, char *word)
+{
+    size_t size = word_size(*at);
+    size_t kept = size < WORD_SIZE ? size : WORD_SIZE - 1;
+    memcpy(word, *at, kept);
+    word[kept] = '\0';
+    *at += size;
+}
+
+/* False: it is a plain word, as in the "failed to resolve URL" of other programs. */
+static bool take_host(const char **at, struct match *match)
+{
+    size_t size = word_size(*at);
+    match->host = *at;
+    *at += size;
+    return strcspn(match->host, ":0123456789") < size;
+}
+
+/* Decimal ids, apart by blanks or commas; perhaps none. */
+static bool take_voters(const char **at, enum log_ids ids, struct match *match)
+{
+    uint64_t id;
+    while (!strchr(")]", **at)) {
+        if (!take_number(at, 10, &id))
+            return false;
+        if (match->fact.count < VOTERS_MAX)
+            match->voters[match->fact.count++] = id + (ids == IDS_FROM_ZERO);
+        *at += strspn(*at, ", ");
+    }
+    return true;
+}
+
+static uint64_t *number_field(struct fact *fact, const char *name, size_t size)
+{
+    const struct {
+        const char *name;
+        uint64_t *field;
+    } fields[] = {
+        {"term", &fact->term},           {"old_term", &fact->old_term},
+        {"log_term", &fact->log_term},   {"log_index", &fact->log_index},
+        {"peer_term", &fact->peer_term}, {"peer_last", &fact->peer_last},
+        {"count", &fact->count},         {"group", &fact->group},
+    };
+    for (size_t i = 0; i < countof(fields); i++)
+        if (strlen(fields[i].name) == size && memcmp(fields[i].name, name, size) == 0)
+            return fields[i].field;
+    return NULL;
+}
+
+static bool is_called(const char *name, size_t size, const char *known)
+{
+    return strlen(known) == size && memcmp(name, known, size) == 0;
+}
+
+/* Reads the field of that name from *at on. */
+static bool take_field(const struct log_format *format, const char *name, size_t size,
+                       const char **at, struct match *match)
+{
+    struct fact *fact = &match->fact;
+    uint64_t *number = number_field(fact, name, size);
+    if (number)
+        return take_number(at, 10, number);
+    if (is_called(name, size, "node"))
+        return take_member(at, format->ids, &fact->node, match->node);
+    if (is_called(name, size, "peer"))
+        return take_member(at, format->ids, &fact->peer, match->peer);
+    if (is_called(name, size, "old"))
+        return take_member(at, format->ids, &fact->old, match->old);
+    if (is_called(name, size, "took"))
+        return take_duration_of(at, &fact->took_ns);
+    if (is_called(name, size, "voters"))
+        return take_voters(at, format->ids, match);
+    if (is_called(name, size, "host"))
+        return take_host(at, match);
+    if (is_called(name, size, "reason")) {
+        take_reason(at, match);
+    } else if (is_called(name, size, "refusal")) {
+        take_refusal(at, match);
+    } else if (is_called(name, size, "message")) {
+        take_word(at, match->word);
+        fact->by_reply = strstr(match->word, "Resp") != NULL;
+        fact->by_leader = !fact->by_reply && !strstr(match->word, "Vote");
+        fact->prevote |= strstr(match->word, "PreVote") != NULL;
+    } else if (is_called(name, size, "granted")) {
+        take_word(at, match->word);
+        if (strcmp(match->word, "false") == 0)
+            fact->kind = FACT_REFUSAL;
+    } else {
+        must(is_called(name, size, "word"));
+        take_word(at, match->word);
+    }
+    return true;
+}
+
+/* Where the literal text after an open field begins, within the line. */
+static const char *find_literal(const char *at, const char *text)
+{
+    size_t size = literal_size(text);
+    for (; *at; at++)
+        if (strncmp(at, text, size) == 0)
+            return at;
+    return NULL;
+}
+
+/* Does the line have the text exactly here? */
+static bool match_here(const struct log_format *format, const char *text, const char *at,
+                       struct match *match)
+{
+    while (*text) {
+        size_t size = literal_size(text);
+        if (strncmp(at, text, size) != 0)
+            return false;
+        at += size;
+        text += size;
+        if (!*text)
+            break;
+        const char *name = text + 1;
+        text = strchr(text, '}') + 1;
+        if (text - name == 1) {
+            if (!(at = find_literal(at, text)))
+                return false;
+        } else if (!take_field(format, name, (size_t)(text - name) - 1, &at, match)) {
+            return false;
+        }
+    }
+    match->end = at;
+    return true;
+}
+
+static bool is_key(const char *at, const char *key, size_t size)
+{
+    for (size_t i = 0; i < size; i++)
+        if (at[i] != key[i] && !(key[i] == '_' && at[i] == ' '))
+            return false;
+    return true;
+}
+
+/* The value under a key of a structured line: "key":"value", "key":value, key=value, key: value. */
+static const char *find_value(const char *line, const char *key, size_t size)
+{
+    for (const char *at = line; *at; at++) {
+        const char *end = at + size;
+        if (!is_key(at, key, size) ||
+            (at > line && (is_word(at[-1]) || at[-1] == '-' || at[-1] == '_')))
+            continue;
+        end += *end == '"';
+        if (*end != ':' && *end != '=')
+            continue;
+        end += *end == ':' && end[1] == ' ' ? 2 : 1;
+        return end + strspn(end, "[\"");
+    }
+    return NULL;
+}
+
+uint32_t log_voters(const struct log_format *format, const struct fact *fact,
+                    uint64_t voters[VOTERS_MAX])
+{
+    struct match match = {0};
+    const char *at = find_value(fact->text, "voters", strlen("voters"));
+    if (!at)
+        return 0;
+    at += *at == '(';
+    if (!take_voters(&at, format->ids, &match) || !*at || match.fact.count != fact->count)
+        return 0;
+    memcpy(voters, match.voters, sizeof match.voters);
+    return (uint32_t)fact->count;
+}
+
+static uint8_t reason_called(const char *name, size_t size)
+{
+    enum reason reason = 0;
+    while (!is_called(name, size, reason_name(reason)))
+        reason++;
+    return (uint8_t)reason;
+}
+
+/* "peer=remote-peer-id took=took": a key that is not there leaves its field as it is. */
+static void take_fields(const struct log_format *format, const char *fields, const char *line,
+                        struct match *match)
+{
+    while (fields && *fields) {
+        const char *name = fields, *equals = strchr(fields, '=');
+        size_t size = strcspn(equals + 1, " ");
+        const char *value = find_value(line, equals + 1, size);
+        if (is_called(name, (size_t)(equals - name), "because"))
+            match->fact.reason = reason_called(equals + 1, size);
+        else if (value)
+            take_field(format, name, (size_t)(equals - name), &value, match);
+        fields = equals + 1 + size;
+        fields += *fields == ' ';
+    }
+}
+
+/* The text may begin before its needle: tries the nearest beginning first. */
+static bool match_around(const struct needle *needle, const char *line, const char *at,
+                         struct match *match)
+{
+    const char *least = at - line > REACH ? at - REACH : line;
+    for (const char *begin = at;; begin--) {
+        if (begin == line || !is_word(begin[-1]) || !is_word(*begin)) {
+            *match = (struct match){
+                .fact = {.kind = (uint8_t)needle->text->kind, .prevote = needle->text->prevote}};
+            if (match_here(needle->format, needle->text->text, begin, match) && match->end > at) {
+                take_fields(needle->format, needle->text->fields, begin, match);
+                match->fact.text = copy_text(begin);
+                if (match->host && match->host - begin <= UINT16_MAX)
+                    match->fact.host_at = (uint16_t)(match->host - begin);
+                return true;
+            }
+        }
+        if (begin == least || needle->begin == needle->text->text)
+            return false;
+    }
+}
+
+size_t matcher_read(const struct matcher *matcher, const char *line, const char **at,
+                    const struct matched *matched)
+{
+    const char *end = line + strlen(line);
+    size_t count = 0;
+    while (count == 0 && (*at = matcher_next(matcher, *at, end)) != NULL) {
+        const char *first = NULL, *after = *at + 1;
+        for (uint16_t i = matcher->buckets[bucket_of(*at)]; i; i = matcher->needles[i].next) {
+            const struct needle *needle = &matcher->needles[i];
+            struct match match;
+            /* Of several texts here the first counts; one text may stand for several facts. */
+            if ((matched->only && matched->only != needle->format) ||
+                (first && strcmp(first, needle->text->text) != 0) ||
+                !is_needle_at(needle, *at, end) || !match_around(needle, line, *at, &match))
+                continue;
+            first = needle->text->text;
+            after = match.end > after ? match.end : after;
+            matched->take(matched->context, needle->format, &match);
+            count++;
+        }
+        *at = after;
+    }
+    return count;
+}

@@ -1,0 +1,249 @@
+#include "sim/logs/members.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/escape.h"
+
+enum { SHOWN_WIDTH = 9 };
+
+struct member *logs_member(const struct logs *logs, uint64_t id)
+{
+    for (size_t i = 0; i < logs->member_count; i++)
+        if (logs->members[i].id == id)
+            return &logs->members[i];
+    return NULL;
+}
+
+struct member *members_add(struct logs *logs, uint64_t id)
+{
+    enum { MEMBERS_MAX = 200 };
+    struct member *member = id ? logs_member(logs, id) : NULL;
+    if (member || !id || logs->member_count == MEMBERS_MAX)
+        return member;
+    logs->members =
+        make_room(logs->members, &logs->member_room, logs->member_count + 1, sizeof *logs->members);
+    logs->members[logs->member_count] = (struct member){.id = id};
+    return &logs->members[logs->member_count++];
+}
+
+/* "http://10.0.0.2:2380" -> "10.0.0.2", "vault-1.vault-internal:8201" -> "vault-1". Members of one
+ * machine differ by their ports. */
+static void copy_address(char address[NAME_SIZE], const char *url)
+{
+    const char *host = strstr(url, "://");
+    host = host ? host + 3 : url;
+    const char *port = strrchr(host, ':');
+    char word[NAME_SIZE];
+    bool local = strncmp(host, "127.", 4) == 0 || strncmp(host, "localhost", 9) == 0;
+    size_t size = port && !local ? (size_t)(port - host) : strlen(host);
+    size_t label = strcspn(host, ".:");
+    if (strspn(host, "0123456789") < label && host[label] == '.')
+        size = label;
+    snprintf(word, sizeof word, "%.*s", (int)size, host);
+    escape_into(address, NAME_SIZE, word);
+}
+
+void members_add_address(struct logs *logs, uint64_t id, const char *url)
+{
+    struct member *member = members_add(logs, id);
+    if (member && *url)
+        copy_address(member->address, url);
+}
+
+void members_forget_strangers(struct logs *logs)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < logs->member_count; i++) {
+        uint64_t id = logs->members[i].id;
+        bool known = logs->members[i].is_voter;
+        for (size_t j = 0; j < logs->count && !known; j++)
+            known = logs->facts[j].node == id || logs->facts[j].peer == id;
+        if (known)
+            logs->members[kept++] = logs->members[i];
+    }
+    logs->member_count = kept;
+}
+
+/* ---- names ---- */
+
+static bool is_suffix(const char *word, size_t size)
+{
+    static const char *const known[] = {"log", "txt",  "out",    "err",     "json",    "jsonl",
+                                        "csv", "tsv",  "gz",     "zst",     "xz",      "bz2",
+                                        "old", "prev", "ndjson", "current", "previous"};
+    for (size_t i = 0; i < countof(known); i++)
+        if (strlen(known[i]) == size && strncmp(known[i], word, size) == 0)
+            return true;
+    return false;
+}
+
+size_t log_stem_size(const char *path)
+{
+    const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
+    const char *dot = *name ? strchr(name + 1, '.') : NULL;
+    while (dot && !is_suffix(dot + 1, strcspn(dot + 1, ".-_")))
+        dot = strchr(dot + 1, '.');
+    return dot ? (size_t)(dot - path) : strlen(path);
+}
+
+/* Kubernetes has NAMESPACE_POD_UID/ and POD_NAMESPACE_CONTAINER-ID.log. */
+static void copy_part(char name[NAME_SIZE], const char *part, size_t size, bool is_folder)
+{
+    enum { ID_MIN = 32 };
+    const char *end = part + size, *first = memchr(part, '_', size);
+    const char *second = first ? memchr(first + 1, '_', (size_t)(end - first - 1)) : NULL;
+    if (second && end - second > ID_MIN) {
+        part = is_folder ? first + 1 : part;
+        end = is_folder ? second : first;
+    }
+    char word[NAME_SIZE];
+    snprintf(word, sizeof word, "%.*s", (int)(end - part), part);
+    escape_into(name, NAME_SIZE, word);
+}
+
+/* What a source may be called, the best choice first: its label, its unit, its file, and the
+ * folders above that. False: there are no more choices. */
+static bool choice_of(const struct source *source, size_t choice, char name[NAME_SIZE])
+{
+    if (choice < 2) {
+        const char *word = choice ? source->unit : source->label;
+        copy_part(name, word, log_stem_size(word), false);
+        return true;
+    }
+    const char *end = source->path + log_stem_size(source->path), *begin = end;
+    for (size_t i = 2;; i++) {
+        while (begin > source->path && begin[-1] != '/')
+            begin--;
+        if (i == choice)
+            break;
+        if (begin == source->path)
+            return false;
+        end = --begin;
+    }
+    copy_part(name, begin, (size_t)(end - begin), choice > 2);
+    /* The kubelet numbers a container's files by its restarts. */
+    if (choice == 2 && strcmp(end, ".log") == 0 && begin > source->path &&
+        !name[strspn(name, "0123456789")] && strlen(name) < 3)
+        name[0] = '\0';
+    return true;
+}
+
+/* A member may be replaced by one with another id, under the same label. */
+static bool is_shared(const struct logs *logs, const struct source *source, size_t choice,
+                      const char *name)
+{
+    for (const struct source *other = logs->sources; other < logs->sources + logs->source_count;
+         other++) {
+        char others[NAME_SIZE];
+        bool follows = other->first_ns > source->last_ns || source->first_ns > other->last_ns;
+        if (other->node != source->node && !(choice == 0 && follows) &&
+            choice_of(other, choice, others) && strcmp(name, others) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* By the first choice that no other member has. The only file says less than an address or id. */
+static void name_by_source(const struct logs *logs, const struct source *source,
+                           struct member *member)
+{
+    char name[NAME_SIZE];
+    for (size_t choice = 0; !*member->name && choice_of(source, choice, name); choice++) {
+        if (choice == 2 && logs->file_count == 1 && !source->is_nameless)
+            return;
+        if (*name && *name != '.' && !is_shared(logs, source, choice, name))
+            memcpy(member->name, name, NAME_SIZE);
+    }
+}
+
+static const char *full_name(const struct member *member)
+{
+    return *member->name ? member->name : member->address;
+}
+
+/* Shortens a name so that it keeps the first place in which it differs from a similar one. */
+static struct short_text distinct_name(const struct logs *logs, const char *name)
+{
+    struct short_text shown = short_name(name, SHOWN_WIDTH);
+    size_t size = strlen(name), common = size;
+    for (size_t i = 0; i < logs->member_count; i++) {
+        const char *other = full_name(&logs->members[i]);
+        if (strcmp(name, other) == 0 ||
+            strcmp(short_name(other, SHOWN_WIDTH).text, shown.text) != 0)
+            continue;
+        size_t same = 0;
+        while (name[same] == other[same])
+            same++;
+        common = min_u64(common, same);
+    }
+    if (common == size || size <= SHOWN_WIDTH || text_width(name) != size)
+        return shown;
+    if (size - common < SHOWN_WIDTH)
+        snprintf(shown.text, sizeof shown.text, "~%s", name + size - (SHOWN_WIDTH - 1));
+    else
+        snprintf(shown.text, sizeof shown.text, "~%.*s~", SHOWN_WIDTH - 2,
+                 name + common - min_u64(common, 3));
+    return shown;
+}
+
+/* As people list them; those without a name last, by their addresses. */
+static int by_name(const void *a, const void *b)
+{
+    const struct member *one = a, *other = b;
+    if (!*one->name != !*other->name)
+        return !*one->name - !*other->name;
+    int order =
+        strcmp(*one->name ? one->name : one->address, *other->name ? other->name : other->address);
+    return order ? order : (one->id > other->id) - (one->id < other->id);
+}
+
+void members_name(struct logs *logs)
+{
+    for (size_t i = 0; i < logs->count; i++) {
+        const struct fact *fact = &logs->facts[i];
+        struct member *member = fact->kind == FACT_NAME ? members_add(logs, fact->node) : NULL;
+        if (member && *fact->text)
+            escape_into(member->name, NAME_SIZE, fact->text);
+    }
+    for (size_t i = 0; i < logs->source_count; i++) {
+        struct member *member = members_add(logs, logs->sources[i].node);
+        if (!member)
+            continue;
+        member->has_log = true;
+        name_by_source(logs, &logs->sources[i], member);
+    }
+    for (size_t i = 0; i < logs->member_count; i++)
+        logs->members[i].shown = distinct_name(logs, full_name(&logs->members[i]));
+    if (logs->member_count)
+        qsort(logs->members, logs->member_count, sizeof *logs->members, by_name);
+}
+
+struct short_text member_name(const struct logs *logs, uint64_t id)
+{
+    const struct member *member = logs_member(logs, id);
+    struct short_text text = {{0}};
+    if (member && *member->shown.text)
+        return member->shown;
+    if (logs->format && logs->format->ids == IDS_FROM_ZERO && id) {
+        snprintf(text.text, sizeof text.text, "node %" PRIu64, id - 1);
+        return text;
+    }
+    snprintf(text.text, sizeof text.text, "%.6" PRIx64, id);
+    text.text[6] = '\0';
+    return text;
+}
+
+bool logs_cover(const struct logs *logs, uint64_t id, uint64_t from_ns, uint64_t to_ns)
+{
+    for (size_t i = 0; i < logs->source_count; i++) {
+        const struct source *source = &logs->sources[i];
+        uint64_t ahead_ns = (uint64_t)source->ahead_ns;
+        if (source->node == id && source->first_ns - ahead_ns <= from_ns &&
+            source->last_ns - ahead_ns >= to_ns)
+            return true;
+    }
+    return false;
+}

@@ -1,0 +1,284 @@
+/* One order for the facts of all logs, and one clock.
+ *
+ * Clocks of members differ, and raft's own lines may carry whole seconds only. But a cause comes
+ * before its effect: a vote is cast after it was asked for. Each such pair of lines bounds how far
+ * one clock is ahead of the other, and when a line was written within its second. */
+#include <stdlib.h>
+
+#include "sim/base/map.h"
+#include "sim/logs/collect.h"
+
+#define NONE SIZE_MAX
+#define FAR INT64_MAX
+
+enum { SOURCES_MAX = 100, PASSES = 8 };
+enum { SLACK = 5000000 }; /* ns: lines are written a little after what they tell */
+
+/* What a fact can be the cause of; with members and a term it is the key of a map. */
+enum tie { TIE_ASKED, TIE_ANSWERED, TIE_ELECTED, TIE_IN_TERM };
+
+static uint64_t *tie(struct map *map, enum tie kind, const uint64_t key[3], bool prevote)
+{
+    return map_put(map, key[0] ^ (key[1] << 17 | key[1] >> 47),
+                   key[2] << 3 | (uint64_t)kind << 1 | prevote, NONE);
+}
+
+/* The earliest counts: a member that restarts logs its term again, perhaps in another file. */
+static void note(uint64_t *first, const struct fact *facts, size_t position)
+{
+    if (*first == NONE || (facts[position].source != facts[*first].source &&
+                           facts[position].at_ns < facts[*first].at_ns))
+        *first = position;
+}
+
+/* Remembers what this fact may cause. */
+static void note_cause(struct map *map, const struct logs *logs, size_t position)
+{
+    const struct fact *facts = logs->facts, *fact = &facts[position];
+    uint64_t key[] = {fact->node, fact->peer, fact->term};
+    if (fact->kind == FACT_ASKED)
+        note(tie(map, TIE_ASKED, key, fact->prevote), facts, position);
+    if (fact->kind == FACT_VOTED || fact->kind == FACT_REJECTED)
+        note(tie(map, TIE_ANSWERED, key, fact->prevote), facts, position);
+    key[1] = 0;
+    if (fact->kind == FACT_LEADER)
+        note(tie(map, TIE_ELECTED, key, false), facts, position);
+    /* A member also becomes a follower in a term that it has long been in, such as when it starts.
+     */
+    bool enters = position > 0 && fact[-1].source == fact->source &&
+                  fact[-1].kind == FACT_HIGHER_TERM && fact[-1].term == fact->term;
+    if (fact->kind == FACT_LEADER || fact->kind == FACT_CANDIDATE ||
+        (fact->kind == FACT_FOLLOWER && enters))
+        note(tie(map, TIE_IN_TERM, key, false), facts, position);
+}
+
+/* The fact without which this one could not have been logged, or NONE. */
+static size_t cause_of(struct map *map, const struct fact *fact)
+{
+    uint64_t key[] = {fact->peer, fact->node, fact->term};
+    if (fact->term_at_least)
+        return NONE;
+    switch ((int)fact->kind) {
+    case FACT_VOTED:
+    case FACT_REJECTED:
+        return *tie(map, TIE_ASKED, key, fact->prevote);
+    case FACT_IGNORED: /* the request was for a term that its receiver did not enter */
+        key[2] += !fact->prevote;
+        return *tie(map, TIE_ASKED, key, fact->prevote);
+    case FACT_GRANT:
+    case FACT_REFUSAL:
+        return *tie(map, TIE_ANSWERED, key, fact->prevote);
+    case FACT_FOLLOWS:
+        key[1] = 0;
+        return *tie(map, TIE_ELECTED, key, false);
+    case FACT_HIGHER_TERM:
+        key[1] = 0;
+        return *tie(map, TIE_IN_TERM, key, false);
+    default:
+        return NONE;
+    }
+}
+
+static size_t *find_causes(const struct logs *logs)
+{
+    struct map map = {0};
+    size_t *causes = allocate(logs->count + 1, sizeof *causes);
+    for (size_t i = 0; i < logs->count; i++)
+        note_cause(&map, logs, i);
+    for (size_t i = 0; i < logs->count; i++) {
+        causes[i] = cause_of(&map, &logs->facts[i]);
+        if (causes[i] != NONE && logs->facts[causes[i]].source == logs->facts[i].source)
+            causes[i] = NONE; /* the order of lines says as much */
+    }
+    map_close(&map);
+    return causes;
+}
+
+/* ---- clocks ---- */
+
+/* bound[a][b]: the clock of source b is at most so much ahead of that of a. */
+struct clocks {
+    size_t count;
+    int64_t *bound;
+};
+
+static int64_t *bound(const struct clocks *clocks, size_t a, size_t b)
+{
+    return &clocks->bound[a * clocks->count + b];
+}
+
+static void tighten_bound(const struct clocks *clocks, size_t a, size_t b, int64_t ns)
+{
+    if (ns < *bound(clocks, a, b))
+        *bound(clocks, a, b) = ns;
+}
+
+/* Pre-votes prove nothing about clocks: a member asks for them many times in one term, and not
+ * every answer is logged, so the line that seems to be the cause may be of a later round. */
+static void find_bounds(const struct clocks *clocks, const struct logs *logs, const size_t *causes)
+{
+    for (size_t i = 0; i < clocks->count * clocks->count; i++)
+        clocks->bound[i] = FAR;
+    for (size_t i = 0; i < logs->count; i++)
+        if (causes[i] != NONE && !logs->facts[i].prevote) {
+            const struct fact *cause = &logs->facts[causes[i]], *effect = &logs->facts[i];
+            tighten_bound(clocks, cause->source, effect->source,
+                          (int64_t)(effect->high_ns - cause->low_ns));
+        }
+    for (size_t a = 0; a < clocks->count; a++)
+        for (size_t b = 0; b < clocks->count; b++)
+            if (logs->sources[a].node == logs->sources[b].node)
+                tighten_bound(clocks, a, b, 0); /* rotated files of one member */
+    for (size_t k = 0; k < clocks->count; k++)
+        for (size_t a = 0; a < clocks->count; a++)
+            for (size_t b = 0; b < clocks->count; b++)
+                if (*bound(clocks, a, k) != FAR && *bound(clocks, k, b) != FAR)
+                    tighten_bound(clocks, a, b, *bound(clocks, a, k) + *bound(clocks, k, b));
+}
+
+/* How far b's clock is ahead of a's: 0 where that is possible, else the middle of what is. */
+static int64_t difference(const struct clocks *clocks, size_t a, size_t b)
+{
+    int64_t most = *bound(clocks, a, b), least = *bound(clocks, b, a);
+    if (most >= -SLACK && (least == FAR || least >= -SLACK))
+        return 0;
+    if (most == FAR)
+        return -least;
+    return least == FAR ? most : most - (most + least) / 2;
+}
+
+static bool are_tied(const struct clocks *clocks, size_t a, size_t b)
+{
+    return *bound(clocks, a, b) != FAR || *bound(clocks, b, a) != FAR;
+}
+
+/* The clock with which most others agree is taken as right. */
+static size_t choose_clock(const struct clocks *clocks)
+{
+    size_t best = 0, most = 0;
+    for (size_t a = 0; a < clocks->count; a++) {
+        size_t agree = 0;
+        for (size_t b = 0; b < clocks->count; b++)
+            agree += a != b && are_tied(clocks, a, b) && difference(clocks, a, b) == 0;
+        if (agree > most) {
+            most = agree;
+            best = a;
+        }
+    }
+    return best;
+}
+
+static void set_clocks(struct logs *logs, const size_t *causes)
+{
+    struct clocks clocks = {.count = logs->source_count};
+    if (clocks.count > SOURCES_MAX)
+        return;
+    clocks.bound = allocate(clocks.count * clocks.count + 1, sizeof *clocks.bound);
+    find_bounds(&clocks, logs, causes);
+    size_t right = choose_clock(&clocks);
+    for (size_t i = 0; i < logs->source_count; i++)
+        if (i != right && are_tied(&clocks, right, i))
+            logs->sources[i].ahead_ns = difference(&clocks, right, i);
+    free(clocks.bound);
+    for (size_t i = 0; i < logs->count; i++) {
+        struct fact *fact = &logs->facts[i];
+        uint64_t ahead_ns = (uint64_t)logs->sources[fact->source].ahead_ns;
+        fact->low_ns -= ahead_ns;
+        fact->high_ns -= ahead_ns;
+    }
+}
+
+/* ---- within a second ---- */
+
+static void raise(struct fact *fact, uint64_t low_ns)
+{
+    if (fact->coarse && fact->low_ns < low_ns)
+        fact->low_ns = low_ns < fact->high_ns ? low_ns : fact->high_ns;
+}
+
+static void lower(struct fact *fact, uint64_t high_ns)
+{
+    if (fact->coarse && fact->high_ns > high_ns)
+        fact->high_ns = high_ns > fact->low_ns ? high_ns : fact->low_ns;
+}
+
+/* Lines of a file are in the order of time, and causes come before their effects. */
+static void narrow(struct logs *logs, const size_t *causes)
+{
+    uint64_t *bounds = allocate(logs->source_count + 1, sizeof *bounds);
+    for (int pass = 0; pass < PASSES; pass++) {
+        for (size_t i = 0; i < logs->source_count; i++)
+            bounds[i] = 0;
+        for (size_t i = 0; i < logs->count; i++) {
+            struct fact *fact = &logs->facts[i];
+            raise(fact, bounds[fact->source]);
+            if (causes[i] != NONE)
+                raise(fact, logs->facts[causes[i]].low_ns);
+            bounds[fact->source] = fact->low_ns;
+        }
+        for (size_t i = 0; i < logs->source_count; i++)
+            bounds[i] = UINT64_MAX;
+        for (size_t i = logs->count; i-- > 0;) {
+            struct fact *fact = &logs->facts[i];
+            lower(fact, bounds[fact->source]);
+            bounds[fact->source] = fact->high_ns;
+            if (causes[i] != NONE)
+                lower(&logs->facts[causes[i]], fact->high_ns);
+        }
+    }
+    free(bounds);
+}
+
+/* ---- one order ---- */
+
+/* Merges the sources: of their next facts the earliest that does not wait for its cause. */
+static void merge(struct logs *logs, const size_t *causes)
+{
+    size_t count = logs->count, sources = logs->source_count;
+    size_t *next = allocate(count + 1, sizeof *next), *heads = allocate(sources + 1, sizeof *heads);
+    bool *done = allocate(count + 1, sizeof *done);
+    size_t *merged = allocate(count + 1, sizeof *merged);
+    for (size_t i = 0; i < sources; i++)
+        heads[i] = NONE;
+    for (size_t i = count; i-- > 0;) {
+        next[i] = heads[logs->facts[i].source];
+        heads[logs->facts[i].source] = i;
+    }
+    for (size_t placed = 0; placed < count; placed++) {
+        size_t best = NONE, waiting = NONE;
+        for (size_t i = 0; i < sources; i++) {
+            size_t at = heads[i];
+            if (at == NONE)
+                continue;
+            bool waits = causes[at] != NONE && !done[causes[at]];
+            size_t *choice = waits ? &waiting : &best;
+            if (*choice == NONE || logs->facts[at].low_ns < logs->facts[*choice].low_ns)
+                *choice = at;
+        }
+        if (best == NONE) /* a ring: a clock that jumped, or two clusters */
+            best = waiting;
+        done[best] = true;
+        heads[logs->facts[best].source] = next[best];
+        merged[placed] = best;
+    }
+    collect_reorder(logs, merged);
+    free(merged);
+    free(next);
+    free(heads);
+    free(done);
+}
+
+void logs_order(struct logs *logs)
+{
+    for (size_t i = 0; i < logs->count; i++)
+        logs->facts[i].low_ns = logs->facts[i].at_ns;
+    size_t *causes = find_causes(logs);
+    set_clocks(logs, causes);
+    for (size_t i = 0; i < logs->count; i++)
+        if (causes[i] != NONE && logs->facts[i].prevote &&
+            logs->facts[causes[i]].low_ns > logs->facts[i].high_ns + SLACK)
+            causes[i] = NONE;
+    narrow(logs, causes);
+    merge(logs, causes);
+    free(causes);
+}

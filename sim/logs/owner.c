@@ -1,0 +1,457 @@
+#include "sim/logs/owner.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/map.h"
+#include "sim/base/quantity.h"
+#include "sim/logs/collect.h"
+#include "sim/logs/members.h"
+
+uint32_t sources_add(struct logs *logs, const struct source *source)
+{
+    struct source copy = *source;
+    copy.path = copy_text(source->path);
+    copy.label = copy_text(source->label);
+    copy.unit = copy_text(source->unit);
+    logs->sources =
+        make_room(logs->sources, &logs->source_room, logs->source_count + 1, sizeof copy);
+    logs->sources[logs->source_count] = copy;
+    return (uint32_t)logs->source_count++;
+}
+
+void sources_free(struct source *sources, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        free(sources[i].path);
+        free(sources[i].label);
+        free(sources[i].unit);
+    }
+    free(sources);
+}
+
+/* What the facts of a stretch say of its writers. */
+struct writers {
+    uint64_t first, last; /* nodes; 0: no fact names one */
+    bool several;
+    bool has_election;
+    uint64_t place;                     /* a hash of its label, or else of its file's stem */
+    const struct fact *role, *own_join; /* its latest so far, or NULL */
+    bool has_started;                   /* and not joined since */
+};
+
+/* Of two lines that end in "NAME.REGION ADDRESS" after the same text. */
+static bool names_differ(const struct fact *one, const struct fact *other)
+{
+    size_t size = strcspn(one->text, ".");
+    return strncmp(one->text, other->text, min_u64(size + 1, one->host_at)) != 0;
+}
+
+/* Can the member that wrote the lines so far not have written this one? A leader waits for no
+ * heartbeats, and the first member to join a process's gossip is its own. */
+static bool is_of_another(struct writers *writers, const struct fact *fact)
+{
+    const struct fact *role = writers->role, *joined = writers->own_join;
+    if (is_election(fact) || fact->kind == FACT_FOLLOWS || fact->kind == FACT_FOLLOWER ||
+        fact->kind == FACT_START || fact->kind == FACT_QUORUM_LOST)
+        writers->role = fact;
+    writers->has_started |= fact->kind == FACT_START;
+    if (fact->kind == FACT_JOINED && writers->has_started) {
+        writers->has_started = false;
+        writers->own_join = fact;
+        return joined && names_differ(joined, fact);
+    }
+    return fact->kind == FACT_LEADER_LOST && role && role->kind == FACT_LEADER;
+}
+
+static uint64_t place_of(const struct source *source)
+{
+    struct text place = {0};
+    if (*source->label)
+        text_add(&place, "|%s", source->label);
+    else
+        text_add(&place, "%.*s|%s", (int)log_stem_size(source->path), source->path, source->unit);
+    uint64_t hash = name_hash(text_of(&place));
+    text_close(&place);
+    return hash;
+}
+
+/* A stretch in which a member comes back after another is mixed. */
+static struct writers *find_writers(struct logs *logs)
+{
+    struct writers *all = allocate(logs->source_count + 1, sizeof *all);
+    struct map seen = {0};
+    for (size_t i = 0; i < logs->source_count; i++)
+        all[i].place = place_of(&logs->sources[i]);
+    for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
+        struct writers *writers = &all[fact->source];
+        writers->has_election |= is_election(fact) || fact->kind == FACT_FOLLOWS ||
+                                 fact->kind == FACT_FOLLOWER || fact->kind == FACT_START;
+        if (!fact->node && logs->format->hides_votes && is_of_another(writers, fact))
+            logs->sources[fact->source].is_mixed = true;
+        if (!fact->node || fact->node == writers->last)
+            continue;
+        logs->sources[fact->source].is_mixed |=
+            (*map_put(&seen, fact->source, fact->node, 0))++ > 0;
+        writers->several = writers->last != 0;
+        writers->first = writers->first ? writers->first : fact->node;
+        writers->last = fact->node;
+    }
+    map_close(&seen);
+    for (size_t i = 0; i < logs->source_count; i++) {
+        struct source *source = &logs->sources[i];
+        source->is_mixed &= all[i].several || !*source->label;
+        source->node = all[i].several ? 0 : all[i].first;
+    }
+    return all;
+}
+
+/* ---- stretches that name no member ---- */
+
+static bool overlap(const struct source *one, const struct source *other)
+{
+    return one->first_ns + NS_PER_S < other->last_ns && other->first_ns + NS_PER_S < one->last_ns;
+}
+
+/* Rotated files, and the units of one host, are of one member. 0: it is not known which. */
+static uint64_t node_of_place(const struct logs *logs, const struct writers *all, size_t stretch)
+{
+    const struct source *source = &logs->sources[stretch];
+    uint64_t node = 0;
+    for (size_t i = 0; i < logs->source_count; i++) {
+        const struct source *other = &logs->sources[i];
+        if (all[i].place != all[stretch].place || (!other->node && !all[i].several))
+            continue;
+        bool is_rival = *source->label ? all[stretch].has_election && all[i].has_election &&
+                                             strcmp(source->unit, other->unit) != 0
+                                       : true;
+        if (all[i].several || (node && node != other->node) || (is_rival && overlap(source, other)))
+            return 0;
+        node = other->node;
+    }
+    return node;
+}
+
+static bool is_alone(const struct logs *logs, const struct writers *all, size_t stretch)
+{
+    for (size_t i = 0; i < logs->source_count; i++)
+        if (i != stretch && all[i].place == all[stretch].place && logs->sources[i].node)
+            return false;
+    return true;
+}
+
+static bool is_any_named(const struct logs *logs, const struct writers *all)
+{
+    for (size_t i = 0; i < logs->source_count; i++)
+        if (all[i].first || all[i].has_election)
+            return true;
+    return false;
+}
+
+/* A log of elections that never gives its own id is a member with an id that is made up. A few
+ * stray lines beside other logs are not: they may be of a member that is known already. */
+static void adopt_stretches(struct logs *logs, const struct writers *all)
+{
+    bool any_named = is_any_named(logs, all);
+    for (int pass = 0; pass < 2; pass++)
+        for (size_t i = 0; i < logs->source_count; i++) {
+            struct source *source = &logs->sources[i];
+            if (all[i].first || source->is_mixed || all[i].has_election != (pass == 0))
+                continue;
+            source->node = node_of_place(logs, all, i);
+            bool is_own =
+                all[i].has_election ||
+                (is_alone(logs, all, i) && (!any_named || *source->label || logs->file_count > 1));
+            if (!source->node && is_own)
+                source->node = all[i].place + (is_alone(logs, all, i) ? 0 : i);
+            source->is_nameless = source->node && !logs_member(logs, source->node);
+        }
+}
+
+static bool has_log(const struct logs *logs, uint64_t node)
+{
+    for (size_t i = 0; i < logs->source_count; i++)
+        if (logs->sources[i].node == node)
+            return true;
+    return false;
+}
+
+/* Only the facts that a member never logs about itself. */
+static bool is_about_another(const struct fact *fact)
+{
+    return fact->kind == FACT_DISCONNECTED || fact->kind == FACT_CONNECTED ||
+           fact->kind == FACT_FOLLOWS || fact->kind == FACT_HIGHER_TERM ||
+           fact->kind == FACT_REJECTED || fact->kind == FACT_IGNORED ||
+           fact->kind == FACT_HEARTBEAT_LATE || fact->kind == FACT_LEADER_LOST;
+}
+
+/* `peers`: (writer, member) where the writer has that member as a peer. */
+static bool may_be(const struct logs *logs, const struct map *peers, uint64_t writer, uint64_t id)
+{
+    return id && !map_find(peers, writer, id) && !has_log(logs, id);
+}
+
+/* The one voter that is neither a peer of the writer nor has another log. */
+static uint64_t voter_left(const struct logs *logs, const struct map *peers, uint64_t writer)
+{
+    uint64_t left = 0;
+    bool has_peers = false;
+    for (size_t i = 0; i < logs->member_count; i++) {
+        const struct member *one = &logs->members[i];
+        has_peers |= one->is_voter && map_find(peers, writer, one->id);
+        if (!one->is_voter || !may_be(logs, peers, writer, one->id))
+            continue;
+        if (left)
+            return 0;
+        left = one->id;
+    }
+    return has_peers ? left : 0;
+}
+
+/* Whom the others first name as their leader after the writer's first win, if no log shows that the
+ * writer had stepped down or that another had won by then. */
+static uint64_t leader_named(const struct logs *logs, uint64_t writer)
+{
+    const struct fact *end = logs->facts + logs->count, *won = NULL, *named = NULL;
+    for (const struct fact *fact = logs->facts; fact < end; fact++)
+        if (fact->kind == FACT_LEADER && logs->sources[fact->source].node == writer &&
+            (!won || fact->at_ns < won->at_ns))
+            won = fact;
+    uint64_t until_ns = UINT64_MAX;
+    for (const struct fact *fact = logs->facts; won && fact < end; fact++) {
+        bool is_own = logs->sources[fact->source].node == writer;
+        if (fact->at_ns <= won->at_ns)
+            continue;
+        if (fact->kind == FACT_LEADER ||
+            (is_own && (fact->kind == FACT_FOLLOWS || fact->kind == FACT_LEADER_LOST)))
+            until_ns = min_u64(until_ns, fact->at_ns);
+        /* A timeout just after the win is still about the leader before. */
+        bool names = fact->kind == FACT_FOLLOWS ||
+                     (fact->kind == FACT_LEADER_LOST && fact->at_ns > won->at_ns + NS_PER_S);
+        if (names && !is_own && (!named || fact->at_ns < named->at_ns))
+            named = fact;
+    }
+    return !named || named->at_ns >= until_ns ? 0
+           : named->kind == FACT_FOLLOWS      ? named->peer
+                                              : named->old;
+}
+
+/* The member at the address with which the writer first joined its own gossip. */
+static uint64_t first_to_join(const struct logs *logs, uint64_t writer)
+{
+    const struct fact *joined = NULL;
+    bool has_started = false;
+    for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count && !joined; fact++)
+        if (logs->sources[fact->source].node == writer) {
+            has_started |= fact->kind == FACT_START;
+            joined = has_started && fact->kind == FACT_JOINED && fact->host_at ? fact : NULL;
+        }
+    if (!joined || joined->host_at >= strlen(joined->text))
+        return 0;
+    const char *host = joined->text + joined->host_at;
+    size_t size = strcspn(host, " \"");
+    for (size_t i = 0; i < logs->member_count; i++)
+        if (strlen(logs->members[i].address) == size &&
+            strncmp(logs->members[i].address, host, size) == 0)
+            return logs->members[i].id;
+    return 0;
+}
+
+/* Raft's lines in hclog's JSON never give a server's own address, but the other lines may. */
+static void identify_writers(struct logs *logs)
+{
+    enum { SOURCES_MAX = 100 };
+    struct map peers = {0};
+    if (logs->source_count > SOURCES_MAX)
+        return;
+    for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++)
+        if (logs->sources[fact->source].is_nameless && is_about_another(fact))
+            map_put(&peers, logs->sources[fact->source].node, fact->peer ? fact->peer : fact->old,
+                    0);
+    for (bool found = true; found;) {
+        found = false;
+        for (size_t i = 0; i < logs->source_count; i++) {
+            if (!logs->sources[i].is_nameless)
+                continue;
+            uint64_t writer = logs->sources[i].node, id = voter_left(logs, &peers, writer);
+            id = id ? id : first_to_join(logs, writer);
+            if (!may_be(logs, &peers, writer, id))
+                id = leader_named(logs, writer);
+            if (!may_be(logs, &peers, writer, id))
+                continue;
+            found = true;
+            for (struct source *same = logs->sources; same < logs->sources + logs->source_count;
+                 same++)
+                if (same->node == writer) {
+                    same->node = id;
+                    same->is_nameless = false;
+                }
+        }
+    }
+    map_close(&peers);
+}
+
+/* ---- lines that name no member ---- */
+
+/* In a stretch of several members, one after the other, a line is of the member before and after
+ * it. Between two members it is known only from the line on with which a process starts. */
+static void give_lines(struct logs *logs, const struct writers *all)
+{
+    uint64_t *latest = allocate(logs->source_count + 1, sizeof *latest);
+    uint64_t *next = allocate(logs->count + 1, sizeof *next);
+    for (size_t i = logs->count; i-- > 0;) {
+        const struct fact *fact = &logs->facts[i];
+        next[i] = latest[fact->source] = fact->node ? fact->node : latest[fact->source];
+    }
+    for (size_t i = 0; i < logs->count; i++) {
+        struct fact *fact = &logs->facts[i];
+        const struct source *source = &logs->sources[fact->source];
+        uint64_t *before = &latest[fact->source];
+        if (fact->node || (fact->kind == FACT_NAME && next[i]))
+            *before = next[i];
+        if (!fact->node && !source->is_mixed)
+            fact->node = !all[fact->source].several       ? source->node
+                         : !next[i] || next[i] == *before ? *before
+                                                          : 0;
+        if (!fact->node) {
+            logs->unowned_count++;
+            fact_drop(fact);
+        }
+    }
+    free(latest);
+    free(next);
+    collect_sweep(logs);
+}
+
+/* One log may be given twice, as a file and in an archive, or as two excerpts that overlap. */
+static void drop_copies(struct logs *logs)
+{
+    struct map seen = {0};
+    bool *overlaps = allocate(logs->source_count + 1, sizeof *overlaps);
+    for (size_t i = 0; i < logs->source_count; i++)
+        for (size_t j = 0; j < logs->source_count && logs->sources[i].node && !overlaps[i]; j++)
+            overlaps[i] = i != j && logs->sources[i].node == logs->sources[j].node &&
+                          logs->sources[i].first_ns <= logs->sources[j].last_ns &&
+                          logs->sources[j].first_ns <= logs->sources[i].last_ns;
+    for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
+        if (!overlaps[fact->source])
+            continue;
+        uint64_t first = *map_put(&seen, name_hash(fact->text) ^ fact->node,
+                                  fact->at_ns ^ (uint64_t)fact->kind << 56, fact->source);
+        struct source *kept = &logs->sources[first], *copy = &logs->sources[fact->source];
+        if (kept == copy)
+            continue;
+        kept->first_ns = min_u64(kept->first_ns, copy->first_ns);
+        kept->last_ns = max_u64(kept->last_ns, copy->last_ns);
+        fact_drop(fact);
+    }
+    map_close(&seen);
+    free(overlaps);
+    collect_sweep(logs);
+}
+
+/* ---- one source for each member and file ---- */
+
+struct placed {
+    uint64_t at_ns; /* never less than that of the line before */
+    const struct fact *fact;
+};
+
+static int by_place(const void *a, const void *b)
+{
+    const struct placed *one = a, *other = b;
+    if (one->fact->source != other->fact->source)
+        return one->fact->source < other->fact->source ? -1 : 1;
+    int order = compare_numbers(&one->at_ns, &other->at_ns);
+    return order ? order : (one->fact > other->fact) - (one->fact < other->fact);
+}
+
+static int by_member(const void *a, const void *b)
+{
+    const struct source *one = *(const struct source *const *)a;
+    const struct source *other = *(const struct source *const *)b;
+    int order = compare_numbers(&one->node, &other->node);
+    order = order ? order : compare_numbers(&one->first_ns, &other->first_ns);
+    return order ? order : (one > other) - (one < other);
+}
+
+/* A stretch's first and last line count for a member only if they are known to be its own. */
+static void join_stretches(struct logs *logs, const struct writers *all, struct placed *placed)
+{
+    struct source *stretches = logs->sources;
+    size_t stretch_count = logs->source_count;
+    uint64_t *latest_ns = allocate(stretch_count + 1, sizeof *latest_ns);
+    struct map sources = {0};
+    logs->sources = NULL;
+    logs->source_count = logs->source_room = 0;
+    for (size_t i = 0; i < logs->count; i++) {
+        struct fact *fact = &logs->facts[i];
+        const struct writers *writers = &all[fact->source];
+        struct source own = stretches[fact->source];
+        if (own.is_mixed || (writers->several && fact->node != writers->first))
+            own.first_ns = fact->at_ns;
+        if (own.is_mixed || (writers->several && fact->node != writers->last))
+            own.last_ns = fact->at_ns;
+        own.node = fact->node;
+        latest_ns[fact->source] = max_u64(latest_ns[fact->source], fact->at_ns);
+        placed[i] = (struct placed){latest_ns[fact->source], fact};
+        uint64_t *position = map_put(&sources, own.file, own.node, logs->source_count);
+        fact->source =
+            *position == logs->source_count ? sources_add(logs, &own) : (uint32_t)*position;
+        must(logs->sources != NULL);
+        struct source *source = &logs->sources[fact->source];
+        source->first_ns = min_u64(source->first_ns, own.first_ns);
+        source->last_ns = max_u64(source->last_ns, own.last_ns);
+    }
+    map_close(&sources);
+    free(latest_ns);
+    sources_free(stretches, stretch_count);
+}
+
+/* By member and time, so that ties never depend on the order of files. */
+static void sort_sources(struct logs *logs)
+{
+    size_t count = logs->source_count;
+    const struct source **sorted = allocate(count, sizeof(const struct source *));
+    struct source *sources = allocate(count + 1, sizeof *sources);
+    uint32_t *positions = allocate(count, sizeof *positions);
+    for (size_t i = 0; i < count; i++)
+        sorted[i] = &logs->sources[i];
+    qsort(sorted, count, sizeof(const struct source *), by_member);
+    for (size_t i = 0; i < count; i++) {
+        sources[i] = *sorted[i];
+        positions[sorted[i] - logs->sources] = (uint32_t)i;
+    }
+    for (size_t i = 0; i < logs->count; i++)
+        logs->facts[i].source = positions[logs->facts[i].source];
+    free(positions);
+    free(sorted);
+    free(logs->sources);
+    logs->sources = sources;
+    logs->source_room = count + 1;
+}
+
+static void sort_facts(struct logs *logs, struct placed *placed)
+{
+    qsort(placed, logs->count, sizeof *placed, by_place);
+    size_t *from = allocate(logs->count, sizeof *from);
+    for (size_t i = 0; i < logs->count; i++)
+        from[i] = (size_t)(placed[i].fact - logs->facts);
+    collect_reorder(logs, from);
+    free(from);
+}
+
+void owners_find(struct logs *logs)
+{
+    struct writers *all = find_writers(logs);
+    adopt_stretches(logs, all);
+    identify_writers(logs);
+    give_lines(logs, all);
+    drop_copies(logs);
+    struct placed *placed = allocate(logs->count + 1, sizeof *placed);
+    join_stretches(logs, all, placed);
+    sort_sources(logs);
+    sort_facts(logs, placed);
+    free(placed);
+    free(all);
+}

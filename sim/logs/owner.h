@@ -1,0 +1,16 @@
+/* The fourth stage of reading logs: which member wrote each line. */
+#ifndef SIM_LOGS_OWNER_H
+#define SIM_LOGS_OWNER_H
+
+#include "sim/logs/logs.h"
+
+/* Before: a source is a stretch of a file (track.h), and only some facts name their node. After:
+ * every fact has a node, and a source has one member's facts of one file, in the order of time. A
+ * fact whose member stays unknown is left out. The order of the files does not matter. */
+void owners_find(struct logs *logs);
+
+/* Adds a copy of the source. */
+uint32_t sources_add(struct logs *logs, const struct source *source);
+void sources_free(struct source *sources, size_t count);
+
+#endif

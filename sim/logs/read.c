@@ -1,0 +1,347 @@
+/* From paths to facts. Each stage has its own file:
+ *
+ *   container.c  a path            -> plain files
+ *   split.c      a file            -> entries, out of their envelopes (envelope.c, document.c)
+ *   line.c       an entry's line   -> the form that match.c knows
+ *   track.c      an entry          -> its time, and its stretch of the file
+ *   collect.c    a match           -> a fact
+ *   owner.c      facts, stretches  -> the member that wrote each */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/stopwatch.h"
+#include "sim/logs/collect.h"
+#include "sim/logs/container.h"
+#include "sim/logs/line.h"
+#include "sim/logs/members.h"
+#include "sim/logs/owner.h"
+#include "sim/logs/split.h"
+#include "sim/logs/track.h"
+
+enum { SOURCES_MAX = 20000, FIRST_LINE_SIZE = 120 /* quoted when nothing in a file is known */ };
+
+struct file {
+    char *path;
+    char first_line[FIRST_LINE_SIZE];
+    uint64_t known; /* lines that matched */
+    bool has_time;
+    char *problem; /* or NULL */
+};
+
+struct log_reader {
+    struct logs *logs;
+    struct matcher *matcher;
+    struct sieve *sieve;
+    bool format_is_sure;
+    struct file *files; /* the last is being read */
+    size_t file_count, file_room;
+    struct tracks tracks;
+
+    /* Of the entry that is being read. */
+    uint64_t entry_count;
+    const struct entry *entry;
+    const struct track *track;
+};
+
+struct log_reader *log_reader_new(struct logs *logs)
+{
+    struct log_reader *reader = allocate(1, sizeof *reader);
+    reader->logs = logs;
+    reader->matcher = matcher_new();
+    reader->sieve = sieve_new();
+    return reader;
+}
+
+void logs_close(struct logs *logs)
+{
+    for (size_t i = 0; i < logs->count; i++)
+        free(logs->facts[i].text);
+    for (size_t i = 0; i < logs->skipped_count; i++) {
+        free(logs->skipped[i].path);
+        free(logs->skipped[i].why);
+    }
+    sources_free(logs->sources, logs->source_count);
+    free(logs->facts);
+    free(logs->index.entries);
+    free(logs->index.earliest_ns);
+    free(logs->members);
+    free(logs->lists);
+    free(logs->skipped);
+    *logs = (struct logs){0};
+}
+
+/* ---- lines ---- */
+
+/* Any program may log "removed member" or a Java exception, so such lines do not settle which
+ * system the logs are of. False: the match is of another system. */
+static bool choose_format(struct log_reader *reader, const struct log_format *format,
+                          const struct fact *fact)
+{
+    struct logs *logs = reader->logs;
+    bool is_sure = fact->node || fact->peer || fact->term || fact->kind == FACT_NAME ||
+                   fact->kind == FACT_VERSION || fact->kind == FACT_START || is_election(fact);
+    if (logs->format && logs->format != format) {
+        const struct logs empty = {.since = logs->since, .until = logs->until};
+        if (!is_sure || reader->format_is_sure)
+            return false;
+        logs_close(logs);
+        *logs = empty;
+        for (size_t i = 0; i < reader->file_count; i++)
+            reader->files[i].known = 0;
+        for (size_t i = 0; i < reader->tracks.stretch_count; i++)
+            reader->tracks.stretches[i].source = 0;
+    }
+    reader->format_is_sure |= is_sure;
+    logs->format = format;
+    if (!logs->program || !logs->program->mark) {
+        logs->program = format->programs;
+        while (logs->program->mark && !strstr(reader->entry->line, logs->program->mark))
+            logs->program++;
+    }
+    return true;
+}
+
+/* 1 + the position of the source for the entry's stretch; 0: there are too many. */
+static uint32_t source_of_entry(struct log_reader *reader)
+{
+    struct stretch *stretch = &reader->tracks.stretches[reader->track->stretch];
+    const struct source source = {.path = reader->files[reader->file_count - 1].path,
+                                  .label = stretch->origin.label,
+                                  .unit = stretch->origin.unit,
+                                  .file = (uint32_t)reader->file_count - 1};
+    if (!stretch->source && reader->logs->source_count < SOURCES_MAX)
+        stretch->source = 1 + sources_add(reader->logs, &source);
+    return stretch->source;
+}
+
+/* etcd's JSON says in many lines who wrote them. */
+static uint64_t local_member(const char *line)
+{
+    static const char key[] = "\"local-member-id\":";
+    const char *found = strstr(line, key);
+    if (!found)
+        return 0;
+    found += strlen(key);
+    return strtoull(found + strspn(found, " \""), NULL, 16);
+}
+
+static void take_match(void *context, const struct log_format *format, struct match *match)
+{
+    struct log_reader *reader = context;
+    struct logs *logs = reader->logs;
+    struct fact *fact = &match->fact;
+    const struct stamp *stamp = &reader->track->stamp;
+    /* TiKV before 3.0 wrote etcd's texts, for thousands of groups. */
+    bool is_known = !(format->ids == IDS_HEXADECIMAL && strstr(reader->entry->line, "[region ")) &&
+                    choose_format(reader, format, fact);
+    reader->files[reader->file_count - 1].known += is_known;
+    if (!is_known || collect_setting(logs, match) || !stamp->grain_ns || !source_of_entry(reader)) {
+        free(fact->text);
+        return;
+    }
+    if (!fact->node && format->ids == IDS_HEXADECIMAL)
+        fact->node = local_member(reader->entry->line);
+    fact->line = reader->entry->number;
+    fact->source = source_of_entry(reader) - 1;
+    fact->at_ns = stamp->at_ns;
+    fact->low_ns = reader->entry_count; /* until the file's end: see turn_round */
+    fact->high_ns = stamp->at_ns + stamp->grain_ns - 1;
+    fact->coarse = stamp->grain_ns >= NS_PER_S;
+    logs->has_zone |= stamp->has_zone;
+    collect_fact(logs, match, is_newest_first(&reader->tracks));
+}
+
+static bool take_entry(void *context, struct entry *entry)
+{
+    struct log_reader *reader = context;
+    struct file *file = &reader->files[reader->file_count - 1];
+    struct matched matched = {reader->format_is_sure ? reader->logs->format : NULL, take_match,
+                              reader};
+    uint64_t known = file->known;
+    if (!*file->first_line)
+        snprintf(file->first_line, FIRST_LINE_SIZE, "%.*s", FIRST_LINE_SIZE - 1, entry->line);
+    line_normalize(entry->line);
+    reader->entry = entry;
+    reader->entry_count++;
+    reader->track = tracks_add(&reader->tracks, entry);
+    if (!reader->track)
+        return false;
+    file->has_time |= reader->track->stamp.grain_ns != 0;
+    const char *at = entry->line;
+    while (matcher_read(reader->matcher, entry->line, &at, &matched) && reader->logs->format &&
+           reader->logs->format->many_texts)
+        ;
+    return file->known != known;
+}
+
+/* ---- files ---- */
+
+static void reverse(struct fact *first, struct fact *end)
+{
+    for (; end - first > 1; first++) {
+        struct fact last = *--end;
+        *end = *first;
+        *first = last;
+    }
+}
+
+/* Reverses the order of the entries. The facts of one entry have one `low_ns`, and keep theirs. */
+static void turn_round(struct fact *first, struct fact *end)
+{
+    reverse(first, end);
+    for (struct fact *next = first; first < end; first = next) {
+        while (next < end && next->low_ns == first->low_ns)
+            next++;
+        reverse(first, next);
+    }
+}
+
+static struct file *add_file(struct log_reader *reader, const char *path)
+{
+    reader->files =
+        make_room(reader->files, &reader->file_room, reader->file_count + 1, sizeof *reader->files);
+    reader->files[reader->file_count] = (struct file){.path = copy_text(path)};
+    return &reader->files[reader->file_count++];
+}
+
+static void skip_file(void *context, const char *path, const char *why)
+{
+    add_file(context, path)->problem = copy_text(why);
+}
+
+static void read_file(void *context, struct stream *stream)
+{
+    struct log_reader *reader = context;
+    struct logs *logs = reader->logs;
+    struct tracks *tracks = &reader->tracks;
+    struct file *file = add_file(reader, stream->name);
+    uint64_t changed_s = stream->changed_s ? stream->changed_s : (uint64_t)date_s();
+    struct error why;
+    tracks->today = date_of(max_u64(min_u64(changed_s * NS_PER_S, NS_MAX), NS_MAX / 100));
+    const struct splitting splitting = {reader->sieve, tracks->today, take_entry, reader};
+    if (!split_stream(stream, &splitting, &why))
+        file->problem = copy_text(why.text);
+    for (size_t i = 0; i < tracks->stretch_count; i++) {
+        const struct stretch *stretch = &tracks->stretches[i];
+        if (!stretch->source)
+            continue;
+        struct source *source = &logs->sources[stretch->source - 1];
+        source->first_ns = stretch->first_ns;
+        source->last_ns = stretch->last_ns;
+        source->has_year = stretch->has_year;
+        source->is_mixed = stretch->is_mixed;
+    }
+    size_t first = logs->count;
+    while (first > 0 && logs->sources[logs->facts[first - 1].source].file == reader->file_count - 1)
+        first--;
+    /* A log that is cut off would seem to be that of a member that ended there. */
+    while (file->problem && logs->count > first)
+        free(logs->facts[--logs->count].text);
+    if (is_newest_first(tracks) && first < logs->count)
+        turn_round(logs->facts + first, logs->facts + logs->count);
+    tracks_close(tracks);
+}
+
+bool log_reader_read(struct log_reader *reader, const char *path, struct error *error)
+{
+    return container_walk(path, &(struct container_visitor){read_file, skip_file, reader}, error);
+}
+
+/* ---- the end ---- */
+
+/* NULL: the file is of use. */
+static const char *why_useless(const struct file *file)
+{
+    return file->problem     ? file->problem
+           : !file->known    ? "raftsim knows no line of this file"
+           : !file->has_time ? "raftsim finds no time in its lines"
+                             : NULL;
+}
+
+/* Tells of the file that came nearest to being of use. */
+static bool refuse_files(const struct log_reader *reader, struct error *error)
+{
+    const struct file *file = reader->files;
+    struct text said = {0};
+    if (reader->file_count == 0)
+        return refuse(error, "found no file to read");
+    for (const struct file *other = file; other < reader->files + reader->file_count; other++)
+        file = other->known > file->known ? other : file;
+    if (reader->file_count > 1)
+        text_add(&said, "none of %zu files is of use; ", reader->file_count);
+    text_add(&said, "%.150s: %s", file->path, why_useless(file));
+    if (!file->problem && file->known)
+        text_add(&said, ", such as 2026-03-04T02:10:00 or Mar 04 02:10:00; from a journal, fetch "
+                        "them with journalctl -o short-iso-precise");
+    if (!file->problem && !file->known) {
+        text_add(&said, "; the first is '%s'. It reads the logs of ", file->first_line);
+        for (size_t i = 0; i < log_format_count(); i++)
+            text_add(&said, "%s%s", i ? ", " : "", log_format_at(i)->help);
+    }
+    refuse(error, "%s", text_of(&said));
+    text_close(&said);
+    return false;
+}
+
+static void count_files(const struct log_reader *reader)
+{
+    struct logs *logs = reader->logs;
+    for (size_t i = 0; i < reader->file_count; i++) {
+        const struct file *file = &reader->files[i];
+        const char *why = why_useless(file);
+        logs->file_count += !why;
+        if (!why)
+            continue;
+        logs->skipped = make_room(logs->skipped, &logs->skipped_room, logs->skipped_count + 1,
+                                  sizeof *logs->skipped);
+        logs->skipped[logs->skipped_count++] =
+            (struct skipped){copy_text(file->path), copy_text(why)};
+    }
+}
+
+/* The first such time after the logs begin, or what is left of the hour in which they do. */
+static void add_date(struct stamp *limit, uint64_t first_ns)
+{
+    const uint64_t hour_ns = 3600 * NS_PER_S, day_ns = 24 * hour_ns;
+    if (limit->has_year || !limit->grain_ns)
+        return;
+    limit->at_ns += first_ns / day_ns * day_ns;
+    limit->at_ns += limit->at_ns + hour_ns < first_ns ? day_ns : 0;
+    limit->has_year = true;
+}
+
+static void join_facts(struct logs *logs)
+{
+    uint64_t first_ns = NS_MAX;
+    collect_end(logs);
+    owners_find(logs);
+    if (logs->format->terms_before)
+        logs_find_terms(logs);
+    members_name(logs);
+    for (size_t i = 0; i < logs->source_count; i++)
+        first_ns = min_u64(first_ns, logs->sources[i].first_ns);
+    add_date(&logs->since, first_ns);
+    add_date(&logs->until, logs->since.at_ns ? logs->since.at_ns : first_ns);
+}
+
+bool log_reader_end(struct log_reader *reader, struct error *error)
+{
+    struct logs *logs = reader->logs;
+    count_files(reader);
+    bool read = logs->file_count > 0 || refuse_files(reader, error);
+    if (read && logs->count)
+        join_facts(logs);
+    if (read && !logs->count && logs->unowned_count)
+        read = refuse(error, "the lines of several members are mixed, and none says whose it is: "
+                             "give one file for each member");
+    for (size_t i = 0; i < reader->file_count; i++) {
+        free(reader->files[i].path);
+        free(reader->files[i].problem);
+    }
+    free(reader->files);
+    sieve_free(reader->sieve);
+    matcher_free(reader->matcher);
+    free(reader);
+    return read;
+}

@@ -1,0 +1,199 @@
+#include "sim/logs/record.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "sim/logs/loose_json.h"
+
+enum { DEPTH_MAX = 5, PATH_SIZE = 160 };
+
+/* A name also stands for longer ones that end with it after a dot. */
+static const struct {
+    const char *name;
+    enum field_role role;
+} fields[] = {
+    {"log", FIELD_LINE},         /* Docker, Fluent Bit */
+    {"line", FIELD_LINE},        /* Loki, Grafana */
+    {"message", FIELD_LINE},     /* journal, Elasticsearch, CloudWatch, stern */
+    {"@message", FIELD_LINE},    /* CloudWatch Logs Insights */
+    {"textPayload", FIELD_LINE}, /* Google Cloud */
+    {"_raw", FIELD_LINE},        /* Splunk */
+    {"LogMessage", FIELD_LINE},  /* Azure Monitor */
+    {"body", FIELD_LINE},
+    {"content", FIELD_LINE},
+
+    {"__REALTIME_TIMESTAMP", FIELD_TIME},
+    {"tsNs", FIELD_TIME},
+    {"timestamp", FIELD_TIME},
+    {"@timestamp", FIELD_TIME},
+    {"time", FIELD_TIME},
+    {"_time", FIELD_TIME},
+    {"timeMillis", FIELD_TIME},
+    {"ts", FIELD_TIME},
+    {"date", FIELD_TIME},
+
+    {"pod", FIELD_LABEL},
+    {"pod.name", FIELD_LABEL},
+    {"pod_name", FIELD_LABEL},
+    {"podName", FIELD_LABEL},
+    {"k8s_pod_name", FIELD_LABEL},
+    {"logStreamName", FIELD_LABEL},
+    {"@logStream", FIELD_LABEL},
+    {"_HOSTNAME", FIELD_LABEL},
+    {"host.name", FIELD_LABEL},
+    {"hostname", FIELD_LABEL},
+    {"host", FIELD_LABEL},
+    {"instance", FIELD_LABEL},
+    {"node_name", FIELD_LABEL},
+
+    {"container", FIELD_UNIT},
+    {"container.name", FIELD_UNIT},
+    {"container_name", FIELD_UNIT},
+    {"containerName", FIELD_UNIT},
+    {"compose_service", FIELD_UNIT},
+    {"_SYSTEMD_UNIT", FIELD_UNIT},
+    {"SYSLOG_IDENTIFIER", FIELD_UNIT},
+    {"unit", FIELD_UNIT},
+    {"filename", FIELD_UNIT},
+    {"log.file.path", FIELD_UNIT},
+};
+
+struct field_use field_use(const char *name)
+{
+    size_t size = strlen(name);
+    for (size_t i = 0; i < countof(fields); i++) {
+        size_t known = strlen(fields[i].name);
+        if (known > size || (known < size && name[size - known - 1] != '.') ||
+            strcasecmp(name + size - known, fields[i].name) != 0)
+            continue;
+        /* "log.origin.file.line" and "error.message" must not hide "message". */
+        size_t depth = 0;
+        for (size_t j = 0; fields[i].role == FIELD_LINE && j < size; j++)
+            depth += name[j] == '.';
+        return (struct field_use){fields[i].role, 1 + i + depth * countof(fields)};
+    }
+    return (struct field_use){FIELD_NONE, 0};
+}
+
+static bool is_better(const struct record_fields *record, struct field_use use)
+{
+    return use.role && (!record->ranks[use.role] || use.rank < record->ranks[use.role]);
+}
+
+void record_take(struct record_fields *record, struct field_use use, const char *value)
+{
+    struct entry *entry = record->entry;
+    /* Kibana writes "-" for a field that a record lacks. */
+    if (!is_better(record, use) || !*value || strcmp(value, "-") == 0)
+        return;
+    if (use.role == FIELD_TIME && !stamp_of_field(value, &entry->received))
+        return;
+    if (use.role == FIELD_LINE)
+        snprintf(entry->line, LINE_SIZE, "%s", value);
+    if (use.role == FIELD_LABEL || use.role == FIELD_UNIT)
+        snprintf(use.role == FIELD_LABEL ? entry->origin.label : entry->origin.unit, ORIGIN_SIZE,
+                 "%s", value);
+    record->ranks[use.role] = use.rank;
+}
+
+/* The journal writes a message with control characters as an array of its bytes. */
+static void copy_bytes(const char *array, char *text, size_t room)
+{
+    size_t count = 0;
+    for (struct json_item item; count + 1 < room && json_next(&array, &item);)
+        text[count++] = (char)strtoul(item.value, NULL, 10);
+    text[count] = '\0';
+}
+
+static void take_value(struct record_fields *record, const char *name, struct json_item *item)
+{
+    struct field_use use = field_use(name);
+    const char *array = item->value;
+    char value[LINE_SIZE];
+    if (!is_better(record, use))
+        return;
+    if (*array == '[' && use.role == FIELD_LINE &&
+        strspn(array + strspn(array, "[ "), "0123456789")) {
+        copy_bytes(array, value, sizeof value);
+    } else {
+        /* Elasticsearch's "fields" are arrays of one value. */
+        if ((*array == '[' && !json_next(&array, item)) ||
+            (*item->value != '"' && use.role != FIELD_TIME))
+            return;
+        json_copy(item, value, sizeof value);
+    }
+    record_take(record, use, value);
+}
+
+/* Takes the fields of an object. Returns the object that is a line of zap, slog or hclog, this one
+ * or one within it, or NULL. */
+static const char *take_object(struct record_fields *record, const char *object, const char *path,
+                               size_t depth)
+{
+    const char *program = NULL, *at = object;
+    for (struct json_item item; json_next(&at, &item);) {
+        char name[PATH_SIZE];
+        if (strcmp(item.key, "msg") == 0 || strcmp(item.key, "@level") == 0)
+            program = object;
+        snprintf(name, sizeof name, "%s%s%s", path, *path ? "." : "", item.key);
+        if (*item.value != '{') {
+            take_value(record, name, &item);
+        } else if (depth < DEPTH_MAX) {
+            const char *inner = take_object(record, item.value, name, depth + 1);
+            program = program ? program : inner;
+        }
+    }
+    return program;
+}
+
+void record_take_json(struct record_fields *record, const char *json)
+{
+    take_object(record, json, "", 0);
+}
+
+/* Loki's ["time", "line"], or a row of Logs Insights: [{"field": "@message", "value": ..}, ..]. */
+static void take_array(struct record_fields *record, const char *at)
+{
+    struct json_item item, name, value;
+    for (size_t i = 0; json_next(&at, &item); i++) {
+        if (*item.value == '"' && (i == 0 || (i == 1 && record->ranks[FIELD_TIME]))) {
+            take_value(record, i ? "line" : "time", &item);
+        } else if (*item.value == '{' && json_find(item.value, "field", &name) &&
+                   json_find(item.value, "value", &value)) {
+            json_copy(&name, item.key, sizeof item.key);
+            take_value(record, item.key, &value);
+        }
+    }
+}
+
+/* zap and hclog begin so. Their own fields, such as "host", do not say who wrote the line. */
+static bool is_bare(const char *json)
+{
+    return (strncmp(json, "{\"level\":", 9) == 0 || strncmp(json, "{\"@level\":", 10) == 0 ||
+            strncmp(json, "{\"@caller\":", 11) == 0) &&
+           (strstr(json, "\"msg\":") || strstr(json, "\"@message\":")) &&
+           !strstr(json, "\"kubernetes\":");
+}
+
+enum record_kind record_read(const char *json, struct entry *entry)
+{
+    struct record_fields record = {.entry = entry};
+    struct json_item level;
+    struct stamp own;
+    const char *program = NULL;
+    if (*json == '[')
+        take_array(&record, json);
+    else
+        program = is_bare(json) ? json : take_object(&record, json, "", 0);
+    /* A collector may add the fields that it parsed to the line. Without a time in it, "message" is
+     * only a part of a line, as TiKV and Log4j write it. */
+    if (record.ranks[FIELD_LINE] && (stamp_find(entry->line, &(struct date){1971, 1, 1}, &own) ||
+                                     (!program && !json_find(json, "level", &level))))
+        return RECORD_ENVELOPE;
+    if (!program && !record.ranks[FIELD_LINE])
+        return RECORD_NONE;
+    snprintf(entry->line, LINE_SIZE, "%s", program ? program : json);
+    return RECORD_PROGRAM;
+}

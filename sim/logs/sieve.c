@@ -1,0 +1,126 @@
+#include "sim/logs/sieve.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/text.h"
+#include "sim/logs/log.h"
+
+/* The search looks up the GRAM bytes at every STRIDE-th place. The table has STRIDE neighbouring
+ * grams of each part, so one of them is met wherever the part stands. */
+enum { GRAM = 5, STRIDE = 4, PART_MIN = GRAM + STRIDE - 1, HASH_BITS = 15 };
+
+struct gram {
+    char *part;
+    size_t size, offset; /* of the part; of the gram in it */
+    uint16_t next;       /* 1 + the position of the next with this hash; 0: none */
+};
+
+struct sieve {
+    uint16_t first[1 << HASH_BITS];
+    struct gram *grams;
+    size_t count, room;
+};
+
+static size_t hash_at(const char *at)
+{
+    uint32_t four;
+    memcpy(&four, at, sizeof four);
+    return (four + (uint32_t)(unsigned char)at[4] * 0x01000193U) * 0x9e3779b1U >> (32 - HASH_BITS);
+}
+
+static void add_part(struct sieve *sieve, const char *part)
+{
+    size_t size = strlen(part);
+    must(size >= PART_MIN && sieve->count + STRIDE < UINT16_MAX);
+    for (size_t i = 0; i < sieve->count; i += STRIDE)
+        if (strcmp(sieve->grams[i].part, part) == 0)
+            return;
+    sieve->grams =
+        make_room(sieve->grams, &sieve->room, sieve->count + STRIDE, sizeof *sieve->grams);
+    char *copy = copy_text(part);
+    for (size_t i = 0; i < STRIDE; i++) {
+        size_t offset = (size - PART_MIN) / 2 + i;
+        uint16_t *first = &sieve->first[hash_at(part + offset)];
+        sieve->grams[sieve->count++] = (struct gram){copy, size, offset, *first};
+        *first = (uint16_t)sieve->count;
+    }
+}
+
+/* The longest run of a text without a field and without any of `breaks`. */
+static void longest_part(const char *text, const char *breaks, struct text *part)
+{
+    const char *begin = text;
+    text_clear(part);
+    for (const char *at = text;; at++) {
+        bool is_field = at[0] == '{' && (at[1] == '}' || (at[1] >= 'a' && at[1] <= 'z'));
+        if (*at && !is_field && !strchr(breaks, *at))
+            continue;
+        while (begin < at && *begin == ' ' && strchr(breaks, ':'))
+            begin++;
+        if ((size_t)(at - begin) > part->count) {
+            text_clear(part);
+            text_bytes(part, begin, (size_t)(at - begin));
+        }
+        if (!*at)
+            return;
+        at = is_field ? strchr(at, '}') : at;
+        begin = at + 1;
+    }
+}
+
+static void add_with_quotes_as(struct sieve *sieve, const char *part, const char *quote)
+{
+    struct text escaped = {0};
+    for (const char *at = part; *at; at++)
+        text_bytes(&escaped, *at == '"' ? quote : at, *at == '"' ? strlen(quote) : 1);
+    add_part(sieve, text_of(&escaped));
+    text_close(&escaped);
+}
+
+static void add_text(struct sieve *sieve, const struct log_format *format, const char *text)
+{
+    struct text part = {0};
+    /* JSON escapes these. hclog's JSON also lacks the colons and equals signs of its text. */
+    longest_part(text, format->ids == IDS_NAMES ? "\"\\\t<>&':=" : "\"\\\t<>&'", &part);
+    if (part.count >= PART_MIN) {
+        add_part(sieve, text_of(&part));
+    } else {
+        longest_part(text, "", &part);
+        add_part(sieve, text_of(&part));
+        add_with_quotes_as(sieve, text_of(&part), "\\\"");
+    }
+    text_close(&part);
+}
+
+struct sieve *sieve_new(void)
+{
+    struct sieve *sieve = allocate(1, sizeof *sieve);
+    for (size_t i = 0; i < log_format_count(); i++)
+        for (const struct log_text *text = log_format_at(i)->texts; text->text; text++)
+            add_text(sieve, log_format_at(i), text->text);
+    return sieve;
+}
+
+void sieve_free(struct sieve *sieve)
+{
+    for (size_t i = 0; i < sieve->count; i += STRIDE)
+        free(sieve->grams[i].part);
+    free(sieve->grams);
+    free(sieve);
+}
+
+const char *sieve_next(const struct sieve *sieve, const char *at, const char *end)
+{
+    size_t size = (size_t)(end - at);
+    for (size_t i = 0; i + GRAM <= size; i += STRIDE)
+        for (size_t next = sieve->first[hash_at(at + i)]; next;) {
+            const struct gram *gram = &sieve->grams[next - 1];
+            size_t begin = i - gram->offset;
+            if (gram->offset <= i && gram->size <= size - begin && at[begin] == *gram->part &&
+                memcmp(at + begin, gram->part, gram->size) == 0)
+                return at + begin;
+            next = gram->next;
+        }
+    return NULL;
+}

@@ -1,0 +1,263 @@
+#include "sim/logs/split.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/input.h"
+#include "sim/logs/document.h"
+#include "sim/logs/envelope.h"
+
+enum { FOLLOWED_MAX = 64 };
+
+/* An origin whose last line in each block is decoded. */
+struct followed {
+    struct origin origin;
+    const char *last; /* in the current block, or NULL */
+};
+
+struct splitter {
+    const struct splitting *splitting;
+    struct document *document; /* of the file, or for lines that hold several records */
+    uint64_t number;           /* of the line at `at` */
+    const char *at, *end;      /* the whole lines of the block that are left */
+    struct followed followed[FOLLOWED_MAX];
+    size_t followed_count, searched_count;
+    uint64_t record_count; /* that `document` found */
+    uint64_t latest_ns;    /* of the last line that was decoded */
+    struct entry entry, part;
+    char block[SPLIT_BLOCK + 1];
+};
+
+static bool is_same(const struct origin *one, const struct origin *other)
+{
+    return strcmp(one->label, other->label) == 0 && strcmp(one->unit, other->unit) == 0;
+}
+
+static void follow(struct splitter *splitter, const struct origin *origin)
+{
+    for (size_t i = 0; i < splitter->followed_count; i++)
+        if (is_same(&splitter->followed[i].origin, origin))
+            return;
+    if (splitter->followed_count < FOLLOWED_MAX)
+        splitter->followed[splitter->followed_count++] = (struct followed){*origin, NULL};
+}
+
+/* A record may hold several lines, such as a stack trace. */
+static void deliver(struct splitter *splitter, const struct entry *entry)
+{
+    const struct splitting *splitting = splitter->splitting;
+    struct entry *part = &splitter->part;
+    part->origin = entry->origin;
+    part->received = entry->received;
+    part->number = entry->number;
+    for (const char *at = entry->line; *(at += strspn(at, "\r\n"));) {
+        size_t size = strcspn(at, "\r\n");
+        memcpy(part->line, at, size);
+        part->line[size] = '\0';
+        at += size;
+        if (splitting->take(splitting->context, part))
+            follow(splitter, &entry->origin);
+    }
+}
+
+static void take_record(void *context, struct entry *entry)
+{
+    struct splitter *splitter = context;
+    splitter->record_count++;
+    envelope_open(entry, &splitter->splitting->today);
+    deliver(splitter, entry);
+}
+
+/* ---- lines ---- */
+
+static const char *line_end(const struct splitter *splitter, const char *at)
+{
+    const char *newline = memchr(at, '\n', (size_t)(splitter->end - at));
+    return newline ? newline + 1 : splitter->end;
+}
+
+static const char *line_begin(const struct splitter *splitter, const char *at)
+{
+    enum { STEP = 256 }; /* memchr is faster than a loop, but only searches forwards */
+    while (at > splitter->at) {
+        const char *from = at - min_u64(STEP, (size_t)(at - splitter->at)), *begin = from;
+        for (const char *newline; (newline = memchr(begin, '\n', (size_t)(at - begin))) != NULL;)
+            begin = newline + 1;
+        if (begin > from)
+            return begin;
+        at = from;
+    }
+    return at;
+}
+
+/* Zeros, which a crash leaves in a file, are left out. */
+static struct entry *load_line(struct splitter *splitter, const char *begin, const char *end)
+{
+    struct entry *entry = &splitter->entry;
+    while (begin < end && !*begin)
+        begin++;
+    size_t size = min_u64((size_t)(end - begin), LINE_SIZE - 1);
+    memcpy(entry->line, begin, size);
+    entry->line[size] = '\0';
+    for (size_t i = strlen(entry->line); i < size; i++)
+        entry->line[i] = entry->line[i] ? entry->line[i] : ' ';
+    entry->origin.label[0] = entry->origin.unit[0] = '\0';
+    entry->received = (struct stamp){0};
+    entry->number = splitter->number;
+    return entry;
+}
+
+static void take_line(struct splitter *splitter)
+{
+    const char *begin = splitter->at, *end = line_end(splitter, begin);
+    struct entry *entry = load_line(splitter, begin, end);
+    while (envelope_join(entry->line, end, (size_t)(line_end(splitter, end) - end))) {
+        end = line_end(splitter, end);
+        splitter->number++;
+    }
+    bool has_several = *begin == '{' && (end - begin >= LINE_SIZE || strstr(entry->line, "}{\""));
+    uint64_t records = splitter->record_count;
+    if (has_several || !envelope_open(entry, &splitter->splitting->today)) {
+        document_restart(splitter->document, splitter->number);
+        document_add(splitter->document, begin, (size_t)(end - begin));
+    }
+    if (splitter->record_count == records) /* JSON of an unknown kind is read as text */
+        deliver(splitter, entry);
+    splitter->number += end[-1] == '\n';
+    splitter->at = end;
+}
+
+/* The last line with a time that this origin has in the block, or NULL. */
+static const char *find_last(struct splitter *splitter, const struct origin *origin)
+{
+    enum { NAMELESS_TRIES = 500 };
+    const struct date *today = &splitter->splitting->today;
+    size_t tries = *origin->label || *origin->unit ? SIZE_MAX : NAMELESS_TRIES;
+    if ((!strstr(splitter->at, origin->label) || !strstr(splitter->at, origin->unit)) &&
+        splitter->at + strlen(splitter->at) >= splitter->end)
+        return NULL;
+    for (const char *end = splitter->end; end > splitter->at && tries--;) {
+        const char *begin = line_begin(splitter, end - 1);
+        struct entry *entry = load_line(splitter, begin, end);
+        struct stamp stamp;
+        bool may_be = strstr(entry->line, origin->label) != NULL;
+        if (may_be)
+            envelope_open(entry, today);
+        if (may_be && is_same(&entry->origin, origin) &&
+            (entry->received.grain_ns || stamp_find(entry->line, today, &stamp)))
+            return begin;
+        end = begin;
+    }
+    return NULL;
+}
+
+/* The first line that is the last of an origin, or else `limit`. */
+static const char *next_last(struct splitter *splitter, const char *limit)
+{
+    for (size_t i = 0; i < splitter->followed_count; i++) {
+        struct followed *followed = &splitter->followed[i];
+        if (i >= splitter->searched_count)
+            followed->last = find_last(splitter, &followed->origin);
+        if (followed->last && followed->last >= splitter->at && followed->last < limit)
+            limit = followed->last;
+    }
+    splitter->searched_count = splitter->followed_count;
+    return limit;
+}
+
+/* Where the time goes back, one log has ended and another begun since the last decoded line. */
+static bool goes_back(struct splitter *splitter, const char *line)
+{
+    struct stamp stamp;
+    const struct entry *entry = load_line(splitter, line, line_end(splitter, line));
+    if (!stamp_find(entry->line, &splitter->splitting->today, &stamp))
+        return false;
+    bool back = stamp.at_ns + 2 * NS_PER_S < splitter->latest_ns;
+    splitter->latest_ns = stamp.at_ns;
+    return back;
+}
+
+static void sift_lines(struct splitter *splitter)
+{
+    const char *sifted = NULL; /* the next line that passes the sieve */
+    splitter->searched_count = 0;
+    while (splitter->at < splitter->end) {
+        if (!sifted || sifted < splitter->at) {
+            sifted = sieve_next(splitter->splitting->sieve, splitter->at, splitter->end);
+            sifted = sifted ? line_begin(splitter, sifted) : splitter->end;
+        }
+        const char *next = next_last(splitter, sifted);
+        bool decodes_all = next > splitter->at && next < splitter->end && goes_back(splitter, next);
+        while (splitter->at < next) {
+            if (decodes_all) {
+                take_line(splitter);
+            } else {
+                splitter->at = line_end(splitter, splitter->at);
+                splitter->number += splitter->at[-1] == '\n';
+            }
+        }
+        if (next < splitter->end)
+            take_line(splitter);
+    }
+}
+
+/* `size` bytes of the block are read; the first `begin` are no text. */
+static void split_lines(struct splitter *splitter, struct stream *stream, size_t begin, size_t size)
+{
+    char *block = splitter->block;
+    for (bool is_first = true;; is_first = false) {
+        bool is_last = size < SPLIT_BLOCK;
+        block[size] = '\0';
+        splitter->at = block + (is_first ? begin : 0);
+        splitter->end = is_last ? block + size : line_begin(splitter, block + size);
+        if (splitter->end == splitter->at)
+            splitter->end = block + size;
+        const char *last =
+            splitter->end > splitter->at ? line_begin(splitter, splitter->end - 1) : NULL;
+        if (is_first && last)
+            goes_back(splitter, last);
+        while (is_first && splitter->at < splitter->end)
+            take_line(splitter);
+        sift_lines(splitter);
+        if (is_last)
+            return;
+        size_t kept = (size_t)(block + size - splitter->end);
+        memmove(block, splitter->end, kept);
+        size = kept + stream_read(stream, block + kept, SPLIT_BLOCK - kept);
+    }
+}
+
+static bool split_text(struct splitter *splitter, struct stream *stream, struct error *why)
+{
+    char *block = splitter->block;
+    size_t size = stream_read(stream, block, SPLIT_BLOCK);
+    size_t begin = size >= 3 && memcmp(block, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
+    if (size == 0)
+        return refuse(why, "this file is empty");
+    if (is_utf16(block, size))
+        return refuse(why, "this file is UTF-16: save it as UTF-8");
+    if (size >= 8 && memcmp(block, "LPKSHHRH", 8) == 0)
+        return refuse(why, "this is a binary journal: export it with journalctl -o json --file");
+    enum document_kind kind = document_kind(block + begin, size - begin);
+    splitter->document = document_new(kind ? kind : DOCUMENT_JSON, take_record, splitter);
+    if (kind == DOCUMENT_NONE)
+        split_lines(splitter, stream, begin, size);
+    for (; kind != DOCUMENT_NONE && size; begin = 0) {
+        document_add(splitter->document, block + begin, size - begin);
+        size = stream_read(stream, block, SPLIT_BLOCK);
+    }
+    document_end(splitter->document);
+    return true;
+}
+
+bool split_stream(struct stream *stream, const struct splitting *splitting, struct error *why)
+{
+    struct splitter *splitter = allocate(1, sizeof *splitter);
+    splitter->splitting = splitting;
+    splitter->number = 1;
+    bool read = split_text(splitter, stream, why);
+    free(splitter);
+    if (*stream->problem.text)
+        *why = stream->problem;
+    return read && !*stream->problem.text;
+}

@@ -1,0 +1,45 @@
+#include "sim/logs/stream.h"
+
+#include <string.h>
+
+size_t stream_read(struct stream *stream, char *bytes, size_t room)
+{
+    size_t count = min_u64(room, stream->head_size - stream->head_read);
+    memcpy(bytes, stream->head + stream->head_read, count);
+    stream->head_read += count;
+    while (count < room && !*stream->problem.text) {
+        size_t got = stream->fill(stream, bytes + count, room - count);
+        count += got;
+        if (stream->allow && !stream->allow(stream->meter, got))
+            refuse(&stream->problem, "too large");
+        if (got == 0)
+            break;
+    }
+    /* The outer stream's problem is the cause of this one's. */
+    if (count < room && *stream->problem.text && stream->outer && *stream->outer->problem.text)
+        stream->problem = stream->outer->problem;
+    return count;
+}
+
+void stream_peek(struct stream *stream)
+{
+    char head[STREAM_HEAD];
+    must(stream->head_size == 0);
+    stream->head_size = stream_read(stream, head, sizeof head);
+    memcpy(stream->head, head, stream->head_size);
+}
+
+static size_t fill_from_bytes(struct stream *stream, char *bytes, size_t room)
+{
+    struct bytes *rest = stream->state;
+    size_t count = min_u64(room, rest->size);
+    memcpy(bytes, rest->data, count);
+    rest->data += count;
+    rest->size -= count;
+    return count;
+}
+
+struct stream stream_of_bytes(const char *name, struct bytes *rest)
+{
+    return (struct stream){.name = name, .fill = fill_from_bytes, .state = rest};
+}

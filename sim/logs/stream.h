@@ -1,0 +1,36 @@
+/* Bytes that are read once, from beginning to end: those of a file, or what another stream holds in
+ * packed form. */
+#ifndef SIM_LOGS_STREAM_H
+#define SIM_LOGS_STREAM_H
+
+#include "sim/base/base.h"
+
+enum { STREAM_HEAD = 512 }; /* bytes that tell what a stream is */
+
+struct stream {
+    const char *name;   /* "bundle.tar.gz/logs/m1.log" */
+    uint64_t changed_s; /* when the file was last written, since 1970 */
+    /* Returns up to `room` bytes; 0 at the end, and after setting `problem`. */
+    size_t (*fill)(struct stream *stream, char *bytes, size_t room);
+    void *state;          /* of `fill` */
+    struct stream *outer; /* which holds this one, or NULL */
+    /* Or NULL: counts the bytes, and the stream ends if this returns false. */
+    bool (*allow)(void *meter, size_t count);
+    void *meter;
+    struct error problem; /* why it ended early, or "" */
+    char head[STREAM_HEAD];
+    size_t head_size, head_read;
+};
+
+/* Returns fewer than `room` bytes only at the end. */
+size_t stream_read(struct stream *stream, char *bytes, size_t room);
+/* Fills `head` before the first read, which returns these bytes again. */
+void stream_peek(struct stream *stream);
+/* A stream over bytes in memory. `rest` is moved on as they are read. */
+struct bytes {
+    const char *data;
+    size_t size;
+};
+struct stream stream_of_bytes(const char *name, struct bytes *rest);
+
+#endif

@@ -1,0 +1,129 @@
+#include "sim/logs/track.h"
+
+#include <stdlib.h>
+
+#include "sim/base/quantity.h"
+
+/* Zones differ by quarters of an hour. */
+#define QUARTER_NS ((int64_t)NS_PER_S * 900)
+
+static void begin_stretch(struct tracks *tracks, struct track *track, const struct origin *origin)
+{
+    tracks->stretches = make_room(tracks->stretches, &tracks->stretch_room,
+                                  tracks->stretch_count + 1, sizeof *tracks->stretches);
+    track->stretch = tracks->stretch_count++;
+    track->stretch_count++;
+    tracks->stretches[track->stretch] = (struct stretch){.origin = *origin, .first_ns = UINT64_MAX};
+}
+
+static struct track *track_of(struct tracks *tracks, const struct origin *origin)
+{
+    uint64_t label = name_hash(origin->label), unit = name_hash(origin->unit);
+    const uint64_t *found = map_find(&tracks->by_origin, label, unit);
+    if (found)
+        return &tracks->tracks[*found];
+    if (tracks->count == TRACKS_MAX)
+        return NULL;
+    map_put(&tracks->by_origin, label, unit, tracks->count);
+    tracks->tracks =
+        make_room(tracks->tracks, &tracks->room, tracks->count + 1, sizeof *tracks->tracks);
+    struct track *track = &tracks->tracks[tracks->count++];
+    *track = (struct track){0};
+    begin_stretch(tracks, track, origin);
+    return track;
+}
+
+/* An envelope's time is that of the line, a little later, in its own zone. If the two differ by
+ * more, the line was shipped late, and that tells nothing of zones. */
+static void learn_zone(struct track *track, const struct stamp *own, const struct stamp *received)
+{
+    const int64_t late_ns = 60 * (int64_t)NS_PER_S, zones_ns = QUARTER_NS * 4 * 26;
+    int64_t ns = (int64_t)(received->at_ns - own->at_ns);
+    int64_t rest = (ns % QUARTER_NS + QUARTER_NS + late_ns) % QUARTER_NS - late_ns;
+    bool has_years = own->has_year && received->has_year;
+    if (own->has_zone && received->has_zone && has_years)
+        ns = rest = 0;
+    if (rest > late_ns || (has_years && (ns > zones_ns || ns < -zones_ns)))
+        return;
+    track->zone_ns = (int64_t)((uint64_t)ns - (uint64_t)rest);
+    track->knows_zone = true;
+    track->keeps_own = own->has_year && (own->has_zone || !received->has_zone);
+}
+
+/* The program's own time, in UTC if either knows its zone. The envelope's time counts where the
+ * program gives none, or only whole seconds. */
+static struct stamp join_times(const struct track *track, struct stamp own, struct stamp received)
+{
+    if (track->knows_zone && track->keeps_own) {
+        received.at_ns -= (uint64_t)track->zone_ns;
+        received.has_zone = own.has_zone;
+        received.has_year = true;
+    } else if (track->knows_zone) {
+        own.at_ns += (uint64_t)track->zone_ns;
+        own.has_zone = received.has_zone;
+        own.has_year = received.has_year;
+    }
+    bool refines =
+        own.grain_ns >= NS_PER_S && received.grain_ns && received.at_ns - own.at_ns < own.grain_ns;
+    return !own.grain_ns || refines ? received : own;
+}
+
+static void step(struct tracks *tracks, struct track *track, const struct stamp *stamp,
+                 const struct origin *origin)
+{
+    const struct stamp *before = &track->stamp;
+    bool forwards = stamp->at_ns >= before->at_ns + before->grain_ns;
+    bool backwards = stamp->at_ns + stamp->grain_ns <= before->at_ns;
+    uint64_t gap_ns = forwards    ? stamp->at_ns - before->at_ns - before->grain_ns
+                      : backwards ? before->at_ns - stamp->at_ns - stamp->grain_ns
+                                  : 0;
+    bool was_newest_first = is_newest_first(tracks),
+         is_first = !tracks->forwards && !tracks->backwards;
+    tracks->forwards += forwards;
+    tracks->backwards += backwards;
+    /* Threads of one process write their lines slightly out of order. */
+    if (gap_ns < NS_PER_S || is_first || backwards == was_newest_first)
+        return;
+    if (track->stretch_count < STRETCHES_MAX)
+        begin_stretch(tracks, track, origin);
+    else
+        tracks->stretches[track->stretch].is_mixed = true;
+}
+
+const struct track *tracks_add(struct tracks *tracks, const struct entry *entry)
+{
+    struct track *track = track_of(tracks, &entry->origin);
+    struct stamp own;
+    if (!track)
+        return NULL;
+    if (!stamp_find(entry->line, &tracks->today, &own))
+        own = (struct stamp){0};
+    if (own.grain_ns && entry->received.grain_ns) {
+        bool knew = track->knows_zone;
+        learn_zone(track, &own, &entry->received);
+        if (!knew && track->zone_ns && track->keeps_own) { /* the lines so far were in another */
+            tracks->stretches[track->stretch].first_ns = UINT64_MAX;
+            tracks->stretches[track->stretch].last_ns = 0;
+            track->stamp.grain_ns = 0;
+        }
+    }
+    struct stamp stamp = join_times(track, own, entry->received);
+    if (!stamp.grain_ns || stamp.at_ns >= NS_MAX)
+        return track;
+    if (track->stamp.grain_ns)
+        step(tracks, track, &stamp, &entry->origin);
+    struct stretch *stretch = &tracks->stretches[track->stretch];
+    stretch->first_ns = min_u64(stretch->first_ns, stamp.at_ns);
+    stretch->last_ns = max_u64(stretch->last_ns, stamp.at_ns);
+    stretch->has_year = stamp.has_year;
+    track->stamp = stamp;
+    return track;
+}
+
+void tracks_close(struct tracks *tracks)
+{
+    map_close(&tracks->by_origin);
+    free(tracks->tracks);
+    free(tracks->stretches);
+    *tracks = (struct tracks){0};
+}

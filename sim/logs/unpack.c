@@ -1,0 +1,260 @@
+#include "sim/logs/unpack.h"
+
+#include <dlfcn.h>
+#include <stdlib.h>
+#include <string.h>
+#include <zlib.h>
+#if __has_include(<archive.h>)
+#include <archive.h>
+#include <archive_entry.h>
+#endif
+
+#include "sim/base/text.h"
+
+enum { CHUNK = 1 << 16 };
+
+struct packing {
+    const char *name, *magic;
+    size_t offset;
+    const char *support; /* libarchive's function that turns it on; NULL: gzip */
+    bool has_files;
+};
+
+static const struct packing *packing_of(const struct stream *stream)
+{
+    static const struct packing packings[] = {
+        {"gzip", "\x1f\x8b", 0, NULL, false},
+        {"zstd", "\x28\xb5\x2f\xfd", 0, "archive_read_support_filter_zstd", false},
+        {"zstd", "\x50\x2a\x4d\x18", 0, "archive_read_support_filter_zstd", false}, /* pzstd */
+        {"xz", "\3757zXZ", 0, "archive_read_support_filter_xz", false},
+        {"bzip2", "1AY&SY", 4, "archive_read_support_filter_bzip2", false},
+        {"zip", "PK\3\4", 0, "archive_read_support_format_zip_streamable", true},
+        {"tar", "ustar", 257, "archive_read_support_format_tar", true},
+    };
+    for (const struct packing *one = packings; one < packings + countof(packings); one++) {
+        size_t size = strlen(one->magic), end = one->offset + size;
+        /* "ustar" is also a part of words; a tar header has a zero soon after it. */
+        if (stream->head_size >= end && memcmp(stream->head + one->offset, one->magic, size) == 0 &&
+            (one->offset < 257 || memchr(stream->head, 0, stream->head_size)))
+            return one;
+    }
+    return NULL;
+}
+
+bool is_packed(const struct stream *stream)
+{
+    return packing_of(stream) != NULL;
+}
+
+struct unpacking {
+    struct stream *packed;
+    const struct packing *packing;
+    bool (*take)(void *context, struct stream *inner);
+    void *context;
+    char chunk[CHUNK];
+};
+
+static struct stream inner_of(struct stream *packed, void *state)
+{
+    return (struct stream){
+        .name = packed->name, .changed_s = packed->changed_s, .outer = packed, .state = state};
+}
+
+/* ---- gzip ---- */
+
+struct gzip {
+    z_stream z;
+    char *chunk;
+    bool between; /* a gzip member has ended; another may follow */
+};
+
+static size_t fill_from_gzip(struct stream *stream, char *bytes, size_t room)
+{
+    struct gzip *gzip = stream->state;
+    z_stream *z = &gzip->z;
+    const uInt wanted = (uInt)min_u64(room, 1 << 20);
+    z->next_out = (Bytef *)bytes;
+    z->avail_out = wanted;
+    while (z->avail_out == wanted) {
+        if (z->avail_in == 0) {
+            z->next_in = (Bytef *)gzip->chunk;
+            z->avail_in = (uInt)stream_read(stream->outer, gzip->chunk, CHUNK);
+        }
+        if (gzip->between && (z->avail_in == 0 || *z->next_in != 0x1f))
+            break; /* gzip also ignores padding at the end */
+        int status = inflate(z, Z_NO_FLUSH);
+        gzip->between = status == Z_STREAM_END;
+        if (gzip->between) {
+            inflateReset(z);
+        } else if (status != Z_OK) {
+            refuse(&stream->problem, "damaged or cut off gzip file (%s)",
+                   z->msg ? z->msg : "unexpected end of file");
+            break;
+        }
+    }
+    return wanted - z->avail_out;
+}
+
+static bool unpack_gzip(struct unpacking *unpacking, struct error *why)
+{
+    enum { GZIP_HEADER = 16 };
+    struct gzip gzip = {.chunk = unpacking->chunk};
+    if (inflateInit2(&gzip.z, MAX_WBITS + GZIP_HEADER) != Z_OK)
+        return refuse(why, "out of memory");
+    struct stream inner = inner_of(unpacking->packed, &gzip);
+    inner.fill = fill_from_gzip;
+    unpacking->take(unpacking->context, &inner);
+    inflateEnd(&gzip.z);
+    return true;
+}
+
+/* ---- libarchive ---- */
+
+#ifdef ARCHIVE_VERSION_NUMBER
+
+#define FUNCTIONS(X)                                                                               \
+    X(read_new)                                                                                    \
+    X(read_support_format_raw)                                                                     \
+    X(read_open)                                                                                   \
+    X(read_next_header)                                                                            \
+    X(read_data)                                                                                   \
+    X(read_free)                                                                                   \
+    X(error_string)                                                                                \
+    X(entry_pathname)                                                                              \
+    X(entry_filetype)                                                                              \
+    X(entry_mtime)
+
+struct library {
+#define X(name) __typeof__(archive_##name) *(name);
+    FUNCTIONS(X)
+#undef X
+    int (*support)(struct archive *);
+    struct archive *archive;
+    const char *format;
+};
+
+static bool find_function(void *handle, const char *name, void *function)
+{
+    void *address = dlsym(handle, name);
+    memcpy(function, &address, sizeof address);
+    return address != NULL;
+}
+
+/* The library stays loaded, for the next archive. */
+static bool load(struct library *library, const struct packing *packing)
+{
+    void *handle = dlopen("libarchive.so.13", RTLD_LAZY | RTLD_LOCAL);
+    if (!handle)
+        handle = dlopen("libarchive.13.dylib", RTLD_LAZY | RTLD_LOCAL);
+    bool found = handle && find_function(handle, packing->support, (void *)&library->support);
+#define X(name) found = found && find_function(handle, "archive_" #name, (void *)&library->name);
+    FUNCTIONS(X)
+#undef X
+    return found;
+}
+
+static la_ssize_t feed_library(struct archive *archive, void *context, const void **bytes)
+{
+    struct unpacking *unpacking = context;
+    (void)archive;
+    *bytes = unpacking->chunk;
+    size_t count = stream_read(unpacking->packed, unpacking->chunk, CHUNK);
+    return count == 0 && *unpacking->packed->problem.text ? -1 : (la_ssize_t)count;
+}
+
+static bool refuse_archive(const struct library *library, struct error *why)
+{
+    const char *said = library->error_string(library->archive);
+    return refuse(why, "damaged or cut off %s file (%.100s)", library->format,
+                  said ? said : "unexpected end of file");
+}
+
+static size_t fill_from_library(struct stream *stream, char *bytes, size_t room)
+{
+    const struct library *library = stream->state;
+    la_ssize_t count = library->read_data(library->archive, bytes, room);
+    if (count < 0)
+        refuse_archive(library, &stream->problem);
+    return count < 0 ? 0 : (size_t)count;
+}
+
+static bool take_entries(struct unpacking *unpacking, struct library *library, struct error *why)
+{
+    struct text name = {0};
+    struct archive_entry *entry;
+    int status;
+    bool more = true;
+    while (more && (status = library->read_next_header(library->archive, &entry)) != ARCHIVE_EOF) {
+        if (status != ARCHIVE_OK && status != ARCHIVE_WARN) {
+            text_close(&name);
+            return refuse_archive(library, why);
+        }
+        struct stream inner = inner_of(unpacking->packed, library);
+        inner.fill = fill_from_library;
+        if (unpacking->packing->has_files) {
+            const char *path = library->entry_pathname(entry);
+            if (library->entry_filetype(entry) != AE_IFREG)
+                continue;
+            path = path ? path + (strncmp(path, "./", 2) == 0 ? 2 : 0) : "?";
+            text_clear(&name);
+            text_add(&name, "%s/%.1000s", inner.name, path);
+            inner.name = text_of(&name);
+            if (library->entry_mtime(entry) > 0)
+                inner.changed_s = (uint64_t)library->entry_mtime(entry);
+        }
+        more = unpacking->take(unpacking->context, &inner) && unpacking->packing->has_files;
+    }
+    text_close(&name);
+    return true;
+}
+
+static bool unpack_by_library(struct unpacking *unpacking, struct error *why)
+{
+    const struct packing *packing = unpacking->packing;
+    struct library library = {.format = packing->name};
+    if (!load(&library, packing))
+        return refuse(why, "%s files need libarchive: install libarchive13, or unpack the file",
+                      packing->name);
+    library.archive = library.read_new();
+    must(library.archive != NULL);
+    if (!packing->has_files)
+        library.read_support_format_raw(library.archive);
+    bool read;
+    /* With a warning, libarchive would run another program to unpack. */
+    if (library.support(library.archive) != ARCHIVE_OK)
+        read = refuse(why, "this libarchive cannot read %s: unpack the file", packing->name);
+    else if (library.read_open(library.archive, unpacking, NULL, feed_library, NULL) != ARCHIVE_OK)
+        read = refuse_archive(&library, why);
+    else
+        read = take_entries(unpacking, &library, why);
+    library.read_free(library.archive);
+    return read;
+}
+
+#else
+
+static bool unpack_by_library(struct unpacking *unpacking, struct error *why)
+{
+    return refuse(why,
+                  "%s files need libarchive: install libarchive-dev and build raftsim again, or "
+                  "unpack the file",
+                  unpacking->packing->name);
+}
+
+#endif
+
+bool unpack(struct stream *packed, bool (*take)(void *context, struct stream *inner), void *context,
+            struct error *why)
+{
+    struct unpacking *unpacking = allocate(1, sizeof *unpacking);
+    unpacking->packed = packed;
+    unpacking->packing = packing_of(packed);
+    unpacking->take = take;
+    unpacking->context = context;
+    must(unpacking->packing != NULL);
+    bool read = (unpacking->packing->support ? unpack_by_library : unpack_gzip)(unpacking, why);
+    if (!read && *packed->problem.text)
+        *why = packed->problem;
+    free(unpacking);
+    return read;
+}
