@@ -56,14 +56,14 @@ static void skip(const struct walk *walk, const char *name, const char *why)
 }
 
 /* Reads what the visitor left: libarchive would unpack it too, but past the meter. */
-static void drain(struct stream *stream)
+static void drain(struct log_stream *stream)
 {
     char rest[1 << 14];
     while (stream_read(stream, rest, sizeof rest) == sizeof rest)
         ;
 }
 
-static bool open_stream(void *context, struct stream *stream)
+static bool open_stream(void *context, struct log_stream *stream)
 {
     struct walk *walk = context;
     struct error why;
@@ -90,7 +90,7 @@ static bool open_stream(void *context, struct stream *stream)
     return !walk->refused;
 }
 
-static size_t fill_from_file(struct stream *stream, char *bytes, size_t room)
+static size_t fill_from_file(struct log_stream *stream, char *bytes, size_t room)
 {
     ssize_t count;
     while ((count = read(*(int *)stream->state, bytes, room)) < 0 && errno == EINTR)
@@ -103,7 +103,7 @@ static size_t fill_from_file(struct stream *stream, char *bytes, size_t room)
 static void open_file(struct walk *walk, const char *name, int file)
 {
     struct stat status;
-    struct stream stream = {.name = name, .fill = fill_from_file, .state = &file};
+    struct log_stream stream = {.name = name, .fill = fill_from_file, .state = &file};
     if (fstat(file, &status) == 0 && S_ISREG(status.st_mode) && status.st_mtime > 0)
         stream.changed_s = (uint64_t)status.st_mtime;
     memset(walk->layers, 0, sizeof walk->layers);
@@ -170,7 +170,7 @@ bool container_walk(const char *path, const struct container_visitor *visitor, s
     return !walk.refused;
 }
 
-bool container_open(struct stream *stream, const struct container_visitor *visitor,
+bool container_open(struct log_stream *stream, const struct container_visitor *visitor,
                     struct error *error)
 {
     struct walk walk = {.visitor = visitor, .path = stream->name, .error = error};

@@ -15,7 +15,7 @@ enum {
 };
 
 struct container_visitor {
-    void (*file)(void *context, struct stream *stream);
+    void (*file)(void *context, struct log_stream *stream);
     void (*skip)(void *context, const char *name, const char *why);
     void *context;
 };
@@ -24,7 +24,7 @@ struct container_visitor {
  * input. False: the path cannot be opened or is past a limit. */
 bool container_walk(const char *path, const struct container_visitor *visitor, struct error *error);
 /* The same for bytes that are already open. */
-bool container_open(struct stream *stream, const struct container_visitor *visitor,
+bool container_open(struct log_stream *stream, const struct container_visitor *visitor,
                     struct error *error);
 
 #endif

@@ -16,10 +16,10 @@ struct opened {
 
 struct document {
     enum document_kind kind;
-    void (*take)(void *, struct entry *);
+    void (*take)(void *, struct log_entry *);
     void *context;
     uint64_t number; /* of the current line */
-    struct entry entry;
+    struct log_entry entry;
     bool quoted, escaped;
     /* JSON: the open values without blanks and without the records that were taken. CSV: a cell. */
     char text[TEXT_SIZE];
@@ -36,7 +36,7 @@ struct document {
     struct record_fields row;
 };
 
-static void clear_entry(struct entry *entry, uint64_t number)
+static void clear_entry(struct log_entry *entry, uint64_t number)
 {
     entry->origin.label[0] = entry->origin.unit[0] = entry->line[0] = '\0';
     entry->received = (struct stamp){0};
@@ -55,10 +55,10 @@ static void add_byte(struct document *document, char c)
  * array: {"stream": {"pod": "etcd-0"}, "values": [RECORD, ..]}. */
 static bool take_record(struct document *document, const struct opened *value)
 {
-    struct entry *entry = &document->entry;
+    struct log_entry *entry = &document->entry;
     char *json = document->text + value->begin;
     clear_entry(entry, value->number);
-    if (record_read(json, entry) == RECORD_NONE)
+    if (record_read(json, entry) == LOG_RECORD_NONE)
         return false;
     if (*json == '[' && document->depth >= 2 && value->begin - value[-2].begin < LINE_SIZE) {
         struct record_fields labels = {.entry = entry,
@@ -220,7 +220,7 @@ enum document_kind document_kind(const char *bytes, size_t size)
                                                                                 : DOCUMENT_NONE;
 }
 
-struct document *document_new(enum document_kind kind, void (*take)(void *, struct entry *),
+struct document *document_new(enum document_kind kind, void (*take)(void *, struct log_entry *),
                               void *context)
 {
     struct document *document = allocate(1, sizeof *document);

@@ -12,7 +12,7 @@ enum document_kind document_kind(const char *bytes, size_t size);
 
 /* `take` gets each record as an entry, whose line may be in a further envelope. */
 struct document;
-struct document *document_new(enum document_kind kind, void (*take)(void *, struct entry *),
+struct document *document_new(enum document_kind kind, void (*take)(void *, struct log_entry *),
                               void *context);
 /* Starts afresh, at that line of the file. */
 void document_restart(struct document *document, uint64_t number);

@@ -7,13 +7,13 @@
 enum { LINE_SIZE = 16384 /* what is looked at of a line */, ORIGIN_SIZE = 128 };
 
 /* Who wrote a line; "" where the envelope does not say. */
-struct origin {
+struct log_origin {
     char label[ORIGIN_SIZE]; /* the pod, host or service */
     char unit[ORIGIN_SIZE];  /* the container or program there */
 };
 
-struct entry {
-    struct origin origin;
+struct log_entry {
+    struct log_origin origin;
     struct stamp received; /* the envelope's time; grain_ns 0: none */
     uint64_t number;       /* of the file's line in which it begins */
     char line[LINE_SIZE];

@@ -69,7 +69,7 @@ static bool take_shape(const char **at, const char *shape)
 /* Each of the following returns what is inside its envelope, or NULL if the line has another. */
 
 /* "etcd1  | " */
-static const char *open_compose(const char *at, struct entry *entry)
+static const char *open_compose(const char *at, struct log_entry *entry)
 {
     size_t size = name_size(at);
     const char *bar = skip_blanks(at + size);
@@ -80,7 +80,7 @@ static const char *open_compose(const char *at, struct entry *entry)
 }
 
 /* "[pod/etcd-0/etcd] " */
-static const char *open_kubectl(const char *at, struct entry *entry)
+static const char *open_kubectl(const char *at, struct log_entry *entry)
 {
     if (strncmp(at, "[pod/", 5) != 0)
         return NULL;
@@ -93,7 +93,7 @@ static const char *open_kubectl(const char *at, struct entry *entry)
 }
 
 /* stern's "[NAMESPACE] POD CONTAINER ", the "STREAM " of aws logs tail, and grep's "FILE:". */
-static const char *open_words(const char *at, struct entry *entry, const struct date *today)
+static const char *open_words(const char *at, struct log_entry *entry, const struct date *today)
 {
     const char *words[3];
     for (size_t count = 0; count < countof(words); count++) {
@@ -116,7 +116,7 @@ static const char *open_words(const char *at, struct entry *entry, const struct 
 }
 
 /* After the time: "HOST PROGRAM[PID]: ". Either the host or the PID may be missing. */
-static const char *open_syslog(const char *at, struct entry *entry)
+static const char *open_syslog(const char *at, struct log_entry *entry)
 {
     size_t host = name_size(at);
     bool has_host = at[host] == ' ';
@@ -137,7 +137,7 @@ static const char *open_syslog(const char *at, struct entry *entry)
 }
 
 /* After the time, by RFC 5424: "HOST PROGRAM PID ID DATA ", where DATA is "-" or in brackets. */
-static const char *open_rfc5424(const char *at, struct entry *entry)
+static const char *open_rfc5424(const char *at, struct log_entry *entry)
 {
     for (int i = 0; i < 4; i++) {
         size_t size = strcspn(at, " ");
@@ -164,7 +164,7 @@ static const char *open_cri(const char *at)
 }
 
 /* After the time, from logcli: {pod="etcd-0", container="etcd"}. */
-static const char *open_labels(const char *at, struct entry *entry)
+static const char *open_labels(const char *at, struct log_entry *entry)
 {
     struct record_fields record = {.entry = entry};
     if (*at++ != '{')
@@ -187,14 +187,14 @@ static const char *open_labels(const char *at, struct entry *entry)
 }
 
 /* The innermost time is the nearest to the program's, but syslog's has no zone. */
-static void set_received(struct entry *entry, const struct stamp *stamp)
+static void set_received(struct log_entry *entry, const struct stamp *stamp)
 {
     if (stamp->has_zone || !entry->received.has_zone)
         entry->received = *stamp;
 }
 
 /* The envelopes that begin with a time. */
-static const char *open_timed(const char *at, struct entry *entry, const struct date *today)
+static const char *open_timed(const char *at, struct log_entry *entry, const struct date *today)
 {
     struct stamp stamp;
     size_t priority = *at == '<' ? strspn(at + 1, "0123456789") : 0;
@@ -214,7 +214,7 @@ static const char *open_timed(const char *at, struct entry *entry, const struct 
 }
 
 /* journalctl -o short-full and -o with-unit: "Thu 2026-12-17 21:24:08 CET HOST PROGRAM[PID]: ". */
-static const char *open_weekday(const char *at, struct entry *entry, const struct date *today)
+static const char *open_weekday(const char *at, struct log_entry *entry, const struct date *today)
 {
     struct stamp stamp;
     if (name_size(at) != 3 || at[3] != ' ' || *at < 'F' || *at > 'W')
@@ -236,7 +236,7 @@ static const char *open_weekday(const char *at, struct entry *entry, const struc
 }
 
 /* The forms of journalctl that give no date. */
-static const char *open_undated(const char *at, struct entry *entry)
+static const char *open_undated(const char *at, struct log_entry *entry)
 {
     if (strncmp(at, "MESSAGE=", 8) == 0) /* -o export, -o verbose */
         return at + 8;
@@ -291,7 +291,7 @@ bool envelope_join(char line[LINE_SIZE], const char *next, size_t size)
     return true;
 }
 
-bool envelope_open(struct entry *entry, const struct date *today)
+bool envelope_open(struct log_entry *entry, const struct date *today)
 {
     char *line = entry->line;
     for (int i = 0; i < ENVELOPES_MAX; i++) {
@@ -300,9 +300,9 @@ bool envelope_open(struct entry *entry, const struct date *today)
         if (at[0] == '{' && *skip_blanks(at + 1) == '"') {
             char json[LINE_SIZE];
             memcpy(json, at, strlen(at) + 1);
-            enum record_kind kind = record_read(json, entry);
-            if (kind != RECORD_ENVELOPE)
-                return kind == RECORD_PROGRAM;
+            enum log_record_kind kind = record_read(json, entry);
+            if (kind != LOG_RECORD_ENVELOPE)
+                return kind == LOG_RECORD_PROGRAM;
             continue;
         }
         const char *inner = open_timed(at, entry, today);

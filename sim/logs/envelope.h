@@ -7,7 +7,7 @@
 
 /* Takes colours and all envelopes off the entry's line, and keeps their origin and time. `today`
  * dates the times that have no year. False: the line is JSON, but no record; it may hold some. */
-bool envelope_open(struct entry *entry, const struct date *today);
+bool envelope_open(struct log_entry *entry, const struct date *today);
 
 /* A container runtime may write a line in parts. If `line` is such a part and the `size` bytes at
  * `next` are the following one, appends that and returns true. */

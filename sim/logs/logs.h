@@ -10,7 +10,7 @@
 enum { NAME_SIZE = 64 };
 
 /* The lines of one member in one file. A file of `docker compose logs` has several. */
-struct source {
+struct log_source {
     char *path;
     char *label, *unit; /* by the envelope, such as the pod "etcd-0" and its container; or "" */
     uint32_t file;
@@ -54,7 +54,7 @@ struct logs {
     struct fact *facts; /* in the order of files and lines, until they are ordered */
     size_t count, room;
     struct log_index index;
-    struct source *sources;
+    struct log_source *sources;
     size_t source_count, source_room;
     struct member *members;
     size_t member_count, member_room;

@@ -106,7 +106,7 @@ static void copy_part(char name[NAME_SIZE], const char *part, size_t size, bool 
 
 /* What a source may be called, the best choice first: its label, its unit, its file, and the
  * folders above that. False: there are no more choices. */
-static bool choice_of(const struct source *source, size_t choice, char name[NAME_SIZE])
+static bool choice_of(const struct log_source *source, size_t choice, char name[NAME_SIZE])
 {
     if (choice < 2) {
         const char *word = choice ? source->unit : source->label;
@@ -132,10 +132,10 @@ static bool choice_of(const struct source *source, size_t choice, char name[NAME
 }
 
 /* A member may be replaced by one with another id, under the same label. */
-static bool is_shared(const struct logs *logs, const struct source *source, size_t choice,
+static bool is_shared(const struct logs *logs, const struct log_source *source, size_t choice,
                       const char *name)
 {
-    for (const struct source *other = logs->sources; other < logs->sources + logs->source_count;
+    for (const struct log_source *other = logs->sources; other < logs->sources + logs->source_count;
          other++) {
         char others[NAME_SIZE];
         bool follows = other->first_ns > source->last_ns || source->first_ns > other->last_ns;
@@ -147,7 +147,7 @@ static bool is_shared(const struct logs *logs, const struct source *source, size
 }
 
 /* By the first choice that no other member has. The only file says less than an address or id. */
-static void name_by_source(const struct logs *logs, const struct source *source,
+static void name_by_source(const struct logs *logs, const struct log_source *source,
                            struct member *member)
 {
     char name[NAME_SIZE];
@@ -239,7 +239,7 @@ struct short_text member_name(const struct logs *logs, uint64_t id)
 bool logs_cover(const struct logs *logs, uint64_t id, uint64_t from_ns, uint64_t to_ns)
 {
     for (size_t i = 0; i < logs->source_count; i++) {
-        const struct source *source = &logs->sources[i];
+        const struct log_source *source = &logs->sources[i];
         uint64_t ahead_ns = (uint64_t)source->ahead_ns;
         if (source->node == id && source->first_ns - ahead_ns <= from_ns &&
             source->last_ns - ahead_ns >= to_ns)

@@ -8,9 +8,9 @@
 #include "sim/logs/collect.h"
 #include "sim/logs/members.h"
 
-uint32_t sources_add(struct logs *logs, const struct source *source)
+uint32_t sources_add(struct logs *logs, const struct log_source *source)
 {
-    struct source copy = *source;
+    struct log_source copy = *source;
     copy.path = copy_text(source->path);
     copy.label = copy_text(source->label);
     copy.unit = copy_text(source->unit);
@@ -20,7 +20,7 @@ uint32_t sources_add(struct logs *logs, const struct source *source)
     return (uint32_t)logs->source_count++;
 }
 
-void sources_free(struct source *sources, size_t count)
+void sources_free(struct log_source *sources, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
         free(sources[i].path);
@@ -64,7 +64,7 @@ static bool is_of_another(struct writers *writers, const struct fact *fact)
     return fact->kind == FACT_LEADER_LOST && role && role->kind == FACT_LEADER;
 }
 
-static uint64_t place_of(const struct source *source)
+static uint64_t place_of(const struct log_source *source)
 {
     struct text place = {0};
     if (*source->label)
@@ -99,7 +99,7 @@ static struct writers *find_writers(struct logs *logs)
     }
     map_close(&seen);
     for (size_t i = 0; i < logs->source_count; i++) {
-        struct source *source = &logs->sources[i];
+        struct log_source *source = &logs->sources[i];
         source->is_mixed &= all[i].several || !*source->label;
         source->node = all[i].several ? 0 : all[i].first;
     }
@@ -108,7 +108,7 @@ static struct writers *find_writers(struct logs *logs)
 
 /* ---- stretches that name no member ---- */
 
-static bool overlap(const struct source *one, const struct source *other)
+static bool overlap(const struct log_source *one, const struct log_source *other)
 {
     return one->first_ns + NS_PER_S < other->last_ns && other->first_ns + NS_PER_S < one->last_ns;
 }
@@ -116,10 +116,10 @@ static bool overlap(const struct source *one, const struct source *other)
 /* Rotated files, and the units of one host, are of one member. 0: it is not known which. */
 static uint64_t node_of_place(const struct logs *logs, const struct writers *all, size_t stretch)
 {
-    const struct source *source = &logs->sources[stretch];
+    const struct log_source *source = &logs->sources[stretch];
     uint64_t node = 0;
     for (size_t i = 0; i < logs->source_count; i++) {
-        const struct source *other = &logs->sources[i];
+        const struct log_source *other = &logs->sources[i];
         if (all[i].place != all[stretch].place || (!other->node && !all[i].several))
             continue;
         bool is_rival = *source->label ? all[stretch].has_election && all[i].has_election &&
@@ -155,7 +155,7 @@ static void adopt_stretches(struct logs *logs, const struct writers *all)
     bool any_named = is_any_named(logs, all);
     for (int pass = 0; pass < 2; pass++)
         for (size_t i = 0; i < logs->source_count; i++) {
-            struct source *source = &logs->sources[i];
+            struct log_source *source = &logs->sources[i];
             if (all[i].first || source->is_mixed || all[i].has_election != (pass == 0))
                 continue;
             source->node = node_of_place(logs, all, i);
@@ -280,7 +280,7 @@ static void identify_writers(struct logs *logs)
             if (!may_be(logs, &peers, writer, id))
                 continue;
             found = true;
-            for (struct source *same = logs->sources; same < logs->sources + logs->source_count;
+            for (struct log_source *same = logs->sources; same < logs->sources + logs->source_count;
                  same++)
                 if (same->node == writer) {
                     same->node = id;
@@ -305,7 +305,7 @@ static void give_lines(struct logs *logs, const struct writers *all)
     }
     for (size_t i = 0; i < logs->count; i++) {
         struct fact *fact = &logs->facts[i];
-        const struct source *source = &logs->sources[fact->source];
+        const struct log_source *source = &logs->sources[fact->source];
         uint64_t *before = &latest[fact->source];
         if (fact->node || (fact->kind == FACT_NAME && next[i]))
             *before = next[i];
@@ -338,7 +338,7 @@ static void drop_copies(struct logs *logs)
             continue;
         uint64_t first = *map_put(&seen, name_hash(fact->text) ^ fact->node,
                                   fact->at_ns ^ (uint64_t)fact->kind << 56, fact->source);
-        struct source *kept = &logs->sources[first], *copy = &logs->sources[fact->source];
+        struct log_source *kept = &logs->sources[first], *copy = &logs->sources[fact->source];
         if (kept == copy)
             continue;
         kept->first_ns = min_u64(kept->first_ns, copy->first_ns);
@@ -368,8 +368,8 @@ static int by_place(const void *a, const void *b)
 
 static int by_member(const void *a, const void *b)
 {
-    const struct source *one = *(const struct source *const *)a;
-    const struct source *other = *(const struct source *const *)b;
+    const struct log_source *one = *(const struct log_source *const *)a;
+    const struct log_source *other = *(const struct log_source *const *)b;
     int order = compare_numbers(&one->node, &other->node);
     order = order ? order : compare_numbers(&one->first_ns, &other->first_ns);
     return order ? order : (one > other) - (one < other);
@@ -378,7 +378,7 @@ static int by_member(const void *a, const void *b)
 /* A stretch's first and last line count for a member only if they are known to be its own. */
 static void join_stretches(struct logs *logs, const struct writers *all, struct placed *placed)
 {
-    struct source *stretches = logs->sources;
+    struct log_source *stretches = logs->sources;
     size_t stretch_count = logs->source_count;
     uint64_t *latest_ns = allocate(stretch_count + 1, sizeof *latest_ns);
     struct map sources = {0};
@@ -387,7 +387,7 @@ static void join_stretches(struct logs *logs, const struct writers *all, struct 
     for (size_t i = 0; i < logs->count; i++) {
         struct fact *fact = &logs->facts[i];
         const struct writers *writers = &all[fact->source];
-        struct source own = stretches[fact->source];
+        struct log_source own = stretches[fact->source];
         if (own.is_mixed || (writers->several && fact->node != writers->first))
             own.first_ns = fact->at_ns;
         if (own.is_mixed || (writers->several && fact->node != writers->last))
@@ -399,7 +399,7 @@ static void join_stretches(struct logs *logs, const struct writers *all, struct 
         fact->source =
             *position == logs->source_count ? sources_add(logs, &own) : (uint32_t)*position;
         must(logs->sources != NULL);
-        struct source *source = &logs->sources[fact->source];
+        struct log_source *source = &logs->sources[fact->source];
         source->first_ns = min_u64(source->first_ns, own.first_ns);
         source->last_ns = max_u64(source->last_ns, own.last_ns);
     }
@@ -412,12 +412,12 @@ static void join_stretches(struct logs *logs, const struct writers *all, struct 
 static void sort_sources(struct logs *logs)
 {
     size_t count = logs->source_count;
-    const struct source **sorted = allocate(count, sizeof(const struct source *));
-    struct source *sources = allocate(count + 1, sizeof *sources);
+    const struct log_source **sorted = allocate(count, sizeof(const struct log_source *));
+    struct log_source *sources = allocate(count + 1, sizeof *sources);
     uint32_t *positions = allocate(count, sizeof *positions);
     for (size_t i = 0; i < count; i++)
         sorted[i] = &logs->sources[i];
-    qsort(sorted, count, sizeof(const struct source *), by_member);
+    qsort(sorted, count, sizeof(const struct log_source *), by_member);
     for (size_t i = 0; i < count; i++) {
         sources[i] = *sorted[i];
         positions[sorted[i] - logs->sources] = (uint32_t)i;

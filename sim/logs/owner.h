@@ -10,7 +10,7 @@
 void owners_find(struct logs *logs);
 
 /* Adds a copy of the source. */
-uint32_t sources_add(struct logs *logs, const struct source *source);
-void sources_free(struct source *sources, size_t count);
+uint32_t sources_add(struct logs *logs, const struct log_source *source);
+void sources_free(struct log_source *sources, size_t count);
 
 #endif

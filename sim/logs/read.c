@@ -40,7 +40,7 @@ struct log_reader {
 
     /* Of the entry that is being read. */
     uint64_t entry_count;
-    const struct entry *entry;
+    const struct log_entry *entry;
     const struct track *track;
 };
 
@@ -106,10 +106,10 @@ static bool choose_format(struct log_reader *reader, const struct log_format *fo
 static uint32_t source_of_entry(struct log_reader *reader)
 {
     struct stretch *stretch = &reader->tracks.stretches[reader->track->stretch];
-    const struct source source = {.path = reader->files[reader->file_count - 1].path,
-                                  .label = stretch->origin.label,
-                                  .unit = stretch->origin.unit,
-                                  .file = (uint32_t)reader->file_count - 1};
+    const struct log_source source = {.path = reader->files[reader->file_count - 1].path,
+                                      .label = stretch->origin.label,
+                                      .unit = stretch->origin.unit,
+                                      .file = (uint32_t)reader->file_count - 1};
     if (!stretch->source && reader->logs->source_count < SOURCES_MAX)
         stretch->source = 1 + sources_add(reader->logs, &source);
     return stretch->source;
@@ -152,7 +152,7 @@ static void take_match(void *context, const struct log_format *format, struct ma
     collect_fact(logs, match, is_newest_first(&reader->tracks));
 }
 
-static bool take_entry(void *context, struct entry *entry)
+static bool take_entry(void *context, struct log_entry *entry)
 {
     struct log_reader *reader = context;
     struct file *file = &reader->files[reader->file_count - 1];
@@ -210,7 +210,7 @@ static void skip_file(void *context, const char *path, const char *why)
     add_file(context, path)->problem = copy_text(why);
 }
 
-static void read_file(void *context, struct stream *stream)
+static void read_file(void *context, struct log_stream *stream)
 {
     struct log_reader *reader = context;
     struct logs *logs = reader->logs;
@@ -226,7 +226,7 @@ static void read_file(void *context, struct stream *stream)
         const struct stretch *stretch = &tracks->stretches[i];
         if (!stretch->source)
             continue;
-        struct source *source = &logs->sources[stretch->source - 1];
+        struct log_source *source = &logs->sources[stretch->source - 1];
         source->first_ns = stretch->first_ns;
         source->last_ns = stretch->last_ns;
         source->has_year = stretch->has_year;

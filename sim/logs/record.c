@@ -84,7 +84,7 @@ static bool is_better(const struct record_fields *record, struct field_use use)
 
 void record_take(struct record_fields *record, struct field_use use, const char *value)
 {
-    struct entry *entry = record->entry;
+    struct log_entry *entry = record->entry;
     /* Kibana writes "-" for a field that a record lacks. */
     if (!is_better(record, use) || !*value || strcmp(value, "-") == 0)
         return;
@@ -177,7 +177,7 @@ static bool is_bare(const char *json)
            !strstr(json, "\"kubernetes\":");
 }
 
-enum record_kind record_read(const char *json, struct entry *entry)
+enum log_record_kind record_read(const char *json, struct log_entry *entry)
 {
     struct record_fields record = {.entry = entry};
     struct json_item level;
@@ -191,9 +191,9 @@ enum record_kind record_read(const char *json, struct entry *entry)
      * only a part of a line, as TiKV and Log4j write it. */
     if (record.ranks[FIELD_LINE] && (stamp_find(entry->line, &(struct date){1971, 1, 1}, &own) ||
                                      (!program && !json_find(json, "level", &level))))
-        return RECORD_ENVELOPE;
+        return LOG_RECORD_ENVELOPE;
     if (!program && !record.ranks[FIELD_LINE])
-        return RECORD_NONE;
+        return LOG_RECORD_NONE;
     snprintf(entry->line, LINE_SIZE, "%s", program ? program : json);
-    return RECORD_PROGRAM;
+    return LOG_RECORD_PROGRAM;
 }

@@ -17,19 +17,19 @@ struct field_use field_use(const char *name);
 
 /* A record while its fields are taken; begin with {entry}. */
 struct record_fields {
-    struct entry *entry;
+    struct log_entry *entry;
     size_t ranks[FIELD_ROLES]; /* of the fields taken so far; 0: none */
 };
 void record_take(struct record_fields *record, struct field_use use, const char *value);
 /* Takes the fields of a JSON object, such as Loki's labels. */
 void record_take_json(struct record_fields *record, const char *json);
 
-enum record_kind {
-    RECORD_NONE,
-    RECORD_PROGRAM,  /* the object, or one within it, is the program's line */
-    RECORD_ENVELOPE, /* a field holds a line, which may be in another envelope */
+enum log_record_kind {
+    LOG_RECORD_NONE,
+    LOG_RECORD_PROGRAM,  /* the object, or one within it, is the program's line */
+    LOG_RECORD_ENVELOPE, /* a field holds a line, which may be in another envelope */
 };
 /* Fills the entry from a JSON record. `json` must not be the entry's line. */
-enum record_kind record_read(const char *json, struct entry *entry);
+enum log_record_kind record_read(const char *json, struct log_entry *entry);
 
 #endif

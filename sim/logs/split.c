@@ -11,7 +11,7 @@ enum { FOLLOWED_MAX = 64 };
 
 /* An origin whose last line in each block is decoded. */
 struct followed {
-    struct origin origin;
+    struct log_origin origin;
     const char *last; /* in the current block, or NULL */
 };
 
@@ -24,16 +24,16 @@ struct splitter {
     size_t followed_count, searched_count;
     uint64_t record_count; /* that `document` found */
     uint64_t latest_ns;    /* of the last line that was decoded */
-    struct entry entry, part;
+    struct log_entry entry, part;
     char block[SPLIT_BLOCK + 1];
 };
 
-static bool is_same(const struct origin *one, const struct origin *other)
+static bool is_same(const struct log_origin *one, const struct log_origin *other)
 {
     return strcmp(one->label, other->label) == 0 && strcmp(one->unit, other->unit) == 0;
 }
 
-static void follow(struct splitter *splitter, const struct origin *origin)
+static void follow(struct splitter *splitter, const struct log_origin *origin)
 {
     for (size_t i = 0; i < splitter->followed_count; i++)
         if (is_same(&splitter->followed[i].origin, origin))
@@ -43,10 +43,10 @@ static void follow(struct splitter *splitter, const struct origin *origin)
 }
 
 /* A record may hold several lines, such as a stack trace. */
-static void deliver(struct splitter *splitter, const struct entry *entry)
+static void deliver(struct splitter *splitter, const struct log_entry *entry)
 {
     const struct splitting *splitting = splitter->splitting;
-    struct entry *part = &splitter->part;
+    struct log_entry *part = &splitter->part;
     part->origin = entry->origin;
     part->received = entry->received;
     part->number = entry->number;
@@ -60,7 +60,7 @@ static void deliver(struct splitter *splitter, const struct entry *entry)
     }
 }
 
-static void take_record(void *context, struct entry *entry)
+static void take_record(void *context, struct log_entry *entry)
 {
     struct splitter *splitter = context;
     splitter->record_count++;
@@ -91,9 +91,9 @@ static const char *line_begin(const struct splitter *splitter, const char *at)
 }
 
 /* Zeros, which a crash leaves in a file, are left out. */
-static struct entry *load_line(struct splitter *splitter, const char *begin, const char *end)
+static struct log_entry *load_line(struct splitter *splitter, const char *begin, const char *end)
 {
-    struct entry *entry = &splitter->entry;
+    struct log_entry *entry = &splitter->entry;
     while (begin < end && !*begin)
         begin++;
     size_t size = min_u64((size_t)(end - begin), LINE_SIZE - 1);
@@ -110,7 +110,7 @@ static struct entry *load_line(struct splitter *splitter, const char *begin, con
 static void take_line(struct splitter *splitter)
 {
     const char *begin = splitter->at, *end = line_end(splitter, begin);
-    struct entry *entry = load_line(splitter, begin, end);
+    struct log_entry *entry = load_line(splitter, begin, end);
     while (envelope_join(entry->line, end, (size_t)(line_end(splitter, end) - end))) {
         end = line_end(splitter, end);
         splitter->number++;
@@ -128,7 +128,7 @@ static void take_line(struct splitter *splitter)
 }
 
 /* The last line with a time that this origin has in the block, or NULL. */
-static const char *find_last(struct splitter *splitter, const struct origin *origin)
+static const char *find_last(struct splitter *splitter, const struct log_origin *origin)
 {
     enum { NAMELESS_TRIES = 500 };
     const struct date *today = &splitter->splitting->today;
@@ -138,7 +138,7 @@ static const char *find_last(struct splitter *splitter, const struct origin *ori
         return NULL;
     for (const char *end = splitter->end; end > splitter->at && tries--;) {
         const char *begin = line_begin(splitter, end - 1);
-        struct entry *entry = load_line(splitter, begin, end);
+        struct log_entry *entry = load_line(splitter, begin, end);
         struct stamp stamp;
         bool may_be = strstr(entry->line, origin->label) != NULL;
         if (may_be)
@@ -169,7 +169,7 @@ static const char *next_last(struct splitter *splitter, const char *limit)
 static bool goes_back(struct splitter *splitter, const char *line)
 {
     struct stamp stamp;
-    const struct entry *entry = load_line(splitter, line, line_end(splitter, line));
+    const struct log_entry *entry = load_line(splitter, line, line_end(splitter, line));
     if (!stamp_find(entry->line, &splitter->splitting->today, &stamp))
         return false;
     bool back = stamp.at_ns + 2 * NS_PER_S < splitter->latest_ns;
@@ -202,7 +202,8 @@ static void sift_lines(struct splitter *splitter)
 }
 
 /* `size` bytes of the block are read; the first `begin` are no text. */
-static void split_lines(struct splitter *splitter, struct stream *stream, size_t begin, size_t size)
+static void split_lines(struct splitter *splitter, struct log_stream *stream, size_t begin,
+                        size_t size)
 {
     char *block = splitter->block;
     for (bool is_first = true;; is_first = false) {
@@ -227,7 +228,7 @@ static void split_lines(struct splitter *splitter, struct stream *stream, size_t
     }
 }
 
-static bool split_text(struct splitter *splitter, struct stream *stream, struct error *why)
+static bool split_text(struct splitter *splitter, struct log_stream *stream, struct error *why)
 {
     char *block = splitter->block;
     size_t size = stream_read(stream, block, SPLIT_BLOCK);
@@ -250,7 +251,7 @@ static bool split_text(struct splitter *splitter, struct stream *stream, struct 
     return true;
 }
 
-bool split_stream(struct stream *stream, const struct splitting *splitting, struct error *why)
+bool split_stream(struct log_stream *stream, const struct splitting *splitting, struct error *why)
 {
     struct splitter *splitter = allocate(1, sizeof *splitter);
     splitter->splitting = splitting;

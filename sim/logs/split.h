@@ -15,11 +15,11 @@ struct splitting {
     const struct sieve *sieve;
     struct date today; /* dates the times that have no year */
     /* Returns whether the entry was of use: then its origin is followed to its last line. */
-    bool (*take)(void *context, struct entry *entry);
+    bool (*take)(void *context, struct log_entry *entry);
     void *context;
 };
 
 /* False: the file is empty, is no UTF-8 or cannot be read to its end, and `why` says which. */
-bool split_stream(struct stream *stream, const struct splitting *splitting, struct error *why);
+bool split_stream(struct log_stream *stream, const struct splitting *splitting, struct error *why);
 
 #endif

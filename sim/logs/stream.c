@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-size_t stream_read(struct stream *stream, char *bytes, size_t room)
+size_t stream_read(struct log_stream *stream, char *bytes, size_t room)
 {
     size_t count = min_u64(room, stream->head_size - stream->head_read);
     memcpy(bytes, stream->head + stream->head_read, count);
@@ -21,7 +21,7 @@ size_t stream_read(struct stream *stream, char *bytes, size_t room)
     return count;
 }
 
-void stream_peek(struct stream *stream)
+void stream_peek(struct log_stream *stream)
 {
     char head[STREAM_HEAD];
     must(stream->head_size == 0);
@@ -29,9 +29,9 @@ void stream_peek(struct stream *stream)
     memcpy(stream->head, head, stream->head_size);
 }
 
-static size_t fill_from_bytes(struct stream *stream, char *bytes, size_t room)
+static size_t fill_from_bytes(struct log_stream *stream, char *bytes, size_t room)
 {
-    struct bytes *rest = stream->state;
+    struct log_bytes *rest = stream->state;
     size_t count = min_u64(room, rest->size);
     memcpy(bytes, rest->data, count);
     rest->data += count;
@@ -39,7 +39,7 @@ static size_t fill_from_bytes(struct stream *stream, char *bytes, size_t room)
     return count;
 }
 
-struct stream stream_of_bytes(const char *name, struct bytes *rest)
+struct log_stream stream_of_bytes(const char *name, struct log_bytes *rest)
 {
-    return (struct stream){.name = name, .fill = fill_from_bytes, .state = rest};
+    return (struct log_stream){.name = name, .fill = fill_from_bytes, .state = rest};
 }

@@ -7,13 +7,13 @@
 
 enum { STREAM_HEAD = 512 }; /* bytes that tell what a stream is */
 
-struct stream {
+struct log_stream {
     const char *name;   /* "bundle.tar.gz/logs/m1.log" */
     uint64_t changed_s; /* when the file was last written, since 1970 */
     /* Returns up to `room` bytes; 0 at the end, and after setting `problem`. */
-    size_t (*fill)(struct stream *stream, char *bytes, size_t room);
-    void *state;          /* of `fill` */
-    struct stream *outer; /* which holds this one, or NULL */
+    size_t (*fill)(struct log_stream *stream, char *bytes, size_t room);
+    void *state;              /* of `fill` */
+    struct log_stream *outer; /* which holds this one, or NULL */
     /* Or NULL: counts the bytes, and the stream ends if this returns false. */
     bool (*allow)(void *meter, size_t count);
     void *meter;
@@ -23,14 +23,14 @@ struct stream {
 };
 
 /* Returns fewer than `room` bytes only at the end. */
-size_t stream_read(struct stream *stream, char *bytes, size_t room);
+size_t stream_read(struct log_stream *stream, char *bytes, size_t room);
 /* Fills `head` before the first read, which returns these bytes again. */
-void stream_peek(struct stream *stream);
+void stream_peek(struct log_stream *stream);
 /* A stream over bytes in memory. `rest` is moved on as they are read. */
-struct bytes {
+struct log_bytes {
     const char *data;
     size_t size;
 };
-struct stream stream_of_bytes(const char *name, struct bytes *rest);
+struct log_stream stream_of_bytes(const char *name, struct log_bytes *rest);
 
 #endif

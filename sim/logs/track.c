@@ -7,7 +7,8 @@
 /* Zones differ by quarters of an hour. */
 #define QUARTER_NS ((int64_t)NS_PER_S * 900)
 
-static void begin_stretch(struct tracks *tracks, struct track *track, const struct origin *origin)
+static void begin_stretch(struct tracks *tracks, struct track *track,
+                          const struct log_origin *origin)
 {
     tracks->stretches = make_room(tracks->stretches, &tracks->stretch_room,
                                   tracks->stretch_count + 1, sizeof *tracks->stretches);
@@ -16,7 +17,7 @@ static void begin_stretch(struct tracks *tracks, struct track *track, const stru
     tracks->stretches[track->stretch] = (struct stretch){.origin = *origin, .first_ns = UINT64_MAX};
 }
 
-static struct track *track_of(struct tracks *tracks, const struct origin *origin)
+static struct track *track_of(struct tracks *tracks, const struct log_origin *origin)
 {
     uint64_t label = name_hash(origin->label), unit = name_hash(origin->unit);
     const uint64_t *found = map_find(&tracks->by_origin, label, unit);
@@ -69,7 +70,7 @@ static struct stamp join_times(const struct track *track, struct stamp own, stru
 }
 
 static void step(struct tracks *tracks, struct track *track, const struct stamp *stamp,
-                 const struct origin *origin)
+                 const struct log_origin *origin)
 {
     const struct stamp *before = &track->stamp;
     bool forwards = stamp->at_ns >= before->at_ns + before->grain_ns;
@@ -90,7 +91,7 @@ static void step(struct tracks *tracks, struct track *track, const struct stamp 
         tracks->stretches[track->stretch].is_mixed = true;
 }
 
-const struct track *tracks_add(struct tracks *tracks, const struct entry *entry)
+const struct track *tracks_add(struct tracks *tracks, const struct log_entry *entry)
 {
     struct track *track = track_of(tracks, &entry->origin);
     struct stamp own;

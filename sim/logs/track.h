@@ -9,7 +9,7 @@
 enum { TRACKS_MAX = 2000, STRETCHES_MAX = 200 /* of a track */ };
 
 struct stretch {
-    struct origin origin;
+    struct log_origin origin;
     uint64_t first_ns, last_ns; /* the earliest and the latest time */
     bool has_year;
     bool is_mixed;   /* its track jumps back too often to be a row of whole logs */
@@ -38,7 +38,7 @@ struct tracks {
 
 /* The track of the entry, with the entry's time, or with that of the line before if it has none.
  * NULL: there are too many origins. */
-const struct track *tracks_add(struct tracks *tracks, const struct entry *entry);
+const struct track *tracks_add(struct tracks *tracks, const struct log_entry *entry);
 void tracks_close(struct tracks *tracks);
 
 static inline bool is_newest_first(const struct tracks *tracks)

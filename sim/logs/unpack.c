@@ -20,7 +20,7 @@ struct packing {
     bool has_files;
 };
 
-static const struct packing *packing_of(const struct stream *stream)
+static const struct packing *packing_of(const struct log_stream *stream)
 {
     static const struct packing packings[] = {
         {"gzip", "\x1f\x8b", 0, NULL, false},
@@ -41,22 +41,22 @@ static const struct packing *packing_of(const struct stream *stream)
     return NULL;
 }
 
-bool is_packed(const struct stream *stream)
+bool is_packed(const struct log_stream *stream)
 {
     return packing_of(stream) != NULL;
 }
 
 struct unpacking {
-    struct stream *packed;
+    struct log_stream *packed;
     const struct packing *packing;
-    bool (*take)(void *context, struct stream *inner);
+    bool (*take)(void *context, struct log_stream *inner);
     void *context;
     char chunk[CHUNK];
 };
 
-static struct stream inner_of(struct stream *packed, void *state)
+static struct log_stream inner_of(struct log_stream *packed, void *state)
 {
-    return (struct stream){
+    return (struct log_stream){
         .name = packed->name, .changed_s = packed->changed_s, .outer = packed, .state = state};
 }
 
@@ -68,7 +68,7 @@ struct gzip {
     bool between; /* a gzip member has ended; another may follow */
 };
 
-static size_t fill_from_gzip(struct stream *stream, char *bytes, size_t room)
+static size_t fill_from_gzip(struct log_stream *stream, char *bytes, size_t room)
 {
     struct gzip *gzip = stream->state;
     z_stream *z = &gzip->z;
@@ -101,7 +101,7 @@ static bool unpack_gzip(struct unpacking *unpacking, struct error *why)
     struct gzip gzip = {.chunk = unpacking->chunk};
     if (inflateInit2(&gzip.z, MAX_WBITS + GZIP_HEADER) != Z_OK)
         return refuse(why, "out of memory");
-    struct stream inner = inner_of(unpacking->packed, &gzip);
+    struct log_stream inner = inner_of(unpacking->packed, &gzip);
     inner.fill = fill_from_gzip;
     unpacking->take(unpacking->context, &inner);
     inflateEnd(&gzip.z);
@@ -169,7 +169,7 @@ static bool refuse_archive(const struct library *library, struct error *why)
                   said ? said : "unexpected end of file");
 }
 
-static size_t fill_from_library(struct stream *stream, char *bytes, size_t room)
+static size_t fill_from_library(struct log_stream *stream, char *bytes, size_t room)
 {
     const struct library *library = stream->state;
     la_ssize_t count = library->read_data(library->archive, bytes, room);
@@ -189,7 +189,7 @@ static bool take_entries(struct unpacking *unpacking, struct library *library, s
             text_close(&name);
             return refuse_archive(library, why);
         }
-        struct stream inner = inner_of(unpacking->packed, library);
+        struct log_stream inner = inner_of(unpacking->packed, library);
         inner.fill = fill_from_library;
         if (unpacking->packing->has_files) {
             const char *path = library->entry_pathname(entry);
@@ -243,8 +243,8 @@ static bool unpack_by_library(struct unpacking *unpacking, struct error *why)
 
 #endif
 
-bool unpack(struct stream *packed, bool (*take)(void *context, struct stream *inner), void *context,
-            struct error *why)
+bool unpack(struct log_stream *packed, bool (*take)(void *context, struct log_stream *inner),
+            void *context, struct error *why)
 {
     struct unpacking *unpacking = allocate(1, sizeof *unpacking);
     unpacking->packed = packed;

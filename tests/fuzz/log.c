@@ -24,17 +24,17 @@ static struct input write_input(int number, const uint8_t *data, size_t size)
 
 static void explain(struct logs *logs)
 {
-    struct story story;
+    struct incident incident;
     FILE *nowhere = fopen("/dev/null", "w");
     must(nowhere != NULL);
     logs_order(logs);
-    story_open(&story, logs);
-    diagnose_advise(&story, 1);
-    const struct diagnosis diagnosis = {&story, 80, false, nowhere};
+    incident_open(&incident, logs);
+    diagnose_advise(&incident, 1);
+    const struct diagnosis diagnosis = {&incident, 80, false, nowhere};
     diagnose_page(&diagnosis);
     diagnose_json(&diagnosis);
-    must(diagnose_picture(&story, "raftsim", "/dev/null", &(struct error){""}));
-    story_close(&story);
+    must(diagnose_picture(&incident, "raftsim", "/dev/null", &(struct error){""}));
+    incident_close(&incident);
     fclose(nowhere);
 }
 

@@ -9,7 +9,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static bool take_entry(void *context, struct entry *entry)
+static bool take_entry(void *context, struct log_entry *entry)
 {
     must(strlen(entry->line) < LINE_SIZE && !strchr(entry->line, '\n'));
     must(strlen(entry->origin.label) < ORIGIN_SIZE && strlen(entry->origin.unit) < ORIGIN_SIZE);
@@ -19,7 +19,7 @@ static bool take_entry(void *context, struct entry *entry)
     return entry->number % 2;
 }
 
-static void take_file(void *context, struct stream *stream)
+static void take_file(void *context, struct log_stream *stream)
 {
     struct tracks tracks = {.today = {2026, 12, 21}};
     struct error why = {""};
@@ -46,8 +46,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     memcpy(file + noise, data, size);
     static struct sieve *sieve;
     sieve = sieve ? sieve : sieve_new();
-    struct bytes rest = {file, noise + size};
-    struct stream stream = stream_of_bytes("input", &rest);
+    struct log_bytes rest = {file, noise + size};
+    struct log_stream stream = stream_of_bytes("input", &rest);
     struct error error = {""};
     if (!container_open(&stream, &(struct container_visitor){take_file, skip_file, sieve}, &error))
         must(*error.text);

@@ -21,7 +21,7 @@ static const struct date today = {2026, 12, 21};
 
 /* ---- containers ---- */
 
-static void add_file(void *context, struct stream *stream)
+static void add_file(void *context, struct log_stream *stream)
 {
     char bytes[100];
     text_bytes(context, bytes, stream_read(stream, bytes, sizeof bytes));
@@ -50,8 +50,8 @@ static void assert_opened(const struct text *file, size_t size, const char *want
 {
     struct text said = {0};
     struct error error;
-    struct bytes rest = {file->data, size};
-    struct stream stream = stream_of_bytes("a", &rest);
+    struct log_bytes rest = {file->data, size};
+    struct log_stream stream = stream_of_bytes("a", &rest);
     if (!container_open(&stream, &(struct container_visitor){add_file, add_skipped, &said}, &error))
         text_add(&said, "%s", error.text);
     ck_assert_str_eq(text_of(&said), wanted);
@@ -125,7 +125,7 @@ START_TEST(an_envelope_gives_its_origin_and_time_and_leaves_the_line)
         {"{\"error\":{\"message\":\"no\"},\"message\":[\"db-1 | " LINE "\"]}", "db-1", "", false},
     };
     for (size_t i = 0; i < countof(rows); i++) {
-        struct entry entry = {0};
+        struct log_entry entry = {0};
         snprintf(entry.line, LINE_SIZE, "%s", rows[i].wrapped);
         ck_assert(envelope_open(&entry, &today));
         ck_assert_str_eq(entry.line, LINE);
@@ -148,7 +148,7 @@ START_TEST(a_programs_own_words_are_no_envelope)
         "{\"level\":\"INFO\",\"message\":\"x\",\"raft_id\":7}",
     };
     for (size_t i = 0; i < countof(lines); i++) {
-        struct entry entry = {0};
+        struct log_entry entry = {0};
         snprintf(entry.line, LINE_SIZE, "%s", lines[i]);
         ck_assert(envelope_open(&entry, &today));
         ck_assert_str_eq(entry.line, lines[i]);
@@ -157,7 +157,7 @@ START_TEST(a_programs_own_words_are_no_envelope)
 }
 END_TEST
 
-static bool add_entry(void *context, struct entry *entry)
+static bool add_entry(void *context, struct log_entry *entry)
 {
     if (*entry->line != '#')
         text_add(context, "%d %s:%s;", (int)entry->number, entry->origin.label, entry->line);
@@ -168,8 +168,8 @@ static void assert_split(const char *file, const char *wanted)
 {
     struct text said = {0};
     struct sieve *sieve = sieve_new();
-    struct bytes rest = {file, strlen(file)};
-    struct stream stream = stream_of_bytes("a", &rest);
+    struct log_bytes rest = {file, strlen(file)};
+    struct log_stream stream = stream_of_bytes("a", &rest);
     ck_assert(split_stream(&stream, &(struct splitting){sieve, today, add_entry, &said},
                            &(struct error){""}));
     ck_assert_str_eq(text_of(&said), wanted);
@@ -252,7 +252,7 @@ END_TEST
 
 static const struct track *add_line(struct tracks *tracks, const char *line)
 {
-    struct entry entry = {0};
+    struct log_entry entry = {0};
     snprintf(entry.line, LINE_SIZE, "%s", line);
     envelope_open(&entry, &today);
     return tracks_add(tracks, &entry);
@@ -305,7 +305,7 @@ static void assert_owners(const char *facts, const char *wanted)
 {
     char path[] = "a.log", none[] = "", got[20] = "";
     struct logs logs = {.format = &log_etcd, .file_count = 1, .count = strlen(facts)};
-    sources_add(&logs, &(struct source){.path = path, .label = none, .unit = none});
+    sources_add(&logs, &(struct log_source){.path = path, .label = none, .unit = none});
     logs.facts = allocate(logs.count, sizeof *logs.facts);
     memset(got, '-', logs.count);
     for (size_t i = 0; i < logs.count; i++)

@@ -13,15 +13,15 @@ struct attempt {
 };
 
 /* The longest stall that cost a leader for that reason. */
-static uint64_t longest_stall_ns(const struct story *story, enum lost_cause cause)
+static uint64_t longest_stall_ns(const struct incident *incident, enum lost_cause cause)
 {
     uint64_t most_ns = 0;
-    for (size_t i = 0; i < story->loss_count; i++) {
-        const struct loss *loss = &story->losses[i];
-        if (loss_cause(loss) != cause || !loss->evidence_count)
+    for (size_t i = 0; i < incident->outage_count; i++) {
+        const struct logged_outage *outage = &incident->outages[i];
+        if (outage_cause(outage) != cause || !outage->evidence_count)
             continue;
-        const struct fact *after = &story->logs->facts[loss->evidence[0]];
-        uint64_t ns = elapsed_ns(lost_instant(loss), instant_of(after));
+        const struct fact *after = &incident->logs->facts[outage->evidence[0]];
+        uint64_t ns = elapsed_ns(lost_instant(outage), instant_of(after));
         most_ns = ns > most_ns ? ns : most_ns;
     }
     return most_ns;
@@ -50,14 +50,14 @@ static void run_pairs(struct scenario *logged, struct scenario *changed, uint32_
     run_free(run);
 }
 
-static struct attempt try_change(const struct story *story, enum lost_cause cause, enum cures cure,
-                                 uint32_t seeds)
+static struct attempt try_change(const struct incident *incident, enum lost_cause cause,
+                                 enum cures cure, uint32_t seeds)
 {
     enum { STALLED_MAX = 48 };
     struct attempt attempt = {0};
     struct scenario logged = {0}, changed = {0};
-    uint64_t stalled = longest_stall_ns(story, cause) / story->election_ns;
-    if (stalled <= STALLED_MAX && replay_scenario(story, &logged) &&
+    uint64_t stalled = longest_stall_ns(incident, cause) / incident->election_ns;
+    if (stalled <= STALLED_MAX && replay_scenario(incident, &logged) &&
         idea_against(cure, &logged, stalled, &changed) &&
         system_can_set(logged.preset, usual_options(&logged), usual_options(&changed))) {
         system_add_settings(logged.preset, usual_options(&logged), usual_options(&changed),
@@ -108,32 +108,32 @@ static void add_longer_timeout(struct attempt attempt, struct text *text)
     text_close(&attempt.setting);
 }
 
-static void add_advice(const struct story *story, enum lost_cause cause, uint32_t seeds,
+static void add_advice(const struct incident *incident, enum lost_cause cause, uint32_t seeds,
                        struct text *text)
 {
-    const struct logs *logs = story->logs;
+    const struct logs *logs = incident->logs;
     switch (cause) {
     case LOST_REJOIN:
         if (logs->format->prevote && !logs->prevote)
-            add_flag(try_change(story, cause, REJOIN, seeds), logs->format->prevote,
+            add_flag(try_change(incident, cause, REJOIN, seeds), logs->format->prevote,
                      "a member that is cut off then keeps its term, and deposes nobody when it "
                      "comes back",
                      text);
         break;
     case LOST_STARTER:
         if (logs->format->full_timeout)
-            add_flag(try_change(story, cause, EARLY_CAMPAIGN, seeds), logs->format->full_timeout,
+            add_flag(try_change(incident, cause, EARLY_CAMPAIGN, seeds), logs->format->full_timeout,
                      "a member that starts then waits a whole election timeout before it campaigns",
                      text);
         break;
     case LOST_DISK:
         text_add(text, "a faster disk for the Raft log, shared with nothing else.");
-        add_longer_timeout(try_change(story, cause, STALL, seeds), text);
+        add_longer_timeout(try_change(incident, cause, STALL, seeds), text);
         break;
     case LOST_PAUSE:
         text_add(text, "find out what held the process up: processor time, memory, or a stopped "
                        "virtual machine.");
-        add_longer_timeout(try_change(story, cause, STALL, seeds), text);
+        add_longer_timeout(try_change(incident, cause, STALL, seeds), text);
         break;
     case LOST_REMOVAL:
         text_add(text, "transfer the leadership to another member before you remove the leader.");
@@ -154,22 +154,24 @@ static void add_advice(const struct story *story, enum lost_cause cause, uint32_
     }
 }
 
-void diagnose_advise(struct story *story, uint32_t seeds)
+void diagnose_advise(struct incident *incident, uint32_t seeds)
 {
     bool occurs[LOST_COUNT + 1] = {false};
-    for (size_t i = 0; i < story->loss_count; i++)
-        occurs[loss_cause(&story->losses[i])] = true;
+    for (size_t i = 0; i < incident->outage_count; i++)
+        occurs[outage_cause(&incident->outages[i])] = true;
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
         if (occurs[cause])
-            add_advice(story, cause, seeds, &story->advice[cause]);
+            add_advice(incident, cause, seeds, &incident->advice[cause]);
 }
 
-void advice_text(const struct story *story, const struct loss *loss, struct text *text)
+void advice_text(const struct incident *incident, const struct logged_outage *outage,
+                 struct text *text)
 {
-    enum lost_cause cause = loss_cause(loss);
+    enum lost_cause cause = outage_cause(outage);
     /* A shorter timeout helps only where the others could elect a leader at once. */
-    bool waited = loss->after && elapsed_ns(lost_instant(loss), elected_instant(story, loss)) <
-                                     4 * story->election_ns;
+    bool waited =
+        outage->after && elapsed_ns(lost_instant(outage), elected_instant(incident, outage)) <
+                             4 * incident->election_ns;
     if (cause != LOST_COUNT && (waited || (cause != LOST_EXIT && cause != LOST_ISOLATE)))
-        text_add(text, "%s", text_of(&story->advice[cause]));
+        text_add(text, "%s", text_of(&incident->advice[cause]));
 }

@@ -64,8 +64,8 @@ static bool shows_leaders(const struct logged_brokers *brokers)
 
 static bool lacks_controller(const struct logged_brokers *brokers)
 {
-    const struct story *story = brokers->story;
-    return story->loss_count && !story->losses[story->loss_count - 1].after;
+    const struct incident *incident = brokers->incident;
+    return incident->outage_count && !incident->outages[incident->outage_count - 1].after;
 }
 
 bool brokers_have_trouble(const struct logged_brokers *brokers)
@@ -165,8 +165,8 @@ static void handover_text(const struct handover *handover, bool dated, struct te
 static void handover_fetch_text(const struct logged_brokers *brokers,
                                 const struct handover *handover, struct text *text)
 {
-    const struct story *story = brokers->story;
-    uint64_t at_ns = handover->at->low_ns, active = active_controller(story, at_ns);
+    const struct incident *incident = brokers->incident;
+    uint64_t at_ns = handover->at->low_ns, active = active_controller(incident, at_ns);
     if (!has_open_cause(handover))
         return;
     if (!handover->timed_out) {
@@ -175,7 +175,7 @@ static void handover_fetch_text(const struct logged_brokers *brokers,
             text_add(text, ", node %" PRIu64, active - 1);
         text_add(text, ": it shows whether and why a broker was fenced.");
     } else if (handover->cause == HANDOVER_SILENT ||
-               logs_cover(story->logs, member_of_broker(handover->broker), at_ns, at_ns)) {
+               logs_cover(incident->logs, member_of_broker(handover->broker), at_ns, at_ns)) {
         text_add(text,
                  "the system's journal and the garbage collector's log on broker %" PRId32
                  ": they show whether its process ended or hung.",
@@ -191,7 +191,7 @@ static void handover_fetch_text(const struct logged_brokers *brokers,
 /* ---- the answer ---- */
 
 static const struct logged_partition *next_with(const struct logged_brokers *brokers,
-                                                enum partition_health health,
+                                                enum logged_health health,
                                                 const struct logged_partition *after)
 {
     size_t i = after ? (size_t)(after - brokers->partitions) + 1 : 0;
@@ -201,7 +201,7 @@ static const struct logged_partition *next_with(const struct logged_brokers *bro
 }
 
 /* "orders-0 has", "7 of 50 partitions have" */
-static void add_subject(const struct logged_brokers *brokers, enum partition_health health,
+static void add_subject(const struct logged_brokers *brokers, enum logged_health health,
                         struct text *text)
 {
     if (brokers->healths[health] == 1)
@@ -220,7 +220,7 @@ static void state_text(const struct logged_brokers *brokers, struct text *text)
         [HEALTH_UNKNOWN] = "a leader or ISR that these logs do not show",
     };
     size_t count = 0, position = 0;
-    for (enum partition_health health = 0; health < HEALTH_WELL; health++)
+    for (enum logged_health health = 0; health < HEALTH_WELL; health++)
         count += brokers->healths[health] > 0;
     bool none_known = existing(brokers) == brokers->healths[HEALTH_UNKNOWN];
     if ((count == 0 || none_known) && lacks_controller(brokers)) {
@@ -233,7 +233,7 @@ static void state_text(const struct logged_brokers *brokers, struct text *text)
                        "replicas in sync at the end; state-change.log of all brokers would.");
         return;
     }
-    if (count == 0 && brokers->story->logs->forgotten_ns) {
+    if (count == 0 && brokers->incident->logs->forgotten_ns) {
         text_add(text, "The partitions in the later lines are well, but these logs have too many "
                        "lines to keep those of all partitions.");
         return;
@@ -246,7 +246,7 @@ static void state_text(const struct logged_brokers *brokers, struct text *text)
     else if (count == 0)
         text_add(text, "all %s partitions in these logs have a leader and all replicas in sync",
                  short_count(existing(brokers)).text);
-    for (enum partition_health health = 0; health < HEALTH_WELL; health++) {
+    for (enum logged_health health = 0; health < HEALTH_WELL; health++) {
         if (!brokers->healths[health])
             continue;
         text_add(text, "%s", separator(position++, count));
@@ -373,12 +373,12 @@ static void print_partitions(struct doc *doc, const struct logged_brokers *broke
         return;
     doc_heading(doc, "PARTITIONS");
     doc_print(doc, " at the end\n");
-    for (enum partition_health health = 0; health < HEALTH_WELL; health++) {
+    for (enum logged_health health = 0; health < HEALTH_WELL; health++) {
         const struct logged_partition *partition = NULL;
         size_t shown = min_u64(brokers->healths[health], PARTITIONS_SHOWN);
         for (size_t i = 0; i < shown; i++) {
             partition = next_with(brokers, health, partition);
-            partition_text(brokers->story->logs, partition,
+            partition_text(brokers->incident->logs, partition,
                            doc_paragraph(doc, i ? "" : labels[health], TEXT_COLUMN));
         }
         if (shown < brokers->healths[health])
@@ -413,7 +413,7 @@ static void print_handovers(struct doc *doc, const struct logged_brokers *broker
         snprintf(label, sizeof label, "  %s", time_of(brokers->handovers[i].at).text);
         struct text *text = doc_paragraph(doc, label, TEXT_COLUMN);
         handover_text(&brokers->handovers[i], false, text);
-        add_places(brokers->story->logs, &brokers->handovers[i], text);
+        add_places(brokers->incident->logs, &brokers->handovers[i], text);
     }
     for (size_t i = first; i < count; i++) {
         struct text text = {0};
@@ -470,7 +470,7 @@ static void add_line(cJSON *object, const char *name, const struct logs *logs,
 static cJSON *tree_of_handover(const struct logged_brokers *brokers,
                                const struct handover *handover)
 {
-    const struct logs *logs = brokers->story->logs;
+    const struct logs *logs = brokers->incident->logs;
     cJSON *tree = cJSON_CreateObject();
     struct text text = {0};
     add_broker(tree, "broker", handover->broker);

@@ -4,17 +4,17 @@
 
 #include <stdio.h>
 
-#include "sim/analysis/diagnose/infer/story.h"
+#include "sim/analysis/diagnose/infer/incident.h"
 
 struct diagnosis {
-    const struct story *story;
+    const struct incident *incident;
     size_t columns; /* of the page */
     bool colour;
     FILE *out;
 };
 
 /* Finds the advice for each cause, and simulates its settings on at most so many seeds. */
-void diagnose_advise(struct story *story, uint32_t seeds);
+void diagnose_advise(struct incident *incident, uint32_t seeds);
 
 /* The answer in one sentence, the lines that it rests on, tables and a picture. */
 void diagnose_page(const struct diagnosis *diagnosis);
@@ -23,14 +23,14 @@ void diagnose_json(const struct diagnosis *diagnosis);
 
 /* The text of a scenario that behaves like the logged cluster; `told` says how alike it is. False:
  * `error` says why not. */
-bool replay_text(const struct story *story, struct text *text, struct text *told,
+bool replay_text(const struct incident *incident, struct text *text, struct text *told,
                  struct error *error);
 
 /* A page for browsers; `command` is what made it. False: `error` says why there is none. */
-bool diagnose_picture(const struct story *story, const char *command, const char *path,
+bool diagnose_picture(const struct incident *incident, const char *command, const char *path,
                       struct error *error);
 
 /* Is a cause open, or does no line show a leader at the end? */
-bool diagnosis_is_open(const struct story *story);
+bool diagnosis_is_open(const struct incident *incident);
 
 #endif

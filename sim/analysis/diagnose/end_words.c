@@ -14,17 +14,17 @@ static struct short_text second_text(uint64_t at_ns)
 
 /* ---- the first sentences ---- */
 
-static void add_leading(const struct story *story, bool has_obstacle, struct text *text)
+static void add_leading(const struct incident *incident, bool has_obstacle, struct text *text)
 {
-    const struct end *end = &story->end;
-    const char *when = story->logs->until.grain_ns ? "at --until" : "at the end of these logs";
+    const struct end *end = &incident->end;
+    const char *when = incident->logs->until.grain_ns ? "at --until" : "at the end of these logs";
     struct text names = {0};
-    size_t seeking = stance_names_text(story, STANCE_SEEKS, &names);
+    size_t seeking = stance_names_text(incident, STANCE_SEEKS, &names);
     if (!seeking && has_obstacle)
-        seeking = stance_names_text(story, STANCE_WAITS, &names);
+        seeking = stance_names_text(incident, STANCE_WAITS, &names);
     if (end->leading == LEADING_YES)
-        text_add(text, "%s leads %s%s", name_text(story->logs, end->leader).text,
-                 story->brokers ? "the controllers " : "", when);
+        text_add(text, "%s leads %s%s", name_text(incident->logs, end->leader).text,
+                 incident->brokers ? "the controllers " : "", when);
     else if (end->leading == LEADING_NO)
         text_add(text, "There is no leader %s", when);
     else if (seeking)
@@ -35,30 +35,31 @@ static void add_leading(const struct story *story, bool has_obstacle, struct tex
     text_close(&names);
 }
 
-/* Is this stall told already, as the cause of a loss? */
-static bool cost_leadership(const struct story *story, uint64_t id)
+/* Is this stall told already, as the cause of an outage? */
+static bool cost_leadership(const struct incident *incident, uint64_t id)
 {
-    for (size_t i = 0; i < story->loss_count; i++) {
-        const struct loss *loss = &story->losses[i];
-        if (loss->before && loss->before->leader == id &&
-            (loss_cause(loss) == LOST_DISK || loss_cause(loss) == LOST_PAUSE))
+    for (size_t i = 0; i < incident->outage_count; i++) {
+        const struct logged_outage *outage = &incident->outages[i];
+        if (outage->before && outage->before->leader == id &&
+            (outage_cause(outage) == LOST_DISK || outage_cause(outage) == LOST_PAUSE))
             return true;
     }
     return false;
 }
 
 /* The member's slow writes, else its late heartbeats; NULL: there is nothing to tell. */
-static const struct stalls *stalls_of(const struct story *story, const struct standing *standing)
+static const struct stalls *stalls_of(const struct incident *incident,
+                                      const struct standing *standing)
 {
     const struct stalls *stalls = standing->disk.count ? &standing->disk : &standing->late;
-    return stalls->count && !cost_leadership(story, standing->id) ? stalls : NULL;
+    return stalls->count && !cost_leadership(incident, standing->id) ? stalls : NULL;
 }
 
-static void add_stall(const struct story *story, struct text *text)
+static void add_stall(const struct incident *incident, struct text *text)
 {
     const struct stalls *worst = NULL;
-    for (size_t i = 0; i < story->logs->member_count; i++) {
-        const struct stalls *stalls = stalls_of(story, &story->end.standings[i]);
+    for (size_t i = 0; i < incident->logs->member_count; i++) {
+        const struct stalls *stalls = stalls_of(incident, &incident->end.standings[i]);
         if (stalls && (!worst || stalls->longest->took_ns > worst->longest->took_ns))
             worst = stalls;
     }
@@ -67,21 +68,21 @@ static void add_stall(const struct story *story, struct text *text)
     const struct fact *fact = worst->longest;
     bool disk = fact->kind == FACT_SYNC_SLOW;
     text_add(text, " The %s of %s %s %s%s (%s); the election timeout is %s.",
-             disk ? "disk" : "heartbeats", name_text(story->logs, fact->node).text,
+             disk ? "disk" : "heartbeats", name_text(incident->logs, fact->node).text,
              disk ? "blocked it for" : "were late by", worst->count > 1 ? "up to " : "",
              short_duration(fact->took_ns / NS_PER_MS * NS_PER_MS).text,
-             second_text(fact->low_ns).text, short_duration(story->election_ns).text);
+             second_text(fact->low_ns).text, short_duration(incident->election_ns).text);
 }
 
-void end_text(const struct story *story, struct text *text)
+void end_text(const struct incident *incident, struct text *text)
 {
-    const struct obstacle obstacle = obstacle_of(story);
-    add_leading(story, obstacle.kind != OBSTACLE_NONE, text);
+    const struct obstacle obstacle = obstacle_of(incident);
+    add_leading(incident, obstacle.kind != OBSTACLE_NONE, text);
     if (obstacle.kind != OBSTACLE_NONE)
-        text_add(text, story->end.leading == LEADING_YES ? ", but " : ": ");
-    obstacle_text(story, &obstacle, text);
+        text_add(text, incident->end.leading == LEADING_YES ? ", but " : ": ");
+    obstacle_text(incident, &obstacle, text);
     text_add(text, ".");
-    add_stall(story, text);
+    add_stall(incident, text);
 }
 
 /* ---- the section ---- */
@@ -95,7 +96,7 @@ static const char *stance_name(enum stance stance)
     return names[stance];
 }
 
-static void add_stance(const struct story *story, const struct standing *standing,
+static void add_stance(const struct incident *incident, const struct standing *standing,
                        struct text *text)
 {
     const struct fact *since = standing->since;
@@ -107,12 +108,12 @@ static void add_stance(const struct story *story, const struct standing *standin
         text_add(text, "logs no campaign");
         return;
     case STANCE_FOLLOWS:
-        text_add(
-            text, "follows %s",
-            name_text(story->logs, since->node == standing->id ? since->peer : since->node).text);
+        text_add(text, "follows %s",
+                 name_text(incident->logs, since->node == standing->id ? since->peer : since->node)
+                     .text);
         break;
     case STANCE_LEADS:
-        text_add(text, standing->id == story->end.leader
+        text_add(text, standing->id == incident->end.leader
                            ? "leads"
                            : "has not logged that it was replaced; it leads");
         break;
@@ -132,14 +133,14 @@ static void add_stance(const struct story *story, const struct standing *standin
     text_add(text, " since %s", second_text(since->low_ns).text);
 }
 
-static void print_member(struct doc *doc, const struct story *story,
+static void print_member(struct doc *doc, const struct incident *incident,
                          const struct standing *standing)
 {
-    const struct logs *logs = story->logs;
+    const struct logs *logs = incident->logs;
     char label[60];
     snprintf(label, sizeof label, "  %s", name_text(logs, standing->id).text);
     struct text *text = doc_paragraph(doc, label, LABEL_WIDTH);
-    add_stance(story, standing, text);
+    add_stance(incident, standing, text);
     if (standing->voter_count && standing->stance != STANCE_DOWN) {
         text_add(text, "; needs %u of the voters", standing->voter_count / 2 + 1);
         for (size_t i = 0; i < logs->member_count; i++)
@@ -147,8 +148,8 @@ static void print_member(struct doc *doc, const struct story *story,
                 if (standing->voters[j] == logs->members[i].id)
                     text_add(text, " %s", name_text(logs, standing->voters[j]).text);
     }
-    for (size_t i = 0; i < story->end.link_count; i++) {
-        const struct link *link = &story->end.links[i];
+    for (size_t i = 0; i < incident->end.link_count; i++) {
+        const struct link *link = &incident->end.links[i];
         if (link->node != standing->id)
             continue;
         text = doc_paragraph(doc, "", LABEL_WIDTH);
@@ -160,73 +161,74 @@ static void print_member(struct doc *doc, const struct story *story,
 }
 
 /* One line for each reason, and those with which members ended or were held up. */
-static void print_lines(struct doc *doc, const struct story *story)
+static void print_lines(struct doc *doc, const struct incident *incident)
 {
     const struct fact *lines[REASON_COUNT + QUOTED_MAX] = {0};
-    const struct obstacle obstacle = obstacle_of(story);
+    const struct obstacle obstacle = obstacle_of(incident);
     size_t more = REASON_COUNT;
-    for (size_t i = story->end.link_count; i-- > 0;)
-        lines[story->end.links[i].shown->reason] = story->end.links[i].shown;
+    for (size_t i = incident->end.link_count; i-- > 0;)
+        lines[incident->end.links[i].shown->reason] = incident->end.links[i].shown;
     if (obstacle.fact)
         lines[obstacle.fact->reason] = obstacle.fact;
-    for (size_t i = 0; i < story->logs->member_count && more < countof(lines); i++) {
-        const struct stalls *stalls = stalls_of(story, &story->end.standings[i]);
+    for (size_t i = 0; i < incident->logs->member_count && more < countof(lines); i++) {
+        const struct stalls *stalls = stalls_of(incident, &incident->end.standings[i]);
         if (stalls)
             lines[more++] = stalls->longest;
     }
     const char *label = "  lines";
     for (size_t i = 0; i < more; i++)
         if (lines[i]) {
-            line_text(story->logs, lines[i], doc_paragraph(doc, label, LABEL_WIDTH));
+            line_text(incident->logs, lines[i], doc_paragraph(doc, label, LABEL_WIDTH));
             label = "";
         }
 }
 
-static bool is_well(const struct story *story)
+static bool is_well(const struct incident *incident)
 {
-    for (size_t i = 0; i < story->logs->member_count; i++)
-        if (stalls_of(story, &story->end.standings[i]) ||
-            story->end.standings[i].stance == STANCE_SEEKS)
+    for (size_t i = 0; i < incident->logs->member_count; i++)
+        if (stalls_of(incident, &incident->end.standings[i]) ||
+            incident->end.standings[i].stance == STANCE_SEEKS)
             return false;
-    return story->end.leading == LEADING_YES && obstacle_of(story).kind == OBSTACLE_NONE;
+    return incident->end.leading == LEADING_YES && obstacle_of(incident).kind == OBSTACLE_NONE;
 }
 
-void page_end(struct doc *doc, const struct story *story)
+void page_end(struct doc *doc, const struct incident *incident)
 {
     enum { MEMBERS_MAX = 15 };
-    const struct logs *logs = story->logs;
-    if (is_well(story))
+    const struct logs *logs = incident->logs;
+    if (is_well(incident))
         return;
     doc_heading(doc, "AT THE END");
-    if (story->voters_known)
-        doc_print(doc, ": a quorum is %u of %u voters", story->voters / 2 + 1, story->voters);
+    if (incident->voters_known)
+        doc_print(doc, ": a quorum is %u of %u voters", incident->voters / 2 + 1, incident->voters);
     doc_print(doc, "\n");
     for (size_t i = 0, count = 0; i < logs->member_count && count < MEMBERS_MAX; i++)
-        if (story->end.standings[i].is_voter || (logs->members[i].has_log && !story->brokers)) {
-            print_member(doc, story, &story->end.standings[i]);
+        if (incident->end.standings[i].is_voter ||
+            (logs->members[i].has_log && !incident->brokers)) {
+            print_member(doc, incident, &incident->end.standings[i]);
             count++;
         }
-    print_lines(doc, story);
-    silence_text(story, doc_paragraph(doc, "  fetch", LABEL_WIDTH));
-    warning_text(story, doc_paragraph(doc, "  warning", LABEL_WIDTH));
-    remedy_text(story, doc_paragraph(doc, "  to do", LABEL_WIDTH));
-    last_resort_text(story, doc_paragraph(doc, "  or else", LABEL_WIDTH));
+    print_lines(doc, incident);
+    silence_text(incident, doc_paragraph(doc, "  fetch", LABEL_WIDTH));
+    warning_text(incident, doc_paragraph(doc, "  warning", LABEL_WIDTH));
+    remedy_text(incident, doc_paragraph(doc, "  to do", LABEL_WIDTH));
+    last_resort_text(incident, doc_paragraph(doc, "  or else", LABEL_WIDTH));
 }
 
 /* ---- JSON ---- */
 
-static void add_told(cJSON *object, const char *name, const struct story *story,
-                     void (*tell)(const struct story *, struct text *))
+static void add_told(cJSON *object, const char *name, const struct incident *incident,
+                     void (*tell)(const struct incident *, struct text *))
 {
     struct text text = {0};
-    tell(story, &text);
+    tell(incident, &text);
     tree_add_text(object, name, text.count ? text_of(&text) : NULL);
     text_close(&text);
 }
 
-static cJSON *tree_of_standing(const struct story *story, const struct standing *standing)
+static cJSON *tree_of_standing(const struct incident *incident, const struct standing *standing)
 {
-    const struct logs *logs = story->logs;
+    const struct logs *logs = incident->logs;
     cJSON *tree = cJSON_CreateObject();
     tree_add_text(tree, "name", name_text(logs, standing->id).text);
     tree_add_text(tree, "state", stance_name(standing->stance));
@@ -234,8 +236,8 @@ static cJSON *tree_of_standing(const struct story *story, const struct standing 
     for (uint32_t i = 0; i < standing->voter_count; i++)
         cJSON_AddItemToArray(voters, cJSON_CreateString(name_text(logs, standing->voters[i]).text));
     cJSON *links = cJSON_AddArrayToObject(tree, "cannot_reach");
-    for (size_t i = 0; i < story->end.link_count; i++) {
-        const struct link *link = &story->end.links[i];
+    for (size_t i = 0; i < incident->end.link_count; i++) {
+        const struct link *link = &incident->end.links[i];
         if (link->node != standing->id)
             continue;
         struct text peer = {0};
@@ -251,27 +253,27 @@ static cJSON *tree_of_standing(const struct story *story, const struct standing 
     return tree;
 }
 
-cJSON *tree_of_end(const struct story *story)
+cJSON *tree_of_end(const struct incident *incident)
 {
-    const struct end *end = &story->end;
-    const struct obstacle obstacle = obstacle_of(story);
+    const struct end *end = &incident->end;
+    const struct obstacle obstacle = obstacle_of(incident);
     cJSON *tree = cJSON_CreateObject();
     cJSON_AddItemToObject(tree, "has_leader",
                           end->leading == LEADING_UNKNOWN
                               ? cJSON_CreateNull()
                               : cJSON_CreateBool(end->leading == LEADING_YES));
     tree_add_text(tree, "leader",
-                  end->leading == LEADING_YES ? name_text(story->logs, end->leader).text : NULL);
+                  end->leading == LEADING_YES ? name_text(incident->logs, end->leader).text : NULL);
     tree_add_text(tree, "reason",
                   obstacle.reason != REASON_OTHER  ? reason_name(obstacle.reason)
                   : obstacle.kind == OBSTACLE_DOWN ? "down"
                                                    : NULL);
-    add_told(tree, "text", story, end_text);
-    add_told(tree, "warning", story, warning_text);
-    add_told(tree, "to_do", story, remedy_text);
-    add_told(tree, "last_resort", story, last_resort_text);
+    add_told(tree, "text", incident, end_text);
+    add_told(tree, "warning", incident, warning_text);
+    add_told(tree, "to_do", incident, remedy_text);
+    add_told(tree, "last_resort", incident, last_resort_text);
     cJSON *members = cJSON_AddArrayToObject(tree, "members");
-    for (size_t i = 0; i < story->logs->member_count; i++)
-        cJSON_AddItemToArray(members, tree_of_standing(story, &end->standings[i]));
+    for (size_t i = 0; i < incident->logs->member_count; i++)
+        cJSON_AddItemToArray(members, tree_of_standing(incident, &end->standings[i]));
     return tree;
 }

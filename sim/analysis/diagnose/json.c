@@ -24,21 +24,23 @@ static void add_instant(cJSON *object, const char *name, uint64_t at_ns)
     add_words(object, name, &text);
 }
 
-static void add_member(cJSON *object, const char *name, const struct story *story, uint64_t id)
+static void add_member(cJSON *object, const char *name, const struct incident *incident,
+                       uint64_t id)
 {
     if (id)
-        cJSON_AddStringToObject(object, name, name_text(story->logs, id).text);
+        cJSON_AddStringToObject(object, name, name_text(incident->logs, id).text);
     else
         cJSON_AddNullToObject(object, name);
 }
 
-static void add_evidence(cJSON *object, const struct story *story, const struct loss *loss)
+static void add_evidence(cJSON *object, const struct incident *incident,
+                         const struct logged_outage *outage)
 {
     cJSON *list = cJSON_AddArrayToObject(object, "evidence");
-    for (uint32_t i = 0; i < loss->evidence_count; i++) {
-        const struct fact *fact = &story->logs->facts[loss->evidence[i]];
+    for (uint32_t i = 0; i < outage->evidence_count; i++) {
+        const struct fact *fact = &incident->logs->facts[outage->evidence[i]];
         cJSON *item = cJSON_CreateObject();
-        cJSON_AddStringToObject(item, "file", story->logs->sources[fact->source].path);
+        cJSON_AddStringToObject(item, "file", incident->logs->sources[fact->source].path);
         tree_add_count(item, "line", fact->line);
         add_instant(item, "at", fact->low_ns);
         struct text text = {0};
@@ -48,57 +50,59 @@ static void add_evidence(cJSON *object, const struct story *story, const struct 
     }
 }
 
-static cJSON *tree_of_loss(const struct story *story, const struct loss *loss)
+static cJSON *tree_of_outage(const struct incident *incident, const struct logged_outage *outage)
 {
     cJSON *tree = cJSON_CreateObject();
     struct text text = {0};
-    add_member(tree, "leader", story, loss->before->leader);
-    tree_add_count(tree, "term", loss->before->term);
-    add_instant(tree, "at_earliest", loss->earliest_ns);
-    add_instant(tree, "at_latest", loss->latest_ns);
+    add_member(tree, "leader", incident, outage->before->leader);
+    tree_add_count(tree, "term", outage->before->term);
+    add_instant(tree, "at_earliest", outage->earliest_ns);
+    add_instant(tree, "at_latest", outage->latest_ns);
     tree_add_text(tree, "cause",
-                  loss_cause(loss) == LOST_COUNT ? NULL : lost_name(loss_cause(loss)));
-    cJSON_AddBoolToObject(tree, "sure", loss->sure);
+                  outage_cause(outage) == LOST_COUNT ? NULL : lost_name(outage_cause(outage)));
+    cJSON_AddBoolToObject(tree, "sure", outage->sure);
     cJSON *possible = cJSON_AddArrayToObject(tree, "possible");
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
-        if (loss->possible >> cause & 1)
+        if (outage->possible >> cause & 1)
             cJSON_AddItemToArray(possible, cJSON_CreateString(lost_name(cause)));
-    add_member(tree, "deposed_by", story, loss->rival);
-    add_member(tree, "next_leader", story, loss->after ? loss->after->leader : 0);
-    if (loss->after) {
-        tree_add_count(tree, "next_term", loss->after->term);
+    add_member(tree, "deposed_by", incident, outage->rival);
+    add_member(tree, "next_leader", incident, outage->after ? outage->after->leader : 0);
+    if (outage->after) {
+        tree_add_count(tree, "next_term", outage->after->term);
         tree_add_ms(tree, "without_leader_ms",
-                    elapsed_ns(lost_instant(loss), elected_instant(story, loss)) / NS_PER_MS *
-                        NS_PER_MS);
-        tree_add_count(tree, "without_leader_least_ms", loss->least_ns / NS_PER_MS);
-        tree_add_count(tree, "without_leader_most_ms", (loss->most_ns + NS_PER_MS - 1) / NS_PER_MS);
+                    elapsed_ns(lost_instant(outage), elected_instant(incident, outage)) /
+                        NS_PER_MS * NS_PER_MS);
+        tree_add_count(tree, "without_leader_least_ms", outage->least_ns / NS_PER_MS);
+        tree_add_count(tree, "without_leader_most_ms",
+                       (outage->most_ns + NS_PER_MS - 1) / NS_PER_MS);
     }
-    loss_text(story, loss, &text);
+    outage_text(incident, outage, &text);
     add_words(tree, "text", &text);
-    fetch_text(story, loss, &text);
+    fetch_text(incident, outage, &text);
     add_words(tree, "fetch", &text);
-    advice_text(story, loss, &text);
+    advice_text(incident, outage, &text);
     add_words(tree, "advice", &text);
-    add_evidence(tree, story, loss);
+    add_evidence(tree, incident, outage);
     return tree;
 }
 
-static cJSON *tree_of_candidacy(const struct story *story, const struct candidacy *candidacy)
+static cJSON *tree_of_campaign(const struct incident *incident,
+                               const struct logged_campaign *campaign)
 {
     cJSON *tree = cJSON_CreateObject();
-    add_instant(tree, "at", story->logs->facts[candidacy->at].low_ns);
-    add_member(tree, "node", story, candidacy->node);
-    tree_add_count(tree, "term", candidacy->term);
-    cJSON_AddBoolToObject(tree, "prevote", candidacy->prevote);
+    add_instant(tree, "at", incident->logs->facts[campaign->at].low_ns);
+    add_member(tree, "node", incident, campaign->node);
+    tree_add_count(tree, "term", campaign->term);
+    cJSON_AddBoolToObject(tree, "prevote", campaign->prevote);
     tree_add_text(tree, "trigger",
-                  candidacy->trigger == TRIGGER_COUNT ? NULL : trigger_name(candidacy->trigger));
+                  campaign->trigger == TRIGGER_COUNT ? NULL : trigger_name(campaign->trigger));
     cJSON *votes = cJSON_AddArrayToObject(tree, "votes");
-    for (uint32_t i = 0; i < candidacy->vote_count; i++)
-        cJSON_AddItemToArray(votes,
-                             cJSON_CreateString(name_text(story->logs, candidacy->votes[i]).text));
-    cJSON_AddBoolToObject(tree, "won", candidacy->won);
+    for (uint32_t i = 0; i < campaign->vote_count; i++)
+        cJSON_AddItemToArray(
+            votes, cJSON_CreateString(name_text(incident->logs, campaign->votes[i]).text));
+    cJSON_AddBoolToObject(tree, "won", campaign->won);
     tree_add_text(tree, "failure",
-                  candidacy->known && !candidacy->won ? failure_name(candidacy->failure) : NULL);
+                  campaign->known && !campaign->won ? failure_name(campaign->failure) : NULL);
     return tree;
 }
 
@@ -117,24 +121,24 @@ static void add_members(cJSON *tree, const struct logs *logs)
 
 void diagnose_json(const struct diagnosis *diagnosis)
 {
-    const struct story *story = diagnosis->story;
-    const struct logs *logs = story->logs;
+    const struct incident *incident = diagnosis->incident;
+    const struct logs *logs = incident->logs;
     cJSON *tree = cJSON_CreateObject();
     struct text text = {0};
     cJSON_AddStringToObject(tree, "schema", "raftsim-diagnose/1");
     cJSON_AddStringToObject(tree, "system", logs->format->name);
     tree_add_text(tree, "version", *logs->version ? logs->version : NULL);
-    answer_text(story, &text);
+    answer_text(incident, &text);
     add_words(tree, "answer", &text);
-    cJSON_AddItemToObject(tree, "end", tree_of_end(story));
+    cJSON_AddItemToObject(tree, "end", tree_of_end(incident));
     add_members(tree, logs);
-    cJSON *losses = cJSON_AddArrayToObject(tree, "losses");
-    for (size_t i = 0; i < story->loss_count; i++)
-        if (story->losses[i].before)
-            cJSON_AddItemToArray(losses, tree_of_loss(story, &story->losses[i]));
+    cJSON *outages = cJSON_AddArrayToObject(tree, "losses");
+    for (size_t i = 0; i < incident->outage_count; i++)
+        if (incident->outages[i].before)
+            cJSON_AddItemToArray(outages, tree_of_outage(incident, &incident->outages[i]));
     cJSON *campaigns = cJSON_AddArrayToObject(tree, "campaigns");
-    for (size_t i = 0; i < story->candidacy_count; i++)
-        cJSON_AddItemToArray(campaigns, tree_of_candidacy(story, &story->candidacies[i]));
+    for (size_t i = 0; i < incident->campaign_count; i++)
+        cJSON_AddItemToArray(campaigns, tree_of_campaign(incident, &incident->campaigns[i]));
     cJSON *skipped = cJSON_AddArrayToObject(tree, "skipped");
     for (size_t i = 0; i < logs->skipped_count; i++) {
         cJSON *file = cJSON_CreateObject();
@@ -143,7 +147,7 @@ void diagnose_json(const struct diagnosis *diagnosis)
         cJSON_AddItemToArray(skipped, file);
     }
     cJSON_AddNumberToObject(tree, "lines_without_member", (double)logs->unowned_count);
-    brokers_json(tree, story->brokers);
+    brokers_json(tree, incident->brokers);
     tree_print(tree, diagnosis->out);
     cJSON_Delete(tree);
 }

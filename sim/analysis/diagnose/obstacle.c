@@ -46,13 +46,13 @@ static void names_close(struct names *names)
         text_close(&names->items[i]);
 }
 
-size_t stance_names_text(const struct story *story, enum stance stance, struct text *text)
+size_t stance_names_text(const struct incident *incident, enum stance stance, struct text *text)
 {
     struct names names = {0};
-    for (size_t i = 0; i < story->logs->member_count; i++)
-        if (story->end.standings[i].stance == stance &&
-            (story->end.standings[i].is_voter || stance == STANCE_WAITS))
-            names_add(&names, name_text(story->logs, story->end.standings[i].id).text);
+    for (size_t i = 0; i < incident->logs->member_count; i++)
+        if (incident->end.standings[i].stance == stance &&
+            (incident->end.standings[i].is_voter || stance == STANCE_WAITS))
+            names_add(&names, name_text(incident->logs, incident->end.standings[i].id).text);
     names_text(&names, text);
     names_close(&names);
     return names.count;
@@ -68,20 +68,20 @@ void target_text(const struct logs *logs, const struct link *link, struct text *
 
 /* ---- the obstacle ---- */
 
-static bool is_down(const struct story *story, uint64_t id)
+static bool is_down(const struct incident *incident, uint64_t id)
 {
-    const struct standing *standing = standing_of(&story->end, story->logs, id);
+    const struct standing *standing = standing_of(&incident->end, incident->logs, id);
     return standing && standing->stance == STANCE_DOWN;
 }
 
 /* The reason that tells most; of several such, the one that most links have. */
-static const struct fact *main_failure(const struct story *story)
+static const struct fact *main_failure(const struct incident *incident)
 {
     const struct fact *best = NULL;
     size_t counts[REASON_COUNT] = {0};
-    for (size_t i = 0; i < story->end.link_count; i++) {
-        const struct fact *fact = story->end.links[i].shown;
-        if (is_down(story, story->end.links[i].peer))
+    for (size_t i = 0; i < incident->end.link_count; i++) {
+        const struct fact *fact = incident->end.links[i].shown;
+        if (is_down(incident, incident->end.links[i].peer))
             continue;
         counts[fact->reason]++;
         int more = best ? reason_tells(fact->reason) - reason_tells(best->reason) : 1;
@@ -100,11 +100,11 @@ static bool has_same_voters(const struct standing *one, const struct standing *o
     return shared == one->voter_count && shared == other->voter_count;
 }
 
-static bool voters_differ(const struct story *story)
+static bool voters_differ(const struct incident *incident)
 {
     const struct standing *first = NULL;
-    for (size_t i = 0; i < story->logs->member_count; i++) {
-        const struct standing *standing = &story->end.standings[i];
+    for (size_t i = 0; i < incident->logs->member_count; i++) {
+        const struct standing *standing = &incident->end.standings[i];
         if (!standing->voter_count || standing->stance == STANCE_DOWN)
             continue;
         if (first && !has_same_voters(first, standing))
@@ -114,18 +114,18 @@ static bool voters_differ(const struct story *story)
     return false;
 }
 
-bool lacks_quorum(const struct story *story)
+bool lacks_quorum(const struct incident *incident)
 {
-    uint32_t down = count_voters(&story->end, story, STANCE_DOWN);
-    return down && story->voters <= down + story->voters / 2;
+    uint32_t down = count_voters(&incident->end, incident, STANCE_DOWN);
+    return down && incident->voters <= down + incident->voters / 2;
 }
 
-struct obstacle obstacle_of(const struct story *story)
+struct obstacle obstacle_of(const struct incident *incident)
 {
-    const struct end *end = &story->end;
-    const struct fact *failure = main_failure(story), *denial = NULL, *fatal = NULL;
+    const struct end *end = &incident->end;
+    const struct fact *failure = main_failure(incident), *denial = NULL, *fatal = NULL;
     bool has_leader = end->leading == LEADING_YES, waits = false;
-    for (size_t i = 0; i < story->logs->member_count; i++) {
+    for (size_t i = 0; i < incident->logs->member_count; i++) {
         const struct standing *standing = &end->standings[i];
         if (standing->stance == STANCE_DOWN && standing->since->kind == FACT_FATAL)
             fatal = standing->since;
@@ -134,15 +134,15 @@ struct obstacle obstacle_of(const struct story *story)
             denial = standing->denial;
         waits |= standing->stance == STANCE_WAITS && standing->doubt;
     }
-    uint32_t down = count_voters(end, story, STANCE_DOWN);
+    uint32_t down = count_voters(end, incident, STANCE_DOWN);
     const struct obstacle ended = {OBSTACLE_DOWN, fatal ? fatal->reason : REASON_OTHER, fatal};
-    if (lacks_quorum(story))
+    if (lacks_quorum(incident))
         return ended;
     if (denial && (!failure || reason_tells(failure->reason) < TELLS_MISTAKE))
         return (struct obstacle){OBSTACLE_DENIAL, denial->reason, denial};
     if (failure)
         return (struct obstacle){OBSTACLE_LINKS, failure->reason, failure};
-    if (!has_leader && voters_differ(story))
+    if (!has_leader && voters_differ(incident))
         return (struct obstacle){OBSTACLE_VOTERS, REASON_STRANGER, NULL};
     if (waits)
         return (struct obstacle){OBSTACLE_NO_VOTER, REASON_STRANGER, NULL};
@@ -208,19 +208,20 @@ static void add_unreached(const struct names *nodes, const struct names *peers, 
     names_close(&others);
 }
 
-static void add_links(const struct story *story, const struct fact *failure, struct text *text)
+static void add_links(const struct incident *incident, const struct fact *failure,
+                      struct text *text)
 {
-    const struct logs *logs = story->logs;
+    const struct logs *logs = incident->logs;
     struct names nodes = {0}, peers = {0};
     struct text peer = {0};
     const struct link *shown = NULL;
     bool all_run = true;
-    for (size_t i = 0; i < story->end.link_count; i++) {
-        const struct link *link = &story->end.links[i];
-        if (link->shown->reason != failure->reason || is_down(story, link->peer))
+    for (size_t i = 0; i < incident->end.link_count; i++) {
+        const struct link *link = &incident->end.links[i];
+        if (link->shown->reason != failure->reason || is_down(incident, link->peer))
             continue;
         /* Beside a leader, the leader's view says who is left out. */
-        if (story->end.leading == LEADING_YES && link->node != failure->node)
+        if (incident->end.leading == LEADING_YES && link->node != failure->node)
             continue;
         shown = link->shown == failure ? link : shown;
         text_clear(&peer);
@@ -242,41 +243,42 @@ static void add_links(const struct story *story, const struct fact *failure, str
     text_close(&peer);
 }
 
-static void add_down(const struct story *story, const struct fact *fatal, struct text *text)
+static void add_down(const struct incident *incident, const struct fact *fatal, struct text *text)
 {
-    size_t down = stance_names_text(story, STANCE_DOWN, text);
+    size_t down = stance_names_text(incident, STANCE_DOWN, text);
     text_add(text, down > 1 ? " do not run" : " does not run");
     if (fatal && fatal->reason != REASON_OTHER) {
-        text_add(text, " (%s exited because ", name_text(story->logs, fatal->node).text);
-        reason_text(story->logs, fatal, text);
+        text_add(text, " (%s exited because ", name_text(incident->logs, fatal->node).text);
+        reason_text(incident->logs, fatal, text);
         text_add(text, ")");
     }
-    if (story->voters_known && lacks_quorum(story))
-        text_add(text, ", and a quorum needs %u of the %u voters", story->voters / 2 + 1,
-                 story->voters);
+    if (incident->voters_known && lacks_quorum(incident))
+        text_add(text, ", and a quorum needs %u of the %u voters", incident->voters / 2 + 1,
+                 incident->voters);
 }
 
-void obstacle_text(const struct story *story, const struct obstacle *obstacle, struct text *text)
+void obstacle_text(const struct incident *incident, const struct obstacle *obstacle,
+                   struct text *text)
 {
     switch (obstacle->kind) {
     case OBSTACLE_DOWN:
-        add_down(story, obstacle->fact, text);
+        add_down(incident, obstacle->fact, text);
         break;
     case OBSTACLE_LINKS:
-        add_links(story, obstacle->fact, text);
+        add_links(incident, obstacle->fact, text);
         break;
     case OBSTACLE_DENIAL:
-        text_add(text, "%s rejects ", name_text(story->logs, obstacle->fact->node).text);
+        text_add(text, "%s rejects ", name_text(incident->logs, obstacle->fact->node).text);
         text_add(text, "%s, because ",
-                 obstacle->fact->peer ? name_text(story->logs, obstacle->fact->peer).text
+                 obstacle->fact->peer ? name_text(incident->logs, obstacle->fact->peer).text
                                       : "connections");
-        reason_text(story->logs, obstacle->fact, text);
+        reason_text(incident->logs, obstacle->fact, text);
         break;
     case OBSTACLE_VOTERS:
         text_add(text, "the members have different lists of voters");
         break;
     case OBSTACLE_NO_VOTER:
-        text_add(text, stance_names_text(story, STANCE_WAITS, text) > 1 ? " are" : " is");
+        text_add(text, stance_names_text(incident, STANCE_WAITS, text) > 1 ? " are" : " is");
         text_add(text, " in no list of voters, and must not campaign");
         break;
     case OBSTACLE_NONE:

@@ -6,53 +6,54 @@
 #include "sim/base/quantity.h"
 #include "sim/logs/stamp.h"
 
-/* ---- losses ---- */
+/* ---- outages ---- */
 
-static void print_evidence(struct doc *doc, const struct story *story, const struct loss *loss)
+static void print_evidence(struct doc *doc, const struct incident *incident,
+                           const struct logged_outage *outage)
 {
-    for (uint32_t i = 0; i < loss->evidence_count; i++)
-        line_text(story->logs, &story->logs->facts[loss->evidence[i]],
+    for (uint32_t i = 0; i < outage->evidence_count; i++)
+        line_text(incident->logs, &incident->logs->facts[outage->evidence[i]],
                   doc_paragraph(doc, i ? "" : "  lines", LABEL_WIDTH));
 }
 
 /* Advice on a cause stands once on the page. */
-static bool is_new_cause(const struct story *story, const struct loss *loss)
+static bool is_new_cause(const struct incident *incident, const struct logged_outage *outage)
 {
-    for (const struct loss *before = story->losses; before < loss; before++)
-        if (before->before && loss_cause(before) == loss_cause(loss))
+    for (const struct logged_outage *before = incident->outages; before < outage; before++)
+        if (before->before && outage_cause(before) == outage_cause(outage))
             return false;
     return true;
 }
 
-static void print_loss(struct doc *doc, const struct story *story, const struct loss *loss,
-                       size_t number, size_t count)
+static void print_outage(struct doc *doc, const struct incident *incident,
+                         const struct logged_outage *outage, size_t number, size_t count)
 {
     char title[60];
     snprintf(title, sizeof title, "LOSS %zu of %zu, %s", number, count,
-             clock_text(lost_instant(loss)).text);
+             clock_text(lost_instant(outage)).text);
     doc_heading(doc, title);
-    if (loss->after)
-        doc_print(doc, ": %s without a leader\n", outage_text(story, loss).text);
+    if (outage->after)
+        doc_print(doc, ": %s without a leader\n", outage_length_text(incident, outage).text);
     else
         doc_print(doc, ": no later leader in these logs\n");
     if (count > 1)
-        loss_text(story, loss, doc_paragraph(doc, "  what", LABEL_WIDTH));
-    certainty_text(loss, doc_paragraph(doc, "  cause", LABEL_WIDTH));
-    print_evidence(doc, story, loss);
-    fetch_text(story, loss, doc_paragraph(doc, "  fetch", LABEL_WIDTH));
-    if (is_new_cause(story, loss))
-        advice_text(story, loss, doc_paragraph(doc, "  advice", LABEL_WIDTH));
+        outage_text(incident, outage, doc_paragraph(doc, "  what", LABEL_WIDTH));
+    certainty_text(outage, doc_paragraph(doc, "  cause", LABEL_WIDTH));
+    print_evidence(doc, incident, outage);
+    fetch_text(incident, outage, doc_paragraph(doc, "  fetch", LABEL_WIDTH));
+    if (is_new_cause(incident, outage))
+        advice_text(incident, outage, doc_paragraph(doc, "  advice", LABEL_WIDTH));
 }
 
-static void print_losses(struct doc *doc, const struct story *story)
+static void print_outages(struct doc *doc, const struct incident *incident)
 {
-    enum { LOSSES_MAX = 12 };
+    enum { OUTAGES_MAX = 12 };
     size_t count = 0, number = 0;
-    for (size_t i = 0; i < story->loss_count; i++)
-        count += story->losses[i].before != NULL;
-    for (size_t i = 0; i < story->loss_count && number < LOSSES_MAX; i++)
-        if (story->losses[i].before)
-            print_loss(doc, story, &story->losses[i], ++number, count);
+    for (size_t i = 0; i < incident->outage_count; i++)
+        count += incident->outages[i].before != NULL;
+    for (size_t i = 0; i < incident->outage_count && number < OUTAGES_MAX; i++)
+        if (incident->outages[i].before)
+            print_outage(doc, incident, &incident->outages[i], ++number, count);
     if (count > number)
         doc_print(doc, "\n.. %s more losses; --format json has them all\n",
                   short_count(count - number).text);
@@ -63,7 +64,7 @@ static void print_losses(struct doc *doc, const struct story *story)
 static void add_clocks(const struct logs *logs, struct text *text)
 {
     for (size_t i = 0; i < logs->source_count; i++) {
-        const struct source *source = &logs->sources[i];
+        const struct log_source *source = &logs->sources[i];
         uint64_t off_ns = (uint64_t)(source->ahead_ns < 0 ? -source->ahead_ns : source->ahead_ns);
         if (off_ns < NS_PER_MS)
             continue;
@@ -73,9 +74,9 @@ static void add_clocks(const struct logs *logs, struct text *text)
     }
 }
 
-void logs_text(const struct story *story, struct text *text)
+void logs_text(const struct incident *incident, struct text *text)
 {
-    const struct logs *logs = story->logs;
+    const struct logs *logs = incident->logs;
     struct date day = date_of(logs->count ? logs->facts[0].low_ns : 0);
     text_add(text, "%s log%s,", short_count(logs->file_count).text,
              logs->file_count == 1 ? "" : "s");
@@ -89,8 +90,8 @@ void logs_text(const struct story *story, struct text *text)
         text_add(text, " Heartbeat %s,", short_duration(logs->heartbeat_ns).text);
     if (logs->election_ns)
         text_add(text, " %s timeout %s to %s%s.", logs->heartbeat_ns ? "election" : "Election",
-                 short_duration(story->election_ns).text,
-                 short_duration(2 * story->election_ns - logs->heartbeat_ns).text,
+                 short_duration(incident->election_ns).text,
+                 short_duration(2 * incident->election_ns - logs->heartbeat_ns).text,
                  logs->prevote ? ", pre-vote" : "");
     if (logs->group_count > 1)
         text_add(text, " Of %s Raft groups with elections this is %" PRIu64 ", which had the most.",
@@ -106,17 +107,17 @@ void logs_text(const struct story *story, struct text *text)
 
 void diagnose_page(const struct diagnosis *diagnosis)
 {
-    const struct story *story = diagnosis->story;
+    const struct incident *incident = diagnosis->incident;
     struct doc doc = {.columns = diagnosis->columns, .colour = diagnosis->colour};
-    answer_text(story, doc_paragraph(&doc, "", 0));
-    page_end(&doc, story);
-    brokers_page(&doc, story->brokers);
-    print_losses(&doc, story);
-    logs_text(story, doc_paragraph(&doc, "\n", 0));
-    page_elections_of(&doc, story);
-    page_candidacies(&doc, story);
-    const struct loss *longest = longest_loss(story);
+    answer_text(incident, doc_paragraph(&doc, "", 0));
+    page_end(&doc, incident);
+    brokers_page(&doc, incident->brokers);
+    print_outages(&doc, incident);
+    logs_text(incident, doc_paragraph(&doc, "\n", 0));
+    page_elections_of(&doc, incident);
+    page_campaigns(&doc, incident);
+    const struct logged_outage *longest = longest_outage(incident);
     if (longest)
-        page_timeline(&doc, story, longest);
+        page_timeline(&doc, incident, longest);
     doc_write(&doc, diagnosis->out);
 }

@@ -19,7 +19,7 @@ enum { WORD_NONE, WORD_LOG, WORD_VOTED, WORD_COUNT };
 enum sent { SENT_OTHER, SENT_REQUEST, SENT_REPLY, SENT_KINDS };
 
 struct drawing {
-    const struct story *story;
+    const struct incident *incident;
     const struct logs *logs;
     uint64_t origin_ns;
     struct lane *lanes; /* of each member */
@@ -249,16 +249,16 @@ static uint32_t add_line(struct drawing *drawing, const struct fact *fact)
 }
 
 /* A member that asks for votes, by its own line or by that of the first voter. */
-static void add_campaign(struct drawing *drawing, const struct candidacy *candidacy)
+static void add_campaign(struct drawing *drawing, const struct logged_campaign *campaign)
 {
-    const struct fact *fact = &drawing->logs->facts[candidacy->at];
+    const struct fact *fact = &drawing->logs->facts[campaign->at];
     struct picture_record record = {.at_us = us_of(drawing, fact->point_ns),
-                                    .term = candidacy->term,
-                                    .node = number_of(drawing, candidacy->node),
+                                    .term = campaign->term,
+                                    .node = number_of(drawing, campaign->node),
                                     .sentence = sentence_of(drawing, fact),
                                     .kind = RECORD_CAMPAIGN,
-                                    .flags = candidacy->prevote ? SHOT_PREVOTE : 0};
-    drawing->lines[candidacy->at] = add_record(drawing, record);
+                                    .flags = campaign->prevote ? SHOT_PREVOTE : 0};
+    drawing->lines[campaign->at] = add_record(drawing, record);
 }
 
 static int by_end(const void *a, const void *b)
@@ -274,7 +274,7 @@ static void find_lanes(struct drawing *drawing)
     const struct logs *logs = drawing->logs;
     drawing->lanes = allocate(logs->member_count + 1, sizeof *drawing->lanes);
     for (size_t i = 0; i < logs->member_count; i++) {
-        const struct lane lane = drawing->lanes[i] = lane_of(drawing->story, &logs->members[i]);
+        const struct lane lane = drawing->lanes[i] = lane_of(drawing->incident, &logs->members[i]);
         for (size_t k = 0; k < lane.count; k++) {
             if (lane.items[k].look != LOOK_DOWN)
                 continue;
@@ -302,18 +302,18 @@ static void add_crash(struct drawing *drawing, const struct down *down)
 
 static void add_records(struct drawing *drawing)
 {
-    const struct story *story = drawing->story;
+    const struct incident *incident = drawing->incident;
     const struct logs *logs = drawing->logs;
-    size_t candidacy = 0, ended = 0;
+    size_t campaign = 0, ended = 0;
     const struct down *downs = drawing->downs;
     for (size_t i = 0; i < logs->count; i++) {
         const struct fact *fact = &logs->facts[i];
         for (; ended < drawing->down_count && downs[ended].from_ns <= fact->point_ns; ended++)
             add_crash(drawing, &downs[ended]);
-        for (; candidacy < story->candidacy_count && story->candidacies[candidacy].at == i;
-             candidacy++)
-            add_campaign(drawing, &story->candidacies[candidacy]);
-        if (fact->point_ns < story->from_ns || fact->point_ns > story->to_ns)
+        for (; campaign < incident->campaign_count && incident->campaigns[campaign].at == i;
+             campaign++)
+            add_campaign(drawing, &incident->campaigns[campaign]);
+        if (fact->point_ns < incident->from_ns || fact->point_ns > incident->to_ns)
             continue;
         if (fact->kind != FACT_CANDIDATE && fact->kind != FACT_PRECANDIDATE &&
             fact->kind != FACT_TIMEOUT && !is_before_start(logs, fact)) {
@@ -326,13 +326,13 @@ static void add_records(struct drawing *drawing)
 /* The lines that show why a leader was lost lead to the first campaign after it. */
 static void add_causes(struct drawing *drawing)
 {
-    const struct story *story = drawing->story;
-    for (size_t i = 0; drawing->records && i < story->loss_count; i++) {
-        const struct loss *loss = &story->losses[i];
+    const struct incident *incident = drawing->incident;
+    for (size_t i = 0; drawing->records && i < incident->outage_count; i++) {
+        const struct logged_outage *outage = &incident->outages[i];
         uint32_t effect =
-            loss->first == SIZE_MAX ? 0 : drawing->lines[story->candidacies[loss->first].at];
-        for (uint32_t k = 0; effect && k < loss->evidence_count; k++) {
-            uint32_t line = drawing->lines[loss->evidence[k]];
+            outage->first == SIZE_MAX ? 0 : drawing->lines[incident->campaigns[outage->first].at];
+        for (uint32_t k = 0; effect && k < outage->evidence_count; k++) {
+            uint32_t line = drawing->lines[outage->evidence[k]];
             struct picture_record *record = &drawing->records[effect - 1];
             if (!line || line == effect || (record->cause && record->besides))
                 continue;
@@ -344,28 +344,28 @@ static void add_causes(struct drawing *drawing)
 
 /* ---- facts ---- */
 
-static uint64_t point_of(const struct drawing *drawing, const struct candidacy *candidacy)
+static uint64_t point_of(const struct drawing *drawing, const struct logged_campaign *campaign)
 {
-    return drawing->logs->facts[candidacy->at].point_ns;
+    return drawing->logs->facts[campaign->at].point_ns;
 }
 
 /* 1 + the position of the campaign that a lane shows from then on; 0: it shows none. */
 static uint32_t campaign_at(const struct drawing *drawing, uint64_t node,
                             const struct look_change *change)
 {
-    const struct story *story = drawing->story;
-    size_t low = 0, high = story->candidacy_count;
+    const struct incident *incident = drawing->incident;
+    size_t low = 0, high = incident->campaign_count;
     if (change->look != LOOK_CANDIDATE && change->look != LOOK_PRECANDIDATE)
         return 0;
     while (low < high) { /* the first that began later */
         size_t middle = low + (high - low) / 2;
-        if (point_of(drawing, &story->candidacies[middle]) <= change->at_ns)
+        if (point_of(drawing, &incident->campaigns[middle]) <= change->at_ns)
             low = middle + 1;
         else
             high = middle;
     }
-    while (low-- > 0 && point_of(drawing, &story->candidacies[low]) == change->at_ns)
-        if (story->candidacies[low].node == node)
+    while (low-- > 0 && point_of(drawing, &incident->campaigns[low]) == change->at_ns)
+        if (incident->campaigns[low].node == node)
             return (uint32_t)low + 1;
     return 0;
 }
@@ -416,7 +416,7 @@ static void add_fault(const struct drawing *drawing, cJSON *faults, const struct
 
 static void add_faults(const struct drawing *drawing, cJSON *tree)
 {
-    const struct story *story = drawing->story;
+    const struct incident *incident = drawing->incident;
     cJSON *faults = cJSON_AddArrayToObject(tree, "faults");
     for (size_t i = 0; i < drawing->down_count; i++)
         add_fault(drawing, faults, &drawing->downs[i], "is down");
@@ -424,7 +424,7 @@ static void add_faults(const struct drawing *drawing, cJSON *tree)
         const struct fact *fact = &drawing->logs->facts[i];
         const struct down span = {
             .node = fact->node, .from_ns = fact->low_ns - fact->took_ns, .to_ns = fact->low_ns};
-        if (held_up(story, fact))
+        if (held_up(incident, fact))
             add_fault(drawing, faults, &span,
                       fact->kind == FACT_SYNC_SLOW ? "waits for its disk"
                                                    : "is paused or overloaded");
@@ -433,34 +433,34 @@ static void add_faults(const struct drawing *drawing, cJSON *tree)
 
 static void add_campaigns(const struct drawing *drawing, cJSON *tree)
 {
-    const struct story *story = drawing->story;
+    const struct incident *incident = drawing->incident;
     cJSON *list = cJSON_AddArrayToObject(tree, "campaigns");
-    for (size_t i = 0; i < story->candidacy_count; i++) {
-        const struct candidacy *candidacy = &story->candidacies[i];
+    for (size_t i = 0; i < incident->campaign_count; i++) {
+        const struct logged_campaign *campaign = &incident->campaigns[i];
         cJSON *item = cJSON_CreateObject();
-        cJSON_AddItemToObject(item, "node", number(number_of(drawing, candidacy->node)));
-        cJSON_AddItemToObject(item, "at", number(us_of(drawing, point_of(drawing, candidacy))));
+        cJSON_AddItemToObject(item, "node", number(number_of(drawing, campaign->node)));
+        cJSON_AddItemToObject(item, "at", number(us_of(drawing, point_of(drawing, campaign))));
         cJSON_AddNullToObject(item, "heard");
-        cJSON_AddItemToObject(item, "term", number(candidacy->term));
-        cJSON_AddBoolToObject(item, "prevote", candidacy->prevote);
+        cJSON_AddItemToObject(item, "term", number(campaign->term));
+        cJSON_AddBoolToObject(item, "prevote", campaign->prevote);
         cJSON *votes = cJSON_AddArrayToObject(item, "votes");
-        for (uint32_t k = 0; k < candidacy->vote_count; k++)
-            cJSON_AddItemToArray(votes, number(number_of(drawing, candidacy->votes[k])));
-        cJSON_AddItemToObject(item, "needs", number(story->voters / 2 + 1));
-        cJSON_AddBoolToObject(item, "won", candidacy->won);
-        cJSON_AddStringToObject(
-            item, "failure",
-            candidacy->known && !candidacy->won ? failure_name(candidacy->failure) : "");
+        for (uint32_t k = 0; k < campaign->vote_count; k++)
+            cJSON_AddItemToArray(votes, number(number_of(drawing, campaign->votes[k])));
+        cJSON_AddItemToObject(item, "needs", number(incident->voters / 2 + 1));
+        cJSON_AddBoolToObject(item, "won", campaign->won);
+        cJSON_AddStringToObject(item, "failure",
+                                campaign->known && !campaign->won ? failure_name(campaign->failure)
+                                                                  : "");
         cJSON_AddItemToArray(list, item);
     }
 }
 
 /* ---- outages ---- */
 
-static uint64_t elected_us(const struct drawing *drawing, const struct loss *loss)
+static uint64_t elected_us(const struct drawing *drawing, const struct logged_outage *outage)
 {
-    return loss->after ? us_of(drawing, drawing->logs->facts[loss->after->at].point_ns)
-                       : middle_us(drawing, elected_instant(drawing->story, loss));
+    return outage->after ? us_of(drawing, drawing->logs->facts[outage->after->at].point_ns)
+                         : middle_us(drawing, elected_instant(drawing->incident, outage));
 }
 
 static void add_part(cJSON *parts, const char *words, uint64_t end_us)
@@ -472,19 +472,21 @@ static void add_part(cJSON *parts, const char *words, uint64_t end_us)
 }
 
 /* 0: nobody did. */
-static uint64_t asked_us(const struct drawing *drawing, const struct loss *loss, bool prevote)
+static uint64_t asked_us(const struct drawing *drawing, const struct logged_outage *outage,
+                         bool prevote)
 {
-    const struct candidacy *first = first_asked(drawing->story, loss, prevote);
+    const struct logged_campaign *first = first_asked(drawing->incident, outage, prevote);
     return first ? us_of(drawing, point_of(drawing, first)) : 0;
 }
 
-static void add_parts(const struct drawing *drawing, const struct loss *loss, cJSON *item,
-                      uint64_t from_us)
+static void add_parts(const struct drawing *drawing, const struct logged_outage *outage,
+                      cJSON *item, uint64_t from_us)
 {
-    uint64_t prevote_us = asked_us(drawing, loss, true), vote_us = asked_us(drawing, loss, false);
-    uint64_t end_us = elected_us(drawing, loss);
+    uint64_t prevote_us = asked_us(drawing, outage, true),
+             vote_us = asked_us(drawing, outage, false);
+    uint64_t end_us = elected_us(drawing, outage);
     cJSON *parts = cJSON_AddArrayToObject(item, "parts");
-    if (!loss->after || !vote_us)
+    if (!outage->after || !vote_us)
         return;
     if (prevote_us > from_us && prevote_us <= vote_us)
         add_part(parts, "until a member campaigns", from_us = prevote_us);
@@ -507,46 +509,46 @@ static void tell(cJSON *list, const char *what, struct text *text)
     text_clear(text);
 }
 
-static void add_told(const struct drawing *drawing, const struct loss *loss, cJSON *item)
+static void add_told(const struct drawing *drawing, const struct logged_outage *outage, cJSON *item)
 {
     cJSON *list = cJSON_AddArrayToObject(item, "told");
     struct text text = {0};
-    if (!loss->before)
+    if (!outage->before)
         return;
-    loss_text(drawing->story, loss, &text);
+    outage_text(drawing->incident, outage, &text);
     tell(list, "what", &text);
-    certainty_text(loss, &text);
+    certainty_text(outage, &text);
     tell(list, "cause", &text);
-    for (uint32_t i = 0; i < loss->evidence_count; i++) {
-        line_text(drawing->logs, &drawing->logs->facts[loss->evidence[i]], &text);
+    for (uint32_t i = 0; i < outage->evidence_count; i++) {
+        line_text(drawing->logs, &drawing->logs->facts[outage->evidence[i]], &text);
         tell(list, i ? "" : "lines", &text);
     }
-    fetch_text(drawing->story, loss, &text);
+    fetch_text(drawing->incident, outage, &text);
     tell(list, "fetch", &text);
-    advice_text(drawing->story, loss, &text);
+    advice_text(drawing->incident, outage, &text);
     tell(list, "advice", &text);
     text_close(&text);
 }
 
 static void add_outages(const struct drawing *drawing, cJSON *tree)
 {
-    const struct story *story = drawing->story;
+    const struct incident *incident = drawing->incident;
     cJSON *list = cJSON_AddArrayToObject(tree, "outages");
-    for (size_t i = 0; i < story->loss_count; i++) {
-        const struct loss *loss = &story->losses[i];
+    for (size_t i = 0; i < incident->outage_count; i++) {
+        const struct logged_outage *outage = &incident->outages[i];
         struct text cause = {0};
-        uint64_t end_us = elected_us(drawing, loss);
-        uint64_t at_us = loss->low_ns ? middle_us(drawing, lost_instant(loss)) : end_us;
+        uint64_t end_us = elected_us(drawing, outage);
+        uint64_t at_us = outage->low_ns ? middle_us(drawing, lost_instant(outage)) : end_us;
         cJSON *item = cJSON_CreateObject();
         at_us = at_us < end_us ? at_us : end_us;
         cJSON_AddItemToObject(item, "at", number(at_us));
-        cJSON_AddItemToObject(item, "end", loss->after ? number(end_us) : cJSON_CreateNull());
-        lost_by_text(story, loss, &cause);
+        cJSON_AddItemToObject(item, "end", outage->after ? number(end_us) : cJSON_CreateNull());
+        lost_by_text(incident, outage, &cause);
         add_words(item, "cause", &cause);
-        cJSON_AddItemToObject(item, "leader",
-                              number(loss->after ? number_of(drawing, loss->after->leader) : 0));
-        add_parts(drawing, loss, item, at_us);
-        add_told(drawing, loss, item);
+        cJSON_AddItemToObject(
+            item, "leader", number(outage->after ? number_of(drawing, outage->after->leader) : 0));
+        add_parts(drawing, outage, item, at_us);
+        add_told(drawing, outage, item);
         cJSON_AddItemToArray(list, item);
     }
 }
@@ -554,35 +556,35 @@ static void add_outages(const struct drawing *drawing, cJSON *tree)
 /* ---- the page ---- */
 
 /* A whole second, before anything that the page shows. */
-static uint64_t find_origin(const struct story *story)
+static uint64_t find_origin(const struct incident *incident)
 {
-    uint64_t first_ns = story->logs->count ? story->logs->facts[0].point_ns : 0;
-    first_ns = first_ns > story->from_ns ? first_ns : story->from_ns;
-    for (size_t i = 0; i < story->loss_count; i++)
-        if (story->losses[i].low_ns && story->losses[i].low_ns < first_ns)
-            first_ns = story->losses[i].low_ns;
+    uint64_t first_ns = incident->logs->count ? incident->logs->facts[0].point_ns : 0;
+    first_ns = first_ns > incident->from_ns ? first_ns : incident->from_ns;
+    for (size_t i = 0; i < incident->outage_count; i++)
+        if (incident->outages[i].low_ns && incident->outages[i].low_ns < first_ns)
+            first_ns = incident->outages[i].low_ns;
     return first_ns / NS_PER_S * NS_PER_S;
 }
 
 static void add_summary(const struct drawing *drawing, const char *command, cJSON *tree)
 {
-    const struct story *story = drawing->story;
+    const struct incident *incident = drawing->incident;
     struct text text = {0};
     uint64_t last_us = drawing->count ? drawing->records[drawing->count - 1].at_us : 0;
-    last_us = max_u64(last_us, us_of(drawing, story->end.at_ns));
+    last_us = max_u64(last_us, us_of(drawing, incident->end.at_ns));
     cJSON_AddStringToObject(tree, "schema", "raftsim-picture/1");
     cJSON_AddStringToObject(tree, "settings", "");
     cJSON_AddStringToObject(tree, "judged", "");
-    answer_text(story, &text);
+    answer_text(incident, &text);
     add_words(tree, "verdict", &text);
-    warning_text(story, &text);
+    warning_text(incident, &text);
     text_add(&text, "%s", text.count ? " " : "");
-    remedy_text(story, &text);
+    remedy_text(incident, &text);
     add_words(tree, "gist", &text);
-    cJSON_AddBoolToObject(tree, "passed", !diagnosis_is_open(story));
+    cJSON_AddBoolToObject(tree, "passed", !diagnosis_is_open(incident));
     cJSON_AddStringToObject(tree, "replay", command);
     cJSON_AddItemToObject(tree, "origin", number(drawing->origin_ns / NS_PER_MS));
-    cJSON_AddItemToObject(tree, "end", number(last_us + story->election_ns / NS_PER_US));
+    cJSON_AddItemToObject(tree, "end", number(last_us + incident->election_ns / NS_PER_US));
     cJSON_AddItemToObject(tree, "count", number(drawing->count));
     cJSON_AddItemToObject(tree, "seen", number(drawing->count));
 }
@@ -595,16 +597,16 @@ static bool has_whole_seconds(const struct logs *logs)
     return false;
 }
 
-bool diagnose_picture(const struct story *story, const char *command, const char *path,
+bool diagnose_picture(const struct incident *incident, const char *command, const char *path,
                       struct error *error)
 {
     static const char *const words[WORD_COUNT] = {
         [WORD_NONE] = "", [WORD_LOG] = "log older", [WORD_VOTED] = "voted already"};
-    const struct logs *logs = story->logs;
+    const struct logs *logs = incident->logs;
     cJSON *tree = cJSON_CreateObject();
-    struct drawing drawing = {.story = story,
+    struct drawing drawing = {.incident = incident,
                               .logs = logs,
-                              .origin_ns = find_origin(story),
+                              .origin_ns = find_origin(incident),
                               .lines = allocate(logs->count + 1, sizeof *drawing.lines),
                               .grants = allocate(logs->member_count + 1, sizeof *drawing.grants),
                               .sentences = cJSON_AddArrayToObject(tree, "sentences")};
@@ -624,7 +626,7 @@ bool diagnose_picture(const struct story *story, const char *command, const char
     add_faults(&drawing, tree);
     add_campaigns(&drawing, tree);
     add_outages(&drawing, tree);
-    logs_text(story, &description);
+    logs_text(incident, &description);
     if (has_whole_seconds(logs))
         text_add(&description, " Some lines carry whole seconds: they are drawn somewhere within "
                                "them, in their order.");

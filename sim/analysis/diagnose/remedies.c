@@ -161,36 +161,36 @@ static void add_remedy(const struct remedies *remedies, enum reason reason, stru
     }
 }
 
-void remedy_text(const struct story *story, struct text *text)
+void remedy_text(const struct incident *incident, struct text *text)
 {
-    const struct remedies *remedies = remedies_of(story->logs);
-    const struct obstacle obstacle = obstacle_of(story);
+    const struct remedies *remedies = remedies_of(incident->logs);
+    const struct obstacle obstacle = obstacle_of(incident);
     if (obstacle.kind == OBSTACLE_DOWN && obstacle.reason == REASON_OTHER) {
         text_add(text, "Start ");
-        stance_names_text(story, STANCE_DOWN, text);
+        stance_names_text(incident, STANCE_DOWN, text);
         text_add(text, " again, with the data directory unchanged.");
     }
     add_remedy(remedies, obstacle.reason, text);
-    if (remedies->status && (text->count || story->end.leading != LEADING_YES))
+    if (remedies->status && (text->count || incident->end.leading != LEADING_YES))
         text_add(text, "%s see who leads: %s", text->count ? " Then" : "To", remedies->status);
 }
 
-void warning_text(const struct story *story, struct text *text)
+void warning_text(const struct incident *incident, struct text *text)
 {
-    enum reason reason = obstacle_of(story).reason;
+    enum reason reason = obstacle_of(incident).reason;
     if (reason == REASON_CLUSTER || reason == REASON_STRANGER || reason == REASON_DATA)
         text_add(text, "A member whose data directory you empty loses its data. Copy the directory "
                        "first, and make sure that the members that keep theirs hold your data.");
 }
 
-void last_resort_text(const struct story *story, struct text *text)
+void last_resort_text(const struct incident *incident, struct text *text)
 {
-    const char *last_resort = remedies_of(story->logs)->last_resort;
-    const struct obstacle obstacle = obstacle_of(story);
+    const char *last_resort = remedies_of(incident->logs)->last_resort;
+    const struct obstacle obstacle = obstacle_of(incident);
     bool may_be_gone = obstacle.kind == OBSTACLE_DOWN || obstacle.reason == REASON_NO_ROUTE ||
                        obstacle.reason == REASON_TIMEOUT || obstacle.reason == REASON_SILENT;
-    if (story->end.leading == LEADING_YES || !may_be_gone || !story->candidacy_count ||
-        (obstacle.kind == OBSTACLE_DOWN && !lacks_quorum(story)))
+    if (incident->end.leading == LEADING_YES || !may_be_gone || !incident->campaign_count ||
+        (obstacle.kind == OBSTACLE_DOWN && !lacks_quorum(incident)))
         return;
     if (last_resort)
         text_add(text,

@@ -27,7 +27,7 @@ struct mark {
 };
 
 struct replay {
-    const struct story *story;
+    const struct incident *incident;
     struct mark *marks;
     size_t mark_count;
     uint64_t duration_ns;
@@ -52,7 +52,7 @@ static uint64_t since(const struct replay *replay, uint64_t logged_ns)
         return 0;
     const struct mark *mark = &replay->marks[next - 1];
     uint64_t after_ns = logged_ns - mark->logged_ns;
-    uint64_t most_ns = QUIET_TIMEOUTS * replay->story->election_ns;
+    uint64_t most_ns = QUIET_TIMEOUTS * replay->incident->election_ns;
     after_ns = after_ns < most_ns ? after_ns : most_ns;
     return (mark->at_ns + after_ns) / NS_PER_MS * NS_PER_MS;
 }
@@ -71,21 +71,21 @@ static int by_logged(const void *a, const void *b)
 /* The first mark is the scenario's beginning. */
 static void find_marks(struct replay *replay, uint64_t origin_ns)
 {
-    const struct story *story = replay->story;
-    const struct fact *facts = story->logs->facts;
-    size_t most = story->candidacy_count + story->leadership_count + story->loss_count +
-                  2 * story->down_count + 1;
+    const struct incident *incident = replay->incident;
+    const struct fact *facts = incident->logs->facts;
+    size_t most = incident->campaign_count + incident->leadership_count + incident->outage_count +
+                  2 * incident->down_count + 1;
     replay->marks = allocate(most, sizeof *replay->marks);
     add_mark(replay, origin_ns);
-    for (size_t i = 0; i < story->candidacy_count; i++)
-        add_mark(replay, facts[story->candidacies[i].at].low_ns);
-    for (size_t i = 0; i < story->leadership_count; i++)
-        add_mark(replay, facts[story->leaderships[i].at].low_ns);
-    for (size_t i = 0; i < story->loss_count; i++)
-        add_mark(replay, story->losses[i].low_ns);
-    for (size_t i = 0; i < story->down_count; i++) {
-        add_mark(replay, story->downs[i].from_ns);
-        add_mark(replay, story->downs[i].to_ns);
+    for (size_t i = 0; i < incident->campaign_count; i++)
+        add_mark(replay, facts[incident->campaigns[i].at].low_ns);
+    for (size_t i = 0; i < incident->leadership_count; i++)
+        add_mark(replay, facts[incident->leaderships[i].at].low_ns);
+    for (size_t i = 0; i < incident->outage_count; i++)
+        add_mark(replay, incident->outages[i].low_ns);
+    for (size_t i = 0; i < incident->down_count; i++) {
+        add_mark(replay, incident->downs[i].from_ns);
+        add_mark(replay, incident->downs[i].to_ns);
     }
     qsort(replay->marks, replay->mark_count, sizeof *replay->marks, by_logged);
     size_t kept = 0;
@@ -103,24 +103,25 @@ static void find_marks(struct replay *replay, uint64_t origin_ns)
 
 /* Was it a member when the first leader was elected? Where the logs begin later, all voters count.
  */
-static bool is_founder(const struct story *story, const struct member *member)
+static bool is_founder(const struct incident *incident, const struct member *member)
 {
-    size_t first = story->leadership_count ? story->leaderships[0].at : 0;
-    if (!story->begins_cold)
-        return member->is_voter || !story->voters_known;
+    size_t first = incident->leadership_count ? incident->leaderships[0].at : 0;
+    if (!incident->begins_cold)
+        return member->is_voter || !incident->voters_known;
     for (size_t i = 0; i <= first; i++)
-        if (story->logs->facts[i].node == member->id || story->logs->facts[i].peer == member->id)
+        if (incident->logs->facts[i].node == member->id ||
+            incident->logs->facts[i].peer == member->id)
             return true;
     const struct search added = {
-        .kinds = KIND(ADDED), .peer = member->id, .from = first, .to = story->logs->count};
-    return (member->is_voter || !story->voters_known) && !search_first(story->logs, &added);
+        .kinds = KIND(ADDED), .peer = member->id, .from = first, .to = incident->logs->count};
+    return (member->is_voter || !incident->voters_known) && !search_first(incident->logs, &added);
 }
 
 static void find_members(struct replay *replay)
 {
-    const struct logs *logs = replay->story->logs;
+    const struct logs *logs = replay->incident->logs;
     for (size_t i = 0; i < logs->member_count && replay->member_count < MEMBERS_MAX; i++)
-        if (is_founder(replay->story, &logs->members[i]))
+        if (is_founder(replay->incident, &logs->members[i]))
             replay->members[replay->member_count++] = logs->members[i].id;
 }
 
@@ -149,20 +150,20 @@ static struct fault *add_fault(struct replay *replay, const char *name, uint64_t
 }
 
 /* Does the leader's process end then? */
-static bool ends_leader(const struct loss *loss, const struct down *down)
+static bool ends_leader(const struct logged_outage *outage, const struct down *down)
 {
-    enum lost_cause cause = loss_cause(loss);
-    return loss->before && loss->before->leader == down->node &&
+    enum lost_cause cause = outage_cause(outage);
+    return outage->before && outage->before->leader == down->node &&
            (cause == LOST_EXIT || cause == LOST_STOP || cause == LOST_TRANSFER) &&
-           down->from_ns < loss->high_ns + 10 * NS_PER_S && down->to_ns > loss->low_ns;
+           down->from_ns < outage->high_ns + 10 * NS_PER_S && down->to_ns > outage->low_ns;
 }
 
 /* All members that restart at once end when the last line of any of them was written. */
-static uint64_t all_ended_ns(const struct story *story, const struct down *down)
+static uint64_t all_ended_ns(const struct incident *incident, const struct down *down)
 {
     uint64_t latest_ns = down->from_ns;
-    for (size_t i = 0; i < story->down_count; i++) {
-        const struct down *other = &story->downs[i];
+    for (size_t i = 0; i < incident->down_count; i++) {
+        const struct down *other = &incident->downs[i];
         if (other->from_ns > latest_ns && other->from_ns < down->to_ns &&
             other->to_ns > down->from_ns)
             latest_ns = other->from_ns;
@@ -170,97 +171,99 @@ static uint64_t all_ended_ns(const struct story *story, const struct down *down)
     return latest_ns;
 }
 
-static bool restart_all(const struct story *story, const struct down *down)
+static bool restart_all(const struct incident *incident, const struct down *down)
 {
-    for (size_t i = 0; i < story->loss_count; i++)
-        if (story->losses[i].before && loss_cause(&story->losses[i]) == LOST_RESTART &&
-            down->from_ns < story->losses[i].high_ns &&
-            down->to_ns + 10 * NS_PER_S > story->losses[i].low_ns)
+    for (size_t i = 0; i < incident->outage_count; i++)
+        if (incident->outages[i].before && outage_cause(&incident->outages[i]) == LOST_RESTART &&
+            down->from_ns < incident->outages[i].high_ns &&
+            down->to_ns + 10 * NS_PER_S > incident->outages[i].low_ns)
             return true;
     return false;
 }
 
 static void add_downs(struct replay *replay)
 {
-    const struct story *story = replay->story;
-    for (size_t i = 0; i < story->down_count && replay->fault_count < FAULTS_MAX; i++) {
-        const struct down *down = &story->downs[i];
+    const struct incident *incident = replay->incident;
+    for (size_t i = 0; i < incident->down_count && replay->fault_count < FAULTS_MAX; i++) {
+        const struct down *down = &incident->downs[i];
         bool leads = false;
-        uint64_t from_ns = restart_all(story, down) ? all_ended_ns(story, down) : down->from_ns;
-        for (size_t j = 0; j < story->loss_count && !leads; j++)
-            if (ends_leader(&story->losses[j], down)) {
+        uint64_t from_ns =
+            restart_all(incident, down) ? all_ended_ns(incident, down) : down->from_ns;
+        for (size_t j = 0; j < incident->outage_count && !leads; j++)
+            if (ends_leader(&incident->outages[j], down)) {
                 leads = true;
-                from_ns = story->losses[j].low_ns;
+                from_ns = incident->outages[j].low_ns;
             }
         add_fault(replay, "crash", leads ? 0 : down->node, from_ns, down->to_ns);
     }
 }
 
-static bool comes_back(const struct story *story, const struct loss *loss)
+static bool comes_back(const struct incident *incident, const struct logged_outage *outage)
 {
-    for (size_t i = 0; i < story->down_count; i++)
-        if (ends_leader(loss, &story->downs[i]))
+    for (size_t i = 0; i < incident->down_count; i++)
+        if (ends_leader(outage, &incident->downs[i]))
             return true;
     return false;
 }
 
 /* When another member next heard of this one; 0: never again. */
-static uint64_t heard_again_ns(const struct story *story, uint64_t node, uint64_t after_ns)
+static uint64_t heard_again_ns(const struct incident *incident, uint64_t node, uint64_t after_ns)
 {
     const struct search heard = {.kinds = KIND(HIGHER_TERM) | KIND(REJECTED) | KIND(IGNORED) |
                                           KIND(VOTED),
                                  .peer = node,
-                                 .to = story->logs->count};
-    for (const struct fact *fact = search_first(story->logs, &heard); fact;
-         fact = search_next(story->logs, &heard, fact))
-        if (fact->low_ns > after_ns + story->election_ns)
+                                 .to = incident->logs->count};
+    for (const struct fact *fact = search_first(incident->logs, &heard); fact;
+         fact = search_next(incident->logs, &heard, fact))
+        if (fact->low_ns > after_ns + incident->election_ns)
             return fact->low_ns;
     return 0;
 }
 
 /* The last time that the disk was slow, while such lines follow each other. */
-static uint64_t slow_until_ns(const struct story *story, const struct fact *first)
+static uint64_t slow_until_ns(const struct incident *incident, const struct fact *first)
 {
     const struct search slow = {
-        .kinds = KIND(SYNC_SLOW), .node = first->node, .to = story->logs->count};
+        .kinds = KIND(SYNC_SLOW), .node = first->node, .to = incident->logs->count};
     uint64_t until_ns = first->high_ns;
-    for (const struct fact *fact = first; fact; fact = search_next(story->logs, &slow, fact))
+    for (const struct fact *fact = first; fact; fact = search_next(incident->logs, &slow, fact))
         if (fact->low_ns < until_ns + 10 * NS_PER_S)
             until_ns = fact->high_ns;
     return until_ns;
 }
 
-static void add_loss_fault(struct replay *replay, const struct loss *loss)
+static void add_outage_fault(struct replay *replay, const struct logged_outage *outage)
 {
-    const struct story *story = replay->story;
+    const struct incident *incident = replay->incident;
     const struct fact nothing = {0};
     const struct fact *shown =
-        loss->evidence_count ? &story->logs->facts[loss->evidence[0]] : &nothing;
-    uint64_t at_ns = loss->low_ns, middle_ns = at_ns + (loss->high_ns - at_ns) / 2;
+        outage->evidence_count ? &incident->logs->facts[outage->evidence[0]] : &nothing;
+    uint64_t at_ns = outage->low_ns, middle_ns = at_ns + (outage->high_ns - at_ns) / 2;
     struct fault *fault;
-    switch (loss_cause(loss)) {
+    switch (outage_cause(outage)) {
     case LOST_EXIT:
     case LOST_STOP:
-        if (!comes_back(story, loss))
-            add_fault(replay, loss_cause(loss) == LOST_EXIT ? "crash" : "stop", 0, at_ns, 0);
+        if (!comes_back(incident, outage))
+            add_fault(replay, outage_cause(outage) == LOST_EXIT ? "crash" : "stop", 0, at_ns, 0);
         break;
     case LOST_ISOLATE:
-        add_fault(replay, "isolate", 0, at_ns, heard_again_ns(story, loss->before->leader, at_ns));
+        add_fault(replay, "isolate", 0, at_ns,
+                  heard_again_ns(incident, outage->before->leader, at_ns));
         break;
     case LOST_REMOVAL:
         add_fault(replay, "remove-node", 0, at_ns, 0);
-        add_fault(replay, "crash", loss->before->leader, at_ns + EXIT_MS * NS_PER_MS, 0);
+        add_fault(replay, "crash", outage->before->leader, at_ns + EXIT_MS * NS_PER_MS, 0);
         break;
     case LOST_TRANSFER:
-        fault = comes_back(story, loss) || !loss->after
+        fault = comes_back(incident, outage) || !outage->after
                     ? NULL
                     : add_fault(replay, "transfer", 0, at_ns, 0);
         if (fault)
             snprintf(fault->more, sizeof fault->more, ", \"to\": \"n%u\"",
-                     number_of(replay, loss->after->leader));
+                     number_of(replay, outage->after->leader));
         break;
     case LOST_DISK:
-        fault = add_fault(replay, "disk-slow", 0, at_ns, slow_until_ns(story, shown));
+        fault = add_fault(replay, "disk-slow", 0, at_ns, slow_until_ns(incident, shown));
         if (fault)
             snprintf(fault->more, sizeof fault->more, ", \"fsync\": \"%" PRIu64 "ms\"",
                      shown->took_ns / NS_PER_MS);
@@ -270,7 +273,7 @@ static void add_loss_fault(struct replay *replay, const struct loss *loss)
         break;
     case LOST_LATE:
     case LOST_COUNT: /* unknown: the leader is silent until the next one is elected */
-        add_fault(replay, "pause", 0, middle_ns, elected_instant(story, loss).high_ns);
+        add_fault(replay, "pause", 0, middle_ns, elected_instant(incident, outage).high_ns);
         break;
     case LOST_RESTART: /* the members' restarts are faults of their own */
     case LOST_QUORUM:
@@ -281,10 +284,10 @@ static void add_loss_fault(struct replay *replay, const struct loss *loss)
 }
 
 /* Is there a fault already that explains why nobody answered this member? */
-static bool is_explained(const struct replay *replay, const struct candidacy *candidacy)
+static bool is_explained(const struct replay *replay, const struct logged_campaign *campaign)
 {
-    uint64_t at_ns = since(replay, replay->story->logs->facts[candidacy->at].high_ns);
-    uint64_t margin_ns = 2 * replay->story->election_ns;
+    uint64_t at_ns = since(replay, replay->incident->logs->facts[campaign->at].high_ns);
+    uint64_t margin_ns = 2 * replay->incident->election_ns;
     for (uint32_t i = 0; i < replay->fault_count; i++) {
         const struct fault *fault = &replay->faults[i];
         if (at_ns + margin_ns >= fault->at_ns &&
@@ -297,23 +300,23 @@ static bool is_explained(const struct replay *replay, const struct candidacy *ca
 /* Members that asked for votes and got no reply were cut off. */
 static void add_isolations(struct replay *replay)
 {
-    const struct story *story = replay->story;
-    for (size_t i = 0; i + 1 < story->candidacy_count && replay->fault_count < FAULTS_MAX; i++) {
-        const struct candidacy *first = &story->candidacies[i];
+    const struct incident *incident = replay->incident;
+    for (size_t i = 0; i + 1 < incident->campaign_count && replay->fault_count < FAULTS_MAX; i++) {
+        const struct logged_campaign *first = &incident->campaigns[i];
         /* Before the first leader, the others may not have been started yet. */
-        bool is_early =
-            story->begins_cold && story->leadership_count && first->at < story->leaderships[0].at;
+        bool is_early = incident->begins_cold && incident->leadership_count &&
+                        first->at < incident->leaderships[0].at;
         if (is_early || first->won || !first->known || first->failure != FAILURE_UNREACHABLE ||
             is_explained(replay, first))
             continue;
-        uint64_t from_ns = story->logs->facts[first->at].low_ns - story->election_ns;
+        uint64_t from_ns = incident->logs->facts[first->at].low_ns - incident->election_ns;
         uint64_t to_ns = from_ns;
-        uint64_t back_ns = heard_again_ns(story, first->node, from_ns);
-        for (size_t j = i; j < story->candidacy_count; j++) {
-            const struct candidacy *next = &story->candidacies[j];
-            const struct fact *fact = &story->logs->facts[next->at];
+        uint64_t back_ns = heard_again_ns(incident, first->node, from_ns);
+        for (size_t j = i; j < incident->campaign_count; j++) {
+            const struct logged_campaign *next = &incident->campaigns[j];
+            const struct fact *fact = &incident->logs->facts[next->at];
             if ((back_ns && fact->low_ns > back_ns) ||
-                fact->low_ns > to_ns + 4 * story->election_ns)
+                fact->low_ns > to_ns + 4 * incident->election_ns)
                 break;
             if (next->node == first->node && next->failure == FAILURE_UNREACHABLE)
                 to_ns = fact->high_ns;
@@ -331,11 +334,11 @@ static int by_time(const void *a, const void *b)
 /* Did another member lead when the fault began, and does no other fault name a member meanwhile? */
 static bool hits_one_follower(const struct replay *replay, const struct fault *fault)
 {
-    const struct story *story = replay->story;
+    const struct incident *incident = replay->incident;
     uint64_t leader = 0;
-    for (size_t i = 0; i < story->leadership_count; i++)
-        if (since(replay, story->logs->facts[story->leaderships[i].at].low_ns) < fault->at_ns)
-            leader = story->leaderships[i].leader;
+    for (size_t i = 0; i < incident->leadership_count; i++)
+        if (since(replay, incident->logs->facts[incident->leaderships[i].at].low_ns) < fault->at_ns)
+            leader = incident->leaderships[i].leader;
     for (uint32_t i = 0; i < replay->fault_count; i++) {
         const struct fault *other = &replay->faults[i];
         if (other != fault && other->node &&
@@ -348,17 +351,17 @@ static bool hits_one_follower(const struct replay *replay, const struct fault *f
 
 static void find_faults(struct replay *replay)
 {
-    const struct story *story = replay->story;
+    const struct incident *incident = replay->incident;
     add_downs(replay);
-    for (size_t i = 0; i < story->loss_count && replay->fault_count < FAULTS_MAX; i++)
-        if (story->losses[i].before)
-            add_loss_fault(replay, &story->losses[i]);
+    for (size_t i = 0; i < incident->outage_count && replay->fault_count < FAULTS_MAX; i++)
+        if (incident->outages[i].before)
+            add_outage_fault(replay, &incident->outages[i]);
     add_isolations(replay);
     if (replay->fault_count == FAULTS_MAX) /* the scenario ends with the last fault that it has */
         replay->duration_ns = 0;
     for (uint32_t i = 0; i < replay->fault_count; i++) {
         struct fault *fault = &replay->faults[i];
-        uint64_t over_ns = fault->at_ns + fault->for_ns + AFTER_TIMEOUTS * story->election_ns;
+        uint64_t over_ns = fault->at_ns + fault->for_ns + AFTER_TIMEOUTS * incident->election_ns;
         fault->any_follower = hits_one_follower(replay, fault);
         replay->duration_ns = over_ns > replay->duration_ns ? over_ns : replay->duration_ns;
     }
@@ -368,10 +371,10 @@ static void find_faults(struct replay *replay)
 /* ---- the file ---- */
 
 /* Without pre-votes before them, they are turned off. */
-static bool asks_for_votes(const struct story *story)
+static bool asks_for_votes(const struct incident *incident)
 {
-    for (size_t i = 0; i < story->candidacy_count; i++)
-        if (story->candidacies[i].seen)
+    for (size_t i = 0; i < incident->campaign_count; i++)
+        if (incident->campaigns[i].seen)
             return true;
     return false;
 }
@@ -388,7 +391,7 @@ static void add_multiplier(uint64_t election_ms, struct text *text)
 
 static void add_raft(const struct replay *replay, struct text *text)
 {
-    const struct logs *logs = replay->story->logs;
+    const struct logs *logs = replay->incident->logs;
     bool versioned = strcmp(logs->program->preset, "etcd-3.5") == 0 &&
                      strncmp(logs->version, "3.", 2) == 0 && logs->version[2] >= '4' &&
                      logs->version[2] <= '6';
@@ -401,14 +404,14 @@ static void add_raft(const struct replay *replay, struct text *text)
                  logs->heartbeat_ns / NS_PER_MS, logs->election_ns / logs->heartbeat_ns);
     else if (logs->election_ns && logs->election_ns != logs->program->election_ns)
         add_multiplier(logs->election_ns / NS_PER_MS, text);
-    if (logs->prevote_known || asks_for_votes(replay->story))
+    if (logs->prevote_known || asks_for_votes(replay->incident))
         text_add(text, ", \"pre_vote\": %s", logs->prevote ? "true" : "false");
     text_add(text, "}");
 }
 
 static void add_description(const struct replay *replay, struct text *text)
 {
-    const struct logs *logs = replay->story->logs;
+    const struct logs *logs = replay->incident->logs;
     uint64_t origin_ns = replay->marks[0].logged_ns;
     struct date day = date_of(origin_ns);
     text_add(text, "As logged on %" PRIu64 "-%02u-%02u from %s on:", day.year, day.month, day.day,
@@ -421,18 +424,18 @@ static void add_description(const struct replay *replay, struct text *text)
     }
 }
 
-static size_t count_open(const struct story *story)
+static size_t count_open(const struct incident *incident)
 {
     size_t count = 0;
-    for (size_t i = 0; i < story->loss_count; i++)
-        count += story->losses[i].before && loss_cause(&story->losses[i]) == LOST_COUNT;
+    for (size_t i = 0; i < incident->outage_count; i++)
+        count += incident->outages[i].before && outage_cause(&incident->outages[i]) == LOST_COUNT;
     return count;
 }
 
-/* A scenario needs a fault for each loss, but a guess must not pass for a finding. */
-static void add_guesses(const struct story *story, struct text *text)
+/* A scenario needs a fault for each outage, but a guess must not pass for a finding. */
+static void add_guesses(const struct incident *incident, struct text *text)
 {
-    size_t count = count_open(story);
+    size_t count = count_open(incident);
     if (count)
         text_add(text,
                  " The cause of %s loss%s is open: a pause of the leader stands in for it, and "
@@ -445,8 +448,8 @@ static void write_scenario(const struct replay *replay, uint64_t seed, struct te
     text_clear(text);
     text_add(text, "{\n  \"name\": \"logged\",\n  \"description\": \"");
     add_description(replay, text);
-    text_add(text, "%s", count_open(replay->story) ? "." : "");
-    add_guesses(replay->story, text);
+    text_add(text, "%s", count_open(replay->incident) ? "." : "");
+    add_guesses(replay->incident, text);
     text_add(text, "\",\n  \"seed\": %" PRIu64 ",\n  \"duration\": \"%" PRIu64 "ms\",\n", seed,
              replay->duration_ns / NS_PER_MS);
     text_add(text, "  \"cluster\": {\"nodes\": %u, \"raft\": ", replay->member_count);
@@ -488,7 +491,7 @@ struct likeness {
 
 static struct likeness compare_run(const struct replay *replay, const struct run *run)
 {
-    const struct story *story = replay->story;
+    const struct incident *incident = replay->incident;
     const struct term_begun *terms;
     uint32_t count = measures_terms(run->measures, &terms);
     struct likeness likeness = {0};
@@ -497,13 +500,15 @@ static struct likeness compare_run(const struct replay *replay, const struct run
         if (!terms[i].leader)
             continue;
         first_term = first_term ? first_term : terms[i].term;
-        const struct leadership *logged =
-            likeness.alike < story->leadership_count ? &story->leaderships[likeness.alike] : NULL;
-        likeness.differs = !logged || number_of(replay, logged->leader) != terms[i].leader ||
-                           logged->term - story->leaderships[0].term != terms[i].term - first_term;
+        const struct logged_leadership *logged = likeness.alike < incident->leadership_count
+                                                     ? &incident->leaderships[likeness.alike]
+                                                     : NULL;
+        likeness.differs =
+            !logged || number_of(replay, logged->leader) != terms[i].leader ||
+            logged->term - incident->leaderships[0].term != terms[i].term - first_term;
         if (likeness.differs)
             break;
-        struct instant at = instant_of(&story->logs->facts[logged->at]);
+        struct instant at = instant_of(&incident->logs->facts[logged->at]);
         uint64_t logged_ns = since(replay, at.low_ns + (at.high_ns - at.low_ns) / 2);
         likeness.alike++;
         likeness.apart_ns += logged_ns > terms[i].elected_ns ? logged_ns - terms[i].elected_ns
@@ -562,17 +567,18 @@ static bool keep_best(void *context, uint64_t job, const struct bytes *result)
 
 /* ---- all of it ---- */
 
-static void begin_replay(struct replay *replay, const struct story *story)
+static void begin_replay(struct replay *replay, const struct incident *incident)
 {
-    const struct logs *logs = story->logs;
-    uint64_t first_ns = logs->facts[story->leaderships[0].at].low_ns;
-    *replay = (struct replay){.story = story};
-    find_marks(replay,
-               story->begins_cold ? story->losses[0].low_ns : first_ns - 2 * story->election_ns);
-    uint64_t last_ns = logs->facts[story->leaderships[story->leadership_count - 1].at].high_ns;
-    for (size_t i = 0; i < story->down_count; i++)
-        last_ns = story->downs[i].to_ns > last_ns ? story->downs[i].to_ns : last_ns;
-    replay->duration_ns = since(replay, last_ns) + AFTER_TIMEOUTS * story->election_ns;
+    const struct logs *logs = incident->logs;
+    uint64_t first_ns = logs->facts[incident->leaderships[0].at].low_ns;
+    *replay = (struct replay){.incident = incident};
+    find_marks(replay, incident->begins_cold ? incident->outages[0].low_ns
+                                             : first_ns - 2 * incident->election_ns);
+    uint64_t last_ns =
+        logs->facts[incident->leaderships[incident->leadership_count - 1].at].high_ns;
+    for (size_t i = 0; i < incident->down_count; i++)
+        last_ns = incident->downs[i].to_ns > last_ns ? incident->downs[i].to_ns : last_ns;
+    replay->duration_ns = since(replay, last_ns) + AFTER_TIMEOUTS * incident->election_ns;
     find_members(replay);
     find_faults(replay);
 }
@@ -591,8 +597,8 @@ static bool read_scenario(const struct replay *replay, struct scenario *scenario
 static bool write_nearest(struct replay *replay, struct text *text, struct likeness *best,
                           struct error *error)
 {
-    for (int idle = 0; idle < 2 && (best->alike < replay->story->leadership_count || best->differs);
-         idle++) {
+    for (int idle = 0;
+         idle < 2 && (best->alike < replay->incident->leadership_count || best->differs); idle++) {
         struct seed_search search = {.replay = replay};
         replay->idle = idle;
         bool read = read_scenario(replay, &search.scenario, error);
@@ -610,41 +616,41 @@ static bool write_nearest(struct replay *replay, struct text *text, struct liken
     return true;
 }
 
-bool replay_scenario(const struct story *story, struct scenario *scenario)
+bool replay_scenario(const struct incident *incident, struct scenario *scenario)
 {
-    if (!story->leadership_count)
+    if (!incident->leadership_count)
         return false;
     struct replay *replay = allocate(1, sizeof *replay);
     struct error error;
-    begin_replay(replay, story);
+    begin_replay(replay, incident);
     bool read = read_scenario(replay, scenario, &error);
     free(replay->marks);
     free(replay);
     return read;
 }
 
-bool replay_text(const struct story *story, struct text *text, struct text *told,
+bool replay_text(const struct incident *incident, struct text *text, struct text *told,
                  struct error *error)
 {
-    if (!story->leadership_count)
+    if (!incident->leadership_count)
         return refuse(error,
                       "--scenario: these logs show no leader, so there is nothing to replay");
     struct replay *replay = allocate(1, sizeof *replay);
     struct likeness likeness = {0};
-    begin_replay(replay, story);
+    begin_replay(replay, incident);
     bool written = write_nearest(replay, text, &likeness, error);
-    if (likeness.alike == story->leadership_count && !likeness.differs)
+    if (likeness.alike == incident->leadership_count && !likeness.differs)
         text_add(told, "its run elects the same leaders in the same terms, %s apart in all.",
                  short_duration(likeness.apart_ns / NS_PER_MS * NS_PER_MS).text);
-    else if (likeness.alike == story->leadership_count)
+    else if (likeness.alike == incident->leadership_count)
         text_add(told, "its run elects the same leaders in the same terms, and then another that "
                        "the logs do not show.");
     else
         text_add(told,
                  "no seed elects the same leaders in the same terms; the nearest has the "
                  "first %u of %zu.",
-                 likeness.alike, story->leadership_count);
-    add_guesses(story, told);
+                 likeness.alike, incident->leadership_count);
+    add_guesses(incident, told);
     free(replay->marks);
     free(replay);
     return written;

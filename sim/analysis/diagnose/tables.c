@@ -21,60 +21,62 @@ static struct short_text ms_between(struct instant from, struct instant to)
     return number;
 }
 
-const struct candidacy *first_asked(const struct story *story, const struct loss *loss,
-                                    bool prevote)
+const struct logged_campaign *first_asked(const struct incident *incident,
+                                          const struct logged_outage *outage, bool prevote)
 {
-    const struct fact *facts = story->logs->facts;
-    for (size_t i = loss->first; i < story->candidacy_count; i++) {
-        const struct candidacy *candidacy = &story->candidacies[i];
-        if (loss->after && candidacy->at > loss->after->at)
+    const struct fact *facts = incident->logs->facts;
+    for (size_t i = outage->first; i < incident->campaign_count; i++) {
+        const struct logged_campaign *campaign = &incident->campaigns[i];
+        if (outage->after && campaign->at > outage->after->at)
             break;
-        if (candidacy->prevote == prevote && facts[candidacy->at].high_ns >= loss->low_ns)
-            return candidacy;
+        if (campaign->prevote == prevote && facts[campaign->at].high_ns >= outage->low_ns)
+            return campaign;
     }
     return NULL;
 }
 
-static struct instant asked_instant(const struct story *story, const struct loss *loss,
-                                    bool prevote)
+static struct instant asked_instant(const struct incident *incident,
+                                    const struct logged_outage *outage, bool prevote)
 {
-    const struct candidacy *first = first_asked(story, loss, prevote);
-    return first ? instant_of(&story->logs->facts[first->at]) : (struct instant){0, 0};
+    const struct logged_campaign *first = first_asked(incident, outage, prevote);
+    return first ? instant_of(&incident->logs->facts[first->at]) : (struct instant){0, 0};
 }
 
-void lost_by_text(const struct story *story, const struct loss *loss, struct text *text)
+void lost_by_text(const struct incident *incident, const struct logged_outage *outage,
+                  struct text *text)
 {
-    enum lost_cause cause = loss_cause(loss);
-    if (!loss->before)
+    enum lost_cause cause = outage_cause(outage);
+    if (!outage->before)
         text_add(text, "%s",
-                 story->begins_cold            ? "cold start"
-                 : story->logs->since.grain_ns ? "before --since"
-                                               : "before the logs");
-    else if (cause == LOST_RESTART || !loss->before->leader)
+                 incident->begins_cold            ? "cold start"
+                 : incident->logs->since.grain_ns ? "before --since"
+                                                  : "before the logs");
+    else if (cause == LOST_RESTART || !outage->before->leader)
         text_add(text, "%s", lost_row(LOST_RESTART));
     else if (cause == LOST_COUNT)
-        text_add(text, "open, of %s", member_name(story->logs, loss->before->leader).text);
+        text_add(text, "open, of %s", member_name(incident->logs, outage->before->leader).text);
     else
-        text_add(
-            text, "%s %s", lost_row(cause),
-            member_name(story->logs, (cause == LOST_REJOIN || cause == LOST_STARTER) && loss->rival
-                                         ? loss->rival
-                                         : loss->before->leader)
-                .text);
+        text_add(text, "%s %s", lost_row(cause),
+                 member_name(incident->logs,
+                             (cause == LOST_REJOIN || cause == LOST_STARTER) && outage->rival
+                                 ? outage->rival
+                                 : outage->before->leader)
+                     .text);
 }
 
-static void election_row(struct doc *doc, const struct story *story, size_t number)
+static void election_row(struct doc *doc, const struct incident *incident, size_t number)
 {
-    const struct loss *loss = &story->losses[number];
+    const struct logged_outage *outage = &incident->outages[number];
     struct instant lost =
-        loss->before || story->begins_cold ? lost_instant(loss) : (struct instant){0, 0};
-    struct instant prevote = asked_instant(story, loss, true),
-                   vote = asked_instant(story, loss, false);
-    struct instant elected = loss->after ? elected_instant(story, loss) : (struct instant){0, 0};
+        outage->before || incident->begins_cold ? lost_instant(outage) : (struct instant){0, 0};
+    struct instant prevote = asked_instant(incident, outage, true),
+                   vote = asked_instant(incident, outage, false);
+    struct instant elected =
+        outage->after ? elected_instant(incident, outage) : (struct instant){0, 0};
     struct instant detect = prevote.low_ns ? prevote : vote;
     struct instant at = lost.low_ns ? lost : detect.low_ns ? detect : elected;
     struct text cause = {0};
-    lost_by_text(story, loss, &cause);
+    lost_by_text(incident, outage, &cause);
     struct outage_row row = {.number = number + 1,
                              .at = clock_text(at),
                              .phases = {[PHASE_DETECT] = ms_between(lost, detect),
@@ -82,58 +84,58 @@ static void election_row(struct doc *doc, const struct story *story, size_t numb
                                         [PHASE_VOTE] = ms_between(vote, elected)},
                              .total = ms_between(lost, elected),
                              .cause = text_of(&cause)};
-    if (is_vague(story, loss)) {
+    if (is_vague(incident, outage)) {
         row.phases[PHASE_DETECT] = (struct short_text){""};
         snprintf(row.total.text, sizeof row.total.text, "<%" PRIu64,
-                 (loss->most_ns + NS_PER_S - 1) / NS_PER_S * 1000);
+                 (outage->most_ns + NS_PER_S - 1) / NS_PER_S * 1000);
     }
-    if (loss->after)
-        row.leader = member_name(story->logs, loss->after->leader);
+    if (outage->after)
+        row.leader = member_name(incident->logs, outage->after->leader);
     outages_add(doc, &row);
     text_close(&cause);
 }
 
-void page_elections_of(struct doc *doc, const struct story *story)
+void page_elections_of(struct doc *doc, const struct incident *incident)
 {
     enum { ROWS_MAX = 40 };
-    size_t count = story->loss_count;
+    size_t count = incident->outage_count;
     if (!count)
         return;
     outages_begin(doc, ORIGIN_LOGS);
     for (size_t i = 0; i < count && i < ROWS_MAX; i++)
-        election_row(doc, story, i);
+        election_row(doc, incident, i);
     if (count > ROWS_MAX)
         doc_print(doc, "     .. %s more\n", short_count(count - ROWS_MAX).text);
 }
 
-/* ---- candidacies ---- */
+/* ---- campaigns ---- */
 
-static const char *reason_of(const struct candidacy *candidacy)
+static const char *reason_of(const struct logged_campaign *campaign)
 {
-    if (candidacy->trigger == TRIGGER_COUNT)
+    if (campaign->trigger == TRIGGER_COUNT)
         return "not shown";
-    return candidacy->trigger == TRIGGER_FIRST ? "first timeout" : campaign_why(candidacy->trigger);
+    return campaign->trigger == TRIGGER_FIRST ? "first timeout" : campaign_why(campaign->trigger);
 }
 
-static struct campaign_row row_of(const struct logs *logs, const struct candidacy *candidacy)
+static struct campaign_row row_of(const struct logs *logs, const struct logged_campaign *campaign)
 {
-    struct campaign_row row = {.term = candidacy->term,
-                               .node = candidacy->node,
-                               .group = candidacy->trigger,
-                               .at = clock_text(instant_of(&logs->facts[candidacy->at])),
-                               .name = member_name(logs, candidacy->node),
-                               .why = reason_of(candidacy),
-                               .prevote = candidacy->prevote,
-                               .won = candidacy->won,
-                               .failure = candidacy->failure};
-    if (!candidacy->known)
-        row.unsure = candidacy->refusals ? "refused" : "not shown";
+    struct campaign_row row = {.term = campaign->term,
+                               .node = campaign->node,
+                               .group = campaign->trigger,
+                               .at = clock_text(instant_of(&logs->facts[campaign->at])),
+                               .name = member_name(logs, campaign->node),
+                               .why = reason_of(campaign),
+                               .prevote = campaign->prevote,
+                               .won = campaign->won,
+                               .failure = campaign->failure};
+    if (!campaign->known)
+        row.unsure = campaign->refusals ? "refused" : "not shown";
     struct text votes = {0};
-    for (uint32_t i = 0; i < candidacy->vote_count; i++)
-        text_add(&votes, "%s%s", i ? " " : "", member_name(logs, candidacy->votes[i]).text);
+    for (uint32_t i = 0; i < campaign->vote_count; i++)
+        text_add(&votes, "%s%s", i ? " " : "", member_name(logs, campaign->votes[i]).text);
     snprintf(row.votes, sizeof row.votes, "%s",
              votes.count < CAMPAIGN_VOTES_WIDTH ? text_of(&votes)
-                                                : short_count(candidacy->vote_count).text);
+                                                : short_count(campaign->vote_count).text);
     text_close(&votes);
     return row;
 }
@@ -147,17 +149,17 @@ static bool has_all_logs(const struct logs *logs)
     return count > 1 && count == logs->member_count;
 }
 
-void page_candidacies(struct doc *doc, const struct story *story)
+void page_campaigns(struct doc *doc, const struct incident *incident)
 {
     struct campaign_table table = {doc, ORIGIN_LOGS, .rows_max = 40};
-    if (!story->candidacy_count)
+    if (!incident->campaign_count)
         return;
-    campaigns_begin(&table,
-                    story->voters_known || has_all_logs(story->logs) ? (int)story->voters : 0);
-    for (size_t i = 0; i < story->candidacy_count; i++) {
-        struct campaign_row row = row_of(story->logs, &story->candidacies[i]);
+    campaigns_begin(
+        &table, incident->voters_known || has_all_logs(incident->logs) ? (int)incident->voters : 0);
+    for (size_t i = 0; i < incident->campaign_count; i++) {
+        struct campaign_row row = row_of(incident->logs, &incident->campaigns[i]);
         if (!campaigns_add(&table, &row))
             break;
     }
-    campaigns_end(&table, story->candidacy_count);
+    campaigns_end(&table, incident->campaign_count);
 }

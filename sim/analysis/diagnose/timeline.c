@@ -19,17 +19,18 @@ static void fill_lane(const struct scope *scope, const struct lane *lane, uint8_
     }
 }
 
-static void draw_lane(struct lanes *lanes, const struct story *story, const struct member *member)
+static void draw_lane(struct lanes *lanes, const struct incident *incident,
+                      const struct member *member)
 {
-    struct lane lane = lane_of(story, member);
+    struct lane lane = lane_of(incident, member);
     uint8_t columns[COLUMNS_MOST] = {LOOK_UNKNOWN};
     fill_lane(&lanes->scope, &lane, columns);
     free(lane.items);
-    lanes_name(lanes, member_name(story->logs, member->id).text);
+    lanes_name(lanes, member_name(incident->logs, member->id).text);
     /* As on the page, a lane stops an election timeout after the logs do. */
     uint64_t last_ns =
-        max_u64(story->end.at_ns, story->logs->facts[story->logs->count - 1].high_ns) +
-        story->election_ns;
+        max_u64(incident->end.at_ns, incident->logs->facts[incident->logs->count - 1].high_ns) +
+        incident->election_ns;
     for (uint32_t i = 0; i < lanes->scope.columns && scope_ns(&lanes->scope, i) <= last_ns; i++)
         lanes_glyph(lanes, lanes_rank(columns[i]), logged_glyph(columns[i]));
     lanes_words(lanes, member->has_log ? "\n" : " (no log)\n");
@@ -46,45 +47,46 @@ static void draw_axis(struct lanes *lanes)
     doc_print(&lanes->body, "\n");
 }
 
-static void draw_terms(struct lanes *lanes, const struct story *story)
+static void draw_terms(struct lanes *lanes, const struct incident *incident)
 {
     uint64_t highest = 0;
     doc_print(&lanes->body, "  term");
-    for (size_t i = 0; i < story->candidacy_count; i++) {
-        const struct candidacy *candidacy = &story->candidacies[i];
-        uint64_t at_ns = story->logs->facts[candidacy->at].point_ns;
-        if (candidacy->prevote || candidacy->term <= highest)
+    for (size_t i = 0; i < incident->campaign_count; i++) {
+        const struct logged_campaign *campaign = &incident->campaigns[i];
+        uint64_t at_ns = incident->logs->facts[campaign->at].point_ns;
+        if (campaign->prevote || campaign->term <= highest)
             continue;
-        highest = candidacy->term;
+        highest = campaign->term;
         if (at_ns >= lanes->scope.from_ns)
             lanes_number(lanes, at_ns, highest);
     }
     doc_print(&lanes->body, "\n");
 }
 
-void page_timeline(struct doc *doc, const struct story *story, const struct loss *loss)
+void page_timeline(struct doc *doc, const struct incident *incident,
+                   const struct logged_outage *outage)
 {
     enum { LEFT = 12, RIGHT = 10, MARGINS = 20, BEFORE = 8 };
-    const struct logs *logs = story->logs;
+    const struct logs *logs = incident->logs;
     struct scope scope = {.left = LEFT};
     must(doc->columns <= COLUMNS_MOST);
     scope.columns = (uint32_t)(doc->columns - LEFT - RIGHT) / SCOPE_TICK * SCOPE_TICK;
-    uint64_t long_ns = elected_instant(story, loss).high_ns - loss->low_ns;
-    if (!loss->after && long_ns < story->election_ns)
-        long_ns = story->election_ns;
+    uint64_t long_ns = elected_instant(incident, outage).high_ns - outage->low_ns;
+    if (!outage->after && long_ns < incident->election_ns)
+        long_ns = incident->election_ns;
     scope.step_ns = scope_step(long_ns / (scope.columns - MARGINS) / NS_PER_MS + 1) * NS_PER_MS;
     uint64_t tick_ns = SCOPE_TICK * scope.step_ns;
-    scope.from_ns = (loss->low_ns - BEFORE * scope.step_ns) / tick_ns * tick_ns;
+    scope.from_ns = (outage->low_ns - BEFORE * scope.step_ns) / tick_ns * tick_ns;
     struct lanes lanes = lanes_begin(doc, scope);
     draw_axis(&lanes);
     lanes_ticks(&lanes);
-    draw_terms(&lanes, story);
+    draw_terms(&lanes, incident);
     for (size_t i = 0, drawn = 0; i < logs->member_count && drawn < LANES_MAX; i++)
         if (logs->members[i].has_log || logs->members[i].is_voter) {
-            draw_lane(&lanes, story, &logs->members[i]);
+            draw_lane(&lanes, incident, &logs->members[i]);
             drawn++;
         }
     char title[64];
-    snprintf(title, sizeof title, "THE OUTAGE AT %s", clock_text(lost_instant(loss)).text);
+    snprintf(title, sizeof title, "THE OUTAGE AT %s", clock_text(lost_instant(outage)).text);
     lanes_end(&lanes, title, doc);
 }

@@ -86,37 +86,38 @@ struct short_text elapsed_text(struct instant from, struct instant to)
     return text;
 }
 
-/* ---- losses ---- */
+/* ---- outages ---- */
 
-struct instant lost_instant(const struct loss *loss)
+struct instant lost_instant(const struct logged_outage *outage)
 {
-    return (struct instant){loss->low_ns, loss->high_ns};
+    return (struct instant){outage->low_ns, outage->high_ns};
 }
 
-struct instant elected_instant(const struct story *story, const struct loss *loss)
+struct instant elected_instant(const struct incident *incident, const struct logged_outage *outage)
 {
-    const struct logs *logs = story->logs;
-    if (loss->after)
-        return instant_of(&logs->facts[loss->after->at]);
+    const struct logs *logs = incident->logs;
+    if (outage->after)
+        return instant_of(&logs->facts[outage->after->at]);
     return logs->count ? instant_of(&logs->facts[logs->count - 1]) : (struct instant){0, 0};
 }
 
-bool is_vague(const struct story *story, const struct loss *loss)
+bool is_vague(const struct incident *incident, const struct logged_outage *outage)
 {
-    struct instant elected = elected_instant(story, loss);
-    uint64_t ns = elapsed_ns(lost_instant(loss), elected);
+    struct instant elected = elected_instant(incident, outage);
+    uint64_t ns = elapsed_ns(lost_instant(outage), elected);
     uint64_t slack_ns = NS_PER_S + (elected.high_ns - elected.low_ns) / 2;
-    return loss->before && loss->after &&
-           (loss->least_ns + slack_ns < ns || ns + slack_ns < loss->most_ns);
+    return outage->before && outage->after &&
+           (outage->least_ns + slack_ns < ns || ns + slack_ns < outage->most_ns);
 }
 
-struct short_text outage_text(const struct story *story, const struct loss *loss)
+struct short_text outage_length_text(const struct incident *incident,
+                                     const struct logged_outage *outage)
 {
-    if (!is_vague(story, loss))
-        return elapsed_text(lost_instant(loss), elected_instant(story, loss));
+    if (!is_vague(incident, outage))
+        return elapsed_text(lost_instant(outage), elected_instant(incident, outage));
     struct short_text text;
-    uint64_t least_s = loss->least_ns / NS_PER_S,
-             most_s = (loss->most_ns + NS_PER_S - 1) / NS_PER_S;
+    uint64_t least_s = outage->least_ns / NS_PER_S,
+             most_s = (outage->most_ns + NS_PER_S - 1) / NS_PER_S;
     struct short_text most = short_duration(most_s * NS_PER_S);
     if (least_s)
         snprintf(text.text, sizeof text.text, "%.14s to %.14s",
@@ -127,95 +128,96 @@ struct short_text outage_text(const struct story *story, const struct loss *loss
 }
 
 /* "20:24:07.076", or "between 20:24:01 and 20:24:07" */
-static void add_when_lost(const struct loss *loss, struct text *text)
+static void add_when_lost(const struct logged_outage *outage, struct text *text)
 {
-    const struct instant from = {loss->earliest_ns - NS_PER_S / 2,
-                                 loss->earliest_ns + NS_PER_S / 2};
-    const struct instant to = {loss->latest_ns, loss->latest_ns + 2 * NS_PER_S - 2};
-    if (loss->latest_ns - loss->earliest_ns > 2 * NS_PER_S)
+    const struct instant from = {outage->earliest_ns - NS_PER_S / 2,
+                                 outage->earliest_ns + NS_PER_S / 2};
+    const struct instant to = {outage->latest_ns, outage->latest_ns + 2 * NS_PER_S - 2};
+    if (outage->latest_ns - outage->earliest_ns > 2 * NS_PER_S)
         text_add(text, "between %s and %s", clock_text(from).text, clock_text(to).text);
     else
-        text_add(text, "%s", clock_text(lost_instant(loss)).text);
+        text_add(text, "%s", clock_text(lost_instant(outage)).text);
 }
 
-const struct loss *longest_loss(const struct story *story)
+const struct logged_outage *longest_outage(const struct incident *incident)
 {
-    const struct loss *longest = NULL;
+    const struct logged_outage *longest = NULL;
     uint64_t most_ns = 0;
-    for (size_t i = 0; i < story->loss_count; i++) {
-        const struct loss *loss = &story->losses[i];
-        uint64_t ns = elapsed_ns(lost_instant(loss), elected_instant(story, loss));
-        if (loss->before && (!longest || ns > most_ns)) {
-            longest = loss;
+    for (size_t i = 0; i < incident->outage_count; i++) {
+        const struct logged_outage *outage = &incident->outages[i];
+        uint64_t ns = elapsed_ns(lost_instant(outage), elected_instant(incident, outage));
+        if (outage->before && (!longest || ns > most_ns)) {
+            longest = outage;
             most_ns = ns;
         }
     }
     return longest;
 }
 
-static void add_name(const struct story *story, uint64_t id, struct text *text)
+static void add_name(const struct incident *incident, uint64_t id, struct text *text)
 {
-    text_add(text, "%s", name_text(story->logs, id).text);
+    text_add(text, "%s", name_text(incident->logs, id).text);
 }
 
-static void add_sentence(const struct story *story, const struct loss *loss, enum lost_cause cause,
-                         struct text *text)
+static void add_sentence(const struct incident *incident, const struct logged_outage *outage,
+                         enum lost_cause cause, struct text *text)
 {
-    bool is_logged = logs_cover(story->logs, loss->before->leader, loss->high_ns, 0);
+    bool is_logged = logs_cover(incident->logs, outage->before->leader, outage->high_ns, 0);
     const char *sentence = lost_sentence(cause), *at = strchr(sentence, '@');
     if (cause == LOST_EXIT && !is_logged) /* a signal would be in its own log */
         sentence = "crashed, was killed or was shut down";
-    if (cause == LOST_TRANSFER && !loss->sure)
+    if (cause == LOST_TRANSFER && !outage->sure)
         sentence = "transferred its leadership, perhaps because it was shut down";
     if (!at) {
         text_add(text, "%s", sentence);
         return;
     }
     text_bytes(text, sentence, (size_t)(at - sentence));
-    if (loss->rival)
-        add_name(story, loss->rival, text);
+    if (outage->rival)
+        add_name(incident, outage->rival, text);
     else
         text_add(text, "another member");
     text_add(text, "%s", at + 1);
 }
 
-void loss_text(const struct story *story, const struct loss *loss, struct text *text)
+void outage_text(const struct incident *incident, const struct logged_outage *outage,
+                 struct text *text)
 {
-    enum lost_cause cause = loss_cause(loss);
-    bool stood_still = loss->possible == (UINT32_C(1) << LOST_PAUSE | UINT32_C(1) << LOST_DISK);
-    bool stepped_down =
-        loss->evidence_count && story->logs->facts[loss->evidence[0]].kind == FACT_QUORUM_LOST;
-    if (loss->before->leader) {
-        add_name(story, loss->before->leader, text);
+    enum lost_cause cause = outage_cause(outage);
+    bool stood_still = outage->possible == (UINT32_C(1) << LOST_PAUSE | UINT32_C(1) << LOST_DISK);
+    bool stepped_down = outage->evidence_count &&
+                        incident->logs->facts[outage->evidence[0]].kind == FACT_QUORUM_LOST;
+    if (outage->before->leader) {
+        add_name(incident, outage->before->leader, text);
         text_add(text, ", the leader, ");
     }
-    if (!loss->before->leader)
-        text_add(text, loss->sure ? "All members restarted" : "Most members restarted");
+    if (!outage->before->leader)
+        text_add(text, outage->sure ? "All members restarted" : "Most members restarted");
     else if (stood_still)
         text_add(text, "was paused, or blocked by its disk");
     else if (cause == LOST_COUNT)
         text_add(text, "%s", stepped_down ? "stepped down because no quorum answered" : "was lost");
     else
-        add_sentence(story, loss, cause, text);
-    if (cause == LOST_COUNT && !loss->after && loss->first != SIZE_MAX &&
-        !story->end.leader_is_lost && loss->before->leader) {
+        add_sentence(incident, outage, cause, text);
+    if (cause == LOST_COUNT && !outage->after && outage->first != SIZE_MAX &&
+        !incident->end.leader_is_lost && outage->before->leader) {
         /* Whoever asks for votes may be the one that was cut off. */
         text_add(text, ", at least to ");
-        add_name(story, story->candidacies[loss->first].node, text);
+        add_name(incident, incident->campaigns[outage->first].node, text);
     }
     text_add(text, " (");
-    add_when_lost(loss, text);
+    add_when_lost(outage, text);
     text_add(text, "). ");
-    if (cause == LOST_COUNT && loss->before->leader)
+    if (cause == LOST_COUNT && outage->before->leader)
         text_add(text, "These logs do not show %s. ", stood_still ? "which" : "why");
-    if (!loss->after) {
+    if (!outage->after) {
         text_add(text, "No later leader is logged.");
         return;
     }
-    add_name(story, loss->after->leader, text);
+    add_name(incident, outage->after->leader, text);
     text_add(text, " was elected %s%s later.",
-             loss->after->leader == loss->before->leader ? "again " : "",
-             outage_text(story, loss).text);
+             outage->after->leader == outage->before->leader ? "again " : "",
+             outage_length_text(incident, outage).text);
     if (cause == LOST_REJOIN || cause == LOST_STARTER)
         text_add(text, " This election was needless: the leader was healthy.");
 }
@@ -227,22 +229,22 @@ static void add_listed(struct text *text, const char *item, uint32_t position, u
     text_add(text, "%s%s", position == 0 ? "" : position + 1 == count ? " or " : ", ", item);
 }
 
-void certainty_text(const struct loss *loss, struct text *text)
+void certainty_text(const struct logged_outage *outage, struct text *text)
 {
     uint32_t count = 0, position = 0;
-    if (loss->unseen) {
+    if (outage->unseen) {
         text_add(text, "open: no log at hand was written when the leader was lost.");
         return;
     }
-    if (loss_cause(loss) != LOST_COUNT) {
-        text_add(text, "%s: %s", loss->sure ? "sure" : "likely", lost_noun(loss_cause(loss)));
+    if (outage_cause(outage) != LOST_COUNT) {
+        text_add(text, "%s: %s", outage->sure ? "sure" : "likely", lost_noun(outage_cause(outage)));
         return;
     }
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
-        count += loss->possible >> cause & 1;
+        count += outage->possible >> cause & 1;
     text_add(text, "open: ");
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
-        if (loss->possible >> cause & 1)
+        if (outage->possible >> cause & 1)
             add_listed(text, lost_noun(cause), position++, count);
     text_add(text, ".");
 }
@@ -292,14 +294,14 @@ static uint64_t kinds_to_find(const struct log_format *format, uint64_t kinds)
     return kinds;
 }
 
-static void add_texts_to_find(const struct story *story, uint64_t wanted, struct text *text)
+static void add_texts_to_find(const struct incident *incident, uint64_t wanted, struct text *text)
 {
-    uint64_t kinds = kinds_to_find(story->logs->format, wanted);
+    uint64_t kinds = kinds_to_find(incident->logs->format, wanted);
     uint32_t count = 0, position = 0;
     for (enum fact_kind kind = 0; kind < FACT_COUNT; kind++)
         count += (uint32_t)(kinds >> kind & 1);
     for (enum fact_kind kind = 0; kind < FACT_COUNT; kind++) {
-        struct short_text phrase = log_phrase(story->logs->format, kind);
+        struct short_text phrase = log_phrase(incident->logs->format, kind);
         if (!(kinds >> kind & 1))
             continue;
         struct text quoted = {0};
@@ -309,20 +311,20 @@ static void add_texts_to_find(const struct story *story, uint64_t wanted, struct
     }
 }
 
-static void add_member_at_length(const struct story *story, uint64_t id, struct text *text)
+static void add_member_at_length(const struct incident *incident, uint64_t id, struct text *text)
 {
-    const struct member *member = logs_member(story->logs, id);
-    add_name(story, id, text);
+    const struct member *member = logs_member(incident->logs, id);
+    add_name(incident, id, text);
     if (member && *member->name && *member->address)
         text_add(text, " (%s)", member->address);
-    else if (story->logs->format->ids == IDS_HEXADECIMAL && member && !*member->name)
+    else if (incident->logs->format->ids == IDS_HEXADECIMAL && member && !*member->name)
         text_add(text, " (member %" PRIx64 ")", id);
 }
 
 /* "the logs of m2 and m3": of the voters that have none at that time. False: there are no such. */
-static bool add_missing_logs(const struct story *story, uint64_t at_ns, struct text *text)
+static bool add_missing_logs(const struct incident *incident, uint64_t at_ns, struct text *text)
 {
-    const struct logs *logs = story->logs;
+    const struct logs *logs = incident->logs;
     uint32_t count = 0, position = 0;
     bool *missing = allocate(logs->member_count + 1, sizeof *missing);
     for (size_t i = 0; i < logs->member_count; i++) {
@@ -330,43 +332,44 @@ static bool add_missing_logs(const struct story *story, uint64_t at_ns, struct t
         for (size_t j = 0; j < logs->source_count; j++)
             begun |= logs->sources[j].node == logs->members[i].id &&
                      logs->sources[j].first_ns - (uint64_t)logs->sources[j].ahead_ns <= at_ns;
-        missing[i] = story->end.standings[i].is_voter && !begun;
+        missing[i] = incident->end.standings[i].is_voter && !begun;
         count += missing[i];
     }
-    bool unnamed = !count && !story->voters_known && logs->member_count < 3;
+    bool unnamed = !count && !incident->voters_known && logs->member_count < 3;
     if (count || unnamed)
         text_add(text, "the log%s of %s", count == 1 ? "" : "s",
                  unnamed ? "the other members" : "");
     for (size_t i = 0; i < logs->member_count; i++)
         if (missing[i]) {
             text_add(text, "%s", position == 0 ? "" : position + 1 == count ? " and " : ", ");
-            add_member_at_length(story, logs->members[i].id, text);
+            add_member_at_length(incident, logs->members[i].id, text);
             position++;
         }
     free(missing);
     return count || unnamed;
 }
 
-void fetch_text(const struct story *story, const struct loss *loss, struct text *text)
+void fetch_text(const struct incident *incident, const struct logged_outage *outage,
+                struct text *text)
 {
     enum { AROUND_S = 10 };
-    const struct logs *logs = story->logs;
-    uint64_t kinds = 0, leader = loss->before->leader;
-    const struct member *member = logs_member(story->logs, leader);
-    struct instant from = {loss->earliest_ns - AROUND_S * NS_PER_S, 0};
-    struct instant to = {elected_instant(story, loss).high_ns + AROUND_S * NS_PER_S, 0};
-    if (loss_cause(loss) != LOST_COUNT)
+    const struct logs *logs = incident->logs;
+    uint64_t kinds = 0, leader = outage->before->leader;
+    const struct member *member = logs_member(incident->logs, leader);
+    struct instant from = {outage->earliest_ns - AROUND_S * NS_PER_S, 0};
+    struct instant to = {elected_instant(incident, outage).high_ns + AROUND_S * NS_PER_S, 0};
+    if (outage_cause(outage) != LOST_COUNT)
         return;
     from.high_ns = from.low_ns + NS_PER_S;
     to.high_ns = to.low_ns + NS_PER_S;
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
-        if (loss->possible >> cause & 1 || !loss->possible)
+        if (outage->possible >> cause & 1 || !outage->possible)
             kinds |= signs_of(cause);
-    bool told = loss->evidence_count && story->logs->facts[loss->evidence[0]].node == leader;
+    bool told = outage->evidence_count && incident->logs->facts[outage->evidence[0]].node == leader;
     if (!leader || (member && member->has_log &&
-                    (told || logs->facts[loss->before->at].node == leader ||
-                     logs_cover(logs, leader, loss->low_ns, loss->low_ns)))) {
-        if (add_missing_logs(story, to.high_ns, text))
+                    (told || logs->facts[outage->before->at].node == leader ||
+                     logs_cover(logs, leader, outage->low_ns, outage->low_ns)))) {
+        if (add_missing_logs(incident, to.high_ns, text))
             text_add(text, ", %s to %s, to see %s.", clock_text(from).text, clock_text(to).text,
                      leader ? "whether the leader was reachable" : "who led");
         else
@@ -377,34 +380,35 @@ void fetch_text(const struct story *story, const struct loss *loss, struct text 
         return;
     }
     text_add(text, "the log of ");
-    add_member_at_length(story, leader, text);
+    add_member_at_length(incident, leader, text);
     text_add(text, ", %s to %s. Look for ", clock_text(from).text, clock_text(to).text);
-    add_texts_to_find(story, kinds, text);
+    add_texts_to_find(incident, kinds, text);
     text_add(text, ".");
 }
 
 /* ---- the answer ---- */
 
 /* Members that asked for votes although no leader was lost, or without electing one. */
-static void add_vain(const struct story *story, struct text *text)
+static void add_vain(const struct incident *incident, struct text *text)
 {
-    const struct candidacy *first = NULL, *last = NULL;
+    const struct logged_campaign *first = NULL, *last = NULL;
     bool one = true, prevote = true;
-    for (size_t i = 0; i < story->candidacy_count; i++) {
-        const struct candidacy *candidacy = &story->candidacies[i];
+    for (size_t i = 0; i < incident->campaign_count; i++) {
+        const struct logged_campaign *campaign = &incident->campaigns[i];
         /* Several may ask at the first election, and the winner's pre-votes may fail at first. */
-        if (candidacy->won || (story->leadership_count && candidacy->at < story->leaderships[0].at))
+        if (campaign->won ||
+            (incident->leadership_count && campaign->at < incident->leaderships[0].at))
             continue;
-        first = first ? first : candidacy;
-        last = candidacy;
-        one &= candidacy->node == first->node;
-        prevote &= candidacy->prevote;
+        first = first ? first : campaign;
+        last = campaign;
+        one &= campaign->node == first->node;
+        prevote &= campaign->prevote;
     }
     if (!first)
         return;
     text_add(text, " ");
     if (one)
-        add_name(story, first->node, text);
+        add_name(incident, first->node, text);
     else
         text_add(text, "Members");
     text_add(text, " asked for %s", prevote ? "pre-votes" : "votes");
@@ -412,101 +416,102 @@ static void add_vain(const struct story *story, struct text *text)
         text_add(text, " in terms %" PRIu64 " to %" PRIu64, first->term, last->term);
     else if (!prevote)
         text_add(text, " in term %" PRIu64, first->term);
-    text_add(text, " from %s on", clock_text(instant_of(&story->logs->facts[first->at])).text);
-    text_add(text, story->end.leading == LEADING_YES ? ", which cost no leader." : ".");
+    text_add(text, " from %s on", clock_text(instant_of(&incident->logs->facts[first->at])).text);
+    text_add(text, incident->end.leading == LEADING_YES ? ", which cost no leader." : ".");
 }
 
 /* Does any line show that a member received a message from another? */
-static bool shows_messages(const struct story *story)
+static bool shows_messages(const struct incident *incident)
 {
     const struct search received = {.kinds = KIND(VOTED) | KIND(REJECTED) | KIND(IGNORED) |
                                              KIND(GRANT) | KIND(REFUSAL) | KIND(HIGHER_TERM) |
                                              KIND(FOLLOWS) | KIND(CONNECTED),
-                                    .to = story->logs->count};
-    return search_first(story->logs, &received) != NULL;
+                                    .to = incident->logs->count};
+    return search_first(incident->logs, &received) != NULL;
 }
 
-void silence_text(const struct story *story, struct text *text)
+void silence_text(const struct incident *incident, struct text *text)
 {
-    if (story->end.leading == LEADING_YES || obstacle_of(story).kind != OBSTACLE_NONE ||
-        !add_missing_logs(story, UINT64_MAX, text))
+    if (incident->end.leading == LEADING_YES || obstacle_of(incident).kind != OBSTACLE_NONE ||
+        !add_missing_logs(incident, UINT64_MAX, text))
         return;
-    if (!story->candidacy_count) {
+    if (!incident->campaign_count) {
         text_add(text, ", at the level info and back to the last election.");
         return;
     }
     text_add(text, ". Look for ");
-    add_texts_to_find(story, KIND(VOTED) | KIND(REJECTED) | KIND(IGNORED), text);
-    text_add(text, *log_phrase(story->logs->format, FACT_VOTED).text
+    add_texts_to_find(incident, KIND(VOTED) | KIND(REJECTED) | KIND(IGNORED), text);
+    text_add(text, *log_phrase(incident->logs->format, FACT_VOTED).text
                        ? ": if there are none, the requests for votes never arrived."
                        : ".");
 }
 
-static size_t count_losses(const struct story *story, bool *same)
+static size_t count_outages(const struct incident *incident, bool *same)
 {
     size_t count = 0;
     enum lost_cause cause = LOST_COUNT;
     *same = true;
-    for (size_t i = 0; i < story->loss_count; i++) {
-        if (!story->losses[i].before)
+    for (size_t i = 0; i < incident->outage_count; i++) {
+        if (!incident->outages[i].before)
             continue;
-        *same &= !count || loss_cause(&story->losses[i]) == cause;
-        cause = loss_cause(&story->losses[i]);
+        *same &= !count || outage_cause(&incident->outages[i]) == cause;
+        cause = outage_cause(&incident->outages[i]);
         count++;
     }
     return count;
 }
 
-static void add_history(const struct story *story, struct text *text)
+static void add_history(const struct incident *incident, struct text *text)
 {
     bool same;
-    size_t losses = count_losses(story, &same);
-    const struct loss *longest = longest_loss(story);
-    const struct search timeouts = {.kinds = KIND(TIMEOUT), .to = story->logs->count};
-    if (losses > 1)
+    size_t outages = count_outages(incident, &same);
+    const struct logged_outage *longest = longest_outage(incident);
+    const struct search timeouts = {.kinds = KIND(TIMEOUT), .to = incident->logs->count};
+    if (outages > 1)
         text_add(text, " %s%zu leaders were lost%s. The longest outage:",
-                 story->logs->forgotten_ns ? "At least " : "", losses,
-                 same && loss_cause(longest) != LOST_COUNT ? ", all for the same reason" : "");
-    if (losses) {
+                 incident->logs->forgotten_ns ? "At least " : "", outages,
+                 same && outage_cause(longest) != LOST_COUNT ? ", all for the same reason" : "");
+    if (outages) {
         text_add(text, " ");
-        loss_text(story, longest, text);
+        outage_text(incident, longest, text);
         return;
     }
-    if (!story->leadership_count && !story->candidacy_count && search_first(story->logs, &timeouts))
+    if (!incident->leadership_count && !incident->campaign_count &&
+        search_first(incident->logs, &timeouts))
         text_add(text, " Election timeouts ran out, but no line names a term, so raftsim cannot "
                        "tell the elections apart.");
-    if (story->end.leading == LEADING_YES && !brokers_have_trouble(story->brokers))
+    if (incident->end.leading == LEADING_YES && !brokers_have_trouble(incident->brokers))
         text_add(text, " No leader was lost.");
-    if (story->end.leading == LEADING_YES || obstacle_of(story).kind == OBSTACLE_NONE)
-        add_vain(story, text);
-    if (!story->leadership_count && story->candidacy_count && !shows_messages(story) &&
-        obstacle_of(story).kind == OBSTACLE_NONE)
+    if (incident->end.leading == LEADING_YES || obstacle_of(incident).kind == OBSTACLE_NONE)
+        add_vain(incident, text);
+    if (!incident->leadership_count && incident->campaign_count && !shows_messages(incident) &&
+        obstacle_of(incident).kind == OBSTACLE_NONE)
         text_add(text, " No line says that a message from another member ever arrived.");
 }
 
-void answer_text(const struct story *story, struct text *text)
+void answer_text(const struct incident *incident, struct text *text)
 {
     /* Without a controller no partition gets a new leader, so that comes first. */
     bool partitions_first =
-        brokers_have_trouble(story->brokers) &&
-        (story->end.leading == LEADING_YES || obstacle_of(story).kind == OBSTACLE_NONE) &&
-        story->end.leading != LEADING_NO;
+        brokers_have_trouble(incident->brokers) &&
+        (incident->end.leading == LEADING_YES || obstacle_of(incident).kind == OBSTACLE_NONE) &&
+        incident->end.leading != LEADING_NO;
     if (partitions_first) {
-        brokers_answer(story->brokers, text);
+        brokers_answer(incident->brokers, text);
         text_add(text, " ");
     }
-    end_text(story, text);
-    add_history(story, text);
+    end_text(incident, text);
+    add_history(incident, text);
     if (!partitions_first)
-        brokers_answer(story->brokers, text);
+        brokers_answer(incident->brokers, text);
 }
 
-bool diagnosis_is_open(const struct story *story)
+bool diagnosis_is_open(const struct incident *incident)
 {
-    for (size_t i = 0; i < story->loss_count; i++)
-        if (story->losses[i].before && loss_cause(&story->losses[i]) == LOST_COUNT)
+    for (size_t i = 0; i < incident->outage_count; i++)
+        if (incident->outages[i].before && outage_cause(&incident->outages[i]) == LOST_COUNT)
             return true;
-    return story->end.leading != LEADING_YES || brokers_are_open(story->brokers);
+    return incident->end.leading != LEADING_YES || brokers_are_open(incident->brokers);
 }
 
 /* ---- lines of logs ---- */
@@ -519,7 +524,7 @@ static const char *file_name(const char *path)
 
 void place_text(const struct logs *logs, const struct fact *fact, struct text *text)
 {
-    const struct source *source = &logs->sources[fact->source];
+    const struct log_source *source = &logs->sources[fact->source];
     const char *name = file_name(source->path);
     for (size_t i = 0; i < logs->source_count; i++)
         if (logs->sources[i].file != source->file &&

@@ -106,7 +106,7 @@ static bool write_scenario(const char *path, const struct text *scenario, struct
     return file_out_keep(&file, error);
 }
 
-static bool write_page(const struct story *story, const char *path, char **argv,
+static bool write_page(const struct incident *incident, const char *path, char **argv,
                        struct error *error)
 {
     struct text command = {0};
@@ -116,39 +116,40 @@ static bool write_page(const struct story *story, const char *path, char **argv,
         text_add(&command, " ");
         text_shell(&command, *word);
     }
-    bool written = diagnose_picture(story, text_of(&command), path, error);
+    bool written = diagnose_picture(incident, text_of(&command), path, error);
     text_close(&command);
     return written;
 }
 
 /* Does any line tell of the time that was asked for? */
-static bool has_lines(const struct story *story)
+static bool has_lines(const struct incident *incident)
 {
-    const struct logs *logs = story->logs;
+    const struct logs *logs = incident->logs;
     for (size_t i = 0; i < logs->count; i++)
-        if (logs->facts[i].point_ns >= story->from_ns && logs->facts[i].point_ns <= story->to_ns)
+        if (logs->facts[i].point_ns >= incident->from_ns &&
+            logs->facts[i].point_ns <= incident->to_ns)
             return true;
     return !logs->since.grain_ns && !logs->until.grain_ns;
 }
 
 static int explain_logs(const struct diagnose_flags *given, char **argv, struct logs *logs)
 {
-    struct story story;
+    struct incident incident;
     struct text scenario = {0}, told = {0};
     struct error error;
     logs_order(logs);
-    story_open(&story, logs);
-    diagnose_advise(&story, (uint32_t)min_u64(given->advice_seeds, UINT32_MAX));
-    int status = verdict_status(diagnosis_is_open(&story) ? VERDICT_UNDECIDED : VERDICT_PASS);
-    bool refused = !has_lines(&story) &&
+    incident_open(&incident, logs);
+    diagnose_advise(&incident, (uint32_t)min_u64(given->advice_seeds, UINT32_MAX));
+    int status = verdict_status(diagnosis_is_open(&incident) ? VERDICT_UNDECIDED : VERDICT_PASS);
+    bool refused = !has_lines(&incident) &&
                    !refuse(&error, "no line about elections between --since and --until");
-    refused = refused || (given->scenario && !replay_text(&story, &scenario, &told, &error));
+    refused = refused || (given->scenario && !replay_text(&incident, &scenario, &told, &error));
     if (refused || (given->scenario && !write_scenario(given->scenario, &scenario, &error)) ||
-        (given->page && !write_page(&story, given->page, argv, &error))) {
+        (given->page && !write_page(&incident, given->page, argv, &error))) {
         fprintf(stderr, "raftsim diagnose: %s\n", error.text);
         status = refused ? STATUS_USAGE : STATUS_OUTPUT;
     } else {
-        const struct diagnosis diagnosis = {&story, terminal_columns(), terminal_has_colours(),
+        const struct diagnosis diagnosis = {&incident, terminal_columns(), terminal_has_colours(),
                                             stdout};
         (given->json ? diagnose_json : diagnose_page)(&diagnosis);
         print_skipped(logs, given->json ? stderr : stdout);
@@ -159,7 +160,7 @@ static int explain_logs(const struct diagnose_flags *given, char **argv, struct 
     }
     text_close(&scenario);
     text_close(&told);
-    story_close(&story);
+    incident_close(&incident);
     return status;
 }
 

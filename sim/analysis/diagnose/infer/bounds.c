@@ -3,48 +3,49 @@
  *
  * An idle cluster logs nothing, so the evidence is silence: a follower that ran and did not
  * campaign still heard its leader. A member that was down proves nothing about that time. */
-#include "sim/analysis/diagnose/infer/story.h"
+#include "sim/analysis/diagnose/infer/incident.h"
 
 #define BIT(cause) (UINT32_C(1) << LOST_##cause)
 
 /* The member's last line before the process that wrote `start`, or NULL. */
-static const struct fact *line_before_start(const struct logs *logs, const struct loss *loss,
+static const struct fact *line_before_start(const struct logs *logs,
+                                            const struct logged_outage *outage,
                                             const struct fact *start)
 {
-    for (const struct fact *fact = start; fact-- > logs->facts + loss->before->at;)
+    for (const struct fact *fact = start; fact-- > logs->facts + outage->before->at;)
         if (fact->node == start->node && !is_before_start(logs, fact))
             return fact;
     return NULL;
 }
 
 /* Until when the member's log shows that it ran and kept to the leader; NULL: it does not. */
-static const struct fact *kept_until(const struct story *story, const struct loss *loss,
-                                     uint64_t member)
+static const struct fact *kept_until(const struct incident *incident,
+                                     const struct logged_outage *outage, uint64_t member)
 {
-    const struct logs *logs = story->logs;
-    const size_t end = loss->after ? loss->after->at + 1 : logs->count;
+    const struct logs *logs = incident->logs;
+    const size_t end = outage->after ? outage->after->at + 1 : logs->count;
     const struct search signs = {.kinds = KIND(START) | KIND(STOPPED) | KIND(FOLLOWS) |
                                           KIND(LEADER_LOST) | KIND(TIMEOUT) | KIND(PRECANDIDATE) |
                                           KIND(CANDIDATE) | KIND(CAMPAIGN) | KIND(VOTED) |
                                           KIND(HIGHER_TERM) | KIND(QUORUM_LOST),
                                  .node = member,
-                                 .from = loss->before->at + 1,
+                                 .from = outage->before->at + 1,
                                  .to = end};
-    const bool leads = member == loss->before->leader;
+    const bool leads = member == outage->before->leader;
     const struct fact *until = NULL;
-    bool keeps = logs_cover(logs, member, logs->facts[loss->before->at].high_ns + NS_PER_S, 0);
+    bool keeps = logs_cover(logs, member, logs->facts[outage->before->at].high_ns + NS_PER_S, 0);
     for (const struct fact *fact = search_first(logs, &signs); fact;
          fact = search_next(logs, &signs, fact)) {
-        bool follows = fact->kind == FACT_FOLLOWS && fact->peer == loss->before->leader &&
-                       fact->term == loss->before->term;
+        bool follows = fact->kind == FACT_FOLLOWS && fact->peer == outage->before->leader &&
+                       fact->term == outage->before->term;
         bool is_old = (fact->kind == FACT_VOTED || fact->kind == FACT_HIGHER_TERM) &&
-                      fact->term <= loss->before->term;
+                      fact->term <= outage->before->term;
         if (is_old)
             continue;
         if (keeps && fact->kind == FACT_START) {
-            const struct fact *last = line_before_start(logs, loss, fact);
+            const struct fact *last = line_before_start(logs, outage, fact);
             until = last ? last : until;
-        } else if (follows || fact->old == loss->before->leader || (keeps && !leads) ||
+        } else if (follows || fact->old == outage->before->leader || (keeps && !leads) ||
                    (leads && fact->kind == FACT_QUORUM_LOST)) {
             until = fact;
         }
@@ -55,14 +56,14 @@ static const struct fact *kept_until(const struct story *story, const struct los
 
 /* The last time at which a member is known to have heard the leader. Members that left it later
  * than the first may have had it for longer, but they may also have been held up. */
-static uint64_t last_heard_ns(const struct story *story, const struct loss *loss)
+static uint64_t last_heard_ns(const struct incident *incident, const struct logged_outage *outage)
 {
-    const struct logs *logs = story->logs;
+    const struct logs *logs = incident->logs;
     /* Followers of hashicorp/raft look for heartbeats only when their timers fire. */
-    const uint64_t notice_ns = (logs->format->hides_votes ? 3 : 2) * story->election_ns;
+    const uint64_t notice_ns = (logs->format->hides_votes ? 3 : 2) * incident->election_ns;
     uint64_t heard_ns = 0;
     for (size_t i = 0; i < logs->member_count; i++) {
-        const struct fact *until = kept_until(story, loss, logs->members[i].id);
+        const struct fact *until = kept_until(incident, outage, logs->members[i].id);
         if (until && until->low_ns > notice_ns)
             heard_ns = max_u64(heard_ns, until->low_ns - notice_ns);
     }
@@ -71,84 +72,86 @@ static uint64_t last_heard_ns(const struct story *story, const struct loss *loss
 
 /* Does the first campaign not show that the leader was gone? It may be that of a member that was
  * cut off, or the very thing that ended the leader's term. */
-static bool may_have_led_on(const struct story *story, const struct loss *loss, uint32_t possible)
+static bool may_have_led_on(const struct incident *incident, const struct logged_outage *outage,
+                            uint32_t possible)
 {
-    const struct fact *facts = story->logs->facts;
-    if (possible & (BIT(REJOIN) | BIT(STARTER) | BIT(TRANSFER) | BIT(STOP)) || !loss->after ||
-        loss->first == SIZE_MAX)
+    const struct fact *facts = incident->logs->facts;
+    if (possible & (BIT(REJOIN) | BIT(STARTER) | BIT(TRANSFER) | BIT(STOP)) || !outage->after ||
+        outage->first == SIZE_MAX)
         return true;
-    return facts[story->candidacies[loss->first].at].high_ns + story->election_ns <
-           facts[loss->after->at].low_ns;
+    return facts[incident->campaigns[outage->first].at].high_ns + incident->election_ns <
+           facts[outage->after->at].low_ns;
 }
 
 /* When its own log says that it leads no more, or its successor is elected, or the logs end. */
-static uint64_t surely_lost_ns(const struct story *story, const struct loss *loss)
+static uint64_t surely_lost_ns(const struct incident *incident, const struct logged_outage *outage)
 {
-    const struct logs *logs = story->logs;
+    const struct logs *logs = incident->logs;
     const struct search ends = {.kinds = KIND(QUORUM_LOST) | KIND(START) | KIND(FOLLOWER) |
                                          KIND(CANDIDATE),
-                                .node = loss->before->leader,
-                                .from = loss->before->at + 1,
-                                .to = loss->after ? loss->after->at : logs->count - 1};
+                                .node = outage->before->leader,
+                                .from = outage->before->at + 1,
+                                .to = outage->after ? outage->after->at : logs->count - 1};
     const struct fact *end = search_first(logs, &ends);
     return (end ? end : &logs->facts[ends.to])->high_ns;
 }
 
-static void bound_begin(const struct story *story, struct loss *loss)
+static void bound_begin(const struct incident *incident, struct logged_outage *outage)
 {
-    const struct fact *facts = story->logs->facts;
-    const uint32_t possible = loss->possible ? loss->possible : UINT32_MAX;
-    const bool has_cause = loss_cause(loss) != LOST_COUNT;
-    loss->earliest_ns = loss->low_ns;
-    loss->latest_ns = loss->high_ns;
-    if (!loss->before || !loss->before->leader || (loss->is_dated && has_cause))
+    const struct fact *facts = incident->logs->facts;
+    const uint32_t possible = outage->possible ? outage->possible : UINT32_MAX;
+    const bool has_cause = outage_cause(outage) != LOST_COUNT;
+    outage->earliest_ns = outage->low_ns;
+    outage->latest_ns = outage->high_ns;
+    if (!outage->before || !outage->before->leader || (outage->is_dated && has_cause))
         return;
-    uint64_t heard_ns = last_heard_ns(story, loss);
+    uint64_t heard_ns = last_heard_ns(incident, outage);
     if (possible & (BIT(QUORUM) | BIT(LATE))) /* it sends heartbeats until it notices */
-        heard_ns -= min_u64(heard_ns, 2 * story->election_ns);
-    heard_ns = max_u64(heard_ns, facts[loss->before->at].low_ns);
-    if (heard_ns < loss->low_ns && (!has_cause || heard_ns + NS_PER_S < loss->low_ns))
-        loss->earliest_ns = heard_ns;
-    if (!has_cause && may_have_led_on(story, loss, possible))
-        loss->latest_ns = max_u64(loss->high_ns, surely_lost_ns(story, loss));
+        heard_ns -= min_u64(heard_ns, 2 * incident->election_ns);
+    heard_ns = max_u64(heard_ns, facts[outage->before->at].low_ns);
+    if (heard_ns < outage->low_ns && (!has_cause || heard_ns + NS_PER_S < outage->low_ns))
+        outage->earliest_ns = heard_ns;
+    if (!has_cause && may_have_led_on(incident, outage, possible))
+        outage->latest_ns = max_u64(outage->high_ns, surely_lost_ns(incident, outage));
 }
 
 /* Can members whose logs are missing have elected a leader in a term between the two? Where votes
  * are not logged, the winner's log is the only one that would say so. */
-static bool may_hide_leader(const struct story *story, const struct loss *loss)
+static bool may_hide_leader(const struct incident *incident, const struct logged_outage *outage)
 {
-    const struct logs *logs = story->logs;
+    const struct logs *logs = incident->logs;
     uint32_t logged = 0;
     for (size_t i = 0; i < logs->member_count; i++)
-        logged += logs_cover(logs, logs->members[i].id, loss->latest_ns, 0);
-    uint32_t missing = story->voters > logged ? story->voters - logged : 0;
-    bool skips =
-        loss->after->term > loss->before->term + 1 || logs->facts[loss->after->at].term_at_least;
-    return skips && missing > (logs->format->hides_votes ? 0 : story->voters / 2);
+        logged += logs_cover(logs, logs->members[i].id, outage->latest_ns, 0);
+    uint32_t missing = incident->voters > logged ? incident->voters - logged : 0;
+    bool skips = outage->after->term > outage->before->term + 1 ||
+                 logs->facts[outage->after->at].term_at_least;
+    return skips && missing > (logs->format->hides_votes ? 0 : incident->voters / 2);
 }
 
 /* A member that was away hears of the next leader long after its election. */
-static uint64_t earliest_election_ns(const struct story *story, const struct loss *loss)
+static uint64_t earliest_election_ns(const struct incident *incident,
+                                     const struct logged_outage *outage)
 {
-    const struct fact *facts = story->logs->facts, *known = &facts[loss->after->at];
-    const struct candidacy *won =
-        candidacy_of(story, loss->after->leader, loss->after->term, false);
-    if (may_hide_leader(story, loss))
+    const struct fact *facts = incident->logs->facts, *known = &facts[outage->after->at];
+    const struct logged_campaign *won =
+        campaign_of(incident, outage->after->leader, outage->after->term, false);
+    if (may_hide_leader(incident, outage))
         return 0;
     if (known->kind == FACT_LEADER)
         return known->low_ns;
     /* The old leader may have read the request for its vote only when it woke up. */
-    bool is_timely = won && (won->seen || facts[won->at].node != loss->before->leader);
+    bool is_timely = won && (won->seen || facts[won->at].node != outage->before->leader);
     return is_timely ? min_u64(facts[won->at].low_ns, known->low_ns) : 0;
 }
 
-void bound_loss(const struct story *story, struct loss *loss)
+void bound_outage(const struct incident *incident, struct logged_outage *outage)
 {
-    bound_begin(story, loss);
-    if (!loss->before || !loss->after)
+    bound_begin(incident, outage);
+    if (!outage->before || !outage->after)
         return;
-    const struct fact *known = &story->logs->facts[loss->after->at];
-    uint64_t elected_ns = earliest_election_ns(story, loss);
-    loss->least_ns = elected_ns - min_u64(loss->latest_ns, elected_ns);
-    loss->most_ns = known->high_ns - min_u64(loss->earliest_ns, known->high_ns);
+    const struct fact *known = &incident->logs->facts[outage->after->at];
+    uint64_t elected_ns = earliest_election_ns(incident, outage);
+    outage->least_ns = elected_ns - min_u64(outage->latest_ns, elected_ns);
+    outage->most_ns = known->high_ns - min_u64(outage->earliest_ns, known->high_ns);
 }

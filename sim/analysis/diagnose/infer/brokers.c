@@ -63,17 +63,17 @@ static size_t add_handover(struct logged_brokers *brokers, int32_t broker, const
     return brokers->handover_count;
 }
 
-uint64_t active_controller(const struct story *story, uint64_t at_ns)
+uint64_t active_controller(const struct incident *incident, uint64_t at_ns)
 {
     size_t low = 0;
-    for (size_t high = story->leadership_count; low < high;) {
+    for (size_t high = incident->leadership_count; low < high;) {
         size_t middle = low + (high - low) / 2;
-        if (story->logs->facts[story->leaderships[middle].at].low_ns <= at_ns)
+        if (incident->logs->facts[incident->leaderships[middle].at].low_ns <= at_ns)
             low = middle + 1;
         else
             high = middle;
     }
-    return low ? story->leaderships[low - 1].leader : 0;
+    return low ? incident->leaderships[low - 1].leader : 0;
 }
 
 /* ---- fencing ---- */
@@ -161,18 +161,18 @@ static bool is_never_committed(const struct reading *reading, const struct fact 
 {
     const struct fact *resigns = reading->last_resigns;
     return resigns && decision->node == resigns->node &&
-           decision->low_ns + reading->brokers->story->election_ns * 3 / 2 > resigns->low_ns;
+           decision->low_ns + reading->brokers->incident->election_ns * 3 / 2 > resigns->low_ns;
 }
 
-static const struct fact *find_last_resigns(const struct story *story, size_t fact_count)
+static const struct fact *find_last_resigns(const struct incident *incident, size_t fact_count)
 {
-    if (!story->leadership_count)
+    if (!incident->leadership_count)
         return NULL;
-    const struct leadership *last = &story->leaderships[story->leadership_count - 1];
-    return search_first(story->logs, &(struct search){.kinds = KIND(QUORUM_LOST),
-                                                      .node = last->leader,
-                                                      .from = last->at,
-                                                      .to = fact_count});
+    const struct logged_leadership *last = &incident->leaderships[incident->leadership_count - 1];
+    return search_first(incident->logs, &(struct search){.kinds = KIND(QUORUM_LOST),
+                                                         .node = last->leader,
+                                                         .from = last->at,
+                                                         .to = fact_count});
 }
 
 static void take_decision(struct reading *reading, const struct fact *fact,
@@ -181,9 +181,9 @@ static void take_decision(struct reading *reading, const struct fact *fact,
     if (is_never_committed(reading, fact))
         return;
     /* A controller that wakes from a pause still decides, but cannot commit. */
-    uint64_t active = active_controller(reading->brokers->story, fact->low_ns);
+    uint64_t active = active_controller(reading->brokers->incident, fact->low_ns);
     if (active && active != fact->node &&
-        active_controller(reading->brokers->story, fact->low_ns + NEAR_NS) != fact->node &&
+        active_controller(reading->brokers->incident, fact->low_ns + NEAR_NS) != fact->node &&
         logs_cover(reading->logs, active, fact->low_ns - NEAR_NS, fact->low_ns - NEAR_NS))
         return;
     struct handover *decided = handover_at(reading, reading->decided);
@@ -211,7 +211,7 @@ static void take_record(struct reading *reading, const struct fact *fact,
 {
     enum { CATCH_UP_S = 10 };
     const struct logs *logs = reading->logs;
-    uint64_t active = active_controller(reading->brokers->story, fact->low_ns);
+    uint64_t active = active_controller(reading->brokers->incident, fact->low_ns);
     const uint64_t *started_ns = map_find(&reading->starts, fact->node, 0);
     active = active ? active : reading->decider;
     if (map_find(&reading->deciders, active, 0) &&
@@ -341,7 +341,7 @@ static void see_replica(struct logged_partition *partition, int32_t id)
 /* Would these logs show a fencing just before that time? A controller's server.log does not. */
 static bool shows_decisions(const struct reading *reading, uint64_t at_ns)
 {
-    uint64_t active = active_controller(reading->brokers->story, at_ns);
+    uint64_t active = active_controller(reading->brokers->incident, at_ns);
     active = active ? active : reading->decider;
     return map_find(&reading->deciders, active, 0) &&
            logs_cover(reading->logs, active, at_ns - NEAR_NS, at_ns);
@@ -494,8 +494,8 @@ static bool changed_later(struct reading *reading, const struct logged_partition
 }
 
 /* A fenced broker neither leads nor is in sync, whether or not a replica was left to log that. */
-static enum partition_health judge_partition(struct reading *reading,
-                                             struct logged_partition *partition)
+static enum logged_health judge_partition(struct reading *reading,
+                                          struct logged_partition *partition)
 {
     const struct kafka_brokers running = unfenced_of(reading, &partition->replicas);
     const struct kafka_brokers leader = {{partition->leader}, partition->leader >= 0};
@@ -594,14 +594,14 @@ static void end_reading(struct reading *reading)
         partition->health = exists ? judge_partition(reading, partition) : HEALTH_COUNT;
         brokers->healths[partition->health]++;
     }
-    uint64_t active = active_controller(brokers->story, UINT64_MAX);
+    uint64_t active = active_controller(brokers->incident, UINT64_MAX);
     brokers->has_decisions = map_find(&reading->deciders, active ? active : reading->decider, 0);
     size_t kept = 0;
     for (size_t i = 0; i < brokers->handover_count; i++) {
         struct handover handover = brokers->handovers[i];
         const struct fact *end = handover.fenced ? handover.back : handover.last;
         end_handover(reading, &handover);
-        if (end && end->low_ns < brokers->story->logs->since.at_ns)
+        if (end && end->low_ns < brokers->incident->logs->since.at_ns)
             free(handover.takers);
         else
             brokers->handovers[kept++] = handover;
@@ -613,9 +613,9 @@ static void end_reading(struct reading *reading)
         qsort(brokers->partitions, brokers->partition_count, sizeof *brokers->partitions, by_name);
 }
 
-struct logged_brokers *brokers_open(const struct story *story)
+struct logged_brokers *brokers_open(const struct incident *incident)
 {
-    const struct logs *logs = story->logs;
+    const struct logs *logs = incident->logs;
     if (logs->format != &log_kraft)
         return NULL;
     struct logged_brokers *brokers = allocate(1, sizeof *brokers);
@@ -623,8 +623,8 @@ struct logged_brokers *brokers_open(const struct story *story)
     size_t count = logs->count;
     while (count > 0 && logs->until.grain_ns && logs->facts[count - 1].low_ns > logs->until.at_ns)
         count--;
-    brokers->story = story;
-    reading.last_resigns = find_last_resigns(story, count);
+    brokers->incident = incident;
+    reading.last_resigns = find_last_resigns(incident, count);
     /* Fencings first: by its own clock, a broker may lead before the controller has decided. */
     for (size_t i = 0; i < count; i++)
         read_broker_line(&reading, &logs->facts[i]);

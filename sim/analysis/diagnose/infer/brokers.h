@@ -5,8 +5,8 @@
 #ifndef SIM_ANALYSIS_DIAGNOSE_INFER_BROKERS_H
 #define SIM_ANALYSIS_DIAGNOSE_INFER_BROKERS_H
 
+#include "sim/analysis/diagnose/infer/incident.h"
 #include "sim/analysis/diagnose/infer/kafka.h"
-#include "sim/analysis/diagnose/infer/story.h"
 #include "sim/logs/kafka_line.h"
 
 /* Why a broker lost its partitions. X(id, name, sentence): the sentence follows "Broker 1 ". */
@@ -61,7 +61,7 @@ struct handover {
     X(WELL, "well")
 
 #define X(id, name) HEALTH_##id,
-enum partition_health { HEALTHS(X) HEALTH_COUNT };
+enum logged_health { HEALTHS(X) HEALTH_COUNT };
 #undef X
 
 struct logged_partition {
@@ -73,12 +73,12 @@ struct logged_partition {
     size_t moved;      /* while lines are read: 1 + position of its handover, until found unclean */
     bool has_replicas; /* else `replicas` holds only those that were seen */
     bool under_min_isr;
-    bool is_followed;             /* a log that would show changes of its ISR names it */
-    enum partition_health health; /* HEALTH_COUNT: it does not exist at the end */
+    bool is_followed;          /* a log that would show changes of its ISR names it */
+    enum logged_health health; /* HEALTH_COUNT: it does not exist at the end */
 };
 
 struct logged_brokers {
-    const struct story *story;
+    const struct incident *incident;
     struct handover *handovers; /* by time, within --since and --until */
     size_t handover_count, handover_room;
     struct logged_partition *partitions; /* by name, once all lines are read */
@@ -94,6 +94,6 @@ static inline uint64_t member_of_broker(int32_t broker)
 }
 
 /* The controller that was active at that time, or 0. */
-uint64_t active_controller(const struct story *story, uint64_t at_ns);
+uint64_t active_controller(const struct incident *incident, uint64_t at_ns);
 
 #endif

@@ -3,22 +3,22 @@
  * Each rule looks for lines that only its cause can leave behind. They are tried in order, and the
  * first that finds them decides. If none does, every cause stays possible that the logs at hand
  * could not have shown: a cause is sure only if a line says so. */
-#include "sim/analysis/diagnose/infer/story.h"
+#include "sim/analysis/diagnose/infer/incident.h"
 
 #define BIT(cause) (UINT32_C(1) << LOST_##cause)
 
 /* What the rules look at. Positions are those of facts; times are on the common clock. */
 struct context {
-    const struct story *story;
+    const struct incident *incident;
     const struct logs *logs;
-    struct loss *loss;
+    struct logged_outage *outage;
     uint64_t leader, term;
     size_t begin, end;            /* from the leader's first sign to the next one's */
     const struct fact *first;     /* the first sign that others want a new leader; never NULL */
     const struct fact *learns;    /* when the leader heard of a later term, or NULL */
     const struct fact *no_quorum; /* when it stepped down for want of answers, or NULL */
     uint64_t early_ns, late_ns;   /* where lines about the cause may stand */
-    size_t own_end;               /* the leader's lines from here on are of a later loss */
+    size_t own_end;               /* the leader's lines from here on are of a later outage */
     size_t near_end;              /* all facts from here on are later */
     bool own;                     /* the leader's own log covers that time */
 };
@@ -31,14 +31,14 @@ static size_t position(const struct context *context, const struct fact *fact)
 /* These lines say it. */
 static bool is_sure(const struct context *context, enum lost_cause cause)
 {
-    context->loss->possible = UINT32_C(1) << cause;
-    context->loss->sure = true;
+    context->outage->possible = UINT32_C(1) << cause;
+    context->outage->sure = true;
     return true;
 }
 
 static bool is_open(const struct context *context, uint32_t possible)
 {
-    context->loss->possible = possible;
+    context->outage->possible = possible;
     return true;
 }
 
@@ -46,31 +46,31 @@ static bool is_open(const struct context *context, uint32_t possible)
 static bool is_sure_by_clocks(const struct context *context, enum lost_cause cause)
 {
     is_sure(context, cause);
-    context->loss->sure = !context->logs->format->hides_votes;
+    context->outage->sure = !context->logs->format->hides_votes;
     return true;
 }
 
 static void lost_at(const struct context *context, uint64_t low_ns, uint64_t high_ns)
 {
-    context->loss->low_ns = low_ns;
-    context->loss->high_ns = high_ns;
+    context->outage->low_ns = low_ns;
+    context->outage->high_ns = high_ns;
 }
 
 static void lost_with(const struct context *context, const struct fact *fact)
 {
     lost_at(context, fact->low_ns, fact->high_ns);
-    context->loss->is_dated = true;
+    context->outage->is_dated = true;
 }
 
 static void add_evidence(const struct context *context, const struct fact *fact)
 {
-    struct loss *loss = context->loss;
-    if (!fact || loss->evidence_count == QUOTED_MAX)
+    struct logged_outage *outage = context->outage;
+    if (!fact || outage->evidence_count == QUOTED_MAX)
         return;
-    for (uint32_t i = 0; i < loss->evidence_count; i++)
-        if (loss->evidence[i] == position(context, fact))
+    for (uint32_t i = 0; i < outage->evidence_count; i++)
+        if (outage->evidence[i] == position(context, fact))
             return;
-    loss->evidence[loss->evidence_count++] = position(context, fact);
+    outage->evidence[outage->evidence_count++] = position(context, fact);
 }
 
 /* The next fact of the leader's time that was logged when the cause may have been. */
@@ -117,8 +117,8 @@ static bool handed_over(const struct context *context)
     const struct fact *transfer = search_first(context->logs, &begun);
     while (received && received->term != context->term)
         received = search_next(context->logs, &now, received);
-    bool done = transfer && !search_first(context->logs, &failed) && context->loss->after &&
-                transfer->peer == context->loss->after->leader;
+    bool done = transfer && !search_first(context->logs, &failed) && context->outage->after &&
+                transfer->peer == context->outage->after->leader;
     if (!received && !done)
         return false;
     /* etcd transfers leadership on SIGTERM. */
@@ -168,7 +168,7 @@ static bool missed_the_loss(const struct context *context, const struct fact *st
     const struct fact *next = search_first(context->logs, &own);
     if (next && next->kind == FACT_STOPPED)
         return false;
-    return start->high_ns + TIMEOUTS * context->story->election_ns > context->first->low_ns;
+    return start->high_ns + TIMEOUTS * context->incident->election_ns > context->first->low_ns;
 }
 
 /* The members that restarted, and the others whose logs were begun by then. */
@@ -215,19 +215,20 @@ static bool all_restarted(const struct context *context)
     for (size_t i = 0; i < context->logs->member_count; i++)
         logs += context->logs->members[i].has_log;
     /* A member whose log is missing may have outlived the leader, and campaigned. */
-    if (count > context->story->voters / 2 && own &&
-        count_witnesses(context, seen, count) < context->story->voters)
+    if (count > context->incident->voters / 2 && own &&
+        count_witnesses(context, seen, count) < context->incident->voters)
         return is_open(context, BIT(RESTART) | BIT(EXIT) | BIT(STOP));
-    if (count > context->story->voters / 2 && own)
+    if (count > context->incident->voters / 2 && own)
         return is_sure_by_clocks(context, LOST_RESTART);
-    if (count > context->story->voters / 2) /* whether the leader ran on, its own log would say */
+    if (count >
+        context->incident->voters / 2) /* whether the leader ran on, its own log would say */
         return is_open(context, BIT(RESTART) | BIT(QUORUM));
     if (last && count == logs && !own) {
         /* Whatever ended the leader, nobody was there to log it. */
-        context->loss->unseen = true;
+        context->outage->unseen = true;
         return is_open(context, 0);
     }
-    context->loss->evidence_count = 0;
+    context->outage->evidence_count = 0;
     return false;
 }
 
@@ -298,7 +299,7 @@ static void lost_before(const struct context *context, const struct fact *timed_
 {
     uint64_t silence_ns = context->logs->format->silence_ns;
     uint64_t heard_ns = timed_out->low_ns - silence_ns;
-    uint64_t election_ns = context->story->election_ns, latest_ns = heard_ns + silence_ns / 3;
+    uint64_t election_ns = context->incident->election_ns, latest_ns = heard_ns + silence_ns / 3;
     if (latest_ns < context->first->high_ns + election_ns &&
         latest_ns + 3 * election_ns > context->first->low_ns)
         lost_at(context, heard_ns, latest_ns);
@@ -308,13 +309,13 @@ static void lost_before(const struct context *context, const struct fact *timed_
 static bool lost_quorum(const struct context *context)
 {
     const struct fact *facts = context->logs->facts;
-    uint32_t decisive = context->story->voters - context->story->voters / 2;
-    if (decisive < context->loss->evidence_count)
-        lost_with(context, &facts[context->loss->evidence[decisive]]);
+    uint32_t decisive = context->incident->voters - context->incident->voters / 2;
+    if (decisive < context->outage->evidence_count)
+        lost_with(context, &facts[context->outage->evidence[decisive]]);
     is_sure(context, LOST_QUORUM);
-    for (uint32_t i = 1; i < context->loss->evidence_count; i++) {
-        const struct fact *ended = &facts[context->loss->evidence[i]];
-        context->loss->sure &= ended_after(context, ended->peer, ended);
+    for (uint32_t i = 1; i < context->outage->evidence_count; i++) {
+        const struct fact *ended = &facts[context->outage->evidence[i]];
+        context->outage->sure &= ended_after(context, ended->peer, ended);
     }
     return true;
 }
@@ -326,8 +327,8 @@ static const struct fact *find_warning(const struct context *context)
     for (size_t i = position(context, step_down); i-- > context->begin;) {
         const struct fact *fact = &context->logs->facts[i];
         if (fact->kind == FACT_UNANSWERED && fact->node == context->leader)
-            return fact->high_ns + context->story->election_ns / 10 > step_down->low_ns ? fact
-                                                                                        : NULL;
+            return fact->high_ns + context->incident->election_ns / 10 > step_down->low_ns ? fact
+                                                                                           : NULL;
     }
     return NULL;
 }
@@ -358,22 +359,23 @@ static bool stood_still(const struct context *context, const struct fact *woke)
  * quorum replies. This one took longer. The line with which it woke up, or NULL. */
 static const struct fact *find_late_notice(const struct context *context)
 {
-    const struct story *story = context->story;
+    const struct incident *incident = context->incident;
     const struct fact *notice = context->no_quorum ? context->no_quorum : context->learns;
     const struct fact *warning = context->no_quorum ? find_warning(context) : NULL;
     if (!context->logs->format->checks_quorum || !context->logs->election_ns || !notice ||
-        !context->loss->after || (warning && warning->took_ns < story->election_ns))
+        !context->outage->after || (warning && warning->took_ns < incident->election_ns))
         return NULL;
     uint64_t elected_ns = context->logs->facts[context->end].high_ns;
-    return notice->low_ns > elected_ns + story->election_ns && stood_still(context, notice) ? notice
-                                                                                            : NULL;
+    return notice->low_ns > elected_ns + incident->election_ns && stood_still(context, notice)
+               ? notice
+               : NULL;
 }
 
 /* The leader ran on after its successor's election, and still heard nothing of it. The line that
  * shows this, or NULL. */
 static const struct fact *find_deaf_campaign(const struct context *context)
 {
-    if (!context->loss->after)
+    if (!context->outage->after)
         return NULL;
     const struct fact *elected = &context->logs->facts[context->end];
     const struct search own = {.kinds = KIND(CANDIDATE) | KIND(PRECANDIDATE) | KIND(TIMEOUT) |
@@ -383,7 +385,7 @@ static const struct fact *find_deaf_campaign(const struct context *context)
     for (const struct fact *fact = search_next(context->logs, &own, context->no_quorum);
          fact && (is_election(fact) || fact->kind == FACT_TIMEOUT);
          fact = search_next(context->logs, &own, fact))
-        if (fact->low_ns > elected->high_ns + context->story->election_ns / 2)
+        if (fact->low_ns > elected->high_ns + context->incident->election_ns / 2)
             return fact;
     return NULL;
 }
@@ -397,27 +399,28 @@ static bool quorum_was_inactive(const struct context *context)
         return false;
     add_evidence(context, step_down);
     uint32_t gone = count_lost(context, REASON_GONE, step_down->high_ns);
-    if (context->story->voters - gone < context->story->voters / 2 + 1)
+    if (context->incident->voters - gone < context->incident->voters / 2 + 1)
         return lost_quorum(context);
-    context->loss->evidence_count = 1;
+    context->outage->evidence_count = 1;
     uint32_t silent =
         count_lost(context, REASON_SILENT,
                    step_down->high_ns + context->logs->format->silence_ns + SLACK_S * NS_PER_S);
     /* If others campaigned meanwhile, they ran, and did not hear the leader either. */
-    const struct candidacy *first = context->loss->first == SIZE_MAX
-                                        ? NULL
-                                        : &context->story->candidacies[context->loss->first];
+    const struct logged_campaign *first =
+        context->outage->first == SIZE_MAX ? NULL
+                                           : &context->incident->campaigns[context->outage->first];
     const struct fact *warning = find_warning(context);
     /* hashicorp/raft steps down after half a timeout, and its followers campaign after up to 3. */
-    uint64_t within_ns = context->story->election_ns * (warning ? 3 : 1);
+    uint64_t within_ns = context->incident->election_ns * (warning ? 3 : 1);
     bool others = first && context->logs->facts[first->at].low_ns < step_down->low_ns + within_ns;
     if (warning)
         lost_at(context, warning->low_ns - warning->took_ns,
-                warning->low_ns - warning->took_ns + context->story->election_ns / 10);
+                warning->low_ns - warning->took_ns + context->incident->election_ns / 10);
     else if (!first || step_down < context->first)
-        lost_at(context, step_down->low_ns - 2 * context->story->election_ns, step_down->high_ns);
+        lost_at(context, step_down->low_ns - 2 * context->incident->election_ns,
+                step_down->high_ns);
     if (silent && others) {
-        const struct fact *heard = &context->logs->facts[context->loss->evidence[1]];
+        const struct fact *heard = &context->logs->facts[context->outage->evidence[1]];
         if (!warning)
             lost_before(context, heard);
         add_evidence(context, &context->logs->facts[first->at]);
@@ -465,7 +468,7 @@ static const struct fact *find_closed_port(const struct context *context)
     for (const struct fact *fact = next_near(context, KIND(DISCONNECTED), 0, NULL); fact;
          fact = next_near(context, KIND(DISCONNECTED), 0, fact))
         if (fact->peer == context->leader && is_gone(fact) &&
-            fact->low_ns < context->first->high_ns + context->story->election_ns / 2)
+            fact->low_ns < context->first->high_ns + context->incident->election_ns / 2)
             return fact;
     return NULL;
 }
@@ -489,20 +492,20 @@ static bool process_ended(const struct context *context)
     const struct fact *end = find_end(context);
     if (ended_leading) {
         if (end && end > started) { /* that is how a later process ended */
-            context->loss->evidence_count = 0;
+            context->outage->evidence_count = 0;
             end = NULL;
         }
         add_evidence(context, started);
         if (!end) /* nobody saw it, so it may have hung first, or the others ended as well */
             return is_open(context, BIT(EXIT) | BIT(RESTART) | BIT(PAUSE) | BIT(DISK));
     } else if (!end || context->own || has_later_term(context, end) ||
-               context->first->high_ns < end->low_ns + context->story->election_ns / 5 * 3) {
-        context->loss->evidence_count = 0;
+               context->first->high_ns < end->low_ns + context->incident->election_ns / 5 * 3) {
+        context->outage->evidence_count = 0;
         return false;
     }
     lost_with(context, end);
     is_sure(context, LOST_EXIT);
-    context->loss->sure = ended_leading || ended_after(context, context->leader, end);
+    context->outage->sure = ended_leading || ended_after(context, context->leader, end);
     return true;
 }
 
@@ -510,9 +513,9 @@ static bool process_ended(const struct context *context)
  * lines are written afterwards, and say how long it took. */
 static bool was_held_up(const struct context *context)
 {
-    const struct story *story = context->story;
+    const struct incident *incident = context->incident;
     uint64_t until_ns =
-        context->first->high_ns + context->logs->index.longest_stall_ns + story->heartbeat_ns;
+        context->first->high_ns + context->logs->index.longest_stall_ns + incident->heartbeat_ns;
     const struct search stalls = {.kinds = KIND(SYNC_SLOW) | KIND(HEARTBEAT_LATE),
                                   .node = context->leader,
                                   .from = context->begin,
@@ -520,21 +523,21 @@ static bool was_held_up(const struct context *context)
     for (const struct fact *fact = search_first(context->logs, &stalls); fact;
          fact = search_next(context->logs, &stalls, fact)) {
         bool disk = fact->kind == FACT_SYNC_SLOW;
-        uint64_t begin_ns = fact->low_ns - fact->took_ns - (disk ? 0 : story->heartbeat_ns);
-        uint64_t least_ns = story->election_ns / 10 * (disk ? 7 : 5);
+        uint64_t begin_ns = fact->low_ns - fact->took_ns - (disk ? 0 : incident->heartbeat_ns);
+        uint64_t least_ns = incident->election_ns / 10 * (disk ? 7 : 5);
         /* It led on after the stall, until a member that had not been elected told it a later
          * term. The stall is still the cause if it made that member campaign. */
         bool provoked = context->first->low_ns > begin_ns + least_ns &&
-                        context->first->low_ns <= fact->high_ns + story->heartbeat_ns;
+                        context->first->low_ns <= fact->high_ns + incident->heartbeat_ns;
         bool recovered =
             context->learns && context->learns->by_reply &&
-            context->learns->low_ns > fact->high_ns + (provoked ? 3 : 1) * story->election_ns;
+            context->learns->low_ns > fact->high_ns + (provoked ? 3 : 1) * incident->election_ns;
         if (fact->took_ns < least_ns || begin_ns > context->first->high_ns || recovered ||
             fact->high_ns + NS_PER_S < context->first->low_ns)
             continue;
         add_evidence(context, fact);
         lost_at(context, begin_ns, begin_ns);
-        context->loss->is_dated = true;
+        context->outage->is_dated = true;
         return is_sure(context, disk ? LOST_DISK : LOST_PAUSE);
     }
     return false;
@@ -561,23 +564,24 @@ static bool was_replaced_before(const struct context *context, const struct fact
                                  .node = context->leader,
                                  .from = position(context, told),
                                  .to = context->end};
-    const struct leadership *after = context->loss->after;
+    const struct logged_leadership *after = context->outage->after;
     if (!after || after->term > told->term || search_first(context->logs, &votes))
         return false;
-    const struct candidacy *won = candidacy_of(context->story, after->leader, after->term, false);
+    const struct logged_campaign *won =
+        campaign_of(context->incident, after->leader, after->term, false);
     return !won || context->logs->facts[won->at].low_ns <= told->high_ns;
 }
 
 /* The member that began the term which the leader was told: the sender may only pass it on. */
 static uint64_t find_rival(const struct context *context, const struct fact *told)
 {
-    if (candidacy_of(context->story, told->peer, told->term, false))
+    if (campaign_of(context->incident, told->peer, told->term, false))
         return told->peer;
     for (size_t i = 0; i < context->logs->member_count && !told->term_at_least; i++) {
-        const struct candidacy *candidacy =
-            candidacy_of(context->story, context->logs->members[i].id, told->term, false);
-        if (candidacy && candidacy->at < position(context, told))
-            return candidacy->node;
+        const struct logged_campaign *campaign =
+            campaign_of(context->incident, context->logs->members[i].id, told->term, false);
+        if (campaign && campaign->at < position(context, told))
+            return campaign->node;
     }
     return told->peer;
 }
@@ -592,7 +596,7 @@ static bool led_without(const struct context *context, const struct fact *told)
                                  .to = position(context, told)};
     bool lost = false;
     for (const struct fact *fact = search_first(context->logs, &links);
-         fact && fact->high_ns + context->story->election_ns < told->low_ns;
+         fact && fact->high_ns + context->incident->election_ns < told->low_ns;
          fact = search_next(context->logs, &links, fact))
         lost = fact->kind == FACT_DISCONNECTED;
     return lost;
@@ -617,24 +621,24 @@ static bool was_deposed(const struct context *context)
     uint64_t rival = find_rival(context, told);
     const struct search starts = {
         .kinds = KIND(START), .node = rival, .from = context->begin, .to = position(context, told)};
-    const struct search candidacies = {.kinds = KIND(CANDIDATE),
-                                       .node = rival,
-                                       .from = context->begin,
-                                       .to = position(context, told)};
+    const struct search campaigns = {.kinds = KIND(CANDIDATE),
+                                     .node = rival,
+                                     .from = context->begin,
+                                     .to = position(context, told)};
     const struct search skips = {.kinds = KIND(TICKS_SKIPPED),
                                  .node = rival,
                                  .from = context->begin,
                                  .to = position(context, told)};
-    const struct fact *alone = search_first(context->logs, &candidacies);
+    const struct fact *alone = search_first(context->logs, &campaigns);
     const struct fact *started = search_first(context->logs, &starts);
     const struct fact *skipped = search_first(context->logs, &skips);
     bool own = told->node == context->leader;
-    context->loss->rival = rival;
+    context->outage->rival = rival;
     /* A leader that checks its quorum ignores requests for votes: this one had stepped down. */
     if (own && context->logs->format->checks_quorum && !told->by_reply && !told->term_at_least)
         own = false;
     if (own && started && started->count && told->term == context->term + 1 &&
-        told->low_ns < started->high_ns + 3 * context->story->election_ns) {
+        told->low_ns < started->high_ns + 3 * context->incident->election_ns) {
         add_evidence(context, started);
         add_evidence(context, skipped);
         add_evidence(context, told);
@@ -647,7 +651,7 @@ static bool was_deposed(const struct context *context)
     add_evidence(context, told);
     lost_with(context, told);
     if (own && (told->term_at_least ? led_without(context, told) : told->by_reply || alone))
-        return alone || told->term > context->loss->before->term + 1
+        return alone || told->term > context->outage->before->term + 1
                    ? is_sure_by_clocks(context, LOST_REJOIN)
                    : is_open(context, BIT(REJOIN));
     return is_open(context, BIT(REJOIN) | BIT(PAUSE) | BIT(DISK) | BIT(ISOLATE) | BIT(LATE) |
@@ -688,20 +692,20 @@ static const struct fact *when_it_learns(const struct context *context)
 }
 
 /* Where lines are missing, the leader's next ones may tell how it lost a later term. */
-static size_t find_own_end(const struct story *story, const struct loss *loss)
+static size_t find_own_end(const struct incident *incident, const struct logged_outage *outage)
 {
-    const struct leadership *end = story->leaderships + story->leadership_count;
-    const struct logs *logs = story->logs;
-    if (!loss->after)
+    const struct logged_leadership *end = incident->leaderships + incident->leadership_count;
+    const struct logs *logs = incident->logs;
+    if (!outage->after)
         return logs->count;
-    if (loss->after->leader == loss->before->leader)
-        return loss->after->at;
-    uint64_t elected_ns = logs->facts[loss->after->at].high_ns;
-    if (loss->after + 1 < end && !logs_cover(logs, loss->before->leader, elected_ns, 0))
-        return loss->after[1].at;
+    if (outage->after->leader == outage->before->leader)
+        return outage->after->at;
+    uint64_t elected_ns = logs->facts[outage->after->at].high_ns;
+    if (outage->after + 1 < end && !logs_cover(logs, outage->before->leader, elected_ns, 0))
+        return outage->after[1].at;
     const struct search again = {.kinds = KIND(LEADER),
-                                 .node = loss->before->leader,
-                                 .from = loss->after->at,
+                                 .node = outage->before->leader,
+                                 .from = outage->after->at,
                                  .to = logs->count};
     const struct fact *won = search_first(logs, &again);
     return won ? (size_t)(won - logs->facts) : logs->count;
@@ -710,47 +714,47 @@ static size_t find_own_end(const struct story *story, const struct loss *loss)
 /* The first sign that others want a new leader. */
 static const struct fact *first_sign(const struct context *context)
 {
-    const struct loss *loss = context->loss;
+    const struct logged_outage *outage = context->outage;
     const struct search signs = {.kinds = KIND(HIGHER_TERM) | KIND(VOTED) | KIND(LEADER_LOST),
                                  .above_term = context->term,
                                  .from = context->begin,
                                  .to = context->end};
-    if (loss->first != SIZE_MAX)
-        return &context->logs->facts[context->story->candidacies[loss->first].at];
+    if (outage->first != SIZE_MAX)
+        return &context->logs->facts[context->incident->campaigns[outage->first].at];
     const struct fact *sign = search_first(context->logs, &signs);
-    return sign ? sign : loss->after ? &context->logs->facts[loss->after->at] : NULL;
+    return sign ? sign : outage->after ? &context->logs->facts[outage->after->at] : NULL;
 }
 
 /* A follower of hashicorp/raft looks for heartbeats only when its timer fires, so it notices a loss
  * within three timeouts. The last one to notice bounds the time best. */
 static uint64_t earliest_silence_ns(const struct context *context)
 {
-    const uint64_t election_ns = context->story->election_ns;
-    const struct search losses = {.kinds = KIND(LEADER_LOST), .to = context->end};
+    const uint64_t election_ns = context->incident->election_ns;
+    const struct search outages = {.kinds = KIND(LEADER_LOST), .to = context->end};
     uint64_t last_ns = context->first->low_ns;
-    for (const struct fact *fact = search_next(context->logs, &losses, context->first);
+    for (const struct fact *fact = search_next(context->logs, &outages, context->first);
          fact && fact->low_ns < context->first->low_ns + 2 * election_ns;
-         fact = search_next(context->logs, &losses, fact))
+         fact = search_next(context->logs, &outages, fact))
         last_ns = fact->old == context->leader ? fact->low_ns : last_ns;
     return last_ns - 3 * election_ns;
 }
 
-void find_loss_cause(const struct story *story, struct loss *loss)
+void find_outage_cause(const struct incident *incident, struct logged_outage *outage)
 {
     static bool (*const rules[])(const struct context *) = {
         handed_over,   was_removed, all_restarted, was_stopped, quorum_was_inactive,
         process_ended, was_held_up, noticed_late,  was_deposed, fell_silent,
     };
-    const struct logs *logs = story->logs;
+    const struct logs *logs = incident->logs;
     must(logs->facts != NULL);
-    struct context context = {.story = story,
+    struct context context = {.incident = incident,
                               .logs = logs,
-                              .loss = loss,
-                              .leader = loss->before->leader,
-                              .term = loss->before->term,
-                              .begin = loss->before->at,
-                              .end = loss->after ? loss->after->at : logs->count,
-                              .own_end = find_own_end(story, loss)};
+                              .outage = outage,
+                              .leader = outage->before->leader,
+                              .term = outage->before->term,
+                              .begin = outage->before->at,
+                              .end = outage->after ? outage->after->at : logs->count,
+                              .own_end = find_own_end(incident, outage)};
     context.learns = when_it_learns(&context);
     const struct search step_down = {.kinds = KIND(QUORUM_LOST),
                                      .node = context.leader,
@@ -768,25 +772,25 @@ void find_loss_cause(const struct story *story, struct loss *loss)
                                     .to = logs->count};
         context.first = search_first(logs, &stop);
     }
-    if (!context.first && story->end.leader_is_lost) {
-        const struct standing *standing = standing_of(&story->end, logs, context.leader);
+    if (!context.first && incident->end.leader_is_lost) {
+        const struct standing *standing = standing_of(&incident->end, logs, context.leader);
         context.first = standing->stance == STANCE_LEADS ? NULL : standing->since;
     }
-    if (!context.first && story->end.leader_is_lost)
+    if (!context.first && incident->end.leader_is_lost)
         context.first = &logs->facts[logs->count - 1];
     if (!context.first)
         return; /* it leads to the end */
-    uint64_t reach_ns = 3 * story->election_ns + 2 * story->heartbeat_ns;
-    const struct fact *last = loss->after ? &logs->facts[loss->after->at] : context.first;
+    uint64_t reach_ns = 3 * incident->election_ns + 2 * incident->heartbeat_ns;
+    const struct fact *last = outage->after ? &logs->facts[outage->after->at] : context.first;
     context.early_ns = context.first->low_ns > reach_ns ? context.first->low_ns - reach_ns : 0;
     context.late_ns = last->high_ns + NS_PER_S / 2;
     context.near_end = search_end(logs, context.late_ns);
     context.own = logs_cover(logs, context.leader, context.early_ns, context.first->high_ns);
-    /* Until a rule knows better: an election timeout before the first candidacy. */
-    lost_at(&context, context.first->low_ns - 2 * story->election_ns,
-            context.first->high_ns - story->election_ns);
+    /* Until a rule knows better: an election timeout before the first campaign. */
+    lost_at(&context, context.first->low_ns - 2 * incident->election_ns,
+            context.first->high_ns - incident->election_ns);
     if (logs->format->hides_votes)
-        loss->low_ns = earliest_silence_ns(&context);
+        outage->low_ns = earliest_silence_ns(&context);
     for (size_t i = 0; i < countof(rules); i++)
         if (rules[i](&context))
             return;

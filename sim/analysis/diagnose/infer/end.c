@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/diagnose/infer/story.h"
+#include "sim/analysis/diagnose/infer/incident.h"
 #include "sim/base/quantity.h"
 
 enum { LINKS_MAX = 1000 };
@@ -48,10 +48,10 @@ static uint64_t own_id(const struct end *end, const struct logs *logs, uint64_t 
     return id;
 }
 
-uint32_t count_voters(const struct end *end, const struct story *story, enum stance stance)
+uint32_t count_voters(const struct end *end, const struct incident *incident, enum stance stance)
 {
     uint32_t count = 0;
-    for (size_t i = 0; i < story->logs->member_count; i++)
+    for (size_t i = 0; i < incident->logs->member_count; i++)
         count += end->standings[i].is_voter && end->standings[i].stance == stance;
     return count;
 }
@@ -176,33 +176,37 @@ static void take_link(struct end *end, struct map *places, const struct logs *lo
     }
 }
 
-static void keep_links(struct end *end, const struct story *story,
-                       bool (*keeps)(const struct end *, const struct story *, const struct link *))
+static void keep_links(struct end *end, const struct incident *incident,
+                       bool (*keeps)(const struct end *, const struct incident *,
+                                     const struct link *))
 {
     size_t kept = 0;
     for (size_t i = 0; i < end->link_count; i++)
-        if (keeps(end, story, &end->links[i]))
+        if (keeps(end, incident, &end->links[i]))
             end->links[kept++] = end->links[i];
     end->link_count = kept;
 }
 
-static bool is_broken(const struct end *end, const struct story *story, const struct link *link)
+static bool is_broken(const struct end *end, const struct incident *incident,
+                      const struct link *link)
 {
-    const struct member *peer = logs_member(story->logs, link->peer);
+    const struct member *peer = logs_member(incident->logs, link->peer);
     const struct search removal = {
-        .kinds = KIND(REMOVED), .peer = link->peer, .to = story->logs->count};
-    return link->first && link->last_ns + REPEAT_NS >= last_line_ns(end, story->logs, link->node) &&
-           !(peer && !peer->is_voter && search_first(story->logs, &removal));
+        .kinds = KIND(REMOVED), .peer = link->peer, .to = incident->logs->count};
+    return link->first &&
+           link->last_ns + REPEAT_NS >= last_line_ns(end, incident->logs, link->node) &&
+           !(peer && !peer->is_voter && search_first(incident->logs, &removal));
 }
 
 /* Followers may not talk to each other, so their old failures are never taken back. Neither are
  * those of a member that has ended. */
-static bool still_matters(const struct end *end, const struct story *story, const struct link *link)
+static bool still_matters(const struct end *end, const struct incident *incident,
+                          const struct link *link)
 {
-    const struct standing *from = standing_of(end, story->logs, link->node);
+    const struct standing *from = standing_of(end, incident->logs, link->node);
     if (!from || from->stance == STANCE_DOWN)
         return false;
-    const struct standing *leader = standing_of(end, story->logs, end->leader);
+    const struct standing *leader = standing_of(end, incident->logs, end->leader);
     bool is_new = leader && (!leader->since || link->last_ns > leader->since->high_ns);
     return end->leading != LEADING_YES || link->node == end->leader || from->doubt ||
            (is_new && (link->peer == end->leader || !link->peer ||
@@ -310,12 +314,12 @@ static void take_voters(const struct end *end, const struct logs *logs, struct s
     }
 }
 
-static void take_trouble(const struct story *story, struct standing *standing,
+static void take_trouble(const struct incident *incident, struct standing *standing,
                          const struct fact *fact)
 {
     if (fact->kind == FACT_DENIED && reason_tells(fact->reason) == TELLS_MISTAKE)
         standing->denial = fact;
-    if (!held_up(story, fact) || fact->low_ns < story->logs->since.at_ns)
+    if (!held_up(incident, fact) || fact->low_ns < incident->logs->since.at_ns)
         return;
     struct stalls *stalls = fact->kind == FACT_SYNC_SLOW ? &standing->disk : &standing->late;
     stalls->count++;
@@ -353,9 +357,9 @@ static bool was_heard_later(const struct end *end, const struct logs *logs, cons
 
 /* A process that is killed logs nothing: others fail to reach it, and its log ends. Without its
  * log, a closed port shows as much, unless the cluster never worked and the port may be wrong. */
-static void find_ended(struct end *end, const struct story *story)
+static void find_ended(struct end *end, const struct incident *incident)
 {
-    const struct logs *logs = story->logs;
+    const struct logs *logs = incident->logs;
     for (size_t i = 0; i < end->link_count; i++) {
         const struct link *link = &end->links[i];
         struct standing *peer = standing_of(end, logs, link->peer);
@@ -372,13 +376,13 @@ static void find_ended(struct end *end, const struct story *story)
 }
 
 /* A server of hashicorp/raft that has stopped campaigning follows a leader, without a line. */
-static void find_settled(struct end *end, const struct story *story)
+static void find_settled(struct end *end, const struct incident *incident)
 {
-    const struct logs *logs = story->logs;
+    const struct logs *logs = incident->logs;
     for (size_t i = 0; logs->format->hides_votes && i < logs->member_count; i++) {
         struct standing *standing = &end->standings[i];
         if (standing->stance == STANCE_SEEKS && standing->since->kind != FACT_NO_LEADER &&
-            standing->sought_ns + 4 * story->election_ns < last_line_ns(end, logs, standing->id))
+            standing->sought_ns + 4 * incident->election_ns < last_line_ns(end, logs, standing->id))
             standing->stance = STANCE_QUIET;
     }
 }
@@ -386,9 +390,10 @@ static void find_settled(struct end *end, const struct story *story)
 /* ---- the leader ---- */
 
 /* Does a line show that the leader still led after that member had lost it? */
-static bool led_after(const struct end *end, const struct story *story, const struct standing *lost)
+static bool led_after(const struct end *end, const struct incident *incident,
+                      const struct standing *lost)
 {
-    const struct logs *logs = story->logs;
+    const struct logs *logs = incident->logs;
     const struct fact *doubt = lost->doubt, *latest = doubt;
     if (last_line_ns(end, logs, end->leader) > doubt->high_ns)
         return true;
@@ -399,7 +404,7 @@ static bool led_after(const struct end *end, const struct story *story, const st
         latest = fact;
     const struct search signs = {
         .kinds = KIND(IGNORED) | KIND(UNANSWERED),
-        .from = search_end(logs, doubt->low_ns - min_u64(doubt->low_ns, 3 * story->election_ns)),
+        .from = search_end(logs, doubt->low_ns - min_u64(doubt->low_ns, 3 * incident->election_ns)),
         .to = campaigns.to};
     for (const struct fact *fact = search_first(logs, &signs); fact;
          fact = search_next(logs, &signs, fact)) {
@@ -407,13 +412,14 @@ static bool led_after(const struct end *end, const struct story *story, const st
         if (fact->kind == FACT_UNANSWERED
                 ? fact->node == end->leader
                 : by && !by->doubt && fact->peer == lost->id &&
-                      fact->high_ns + 2 * story->election_ns > latest->low_ns)
+                      fact->high_ns + 2 * incident->election_ns > latest->low_ns)
             return true;
     }
     /* A follower that runs on without a campaign hears from a leader. */
     for (size_t i = 0; i < logs->member_count; i++)
         if (end->standings[i].stance == STANCE_FOLLOWS && end->standings[i].is_voter &&
-            last_line_ns(end, logs, end->standings[i].id) > doubt->high_ns + 3 * story->election_ns)
+            last_line_ns(end, logs, end->standings[i].id) >
+                doubt->high_ns + 3 * incident->election_ns)
             return true;
     return false;
 }
@@ -426,9 +432,9 @@ static bool is_cut(const struct end *end, uint64_t node, uint64_t peer)
     return false;
 }
 
-static void judge_leader(struct end *end, const struct story *story)
+static void judge_leader(struct end *end, const struct incident *incident)
 {
-    const struct logs *logs = story->logs;
+    const struct logs *logs = incident->logs;
     const struct standing *leader = standing_of(end, logs, end->leader);
     uint32_t against = 0, cut = 0, witnesses = 0;
     bool is_shown = true;
@@ -443,12 +449,12 @@ static void judge_leader(struct end *end, const struct story *story)
         against += is_down || other->doubt;
         cut += is_down || other->doubt || is_cut(end, leader->id, other->id);
         if (!is_down && other->doubt)
-            is_shown &= led_after(end, story, other);
+            is_shown &= led_after(end, incident, other);
         else if (!is_down && leader->stance == STANCE_UNKNOWN)
             is_shown &= !is_cut(end, other->id, leader->id);
     }
     /* Unless the voters are known, there may be more of them than the logs name. */
-    uint32_t voters = story->voters_known || story->voters > 3 ? story->voters : 3;
+    uint32_t voters = incident->voters_known || incident->voters > 3 ? incident->voters : 3;
     bool has_left = leader->since && leader->stance != STANCE_LEADS &&
                     (leader->stance != STANCE_QUIET || leader->since->kind == FACT_FOLLOWER ||
                      leader->since->kind == FACT_START);
@@ -458,11 +464,11 @@ static void judge_leader(struct end *end, const struct story *story)
 }
 
 /* A member that was elected would have logged it. Could one whose log is missing have been? */
-static bool rules_out_leader(const struct end *end, const struct story *story)
+static bool rules_out_leader(const struct end *end, const struct incident *incident)
 {
-    uint32_t without = count_voters(end, story, STANCE_DOWN), logged = 0;
+    uint32_t without = count_voters(end, incident, STANCE_DOWN), logged = 0;
     bool is_shown = without > 0;
-    for (size_t i = 0; i < story->logs->member_count; i++) {
+    for (size_t i = 0; i < incident->logs->member_count; i++) {
         const struct standing *standing = &end->standings[i];
         if (!end->standings[i].is_voter || standing->stance == STANCE_UNKNOWN)
             continue;
@@ -470,28 +476,28 @@ static bool rules_out_leader(const struct end *end, const struct story *story)
         logged++;
         is_shown |= lacks;
         without += standing->stance != STANCE_DOWN && lacks &&
-                   last_line_ns(end, story->logs, standing->id) + REPEAT_NS >= end->at_ns;
+                   last_line_ns(end, incident->logs, standing->id) + REPEAT_NS >= end->at_ns;
     }
-    if (!is_shown || (!story->voters_known && logged < 3))
+    if (!is_shown || (!incident->voters_known && logged < 3))
         return false;
-    return logged >= story->voters || story->voters <= without + story->voters / 2;
+    return logged >= incident->voters || incident->voters <= without + incident->voters / 2;
 }
 
-void end_open(struct end *end, const struct story *story, uint64_t until_ns)
+void end_open(struct end *end, const struct incident *incident, uint64_t until_ns)
 {
-    const struct logs *logs = story->logs;
+    const struct logs *logs = incident->logs;
     struct map places = {0};
     *end = (struct end){.at_ns = until_ns};
     end->at_ns = last_line_ns(end, logs, 0);
     end->standings = allocate(logs->member_count + 1, sizeof *end->standings);
-    for (size_t i = 0; i < story->leadership_count; i++)
-        if (logs->facts[story->leaderships[i].at].low_ns <= until_ns) {
-            end->leader = story->leaderships[i].leader;
-            end->term = story->leaderships[i].term;
+    for (size_t i = 0; i < incident->leadership_count; i++)
+        if (logs->facts[incident->leaderships[i].at].low_ns <= until_ns) {
+            end->leader = incident->leaderships[i].leader;
+            end->term = incident->leaderships[i].term;
         }
     for (size_t i = 0; i < logs->member_count; i++) {
         end->standings[i].id = logs->members[i].id;
-        if (logs->members[i].is_voter || !story->voters_known)
+        if (logs->members[i].is_voter || !incident->voters_known)
             standing_of(end, logs, own_id(end, logs, logs->members[i].id))->is_voter = true;
     }
     for (size_t i = 0; i < logs->count; i++) {
@@ -503,17 +509,17 @@ void end_open(struct end *end, const struct story *story, uint64_t until_ns)
         take_stance(end, logs->format->hides_votes, standing, fact);
         take_follower(end, logs, fact);
         take_voters(end, logs, standing, fact);
-        take_trouble(story, standing, fact);
+        take_trouble(incident, standing, fact);
         take_link(end, &places, logs, fact);
     }
     map_close(&places);
-    keep_links(end, story, is_broken);
-    find_ended(end, story);
-    find_settled(end, story);
-    judge_leader(end, story);
-    if ((!end->leader || end->leader_is_lost) && rules_out_leader(end, story))
+    keep_links(end, incident, is_broken);
+    find_ended(end, incident);
+    find_settled(end, incident);
+    judge_leader(end, incident);
+    if ((!end->leader || end->leader_is_lost) && rules_out_leader(end, incident))
         end->leading = LEADING_NO;
-    keep_links(end, story, still_matters);
+    keep_links(end, incident, still_matters);
     sort_links(end, logs);
 }
 

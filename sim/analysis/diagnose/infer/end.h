@@ -6,7 +6,7 @@
 #include "sim/logs/match.h"
 #include "sim/logs/search.h"
 
-struct story;
+struct incident;
 
 enum stance {
     STANCE_UNKNOWN, /* no log of it is at hand */
@@ -65,13 +65,13 @@ struct end {
     size_t link_count, link_room;
 };
 
-/* Needs the story's leaderships and voters. Lines after `until_ns` are left out. */
-void end_open(struct end *end, const struct story *story, uint64_t until_ns);
+/* Needs the incident's leaderships and voters. Lines after `until_ns` are left out. */
+void end_open(struct end *end, const struct incident *incident, uint64_t until_ns);
 void end_close(struct end *end);
 
 /* NULL: the id is no member's. */
 struct standing *standing_of(const struct end *end, const struct logs *logs, uint64_t id);
-uint32_t count_voters(const struct end *end, const struct story *story, enum stance stance);
+uint32_t count_voters(const struct end *end, const struct incident *incident, enum stance stance);
 /* How much a reason says about what to mend: from 0 to TELLS_MISTAKE. */
 enum { TELLS_MISTAKE = 4 }; /* a mistake of configuration, which does not pass by itself */
 int reason_tells(enum reason reason);

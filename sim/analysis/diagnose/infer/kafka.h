@@ -10,17 +10,17 @@
 #include "sim/show/document.h"
 
 struct logged_brokers;
-struct loss;
-struct story;
+struct logged_outage;
+struct incident;
 
 /* Corrects the facts whose meaning depends on the lines around them. It removes some, so call it
  * after logs_order and before logs_index. */
 void kraft_refine_facts(struct logs *logs);
-/* After find_loss_cause: narrows the time and the cause by KRaft's fixed timeouts. */
-void kraft_refine_loss(const struct story *story, struct loss *loss);
+/* After find_outage_cause: narrows the time and the cause by KRaft's fixed timeouts. */
+void kraft_refine_outage(const struct incident *incident, struct logged_outage *outage);
 
-/* After the rest of the story is known. NULL: no line tells of a broker or a partition. */
-struct logged_brokers *brokers_open(const struct story *story);
+/* After the rest of the incident is known. NULL: no line tells of a broker or a partition. */
+struct logged_brokers *brokers_open(const struct incident *incident);
 void brokers_close(struct logged_brokers *brokers);
 
 /* Was a broker fenced, or is a partition in trouble? Then brokers_answer belongs before a sentence

@@ -1,7 +1,7 @@
 /* What the facts of all logs add up to: who led when, who campaigned, and why each leader was lost.
  */
-#ifndef SIM_ANALYSIS_DIAGNOSE_INFER_STORY_H
-#define SIM_ANALYSIS_DIAGNOSE_INFER_STORY_H
+#ifndef SIM_ANALYSIS_DIAGNOSE_INFER_INCIDENT_H
+#define SIM_ANALYSIS_DIAGNOSE_INFER_INCIDENT_H
 
 #include "sim/analysis/diagnose/infer/end.h"
 #include "sim/analysis/diagnose/infer/kafka.h"
@@ -50,7 +50,7 @@ const char *lost_sentence(enum lost_cause cause);
 const char *lost_noun(enum lost_cause cause);
 
 /* A leader and its term. */
-struct leadership {
+struct logged_leadership {
     uint64_t term, leader;
     size_t at; /* position of the first fact that tells of it */
 };
@@ -58,7 +58,7 @@ struct leadership {
 enum { VOTES_MAX = 16, QUOTED_MAX = 6 };
 
 /* A member that asks for votes, or pre-votes, in one term. */
-struct candidacy {
+struct logged_campaign {
     uint64_t node, term; /* a pre-vote: the term that it would begin */
     size_t at;           /* its fact */
     bool prevote, seen;  /* seen: by its own log; else only voters tell of it */
@@ -70,17 +70,18 @@ struct candidacy {
 };
 
 /* A time without a leader. */
-struct loss {
-    const struct leadership *before, *after; /* NULL: the logs begin, or end, without a leader */
-    size_t first;                            /* the first candidacy in it, or SIZE_MAX */
-    uint64_t low_ns, high_ns;                /* when the leader was lost, most likely */
-    uint64_t earliest_ns, latest_ns;         /* and what the logs allow */
-    uint64_t least_ns, most_ns;              /* without a leader, if there is a next one */
-    bool is_dated;                           /* by a line about the cause, and not by timeouts */
-    uint32_t possible;           /* a bit for each enum lost_cause that the logs allow */
-    bool sure;                   /* exactly one is, and a line says so */
-    bool unseen;                 /* no log at hand was written then */
-    size_t evidence[QUOTED_MAX]; /* positions of facts */
+struct logged_outage {
+    const struct logged_leadership *before; /* NULL: the logs begin without a leader */
+    const struct logged_leadership *after;  /* NULL: they end without one */
+    size_t first;                           /* the first campaign in it, or SIZE_MAX */
+    uint64_t low_ns, high_ns;               /* when the leader was lost, most likely */
+    uint64_t earliest_ns, latest_ns;        /* and what the logs allow */
+    uint64_t least_ns, most_ns;             /* without a leader, if there is a next one */
+    bool is_dated;                          /* by a line about the cause, and not by timeouts */
+    uint32_t possible;                      /* a bit for each enum lost_cause that the logs allow */
+    bool sure;                              /* exactly one is, and a line says so */
+    bool unseen;                            /* no log at hand was written then */
+    size_t evidence[QUOTED_MAX];            /* positions of facts */
     uint32_t evidence_count;
     uint64_t rival; /* who made the leader step down; 0: nobody */
 };
@@ -91,47 +92,48 @@ struct down {
     size_t start; /* position of the fact of its next start */
 };
 
-struct story {
+struct incident {
     const struct logs *logs;
     struct end end;
     struct logged_brokers *brokers; /* of Kafka, or NULL */
     struct down *downs;             /* in the order of the starts */
     size_t down_count, down_room;
-    struct leadership *leaderships; /* by term */
+    struct logged_leadership *leaderships; /* by term */
     size_t leadership_count, leadership_room;
-    struct map leaders;            /* by term: who led */
-    struct candidacy *candidacies; /* in the order of their facts */
-    size_t candidacy_count, candidacy_room;
-    struct map latest; /* by node and term: 1 + position of its latest candidacy */
-    struct loss *losses;
-    size_t loss_count, loss_room;
+    struct map leaders;                /* by term: who led */
+    struct logged_campaign *campaigns; /* in the order of their facts */
+    size_t campaign_count, campaign_room;
+    struct map latest; /* by node and term: 1 + position of its latest campaign */
+    struct logged_outage *outages;
+    size_t outage_count, outage_room;
     uint64_t heartbeat_ns, election_ns; /* as logged, or the program's defaults */
     uint32_t voters;                    /* as many as there are at the end */
     bool voters_known;                  /* else: everybody who was heard of */
     bool begins_cold;                   /* the first election followed the start of the members */
     uint64_t from_ns, to_ns;            /* what is told */
     struct text advice[LOST_COUNT];     /* by cause; see diagnose_advise */
-    struct leadership earlier; /* of nobody known, before logs that begin with a restart of all */
+    /* Of an unknown leader, before logs that begin with a restart of all members. */
+    struct logged_leadership earlier;
 };
 
 /* Narrows the times of facts further: an election timeout passes before a member campaigns. Outages
- * and candidacies outside logs->since and until are left out; their lines still count as evidence.
+ * and campaigns outside logs->since and until are left out; their lines still count as evidence.
  */
-void story_open(struct story *story, struct logs *logs);
-void story_close(struct story *story);
+void incident_open(struct incident *incident, struct logs *logs);
+void incident_close(struct incident *incident);
 
 /* Does the line say that something blocked the member long enough for an election? */
-bool held_up(const struct story *story, const struct fact *fact);
-/* The node's latest candidacy for that term, or NULL. Only while the story is being opened. */
-struct candidacy *candidacy_of(const struct story *story, uint64_t node, uint64_t term,
-                               bool prevote);
+bool held_up(const struct incident *incident, const struct fact *fact);
+/* The node's latest campaign for that term, or NULL. Only while the incident is being opened. */
+struct logged_campaign *campaign_of(const struct incident *incident, uint64_t node, uint64_t term,
+                                    bool prevote);
 
 /* The cause if there is only one, else LOST_COUNT. */
-enum lost_cause loss_cause(const struct loss *loss);
+enum lost_cause outage_cause(const struct logged_outage *outage);
 
 /* Finds out why the leader was lost: sets `possible`, `sure` and the evidence. */
-void find_loss_cause(const struct story *story, struct loss *loss);
+void find_outage_cause(const struct incident *incident, struct logged_outage *outage);
 /* Sets what the logs allow of its times, once the cause is known. */
-void bound_loss(const struct story *story, struct loss *loss);
+void bound_outage(const struct incident *incident, struct logged_outage *outage);
 
 #endif
