@@ -29,9 +29,8 @@ LAYERS = """
 """.split()
 # Folders whose files share one struct and may include each other.
 MODULES = """
-    sim/cluster/world sim/cluster/brokers sim/observe/measure sim/observe/run sim/show/plot sim/show/gnuplot
-    sim/analysis/store sim/analysis/sweep sim/analysis/suite sim/analysis/shrink sim/analysis/report
-    sim/live/lab sim/live/driver sim/analysis/live sim/analysis/diagnose/infer
+    sim/cluster/world sim/cluster/brokers sim/observe/measure sim/live/lab sim/live/driver
+    sim/analysis/diagnose/infer
 """.split()
 # Each row of the table is a file of the folder, and the other way round.
 TABLES = {
@@ -61,7 +60,8 @@ BANNED = [  # words, files, where they are allowed, why
     (r"\b(strcpy|strcat|sprintf|vsprintf|gets|strtok|atoi|atol|atof)\s*\(", "*", "", "use the bounded or checked form"),
     (r"\b(float|double)\b", EXACT, "", "what moves the world is exact"),
     (r"\b(printf|fprintf|puts|fputs|fopen|getenv|exit)\s*\(", "raft/*", "raft/must.c", "a backend performs no I/O"),
-    (r"\bworld\b", "sim/observe/* sim/show/*", "sim/observe/run/run.*", "observers read sim/cluster/state.h"),
+    (r"\bworld\b", "sim/observe/* sim/show/*", "sim/observe/run/run.* sim/observe/run/state.h",
+     "observers read sim/cluster/state.h"),
     (r"\b(setlocale|srand|alloca)\s*\(", "*", "sim/backends/surroundings.c", "not here"),
 ]
 UNFINISHED = re.compile(r"\b(TODO|FIXME|XXX|HACK)\b")

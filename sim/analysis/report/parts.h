@@ -1,10 +1,10 @@
-/* The parts that a report's page is made of; for sim/report/ alone. */
+/* The parts that a report's page is made of; private to this folder. */
 #ifndef SIM_ANALYSIS_REPORT_PARTS_H
 #define SIM_ANALYSIS_REPORT_PARTS_H
 
 #include "sim/analysis/report/chart.h"
 #include "sim/analysis/report/html.h"
-#include "sim/analysis/report/report.h"
+#include "sim/analysis/report/study.h"
 
 struct picture {
     const struct chart *chart;

@@ -7,8 +7,5 @@
 /* Draws the charts into the study's folder and writes index.html there. DRAWN_FAILED: `error` says
  * what cannot be written or read. */
 enum drawn report_write(const struct study *study, struct error *error);
-/* Adds the verdict of all runs: "Passed. All 1,000 runs ..". True: it is that, and the sweep is
- * complete. */
-bool report_verdict(const struct study *study, struct text *words);
 
 #endif

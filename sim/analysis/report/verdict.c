@@ -1,9 +1,9 @@
-/* Whether it held, and what failed. */
+#include "sim/analysis/report/verdict.h"
+
 #include <inttypes.h>
 #include <string.h>
 
 #include "sim/analysis/report/parts.h"
-#include "sim/analysis/report/report.h"
 #include "sim/show/terminal/page.h"
 #include "sim/show/transport.h"
 

@@ -3,7 +3,7 @@
 #ifndef SIM_ANALYSIS_SHRINK_PARTS_H
 #define SIM_ANALYSIS_SHRINK_PARTS_H
 
-#include "sim/analysis/shrink/shrink.h"
+#include "sim/analysis/shrink/goal.h"
 #include "sim/base/json.h"
 #include "sim/base/map.h"
 #include "sim/base/text.h"
@@ -34,8 +34,6 @@ uint32_t shrink_take(struct shrink *shrink, struct batch *batch);
 /* The same for one. */
 bool shrink_try(struct shrink *shrink, cJSON *plan, bool reseeds);
 bool shrink_goes_on(struct shrink *shrink);
-/* Did it fail as the plan did at first? */
-bool goal_met(const struct shrink *shrink, const struct shrink_trial *outcome);
 
 /* ---- a plan's tree (sim/analysis/shrink/tree.c) ---- */
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/analysis/store/parts.h"
+#include "sim/analysis/store/store.h"
 
 static void bind_text(sqlite3_stmt *statement, int at, const char *text)
 {
@@ -148,16 +149,6 @@ bool store_add(struct store *store, const struct bytes *packed)
         ok = add_asked(store, result.seed) && ok;
     unpack_end(&store->unpacking);
     return ok;
-}
-
-bool store_save(struct store *store)
-{
-    if (store->failed)
-        return false;
-    if (!store->open)
-        return true;
-    store->open = false;
-    return store_do(store, "COMMIT");
 }
 
 bool store_ask(struct store *store, uint64_t first, uint64_t last)

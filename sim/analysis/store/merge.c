@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "sim/analysis/store/parts.h"
+#include "sim/analysis/store/store.h"
 #include "sim/show/json/tree.h"
 
 /* ---- the plan of a store ---- */

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/analysis/store/parts.h"
+#include "sim/analysis/store/sql.h"
 
 /* The columns that a table has both here and there, as SQL. */
 static char *shared_columns(struct store *store, const char *table)

@@ -1,8 +1,11 @@
-/* What the parts of the store share; for sim/store*.c alone. */
+/* What the parts of the store share; private to this folder. */
 #ifndef SIM_ANALYSIS_STORE_PARTS_H
 #define SIM_ANALYSIS_STORE_PARTS_H
 
-#include "sim/analysis/store/store.h"
+#include <sqlite3.h>
+
+#include "sim/analysis/store/columns.h"
+#include "sim/base/text.h"
 
 /* Columns of a table before those of metrics. */
 enum { STORE_RUN_FIXED = 9, STORE_EPISODE_FIXED = 8, STORE_PARTITION_FIXED = 8, STORE_ASKED = 3 };
@@ -20,6 +23,10 @@ struct store {
     struct error error; /* the first: those after it are its consequences */
 };
 
+enum { STORE_APPLICATION = 0x72667369, STORE_VERSION = 1 };
+/* The tables, with a comment for each column. */
+void store_schema(struct text *sql, const struct columns *columns);
+
 /* Outcomes of episodes, as the tables name them. */
 enum { STORE_OUTCOMES = 3, STORE_PARTITION_OUTCOMES = 4 };
 const char *store_outcome(uint32_t outcome);
@@ -31,6 +38,8 @@ enum { STORE_WAIT_S = 5 };
 bool store_connect(sqlite3 **handle, const char *path, int flags);
 /* Says why the connection's last call failed. Returns false. */
 bool store_refuse(sqlite3 *handle, const char *path, struct error *error);
+/* The same into the store's own error, unless it has failed before. Returns false. */
+bool store_fail(struct store *store);
 /* Is the database a store, and of a schema that this raftsim knows? */
 bool store_check_format(sqlite3 *handle, const char *path, struct error *error);
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/analysis/store/parts.h"
+#include "sim/analysis/store/store.h"
 
 /* Reads a table in the order of seeds, which are its first column. */
 struct cursor {

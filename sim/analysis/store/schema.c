@@ -1,4 +1,4 @@
-#include "sim/analysis/store/store.h"
+#include "sim/analysis/store/parts.h"
 
 static const char head[] =
     "-- One row: what was asked, and of which scenario.\n"

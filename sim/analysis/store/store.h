@@ -5,12 +5,9 @@
 #ifndef SIM_ANALYSIS_STORE_STORE_H
 #define SIM_ANALYSIS_STORE_STORE_H
 
-#include <sqlite3.h>
-
 #include "sim/analysis/store/columns.h"
+#include "sim/analysis/store/sql.h"
 #include "sim/base/text.h"
-
-struct store;
 
 /* How an attempt ended: a file that is none of ours is the user's mistake (exit 2), a disk that
  * does not take it is not (exit 74). */
@@ -41,24 +38,9 @@ bool store_each_run(struct store *store, const char *where,
                     void (*each)(void *context, const struct bytes *packed), void *context);
 /* Adds one run, as columns_pack packed it. */
 bool store_add(struct store *store, const struct bytes *packed);
-/* What was added is safe from now on. */
-bool store_save(struct store *store);
 
 /* "pass" .. "nondeterministic", or "died". */
 const char *store_verdict(uint32_t verdict);
-
-const char *store_error(const struct store *store);
-/* For those who ask with SQL of their own. */
-sqlite3 *store_handle(const struct store *store);
-/* Runs SQL without results, made as printf does. */
-bool store_do(struct store *store, const char *format, ...) __attribute__((format(printf, 2, 3)));
-/* Prepares a question. */
-sqlite3_stmt *store_prepare(struct store *store, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
-/* True while there is a row. */
-bool store_step(struct store *store, sqlite3_stmt *statement);
-/* A column of that row; null is "". A loan until the next step. */
-const char *store_text(sqlite3_stmt *row, int column);
 
 /* ---- merge.c ---- */
 
@@ -76,11 +58,5 @@ void store_plan_close(struct store_plan *plan);
 /* Takes over what another store holds. Seeds that both have must agree in their hash: else false,
  * with `two_runs` set. */
 bool store_absorb(struct store *store, const char *path, bool *two_runs, struct error *error);
-
-/* ---- schema.c ---- */
-
-enum { STORE_APPLICATION = 0x72667369, STORE_VERSION = 1 };
-/* The tables, with a comment for each column. */
-void store_schema(struct text *sql, const struct columns *columns);
 
 #endif

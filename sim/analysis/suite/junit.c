@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/analysis/suite/words.h"
 #include "sim/base/text.h"
 
 /* ---- XML ---- */

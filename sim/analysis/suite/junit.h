@@ -6,7 +6,7 @@
 
 #include <stdio.h>
 
-#include "sim/analysis/suite/suite.h"
+#include "sim/analysis/suite/cases.h"
 
 struct junit {
     const struct suite *suite;

@@ -2,6 +2,7 @@
  * made harmless. */
 #include "sim/base/markdown.h"
 #include "sim/analysis/suite/page.h"
+#include "sim/analysis/suite/words.h"
 #include "sim/show/document.h"
 
 /* CI pages take 1 MiB a step. */

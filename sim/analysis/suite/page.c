@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/analysis/suite/words.h"
 #include "sim/show/document.h"
 
 enum { KIND_COLUMN = 37, SEEDS_COLUMN = 58, NARROWER = 15 };

@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-#include "sim/analysis/suite/suite.h"
+#include "sim/analysis/suite/cases.h"
 
 /* How many there are, and with how many workers; all: what passes will be listed too. */
 void suite_page_head(const struct suite *suite, uint32_t workers, bool all, FILE *out);

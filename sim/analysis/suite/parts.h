@@ -2,7 +2,7 @@
 #ifndef SIM_ANALYSIS_SUITE_PARTS_H
 #define SIM_ANALYSIS_SUITE_PARTS_H
 
-#include "sim/analysis/suite/suite.h"
+#include "sim/analysis/suite/cases.h"
 #include "sim/base/workers.h"
 #include "sim/show/document.h"
 #include "sim/show/output.h"
@@ -16,11 +16,6 @@ struct suite_result {
     uint64_t work_ns;
 };
 
-enum suite_kind suite_kind_of(enum verdict verdict);
-/* The case that a job is of. */
-uint32_t suite_case_of(const struct suite *suite, uint64_t job);
-/* The seed of a job: first the scenario's own, then those of its sweep and of its baseline. */
-uint64_t suite_seed_of(const struct suite_case *one, uint64_t job);
 /* What the pages of single runs are made of. */
 struct report suite_report(const struct suite *suite, const struct run *run,
                            const struct evidence *evidence);
@@ -28,12 +23,6 @@ struct report suite_report(const struct suite *suite, const struct run *run,
 /* In a worker: what it keeps, a run and its words. */
 void *suite_worker_open(void);
 void suite_work(const struct suite *suite, void *worker, uint64_t job, struct bytes *result);
-
-/* The first of its jobs that is for the baseline. */
-uint64_t suite_baseline_job(const struct suite_case *one);
-/* Adds a failure; the rest of it is for the caller to fill. It is good until the next one. */
-struct suite_failure *suite_add_failure(struct suite_case *one, enum suite_kind kind,
-                                        enum suite_source source, const char *key);
 
 /* Reads the baseline beside the scenario, if there is one. One that cannot be compared is a failure
  * of the case. */

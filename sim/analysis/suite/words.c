@@ -1,4 +1,5 @@
-/* What a suite says of its cases, whatever the form: of a page, of JUnit, of Markdown. */
+#include "sim/analysis/suite/words.h"
+
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>

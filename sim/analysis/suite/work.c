@@ -33,19 +33,6 @@ void *suite_worker_open(void)
     return state;
 }
 
-enum suite_kind suite_kind_of(enum verdict verdict)
-{
-    static const enum suite_kind kinds[VERDICT_COUNT] = {
-        [VERDICT_NONDETERMINISTIC] = SUITE_NONDETERMINISTIC,
-        [VERDICT_SAFETY] = SUITE_SAFETY,
-        [VERDICT_LIVENESS] = SUITE_LIVENESS,
-        [VERDICT_EXPECTATION] = SUITE_EXPECTATION,
-        [VERDICT_UNDECIDED] = SUITE_UNDECIDED,
-        [VERDICT_PASS] = SUITE_PASSED,
-    };
-    return kinds[verdict];
-}
-
 static const struct judge *loss_of(const struct run *run)
 {
     return run->verdict == VERDICT_SAFETY ? stream_find_loss(run->cluster->stream) : NULL;

@@ -6,6 +6,7 @@
 
 #include "sim/analysis/batch/batch.h"
 #include "sim/analysis/report/report.h"
+#include "sim/analysis/report/verdict.h"
 #include "sim/base/file.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/terminal.h"

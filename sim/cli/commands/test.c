@@ -6,6 +6,8 @@
 
 #include "sim/analysis/suite/junit.h"
 #include "sim/analysis/suite/page.h"
+#include "sim/analysis/suite/suite.h"
+#include "sim/analysis/suite/words.h"
 #include "sim/base/file.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/stopwatch.h"

@@ -10,23 +10,6 @@
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/judge/quorum.h"
 #include "sim/observe/judge/witness.h"
-#include "sim/observe/run/verdict.h"
-
-const char *verdict_name(enum verdict verdict)
-{
-#define X(id, name, status) name,
-    static const char *const names[] = {VERDICTS(X)};
-#undef X
-    return names[verdict];
-}
-
-int verdict_status(enum verdict verdict)
-{
-#define X(id, name, status) status,
-    static const int statuses[] = {VERDICTS(X)};
-#undef X
-    return statuses[verdict];
-}
 
 struct run *run_new(void)
 {

@@ -8,6 +8,22 @@
 
 static const char broken[] = "broken:";
 
+const char *verdict_name(enum verdict verdict)
+{
+#define X(id, name, status) name,
+    static const char *const names[] = {VERDICTS(X)};
+#undef X
+    return names[verdict];
+}
+
+int verdict_status(enum verdict verdict)
+{
+#define X(id, name, status) status,
+    static const int statuses[] = {VERDICTS(X)};
+#undef X
+    return statuses[verdict];
+}
+
 bool bound_holds(const struct bound *bound, struct value value)
 {
     if (!value.known)

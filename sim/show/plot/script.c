@@ -1,7 +1,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "sim/show/plot/parts.h"
+#include "sim/show/plot/data.h"
+#include "sim/show/plot/plot.h"
 #include "sim/show/terminal/page.h"
 
 /* Pixels of the PNG, from its top and its left. */

@@ -1,8 +1,10 @@
+#include "sim/show/plot/data.h"
+
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/show/plot/parts.h"
+#include "sim/show/gnuplot/draw.h"
 #include "sim/show/terminal/page.h"
 
 enum { ROWS_MAX = 4 };

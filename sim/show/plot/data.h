@@ -1,8 +1,8 @@
 /* What the data of a drawing and its script must agree on: what is drawn, blocks and places. */
-#ifndef SIM_SHOW_PLOT_PARTS_H
-#define SIM_SHOW_PLOT_PARTS_H
+#ifndef SIM_SHOW_PLOT_DATA_H
+#define SIM_SHOW_PLOT_DATA_H
 
-#include "sim/show/plot/plot.h"
+#include "sim/show/output.h"
 
 /* At most this many nodes have a lane; those with the most changes. */
 enum { PLOT_LANES_MAX = 12 };

@@ -1,0 +1,11 @@
+/* Whether the runs of a report passed, and what failed. */
+#ifndef SIM_ANALYSIS_REPORT_VERDICT_H
+#define SIM_ANALYSIS_REPORT_VERDICT_H
+
+#include "sim/analysis/report/study.h"
+
+/* Adds the verdict of all runs: "Passed. All 1,000 runs ..". True: it is that, and the sweep is
+ * complete. */
+bool report_verdict(const struct study *study, struct text *words);
+
+#endif

@@ -1,0 +1,53 @@
+/* A scenario while it is being shrunk, and the result of one run of it. */
+#ifndef SIM_ANALYSIS_SHRINK_STATE_H
+#define SIM_ANALYSIS_SHRINK_STATE_H
+
+#include <cjson/cJSON.h>
+
+#include "sim/observe/run/run.h"
+
+enum { SHRINK_WORD = 160 };
+
+/* What one run of a plan came to; a worker hands it on as bytes. */
+struct shrink_trial {
+    bool refused; /* no plan at all, or its run ended raftsim */
+    enum verdict verdict;
+    enum run_end end;
+    uint64_t missed; /* 1 + key of the item that hit nothing; 0: none */
+    bool absent;     /* liveness was owed and absent */
+    uint64_t faults; /* actions that took effect */
+    uint64_t nodes;
+    uint64_t events, popped, simulated_ns; /* popped: taken from the queue */
+    uint64_t broken_ns;                    /* when the rule was broken */
+    bool below;             /* too little happened, or nothing: what missed its bound is under it */
+    char rule[SHRINK_WORD]; /* broken or "" */
+    char key[SHRINK_WORD];  /* of the first expectation missed, or "" */
+    char wanted[SHRINK_WORD]; /* it was, */
+    char turned[SHRINK_WORD]; /* and the bound that what came meets */
+    char got[48];
+    char why[240]; /* undecided; liveness absent */
+};
+
+/* How large a plan is. */
+struct shrink_size {
+    uint64_t faults, nodes, events, simulated_ns, bytes;
+};
+
+struct shrink {
+    char *file;  /* where samples are found, and for messages */
+    cJSON *plan; /* the smallest so far; its expectations are what fails, turned round */
+    struct shrink_trial first, outcome; /* of the plan as it was, and as it is */
+    struct shrink_size before;
+    uint64_t seed; /* of the failure */
+    uint64_t runs; /* plans tried */
+    bool program;  /* its Raft is a program, which a second worker would start for each batch */
+    uint32_t jobs; /* workers; 0: one for each processor, but one alone for a program */
+    bool ended_early;
+    bool keeps; /* faults, nodes, options and time: something is missing that they should cause */
+    /* Asked again and again; false: that will do. May be NULL. */
+    bool (*go_on)(const struct shrink *shrink);
+    void *context;
+    struct shrink_state *state;
+};
+
+#endif

@@ -1,0 +1,122 @@
+#include "sim/analysis/store/sql.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/store/parts.h"
+
+sqlite3 *store_handle(const struct store *store)
+{
+    return store->handle;
+}
+
+const char *store_error(const struct store *store)
+{
+    return store->error.text;
+}
+
+bool store_connect(sqlite3 **handle, const char *path, int flags)
+{
+    /* One thread: no mutex. */
+    return sqlite3_open_v2(path ? path : "", handle, flags | SQLITE_OPEN_NOMUTEX, NULL) ==
+               SQLITE_OK &&
+           sqlite3_busy_timeout(*handle, STORE_WAIT_S * 1000) == SQLITE_OK;
+}
+
+bool store_refuse(sqlite3 *handle, const char *path, struct error *error)
+{
+    int code = sqlite3_extended_errcode(handle);
+    if (code == SQLITE_READONLY_ROLLBACK)
+        return refuse(error,
+                      "%s: a write to it was interrupted, and cannot be rolled back while the "
+                      "store is read-only",
+                      path);
+    switch (code & 0xff) {
+    case SQLITE_FULL:
+        return refuse(error,
+                      "%s: the disk is full; what was saved is kept, and the same command goes on "
+                      "from there",
+                      path);
+    case SQLITE_BUSY:
+        return refuse(error,
+                      "%s: still locked after %d s: another raftsim is at work on this store, or "
+                      "another program has a transaction open",
+                      path, STORE_WAIT_S);
+    case SQLITE_READONLY:
+        return refuse(error, "%s: cannot be written: it is read-only, or its folder is", path);
+    case SQLITE_CANTOPEN:
+        return refuse(error, "%s: cannot be opened: %s", path,
+                      strerror(sqlite3_system_errno(handle)));
+    default:
+        return refuse(error, "%s: %s", path, sqlite3_errmsg(handle));
+    }
+}
+
+bool store_fail(struct store *store)
+{
+    if (!store->failed)
+        store_refuse(store->handle, store->path ? store->path : "temporary store", &store->error);
+    store->failed = true;
+    return false;
+}
+
+static char *format_sql(const char *format, va_list arguments)
+{
+    va_list again;
+    va_copy(again, arguments);
+    int size = vsnprintf(NULL, 0, format, again);
+    va_end(again);
+    must(size >= 0);
+    char *sql = allocate((size_t)size + 1, 1);
+    vsnprintf(sql, (size_t)size + 1, format, arguments);
+    return sql;
+}
+
+bool store_do(struct store *store, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    char *sql = format_sql(format, arguments);
+    va_end(arguments);
+    int code = sqlite3_exec(store->handle, sql, NULL, NULL, NULL);
+    free(sql);
+    return code == SQLITE_OK || store_fail(store);
+}
+
+sqlite3_stmt *store_prepare(struct store *store, const char *format, ...)
+{
+    sqlite3_stmt *statement = NULL;
+    va_list arguments;
+    va_start(arguments, format);
+    char *sql = format_sql(format, arguments);
+    va_end(arguments);
+    if (sqlite3_prepare_v2(store->handle, sql, -1, &statement, NULL) != SQLITE_OK)
+        store_fail(store);
+    free(sql);
+    return statement;
+}
+
+bool store_step(struct store *store, sqlite3_stmt *statement)
+{
+    int code = statement ? sqlite3_step(statement) : SQLITE_ERROR;
+    if (code != SQLITE_ROW && code != SQLITE_DONE)
+        store_fail(store);
+    return code == SQLITE_ROW;
+}
+
+const char *store_text(sqlite3_stmt *statement, int column)
+{
+    const unsigned char *text = sqlite3_column_text(statement, column);
+    return text ? (const char *)text : "";
+}
+
+bool store_save(struct store *store)
+{
+    if (store->failed)
+        return false;
+    if (!store->open)
+        return true;
+    store->open = false;
+    return store_do(store, "COMMIT");
+}

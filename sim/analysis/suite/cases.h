@@ -1,0 +1,109 @@
+/* The cases of a suite: their jobs, their failures and their results. */
+#ifndef SIM_ANALYSIS_SUITE_CASES_H
+#define SIM_ANALYSIS_SUITE_CASES_H
+
+#include "sim/analysis/store/store.h"
+
+/* What came of a scenario, the gravest first: id, name, exit status, what JUnit calls it. An error
+ * is no verdict of the scenario's. */
+#define SUITE_KINDS(X)                                                                             \
+    X(REFUSED, "scenario error", 2, "error")                                                       \
+    X(FAULT, "fault of raftsim", 70, "error")                                                      \
+    X(NONDETERMINISTIC, "two runs from one seed", 5, "error")                                      \
+    X(SAFETY, "safety broken", 3, "failure")                                                       \
+    X(LIVENESS, "liveness absent", 4, "failure")                                                   \
+    X(EXPECTATION, "expectation missed", 1, "failure")                                             \
+    X(WORSE, "worse than baseline", 1, "failure")                                                  \
+    X(CHANGED, "behaviour changed", 1, "failure")                                                  \
+    X(UNDECIDED, "undecided", 6, "error")                                                          \
+    X(PASSED, "passed", 0, NULL)                                                                   \
+    X(SKIPPED, "skipped", 0, "skipped")                                                            \
+    X(NOT_RUN, "not run", 0, "skipped")
+
+#define X(id, name, status, junit) SUITE_##id,
+enum suite_kind { SUITE_KINDS(X) SUITE_KIND_COUNT };
+#undef X
+
+const char *suite_kind_name(enum suite_kind kind);
+int suite_kind_status(enum suite_kind kind);
+enum suite_kind suite_kind_of(enum verdict verdict);
+
+struct baseline_check;
+
+/* What a failure was found in. */
+enum suite_source { SUITE_OF_RUNS, SUITE_OF_SWEEP, SUITE_OF_BASELINE };
+
+/* Runs of one scenario that failed alike, or what its sweep as a whole or its baseline shows. */
+struct suite_failure {
+    enum suite_kind kind;
+    enum suite_source source;
+    char *key;    /* what makes them alike: the rule, the expectation, the item, the metric */
+    char *detail; /* lines for a person (of runs: about that of `seed`), with a command to replay */
+    uint32_t line; /* of the scenario's file that it is about, or 0 */
+    uint64_t seed; /* of runs: the scenario's own, else the least */
+    uint64_t runs; /* of runs: how many of the sweep; of a baseline: pairs that were compared */
+    bool own;      /* the scenario's own seed fails so */
+    bool loses;    /* committed data was lost, and `key` is the rule that shows it */
+};
+
+struct suite_case {
+    struct scenario scenario; /* of a refused one only `file` is good */
+    char *refusal;            /* why it is refused or skipped; NULL: it was read */
+    enum suite_kind kind;
+    uint64_t first_job, jobs, ended; /* the own seed, then the sweep's, then the baseline's */
+    uint64_t seeds;                  /* of the sweep; 0: none */
+    struct baseline_check *baseline; /* NULL: there is none, or it is over */
+    bool has_baseline;
+    struct columns columns;         /* of the sweep, if there is one, while it is run */
+    struct store *store;            /* of its results, while they come in */
+    struct suite_failure *failures; /* once it has ended: the most serious first */
+    uint32_t failure_count;
+    size_t failure_room;
+    char *outages;    /* of the sweep, or else of the own seed: a phrase, or NULL */
+    uint64_t work_ns; /* of all its runs */
+    uint64_t weight;  /* what a run of it may cost, for estimates */
+    bool over;
+};
+
+struct suite {
+    const char *program; /* as it was called */
+    const struct settings *settings;
+    bool quick;    /* each scenario's own seed only: no sweep, no baseline */
+    uint64_t runs; /* each scenario is run with seeds 1 to this one; 0: with its own sweep.seeds */
+    bool can_shrink, can_explain; /* commands that a page may name */
+    struct suite_case *cases;
+    uint32_t count;
+    size_t room;
+    uint64_t jobs, ended;  /* runs */
+    uint32_t shown;        /* cases that were handed to `show` */
+    char store_error[480]; /* why results could not be kept, which ended it; or "" */
+};
+
+/* The case that a job is of. */
+uint32_t suite_case_of(const struct suite *suite, uint64_t job);
+/* The seed of a job: first the scenario's own, then those of its sweep and of its baseline. */
+uint64_t suite_seed_of(const struct suite_case *one, uint64_t job);
+/* The first of its jobs that is for the baseline. */
+uint64_t suite_baseline_job(const struct suite_case *one);
+/* Adds a failure; the rest of it is for the caller to fill. It is good until the next one. */
+struct suite_failure *suite_add_failure(struct suite_case *one, enum suite_kind kind,
+                                        enum suite_source source, const char *key);
+
+uint32_t suite_count(const struct suite *suite, enum suite_kind kind);
+/* Cases that are over and did not pass. */
+uint32_t suite_failed(const struct suite *suite);
+/* Did a run of it lose committed data? */
+bool suite_loses(const struct suite_case *one);
+/* The order in which cases are listed, from 0: those that lose data, then by kind. */
+static inline int suite_rank_of(enum suite_kind kind)
+{
+    return 1 + (int)kind;
+}
+static inline int suite_rank(const struct suite_case *one)
+{
+    return suite_loses(one) ? 0 : suite_rank_of(one->kind);
+}
+/* The gravest kind of all cases. */
+enum suite_kind suite_gravest(const struct suite *suite);
+
+#endif

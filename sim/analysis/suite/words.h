@@ -1,0 +1,21 @@
+/* The result of a case in words, for the page, JUnit and Markdown. */
+#ifndef SIM_ANALYSIS_SUITE_WORDS_H
+#define SIM_ANALYSIS_SUITE_WORDS_H
+
+#include "sim/analysis/suite/cases.h"
+
+/* Which seeds it was run with, such as "seed 7" or "12 of 1,000 seeds"; of the gravest failure, or
+ * of all runs when it passed. The caller closes the text. */
+void suite_seeds(const struct suite_case *one, struct text *text);
+/* What is wrong in a word: the rule, the expectation, the item, the metric; or "". */
+const char *suite_key(const struct suite_case *one);
+/* All that there is to say of a case that did not pass: lines indented by 4. */
+void suite_detail(const struct suite_case *one, struct text *text);
+/* The command that shows its gravest failure again. */
+void suite_replay(const struct suite *suite, const struct suite_case *one, struct text *text);
+/* The line of the scenario's file where what is wrong stands, or 1. */
+uint32_t suite_line(const struct suite_case *one);
+/* The scenario's name, or the file of one that has none. */
+const char *suite_name(const struct suite_case *one);
+
+#endif
