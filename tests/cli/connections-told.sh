@@ -2,8 +2,7 @@
 . tests/cli/lib/claims.sh
 
 # The pages wrap their sentences.
-tells() { tr -s ' \n' ' ' <"$folder/out" | grep -qE -- "$1"; }
-lacks() { [ -s "$folder/out" ] && ! tells "$1"; }
+lacks() { [ -s "$folder/out" ] && ! says_like "$1"; }
 first_lines() { head -n 7 "$folder/out" | tr -s ' \n' ' ' | grep -qE -- "$1"; }
 json() { python3 -c "import json, sys; it = json.load(open('$folder/out')); sys.exit(not ($1))"; }
 scenario() # preset, keys of the network, timeline
@@ -24,7 +23,7 @@ holds "the first lines name the lost packet that held up the heartbeat" \
     first_lines 'The heartbeat from n. to n. at 5\.0.. s waited 3\.... s behind a packet that was lost four times'
 holds "the explanation fits 80 columns" fits <(grep -vF "$folder" "$folder/out")
 ask explain --at 6s
-holds "--at says what is held up at that instant" tells 'held up The heartbeat .* waited at least 9..\.. ms behind'
+holds "--at says what is held up at that instant" says_like 'held up The heartbeat .* waited at least 9..\.. ms behind'
 ask explain --format json
 holds "JSON has the wait of a campaign as fields" \
     json '[(c["held_up"]["why"], c["held_up"]["end"]) for c in it["episodes"][1]["campaigns"][:1]] == [("packet lost", "arrived")]'
@@ -34,29 +33,29 @@ holds "Perfetto shows a wait as a slice" \
 
 scenario etcd "$tcp" "$into_leader"
 ask explain
-holds "a one-way cut stops heartbeats by their acknowledgements" tells 'The heartbeat from .* acknowledgements were lost'
-holds "the replies that the leader lacked are told" tells 'held up The heartbeat reply from'
+holds "a one-way cut stops heartbeats by their acknowledgements" says_like 'The heartbeat from .* acknowledgements were lost'
+holds "the replies that the leader lacked are told" says_like 'held up The heartbeat reply from'
 
 scenario etcd "$tcp"' "bandwidth": "1Mbit/s",' '{"at": "5s", "do": "propose", "node": "leader", "size": "400kB"}'
 ask explain --at 8s
-holds "a large command waits for bandwidth" tells 'The append from .* for bandwidth\.'
+holds "a large command waits for bandwidth" says_like 'The append from .* for bandwidth\.'
 ask run
-holds "run names the connections and the bandwidth" tells 'tcp \(connections like etcd\), bandwidth 1 Mbit/s'
+holds "run names the connections and the bandwidth" says_like 'tcp \(connections like etcd\), bandwidth 1 Mbit/s'
 ask run --format json
 holds "so does its JSON" \
     json 'it["network"] == {"transport": "tcp", "connections": "etcd", "least_bits_per_second": 1e6}'
 
 scenario kraft "$tcp" "$into_leader"
 ask explain
-holds "KRaft's follower waits for its own fetch" tells 'The metadata fetch from n. to n. at .* and never arrived \(read timeout\)'
+holds "KRaft's follower waits for its own fetch" says_like 'The metadata fetch from n. to n. at .* and never arrived \(read timeout\)'
 
 scenario paper "$tcp"' "connections": {"like": "kafka"},' "$into_leader"
 ask explain
-holds "a message that a cut loses in the end never arrived" tells 'on the way back, and never arrived'
+holds "a message that a cut loses in the end never arrived" says_like 'on the way back, and never arrived'
 
 scenario nomad "$tcp" '{"at": "4s", "do": "block-dial"}, {"at": "5s", "do": "reset-connection"}'
 ask explain --at 5.3s
-holds "--at does not call a leader working whose outage has begun" tells 'so n. leads, but has waited for answers'
+holds "--at does not call a leader working whose outage has begun" says_like 'so n. leads, but has waited for answers'
 
 scenario etcd "$tcp" '{"at": "5s", "do": "crash", "node": "leader"}'
 ask explain
@@ -71,18 +70,18 @@ for pair in etcd:certificate nomad:firewall kraft:name paper:port; do
 done
 holds "a vote that found no connection is not counted as granted" lacks 'granted'
 ask run
-holds "a fault of dials is shown as lasting" tells 'block-dial all > all by port \(to the end\)'
-holds "plain connections are called a default" tells 'a default, not read from any system'
+holds "a fault of dials is shown as lasting" says_like 'block-dial all > all by port \(to the end\)'
+holds "plain connections are called a default" says_like 'a default, not read from any system'
 
 scenario nomad "$tcp" '{"at": "5s", "do": "new-address", "node": "all", "for": "4s"}'
 ask explain
-holds "dials to an old address are told" tells 'the dials went to the old address'
+holds "dials to an old address are told" says_like 'the dials went to the old address'
 holds "a new address is not called a crash" first_lines 'restarted under a new address'
 
 scenario paper "$tcp" '{"at": "5s", "do": "reset-connection"}'
 ask explain
-holds "a reset is told" tells 'lost a connection to .* at 5\.000 s: connection reset'
-holds "and the back-off after it" tells 'in the back-off after a failed connection'
+holds "a reset is told" says_like 'lost a connection to .* at 5\.000 s: connection reset'
+holds "and the back-off after it" says_like 'in the back-off after a failed connection'
 
 plan it '{"duration": "20s", "network": {"transport": "tcp"}, "elector": {"rules": "kraft"},
     "cluster": {"nodes": ["b1", "b2", "c1"], "brokers": ["b1", "b2"], "raft": {"preset": "kraft"}},
@@ -91,8 +90,8 @@ plan it '{"duration": "20s", "network": {"transport": "tcp"}, "elector": {"rules
     "timeline": [{"at": "7s", "do": "block-dial", "from": "b1", "by": "certificate"},
                  {"at": "8s", "do": "reset-connection", "from": "b1"}]}'
 ask explain
-holds "a fenced broker's heartbeat is told" tells 'broker heartbeat from b1 to c1 was lost at [0-9.]* s \(b1 could not dial c1'
-holds "so is the fetch that records waited for" tells 'The fetch from b1 to b2'
+holds "a fenced broker's heartbeat is told" says_like 'broker heartbeat from b1 to c1 was lost at [0-9.]* s \(b1 could not dial c1'
+holds "so is the fetch that records waited for" says_like 'The fetch from b1 to b2'
 
 # ---- scenarios without a transport ----
 
@@ -105,16 +104,16 @@ for command in run explain "sweep --seeds 1..2" "tune --seeds 1..2 --budget 1s" 
 done
 ask report --runs 2 --out "$folder/report"
 holds "so does the report" grep -qr --include='*.html' "$caveat a one-way cut" "$folder/report"
-judged() # name, tells or lacks, then as for scenario
+judged() # name, says_like or lacks, then as for scenario
 {
     scenario "${@:3}"
     ask run
     holds "$1" "$2" "$caveat"
 }
-judged "a network that loses 11 % gets the line" tells nomad '"loss": "11 %",' ''
+judged "a network that loses 11 % gets the line" says_like nomad '"loss": "11 %",' ''
 judged "one that loses 10 % does not" lacks nomad '"loss": "10 %",' ''
-judged "an action of heavy loss gets it" tells kraft '' '{"at": "5s", "do": "loss", "probability": 0.3}'
-judged "a one-way partition gets it" tells etcd '' '{"at": "5s", "do": "partition", "sides": [["n1"], ["n2", "n3"]], "one_way": true}'
+judged "an action of heavy loss gets it" says_like kraft '' '{"at": "5s", "do": "loss", "probability": 0.3}'
+judged "a one-way partition gets it" says_like etcd '' '{"at": "5s", "do": "partition", "sides": [["n1"], ["n2", "n3"]], "one_way": true}'
 judged "a cut of both ways does not" lacks etcd '' '{"at": "5s", "do": "cut", "from": "n1", "both": true}'
 judged "nor does the paper's preset" lacks paper '' "$into_leader"
 judged "nor a scenario that chose messages" lacks etcd '"transport": "messages",' "$into_leader"
@@ -122,11 +121,11 @@ judged "nor a scenario that chose messages" lacks etcd '"transport": "messages",
 # ---- list ----
 
 "$program" list presets nomad >"$folder/out"
-holds "a preset lists its channels with their sources" tells 'replication: pool of 3.*nomad/server.go'
+holds "a preset lists its channels with their sources" says_like 'replication: pool of 3.*nomad/server.go'
 "$program" list presets tikv >"$folder/out"
-holds "a preset without known connections says so" tells 'a default, not read from any system'
+holds "a preset without known connections says so" says_like 'a default, not read from any system'
 "$program" list connections common >"$folder/out"
-holds "the channels of brokers are listed" tells 'broker heartbeats: half of broker.session.timeout.ms'
+holds "the channels of brokers are listed" says_like 'broker heartbeats: half of broker.session.timeout.ms'
 
 older() { "$program" run scenarios/figures/packet-loss.json --set "cluster.raft.preset=$1" "${@:2}" | grep -c like=etcd-no-timeout; }
 holds "a page warns of the versions of etcd that lack the read timeout" [ "$(older etcd-3.6)" = 1 ]

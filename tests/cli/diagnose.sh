@@ -27,19 +27,6 @@ lost_stream() # member, time, peer, reason
     printf '2026-12-17 %s E | rafthttp: failed to read %s on stream Message (%s)\n' "$2" "$3" "$4" >>"$folder/$1.log"
 }
 diagnose() { "$program" diagnose "$@" >"$folder/out" 2>"$folder/err"; }
-says() # name, words ...: the page has them, whatever its line breaks
-{
-    local name=$1 words
-    shift
-    for words in "$@"; do
-        tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$words" || {
-            echo "not ok $name: no '$words'"
-            indented "$folder/out" "$folder/err"
-            return
-        }
-    done
-    echo "ok $name"
-}
 
 started m1 "$a"
 started m2 "$b"
@@ -50,29 +37,29 @@ lost_stream m3 20:24:07.077000 "$a" "unexpected EOF"
 elected m3 "$c" m2 "$b" 20:24:08 3
 logged m1 20:24:13.000000 "newRaft $a [peers: [], term: 2, commit: 7, applied: 0, lastindex: 8, lastterm: 2]"
 expect "a leader whose process ended is explained" 0 "$program" diagnose "$folder"/m[123].log
-says "the answer comes first" "m1, the leader, crashed or was killed (20:24:07.076). m3 was elected 1.029 s later."
-says "the cause rests on lines that are in the logs" "m2.log:6 at 20:24:07.076: failed to read $a"
+tells "the answer comes first" "m1, the leader, crashed or was killed (20:24:07.076). m3 was elected 1.029 s later."
+tells "the cause rests on lines that are in the logs" "m2.log:6 at 20:24:07.076: failed to read $a"
 holds "the page fits 80 columns" fits
 expect "the incident is drawn as a page" 0 "$program" diagnose "$folder"/m[123].log --page "$folder/night.html"
 holds "with a whole page at its place" grep -q '</html>' "$folder/night.html"
 expect "a page that cannot be written exits 74" 74 "$program" diagnose "$folder"/m[123].log --page "$folder/none/night.html"
 expect "a stretch of time can be chosen" 0 "$program" diagnose "$folder"/m[123].log --since 20:24:05 --until "2026-12-17 20:24:12"
-says "who led before is still known" "m1, the leader, crashed" "before --since"
+tells "who led before is still known" "m1, the leader, crashed" "before --since"
 expect "no leader is lost after that stretch" 0 "$program" diagnose "$folder"/m[123].log --since 20:24:10
-says "so none is told" "No leader was lost"
+tells "so none is told" "No leader was lost"
 refused "a stretch without a line is refused" "no line about elections between" diagnose "$folder"/m[123].log --since 2026-12-18T00:00
 refused "a time that is none is refused" "expected a time" diagnose "$folder/m1.log" --since noon
 mkdir -p "$folder/late"
 cp "$folder"/m[123].log "$folder/late"
 sed -i 's/ 20:24:/ 20:25:/' "$folder/late/m2.log"
 diagnose "$folder"/late/m[123].log
-says "a clock that is wrong is noticed" "The clock of m2 is 60 s ahead" "m1, the leader, crashed or was killed"
+tells "a clock that is wrong is noticed" "The clock of m2 is 60 s ahead" "m1, the leader, crashed or was killed"
 gzip -kf "$folder/m1.log"
 expect "packed logs are read" 0 "$program" diagnose "$folder"/m1.log.gz "$folder"/m[23].log
-says "with the same answer" "m1, the leader, crashed or was killed (20:24:07.076)"
+tells "with the same answer" "m1, the leader, crashed or was killed (20:24:07.076)"
 for member in m1 m2 m3; do sed "s/^/$member  | /" "$folder/$member.log"; done >"$folder/compose.log"
 expect "the members of one file are told apart" 0 sh -c "'$program' diagnose - <'$folder/compose.log'"
-says "by what docker compose puts before their lines" "m1, the leader, crashed or was killed (20:24:07.076)"
+tells "by what docker compose puts before their lines" "m1, the leader, crashed or was killed (20:24:07.076)"
 
 for member in m1:$a m2:$b m3:$c; do
     rm -f "$folder/${member%:*}.log"
@@ -80,18 +67,18 @@ for member in m1:$a m2:$b m3:$c; do
 done
 elected m1 "$a" m2 "$b" 20:24:01 5
 expect "logs that begin with a restart of all members are explained" 0 "$program" diagnose "$folder"/m[123].log
-says "although they do not say who led before" "All members restarted (20:24:00.000). m1 was elected 1.105 s later."
+tells "although they do not say who led before" "All members restarted (20:24:00.000). m1 was elected 1.105 s later."
 
 started m1 "$a"
 started m2 "$b"
 elected m1 "$a" m2 "$b" 20:24:01 2
 elected m2 "$b" m1 "$a" 20:24:08 3
 expect "a follower's log alone leaves the cause open" 6 "$program" diagnose "$folder/m2.log"
-says "and names the log that decides" "These logs do not show why." "the log of 111111" "sync duration of"
+tells "and names the log that decides" "These logs do not show why." "the log of 111111" "sync duration of"
 logged m1 20:24:08.500000 "no raft line"
 printf '2026-12-17 20:24:08.600000 W | wal: sync duration of 1.7s, expected less than 1s\n' >>"$folder/m1.log"
 diagnose "$folder"/m[12].log
-says "a slow disk is found by the line that the leader writes afterwards" "m1, the leader, was blocked by its disk" "No timeout helps"
+tells "a slow disk is found by the line that the leader writes afterwards" "m1, the leader, was blocked by its disk" "No timeout helps"
 
 : >"$folder/empty.log"
 refused "an empty file is refused" "empty.log: this file is empty" diagnose "$folder/empty.log"
@@ -112,7 +99,7 @@ Nov 01 09:39:34.255 INFO became candidate at term 60
 Nov 01 09:39:37.155 INFO became candidate at term 61
 END
 expect "a member that nobody answers is no explanation" 6 "$program" diagnose "$folder/chronik.log"
-says "its terms are told, and which logs to fetch" "chronik asked for votes in terms 59 to 61" \
+tells "its terms are told, and which logs to fetch" "chronik asked for votes in terms 59 to 61" \
     "No line says that a message from another member ever arrived." "the logs of the other members"
 
 cat >"$folder/tikv1.log" <<'END'
@@ -127,7 +114,7 @@ cat >"$folder/tikv2.log" <<'END'
 [2026/12/17 20:24:09.105 +00:00] [INFO] [raft.rs:1187] ["became leader at term 7"] [term=7] [raft_id=8] [region_id=4]
 END
 diagnose "$folder"/tikv[12].log
-says "a transfer is told from lines of TiKV, in the group with the most elections" \
+tells "a transfer is told from lines of TiKV, in the group with the most elections" \
     "tikv1, the leader, transferred its leadership" "Of 2 Raft groups with elections this is 4"
 
 cat >"$folder/consul1.log" <<'END'
@@ -143,7 +130,7 @@ cat >"$folder/consul2.log" <<'END'
 2026-12-17T20:24:10.150Z [INFO]  agent.server.raft: entering leader state: leader="Node at 10.0.0.2:8300 [Leader]"
 END
 expect "Consul's leader without a quorum may have been cut off, or alone" 6 "$program" diagnose "$folder"/consul[12].log
-says "so the causes that remain are listed" "consul1, the leader, stepped down because no quorum answered" "consul2 was elected" \
+tells "so the causes that remain are listed" "consul1, the leader, stepped down because no quorum answered" "consul2 was elected" \
     "too few running members, a broken network" "needed to win: 2 of 3"
 
 cat >"$folder/cut.log" <<'END'
@@ -152,14 +139,14 @@ Apr 24 23:22:24 host-a consul[17203]: raft: Node at 10.0.0.1:8300 [Candidate] en
 Apr 24 23:22:24 host-b consul[880]: raft: Rejecting vote request from 10.0.0.1:8300 since we have a leader: 10.0.0.9:8300
 END
 expect "a leader that others still follow is not lost" 0 "$program" diagnose "$folder/cut.log"
-says "so the member that campaigns was cut off" "No leader was lost" "host-a asked for votes in term 72" "lease"
+tells "so the member that campaigns was cut off" "No leader was lost" "host-a asked for votes in term 72" "lease"
 cat >"$folder/vault.log" <<'END'
 2026-12-17T09:20:09.296Z [WARN]  storage.raft: failed to contact quorum of nodes, stepping down
 2026-12-17T09:20:09.296Z [INFO]  storage.raft: entering follower state: follower="Node at vault-0.vault-internal:8201 [Follower]" leader=
 2026-12-17T09:20:15.576Z [INFO]  storage.raft: entering candidate state: node="Node at vault-0.vault-internal:8201 [Candidate]" term=33
 END
 diagnose "$folder/vault.log"
-says "a member that steps down without a quorum had led" "vault-0, the leader, stepped down" "no later leader" \
+tells "a member that steps down without a quorum had led" "vault-0, the leader, stepped down" "no later leader" \
     "the logs of the other members"
 printf '2019/09/20 03:49:49.867 INFO <unknown>:722: [region 2364] 2365 became candidate at term 36\n' >"$folder/tikv.log"
 refused "TiKV before 3.0 is refused, for it mixes groups" "raftsim knows no line of this file" diagnose "$folder/tikv.log"
@@ -175,7 +162,7 @@ cat >"$folder/kafka1.log" <<'END'
 [2026-12-17 20:24:08,210] INFO [RaftManager id=1] Completed transition to Leader(localId=1, epoch=4, epochStartOffset=130) from CandidateState(localId=1, epoch=4) (org.apache.kafka.raft.QuorumState)
 END
 expect "a KRaft controller that was shut down is explained" 0 "$program" diagnose "$folder"/kafka[01].log
-says "with its epochs" "kafka0, the leader, was shut down (20:24:08.150). kafka1 was elected 0.060 s later." \
+tells "with its epochs" "kafka0, the leader, was shut down (20:24:08.150). kafka1 was elected 0.060 s later." \
     "needed to win: 2 of 3"
 
 started m1 "$a"
@@ -187,7 +174,7 @@ elected m3 "$c" m2 "$b" 20:24:08 3
 if at_full_speed; then
     expect "a scenario that behaves like the cluster is written" 0 "$program" diagnose "$folder"/m[123].log \
         --scenario "$folder/night.json"
-    says "with the same leaders in the same terms" "its run elects the same leaders in the same terms"
+    tells "with the same leaders in the same terms" "its run elects the same leaders in the same terms"
     expect "and runs" 0 "$program" run "$folder/night.json"
     holds "with the fault aimed at the leader" grep -q '"do": "crash", "node": "leader"' "$folder/night.json"
     mv "$folder/m3.log" "$folder/a\"b.log"
@@ -217,14 +204,14 @@ m1_leads
 logged m2 20:24:10.000000 "$b became pre-candidate at term 2"
 logged m2 20:24:15.000000 "raft.node: $b elected leader $a at term 2"
 m1_is_killed
-says "pre-votes of a member that was cut off earlier do not hide a crash" "crashed or was killed (20:24:47.076)"
+tells "pre-votes of a member that was cut off earlier do not hide a crash" "crashed or was killed (20:24:47.076)"
 m1_leads
 for member in m2:$b m3:$c; do
     logged "${member%:*}" 20:24:44.000000 "newRaft ${member#*:} [peers: [], term: 2, commit: 9, applied: 0, lastindex: 9, lastterm: 2]"
     logged "${member%:*}" 20:24:44.200000 "raft.node: ${member#*:} elected leader $a at term 2"
 done
 m1_is_killed
-says "nor do followers that restarted and followed it again" "crashed or was killed (20:24:47.076)"
+tells "nor do followers that restarted and followed it again" "crashed or was killed (20:24:47.076)"
 m1_leads
 elected m3 "$c" m2 "$b" 20:24:08 3
 logged m1 20:24:08.500000 "$a [term: 2] received a MsgAppResp message with higher term from $b [term: 3]"
@@ -235,7 +222,7 @@ for term in 3 4 5; do logged m3 "20:24:1$term.000000" "$c became candidate at te
 logged m1 20:24:15.500000 "$a [term: 2] received a MsgAppResp message with higher term from $c [term: 5]"
 elected m2 "$b" m1 "$a" 20:24:17 6
 diagnose "$folder"/m[123].log --scenario "$folder/night.json"
-says "pre-vote is simulated before it is recommended" "This election was needless" "start every member with --pre-vote" \
+tells "pre-vote is simulated before it is recommended" "This election was needless" "start every member with --pre-vote" \
     "Simulated with the logged faults: 0.0 ms without a working leader"
 holds "the member that was cut off is a follower on every seed" grep -q '"isolate", "node": "follower"' "$folder/night.json"
 
@@ -262,25 +249,25 @@ s1_leads nomad.raft:
 wins 2 20 3 10.0.0.1:1
 server 2 20.006 "$raft failed to appendEntries to: peer=\"{Voter x 10.0.0.1:1}\" error=\"connect: connection refused\""
 diagnose "$folder"/s[12].log
-says "a closed port shows that Nomad's leader ended, one to three of Nomad's timeouts before" \
+tells "a closed port shows that Nomad's leader ended, one to three of Nomad's timeouts before" \
     "s1, the leader, crashed or was killed (between 09:20:17 and 09:20:20)" "Nomad, 2026" "(3) 09:20:20.000 s2"
 server 1 18.700 "nomad: shutting down server"
 diagnose "$folder"/s[12].log
-says "its own log tells a shutdown from a crash" "was shut down (09:20:18.700)"
+tells "its own log tells a shutdown from a crash" "was shut down (09:20:18.700)"
 s1_leads agent.server.raft:
 wins 2 20 3 10.0.0.1:1
 server 2 20.506 "$raft failed to contact: server-id=x time=500.7ms"
 server 1 40.000 "$raft peer has newer term, stopping replication: peer=\"{Voter x 10.0.0.2:1}\""
 diagnose "$folder/s1.log" "$folder/s2.log"
-says "a leader that learns of a newer term 20 s late was held up; no member came back" \
+tells "a leader that learns of a newer term 20 s late was held up; no member came back" \
     "likely: a paused or overloaded process"
-says "Consul's raft_multiplier is found from the leader's first warning" "Election timeout 1 s to 2 s"
+tells "Consul's raft_multiplier is found from the leader's first warning" "Election timeout 1 s to 2 s"
 s1_leads storage.raft:
 server 1 02.000 "core: root token generated"
 server 1 02.100 "$raft initial configuration: index=1 servers=[]"
 wins 1 03 3
 diagnose "$folder/s1.log"
-says "the initialization of Vault loses no leader" "No leader was lost"
+tells "the initialization of Vault loses no leader" "No leader was lost"
 for peer in 2 3; do
     server 1 "0$((peer + 2)).000" "$raft failed to heartbeat to: peer=10.0.0.$peer:1 error=\"connection refused\""
     server 1 "0$((peer + 2)).200" "$raft pipelining replication: peer=\"{Nonvoter x 10.0.0.$peer:1}\""
@@ -314,7 +301,7 @@ nobody_answers() # error: all three campaign, and each fails to reach the others
 while IFS='|' read -r error words remedy; do
     nobody_answers "$error"
     diagnose "$folder"/m[123].log
-    says "the first sentence says that $words" \
+    tells "the first sentence says that $words" \
         "There is no leader at the end of these logs (20:24:05): m1, m2 and m3 cannot reach each other, because $words" "$remedy"
 done <<'END'
 dial tcp: lookup m.example on 10.0.0.53:53: read udp: i/o timeout|the host name does not resolve|getent hosts
@@ -330,7 +317,7 @@ holds "and asks for no log" lacks fetch
 ends "the JSON says that there is no leader, and why" \
     '.has_leader == false and .reason == "cluster" and .members[0].cannot_reach[1].peer == "m3"' "$folder"/m[123].log
 expect "a cluster without a leader exits 6, although the cause is known" 6 "$program" diagnose "$folder/m1.log"
-says "one log names the cause too" "m1 knows no leader" "because the cluster ids differ"
+tells "one log names the cause too" "m1 knows no leader" "because the cluster ids differ"
 ends "but cannot rule out that the others have a leader" '.has_leader == null' "$folder/m1.log"
 
 started m1 "$a"
@@ -339,7 +326,7 @@ logged m2 20:24:00.200000 "$b switched to configuration voters=(2459565876494606
 logged m1 20:24:02.000000 "$a became pre-candidate at term 1"
 logged m2 20:24:02.000000 "$b became pre-candidate at term 1"
 diagnose "$folder"/m[12].log
-says "members that believe in other voters are told" "different lists of voters" "needs 2 of the voters m2 333333"
+tells "members that believe in other voters are told" "different lists of voters" "needs 2 of the voters m2 333333"
 
 m1_leads
 ends "a leader that nobody doubts leads at the end" '.has_leader and .leader == "m1"' "$folder"/m[123].log
@@ -350,34 +337,34 @@ diagnose "$folder"/m[123].log
 holds "so there is no all-clear" lacks "No leader was lost"
 lost_stream m1 20:24:15.000000 "$c" "read tcp 10.0.0.1:40000->10.0.0.3:2380: i/o timeout"
 expect "a later line of the leader shows that it does" 0 "$program" diagnose "$folder"/m[123].log
-says "and the member that is cut off is told" "m1 leads at the end of these logs (20:24:15), but m1 cannot reach m3"
+tells "and the member that is cut off is told" "m1 leads at the end of these logs (20:24:15), but m1 cannot reach m3"
 logged m1 20:24:16.000000 "peer $c became active"
 logged m3 20:24:16.100000 "raft.node: $c elected leader $a at term 2"
 probed m1 20:24:17.000000 "$c" "dial tcp 10.0.0.3:2380: i/o timeout"
 diagnose "$folder"/m[123].log
-says "a link that works again is no trouble, whatever a late probe says" "(20:24:17). No leader was lost."
+tells "a link that works again is no trouble, whatever a late probe says" "(20:24:17). No leader was lost."
 logged m2 20:24:30.000000 "sync duration of 7s, expected less than 1s"
 diagnose "$folder"/m[123].log
-says "a slow disk is told although it cost no leader" "The disk of m2 blocked it for 7 s"
+tells "a slow disk is told although it cost no leader" "The disk of m2 blocked it for 7 s"
 
 m1_leads
 for peer in $a $b; do lost_stream m3 20:24:10.000000 "$peer" "unexpected EOF"; done
 logged m3 20:24:11.000000 "$c became pre-candidate at term 2"
 expect "two of three killed is no all-clear, although no term began" 6 "$program" diagnose "$folder"/m[123].log
-says "they are named, with the quorum, the cure, and a warning before the last resort" \
+tells "they are named, with the quorum, the cure, and a warning before the last resort" \
     "m1 and m2 do not run, and a quorum needs 2 of the 3 voters" "Start m1 and m2 again" \
     "Warning: forcing a smaller cluster can lose acknowledged writes"
 holds "no shorter timeout is advised" lacks "raftsim tune"
 ends "--until moves the end" '.leader == "m1"' "$folder"/m[123].log --until 20:24:05
 logged m2 20:24:09.900000 "raft save state and entries error: write wal: no space left on device"
 diagnose "$folder"/m[123].log
-says "a member's last error is told" "m2 exited because the disk is full" "Free space"
+tells "a member's last error is told" "m2 exited because the disk is full" "Free space"
 
 rm -f "$folder"/s[123].log
 server 1 01.000 "agent.server.raft: no known peers, aborting election"
 server 1 02.000 "agent: (LAN) couldn't join: error=\"Failed to join 10.0.0.2:8301: No installed keys could decrypt the message\""
 diagnose "$folder/s1.log"
-says "a server that cannot join says why" "cannot reach 10.0.0.2, because the gossip keys differ" "serf/local.keyring"
+tells "a server that cannot join says why" "cannot reach 10.0.0.2, because the gossip keys differ" "serf/local.keyring"
 m1_leads
 sed -i '1i 2026-12-17 20:23:58.000000 W | netutil: failed to resolve URL Host' "$folder/m1.log"
 ends "similar words in a log of etcd do not make it one of Consul" '.leader == "m1"' "$folder"/m[123].log
@@ -390,24 +377,24 @@ logged m1 20:24:11.000000 "failed to send out heartbeat on time (exceeded the 10
 logged m1 20:24:12.300000 "$a [term: 2] received a MsgAppResp message with higher term from $b [term: 3]"
 elected m2 "$b" m1 "$a" 20:24:13 4
 diagnose "$folder"/m[123].log
-says "a member that campaigns while the leader stalls is not to blame" "m1, the leader, was paused"
+tells "a member that campaigns while the leader stalls is not to blame" "m1, the leader, was paused"
 m1_leads
 for term in 3 4; do logged m3 "20:24:1$term.000000" "$c became candidate at term $term"; done
 logged m2 20:24:14.100000 "$b [term: 2] received a MsgVote message with higher term from $c [term: 4]"
 logged m1 20:24:14.200000 "$a [term: 2] received a MsgAppResp message with higher term from $b [term: 4]"
 elected m2 "$b" m1 "$a" 20:24:16 5
 diagnose "$folder"/m[123].log
-says "nor is one that only passes a term on" "because m3 had campaigned alone"
+tells "nor is one that only passes a term on" "because m3 had campaigned alone"
 m1_leads
 logged m1 20:24:08.000000 "received terminated signal, shutting down"
 logged m1 20:24:08.001000 "$a [term 2] starts to transfer leadership to $c"
 elected m3 "$c" m2 "$b" 20:24:08 3
 diagnose "$folder"/m[123].log
-says "a leader that hands over because of a signal was shut down" "m1, the leader, was shut down (20:24:08.000)"
+tells "a leader that hands over because of a signal was shut down" "m1, the leader, was shut down (20:24:08.000)"
 m1_leads
 elected m3 "$c" m2 "$b" 20:24:08 3
 diagnose "$folder"/m[123].log
-says "an open cause asks for no log that was given" "all their logs are here"
+tells "an open cause asks for no log that was given" "all their logs are here"
 
 # ---- many elections: time in proportion ----
 
@@ -418,5 +405,5 @@ if at_full_speed; then
             id, s / 3600, s / 60 % 60, s % 60, ms, id, ms ? "leader" : "candidate", i + 2 } }' >"$folder/many.log"
     expect "30,000 elections take less than 4 s of processor time" 6 sh -c "
         ulimit -t 4; '$program' diagnose '$folder/many.log'"
-    says "and all are counted" "29999 leaders were lost"
+    tells "and all are counted" "29999 leaders were lost"
 fi

@@ -1,13 +1,6 @@
 # Runs explained: what is said of known stories, advice that works, refusals.
 . tests/cli/lib/claims.sh
 
-page_says() # words ...: it has all of these, whatever its line breaks
-{
-    for words in "$@"; do
-        tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$words" || { echo "no '$words'"; return 1; }
-    done
-}
-says() { holds "$1" page_says "${@:2}"; } # name, words ...
 explain() { "$program" explain "$@" >"$folder/out" 2>"$folder/err"; }
 story() # name, raft options, timeline: three nodes, n1 is made leader at 1 s, n2 asks at 3 s
 {
@@ -20,17 +13,17 @@ END
 }
 
 explain scenarios/split-vote.json
-says "a split vote names who voted for whom" "n3 and n5 had voted for n3." \
+tells "a split vote names who voted for whom" "n3 and n5 had voted for n3." \
     "n2 and n4 had voted for n2." "One term ended with no leader: the vote was split."
-says "a timeout is shown with the range that it was drawn from" "timeout drawn as 192.3 ms out of 150.0 ms to 300.0 ms"
-says "the fault that took the leader away is named with its line" "crash n1 (line 19)"
+tells "a timeout is shown with the range that it was drawn from" "timeout drawn as 192.3 ms out of 150.0 ms to 300.0 ms"
+tells "the fault that took the leader away is named with its line" "crash n1 (line 19)"
 explain scenarios/cloudflare-2020.json
-says "an older log is told with both ends" \
+tells "an older log is told with both ends" \
     "n2 had a newer log, up to entry 109 of term 1; n1's ends at 91 of term 1."
-says "a link that is down is a vote that is missing" "n3 could not be reached: link down."
-says "advice says what it was and what it became" "cluster.raft.pre_vote=true" \
+tells "a link that is down is a vote that is missing" "n3 could not be reached: link down."
+tells "advice says what it was and what it became" "cluster.raft.pre_vote=true" \
     "never without a leader (was: 1.436 s without a leader)"
-says "advice that makes the scenario miss its expectations says so" "The scenario may then miss its own expectations."
+tells "advice that makes the scenario miss its expectations says so" "The scenario may then miss its own expectations."
 holds "a page fits 80 columns" fits
 cat >"$folder/leaves.json" <<'END'
 {"duration": "60s", "network": {"latency": {"uniform": ["1ms", "5ms"]}},
@@ -40,7 +33,7 @@ cat >"$folder/leaves.json" <<'END'
  "timeline": [{"at": "5s", "do": "remove-node", "node": "leader"}]}
 END
 explain "$folder/leaves.json"
-says "a removed leader that goes on leading is told to step down" \
+tells "a removed leader that goes on leading is told to step down" \
     "cluster.raft.step_down_on_removal=true: a leader that is removed steps down"
 
 explain scenarios/incidents/i10-election-churn.json --format json
@@ -54,40 +47,40 @@ story lost '' '{"at": "2s", "do": "crash", "node": "n1"},
     {"at": "2s", "do": "drop", "kinds": ["vote_reply"], "to": ["n2"], "for": "200ms"},
     {"at": "2050ms", "do": "campaign", "node": "n2"}'
 explain "$folder/lost.json"
-says "a grant that got lost is told as such" "n3 granted it, but the answer got lost." \
+tells "a grant that got lost is told as such" "n3 granted it, but the answer got lost." \
     "n1 did not run."
 story asked '' '{"at": "2s", "do": "crash", "node": "n1"},
     {"at": "2s", "do": "drop", "kinds": ["vote"], "to": ["n3"], "for": "200ms"},
     {"at": "2050ms", "do": "campaign", "node": "n2"}'
 explain "$folder/asked.json"
-says "a request that the scenario dropped is told as such" "n3 never got the request: the scenario dropped it."
+tells "a request that the scenario dropped is told as such" "n3 never got the request: the scenario dropped it."
 story lease ', "check_quorum": true' '{"at": "2s", "do": "crash", "node": "n1"},
     {"at": "2050ms", "do": "campaign", "node": "n2"}'
 explain "$folder/lease.json"
-says "a lease names the leader that was heard, and when" "n3 still heard a leader, n1, at "
+tells "a lease names the leader that was heard, and when" "n3 still heard a leader, n1, at "
 
 explain scenarios/howard-abraham-s2-pre-vote.json
-says "a setting is not advised if another node led when the fault began" \
+tells "a setting is not advised if another node led when the fault began" \
     "cluster.raft.election_ticks=20 (another node led at transfer (line 20), or none)" \
     "cluster.raft.check_quorum=true: a leader without a quorum steps down"
 explain scenarios/two-sites.json
-says "a voter outside the zone that fails is a cure, also if it led" 'cluster.zones.large=["n1","n2"]: '
+tells "a voter outside the zone that fails is a cure, also if it led" 'cluster.zones.large=["n1","n2"]: '
 explain scenarios/stalled-disk-leader.json
-says "a write of 5 s is an outage also if the election timeout is longer" "tried cluster.raft.tick=50ms" \
+tells "a write of 5 s is an outage also if the election timeout is longer" "tried cluster.raft.tick=50ms" \
     "cluster.raft.election_ticks=60."
 cat >"$folder/late.json" <<'END'
 {"duration": "200s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}, "clients": [{"propose": {"every": "100ms"}}],
  "network": {"latency": {"mixture": [[0.99, "2ms"], [0.01, {"uniform": ["500ms", "2s"]}]]}}}
 END
 explain "$folder/late.json"
-says "links that reorder messages may hide that leaders are lost" "no leader was lost" \
+tells "links that reorder messages may hide that leaders are lost" "no leader was lost" \
     "TCP keeps order, so it would hold up those behind it"
 cat >"$folder/drawn.json" <<'END'
 {"duration": "60s", "cluster": {"nodes": 3, "raft": {"preset": "vault"}}, "clients": [{"propose": {"every": "100ms"}}],
  "timeline": [{"at": "20s", "do": "crash", "node": "n3"}, {"at": "30s", "do": "crash", "node": "random"}]}
 END
 explain "$folder/drawn.json"
-says "a fault with a random target may hit another node in the runs compared" " 1 cluster.nodes=5: more voters"
+tells "a fault with a random target may hit another node in the runs compared" " 1 cluster.nodes=5: more voters"
 cat >"$folder/replaced.json" <<'END'
 {"duration": "300s", "cluster": {"nodes": 6, "voters": 3, "raft": {"preset": "consul"},
    "overrides": {"n4": {"start": "never"}, "n5": {"start": "never"}, "n6": {"start": "never"}}},
@@ -97,10 +90,10 @@ cat >"$folder/replaced.json" <<'END'
   {"at": "140s", "do": "add-node", "node": "n6"}, {"at": "150s", "do": "crash", "node": "n3"}]}
 END
 explain "$folder/replaced.json"
-says "servers that are replaced one by one must be removed one by one" "The quorum grew from 2 to 4" \
+tells "servers that are replaced one by one must be removed one by one" "The quorum grew from 2 to 4" \
     ' 1 timeline[6]={"at": "60s", "do": "remove-node", "node": "n1"} and timeline[7]=' "raft/peers.json"
 explain scenarios/migration-pauses.json
-says "how often random faults hit the leader is luck: all seeds count" "10 other seeds: median"
+tells "how often random faults hit the leader is luck: all seeds count" "10 other seeds: median"
 cat >"$folder/stale.json" <<'END'
 {"seed": 1, "duration": "60s", "network": {"rtt": "1ms"},
  "cluster": {"nodes": 3, "zones": {"a": ["n1"], "b": ["n2", "n3"]}, "raft": {"flavor": "paper",
@@ -113,12 +106,12 @@ cat >"$folder/stale.json" <<'END'
    {"at": "27s", "do": "partition", "sides": [["n1"], ["n2", "n3"]], "for": "20s"}]}
 END
 explain "$folder/stale.json"
-says "a stale read is cured by how reads are answered" "cluster.raft.read=index: " \
+tells "a stale read is cured by how reads are answered" "cluster.raft.read=index: " \
     "cluster.raft.read_lease=9s: "
 holds "and not by timeouts, which only change when it happens" \
     eval '! grep -q "election_timeout=" "$folder/out"'
 explain scenarios/read-local.json
-says "a read that is too old names the way it was answered" \
+tells "a read that is too old names the way it was answered" \
     "n3 answered from what it had applied, and asked no other node."
 cat >"$folder/forgets.json" <<'END'
 {"duration": "90s", "cluster": {"nodes": 3, "raft": {"preset": "nats"}}, "network": {"rtt": "1ms"},
@@ -128,31 +121,31 @@ cat >"$folder/forgets.json" <<'END'
    {"at": "40s", "do": "wipe", "node": "n2"}, {"at": "40s", "do": "crash", "node": "n1"}]}
 END
 explain "$folder/forgets.json"
-says "an acknowledged entry is lost by the node that forgot it" \
+tells "an acknowledged entry is lost by the node that forgot it" \
     "n2 had stored entry 300, but restarted without it at 40.000 s: wipe n2 (line 5)." \
     "So it voted for n3, which never had that entry." "must come back as a new member" \
     "n2 starts, in term 0, and its log ends at 0 <- against this"
 sed -i 's/{"at": "40s", "do": "wipe", "node": "n2"}/{"at": "15s", "do": "disk-lie", "node": "n2", "for": "40s"},\
    {"at": "39s", "do": "crash", "node": "n2", "for": "1.5s"}/; s/nats/etcd-3.5/' "$folder/forgets.json"
 explain "$folder/forgets.json"
-says "so is one that a disk lied about" "survive a restart: see disk-lie n2 (line 5)."
+tells "so is one that a disk lied about" "survive a restart: see disk-lie n2 (line 5)."
 story dead '' '{"at": "2s", "do": "crash", "node": "n1"}'
 sed -i 's/"raft": {.*/"raft": {"preset": "consul"/; s/^ *"election_timeout.*"heartbeat": "100ms"}}/}}/; s/"6s"/"60s"/' "$folder/dead.json"
 explain "$folder/dead.json"
-says "advice is what the system's users can set, by its name" "(consul: raft_multiplier = 2)" \
+tells "advice is what the system's users can set, by its name" "(consul: raft_multiplier = 2)" \
     "The price: a slow disk or network replaces a healthy leader sooner: check with \`raftsim tune\`."
 sed -i 's/"consul"/"nats"/' "$folder/dead.json"
 explain "$folder/dead.json"
-says "no advice for a system without settings" "nats has no Raft setting that its users can change."
+tells "no advice for a system without settings" "nats has no Raft setting that its users can change."
 
 explain scenarios/split-vote.json --at 2.2s
-says "an instant tells the state of each node, and what comes next" "down since 2.000 s: crash n1" \
+tells "an instant tells the state of each node, and what comes next" "down since 2.000 s: crash n1" \
     "n2 candidate in term 2." "n3 asks for votes at 2.282 s, in term 3. n3 is a working leader at 2.298 s."
 explain scenarios/leader-disk-hangs.json --at 60s
-says "a leader that hangs is told from one that works" "n1 leads, but its disk write has hung since 30.0" \
+tells "a leader that hangs is told from one that works" "n1 leads, but its disk write has hung since 30.0" \
     "Its heartbeats go on."
 explain scenarios/incidents/i6-persist-after-send.json
-says "a broken rule is told with the chain that led to it" "SAFETY BROKEN at 0.960 996 s" \
+tells "a broken rule is told with the chain that led to it" "SAFETY BROKEN at 0.960 996 s" \
     "n1 receives vote of n3, term 1" "<- broken here" "cluster.raft.persist_after_send=false"
 explain scenarios/cloudflare-2020.json --format json
 holds "JSON has the same facts" python3 -c "
@@ -176,26 +169,26 @@ cat >"$folder/removed.json" <<'END'
  "timeline": [{"at": "10s", "do": "remove-node", "node": "leader"}, {"at": "20s", "do": "crash", "node": "leader"}]}
 END
 explain "$folder/removed.json"
-says "a removed leader that still sends heartbeats delays detection" "of it: heartbeats of n3 arrived until 19.9"
+tells "a removed leader that still sends heartbeats delays detection" "of it: heartbeats of n3 arrived until 19.9"
 explain "$folder/removed.json" --at 15s
-says "at an instant too" "n3 was removed from the cluster but still sends heartbeats" "leader in term 1. It is not a member."
-says "nodes that are not in yet are told from members" "follower in term 0, knows no leader. It is not a member."
+tells "at an instant too" "n3 was removed from the cluster but still sends heartbeats" "leader in term 1. It is not a member."
+tells "nodes that are not in yet are told from members" "follower in term 0, knows no leader. It is not a member."
 
 cat >"$folder/late.json" <<'END'
 {"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
  "timeline": [{"at": "29999ms", "do": "crash", "node": "leader"}]}
 END
 explain "$folder/late.json"
-says "a run that ends before an election could is too short" \
+tells "a run that ends before an election could is too short" \
     "the run ends 1.0 ms after the loss, and election timeouts last up to 1.900 s."
 cat >"$folder/stalled.json" <<'END'
 {"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}, "clients": [{"propose": {"every": "100ms"}}],
  "timeline": [{"at": "5s", "do": "disk-stall", "node": "all", "for": "5s"}]}
 END
 explain "$folder/stalled.json"
-says "a write is as long as it took" "writes took up to 4.99" "longer than the election timeout."
+tells "a write is as long as it took" "writes took up to 4.99" "longer than the election timeout."
 explain scenarios/incidents/i6-persist-after-send.json
-says "a run that a broken rule ended is not too short" "Never: the run ends at 0.960 s"
+tells "a run that a broken rule ended is not too short" "Never: the run ends at 0.960 s"
 
 cat >"$folder/wiped.json" <<'END'
 {"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
@@ -203,7 +196,7 @@ cat >"$folder/wiped.json" <<'END'
   {"at": "20s", "do": "crash", "node": "leader"}]}
 END
 explain "$folder/wiped.json"
-says "a server that panicked is told from one that crashed" \
+tells "a server that panicked is told from one that crashed" \
     "n1 was down: its log lacks committed entries, so it panicked."
 
 # ---- what took the leader away ----
@@ -216,78 +209,78 @@ cluster() # name, preset, nodes, timeline ...: clients write, disks take 1 to 4 
 }
 cluster pair etcd-3.5 2 '{"at": "10s", "do": "crash", "node": "n2", "for": "10s"}'
 explain "$folder/pair.json"
-says "the follower that crashed is named, not the leader" "n1 lost its quorum when n2 crashed" \
+tells "the follower that crashed is named, not the leader" "n1 lost its quorum when n2 crashed" \
     "From 10.000 s to 20.000 s, of the voters n1 and n2 only n1 ran, and 2 are needed for a quorum. n2 was down: crash n2 (line 4)."
-says "a leader that stepped down entered no new term" "It had stepped down as leader at 11."
+tells "a leader that stepped down entered no new term" "It had stepped down as leader at 11."
 cluster apart etcd-3.5 3 '{"at": "10s", "do": "crash", "node": "n2"},
  {"at": "15s", "do": "isolate", "node": "n3", "for": "9s"}'
 explain "$folder/apart.json"
-says "so is one that was cut off" "n1 lost its quorum when n3 was cut off. The scenario: isolate n3 (line 5)."
+tells "so is one that was cut off" "n1 lost its quorum when n3 was cut off. The scenario: isolate n3 (line 5)."
 cluster unborn etcd-3.5 3 '{"at": "5s", "do": "campaign", "node": "n1"}'
 sed -i 's/"raft"/"overrides": {"n2": {"start": "never"}, "n3": {"start": "never"}}, &/' "$folder/unborn.json"
 explain "$folder/unborn.json"
-says "nodes that never started were not down" "n2 and n3 were never started."
+tells "nodes that never started were not down" "n2 and n3 were never started."
 cluster lone etcd-3.5 1 '{"at": "10s", "do": "crash", "node": "leader", "for": "30s"}'
 explain "$folder/lone.json"
-says "of one voter nothing is said that needs others" \
+tells "of one voter nothing is said that needs others" \
     "n1 is the only voter. n1 was down: crash n1 (line 4)." "Start n1 again: it is the only voter."
 explain scenarios/servers-renamed.json
-says "time without a quorum is apart from the time until a campaign" \
+tells "time without a quorum is apart from the time until a campaign" \
     "82.6 s = 80.0 s without a quorum + 2.602 s until the first campaign"
 explain "$folder/pair.json"
-says "a lost quorum is cured by another voter" "cluster.nodes=3: more voters"
+tells "a lost quorum is cured by another voter" "cluster.nodes=3: more voters"
 cluster removed consul 3 '{"at": "20s", "do": "crash", "node": "n2", "for": "15s"},
  {"at": "25s", "do": "remove-node", "node": "n2"}, {"at": "30s", "do": "crash", "node": "n1"}'
 explain "$folder/removed.json"
-says "a removal that changed the quorum is named" "n1 was down: crash n1 (line 5)." \
+tells "a removal that changed the quorum is named" "n1 was down: crash n1 (line 5)." \
     "n2 has had no vote since 25." ": remove-node n2 (line 5)."
 explain "$folder/removed.json" --at 50s
-says "at an instant too" "Of the voters n1 and n3 only n3 ran, and 2 are needed for a quorum."
+tells "at an instant too" "Of the voters n1 and n3 only n3 ran, and 2 are needed for a quorum."
 explain scenarios/live-voter-removed.json
-says "a removal that took the quorum is the cause, not an older crash" \
+tells "a removal that took the quorum is the cause, not an older crash" \
     "n5 lost its quorum when the members changed. The scenario: remove-node n1 (line 13)."
 explain scenarios/second-member-unreachable.json
-says "so is a new voter that cannot be reached" "n1 lost its quorum when the members changed. The scenario: add-node n2"
+tells "so is a new voter that cannot be reached" "n1 lost its quorum when the members changed. The scenario: add-node n2"
 cluster silent tikv 3 '{"at": "20s", "do": "pause", "node": "n2", "for": "20s"},
  {"at": "20.1s", "do": "transfer", "to": "n2"}'
 explain "$folder/silent.json"
-says "a failed leadership transfer is told with its cause and the dropped commands" \
+tells "a failed leadership transfer is told with its cause and the dropped commands" \
     "n1 began to transfer leadership to n2, and took no commands until it aborted the transfer" \
     "n2 could not take over: pause n2 (line 4)." "commands were dropped." "timeline[2].to=n3: "
 explain "$folder/silent.json" --at 25s
-says "at an instant, too" "n1 leads, but takes no commands while it transfers leadership to n2"
+tells "at an instant, too" "n1 leads, but takes no commands while it transfers leadership to n2"
 cluster slow etcd-3.5 3 '{"at": "10s", "do": "disk-slow", "node": "n1", "fsync": "3s", "for": "200ms"}'
 explain "$folder/slow.json"
-says "the write that held the leader is named" "a disk write of n1 took 3.000 s instead of 2.5 ms and blocked it" \
+tells "the write that held the leader is named" "a disk write of n1 took 3.000 s instead of 2.5 ms and blocked it" \
     "The scenario: disk-slow n1 (line 4)."
 sed -i 's/"disk": .*/"disk": {"blocks": "node", "fsync": {"mixture": [[0.97, "8ms"], [0.03, {"uniform": ["300ms", "2s"]}]]}},/
     s/, *$/&/; s/"timeline".*/"seed": 1, "timeline": []}/; /disk-slow/d; s/60s/300s/' "$folder/slow.json"
 explain "$folder/slow.json"
-says "also where no action slowed it" "a slow disk write blocked the leader, for up to" \
+tells "also where no action slowed it" "a slow disk write blocked the leader, for up to" \
     "disk.fsync=8ms: a dedicated disk"
 cluster hung etcd-3.5 5 '{"at": "10s", "do": "disk-stall", "node": ["n1", "n2", "n3"], "for": "8s"}'
 sed -i 's/"blocks": "node", //' "$folder/hung.json" # etcd's loop waits for the disk
 explain "$folder/hung.json"
-says "voters that wait for their disks are not paused" \
+tells "voters that wait for their disks are not paused" \
     "n1, n2 and n3 were blocked by disk writes: disk-stall n1 n2 n3 (line 4)."
-says "a leader that refuses its vote hears no leader but itself" \
+tells "a leader that refuses its vote hears no leader but itself" \
     "n2 and n3 still heard a leader, n1" "n1 was the leader itself."
 cluster full etcd-3.5 3 '{"at": "10s", "do": "disk-full", "node": "n1", "for": "5s"}'
 explain "$folder/full.json"
-says "a disk that is full stops the leader" "a disk write of n1 failed, and n1 stopped" "disk-full n1 (line 4)."
+tells "a disk that is full stops the leader" "a disk write of n1 failed, and n1 stopped" "disk-full n1 (line 4)."
 cluster busy etcd-3.5 3 '{"at": "10s", "do": "slow", "node": "n1", "add": "5s", "for": "5s"}'
 explain "$folder/busy.json"
-says "a leader that is too slow was not paused" "n1 was blocked by a step that took too long" "slow n1 (line 4)."
+tells "a leader that is too slow was not paused" "n1 was blocked by a step that took too long" "slow n1 (line 4)."
 cluster back etcd-3.5 3 '{"at": "8s", "do": "crash", "node": "all", "for": "20s"},
  {"at": "27s", "do": "partition", "sides": [["n1"], ["n2"], ["n3"]]}'
 explain "$folder/back.json" --seeds 1
-says "voters that came back but reach no other are to be reconnected, not started" \
+tells "voters that came back but reach no other are to be reconnected, not started" \
     "From 28.000 s on, of the voters n1, n2 and n3 all ran, but no 2 could reach each other" \
     "n2 and n3 were cut off: partition n1 | n2 | n3 (line 5)." "Reconnect 1 of n2 and n3"
 cluster hasty etcd-3.4 3 '{"at": "8s", "do": "crash", "node": "n2", "for": "4s"},
  {"at": "12s", "do": "hold", "from": "n1", "to": "n2", "for": "1500ms"}'
 explain "$folder/hasty.json" --seeds 1
-says "a leader that kept its quorum was deposed, by a follower that skipped ticks" \
+tells "a leader that kept its quorum was deposed, by a follower that skipped ticks" \
     "n1 was deposed although it was healthy" "since it started at 12.000 s. It had skipped 8 ticks" \
     "The fault between it and n1: hold n1 > n2 (line 5)."
 cluster wakes hashicorp-1.6 3 '{"at": "8s", "do": "pause", "node": "n2", "for": "5s"}'
@@ -297,23 +290,23 @@ holds "the summary names the pause of the follower that deposed the leader" grep
 cluster deaf etcd-3.5 5 '{"at": "4s", "do": "cut", "to": "n5"}, {"at": "12s", "do": "crash", "node": "n1"}'
 explain "$folder/deaf.json" --seeds 1
 holds "a pre-vote that was refused is no trigger, begins no term and detects no loss" \
-    eval '! grep -qE "trigger|began a new term|in terms|= 0.0 ms" "$folder/out" && page_says "n5 asked for pre-votes"'
+    eval '! grep -qE "trigger|began a new term|in terms|= 0.0 ms" "$folder/out" && says "n5 asked for pre-votes"'
 cluster crawl etcd-3.4 3 '{"at": "8s", "do": "disk-slow", "node": ["n1", "n2"], "fsync": "2500ms", "for": "25s"}'
 holds "the time in which voters wait for their disks is no detection" "$program" run "$folder/crawl.json" \
     --set 'expect={"failover.detect_ms.max": "<= 1900ms", "failover.no_quorum_ms.max": ">= 2s"}'
 cluster held rabbitmq-silent 3 '{"at": "8s", "do": "hold", "for": "7s"}'
 explain "$folder/held.json" --seeds 1
-says "the summary names the fault that stalled the leader" "n1 stopped getting answers from a quorum;" \
+tells "the summary names the fault that stalled the leader" "n1 stopped getting answers from a quorum;" \
     "without an election. The scenario: hold all > all (line 4)."
 explain scenarios/joint-election.json --seeds 1
-says "voters that count by other members are not told that a quorum is there" \
+tells "voters that count by other members are not told that a quorum is there" \
     "a change of members was under way, and no voter reached a quorum" "both the old and the new voters"
 explain scenarios/remove-leader.json --seeds 1
-says "a process that still runs has not exited" "its process exits only 60.0 min after the removal"
+tells "a process that still runs has not exited" "its process exits only 60.0 min after the removal"
 cluster resigns kraft-4.0 3 '{"at": "10s", "do": "remove-node", "node": "leader"}'
 explain "$folder/resigns.json" --seeds 1
 holds "a removed leader that resigns keeps no node from campaigning" \
-    eval 'page_says "n1 was removed" && ! page_says "stop its process"'
+    eval 'says "n1 was removed" && ! says "stop its process"'
 holds "the sentences about random runs are true by their traces" \
     python3 -B tests/sentences/check.py "$program" "$folder" 1 45
 cat >"$folder/far.json" <<'END'
@@ -324,7 +317,7 @@ cat >"$folder/far.json" <<'END'
  "windows": {"far": ["25s", "60s"]}, "expect": {"command.latency_ms@far": "<= 12ms"}}
 END
 explain "$folder/far.json"
-says "latency that was missed is what the page is about" "command.latency_ms@far was 4" "; expected was <= 12ms." \
+tells "latency that was missed is what the page is about" "command.latency_ms@far was 4" "; expected was <= 12ms." \
     "It is 20.0 ms from the clients and 20.0 ms from a quorum (round trips); n1 is 1.0 ms" "timeline[1].to=n2: "
 
 refused "a time without a unit is refused" 'missing unit: write "3ms" or "3s"' \

@@ -2,17 +2,11 @@
 # maintainers of their system gave.
 . tests/cli/lib/claims.sh
 
-page_says() # words ...: whatever its line breaks
-{
-    for words in "$@"; do
-        tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$words" || { echo "no '$words'"; return 1; }
-    done
-}
 report() # what was reported, scenario, cause, words of the cure ...
 {
     "$program" explain "scenarios/$2.json" >"$folder/out" 2>"$folder/err"
-    holds "$1: the cause" page_says "$3"
-    holds "$1: the cure" page_says "${@:4}"
+    holds "$1: the cause" says "$3"
+    holds "$1: the cure" says "${@:4}"
 }
 
 report "an etcd member that returns costs the cluster its leader" back-from-the-cut "n2 had begun term 3 at 102.363 s, so it no longer accepted the leader of term 1." \

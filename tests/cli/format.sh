@@ -1,7 +1,7 @@
 # What describes scenarios: list, schema, new.
 . tests/cli/lib/claims.sh
 
-says() { "$program" "${@:2}" | grep -qF -- "$1"; }
+prints() { "$program" "${@:2}" | grep -qF -- "$1"; }
 exits() { "$program" "${@:2}" >"$folder/said" 2>&1; test $? -eq "$1"; }
 narrow() { "$program" list "$@" >"$folder/list" && fits "$folder/list"; }
 
@@ -17,10 +17,10 @@ for row in rows('$table'):
         sys.exit(row['name'])"
 done
 holds "a preset tells its system's own names" \
-    says "heartbeat-interval = 100 ms -> tick" list presets etcd-3.5
-holds "a preset tells what it is not" says "approximation" list presets nats
-holds "an alias is a name" says "etcd-3.7" list presets etcd
-holds "an action tells its parameters" says "max_down" schema
+    prints "heartbeat-interval = 100 ms -> tick" list presets etcd-3.5
+holds "a preset tells what it is not" prints "approximation" list presets nats
+holds "an alias is a name" prints "etcd-3.7" list presets etcd
+holds "an action tells its parameters" prints "max_down" schema
 holds "an unknown table exits 2" exits 2 list presets2
 holds "with the nearest" grep -qF 'did you mean "presets"?' "$folder/said"
 holds "an unknown row exits 2" exits 2 list presets etcd-3.8

@@ -41,23 +41,10 @@ begin() # a controller, and pay-0 on the brokers 0, 1 and 2, of which two must b
     follows 2 00:01,100 pay-0 0 0 0
 }
 diagnose() { "$program" diagnose "$@" >"$folder/out" 2>"$folder/err"; }
-says() # name, words ...: the page has them, whatever its line breaks
-{
-    local name=$1 words
-    shift
-    for words in "$@"; do
-        tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$words" || {
-            echo "not ok $name: no '$words'"
-            indented "$folder/out" "$folder/err"
-            return
-        }
-    done
-    echo "ok $name"
-}
 gives() # name, filter of jq, its result, logs ...
 {
     "$program" diagnose --format json "${@:4}" 2>"$folder/err" | jq -c "$2" >"$folder/out"
-    says "$1" "$3"
+    tells "$1" "$3"
 }
 causes='[.handovers[] | [.broker, .cause, .new_leaders[].broker]]'
 states='[.partitions[] | [.name, .state, .leader, .isr]]'
@@ -72,14 +59,14 @@ timed_out 00:20,000 0
 leads 1 00:19,900 pay-0 1 1 1,2
 follows 2 00:20,100 pay-0 1 1 1
 diagnose "$folder"/*.log
-says "a fenced broker is told with its time, its cause and its successor, whose clock is behind" \
+tells "a fenced broker is told with its time, its cause and its successor, whose clock is behind" \
     "Broker 0 was fenced at 10:00:20.000 when its session timed out. It crashed or was killed; pay-0 went to broker 1." \
     "still fenced at the end" "partition pay-0 has a replica that is not in sync"
 expect "without the brokers' logs the cause is open" 6 "$program" diagnose "$folder/c.log"
-says "and the page names the logs that would tell" "server.log of broker 0" "state-change.log of the brokers" \
+tells "and the page names the logs that would tell" "server.log of broker 0" "state-change.log of the brokers" \
     "do not show whether the partitions have leaders"
 diagnose "$folder"/b[12].log
-says "without the controller's log the successor is known, and that log is named" \
+tells "without the controller's log the successor is known, and that log is named" \
     "Broker 0 lost its leadership by 10:00:19.900; pay-0 went to broker 1." "controller.log of the active controller"
 gives "the old leader's own log shows its crash" "$causes" '[[0,"exit",1]]' "$folder"/b?.log
 
@@ -88,7 +75,7 @@ timed_out 00:35,000 1
 leads 2 00:35,100 pay-0 2 2 2
 gives "failed heartbeats show a broker that was cut off" "$causes" '[[0,"exit",1],[1,"isolate",2]]' "$folder"/*.log
 diagnose "$folder"/*.log
-says "one replica in sync is too few where the topic asks for two" \
+tells "one replica in sync is too few where the topic asks for two" \
     "partition pay-0 has too few replicas in sync for writes with acks=all" "Brokers 0 and 1 are still fenced"
 gives "--until gives the state at that time" "$states" '[["pay-0","under-replicated",1,[1,2]]]' \
     --until 10:00:28 "$folder"/*.log
@@ -97,7 +84,7 @@ logged b2 00:20,000 "BrokerLifecycleManager id=2" "Unable to send a heartbeat be
 timed_out 00:50,000 2
 gives "a heartbeat that failed half a minute earlier is not the cause" "$causes" '[2,null]' "$folder"/*.log
 diagnose "$folder"/*.log
-says "a partition whose replicas are all fenced has no leader, although nobody is left to log that" \
+tells "a partition whose replicas are all fenced has no leader, although nobody is left to log that" \
     "partition pay-0 has no leader" "can lose acknowledged records"
 gives "the controller's log alone shows that" "$states" '"no-leader"' "$folder/c.log"
 unfenced 01:00,000 0
@@ -172,7 +159,7 @@ seq 5000 | while read -r i; do
 done
 timed_out 00:20,000 0
 diagnose "$folder"/*.log
-says "thousands of partitions are counted" "5,000 partitions went to broker 1 (2,500) and broker 2 (2,500)" \
+tells "thousands of partitions are counted" "5,000 partitions went to broker 1 (2,500) and broker 2 (2,500)" \
     "5,000 of 5,001 partitions have a replica that is not in sync"
 expect "and their page stays short" 0 test "$(wc -l <"$folder/out")" -lt 50
 
@@ -243,7 +230,7 @@ for node in 2 3; do
     done
 done
 diagnose "$folder"/n?.log
-says "a voter without a log is called by its node id" "n2 and n3 cannot reach each other or node 1, because the cluster ids"
+tells "a voter without a log is called by its node id" "n2 and n3 cannot reach each other or node 1, because the cluster ids"
 
 # ---- real logs ----
 
@@ -255,4 +242,4 @@ gives "real nodes in combined mode: a shutdown and a crash, each with its succes
 gives "all their partitions lack the dead broker's replica" '[.partitions[] | [.state, (.isr | sort)]] | unique' \
     '[["under-replicated",[2,3]]]' "$real"/n?.log
 diagnose "$folder"/miswired/kafka-port/n?.log
-says "voters that listen on another port than their peers dial are found" "refused on port 9093"
+tells "voters that listen on another port than their peers dial are found" "refused on port 9093"

@@ -2,25 +2,24 @@
 . tests/cli/lib/claims.sh
 
 # The pages wrap their sentences.
-tells() { tr -s ' \n' ' ' <"$folder/out" | grep -qE -- "$1"; }
-lacks() { [ -s "$folder/out" ] && ! tells "$1"; }
+lacks() { [ -s "$folder/out" ] && ! says_like "$1"; }
 split=scenarios/kraft-split-vote.json
 ask() { "$program" "$1" "$split" "${@:2}" >"$folder/out" 2>"$folder/err"; }
 
 ask explain
-holds "explain says why the votes split" tells 'The fetch timeout is not random.* each voted for itself'
-holds "explain names the epoch" tells 'was elected in epoch 3'
+holds "explain says why the votes split" says_like 'The fetch timeout is not random.* each voted for itself'
+holds "explain names the epoch" says_like 'was elected in epoch 3'
 holds "explain speaks of neither terms nor heartbeats" lacks '\<(terms?|heartbeats?)\>'
 holds "explain advises nothing that KRaft lacks" lacks 'check_quorum|async_storage'
 
 ask run --set 'cluster.raft.election_timeout=["4s", "4s"]'
-holds "check quorum follows the fetch timeout" tells 'fetch timeout 4 s, election 1-2 s, quorum timeout 6 s'
+holds "check quorum follows the fetch timeout" says_like 'fetch timeout 4 s, election 1-2 s, quorum timeout 6 s'
 holds "another fetch timeout keeps KRaft's quorum" lacks 'ordinary Raft core'
 
 while read -r setting lacked; do
     ask run --set "$setting"
     holds "$setting keeps the ordinary core, and the page says why" \
-        tells "This runs on the ordinary Raft core: KRaft has no $lacked"
+        says_like "This runs on the ordinary Raft core: KRaft has no $lacked"
 done <<'END'
 cluster.raft.sticky=true "sticky"
 cluster.raft.election_timeout=["2s","3s"] random "election_timeout"
@@ -37,6 +36,6 @@ holds "a resigned leader whose timeout ends as a pre-vote arrives breaks no rule
     passes scenarios/random-kraft-4.0.json --seed 18197
 
 passes scenarios/kraft-rolling-restart.json
-holds "a rolling restart of brokers that start in no time has a caveat" tells 'Brokers start in no time'
+holds "a rolling restart of brokers that start in no time has a caveat" says_like 'Brokers start in no time'
 passes scenarios/kraft-rolling-restart.json --set cluster.startup=2s
 holds "with a time to start it has none" lacks 'Brokers start in no time'

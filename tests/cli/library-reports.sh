@@ -2,7 +2,6 @@
 # its rule.
 . tests/cli/lib/libraries.sh
 
-says() { tr -s '\n ' ' ' <"$folder/out" | grep -qF -- "$1"; } # however the page wraps it
 in_state() { printf 's/^    \\*state = .*/&\\n    struct node *node = (struct node *)self;\\n    %s/' "$1"; }
 library minimal ''
 

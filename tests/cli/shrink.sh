@@ -1,7 +1,7 @@
 # The command line of `raftsim shrink`: what is written, that it fails in the same way, refusals.
 . tests/cli/lib/claims.sh
 
-says() # name, Python expression about `plan`, the plan that was written
+shrunk_to() # name, Python expression about `plan`, the plan that was written
 {
     holds "$1" python3 -c "import json, sys; plan = json.load(open('$folder/min.json')); sys.exit(not ($2))"
 }
@@ -19,12 +19,12 @@ holds "the page fits 80 columns" fits <(grep -v "$folder" "$folder/out")
 holds "and says by how much, and what to run" sh -c "
     grep -q 'faults' '$folder/out' && grep -q 'again .* run ' '$folder/out'"
 expect "what was written expects what is broken, and holds" 0 "$program" run "$folder/min.json"
-says "it is smaller" "plan['cluster']['nodes'] < 5 and 'clients' not in plan and 'chaos' not in plan"
-says "it keeps its name, and says that it was shrunk" \
+shrunk_to "it is smaller" "plan['cluster']['nodes'] < 5 and 'clients' not in plan and 'chaos' not in plan"
+shrunk_to "it keeps its name, and says that it was shrunk" \
     "plan['name'] == 'unsafe' and plan['description'].startswith('Faults at random. Shrunk from seed 3')"
-says "it keeps the preset, and what the failure hangs on" \
+shrunk_to "it keeps the preset, and what the failure hangs on" \
     "plan['cluster']['raft'] == {'preset': 'etcd-3.4', 'persist_after_send': True}"
-says "it expects the same rule to be broken" \
+shrunk_to "it expects the same rule to be broken" \
     "plan['expect'] == {'safety': 'broken:durable-before-claimed'}"
 cp "$folder/min.json" "$folder/first.json"
 expect "the same with one worker" 0 shrink unsafe --seed 3 --jobs 1
@@ -37,15 +37,15 @@ expect "a mended plan no longer holds" 1 "$program" run "$folder/first.json" \
 expect "an expectation missed is shrunk" 0 "$program" shrink scenarios/random-faults-etcd.json \
     --set 'expect={"leaders.disrupted": "== 0"}' --seed 11 --out "$folder/min.json"
 expect "to one that expects the contrary" 0 "$program" run "$folder/min.json"
-says "of the same metric" "plan['expect'] == {'leaders.disrupted': '> 0'}"
-says "chaos has become what happened" "'chaos' not in plan and 'at' in plan['timeline'][0]"
-says "times are such as people write" "all(len(item['at']) <= 6 for item in plan['timeline'])"
+shrunk_to "of the same metric" "plan['expect'] == {'leaders.disrupted': '> 0'}"
+shrunk_to "chaos has become what happened" "'chaos' not in plan and 'at' in plan['timeline'][0]"
+shrunk_to "times are such as people write" "all(len(item['at']) <= 6 for item in plan['timeline'])"
 
 plan never '{"duration": "30s", "cluster": {"nodes": 5, "raft": {"preset": "etcd-3.4"}},
  "timeline": [{"at": "5s", "do": "crash", "node": ["n1", "n2", "n3"]}, {"at": "9s", "do": "pause", "node": "random", "for": "1s"}],
  "expect": {"failover.total_ms.max": "<= 3s"}}'
 expect "what never ends is shrunk" 0 shrink never
-says "to what is null" "plan['expect'] == {'failover.total_ms.max': '== null'}"
+shrunk_to "to what is null" "plan['expect'] == {'failover.total_ms.max': '== null'}"
 expect "which holds" 0 "$program" run "$folder/min.json"
 
 plan wanting '{"duration": "30s", "cluster": {"nodes": 5, "raft": {"preset": "etcd-3.4"}},
@@ -53,21 +53,21 @@ plan wanting '{"duration": "30s", "cluster": {"nodes": 5, "raft": {"preset": "et
  "timeline": [{"at": "5s", "do": "pause", "node": "leader", "for": "100ms"}],
  "expect": {"leaders.count": ">= 2"}}'
 expect "what should have been caused is shrunk" 0 shrink wanting
-says "and keeps what should have caused it" \
+shrunk_to "and keeps what should have caused it" \
     "plan['cluster']['nodes'] == 5 and len(plan['timeline']) == 1 and plan['duration'] == '30s'"
-says "but not what has nothing to do with it" "'clients' not in plan"
+shrunk_to "but not what has nothing to do with it" "'clients' not in plan"
 
 plan absent '{"duration": "20s", "cluster": {"nodes": 4, "raft": {"no_transport": true}},
  "clients": [{"propose": {"every": "100ms"}}]}'
 expect "missing liveness is shrunk" 0 shrink absent
-says "to a plan that expects it" "plan['expect'] == {'liveness': 'absent'}"
+shrunk_to "to a plan that expects it" "plan['expect'] == {'liveness': 'absent'}"
 expect "and holds" 0 "$program" run "$folder/min.json"
 
 plan nobody '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"election_timeout": ["5s", "6s"],
   "heartbeat": "1s"}}, "clients": [{"propose": {"every": "100ms"}}],
   "timeline": [{"at": "0.3s", "do": "pause", "node": "n1", "for": "50ms"}, {"at": "0.5s", "do": "crash", "node": "leader"}]}'
 expect "an undecided run is shrunk" 0 shrink nobody
-says "to the item that hits nothing" "[item['do'] for item in plan['timeline']] == ['crash']"
+shrunk_to "to the item that hits nothing" "[item['do'] for item in plan['timeline']] == ['crash']"
 expect "and is undecided still" 6 "$program" run "$folder/min.json"
 expect "so is one that misses an expectation too" 0 shrink nobody --set 'expect={"leaders.count": ">= 1"}'
 holds "and the page says no more than that" sh -c "

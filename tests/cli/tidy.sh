@@ -13,3 +13,10 @@ holds "an include of a later folder is named" said "net.c: sim/cli/flags.h is in
 holds "so is one of a later subfolder" said "ideas.c: sim/analysis/tune/tune.h is in a later layer"
 holds "a pattern that matches no file is named" said "sim/cluster/actions matches no file"
 holds "a folder that the list lacks is named" said "faults/crash.c: belongs to no layer"
+
+# A test that redefined a helper would change what its claims mean. `says` at the start of a line
+# would be no claim: its result is lost.
+helpers=$(sed -nE 's/^([a-z_]+)\(\).*/\1/p' tests/cli/lib/claims.sh | paste -sd '|')
+no_test_has() { ! grep -nE "$1" tests/cli/*.sh; }
+holds "no test of the command line redefines a helper of lib/claims.sh" no_test_has "^($helpers)\(\)"
+holds "none calls says where tells is meant" no_test_has '^says '

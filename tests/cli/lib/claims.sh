@@ -49,7 +49,19 @@ refused() # name, what the sentence holds, words of raftsim ...: one sentence, a
 
 # What holds of the last command that was expected.
 said() { grep -q -- "$1" "$folder/out"; }
-says() { tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; } # whatever the line breaks
+says() # words ...: all of them, whatever the line breaks
+{
+    local words
+    for words in "$@"; do
+        tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$words" || {
+            echo "no '$words' in:"
+            cat "$folder/out"
+            return 1
+        }
+    done
+}
+says_like() { tr -s ' \n' ' ' <"$folder/out" | grep -qE -- "$1"; } # the same for a regular expression
+tells() { holds "$1" says "${@:2}"; } # name, words ...: a claim of its own, that it says them
 complained() { grep -q -- "$1" "$folder/err"; }
 fits() # file, or what was said: 80 columns hold it, and there is something
 {
