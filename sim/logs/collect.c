@@ -5,7 +5,6 @@
 
 #include "sim/base/escape.h"
 #include "sim/base/map.h"
-#include "sim/logs/kafka_line.h"
 #include "sim/logs/members.h"
 
 enum {
@@ -171,17 +170,11 @@ bool collect_setting(struct logs *logs, const struct match *match)
     }
 }
 
-/* hashicorp/raft first warns of a silent follower when its lease is over. The lease is half of the
- * election timeout, and that is a whole number of seconds: the multiplier. */
-static void learn_timeout(struct logs *logs, uint64_t silent_ns)
+/* The shortest timeout counts: a busy leader warns late. */
+static void learn_timeout(struct logs *logs, uint64_t election_ns)
 {
-    enum { LATE_MS = 20, MULTIPLIER_MAX = 10 };
-    uint64_t multiplier = silent_ns / (NS_PER_S / 2);
-    if (multiplier == 0 || multiplier > MULTIPLIER_MAX ||
-        silent_ns % (NS_PER_S / 2) > LATE_MS * NS_PER_MS)
-        return;
-    if (!logs->election_ns || multiplier * NS_PER_S < logs->election_ns)
-        logs->election_ns = multiplier * NS_PER_S;
+    if (election_ns && (!logs->election_ns || election_ns < logs->election_ns))
+        logs->election_ns = election_ns;
 }
 
 /* 1 + the position of the match's voters among the lists; 0: there are too many lists. A fact has
@@ -202,6 +195,7 @@ static size_t list_of(struct logs *logs, const struct match *match)
 
 void collect_fact(struct logs *logs, struct match *match, bool newest_first)
 {
+    const struct log_format *format = logs->format;
     struct fact *fact = &match->fact;
     if (fact->kind == FACT_FOLLOWS && !fact->peer)
         fact->kind = FACT_FOLLOWER;
@@ -214,8 +208,8 @@ void collect_fact(struct logs *logs, struct match *match, bool newest_first)
         members_add_address(logs, fact->peer, match->word);
     if (fact->kind == FACT_VOTERS)
         fact->point_ns = list_of(logs, match);
-    if (fact->kind == FACT_UNANSWERED)
-        learn_timeout(logs, fact->took_ns);
+    if (fact->kind == FACT_UNANSWERED && format->election_by_silence)
+        learn_timeout(logs, format->election_by_silence(fact->took_ns));
     logs->prevote |= fact->kind == FACT_PRECANDIDATE;
     if ((fact->kind == FACT_LEADER_LOST && !fact->old) ||
         (fact->at_ns < logs->forgotten_ns && !names_members(fact)) ||
@@ -223,7 +217,8 @@ void collect_fact(struct logs *logs, struct match *match, bool newest_first)
         free(fact->text);
         return;
     }
-    if (!kafka_fact_pack(fact) && (fact->kind == FACT_NAME || strlen(fact->text) > TEXT_SIZE)) {
+    bool packed = format->pack && format->pack(fact);
+    if (!packed && (fact->kind == FACT_NAME || strlen(fact->text) > TEXT_SIZE)) {
         char *whole = fact->text;
         if (fact->kind != FACT_NAME)
             whole[TEXT_SIZE] = '\0';
@@ -290,7 +285,8 @@ static void take_voters(struct logs *logs, const struct voter_list *list, bool *
     uint64_t known = 0;
     for (size_t i = 0; i < logs->member_count; i++)
         known += logs->members[i].is_voter;
-    if ((*replays && list->count < known) || (list->count == 0 && !logs->format->many_texts))
+    if ((*replays && list->count < known) ||
+        (list->count == 0 && !logs->format->lists_voters_apart))
         return;
     *replays &= known == 0;
     for (size_t i = 0; i < logs->member_count; i++)

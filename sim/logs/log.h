@@ -108,7 +108,7 @@ struct fact {
     bool by_leader;     /* or from the leader of that term; else from a request for a vote */
     bool term_at_least; /* the line has no term: the true one may be higher */
     bool coarse;        /* `at_ns` is a whole second */
-    bool packed;        /* by kafka_fact_pack */
+    bool packed;        /* by the format's `pack` */
 };
 
 /* Is it of a kind that a cluster in trouble logs many times a second? */
@@ -130,6 +130,7 @@ struct log_text {
     bool prevote;
 };
 
+/* How a member's id is written. This says nothing else about the system. */
 enum log_ids { IDS_HEXADECIMAL, IDS_DECIMAL, IDS_FROM_ZERO, IDS_NAMES };
 
 /* A program that writes a format, with its default settings. */
@@ -140,24 +141,57 @@ struct log_program {
     uint64_t heartbeat_ns, election_ns; /* where the logs do not say them */
 };
 
+struct logs;
+
+/* All that the reader and `diagnose` know of a system's logs. They test these members, never the
+ * format's name or address. From `live_texts` on, a member that is left out means no, or none. */
 struct log_format {
     const char *name;
     const char *help; /* whose logs these are, for people */
     enum log_ids ids;
-    const struct log_text *texts;
-    /* Further texts, or NULL: those that can only be used where all members' logs are complete and
-     * on one clock, as in a live run. They are tried before `texts`. */
-    const struct log_text *live_texts;
-    /* Flags of the system, or NULL: what turns pre-votes on, and what makes a member wait for a
-     * whole election timeout after its start. */
-    const char *prevote, *full_timeout;
     const struct log_program *programs;
-    uint64_t silence_ns; /* after which a connection times out */
-    uint64_t probe_ns;   /* for so long a failed attempt may still be logged after a good one */
-    bool checks_quorum;  /* a leader without replies always steps down */
-    bool hides_votes;    /* no line shows a granted vote, so clocks cannot be compared */
-    bool many_texts;     /* a line may have several, such as one for each member */
-    bool terms_before;   /* a line without a term belongs to that of the lines before it */
+    const struct log_text *texts;
+    /* Further texts that can only be used where all members' logs are complete and on one clock,
+     * as in a live run. They are tried before `texts`. */
+    const struct log_text *live_texts;
+
+    /* How lines are written. */
+    const char *foreign_mark; /* a line that holds it is another program's, whatever it matches */
+    const char *name_prefix;  /* may stand before a member's name, and is no part of it */
+    bool uses_hclog;          /* as JSON, its lines lack the colons and equals signs of `texts` */
+    bool many_texts;          /* a line may have several, such as one for each member */
+    bool lists_voters_apart;  /* FACT_START or FACT_VOTERS opens a list; each FACT_VOTER adds one */
+    bool terms_before;        /* a line without a term belongs to that of the lines before it */
+
+    /* What the logs leave out, or add. */
+    bool omits_writer;    /* a member may log a change of its role without naming itself */
+    bool hides_votes;     /* no line shows a granted vote, so clocks cannot be compared */
+    bool hides_following; /* a member logs nothing when it first hears from a leader */
+    bool has_brokers;     /* FACT_KAFKA tells of brokers and partitions */
+
+    /* How the system behaves. */
+    uint64_t silence_ns;   /* after which a connection times out */
+    uint64_t probe_ns;     /* for so long a failed attempt may still be logged after a good one */
+    bool checks_quorum;    /* a leader without replies always steps down */
+    bool polls_heartbeats; /* a follower looks for them only when its timer fires, so it may take
+                              three election timeouts to miss a leader, not two */
+    bool dials_to_vote;    /* a follower keeps no connection to the leader until it campaigns */
+    bool followers_fetch;  /* as in KRaft; `count` of FACT_FOLLOWS is the fetch timeout in ms */
+
+    /* Words for users. */
+    const char *prevote;      /* the flag that turns pre-votes on */
+    const char *full_timeout; /* the flag by which a member waits a whole timeout after its start */
+    const char *login_refused; /* what REASON_LOGIN means, if it is not about credentials */
+
+    /* The member that wrote a line whose text names none; 0: the line does not say. */
+    uint64_t (*writer_of)(const char *line);
+    /* The election timeout that `took_ns` of a FACT_UNANSWERED implies; 0: none. */
+    uint64_t (*election_by_silence)(uint64_t silent_ns);
+    /* Replaces the text of a fact by a short form. False: the reader cuts it off as usual. */
+    bool (*pack)(struct fact *fact);
+    /* Corrects or removes the facts whose meaning depends on the lines around them. logs_order
+     * calls it last, if there are any facts. */
+    void (*refine)(struct logs *logs);
 };
 
 #define ROW(name) extern const struct log_format log_##name;

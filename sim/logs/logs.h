@@ -83,7 +83,7 @@ bool log_reader_read(struct log_reader *reader, const char *path, struct error *
  */
 bool log_reader_end(struct log_reader *reader, struct error *error);
 
-/* Puts the facts of all logs in one order, on one clock. */
+/* Puts the facts of all logs in one order, on one clock; then the format refines them. */
 void logs_order(struct logs *logs);
 /* Gives a term to the facts whose lines have none (terms.c). */
 void logs_find_terms(struct logs *logs);

@@ -211,12 +211,11 @@ static size_t word_size(const char *at)
     return strcspn(at, " \t\",}])");
 }
 
-/* A member's name or address; what a value of hashicorp/raft has before it is left out. */
-static bool take_name(const char **at, uint64_t *id, char label[LABEL_SIZE])
+/* A member's name or address, after `prefix` if that is there. `prefix` may be NULL. */
+static bool take_name(const char **at, const char *prefix, uint64_t *id, char label[LABEL_SIZE])
 {
-    static const char before[] = "Node at ";
-    if (strncmp(*at, before, strlen(before)) == 0)
-        *at += strlen(before);
+    if (prefix && strncmp(*at, prefix, strlen(prefix)) == 0)
+        *at += strlen(prefix);
     size_t size = word_size(*at);
     if (size == 0 || size >= LABEL_SIZE || !is_word(**at))
         return false;
@@ -227,10 +226,12 @@ static bool take_name(const char **at, uint64_t *id, char label[LABEL_SIZE])
     return true;
 }
 
-static bool take_member(const char **at, enum log_ids ids, uint64_t *id, char label[LABEL_SIZE])
+static bool take_member(const char **at, const struct log_format *format, uint64_t *id,
+                        char label[LABEL_SIZE])
 {
+    const enum log_ids ids = format->ids;
     if (ids == IDS_NAMES)
-        return take_name(at, id, label);
+        return take_name(at, format->name_prefix, id, label);
     if (!take_number(at, ids == IDS_HEXADECIMAL ? 16 : 10, id))
         return false;
     if (ids != IDS_HEXADECIMAL)
@@ -423,11 +424,11 @@ static bool take_field(const struct log_format *format, const char *name, size_t
     if (number)
         return take_number(at, 10, number);
     if (is_called(name, size, "node"))
-        return take_member(at, format->ids, &fact->node, match->node);
+        return take_member(at, format, &fact->node, match->node);
     if (is_called(name, size, "peer"))
-        return take_member(at, format->ids, &fact->peer, match->peer);
+        return take_member(at, format, &fact->peer, match->peer);
     if (is_called(name, size, "old"))
-        return take_member(at, format->ids, &fact->old, match->old);
+        return take_member(at, format, &fact->old, match->old);
     if (is_called(name, size, "took"))
         return take_duration_of(at, &fact->took_ns);
     if (is_called(name, size, "voters"))

@@ -281,4 +281,6 @@ void logs_order(struct logs *logs)
     narrow(logs, causes);
     merge(logs, causes);
     free(causes);
+    if (logs->format->refine && logs->count)
+        logs->format->refine(logs);
 }

@@ -87,7 +87,7 @@ static struct writers *find_writers(struct logs *logs)
         struct writers *writers = &all[fact->source];
         writers->has_election |= is_election(fact) || fact->kind == FACT_FOLLOWS ||
                                  fact->kind == FACT_FOLLOWER || fact->kind == FACT_START;
-        if (!fact->node && logs->format->hides_votes && is_of_another(writers, fact))
+        if (!fact->node && logs->format->omits_writer && is_of_another(writers, fact))
             logs->sources[fact->source].is_mixed = true;
         if (!fact->node || fact->node == writers->last)
             continue;

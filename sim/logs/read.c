@@ -115,33 +115,21 @@ static uint32_t source_of_entry(struct log_reader *reader)
     return stretch->source;
 }
 
-/* etcd's JSON says in many lines who wrote them. */
-static uint64_t local_member(const char *line)
-{
-    static const char key[] = "\"local-member-id\":";
-    const char *found = strstr(line, key);
-    if (!found)
-        return 0;
-    found += strlen(key);
-    return strtoull(found + strspn(found, " \""), NULL, 16);
-}
-
 static void take_match(void *context, const struct log_format *format, struct match *match)
 {
     struct log_reader *reader = context;
     struct logs *logs = reader->logs;
     struct fact *fact = &match->fact;
     const struct stamp *stamp = &reader->track->stamp;
-    /* TiKV before 3.0 wrote etcd's texts, for thousands of groups. */
-    bool is_known = !(format->ids == IDS_HEXADECIMAL && strstr(reader->entry->line, "[region ")) &&
-                    choose_format(reader, format, fact);
+    bool is_foreign = format->foreign_mark && strstr(reader->entry->line, format->foreign_mark);
+    bool is_known = !is_foreign && choose_format(reader, format, fact);
     reader->files[reader->file_count - 1].known += is_known;
     if (!is_known || collect_setting(logs, match) || !stamp->grain_ns || !source_of_entry(reader)) {
         free(fact->text);
         return;
     }
-    if (!fact->node && format->ids == IDS_HEXADECIMAL)
-        fact->node = local_member(reader->entry->line);
+    if (!fact->node && format->writer_of)
+        fact->node = format->writer_of(reader->entry->line);
     fact->line = reader->entry->number;
     fact->source = source_of_entry(reader) - 1;
     fact->at_ns = stamp->at_ns;

@@ -82,7 +82,7 @@ static void add_text(struct sieve *sieve, const struct log_format *format, const
 {
     struct text part = {0};
     /* JSON escapes these. hclog's JSON also lacks the colons and equals signs of its text. */
-    longest_part(text, format->ids == IDS_NAMES ? "\"\\\t<>&':=" : "\"\\\t<>&'", &part);
+    longest_part(text, format->uses_hclog ? "\"\\\t<>&':=" : "\"\\\t<>&'", &part);
     if (part.count >= PART_MIN) {
         add_part(sieve, text_of(&part));
     } else {

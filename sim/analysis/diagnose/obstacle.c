@@ -171,10 +171,8 @@ void reason_text(const struct logs *logs, const struct fact *fact, struct text *
         [REASON_DATA] = "its data is damaged or incomplete",
         [REASON_PORT_TAKEN] = "its port is in use",
     };
-    bool gossips = logs->format->ids == IDS_NAMES;
-    text_add(text, "%s",
-             fact->reason == REASON_LOGIN && gossips ? "the gossip keys differ"
-                                                     : clauses[fact->reason]);
+    const char *own = fact->reason == REASON_LOGIN ? logs->format->login_refused : NULL;
+    text_add(text, "%s", own ? own : clauses[fact->reason]);
     if (fact->port && (fact->reason == REASON_REFUSED || fact->reason == REASON_FAILED))
         text_add(text, " on port %u", fact->port);
 }

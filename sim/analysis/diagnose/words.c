@@ -14,8 +14,6 @@ struct short_text name_text(const struct logs *logs, uint64_t id)
     const char *whole = !member ? "" : *member->name ? member->name : member->address;
     if (*whole && strlen(whole) < sizeof text.text)
         memcpy(text.text, whole, strlen(whole) + 1);
-    else if (!member && logs->format->ids == IDS_FROM_ZERO)
-        snprintf(text.text, sizeof text.text, "node %" PRIu64, id - 1);
     return text;
 }
 

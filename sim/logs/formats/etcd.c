@@ -2,6 +2,9 @@
  *
  * Texts of the library are the same in all versions; those of the server are sentences up to 3.4
  * and, with --logger=zap, fields of JSON. */
+#include <stdlib.h>
+#include <string.h>
+
 #include "sim/logs/log.h"
 
 #define LOG "[logterm: {log_term}, index: {log_index}"
@@ -134,6 +137,17 @@ static const struct log_text live_texts[] = {
     {NULL, FACT_COUNT, NULL, false},
 };
 
+/* The JSON says in many lines who wrote them. */
+static uint64_t local_member(const char *line)
+{
+    static const char key[] = "\"local-member-id\":";
+    const char *found = strstr(line, key);
+    if (!found)
+        return 0;
+    found += strlen(key);
+    return strtoull(found + strspn(found, " \""), NULL, 16);
+}
+
 static const struct log_program programs[] = {
     {NULL, "etcd", "etcd-3.5", 100 * NS_PER_MS, NS_PER_S},
 };
@@ -145,9 +159,11 @@ const struct log_format log_etcd = {
     .texts = texts,
     .live_texts = live_texts,
     .programs = programs,
+    .foreign_mark = "[region ", /* TiKV before 3.0 wrote these texts, for thousands of groups */
     .silence_ns = 5 * NS_PER_S,
     .probe_ns = 5 * NS_PER_S,
     .checks_quorum = true,
     .prevote = "--pre-vote (etcd 3.4 and later)",
     .full_timeout = "--initial-election-tick-advance=false",
+    .writer_of = local_member,
 };

@@ -93,6 +93,16 @@ static const struct log_text live_texts[] = {
     {NULL, FACT_COUNT, NULL, false},
 };
 
+/* A leader first warns of a silent follower when its lease is over. The lease is half of the
+ * election timeout, and that is a whole number of seconds: the multiplier. */
+static uint64_t election_by_lease(uint64_t silent_ns)
+{
+    enum { LATE_MS = 20, MULTIPLIER_MAX = 10 };
+    uint64_t multiplier = silent_ns / (NS_PER_S / 2);
+    bool on_time = silent_ns % (NS_PER_S / 2) <= LATE_MS * NS_PER_MS;
+    return on_time && multiplier <= MULTIPLIER_MAX ? multiplier * NS_PER_S : 0;
+}
+
 static const struct log_program programs[] = {
     {"nomad.raft: ", "Nomad", "nomad", 100 * NS_PER_MS, NS_PER_S},
     {"storage.raft: ", "Vault", "vault", 500 * NS_PER_MS, 5 * NS_PER_S},
@@ -107,10 +117,19 @@ const struct log_format log_hashicorp = {
     .texts = texts,
     .live_texts = live_texts,
     .programs = programs,
+    .name_prefix = "Node at ",
+    .uses_hclog = true,
+    .many_texts = true,
+    .lists_voters_apart = true,
+    .terms_before = true,
+    .omits_writer = true,
+    .hides_votes = true,
+    .hides_following = true,
     .silence_ns = 10 * NS_PER_S,
     .checks_quorum = true,
-    .hides_votes = true,
+    .polls_heartbeats = true,
+    .dials_to_vote = true,
     .prevote = "a version that has pre-vote (hashicorp/raft 1.7, Consul 1.20, Nomad 1.9)",
-    .many_texts = true,
-    .terms_before = true,
+    .login_refused = "the gossip keys differ",
+    .election_by_silence = election_by_lease,
 };

@@ -1,4 +1,11 @@
 /* Kafka in KRaft mode. A transition has the whole state, new and old; an epoch is a term. */
+#include "sim/logs/formats/kraft.h"
+
+#include <string.h>
+
+#include "sim/base/map.h"
+#include "sim/base/paths.h"
+#include "sim/logs/collect.h"
 #include "sim/logs/kafka_line.h"
 
 #define TO "={node}] Completed transition to "
@@ -78,6 +85,195 @@ static const struct log_text texts[] = {
     {NULL, FACT_COUNT, NULL, false},
 };
 
+/* ---- lines whose meaning depends on others ---- */
+
+static bool is_exception(const struct fact *fact)
+{
+    return fact->kind == FACT_DISCONNECTED && !starts_with(fact->text, "[RaftManager ");
+}
+
+/* "Error connecting to node" has its reason on the next line. The reader thins out both kinds of
+ * line, so the nearest exception of the node counts, in the direction of `step`. */
+static void take_exceptions(struct logs *logs, int step)
+{
+    struct map nearest = {0};
+    for (size_t i = 0; i < logs->count; i++) {
+        struct fact *fact = &logs->facts[step > 0 ? i : logs->count - 1 - i];
+        if (is_exception(fact))
+            *map_put(&nearest, fact->node, 0, 0) = (uint64_t)(fact - logs->facts);
+        const uint64_t *at = map_find(&nearest, fact->node, 0);
+        if (!at || fact->reason != REASON_FAILED || !strstr(fact->text, "] Error connecting "))
+            continue;
+        const struct fact *exception = &logs->facts[*at];
+        if (max_u64(fact->low_ns, exception->low_ns) - min_u64(fact->low_ns, exception->low_ns) <=
+            NS_PER_S)
+            fact->reason = exception->reason;
+    }
+    map_close(&nearest);
+}
+
+/* Reads what the table of texts cannot. False: the line says nothing about a link. */
+static bool complete_link(struct fact *fact)
+{
+    uint64_t number;
+    const char *address = kafka_after(fact->text, "] Error connecting to node ");
+    if (is_exception(fact))
+        return false;
+    if (strstr(fact->text, "] Unexpected error ")) {
+        if (kafka_number(fact->text, " (id: ", &number) ||
+            kafka_number(fact->text, "sourceId=", &number))
+            fact->peer = number + 1;
+        fact->port = 0;
+        return fact->reason != REASON_OTHER;
+    }
+    if (kafka_number(address, ":", &number) && number <= UINT16_MAX)
+        fact->port = (uint16_t)number;
+    if (fact->reason == REASON_OTHER)
+        fact->reason = REASON_FAILED;
+    return fact->peer != fact->node; /* a node that starts tries its own address, too */
+}
+
+/* "Node 2 disconnected" also precedes the line about each failed attempt. Only the first of a
+ * series can be the end of an open connection. */
+static void refine_links(struct logs *logs)
+{
+    const uint64_t series_ns = 15 * NS_PER_S;
+    struct map failed = {0}, closed = {0}; /* by node and peer: when last */
+    take_exceptions(logs, -1);
+    take_exceptions(logs, 1);
+    for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
+        if (fact->kind != FACT_DISCONNECTED)
+            continue;
+        bool is_link = complete_link(fact);
+        uint64_t failed_ns = *map_put(&failed, fact->node, fact->peer, 0);
+        bool is_closed = fact->reason == REASON_GONE;
+        bool repeats =
+            is_closed && *map_put(&closed, fact->node, fact->peer, 0) + series_ns > fact->low_ns;
+        if (is_link)
+            *map_put(is_closed ? &closed : &failed, fact->node, fact->peer, 0) = fact->low_ns;
+        if (!is_link || (is_closed && failed_ns + series_ns > fact->low_ns))
+            fact->reason = REASON_OTHER;
+        else if (repeats)
+            fact->reason = REASON_FAILED;
+    }
+    map_close(&failed);
+    map_close(&closed);
+}
+
+/* Kafka does not log why an attempt failed, but the peer's log may show that it runs and listens on
+ * other ports. */
+static void find_wrong_ports(struct logs *logs)
+{
+    struct map listens = {0}; /* by node and port; port 0: on any */
+    for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
+        uint64_t port;
+        if (fact->kind != FACT_KAFKA || !starts_with(fact->text, "Awaiting socket "))
+            continue;
+        for (const char *at = fact->text; (at = kafka_after(at, ":")) != NULL;)
+            if (kafka_number(at, "", &port))
+                map_put(&listens, fact->node, port, 1);
+        map_put(&listens, fact->node, 0, 1);
+    }
+    for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++)
+        if (fact->kind == FACT_DISCONNECTED && fact->reason == REASON_FAILED && fact->port &&
+            map_find(&listens, fact->peer, 0) && !map_find(&listens, fact->peer, fact->port) &&
+            logs_cover(logs, fact->peer, fact->low_ns, fact->low_ns))
+            fact->reason = REASON_REFUSED;
+    map_close(&listens);
+}
+
+static bool changes_state(const struct fact *fact)
+{
+    return fact->kind == FACT_FOLLOWS || fact->kind == FACT_LEADER_LOST ||
+           fact->kind == FACT_FOLLOWER || fact->kind == FACT_START;
+}
+
+/* In Kafka 4 a node whose pre-vote fails follows its old leader again, whether or not it has heard
+ * from it. It has heard from it only if it does not time out once more. */
+static void refine_returns(struct logs *logs)
+{
+    struct map followed = {0}, doubted = {0}; /* by node: the term; 1 + position of its return */
+    for (size_t i = 0; i < logs->count; i++) {
+        struct fact *fact = &logs->facts[i];
+        if (!changes_state(fact))
+            continue;
+        uint64_t *doubt = map_put(&doubted, fact->node, 0, 0);
+        uint64_t *term = map_put(&followed, fact->node, 0, 0);
+        struct fact *back = *doubt ? &logs->facts[*doubt - 1] : NULL;
+        *doubt = 0;
+        if (back && fact->kind == FACT_LEADER_LOST &&
+            fact->low_ns < back->high_ns + fetch_timeout_ns(back) + FETCH_WAIT_NS) {
+            fact_drop(back);
+            fact_drop(fact);
+        } else if (fact->kind == FACT_FOLLOWS && *term == fact->term) {
+            *doubt = i + 1;
+            if (!logs_cover(logs, fact->node, fact->low_ns, fact->low_ns + fetch_timeout_ns(fact)))
+                fact_drop(fact);
+        } else if (fact->kind == FACT_FOLLOWS || fact->kind == FACT_LEADER_LOST) {
+            *term = fact->term;
+        } else if (fact->kind == FACT_START) {
+            *term = 0;
+        }
+    }
+    map_close(&followed);
+    map_close(&doubted);
+}
+
+/* Does the line show that a broker has received metadata? */
+static bool applies_metadata(const struct fact *fact)
+{
+    enum kafka_event event = kafka_fact_read(fact).event;
+    return event >= KAFKA_OPENS && event <= KAFKA_KEEPS_ROLE;
+}
+
+/* A node that is only a broker fetches the metadata log, but has no part in elections. It still
+ * shows who led, and whom it has failed to reach since it last received metadata. */
+static void refine_observers(struct logs *logs)
+{
+    struct map controllers = {0}, brokers = {0};
+    for (size_t i = 0; i < logs->member_count; i++)
+        if (logs->members[i].is_voter)
+            map_put(&controllers, logs->members[i].id, 0, 1);
+    for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++)
+        if (is_election(fact) || fact->kind == FACT_VOTED)
+            map_put(&controllers, fact->node, 0, 1);
+        else if (fact->kind == FACT_FOLLOWS)
+            map_put(&controllers, fact->peer, 0, 1);
+        else if (applies_metadata(fact) || starts_with(fact->text, "Broker"))
+            map_put(&brokers, fact->node, 0, 0);
+
+    size_t kept = 0;
+    for (size_t i = 0; i < logs->member_count; i++) {
+        const struct member member = logs->members[i];
+        if (member.has_log || map_find(&controllers, member.id, 0))
+            logs->members[kept++] = member;
+    }
+    logs->member_count = kept;
+    for (size_t i = logs->count; i-- > 0;) {
+        struct fact *fact = &logs->facts[i];
+        uint64_t *hears_later = map_find(&brokers, fact->node, 0);
+        if (!hears_later || map_find(&controllers, fact->node, 0))
+            continue;
+        if (fact->kind == FACT_FOLLOWS || fact->kind == FACT_KAFKA)
+            *hears_later |= fact->kind == FACT_FOLLOWS || applies_metadata(fact);
+        else if (fact->kind != FACT_VOTERS && fact->kind != FACT_FATAL &&
+                 (fact->kind != FACT_DISCONNECTED || *hears_later))
+            fact_drop(fact);
+    }
+    map_close(&controllers);
+    map_close(&brokers);
+}
+
+static void refine(struct logs *logs)
+{
+    refine_links(logs);
+    find_wrong_ports(logs);
+    refine_returns(logs);
+    collect_sweep(logs);
+    refine_observers(logs);
+    collect_sweep(logs);
+}
+
 static const struct log_program programs[] = {
     {NULL, "KRaft", "kraft-3.9", NS_PER_S, 2 * NS_PER_S},
 };
@@ -89,4 +285,8 @@ const struct log_format log_kraft = {
     .texts = texts,
     .programs = programs,
     .terms_before = true,
+    .has_brokers = true,
+    .followers_fetch = true,
+    .pack = kafka_fact_pack,
+    .refine = refine,
 };

@@ -59,8 +59,7 @@ static const struct fact *kept_until(const struct incident *incident,
 static uint64_t last_heard_ns(const struct incident *incident, const struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
-    /* Followers of hashicorp/raft look for heartbeats only when their timers fire. */
-    const uint64_t notice_ns = (logs->format->hides_votes ? 3 : 2) * incident->election_ns;
+    const uint64_t notice_ns = (logs->format->polls_heartbeats ? 3 : 2) * incident->election_ns;
     uint64_t heard_ns = 0;
     for (size_t i = 0; i < logs->member_count; i++) {
         const struct fact *until = kept_until(incident, outage, logs->members[i].id);

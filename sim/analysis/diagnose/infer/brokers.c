@@ -616,7 +616,7 @@ static void end_reading(struct reading *reading)
 struct logged_brokers *brokers_open(const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
-    if (logs->format != &log_kraft)
+    if (!logs->format->has_brokers)
         return NULL;
     struct logged_brokers *brokers = allocate(1, sizeof *brokers);
     struct reading reading = {.brokers = brokers, .logs = logs};

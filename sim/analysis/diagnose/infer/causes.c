@@ -350,7 +350,7 @@ static bool stood_still(const struct context *context, const struct fact *woke)
                                       .to = any.to};
     const struct fact *line = search_first(logs, &step_downs);
     line = line ? line : search_first(logs, &any);
-    bool is_whole = !logs->unowned_count || logs->format->ids != IDS_NAMES;
+    bool is_whole = !logs->unowned_count || !logs->format->omits_writer;
     return is_whole && logs_cover(logs, context->leader, context->first->high_ns, 0) &&
            (!line || line->high_ns + NS_PER_S > woke->low_ns);
 }
@@ -483,7 +483,7 @@ static bool process_ended(const struct context *context)
     /* Its own log: the next that it says of itself after leading is that it starts. */
     bool ended_leading = started && (!context->learns || started < context->learns);
     const struct fact *closed =
-        context->logs->format->hides_votes ? find_closed_port(context) : NULL;
+        context->logs->format->dials_to_vote ? find_closed_port(context) : NULL;
     if (closed && (ended_leading ? closed < started : !context->learns)) {
         add_evidence(context, closed);
         add_evidence(context, ended_leading ? started : NULL);
@@ -553,7 +553,7 @@ static bool noticed_late(const struct context *context)
     /* etcd would have logged a slow write, and hashicorp/raft sends heartbeats during one. But the
      * connections of a paused process stay open. */
     bool closed =
-        context->logs->format->hides_votes ? find_closed_port(context) : find_end(context);
+        context->logs->format->dials_to_vote ? find_closed_port(context) : find_end(context);
     return is_open(context, closed ? BIT(PAUSE) | BIT(EXIT) | BIT(STOP) : BIT(PAUSE));
 }
 
@@ -725,16 +725,16 @@ static const struct fact *first_sign(const struct context *context)
     return sign ? sign : outage->after ? &context->logs->facts[outage->after->at] : NULL;
 }
 
-/* A follower of hashicorp/raft looks for heartbeats only when its timer fires, so it notices a loss
- * within three timeouts. The last one to notice bounds the time best. */
+/* A follower that polls for heartbeats notices a loss within three timeouts. The last one to notice
+ * bounds the time best. */
 static uint64_t earliest_silence_ns(const struct context *context)
 {
     const uint64_t election_ns = context->incident->election_ns;
-    const struct search outages = {.kinds = KIND(LEADER_LOST), .to = context->end};
+    const struct search losses = {.kinds = KIND(LEADER_LOST), .to = context->end};
     uint64_t last_ns = context->first->low_ns;
-    for (const struct fact *fact = search_next(context->logs, &outages, context->first);
+    for (const struct fact *fact = search_next(context->logs, &losses, context->first);
          fact && fact->low_ns < context->first->low_ns + 2 * election_ns;
-         fact = search_next(context->logs, &outages, fact))
+         fact = search_next(context->logs, &losses, fact))
         last_ns = fact->old == context->leader ? fact->low_ns : last_ns;
     return last_ns - 3 * election_ns;
 }
@@ -789,7 +789,7 @@ void find_outage_cause(const struct incident *incident, struct logged_outage *ou
     /* Until a rule knows better: an election timeout before the first campaign. */
     lost_at(&context, context.first->low_ns - 2 * incident->election_ns,
             context.first->high_ns - incident->election_ns);
-    if (logs->format->hides_votes)
+    if (logs->format->polls_heartbeats)
         outage->low_ns = earliest_silence_ns(&context);
     for (size_t i = 0; i < countof(rules); i++)
         if (rules[i](&context))

@@ -302,8 +302,9 @@ static void take_stance(const struct end *end, bool hides_votes, struct standing
 static void take_voters(const struct end *end, const struct logs *logs, struct standing *standing,
                         const struct fact *fact)
 {
-    bool begins_list = logs->format->many_texts && fact->kind == FACT_START && fact->count;
-    if (begins_list || (fact->kind == FACT_VOTERS && (fact->count || logs->format->many_texts))) {
+    bool begins_list = logs->format->lists_voters_apart && fact->kind == FACT_START && fact->count;
+    if (begins_list ||
+        (fact->kind == FACT_VOTERS && (fact->count || logs->format->lists_voters_apart))) {
         standing->configuration = fact;
         standing->voter_count = begins_list ? 0 : log_voters(logs->format, fact, standing->voters);
         for (uint32_t i = 0; i < standing->voter_count; i++)
@@ -327,12 +328,12 @@ static void take_trouble(const struct incident *incident, struct standing *stand
         stalls->longest = fact;
 }
 
-/* hashicorp/raft logs nothing when a member first hears from a leader, but the leader does. */
+/* Where a member does not log that it follows, the leader's lines show it. */
 static void take_follower(struct end *end, const struct logs *logs, const struct fact *fact)
 {
     bool wins = fact->kind == FACT_LEADER && fact->term == end->term;
     bool replicates = fact->kind == FACT_CONNECTED && fact->node == end->leader;
-    for (size_t i = 0; logs->format->hides_votes && i < logs->member_count; i++) {
+    for (size_t i = 0; logs->format->hides_following && i < logs->member_count; i++) {
         struct standing *standing = &end->standings[i];
         if (standing->id == fact->node || standing->stance == STANCE_UNKNOWN ||
             standing->stance == STANCE_DOWN)
@@ -375,11 +376,11 @@ static void find_ended(struct end *end, const struct incident *incident)
     }
 }
 
-/* A server of hashicorp/raft that has stopped campaigning follows a leader, without a line. */
+/* Where a member does not log that it follows, it does once it has stopped campaigning. */
 static void find_settled(struct end *end, const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
-    for (size_t i = 0; logs->format->hides_votes && i < logs->member_count; i++) {
+    for (size_t i = 0; logs->format->hides_following && i < logs->member_count; i++) {
         struct standing *standing = &end->standings[i];
         if (standing->stance == STANCE_SEEKS && standing->since->kind != FACT_NO_LEADER &&
             standing->sought_ns + 4 * incident->election_ns < last_line_ns(end, logs, standing->id))

@@ -672,7 +672,6 @@ static void limit_downs(struct incident *incident)
 void incident_open(struct incident *incident, struct logs *logs)
 {
     *incident = (struct incident){.logs = logs};
-    kraft_refine_facts(logs);
     logs_index(logs);
     incident->heartbeat_ns = logs->heartbeat_ns ? logs->heartbeat_ns : logs->program->heartbeat_ns;
     incident->election_ns = logs->election_ns ? logs->election_ns : logs->program->election_ns;

@@ -13,9 +13,6 @@ struct logged_brokers;
 struct logged_outage;
 struct incident;
 
-/* Corrects the facts whose meaning depends on the lines around them. It removes some, so call it
- * after logs_order and before logs_index. */
-void kraft_refine_facts(struct logs *logs);
 /* After find_outage_cause: narrows the time and the cause by KRaft's fixed timeouts. */
 void kraft_refine_outage(const struct incident *incident, struct logged_outage *outage);
 
