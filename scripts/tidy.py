@@ -28,10 +28,7 @@ LAYERS = """
     tests/*
 """.split()
 # Folders whose files share one struct and may include each other.
-MODULES = """
-    sim/cluster/world sim/cluster/brokers sim/observe/measure sim/live/lab sim/live/driver
-    sim/analysis/diagnose/infer
-""".split()
+MODULES = "sim/cluster/world sim/observe/measure".split()
 # Each row of the table is a file of the folder, and the other way round.
 TABLES = {
     "sim/scenario/actions.def": "sim/cluster/actions",

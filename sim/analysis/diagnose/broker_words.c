@@ -2,6 +2,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "sim/analysis/diagnose/broker_words.h"
 #include "sim/analysis/diagnose/infer/brokers.h"
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/base/quantity.h"

@@ -4,7 +4,7 @@
 
 #include <stdio.h>
 
-#include "sim/analysis/diagnose/infer/incident.h"
+#include "sim/analysis/diagnose/infer/infer.h"
 
 struct diagnosis {
     const struct incident *incident;

@@ -1,6 +1,7 @@
 /* The facts of a diagnosis for programs: raftsim-diagnose/1. */
 #include <string.h>
 
+#include "sim/analysis/diagnose/broker_words.h"
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/logs/stamp.h"
 #include "sim/show/json/tree.h"

@@ -5,6 +5,7 @@
 #include <cjson/cJSON.h>
 
 #include "sim/analysis/diagnose/diagnose.h"
+#include "sim/analysis/diagnose/infer/end.h"
 #include "sim/observe/timeline/strip.h"
 #include "sim/show/document.h"
 #include "sim/show/lanes.h"

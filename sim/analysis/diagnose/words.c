@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/analysis/diagnose/broker_words.h"
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/logs/match.h"
 

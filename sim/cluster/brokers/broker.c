@@ -1,8 +1,9 @@
-#include "sim/cluster/brokers/parts.h"
+#include "sim/cluster/brokers/broker.h"
 
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/cluster/brokers/parts.h"
 #include "sim/cluster/world/clock.h"
 #include "sim/cluster/world/node.h"
 
@@ -220,12 +221,6 @@ static void broker_wipe(struct world *world, uint32_t id)
     broker->clean = false;
     for (size_t i = 0; i < broker->held.count; i++)
         replica_reset(broker_replica(&world->state, id, broker->held.items[i]));
-}
-
-bool broker_active(const struct world *world, uint32_t knower, uint32_t broker)
-{
-    const struct metadata_broker *known = &broker_of(world, knower)->metadata.brokers[broker];
-    return known->epoch > 0 && !known->fenced;
 }
 
 static bool broker_leaves(struct world *world, struct node *node)

@@ -3,6 +3,7 @@
 #ifndef SIM_CLUSTER_BROKERS_BROKER_H
 #define SIM_CLUSTER_BROKERS_BROKER_H
 
+#include "sim/cluster/brokers/data_disk.h"
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/world/broker_hooks.h"
 
@@ -10,8 +11,6 @@ extern const struct broker_hooks broker_hooks;
 
 /* ---- what actions do ---- */
 
-/* The machine lost power. */
-void broker_lose_cache(struct world *world, uint32_t id, enum cache_loss loss);
 /* Counted. */
 void broker_silence(struct world *world, uint32_t id);
 void broker_unsilence(struct world *world, uint32_t id);

@@ -7,16 +7,6 @@
 
 /* ---- its elector ---- */
 
-void broker_timer(struct world *world, const struct node *node, enum broker_timer timer,
-                  uint64_t at_ns, uint64_t number)
-{
-    queue_push(&world->queue, at_ns,
-               (struct event){.kind = EVENT_BROKER,
-                              .input = (uint8_t)timer,
-                              .node = node->state.id,
-                              .number = number});
-}
-
 static void say_note(struct world *world, const struct node *node, const struct elector_note *note)
 {
     world_emit(world, (struct record){.kind = RECORD_ELECTOR_NOTE,

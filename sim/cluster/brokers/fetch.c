@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/cluster/brokers/data_disk.h"
 #include "sim/cluster/brokers/parts.h"
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/transport.h"

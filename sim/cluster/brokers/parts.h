@@ -3,7 +3,8 @@
 #ifndef SIM_CLUSTER_BROKERS_PARTS_H
 #define SIM_CLUSTER_BROKERS_PARTS_H
 
-#include "sim/cluster/brokers/broker.h"
+#include "sim/cluster/brokers/state.h"
+#include "sim/cluster/world/broker_hooks.h"
 
 /* Which timer of a broker an EVENT_BROKER is (event.input). */
 enum broker_timer {
@@ -71,15 +72,28 @@ static inline const struct metadata_partition *partition_known(const struct worl
     return &world->state.brokers->items[broker].metadata.partitions[partition];
 }
 
-/* ---- sim/cluster/brokers/broker.c, sim/cluster/brokers/controller.c ---- */
+/* May this broker take part? Registered as it now runs, and not fenced, as `knower` knows. */
+static inline bool broker_active(const struct world *world, uint32_t knower, uint32_t broker)
+{
+    const struct metadata_broker *known = &broker_of(world, knower)->metadata.brokers[broker];
+    return known->epoch > 0 && !known->fenced;
+}
+
+/* Plans a timer of a broker. */
+static inline void broker_timer(struct world *world, const struct node *node,
+                                enum broker_timer timer, uint64_t at_ns, uint64_t number)
+{
+    queue_push(&world->queue, at_ns,
+               (struct event){.kind = EVENT_BROKER,
+                              .input = (uint8_t)timer,
+                              .node = node->state.id,
+                              .number = number});
+}
+
+/* ---- sim/cluster/brokers/controller.c ---- */
 
 /* Steps the node's elector; its commands are proposed after this event, at the same instant. */
 void broker_tell(struct world *world, struct node *node, struct elector_input input);
-/* May this broker take part? Registered as it now runs, and not fenced, as `broker` knows. */
-bool broker_active(const struct world *world, uint32_t knower, uint32_t broker);
-/* Plans a timer of a broker. */
-void broker_timer(struct world *world, const struct node *node, enum broker_timer timer,
-                  uint64_t at_ns, uint64_t number);
 
 /* BROKER_PROPOSE. */
 void broker_propose(struct world *world, struct node *node, uint64_t id);
@@ -89,21 +103,6 @@ void broker_beat(struct world *world, struct node *node, const struct broker_bod
 /* What a broker says to the controller has arrived. */
 void controller_hear(struct world *world, struct node *node, uint32_t broker,
                      const struct broker_body *body, uint64_t leader_epoch);
-
-/* ---- sim/cluster/brokers/data_disk.c ---- */
-
-/* Returns true if a client's record, or the answer to a fetch (packet), has to wait for the data
- * disk. It is stored when the disk has written it, or lost if the broker stops before. */
-bool data_disk_holds(struct world *world, struct node *node, uint32_t record,
-                     const struct packet *packet);
-/* BROKER_WRITTEN. */
-void data_disk_written(struct world *world, struct node *node, uint64_t number);
-/* Drops the writes that wait. */
-void data_disk_forget(struct world *world, uint32_t id);
-/* Notes that records are about to be appended. */
-void page_cache_store(struct replica *replica, uint64_t now_ns);
-/* Records were appended: they are on disk now, if their topic wants that. */
-void page_cache_flush(struct world *world, struct replica *replica, uint32_t partition);
 
 /* ---- sim/cluster/brokers/in_sync.c ---- */
 
@@ -203,6 +202,5 @@ void broker_apply(struct world *world, struct node *node, uint64_t from, uint64_
                   bool discarded);
 void broker_role(struct world *world, struct node *node);
 void broker_dropped(struct world *world, struct node *node, uint64_t command);
-void broker_disk_changed(struct world *world, struct node *node);
 
 #endif

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/cluster/brokers/data_disk.h"
 #include "sim/cluster/world/node.h"
 
 static void producer_open(struct world *world, uint32_t number)

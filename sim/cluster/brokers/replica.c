@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/cluster/brokers/data_disk.h"
 #include "sim/cluster/brokers/parts.h"
 
 #define CHRONIK_WAIT_NS (30 * NS_PER_S)

@@ -1,7 +1,5 @@
 /* Commands on their way to real nodes, and their answers. A server's log does not say when its
  * leader commits, so acknowledged writes stand for that. */
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -10,15 +8,6 @@
 #include "sim/live/driver/parts.h"
 
 #define PROBE_AGAIN_NS (10 * NS_PER_MS)
-
-bool clients_write(struct live *live, uint32_t client, uint64_t id, uint32_t target)
-{
-    const struct scenario *scenario = live->world->state.scenario;
-    uint64_t bytes = client <= scenario->client_count ? scenario->clients[client - 1].bytes : 0;
-    char line[80];
-    int size = snprintf(line, sizeof line, "write %" PRIu64 " %u %" PRIu64 "\n", id, target, bytes);
-    return lab_send(live->lab, scenario->node_count + client, line, (size_t)size);
-}
 
 /* The running leader of the highest term, also if it is paused; 0: none. */
 static uint32_t latest_leader(const struct live *live)
@@ -40,7 +29,7 @@ static bool write_to_server(struct live *live, uint32_t id, uint32_t client, uin
         make_room(live->writes, &live->write_room, live->write_count + 1, sizeof *live->writes);
     live->writes[live->write_count++] = (struct write){
         .command = command, .leader = leader, .term = view->term, .index = view->last};
-    return clients_write(live, client, live->write_count, id);
+    return live_send_write(live, client, live->write_count, id);
 }
 
 void clients_propose(void *self, uint32_t id, uint32_t client, uint64_t command)
@@ -118,7 +107,7 @@ void clients_take_line(struct live *live, uint32_t client, const char *line)
     static const char *const words[] = {
         [CALL_OK] = "ok ", [CALL_REFUSED] = "refused ", [CALL_UNKNOWN] = "unknown "};
     if (strcmp(line, "ready") == 0)
-        process_started(live, live->world->state.node_count + client);
+        live_host_started(live, live->world->state.node_count + client);
     for (enum call_outcome outcome = CALL_OK; outcome <= CALL_UNKNOWN; outcome++) {
         if (!starts_with(line, words[outcome]))
             continue;

@@ -5,7 +5,7 @@
 #include "sim/live/servers/system.h"
 
 /* A member that exited although nobody told it to, or a dial that a peer refused. */
-struct incident {
+struct live_incident {
     uint64_t at_ns; /* the first of `count` */
     uint32_t count;
     uint32_t node, peer; /* peer 0: the node exited */
@@ -19,7 +19,7 @@ struct live_facts {
     /* How late a sleeping process was woken, or an action was carried out. */
     struct lateness lateness;
     bool spoiled; /* so late that the times of elections cannot be trusted */
-    struct incident *incidents;
+    struct live_incident *incidents;
     size_t incident_count, incident_room;
     /* The run could not go on; it has no result. */
     bool failed;

@@ -1,3 +1,5 @@
+#include "sim/live/driver/live.h"
+
 #include <stdlib.h>
 
 #include "sim/base/stopwatch.h"
@@ -17,37 +19,6 @@ struct live *live_new(const struct live_plan *plan)
     live->world = world_new(&live->broker_hooks);
     live->world->processes = &live->hooks;
     return live;
-}
-
-void live_fail(struct live *live, uint32_t host)
-{
-    const struct process *process = &live->processes[host];
-    uint64_t first = process->line_count > LAST_LINES ? process->line_count - LAST_LINES : 0;
-    for (uint64_t i = first; i < process->line_count && !live->facts.failed; i++) {
-        text_escape(&live->facts.last_lines, process->last_lines[i % LAST_LINES]);
-        text_add(&live->facts.last_lines, "\n");
-    }
-    live->facts.failed = live->world->stream.stopped = true;
-}
-
-struct incident *live_incident(struct live *live, uint32_t node, uint32_t peer, uint8_t refusal)
-{
-    struct live_facts *facts = &live->facts;
-    struct incident *incident = facts->incidents;
-    for (size_t i = 0; i < facts->incident_count; i++, incident++)
-        if (incident->node == node && incident->peer == peer && incident->refusal == refusal) {
-            incident->count++;
-            return incident;
-        }
-    facts->incidents = make_room(facts->incidents, &facts->incident_room, facts->incident_count + 1,
-                                 sizeof *facts->incidents);
-    incident = &facts->incidents[facts->incident_count++];
-    *incident = (struct incident){.at_ns = live->world->state.now_ns,
-                                  .count = 1,
-                                  .node = node,
-                                  .peer = peer,
-                                  .refusal = refusal};
-    return incident;
 }
 
 /* ---- opening ---- */
@@ -129,28 +100,6 @@ static void begin_run(void *self)
 
 /* ---- steps ---- */
 
-static void take(struct live *live, const struct lab_event *event)
-{
-    if (event->kind == LAB_OUTPUT) {
-        process_printed(live, event);
-    } else if (event->kind == LAB_EXIT) {
-        process_exited(live, event);
-    } else if (event->kind == LAB_INTERRUPT) {
-        refuse(&live->facts.failure, "interrupted");
-        live_fail(live, 0);
-    }
-}
-
-void live_catch_up(struct live *live)
-{
-    uint64_t until_ns = wall_ns();
-    struct lab_event event;
-    do {
-        event = lab_wait(live->lab, until_ns);
-        take(live, &event);
-    } while (event.kind != LAB_TIME && !live->facts.failed);
-}
-
 /* Real servers need seconds to start, which no scenario allows for. So time 0 lasts until every
  * process that starts then is ready. */
 static void warm_up(struct live *live)
@@ -173,7 +122,7 @@ static void warm_up(struct live *live)
     if (live->facts.failed)
         return;
     struct lab_event event = lab_wait(live->lab, until_ns);
-    take(live, &event);
+    processes_take(live, &event);
 }
 
 /* Actions keep the times that the scenario gives them; how much later they took effect is part of
@@ -210,7 +159,7 @@ static enum run_end step(void *self)
         return step_world(live);
     uint64_t at_ns = event.kind == LAB_TIME ? until_ns : max_u64(event.at_ns, live->zero_ns);
     cluster->now_ns = max_u64(cluster->now_ns, min_u64(at_ns - live->zero_ns, next_ns));
-    take(live, &event);
+    processes_take(live, &event);
     return RUN_GOES_ON;
 }
 

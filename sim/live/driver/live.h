@@ -6,14 +6,7 @@
 
 #include "sim/cluster/driver.h"
 #include "sim/live/driver/facts.h"
-
-struct live_plan {
-    const struct server *server;
-    const char *data; /* see struct lab_plan */
-    /* Gets each line that a node prints; or NULL. */
-    void (*line)(void *context, uint32_t id, const char *line);
-    void *context;
-};
+#include "sim/live/driver/plan.h"
 
 struct live;
 

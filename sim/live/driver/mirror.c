@@ -163,7 +163,7 @@ static void take_opened(struct mirror *mirror, const struct raft_view *file)
                                           .entry_count = (uint32_t)file->last});
     set_view(mirror, file);
     mirror->view.changed_from = 0;
-    process_started(mirror->live, mirror->id);
+    live_host_started(mirror->live, mirror->id);
 }
 
 /* ---- steps ---- */
@@ -182,10 +182,7 @@ static void take_step(struct mirror *mirror, const struct member_step *step)
     struct live *live = mirror->live;
     set_view(mirror, &step->view);
     mirror_tell(mirror, step->notes, step->note_count);
-    if (step->panicked) {
-        process_kill(live, mirror->id);
-        node_panic(live->world, mirror->id, CRASH_PANIC);
-    } else if (step->has_write) {
+    if (step->has_write && !step->panicked) {
         struct raft_write write = step->write;
         write.entries = write.from ? &mirror->log[write.from - 1] : NULL;
         disk_requested(live->world, node_of(mirror), &write);
@@ -211,11 +208,11 @@ static void take_record(struct mirror *mirror, const struct record *record)
         live_incident(live, record->node, record->peer, record->detail);
 }
 
-void mirror_take_report(struct mirror *mirror, const struct member_report *report)
+bool mirror_take_report(struct mirror *mirror, const struct member_report *report)
 {
     bool starts = mirror->live->processes[mirror->id].phase == PROCESS_STARTS;
     if (!starts && !node_of(mirror)->state.running)
-        return;
+        return true;
     switch ((enum member_report_kind)report->kind) {
     case MEMBER_ENTRIES:
         take_entries(mirror, &report->entries);
@@ -225,9 +222,10 @@ void mirror_take_report(struct mirror *mirror, const struct member_report *repor
         break;
     case MEMBER_STEPPED:
         take_step(mirror, &report->step);
-        break;
+        return !report->step.panicked;
     case MEMBER_RECORD:
         take_record(mirror, &report->record);
         break;
     }
+    return true;
 }

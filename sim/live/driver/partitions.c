@@ -88,7 +88,7 @@ static void produce(struct world *world, struct event *event)
                                       .message = RAFT_MSG_PRODUCE,
                                       .index = partition,
                                       .value = number});
-    if (!clients_write(live, client, number, partition))
+    if (!live_send_write(live, client, number, partition))
         partitions_answered(live, number, CALL_REFUSED);
 }
 

@@ -113,34 +113,7 @@ uint64_t processes_follow(struct live *live)
     return again_ns;
 }
 
-void process_kill(void *self, uint32_t id)
-{
-    struct live *live = self;
-    struct process *process = &live->processes[id];
-    if (process->phase == PROCESS_NONE || process->killed)
-        return;
-    links_follow(live); /* a machine without power sends no resets */
-    lab_signal(live->lab, id, SIGKILL);
-    process->killed = true;
-    live_catch_up(live);
-    if (process->phase != PROCESS_NONE)
-        process->phase = PROCESS_DIES;
-    mirror_forget_writes(&live->mirrors[id]);
-    clients_disconnect(live, id);
-}
-
 /* ---- what processes do ---- */
-
-void process_started(struct live *live, uint32_t id)
-{
-    struct process *process = &live->processes[id];
-    if (process->phase != PROCESS_STARTS)
-        return;
-    process->phase = PROCESS_RUNS;
-    if (is_node(live, id))
-        node_started(live->world,
-                     &(struct event){.node = id, .number = live->world->nodes[id].processes});
-}
 
 static void take_line(struct live *live, uint32_t host)
 {
@@ -158,12 +131,16 @@ static void take_line(struct live *live, uint32_t host)
     text_clear(&process->line);
 }
 
-void process_printed(struct live *live, const struct lab_event *event)
+static void process_printed(struct live *live, const struct lab_event *event)
 {
     const char *at = event->bytes, *end = at + event->size;
     struct text *line = &live->processes[event->host].line;
     if (at < end && *at == '\0' && server_reports_steps(live->plan.server)) {
-        mirror_take_report(&live->mirrors[event->host], event->bytes);
+        const uint32_t id = event->host;
+        if (!mirror_take_report(&live->mirrors[id], event->bytes)) {
+            process_kill(live, id);
+            node_panic(live->world, id, CRASH_PANIC);
+        }
         return;
     }
     while (at < end) {
@@ -207,7 +184,7 @@ static void note_exit(struct live *live, const struct lab_event *event)
         text_add(&words, ": ");
         text_escape(&words, process->last_lines[(process->line_count - 1) % LAST_LINES]);
     }
-    struct incident *incident = live_incident(live, event->host, 0, DISCONNECT_NONE);
+    struct live_incident *incident = live_incident(live, event->host, 0, DISCONNECT_NONE);
     size_t size = words.count < sizeof incident->words ? words.count : sizeof incident->words - 3;
     while ((words.data[size] & 0xc0) == 0x80) /* not within a character */
         size--;
@@ -220,7 +197,7 @@ static void note_exit(struct live *live, const struct lab_event *event)
     node_panic(live->world, event->host, CRASH_EXITED);
 }
 
-void process_exited(struct live *live, const struct lab_event *event)
+static void process_exited(struct live *live, const struct lab_event *event)
 {
     uint32_t host = event->host;
     struct process *process = &live->processes[host];
@@ -241,4 +218,43 @@ void process_exited(struct live *live, const struct lab_event *event)
         finish_stop(live, &live->world->nodes[host]);
     else
         note_exit(live, event);
+}
+
+void processes_take(struct live *live, const struct lab_event *event)
+{
+    if (event->kind == LAB_OUTPUT) {
+        process_printed(live, event);
+    } else if (event->kind == LAB_EXIT) {
+        process_exited(live, event);
+    } else if (event->kind == LAB_INTERRUPT) {
+        refuse(&live->facts.failure, "interrupted");
+        live_fail(live, 0);
+    }
+}
+
+/* Takes all that the processes have printed so far, at the present instant of the run. */
+static void catch_up(struct live *live)
+{
+    uint64_t until_ns = wall_ns();
+    struct lab_event event;
+    do {
+        event = lab_wait(live->lab, until_ns);
+        processes_take(live, &event);
+    } while (event.kind != LAB_TIME && !live->facts.failed);
+}
+
+void process_kill(void *self, uint32_t id)
+{
+    struct live *live = self;
+    struct process *process = &live->processes[id];
+    if (process->phase == PROCESS_NONE || process->killed)
+        return;
+    links_follow(live); /* a machine without power sends no resets */
+    lab_signal(live->lab, id, SIGKILL);
+    process->killed = true;
+    catch_up(live);
+    if (process->phase != PROCESS_NONE)
+        process->phase = PROCESS_DIES;
+    mirror_forget_writes(&live->mirrors[id]);
+    clients_disconnect(live, id);
 }

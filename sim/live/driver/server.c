@@ -22,7 +22,7 @@ static void start(struct mirror *mirror, uint64_t term)
     mirror->view = (struct raft_view){.term = term, .first = 1};
     mirror->probe_ns = 0;
     mirror->takes_over = false;
-    process_started(live, mirror->id);
+    live_host_started(live, mirror->id);
 }
 
 static void campaign(struct mirror *mirror, const struct record *record)

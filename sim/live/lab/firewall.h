@@ -3,7 +3,7 @@
 #ifndef SIM_LIVE_LAB_FIREWALL_H
 #define SIM_LIVE_LAB_FIREWALL_H
 
-#include "sim/live/lab/lab.h"
+#include "sim/live/lab/hosts.h"
 
 struct firewall;
 

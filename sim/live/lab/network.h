@@ -3,7 +3,7 @@
 #ifndef SIM_LIVE_LAB_NETWORK_H
 #define SIM_LIVE_LAB_NETWORK_H
 
-#include "sim/live/lab/lab.h"
+#include "sim/live/lab/hosts.h"
 
 /* Host n has the address LAB_SUBNET + n, and the hub's veth to it has the index HUB_PORTS + n. */
 enum { LAB_SUBNET = 10 << 24 | 77 << 16, HUB_PORTS = 100 };

@@ -5,7 +5,7 @@
 
 #include <sys/types.h>
 
-#include "sim/live/lab/lab.h"
+#include "sim/live/lab/hosts.h"
 
 /* Where a process runs. */
 struct process_place {

@@ -3,7 +3,7 @@
 #ifndef SIM_LIVE_LAB_RELAY_H
 #define SIM_LIVE_LAB_RELAY_H
 
-#include "sim/live/lab/lab.h"
+#include "sim/live/lab/hosts.h"
 
 struct relay;
 

@@ -2,7 +2,7 @@
 #ifndef SIM_LIVE_LAB_SLEEPER_H
 #define SIM_LIVE_LAB_SLEEPER_H
 
-#include "sim/live/lab/lab.h"
+#include "sim/live/lab/hosts.h"
 
 struct sleeper;
 

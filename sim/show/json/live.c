@@ -9,7 +9,8 @@ cJSON *tree_of_server(const struct server *server)
     return object;
 }
 
-static cJSON *tree_of_incident(const struct cluster_state *cluster, const struct incident *incident)
+static cJSON *tree_of_incident(const struct cluster_state *cluster,
+                               const struct live_incident *incident)
 {
     struct record refused = {.kind = RECORD_DISCONNECTED, .detail = incident->refusal};
     cJSON *object = cJSON_CreateObject();

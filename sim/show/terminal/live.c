@@ -75,7 +75,7 @@ static void add_breakable(struct text *text, const char *line)
     }
 }
 
-static void incident_row(const struct page *page, const struct incident *incident)
+static void incident_row(const struct page *page, const struct live_incident *incident)
 {
     struct text *text = page_event(page, incident->at_ns);
     struct record refused = {.kind = RECORD_DISCONNECTED, .detail = incident->refusal};

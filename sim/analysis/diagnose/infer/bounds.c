@@ -3,7 +3,7 @@
  *
  * An idle cluster logs nothing, so the evidence is silence: a follower that ran and did not
  * campaign still heard its leader. A member that was down proves nothing about that time. */
-#include "sim/analysis/diagnose/infer/incident.h"
+#include "sim/analysis/diagnose/infer/parts.h"
 
 #define BIT(cause) (UINT32_C(1) << LOST_##cause)
 

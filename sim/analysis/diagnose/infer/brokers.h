@@ -6,7 +6,6 @@
 #define SIM_ANALYSIS_DIAGNOSE_INFER_BROKERS_H
 
 #include "sim/analysis/diagnose/infer/incident.h"
-#include "sim/analysis/diagnose/infer/kafka.h"
 #include "sim/logs/kafka_line.h"
 
 /* Why a broker lost its partitions. X(id, name, sentence): the sentence follows "Broker 1 ". */
@@ -92,6 +91,10 @@ static inline uint64_t member_of_broker(int32_t broker)
 {
     return (uint64_t)broker + 1;
 }
+
+/* After the rest of the incident is known. NULL: no line tells of a broker or a partition. */
+struct logged_brokers *brokers_open(const struct incident *incident);
+void brokers_close(struct logged_brokers *brokers);
 
 /* The controller that was active at that time, or 0. */
 uint64_t active_controller(const struct incident *incident, uint64_t at_ns);

@@ -3,7 +3,8 @@
  * Each rule looks for lines that only its cause can leave behind. They are tried in order, and the
  * first that finds them decides. If none does, every cause stays possible that the logs at hand
  * could not have shown: a cause is sure only if a line says so. */
-#include "sim/analysis/diagnose/infer/incident.h"
+#include "sim/analysis/diagnose/infer/end.h"
+#include "sim/analysis/diagnose/infer/parts.h"
 
 #define BIT(cause) (UINT32_C(1) << LOST_##cause)
 

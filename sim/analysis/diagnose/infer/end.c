@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/diagnose/infer/incident.h"
 #include "sim/base/quantity.h"
 
 enum { LINKS_MAX = 1000 };

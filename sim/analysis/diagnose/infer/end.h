@@ -1,69 +1,8 @@
-/* The state of a cluster where its logs end: whether it has a leader, what each member does, and
- * who cannot reach whom. */
+/* Finds the state of a cluster where its logs end. */
 #ifndef SIM_ANALYSIS_DIAGNOSE_INFER_END_H
 #define SIM_ANALYSIS_DIAGNOSE_INFER_END_H
 
-#include "sim/logs/match.h"
-#include "sim/logs/search.h"
-
-struct incident;
-
-enum stance {
-    STANCE_UNKNOWN, /* no log of it is at hand */
-    STANCE_QUIET,   /* it does not campaign, and no line names its leader */
-    STANCE_FOLLOWS,
-    STANCE_LEADS,
-    STANCE_SEEKS, /* it campaigns, or says that it has no leader */
-    STANCE_WAITS, /* it is in no configuration, so it must not campaign */
-    STANCE_DOWN,
-};
-
-/* Slow writes or late heartbeats of one member. */
-struct stalls {
-    const struct fact *longest; /* NULL: there are none */
-    uint32_t count;
-};
-
-struct standing {
-    uint64_t id;
-    bool is_voter; /* all count as voters until a line lists them */
-    enum stance stance;
-    const struct fact *since;  /* the line that shows the stance; NULL with STANCE_UNKNOWN */
-    const struct fact *doubt;  /* it stopped following the last leader and has not returned */
-    uint64_t sought_ns;        /* when it last showed that it has no leader */
-    const struct fact *denial; /* the last connection that it refused for a lasting reason */
-    const struct fact *configuration; /* its latest list of voters, or NULL */
-    uint64_t voters[VOTERS_MAX];
-    uint32_t voter_count;
-    struct stalls disk, late;
-};
-
-/* `node` fails to reach `peer`, and no later line shows that the two exchanged a message. */
-struct link {
-    uint64_t node, peer;        /* peer 0: only `host` is known */
-    char host[NAME_SIZE];       /* as logged, without a port */
-    const struct fact *first;   /* of this series of failures; NULL: the link works */
-    const struct fact *shown;   /* the one with the most telling reason */
-    const struct fact *contact; /* the last sign that it worked, or NULL */
-    uint64_t last_ns;
-    uint32_t count; /* of failures in this series, at most one a second for each reason */
-};
-
-enum leading {
-    LEADING_UNKNOWN,
-    LEADING_YES,
-    LEADING_NO, /* not even among the members whose logs are missing */
-};
-
-struct end {
-    uint64_t at_ns;
-    enum leading leading;
-    uint64_t leader, term; /* the last that was elected; 0: none */
-    bool leader_is_lost;
-    struct standing *standings; /* in the order of the logs' members */
-    struct link *links;         /* the broken ones, by node and peer */
-    size_t link_count, link_room;
-};
+#include "sim/analysis/diagnose/infer/incident.h"
 
 /* Needs the incident's leaderships and voters. Lines after `until_ns` are left out. */
 void end_open(struct end *end, const struct incident *incident, uint64_t until_ns);

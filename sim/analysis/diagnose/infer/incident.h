@@ -3,8 +3,7 @@
 #ifndef SIM_ANALYSIS_DIAGNOSE_INFER_INCIDENT_H
 #define SIM_ANALYSIS_DIAGNOSE_INFER_INCIDENT_H
 
-#include "sim/analysis/diagnose/infer/end.h"
-#include "sim/analysis/diagnose/infer/kafka.h"
+#include "sim/analysis/diagnose/infer/end_state.h"
 #include "sim/base/map.h"
 #include "sim/logs/search.h"
 #include "sim/observe/measure/measure.h"
@@ -116,12 +115,6 @@ struct incident {
     struct logged_leadership earlier;
 };
 
-/* Narrows the times of facts further: an election timeout passes before a member campaigns. Outages
- * and campaigns outside logs->since and until are left out; their lines still count as evidence.
- */
-void incident_open(struct incident *incident, struct logs *logs);
-void incident_close(struct incident *incident);
-
 /* Does the line say that something blocked the member long enough for an election? */
 bool held_up(const struct incident *incident, const struct fact *fact);
 /* The node's latest campaign for that term, or NULL. Only while the incident is being opened. */
@@ -130,10 +123,5 @@ struct logged_campaign *campaign_of(const struct incident *incident, uint64_t no
 
 /* The cause if there is only one, else LOST_COUNT. */
 enum lost_cause outage_cause(const struct logged_outage *outage);
-
-/* Finds out why the leader was lost: sets `possible`, `sure` and the evidence. */
-void find_outage_cause(const struct incident *incident, struct logged_outage *outage);
-/* Sets what the logs allow of its times, once the cause is known. */
-void bound_outage(const struct incident *incident, struct logged_outage *outage);
 
 #endif

@@ -4,7 +4,7 @@
  * The leader resigns after one and a half fetch timeouts without requests from a majority. So these
  * lines tell the time of a fault better than the random timeouts of other systems do. */
 #include "sim/logs/formats/kraft.h"
-#include "sim/analysis/diagnose/infer/incident.h"
+#include "sim/analysis/diagnose/infer/parts.h"
 
 #define BIT(cause) (UINT32_C(1) << LOST_##cause)
 

@@ -1,0 +1,656 @@
+#include "sim/analysis/diagnose/infer/infer.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/diagnose/infer/brokers.h"
+#include "sim/analysis/diagnose/infer/end.h"
+#include "sim/analysis/diagnose/infer/parts.h"
+
+/* ---- leaderships ---- */
+
+static void add_leadership(struct incident *incident, uint64_t term, uint64_t leader, size_t at)
+{
+    if (!leader || map_find(&incident->leaders, term, 0))
+        return;
+    map_put(&incident->leaders, term, 0, leader);
+    incident->leaderships =
+        make_room(incident->leaderships, &incident->leadership_room, incident->leadership_count + 1,
+                  sizeof *incident->leaderships);
+    incident->leaderships[incident->leadership_count++] =
+        (struct logged_leadership){term, leader, at};
+}
+
+/* The term in which a member followed the leader that it has lost: it may have entered another
+ * since, by a campaign of its own or because it heard of a later term. */
+static uint64_t term_before(const struct logs *logs, const struct fact *lost)
+{
+    const struct search search = {.kinds = KIND(CANDIDATE) | KIND(HIGHER_TERM),
+                                  .node = lost->node,
+                                  .to = (size_t)(lost - logs->facts)};
+    for (const struct fact *fact = search_first(logs, &search); fact;
+         fact = search_next(logs, &search, fact))
+        if (fact->term == lost->term)
+            return fact->kind == FACT_CANDIDATE ? fact->term - 1 : fact->old_term;
+    return lost->term;
+}
+
+/* Logs that begin in the middle: the first leader that somebody lost had led before. */
+static void add_earlier_leadership(struct incident *incident)
+{
+    const struct logs *logs = incident->logs;
+    const struct search lost = {.kinds = KIND(LEADER_LOST) | KIND(FOLLOWS) | KIND(QUORUM_LOST),
+                                .to = logs->count};
+    for (const struct fact *fact = search_first(logs, &lost); fact;
+         fact = search_next(logs, &lost, fact)) {
+        uint64_t leader = fact->kind == FACT_QUORUM_LOST ? fact->node : fact->old;
+        if (!leader || (!fact->term && !logs->format->terms_before))
+            continue;
+        for (size_t i = 0; i < incident->leadership_count; i++)
+            if (incident->leaderships[i].term < fact->term ||
+                (incident->leaderships[i].term == fact->term &&
+                 incident->leaderships[i].leader == leader))
+                return;
+        add_leadership(incident, term_before(logs, fact), leader, 0);
+        return;
+    }
+}
+
+static int by_term(const void *a, const void *b)
+{
+    const struct logged_leadership *one = a, *other = b;
+    return (one->term > other->term) - (one->term < other->term);
+}
+
+static void find_leaderships(struct incident *incident)
+{
+    const struct logs *logs = incident->logs;
+    const struct search won = {.kinds = KIND(LEADER), .to = logs->count};
+    const struct search followed = {.kinds = KIND(FOLLOWS), .to = logs->count};
+    for (const struct fact *fact = search_first(logs, &won); fact;
+         fact = search_next(logs, &won, fact))
+        add_leadership(incident, fact->term, fact->node, (size_t)(fact - logs->facts));
+    for (const struct fact *fact = search_first(logs, &followed); fact;
+         fact = search_next(logs, &followed, fact))
+        add_leadership(incident, fact->term, fact->peer, (size_t)(fact - logs->facts));
+    add_earlier_leadership(incident);
+    if (incident->leadership_count)
+        qsort(incident->leaderships, incident->leadership_count, sizeof *incident->leaderships,
+              by_term);
+}
+
+/* ---- campaigns ---- */
+
+static void add_vote(struct logged_campaign *campaign, uint64_t voter)
+{
+    for (uint32_t i = 0; i < campaign->vote_count; i++)
+        if (campaign->votes[i] == voter)
+            return;
+    if (campaign->vote_count < VOTES_MAX)
+        campaign->votes[campaign->vote_count++] = voter;
+}
+
+static struct logged_campaign *add_campaign(struct incident *incident, const struct fact *fact,
+                                            uint64_t node, uint64_t term)
+{
+    incident->campaigns = make_room(incident->campaigns, &incident->campaign_room,
+                                    incident->campaign_count + 1, sizeof *incident->campaigns);
+    struct logged_campaign *campaign = &incident->campaigns[incident->campaign_count++];
+    *campaign = (struct logged_campaign){.node = node,
+                                         .term = term,
+                                         .prevote = fact->prevote,
+                                         .trigger = TRIGGER_COUNT,
+                                         .at = (size_t)(fact - incident->logs->facts)};
+    *map_put(&incident->latest, node, term << 1 | fact->prevote, 0) = incident->campaign_count;
+    return campaign;
+}
+
+/* Lines of some systems do not say for which term the vote was asked: for the latest. */
+static struct logged_campaign *latest_campaign(const struct incident *incident, uint64_t node)
+{
+    enum { NEAR = 100 };
+    size_t least = incident->campaign_count > NEAR ? incident->campaign_count - NEAR : 0;
+    for (size_t i = incident->campaign_count; i-- > least;)
+        if (incident->campaigns[i].node == node)
+            return &incident->campaigns[i];
+    return NULL;
+}
+
+/* The campaign that a voter's line is about. Without the candidate's own log this line is the
+ * first sign of it. */
+static struct logged_campaign *campaign_heard(struct incident *incident, const struct fact *fact)
+{
+    uint64_t term = fact->term + (fact->prevote || fact->kind == FACT_IGNORED);
+    struct logged_campaign *campaign =
+        incident->logs->format->terms_before && fact->kind != FACT_VOTED
+            ? latest_campaign(incident, fact->peer)
+            : campaign_of(incident, fact->peer, term, fact->prevote);
+    const struct member *member = logs_member(incident->logs, fact->peer);
+    /* Requests that were made before there was a connection arrive seconds later. */
+    if (campaign &&
+        fact->low_ns > incident->logs->facts[campaign->at].high_ns + incident->election_ns)
+        return NULL;
+    if (campaign || (member && member->has_log))
+        return campaign;
+    return add_campaign(incident, fact, fact->peer, term);
+}
+
+/* Why it campaigns: by what its own log has last said of itself before. */
+static enum trigger trigger_of(const struct incident *incident,
+                               const struct logged_campaign *campaign)
+{
+    const struct logged_campaign *prevote;
+    bool lost = false; /* etcd logs the loss after the campaign that it caused */
+    for (size_t i = campaign->at; i-- > 0;) {
+        const struct fact *before = &incident->logs->facts[i];
+        if (before->node != campaign->node)
+            continue;
+        switch ((int)before->kind) {
+        case FACT_START:
+            return lost ? TRIGGER_LEADER_LOST : TRIGGER_FIRST;
+        case FACT_TIMEOUT_NOW:
+            return TRIGGER_TRANSFER;
+        case FACT_PRECANDIDATE: /* a won pre-vote goes on as a vote, for the same reason */
+            prevote = campaign_of(incident, campaign->node, campaign->term, true);
+            return prevote && !campaign->prevote ? prevote->trigger : TRIGGER_TERM_FAILED;
+        case FACT_CANDIDATE:
+            return TRIGGER_TERM_FAILED;
+        case FACT_FOLLOWS:
+        case FACT_LEADER:
+            return TRIGGER_LEADER_LOST;
+        case FACT_LEADER_LOST:
+            lost = true;
+            break;
+        case FACT_FOLLOWER:
+            if (lost)
+                return TRIGGER_LEADER_LOST;
+            break;
+        default:
+            break;
+        }
+    }
+    return lost ? TRIGGER_LEADER_LOST : TRIGGER_COUNT;
+}
+
+static void take_campaign(struct incident *incident, const struct fact *fact)
+{
+    uint64_t term = fact->term + (fact->kind == FACT_PRECANDIDATE);
+    struct logged_campaign *campaign = campaign_of(incident, fact->node, term, fact->prevote);
+    if (!campaign || campaign->seen)
+        campaign = add_campaign(incident, fact, fact->node, term);
+    campaign->seen = true;
+    campaign->trigger = trigger_of(incident, campaign);
+    if (!campaign->prevote)
+        add_vote(campaign, fact->node);
+}
+
+static void find_campaigns(struct incident *incident)
+{
+    const struct logs *logs = incident->logs;
+    for (size_t i = 0; i < logs->count; i++) {
+        const struct fact *fact = &logs->facts[i];
+        struct logged_campaign *campaign;
+        switch ((int)fact->kind) {
+        case FACT_CANDIDATE:
+        case FACT_PRECANDIDATE:
+            take_campaign(incident, fact);
+            break;
+        case FACT_GRANT:
+        case FACT_REFUSAL:
+            campaign = campaign_of(incident, fact->node, fact->term + fact->prevote, fact->prevote);
+            if (campaign && fact->kind == FACT_GRANT)
+                add_vote(campaign, fact->peer);
+            else if (campaign)
+                campaign->refusals++;
+            break;
+        case FACT_VOTED:
+        case FACT_REJECTED:
+        case FACT_IGNORED:
+            if (!(campaign = campaign_heard(incident, fact)))
+                break;
+            if (fact->kind == FACT_VOTED)
+                add_vote(campaign, fact->node);
+            else if (fact->kind == FACT_IGNORED)
+                campaign->lease_refusals++;
+            else if (fact->log_term > fact->peer_term ||
+                     (fact->log_term == fact->peer_term && fact->log_index > fact->peer_last))
+                campaign->log_refusals++;
+            break;
+        default:
+            break;
+        }
+    }
+}
+
+/* Did another member ask for votes in the same term, at about the same time? */
+static bool are_rivals(const struct incident *incident, const struct logged_campaign *one,
+                       const struct logged_campaign *other)
+{
+    const struct fact *facts = incident->logs->facts;
+    return other->term == one->term && other->node != one->node && !other->prevote &&
+           facts[other->at].low_ns < facts[one->at].high_ns + incident->election_ns &&
+           facts[one->at].low_ns < facts[other->at].high_ns + incident->election_ns;
+}
+
+static bool has_rival(const struct incident *incident, const struct logged_campaign *campaign)
+{
+    enum { NEAR = 100 }; /* campaigns before and after it */
+    size_t at = (size_t)(campaign - incident->campaigns);
+    size_t to = at + NEAR < incident->campaign_count ? at + NEAR : incident->campaign_count;
+    for (size_t i = at > NEAR ? at - NEAR : 0; i < to; i++)
+        if (are_rivals(incident, campaign, &incident->campaigns[i]))
+            return true;
+    return false;
+}
+
+static bool is_overtaken(const struct incident *incident, const struct logged_campaign *campaign)
+{
+    const struct logs *logs = incident->logs;
+    const struct search again = {.kinds = KIND(TIMEOUT) | KIND(START) | KIND(CANDIDATE),
+                                 .node = campaign->node,
+                                 .from = campaign->at + 1,
+                                 .to = logs->count};
+    const struct fact *next = search_first(logs, &again);
+    const struct search higher = {.kinds = KIND(HIGHER_TERM),
+                                  .node = campaign->node,
+                                  .above_term = campaign->term,
+                                  .from = campaign->at,
+                                  .to = next ? (size_t)(next - logs->facts) : logs->count};
+    return search_first(logs, &higher) != NULL;
+}
+
+static void end_campaign(const struct incident *incident, struct logged_campaign *campaign)
+{
+    const uint64_t *leader = map_find(&incident->leaders, campaign->term, 0);
+    const struct logged_campaign *vote =
+        campaign_of(incident, campaign->node, campaign->term, false);
+    campaign->known = true;
+    if (campaign->prevote
+            ? vote && vote->at > campaign->at &&
+                  campaign == campaign_of(incident, campaign->node, campaign->term, true)
+            : leader && *leader == campaign->node)
+        campaign->won = true;
+    else if (!campaign->prevote && leader)
+        campaign->failure = FAILURE_ANOTHER;
+    else if (campaign->log_refusals)
+        campaign->failure = FAILURE_LOG;
+    else if (campaign->lease_refusals)
+        campaign->failure = FAILURE_LEASE;
+    else if (!campaign->prevote && has_rival(incident, campaign))
+        campaign->failure = FAILURE_SPLIT;
+    else if (campaign->seen && !campaign->refusals)
+        campaign->failure =
+            is_overtaken(incident, campaign) ? FAILURE_OVERTAKEN : FAILURE_UNREACHABLE;
+    else
+        campaign->known = false;
+}
+
+/* ---- processes ---- */
+
+/* When a process that started again had ended: its peers lost their connections, or its own last
+ * line before. */
+static uint64_t ended_ns(const struct fact *before, const struct fact *start)
+{
+    for (const struct fact *fact = before; fact < start; fact++)
+        if (fact->kind == FACT_DISCONNECTED && fact->peer == start->node &&
+            fact->node != start->node && is_gone(fact) && fact->low_ns > before->low_ns)
+            return fact->low_ns;
+    return before->high_ns;
+}
+
+static void find_downs(struct incident *incident)
+{
+    const struct logs *logs = incident->logs;
+    const struct search starts = {.kinds = KIND(START), .to = logs->count};
+    for (const struct fact *start = search_first(logs, &starts); start;
+         start = search_next(logs, &starts, start)) {
+        const struct fact *before = start;
+        while (before > logs->facts &&
+               (before == start || before->node != start->node || is_before_start(logs, before)))
+            before--;
+        if (before == start || before->node != start->node || !start->count)
+            continue; /* without entries before it, it is the first start */
+        incident->downs = make_room(incident->downs, &incident->down_room, incident->down_count + 1,
+                                    sizeof *incident->downs);
+        incident->downs[incident->down_count++] = (struct down){
+            start->node, ended_ns(before, start), start->low_ns, (size_t)(start - logs->facts)};
+    }
+}
+
+/* ---- outages ---- */
+
+static bool begins_term(const struct incident *incident, const struct logged_leadership *before)
+{
+    for (size_t i = 0; i < incident->campaign_count; i++)
+        if (!incident->campaigns[i].prevote && incident->campaigns[i].term > before->term)
+            return true;
+    return false;
+}
+
+/* The first election began when the last member that took part in it had started. */
+static void find_cold_start(struct incident *incident, struct logged_outage *outage)
+{
+    const struct logs *logs = incident->logs;
+    size_t to = outage->first != SIZE_MAX ? incident->campaigns[outage->first].at
+                : outage->after           ? outage->after->at
+                                          : 0;
+    const struct search starts = {.kinds = KIND(START), .to = to};
+    for (const struct fact *fact = search_first(logs, &starts); fact;
+         fact = search_next(logs, &starts, fact)) {
+        outage->low_ns = fact->low_ns;
+        outage->high_ns = fact->high_ns;
+        incident->begins_cold = true;
+    }
+}
+
+/* Members that had run before and began anew ended a leadership, whoever led. Rotated files may
+ * hold nothing older. */
+static void find_earlier_restart(struct incident *incident, struct logged_outage *outage)
+{
+    const struct logs *logs = incident->logs;
+    const struct search starts = {.kinds = KIND(START),
+                                  .to = outage->after ? outage->after->at : logs->count};
+    uint32_t count = 0;
+    for (const struct fact *fact = search_first(logs, &starts); fact;
+         fact = search_next(logs, &starts, fact)) {
+        bool known = !fact->count || count == QUOTED_MAX;
+        for (uint32_t i = 0; i < count; i++)
+            known |= logs->facts[outage->evidence[i]].node == fact->node;
+        if (known)
+            continue;
+        outage->evidence[count++] = (size_t)(fact - logs->facts);
+        if (fact->term > incident->earlier.term)
+            incident->earlier.term = fact->term;
+    }
+    if (count <= incident->voters / 2)
+        return;
+    outage->evidence_count = count;
+    outage->before = &incident->earlier;
+    outage->possible = UINT32_C(1) << LOST_RESTART;
+    outage->sure = count == incident->voters || count == QUOTED_MAX;
+    if (!outage->sure) /* the leader may have run on, without a quorum or until its turn came */
+        outage->possible |= UINT32_C(1) << LOST_QUORUM | UINT32_C(1) << LOST_STOP;
+}
+
+/* When the next leader last stopped following the one before; NULL: its log does not say. */
+static const struct fact *winner_lost_leader(const struct incident *incident,
+                                             const struct logged_outage *outage)
+{
+    for (size_t i = outage->after ? outage->after->at : 0; i-- > outage->before->at;) {
+        const struct fact *fact = &incident->logs->facts[i];
+        if (fact->kind == FACT_LEADER_LOST && fact->node == outage->after->leader &&
+            fact->old == outage->before->leader)
+            return fact;
+    }
+    return NULL;
+}
+
+/* The position of the first campaign whose fact is at `at` or later. */
+static size_t campaign_from(const struct incident *incident, size_t at)
+{
+    size_t low = 0;
+    for (size_t high = incident->campaign_count; low < high;) {
+        size_t middle = low + (high - low) / 2;
+        if (incident->campaigns[middle].at < at)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+/* The first campaign of the outage, or SIZE_MAX. A member that was cut off may have campaigned
+ * long before, while the leader still had its quorum. */
+static size_t first_campaign(const struct incident *incident, const struct logged_outage *outage)
+{
+    const struct logs *logs = incident->logs;
+    const struct logged_leadership *before = outage->before;
+    const struct fact *noticed = before ? winner_lost_leader(incident, outage) : NULL;
+    size_t from = before ? before->at : 0, to = outage->after ? outage->after->at : logs->count;
+    struct map returned = {0}; /* by node: where it last began to follow that leader */
+    size_t first = SIZE_MAX;
+    for (size_t i = from; before && i < to; i++)
+        if (logs->facts[i].kind == FACT_FOLLOWS && logs->facts[i].term == before->term)
+            *map_put(&returned, logs->facts[i].node, 0, 0) = i;
+    size_t end = campaign_from(incident, to);
+    for (size_t i = campaign_from(incident, from); i < end && first == SIZE_MAX; i++) {
+        const struct logged_campaign *campaign = &incident->campaigns[i];
+        const struct fact *fact = &logs->facts[campaign->at];
+        if (before && (campaign->term <= before->term || campaign->node == before->leader))
+            continue;
+        bool earlier = noticed && fact < noticed && campaign->node != noticed->node &&
+                       (campaign->trigger == TRIGGER_TERM_FAILED ||
+                        fact->high_ns + 3 * incident->election_ns < noticed->low_ns);
+        if (!earlier && campaign->at >= *map_put(&returned, campaign->node, 0, 0))
+            first = i;
+    }
+    map_close(&returned);
+    return first;
+}
+
+static void add_outage(struct incident *incident, const struct logged_leadership *before,
+                       const struct logged_leadership *after)
+{
+    struct logged_outage outage = {.before = before, .after = after};
+    outage.first = first_campaign(incident, &outage);
+    if (before)
+        find_outage_cause(incident, &outage);
+    else
+        find_cold_start(incident, &outage);
+    kraft_refine_outage(incident, &outage);
+    if (!before && incident->begins_cold)
+        find_earlier_restart(incident, &outage);
+    /* Pre-votes say only that one member did not hear the last leader. But where votes are not
+     * logged, a pre-vote may be all that a voter's log shows of an election. */
+    bool unlogged = incident->logs->format->hides_votes && outage.first != SIZE_MAX;
+    if (!after && before && !incident->end.leader_is_lost &&
+        (incident->end.leading == LEADING_YES ||
+         (outage_cause(&outage) == LOST_COUNT && !unlogged && !begins_term(incident, before))))
+        return;
+    bound_outage(incident, &outage);
+    incident->outages = make_room(incident->outages, &incident->outage_room,
+                                  incident->outage_count + 1, sizeof *incident->outages);
+    incident->outages[incident->outage_count++] = outage;
+}
+
+/* Members campaign an election timeout after they last heard the leader, less the ticks that were
+ * counted before. Lines with whole seconds alone would allow them to do so at once. */
+static void delay_campaigns(const struct incident *incident, struct logs *logs,
+                            const struct logged_outage *outage)
+{
+    enum lost_cause cause = outage_cause(outage);
+    if (outage->first == SIZE_MAX || !outage->after ||
+        (cause != LOST_EXIT && cause != LOST_PAUSE && cause != LOST_DISK && cause != LOST_REMOVAL))
+        return;
+    uint64_t least_ns = outage->low_ns + incident->election_ns - 2 * incident->heartbeat_ns;
+    for (size_t i = incident->campaigns[outage->first].at; i <= outage->after->at; i++) {
+        struct fact *fact = &logs->facts[i];
+        if (fact->coarse && fact->low_ns < least_ns)
+            fact->low_ns = least_ns < fact->high_ns ? least_ns : fact->high_ns;
+    }
+}
+
+/* A member that starts reads its configuration again, voter by voter, and its log may end
+ * meanwhile. Whom the last candidate asked are voters, too. */
+static uint32_t count_asked(const struct logs *logs)
+{
+    const struct fact *last = NULL;
+    struct map peers = {0};
+    for (size_t i = logs->count; i-- > 0 && !last;)
+        last = logs->facts[i].kind == FACT_CANDIDATE ? &logs->facts[i] : NULL;
+    if (!last)
+        return 0;
+    const struct search asked = {.kinds = KIND(ASKED),
+                                 .node = last->node,
+                                 .from = (size_t)(last - logs->facts),
+                                 .to = logs->count};
+    for (const struct fact *fact = search_first(logs, &asked); fact && fact->term == last->term;
+         fact = search_next(logs, &asked, fact)) {
+        const struct search removal = {
+            .kinds = KIND(REMOVED), .peer = fact->peer, .to = logs->count};
+        if (fact->peer && !search_first(logs, &removal))
+            map_put(&peers, fact->peer, 0, 0);
+    }
+    uint32_t count = (uint32_t)peers.count + 1;
+    map_close(&peers);
+    return count;
+}
+
+/* Chooses one instant for each fact, so that pictures show them in their order. Those of one second
+ * are a little apart, or a request and its answer would be one line. */
+static void set_points(struct logs *logs)
+{
+    const uint64_t apart_ns = NS_PER_MS;
+    uint64_t next_ns = UINT64_MAX, before_ns = 0;
+    for (size_t i = logs->count; i-- > 0;) {
+        struct fact *fact = &logs->facts[i];
+        fact->point_ns = fact->low_ns + (fact->high_ns - fact->low_ns) / 2;
+        if (fact->coarse && fact->point_ns + apart_ns > next_ns)
+            fact->point_ns = next_ns > fact->low_ns + apart_ns ? next_ns - apart_ns : fact->low_ns;
+        next_ns = fact->point_ns;
+    }
+    for (size_t i = 0; i < logs->count; i++) {
+        struct fact *fact = &logs->facts[i];
+        if (fact->point_ns < before_ns)
+            fact->point_ns = before_ns;
+        before_ns = fact->point_ns;
+    }
+}
+
+/* ---- a stretch of time ---- */
+
+static uint64_t point_of(const struct incident *incident, size_t at)
+{
+    return incident->logs->facts[at].point_ns;
+}
+
+/* Leaves the outages that reach into the stretch, and before them the election of the leader that
+ * the first one lost. */
+static void limit_outages(struct incident *incident)
+{
+    size_t from = 0, to = incident->outage_count;
+    while (from < to && incident->outages[from].after &&
+           point_of(incident, incident->outages[from].after->at) < incident->from_ns)
+        from++;
+    while (to > from && incident->outages[to - 1].low_ns > incident->to_ns)
+        to--;
+    if (from > 0) {
+        struct logged_outage *first = &incident->outages[--from];
+        *first = (struct logged_outage){.after = first->after, .first = SIZE_MAX};
+        incident->begins_cold = false;
+    }
+    incident->outage_count = to - from;
+    if (from > 0)
+        memmove(incident->outages, incident->outages + from,
+                incident->outage_count * sizeof *incident->outages);
+    for (size_t i = 1; i < incident->outage_count; i++) {
+        const struct logged_outage *outage = &incident->outages[i];
+        uint64_t end_ns = outage->after ? point_of(incident, outage->after->at) : outage->high_ns;
+        incident->from_ns = outage->low_ns < incident->from_ns ? outage->low_ns : incident->from_ns;
+        incident->to_ns = end_ns > incident->to_ns ? end_ns : incident->to_ns;
+    }
+}
+
+static void limit_campaigns(struct incident *incident)
+{
+    size_t from = 0, to = incident->campaign_count;
+    while (from < to && point_of(incident, incident->campaigns[from].at) < incident->from_ns)
+        from++;
+    while (to > from && point_of(incident, incident->campaigns[to - 1].at) > incident->to_ns)
+        to--;
+    incident->campaign_count = to - from;
+    if (from > 0)
+        memmove(incident->campaigns, incident->campaigns + from,
+                incident->campaign_count * sizeof *incident->campaigns);
+    for (size_t i = 0; i < incident->outage_count; i++) {
+        size_t *first = &incident->outages[i].first;
+        *first = *first >= from && *first < to ? *first - from : SIZE_MAX;
+    }
+}
+
+/* Those that led within the stretch. */
+static void limit_leaderships(struct incident *incident)
+{
+    size_t from = 0, to = incident->leadership_count;
+    while (from + 1 < to &&
+           point_of(incident, incident->leaderships[from + 1].at) < incident->from_ns)
+        from++;
+    while (to > from && point_of(incident, incident->leaderships[to - 1].at) > incident->to_ns)
+        to--;
+    incident->leadership_count = to - from;
+    if (from > 0)
+        memmove(incident->leaderships, incident->leaderships + from,
+                incident->leadership_count * sizeof *incident->leaderships);
+    for (size_t i = 0; i < incident->outage_count; i++) {
+        struct logged_outage *outage = &incident->outages[i];
+        if (outage->before && outage->before != &incident->earlier)
+            outage->before -= from;
+        if (outage->after)
+            outage->after -= from;
+    }
+}
+
+static void limit_downs(struct incident *incident)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < incident->down_count; i++)
+        if (incident->downs[i].to_ns >= incident->from_ns &&
+            incident->downs[i].from_ns <= incident->to_ns)
+            incident->downs[kept++] = incident->downs[i];
+    incident->down_count = kept;
+}
+
+void incident_open(struct incident *incident, struct logs *logs)
+{
+    *incident = (struct incident){.logs = logs};
+    logs_index(logs);
+    incident->heartbeat_ns = logs->heartbeat_ns ? logs->heartbeat_ns : logs->program->heartbeat_ns;
+    incident->election_ns = logs->election_ns ? logs->election_ns : logs->program->election_ns;
+    for (size_t i = 0; i < logs->member_count; i++)
+        incident->voters += logs->members[i].is_voter;
+    incident->voters_known = incident->voters > 0;
+    if (!incident->voters_known)
+        incident->voters = (uint32_t)logs->member_count;
+    if (count_asked(logs) > incident->voters)
+        incident->voters = count_asked(logs);
+    find_leaderships(incident);
+    find_campaigns(incident);
+    find_downs(incident);
+    end_open(&incident->end, incident, UINT64_MAX);
+    for (size_t i = 0; i < incident->campaign_count; i++)
+        end_campaign(incident, &incident->campaigns[i]);
+    for (size_t i = 0; i <= incident->leadership_count; i++)
+        if (i > 0 || incident->campaign_count > 0 || incident->leadership_count > 0)
+            add_outage(incident, i ? &incident->leaderships[i - 1] : NULL,
+                       i < incident->leadership_count ? &incident->leaderships[i] : NULL);
+    for (size_t i = 0; i < incident->outage_count; i++)
+        if (incident->outages[i].before)
+            delay_campaigns(incident, logs, &incident->outages[i]);
+    set_points(logs);
+    incident->brokers = brokers_open(incident);
+    incident->from_ns = logs->since.at_ns;
+    incident->to_ns = logs->until.grain_ns ? logs->until.at_ns : UINT64_MAX;
+    if (!logs->since.grain_ns && !logs->until.grain_ns)
+        return;
+    end_close(&incident->end);
+    end_open(&incident->end, incident, incident->to_ns);
+    limit_outages(incident);
+    limit_campaigns(incident);
+    limit_leaderships(incident);
+    limit_downs(incident);
+}
+
+void incident_close(struct incident *incident)
+{
+    end_close(&incident->end);
+    brokers_close(incident->brokers);
+    free(incident->leaderships);
+    free(incident->campaigns);
+    free(incident->outages);
+    free(incident->downs);
+    for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
+        text_close(&incident->advice[cause]);
+    map_close(&incident->leaders);
+    map_close(&incident->latest);
+    *incident = (struct incident){0};
+}

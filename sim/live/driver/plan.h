@@ -1,0 +1,15 @@
+/* What a live run is given. */
+#ifndef SIM_LIVE_DRIVER_PLAN_H
+#define SIM_LIVE_DRIVER_PLAN_H
+
+#include "sim/live/servers/system.h"
+
+struct live_plan {
+    const struct server *server;
+    const char *data; /* see struct lab_plan */
+    /* Gets each line that a node prints; or NULL. */
+    void (*line)(void *context, uint32_t id, const char *line);
+    void *context;
+};
+
+#endif

@@ -1,0 +1,58 @@
+#include "sim/live/driver/state.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "sim/cluster/world/node.h"
+
+void live_fail(struct live *live, uint32_t host)
+{
+    const struct process *process = &live->processes[host];
+    uint64_t first = process->line_count > LAST_LINES ? process->line_count - LAST_LINES : 0;
+    for (uint64_t i = first; i < process->line_count && !live->facts.failed; i++) {
+        text_escape(&live->facts.last_lines, process->last_lines[i % LAST_LINES]);
+        text_add(&live->facts.last_lines, "\n");
+    }
+    live->facts.failed = live->world->stream.stopped = true;
+}
+
+struct live_incident *live_incident(struct live *live, uint32_t node, uint32_t peer,
+                                    uint8_t refusal)
+{
+    struct live_facts *facts = &live->facts;
+    struct live_incident *incident = facts->incidents;
+    for (size_t i = 0; i < facts->incident_count; i++, incident++)
+        if (incident->node == node && incident->peer == peer && incident->refusal == refusal) {
+            incident->count++;
+            return incident;
+        }
+    facts->incidents = make_room(facts->incidents, &facts->incident_room, facts->incident_count + 1,
+                                 sizeof *facts->incidents);
+    incident = &facts->incidents[facts->incident_count++];
+    *incident = (struct live_incident){.at_ns = live->world->state.now_ns,
+                                       .count = 1,
+                                       .node = node,
+                                       .peer = peer,
+                                       .refusal = refusal};
+    return incident;
+}
+
+void live_host_started(struct live *live, uint32_t id)
+{
+    struct process *process = &live->processes[id];
+    if (process->phase != PROCESS_STARTS)
+        return;
+    process->phase = PROCESS_RUNS;
+    if (id <= live->world->state.node_count)
+        node_started(live->world,
+                     &(struct event){.node = id, .number = live->world->nodes[id].processes});
+}
+
+bool live_send_write(struct live *live, uint32_t client, uint64_t id, uint32_t target)
+{
+    const struct scenario *scenario = live->world->state.scenario;
+    uint64_t bytes = client <= scenario->client_count ? scenario->clients[client - 1].bytes : 0;
+    char line[80];
+    int size = snprintf(line, sizeof line, "write %" PRIu64 " %u %" PRIu64 "\n", id, target, bytes);
+    return lab_send(live->lab, scenario->node_count + client, line, (size_t)size);
+}
