@@ -1,0 +1,103 @@
+/* A diagnosis goes by the properties of a log format, so a new format inherits nothing of another
+ * system. Each test reads a line of Consul and diagnoses it as that of a made-up format. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "sim/analysis/diagnose/diagnose.h"
+#include "tests/unit/unit.h"
+
+static const char lines[] =
+    "2026-12-17T20:24:01.000Z [WARN]  agent.server.raft: no known peers, aborting election\n"
+    "2026-12-17T20:24:02.000Z [WARN]  agent: error=\"Failed to join 10.0.0.2:8301: "
+    "Authentication failed\"\n";
+
+static const struct log_text no_texts[] = {{NULL, FACT_COUNT, NULL, false}};
+static const struct log_program programs[] = {
+    {.name = "Novel", .preset = "raft-rs-0.7", .heartbeat_ns = NS_PER_MS, .election_ns = NS_PER_S}};
+static const struct log_format with_names = {
+    .name = "novel", .help = "Novel", .ids = IDS_NAMES, .programs = programs, .texts = no_texts};
+
+static void read_lines(struct logs *logs)
+{
+    char path[] = "/tmp/raftsim-log-XXXXXX";
+    struct error error = {""};
+    int file = mkstemp(path);
+    ck_assert_int_ge(file, 0);
+    ck_assert_int_eq(write(file, lines, strlen(lines)), (ssize_t)strlen(lines));
+    close(file);
+    struct log_reader *reader = log_reader_new(logs);
+    bool is_read = log_reader_read(reader, path, &error);
+    is_read = log_reader_end(reader, &error) && is_read;
+    remove(path);
+    ck_assert_msg(is_read, "%s", error.text);
+}
+
+/* The caller frees the page. Its lines are too long to be wrapped. */
+static char *page_as(const struct log_format *format)
+{
+    struct logs logs = {0};
+    struct incident incident;
+    char *page = NULL;
+    size_t size = 0;
+    read_lines(&logs);
+    logs.format = format;
+    logs.program = format->programs;
+    logs_order(&logs);
+    incident_open(&incident, &logs);
+    FILE *out = open_memstream(&page, &size);
+    ck_assert_ptr_nonnull(out);
+    diagnose_page(&(struct diagnosis){.incident = &incident, .columns = 1000, .out = out});
+    fclose(out);
+    incident_close(&incident);
+    logs_close(&logs);
+    return page;
+}
+
+START_TEST(a_new_format_with_names_as_ids_is_not_told_about_gossip_keys)
+{
+    char *page = page_as(&with_names);
+    ck_assert_msg(strstr(page, "because the credentials are not accepted"), "%s", page);
+    ck_assert_msg(!strstr(page, "gossip"), "%s", page);
+    free(page);
+}
+END_TEST
+
+START_TEST(a_format_says_what_a_refused_login_means)
+{
+    struct log_format format = with_names;
+    format.login_refused = "the tokens differ";
+    char *page = page_as(&format);
+    ck_assert_msg(strstr(page, "because the tokens differ"), "%s", page);
+    free(page);
+}
+END_TEST
+
+static void blame_certificates(struct logs *logs)
+{
+    for (size_t i = 0; i < logs->count; i++)
+        if (logs->facts[i].reason == REASON_LOGIN)
+            logs->facts[i].reason = REASON_CERTIFICATE;
+}
+
+START_TEST(the_diagnosis_rests_on_the_facts_as_the_format_refines_them)
+{
+    struct log_format format = with_names;
+    format.refine = blame_certificates;
+    char *page = page_as(&format);
+    ck_assert_msg(strstr(page, "because a TLS certificate is not accepted"), "%s", page);
+    free(page);
+}
+END_TEST
+
+Suite *suite_log_format(void)
+{
+    Suite *suite = suite_create("log_format");
+    TCase *cases = tcase_create("log_format");
+    tcase_add_test(cases, a_new_format_with_names_as_ids_is_not_told_about_gossip_keys);
+    tcase_add_test(cases, a_format_says_what_a_refused_login_means);
+    tcase_add_test(cases, the_diagnosis_rests_on_the_facts_as_the_format_refines_them);
+    suite_add_tcase(suite, cases);
+    return suite;
+}
