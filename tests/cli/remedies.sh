@@ -1,4 +1,4 @@
-# The steps that diagnose advises use the paths and options of each system.
+# The steps that diagnose and explain advise use the paths and options of each system.
 . tests/cli/lib/claims.sh
 
 diagnose() { "$program" diagnose --advice-seeds 1 "$folder/a.log" >"$folder/out"; }
@@ -19,6 +19,10 @@ alone() {
 alone nomad.raft >"$folder/a.log"
 diagnose
 holds "Nomad reads peers.json below server/" says "in server/raft/peers.json"
+plan lost '{"duration": "60s", "cluster": {"nodes": 3, "raft": {"preset": "nomad"}},
+  "timeline": [{"at": "10s", "do": "crash", "node": "n1"}, {"at": "10s", "do": "crash", "node": "n2"}]}'
+"$program" explain "$folder/lost.json" >"$folder/out"
+holds "explain names the same path as diagnose" says "server/raft/peers.json"
 alone agent.server.raft >"$folder/a.log"
 diagnose
 holds "Consul reads it below raft/" says "in raft/peers.json"
