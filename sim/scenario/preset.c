@@ -1,5 +1,7 @@
 #include "sim/scenario/preset.h"
 
+#include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 
 static const struct preset presets[] = {
@@ -53,6 +55,33 @@ const char *preset_gap(const char *preset)
         if (preset_is_of(rows[i].systems, preset))
             return rows[i].sentence;
     return NULL;
+}
+
+/* The rows of one system go from its oldest version to its newest. */
+static const struct version_row {
+    const char *preset, *system;
+    unsigned long major, minor;
+} versions[] = {
+#define VERSION(...) {__VA_ARGS__},
+#include "sim/scenario/preset_versions.def"
+#undef VERSION
+};
+
+const char *preset_of_version(const char *preset, const char *version)
+{
+    char *end;
+    version += *version == 'v';
+    unsigned long major = strtoul(version, &end, 10);
+    if (!isdigit((unsigned char)*version) || *end != '.' || !isdigit((unsigned char)end[1]))
+        return preset;
+    unsigned long minor = strtoul(end + 1, NULL, 10);
+    const struct version_row *found = NULL;
+    for (const struct version_row *row = versions; row < versions + countof(versions); row++) {
+        bool reached = major > row->major || (major == row->major && minor >= row->minor);
+        if (preset_is_of(row->system, preset) && (reached || !found))
+            found = row;
+    }
+    return found ? found->preset : preset;
 }
 
 size_t preset_host_count(void)

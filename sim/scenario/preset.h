@@ -36,6 +36,10 @@ bool preset_is_of(const char *systems, const char *preset);
 const char *preset_measured(const char *preset);
 /* A sentence on what the preset leaves out although it decides real outages; NULL: none. */
 const char *preset_gap(const char *preset);
+/* The preset for a version, such as "3.7.4", of the system that `preset` belongs to. A version that
+ * is newer than all presets gets the newest, and an older one the oldest. Returns `preset` if the
+ * text is no version, or if the system has only one preset. */
+const char *preset_of_version(const char *preset, const char *version);
 /* By name or alias; NULL: unknown. */
 const struct preset *preset_find(const char *name);
 /* Tries every name and alias. */

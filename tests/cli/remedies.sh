@@ -45,3 +45,10 @@ holds "and a warning comes with it" says "loses its data"
 rejected INCONSISTENT_VOTER_SET >"$folder/a.log"
 diagnose
 holds "a broker is not given the id of a voter" says "only a broker needs an id that is not in the list"
+
+# The scenario on which advice is tried has the preset of the logged version.
+printf '2026-03-04 09:00:0%s\n' "0.000000 I | etcdmain: etcd Version: 3.7.4" \
+    "1.000000 I | raft: 1111111111111111 became candidate at term 2" \
+    "1.100000 I | raft: 1111111111111111 became leader at term 2" >"$folder/a.log"
+"$program" diagnose "$folder/a.log" --scenario "$folder/logged.json" >"$folder/out"
+holds "logs of etcd 3.7 are simulated with its preset" grep -q '"preset": "etcd-3.7"' "$folder/logged.json"

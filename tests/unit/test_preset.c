@@ -91,6 +91,24 @@ START_TEST(an_alias_is_the_newest_version)
 }
 END_TEST
 
+START_TEST(a_version_gets_the_newest_preset_that_is_not_newer)
+{
+    static const struct {
+        const char *known, *version, *preset;
+    } rows[] = {
+        {"etcd-3.5", "3.4.23", "etcd-3.4"},  {"etcd-3.5", "3.7.4", "etcd-3.7"},
+        {"etcd-3.5", "3.10.0", "etcd-3.7"},  {"etcd-3.5", "4.0.0-alpha.1", "etcd-3.7"},
+        {"etcd-3.5", "3.3.25", "etcd-3.4"},  {"etcd-3.5", "", "etcd-3.5"},
+        {"etcd-3.5", "3", "etcd-3.5"},       {"etcd-3.5", "-3.7", "etcd-3.5"},
+        {"nomad", "v1.8.4", "nomad-1.8"},    {"nomad-1.8", "1.11.3", "nomad"},
+        {"kraft-3.9", "4.0.1", "kraft-4.0"}, {"kraft-3.9", "4.1.0", "kraft-4.3"},
+        {"tikv", "8.5.0", "tikv"},
+    };
+    for (size_t i = 0; i < countof(rows); i++)
+        ck_assert_str_eq(preset_of_version(rows[i].known, rows[i].version), rows[i].preset);
+}
+END_TEST
+
 START_TEST(presets_say_what_their_systems_do)
 {
     static const struct {
@@ -241,6 +259,7 @@ Suite *suite_preset(void)
     tcase_add_test(tests, every_preset_spreads_its_election_timeouts);
     tcase_add_test(tests, async_storage_may_stand_beside_every_preset);
     tcase_add_test(tests, an_alias_is_the_newest_version);
+    tcase_add_test(tests, a_version_gets_the_newest_preset_that_is_not_newer);
     tcase_add_test(tests, presets_say_what_their_systems_do);
     tcase_add_test(tests, changes_override_only_what_they_give);
     tcase_add_test(tests, candidates_may_have_a_range_of_their_own_in_whole_ticks);

@@ -8,6 +8,7 @@
 #include "sim/analysis/batch/batch.h"
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/logs/stamp.h"
+#include "sim/scenario/preset.h"
 
 enum { FAULTS_MAX = 60, MEMBERS_MAX = 15, AFTER_TIMEOUTS = 8, QUIET_TIMEOUTS = 20 };
 enum { EXIT_MS = 100 }; /* from its removal until a member exits */
@@ -392,13 +393,7 @@ static void add_multiplier(uint64_t election_ms, struct text *text)
 static void add_raft(const struct replay *replay, struct text *text)
 {
     const struct logs *logs = replay->incident->logs;
-    bool versioned = strcmp(logs->program->preset, "etcd-3.5") == 0 &&
-                     strncmp(logs->version, "3.", 2) == 0 && logs->version[2] >= '4' &&
-                     logs->version[2] <= '6';
-    text_add(text, "{\"preset\": \"%s", logs->program->preset);
-    if (versioned) /* the last digit */
-        text->data[text->count - 1] = logs->version[2];
-    text_add(text, "\"");
+    text_add(text, "{\"preset\": \"%s\"", preset_of_version(logs->program->preset, logs->version));
     if (logs->heartbeat_ns && logs->election_ns)
         text_add(text, ", \"tick\": \"%" PRIu64 "ms\", \"election_ticks\": %" PRIu64,
                  logs->heartbeat_ns / NS_PER_MS, logs->election_ns / logs->heartbeat_ns);
