@@ -14,7 +14,8 @@ import sys
 LAYERS = """
     raft/must.* raft/room.* raft/varint.* raft/chance.* raft/raft.* raft/membership.*
     raft/ledger.* raft/log.* raft/progress.* raft/quorum.* raft raft/kraft raft/electors
-    sim/base sim/config/syntax sim/config/lookup sim/logs sim/logs/formats sim sim/backends sim/scenario
+    sim/base sim/config/syntax sim/config/lookup sim/logs sim/logs/formats sim sim/backends
+    sim/scenario/systems sim/scenario
     sim/cluster sim/cluster/world sim/cluster/brokers sim/cluster/actions
     sim/live/lab sim/live/member sim/live/member/io sim/live/servers sim/live/driver
     sim/observe/history sim/observe/judge sim/observe/invariants sim/observe/measure sim/observe/metrics

@@ -151,7 +151,10 @@ static cJSON *connection_row(size_t index)
     }
     const struct connection_style *style = connection_style_at(index);
     cJSON *row = new_row(style->name, style->help);
-    add(row, "systems", style->systems);
+    struct text systems = {0};
+    preset_add_family(style->systems, &systems);
+    add(row, "systems", text_of(&systems));
+    text_close(&systems);
     add_channels(row, style->channels, STYLE_CHANNELS_MAX);
     return row;
 }
@@ -181,12 +184,10 @@ static void add_lines(cJSON *row, const char *key, const char *text)
 static void add_hosts(cJSON *row, const char *preset)
 {
     cJSON *lines = cJSON_CreateArray();
-    for (size_t i = 0; i < preset_host_count(); i++) {
-        const struct preset_host *host = preset_host_at(i);
+    for (const struct preset_host *host = NULL; (host = preset_host_next(preset, host));) {
         struct text line = {0};
         text_add(&line, "%s -> %s = %s", host->what, host->option, host->value);
-        if (preset_is_of(host->systems, preset))
-            cJSON_AddItemToArray(lines, cJSON_CreateString(text_of(&line)));
+        cJSON_AddItemToArray(lines, cJSON_CreateString(text_of(&line)));
         text_close(&line);
     }
     if (lines->child)
@@ -222,7 +223,7 @@ static cJSON *preset_row(size_t index)
     add_hosts(row, preset->name);
     add(row, "source", preset->source);
     add_checked(row, preset->name);
-    add(row, "measured_against", preset_measured(preset->name));
+    add(row, "measured_against", preset->measured);
     const struct connection_style *style = connection_style_of(preset->name);
     add(row, "connections", style->name);
     add(row, "over_tcp", style->help);

@@ -162,11 +162,8 @@ void preset_changes(const struct preset *preset, struct option_changes *changes)
     struct text host = {0};
     must(changes->count == 0);
     bind_own(preset->name, preset->settings, changes);
-    for (size_t i = 0; i < preset_host_count(); i++) {
-        const struct preset_host *row = preset_host_at(i);
-        if (preset_is_of(row->systems, preset->name))
-            text_add(&host, "%s\"%s\": %s", host.count ? ", " : "{", row->option, row->value);
-    }
+    for (const struct preset_host *row = NULL; (row = preset_host_next(preset->name, row));)
+        text_add(&host, "%s\"%s\": %s", host.count ? ", " : "{", row->option, row->value);
     if (host.count) {
         text_add(&host, "}");
         bind_own(preset->name, text_of(&host), changes);

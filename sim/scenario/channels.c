@@ -8,9 +8,8 @@ struct given {
 };
 
 static const char *const style_names[] = {
-#define ROW(id, ...) id,
-#include "sim/scenario/connections.def"
-#undef ROW
+#define CONNECTIONS(systems, name, ...) name,
+#include "sim/scenario/systems/systems.def"
     NULL};
 
 static bool read_timeout(struct reader *reader, const cJSON *value, void *member)

@@ -14,9 +14,8 @@
 /* clang-format on */
 
 static const struct connection_style styles[] = {
-#define ROW(id, ...) {.name = (id), __VA_ARGS__},
-#include "sim/scenario/connections.def"
-#undef ROW
+#define CONNECTIONS(whose, ...) {.systems = whose, .name = __VA_ARGS__},
+#include "sim/scenario/systems/systems.def"
 };
 
 /* Kafka's dials time out by socket.connection.setup.timeout.ms. */
@@ -51,8 +50,7 @@ const struct connection_style *connection_style_at(size_t index)
 
 const struct connection_style *connection_style_of(const char *preset)
 {
-    for (size_t i = 0; preset && i < countof(styles); i++)
-        if (preset_is_of(styles[i].systems, preset))
-            return &styles[i];
-    return &styles[0];
+    const struct connection_style *style =
+        preset ? preset_row_in(styles, preset, INHERITS_BEHAVIOUR) : NULL;
+    return style ? style : &styles[0];
 }

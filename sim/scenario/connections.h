@@ -47,10 +47,10 @@ _Static_assert(CHANNELS_MAX <= 8, "a set of channels is a uint8_t");
 /* Those of clients and brokers, whichever Raft runs. */
 extern const struct channel_rule common_channels[COMMON_CHANNELS];
 
-/* A row of connections.def. */
+/* A row CONNECTIONS of systems/systems.def. Its last channel must take ALL_KINDS. */
 struct connection_style {
+    const char *systems; /* whose default it is; may be "" */
     const char *name, *help;
-    const char *systems; /* see preset_is_of */
     /* Or only these versions of those systems connect so, and pages warn of it; else NULL. */
     const char *versions, *versions_of;
     uint64_t append_bytes, append_entries; /* limits of one append; 0: none */

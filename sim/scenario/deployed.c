@@ -7,23 +7,26 @@
 #include "sim/config/syntax/saved.h"
 #include "sim/scenario/bind.h"
 #include "sim/scenario/system_rows.h"
+#include "sim/scenario/system_tools.h"
 
 enum { FILE_MAX = 1 << 20 };
 
+/* A setting of brokers that raftsim simulates. Of two rows with one key the later wins. */
 static const struct broker_setting {
-    const char *name, *part, *key;
+    const char *systems, *name;
+    const char *part, *key; /* where it goes in the scenario */
+    /* VALUE_NEVER: a switch that makes the time 0 when it is off. */
     enum { VALUE_MS, VALUE_SECONDS, VALUE_COUNT, VALUE_SWITCH, VALUE_IS_ONE, VALUE_NEVER } kind;
-    bool of_topic_only;
+    bool of_topic_only; /* only a topic's configuration has it */
 } broker_settings[] = {
-#define ROW(name, part, key, kind, only) {name, part, key, VALUE_##kind, only},
-#include "sim/scenario/deployed_kafka.def"
-#undef ROW
+#define BROKER_SETTING(whose, ...) {.systems = whose, .name = __VA_ARGS__},
+#include "sim/scenario/systems/systems.def"
 };
 
 /* What a wanted name stands for. */
 struct row {
     const char *name;                    /* as its table has it */
-    const struct broker_setting *broker; /* NULL: it is in system_settings.def, */
+    const struct broker_setting *broker; /* NULL: it is a SETTING, */
     size_t position;                     /* at this position */
 };
 
@@ -79,9 +82,8 @@ static void want_settings(struct deployment *deployment)
 {
     struct lookup *lookup = &deployment->lookup;
     lookup->wanted = deployment->wanted;
-    for (size_t i = 0; i < program_count(); i++)
-        if (preset_is_of(program_at(i)->presets, lookup->preset))
-            lookup->program = program_at(i);
+    lookup->programs = system_programs();
+    lookup->program = system_program(lookup->preset);
     for (size_t i = 0; i < system_setting_count(); i++) {
         const char *name = system_setting_at(lookup->preset, i);
         if (!name)
@@ -97,11 +99,12 @@ static void want_settings(struct deployment *deployment)
             deployment->values[i] = (struct system_value){GIVEN, 1};
     }
     cJSON *topics = json_member(deployment->json->root, "topics");
-    if (!topics || !preset_is_of("kraft", lookup->preset))
+    if (!topics)
         return;
     for (size_t i = 0; i < countof(broker_settings); i++)
-        want(deployment, (struct wanted){.name = broker_settings[i].name},
-             (struct row){.name = broker_settings[i].name, .broker = &broker_settings[i]});
+        if (preset_has_row(broker_settings[i].systems, lookup->preset, INHERITS_SETTINGS))
+            want(deployment, (struct wanted){.name = broker_settings[i].name},
+                 (struct row){.name = broker_settings[i].name, .broker = &broker_settings[i]});
     /* Topics of a wrong type are refused when the scenario is read. */
     deployment->topics = allocate((size_t)cJSON_GetArraySize(topics) + 1, sizeof(struct topic));
     for (cJSON *topic = cJSON_IsArray(topics) ? topics->child : NULL; topic; topic = topic->next)

@@ -1,7 +1,7 @@
 /* Raft settings taken from the file with which a real system is deployed.
  *
  * "raft": {"preset": "etcd-3.5", "settings": "deploy/etcd.yaml"} looks for the names that the users
- * of the preset's system set (sim/scenario/system_settings.def). sim/config/syntax parses the
+ * of the preset's system set (systems/systems.def). sim/config/syntax parses the
  * file, sim/config/lookup finds the values that are in force, and this module puts them into the
  * scenario. */
 #ifndef SIM_SCENARIO_DEPLOYED_H

@@ -5,67 +5,124 @@
 #include <string.h>
 
 static const struct preset presets[] = {
-#define ROW(name, help, approximation, source, names, ...)                                         \
-    {name, help, approximation, #__VA_ARGS__, names, source},
-#define ALIAS(name, preset)
-#include "sim/scenario/presets.def"
-#undef ROW
-#undef ALIAS
+#define PRESET(...) {.name = __VA_ARGS__},
+#include "sim/scenario/systems/systems.def"
 };
 
 static const struct preset_alias aliases[] = {
-#define ROW(name, help, approximation, source, names, ...)
-#define ALIAS(name, preset) {name, preset},
-#include "sim/scenario/presets.def"
-#undef ROW
-#undef ALIAS
+#define ALIAS(...) {.preset = __VA_ARGS__},
+#include "sim/scenario/systems/systems.def"
+};
+
+/* The first version that a preset stands for. The rows of a system go from oldest to newest. */
+static const struct version_row {
+    const char *preset, *system;
+    unsigned long major, minor;
+} versions[] = {
+#define VERSION(...) {.preset = __VA_ARGS__},
+#include "sim/scenario/systems/systems.def"
+};
+
+/* A system has at most one base, and a base has none itself. */
+static const struct built_on {
+    const char *systems, *base;
+    unsigned inherits; /* enum inheritance, a bit each */
+} built_on[] = {
+#define BUILT_ON(...) {.systems = __VA_ARGS__},
+#include "sim/scenario/systems/systems.def"
 };
 
 static const struct preset_host hosts[] = {
-#define HOST(option, systems, what, ...) {systems, what, #option, #__VA_ARGS__},
-#include "sim/scenario/preset_hosts.def"
-#undef HOST
+#define HOST(whose, key, ...) {.systems = whose, .option = #key, __VA_ARGS__},
+#include "sim/scenario/systems/systems.def"
 };
 
-const char *preset_measured(const char *preset)
+/* What decides how long real outages last, but is not simulated. The pages of a run print it.
+ * Smaller differences belong in the preset's `approximation`. */
+static const struct gap {
+    const char *systems, *sentence;
+} gaps[] = {
+#define GAP(...) {.systems = __VA_ARGS__},
+#include "sim/scenario/systems/systems.def"
+};
+
+/* ---- which rows hold for a preset ---- */
+
+bool preset_is_of(const char *systems, const char *preset)
 {
-    static const struct {
-        const char *preset, *against;
-    } rows[] = {
-#define ROW(preset, against) {preset, against},
-#include "sim/scenario/presets_measured.def"
-#undef ROW
-    };
-    for (size_t i = 0; i < countof(rows); i++)
-        if (strcmp(rows[i].preset, preset) == 0)
-            return rows[i].against;
+    while (*systems) {
+        size_t size = strcspn(systems, " ");
+        if (strncmp(systems, preset, size) == 0 && strchr("-.", preset[size]))
+            return true; /* the end of the name is in every string */
+        systems += size + (systems[size] == ' ');
+    }
+    return false;
+}
+
+const char *preset_base(const char *preset, enum inheritance rows)
+{
+    for (size_t i = 0; i < countof(built_on); i++)
+        if ((built_on[i].inherits & rows) == rows && preset_is_of(built_on[i].systems, preset))
+            return built_on[i].base;
+    return preset;
+}
+
+bool preset_has_row(const char *systems, const char *preset, enum inheritance rows)
+{
+    return preset_is_of(systems, preset) || preset_is_of(systems, preset_base(preset, rows));
+}
+
+void preset_add_family(const char *systems, struct text *text)
+{
+    text_add(text, "%s", systems);
+    for (size_t i = 0; i < countof(built_on); i++)
+        if (preset_is_of(systems, built_on[i].base))
+            text_add(text, " %s", built_on[i].systems);
+}
+
+const void *preset_row_search(const void *array, size_t count, size_t size, const char *preset,
+                              enum inheritance rows)
+{
+    const char *base = preset_base(preset, rows);
+    const void *inherited = NULL;
+    for (size_t i = 0; i < count; i++) {
+        const void *row = (const char *)array + i * size;
+        const char *systems = *(const char *const *)row;
+        if (preset_is_of(systems, preset))
+            return row;
+        if (!inherited && preset_is_of(systems, base))
+            inherited = row;
+    }
+    return inherited;
+}
+
+static bool has_own_host_row(const char *preset, const char *option)
+{
+    for (size_t i = 0; i < countof(hosts); i++)
+        if (strcmp(hosts[i].option, option) == 0 && preset_is_of(hosts[i].systems, preset))
+            return true;
+    return false;
+}
+
+const struct preset_host *preset_host_next(const char *preset, const struct preset_host *previous)
+{
+    const char *base = preset_base(preset, INHERITS_BEHAVIOUR);
+    for (const struct preset_host *row = previous ? previous + 1 : hosts;
+         row < hosts + countof(hosts); row++)
+        if (preset_is_of(row->systems, preset) ||
+            (base != preset && !row->not_inherited && preset_is_of(row->systems, base) &&
+             !has_own_host_row(preset, row->option)))
+            return row;
     return NULL;
 }
 
 const char *preset_gap(const char *preset)
 {
-    static const struct {
-        const char *systems, *sentence;
-    } rows[] = {
-#define GAP(systems, sentence) {systems, sentence},
-#include "sim/scenario/preset_gaps.def"
-#undef GAP
-    };
-    for (size_t i = 0; i < countof(rows); i++)
-        if (preset_is_of(rows[i].systems, preset))
-            return rows[i].sentence;
-    return NULL;
+    const struct gap *gap = preset_row_in(gaps, preset, INHERITS_BEHAVIOUR);
+    return gap ? gap->sentence : NULL;
 }
 
-/* The rows of one system go from its oldest version to its newest. */
-static const struct version_row {
-    const char *preset, *system;
-    unsigned long major, minor;
-} versions[] = {
-#define VERSION(...) {__VA_ARGS__},
-#include "sim/scenario/preset_versions.def"
-#undef VERSION
-};
+/* ---- presets by name and version ---- */
 
 const char *preset_of_version(const char *preset, const char *version)
 {
@@ -82,28 +139,6 @@ const char *preset_of_version(const char *preset, const char *version)
             found = row;
     }
     return found ? found->preset : preset;
-}
-
-size_t preset_host_count(void)
-{
-    return countof(hosts);
-}
-
-const struct preset_host *preset_host_at(size_t index)
-{
-    must(index < countof(hosts));
-    return &hosts[index];
-}
-
-bool preset_is_of(const char *systems, const char *preset)
-{
-    while (*systems) {
-        size_t size = strcspn(systems, " ");
-        if (strncmp(systems, preset, size) == 0 && strchr("-.", preset[size]))
-            return true; /* the end of the name is in every string */
-        systems += size + (systems[size] == ' ');
-    }
-    return false;
 }
 
 size_t preset_count(void)

@@ -1,8 +1,10 @@
-/* Presets: the settings of real systems, in a scenario's own words, as rows of presets.def. */
+/* Presets: the settings of real systems, in a scenario's own words, and which rows of
+ * systems/systems.def hold for each. */
 #ifndef SIM_SCENARIO_PRESET_H
 #define SIM_SCENARIO_PRESET_H
 
 #include "sim/base/suggest.h"
+#include "sim/base/text.h"
 
 struct preset {
     const char *name, *help;
@@ -10,30 +12,30 @@ struct preset {
     const char *settings;      /* a JSON object of raft options */
     const char *names;         /* "heartbeat-interval = 100 ms -> tick", a line each */
     const char *source;        /* where it was read */
+    const char *measured;      /* against what, and where the figures are; NULL: never */
+    /* For a version without pre-vote: the first version that has it, and that version's preset. */
+    const char *pre_vote_since, *pre_vote_preset;
 };
 
 /* What the program around its raft does, as an option that a preset brings with it. */
 struct preset_host {
-    const char *systems;        /* see preset_is_of */
-    const char *what;           /* the program's own doing, and where it was read */
+    const char *systems;
     const char *option, *value; /* of raft options, in JSON */
+    const char *what;           /* the program's own doing, and where it was read */
+    bool not_inherited;         /* the row holds only for the systems that it names */
 };
 
 /* A name that moves on to the newest version. */
 struct preset_alias {
-    const char *name, *preset;
+    const char *preset, *name;
 };
 
 size_t preset_count(void);
 const struct preset *preset_at(size_t index);
 size_t preset_alias_count(void);
 const struct preset_alias *preset_alias_at(size_t index);
-size_t preset_host_count(void);
-const struct preset_host *preset_host_at(size_t index);
-/* Is the preset one of these systems? "etcd pd" are etcd-3.4, etcd-3.5, .., and pd. */
-bool preset_is_of(const char *systems, const char *preset);
-/* Against what the preset was measured; NULL: it was only read from the system's source. */
-const char *preset_measured(const char *preset);
+/* The preset's host option after `previous`, or the first for NULL; NULL: there are no more. */
+const struct preset_host *preset_host_next(const char *preset, const struct preset_host *previous);
 /* A sentence on what the preset leaves out although it decides real outages; NULL: none. */
 const char *preset_gap(const char *preset);
 /* The preset for a version, such as "3.7.4", of the system that `preset` belongs to. A version that
@@ -44,5 +46,30 @@ const char *preset_of_version(const char *preset, const char *version);
 const struct preset *preset_find(const char *name);
 /* Tries every name and alias. */
 void preset_suggest(struct suggestion *suggestion);
+
+/* ---- which rows hold for a preset ---- */
+
+/* Is the preset one of these systems? "etcd pd" are etcd-3.4, etcd-3.5, .., and pd. */
+bool preset_is_of(const char *systems, const char *preset);
+
+/* The rows that a system takes from the one that it is BUILT_ON, where it has none of its own. */
+enum inheritance {
+    INHERITS_BEHAVIOUR = 0,     /* HOST, GAP, CONNECTIONS, RULE, CONTROLLER: always */
+    INHERITS_SETTINGS = 1 << 0, /* SETTING and BROKER_SETTING */
+    INHERITS_TOOLS = 1 << 1     /* PROGRAM, COMMANDS and REMEDIES */
+};
+/* The system from which the preset inherits such rows; the preset itself if there is none. */
+const char *preset_base(const char *preset, enum inheritance rows);
+/* Does a row for these systems name the preset, or the base from which it inherits such rows? */
+bool preset_has_row(const char *systems, const char *preset, enum inheritance rows);
+/* Adds these systems and all that are built on them: "raft-rs tikv chronik". */
+void preset_add_family(const char *systems, struct text *text);
+
+/* The first row of an array that names the preset, or else the first that it inherits; NULL: none.
+ * Each row must begin with `const char *systems`. */
+#define preset_row_in(array, preset, rows)                                                         \
+    preset_row_search(array, countof(array), sizeof *(array), preset, rows)
+const void *preset_row_search(const void *array, size_t count, size_t size, const char *preset,
+                              enum inheritance rows);
 
 #endif

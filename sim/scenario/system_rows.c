@@ -7,37 +7,24 @@
 
 #define UNCHECKED NULL
 static const struct setting settings[] = {
-#define SETTING(whose, called, drives, counts, ...)                                                \
-    {.systems = whose,                                                                             \
-     .name = called,                                                                               \
-     .parts = drives,                                                                              \
-     .unit = UNIT_OF_##counts,                                                                     \
-     .source = __VA_ARGS__},
-#include "sim/scenario/system_settings.def"
+#define SETTING(whose, ...) {.systems = whose, .name = __VA_ARGS__},
+#include "sim/scenario/systems/systems.def"
 };
 _Static_assert(countof(settings) <= SYSTEM_SETTINGS_MAX, "a value for each row");
 
-static const struct heir {
-    const char *systems, *library;
-    bool names;
-} heirs[] = {
-#define BUILT_ON(systems, library, names) {systems, library, names},
-#include "sim/scenario/system_settings.def"
-};
-
 static const struct profile profiles[] = {
-#define PROFILE(word, preset) {word, preset},
-#include "sim/scenario/system_settings.def"
+#define PROFILE(...) {.preset = __VA_ARGS__},
+#include "sim/scenario/systems/systems.def"
 };
 
 static const char built_in_systems[] =
 #define BUILT_IN(systems) systems " "
-#include "sim/scenario/system_settings.def"
+#include "sim/scenario/systems/systems.def"
     ;
 
 static const char free_systems[] =
 #define FREE(systems) systems " "
-#include "sim/scenario/system_settings.def"
+#include "sim/scenario/systems/systems.def"
     ;
 
 /* ---- whose rows ---- */
@@ -63,24 +50,9 @@ const struct profile *profile_at(size_t position)
     return position < countof(profiles) ? &profiles[position] : NULL;
 }
 
-static const struct heir *heir_of(const char *preset)
-{
-    for (size_t i = 0; i < countof(heirs); i++)
-        if (preset_is_of(heirs[i].systems, preset))
-            return &heirs[i];
-    return NULL;
-}
-
-const char *system_library(const char *preset)
-{
-    return heir_of(preset) ? heir_of(preset)->library : preset;
-}
-
 static bool is_own_or_inherited(const struct setting *setting, const char *preset)
 {
-    const struct heir *heir = heir_of(preset);
-    return preset_is_of(setting->systems, preset) ||
-           (heir && heir->names && preset_is_of(setting->systems, heir->library));
+    return preset_has_row(setting->systems, preset, INHERITS_SETTINGS);
 }
 
 /* election-timeout of --etcd-arg=election-timeout. */

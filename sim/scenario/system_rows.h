@@ -1,5 +1,5 @@
-/* The rows of system_settings.def, and how a row's value relates to a node's options. Only the
- * files behind system_settings.h include this. */
+/* The SETTING rows of systems/systems.def, and how a row's value relates to a node's options. Only
+ * the files behind system_settings.h include this. */
 #ifndef SIM_SCENARIO_SYSTEM_ROWS_H
 #define SIM_SCENARIO_SYSTEM_ROWS_H
 
@@ -50,10 +50,15 @@ enum unit_of_setting {
     UNIT_OF_WORD        /* the name says all */
 };
 
+/* An option that users can change, under the system's name for it. Of two rows with the same parts
+ * the first is advised, and the second is another name for it. So a system's own rows must stand
+ * before those that it inherits. */
 struct setting {
     const char *systems, *name;
-    const char *source; /* NULL: not checked */
-    uint32_t parts;
+    /* The version and file in which name, default and limits were read. UNCHECKED: the setting is
+     * read from files, but never advised. */
+    const char *source;
+    uint32_t parts;   /* the options that follow it */
     uint32_t follows; /* the part with which its default grows; 0: the default is fixed */
     enum unit_of_setting unit;
     enum { LESS_IS_REFUSED, LESS_IS_DEFAULT, ZERO_IS_DEFAULT, ZERO_IS_TAKEN } low;
@@ -78,9 +83,8 @@ bool setting_applies(const struct setting *setting, const char *preset);
 const struct setting *setting_primary(const struct setting *setting, const char *preset);
 /* The setting under whose name a change of the part is advised; NULL: none. */
 const struct setting *setting_advised(const char *preset, uint32_t part);
-/* The library whose rules the preset inherits; the preset itself if there is none. */
-const char *system_library(const char *preset);
 
+/* A value of a setting in UNIT_OF_PROFILE, and the preset whose timers it selects. */
 struct profile {
     const char *word, *preset;
 };

@@ -7,21 +7,26 @@
 /* Systems keep these values in 32 bits or more. */
 enum { VALUE_MAX = INT32_MAX };
 
-/* part >= times * other + ticks * tick */
+/* The system starts only if part >= times * other + ticks * tick. */
 static const struct rule {
-    const char *systems, *words;
-    uint32_t part, other;
-    uint32_t times, ticks;
-    bool strict;    /* > instead of >= */
-    bool corrected; /* the system does not refuse: it takes twice `other` for `part` */
+    const char *systems;
+    uint32_t part;
+    struct {
+        uint32_t other, times, ticks;
+        bool strict;    /* > instead of >= */
+        bool corrected; /* the system does not refuse: it takes twice `other` for `part` */
+    } bound;
+    const char *words;  /* the bound, for people */
+    const char *source; /* where it was read */
 } rules[] = {
-#define AT_LEAST(factor, of) .other = (of), .times = (factor)
-#define ABOVE(of) AT_LEAST(1, of), .strict = true
-#define ABOVE_OR_TWICE(of) ABOVE(of), .corrected = true
-#define A_TICK_ABOVE(of) AT_LEAST(1, of), .ticks = 1
-#define RULE(whose, timer, bound, text, source)                                                    \
-    {.systems = whose, .part = timer, bound, .words = text},
-#include "sim/scenario/system_settings.def"
+/* clang-format off */
+#define AT_LEAST(factor, of) {.other = (of), .times = (factor)}
+#define ABOVE(of) {.other = (of), .times = 1, .strict = true}
+#define ABOVE_OR_TWICE(of) {.other = (of), .times = 1, .strict = true, .corrected = true}
+#define A_TICK_ABOVE(of) {.other = (of), .times = 1, .ticks = 1}
+/* clang-format on */
+#define RULE(...) {.systems = __VA_ARGS__},
+#include "sim/scenario/systems/systems.def"
 };
 
 /* ---- the limits of one setting ---- */
@@ -93,8 +98,9 @@ static struct side side_of(const char *preset, const struct system_value *values
                            const struct node_options *options, const struct start_check *check,
                            uint32_t part)
 {
+    const char *base = preset_base(preset, INHERITS_BEHAVIOUR);
     const struct setting *own = timer_setting(preset, part);
-    struct side side = {.setting = own ? own : timer_setting(system_library(preset), part),
+    struct side side = {.setting = own ? own : timer_setting(base, part),
                         .position = system_setting_count(),
                         .ms = part_of(options, part) / NS_PER_MS};
     if (!own)
@@ -132,16 +138,15 @@ enum system_start system_check(const char *preset,
             !check_value(preset, setting_at(check->blamed), &values[check->blamed], &check->why))
             return SYSTEM_REFUSES;
     for (const struct rule *rule = rules; rule < rules + countof(rules); rule++) {
-        if (!preset_is_of(rule->systems, preset) &&
-            !preset_is_of(rule->systems, system_library(preset)))
+        if (!preset_has_row(rule->systems, preset, INHERITS_BEHAVIOUR))
             continue;
         struct side left = side_of(preset, values, options, check, rule->part);
-        struct side right = side_of(preset, values, options, check, rule->other);
-        double ticks_ms = rule->ticks * part_of(options, TICK) / NS_PER_MS;
-        double bound_ms = rule->times * right.ms + ticks_ms;
-        if (left.ms <= 0 || left.ms - bound_ms > (rule->strict ? 1e-7 : -1e-7))
+        struct side right = side_of(preset, values, options, check, rule->bound.other);
+        double ticks_ms = rule->bound.ticks * part_of(options, TICK) / NS_PER_MS;
+        double bound_ms = rule->bound.times * right.ms + ticks_ms;
+        if (left.ms <= 0 || left.ms - bound_ms > (rule->bound.strict ? 1e-7 : -1e-7))
             continue;
-        if (rule->corrected) {
+        if (rule->bound.corrected) {
             check->instead[left.position] = 2 * right.ms;
             continue;
         }
@@ -154,7 +159,7 @@ enum system_start system_check(const char *preset,
         if (is_open(&left))
             check->instead[left.position] = ceil(bound_ms);
         else
-            check->instead[right.position] = floor((left.ms - ticks_ms) / rule->times);
+            check->instead[right.position] = floor((left.ms - ticks_ms) / rule->bound.times);
     }
     return start;
 }

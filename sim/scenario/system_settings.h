@@ -1,4 +1,4 @@
-/* The settings of real systems (system_settings.def): whether a system would start with some
+/* The settings of real systems (systems/systems.def): whether a system would start with some
  * options, which options its users can change, and what it calls them. `preset` NULL: the options
  * are free. */
 #ifndef SIM_SCENARIO_SYSTEM_SETTINGS_H

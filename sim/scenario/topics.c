@@ -206,26 +206,24 @@ const struct field elector_fields[] = {
 };
 
 /* What a new cluster of each version of Kafka does under the rules kraft. */
-static const struct kafka_version {
-    const char *preset;
+static const struct controller_row {
+    const char *systems;
     uint32_t checks; /* for stale brokers in a session timeout; 0: a timer for each session */
     bool elr;
-} kafka_versions[] = {
-    {"kraft-3.9", 0, false}, /* QuorumController.rescheduleMaybeFenceStaleBrokers */
-    {"kraft-4.0", 8, false}, /* QuorumController.maybeFenceStaleBrokerPeriodNs */
-    {"kraft-4.3", 8, true},  /* EligibleLeaderReplicasVersion: on since metadata version 4.1 */
+} controllers[] = {
+#define CONTROLLER(...) {.systems = __VA_ARGS__},
+#include "sim/scenario/systems/systems.def"
 };
 
 struct elector_options kafka_elector_options(const char *preset, uint64_t timeout_ns)
 {
+    const struct controller_row *row =
+        preset ? preset_row_in(controllers, preset, INHERITS_BEHAVIOUR) : NULL;
     struct elector_options options = elector_kraft.options;
     options.timeout_ns = timeout_ns;
-    for (size_t i = 0; preset && i < countof(kafka_versions); i++) {
-        const struct kafka_version *version = &kafka_versions[i];
-        if (strcmp(version->preset, preset) != 0)
-            continue;
-        options.check_ns = version->checks ? max_u64(timeout_ns / version->checks, NS_PER_MS) : 0;
-        options.elr = version->elr;
+    if (row) {
+        options.check_ns = row->checks ? max_u64(timeout_ns / row->checks, NS_PER_MS) : 0;
+        options.elr = row->elr;
     }
     return options;
 }

@@ -135,7 +135,8 @@ static void add_slower_versions(const struct scenario *scenario, const char *fla
 {
     for (size_t i = 0; i < connection_style_count(); i++) {
         const struct connection_style *style = connection_style_at(i);
-        if (style->versions && preset_is_of(style->versions_of, scenario->preset) &&
+        if (style->versions &&
+            preset_has_row(style->versions_of, scenario->preset, INHERITS_BEHAVIOUR) &&
             stalls_connections(scenario))
             text_add(text,
                      "%s can take much longer to reconnect: use %s network.connections.like=%s",

@@ -5,6 +5,7 @@
 
 #include "sim/config/lookup/lookup.h"
 #include "sim/config/syntax/buckets.h"
+#include "sim/scenario/system_tools.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -22,11 +23,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         {"election-timeout", false}, {"pre-vote", true}, {"min.insync.replicas", false}};
     char *text = allocate(size + 1, 1);
     memcpy(text, data, size);
-    size_t row = size / countof(files) % (program_count() + 1);
+    const struct program_table programs = system_programs();
+    size_t row = size / countof(files) % (programs.count + 1);
     struct error error = {""};
     struct lookup lookup = {.file = files[size % countof(files)],
                             .preset = "any",
-                            .program = row < program_count() ? program_at(row) : NULL,
+                            .programs = programs,
+                            .program = row < programs.count ? &programs.rows[row] : NULL,
                             .wanted = wanted,
                             .wanted_count = countof(wanted)};
     if (!lookup_run(&lookup, text, &error))

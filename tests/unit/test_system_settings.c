@@ -16,7 +16,7 @@ START_TEST(every_preset_says_what_its_users_can_set)
 {
     for (size_t i = 0; i < preset_count(); i++)
         ck_assert_msg(system_known(preset_at(i)->name),
-                      "%s: add what its users can set to sim/scenario/system_settings.def",
+                      "%s: add what its users can set to its file in sim/scenario/systems",
                       preset_at(i)->name);
 }
 END_TEST

@@ -9,6 +9,7 @@
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/logs/stamp.h"
 #include "sim/scenario/preset.h"
+#include "sim/scenario/system_tools.h"
 
 enum { FAULTS_MAX = 60, MEMBERS_MAX = 15, AFTER_TIMEOUTS = 8, QUIET_TIMEOUTS = 20 };
 enum { EXIT_MS = 100 }; /* from its removal until a member exits */
@@ -393,7 +394,8 @@ static void add_multiplier(uint64_t election_ms, struct text *text)
 static void add_raft(const struct replay *replay, struct text *text)
 {
     const struct logs *logs = replay->incident->logs;
-    text_add(text, "{\"preset\": \"%s\"", preset_of_version(logs->program->preset, logs->version));
+    const struct system_logs *writer = system_logs(logs->format->name, logs->program->name);
+    text_add(text, "{\"preset\": \"%s\"", preset_of_version(writer->preset, logs->version));
     if (logs->heartbeat_ns && logs->election_ns)
         text_add(text, ", \"tick\": \"%" PRIu64 "ms\", \"election_ticks\": %" PRIu64,
                  logs->heartbeat_ns / NS_PER_MS, logs->election_ns / logs->heartbeat_ns);

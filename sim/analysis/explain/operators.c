@@ -6,46 +6,38 @@
 #include "sim/analysis/explain/ideas.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/system_settings.h"
+#include "sim/scenario/system_tools.h"
 
-static const struct {
-    enum operation operation;
-    const char *systems, *words, *preset;
-} operations[] = {
-#define HAND_OVER(systems, command) {OPERATION_HAND_OVER, systems, command, NULL},
-#define LEAVE(systems, command) {OPERATION_LEAVE, systems, command, NULL},
-#define PRE_VOTE_SINCE(preset, newer, version)                                                     \
-    {OPERATION_UPGRADE, preset, "upgrade to " version " or later", newer},
-#include "sim/analysis/explain/operators.def"
-#define REMOVAL(systems, remove, force)                                                            \
-    {OPERATION_LEAVE, systems, remove, NULL}, {OPERATION_REMOVE, systems, remove, NULL},
-#include "sim/analysis/explain/recovery.def"
-};
-
-/* The first row for the scenario's system; countof(operations): none. */
-static size_t operation_of(const struct scenario *scenario, enum operation operation)
+/* NULL: the scenario has no preset, or runs a library of the user's instead of that system. */
+static const char *system_of(const struct scenario *scenario)
 {
-    bool library = scenario->nodes[1].backend.build != 0;
-    for (size_t i = 0; scenario->preset && !library && i < countof(operations); i++)
-        if (operations[i].operation == operation &&
-            preset_is_of(operations[i].systems, scenario->preset))
-            return i;
-    return countof(operations);
+    return scenario->nodes[1].backend.build ? NULL : scenario->preset;
 }
 
 bool idea_operation(const struct usual *usual, enum operation operation, struct advice *advice)
 {
-    size_t row = operation_of(usual->scenario, operation);
-    if (row < countof(operations))
-        snprintf(advice->own, sizeof advice->own, "%s", operations[row].words);
-    return row < countof(operations);
+    const char *preset = system_of(usual->scenario);
+    if (!preset)
+        return false;
+    const struct system_commands commands = system_commands(preset);
+    const char *const words[] = {[OPERATION_HAND_OVER] = commands.hand_over,
+                                 [OPERATION_LEAVE] = commands.leave,
+                                 [OPERATION_REMOVE] = commands.remove,
+                                 [OPERATION_UPGRADE] = preset_find(preset)->pre_vote_since};
+    if (words[operation])
+        snprintf(advice->own, sizeof advice->own,
+                 operation == OPERATION_UPGRADE ? "upgrade to %s or later" : "%s",
+                 words[operation]);
+    return words[operation] != NULL;
 }
 
 bool idea_upgrade(const struct usual *usual, struct advice *advice)
 {
-    size_t row = operation_of(usual->scenario, OPERATION_UPGRADE);
-    if (row == countof(operations) || usual->options->pre_vote)
+    const char *preset = system_of(usual->scenario);
+    const char *newer = preset ? preset_find(preset)->pre_vote_preset : NULL;
+    if (!newer || usual->options->pre_vote)
         return false;
-    idea_set(advice, "cluster.raft.preset=%s", operations[row].preset);
+    idea_set(advice, "cluster.raft.preset=%s", newer);
     if (json_member(json_member(json_member(usual->tree, "cluster"), "raft"), "pre_vote"))
         idea_set(advice, "cluster.raft.pre_vote=true");
     return idea_operation(usual, OPERATION_UPGRADE, advice);

@@ -5,25 +5,7 @@
 #include "sim/analysis/explain/cause.h"
 #include "sim/analysis/explain/gist.h"
 #include "sim/analysis/explain/sections.h"
-
-struct removal {
-    const char *systems, *remove, *force;
-};
-
-static const struct removal removals[] = {
-#define REMOVAL(systems, remove, force) {systems, remove, force},
-#include "sim/analysis/explain/recovery.def"
-#undef REMOVAL
-};
-
-/* NULL: not known. */
-static const struct removal *removal_of(const char *preset)
-{
-    for (size_t i = 0; preset && i < countof(removals); i++)
-        if (preset_is_of(removals[i].systems, preset))
-            return &removals[i];
-    return NULL;
-}
+#include "sim/scenario/system_tools.h"
 
 /* An outage that ended by itself within a few timeouts needs no operator. */
 static const struct no_quorum *lasting(const struct explain *explain)
@@ -79,11 +61,10 @@ static void return_text(const struct explain *explain, const struct no_quorum *m
                  voters);
 }
 
-static void force_text(const struct no_quorum *missing, const struct removal *removal,
-                       struct text *text)
+static void force_text(const struct no_quorum *missing, const char *command, struct text *text)
 {
     struct raft_set absent = absent_of(missing);
-    text_add(text, "If too few can return: `%s` makes a cluster of what is left. ", removal->force);
+    text_add(text, "If too few can return: `%s` makes a cluster of what is left. ", command);
     if (count_in(&absent, &missing->up))
         text_add(text, "Stop the others first, or there may be two. ");
     text_add(text, "Entries that only the others have are lost.");
@@ -115,7 +96,8 @@ void recovery_lines(const struct explain *explain, struct lines *lines)
     disks_line(explain, lines);
     bool library = explain->page.scenario->nodes[1].backend.build != 0;
     const struct no_quorum *missing = lasting(explain);
-    const struct removal *removal = library ? NULL : removal_of(explain->page.scenario->preset);
+    const struct system_commands commands =
+        system_commands(library ? NULL : explain->page.scenario->preset);
     if (!missing)
         return;
     if (quorum_slowest_write_ns(explain, missing)) {
@@ -135,9 +117,9 @@ void recovery_lines(const struct explain *explain, struct lines *lines)
         return;
     struct text *text = lines_add(lines, "remove");
     text_add(text, "Then remove the voters that never return, for they still count");
-    if (removal)
-        text_add(text, ": `%s`", removal->remove);
+    if (commands.remove)
+        text_add(text, ": `%s`", commands.remove);
     text_add(text, ".");
-    if (removal && removal->force)
-        force_text(missing, removal, lines_add(lines, "force"));
+    if (commands.force)
+        force_text(missing, commands.force, lines_add(lines, "force"));
 }

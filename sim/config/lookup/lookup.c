@@ -49,8 +49,9 @@ void lookup_leave_out(struct lookup *lookup, const char *name, uint32_t line, co
 
 /* ---- whose, and whether the system reads it ---- */
 
-static enum kinship kinship_of_prefix(const struct program *program, const struct mention *mention)
+static enum kinship kinship_of_prefix(const struct walk *walk, const struct mention *mention)
 {
+    const struct program *program = walk->program;
     size_t size = mention->prefix;
     const char *word = mention->word;
     if (!size)
@@ -62,12 +63,12 @@ static enum kinship kinship_of_prefix(const struct program *program, const struc
         last--;
     if (is_among(program->section, word + last, size - 1 - last))
         return KIN_NEUTRAL;
-    return kinship_of(program, word, size);
+    return kinship_of(walk->programs, program, word, size);
 }
 
 static struct reason whose(const struct judge *judge, const struct mention *mention)
 {
-    enum kinship prefix = kinship_of_prefix(judge->lookup->program, mention);
+    enum kinship prefix = kinship_of_prefix(judge->walk, mention);
     const struct owner *other =
         owners_other(&judge->walk->owners, mention->owner, prefix == KIN_OURS);
     if (other)
@@ -88,7 +89,7 @@ static void mark_neighbours(const struct judge *judge)
         struct owner *owner = &walk->owners.items[mention->owner];
         if (mention->setting >= WANTED_MAX || mention->form != FORM_KEY)
             continue;
-        bool prefixed = kinship_of_prefix(walk->program, mention) == KIN_OURS;
+        bool prefixed = kinship_of_prefix(walk, mention) == KIN_OURS;
         owner->has_prefixed |= prefixed;
         owner->has_our_children |= prefixed || !mention->prefix;
     }
@@ -106,7 +107,7 @@ static void assume_containers(const struct judge *judge, bool prefixed)
         const struct mention *mention = &walk->mentions[i];
         struct owner *container = owners_nearest(owners, mention->owner, OWNER_PROGRAM);
         if (container && mention->setting < WANTED_MAX && !whose(judge, mention).given &&
-            (!prefixed || kinship_of_prefix(walk->program, mention) == KIN_OURS))
+            (!prefixed || kinship_of_prefix(walk, mention) == KIN_OURS))
             container->assumed = true;
     }
     owners_assume(owners);
@@ -354,6 +355,7 @@ bool lookup_run(struct lookup *lookup, const char *text, struct error *error)
                           .source = excerpt_of_file(&lookup->outline, text),
                           .error = error};
     struct walk walk = {.outline = &lookup->outline,
+                        .programs = lookup->programs,
                         .program = lookup->program,
                         .wanted = lookup->wanted,
                         .wanted_count = lookup->wanted_count};

@@ -22,7 +22,8 @@ struct finding {
 struct lookup {
     /* Given: */
     const char *file, *preset;
-    const struct program *program; /* NULL: the preset is of a library */
+    struct program_table programs;
+    const struct program *program; /* the row of the preset; NULL: it is of a library */
     const struct wanted *wanted;
     size_t wanted_count; /* at most WANTED_MAX */
     /* Results: */

@@ -3,12 +3,6 @@
 #include <ctype.h>
 #include <string.h>
 
-static const struct program programs[] = {
-#define ROW(of, named, ...) {.presets = of, .words = named, __VA_ARGS__},
-#include "sim/config/lookup/programs.def"
-#undef ROW
-};
-
 /* Words that say where a setting stands, and not whose it is. */
 static const char neutral[] =
     "additional agent all arg args arguments autopilot bin broker brokers cfg cluster cmd command "
@@ -19,17 +13,6 @@ static const char neutral[] =
     "option options opts override overrides parameters params performance properties raft "
     "raftstore server servers service services set setting settings sh spec start storage "
     "template toml tserver v values var variables vars wrapper x xml yaml yml";
-
-size_t program_count(void)
-{
-    return countof(programs);
-}
-
-const struct program *program_at(size_t index)
-{
-    must(index < countof(programs));
-    return &programs[index];
-}
 
 static bool begins_camel_word(const char *name, size_t at)
 {
@@ -46,15 +29,16 @@ static bool begins_with_one_of(const char *words, const char *word, size_t size)
     return false;
 }
 
-static bool is_of_any_program(const char *word, size_t size)
+static bool is_of_any_program(struct program_table programs, const char *word, size_t size)
 {
-    for (size_t i = 0; i < countof(programs); i++)
-        if (is_among(programs[i].words, word, size))
+    for (size_t i = 0; i < programs.count; i++)
+        if (is_among(programs.rows[i].words, word, size))
             return true;
     return false;
 }
 
-enum kinship kinship_of(const struct program *program, const char *name, size_t size)
+enum kinship kinship_of(struct program_table programs, const struct program *program,
+                        const char *name, size_t size)
 {
     enum { LONGEST = 200 };
     bool ours = false, near = false, foreign = false, unknown = size > LONGEST;
@@ -69,11 +53,11 @@ enum kinship kinship_of(const struct program *program, const char *name, size_t 
         size_t whole = end; /* "k3s" and "rke2" are one word, "etcd2" is not */
         while (whole < size && whole < at + LONGEST && isalnum((unsigned char)name[whole]))
             whole++;
-        if (is_of_any_program(name + at, whole - at))
+        if (is_of_any_program(programs, name + at, whole - at))
             end = whole;
         if (is_among(program->words, name + at, end - at)) {
             ours = true;
-        } else if (is_of_any_program(name + at, end - at)) {
+        } else if (is_of_any_program(programs, name + at, end - at)) {
             foreign = true;
         } else if (!is_among(neutral, name + at, end - at)) {
             unknown = true;
@@ -85,10 +69,11 @@ enum kinship kinship_of(const struct program *program, const char *name, size_t 
     return unknown ? KIN_NONE : foreign ? KIN_FOREIGN : KIN_NEUTRAL;
 }
 
-enum kinship kinship_of_path(const struct program *program, const char *path)
+enum kinship kinship_of_path(struct program_table programs, const struct program *program,
+                             const char *path)
 {
     const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
-    return kinship_of(program, name, strcspn(name, ":@"));
+    return kinship_of(programs, program, name, strcspn(name, ":@"));
 }
 
 bool ends_in_name(const char *word, size_t size, const char *name, size_t *prefix)

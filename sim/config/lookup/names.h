@@ -5,9 +5,10 @@
 
 #include "sim/config/syntax/syntax.h"
 
-/* A row of programs.def. Lists are words that blanks separate. */
+/* What the programs of a system are called in a deployment, and how they read their settings.
+ * Lists are words that blanks separate. */
 struct program {
-    const char *presets;   /* see preset_is_of */
+    const char *systems;   /* whose programs they are; only the caller reads it */
     const char *words;     /* of which its programs, images and prefixes are made */
     const char *variables; /* the only prefixes with which it reads variables; NULL: any */
     bool exact_flags;      /* it does not start with a flag that is misspelled or also a variable */
@@ -18,8 +19,11 @@ struct program {
     const char *marks;       /* keys that only the own file of a node has */
 };
 
-size_t program_count(void);
-const struct program *program_at(size_t index);
+/* The programs of all systems. A name from another row marks what belongs to that system. */
+struct program_table {
+    const struct program *rows;
+    size_t count;
+};
 
 /* What a name says about whose the things under it are. */
 enum kinship {
@@ -31,9 +35,11 @@ enum kinship {
 };
 
 /* `program` NULL: a library, for which all names are neutral. */
-enum kinship kinship_of(const struct program *program, const char *name, size_t size);
+enum kinship kinship_of(struct program_table programs, const struct program *program,
+                        const char *name, size_t size);
 /* The same for "/usr/bin/etcd" and "quay.io/coreos/etcd:v3.5". */
-enum kinship kinship_of_path(const struct program *program, const char *path);
+enum kinship kinship_of_path(struct program_table programs, const struct program *program,
+                             const char *path);
 
 /* Does the word end in the name, if only letters and digits count, and case does not? So
  * electionTimeout and ETCD_ELECTION_TIMEOUT end in election-timeout. `prefix`: the size of what

@@ -48,7 +48,7 @@ static void add_owner(struct walk *walk, struct context *context, struct owner o
 
 static enum kinship kinship_of_name(const struct walk *walk, const char *name)
 {
-    return name ? kinship_of(walk->program, name, strlen(name)) : KIN_NEUTRAL;
+    return name ? kinship_of(walk->programs, walk->program, name, strlen(name)) : KIN_NEUTRAL;
 }
 
 /* The context of a value under `key`. */
@@ -197,7 +197,7 @@ static const char *single_broker(const struct entry *words)
 
 static void add_command(struct walk *walk, const struct entry *words, struct context *context)
 {
-    const struct entry *program = program_word(walk->program, words);
+    const struct entry *program = program_word(walk->programs, walk->program, words);
     const char *name = base_name(word_of(program)), *topic = flag_value(words, "--topic");
     struct owner owner = {.kind = OWNER_COMMAND, .name = name, .line = words->line};
     if (is_one_of("echo printf cat tee", name)) { /* they write a file, or a message */
@@ -209,7 +209,7 @@ static void add_command(struct walk *walk, const struct entry *words, struct con
         return;
     if (!topic && is_one_of("topics", flag_value(words, "--entity-type")))
         topic = flag_value(words, "--entity-name");
-    owner.kinship = kinship_of_path(walk->program, name);
+    owner.kinship = kinship_of_path(walk->programs, walk->program, name);
     if (owner.kinship == KIN_OURS && flag_value(words, "--version -version version --help"))
         owner.kinship = KIN_NEAR;
     walk->any_content |= owner.kinship == KIN_OURS;
@@ -326,7 +326,7 @@ static bool is_in_doubt(const struct walk *walk, const struct entry *command, st
         script->branches++;
     else if (is_one_of("fi esac", word_of(first)) && script->branches)
         script->branches--;
-    bool runs = program_word(walk->program, command) != NULL;
+    bool runs = program_word(walk->programs, walk->program, command) != NULL;
     bool stray = script->after_program && !context->nesting && is_flag(word_of(first));
     script->after_program = stray || runs;
     return stray || (script->branches && !runs);
@@ -481,7 +481,8 @@ static struct owner owner_of_program(const struct walk *walk, const struct entry
 {
     const char *name = key ? key : entry_text(map, "name"), *image = entry_text(map, "image");
     enum kinship by_name = kinship_of_name(walk, name);
-    enum kinship by_image = image ? kinship_of_path(walk->program, image) : KIN_NONE;
+    enum kinship by_image =
+        image ? kinship_of_path(walk->programs, walk->program, image) : KIN_NONE;
     bool named = by_name == KIN_OURS && by_image != KIN_FOREIGN;
     return (struct owner){.kind = OWNER_PROGRAM,
                           .name = name ? name : image,

@@ -42,6 +42,7 @@ struct mention {
 
 struct walk {
     struct outline *outline;
+    struct program_table programs;
     const struct program *program; /* NULL: a library */
     const struct wanted *wanted;
     size_t wanted_count;

@@ -34,7 +34,8 @@ const char *flag_value(const struct entry *words, const char *flags)
     return NULL;
 }
 
-const struct entry *program_word(const struct program *system, const struct entry *words)
+const struct entry *program_word(struct program_table programs, const struct program *system,
+                                 const struct entry *words)
 {
     static const char wrappers[] =
         "exec env sudo nohup setsid nice ionice chrt taskset numactl timeout time tini dumb-init "
@@ -61,7 +62,7 @@ const struct entry *program_word(const struct program *system, const struct entr
     const struct entry *program = item;
     for (const struct entry *later = item; launcher && later; later = later->next)
         if (*word_of(later) != '-' && !strpbrk(word_of(later), "= ") &&
-            kinship_of_path(system, word_of(later)) == KIN_OURS)
+            kinship_of_path(programs, system, word_of(later)) == KIN_OURS)
             program = later;
     return program;
 }

@@ -15,6 +15,7 @@ const char *base_name(const char *path);
 /* The word after one of these flags, or after its '='; NULL: no such flag. */
 const char *flag_value(const struct entry *words, const char *flags);
 /* The word that names what a command runs: not `exec`, `sudo` or `docker run`. NULL: none does. */
-const struct entry *program_word(const struct program *system, const struct entry *words);
+const struct entry *program_word(struct program_table programs, const struct program *system,
+                                 const struct entry *words);
 
 #endif

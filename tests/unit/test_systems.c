@@ -1,0 +1,198 @@
+/* The rows of sim/scenario/systems join by names, which the compiler cannot check. */
+#include <string.h>
+
+#include "sim/logs/log.h"
+#include "sim/scenario/connections.h"
+#include "sim/scenario/system_rows.h"
+#include "sim/scenario/system_tools.h"
+#include "tests/unit/unit.h"
+
+#define FIRST(first, ...) first
+
+/* The first argument of every row, of whatever kind. */
+static const struct {
+    const char *systems, *file;
+    int line;
+} rows[] = {
+#define OTHER_ROW(...) {FIRST(__VA_ARGS__, 0), __FILE__, __LINE__},
+#include "sim/scenario/systems/systems.def"
+};
+
+static const struct {
+    const char *systems, *base;
+    unsigned inherits;
+} built_on[] = {
+#define BUILT_ON(...) {.systems = __VA_ARGS__},
+#include "sim/scenario/systems/systems.def"
+};
+
+static const struct {
+    const char *preset, *system;
+    unsigned major, minor;
+} versions[] = {
+#define VERSION(...) {.preset = __VA_ARGS__},
+#include "sim/scenario/systems/systems.def"
+};
+
+static const struct system_logs logs[] = {
+#define LOGS(...) {.system = __VA_ARGS__},
+#include "sim/scenario/systems/systems.def"
+};
+
+/* An alias is no preset: its meaning changes with the next version. */
+static bool is_preset(const char *name)
+{
+    return name && preset_find(name) && strcmp(preset_find(name)->name, name) == 0;
+}
+
+/* Does each word of the list stand for at least one preset? */
+static bool are_systems(const char *systems)
+{
+    bool known = true;
+    while (*systems && known) {
+        struct text word = {0};
+        text_bytes(&word, systems, strcspn(systems, " "));
+        systems += word.count + (systems[word.count] == ' ');
+        known = false;
+        for (size_t i = 0; i < preset_count(); i++)
+            known |= preset_is_of(text_of(&word), preset_at(i)->name);
+        text_close(&word);
+    }
+    return known;
+}
+
+START_TEST(every_row_is_for_systems_that_have_a_preset)
+{
+    ck_assert(are_systems("etcd nomad-1.8") && !are_systems("etcd nomads") && !are_systems("etc"));
+    for (size_t i = 0; i < countof(rows); i++)
+        ck_assert_msg(are_systems(rows[i].systems), "%s:%d: unknown system in \"%s\"", rows[i].file,
+                      rows[i].line, rows[i].systems);
+    for (size_t i = 0; i < connection_style_count(); i++) {
+        const struct connection_style *style = connection_style_at(i);
+        ck_assert_msg(!style->versions || are_systems(style->versions_of),
+                      "%s: unknown system in versions_of", style->name);
+    }
+}
+END_TEST
+
+START_TEST(every_member_that_names_a_preset_names_a_known_one)
+{
+    for (size_t i = 0; i < preset_count(); i++) {
+        const struct preset *preset = preset_at(i);
+        ck_assert_msg(preset->pre_vote_since ? is_preset(preset->pre_vote_preset)
+                                             : !preset->pre_vote_preset,
+                      "%s: pre_vote_since and a known pre_vote_preset go together", preset->name);
+    }
+    for (size_t i = 0; i < preset_alias_count(); i++)
+        ck_assert_msg(is_preset(preset_alias_at(i)->preset), "alias %s: unknown preset",
+                      preset_alias_at(i)->name);
+    for (size_t i = 0; profile_at(i); i++)
+        ck_assert_msg(is_preset(profile_at(i)->preset), "profile %s: unknown preset",
+                      profile_at(i)->word);
+    for (size_t i = 0; i < countof(logs); i++)
+        ck_assert_msg(is_preset(logs[i].preset), "logs of %s: unknown preset", logs[i].system);
+}
+END_TEST
+
+START_TEST(each_version_selects_its_own_preset)
+{
+    for (size_t i = 0; i < countof(versions); i++) {
+        struct text version = {0};
+        text_add(&version, "%u.%u.0", versions[i].major, versions[i].minor);
+        ck_assert_msg(is_preset(versions[i].preset) &&
+                          preset_is_of(versions[i].system, versions[i].preset),
+                      "%s is no preset of %s", versions[i].preset, versions[i].system);
+        ck_assert_str_eq(preset_of_version(versions[i].system, text_of(&version)),
+                         versions[i].preset);
+        text_close(&version);
+    }
+}
+END_TEST
+
+START_TEST(a_system_has_one_base_and_a_base_has_none)
+{
+    for (size_t i = 0; i < countof(built_on); i++) {
+        const char *base = built_on[i].base;
+        ck_assert_msg(*base && are_systems(base), "unknown base \"%s\"", base);
+        ck_assert_str_eq(preset_base(base, INHERITS_BEHAVIOUR), base);
+        for (size_t j = 0; j < preset_count(); j++)
+            if (preset_is_of(built_on[i].systems, preset_at(j)->name))
+                ck_assert_str_eq(preset_base(preset_at(j)->name, INHERITS_BEHAVIOUR), base);
+    }
+}
+END_TEST
+
+START_TEST(own_settings_stand_before_inherited_ones)
+{
+    for (size_t i = 0; i < preset_count(); i++) {
+        const char *preset = preset_at(i)->name;
+        bool inherited = false;
+        for (size_t j = 0; j < system_setting_count(); j++) {
+            const struct setting *setting = setting_at(j);
+            bool own = preset_is_of(setting->systems, preset);
+            if (own && inherited)
+                ck_abort_msg("%s: move %s before the settings of its base", preset, setting->name);
+            inherited |= !own && preset_has_row(setting->systems, preset, INHERITS_SETTINGS);
+        }
+    }
+}
+END_TEST
+
+START_TEST(each_program_of_a_log_format_belongs_to_one_system)
+{
+    size_t programs = 0;
+    for (size_t i = 0; i < log_format_count(); i++) {
+        const struct log_format *format = log_format_at(i);
+        const struct log_program *program = format->programs;
+        do {
+            size_t found = 0;
+            for (size_t j = 0; j < countof(logs); j++)
+                found += strcmp(logs[j].format, format->name) == 0 &&
+                         strcmp(logs[j].program, program->name) == 0;
+            ck_assert_msg(found == 1, "%s in the format %s has %zu LOGS rows", program->name,
+                          format->name, found);
+            programs++;
+        } while ((program++)->mark);
+    }
+    ck_assert_msg(programs == countof(logs), "a LOGS row names an unknown format or program");
+}
+END_TEST
+
+START_TEST(a_system_inherits_only_what_it_does_not_say_itself)
+{
+    ck_assert_str_eq(system_commands("k3s").hand_over, "etcdctl move-leader");
+    ck_assert_str_eq(system_commands("k3s").leave, "kubectl delete node");
+    ck_assert_str_eq(system_commands("kubespray").force, "etcd --force-new-cluster");
+    ck_assert_str_eq(system_commands("consul-1.19").leave, "consul leave");
+    ck_assert_ptr_eq(system_program("openshift-slower"), system_program("etcd-3.4"));
+    ck_assert_ptr_ne(system_program("k3s"), system_program("etcd-3.4"));
+    ck_assert_str_eq(connection_style_of("pd")->name, "etcd");
+    ck_assert_uint_eq(system_preset("pd").host.snapshot.every, 100000);
+    ck_assert_uint_eq(system_preset("rke2").host.snapshot.every, 100);
+}
+END_TEST
+
+START_TEST(a_program_does_not_inherit_the_interface_of_its_library)
+{
+    ck_assert_ptr_null(system_commands("rqlite").hand_over);
+    ck_assert_ptr_null(system_commands("chronik-2.2.3").hand_over);
+    ck_assert_ptr_null(system_remedies("pd").status);
+    ck_assert(system_preset("hashicorp").host.refuses && !system_preset("nomad").host.refuses);
+}
+END_TEST
+
+Suite *suite_systems(void)
+{
+    Suite *suite = suite_create("systems");
+    TCase *tests = tcase_create("systems");
+    suite_add_tcase(suite, tests);
+    tcase_add_test(tests, every_row_is_for_systems_that_have_a_preset);
+    tcase_add_test(tests, every_member_that_names_a_preset_names_a_known_one);
+    tcase_add_test(tests, each_version_selects_its_own_preset);
+    tcase_add_test(tests, a_system_has_one_base_and_a_base_has_none);
+    tcase_add_test(tests, own_settings_stand_before_inherited_ones);
+    tcase_add_test(tests, each_program_of_a_log_format_belongs_to_one_system);
+    tcase_add_test(tests, a_system_inherits_only_what_it_does_not_say_itself);
+    tcase_add_test(tests, a_program_does_not_inherit_the_interface_of_its_library);
+    return suite;
+}
