@@ -60,6 +60,10 @@ BANNED = [  # words, files, where they are allowed, why
     (r"\b(printf|fprintf|puts|fputs|fopen|getenv|exit)\s*\(", "raft/*", "raft/must.c", "a backend performs no I/O"),
     (r"\bworld\b", "sim/observe/* sim/show/*", "sim/observe/run/run.* sim/observe/run/state.h",
      "observers read sim/cluster/state.h"),
+    (r"&action_\w+", "sim/*", "sim/scenario/action.c", "ask for the action's effects"),
+    (r"strcmp\([^)]*action->name\b, *\"", "sim/*", "", "ask for the action's effects"),
+    (r"\baction_find\(\s*\"", "sim/*", "", "ask for the action's effects"),
+    (r"\bplanned_end_ns\b", "sim/observe/* sim/show/* sim/analysis/explain/*", "", "a heal may end it earlier: use fault_end_ns"),
     (r"\b(setlocale|srand|alloca)\s*\(", "*", "sim/backends/surroundings.c", "not here"),
 ]
 UNFINISHED = re.compile(r"\b(TODO|FIXME|XXX|HACK)\b")

@@ -77,7 +77,13 @@ struct raft_set deed_peers(const struct deed *deed, uint32_t from)
 
 bool deed_covers(const struct deed *deed, uint32_t from, uint32_t to)
 {
-    if (from == to || (raft_set_has(&deed->healed, from) && raft_set_has(&deed->healed, to)))
+    return !(raft_set_has(&deed->healed, from) && raft_set_has(&deed->healed, to)) &&
+           deed_aimed_at(deed, from, to);
+}
+
+bool deed_aimed_at(const struct deed *deed, uint32_t from, uint32_t to)
+{
+    if (from == to)
         return false;
     if (raft_set_has(&deed->from, from) && raft_set_has(&deed->to, to))
         return true;

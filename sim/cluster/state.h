@@ -64,13 +64,15 @@ struct deed {
     uint32_t number; /* in the world's table */
     uint32_t item;   /* position in the scenario's items */
     const struct action *action;
-    const void *params;        /* item->params, const */
-    uint64_t key;              /* of its chance */
-    uint64_t began_ns, end_ns; /* end_ns: NS_MAX: not planned */
-    uint64_t ended_ns;         /* when it really ended; 0: not yet */
-    bool running;              /* begun and not ended */
-    struct raft_set nodes;     /* what it holds: nodes, */
-    struct raft_set from, to;  /* or links from .. to .. (and back, if both) */
+    const void *params; /* item->params, const */
+    uint64_t key;       /* of its chance */
+    uint64_t began_ns;
+    uint64_t planned_end_ns;  /* NS_MAX: none. A heal may end it earlier: ask faults.h */
+    uint64_t ended_ns;        /* only once it does not run; began_ns if it has no duration */
+    bool running;             /* begun and not ended */
+    struct raft_set hit;      /* the nodes that it began with; never changes */
+    struct raft_set nodes;    /* those that it holds now: a heal takes nodes away */
+    struct raft_set from, to; /* its links: from .. to .. (and back, if both) */
     bool both;
     bool resets;            /* links that it cuts answer each packet with a reset */
     bool withholds;         /* its links deliver no append, or no answer to one */
@@ -171,7 +173,9 @@ bool is_voter(const struct cluster_state *cluster, uint32_t id);
  * 0. Those of a joint configuration are on their way, and count once it has ended. */
 bool members_changed(const struct cluster_state *cluster, uint64_t *seen);
 
-/* Does the deed cover this link? */
+/* Did the deed cover this link when it began? */
+bool deed_aimed_at(const struct deed *deed, uint32_t from, uint32_t to);
+/* Does it still, or has a heal freed the link? For the past, ask faults.h. */
 bool deed_covers(const struct deed *deed, uint32_t from, uint32_t to);
 /* The nodes `to` for which the deed covers the link from .. to. */
 struct raft_set deed_peers(const struct deed *deed, uint32_t from);

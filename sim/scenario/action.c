@@ -2,6 +2,13 @@
 
 #include <string.h>
 
+/* Only this file knows the actions by name; all others ask for their effects. */
+#define ROW(name) extern const struct action action_##name;
+#include "sim/scenario/actions.def"
+#undef ROW
+
+_Static_assert(EFFECT_COUNT <= 64, "a set of effects is one word");
+
 static const struct action *const actions[] = {
 #define ROW(name) &action_##name,
 #include "sim/scenario/actions.def"

@@ -97,20 +97,33 @@ struct cause_info {
 const struct cause_info *cause_info(enum cause cause);
 const char *cause_name(enum cause cause);
 
+enum effect {
+#define ROW(id) EFFECT_##id,
+#include "sim/scenario/effects.def"
+#undef ROW
+    EFFECT_COUNT
+};
+
+/* Sets of effects, a bit each. */
+#define EFFECT(id) (UINT64_C(1) << EFFECT_##id)
+#define EFFECTS_ENDING_PROCESS (EFFECT(KILLS) | EFFECT(SHUTS_DOWN) | EFFECT(FAILS_WRITES))
+#define EFFECTS_DELAYING_WRITES (EFFECT(HANGS_WRITES) | EFFECT(SLOWS_WRITES))
+#define EFFECTS_ON_WRITES                                                                          \
+    (EFFECTS_DELAYING_WRITES | EFFECT(FAILS_WRITES) | EFFECT(DAMAGES_PENDING) |                    \
+     EFFECT(FAKES_DURABILITY))
+/* A node is apart from the others, and then rejoins them. */
+#define EFFECTS_SEPARATING (EFFECT(PARTITIONS) | EFFECT(FLAPS_LINKS) | EFFECT(CHANGES_ADDRESS))
+/* Some links, or some kinds of message, fail while the others work. */
+#define EFFECTS_ON_SOME_LINKS                                                                      \
+    (EFFECT(CUTS_LINKS) | EFFECT(DROPS_MESSAGES) | EFFECT(HOLDS_MESSAGES) | EFFECT(BLOCKS_DIALS))
+#define EFFECTS_ON_MEMBERS (EFFECT(ADDS_MEMBER) | EFFECT(REMOVES_MEMBER))
+#define EFFECTS_ON_PARTITIONS (EFFECT(STOPS_PRODUCERS) | EFFECT(ELECTS) | EFFECT(REASSIGNS))
+
+/* Where an action can be used. */
 enum action_trait {
     ACTION_BACKGROUND = 1 << 0, /* passes by itself: an election that it causes is unnecessary */
-    ACTION_STALLS = 1 << 1,     /* the node may do nothing for as long as it lasts */
-    ACTION_OF_DISK = 1 << 2,
-    /* What a setting can make worse; `compare` names those that a scenario lacks. */
-    ACTION_TESTS_REJOINING = 1 << 3,
-    ACTION_TESTS_PARTIAL_LINKS = 1 << 4,
-    ACTION_TESTS_SLOW_DISKS = 1 << 5,
-    ACTION_TESTS_PAUSES = 1 << 6,
-    ACTION_TESTS_LOSS = 1 << 7,
-    ACTION_TESTS_CLOCKS = 1 << 8,
-    ACTION_NEEDS_TCP = 1 << 9,
-    ACTION_ON_MESSAGES = 1 << 10, /* over TCP, on_send gets whole messages instead of packets */
-    ACTION_LIVE = 1 << 11,        /* can be done to real processes */
+    ACTION_NEEDS_TCP = 1 << 1,
+    ACTION_LIVE = 1 << 2, /* can be done to real processes */
 };
 
 /* What an action does to all packets of a real link. */
@@ -126,10 +139,9 @@ struct action {
     const char *name;
     const char *help;
     const char *ends_by; /* "starting", or NULL: it happens and is over; `for` is refused */
+    uint64_t effects;    /* what it does: see effects.def */
     enum cause cause;    /* of an outage that it brings about; 0: it takes no leader away */
     uint32_t traits;     /* enum action_trait */
-    bool of_members;     /* asks for a change of who takes part */
-    bool reassigns;      /* its parameters are a struct reassignment */
     uint32_t inputs; /* that it gives to nodes, 1 << enum raft_input_kind each; see raft_backend */
     const struct field *fields; /* of its parameters; NULL: none */
     size_t params_size;
@@ -140,7 +152,8 @@ struct action {
     bool (*begin)(struct world *world, struct deed *deed);
     void (*end)(struct world *world, struct deed *deed);
     void (*wake)(struct world *world, struct deed *deed);
-    /* Changes what becomes of a message sent on a link that the deed covers. */
+    /* Changes what becomes of a message sent on a link that the deed covers. Over TCP it gets
+     * packets, unless the action DROPS_MESSAGES. */
     void (*on_send)(const struct deed *deed, const struct raft_message *message, struct fate *fate);
     /* The same on a real link; every ACTION_LIVE with on_send has it. */
     struct link_effect (*link_effect)(const void *params);
@@ -151,9 +164,24 @@ struct action {
     uint64_t (*on_step)(const struct deed *deed, uint32_t node, uint64_t number, uint64_t step_ns);
 };
 
-#define ROW(name) extern const struct action action_##name;
-#include "sim/scenario/actions.def"
-#undef ROW
+/* Has it one of these effects? */
+static inline bool action_does(const struct action *action, uint64_t effects)
+{
+    return (action->effects & effects) != 0;
+}
+
+/* Is the process down for a moment only, to start again at once from its disk and at its address?
+ */
+static inline bool action_restarts(const struct action *action)
+{
+    return action->effects == EFFECT(KILLS);
+}
+
+/* Does it kill the process, and keep it down? */
+static inline bool action_crashes(const struct action *action)
+{
+    return action_does(action, EFFECT(KILLS)) && action_does(action, EFFECT(KEEPS_DOWN));
+}
 
 size_t action_count(void);
 const struct action *action_at(size_t index);

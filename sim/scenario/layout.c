@@ -103,7 +103,7 @@ static bool reassign_all(const struct reader *reader, uint16_t *positions)
     uint8_t count = 0;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         struct item *item = &scenario->items[i];
-        if (!item->action->reassigns)
+        if (!action_does(item->action, EFFECT(REASSIGNS)))
             continue;
         if (count == METADATA_REASSIGNMENTS_MAX)
             return refuse_at(reader->error, scenario, &item->place,
@@ -113,7 +113,7 @@ static bool reassign_all(const struct reader *reader, uint16_t *positions)
     if (count > 0)
         scenario->targets = allocate((size_t)count * scenario->layout.partition_count * ROOM, 1);
     for (uint32_t i = 0; i < scenario->item_count; i++)
-        if (scenario->items[i].action->reassigns &&
+        if (action_does(scenario->items[i].action, EFFECT(REASSIGNS)) &&
             !reassign(reader, &scenario->items[i], positions))
             return false;
     return true;

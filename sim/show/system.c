@@ -66,7 +66,7 @@ static bool restarts_too_fast(const struct scenario *scenario)
     uint32_t restarts = 0;
     for (uint32_t i = 0; i < scenario->item_count; i++)
         restarts += !scenario->items[i].chaos && scenario->items[i].for_given &&
-                    scenario->items[i].action == &action_stop;
+                    action_does(scenario->items[i].action, EFFECT(SHUTS_DOWN));
     return restarts > 1 && scenario->layout.topic_count && !distribution_high(&scenario->startup);
 }
 

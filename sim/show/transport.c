@@ -98,11 +98,12 @@ static bool acts_both_ways(const struct item *item)
 
 static const char *fault_of_item(const struct item *item)
 {
-    if (item->action == &action_partition)
+    if (action_does(item->action, EFFECT(PARTITIONS)) &&
+        field_find(item->action->fields, "one_way"))
         return fault_of_loss(UINT64_MAX, !*(const bool *)parameter(item, "one_way"));
-    if (item->action == &action_cut || item->action == &action_flap)
+    if (action_does(item->action, EFFECT(CUTS_LINKS) | EFFECT(FLAPS_LINKS)))
         return fault_of_loss(UINT64_MAX, acts_both_ways(item));
-    if (item->action == &action_loss)
+    if (action_does(item->action, EFFECT(LOSES_PACKETS)))
         return fault_of_loss(*(const uint64_t *)parameter(item, "probability"),
                              acts_both_ways(item));
     return NULL;
@@ -124,8 +125,7 @@ static const char *fault_of_scenario(const struct scenario *scenario)
 static bool stalls_connections(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++)
-        if (scenario->items[i].action->traits &
-            (ACTION_TESTS_REJOINING | ACTION_TESTS_PARTIAL_LINKS))
+        if (action_does(scenario->items[i].action, EFFECTS_SEPARATING | EFFECTS_ON_SOME_LINKS))
             return true;
     return fault_of_scenario(scenario) != NULL;
 }

@@ -1,5 +1,7 @@
 #include "tests/unit/rig.h"
 
+#include <string.h>
+
 #include "sim/cluster/brokers/broker.h"
 #include "tests/unit/quoted.h"
 #include "tests/unit/unit.h"
@@ -93,4 +95,37 @@ void rig_close(struct rig *rig)
     world_free(rig->world);
     scenario_close(&rig->scenario);
     text_close(&rig->story);
+}
+
+static const char *example_of(const struct field *field)
+{
+    static const char *const examples[FIELD_SPECIAL + 1] = {
+        [FIELD_COUNT] = "1",
+        [FIELD_INTEGER] = "1000",
+        [FIELD_DURATION] = "'50ms'",
+        [FIELD_SIGNED_DURATION] = "'50ms'",
+        [FIELD_DISTRIBUTION] = "'50ms'",
+        [FIELD_PROBABILITY] = "0.5",
+        [FIELD_FACTOR] = "2",
+        [FIELD_SIDES] = "[['n2'], ['n1', 'n3']]",
+        [FIELD_KINDS] = "['heartbeat']",
+        [FIELD_SPECIAL] = "['n1', 'n2', 'n3']",
+    };
+    ck_assert_msg(examples[field->kind], "no example of the parameter %s", field->name);
+    return examples[field->kind];
+}
+
+void rig_add_action(struct text *text, const struct action *action, const char *node)
+{
+    text_add(text, "'%s'", action->name);
+    for (const struct field *field = action->fields; field->name; field++) {
+        if (strcmp(field->name, "topic") == 0)
+            text_add(text, ", 'topic': 't'");
+        else if (field->required && field->kind == FIELD_TARGETS)
+            text_add(text, ", '%s': '%s'", field->name, node);
+        else if (field->required || field->kind == FIELD_FACTOR) /* or it would change nothing */
+            text_add(text, ", '%s': %s", field->name, example_of(field));
+    }
+    if (action->ends_by && action->effects & ~(EFFECTS_ON_MEMBERS | EFFECT(REASSIGNS)))
+        text_add(text, ", 'for': '1s'");
 }

@@ -25,6 +25,9 @@ void rig_open(struct rig *rig, const char *plan);
 void rig_open_whole(struct rig *rig, const char *plan);
 /* The same with the plan of rig_read_led. */
 void rig_open_led(struct rig *rig, const char *more, const char *timeline);
+/* Adds "'crash', 'node': 'n2'": the action with its required parameters, aimed at that node, or at
+ * the topic t. */
+void rig_add_action(struct text *text, const struct action *action, const char *node);
 /* Begins a run that will tell of these kinds of record. */
 void rig_begin(struct rig *rig, uint64_t seed, const uint8_t *kinds);
 /* Runs on until all before that time has happened, or to the end. */

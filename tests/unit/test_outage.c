@@ -6,6 +6,7 @@
 
 #include "sim/scenario/action.h"
 #include "tests/unit/quoted.h"
+#include "tests/unit/rig.h"
 #include "tests/unit/stage.h"
 #include "tests/unit/unit.h"
 
@@ -278,6 +279,14 @@ static const struct action *action_of(const char *fault)
     return action_find(name);
 }
 
+static bool is_listed(const struct action *action)
+{
+    for (size_t i = 0; i < countof(faults); i++)
+        if (action_of(faults[i]) == action)
+            return true;
+    return false;
+}
+
 /* The client sends to all nodes in turn, and no fault hits its messages. */
 static void read_pass(struct scenario *scenario, const struct pass *pass)
 {
@@ -294,6 +303,13 @@ static void read_pass(struct scenario *scenario, const struct pass *pass)
         if (allows(pass, action_of(faults[i])))
             text_add(&text, "%s{'every': {'exponential': '70s'}, 'do': %s}", i ? ", " : "",
                      faults[i]);
+    for (size_t i = 0; i < action_count(); i++) {
+        if (is_listed(action_at(i)) || !allows(pass, action_at(i)))
+            continue;
+        text_add(&text, ", {'every': {'exponential': '70s'}, 'do': ");
+        rig_add_action(&text, action_at(i), "random");
+        text_add(&text, "}");
+    }
     text_add(&text, "]}");
     ck_assert_msg(quoted_read(text_of(&text), scenario, &error), "%s", error.text);
     text_close(&text);
@@ -386,8 +402,8 @@ START_TEST(long_waits_lie_in_outages_and_no_command_gets_through_in_one)
                 drawn[i] |= stage.run->cluster->deeds[deed].action == action_at(i);
     }
     for (size_t i = 0; i < action_count(); i++)
-        ck_assert_msg(drawn[i] || !allows(&passes[_i], action_at(i)),
-                      "no run drew \"%s\": add it to faults[]", action_at(i)->name);
+        ck_assert_msg(drawn[i] || !allows(&passes[_i], action_at(i)), "no run drew \"%s\"",
+                      action_at(i)->name);
     free(drawn);
     free(commands);
     stage_close(&stage);

@@ -321,21 +321,21 @@ static void print_extremes(const struct compare_report *report, const struct com
 
 /* What a plan may leave out that a setting can break; the scenario that has it. */
 static const struct untested {
-    enum action_trait trait;
+    uint64_t effects;
     const char *what, *file;
 } untested[] = {
-    {ACTION_TESTS_REJOINING, "rejoining nodes", "follower-isolated-rejoins.json"},
-    {ACTION_TESTS_PARTIAL_LINKS, "partial links", "howard-abraham-s1.json"},
-    {ACTION_TESTS_SLOW_DISKS, "slow disks", "stalled-disk-leader.json"},
-    {ACTION_TESTS_PAUSES, "paused processes", "leader-paused.json"},
-    {ACTION_TESTS_LOSS, "lost messages", "lossy-30-percent.json"},
-    {ACTION_TESTS_CLOCKS, "wrong clocks", "fast-clock-follower.json"},
+    {EFFECTS_SEPARATING, "rejoining nodes", "follower-isolated-rejoins.json"},
+    {EFFECTS_ON_SOME_LINKS, "partial links", "howard-abraham-s1.json"},
+    {EFFECTS_DELAYING_WRITES, "slow disks", "stalled-disk-leader.json"},
+    {EFFECT(PAUSES), "paused processes", "leader-paused.json"},
+    {EFFECT(LOSES_PACKETS) | EFFECT(DELAYS), "lost messages", "lossy-30-percent.json"},
+    {EFFECT(CHANGES_CLOCK), "wrong clocks", "fast-clock-follower.json"},
 };
 
 static bool is_tested(const struct scenario *plan, const struct untested *one)
 {
     for (uint32_t item = 0; item < plan->item_count; item++)
-        if (plan->items[item].action->traits & one->trait)
+        if (action_does(plan->items[item].action, one->effects))
             return true;
     return false;
 }

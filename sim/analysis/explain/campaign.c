@@ -187,31 +187,25 @@ static void restart_text(const struct explain *explain, const struct call *call,
 static void forced_text(const struct explain *explain, const struct campaign *campaign,
                         struct text *text)
 {
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
-    for (uint32_t i = 0; i < cluster->deed_count; i++)
-        if (cluster->deeds[i].began_ns == campaign->at_ns &&
-            cluster->deeds[i].action == &action_campaign &&
-            raft_set_has(&cluster->deeds[i].nodes, campaign->node)) {
-            item_text(explain, cluster->deeds[i].item + 1, text);
-            return;
-        }
+    const struct fault_query query = {.during = timespan_at(campaign->at_ns),
+                                      .node = campaign->node,
+                                      .effects = EFFECT(FORCES_CAMPAIGN)};
+    const struct deed *deed = fault_next(explain->page.report->run->cluster, &query, NULL);
+    if (deed)
+        item_text(explain, deed->item + 1, text);
 }
 
-/* Of the deeds that `fit`, the one that lasted longest from then to the campaign, and at least for
- * `least_ns`; NULL: none. */
-static const struct deed *
-deed_during(const struct explain *explain, uint32_t at, uint64_t from_ns, uint64_t least_ns,
-            bool (*fits)(const struct explain *, const struct deed *, uint32_t at))
+/* The deed that was in effect longest in the time of the query, and at least for `least_ns`; NULL:
+ * none. */
+static const struct deed *longest_fault(const struct explain *explain, struct fault_query query,
+                                        uint64_t least_ns)
 {
     const struct cluster_state *cluster = explain->page.report->run->cluster;
     const struct deed *found = NULL;
-    uint64_t to_ns = explain->page.campaigns[at].at_ns;
-    for (uint32_t i = 0; i < cluster->deed_count; i++) {
-        const struct deed *deed = &cluster->deeds[i];
-        uint64_t begin_ns = max_u64(deed->began_ns, from_ns);
-        uint64_t end_ns =
-            deed->running ? to_ns : min_u64(max_u64(deed->ended_ns, deed->began_ns), to_ns);
-        if (end_ns < begin_ns + least_ns || !fits(explain, deed, at))
+    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &query, deed));) {
+        uint64_t begin_ns = max_u64(deed->began_ns, query.during.from_ns);
+        uint64_t end_ns = min_u64(fault_end_for_ns(cluster, deed, &query), query.during.to_ns);
+        if (end_ns < begin_ns + least_ns)
             continue;
         found = deed;
         least_ns = end_ns - begin_ns;
@@ -219,26 +213,16 @@ deed_during(const struct explain *explain, uint32_t at, uint64_t from_ns, uint64
     return found;
 }
 
-/* Over TCP, and where followers fetch, the way to the leader is needed too. */
-static bool is_between(const struct explain *explain, const struct deed *deed, uint32_t at)
+/* The same for a fault of the node that campaigns, from a time up to the campaign. */
+static const struct deed *fault_of_candidate(const struct explain *explain, uint32_t at,
+                                             uint64_t from_ns, uint64_t least_ns, uint64_t effects)
 {
-    const struct scenario *scenario = explain->page.scenario;
-    uint32_t node = explain->page.campaigns[at].node, leader = explain->watch->calls[at].leader;
-    bool both = explain->page.report->run->cluster->tcp || scenario_is_kraft(scenario);
-    return leader && deed->action != &action_duplicate &&
-           (deed_covers(deed, leader, node) || (both && deed_covers(deed, node, leader)));
-}
-
-static bool blocks_node(const struct explain *explain, const struct deed *deed, uint32_t at)
-{
-    return raft_set_has(&deed->nodes, explain->page.campaigns[at].node) &&
-           (deed->action->cause == CAUSE_PAUSE || deed_slows_disk(deed));
-}
-
-static bool changes_clock(const struct explain *explain, const struct deed *deed, uint32_t at)
-{
-    return raft_set_has(&deed->nodes, explain->page.campaigns[at].node) &&
-           deed->action->cause == CAUSE_CLOCK;
+    const struct campaign *campaign = &explain->page.campaigns[at];
+    return longest_fault(explain,
+                         (struct fault_query){.during = timespan(from_ns, campaign->at_ns),
+                                              .node = campaign->node,
+                                              .effects = effects},
+                         least_ns);
 }
 
 bool is_forced(const struct campaign *campaign)
@@ -249,9 +233,19 @@ bool is_forced(const struct campaign *campaign)
 void between_text(const struct explain *explain, uint32_t at, struct text *text)
 {
     const struct call *call = &explain->watch->calls[at];
-    uint64_t half_ns = (explain->page.campaigns[at].at_ns - call->restart.at_ns) / 2;
-    const struct deed *deed = deed_during(explain, at, call->restart.at_ns, half_ns, is_between);
-    if (!deed || is_forced(&explain->page.campaigns[at]))
+    const struct campaign *campaign = &explain->page.campaigns[at];
+    if (!call->leader || is_forced(campaign))
+        return;
+    /* Over TCP, and where followers fetch, the way to the leader is needed too. */
+    const struct fault_query query = {.during = timespan(call->restart.at_ns, campaign->at_ns),
+                                      .from = call->leader,
+                                      .to = campaign->node,
+                                      .both = explain->page.report->run->cluster->tcp ||
+                                              scenario_is_kraft(explain->page.scenario),
+                                      .effects = ~EFFECT(DUPLICATES)};
+    const struct deed *deed =
+        longest_fault(explain, query, (campaign->at_ns - call->restart.at_ns) / 2);
+    if (!deed)
         return;
     text_add(text, " The fault between it and %s: ", name_of(explain, call->leader));
     deed_words(explain, deed, text);
@@ -278,13 +272,15 @@ static void deviation_text(const struct explain *explain, uint32_t at, struct te
         text_add(text, " It had been blocked since %s", short_at(call->blocked_from_ns).text);
         if (call->blocked_to_ns < explain->page.campaigns[at].at_ns)
             text_add(text, ", until %s", short_at(call->blocked_to_ns).text);
-        deed = deed_during(explain, at, call->blocked_from_ns, 0, blocks_node);
+        deed = fault_of_candidate(explain, at, call->blocked_from_ns, 0,
+                                  EFFECT(PAUSES) | EFFECT(SLOWS_STEPS) | EFFECTS_DELAYING_WRITES);
     } else if (timer_ran_as_drawn(explain, at)) {
         return;
     } else if (call->skipped) {
         text_add(text, " It had skipped %" PRIu64 " ticks of the timeout (skip_first_ticks)",
                  call->skipped);
-    } else if ((deed = deed_during(explain, at, call->restart.at_ns, 0, changes_clock))) {
+    } else if ((deed = fault_of_candidate(explain, at, call->restart.at_ns, 0,
+                                          EFFECT(CHANGES_CLOCK)))) {
         text_add(text, " The scenario had changed its clock");
     } else {
         return;

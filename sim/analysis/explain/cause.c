@@ -8,14 +8,9 @@
 static const struct deed *deed_on_write(const struct explain *explain, uint32_t node,
                                         uint64_t from_ns)
 {
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
-    for (uint32_t i = cluster->deed_count; from_ns != NONE_NS && i-- > 0;) {
-        const struct deed *deed = &cluster->deeds[i];
-        if (deed_slows_disk(deed) && raft_set_has(&deed->nodes, node) &&
-            deed_lasts_in(deed, from_ns, from_ns))
-            return deed;
-    }
-    return NULL;
+    const struct fault_query query = {
+        .during = timespan_at(from_ns), .node = node, .effects = EFFECTS_DELAYING_WRITES};
+    return from_ns == NONE_NS ? NULL : fault_find(explain->page.report->run->cluster, query);
 }
 
 /* The deed that did it: the item's last before the loss. If that was over, its next: a fault may
@@ -28,14 +23,13 @@ const struct deed *deed_behind(const struct explain *explain, const struct episo
         episode->cause == CAUSE_DISK
             ? deed_on_write(explain, episode->lost, explain->watch->scenes[at].write_from_ns)
             : NULL;
-    if (found)
+    if (found || !episode->item)
         return found;
-    for (uint32_t i = cluster->deed_count; i-- > 0;) {
-        const struct deed *deed = &cluster->deeds[i];
-        if (deed->item + 1 != episode->item || deed->began_ns > episode->noticed_ns)
-            continue;
+    const struct fault_query query = {.during = timespan_until(episode->noticed_ns),
+                                      .item = episode->item};
+    for (const struct deed *deed = NULL; (deed = fault_previous(cluster, &query, deed));) {
         if (deed->began_ns <= episode->begin_ns)
-            return !found || deed->running || deed->ended_ns > episode->begin_ns ? deed : found;
+            return !found || fault_end_ns(deed) > episode->begin_ns ? deed : found;
         found = deed;
     }
     return found;
@@ -59,9 +53,9 @@ static uint64_t write_ns(const struct explain *explain, const struct scene *scen
     return scene->write_from_ns == NONE_NS ? 0 : end_ns - scene->write_from_ns;
 }
 
-static bool is_by(const struct deed *deed, const struct action *action)
+static bool is_by(const struct deed *deed, uint64_t effects)
 {
-    return deed && deed->action == action;
+    return deed && action_does(deed->action, effects);
 }
 
 static void write_text(const struct explain *explain, const struct episode *episode,
@@ -108,7 +102,8 @@ static void transfer_text(const struct explain *explain, const struct episode *e
     const char *lost = name_of(explain, episode->lost), *heir = name_of(explain, scene->heir);
     if (scene->heir && scenario_is_kraft(explain->page.scenario))
         text_add(text, "%s %sresigned, with %s as its first successor", lost,
-                 is_by(deed_behind(explain, episode), &action_stop) ? "was shut down and " : "",
+                 is_by(deed_behind(explain, episode), EFFECT(SHUTS_DOWN)) ? "was shut down and "
+                                                                          : "",
                  heir);
     else if (!scene->heir)
         text_add(text, "%s transferred its leadership", lost);
@@ -130,16 +125,20 @@ void heir_text(const struct explain *explain, uint32_t at, struct text *text)
     uint32_t heir = explain->watch->scenes[at].heir;
     if (!heir || episode->leader == heir)
         return;
-    for (uint32_t i = cluster->deed_count; i-- > 0;) {
-        const struct deed *deed = &cluster->deeds[i];
-        if (!deed->action->end || deed->action->cause == CAUSE_CLOCK ||
-            deed->began_ns > episode->begin_ns || deed->end_ns <= episode->begin_ns ||
-            !(raft_set_has(&deed->nodes, heir) || deed_covers(deed, episode->lost, heir)))
-            continue;
+    const uint64_t obstacles = EFFECTS_ENDING_PROCESS | EFFECT(PAUSES) | EFFECT(SLOWS_STEPS) |
+                               EFFECTS_DELAYING_WRITES | EFFECTS_SEPARATING |
+                               EFFECTS_ON_SOME_LINKS | EFFECT(LOSES_PACKETS);
+    const struct deed *deed =
+        fault_find(cluster, (struct fault_query){.during = timespan_at(episode->begin_ns),
+                                                 .node = heir,
+                                                 .from = episode->lost,
+                                                 .to = heir,
+                                                 .effects = obstacles,
+                                                 .lasting = true});
+    if (deed) {
         text_add(text, " %s could not take over: ", name_of(explain, heir));
         deed_words(explain, deed, text);
         text_add(text, ".");
-        break;
     }
     uint32_t dropped = count_seen(explain, episode, RECORD_PROPOSAL_DROPPED);
     if (dropped)
@@ -172,14 +171,14 @@ static const char *wait_words(const struct episode *episode)
 static const char *follower_words(const struct episode *episode, const struct scene *scene,
                                   const struct deed *deed)
 {
-    if (is_by(deed, &action_new_address))
+    if (is_by(deed, EFFECT(CHANGES_ADDRESS)))
         return "restarted under a new address";
-    if (is_by(deed, &action_isolate))
+    if (deed && deed->action->cause == CAUSE_ISOLATE)
         return "was cut off";
     if (episode->awaited && scene->by_up && deed)
         return deed->action->cause == CAUSE_DISK ? "waited for its disk" : "stopped responding";
     if (!scene->by_up)
-        return is_by(deed, &action_stop) ? "was shut down" : "crashed";
+        return is_by(deed, EFFECT(SHUTS_DOWN)) ? "was shut down" : "crashed";
     return scene->by_held ? "stopped responding" : "could not write to its disk";
 }
 
@@ -189,7 +188,7 @@ static void quorum_cause_text(const struct explain *explain, const struct episod
     const struct deed *deed = deed_behind(explain, episode);
     text_add(text, "%s %s", name_of(explain, episode->lost),
              episode->awaited ? wait_words(episode) : "lost its quorum");
-    if (deed && deed->action->of_members)
+    if (is_by(deed, EFFECTS_ON_MEMBERS))
         text_add(text, " when the members changed");
     else if (episode->by)
         text_add(text, " when %s %s", name_of(explain, episode->by),
@@ -201,13 +200,13 @@ static void down_text(const struct explain *explain, const struct episode *episo
 {
     const char *lost = name_of(explain, episode->lost);
     const struct deed *deed = deed_behind(explain, episode);
-    if (is_by(deed, &action_disk_full))
+    if (is_by(deed, EFFECT(FAILS_WRITES)))
         text_add(text, "a disk write of %s failed, and %s stopped", lost, lost);
-    else if (is_by(deed, &action_stop))
+    else if (is_by(deed, EFFECT(SHUTS_DOWN)))
         text_add(text, "%s was shut down", lost);
     else if (episode->cause == CAUSE_REMOVAL)
         text_add(text, "%s was removed, and exited", lost);
-    else if (is_by(deed, &action_new_address))
+    else if (is_by(deed, EFFECT(CHANGES_ADDRESS)))
         text_add(text, "%s restarted under a new address", lost);
     else
         text_add(text, "%s crashed", lost);

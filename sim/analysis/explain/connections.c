@@ -178,15 +178,11 @@ void new_leader_waits(const struct explain *explain, uint32_t episode, struct li
 static const struct deed *dial_fault(const struct explain *explain, uint32_t dialer,
                                      uint32_t dialed, uint64_t from_ns, uint64_t to_ns)
 {
-    const struct cluster_state *cluster = world_of(explain);
-    for (uint32_t i = cluster->deed_count; i-- > 0;) {
-        const struct deed *deed = &cluster->deeds[i];
-        if ((deed->action == &action_block_dial || deed->action == &action_new_address) &&
-            deed->began_ns <= to_ns && (deed->running || deed->ended_ns > from_ns) &&
-            deed_covers(deed, dialer, dialed))
-            return deed;
-    }
-    return NULL;
+    const struct fault_query query = {.during = timespan(from_ns, to_ns),
+                                      .from = dialer,
+                                      .to = dialed,
+                                      .effects = EFFECT(BLOCKS_DIALS)};
+    return dialer && dialed ? fault_find(world_of(explain), query) : NULL;
 }
 
 static void side_text(const struct explain *explain, const struct raft_set *side, const char *all,
@@ -208,8 +204,10 @@ static const char *obstacle_words(const struct deed *deed)
                      {"certificate", "the certificate was rejected"},
                      {"cluster-id", "the cluster id was rejected"},
                      {"version", "the protocol version was rejected"}};
-    if (deed->action == &action_new_address)
+    if (action_does(deed->action, EFFECT(CHANGES_ADDRESS)))
         return "the dials went to the old address";
+    if (!dial_obstacle(deed))
+        return "the dials failed";
     for (size_t i = 0; i < countof(obstacles); i++)
         if (strcmp(obstacles[i].by, dial_obstacle(deed)) == 0)
             return obstacles[i].words;

@@ -68,13 +68,10 @@ static void removed_text(const struct explain *explain, const struct episode *ep
 
 static bool clock_was_changed(const struct explain *explain, const struct episode *episode)
 {
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
-    for (uint32_t i = 0; i < cluster->deed_count; i++)
-        if (cluster->deeds[i].action->cause == CAUSE_CLOCK &&
-            cluster->deeds[i].began_ns <= episode->noticed_ns &&
-            raft_set_has(&cluster->deeds[i].nodes, episode->lost))
-            return true;
-    return false;
+    const struct fault_query query = {.during = timespan_until(episode->noticed_ns),
+                                      .node = episode->lost,
+                                      .effects = EFFECT(CHANGES_CLOCK)};
+    return episode->lost && fault_find(explain->page.report->run->cluster, query);
 }
 
 static void scene_text(const struct explain *explain, uint32_t at, struct text *text)
@@ -156,18 +153,19 @@ static void faults_line(const struct explain *explain, uint32_t at, struct lines
     uint64_t from_ns = episode->begin_ns;
     if (episode->cause == CAUSE_UNPLANNED)
         from_ns -= min_u64(from_ns, lingers_ns);
-    for (uint32_t i = 0; i < cluster->deed_count; i++) {
-        const struct deed *deed = &cluster->deeds[i];
-        bool overlaps = deed->began_ns < episode->end_ns && deed->end_ns >= from_ns &&
+    /* A fault that ended as the episode began may have caused it. */
+    const struct fault_query query = {.during = timespan_since(from_ns - (from_ns > 0))};
+    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &query, deed));) {
+        bool overlaps = deed->began_ns < episode->end_ns &&
                         (deed_is_lasting(deed) || deed->began_ns >= episode->begin_ns);
         if (!overlaps || deed->item + 1 == episode->item || count++ >= TOLD)
             continue;
         text_add(&said, "%s", count > 1 ? ", " : "");
         deed_words(explain, deed, &said);
-        text_add(&said, deed_is_lasting(deed) ? " from %s" : " at %s",
-                 short_at(deed->began_ns).text);
-        if (deed_is_lasting(deed) && deed->end_ns < NS_MAX)
-            text_add(&said, " to %s", short_at(deed->end_ns).text);
+        if (deed_is_lasting(deed))
+            deed_time_text(explain, deed, &query, &said);
+        else
+            text_add(&said, " at %s", short_at(deed->began_ns).text);
     }
     if (count > TOLD)
         text_add(&said, " and %u more", count - TOLD);

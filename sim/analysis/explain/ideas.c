@@ -66,8 +66,7 @@ const cJSON *item_tree(const struct usual *usual, const struct item *item)
 bool deed_is_suspect(const struct usual *usual, const struct deed *deed)
 {
     const struct page *page = &usual->explain->page;
-    uint64_t ended_ns = deed->running ? NS_MAX : deed->ended_ns;
-    uint64_t until_ns = (ended_ns ? ended_ns : deed->began_ns) + settling_ns(usual->scenario);
+    uint64_t until_ns = fault_end_ns(deed) + settling_ns(usual->scenario);
     for (uint32_t i = 0; i < page->episode_count; i++) {
         const struct episode *episode = &page->episodes[i];
         bool smooth = i == 0 && episode->terms <= 1 && episode->outcome == OUTCOME_ELECTED;
@@ -81,8 +80,9 @@ bool deed_is_suspect(const struct usual *usual, const struct deed *deed)
 bool cause_is_suspect(const struct usual *usual, enum cause cause)
 {
     const struct cluster_state *cluster = usual->explain->page.report->run->cluster;
-    for (uint32_t i = 0; i < cluster->deed_count; i++)
-        if (cluster->deeds[i].action->cause == cause && deed_is_suspect(usual, &cluster->deeds[i]))
+    const struct fault_query query = {.causes = 1u << cause};
+    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &query, deed));)
+        if (deed_is_suspect(usual, deed))
             return true;
     return false;
 }
@@ -207,7 +207,8 @@ static bool disk_apart(const struct usual *usual, struct advice *advice)
     idea_set(advice, "disk.blocks=writes");
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *item = &scenario->items[i];
-        if (item->action != &action_disk_stall)
+        if (!action_does(item->action, EFFECT(HANGS_WRITES)) ||
+            !field_find(item->action->fields, "blocks"))
             continue;
         idea_set(advice, "%s.blocks=writes", item_path(usual, item).text);
         any = true;
@@ -271,7 +272,7 @@ static bool other_heir(const struct usual *usual, struct advice *advice)
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *item = &scenario->items[i];
         const struct targets *to = item->subject;
-        if (item->chaos || item->action != &action_transfer || !to || to->count != 1 ||
+        if (item->chaos || !action_does(item->action, EFFECT(TRANSFERS)) || !to || to->count != 1 ||
             to->items[0].kind != TARGET_NODES)
             continue;
         for (uint32_t id = 1; id <= scenario->node_count; id++) {

@@ -18,19 +18,17 @@ const struct no_quorum *lost_quorum(const struct usual *usual)
 
 /* ---- changes of members ---- */
 
-/* The next item of the timeline after `last` (NULL: the first) that changed the members by this
- * action before the quorum was lost, and named one of these nodes; NULL: none. */
-static const struct deed *next_change(const struct usual *usual, const struct action *action,
+/* The next item of the timeline after `last` (NULL: the first) that changed the members with just
+ * this effect before the quorum was lost, and named one of these nodes; NULL: none. */
+static const struct deed *next_change(const struct usual *usual, uint64_t effect,
                                       const struct raft_set *nodes, const struct deed *last)
 {
     const struct cluster_state *cluster = usual->explain->page.report->run->cluster;
-    uint64_t lost_ns = lost_quorum(usual)->from_ns;
-    for (uint32_t i = last ? last->number + 1 : 0; i < cluster->deed_count; i++) {
-        const struct deed *deed = &cluster->deeds[i];
-        const struct item *item = &usual->scenario->items[deed->item];
-        if (deed->action != action || deed->began_ns > lost_ns || item->chaos)
+    const struct fault_query query = {.during = timespan_until(lost_quorum(usual)->from_ns)};
+    for (const struct deed *deed = last; (deed = fault_next(cluster, &query, deed));) {
+        if (deed->action->effects != effect || usual->scenario->items[deed->item].chaos)
             continue;
-        for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
+        for (uint32_t id = raft_set_next(&deed->hit, 0); id; id = raft_set_next(&deed->hit, id))
             if (raft_set_has(nodes, id))
                 return deed;
     }
@@ -47,7 +45,7 @@ static bool add_as(const struct usual *usual, const struct raft_set *nodes, cons
                    struct advice *advice)
 {
     const struct deed *change = NULL;
-    while ((change = next_change(usual, &action_add_node, nodes, change)))
+    while ((change = next_change(usual, EFFECT(ADDS_MEMBER), nodes, change)))
         idea_set(advice, "%s.as=%s", path_of(usual, change).text, as);
     return advice->set_count > 0;
 }
@@ -77,7 +75,7 @@ bool idea_remove_dead(const struct usual *usual, struct advice *advice)
     const struct no_quorum *missing = lost_quorum(usual);
     const struct deed *change = NULL;
     uint32_t dead = 0;
-    while (missing && (change = next_change(usual, &action_remove_node, &missing->up, change))) {
+    while (missing && (change = next_change(usual, EFFECT(REMOVES_MEMBER), &missing->up, change))) {
         do
             dead = raft_set_next(&missing->members.voters, dead);
         while (dead && raft_set_has(&missing->up, dead));
@@ -96,14 +94,11 @@ static const struct deed *gone_by(const struct usual *usual, const struct no_quo
                                   uint32_t voter)
 {
     const struct cluster_state *cluster = usual->explain->page.report->run->cluster;
-    for (uint32_t i = cluster->deed_count; i-- > 0;) {
-        const struct deed *deed = &cluster->deeds[i];
-        bool down = deed->action == &action_crash || deed->action == &action_stop;
-        bool lost = deed->action == &action_isolate && deed->running;
-        if ((down || lost) && raft_set_has(&deed->nodes, voter) &&
-            deed->began_ns <= missing->from_ns && deed->end_ns > missing->from_ns)
+    const struct fault_query query = {.during = timespan_at(missing->from_ns), .node = voter};
+    for (const struct deed *deed = NULL; (deed = fault_previous(cluster, &query, deed));)
+        if (action_does(deed->action, EFFECT(KEEPS_DOWN)) ||
+            (deed->action->cause == CAUSE_ISOLATE && deed->running))
             return deed;
-    }
     return NULL;
 }
 
@@ -166,9 +161,9 @@ bool idea_restore_gone(const struct usual *usual, struct advice *advice)
             continue;
         if (!deed)
             idea_set(advice, "cluster.overrides.%s.start=0s", usual->scenario->nodes[id].name);
-        else if ((deed->action == &action_crash ||
-                  (deed->action == &action_stop && deed->running)) &&
-                 id == raft_set_next(&deed->nodes, 0))
+        else if ((action_crashes(deed->action) ||
+                  (action_does(deed->action, EFFECT(SHUTS_DOWN)) && deed->running)) &&
+                 id == raft_set_next(&deed->hit, 0))
             idea_set(advice, "%s.for=%s", path_of(usual, deed).text,
                      duration_write(round_up(least_election_ns(usual->options), 2)).text);
     }
@@ -180,7 +175,7 @@ static uint64_t last_joined_ns(const struct usual *usual, const struct no_quorum
 {
     uint64_t joined_ns = 0;
     for (const struct deed *change = NULL;
-         (change = next_change(usual, &action_add_node, &missing->members.voters, change));)
+         (change = next_change(usual, EFFECT(ADDS_MEMBER), &missing->members.voters, change));)
         joined_ns = change->began_ns;
     return joined_ns;
 }
@@ -197,8 +192,8 @@ bool idea_leave_first(const struct usual *usual, struct advice *advice)
     bool sudden = false; /* some could not have been removed after they stopped */
     for (uint32_t id = raft_set_next(voters, 0); id; id = raft_set_next(voters, id)) {
         const struct deed *deed = gone_by(usual, missing, id);
-        if (!deed || !deed->running || deed->action == &action_isolate ||
-            (deed->action == &action_crash && !joined_ns))
+        if (!deed || !deed->running || !action_does(deed->action, EFFECT(KEEPS_DOWN)) ||
+            (action_crashes(deed->action) && !joined_ns))
             continue;
         sudden |= noticed_gone_ns(usual, missing, id) == NONE_NS;
         uint64_t since_ns = joined_ns < deed->began_ns ? joined_ns : 0;

@@ -103,19 +103,16 @@ bool memory_find(const struct explain *explain, struct forgotten *forgotten)
 
 /* ---- in words ---- */
 
-/* The last deed on the node before it started again; `disk`: one that made its disk forget. */
+/* The last deed that ended the node before it started again; `disk`: that made its disk forget. */
 static const struct deed *deed_on(const struct explain *explain, const struct memory_loss *loss,
                                   bool disk)
 {
     const struct cluster_state *cluster = explain->page.report->run->cluster;
-    for (uint32_t i = cluster->deed_count; i-- > 0;) {
-        const struct deed *deed = &cluster->deeds[i];
-        bool of_disk = deed->action->traits & ACTION_OF_DISK;
-        if (raft_set_has(&deed->nodes, loss->node) && deed->began_ns <= loss->at_ns &&
-            of_disk == disk)
-            return deed;
-    }
-    return NULL;
+    return fault_find(cluster,
+                      (struct fault_query){.during = timespan_until(loss->at_ns),
+                                           .node = loss->node,
+                                           .effects = disk ? EFFECTS_ON_WRITES
+                                                           : EFFECT(KILLS) | EFFECT(SHUTS_DOWN)});
 }
 
 static void advice_text(const struct explain *explain, const struct memory_loss *loss,

@@ -15,16 +15,16 @@ enum mended { MENDS_NOTHING, MENDS_DISK, MENDS_CPU, MENDS_LINK, MENDS_DISTANCE, 
 static enum mended mended_by(const struct item *item)
 {
     const struct action *action = item->action;
-    if (action == &action_delay && !item->for_given)
+    if (action_does(action, EFFECT(DELAYS)) && !item->for_given)
         return MENDS_DISTANCE;
-    if (action == &action_clock_jump || action == &action_clock_drift)
+    if (action_does(action, EFFECT(CHANGES_CLOCK)))
         return MENDS_CLOCK;
-    if (action->traits & ACTION_OF_DISK && action != &action_disk_lie && action->ends_by)
+    if (action_does(action, EFFECTS_DELAYING_WRITES | EFFECT(FAILS_WRITES)) && action->ends_by)
         return MENDS_DISK;
     if (action->cause == CAUSE_PAUSE)
         return MENDS_CPU;
     bool parts = action->cause == CAUSE_LINK || action->cause == CAUSE_ISOLATE ||
-                 action->cause == CAUSE_PARTITION || action == &action_new_address;
+                 action->cause == CAUSE_PARTITION || action_does(action, EFFECT(CHANGES_ADDRESS));
     return parts && action->ends_by ? MENDS_LINK : MENDS_NOTHING;
 }
 
@@ -37,9 +37,9 @@ static uint64_t fast_write_ns(const struct usual *usual)
 static void mend_item(const struct usual *usual, const struct item *item, struct advice *advice)
 {
     const struct short_text path = item_path(usual, item);
-    if (item->action == &action_disk_slow)
+    if (field_find(item->action->fields, "fsync"))
         idea_set(advice, "%s.fsync=%s", path.text, duration_write(fast_write_ns(usual)).text);
-    else if (item->action == &action_clock_jump)
+    else if (!item->action->ends_by)
         idea_set(advice, "%s.by=0s", path.text);
     else
         idea_set(advice, "%s.for=0s", path.text);
@@ -52,8 +52,8 @@ static void mend_items(const struct usual *usual, enum mended kind, struct advic
     const struct cluster_state *cluster = usual->explain->page.report->run->cluster;
     const struct deed *first = NULL;
     uint32_t count = 0;
-    for (uint32_t i = 0; i < cluster->deed_count; i++) {
-        const struct deed *deed = &cluster->deeds[i];
+    const struct fault_query any = {0};
+    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &any, deed));) {
         if (mended_by(&scenario->items[deed->item]) != kind || !deed_is_suspect(usual, deed))
             continue;
         first = first ? first : deed;
@@ -65,7 +65,7 @@ static void mend_items(const struct usual *usual, enum mended kind, struct advic
         if (mended_by(&scenario->items[i]) == kind)
             mend_item(usual, &scenario->items[i], advice);
     struct text text = {0};
-    if (first->action == &action_new_address)
+    if (action_does(first->action, EFFECT(CHANGES_ADDRESS)))
         idea_say(advice, "servers keep their addresses, or their peers learn the new ones at once");
     text_add(&text, "%s. The fault%s: ", advice->why, count > 1 ? "s" : "");
     deed_words(usual->explain, first, &text);

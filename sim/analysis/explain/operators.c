@@ -92,7 +92,7 @@ bool idea_clean_up_dead(const struct usual *usual, struct advice *advice)
 static uint32_t killed_and_started(const struct usual *usual, const struct item *item)
 {
     const struct targets *nodes = item->subject;
-    if (item->action != &action_crash || item->chaos || !item->for_given || nodes->count != 1 ||
+    if (!action_crashes(item->action) || item->chaos || !item->for_given || nodes->count != 1 ||
         nodes->items[0].kind != TARGET_NODES || raft_set_count(&nodes->items[0].nodes) != 1 ||
         json_member(item_tree(usual, item), "power"))
         return 0;
@@ -105,7 +105,7 @@ static bool is_planned(const struct usual *usual, const struct item *item)
     const struct scenario *scenario = usual->scenario;
     struct raft_set killed = {0};
     if (!killed_and_started(usual, item))
-        return item->action == &action_stop || item->action == &action_restart;
+        return action_does(item->action, EFFECT(SHUTS_DOWN)) || action_restarts(item->action);
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         uint32_t node = killed_and_started(usual, &scenario->items[i]);
         if (node)
@@ -143,10 +143,10 @@ static bool set_hand_over(const struct usual *usual, struct advice *advice)
         idea_set(advice, "cluster.raft.stop_hands_over=true");
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *item = &scenario->items[i];
-        if (item->action == &action_stop || !is_planned(usual, item))
+        if (action_does(item->action, EFFECT(SHUTS_DOWN)) || !is_planned(usual, item))
             continue;
         idea_set(advice, "%s.do=stop", item_path(usual, item).text);
-        if (item->action == &action_restart)
+        if (action_restarts(item->action))
             idea_set(advice, "%s.for=%s", item_path(usual, item).text,
                      duration_write(restart_ns(usual)).text);
     }
@@ -170,9 +170,8 @@ bool idea_hand_over_removed(const struct usual *usual, struct advice *advice)
     const struct episode *episode = &page->episodes[longest_episode(usual->explain)];
     const struct deed *deed = deed_behind(usual->explain, episode);
     uint64_t lead_ns = least_election_ns(usual->options);
-    if (!deed || deed->action->cause != CAUSE_REMOVAL ||
-        !raft_set_has(&deed->nodes, episode->lost) || raft_set_count(&deed->nodes) > 1 ||
-        deed->began_ns < lead_ns)
+    if (!deed || deed->action->cause != CAUSE_REMOVAL || !raft_set_has(&deed->hit, episode->lost) ||
+        raft_set_count(&deed->hit) > 1 || deed->began_ns < lead_ns)
         return false;
     const struct item *item = &scenario->items[deed->item];
     uint32_t heir = raft_set_next(&scenario->members.voters, 0);
@@ -194,22 +193,23 @@ static void stop_in_turn(const struct usual *usual, const struct deed *deed, uin
                          uint32_t *next, struct advice *advice)
 {
     const struct item *item = &usual->scenario->items[deed->item];
-    const struct action *action = usual->turn ? &action_stop : item->action;
-    uint64_t down_ns = item->for_given ? round_up(deed->end_ns - deed->began_ns, 3) : 0;
-    if (action != item->action && !item->for_given)
+    bool becomes_stop = usual->turn && !action_does(item->action, EFFECT(SHUTS_DOWN));
+    uint64_t down_ns = item->for_given ? round_up(fault_end_ns(deed) - deed->began_ns, 3) : 0;
+    if (becomes_stop && !item->for_given)
         down_ns = restart_ns(usual);
-    uint32_t first = raft_set_next(&deed->nodes, 0);
+    uint32_t first = raft_set_next(&deed->hit, 0);
     char length[ADVICE_TEXT] = "";
-    if (action->ends_by)
+    if (becomes_stop || item->action->ends_by)
         snprintf(length, sizeof length, ", \"for\": \"%s\"", duration_write(down_ns).text);
-    for (uint32_t id = first; id; id = raft_set_next(&deed->nodes, id)) {
+    for (uint32_t id = first; id; id = raft_set_next(&deed->hit, id)) {
         const char *name = usual->scenario->nodes[id].name;
         bool waits = *free_ns > deed->began_ns;
         uint64_t at_ns = waits ? round_up(*free_ns, 3) : deed->began_ns;
         if (id != first)
             idea_set(advice, "timeline[%u]={\"at\": \"%s\", \"do\": \"%s\", \"node\": \"%s\"%s}",
-                     (*next)++, duration_write(at_ns).text, action->name, name, length);
-        if (id == first && raft_set_count(&deed->nodes) > 1)
+                     (*next)++, duration_write(at_ns).text,
+                     becomes_stop ? "stop" : item->action->name, name, length);
+        if (id == first && raft_set_count(&deed->hit) > 1)
             idea_set(advice, "%s.node=%s", item_path(usual, item).text, name);
         if (id == first && waits)
             idea_set(advice, "%s.at=%s", item_path(usual, item).text, duration_write(at_ns).text);
@@ -231,11 +231,12 @@ bool idea_one_at_a_time(const struct usual *usual, struct advice *advice)
     if (usual->turn)
         idea_say(advice,
                  "servers restart one at a time, and a leader transfers its leadership first");
-    for (uint32_t i = 0; i < cluster->deed_count; i++) {
-        const struct item *item = &scenario->items[cluster->deeds[i].item];
-        bool returns = item->for_given || item->action == &action_restart;
+    const struct fault_query stops = {.effects = EFFECT(KILLS) | EFFECT(SHUTS_DOWN)};
+    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &stops, deed));) {
+        const struct item *item = &scenario->items[deed->item];
+        bool returns = item->for_given || action_restarts(item->action);
         if (item->at_given && returns && is_planned(usual, item))
-            stop_in_turn(usual, &cluster->deeds[i], &free_ns, &next, advice);
+            stop_in_turn(usual, deed, &free_ns, &next, advice);
     }
     if (advice->set_count > before && scenario->duration_given && free_ns > scenario->duration_ns)
         idea_set(advice, "duration=%s", duration_write(round_up(free_ns, 2)).text);

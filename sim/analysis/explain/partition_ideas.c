@@ -135,10 +135,11 @@ bool idea_stop_hung(const struct usual *usual, struct advice *advice)
         return false;
     const struct isr_change *is =
         isr_at(usual->explain->watch->brokers.isr, outages[0].partition, outages[0].from_ns);
-    for (uint32_t i = 0; is && i < cluster->deed_count; i++) {
-        const struct deed *deed = &cluster->deeds[i];
-        if (deed->action != &action_disk_stall || !raft_set_has(&deed->nodes, is->leader) ||
-            deed->end_ns < deed->began_ns + ALERT_S * NS_PER_S)
+    if (!is || !is->leader)
+        return false;
+    const struct fault_query hangs = {.node = is->leader, .effects = EFFECT(HANGS_WRITES)};
+    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &hangs, deed));) {
+        if (fault_end_for_ns(cluster, deed, &hangs) < deed->began_ns + ALERT_S * NS_PER_S)
             continue;
         idea_set(advice, "timeline[%u]={\"at\": \"%s\", \"do\": \"crash\", \"node\": \"%s\"}",
                  timeline_count(usual->scenario),
@@ -155,15 +156,15 @@ bool idea_stop_cleanly(const struct usual *usual, struct advice *advice)
     const struct cluster_state *cluster = usual->explain->page.report->run->cluster;
     struct raft_set crashed = {0};
     uint64_t free_ns = 0;
-    for (uint32_t i = 0; i < cluster->deed_count; i++) {
-        const struct deed *deed = &cluster->deeds[i];
+    const struct fault_query kills = {.effects = EFFECT(KILLS)};
+    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &kills, deed));) {
         const struct item *item = &usual->scenario->items[deed->item];
-        uint32_t broker = raft_set_next(&deed->nodes, 0);
-        if (deed->action != &action_crash || !raft_set_has(&usual->scenario->brokers, broker))
+        uint32_t broker = raft_set_next(&deed->hit, 0);
+        if (!action_crashes(deed->action) || !raft_set_has(&usual->scenario->brokers, broker))
             continue;
-        if (item->chaos || deed->began_ns < free_ns || raft_set_count(&deed->nodes) != 1)
+        if (item->chaos || deed->began_ns < free_ns || raft_set_count(&deed->hit) != 1)
             return false;
-        free_ns = deed->end_ns;
+        free_ns = fault_end_ns(deed);
         raft_set_add(&crashed, broker);
         idea_set(advice, "%s.do=stop", item_path(usual, item).text);
     }

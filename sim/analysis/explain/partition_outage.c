@@ -45,24 +45,27 @@ static const char *was(uint16_t set)
 
 /* ---- faults of the scenario ---- */
 
-/* A fault of the node itself, or of its links with the other. */
-static bool affects(const struct deed *deed, uint32_t node, uint32_t other)
+struct node_fault fault_of(const struct explain *explain, uint32_t node, uint32_t other,
+                           const struct stall *when)
 {
-    return raft_set_has(&deed->nodes, node) ||
-           (other && (deed_covers(deed, node, other) || deed_covers(deed, other, node)));
+    struct node_fault fault = {.query = {.during = timespan(when->from_ns, when->to_ns),
+                                         .node = node,
+                                         .from = node,
+                                         .to = other,
+                                         .both = true,
+                                         .lasting = true}};
+    if (node)
+        fault.deed = fault_find(explain->page.report->run->cluster, fault.query);
+    return fault;
 }
 
-const struct deed *fault_of(const struct explain *explain, uint32_t node, uint32_t other,
-                            const struct stall *when)
+void node_fault_text(const struct explain *explain, const struct node_fault *fault,
+                     struct text *text)
 {
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
-    for (uint32_t i = cluster->deed_count; i-- > 0;) {
-        const struct deed *deed = &cluster->deeds[i];
-        if (deed->action->ends_by && deed->began_ns <= when->to_ns &&
-            deed->end_ns > when->from_ns && affects(deed, node, other))
-            return deed;
-    }
-    return NULL;
+    text_add(text, " The scenario: ");
+    deed_words(explain, fault->deed, text);
+    deed_time_text(explain, fault->deed, &fault->query, text);
+    text_add(text, ".");
 }
 
 /* The controller that ended the broker's session last before that time; 0: none did. */
@@ -75,18 +78,13 @@ static uint32_t fenced_by(const struct loss *loss, uint32_t broker, uint64_t at_
     return 0;
 }
 
-/* " The scenario: crash n1 (line 11) from 20.0 s to 40.0 s." */
-static void fault_text(struct loss *loss, const struct deed *deed, struct text *text)
+/* Each fault is told once. */
+static void fault_text(struct loss *loss, struct node_fault fault, struct text *text)
 {
-    if (!deed || deed == loss->told)
+    if (!fault.deed || fault.deed == loss->told)
         return;
-    loss->told = deed;
-    text_add(text, " The scenario: ");
-    deed_words(loss->explain, deed, text);
-    text_add(text, " from %s", short_at(deed->began_ns).text);
-    if (deed->end_ns < NS_MAX)
-        text_add(text, " to %s", short_at(deed->end_ns).text);
-    text_add(text, ".");
+    loss->told = fault.deed;
+    node_fault_text(loss->explain, &fault, text);
 }
 
 /* ---- connections ---- */
@@ -232,9 +230,12 @@ static const char *cause_words(const struct explain *explain,
         [PARTITION_LOST_UNPLANNED] = "stepped down",
         [PARTITION_LOST_STOP] = "got SIGTERM, and moved its leaderships first",
     };
-    const struct deed *fault = fault_of(
-        explain, episode->lost, 0, &(struct stall){episode->begin_ns, episode->begin_ns, false});
-    if (episode->cause == PARTITION_LOST_CRASH && fault && fault->action == &action_new_address)
+    const struct deed *fault =
+        fault_of(explain, episode->lost, 0,
+                 &(struct stall){episode->begin_ns, episode->begin_ns, false})
+            .deed;
+    if (episode->cause == PARTITION_LOST_CRASH && fault &&
+        action_does(fault->action, EFFECT(CHANGES_ADDRESS)))
         return "restarted under a new address";
     return words[episode->cause];
 }
@@ -445,7 +446,7 @@ static void left_text(const struct loss *loss, uint32_t position, uint64_t to_ns
 static void hangs_text(const struct loss *loss, const struct deed *deed, uint32_t broker,
                        struct text *text)
 {
-    if (deed->action->traits & ACTION_OF_DISK)
+    if (action_does(deed->action, EFFECTS_ON_WRITES))
         text_add(text,
                  " Heartbeats do not need the data disk, so the controller did not notice: only "
                  "when %s is stopped, another replica is elected.",
@@ -453,20 +454,20 @@ static void hangs_text(const struct loss *loss, const struct deed *deed, uint32_
 }
 
 /* The leader's own fault, or its links to all other replicas. */
-static const struct deed *fault_of_leader(const struct loss *loss, const struct isr_change *change,
-                                          const struct stall *when)
+static struct node_fault fault_of_leader(const struct loss *loss, const struct isr_change *change,
+                                         const struct stall *when)
 {
     uint32_t leader = leader_of(loss, change);
-    const struct deed *fault = fault_of(loss->explain, leader, 0, when);
+    struct node_fault fault = fault_of(loss->explain, leader, 0, when);
     uint16_t others = change->isr & (uint16_t)~metadata_bit(&loss->explain->page.scenario->layout,
                                                             loss->outage->partition, leader);
-    for (uint16_t set = others; !fault && set; set &= (uint16_t)(set - 1)) {
-        const struct deed *deed =
+    for (uint16_t set = others; !fault.deed && set; set &= (uint16_t)(set - 1)) {
+        struct node_fault of_link =
             fault_of(loss->explain, leader, replica_of(loss, (uint32_t)__builtin_ctz(set)), when);
-        if (!deed)
-            return NULL;
+        if (!of_link.deed)
+            break;
         if (!(set & (uint16_t)(set - 1)) && metadata_count(others) > 1)
-            fault = deed;
+            fault = of_link;
     }
     return fault;
 }
@@ -484,9 +485,9 @@ struct held {
     enum hold by;
     const struct isr_change *change; /* in force then */
     uint32_t leader;
-    uint32_t asked;           /* CLIENT: who led before; 0: unknown */
-    const struct deed *fault; /* LEADER */
-    uint16_t followers;       /* FOLLOWER: bits of replicas */
+    uint32_t asked;          /* CLIENT: who led before; 0: unknown */
+    struct node_fault fault; /* LEADER */
+    uint16_t followers;      /* FOLLOWER: bits of replicas */
 };
 
 static struct held held_by(const struct loss *loss, const struct stall *when)
@@ -500,11 +501,11 @@ static struct held held_by(const struct loss *loss, const struct stall *when)
         return held;
     held.by = HOLD_LEADER;
     held.fault = fault_of_leader(loss, held.change, when);
-    if (held.fault)
+    if (held.fault.deed)
         return held;
     for (uint16_t set = held.change->isr; set; set &= (uint16_t)(set - 1)) {
         uint32_t position = (uint32_t)__builtin_ctz(set), broker = replica_of(loss, position);
-        if (broker != held.leader && (fault_of(loss->explain, broker, held.leader, when) ||
+        if (broker != held.leader && (fault_of(loss->explain, broker, held.leader, when).deed ||
                                       wait_of_fetch(loss->explain, broker, held.leader, when)))
             held.followers |= metadata_at(position);
     }
@@ -519,11 +520,12 @@ static struct held held_by(const struct loss *loss, const struct stall *when)
 /* What a leader with this fault was, or could not do. */
 static const char *fault_words(const struct deed *fault)
 {
-    if (fault->action->traits & ACTION_OF_DISK)
+    if (action_does(fault->action, EFFECTS_ON_WRITES))
         return "could not store records";
-    return fault->action == &action_pause  ? "was paused"
-           : fault->action == &action_slow ? "was slow"
-                                           : "could not exchange messages with the others";
+    return action_does(fault->action, EFFECT(PAUSES)) ? "was paused"
+           : action_does(fault->action, EFFECT(SLOWS_STEPS))
+               ? "was slow"
+               : "could not exchange messages with the others";
 }
 
 /* "n1 led, but could not store records" */
@@ -542,7 +544,7 @@ static void held_text(const struct loss *loss, const struct held *held, struct t
                  setting_name(explain, "min.insync.replicas", "min_insync_replicas"),
                  loss->topic->min_insync);
     } else if (held->by == HOLD_LEADER) {
-        text_add(text, "%s", fault_words(held->fault));
+        text_add(text, "%s", fault_words(held->fault.deed));
     } else if (held->by == HOLD_FOLLOWER) {
         text_add(text, "waited for ");
         set_text(loss, held->followers, text);
@@ -577,7 +579,7 @@ static void stretch_line(struct loss *loss, uint64_t from_ns, uint64_t to_ns, st
     text_add(text, ".");
     if (held.by == HOLD_LEADER) {
         fault_text(loss, held.fault, text);
-        hangs_text(loss, held.fault, held.leader, text);
+        hangs_text(loss, held.fault.deed, held.leader, text);
     } else if (held.by == HOLD_TOO_FEW) {
         left_before_text(loss, held.change, text);
     } else if (held.asked && held.by == HOLD_CLIENT) {

@@ -21,10 +21,17 @@ bool partition_headline(const struct explain *explain, uint64_t least_ns, struct
  * it; UINT32_MAX: none took longer. */
 uint32_t partition_outage_gist(const struct explain *explain, uint64_t least_ns, struct text *text);
 struct stall;
-/* The latest fault of a node, or of its links with the other, that was in force at some time of the
- * stall; NULL: there was none. */
-const struct deed *fault_of(const struct explain *explain, uint32_t node, uint32_t other,
-                            const struct stall *when);
+struct node_fault {
+    const struct deed *deed;  /* NULL: there was none */
+    struct fault_query query; /* that found it */
+};
+/* The latest fault of a node, or of its links with the other, that was in effect at some time of
+ * the stall. */
+struct node_fault fault_of(const struct explain *explain, uint32_t node, uint32_t other,
+                           const struct stall *when);
+/* " The scenario: crash n1 (line 11) from 20.0 s to 40.0 s." */
+void node_fault_text(const struct explain *explain, const struct node_fault *fault,
+                     struct text *text);
 /* Kafka's users know its settings, others those of the scenario. */
 const char *setting_name(const struct explain *explain, const char *kafka, const char *own);
 /* The replica for which records had to wait most, if it was much slower than all others; else 0

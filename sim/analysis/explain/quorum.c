@@ -208,14 +208,11 @@ static const struct deed *deed_removing(const struct explain *explain,
     const struct membership *joined =
         last_change(explain->watch, removal->node, removal->at_ns,
                     (uint32_t)(removal - explain->watch->memberships));
-    for (uint32_t i = cluster->deed_count; i-- > 0;) {
-        const struct deed *deed = &cluster->deeds[i];
-        if (deed->action->of_members && deed->began_ns <= removal->at_ns &&
-            (!joined || deed->began_ns >= joined->at_ns) &&
-            raft_set_has(&deed->nodes, removal->node))
-            return deed;
-    }
-    return NULL;
+    const struct deed *deed =
+        fault_find(cluster, (struct fault_query){.during = timespan_until(removal->at_ns),
+                                                 .node = removal->node,
+                                                 .effects = EFFECTS_ON_MEMBERS});
+    return deed && (!joined || deed->began_ns >= joined->at_ns) ? deed : NULL;
 }
 
 /* Voters that joined after the last one had left: since then more votes are needed. */
@@ -286,19 +283,14 @@ struct absence {
     const struct deed *deed; /* NULL: not the scenario's doing */
 };
 
-/* Is the deed one that makes a voter miss in this way? */
-static bool causes(const struct deed *deed, enum absent how, uint32_t voter, uint32_t hub)
+/* What keeps a voter from taking part in this way, if it is not its links. */
+static uint64_t effects_of_absence(enum absent how)
 {
-    const struct action *action = deed->action;
-    if (how == ABSENT_CUT)
-        return deed->turns && (deed_covers(deed, voter, hub) || deed_covers(deed, hub, voter));
-    if (!raft_set_has(&deed->nodes, voter))
-        return false;
-    if (how == ABSENT_DOWN)
-        return action->cause == CAUSE_CRASH || action == &action_disk_full;
-    if (how == ABSENT_WRITING)
-        return deed_slows_disk(deed);
-    return action == (how == ABSENT_PAUSED ? &action_pause : &action_slow);
+    must(how != ABSENT_CUT);
+    return how == ABSENT_DOWN      ? EFFECTS_ENDING_PROCESS
+           : how == ABSENT_WRITING ? EFFECTS_DELAYING_WRITES
+           : how == ABSENT_PAUSED  ? EFFECT(PAUSES)
+                                   : EFFECT(SLOWS_STEPS);
 }
 
 /* A write or a step blocks its node an election timeout after its beginning, when the deed that
@@ -309,13 +301,20 @@ static const struct deed *deed_of_absence(const struct explain *explain,
 {
     const struct cluster_state *cluster = explain->page.report->run->cluster;
     uint64_t late_ns = how >= ABSENT_WRITING ? cluster->shortest_timeout_ns : 0;
-    for (uint32_t i = cluster->deed_count; i-- > 0;) {
-        const struct deed *deed = &cluster->deeds[i];
-        if (deed_lasts_in(deed, missing->since_ns - min_u64(missing->since_ns, late_ns),
-                          missing->since_ns) &&
-            causes(deed, how, voter, missing->hub))
-            return deed;
+    struct fault_query query = {
+        .during =
+            timespan(missing->since_ns - min_u64(missing->since_ns, late_ns), missing->since_ns)};
+    if (how != ABSENT_CUT) {
+        query.node = voter;
+        query.effects = effects_of_absence(how);
+        return fault_find(cluster, query);
     }
+    query = (struct fault_query){
+        .during = query.during, .from = voter, .to = missing->hub, .both = true};
+    for (const struct deed *deed = NULL;
+         missing->hub && (deed = fault_previous(cluster, &query, deed));)
+        if (deed->turns)
+            return deed;
     return NULL;
 }
 

@@ -22,12 +22,9 @@ static const struct cache_lost *cache_of(const struct explain *explain,
 /* Had its disk been wiped? */
 static const struct deed *wipe_of(const struct explain *explain, const struct records_lost *lost)
 {
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
-    for (uint32_t i = cluster->deed_count; i-- > 0;)
-        if (cluster->deeds[i].action == &action_wipe && cluster->deeds[i].began_ns <= lost->at_ns &&
-            raft_set_has(&cluster->deeds[i].nodes, lost->to))
-            return &cluster->deeds[i];
-    return NULL;
+    const struct fault_query query = {
+        .during = timespan_until(lost->at_ns), .node = lost->to, .effects = EFFECT(ERASES_DISK)};
+    return lost->to ? fault_find(explain->page.report->run->cluster, query) : NULL;
 }
 
 static bool acknowledges_early(const struct scenario *scenario, uint32_t partition)

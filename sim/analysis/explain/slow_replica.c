@@ -21,18 +21,13 @@ uint32_t slow_replica(const struct explain *explain)
 static void reason_text(const struct explain *explain, uint32_t slow, struct text *text)
 {
     const struct slowness *slowness = &explain->watch->brokers.slow[slow];
-    const struct deed *fault = fault_of(explain, slow, slowness->leader,
-                                        &(struct stall){slowness->from_ns, slowness->to_ns, false});
+    struct node_fault fault = fault_of(explain, slow, slowness->leader,
+                                       &(struct stall){slowness->from_ns, slowness->to_ns, false});
     uint64_t trip_ns = slowness->leader == slow
                            ? 0
                            : round_trip_ns(explain->page.scenario, slow, slowness->leader);
-    if (fault) {
-        text_add(text, " The scenario: ");
-        deed_words(explain, fault, text);
-        text_add(text, " from %s", short_at(fault->began_ns).text);
-        if (fault->end_ns < NS_MAX)
-            text_add(text, " to %s", short_at(fault->end_ns).text);
-        text_add(text, ".");
+    if (fault.deed) {
+        node_fault_text(explain, &fault, text);
     } else if (trip_ns * 2 > slowness->sum_ns / slowness->count) {
         text_add(text, " The round trip to the leader %s takes %s.",
                  name_of(explain, slowness->leader), length_text(trip_ns).text);

@@ -15,23 +15,23 @@
 static bool accounts_for(const struct deed *deed, const struct node_state *node)
 {
     if (!node->running)
-        return deed->action->cause == CAUSE_CRASH || deed->action == &action_disk_full;
+        return action_does(deed->action, EFFECTS_ENDING_PROCESS);
     if (node_is_paused(node))
-        return deed->action == &action_pause;
+        return action_does(deed->action, EFFECT(PAUSES));
     if (node->disk.hung)
-        return deed_slows_disk(deed);
-    return node->held ? deed->action == &action_slow : deed->turns % 2 == 1; /* it cuts links */
+        return action_does(deed->action, EFFECTS_DELAYING_WRITES);
+    if (node->held)
+        return action_does(deed->action, EFFECT(SLOWS_STEPS));
+    return deed->turns % 2 == 1; /* it cuts links */
 }
 
 /* The last deed under way that keeps this node from working; NULL: none. */
 static const struct deed *deed_on(const struct cluster_state *cluster, uint32_t node)
 {
-    for (uint32_t i = cluster->deed_count; i-- > 0;) {
-        const struct deed *deed = &cluster->deeds[i];
-        if (deed->running && raft_set_has(&deed->nodes, node) &&
-            accounts_for(deed, cluster->nodes[node]))
+    const struct fault_query query = {.running = true, .node = node};
+    for (const struct deed *deed = NULL; (deed = fault_previous(cluster, &query, deed));)
+        if (accounts_for(deed, cluster->nodes[node]))
             return deed;
-    }
     return NULL;
 }
 
@@ -168,12 +168,16 @@ static void under_way_line(const struct explain *explain, struct lines *lines)
 {
     const struct cluster_state *cluster = explain->page.report->run->cluster;
     struct text said = {0};
-    for (uint32_t i = 0; i < cluster->deed_count; i++) {
-        if (!cluster->deeds[i].running || !deed_is_lasting(&cluster->deeds[i]))
+    const struct fault_query query = {.running = true};
+    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &query, deed));) {
+        if (!deed_is_lasting(deed))
             continue;
+        struct deed rest = *deed; /* without the nodes that a heal has freed */
+        if (raft_set_count(&deed->nodes))
+            rest.hit = deed->nodes;
         text_add(&said, "%s", said.count ? ", " : "");
-        deed_words(explain, &cluster->deeds[i], &said);
-        text_add(&said, " since %s", short_at(cluster->deeds[i].began_ns).text);
+        deed_words(explain, &rest, &said);
+        text_add(&said, " since %s", short_at(deed->began_ns).text);
     }
     if (said.count)
         text_add(lines_add(lines, "faults"), "%s.", text_of(&said));

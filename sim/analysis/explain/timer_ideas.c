@@ -66,8 +66,9 @@ bool idea_default_timers(const struct usual *usual, struct advice *advice)
 static uint64_t parameter_high_ns(const struct deed *deed, const char *name)
 {
     const struct field *field = field_find(deed->action->fields, name);
-    return field ? distribution_high((const void *)((const char *)deed->params + field->offset))
-                 : 0;
+    return field && field->kind == FIELD_DISTRIBUTION
+               ? distribution_high((const void *)((const char *)deed->params + field->offset))
+               : 0;
 }
 
 /* The longest silence of a node that then went on: a write, a pause, or links that held messages.
@@ -82,16 +83,16 @@ static uint64_t longest_silence_ns(const struct usual *usual)
         if (explain->page.episodes[i].cause == CAUSE_DISK && scene->write_to_ns != NONE_NS)
             longest_ns = max_u64(longest_ns, scene->write_to_ns - scene->write_from_ns);
     }
-    for (uint32_t i = 0; i < cluster->deed_count; i++) {
-        const struct deed *deed = &cluster->deeds[i];
+    const struct fault_query lasting = {.lasting = true};
+    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &lasting, deed));) {
         if (!deed_is_suspect(usual, deed))
             continue;
-        if ((deed->action == &action_pause || deed->action == &action_hold) &&
-            deed->end_ns < NS_MAX)
-            longest_ns = max_u64(longest_ns, deed->end_ns - deed->began_ns);
-        else if (deed->action == &action_slow)
+        if (action_does(deed->action, EFFECT(PAUSES) | EFFECT(HOLDS_MESSAGES)) &&
+            fault_end_ns(deed) < NS_MAX)
+            longest_ns = max_u64(longest_ns, fault_end_ns(deed) - deed->began_ns);
+        else if (action_does(deed->action, EFFECT(SLOWS_STEPS)))
             longest_ns = max_u64(longest_ns, parameter_high_ns(deed, "add"));
-        else if (deed->action == &action_flap)
+        else if (action_does(deed->action, EFFECT(FLAPS_LINKS)))
             longest_ns = max_u64(longest_ns, parameter_high_ns(deed, "down"));
     }
     return longest_ns;
@@ -104,9 +105,9 @@ static uint64_t broadcast_ns(const struct usual *usual)
     uint64_t link_ns = 0, added_ns = 0;
     for (uint32_t i = 0; i < usual->scenario->class_count; i++)
         link_ns = max_u64(link_ns, distribution_high(&usual->scenario->classes[i].latency));
-    for (uint32_t i = 0; i < cluster->deed_count; i++)
-        if (cluster->deeds[i].action == &action_delay)
-            added_ns = max_u64(added_ns, parameter_high_ns(&cluster->deeds[i], "add"));
+    const struct fault_query delays = {.effects = EFFECT(DELAYS)};
+    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &delays, deed));)
+        added_ns = max_u64(added_ns, parameter_high_ns(deed, "add"));
     return 2 * (link_ns + added_ns) + distribution_high(&usual->scenario->fsync);
 }
 

@@ -48,14 +48,13 @@ void deed_words(const struct explain *explain, const struct deed *deed, struct t
     item_text(explain, deed->item + 1, text);
 }
 
-bool deed_slows_disk(const struct deed *deed)
+void deed_time_text(const struct explain *explain, const struct deed *deed,
+                    const struct fault_query *query, struct text *text)
 {
-    return deed->action == &action_disk_stall || deed->action == &action_disk_slow;
-}
-
-bool deed_lasts_in(const struct deed *deed, uint64_t from_ns, uint64_t to_ns)
-{
-    return deed->began_ns <= to_ns && (deed->running || deed->ended_ns > from_ns);
+    uint64_t end_ns = fault_end_for_ns(explain->page.report->run->cluster, deed, query);
+    text_add(text, " from %s", short_at(deed->began_ns).text);
+    if (end_ns < NS_MAX)
+        text_add(text, " to %s", short_at(end_ns).text);
 }
 
 uint64_t lasted_ns(const struct run *run, const struct episode *episode)

@@ -4,6 +4,7 @@
 
 #include "sim/analysis/explain/lines.h"
 #include "sim/analysis/explain/watch.h"
+#include "sim/cluster/faults.h"
 
 #define NO_CAMPAIGN UINT32_MAX
 #define NO_EPISODE UINT32_MAX
@@ -29,9 +30,9 @@ const char *timeout_name(const struct call *call);
 void item_text(const struct explain *explain, uint32_t item, struct text *text);
 /* "crash n1 (line 24)" */
 void deed_words(const struct explain *explain, const struct deed *deed, struct text *text);
-bool deed_slows_disk(const struct deed *deed);
-/* Did the deed last at some time from the one to the other? */
-bool deed_lasts_in(const struct deed *deed, uint64_t from_ns, uint64_t to_ns);
+/* " from 2.000 s to 5.000 s": its time in effect on the node or link of the query. */
+void deed_time_text(const struct explain *explain, const struct deed *deed,
+                    const struct fault_query *query, struct text *text);
 /* How long an episode lasted: an open one, up to the end of the run. */
 uint64_t lasted_ns(const struct run *run, const struct episode *episode);
 

@@ -84,9 +84,10 @@ struct weights {
 static void weigh(const struct swarm *swarm, struct draw *draw, struct weights *weights)
 {
     *weights = (struct weights){.sum = 0};
-    must(swarm_fault_count() <= FAULTS_MAX);
+    size_t count = swarm_fault_count();
+    must(count <= FAULTS_MAX);
     while (weights->sum == 0)
-        for (size_t i = 0; i < swarm_fault_count(); i++) {
+        for (size_t i = 0; i < count; i++) {
             if (!swarm_fault_exists(draw->cluster, i))
                 continue;
             uint64_t power = dice_between(&draw->dice, 0, 2 * WEIGHTS - 1);

@@ -273,80 +273,129 @@ static void put_reset_or_silence(struct draw *draw, cJSON *item, const struct ac
 
 /* ---- the table ---- */
 
-static const struct fault {
+/* How to draw the parameters of an action. A schedule's name depends on this order. An action
+ * without a row is drawn after these, by fill_required. */
+static const struct recipe {
     const char *action;
     void (*fill)(struct draw *draw, cJSON *item);
-    bool hosts;        /* breaks what Raft relies on */
-    bool breaks_lease; /* voters forget their leader, or timers run ahead: another leader may be
-                          elected while the old one still reads by its lease */
-} faults[] = {
-    {"crash", fill_node, false, true},
-    {"pause", fill_node, false, false},
-    {"isolate", fill_node, false, false},
-    {"restart", fill_node, false, true},
-    {"slow", fill_slow, false, false},
-    {"partition", fill_partition, false, false},
-    {"cut", fill_link, false, false},
-    {"loss", fill_share, false, false},
-    {"delay", fill_delay, false, false},
-    {"duplicate", fill_share, false, false},
-    {"reorder", fill_reorder, false, false},
-    {"hold", fill_link, false, false},
-    {"drop", fill_drop, false, false},
-    {"flap", fill_flap, false, false},
-    {"disk-stall", fill_stall, false, false},
-    {"disk-slow", fill_slow_disk, false, false},
-    {"disk-full", fill_node, false, true},
-    {"disk-lose", fill_node, false, false},
-    {"disk-tear", fill_node, false, false},
-    {"clock-jump", fill_jump, false, true},
-    {"clock-drift", fill_drift, false, true},
-    {"campaign", fill_node, false, true},
-    {"set-timeout", fill_timeout, false, true},
-    {"propose", fill_propose, false, false},
-    {"transfer", fill_transfer, false, false},
-    {"heartbeat-stop", fill_node, false, false},
-    {"add-node", fill_newcomer, false, false},
-    {"remove-node", fill_node, false, false},
-    {"replace-node", fill_node, false, false},
-    {"stop", fill_node, false, true},
-    {"disk-lie", fill_node, true, false},
-    {"wipe", fill_node, true, true},
-    {"block-dial", fill_block_dial, false, false},
-    {"new-address", fill_node, false, true},
-    {"reset-connection", fill_link, false, false},
+} recipes[] = {
+    {"crash", fill_node},
+    {"pause", fill_node},
+    {"isolate", fill_node},
+    {"restart", fill_node},
+    {"slow", fill_slow},
+    {"partition", fill_partition},
+    {"cut", fill_link},
+    {"loss", fill_share},
+    {"delay", fill_delay},
+    {"duplicate", fill_share},
+    {"reorder", fill_reorder},
+    {"hold", fill_link},
+    {"drop", fill_drop},
+    {"flap", fill_flap},
+    {"disk-stall", fill_stall},
+    {"disk-slow", fill_slow_disk},
+    {"disk-full", fill_node},
+    {"disk-lose", fill_node},
+    {"disk-tear", fill_node},
+    {"clock-jump", fill_jump},
+    {"clock-drift", fill_drift},
+    {"campaign", fill_node},
+    {"set-timeout", fill_timeout},
+    {"propose", fill_propose},
+    {"transfer", fill_transfer},
+    {"heartbeat-stop", fill_node},
+    {"add-node", fill_newcomer},
+    {"remove-node", fill_node},
+    {"replace-node", fill_node},
+    {"stop", fill_node},
+    {"disk-lie", fill_node},
+    {"wipe", fill_node},
+    {"block-dial", fill_block_dial},
+    {"new-address", fill_node},
+    {"reset-connection", fill_link},
 };
+
+static void fill_required(struct draw *draw, cJSON *item, const struct action *action)
+{
+    if (field_find(action->fields, "from"))
+        fill_link(draw, item);
+    for (const struct field *field = action->fields; field->name; field++) {
+        if (!field->required)
+            continue;
+        if (field->kind == FIELD_TARGETS)
+            put_target(draw, item, field->name);
+        else if (field->kind == FIELD_DISTRIBUTION)
+            put_some_time(draw, item, field->name);
+        else if (field->kind == FIELD_DURATION || field->kind == FIELD_SIGNED_DURATION)
+            put_time(item, field->name, dice_between(&draw->dice, 1, draw->timeout_ns));
+        else if (field->kind == FIELD_PROBABILITY)
+            put_share(item, field->name, dice_between(&draw->dice, 5, 95));
+        else if (field->kind == FIELD_FACTOR)
+            tree_add_count(item, field->name, dice_between(&draw->dice, 2, 100));
+        else
+            must(!"a required parameter of this kind needs a row in recipes[]");
+    }
+}
+
+/* The heal is the schedule's own, and requests about partitions break nothing. */
+static bool is_drawn_without_recipe(const struct action *action)
+{
+    for (size_t i = 0; i < countof(recipes); i++)
+        if (strcmp(recipes[i].action, action->name) == 0)
+            return false;
+    return !action_does(action, EFFECT(HEALS) | EFFECTS_ON_PARTITIONS);
+}
+
+/* NULL: there are not so many. */
+static const struct action *fault_at(size_t index)
+{
+    if (index < countof(recipes))
+        return action_find(recipes[index].action);
+    for (size_t i = 0, next = countof(recipes); i < action_count(); i++)
+        if (is_drawn_without_recipe(action_at(i)) && next++ == index)
+            return action_at(i);
+    return NULL;
+}
 
 size_t swarm_fault_count(void)
 {
-    return countof(faults);
+    size_t count = countof(recipes);
+    for (size_t i = 0; i < action_count(); i++)
+        count += is_drawn_without_recipe(action_at(i));
+    return count;
 }
 
 const char *swarm_fault_name(size_t index)
 {
-    must(index < countof(faults));
-    return faults[index].action;
+    must(index < swarm_fault_count());
+    return fault_at(index)->name;
 }
 
 bool swarm_fault_exists(const struct scenario *cluster, size_t index)
 {
-    return cluster->tcp || !(action_find(faults[index].action)->traits & ACTION_NEEDS_TCP);
+    return cluster->tcp || !(fault_at(index)->traits & ACTION_NEEDS_TCP);
 }
 
 bool swarm_fault_suits(const struct scenario *cluster, bool hosts, bool own, size_t index)
 {
-    const struct fault *fault = &faults[index];
+    const uint64_t break_raft = EFFECT(FAKES_DURABILITY) | EFFECT(ERASES_DISK);
+    /* Voters forget their leader, or timers run ahead: another leader may be elected while the old
+     * one still reads by its lease. */
+    const uint64_t break_lease = EFFECTS_ENDING_PROCESS | EFFECT(CHANGES_CLOCK) |
+                                 EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT);
+    const struct action *action = fault_at(index);
     bool by_lease = cluster->nodes[1].options.read == RAFT_READ_LEASE;
-    if ((fault->hosts && !hosts) || (fault->breaks_lease && by_lease && !own && !hosts))
+    if (!hosts && action_does(action, break_raft | (by_lease && !own ? break_lease : 0)))
         return false;
     for (uint32_t id = 1; id <= cluster->node_count; id++)
-        if (cluster->nodes[id].backend.lacks & action_find(fault->action)->inputs)
+        if (cluster->nodes[id].backend.lacks & action->inputs)
             return false;
     /* raft-rs lets whoever is told to campaign do so, a removed node too: a known hole. */
-    if (strcmp(fault->action, "campaign") == 0 && cluster->nodes[1].options.flavor == RAFT_RAFT_RS)
+    if (action_does(action, EFFECT(FORCES_CAMPAIGN)) &&
+        cluster->nodes[1].options.flavor == RAFT_RAFT_RS)
         return false;
-    return fault->fill != fill_node || strcmp(fault->action, "heartbeat-stop") != 0 ||
-           cluster->layout.partition_count > 0;
+    return !action_does(action, EFFECT(SILENCES_BROKER)) || cluster->layout.partition_count > 0;
 }
 
 static bool has_spares(const struct scenario *cluster)
@@ -356,10 +405,10 @@ static bool has_spares(const struct scenario *cluster)
 
 bool swarm_fault_matters(const struct scenario *cluster, size_t index)
 {
-    const struct action *action = action_find(faults[index].action);
-    if (action == &action_transfer)
+    const struct action *action = fault_at(index);
+    if (action_does(action, EFFECT(TRANSFERS)))
         return cluster->nodes[1].options.read == RAFT_READ_LEASE;
-    return action->of_members && has_spares(cluster);
+    return action_does(action, EFFECTS_ON_MEMBERS) && has_spares(cluster);
 }
 
 /* ---- an item ---- */
@@ -405,13 +454,16 @@ void draw_length(struct draw *draw, cJSON *item, const char *action)
 cJSON *swarm_fault_draw(struct draw *draw, size_t index)
 {
     cJSON *item = cJSON_CreateObject();
-    const struct fault *fault = &faults[index];
+    const struct action *action = fault_at(index);
     draw_begin(draw, item);
-    cJSON_AddStringToObject(item, "do", fault->action);
-    fault->fill(draw, item);
+    cJSON_AddStringToObject(item, "do", action->name);
+    if (index < countof(recipes))
+        recipes[index].fill(draw, item);
+    else
+        fill_required(draw, item, action);
     if (draw->cluster->tcp)
-        put_reset_or_silence(draw, item, action_find(fault->action));
-    draw_length(draw, item, fault->action);
+        put_reset_or_silence(draw, item, action);
+    draw_length(draw, item, action->name);
     cJSON_AddTrueToObject(item, "optional");
     return item;
 }

@@ -130,7 +130,7 @@ static cJSON *happened(const struct cluster_state *cluster, const cJSON *item,
         cJSON_AddItemToObject(value, member->string, copy);
     }
     if (json_member(item, "for"))
-        tree_put(value, "for", duration_write(deed->end_ns - deed->began_ns).text);
+        tree_put(value, "for", duration_write(deed->planned_end_ns - deed->began_ns).text);
     return value;
 }
 

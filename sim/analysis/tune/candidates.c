@@ -50,7 +50,7 @@ uint64_t stall_ns(const struct scenario *scenario, double a_day)
     uint64_t longest = 0;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *item = &scenario->items[i];
-        bool stalls = item->action->traits & ACTION_STALLS;
+        bool stalls = action_does(item->action, EFFECT(PAUSES) | EFFECT(HANGS_WRITES));
         double turns_a_day = 86400e9 / ((double)distribution_median(&item->every) + 1);
         if (item->chaos && stalls && item->for_given && turns_a_day > a_day &&
             distribution_high(&item->length) > longest)

@@ -23,8 +23,7 @@ static void set_drift(struct world *world, uint32_t id)
     int64_t ppm = world->state.scenario->nodes[id].drift_ppm;
     for (uint32_t i = world->state.deed_count; i-- > 0;) {
         const struct deed *deed = &world->state.deeds[i];
-        if (deed->action != &action_clock_drift || !deed->running ||
-            !raft_set_has(&deed->nodes, id))
+        if (deed->action->fields != fields || !deed->running || !raft_set_has(&deed->nodes, id))
             continue;
         ppm = ((const struct drift *)deed->params)->ppm;
         break;
@@ -50,8 +49,9 @@ const struct action action_clock_drift = {
     .name = "clock-drift",
     .help = "the node's clock runs fast or slow",
     .ends_by = "the drift that the scenario gives it, or 0",
+    .effects = EFFECT(CHANGES_CLOCK),
     .cause = CAUSE_CLOCK,
-    .traits = ACTION_BACKGROUND | ACTION_TESTS_CLOCKS,
+    .traits = ACTION_BACKGROUND,
     .fields = fields,
     .params_size = sizeof(struct drift),
     .begin = begin,

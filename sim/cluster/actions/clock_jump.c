@@ -28,8 +28,9 @@ static bool begin(struct world *world, struct deed *deed)
 const struct action action_clock_jump = {
     .name = "clock-jump",
     .help = "the node's clock is set forward or back",
+    .effects = EFFECT(CHANGES_CLOCK),
     .cause = CAUSE_CLOCK,
-    .traits = ACTION_BACKGROUND | ACTION_TESTS_CLOCKS,
+    .traits = ACTION_BACKGROUND,
     .fields = fields,
     .params_size = sizeof(struct clock_leap),
     .begin = begin,

@@ -52,6 +52,7 @@ const struct action action_crash = {
     .name = "crash",
     .help = "the node stops and loses what is not on its disk",
     .ends_by = "starting from its disk",
+    .effects = EFFECT(KILLS) | EFFECT(KEEPS_DOWN),
     .cause = CAUSE_CRASH,
     .traits = ACTION_LIVE,
     .fields = fields,

@@ -36,6 +36,7 @@ const struct action action_duplicate = {
     .name = "duplicate",
     .help = "the links deliver each message twice with this probability",
     .ends_by = "removal",
+    .effects = EFFECT(DUPLICATES),
     .cause = CAUSE_LINK,
     .traits = ACTION_BACKGROUND,
     .fields = fields,

@@ -49,6 +49,7 @@ const struct action action_elect = {
     .name = "elect",
     .help = "an operator requests an election for the partition: of its preferred leader, or "
             "an unclean one if it has no leader",
+    .effects = EFFECT(ELECTS),
     .fields = fields,
     .params_size = sizeof(struct elect),
     .check = check,

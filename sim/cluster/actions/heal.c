@@ -55,6 +55,7 @@ static bool begin(struct world *world, struct deed *deed)
 const struct action action_heal = {
     .name = "heal",
     .help = "undoes the effects of other actions on nodes, links, disks and clocks",
+    .effects = EFFECT(HEALS),
     .traits = ACTION_LIVE,
     .fields = fields,
     .params_size = sizeof(struct heal),

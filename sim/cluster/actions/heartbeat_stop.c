@@ -30,6 +30,7 @@ const struct action action_heartbeat_stop = {
     .name = "heartbeat-stop",
     .help = "the broker's heartbeats stop: to the controller, to its elector, and on its streams",
     .ends_by = "resuming",
+    .effects = EFFECT(SILENCES_BROKER),
     .fields = fields,
     .params_size = sizeof(struct heartbeat_stop),
     .check = check,

@@ -29,18 +29,19 @@ static void on_send(const struct deed *deed, const struct raft_message *message,
     const struct hold *hold = deed->params;
     if (!choice_takes(&hold->choice, deed, message, fate))
         return;
-    if (fate->held && fate->held_to_ns >= deed->end_ns)
+    if (fate->held && fate->held_to_ns >= deed->planned_end_ns)
         return;
     fate->held = deed->number + 1;
-    fate->held_to_ns = deed->end_ns;
+    fate->held_to_ns = deed->planned_end_ns;
 }
 
 const struct action action_hold = {
     .name = "hold",
     .help = "the links hold all messages and deliver them in order at the end",
     .ends_by = "sending them on",
+    .effects = EFFECT(HOLDS_MESSAGES),
     .cause = CAUSE_LINK,
-    .traits = ACTION_BACKGROUND | ACTION_TESTS_PARTIAL_LINKS,
+    .traits = ACTION_BACKGROUND,
     .fields = fields,
     .params_size = sizeof(struct hold),
     .begin = begin,

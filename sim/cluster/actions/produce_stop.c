@@ -59,6 +59,7 @@ const struct action action_produce_stop = {
     .name = "produce-stop",
     .help = "clients stop producing to the partition, or to those that the broker leads",
     .ends_by = "resuming",
+    .effects = EFFECT(STOPS_PRODUCERS),
     .fields = fields,
     .params_size = sizeof(struct produce_stop),
     .check = check,

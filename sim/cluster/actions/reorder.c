@@ -40,6 +40,7 @@ const struct action action_reorder = {
     .name = "reorder",
     .help = "the links delay each message with this probability, so that others overtake it",
     .ends_by = "removal",
+    .effects = EFFECT(REORDERS),
     .cause = CAUSE_LINK,
     .traits = ACTION_BACKGROUND,
     .fields = fields,

@@ -37,7 +37,7 @@ static struct raft_set coming(const struct world *world)
 {
     struct raft_set all = {{0}};
     for (uint32_t i = 0; i < world->state.deed_count; i++)
-        if (world->state.deeds[i].running && world->state.deeds[i].action == &action_replace_node)
+        if (world->state.deeds[i].running && world->state.deeds[i].action->fields == fields)
             set_join(&all, &world->state.deeds[i].to);
     return all;
 }
@@ -85,7 +85,7 @@ const struct action action_replace_node = {
     .name = "replace-node",
     .help = "another node replaces this one in a single membership change",
     .ends_by = "the change being made",
-    .of_members = true,
+    .effects = EFFECT(ADDS_MEMBER) | EFFECT(REMOVES_MEMBER),
     .inputs = 1u << RAFT_CONFIGURE | 1u << ABILITY_JOINT_CHANGES,
     .cause = CAUSE_REMOVAL,
     .fields = fields,

@@ -55,6 +55,7 @@ const struct action action_slow = {
     .name = "slow",
     .help = "each step of the node takes longer; messages to it wait meanwhile",
     .ends_by = "normal speed",
+    .effects = EFFECT(SLOWS_STEPS),
     .cause = CAUSE_PAUSE,
     .traits = ACTION_BACKGROUND,
     .fields = fields,

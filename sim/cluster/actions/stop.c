@@ -36,6 +36,7 @@ const struct action action_stop = {
             "a leader hands over if stop_hands_over is set, and the node leaves the cluster if "
             "stop_leaves is",
     .ends_by = "starting from its disk",
+    .effects = EFFECT(SHUTS_DOWN) | EFFECT(KEEPS_DOWN),
     .cause = CAUSE_CRASH,
     .traits = ACTION_LIVE,
     .fields = fields,

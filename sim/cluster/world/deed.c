@@ -156,7 +156,8 @@ struct deed *deed_new(struct world *world, uint32_t item, uint32_t turn)
         .params = plan->params,
         .key = rng_key(world->seed, RNG_ACTION, plan->key, turn),
         .began_ns = world->state.now_ns,
-        .end_ns = NS_MAX,
+        .planned_end_ns = NS_MAX,
+        .ended_ns = world->state.now_ns,
         .sides = kept.sides,
         .side_room = kept.side_room,
         .partitions = kept.partitions,
@@ -221,6 +222,7 @@ bool deed_begin(struct world *world, struct deed *deed, enum deed_harm harm)
     if (exceeds(world, deed, harm))
         return false;
     deed->running = true;
+    deed->hit = deed->nodes;
     enlist(world, deed);
     emit(world, deed, RECORD_ACTION_BEGIN);
     return true;

@@ -108,7 +108,8 @@ static void begin_item(struct world *world, uint32_t index)
         schedule_chaos(world, index, world->state.now_ns);
     struct deed *deed = deed_new(world, index, turn);
     if (item->for_given)
-        deed->end_ns = world->state.now_ns + sample(world, &item->length, item, turn, ITEM_LENGTH);
+        deed->planned_end_ns =
+            world->state.now_ns + sample(world, &item->length, item, turn, ITEM_LENGTH);
     if (!item->action->begin(world, deed)) {
         must(!deed->running);
         world->state.deed_count--;
@@ -119,7 +120,7 @@ static void begin_item(struct world *world, uint32_t index)
     world->state.events++;
     deed->running = item->action->ends_by != NULL;
     if (item->for_given)
-        queue_push(&world->queue, deed->end_ns,
+        queue_push(&world->queue, deed->planned_end_ns,
                    (struct event){.kind = EVENT_END, .number = deed->number});
 }
 
@@ -169,7 +170,7 @@ void plan_send(struct world *world, const struct raft_message *message, struct f
         const struct deed *deed = &world->state.deeds[world->state.senders[i]];
         if (fate->cut || fate->copies == 0)
             return;
-        if (world->state.tcp && fate->packet == !!(deed->action->traits & ACTION_ON_MESSAGES))
+        if (world->state.tcp && fate->packet == action_does(deed->action, EFFECT(DROPS_MESSAGES)))
             continue;
         if (deed_covers(deed, message->from, message->to))
             deed->action->on_send(deed, message, fate);

@@ -1,17 +1,18 @@
 #include "sim/cluster/world/until.h"
+#include "sim/cluster/faults.h"
 
 static void end_run(struct world *world)
 {
     world->until_met = world->stream.stopped = true;
 }
 
-/* Has every item of the timeline begun? Those of the action `except` need not have. */
-static bool timeline_has_begun(const struct world *world, const struct action *except)
+/* Has every item of the timeline begun? Those with an effect of `except` need not have. */
+static bool timeline_has_begun(const struct world *world, uint64_t except)
 {
     const struct scenario *scenario = world->state.scenario;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *item = &scenario->items[i];
-        if (!item->chaos && item->action != except && world->item_turns[i] == 0)
+        if (!item->chaos && !action_does(item->action, except) && world->item_turns[i] == 0)
             return false;
     }
     return true;
@@ -25,7 +26,7 @@ static void see_failover(void *state, const struct cluster_state *cluster,
     (void)cluster;
     if (!record->node)
         return;
-    if (world->until.served && timeline_has_begun(world, &action_heal))
+    if (world->until.served && timeline_has_begun(world, EFFECT(HEALS)))
         end_run(world);
     world->until.served = true;
 }
@@ -66,9 +67,8 @@ void until_begin(struct world *world)
 void until_event(struct world *world)
 {
     bool recovered = world->until.served && world->state.now_ns == world->until.at_ns &&
-                     timeline_has_begun(world, NULL);
-    for (uint32_t i = 0; recovered && i < world->state.deed_count; i++)
-        recovered = !world->state.deeds[i].running;
+                     timeline_has_begun(world, 0) &&
+                     !fault_find(&world->state, (struct fault_query){.running = true});
     if (recovered)
         end_run(world);
 }

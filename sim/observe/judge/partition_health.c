@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "sim/cluster/brokers/state.h"
+#include "sim/cluster/faults.h"
 #include "sim/cluster/sets.h"
 
 static bool linked(const struct cluster_state *cluster, uint32_t a, uint32_t b)
@@ -56,13 +57,6 @@ enum leader_state leader_state(const struct partition_health *health,
 
 /* ---- silence ---- */
 
-static bool comes_between(const struct deed *deed, uint32_t broker, uint32_t elector)
-{
-    return deed->action->ends_by &&
-           (raft_set_has(&deed->nodes, broker) || deed_covers(deed, broker, elector) ||
-            deed_covers(deed, elector, broker));
-}
-
 /* A fault may be much older than the silence that it causes, as the loss of packets or a flapping
  * link is: then the silence counts. Links that were down from the first missed heartbeat on date it
  * exactly, also across a change of the controller, which begins all sessions anew. */
@@ -76,12 +70,15 @@ struct silence_cause partition_silence(const struct partition_health *health,
     uint64_t earliest_ns = latest_ns - min_u64(latest_ns, options->check_ns);
     uint64_t fault_ns = NS_MAX;
     bool cut = false;
-    for (uint32_t i = 0; i < cluster->deed_count; i++) {
-        const struct deed *deed = &cluster->deeds[i];
-        if ((deed->running || deed->ended_ns > latest_ns) && comes_between(deed, broker, elector)) {
-            fault_ns = min_u64(fault_ns, deed->began_ns);
-            cut |= deed->turns > 0;
-        }
+    const struct fault_query between = {.during = timespan_since(latest_ns),
+                                        .node = broker,
+                                        .from = broker,
+                                        .to = elector,
+                                        .both = true,
+                                        .lasting = true};
+    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &between, deed));) {
+        fault_ns = min_u64(fault_ns, deed->began_ns);
+        cut |= deed->turns > 0;
     }
     if (fault_ns == NS_MAX)
         return (struct silence_cause){.since_ns = cluster->now_ns};
@@ -108,16 +105,16 @@ static bool review_disks(struct partition_health *health, const struct cluster_s
                          const struct deed *deed)
 {
     struct raft_set stalled = {{0}};
-    if (deed->action == &action_heal) {
+    if (action_does(deed->action, EFFECT(HEALS))) {
         set_cut(&health->hung, &deed->nodes);
-    } else if (deed->action != &action_disk_stall) {
+    } else if (!action_does(deed->action, EFFECT(HANGS_WRITES))) {
         return false;
     } else if (deed->running) {
         set_join(&health->hung, &deed->nodes);
     } else {
-        for (uint32_t i = 0; i < cluster->deed_count; i++)
-            if (cluster->deeds[i].running && cluster->deeds[i].action == &action_disk_stall)
-                set_join(&stalled, &cluster->deeds[i].nodes);
+        const struct fault_query hangs = {.running = true, .effects = EFFECT(HANGS_WRITES)};
+        for (const struct deed *other = NULL; (other = fault_next(cluster, &hangs, other));)
+            set_join(&stalled, &other->nodes);
         set_keep(&health->hung, &stalled);
     }
     return true;

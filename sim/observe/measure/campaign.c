@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/cluster/faults.h"
 #include "sim/observe/measure/cause.h"
 
 static uint64_t patience(const struct cluster_state *cluster)
@@ -53,7 +54,8 @@ bool campaigns_clock(const struct campaigns *campaigns, const struct cluster_sta
     if (!deed)
         return false;
     const struct deed *clock = &cluster->deeds[deed - 1];
-    return clock->running || clock->began_ns + campaigns->patience_ns >= cluster->now_ns;
+    return clock->began_ns + campaigns->patience_ns >= cluster->now_ns ||
+           fault_matches(cluster, clock, &(struct fault_query){.running = true, .node = node});
 }
 
 /* ---- why it campaigns ---- */

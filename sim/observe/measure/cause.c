@@ -1,40 +1,51 @@
 #include "sim/observe/measure/cause.h"
 
+#include "sim/cluster/faults.h"
 #include "sim/observe/measure/campaign.h"
-
-#define CAUSE_BIT(id) (1u << CAUSE_##id)
 
 /* Who is asked about: the leader, and one other node or none. */
 struct pair {
     uint32_t leader, other;
 };
 
-static bool on_links(const struct deed *deed, const struct pair *pair)
+/* Was the deed in effect on the node in that time? */
+static bool hit(const struct cluster_state *cluster, const struct deed *deed,
+                struct timespan during, uint32_t node)
 {
-    if (pair->other)
-        return deed_covers(deed, pair->leader, pair->other) ||
-               deed_covers(deed, pair->other, pair->leader);
-    return raft_set_has(&deed->from, pair->leader) || raft_set_has(&deed->to, pair->leader);
+    return node &&
+           fault_matches(cluster, deed, &(struct fault_query){.during = during, .node = node});
+}
+
+static bool on_links(const struct cluster_state *cluster, const struct deed *deed,
+                     struct timespan during, const struct pair *pair)
+{
+    if (!pair->other)
+        return raft_set_has(&deed->from, pair->leader) || raft_set_has(&deed->to, pair->leader);
+    return fault_matches(
+        cluster, deed,
+        &(struct fault_query){
+            .during = during, .from = pair->leader, .to = pair->other, .both = true});
 }
 
 /* Does the deed bear on them, by its kind of cause? */
-static bool bears(const struct deed *deed, enum cause cause, const struct pair *pair)
+static bool bears(const struct cluster_state *cluster, const struct deed *deed,
+                  struct timespan during, const struct pair *pair)
 {
-    bool leader = raft_set_has(&deed->nodes, pair->leader);
-    switch (cause) {
+    bool leader = hit(cluster, deed, during, pair->leader);
+    switch (deed->action->cause) {
     case CAUSE_CRASH:
     case CAUSE_PAUSE:
     case CAUSE_DISK:
     case CAUSE_REMOVAL:
         return leader;
     case CAUSE_CLOCK:
-        return leader || (pair->other && raft_set_has(&deed->nodes, pair->other));
+        return leader || hit(cluster, deed, during, pair->other);
     case CAUSE_PARTITION:
         return true;
     case CAUSE_ISOLATE:
     case CAUSE_LINK:
-        return leader || (pair->other && raft_set_has(&deed->nodes, pair->other)) ||
-               on_links(deed, pair);
+        return leader || hit(cluster, deed, during, pair->other) ||
+               on_links(cluster, deed, during, pair);
     case CAUSE_START:
     case CAUSE_TRANSFER:
     case CAUSE_UNPLANNED:
@@ -45,23 +56,15 @@ static bool bears(const struct deed *deed, enum cause cause, const struct pair *
     return false;
 }
 
-static bool lasted_until(const struct deed *deed, uint64_t at_ns)
-{
-    return deed->running || deed->began_ns >= at_ns || deed->ended_ns > at_ns;
-}
-
 /* The last deed with one of these causes that bears on them and lasted into the outage. */
 static struct loss last_deed(const struct cluster_state *cluster, uint32_t wanted,
                              const struct pair *pair)
 {
-    for (uint32_t i = cluster->deed_count; i-- > 0;) {
-        const struct deed *deed = &cluster->deeds[i];
-        enum cause cause = deed->action->cause;
-        if (!(wanted >> cause & 1) || !lasted_until(deed, health_of(cluster)->serving_since_ns))
-            continue;
-        if (bears(deed, cause, pair))
-            return (struct loss){.cause = cause, .item = deed->item + 1};
-    }
+    const struct fault_query query = {
+        .during = timespan_since(health_of(cluster)->serving_since_ns), .causes = wanted};
+    for (const struct deed *deed = NULL; (deed = fault_previous(cluster, &query, deed));)
+        if (bears(cluster, deed, query.during, pair))
+            return (struct loss){.cause = deed->action->cause, .item = deed->item + 1};
     return (struct loss){.cause = CAUSE_UNPLANNED};
 }
 
@@ -69,12 +72,11 @@ static struct loss last_deed(const struct cluster_state *cluster, uint32_t wante
 static bool isolates_follower(const struct cluster_state *cluster, const struct loss *loss,
                               uint32_t leader, uint32_t id)
 {
-    for (uint32_t i = cluster->deed_count; i-- > 0 && loss->cause == CAUSE_ISOLATE;) {
-        const struct deed *deed = &cluster->deeds[i];
-        if (deed->item + 1 == loss->item && deed->running && raft_set_has(&deed->nodes, id))
-            return !raft_set_has(&deed->nodes, leader);
-    }
-    return false;
+    if (loss->cause != CAUSE_ISOLATE)
+        return false;
+    const struct deed *deed =
+        fault_find(cluster, (struct fault_query){.running = true, .node = id, .item = loss->item});
+    return deed && !raft_set_has(&deed->hit, leader);
 }
 
 /* Why a voter does not help the leader any more: it is down, held or its disk hangs, or they are
@@ -103,14 +105,14 @@ static struct loss cause_of_change(const struct cluster_state *cluster, struct l
 {
     if (health_of(cluster)->members_ns != cluster->now_ns)
         return fault;
-    for (uint32_t i = cluster->deed_count; i-- > 0 && cluster->deeds[i].item + 1 != fault.item;) {
-        const struct deed *deed = &cluster->deeds[i];
-        if (deed->action->of_members)
-            return (struct loss){.cause = CAUSE_QUORUM,
-                                 .item = deed->item + 1,
-                                 .node = raft_set_next(&deed->nodes, 0)};
-    }
-    return fault;
+    const struct deed *change =
+        fault_find(cluster, (struct fault_query){.effects = EFFECTS_ON_MEMBERS});
+    const struct deed *blamed =
+        fault.item ? fault_find(cluster, (struct fault_query){.item = fault.item}) : NULL;
+    if (!change || (blamed && blamed->number >= change->number))
+        return fault;
+    return (struct loss){
+        .cause = CAUSE_QUORUM, .item = change->item + 1, .node = raft_set_next(&change->hit, 0)};
 }
 
 /* The leader runs, but too few voters exchange messages with it and store what it sends: what took
@@ -163,11 +165,11 @@ static struct loss forced_by_plan(const struct cluster_state *cluster, struct lo
 {
     const struct health *health = health_of(cluster);
     uint64_t at_ns = health->rival ? health->rival_since_ns : cluster->now_ns;
-    for (uint32_t i = cluster->deed_count; i-- > 0;) {
-        const struct deed *deed = &cluster->deeds[i];
-        if (deed->began_ns == at_ns && raft_set_has(&deed->nodes, loss.node))
+    const struct fault_query query = {.during = timespan_at(at_ns), .node = loss.node};
+    for (const struct deed *deed = NULL;
+         loss.node && (deed = fault_previous(cluster, &query, deed));)
+        if (deed->began_ns == at_ns)
             loss.item = deed->item + 1;
-    }
     return loss;
 }
 
@@ -206,14 +208,15 @@ static struct loss cause_of_hold(const struct cluster_state *cluster, uint32_t l
 /* The scenario asked for it, or sent the leader SIGTERM, which then hands over first. */
 static struct loss cause_of_transfer(const struct cluster_state *cluster, uint32_t leader)
 {
-    for (uint32_t i = cluster->deed_count; i-- > 0;) {
-        const struct deed *deed = &cluster->deeds[i];
-        bool stops = cluster->nodes[leader]->hands_over && deed->running &&
-                     raft_set_has(&deed->nodes, leader) && deed->action == &action_stop;
-        if (stops || deed->action->cause == CAUSE_TRANSFER)
-            return (struct loss){.cause = CAUSE_TRANSFER, .item = deed->item + 1};
-    }
-    return (struct loss){.cause = CAUSE_TRANSFER};
+    const struct fault_query stop = {
+        .running = true, .node = leader, .effects = EFFECT(SHUTS_DOWN)};
+    const struct deed *asked =
+        fault_find(cluster, (struct fault_query){.effects = EFFECT(TRANSFERS)});
+    const struct deed *stopped =
+        cluster->nodes[leader]->hands_over ? fault_find(cluster, stop) : NULL;
+    const struct deed *last =
+        !asked || (stopped && stopped->number > asked->number) ? stopped : asked;
+    return (struct loss){.cause = CAUSE_TRANSFER, .item = last ? last->item + 1 : 0};
 }
 
 /* It runs and could go on, but a higher term, or too few answers in time, ended it. A fault of
@@ -286,18 +289,20 @@ static struct raft_set suspects_of_stall(const struct cluster_state *cluster, ui
 }
 
 /* The loss, if the deed hit the leader, a suspect or a link between them; else its item is 0. */
-static struct loss blame(const struct deed *deed, uint32_t leader, const struct raft_set *suspects)
+static struct loss blame(const struct cluster_state *cluster, const struct deed *deed,
+                         struct timespan during, uint32_t leader, const struct raft_set *suspects)
 {
     const uint32_t stops =
         CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE) | CAUSE_BIT(DISK) | CAUSE_BIT(ISOLATE);
     struct loss loss = {.cause = deed->action->cause, .item = deed->item + 1};
     bool of_nodes = stops >> loss.cause & 1;
-    if (of_nodes && raft_set_has(&deed->nodes, leader))
+    if (of_nodes && hit(cluster, deed, during, leader))
         return loss;
     for (uint32_t id = raft_set_next(suspects, 0); id; id = raft_set_next(suspects, id)) {
-        if (of_nodes && raft_set_has(&deed->nodes, id))
+        if (of_nodes && hit(cluster, deed, during, id))
             return (struct loss){.cause = CAUSE_QUORUM, .item = loss.item, .node = id};
-        if (loss.cause != CAUSE_START && on_links(deed, &(struct pair){leader, id}))
+        if (loss.cause != CAUSE_START &&
+            on_links(cluster, deed, during, &(struct pair){leader, id}))
             return loss;
     }
     return (struct loss){.cause = CAUSE_UNPLANNED};
@@ -312,11 +317,11 @@ static struct loss cause_of_stall(const struct cluster_state *cluster, uint32_t 
     uint64_t from_ns = begin_ns > round_ns ? begin_ns - round_ns : 0;
     struct raft_set suspects = suspects_of_stall(cluster, leader, from_ns);
     struct loss loss = {.cause = CAUSE_UNPLANNED};
-    for (uint32_t i = cluster->deed_count; i-- > 0 && !loss.item;) {
-        const struct deed *deed = &cluster->deeds[i];
-        if (deed->began_ns <= begin_ns + health->stall.usual_ns && lasted_until(deed, from_ns))
-            loss = blame(deed, leader, &suspects);
-    }
+    const struct fault_query query = {.during =
+                                          timespan(from_ns, begin_ns + health->stall.usual_ns)};
+    for (const struct deed *deed = NULL;
+         !loss.item && (deed = fault_previous(cluster, &query, deed));)
+        loss = blame(cluster, deed, query.during, leader, &suspects);
     return loss;
 }
 

@@ -35,7 +35,8 @@ const char *dial_obstacle(const struct deed *deed)
 {
     const struct field *by = field_find(deed->action->fields, "by");
     uint32_t choice = 0;
-    must(deed->action == &action_block_dial);
+    if (!action_does(deed->action, EFFECT(BLOCKS_DIALS)) || !by)
+        return NULL;
     memcpy(&choice, (const char *)deed->params + by->offset, sizeof choice);
     return by->choices[choice];
 }
@@ -45,11 +46,11 @@ void deed_text(const struct page *page, const struct deed *deed, struct text *te
     text_add(text, "%s", deed->action->name);
     if (deed->side_count) {
         add_sides(page, deed, text);
-    } else if (deed->partition_count && !raft_set_count(&deed->nodes)) {
+    } else if (deed->partition_count && !raft_set_count(&deed->hit)) {
         add_partitions(page, deed, text);
-    } else if (raft_set_count(&deed->nodes)) {
+    } else if (raft_set_count(&deed->hit)) {
         text_add(text, " ");
-        add_nodes(page, &deed->nodes, text);
+        add_nodes(page, &deed->hit, text);
     } else if (raft_set_count(&deed->from) || raft_set_count(&deed->to)) {
         text_add(text, " ");
         add_nodes(page, &deed->from, text);
@@ -58,7 +59,7 @@ void deed_text(const struct page *page, const struct deed *deed, struct text *te
     }
     if (deed->resets)
         text_add(text, " with resets");
-    if (deed->action == &action_block_dial)
+    if (dial_obstacle(deed))
         text_add(text, " by %s", dial_obstacle(deed));
 }
 

@@ -1,5 +1,7 @@
 #include <string.h>
 
+#include "sim/cluster/faults.h"
+#include "sim/cluster/sets.h"
 #include "sim/show/terminal/picture.h"
 
 enum { LINES_MAX = 8 };
@@ -12,7 +14,7 @@ static const struct deed *deed_of(const struct page *page, const struct span *sp
 static void add_until(const struct page *page, const struct span *span, struct text *text)
 {
     const struct deed *deed = deed_of(page, span);
-    uint64_t end_ns = span->end_ns != NS_MAX ? span->end_ns : deed->end_ns;
+    uint64_t end_ns = fault_end_ns(deed);
     if (!deed_is_lasting(deed))
         return;
     if (end_ns >= NS_MAX)
@@ -26,7 +28,7 @@ static bool joins(const struct cluster_state *cluster, const struct span *a, con
     const struct deed *first = &cluster->deeds[a->number], *second = &cluster->deeds[b->number];
     return a->begin_ns == b->begin_ns && a->end_ns == b->end_ns &&
            first->action == second->action && !first->side_count && !second->side_count &&
-           raft_set_count(&first->nodes) && raft_set_count(&second->nodes);
+           raft_set_count(&first->hit) && raft_set_count(&second->hit);
 }
 
 size_t deeds_join(const struct cluster_state *cluster, const struct span *spans, size_t count,
@@ -34,11 +36,8 @@ size_t deeds_join(const struct cluster_state *cluster, const struct span *spans,
 {
     size_t used = 1;
     *joined = cluster->deeds[spans[0].number];
-    for (; used < count && joins(cluster, &spans[0], &spans[used]); used++) {
-        const struct raft_set *nodes = &cluster->deeds[spans[used].number].nodes;
-        for (uint32_t id = raft_set_next(nodes, 0); id; id = raft_set_next(nodes, id))
-            raft_set_add(&joined->nodes, id);
-    }
+    for (; used < count && joins(cluster, &spans[0], &spans[used]); used++)
+        set_join(&joined->hit, &cluster->deeds[spans[used].number].hit);
     return used;
 }
 

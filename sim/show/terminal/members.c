@@ -1,6 +1,7 @@
 #include <string.h>
 
 #include "raft/membership.h"
+#include "sim/cluster/faults.h"
 #include "sim/show/terminal/page.h"
 
 enum { ROWS_MAX = 8, AT_COLUMN = 8 };
@@ -38,7 +39,7 @@ static void open_row(const struct page *page, const struct deed *deed)
     struct text *what = page_event(page, deed->began_ns);
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
         raft_set_remove(&left, id);
-    bool removes_last = deed->action == &action_remove_node && !raft_set_next(&left, 0);
+    bool removes_last = !action_does(deed->action, EFFECT(ADDS_MEMBER)) && !raft_set_next(&left, 0);
     deed_text(page, deed, what);
     text_add(what, removes_last ? " is refused: the last voter cannot be removed"
                                 : " was not committed by the end of the run");
@@ -47,7 +48,7 @@ static void open_row(const struct page *page, const struct deed *deed)
 static bool is_asked_for(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++)
-        if (scenario->items[i].action->of_members)
+        if (action_does(scenario->items[i].action, EFFECTS_ON_MEMBERS))
             return true;
     return false;
 }
@@ -65,11 +66,8 @@ void page_members(const struct page *page)
     if (count > ROWS_MAX)
         doc_print(page->doc, "%*s.. %s more\n", AT_COLUMN, "", short_count(count - ROWS_MAX).text);
     const struct cluster_state *cluster = page->report->run->cluster;
-    for (uint32_t i = 0, rows = 0; i < cluster->deed_count && rows < ROWS_MAX; i++) {
-        const struct deed *deed = &cluster->deeds[i];
-        if (!deed->running || !deed->action->of_members)
-            continue;
+    const struct fault_query open = {.running = true, .effects = EFFECTS_ON_MEMBERS};
+    const struct deed *deed = NULL;
+    for (uint32_t rows = 0; rows < ROWS_MAX && (deed = fault_next(cluster, &open, deed)); rows++)
         open_row(page, deed);
-        rows++;
-    }
 }

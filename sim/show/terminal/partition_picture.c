@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "sim/base/quantity.h"
+#include "sim/cluster/faults.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_outage.h"
 #include "sim/show/terminal/picture.h"
@@ -41,15 +42,10 @@ static bool is_at(const struct page *page, uint32_t node, uint64_t at_ns, enum l
 
 static bool disk_hangs(const struct page *page, uint32_t node, uint64_t at_ns)
 {
-    const struct span *spans;
-    size_t count = strip_spans(page->report->strip, &spans);
-    for (size_t i = 0; i < count; i++) {
-        const struct deed *deed = &page->report->run->cluster->deeds[spans[i].number];
-        if (deed->action == &action_disk_stall && raft_set_has(&deed->nodes, node) &&
-            spans[i].begin_ns <= at_ns && spans[i].end_ns > at_ns)
-            return true;
-    }
-    return false;
+    return fault_find(page->report->run->cluster,
+                      (struct fault_query){.during = timespan_at(at_ns),
+                                           .node = node,
+                                           .effects = EFFECT(HANGS_WRITES)});
 }
 
 static bool is_in_gap(const struct page *page, uint32_t partition, uint64_t at_ns)

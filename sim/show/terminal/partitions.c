@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/base/quantity.h"
+#include "sim/cluster/faults.h"
 #include "sim/observe/measure/partition_episode.h"
 #include "sim/show/terminal/page.h"
 
@@ -120,9 +121,9 @@ static void reassignments_row(const struct page *page)
 {
     const struct cluster_state *cluster = page->report->run->cluster;
     struct text *text = doc_paragraph(page->doc, "", 2);
-    for (uint32_t i = 0; i < cluster->deed_count; i++) {
-        const struct deed *deed = &cluster->deeds[i];
-        if (!deed->action->reassigns || !deed->running || !deed->partition_count)
+    const struct fault_query open = {.running = true, .effects = EFFECT(REASSIGNS)};
+    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &open, deed));) {
+        if (!deed->partition_count)
             continue;
         text_add(text, text->count ? ", " : "not complete when the run ended: ");
         deed_text(page, deed, text);

@@ -108,7 +108,7 @@ static cJSON *tree_of_fault(const struct facts *facts, const struct span *span)
     add_text(item, "words", &words);
     add_us(item, "at", span->begin_ns);
     add_us(item, "end", deed_is_lasting(deed) ? span->end_ns : span->begin_ns);
-    add_numbers(item, "nodes", &deed->nodes);
+    add_numbers(item, "nodes", &deed->hit);
     return item;
 }
 

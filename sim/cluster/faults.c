@@ -1,0 +1,128 @@
+#include "sim/cluster/faults.h"
+
+#include "sim/cluster/sets.h"
+
+/* When a heal had freed both nodes from the deed; NS_MAX: none has. Heals add up: the link between
+ * two nodes that were healed one after the other is healed too. */
+static uint64_t healed_ns(const struct cluster_state *cluster, const struct deed *deed, uint32_t a,
+                          uint32_t b)
+{
+    if (!raft_set_has(&deed->healed, a) || !raft_set_has(&deed->healed, b))
+        return NS_MAX;
+    bool has_a = false, has_b = false;
+    for (uint32_t i = deed->number + 1;; i++) {
+        must(i < cluster->deed_count);
+        const struct deed *heal = &cluster->deeds[i];
+        if (!action_does(heal->action, EFFECT(HEALS)))
+            continue;
+        has_a |= raft_set_has(&heal->hit, a);
+        has_b |= raft_set_has(&heal->hit, b);
+        if (has_a && has_b)
+            return heal->began_ns;
+    }
+}
+
+/* How a deed bears on the node or link of a query. */
+struct reach {
+    bool hits;
+    uint64_t healed_ns; /* when a heal had freed all of that; NS_MAX: none has */
+};
+
+static void add_link(const struct cluster_state *cluster, const struct deed *deed, uint32_t from,
+                     uint32_t to, struct reach *reach)
+{
+    if (!deed_aimed_at(deed, from, to))
+        return;
+    reach->hits = true;
+    reach->healed_ns = max_u64(reach->healed_ns, healed_ns(cluster, deed, from, to));
+}
+
+/* A node that is cut off stays so until all its links are healed. */
+static void add_node(const struct cluster_state *cluster, const struct deed *deed, uint32_t node,
+                     struct reach *reach)
+{
+    if (!raft_set_has(&deed->hit, node))
+        return;
+    reach->hits = true;
+    reach->healed_ns = max_u64(reach->healed_ns, healed_ns(cluster, deed, node, node));
+    if (set_empty(&deed->from))
+        return;
+    for (uint32_t peer = 1; peer <= cluster->node_count && reach->healed_ns < NS_MAX; peer++)
+        add_link(cluster, deed, peer, node, reach);
+}
+
+static struct reach reach_of(const struct cluster_state *cluster, const struct deed *deed,
+                             const struct fault_query *query)
+{
+    bool of_link = query->from && query->to;
+    struct reach reach = {0};
+    if (!query->node && !of_link)
+        return (struct reach){.hits = true, .healed_ns = NS_MAX};
+    if (query->node)
+        add_node(cluster, deed, query->node, &reach);
+    if (of_link)
+        add_link(cluster, deed, query->from, query->to, &reach);
+    if (of_link && query->both)
+        add_link(cluster, deed, query->to, query->from, &reach);
+    return reach;
+}
+
+static bool is_of_kind(const struct deed *deed, const struct fault_query *query)
+{
+    const struct action *action = deed->action;
+    return (!query->effects || action_does(action, query->effects)) &&
+           (!query->causes || query->causes >> action->cause & 1) &&
+           (!query->item || query->item == deed->item + 1) && (!query->lasting || action->ends_by);
+}
+
+bool fault_matches(const struct cluster_state *cluster, const struct deed *deed,
+                   const struct fault_query *query)
+{
+    const struct timespan *during = &query->during;
+    if (!is_of_kind(deed, query) || (during->bounded && deed->began_ns > during->to_ns))
+        return false;
+    struct reach reach = reach_of(cluster, deed, query);
+    if (!reach.hits)
+        return false;
+    if (deed->running && reach.healed_ns == NS_MAX)
+        return true;
+    uint64_t end_ns = min_u64(fault_end_ns(deed), reach.healed_ns);
+    must(deed->began_ns <= end_ns && end_ns <= cluster->now_ns);
+    return !query->running && (end_ns > during->from_ns || deed->began_ns >= during->from_ns);
+}
+
+const struct deed *fault_next(const struct cluster_state *cluster, const struct fault_query *query,
+                              const struct deed *after)
+{
+    for (uint32_t i = after ? after->number + 1 : 0; i < cluster->deed_count; i++)
+        if (fault_matches(cluster, &cluster->deeds[i], query))
+            return &cluster->deeds[i];
+    return NULL;
+}
+
+const struct deed *fault_previous(const struct cluster_state *cluster,
+                                  const struct fault_query *query, const struct deed *before)
+{
+    for (uint32_t i = before ? before->number : cluster->deed_count; i-- > 0;)
+        if (fault_matches(cluster, &cluster->deeds[i], query))
+            return &cluster->deeds[i];
+    return NULL;
+}
+
+const struct deed *fault_find(const struct cluster_state *cluster, struct fault_query query)
+{
+    return fault_previous(cluster, &query, NULL);
+}
+
+uint64_t fault_end_ns(const struct deed *deed)
+{
+    return deed->running ? min_u64(deed->planned_end_ns, NS_MAX) : deed->ended_ns;
+}
+
+uint64_t fault_end_for_ns(const struct cluster_state *cluster, const struct deed *deed,
+                          const struct fault_query *query)
+{
+    struct reach reach = reach_of(cluster, deed, query);
+    must(reach.hits);
+    return min_u64(fault_end_ns(deed), reach.healed_ns);
+}

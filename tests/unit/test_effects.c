@@ -1,0 +1,174 @@
+/* Each action is performed, and what happens is compared with the effects that it declares. */
+#include <string.h>
+
+#include "sim/cluster/brokers/broker.h"
+#include "sim/cluster/faults.h"
+#include "tests/unit/quoted.h"
+#include "tests/unit/rig.h"
+#include "tests/unit/unit.h"
+
+enum { TARGET = 2, BEGINS_MS = 3000, MESSAGES = 64 };
+
+/* Effects that look alike from outside: an action that shows one must declare one. */
+static const struct {
+    const char *name;
+    uint64_t effects;
+} signs[] = {
+#define SIGNS(X)                                                                                   \
+    X(ENDED, EFFECTS_ENDING_PROCESS)                                                               \
+    X(STAYS_DOWN, EFFECT(KEEPS_DOWN) | EFFECT(FAILS_WRITES))                                       \
+    X(PAUSED, EFFECT(PAUSES))                                                                      \
+    X(SLOW_STEPS, EFFECT(SLOWS_STEPS))                                                             \
+    X(HUNG_WRITES, EFFECT(HANGS_WRITES))                                                           \
+    X(SLOW_WRITES, EFFECT(SLOWS_WRITES))                                                           \
+    X(FULL_DISK, EFFECT(FAILS_WRITES))                                                             \
+    X(DAMAGED_WRITES, EFFECT(DAMAGES_PENDING))                                                     \
+    X(LYING_DISK, EFFECT(FAKES_DURABILITY))                                                        \
+    X(EMPTY_DISK, EFFECT(ERASES_DISK))                                                             \
+    X(LINKS_DOWN, EFFECT(PARTITIONS) | EFFECT(CUTS_LINKS) | EFFECT(FLAPS_LINKS))                   \
+    X(LOST, EFFECT(LOSES_PACKETS) | EFFECT(DROPS_MESSAGES))                                        \
+    X(LATE, EFFECT(DELAYS))                                                                        \
+    X(OVERTAKEN, EFFECT(REORDERS))                                                                 \
+    X(HELD, EFFECT(HOLDS_MESSAGES))                                                                \
+    X(COPIED, EFFECT(DUPLICATES))                                                                  \
+    X(FAILED_DIALS, EFFECT(BLOCKS_DIALS))                                                          \
+    X(WRONG_CLOCK, EFFECT(CHANGES_CLOCK))                                                          \
+    X(CAMPAIGN, EFFECT(FORCES_CAMPAIGN))                                                           \
+    X(TIMEOUT, EFFECT(SETS_TIMEOUT))                                                               \
+    X(TRANSFER, EFFECT(TRANSFERS))                                                                 \
+    X(MEMBERS, EFFECTS_ON_MEMBERS)                                                                 \
+    X(COMMANDS, EFFECT(PROPOSES))                                                                  \
+    X(HEALED, EFFECT(HEALS))                                                                       \
+    X(SILENT_BROKER, EFFECT(SILENCES_BROKER))                                                      \
+    X(PARTITIONS_NAMED, EFFECTS_ON_PARTITIONS)
+#define X(id, effects) {#id, effects},
+    SIGNS(X)
+#undef X
+};
+
+#define X(id, effects) SIGN_##id,
+enum { SIGNS(X) SIGN_COUNT };
+#undef X
+
+static void see_messages(const struct deed *deed, bool seen[SIGN_COUNT])
+{
+    const struct raft_message message = {.kind = RAFT_MSG_HEARTBEAT, .from = 1, .to = TARGET};
+    for (uint64_t i = 0; deed->action->on_send && i < MESSAGES; i++) {
+        struct fate fate = {.copies = 1, .number = i}, dial = fate;
+        dial.dials = true;
+        deed->action->on_send(deed, &message, &fate);
+        deed->action->on_send(deed, &message, &dial);
+        seen[SIGN_LOST] |= fate.copies == 0;
+        seen[SIGN_COPIED] |= fate.copies > 1;
+        seen[SIGN_LATE] |= fate.delay_ns > 0 && !fate.unordered;
+        seen[SIGN_OVERTAKEN] |= fate.unordered;
+        seen[SIGN_HELD] |= fate.held > 0;
+        seen[SIGN_FAILED_DIALS] |= dial.copies == 0 && fate.copies > 0;
+    }
+}
+
+static void see_beginning(const struct cluster_state *cluster, bool seen[SIGN_COUNT])
+{
+    const struct deed *deed = &cluster->deeds[cluster->deed_count - 1];
+    const struct node_state *node = cluster->nodes[TARGET];
+    const struct action *action = deed->action;
+    seen[SIGN_PAUSED] = node->holds > (node->disk.holds_node ? 1U : 0U);
+    seen[SIGN_SLOW_STEPS] = action->on_step;
+    seen[SIGN_HUNG_WRITES] = node->disk.stalls > 0;
+    seen[SIGN_SLOW_WRITES] = action->on_write;
+    seen[SIGN_FULL_DISK] = node->disk.full > 0;
+    seen[SIGN_DAMAGED_WRITES] = node->disk.lose || node->disk.tear;
+    seen[SIGN_LYING_DISK] = node->disk.lies > 0;
+    seen[SIGN_EMPTY_DISK] = node->disk.log.last == 0;
+    seen[SIGN_LINKS_DOWN] = !link_up(cluster, 1, TARGET);
+    seen[SIGN_CAMPAIGN] = action->inputs >> RAFT_CAMPAIGN & 1;
+    seen[SIGN_TIMEOUT] = action->inputs >> RAFT_SET_TIMEOUT & 1;
+    seen[SIGN_TRANSFER] = action->inputs >> RAFT_TRANSFER & 1;
+    seen[SIGN_MEMBERS] = action->inputs >> RAFT_CONFIGURE & 1;
+    seen[SIGN_COMMANDS] = cluster->commands > 0;
+    seen[SIGN_HEALED] = !cluster->deeds[0].running;
+    seen[SIGN_SILENT_BROKER] = brokers_of(cluster)->items[TARGET].silenced > 0;
+    seen[SIGN_PARTITIONS_NAMED] = deed->partition_count > 0;
+    see_messages(deed, seen);
+}
+
+START_TEST(an_action_declares_the_effects_that_it_has_and_no_others)
+{
+    const struct action *action = action_at((size_t)_i);
+    struct text plan = {0};
+    struct rig rig = {.world = world_new(&broker_hooks)};
+    struct error error;
+    bool seen[SIGN_COUNT] = {0};
+    text_add(
+        &plan,
+        "{'duration': '5s', 'cluster': {'nodes': 5, 'voters': 3, 'learners': 1, 'raft': {'preset': "
+        "'paper',"
+        "'election_timeout': ['10s', '20s']}}, 'network': {'transport': 'tcp', 'latency': '1ms'},"
+        "'topics': [{'name': 't', 'partitions': 1}], 'elector': {'rules': 'kraft'},"
+        "'timeline': [{'at': '0s', 'do': 'duplicate', 'from': 'n3', 'to': 'n4'},"
+        "{'at': '1s', 'do': 'campaign', 'node': 'n1'},"
+        "{'at': '3200ms', 'do': 'propose', 'optional': true}, {'at': '3s', 'do': ");
+    rig_add_action(&plan, action, "n2");
+    text_add(&plan, "}]}");
+    ck_assert_msg(quoted_read(text_of(&plan), &rig.scenario, &error), "%s", error.text);
+    const struct cluster_state *cluster = &rig.world->state;
+    rig_begin(&rig, 1, KINDS(RECORD_CRASHED));
+    rig_run_to(&rig, BEGINS_MS - 1);
+    const struct clock *clock = &cluster->nodes[TARGET]->clock;
+    uint64_t ahead_ns = clock->base_own_ns - clock->base_ns;
+    rig_run_to(&rig, BEGINS_MS + 1);
+    seen[SIGN_WRONG_CLOCK] = clock->ppm != 0 || clock->base_own_ns - clock->base_ns != ahead_ns;
+    ck_assert_msg(cluster->deed_count == 3, "%s did not begin", action->name);
+    see_beginning(cluster, seen);
+    rig_run_to(&rig, BEGINS_MS + 900);
+    seen[SIGN_ENDED] = strstr(text_of(&rig.story), "crashed n2");
+    seen[SIGN_STAYS_DOWN] = !cluster->nodes[TARGET]->running;
+
+    ck_assert_msg(action->effects, "%s declares no effect: see effects.def", action->name);
+    for (size_t i = 0; i < SIGN_COUNT; i++)
+        ck_assert_msg(seen[i] == action_does(action, signs[i].effects), "%s %s %s", action->name,
+                      seen[i] ? "does not declare the effect behind" : "declares an effect without",
+                      signs[i].name);
+    text_close(&plan);
+    rig_close(&rig);
+}
+END_TEST
+
+/* Without a cause, an outage that the action brings about would be told as unplanned. */
+START_TEST(an_action_that_can_take_a_leader_away_names_its_cause)
+{
+    static const struct {
+        uint64_t effects;
+        uint32_t causes;
+    } rules[] = {
+        {EFFECT(KILLS) | EFFECT(SHUTS_DOWN), CAUSE_BIT(CRASH)},
+        {EFFECT(PAUSES) | EFFECT(SLOWS_STEPS), CAUSE_BIT(PAUSE)},
+        {EFFECTS_DELAYING_WRITES | EFFECT(FAILS_WRITES), CAUSE_BIT(DISK)},
+        {EFFECT(PARTITIONS), CAUSE_BIT(ISOLATE) | CAUSE_BIT(PARTITION)},
+        {EFFECTS_ON_SOME_LINKS | EFFECT(FLAPS_LINKS) | EFFECT(LOSES_PACKETS) | EFFECT(DELAYS) |
+             EFFECT(RESETS),
+         CAUSE_BIT(LINK)},
+        {EFFECT(CHANGES_CLOCK), CAUSE_BIT(CLOCK)},
+        {EFFECT(REMOVES_MEMBER), CAUSE_BIT(REMOVAL)},
+        {EFFECT(TRANSFERS), CAUSE_BIT(TRANSFER)},
+    };
+    const struct action *action = action_at((size_t)_i);
+    uint32_t causes = 0;
+    for (size_t i = 0; i < countof(rules); i++)
+        causes |= action_does(action, rules[i].effects) ? rules[i].causes : 0;
+    ck_assert_msg(!causes || causes >> action->cause & 1, "%s has the cause \"%s\"", action->name,
+                  cause_name(action->cause));
+}
+END_TEST
+
+Suite *suite_effects(void)
+{
+    Suite *suite = suite_create("effects");
+    TCase *each = tcase_create("each action");
+    tcase_add_loop_test(each, an_action_declares_the_effects_that_it_has_and_no_others, 0,
+                        (int)action_count());
+    tcase_add_loop_test(each, an_action_that_can_take_a_leader_away_names_its_cause, 0,
+                        (int)action_count());
+    suite_add_tcase(suite, each);
+    return suite;
+}
