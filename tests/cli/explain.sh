@@ -325,3 +325,19 @@ refused "a time without a unit is refused" 'missing unit: write "3ms" or "3s"' \
 refused "an unknown format is refused" "expected text or json" \
     explain scenarios/split-vote.json --format xml
 holds "the examples are what it says" scripts/examples "$program" compare
+
+plan healed '{"duration": "30s", "cluster": {"nodes": 5, "raft": {"preset": "etcd-3.5"}},
+ "network": {"latency": "1ms"},
+ "timeline": [{"at": "100ms", "do": "campaign", "node": "n1"},
+  {"at": "19s", "do": "drop", "kinds": ["timeout_now"], "for": "5s"},
+  {"at": "3s", "do": "pause", "node": "n3"}, {"at": "4s", "do": "heal"},
+  {"at": "20s", "do": "transfer", "to": "n3"}]}'
+explain "$folder/healed.json" --seeds 1
+holds "a pause that was healed long before is not blamed" says "n3 could not take over: drop"
+plan healed-cut '{"duration": "10s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}},
+ "network": {"latency": "1ms"},
+ "timeline": [{"at": "10ms", "do": "campaign", "node": "n1"},
+  {"at": "2s", "do": "cut", "from": "n1", "to": "n2", "for": "7s"}, {"at": "4s", "do": "heal"}]}'
+explain "$folder/healed-cut.json" --seeds 1
+holds "a cut is still blamed for what it did before a heal ended it" says "The fault between it and n1: cut n1 > n2"
+holds "and it is told with its real end" says "cut n1 > n2 (line 4) from 2.000 s to 4.000 s"

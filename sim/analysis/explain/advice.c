@@ -97,7 +97,7 @@ static void run_round(struct round *round, uint64_t setting_count)
 
 static uint64_t event_limit(const struct explain *explain)
 {
-    return explain->page.report->run->events * EVENTS_TIMES + EVENTS_MORE;
+    return explain->run->events * EVENTS_TIMES + EVENTS_MORE;
 }
 
 /* Outages: other seeds. A broken rule: this seed and others in turn, the faults moved by little and
@@ -106,7 +106,7 @@ static void choose_trials(struct search *search)
 {
     static const uint64_t shares[] = {0, 16, 1, 4};
     struct advices *advices = search->advices;
-    const struct run *shown = search->explain->page.report->run;
+    const struct run *shown = search->explain->run;
     uint64_t wanted = search->explain->options->seeds, events = shown->events + 1;
     uint64_t affordable = EVENTS_BUDGET / (events * (CHECKED_MAX + 1));
     if (advices->here.broken) {
@@ -134,7 +134,7 @@ static void choose_trials(struct search *search)
 static void run_here(const struct explain *explain, const struct aim *aim,
                      const struct advice *settings, uint32_t count, struct tried *results)
 {
-    const struct run *shown = explain->page.report->run;
+    const struct run *shown = explain->run;
     const struct trial trial = {
         .seed = shown->seed, .event_limit = event_limit(explain), .shown = shown->scenario};
     run_round(&(struct round){explain, aim, settings, &trial, 1, .results = results}, count);
@@ -380,7 +380,7 @@ static void try_here(struct search *search)
             advice->remedy = REMEDY_SOFTENS;
         advice->advised = advice->differs ? ADVISED_OTHER_FAULTS : ADVISED_NO_HELP;
         /* The hash has no logs of partitions: they may lose records in one of two equal runs. */
-        if (tried->trace_hash != search->explain->page.report->run->trace_hash ||
+        if (tried->trace_hash != search->explain->run->trace_hash ||
             tried->score.without_ns != advices->here.without_ns)
             advices->items[count++] = *advice;
     }
@@ -499,7 +499,7 @@ static void check(struct search *search)
 /* Advice is about the worst part of the run. */
 static struct aim find_aim(const struct explain *explain)
 {
-    const struct run *run = explain->page.report->run;
+    const struct run *run = explain->run;
     static const struct aim start = {.focus = FOCUS_START}, later = {.focus = FOCUS_FAILOVER},
                             topics = {.focus = FOCUS_PARTITIONS}, nothing = {FOCUS_NOTHING, 0};
     enum { CLIMBED_LEAST = 3 };
@@ -532,7 +532,7 @@ static struct aim find_aim(const struct explain *explain)
 
 void advices_find(const struct explain *explain, struct advices *advices)
 {
-    const struct run *shown = explain->page.report->run;
+    const struct run *shown = explain->run;
     struct search *search = allocate(1, sizeof *search);
     *search = (struct search){.explain = explain, .advices = advices};
     *advices = (struct advices){.aim = find_aim(explain)};
@@ -652,8 +652,7 @@ static void advice_text(const struct explain *explain, const struct advices *adv
     named_text(explain, advice, text);
     text_add(text, ": %s. This seed: ", advice->why);
     if (advices->aim.focus == FOCUS_LATENCY)
-        text_add(text, "%s ",
-                 explain->page.report->run->findings[advices->aim.finding].expectation->text);
+        text_add(text, "%s ", explain->run->findings[advices->aim.finding].expectation->text);
     score_text(&advices->aim, &advice->here, text);
     text_add(text, " (was: ");
     score_text(&advices->aim, &advices->here, text);
@@ -675,7 +674,7 @@ static void command_line(const struct explain *explain, const struct advice *adv
     struct text *text = lines_add(lines, "");
     lines->items[lines->count - 1].command = true;
     report_command(explain->page.report, "run", text);
-    text_add(text, " --seed %" PRIu64, explain->page.report->run->seed);
+    text_add(text, " --seed %" PRIu64, explain->run->seed);
     for (uint32_t i = 0; i < advice->set_count; i++) {
         text_add(text, " --set ");
         text_shell(text, advice->sets[i]);
@@ -809,7 +808,7 @@ static bool overtakes(const struct scenario *scenario)
 void order_lines(const struct explain *explain, struct lines *lines)
 {
     struct advice advice = {.sets = {"network.order=fifo"}, .set_count = 1};
-    const struct run *shown = explain->page.report->run;
+    const struct run *shown = explain->run;
     const struct aim aim = {.focus = FOCUS_FAILOVER};
     struct score before = score_of(shown, &aim);
     struct scenario scenario = {0};

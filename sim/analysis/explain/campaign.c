@@ -76,11 +76,11 @@ static const char *answer_words(enum answer answer)
 struct raft_set votes_of(const struct explain *explain, uint32_t at)
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
-    const struct call *call = &explain->watch->calls[at];
+    const struct campaign_start *start = &explain->watch->starts[at];
     struct raft_set votes = campaign->votes;
     if (!campaign->prevote || !scenario_is_kraft(explain->page.scenario))
         return votes;
-    for (uint32_t i = call->first; i < call->first + call->count; i++)
+    for (uint32_t i = start->first; i < start->first + start->count; i++)
         if (answer_of(campaign, &explain->watch->ballots[i]) != ANSWER_GRANTED)
             raft_set_remove(&votes, explain->watch->ballots[i].voter);
     return votes;
@@ -88,9 +88,9 @@ struct raft_set votes_of(const struct explain *explain, uint32_t at)
 
 void answers_add(const struct explain *explain, uint32_t campaign, struct answers *answers)
 {
-    const struct call *call = &explain->watch->calls[campaign];
-    for (uint32_t i = 0; i < call->count; i++) {
-        const struct ballot *ballot = &explain->watch->ballots[call->first + i];
+    const struct campaign_start *start = &explain->watch->starts[campaign];
+    for (uint32_t i = 0; i < start->count; i++) {
+        const struct ballot *ballot = &explain->watch->ballots[start->first + i];
         answers->count[answer_of(&explain->page.campaigns[campaign], ballot)]++;
         answers->all++;
     }
@@ -126,35 +126,36 @@ const struct campaign *first_of_term(const struct explain *explain, uint64_t ter
     return NULL;
 }
 
-static struct short_text units_text(const struct call *call, uint64_t units)
+static struct short_text units_text(const struct campaign_start *start, uint64_t units)
 {
     struct short_text result;
-    if (call->unit_ns > 1)
+    if (start->unit_ns > 1)
         snprintf(result.text, sizeof result.text, "%" PRIu64, units);
     else
         result = length_text(units);
     return result;
 }
 
-static void drawn_text(const struct call *call, struct text *text)
+static void drawn_text(const struct campaign_start *start, struct text *text)
 {
-    bool drawn = call->drawn >= call->low && call->drawn <= call->high;
+    bool drawn = start->drawn >= start->low && start->drawn <= start->high;
     text_add(text, "%s %s",
-             !drawn                    ? "set to"
-             : call->low == call->high ? "fixed at"
-                                       : "drawn as",
-             units_text(call, call->drawn).text);
-    if (call->unit_ns > 1)
-        text_add(text, " ticks of %s", short_duration(call->unit_ns).text);
-    if (drawn && call->low < call->high)
-        text_add(text, " out of %s to %s", units_text(call, call->low).text,
-                 units_text(call, call->high).text);
+             !drawn                      ? "set to"
+             : start->low == start->high ? "fixed at"
+                                         : "drawn as",
+             units_text(start, start->drawn).text);
+    if (start->unit_ns > 1)
+        text_add(text, " ticks of %s", short_duration(start->unit_ns).text);
+    if (drawn && start->low < start->high)
+        text_add(text, " out of %s to %s", units_text(start, start->low).text,
+                 units_text(start, start->high).text);
 }
 
 /* Since when the timer had run: what set it going. */
-static void restart_text(const struct explain *explain, const struct call *call, struct text *text)
+static void restart_text(const struct explain *explain, const struct campaign_start *start,
+                         struct text *text)
 {
-    const struct restart *restart = &call->restart;
+    const struct restart *restart = &start->restart;
     struct short_text since = short_at(restart->at_ns);
     const char *at = since.text;
     switch (restart->how) {
@@ -163,8 +164,8 @@ static void restart_text(const struct explain *explain, const struct call *call,
         return;
     case RESTART_HEARD:
         text_add(text,
-                 call->fetch_timeout ? " It had fetched nothing from %s since %s."
-                                     : " It last heard from %s at %s.",
+                 start->fetch_timeout ? " It had fetched nothing from %s since %s."
+                                      : " It last heard from %s at %s.",
                  name_of(explain, restart->who), at);
         return;
     case RESTART_VOTED:
@@ -190,7 +191,7 @@ static void forced_text(const struct explain *explain, const struct campaign *ca
     const struct fault_query query = {.during = timespan_at(campaign->at_ns),
                                       .node = campaign->node,
                                       .effects = EFFECT(FORCES_CAMPAIGN)};
-    const struct deed *deed = fault_next(explain->page.report->run->cluster, &query, NULL);
+    const struct deed *deed = fault_next(explain->cluster, &query, NULL);
     if (deed)
         item_text(explain, deed->item + 1, text);
 }
@@ -200,7 +201,7 @@ static void forced_text(const struct explain *explain, const struct campaign *ca
 static const struct deed *longest_fault(const struct explain *explain, struct fault_query query,
                                         uint64_t least_ns)
 {
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct cluster_state *cluster = explain->cluster;
     const struct deed *found = NULL;
     for (const struct deed *deed = NULL; (deed = fault_next(cluster, &query, deed));) {
         uint64_t begin_ns = max_u64(deed->began_ns, query.during.from_ns);
@@ -232,22 +233,22 @@ bool is_forced(const struct campaign *campaign)
 
 void between_text(const struct explain *explain, uint32_t at, struct text *text)
 {
-    const struct call *call = &explain->watch->calls[at];
+    const struct campaign_start *start = &explain->watch->starts[at];
     const struct campaign *campaign = &explain->page.campaigns[at];
-    if (!call->leader || is_forced(campaign))
+    if (!start->leader || is_forced(campaign))
         return;
     /* Over TCP, and where followers fetch, the way to the leader is needed too. */
-    const struct fault_query query = {.during = timespan(call->restart.at_ns, campaign->at_ns),
-                                      .from = call->leader,
+    const struct fault_query query = {.during = timespan(start->restart.at_ns, campaign->at_ns),
+                                      .from = start->leader,
                                       .to = campaign->node,
-                                      .both = explain->page.report->run->cluster->tcp ||
+                                      .both = explain->cluster->tcp ||
                                               scenario_is_kraft(explain->page.scenario),
                                       .effects = ~EFFECT(DUPLICATES)};
     const struct deed *deed =
-        longest_fault(explain, query, (campaign->at_ns - call->restart.at_ns) / 2);
+        longest_fault(explain, query, (campaign->at_ns - start->restart.at_ns) / 2);
     if (!deed)
         return;
-    text_add(text, " The fault between it and %s: ", name_of(explain, call->leader));
+    text_add(text, " The fault between it and %s: ", name_of(explain, start->leader));
     deed_words(explain, deed, text);
     text_add(text, ".");
 }
@@ -255,31 +256,31 @@ void between_text(const struct explain *explain, uint32_t at, struct text *text)
 bool timer_ran_as_drawn(const struct explain *explain, uint32_t at)
 {
     enum { SLACK = 32 };
-    const struct call *call = &explain->watch->calls[at];
-    uint64_t ran_ns = explain->page.campaigns[at].at_ns - call->restart.at_ns;
-    uint64_t drawn_ns = call->drawn * call->unit_ns;
+    const struct campaign_start *start = &explain->watch->starts[at];
+    uint64_t ran_ns = explain->page.campaigns[at].at_ns - start->restart.at_ns;
+    uint64_t drawn_ns = start->drawn * start->unit_ns;
     return !is_forced(&explain->page.campaigns[at]) &&
            max_u64(ran_ns, drawn_ns) - min_u64(ran_ns, drawn_ns) <=
-               call->unit_ns + drawn_ns / SLACK;
+               start->unit_ns + drawn_ns / SLACK;
 }
 
 /* Why the timer ran for longer or shorter than was drawn; nothing if that is not known. */
 static void deviation_text(const struct explain *explain, uint32_t at, struct text *text)
 {
-    const struct call *call = &explain->watch->calls[at];
+    const struct campaign_start *start = &explain->watch->starts[at];
     const struct deed *deed = NULL;
-    if (call->blocked_to_ns > call->restart.at_ns) {
-        text_add(text, " It had been blocked since %s", short_at(call->blocked_from_ns).text);
-        if (call->blocked_to_ns < explain->page.campaigns[at].at_ns)
-            text_add(text, ", until %s", short_at(call->blocked_to_ns).text);
-        deed = fault_of_candidate(explain, at, call->blocked_from_ns, 0,
+    if (start->blocked_to_ns > start->restart.at_ns) {
+        text_add(text, " It had been blocked since %s", short_at(start->blocked_from_ns).text);
+        if (start->blocked_to_ns < explain->page.campaigns[at].at_ns)
+            text_add(text, ", until %s", short_at(start->blocked_to_ns).text);
+        deed = fault_of_candidate(explain, at, start->blocked_from_ns, 0,
                                   EFFECT(PAUSES) | EFFECT(SLOWS_STEPS) | EFFECTS_DELAYING_WRITES);
     } else if (timer_ran_as_drawn(explain, at)) {
         return;
-    } else if (call->skipped) {
+    } else if (start->skipped) {
         text_add(text, " It had skipped %" PRIu64 " ticks of the timeout (skip_first_ticks)",
-                 call->skipped);
-    } else if ((deed = fault_of_candidate(explain, at, call->restart.at_ns, 0,
+                 start->skipped);
+    } else if ((deed = fault_of_candidate(explain, at, start->restart.at_ns, 0,
                                           EFFECT(CHANGES_CLOCK)))) {
         text_add(text, " The scenario had changed its clock");
     } else {
@@ -294,13 +295,13 @@ static void deviation_text(const struct explain *explain, uint32_t at, struct te
 
 void waited_text(const struct explain *explain, uint32_t at, struct text *text)
 {
-    restart_text(explain, &explain->watch->calls[at], text);
+    restart_text(explain, &explain->watch->starts[at], text);
     deviation_text(explain, at, text);
 }
 
 uint32_t campaign_timed_out(const struct explain *explain, uint32_t at)
 {
-    const struct call *calls = explain->watch->calls;
+    const struct campaign_start *calls = explain->watch->starts;
     for (uint32_t i = at; i-- > 0 && (calls[at].after_prevote || calls[at].made_up);)
         if (explain->page.campaigns[i].node == explain->page.campaigns[at].node)
             at = i;
@@ -310,7 +311,7 @@ uint32_t campaign_timed_out(const struct explain *explain, uint32_t at)
 void timeout_text(const struct explain *explain, uint32_t at, struct text *text)
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
-    const struct call *call = &explain->watch->calls[at];
+    const struct campaign_start *start = &explain->watch->starts[at];
     const char *node = name_of(explain, campaign->node);
     if (campaign->trigger == TRIGGER_FORCED) {
         text_add(text, "%s at %s, as the scenario says", node, short_at(campaign->at_ns).text);
@@ -327,14 +328,14 @@ void timeout_text(const struct explain *explain, uint32_t at, struct text *text)
     struct text deviation = {0};
     deviation_text(explain, at, &deviation);
     text_add(text, "%s at %s: its %s ran out", node, short_at(campaign->at_ns).text,
-             timeout_name(call));
-    if (deviation.count || timer_ran_as_drawn(explain, at) || call->polled) {
+             timeout_name(start));
+    if (deviation.count || timer_ran_as_drawn(explain, at) || start->polled) {
         text_add(text, ", ");
-        drawn_text(call, text);
+        drawn_text(start, text);
     }
     text_add(text, ".");
     waited_text(explain, at, text);
-    if (call->polled && !deviation.count && !timer_ran_as_drawn(explain, at))
+    if (start->polled && !deviation.count && !timer_ran_as_drawn(explain, at))
         text_add(text, " Its timer is polled: heartbeats do not restart it.");
     text_close(&deviation);
 }
@@ -345,7 +346,7 @@ void timeout_text(const struct explain *explain, uint32_t at, struct text *text)
 static void reason_text(const struct explain *explain, uint32_t at, const struct ballot *ballot,
                         const struct raft_set *group, struct text *text)
 {
-    const struct call *call = &explain->watch->calls[at];
+    const struct campaign_start *start = &explain->watch->starts[at];
     enum answer answer = answer_of(&explain->page.campaigns[at], ballot);
     bool alone = raft_set_count(group) == 1;
     if (answer == ANSWER_VOTED)
@@ -357,7 +358,7 @@ static void reason_text(const struct explain *explain, uint32_t at, const struct
                  ", up to entry %" PRIu64 " of term %" PRIu64 "; %s's ends at %" PRIu64
                  " of term %" PRIu64,
                  ballot->b, ballot->a, name_of(explain, explain->page.campaigns[at].node),
-                 call->log_last, call->log_term);
+                 start->log_last, start->log_term);
     else if ((answer == ANSWER_LEASE || answer == ANSWER_LEADER) && ballot->a)
         text_add(text, ", %s", name_of(explain, (uint32_t)ballot->a));
     else if (answer == ANSWER_STALE && ballot->a)
@@ -377,11 +378,11 @@ static void group_text(const struct explain *explain, uint32_t at, const struct 
                        struct raft_set *said, struct text *text)
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
-    const struct call *call = &explain->watch->calls[at];
+    const struct campaign_start *start = &explain->watch->starts[at];
     enum answer answer = answer_of(campaign, first);
     struct raft_set group = {{0}};
-    for (uint32_t i = 0; i < call->count; i++) {
-        const struct ballot *ballot = &explain->watch->ballots[call->first + i];
+    for (uint32_t i = 0; i < start->count; i++) {
+        const struct ballot *ballot = &explain->watch->ballots[start->first + i];
         bool alike = ballot->a == first->a && (answer == ANSWER_LEASE || ballot->b == first->b);
         if (answer_of(campaign, ballot) != answer || !alike || raft_set_has(said, ballot->voter) ||
             leads_itself(answer, ballot) != leads_itself(answer, first))
@@ -405,10 +406,10 @@ static void group_text(const struct explain *explain, uint32_t at, const struct 
 static void refusals_text(const struct explain *explain, uint32_t at, struct text *text)
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
-    const struct call *call = &explain->watch->calls[at];
+    const struct campaign_start *start = &explain->watch->starts[at];
     struct raft_set said = votes_of(explain, at);
-    for (uint32_t i = 0; i < call->count; i++) {
-        const struct ballot *ballot = &explain->watch->ballots[call->first + i];
+    for (uint32_t i = 0; i < start->count; i++) {
+        const struct ballot *ballot = &explain->watch->ballots[start->first + i];
         if (!raft_set_has(&said, ballot->voter) && answer_of(campaign, ballot) != ANSWER_GRANTED)
             group_text(explain, at, ballot, &said, text);
     }
@@ -417,7 +418,7 @@ static void refusals_text(const struct explain *explain, uint32_t at, struct tex
 uint64_t first_commit_ns(const struct explain *explain, const struct episode *episode)
 {
     const uint64_t *at = map_find(&explain->watch->by_term, episode->term << 1, episode->leader);
-    return at ? explain->watch->calls[*at].committed_ns : 0;
+    return at ? explain->watch->starts[*at].committed_ns : 0;
 }
 
 const char *failure_words(enum failure failure)
@@ -474,28 +475,28 @@ static void again_text(const struct explain *explain, uint32_t at, struct text *
     const struct campaign *campaign = &explain->page.campaigns[at];
     uint32_t episode = campaign->episode;
     bool first = episode != UINT32_MAX && explain->page.episodes[episode].campaign_first == at;
-    if (first || is_forced(campaign) || explain->watch->calls[at].after_prevote)
+    if (first || is_forced(campaign) || explain->watch->starts[at].after_prevote)
         return;
-    const struct call *call = &explain->watch->calls[at];
-    if (call->made_up) {
+    const struct campaign_start *start = &explain->watch->starts[at];
+    if (start->made_up) {
         text_add(text, " (at once, for ticks that it had missed)");
         return;
     }
-    if (call->backed_off) {
-        text_add(text, " (after a back-off of %s)", length_text(call->drawn).text);
+    if (start->backed_off) {
+        text_add(text, " (after a back-off of %s)", length_text(start->drawn).text);
         return;
     }
-    text_add(text, " (%stimeout ", call->fetch_timeout ? "fetch " : "");
-    drawn_text(call, text);
+    text_add(text, " (%stimeout ", start->fetch_timeout ? "fetch " : "");
+    drawn_text(start, text);
     text_add(text, ")");
 }
 
 /* What held up the vote that completed the quorum. */
 static void deciding_text(const struct explain *explain, uint32_t at, struct text *text)
 {
-    const struct call *call = &explain->watch->calls[at];
-    for (uint32_t i = 0; i < call->count; i++) {
-        const struct ballot *ballot = &explain->watch->ballots[call->first + i];
+    const struct campaign_start *start = &explain->watch->starts[at];
+    for (uint32_t i = 0; i < start->count; i++) {
+        const struct ballot *ballot = &explain->watch->ballots[start->first + i];
         if (ballot->heard_ns == explain->page.campaigns[at].ended_ns) {
             wait_text(explain, wait_of_ballot(explain, at, ballot), text);
             return;

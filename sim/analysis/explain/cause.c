@@ -10,18 +10,18 @@ static const struct deed *deed_on_write(const struct explain *explain, uint32_t 
 {
     const struct fault_query query = {
         .during = timespan_at(from_ns), .node = node, .effects = EFFECTS_DELAYING_WRITES};
-    return from_ns == NONE_NS ? NULL : fault_find(explain->page.report->run->cluster, query);
+    return from_ns == NONE_NS ? NULL : fault_find(explain->cluster, query);
 }
 
 /* The deed that did it: the item's last before the loss. If that was over, its next: a fault may
  * hit a leader that is already waiting. */
 const struct deed *deed_behind(const struct explain *explain, const struct episode *episode)
 {
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct cluster_state *cluster = explain->cluster;
     size_t at = (size_t)(episode - explain->page.episodes);
     const struct deed *found =
         episode->cause == CAUSE_DISK
-            ? deed_on_write(explain, episode->lost, explain->watch->scenes[at].write_from_ns)
+            ? deed_on_write(explain, episode->lost, explain->watch->lost_leaders[at].write_from_ns)
             : NULL;
     if (found || !episode->item)
         return found;
@@ -46,11 +46,11 @@ void behind_text(const struct explain *explain, const struct episode *episode, s
 }
 
 /* How long the write blocked the leader: up to the run's end if it never ended. */
-static uint64_t write_ns(const struct explain *explain, const struct scene *scene)
+static uint64_t write_ns(const struct explain *explain, const struct lost_leader *former)
 {
-    uint64_t end_ns = scene->write_to_ns == NONE_NS ? explain->page.report->run->simulated_ns
-                                                    : scene->write_to_ns;
-    return scene->write_from_ns == NONE_NS ? 0 : end_ns - scene->write_from_ns;
+    uint64_t end_ns =
+        former->write_to_ns == NONE_NS ? explain->run->simulated_ns : former->write_to_ns;
+    return former->write_from_ns == NONE_NS ? 0 : end_ns - former->write_from_ns;
 }
 
 static bool is_by(const struct deed *deed, uint64_t effects)
@@ -59,28 +59,28 @@ static bool is_by(const struct deed *deed, uint64_t effects)
 }
 
 static void write_text(const struct explain *explain, const struct episode *episode,
-                       const struct scene *scene, struct text *text)
+                       const struct lost_leader *former, struct text *text)
 {
     uint64_t usual_ns = distribution_median(&explain->page.scenario->fsync);
     const char *lost = name_of(explain, episode->lost);
-    if (scene->leads && raft_set_count(&scene->hung) > 1) {
+    if (former->leads && raft_set_count(&former->hung) > 1) {
         text_add(text, "disk writes of ");
-        names_text(explain, &scene->hung, text);
+        names_text(explain, &former->hung, text);
         text_add(text, " hung, so %s commits nothing", lost);
         return;
     }
-    if (scene->write_from_ns == NONE_NS) {
+    if (former->write_from_ns == NONE_NS) {
         text_add(text, "%s was blocked by its disk", lost);
         return;
     }
     text_add(text, "a disk write of %s %s %s", lost,
-             scene->write_to_ns == NONE_NS ? "has hung for"
-             : scene->write_lost           ? "hung for"
-                                           : "took",
-             length_text(write_ns(explain, scene)).text);
+             former->write_to_ns == NONE_NS ? "has hung for"
+             : former->write_lost           ? "hung for"
+                                            : "took",
+             length_text(write_ns(explain, former)).text);
     if (usual_ns)
         text_add(text, " instead of %s", length_text(usual_ns).text);
-    text_add(text, scene->leads ? ", so it commits nothing" : " and blocked it");
+    text_add(text, former->leads ? ", so it commits nothing" : " and blocked it");
 }
 
 /* Records of a kind in the episode, as far as they are kept. */
@@ -97,46 +97,48 @@ static uint32_t count_seen(const struct explain *explain, const struct episode *
 }
 
 static void transfer_text(const struct explain *explain, const struct episode *episode,
-                          const struct scene *scene, struct text *text)
+                          const struct lost_leader *former, struct text *text)
 {
-    const char *lost = name_of(explain, episode->lost), *heir = name_of(explain, scene->heir);
-    if (scene->heir && scenario_is_kraft(explain->page.scenario))
+    const char *lost = name_of(explain, episode->lost),
+               *transferee = name_of(explain, former->transferee);
+    if (former->transferee && scenario_is_kraft(explain->page.scenario))
         text_add(text, "%s %sresigned, with %s as its first successor", lost,
                  is_by(deed_behind(explain, episode), EFFECT(SHUTS_DOWN)) ? "was shut down and "
                                                                           : "",
-                 heir);
-    else if (!scene->heir)
+                 transferee);
+    else if (!former->transferee)
         text_add(text, "%s transferred its leadership", lost);
-    else if (episode->outcome == OUTCOME_ELECTED && episode->leader == scene->heir)
-        text_add(text, "%s transferred leadership to %s", lost, heir);
+    else if (episode->outcome == OUTCOME_ELECTED && episode->leader == former->transferee)
+        text_add(text, "%s transferred leadership to %s", lost, transferee);
     else
-        text_add(text, "%s began to transfer leadership to %s, and took no commands %s", lost, heir,
+        text_add(text, "%s began to transfer leadership to %s, and took no commands %s", lost,
+                 transferee,
                  count_seen(explain, episode, RECORD_TRANSFER_ABORTED)
                      ? "until it aborted the transfer"
                      : "meanwhile");
 }
 
-void heir_text(const struct explain *explain, uint32_t at, struct text *text)
+void transferee_text(const struct explain *explain, uint32_t at, struct text *text)
 {
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct cluster_state *cluster = explain->cluster;
     const struct episode *episode = &explain->page.episodes[at];
     if (episode->cause != CAUSE_TRANSFER)
         return;
-    uint32_t heir = explain->watch->scenes[at].heir;
-    if (!heir || episode->leader == heir)
+    uint32_t transferee = explain->watch->lost_leaders[at].transferee;
+    if (!transferee || episode->leader == transferee)
         return;
     const uint64_t obstacles = EFFECTS_ENDING_PROCESS | EFFECT(PAUSES) | EFFECT(SLOWS_STEPS) |
                                EFFECTS_DELAYING_WRITES | EFFECTS_SEPARATING |
                                EFFECTS_ON_SOME_LINKS | EFFECT(LOSES_PACKETS);
     const struct deed *deed =
         fault_find(cluster, (struct fault_query){.during = timespan_at(episode->begin_ns),
-                                                 .node = heir,
+                                                 .node = transferee,
                                                  .from = episode->lost,
-                                                 .to = heir,
+                                                 .to = transferee,
                                                  .effects = obstacles,
                                                  .lasting = true});
     if (deed) {
-        text_add(text, " %s could not take over: ", name_of(explain, heir));
+        text_add(text, " %s could not take over: ", name_of(explain, transferee));
         deed_words(explain, deed, text);
         text_add(text, ".");
     }
@@ -168,22 +170,22 @@ static const char *wait_words(const struct episode *episode)
 }
 
 /* What became of the follower that took the quorum away. */
-static const char *follower_words(const struct episode *episode, const struct scene *scene,
+static const char *follower_words(const struct episode *episode, const struct lost_leader *former,
                                   const struct deed *deed)
 {
     if (is_by(deed, EFFECT(CHANGES_ADDRESS)))
         return "restarted under a new address";
     if (deed && deed->action->cause == CAUSE_ISOLATE)
         return "was cut off";
-    if (episode->awaited && scene->by_up && deed)
+    if (episode->awaited && former->by_up && deed)
         return deed->action->cause == CAUSE_DISK ? "waited for its disk" : "stopped responding";
-    if (!scene->by_up)
+    if (!former->by_up)
         return is_by(deed, EFFECT(SHUTS_DOWN)) ? "was shut down" : "crashed";
-    return scene->by_held ? "stopped responding" : "could not write to its disk";
+    return former->by_held ? "stopped responding" : "could not write to its disk";
 }
 
 static void quorum_cause_text(const struct explain *explain, const struct episode *episode,
-                              const struct scene *scene, struct text *text)
+                              const struct lost_leader *former, struct text *text)
 {
     const struct deed *deed = deed_behind(explain, episode);
     text_add(text, "%s %s", name_of(explain, episode->lost),
@@ -192,7 +194,7 @@ static void quorum_cause_text(const struct explain *explain, const struct episod
         text_add(text, " when the members changed");
     else if (episode->by)
         text_add(text, " when %s %s", name_of(explain, episode->by),
-                 follower_words(episode, scene, deed));
+                 follower_words(episode, former, deed));
 }
 
 static void down_text(const struct explain *explain, const struct episode *episode,
@@ -213,38 +215,39 @@ static void down_text(const struct explain *explain, const struct episode *episo
 }
 
 static void wait_cause_text(const struct explain *explain, const struct episode *episode,
-                            const struct scene *scene, struct text *text)
+                            const struct lost_leader *former, struct text *text)
 {
     const char *lost = name_of(explain, episode->lost);
-    if (!scene->up)
+    if (!former->up)
         text_add(text, "%s began to wait for a quorum, and later went down", lost);
     else
         text_add(text, "%s %s%s", lost, wait_words(episode),
-                 episode->awaited == AWAITED_COMMIT && scene->leads ? ", though it still led" : "");
+                 episode->awaited == AWAITED_COMMIT && former->leads ? ", though it still led"
+                                                                     : "");
 }
 
 /* The rest of the sentence about a leader that was up and waited for nothing. */
-static const char *fate_words(const struct episode *episode, const struct scene *scene)
+static const char *fate_words(const struct episode *episode, const struct lost_leader *former)
 {
     enum cause cause = episode->cause;
     bool apart = cause == CAUSE_ISOLATE || cause == CAUSE_PARTITION || cause == CAUSE_LINK;
-    if (scene->paused)
+    if (former->paused)
         return cause_info(CAUSE_PAUSE)->verb;
-    if (!scene->runs || scene->silent)
+    if (!former->runs || former->silent)
         return cause == CAUSE_PAUSE ? "was blocked by a step that took too long" : "was blocked";
     if (cause == CAUSE_REMOVAL)
         return cause_info(cause)->verb;
-    if (!scene->quorum)
+    if (!former->quorum)
         return apart ? cause_info(cause)->verb : "lost its quorum";
-    if (scene->quit)
+    if (former->quit)
         return "stepped down";
-    if (!scene->deposing_term)
+    if (!former->deposing_term)
         return "stopped committing";
     return cause == CAUSE_UNPLANNED || cause == CAUSE_CLOCK ? cause_info(cause)->verb
                                                             : "was deposed";
 }
 
-/* The cause is the fault that is most likely to blame. The sentence keeps to what the scene shows.
+/* The cause is the fault that is most likely to blame. The sentence keeps to what was seen.
  */
 void cause_text(const struct explain *explain, uint32_t at, struct text *text)
 {
@@ -253,39 +256,39 @@ void cause_text(const struct explain *explain, uint32_t at, struct text *text)
         text_add(text, "%s", cause_info(CAUSE_START)->clause);
         return;
     }
-    const struct scene *scene = &explain->watch->scenes[at];
-    bool helped = scene->quorum && !raft_set_count(&scene->hung);
-    bool writes = scene->silent || raft_set_has(&scene->hung, episode->lost);
-    if (episode->cause == CAUSE_DISK && scene->up && writes)
-        write_text(explain, episode, scene, text);
+    const struct lost_leader *former = &explain->watch->lost_leaders[at];
+    bool helped = former->quorum && !raft_set_count(&former->hung);
+    bool writes = former->silent || raft_set_has(&former->hung, episode->lost);
+    if (episode->cause == CAUSE_DISK && former->up && writes)
+        write_text(explain, episode, former, text);
     else if (episode->cause == CAUSE_QUORUM && (episode->awaited || !helped))
-        quorum_cause_text(explain, episode, scene, text);
+        quorum_cause_text(explain, episode, former, text);
     else if (episode->awaited)
-        wait_cause_text(explain, episode, scene, text);
-    else if ((!scene->up || (scene->quit && !scene->silent)) &&
+        wait_cause_text(explain, episode, former, text);
+    else if ((!former->up || (former->quit && !former->silent)) &&
              episode->noticed_ns > episode->begin_ns)
         text_add(text, "%s stopped working, and later %s down", name_of(explain, episode->lost),
-                 scene->up ? "stepped" : "went");
-    else if (!scene->up)
+                 former->up ? "stepped" : "went");
+    else if (!former->up)
         down_text(explain, episode, text);
     else if (episode->cause == CAUSE_TRANSFER)
-        transfer_text(explain, episode, scene, text);
+        transfer_text(explain, episode, former, text);
     else
-        text_add(text, "%s %s", name_of(explain, episode->lost), fate_words(episode, scene));
+        text_add(text, "%s %s", name_of(explain, episode->lost), fate_words(episode, former));
 }
 
 bool is_still_heard(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
-    const struct scene *scene = &explain->watch->scenes[at];
-    return at && scene->leads && !episode->campaign_count && episode->awaited != AWAITED_ANSWERS &&
-           scene->heard_ns >= episode->begin_ns + lasted_ns(explain->page.report->run, episode) / 2;
+    const struct lost_leader *former = &explain->watch->lost_leaders[at];
+    return at && former->leads && !episode->campaign_count && episode->awaited != AWAITED_ANSWERS &&
+           former->heard_ns >= episode->begin_ns + lasted_ns(explain->run, episode) / 2;
 }
 
 uint32_t deposing_campaign(const struct explain *explain, uint32_t at)
 {
     const struct campaign *first =
-        at ? first_of_term(explain, explain->watch->scenes[at].deposing_term) : NULL;
+        at ? first_of_term(explain, explain->watch->lost_leaders[at].deposing_term) : NULL;
     return first && first->at_ns <= explain->page.episodes[at].noticed_ns
                ? (uint32_t)(first - explain->page.campaigns)
                : NO_CAMPAIGN;
@@ -295,8 +298,8 @@ uint32_t deposing_campaign(const struct explain *explain, uint32_t at)
 static uint32_t first_of_silence(const struct explain *explain, uint32_t at)
 {
     const struct campaign *campaigns = explain->page.campaigns;
-    const struct call *call = &explain->watch->calls[at];
-    uint64_t since_ns = call->heard ? call->heard_ns : call->started_ns;
+    const struct campaign_start *start = &explain->watch->starts[at];
+    uint64_t since_ns = start->heard ? start->heard_ns : start->started_ns;
     uint32_t first = at;
     for (uint32_t i = at; i-- > 0 && campaigns[i].at_ns >= since_ns;) {
         if (campaigns[i].node != campaigns[at].node)
@@ -339,7 +342,8 @@ void causes_text(const struct explain *explain, struct text *text)
     uint64_t longest_ns = 0;
     for (uint32_t i = 1; i < explain->page.episode_count; i++) {
         uint32_t cause = explain->page.episodes[i].cause;
-        uint64_t held_ns = cause == CAUSE_DISK ? write_ns(explain, &explain->watch->scenes[i]) : 0;
+        uint64_t held_ns =
+            cause == CAUSE_DISK ? write_ns(explain, &explain->watch->lost_leaders[i]) : 0;
         most = ++counts[cause] > counts[most] ? cause : most;
         longest_ns = held_ns > longest_ns ? held_ns : longest_ns;
     }

@@ -15,7 +15,7 @@ uint32_t deposing_campaign(const struct explain *explain, uint32_t episode);
 /* Which node deposed a leader that worked, and why that node campaigned. */
 void challenger_text(const struct explain *explain, uint32_t episode, struct text *text);
 /* Why a leadership transfer failed, and how many commands were dropped. */
-void heir_text(const struct explain *explain, uint32_t episode, struct text *text);
+void transferee_text(const struct explain *explain, uint32_t episode, struct text *text);
 /* What is wrong with the program around a node's Raft; nothing if it is sound. */
 void host_text(const struct explain *explain, uint32_t node, struct text *text);
 /* The deed behind an episode; NULL: none. */

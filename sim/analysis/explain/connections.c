@@ -6,11 +6,6 @@
 
 enum { WAITS_TOLD = 4 };
 
-static const struct cluster_state *world_of(const struct explain *explain)
-{
-    return explain->page.report->run->cluster;
-}
-
 /* ---- one wait ---- */
 
 static const char *failure_reason(enum disconnect failure)
@@ -39,7 +34,7 @@ void wait_predicate(const struct explain *explain, const struct wait *wait, stru
         stall_words(stall, text);
     }
     if (stall->detail == STALL_PACKET &&
-        bandwidth_is_limited(world_of(explain), stall->node, stall->peer))
+        bandwidth_is_limited(explain->cluster, stall->node, stall->peer))
         text_add(text, ", on a path of limited bandwidth");
     if (stall->detail == STALL_NONE)
         text_add(text, "was lost at %s", short_at(stall->at_ns).text);
@@ -76,17 +71,17 @@ const struct wait *wait_before(const struct explain *explain, uint32_t campaign)
 {
     const struct connections *connections = &explain->page.scenario->connections;
     const struct campaign *begun = &explain->page.campaigns[campaign];
-    const struct call *call = &explain->watch->calls[campaign];
+    const struct campaign_start *start = &explain->watch->starts[campaign];
     bool calls =
         connections->channels[connections->channel_of[RAFT_MSG_HEARTBEAT]].mode == CHANNEL_CALLS;
     if (begun->trigger == TRIGGER_FORCED || begun->trigger == TRIGGER_TRANSFER)
         return NULL;
-    struct exchange exchange = {.node = call->leader,
+    struct exchange exchange = {.node = start->leader,
                                 .peer = begun->node,
                                 .there = RAFT_MSG_BIT(HEARTBEAT),
                                 .back = RAFT_MSG_BIT(METADATA_FETCH) |
                                         (calls ? RAFT_MSG_BIT(HEARTBEAT_REPLY) : 0),
-                                .from_ns = call->restart.at_ns,
+                                .from_ns = start->restart.at_ns,
                                 .to_ns = begun->at_ns};
     const struct wait *heartbeat = waits_find(&explain->watch->waits, exchange);
     exchange.there = RAFT_MSGS_OF_LEADER;
@@ -97,7 +92,7 @@ const struct wait *wait_of_ballot(const struct explain *explain, uint32_t campai
                                   const struct ballot *ballot)
 {
     const struct campaign *begun = &explain->page.campaigns[campaign];
-    uint64_t end_ns = begun->ended ? begun->ended_ns : world_of(explain)->now_ns;
+    uint64_t end_ns = begun->ended ? begun->ended_ns : explain->cluster->now_ns;
     struct exchange exchange = {.node = begun->node,
                                 .peer = ballot->voter,
                                 .from_ns = ballot->sent_ns,
@@ -129,7 +124,7 @@ static struct found waits_of_leader(const struct explain *explain, uint32_t lead
             &explain->watch->waits, (struct exchange){leader, id, RAFT_MSGS_OF_LEADER,
                                                       RAFT_MSGS_OF_FOLLOWER, from_ns, to_ns});
         if (wait &&
-            (is_voter(world_of(explain), id) || members_vote(&explain->page.scenario->members, id)))
+            (is_voter(explain->cluster, id) || members_vote(&explain->page.scenario->members, id)))
             found.items[found.count++] = wait;
     }
     return found;
@@ -138,8 +133,8 @@ static struct found waits_of_leader(const struct explain *explain, uint32_t lead
 static struct found waits_of_lost(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
-    uint64_t length_ns = lasted_ns(explain->page.report->run, episode);
-    if (!at || !explain->watch->scenes[at].runs)
+    uint64_t length_ns = lasted_ns(explain->run, episode);
+    if (!at || !explain->watch->lost_leaders[at].runs)
         return (struct found){0};
     if (episode->outcome != OUTCOME_RESUMED)
         length_ns = min_u64(length_ns, longest_timeout_ns(explain->page.scenario));
@@ -151,7 +146,7 @@ static struct found waits_of_new(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
     if (episode->outcome != OUTCOME_ELECTED ||
-        episode->end_ns - episode->elected_ns < world_of(explain)->shortest_timeout_ns / 10)
+        episode->end_ns - episode->elected_ns < explain->cluster->shortest_timeout_ns / 10)
         return (struct found){0};
     return waits_of_leader(explain, episode->leader, episode->elected_ns, episode->end_ns);
 }
@@ -182,7 +177,7 @@ static const struct deed *dial_fault(const struct explain *explain, uint32_t dia
                                       .from = dialer,
                                       .to = dialed,
                                       .effects = EFFECT(BLOCKS_DIALS)};
-    return dialer && dialed ? fault_find(world_of(explain), query) : NULL;
+    return dialer && dialed ? fault_find(explain->cluster, query) : NULL;
 }
 
 static void side_text(const struct explain *explain, const struct raft_set *side, const char *all,
@@ -240,10 +235,10 @@ void connections_gist(const struct explain *explain, uint32_t episode, struct te
     const struct wait *vote = NULL, *first = NULL;
     for (uint32_t i = outage->campaign_first; i < outage->campaign_first + outage->campaign_count;
          i++) {
-        const struct call *call = &explain->watch->calls[i];
-        for (uint32_t k = 0; k < call->count && !explain->page.campaigns[i].won; k++) {
+        const struct campaign_start *start = &explain->watch->starts[i];
+        for (uint32_t k = 0; k < start->count && !explain->page.campaigns[i].won; k++) {
             const struct wait *wait =
-                wait_of_ballot(explain, i, &explain->watch->ballots[call->first + k]);
+                wait_of_ballot(explain, i, &explain->watch->ballots[start->first + k]);
             if (dial_gist(explain, wait, text))
                 return;
             vote = longer_wait(vote, wait);
@@ -321,7 +316,7 @@ void connection_lines(const struct explain *explain, struct lines *lines)
 void waiting_lines(const struct explain *explain, struct lines *lines)
 {
     enum { LINKS_TOLD = 6 };
-    const struct cluster_state *cluster = world_of(explain);
+    const struct cluster_state *cluster = explain->cluster;
     uint32_t count = 0;
     for (uint32_t from = 1; cluster->tcp && from <= cluster->node_count; from++) {
         for (uint32_t to = 1; to <= cluster->node_count; to++) {

@@ -16,35 +16,36 @@ enum { TOLD_FIRST = 2, TOLD_ALL = 6 };
 static bool had_asked(const struct explain *explain, const struct campaign *campaign,
                       uint32_t voter, uint64_t by_ns)
 {
-    const struct call *call = &explain->watch->calls[campaign - explain->page.campaigns];
-    for (uint32_t i = call->first; i < call->first + call->count; i++)
+    const struct campaign_start *start =
+        &explain->watch->starts[campaign - explain->page.campaigns];
+    for (uint32_t i = start->first; i < start->first + start->count; i++)
         if (explain->watch->ballots[i].voter == voter)
             return explain->watch->ballots[i].arrived_ns <= by_ns;
     return false;
 }
 
 static void rival_text(const struct explain *explain, const struct episode *episode,
-                       const struct scene *scene, struct text *text)
+                       const struct lost_leader *former, struct text *text)
 {
-    const struct campaign *first = first_of_term(explain, scene->rival_term);
-    const char *rival = name_of(explain, scene->rival);
-    if (first && had_asked(explain, first, scene->rival, episode->noticed_ns))
+    const struct campaign *first = first_of_term(explain, former->rival_term);
+    const char *rival = name_of(explain, former->rival);
+    if (first && had_asked(explain, first, former->rival, episode->noticed_ns))
         text_add(text, " %s had asked %s for a vote in term %" PRIu64 " at %s, so %s",
-                 name_of(explain, first->node), rival, scene->rival_term,
+                 name_of(explain, first->node), rival, former->rival_term,
                  short_at(first->at_ns).text, rival);
-    else if (first && first->node == scene->rival && first->at_ns <= episode->noticed_ns)
-        text_add(text, " %s had begun term %" PRIu64 " at %s, so it", rival, scene->rival_term,
+    else if (first && first->node == former->rival && first->at_ns <= episode->noticed_ns)
+        text_add(text, " %s had begun term %" PRIu64 " at %s, so it", rival, former->rival_term,
                  short_at(first->at_ns).text);
     else
-        text_add(text, " %s was in term %" PRIu64 ", so it", rival, scene->rival_term);
-    text_add(text, " no longer accepted the leader of term %" PRIu64 ".", scene->led_term);
+        text_add(text, " %s was in term %" PRIu64 ", so it", rival, former->rival_term);
+    text_add(text, " no longer accepted the leader of term %" PRIu64 ".", former->led_term);
 }
 
 static void deposed_text(const struct explain *explain, const struct episode *episode,
-                         const struct scene *scene, struct text *text)
+                         const struct lost_leader *former, struct text *text)
 {
-    const struct campaign *first = first_of_term(explain, scene->term);
-    text_add(text, " It received a message of term %" PRIu64, scene->term);
+    const struct campaign *first = first_of_term(explain, former->term);
+    text_add(text, " It received a message of term %" PRIu64, former->term);
     if (first && first->node != episode->lost && first->at_ns <= episode->noticed_ns)
         text_add(text, ", which %s had begun", name_of(explain, first->node));
     text_add(text, ", and stepped down, as Raft requires.");
@@ -54,8 +55,7 @@ static void deposed_text(const struct explain *explain, const struct episode *ep
 static void removed_text(const struct explain *explain, const struct episode *episode,
                          struct text *text)
 {
-    const struct host_options *host =
-        &explain->page.report->run->cluster->nodes[episode->lost]->host;
+    const struct host_options *host = &explain->cluster->nodes[episode->lost]->host;
     if (host->exits)
         text_add(text,
                  " Its %s keep the others from campaigning, and its process exits only %s after "
@@ -71,19 +71,19 @@ static bool clock_was_changed(const struct explain *explain, const struct episod
     const struct fault_query query = {.during = timespan_until(episode->noticed_ns),
                                       .node = episode->lost,
                                       .effects = EFFECT(CHANGES_CLOCK)};
-    return episode->lost && fault_find(explain->page.report->run->cluster, query);
+    return episode->lost && fault_find(explain->cluster, query);
 }
 
-static void scene_text(const struct explain *explain, uint32_t at, struct text *text)
+static void lost_leader_text(const struct explain *explain, uint32_t at, struct text *text)
 {
     const struct episode *episode = &explain->page.episodes[at];
-    const struct scene *scene = &explain->watch->scenes[at];
-    if (!scene->runs || episode->cause == CAUSE_CRASH ||
-        (scene->heir && scene->role != RAFT_LEADER))
+    const struct lost_leader *former = &explain->watch->lost_leaders[at];
+    if (!former->runs || episode->cause == CAUSE_CRASH ||
+        (former->transferee && former->role != RAFT_LEADER))
         return;
-    if (episode->cause == CAUSE_REMOVAL && scene->role == RAFT_LEADER) {
-        uint64_t timeout_ns = explain->page.report->run->cluster->shortest_timeout_ns;
-        if (scene->heard_ns >
+    if (episode->cause == CAUSE_REMOVAL && former->role == RAFT_LEADER) {
+        uint64_t timeout_ns = explain->cluster->shortest_timeout_ns;
+        if (former->heard_ns >
             episode->noticed_ns + timeout_ns / 4) /* it did not step down or exit */
             removed_text(explain, episode, text);
         return;
@@ -93,18 +93,18 @@ static void scene_text(const struct explain *explain, uint32_t at, struct text *
     const char *clock = clock_was_changed(explain, episode) ? " by its clock" : "";
     if (is_still_heard(explain, at))
         text_add(text, " Its %s still arrive, so no follower campaigns.", leader_signs(explain));
-    else if (scene->quit && scenario_is_kraft(explain->page.scenario))
+    else if (former->quit && scenario_is_kraft(explain->page.scenario))
         text_add(text, " No majority had fetched from it for %s%s, so it resigned (check quorum).",
                  length_text(quorum_ns).text, clock);
-    else if (scene->quit)
+    else if (former->quit)
         text_add(text,
                  " It had no answers from a quorum for %s%s, and stepped down (check-quorum).",
                  quorum_ns ? length_text(quorum_ns).text : "an election timeout", clock);
-    else if (scene->term > scene->led_term)
-        deposed_text(explain, episode, scene, text);
-    else if (scene->rival)
-        rival_text(explain, episode, scene, text);
-    else if (!scene->quorum && scene->role == RAFT_LEADER)
+    else if (former->term > former->led_term)
+        deposed_text(explain, episode, former, text);
+    else if (former->rival)
+        rival_text(explain, episode, former, text);
+    else if (!former->quorum && former->role == RAFT_LEADER)
         text_add(text, " It still believed that it was the leader, but could not exchange "
                        "messages with a quorum.");
 }
@@ -123,15 +123,15 @@ static void lost_line(const struct explain *explain, uint32_t at, struct lines *
         text_add(text, "The cluster starts without a leader.");
     } else {
         text_add(text, "%s had led since %s. ", name_of(explain, episode->lost),
-                 short_at(explain->watch->scenes[at].led_ns).text);
+                 short_at(explain->watch->lost_leaders[at].led_ns).text);
         struct text cause = {0};
         cause_text(explain, at, &cause);
         text_add(text, "At %s %s.", short_at(episode->begin_ns).text, text_of(&cause));
         text_close(&cause);
         behind_text(explain, episode, text);
         if (!missing)
-            scene_text(explain, at, text);
-        heir_text(explain, at, text);
+            lost_leader_text(explain, at, text);
+        transferee_text(explain, at, text);
     }
     if (missing)
         quorum_text(explain, missing, at, lines_add(lines, "quorum"));
@@ -144,7 +144,7 @@ static void lost_line(const struct explain *explain, uint32_t at, struct lines *
 static void faults_line(const struct explain *explain, uint32_t at, struct lines *lines)
 {
     enum { TOLD = 4 };
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct cluster_state *cluster = explain->cluster;
     const struct episode *episode = &explain->page.episodes[at];
     uint32_t count = 0;
     struct text said = {0};
@@ -400,7 +400,7 @@ static void ended_line(const struct explain *explain, uint32_t at, struct lines 
 {
     const struct episode *episode = &explain->page.episodes[at];
     struct text *text = lines_add(lines, "ended");
-    const struct run *run = explain->page.report->run;
+    const struct run *run = explain->run;
     uint64_t timeout_ns = longest_timeout_ns(run->scenario);
     if (episode->outcome == OUTCOME_OPEN && run->end == RUN_DURATION &&
         run->simulated_ns - episode->begin_ns < timeout_ns)
@@ -424,7 +424,7 @@ static uint64_t time_in_failed_terms(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
     const struct term_begun *terms;
-    uint32_t count = measures_terms(explain->page.report->run->measures, &terms);
+    uint32_t count = measures_terms(explain->run->measures, &terms);
     uint64_t sum_ns = 0;
     for (uint32_t i = 0; i + 1 < count; i++) {
         uint64_t from_ns = max_u64(terms[i].at_ns, episode->prevote_ns);

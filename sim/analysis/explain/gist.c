@@ -13,8 +13,8 @@ uint32_t longest_episode(const struct explain *explain)
 {
     uint32_t best = 0;
     for (uint32_t i = 1; i < explain->page.episode_count; i++)
-        if (!best || lasted_ns(explain->page.report->run, &explain->page.episodes[i]) >
-                         lasted_ns(explain->page.report->run, &explain->page.episodes[best]))
+        if (!best || lasted_ns(explain->run, &explain->page.episodes[i]) >
+                         lasted_ns(explain->run, &explain->page.episodes[best]))
             best = i;
     return best;
 }
@@ -23,7 +23,7 @@ static uint64_t without_ns(const struct explain *explain)
 {
     uint64_t sum_ns = 0;
     for (uint32_t i = 1; i < explain->page.episode_count; i++)
-        sum_ns += lasted_ns(explain->page.report->run, &explain->page.episodes[i]);
+        sum_ns += lasted_ns(explain->run, &explain->page.episodes[i]);
     return sum_ns;
 }
 
@@ -37,12 +37,12 @@ bool has_controller(const struct run *run)
  * itself: partitions keep their leaders. */
 static uint64_t raft_harm_ns(const struct explain *explain)
 {
-    return has_controller(explain->page.report->run) ? 0 : without_ns(explain);
+    return has_controller(explain->run) ? 0 : without_ns(explain);
 }
 
 bool partitions_are_worst(const struct explain *explain)
 {
-    return !explain->page.report->run->cluster->stream->judge.broken &&
+    return !explain->cluster->stream->judge.broken &&
            explain->page.episodes[0].outcome != OUTCOME_OPEN &&
            (records_lost_gist(explain, NULL) ||
             partition_headline(explain, raft_harm_ns(explain), NULL));
@@ -50,7 +50,7 @@ bool partitions_are_worst(const struct explain *explain)
 
 bool catch_up_is_worst(const struct explain *explain)
 {
-    const struct run *run = explain->page.report->run;
+    const struct run *run = explain->run;
     const struct catch_up *one = troubled_catch_up(run);
     for (uint32_t i = 0; one && i < explain->page.episode_count; i++)
         if (explain->page.episodes[i].outcome == OUTCOME_OPEN || starving_shipment(explain, i))
@@ -61,7 +61,7 @@ bool catch_up_is_worst(const struct explain *explain)
 
 void headline_text(const struct explain *explain, struct text *text)
 {
-    const struct run *run = explain->page.report->run;
+    const struct run *run = explain->run;
     uint32_t count = explain->page.episode_count - 1;
     bool open = explain->page.episodes[count].outcome == OUTCOME_OPEN;
     if (run->cluster->stream->judge.broken)
@@ -74,8 +74,7 @@ void headline_text(const struct explain *explain, struct text *text)
         text_add(text, "%s was %s", run->findings[latency_missed(run)].expectation->text,
                  run->findings[latency_missed(run)].got_text);
     else if (open && (!count || longest_episode(explain) == count))
-        text_add(text, "NO %s AT THE END",
-                 has_controller(explain->page.report->run) ? "CONTROLLER" : "LEADER");
+        text_add(text, "NO %s AT THE END", has_controller(explain->run) ? "CONTROLLER" : "LEADER");
     else if (catch_up_is_worst(explain))
         catch_up_text(run, troubled_catch_up(run), text);
     else if (records_lost_gist(explain, NULL))
@@ -86,7 +85,7 @@ void headline_text(const struct explain *explain, struct text *text)
     else if (count)
         text_add(text, "%s%s without a %s%s", open ? "at least " : "",
                  length_text(without_ns(explain)).text,
-                 has_controller(explain->page.report->run) ? "controller" : "leader",
+                 has_controller(explain->run) ? "controller" : "leader",
                  count > 1 ? ", in all" : "");
     else if (slow_replica(explain))
         text_add(text, "records waited for %s", name_of(explain, slow_replica(explain)));
@@ -102,7 +101,7 @@ static void failures_text(const struct explain *explain, uint32_t at, struct tex
     const struct term_begun *terms;
     uint32_t failures[FAILURE_COUNT] = {0}, failed = 0, most = 0;
     uint32_t refused[FAILURE_COUNT] = {0}, most_refused = 0;
-    uint32_t count = measures_terms(explain->page.report->run->measures, &terms);
+    uint32_t count = measures_terms(explain->run->measures, &terms);
     for (uint32_t i = 0; i < count; i++) {
         if (terms[i].episode != at || !term_failed(&terms[i]))
             continue;
@@ -157,19 +156,19 @@ static void detection_text(const struct explain *explain, uint32_t at, const cha
         text_add(text, ".");
         return;
     }
-    const struct call *call = &explain->watch->calls[campaign];
-    const char *timeout = timeout_name(call);
-    if (detect_ns <= call->high * call->unit_ns &&
-        call->restart.at_ns <= episode->quorum_ns + detect_ns / 2)
+    const struct campaign_start *start = &explain->watch->starts[campaign];
+    const char *timeout = timeout_name(start);
+    if (detect_ns <= start->high * start->unit_ns &&
+        start->restart.at_ns <= episode->quorum_ns + detect_ns / 2)
         text_add(text, ": the %s.", timeout);
-    else if (call->heard == episode->lost && call->heard_ns > episode->quorum_ns + detect_ns / 4)
+    else if (start->heard == episode->lost && start->heard_ns > episode->quorum_ns + detect_ns / 4)
         text_add(text, ": %s of %s arrived until %s.", leader_signs(explain),
-                 name_of(explain, episode->lost), short_at(call->heard_ns).text);
+                 name_of(explain, episode->lost), short_at(start->heard_ns).text);
     else if (timer_ran_as_drawn(explain, campaign))
         text_add(text, ": the %s of %s began only at %s.", timeout,
                  name_of(explain, explain->page.campaigns[campaign].node),
-                 short_at(call->restart.at_ns).text);
-    else if (call->polled && call->blocked_to_ns <= call->restart.at_ns)
+                 short_at(start->restart.at_ns).text);
+    else if (start->polled && start->blocked_to_ns <= start->restart.at_ns)
         text_add(text, ": followers look for a silent leader only once in each election timeout.");
     else
         text_add(text, ".");
@@ -221,11 +220,11 @@ static void episode_text(const struct explain *explain, uint32_t at, struct text
     else if (episode->outcome == OUTCOME_RESUMED)
         text_add(text, "; %s resumed as leader %s later, without an election.",
                  name_of(explain, episode->leader),
-                 length_text(lasted_ns(explain->page.report->run, episode)).text);
+                 length_text(lasted_ns(explain->run, episode)).text);
     else if (at)
         text_add(text, "; %s %s %s later.", name_of(explain, episode->leader),
                  episode->leader == episode->lost ? "became leader again" : "took over",
-                 length_text(lasted_ns(explain->page.report->run, episode)).text);
+                 length_text(lasted_ns(explain->run, episode)).text);
     size_t said = text->count;
     const struct no_quorum *missing = quorum_missing(explain, at);
     if (missing) {
@@ -241,7 +240,7 @@ static void episode_text(const struct explain *explain, uint32_t at, struct text
     if (is_still_heard(explain, at))
         text_add(text, " %s still sends %s, so no follower campaigns.",
                  name_of(explain, episode->lost), leader_signs(explain));
-    heir_text(explain, at, text);
+    transferee_text(explain, at, text);
     phase_text(explain, at, text->count > said ? "the outage" : "it", text);
     struct text split = {0};
     if (split_text(explain, at, &split))
@@ -267,7 +266,7 @@ static uint64_t led_from_ns(const struct explain *explain, uint32_t leader, uint
 /* How a node came to answer a read that it should not have answered. */
 static void read_text(const struct explain *explain, struct text *text)
 {
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct cluster_state *cluster = explain->cluster;
     uint32_t node = raft_set_next(&cluster->stream->judge.nodes, 0),
              leader = cluster_leader(cluster);
     enum raft_read_way way = node ? cluster->nodes[node]->options.read : RAFT_READ_INDEX;
@@ -302,20 +301,20 @@ static void damage_text(const struct cluster_state *cluster, struct text *text)
 static void broken_text(const struct explain *explain, struct text *text)
 {
     struct forgotten forgotten;
-    text_add(text, "%s. ", explain->page.report->run->cluster->stream->judge.detail);
+    text_add(text, "%s. ", explain->cluster->stream->judge.detail);
     read_text(explain, text);
     if (memory_find(explain, &forgotten)) {
         memory_text(explain, &forgotten, text);
         text_add(text, " ");
     }
-    if (measures_of_topics(explain->page.report->run->measures))
+    if (measures_of_topics(explain->run->measures))
         records_lost_gist(explain, text);
-    damage_text(explain->page.report->run->cluster, text);
+    damage_text(explain->cluster, text);
 }
 
 void gist_text(const struct explain *explain, struct text *text)
 {
-    const struct run *run = explain->page.report->run;
+    const struct run *run = explain->run;
     uint32_t at = longest_episode(explain), count = explain->page.episode_count - 1;
     const struct episode *first = &explain->page.episodes[0];
     if (run->cluster->stream->judge.broken) {
@@ -329,7 +328,7 @@ void gist_text(const struct explain *explain, struct text *text)
     if (run->liveness_absent)
         text_add(text, "Liveness is %s. ", run_liveness(run).text);
     bool topics = measures_of_topics(run->measures);
-    bool office = has_controller(explain->page.report->run);
+    bool office = has_controller(explain->run);
     uint32_t told = UINT32_MAX;
     records_lost_gist(explain, text);
     if (topics && first->outcome != OUTCOME_OPEN)
@@ -350,8 +349,7 @@ void gist_text(const struct explain *explain, struct text *text)
         text_add(text,
                  office ? "%s was elected controller %s after the start, and kept that office."
                         : "%s became leader %s after the start and stayed leader to the end.",
-                 name_of(explain, first->leader),
-                 length_text(lasted_ns(explain->page.report->run, first)).text);
+                 name_of(explain, first->leader), length_text(lasted_ns(explain->run, first)).text);
     if (count || first->outcome == OUTCOME_OPEN) {
         episode_text(explain, at, text);
     } else {

@@ -79,7 +79,7 @@ bool deed_is_suspect(const struct usual *usual, const struct deed *deed)
 
 bool cause_is_suspect(const struct usual *usual, enum cause cause)
 {
-    const struct cluster_state *cluster = usual->explain->page.report->run->cluster;
+    const struct cluster_state *cluster = usual->explain->cluster;
     const struct fault_query query = {.causes = 1u << cause};
     for (const struct deed *deed = NULL; (deed = fault_next(cluster, &query, deed));)
         if (deed_is_suspect(usual, deed))
@@ -241,7 +241,7 @@ static bool stop_leader(const struct usual *usual, struct advice *advice)
     const struct explain *explain = usual->explain;
     uint32_t at = longest_episode(explain);
     const struct episode *episode = &explain->page.episodes[at];
-    if (!at || !explain->watch->scenes[at].leads || episode->campaign_count)
+    if (!at || !explain->watch->lost_leaders[at].leads || episode->campaign_count)
         return false;
     uint64_t seen_ns = episode->begin_ns + settling_ns(usual->scenario);
     seen_ns += NS_PER_S - seen_ns % NS_PER_S;
@@ -263,7 +263,7 @@ static bool handed_badly(const struct usual *usual)
 }
 
 /* A hand-over of the timeline to another voter: one that answers, or is nearer to the clients. */
-static bool other_heir(const struct usual *usual, struct advice *advice)
+static bool other_transferee(const struct usual *usual, struct advice *advice)
 {
     const struct scenario *scenario = usual->scenario;
     uint32_t turn = usual->turn;
@@ -394,7 +394,8 @@ static const struct idea ideas[] = {
     {idea_voter_elsewhere, 1, OUTAGES, REMEDY_REMOVES,
      "one voter moves out of a zone whose loss costs the quorum",
      "commits may wait for the other zone"},
-    {other_heir, 4, OUTAGES, REMEDY_REMOVES, "leadership is transferred to another voter", NULL},
+    {other_transferee, 4, OUTAGES, REMEDY_REMOVES, "leadership is transferred to another voter",
+     NULL},
     {idea_default_timers, 1, OUTAGES, REMEDY_REMOVES,
      "the system's default timeouts: the shortened ones are too short for these servers", TOO_LONG},
     {idea_mend_cpu, 1, OUTAGES | PARTITIONS | MOVES_LEADER, REMEDY_REMOVES,

@@ -48,7 +48,7 @@ static struct way way_of(const struct explain *explain, const struct client_plan
                          uint32_t leader)
 {
     const struct scenario *scenario = explain->page.scenario;
-    const struct raft_set *voters = &explain->page.report->run->cluster->members.voters;
+    const struct raft_set *voters = &explain->cluster->members.voters;
     return (struct way){
         .client_ns = client_trip_ns(scenario, client, leader),
         .quorum_ns = quorum_trip_ns(scenario, voters, leader),
@@ -90,8 +90,8 @@ static void way_text(const struct way *way, struct text *text)
 void latency_text(const struct explain *explain, uint32_t at, struct text *text)
 {
     const struct scenario *scenario = explain->page.scenario;
-    const struct raft_set *voters = &explain->page.report->run->cluster->members.voters;
-    const struct finding *finding = &explain->page.report->run->findings[at];
+    const struct raft_set *voters = &explain->cluster->members.voters;
+    const struct finding *finding = &explain->run->findings[at];
     uint64_t since_ns = 0;
     uint32_t leader = leader_in(explain, finding->expectation->window, &since_ns), best = leader;
     const struct client_plan *client = scenario->clients;

@@ -23,7 +23,7 @@ const struct no_quorum *lost_quorum(const struct usual *usual)
 static const struct deed *next_change(const struct usual *usual, uint64_t effect,
                                       const struct raft_set *nodes, const struct deed *last)
 {
-    const struct cluster_state *cluster = usual->explain->page.report->run->cluster;
+    const struct cluster_state *cluster = usual->explain->cluster;
     const struct fault_query query = {.during = timespan_until(lost_quorum(usual)->from_ns)};
     for (const struct deed *deed = last; (deed = fault_next(cluster, &query, deed));) {
         if (deed->action->effects != effect || usual->scenario->items[deed->item].chaos)
@@ -93,7 +93,7 @@ bool idea_remove_dead(const struct usual *usual, struct advice *advice)
 static const struct deed *gone_by(const struct usual *usual, const struct no_quorum *missing,
                                   uint32_t voter)
 {
-    const struct cluster_state *cluster = usual->explain->page.report->run->cluster;
+    const struct cluster_state *cluster = usual->explain->cluster;
     const struct fault_query query = {.during = timespan_at(missing->from_ns), .node = voter};
     for (const struct deed *deed = NULL; (deed = fault_previous(cluster, &query, deed));)
         if (action_does(deed->action, EFFECT(KEEPS_DOWN)) ||

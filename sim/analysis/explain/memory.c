@@ -62,7 +62,7 @@ static uint32_t won_by(const struct explain *explain, uint32_t leader)
 /* A judged node voted again in a term in which it had voted. */
 static bool voted_twice(const struct explain *explain, struct forgotten *forgotten)
 {
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct cluster_state *cluster = explain->cluster;
     for (uint32_t i = explain->watch->loss_count; i-- > 0;) {
         const struct memory_loss *loss = &explain->watch->losses[i];
         const struct node_state *node = cluster->nodes[loss->node];
@@ -79,7 +79,7 @@ static bool voted_twice(const struct explain *explain, struct forgotten *forgott
 bool memory_find(const struct explain *explain, struct forgotten *forgotten)
 {
     const struct watch *watch = explain->watch;
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct cluster_state *cluster = explain->cluster;
     const struct judge *judge = &cluster->stream->judge;
     for (uint32_t leader = raft_set_next(&judge->nodes, 0); leader;
          leader = raft_set_next(&judge->nodes, leader)) {
@@ -107,7 +107,7 @@ bool memory_find(const struct explain *explain, struct forgotten *forgotten)
 static const struct deed *deed_on(const struct explain *explain, const struct memory_loss *loss,
                                   bool disk)
 {
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct cluster_state *cluster = explain->cluster;
     return fault_find(cluster,
                       (struct fault_query){.during = timespan_until(loss->at_ns),
                                            .node = loss->node,

@@ -49,7 +49,7 @@ static void mend_item(const struct usual *usual, const struct item *item, struct
 static void mend_items(const struct usual *usual, enum mended kind, struct advice *advice)
 {
     const struct scenario *scenario = usual->scenario;
-    const struct cluster_state *cluster = usual->explain->page.report->run->cluster;
+    const struct cluster_state *cluster = usual->explain->cluster;
     const struct deed *first = NULL;
     uint32_t count = 0;
     const struct fault_query any = {0};

@@ -174,14 +174,14 @@ bool idea_hand_over_removed(const struct usual *usual, struct advice *advice)
         raft_set_count(&deed->hit) > 1 || deed->began_ns < lead_ns)
         return false;
     const struct item *item = &scenario->items[deed->item];
-    uint32_t heir = raft_set_next(&scenario->members.voters, 0);
-    if (heir == episode->lost)
-        heir = raft_set_next(&scenario->members.voters, heir);
-    if (!heir || item->chaos)
+    uint32_t transferee = raft_set_next(&scenario->members.voters, 0);
+    if (transferee == episode->lost)
+        transferee = raft_set_next(&scenario->members.voters, transferee);
+    if (!transferee || item->chaos)
         return false;
     idea_set(advice, "timeline[%u]={\"at\": \"%s\", \"do\": \"transfer\", \"to\": \"%s\"}",
              timeline_count(scenario), duration_write(round_down(deed->began_ns - lead_ns, 3)).text,
-             scenario->nodes[heir].name);
+             scenario->nodes[transferee].name);
     idea_set(advice, "%s.node=%s", item_path(usual, item).text,
              scenario->nodes[episode->lost].name);
     return idea_operation(usual, OPERATION_HAND_OVER, advice) || system_is_free(scenario->preset);
@@ -222,7 +222,7 @@ static void stop_in_turn(const struct usual *usual, const struct deed *deed, uin
 bool idea_one_at_a_time(const struct usual *usual, struct advice *advice)
 {
     const struct scenario *scenario = usual->scenario;
-    const struct cluster_state *cluster = usual->explain->page.report->run->cluster;
+    const struct cluster_state *cluster = usual->explain->cluster;
     uint32_t next = timeline_count(scenario);
     uint64_t free_ns = 0;
     if (!lost_quorum(usual) || (usual->turn && !set_hand_over(usual, advice)))

@@ -128,9 +128,8 @@ bool idea_stop_hung(const struct usual *usual, struct advice *advice)
 {
     enum { ALERT_S = 10 };
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
-    const struct cluster_state *cluster = usual->explain->page.report->run->cluster;
-    uint32_t count =
-        measures_partition_outages(usual->explain->page.report->run->measures, outages);
+    const struct cluster_state *cluster = usual->explain->cluster;
+    uint32_t count = measures_partition_outages(usual->explain->run->measures, outages);
     if (!count || outages[0].episode)
         return false;
     const struct isr_change *is =
@@ -153,7 +152,7 @@ bool idea_stop_hung(const struct usual *usual, struct advice *advice)
 /* Brokers that crash one after the other and come back are restarted by somebody. */
 bool idea_stop_cleanly(const struct usual *usual, struct advice *advice)
 {
-    const struct cluster_state *cluster = usual->explain->page.report->run->cluster;
+    const struct cluster_state *cluster = usual->explain->cluster;
     struct raft_set crashed = {0};
     uint64_t free_ns = 0;
     const struct fault_query kills = {.effects = EFFECT(KILLS)};

@@ -55,7 +55,7 @@ struct node_fault fault_of(const struct explain *explain, uint32_t node, uint32_
                                          .both = true,
                                          .lasting = true}};
     if (node)
-        fault.deed = fault_find(explain->page.report->run->cluster, fault.query);
+        fault.deed = fault_find(explain->cluster, fault.query);
     return fault;
 }
 
@@ -692,7 +692,7 @@ void partition_outages_told(const struct explain *explain,
                             void *context)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
-    uint32_t count = measures_partition_outages(explain->page.report->run->measures, outages);
+    uint32_t count = measures_partition_outages(explain->run->measures, outages);
     for (uint32_t i = 0; i < count && i < PARTITION_OUTAGES_TOLD; i++) {
         const struct partition_outage *outage = &outages[i];
         struct loss loss = loss_of(explain, outage);
@@ -712,7 +712,7 @@ void partition_outages_told(const struct explain *explain,
 bool partition_headline(const struct explain *explain, uint64_t least_ns, struct text *text)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
-    uint32_t count = measures_partition_outages(explain->page.report->run->measures, outages);
+    uint32_t count = measures_partition_outages(explain->run->measures, outages);
     if (!count || outages[0].length_ns <= least_ns)
         return false;
     if (!text)
@@ -764,7 +764,7 @@ static void lost_gist(const struct loss *loss, struct text *text)
 uint32_t partition_outage_gist(const struct explain *explain, uint64_t least_ns, struct text *text)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
-    uint32_t count = measures_partition_outages(explain->page.report->run->measures, outages);
+    uint32_t count = measures_partition_outages(explain->run->measures, outages);
     if (!count || outages[0].length_ns <= least_ns)
         return UINT32_MAX;
     struct loss loss = loss_of(explain, &outages[0]);

@@ -62,8 +62,8 @@ static void find_decision(const struct explain *explain, const struct index *ind
 
 static uint64_t length_of(const struct explain *explain, const struct partition_episode *episode)
 {
-    uint64_t end_ns = episode->outcome == PARTITION_OPEN ? explain->page.report->run->simulated_ns
-                                                         : episode->end_ns;
+    uint64_t end_ns =
+        episode->outcome == PARTITION_OPEN ? explain->run->simulated_ns : episode->end_ns;
     return end_ns - episode->begin_ns;
 }
 
@@ -177,7 +177,7 @@ static bool is_told(const struct partition_outage *outages, uint32_t count,
 
 void partition_lines(const struct explain *explain, struct lines *lines)
 {
-    const struct measures *measures = explain->page.report->run->measures;
+    const struct measures *measures = explain->run->measures;
     const struct partition_episode *episodes;
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
     uint32_t count = measures_partitions(measures, &episodes);
@@ -221,7 +221,7 @@ void partition_lines(const struct explain *explain, struct lines *lines)
 void partition_gist(const struct explain *explain, uint32_t told, struct text *text)
 {
     const struct partition_episode *episodes;
-    uint32_t count = measures_partitions(explain->page.report->run->measures, &episodes);
+    uint32_t count = measures_partitions(explain->run->measures, &episodes);
     uint32_t lost = 0, open = 0, kept = 0, moved = 0;
     if (!count)
         return;
@@ -241,7 +241,7 @@ void partition_gist(const struct explain *explain, uint32_t told, struct text *t
         most_ns = length_ns > most_ns ? length_ns : most_ns;
     }
     bool first = told == UINT32_MAX; /* the worst is yet to be told */
-    struct score waits = score_of(explain->page.report->run, &(struct aim){FOCUS_ACKS, 0});
+    struct score waits = score_of(explain->run, &(struct aim){FOCUS_ACKS, 0});
     lost = first || lost > told ? lost : 0;
     if (lost)
         text_add(text, " Partitions lost their leader %s time%s%s, for up to %s",

@@ -133,7 +133,7 @@ static uint64_t part_of(const struct explain *explain, uint32_t at, uint64_t fro
 {
     const struct episode *episode = &explain->page.episodes[at];
     from_ns = max_u64(from_ns, episode->begin_ns);
-    to_ns = min_u64(to_ns, episode->begin_ns + lasted_ns(explain->page.report->run, episode));
+    to_ns = min_u64(to_ns, episode->begin_ns + lasted_ns(explain->run, episode));
     return to_ns > from_ns ? to_ns - from_ns : 0;
 }
 
@@ -183,8 +183,7 @@ const struct no_quorum *quorum_missing(const struct explain *explain, uint32_t a
     if (now && episode->outcome == OUTCOME_OPEN &&
         part_of(explain, at, now->since_ns, NONE_NS) >= longest_timeout_ns(explain->page.scenario))
         return now;
-    bool explains =
-        quorum_missing_ns(explain, at) * PART >= lasted_ns(explain->page.report->run, episode);
+    bool explains = quorum_missing_ns(explain, at) * PART >= lasted_ns(explain->run, episode);
     return explains ? longest_missing(explain, at) : NULL;
 }
 
@@ -204,7 +203,7 @@ static const struct membership *last_change(const struct watch *watch, uint32_t 
 static const struct deed *deed_removing(const struct explain *explain,
                                         const struct membership *removal)
 {
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct cluster_state *cluster = explain->cluster;
     const struct membership *joined =
         last_change(explain->watch, removal->node, removal->at_ns,
                     (uint32_t)(removal - explain->watch->memberships));
@@ -299,7 +298,7 @@ static const struct deed *deed_of_absence(const struct explain *explain,
                                           const struct no_quorum *missing, uint32_t voter,
                                           enum absent how)
 {
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct cluster_state *cluster = explain->cluster;
     uint64_t late_ns = how >= ABSENT_WRITING ? cluster->shortest_timeout_ns : 0;
     struct fault_query query = {
         .during =
@@ -321,7 +320,7 @@ static const struct deed *deed_of_absence(const struct explain *explain,
 static struct absence absence_of(const struct explain *explain, const struct no_quorum *missing,
                                  uint32_t id)
 {
-    const struct node *node = &world_of(explain->page.report->run->cluster)->nodes[id];
+    const struct node *node = &world_of(explain->cluster)->nodes[id];
     if (node->state.incarnation == 0)
         return (struct absence){ABSENT_UNSTARTED, NULL};
     enum absent how = !raft_set_has(&missing->up, id)       ? ABSENT_DOWN

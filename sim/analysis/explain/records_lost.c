@@ -24,7 +24,7 @@ static const struct deed *wipe_of(const struct explain *explain, const struct re
 {
     const struct fault_query query = {
         .during = timespan_until(lost->at_ns), .node = lost->to, .effects = EFFECT(ERASES_DISK)};
-    return lost->to ? fault_find(explain->page.report->run->cluster, query) : NULL;
+    return lost->to ? fault_find(explain->cluster, query) : NULL;
 }
 
 static bool acknowledges_early(const struct scenario *scenario, uint32_t partition)
@@ -72,7 +72,7 @@ static void reason_text(const struct explain *explain, const struct records_lost
 uint64_t records_lost_gist(const struct explain *explain, struct text *text)
 {
     const struct records_lost *losses, *worst = NULL;
-    size_t count = measures_records_lost(explain->page.report->run->measures, &losses);
+    size_t count = measures_records_lost(explain->run->measures, &losses);
     uint64_t sum = 0;
     for (size_t i = 0; i < count; i++) {
         sum += losses[i].count;
@@ -93,7 +93,7 @@ uint64_t records_lost_gist(const struct explain *explain, struct text *text)
 void records_lost_lines(const struct explain *explain, struct lines *lines)
 {
     const struct records_lost *losses;
-    size_t count = measures_records_lost(explain->page.report->run->measures, &losses);
+    size_t count = measures_records_lost(explain->run->measures, &losses);
     uint64_t more = 0;
     for (size_t i = 0; i < count; i++) {
         const struct records_lost *lost = &losses[i];

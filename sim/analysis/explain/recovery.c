@@ -73,12 +73,12 @@ static void force_text(const struct no_quorum *missing, const char *command, str
 static void disks_line(const struct explain *explain, struct lines *lines)
 {
     uint32_t at = longest_episode(explain);
-    const struct scene *scene = &explain->watch->scenes[at];
-    if (!at || !scene->leads || raft_set_count(&scene->hung) < 2)
+    const struct lost_leader *former = &explain->watch->lost_leaders[at];
+    if (!at || !former->leads || raft_set_count(&former->hung) < 2)
         return;
     struct text *text = lines_add(lines, "disks");
     text_add(text, "Mend the disks of ");
-    names_text(explain, &scene->hung, text);
+    names_text(explain, &former->hung, text);
     text_add(text, ", or replace these servers: a commit needs a quorum of disks.");
 }
 
@@ -86,7 +86,7 @@ static bool all_returned(const struct explain *explain, const struct no_quorum *
 {
     struct raft_set absent = absent_of(missing);
     for (uint32_t id = raft_set_next(&absent, 0); id; id = raft_set_next(&absent, id))
-        if (!explain->page.report->run->cluster->nodes[id]->running)
+        if (!explain->cluster->nodes[id]->running)
             return false;
     return explain->page.episodes[explain->page.episode_count - 1].outcome != OUTCOME_OPEN;
 }

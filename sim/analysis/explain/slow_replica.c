@@ -8,7 +8,7 @@
 uint32_t slow_replica(const struct explain *explain)
 {
     const struct brokers_seen *seen = &explain->watch->brokers;
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct cluster_state *cluster = explain->cluster;
     uint64_t all_ns = 0;
     uint32_t slowest = 0;
     for (uint32_t id = 1; cluster->brokers && id <= cluster->node_count; id++) {

@@ -7,14 +7,14 @@
 
 static const struct catch_ups *all_of(const struct usual *usual)
 {
-    return measures_catch_ups(usual->explain->page.report->run->measures);
+    return measures_catch_ups(usual->explain->run->measures);
 }
 
 /* Entries that the log must bridge: twice those written while the slowest snapshot was on its way,
  * as a number that an operator would type. 0: no snapshot was out of date. */
 static uint64_t entries_to_bridge(const struct usual *usual)
 {
-    const struct catch_up *one = troubled_catch_up(usual->explain->page.report->run);
+    const struct catch_up *one = troubled_catch_up(usual->explain->run);
     const struct shipment *outdated = one ? most_outdated(all_of(usual), one) : NULL;
     return outdated
                ? round_near(2 * max_u64(outdated->written, outdated->outdated_by - outdated->index),

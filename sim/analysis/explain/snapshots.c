@@ -6,7 +6,7 @@ enum { SHIPMENTS_TOLD = 4 };
 
 static const struct catch_ups *all_of(const struct explain *explain)
 {
-    return measures_catch_ups(explain->page.report->run->measures);
+    return measures_catch_ups(explain->run->measures);
 }
 
 static struct short_text size_text(uint64_t bytes)
@@ -50,7 +50,7 @@ static const struct shipment *in_the_way(const struct explain *explain, uint32_t
                                          uint32_t node, uint64_t at_ns)
 {
     const struct catch_ups *all = all_of(explain);
-    uint64_t timeout_ns = explain->page.report->run->cluster->shortest_timeout_ns;
+    uint64_t timeout_ns = explain->cluster->shortest_timeout_ns;
     for (size_t i = all->shipment_count; i-- > 0;) {
         const struct shipment *shipment = &all->shipments[i];
         uint64_t bandwidth = shared_bandwidth(explain->page.scenario, shipment, node);
@@ -115,7 +115,7 @@ const struct shipment *most_outdated(const struct catch_ups *all, const struct c
 
 void catch_up_gist(const struct explain *explain, struct text *text)
 {
-    const struct run *run = explain->page.report->run;
+    const struct run *run = explain->run;
     const struct catch_up *one = troubled_catch_up(run);
     if (!one)
         return;
@@ -167,9 +167,9 @@ void snapshot_lines(const struct explain *explain, struct lines *lines)
         if (is_of(&all->shipments[i], one))
             shipment_text(explain, &all->shipments[i], lines_add(lines, "snapshot"));
     struct text *text = lines_add(lines, "result");
-    catch_up_text(explain->page.report->run, one, text);
+    catch_up_text(explain->run, one, text);
     text_add(text, ".%s",
-             one->end == CATCH_UP_OPEN && is_voter(explain->page.report->run->cluster, one->node)
+             one->end == CATCH_UP_OPEN && is_voter(explain->cluster, one->node)
                  ? " Until it has, it does not help to commit, so one failure fewer is tolerated."
                  : "");
     if (all->count > 1)

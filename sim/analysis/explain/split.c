@@ -10,7 +10,7 @@ static uint32_t timed_out(const struct explain *explain, const struct episode *e
     for (uint32_t i = 0; i < episode->campaign_count; i++) {
         uint32_t at = episode->campaign_first + i;
         if (explain->page.campaigns[at].node == node)
-            return explain->watch->calls[at].fetch_timeout && timer_ran_as_drawn(explain, at)
+            return explain->watch->starts[at].fetch_timeout && timer_ran_as_drawn(explain, at)
                        ? at
                        : NO_CAMPAIGN;
     }
@@ -43,7 +43,7 @@ bool split_text(const struct explain *explain, uint32_t at, struct text *text)
         return false;
     uint64_t apart_ns = max_u64(campaigns[one].at_ns, campaigns[other].at_ns) -
                         min_u64(campaigns[one].at_ns, campaigns[other].at_ns);
-    if (apart_ns > explain->watch->calls[one].drawn / TOGETHER)
+    if (apart_ns > explain->watch->starts[one].drawn / TOGETHER)
         return false;
     text_add(text,
              "The fetch timeout is not random, and a leader answers all parked fetches together. "

@@ -37,7 +37,7 @@ static const struct deed *deed_on(const struct cluster_state *cluster, uint32_t 
 
 static void stopped_text(const struct explain *explain, uint32_t id, struct text *text)
 {
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct cluster_state *cluster = explain->cluster;
     const struct deed *deed = deed_on(cluster, id);
     uint64_t since_ns = explain->watch->nodes[id].stopped_ns;
     text_add(text, cluster->nodes[id]->running ? "blocked" : "down");
@@ -52,7 +52,7 @@ static void stopped_text(const struct explain *explain, uint32_t id, struct text
 
 static void timer_text(const struct explain *explain, uint32_t id, struct text *text)
 {
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct cluster_state *cluster = explain->cluster;
     const struct node *node = &world_of(cluster)->nodes[id];
     if (node->timed && node->wanted.at_ns >= cluster->now_ns)
         text_add(text, " Its election timer is due at %s, in %s.",
@@ -78,7 +78,7 @@ static void votes_text(const struct explain *explain, uint32_t id, struct text *
 
 static void follower_text(const struct explain *explain, uint32_t id, struct text *text)
 {
-    const struct raft_view *view = explain->page.report->run->cluster->nodes[id]->view;
+    const struct raft_view *view = explain->cluster->nodes[id]->view;
     const struct watched_node *node = &explain->watch->nodes[id];
     if (view->lead)
         text_add(text, ", follows %s", name_of(explain, view->lead));
@@ -95,7 +95,7 @@ static void follower_text(const struct explain *explain, uint32_t id, struct tex
 
 static void node_text(const struct explain *explain, uint32_t id, struct text *text)
 {
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct cluster_state *cluster = explain->cluster;
     const struct node_state *node = cluster->nodes[id];
     if (!node->running && !node->incarnation) {
         text_add(text, "has not started.");
@@ -166,7 +166,7 @@ static void messages_line(const struct explain *explain, struct lines *lines)
 
 static void under_way_line(const struct explain *explain, struct lines *lines)
 {
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct cluster_state *cluster = explain->cluster;
     struct text said = {0};
     const struct fault_query query = {.running = true};
     for (const struct deed *deed = NULL; (deed = fault_next(cluster, &query, deed));) {
@@ -220,11 +220,11 @@ static uint32_t first_due(const struct cluster_state *cluster)
 /* It is elected and reaches a quorum, and yet does not work. */
 static void idle_leader_text(const struct explain *explain, uint32_t leader, struct text *text)
 {
-    const struct node_state *node = explain->page.report->run->cluster->nodes[leader];
+    const struct node_state *node = explain->cluster->nodes[leader];
     const struct deed *deed;
     text_add(text, "%s leads, but ", name_of(explain, leader));
     if (node->view->transferee) {
-        deed = deed_on(explain->page.report->run->cluster, node->view->transferee);
+        deed = deed_on(explain->cluster, node->view->transferee);
         text_add(text, "takes no commands while it transfers leadership to %s",
                  name_of(explain, node->view->transferee));
         if (deed) {
@@ -237,14 +237,14 @@ static void idle_leader_text(const struct explain *explain, uint32_t leader, str
                  "its disk write has hung since %s, and it sends entries only once they are on "
                  "disk. Its heartbeats go on.",
                  short_at(node->disk.began_ns).text);
-    } else if (!health_commits(explain->page.report->run->cluster, leader)) {
+    } else if (!health_commits(explain->cluster, leader)) {
         text_add(text, "too few voters can write to their disks.");
-    } else if (health_is_stuck(explain->page.report->run->cluster, leader)) {
+    } else if (health_is_stuck(explain->cluster, leader)) {
         text_add(text,
                  node->view->last > node->view->commit
                      ? "has committed nothing since %s, though commands wait."
                      : "has had no answers from a quorum since %s.",
-                 short_at(health_of(explain->page.report->run->cluster)->serving_since_ns).text);
+                 short_at(health_of(explain->cluster)->serving_since_ns).text);
     } else {
         text_add(text, "no entry of its term is committed yet.");
     }
@@ -252,7 +252,7 @@ static void idle_leader_text(const struct explain *explain, uint32_t leader, str
 
 static void why_text(const struct explain *explain, struct text *text)
 {
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct cluster_state *cluster = explain->cluster;
     const struct health *health = health_of(cluster);
     const struct disk *disk = &cluster->nodes[health->serving]->disk;
     uint32_t candidate = first_of_role(cluster, RAFT_CANDIDATE), due = first_due(cluster);

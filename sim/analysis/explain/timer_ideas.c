@@ -76,12 +76,12 @@ static uint64_t parameter_high_ns(const struct deed *deed, const char *name)
 static uint64_t longest_silence_ns(const struct usual *usual)
 {
     const struct explain *explain = usual->explain;
-    const struct cluster_state *cluster = explain->page.report->run->cluster;
+    const struct cluster_state *cluster = explain->cluster;
     uint64_t longest_ns = 0;
     for (uint32_t i = 1; i < explain->page.episode_count; i++) {
-        const struct scene *scene = &explain->watch->scenes[i];
-        if (explain->page.episodes[i].cause == CAUSE_DISK && scene->write_to_ns != NONE_NS)
-            longest_ns = max_u64(longest_ns, scene->write_to_ns - scene->write_from_ns);
+        const struct lost_leader *former = &explain->watch->lost_leaders[i];
+        if (explain->page.episodes[i].cause == CAUSE_DISK && former->write_to_ns != NONE_NS)
+            longest_ns = max_u64(longest_ns, former->write_to_ns - former->write_from_ns);
     }
     const struct fault_query lasting = {.lasting = true};
     for (const struct deed *deed = NULL; (deed = fault_next(cluster, &lasting, deed));) {
@@ -101,7 +101,7 @@ static uint64_t longest_silence_ns(const struct usual *usual)
 /* A round trip on the slowest link, and a write. */
 static uint64_t broadcast_ns(const struct usual *usual)
 {
-    const struct cluster_state *cluster = usual->explain->page.report->run->cluster;
+    const struct cluster_state *cluster = usual->explain->cluster;
     uint64_t link_ns = 0, added_ns = 0;
     for (uint32_t i = 0; i < usual->scenario->class_count; i++)
         link_ns = max_u64(link_ns, distribution_high(&usual->scenario->classes[i].latency));
@@ -219,7 +219,7 @@ static void drop_own_timers(const struct usual *usual, struct advice *advice)
 /* The options with the longest election timeout that a node started with or ended with. */
 static const struct raft_options *slowest_options(const struct usual *usual)
 {
-    const struct cluster_state *cluster = usual->explain->page.report->run->cluster;
+    const struct cluster_state *cluster = usual->explain->cluster;
     const struct raft_options *slowest = usual->options;
     for (uint32_t id = 1; id <= usual->scenario->node_count; id++) {
         const struct raft_options *both[] = {&usual->scenario->nodes[id].options,

@@ -27,11 +27,11 @@ void told_cause(const struct told *told, uint32_t episode, struct text *text)
     struct explain explain = explain_told(told);
     if (!episode)
         return;
-    const struct scene *scene = &told->watch->scenes[episode];
+    const struct lost_leader *former = &told->watch->lost_leaders[episode];
     const struct campaign *first =
-        first_of_term(&explain, scene->rival ? scene->rival_term : scene->term);
+        first_of_term(&explain, former->rival ? former->rival_term : former->term);
     cause_text(&explain, episode, text);
-    if (explain.page.episodes[episode].cause == CAUSE_UNPLANNED && !scene->leads && first)
+    if (explain.page.episodes[episode].cause == CAUSE_UNPLANNED && !former->leads && first)
         text_add(text, ": %s campaigned in term %" PRIu64, name_of(&explain, first->node),
                  first->term);
 }
@@ -45,11 +45,11 @@ void told_campaign(const struct told *told, uint32_t campaign, struct text *text
 uint64_t told_heard_ns(const struct told *told, uint32_t campaign)
 {
     const struct campaign *campaigns;
-    const struct call *call = &told->watch->calls[campaign];
+    const struct campaign_start *start = &told->watch->starts[campaign];
     measures_campaigns(told->report->run->measures, &campaigns);
-    if (is_forced(&campaigns[campaign]) || call->restart.how == RESTART_CAMPAIGN)
+    if (is_forced(&campaigns[campaign]) || start->restart.how == RESTART_CAMPAIGN)
         return UINT64_MAX;
-    return call->heard ? call->heard_ns : call->restart.at_ns;
+    return start->heard ? start->heard_ns : start->restart.at_ns;
 }
 
 void told_silence(const struct told *told, uint32_t campaign, struct text *text)

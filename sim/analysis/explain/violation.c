@@ -96,7 +96,7 @@ static void add_causes(const struct watch *watch, uint64_t at, struct chain *cha
 static void add_crashes(const struct explain *explain, uint64_t from, uint64_t to,
                         struct chain *chain)
 {
-    const struct raft_set *nodes = &explain->page.report->run->cluster->stream->judge.nodes;
+    const struct raft_set *nodes = &explain->cluster->stream->judge.nodes;
     for (uint64_t i = from; i < to; i++) {
         const struct record *record = &watch_seen(explain->watch, i)->record;
         bool tells = record->kind == RECORD_CRASHED || record->kind == RECORD_WRITE_LOST ||
@@ -133,7 +133,7 @@ void seen_sentence(const struct explain *explain, const struct record *record, s
                  record_detail_name(record));
     } else if (record->kind == RECORD_ACTION_BEGIN || record->kind == RECORD_ACTION_END) {
         text_add(text, "the scenario: %s", record->kind == RECORD_ACTION_END ? "end of " : "");
-        deed_words(explain, &explain->page.report->run->cluster->deeds[record->value], text);
+        deed_words(explain, &explain->cluster->deeds[record->value], text);
     } else if (record->kind == RECORD_WRITE) {
         text_add(text, "%s asks its disk for write #%" PRIu64, node, record->value);
     } else if (record->kind == RECORD_DURABLE) {
@@ -274,7 +274,7 @@ void violation_lines(const struct explain *explain, struct lines *lines)
 {
     struct forgotten forgotten;
     const struct watch *watch = explain->watch;
-    const struct judge *judge = &explain->page.report->run->cluster->stream->judge;
+    const struct judge *judge = &explain->cluster->stream->judge;
     struct record found[EVIDENCE_MAX];
     struct chain chain = {.count = 0};
     uint64_t first = NOWHERE, last = 0;

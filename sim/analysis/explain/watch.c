@@ -18,9 +18,9 @@ void watch_free(struct watch *watch)
     map_close(&watch->by_term);
     map_close(&watch->by_id);
     free(watch->nodes);
-    free(watch->calls);
+    free(watch->starts);
     free(watch->ballots);
-    free(watch->scenes);
+    free(watch->lost_leaders);
     free(watch->decisions);
     free(watch->losses);
     free(watch->no_quorums);
@@ -57,9 +57,10 @@ static void hear(struct watch *watch, const struct cluster_state *cluster,
     node->heard = record->peer;
     node->heard_ns = record->at_ns;
     restart(watch, record, RESTART_HEARD);
-    struct scene *scene = watch->scene_count ? &watch->scenes[watch->scene_count - 1] : NULL;
-    if (scene && scene->lost == record->peer && !health_of(cluster)->serving)
-        scene->heard_ns = record->at_ns;
+    struct lost_leader *former =
+        watch->lost_leader_count ? &watch->lost_leaders[watch->lost_leader_count - 1] : NULL;
+    if (former && former->lost == record->peer && !health_of(cluster)->serving)
+        former->heard_ns = record->at_ns;
 }
 
 /* In KRaft a follower does, but an election timeout runs on. A campaign has restarted it already.
@@ -149,7 +150,7 @@ static void add_ballots(struct watch *watch, const struct cluster_state *cluster
 
 /* The note comes after the step: what was drawn for the timeout that ran out is what was so before
  * it. A candidate's range may be its own. */
-static void begin_call(struct watch *watch, const struct cluster_state *cluster,
+static void note_start(struct watch *watch, const struct cluster_state *cluster,
                        const struct record *record)
 {
     struct watched_node *node = &watch->nodes[record->node];
@@ -158,10 +159,10 @@ static void begin_call(struct watch *watch, const struct cluster_state *cluster,
     bool fetch_timeout = kraft && node->follows;
     bool retries =
         kraft ? !fetch_timeout : options->candidate_max && node->restart.how == RESTART_CAMPAIGN;
-    watch->calls =
-        make_room(watch->calls, &watch->call_room, watch->call_count + 1, sizeof *watch->calls);
-    struct call *call = &watch->calls[watch->call_count++];
-    *call = (struct call){
+    watch->starts =
+        make_room(watch->starts, &watch->start_room, watch->start_count + 1, sizeof *watch->starts);
+    struct campaign_start *start = &watch->starts[watch->start_count++];
+    *start = (struct campaign_start){
         .first = watch->ballot_count,
         .drawn = node->timeout,
         .low = retries ? options->candidate_min : options->election_min,
@@ -186,10 +187,10 @@ static void begin_call(struct watch *watch, const struct cluster_state *cluster,
         .log_last = cluster->nodes[record->node]->view->last,
     };
     add_ballots(watch, cluster, record->node);
-    call->count = watch->ballot_count - call->first;
+    start->count = watch->ballot_count - start->first;
     *map_put(&watch->by_term, record->term << 1 | record->prevote, record->node, 0) =
-        watch->call_count - 1;
-    node->last = watch->call_count;
+        watch->start_count - 1;
+    node->last = watch->start_count;
     restart(watch, record, RESTART_CAMPAIGN);
 }
 
@@ -198,17 +199,17 @@ static void watch_commit(struct watch *watch, const struct cluster_state *cluste
 {
     const struct node_state *node = cluster->nodes[record->node];
     const uint64_t *at = map_find(&watch->by_term, record->term << 1, record->node);
-    if (at && !watch->calls[*at].committed_ns && record->index >= node->view->first &&
+    if (at && !watch->starts[*at].committed_ns && record->index >= node->view->first &&
         node_entry(node, record->index).term == record->term)
-        watch->calls[*at].committed_ns = record->at_ns;
+        watch->starts[*at].committed_ns = record->at_ns;
 }
 
 static struct ballot *ballot_in(const struct watch *watch, uint32_t at, uint32_t voter)
 {
-    const struct call *call = &watch->calls[at];
-    for (uint32_t i = 0; i < call->count; i++)
-        if (watch->ballots[call->first + i].voter == voter)
-            return &watch->ballots[call->first + i];
+    const struct campaign_start *start = &watch->starts[at];
+    for (uint32_t i = 0; i < start->count; i++)
+        if (watch->ballots[start->first + i].voter == voter)
+            return &watch->ballots[start->first + i];
     return NULL;
 }
 
@@ -327,24 +328,25 @@ static void watch_refusal(struct watch *watch, const struct cluster_state *clust
 
 /* ---- episodes ---- */
 
-static void set_scene(struct watch *watch, const struct cluster_state *cluster)
+static void set_lost_leader(struct watch *watch, const struct cluster_state *cluster)
 {
     const struct episode *episodes;
     uint32_t count = measures_episodes(watch->run->measures, &episodes);
     uint32_t lost = episodes[count - 1].lost;
-    if (watch->scene_count == count) /* it goes on */
+    if (watch->lost_leader_count == count) /* it goes on */
         return;
-    watch->scenes = make_room(watch->scenes, &watch->scene_room, count + 1, sizeof *watch->scenes);
-    for (; watch->scene_count < count; watch->scene_count++)
-        watch->scenes[watch->scene_count] = (struct scene){0};
-    struct scene *scene = &watch->scenes[count - 1];
+    watch->lost_leaders = make_room(watch->lost_leaders, &watch->lost_leader_room, count + 1,
+                                    sizeof *watch->lost_leaders);
+    for (; watch->lost_leader_count < count; watch->lost_leader_count++)
+        watch->lost_leaders[watch->lost_leader_count] = (struct lost_leader){0};
+    struct lost_leader *former = &watch->lost_leaders[count - 1];
     if (!lost)
         return;
     const struct node_state *node = cluster->nodes[lost];
     uint32_t by = episodes[count - 1].by;
-    bool challenged = health_of(cluster)->rival != 0; /* the scene is from before it stepped down */
+    bool challenged = health_of(cluster)->rival != 0; /* its state is from before it stepped down */
     uint64_t term = challenged ? health_of(cluster)->stall.term : node->view->term;
-    *scene = (struct scene){
+    *former = (struct lost_leader){
         .lost = lost,
         .step = watch->step,
         .up = node->running,
@@ -360,49 +362,50 @@ static void set_scene(struct watch *watch, const struct cluster_state *cluster)
         .rival = cause_rival(cluster, lost, term),
         .write_from_ns = node->running && node->disk.batch ? node->disk.began_ns : NONE_NS,
         .write_to_ns = NONE_NS,
-        .heir = node->view->transferee,
+        .transferee = node->view->transferee,
         .by_up = by && cluster->nodes[by]->running,
         .by_held = by && cluster->nodes[by]->held && !cluster->nodes[by]->disk.hung,
         .leads = health_of(cluster)->effective == lost && !node->view->transferee,
     };
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
         if (is_voter(cluster, id) && cluster->nodes[id]->disk.hung)
-            raft_set_add(&scene->hung, id);
+            raft_set_add(&former->hung, id);
         if (watch->nodes[id].heard == lost)
-            scene->heard_ns = max_u64(scene->heard_ns, watch->nodes[id].heard_ns);
+            former->heard_ns = max_u64(former->heard_ns, watch->nodes[id].heard_ns);
     }
-    if (scene->write_from_ns != NONE_NS && !watch->nodes[lost].writing)
+    if (former->write_from_ns != NONE_NS && !watch->nodes[lost].writing)
         watch->nodes[lost].writing = count;
-    scene->rival_term = scene->rival ? cluster->nodes[scene->rival]->view->term : 0;
-    if (scene->runs && scene->quorum && !scene->quit && !scene->leads && !scene->heir)
-        scene->deposing_term = scene->term > scene->led_term ? scene->term : scene->rival_term;
+    former->rival_term = former->rival ? cluster->nodes[former->rival]->view->term : 0;
+    if (former->runs && former->quorum && !former->quit && !former->leads && !former->transferee)
+        former->deposing_term = former->term > former->led_term ? former->term : former->rival_term;
 }
 
-/* An outage that took no time is none, and its scene goes with it. */
-static void drop_scene(struct watch *watch, const struct cluster_state *cluster)
+/* An outage that took no time is none, and its lost leader is forgotten. */
+static void drop_lost_leader(struct watch *watch, const struct cluster_state *cluster)
 {
     const struct episode *episodes;
     uint32_t count = measures_episodes(watch->run->measures, &episodes);
-    if (watch->scene_count <= count)
+    if (watch->lost_leader_count <= count)
         return;
-    watch->scene_count = count;
+    watch->lost_leader_count = count;
     for (uint32_t id = 1; id <= cluster->node_count; id++)
         if (watch->nodes[id].writing > count)
             watch->nodes[id].writing = 0;
 }
 
 /* An action that stops several nodes may take the leader's quorum before it stops the leader. */
-static void amend_scene(struct watch *watch, const struct record *record)
+static void amend_lost_leader(struct watch *watch, const struct record *record)
 {
-    if (!watch->scene_count || (record->kind != RECORD_CRASHED && record->kind != RECORD_PAUSED))
+    if (!watch->lost_leader_count ||
+        (record->kind != RECORD_CRASHED && record->kind != RECORD_PAUSED))
         return;
-    struct scene *scene = &watch->scenes[watch->scene_count - 1];
-    if (scene->step != watch->step || scene->lost != record->node)
+    struct lost_leader *former = &watch->lost_leaders[watch->lost_leader_count - 1];
+    if (former->step != watch->step || former->lost != record->node)
         return;
-    scene->runs = false;
-    scene->deposing_term = 0;
-    scene->up &= record->kind != RECORD_CRASHED;
-    scene->paused = node_is_paused(watch->run->cluster->nodes[record->node]);
+    former->runs = false;
+    former->deposing_term = 0;
+    former->up &= record->kind != RECORD_CRASHED;
+    former->paused = node_is_paused(watch->run->cluster->nodes[record->node]);
 }
 
 /* The write that held a lost leader ends, or is lost in a crash. */
@@ -411,12 +414,12 @@ static void end_write(struct watch *watch, const struct record *record)
     struct watched_node *node = &watch->nodes[record->node];
     if (!node->writing || (record->kind != RECORD_DURABLE && record->kind != RECORD_CRASHED))
         return;
-    for (uint32_t i = node->writing - 1; i < watch->scene_count; i++) {
-        struct scene *scene = &watch->scenes[i];
-        if (scene->lost != record->node || scene->write_from_ns == NONE_NS)
+    for (uint32_t i = node->writing - 1; i < watch->lost_leader_count; i++) {
+        struct lost_leader *former = &watch->lost_leaders[i];
+        if (former->lost != record->node || former->write_from_ns == NONE_NS)
             continue;
-        scene->write_to_ns = record->at_ns;
-        scene->write_lost = record->kind == RECORD_CRASHED;
+        former->write_to_ns = record->at_ns;
+        former->write_lost = record->kind == RECORD_CRASHED;
     }
     node->writing = 0;
 }
@@ -466,7 +469,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     if (record->node) {
         memory_watch(watch, cluster, record);
         end_write(watch, record);
-        amend_scene(watch, record);
+        amend_lost_leader(watch, record);
         watch_process(&watch->nodes[record->node], record);
     }
     quorum_watch(watch, cluster, record);
@@ -475,15 +478,15 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     if (record->kind <= RECORD_LOST)
         observe_message(watch, cluster, record);
     else if (record->kind == RECORD_CAMPAIGN)
-        begin_call(watch, cluster, record);
+        note_start(watch, cluster, record);
     else if (record->kind == RECORD_COMMITTED)
         watch_commit(watch, cluster, record);
     else if (record->kind == RECORD_REFUSED)
         watch_refusal(watch, cluster, record);
     else if (record->kind == RECORD_SERVING && record->node)
-        drop_scene(watch, cluster);
+        drop_lost_leader(watch, cluster);
     else if (record->kind == RECORD_SERVING)
-        set_scene(watch, cluster);
+        set_lost_leader(watch, cluster);
     else if (record->kind == RECORD_PARTITION_DECIDED || record->kind == RECORD_ELECTOR_NOTE)
         add_decision(watch, record);
     else if (record->node)
@@ -514,7 +517,7 @@ void watch_begin(struct watch *watch, struct run *run, const struct scenario *sc
     struct run_options options = {.subscribe = subscribe, .context = watch};
     watch->run = run;
     watch->more = more;
-    watch->call_count = watch->ballot_count = watch->scene_count = watch->decision_count = 0;
+    watch->start_count = watch->ballot_count = watch->lost_leader_count = watch->decision_count = 0;
     watch->loss_count = watch->no_quorum_count = watch->membership_count = 0;
     watch->slow_write_count = watch->slowest_write_ns = 0;
     watch->members_from = 0;

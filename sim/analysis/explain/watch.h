@@ -42,7 +42,7 @@ struct ballot {
 };
 
 /* The state in which a node began a campaign; at the position of the campaign in the measures. */
-struct call {
+struct campaign_start {
     uint32_t first, count;              /* its ballots */
     uint64_t drawn, low, high, unit_ns; /* the timeout that ran out, of [low, high], in units */
     struct restart restart;
@@ -82,7 +82,7 @@ struct membership {
 };
 
 /* The leader that was lost, as an episode began. */
-struct scene {
+struct lost_leader {
     uint32_t lost;
     uint64_t heard_ns; /* when a follower last heard from it, before the episode or in it */
     bool up, runs, paused, quorum;
@@ -92,8 +92,8 @@ struct scene {
     uint64_t deposing_term;    /* the higher term that it lost its leadership to; 0: none did */
     uint64_t write_from_ns, write_to_ns; /* the disk write in progress; NONE_NS: none, or no end */
     bool write_lost;                     /* a crash ended it */
-    uint64_t step;                       /* in which the scene was set */
-    uint32_t heir;                       /* the target of its leadership transfer; 0: none */
+    uint64_t step;                       /* in which it was lost */
+    uint32_t transferee;                 /* the target of its leadership transfer; 0: none */
     bool by_up, by_held;                 /* episode->by: it was not down; it was held */
     bool leads;                          /* it still leads, and its heartbeats still arrive */
     struct raft_set hung;                /* voters whose disk writes hang */
@@ -132,7 +132,7 @@ struct memory_loss {
 
 struct watched_node {
     struct promised promised;
-    uint32_t writing; /* 1 + the first scene whose write is still in progress */
+    uint32_t writing; /* 1 + the first lost leader whose write is still in progress */
     /* As before the step under way: */
     uint64_t timeout;  /* drawn */
     uint64_t ahead_ns; /* of its Raft, by skipped ticks */
@@ -143,8 +143,8 @@ struct watched_node {
     uint64_t quit_ns;    /* when it stepped down for want of a quorum */
     uint64_t stopped_ns; /* crashed or stands still since */
     uint64_t skipped;    /* ticks since the restart */
-    uint64_t started_ns, blocked_from_ns, blocked_to_ns; /* as in a call */
-    uint64_t led_ns, led_term;                           /* as in a scene */
+    uint64_t started_ns, blocked_from_ns, blocked_to_ns; /* as in a campaign_start */
+    uint64_t led_ns, led_term;                           /* as in a lost_leader */
     uint32_t last;                                       /* 1 + its last campaign */
 };
 
@@ -152,9 +152,9 @@ struct watch {
     struct run *run;
     const struct run_options *more; /* others that observe it; only while it begins */
     struct watched_node *nodes;     /* [1 .. node_count] */
-    struct call *calls;
+    struct campaign_start *starts;
     struct ballot *ballots;
-    struct scene *scenes; /* as episodes */
+    struct lost_leader *lost_leaders; /* as episodes */
     struct decision *decisions;
     struct seen *seen; /* a ring of SEEN_MAX */
     struct memory_loss *losses;
@@ -165,11 +165,11 @@ struct watch {
     uint64_t members_from;
     bool connected; /* enough voters run and reach each other */
     bool stirred;   /* that may have changed in the step under way */
-    uint32_t call_count, ballot_count, scene_count, decision_count, loss_count;
+    uint32_t start_count, ballot_count, lost_leader_count, decision_count, loss_count;
     uint32_t no_quorum_count, membership_count;
-    size_t node_room, call_room, ballot_room, scene_room, decision_room, loss_room;
+    size_t node_room, start_room, ballot_room, lost_leader_room, decision_room, loss_room;
     size_t no_quorum_room, membership_room;
-    struct map by_term; /* (term, pre-vote or not), node -> position of its call */
+    struct map by_term; /* (term, pre-vote or not), node -> position of its start */
     struct map by_id;   /* message id, 0 -> position of its ballot; voter, candidate -> of its last
                            request */
     uint64_t seen_count, step;

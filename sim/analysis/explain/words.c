@@ -10,9 +10,9 @@ const char *leader_signs(const struct explain *explain)
     return scenario_is_kraft(explain->page.scenario) ? "fetch replies" : "heartbeats";
 }
 
-const char *timeout_name(const struct call *call)
+const char *timeout_name(const struct campaign_start *start)
 {
-    return call->fetch_timeout ? "fetch timeout" : "election timeout";
+    return start->fetch_timeout ? "fetch timeout" : "election timeout";
 }
 
 void names_text(const struct explain *explain, const struct raft_set *set, struct text *text)
@@ -51,7 +51,7 @@ void deed_words(const struct explain *explain, const struct deed *deed, struct t
 void deed_time_text(const struct explain *explain, const struct deed *deed,
                     const struct fault_query *query, struct text *text)
 {
-    uint64_t end_ns = fault_end_for_ns(explain->page.report->run->cluster, deed, query);
+    uint64_t end_ns = fault_end_for_ns(explain->cluster, deed, query);
     text_add(text, " from %s", short_at(deed->began_ns).text);
     if (end_ns < NS_MAX)
         text_add(text, " to %s", short_at(end_ns).text);
@@ -86,7 +86,8 @@ struct short_text length_text(uint64_t ns)
 struct explain explain_of(const struct report *report, const struct watch *watch,
                           const struct explain_options *options)
 {
-    struct explain explain = {.watch = watch, .options = options};
+    struct explain explain = {
+        .run = report->run, .cluster = report->run->cluster, .watch = watch, .options = options};
     explain.page = (struct page){
         .report = report, .scenario = report->run->scenario, .name_width = PAGE_NAME_WIDTH_MAX};
     return explain;

@@ -11,6 +11,8 @@
 
 struct explain {
     struct page page;
+    const struct run *run;               /* that of the page's report */
+    const struct cluster_state *cluster; /* that of the run */
     const struct watch *watch;
     const struct explain_options *options;
 };
@@ -25,7 +27,7 @@ void names_text(const struct explain *explain, const struct raft_set *set, struc
 const char *name_of(const struct explain *explain, uint32_t node);
 /* What shows followers that their leader is alive, in the plural; and what runs out without it. */
 const char *leader_signs(const struct explain *explain);
-const char *timeout_name(const struct call *call);
+const char *timeout_name(const struct campaign_start *start);
 /* " (line 24)": where the item of the plan stands; 1 + its position. */
 void item_text(const struct explain *explain, uint32_t item, struct text *text);
 /* "crash n1 (line 24)" */

@@ -67,21 +67,21 @@ static void add_wait(const struct explain *explain, const struct wait *wait, cJS
 static cJSON *tree_of_campaign(const struct explain *explain, uint32_t at)
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
-    const struct call *call = &explain->watch->calls[at];
+    const struct campaign_start *start = &explain->watch->starts[at];
     cJSON *tree = cJSON_CreateObject();
     tree_add_ms(tree, "at_ms", campaign->at_ns);
     cJSON_AddStringToObject(tree, "node", name_of(explain, campaign->node));
     tree_add_count(tree, "term", campaign->term);
     cJSON_AddBoolToObject(tree, "prevote", campaign->prevote);
     cJSON_AddStringToObject(tree, "trigger", trigger_name(campaign->trigger));
-    tree_add_ms(tree, "timeout_ms", call->drawn * call->unit_ns);
-    add_at(tree, "heard_ms", call->heard ? call->heard_ns : NONE_NS);
+    tree_add_ms(tree, "timeout_ms", start->drawn * start->unit_ns);
+    add_at(tree, "heard_ms", start->heard ? start->heard_ns : NONE_NS);
     add_wait(explain, wait_before(explain, at), tree);
     cJSON_AddBoolToObject(tree, "won", campaign->won);
     cJSON_AddStringToObject(tree, "failure", failure_name(campaign->failure));
     cJSON *ballots = cJSON_AddArrayToObject(tree, "ballots");
-    for (uint32_t i = 0; i < call->count; i++) {
-        const struct ballot *ballot = &explain->watch->ballots[call->first + i];
+    for (uint32_t i = 0; i < start->count; i++) {
+        const struct ballot *ballot = &explain->watch->ballots[start->first + i];
         cJSON *item = cJSON_CreateObject();
         cJSON_AddStringToObject(item, "voter", name_of(explain, ballot->voter));
         cJSON_AddStringToObject(item, "answer", answer_counted(answer_of(campaign, ballot)));

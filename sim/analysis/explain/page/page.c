@@ -49,9 +49,8 @@ static void episode_title(const struct explain *explain, uint32_t at)
     const struct episode *episode = &explain->page.episodes[at];
     struct text text = {0};
     if (at)
-        text_add(&text, "%s %u of %u, ",
-                 has_controller(explain->page.report->run) ? "CONTROLLER LOST," : "LOSS", at,
-                 explain->page.episode_count - 1);
+        text_add(&text, "%s %u of %u, ", has_controller(explain->run) ? "CONTROLLER LOST," : "LOSS",
+                 at, explain->page.episode_count - 1);
     else
         text_add(&text, "START, ");
     if (episode->outcome == OUTCOME_OPEN)
@@ -60,7 +59,7 @@ static void episode_title(const struct explain *explain, uint32_t at)
         text_add(&text, "%s to %s: %s without a %s", short_at(episode->begin_ns).text,
                  short_at(episode->end_ns).text,
                  length_text(episode->end_ns - episode->begin_ns).text,
-                 has_controller(explain->page.report->run) ? "controller" : "leader");
+                 has_controller(explain->run) ? "controller" : "leader");
     title(&explain->page, text_of(&text));
     text_close(&text);
 }
