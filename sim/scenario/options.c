@@ -13,26 +13,14 @@ enum way { WAY_ANY, WAY_TICKS, WAY_RANGES };
 struct option {
     struct field field;
     enum way way;
-    void (*apply)(struct node_options *options, const struct option_change *change);
+    /* The value is stored in one member of struct node_options, unless `apply` does more. */
+    struct {
+        size_t offset, size;
+        void (*apply)(struct node_options *options, const struct option_change *change);
+    } target;
 };
 
 enum { TICKS_MAX = 1000000, BACKOFF_MAX = 16, INFLIGHT_MAX = 1000000 };
-
-#define FLAG(member)                                                                               \
-    static void apply_##member(struct node_options *options, const struct option_change *change)   \
-    {                                                                                              \
-        options->raft.member = change->bits;                                                       \
-    }
-FLAG(pre_vote)
-FLAG(pre_vote_ignores_log)
-FLAG(check_quorum)
-FLAG(sticky)
-FLAG(refuse_until_timeout)
-FLAG(candidates_refuse)
-FLAG(step_down_on_removal)
-FLAG(unchecked_changes)
-FLAG(leader_writes_first)
-#undef FLAG
 
 /* A preset's leader may write first; who asks for the opposite gets it. */
 static void apply_async_storage(struct node_options *options, const struct option_change *change)
@@ -41,42 +29,16 @@ static void apply_async_storage(struct node_options *options, const struct optio
     options->raft.leader_writes_first &= !change->bits;
 }
 
-static void apply_flavor(struct node_options *options, const struct option_change *change)
-{
-    options->raft.flavor = (enum raft_flavor)change->bits;
-}
-
-static void apply_protocol(struct node_options *options, const struct option_change *change)
-{
-    options->raft.protocol = (enum raft_protocol)change->bits;
-}
-
-static void apply_tick(struct node_options *options, const struct option_change *change)
-{
-    options->raft.tick_ns = change->bits;
-}
-
 static void apply_election_ticks(struct node_options *options, const struct option_change *change)
 {
     options->raft.election_base = options->raft.election_min = change->bits;
     options->raft.election_max = 2 * change->bits - 1;
 }
 
-static void apply_min_election_ticks(struct node_options *options,
-                                     const struct option_change *change)
-{
-    options->raft.election_min = change->bits;
-}
-
 static void apply_max_election_ticks(struct node_options *options,
                                      const struct option_change *change)
 {
     options->raft.election_max = change->bits - 1;
-}
-
-static void apply_heartbeat(struct node_options *options, const struct option_change *change)
-{
-    options->raft.heartbeat = change->bits;
 }
 
 /* KRaft's check quorum lasts one and a half fetch timeouts. */
@@ -97,59 +59,9 @@ static void apply_candidate_timeout(struct node_options *options,
     options->raft.candidate_max = change->high / unit;
 }
 
-static void apply_election_timer(struct node_options *options, const struct option_change *change)
-{
-    options->raft.election_timer = (enum raft_election_timer)change->bits;
-}
-
 static void apply_quorum_timeout(struct node_options *options, const struct option_change *change)
 {
     options->raft.quorum_timeout = change->bits / timer_unit_ns(&options->raft);
-}
-
-static void apply_timeout_grain(struct node_options *options, const struct option_change *change)
-{
-    options->raft.grain = change->bits;
-}
-
-static void apply_backoff(struct node_options *options, const struct option_change *change)
-{
-    options->raft.backoff = (uint32_t)change->bits;
-}
-
-static void apply_priority(struct node_options *options, const struct option_change *change)
-{
-    options->raft.priority = (int64_t)change->bits;
-}
-
-static void apply_read(struct node_options *options, const struct option_change *change)
-{
-    options->raft.read = (enum raft_read_way)change->bits;
-}
-
-static void apply_read_lease(struct node_options *options, const struct option_change *change)
-{
-    options->raft.read_lease_ns = change->bits;
-}
-
-static void apply_self_vote(struct node_options *options, const struct option_change *change)
-{
-    options->raft.self_vote_durable = change->bits;
-}
-
-static void apply_max_inflight(struct node_options *options, const struct option_change *change)
-{
-    options->raft.inflight_max = change->bits;
-}
-
-static void apply_max_entries(struct node_options *options, const struct option_change *change)
-{
-    options->raft.entries_max = change->bits;
-}
-
-static void apply_missed_ticks(struct node_options *options, const struct option_change *change)
-{
-    options->burst = change->bits;
 }
 
 /* high: given; else it is drawn. */
@@ -173,51 +85,10 @@ static void set_fault(struct host_options *host, enum host_fault fault, bool on)
 HOST_FAULTS(X)
 #undef X
 
-static void apply_sync_blocks(struct node_options *options, const struct option_change *change)
-{
-    options->host.sync_blocks = (enum sync_blocks)change->bits;
-}
-
-static void apply_timer_clock(struct node_options *options, const struct option_change *change)
-{
-    options->host.monotonic = change->bits;
-}
-
-static void apply_skip_first_ticks(struct node_options *options, const struct option_change *change)
-{
-    options->host.skip_first_ticks = change->bits;
-}
-
-static void apply_restore_blocks(struct node_options *options, const struct option_change *change)
-{
-    options->host.restore_blocks = change->bits;
-}
-
 static void apply_peer_backoff(struct node_options *options, const struct option_change *change)
 {
     options->host.retry_min_ns = change->bits;
     options->host.retry_max_ns = change->high;
-}
-
-static void apply_stop_hands_over(struct node_options *options, const struct option_change *change)
-{
-    options->host.hands_over = change->bits;
-}
-
-static void apply_stop_leaves(struct node_options *options, const struct option_change *change)
-{
-    options->host.leaves = change->bits;
-}
-
-static void apply_remove_dead_after(struct node_options *options,
-                                    const struct option_change *change)
-{
-    options->host.dead_after_ns = change->bits;
-}
-
-static void apply_min_voters(struct node_options *options, const struct option_change *change)
-{
-    options->host.min_voters = (uint32_t)change->bits;
 }
 
 static void apply_rejoin(struct node_options *options, const struct option_change *change)
@@ -229,16 +100,6 @@ static void apply_exit_on_removal(struct node_options *options, const struct opt
 {
     options->host.exits = true;
     options->host.exit_ns = change->bits;
-}
-
-static void apply_followers(struct node_options *options, const struct option_change *change)
-{
-    options->host.refuses = change->bits;
-}
-
-static void apply_request_timeout(struct node_options *options, const struct option_change *change)
-{
-    options->host.request_ns = change->bits;
 }
 
 static void apply_snapshot(struct node_options *options, const struct option_change *change)
@@ -274,9 +135,16 @@ const char *const sync_blocks_names[] = {[SYNC_BLOCKS_WRITES] = "writes",
                                          [SYNC_BLOCKS_NODE] = "node",
                                          NULL};
 
+/* A target is in parentheses, so that it passes through the macros of rows as one argument. */
+/* clang-format off */
+#define MEMBER(name) \
+    (.offset = offsetof(struct node_options, name), .size = sizeof ((struct node_options *)0)->name)
+#define APPLY(function) (.apply = function)
+#define BRACED(...) {__VA_ARGS__}
+/* clang-format on */
 #define ROW_OF(way, how, ...)                                                                      \
     {                                                                                              \
-        {__VA_ARGS__}, way, how                                                                    \
+        {__VA_ARGS__}, way, BRACED how                                                             \
     }
 #define TICKS(key, how, text)                                                                      \
     ROW_OF(WAY_TICKS, how, .name = key, .kind = FIELD_COUNT, .low = 1, .high = TICKS_MAX,          \
@@ -289,123 +157,127 @@ const char *const sync_blocks_names[] = {[SYNC_BLOCKS_WRITES] = "writes",
 #define VALUE(key, what, way, how, text) ROW_OF(way, how, .name = key, .kind = what, .help = text)
 
 static const struct option options_table[] = {
-    CHOICE("flavor", flavors, apply_flavor, "whose details the protocol follows"),
-    CHOICE("protocol", protocols, apply_protocol,
+    CHOICE("flavor", flavors, MEMBER(raft.flavor), "whose details the protocol follows"),
+    CHOICE("protocol", protocols, MEMBER(raft.protocol),
            "ordinary Raft, or KRaft's quorum as in that version of Kafka, whose followers fetch: "
            "election_timeout is then the fixed fetch timeout, and heartbeat the interval of idle "
            "records; default: raft"),
-    VALUE("tick", FIELD_DURATION, WAY_TICKS, apply_tick, "what all timers count, such as 100ms"),
-    TICKS("election_ticks", apply_election_ticks,
+    VALUE("tick", FIELD_DURATION, WAY_TICKS, MEMBER(raft.tick_ns),
+          "what all timers count, such as 100ms"),
+    TICKS("election_ticks", APPLY(apply_election_ticks),
           "E: timeouts are drawn from E to 2E - 1 ticks; leases and quorum checks last E"),
-    TICKS("min_election_ticks", apply_min_election_ticks, "least timeout in ticks, instead of E"),
-    TICKS("max_election_ticks", apply_max_election_ticks,
+    TICKS("min_election_ticks", MEMBER(raft.election_min), "least timeout in ticks, instead of E"),
+    TICKS("max_election_ticks", APPLY(apply_max_election_ticks),
           "timeouts stay below so many ticks, instead of 2E"),
-    TICKS("heartbeat_ticks", apply_heartbeat, "ticks between a leader's heartbeats"),
-    VALUE("election_timeout", FIELD_RANGE, WAY_RANGES, apply_election_timeout,
+    TICKS("heartbeat_ticks", MEMBER(raft.heartbeat), "ticks between a leader's heartbeats"),
+    VALUE("election_timeout", FIELD_RANGE, WAY_RANGES, APPLY(apply_election_timeout),
           "[min, max], both included; leases and quorum checks last min"),
-    VALUE("heartbeat", FIELD_DURATION, WAY_RANGES, apply_heartbeat,
+    VALUE("heartbeat", FIELD_DURATION, WAY_RANGES, MEMBER(raft.heartbeat),
           "time between a leader's heartbeats"),
-    VALUE("candidate_timeout", FIELD_RANGE, WAY_ANY, apply_candidate_timeout,
+    VALUE("candidate_timeout", FIELD_RANGE, WAY_ANY, APPLY(apply_candidate_timeout),
           "[min, max] for candidates, instead of the election timeout; whole ticks, if any"),
     CHOICE(
-        "election_timer", election_timers, apply_election_timer,
+        "election_timer", election_timers, MEMBER(raft.election_timer),
         "\"restart\": each message of the leader restarts it; \"poll\": it runs on, and a follower "
         "campaigns at its end if the leader was silent for the least timeout (hashicorp/raft), "
         "\"poll-whole\": for the whole one (Ratis); default: restart"),
-    VALUE("timeout_grain", FIELD_DURATION, WAY_RANGES, apply_timeout_grain,
+    VALUE("timeout_grain", FIELD_DURATION, WAY_RANGES, MEMBER(raft.grain),
           "timeouts are rounded to the nearest multiple of this, such as 1ms; default: 1ns"),
-    LIMIT("backoff", BACKOFF_MAX, apply_backoff,
+    LIMIT("backoff", BACKOFF_MAX, MEMBER(raft.backoff),
           "a candidate's range doubles with each failed term, at most so often; 0: never"),
-    SWITCH("pre_vote", apply_pre_vote, "candidates ask first whether they could win"),
-    SWITCH("pre_vote_ignores_log", apply_pre_vote_ignores_log,
+    SWITCH("pre_vote", MEMBER(raft.pre_vote), "candidates ask first whether they could win"),
+    SWITCH("pre_vote_ignores_log", MEMBER(raft.pre_vote_ignores_log),
            "voters grant a pre-vote without comparing logs, so a node that is behind can begin a "
            "term that it cannot win (NuRaft)"),
-    SWITCH("check_quorum", apply_check_quorum,
+    SWITCH("check_quorum", MEMBER(raft.check_quorum),
            "leaders that reach no quorum step down; voters that hear a leader refuse others"),
-    VALUE("quorum_timeout", FIELD_DURATION, WAY_ANY, apply_quorum_timeout,
+    VALUE("quorum_timeout", FIELD_DURATION, WAY_ANY, APPLY(apply_quorum_timeout),
           "a leader steps down once no quorum has answered it for this long; unlike check_quorum, "
           "this makes no voter refuse candidates; default: never"),
-    SWITCH("sticky", apply_sticky, "voters that hear a leader refuse others, in any case"),
-    SWITCH("refuse_until_timeout", apply_refuse_until_timeout,
+    SWITCH("sticky", MEMBER(raft.sticky), "voters that hear a leader refuse others, in any case"),
+    SWITCH("refuse_until_timeout", MEMBER(raft.refuse_until_timeout),
            "with check_quorum or sticky: voters that hear a leader refuse others until their own "
            "election timeout ends, not only for the least one (hashicorp/raft, dqlite, Kafka 4)"),
     SWITCH(
-        "candidates_refuse", apply_candidates_refuse,
+        "candidates_refuse", MEMBER(raft.candidates_refuse),
         "a candidate gives no vote to the newer term that makes it a follower (a common mistake)"),
-    VALUE("priority", FIELD_INTEGER, WAY_ANY, apply_priority,
+    VALUE("priority", FIELD_INTEGER, WAY_ANY, MEMBER(raft.priority),
           "raft-rs: refuses candidates of a lower one, unless their log is longer"),
-    SWITCH("step_down_on_removal", apply_step_down_on_removal,
+    SWITCH("step_down_on_removal", MEMBER(raft.step_down_on_removal),
            "a removed or demoted leader steps down"),
-    SWITCH("unchecked_changes", apply_unchecked_changes,
+    SWITCH("unchecked_changes", MEMBER(raft.unchecked_changes),
            "a leader takes a change of members though another is under way"),
     CHOICE(
-        "read", reads, apply_read,
+        "read", reads, MEMBER(raft.read),
         "how reads are answered: \"index\", the leader asks a quorum whether it leads; \"lease\", "
         "it trusts check_quorum; \"local\", any node as it is; default: index"),
     VALUE(
-        "read_lease", FIELD_DURATION, WAY_ANY, apply_read_lease,
+        "read_lease", FIELD_DURATION, WAY_ANY, MEMBER(raft.read_lease_ns),
         "lease: trusts only so long after it last asked a quorum (TiKV); default: no limit (etcd)"),
-    SWITCH("async_storage", apply_async_storage, "only votes and acknowledgements wait for disks"),
-    CHOICE("self_vote", self_votes, apply_self_vote,
+    SWITCH("async_storage", APPLY(apply_async_storage),
+           "only votes and acknowledgements wait for disks"),
+    CHOICE("self_vote", self_votes, MEMBER(raft.self_vote_durable),
            "when a candidate's own vote counts: at once, or when it is on disk"),
-    SWITCH("leader_writes_first", apply_leader_writes_first,
+    SWITCH("leader_writes_first", MEMBER(raft.leader_writes_first),
            "a leader writes its entries before it sends them, not meanwhile"),
-    LIMIT("max_inflight", INFLIGHT_MAX, apply_max_inflight,
+    LIMIT("max_inflight", INFLIGHT_MAX, MEMBER(raft.inflight_max),
           "appends unacknowledged to one follower; 0: no limit"),
-    LIMIT("max_entries", INFLIGHT_MAX, apply_max_entries, "entries in one append; 0: no limit"),
-    ROW_OF(WAY_ANY, apply_tick_phase, .name = "tick_phase", .kind = FIELD_SPECIAL,
+    LIMIT("max_entries", INFLIGHT_MAX, MEMBER(raft.entries_max),
+          "entries in one append; 0: no limit"),
+    ROW_OF(WAY_ANY, APPLY(apply_tick_phase), .name = "tick_phase", .kind = FIELD_SPECIAL,
            .schema = "tick_phase",
            .help = "where in a tick the node's ticks fall: \"random\", or a duration"),
-    CHOICE("missed_ticks", missed_ticks, apply_missed_ticks,
+    CHOICE("missed_ticks", missed_ticks, MEMBER(burst),
            "after a pause, ticks that were missed are skipped, or made up in a burst"),
-    CHOICE("sync_blocks", sync_blocks_names, apply_sync_blocks,
+    CHOICE("sync_blocks", sync_blocks_names, MEMBER(host.sync_blocks),
            "what waits for a disk write, unless \"disk\" says it: \"writes\", what depends on it; "
            "\"loop\", also the node's ticks and all that it sends (etcd); \"node\", everything; "
            "default: writes"),
     CHOICE(
-        "timer_clock", timer_clocks, apply_timer_clock,
+        "timer_clock", timer_clocks, MEMBER(host.monotonic),
         "what timers follow: the \"wall\" clock, which may be set, or a \"monotonic\" one, which "
         "no clock-jump reaches; default: wall"),
-    SWITCH("skip_first_ticks", apply_skip_first_ticks,
+    SWITCH("skip_first_ticks", MEMBER(host.skip_first_ticks),
            "after a start, E - 2 ticks are skipped once two peers are connected, and E - 1 by a "
            "single member (etcd)"),
-    VALUE("peer_backoff", FIELD_RANGE, WAY_ANY, apply_peer_backoff,
+    VALUE("peer_backoff", FIELD_RANGE, WAY_ANY, APPLY(apply_peer_backoff),
           "[min, max]: how long a leader waits before it contacts a peer again that it could not "
           "reach, twice as long each time (hashicorp/raft); default: not at all"),
-    SWITCH("restore_blocks", apply_restore_blocks,
+    SWITCH("restore_blocks", MEMBER(host.restore_blocks),
            "a follower acknowledges a snapshot only when it has restored it, so it gets no entries "
            "meanwhile (hashicorp/raft)"),
-    SWITCH("stop_hands_over", apply_stop_hands_over,
+    SWITCH("stop_hands_over", MEMBER(host.hands_over),
            "on SIGTERM a leader transfers its leadership before it exits (etcd)"),
-    SWITCH("stop_leaves", apply_stop_leaves,
+    SWITCH("stop_leaves", MEMBER(host.leaves),
            "on SIGTERM a node leaves the cluster, and waits up to 5 s for its removal before it "
            "exits (Consul's and Nomad's leave_on_terminate)"),
-    VALUE("remove_dead_after", FIELD_DURATION, WAY_ANY, apply_remove_dead_after,
+    VALUE("remove_dead_after", FIELD_DURATION, WAY_ANY, MEMBER(host.dead_after_ns),
           "every 10 s the leader removes members that have been down or cut off for this long, but "
           "fewer than half of the voters (autopilot's cleanup_dead_servers); default: 0s, never"),
-    LIMIT("min_voters", RAFT_VOTERS_MAX, apply_min_voters,
+    LIMIT("min_voters", RAFT_VOTERS_MAX, MEMBER(host.min_voters),
           "remove_dead_after leaves at least so many voters (autopilot's min_quorum); default: 0"),
-    SWITCH("rejoin", apply_rejoin,
+    SWITCH("rejoin", APPLY(apply_rejoin),
            "a node that left or was removed as dead is added again when it returns, and votes "
            "after 10 to 20 s (Consul, Nomad); default: true"),
-    VALUE("exit_on_removal", FIELD_DURATION, WAY_ANY, apply_exit_on_removal,
+    VALUE("exit_on_removal", FIELD_DURATION, WAY_ANY, APPLY(apply_exit_on_removal),
           "a node's process exits this long after it learned that it was removed (etcd: 1s); "
           "default: it runs on"),
     CHOICE(
-        "followers", followers, apply_followers,
+        "followers", followers, MEMBER(host.refuses),
         "what followers do with commands of clients that wait for answers (those with \"at\", "
         "\"timeout\" or \"one_at_a_time\"): \"forward\" them to the leader, or \"refuse\" them and "
         "name it; default: forward"),
     VALUE(
-        "request_timeout", FIELD_DURATION, WAY_ANY, apply_request_timeout,
+        "request_timeout", FIELD_DURATION, WAY_ANY, MEMBER(host.request_ns),
         "a node fails the command of such a client if it is not applied within this and two "
         "election timeouts; without a leader the command waits for one (etcd); default: no limit, "
         "but without a leader it is refused at once"),
-    ROW_OF(WAY_ANY, apply_snapshot, .name = "snapshot", .kind = FIELD_SPECIAL, .schema = "snapshot",
+    ROW_OF(WAY_ANY, APPLY(apply_snapshot), .name = "snapshot", .kind = FIELD_SPECIAL,
+           .schema = "snapshot",
            .help = "log compaction: {\"every\": entries, \"keep\": entries, \"size\": bytes, "
                    "\"make\": time, \"restore\": time, \"interval\": time, \"hold\": time}; "
                    "default: never"),
-#define X(id, key, text) SWITCH(key, apply_##id, text),
+#define X(id, key, text) SWITCH(key, APPLY(apply_##id), text),
     HOST_FAULTS(X)
 #undef X
 };
@@ -438,6 +310,26 @@ static const struct option *option_of(const struct option_change *change)
     return &options_table[row];
 }
 
+/* A member is a bool, an enum or an integer. */
+static void apply(const struct option *option, struct node_options *options,
+                  const struct option_change *change)
+{
+    if (option->target.apply) {
+        option->target.apply(options, change);
+        return;
+    }
+    const bool on = change->bits;
+    const uint32_t narrow = (uint32_t)change->bits;
+    size_t size = option->target.size;
+    must(size == sizeof on || size == sizeof narrow || size == sizeof change->bits);
+    const void *value = &change->bits;
+    if (size == sizeof on)
+        value = &on;
+    else if (size == sizeof narrow)
+        value = &narrow;
+    memcpy((char *)options + option->target.offset, value, size);
+}
+
 static void drop_timers(struct node_options *options)
 {
     struct raft_options *raft = &options->raft;
@@ -458,7 +350,7 @@ void options_apply(struct node_options *options, const struct option_changes *ch
             drop_timers(options);
             in_ticks = !in_ticks;
         }
-        option->apply(options, &changes->items[i]);
+        apply(option, options, &changes->items[i]);
     }
 }
 
@@ -493,9 +385,10 @@ static bool check_times(const struct raft_options *raft, const struct option_cha
     for (uint32_t i = 0; raft->tick_ns && i < changes->count; i++) {
         const struct option_change *change = &changes->items[i];
         const struct option *option = option_of(change);
-        bool candidate = option->apply == apply_candidate_timeout;
+        bool candidate = option->target.apply == apply_candidate_timeout;
         if ((candidate && change->high % raft->tick_ns) ||
-            ((candidate || option->apply == apply_quorum_timeout) && change->bits % raft->tick_ns))
+            ((candidate || option->target.apply == apply_quorum_timeout) &&
+             change->bits % raft->tick_ns))
             return refuse(error, "expected a \"%s\" of whole ticks", change->field->name);
     }
     if (raft->candidate_max && raft->candidate_min == 0)
