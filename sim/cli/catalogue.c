@@ -224,6 +224,8 @@ static cJSON *preset_row(size_t index)
     add(row, "source", preset->source);
     add_checked(row, preset->name);
     add(row, "measured_against", preset->measured);
+    if (preset->stand_in)
+        cJSON_AddTrueToObject(row, "measured_on_stand_in");
     const struct connection_style *style = connection_style_of(preset->name);
     add(row, "connections", style->name);
     add(row, "over_tcp", style->help);

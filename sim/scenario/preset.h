@@ -13,6 +13,7 @@ struct preset {
     const char *names;         /* "heartbeat-interval = 100 ms -> tick", a line each */
     const char *source;        /* where it was read */
     const char *measured;      /* against what, and where the figures are; NULL: never */
+    bool stand_in;             /* what was measured is another version or program than the system */
     /* For a version without pre-vote: the first version that has it, and that version's preset. */
     const char *pre_vote_since, *pre_vote_preset;
 };

@@ -63,7 +63,9 @@ static void add_row(struct text *text, const cJSON *row)
     struct text help = {0};
     if (json_member(row, "required"))
         text_add(&help, "(required) ");
-    if (string_of(row, "measured_against"))
+    if (json_member(row, "measured_on_stand_in"))
+        text_add(&help, "(measured on a stand-in) ");
+    else if (string_of(row, "measured_against"))
         text_add(&help, "(measured) ");
     if (string_of(row, "approximation"))
         text_add(&help, "(approximation) ");
