@@ -53,12 +53,11 @@ struct system_commands system_commands(const char *preset)
 
 const struct system_logs *system_logs(const char *format, const char *program)
 {
-    const struct system_logs *row = logs;
-    while (row < logs + countof(logs) &&
-           (strcmp(row->format, format) != 0 || strcmp(row->program, program) != 0))
-        row++;
-    must(row < logs + countof(logs));
-    return row;
+    static const struct system_logs unknown = {.system = "paper", .preset = "paper"};
+    for (size_t i = 0; i < countof(logs); i++)
+        if (strcmp(logs[i].format, format) == 0 && strcmp(logs[i].program, program) == 0)
+            return &logs[i];
+    return &unknown;
 }
 
 struct system_remedies system_remedies(const char *system)

@@ -25,7 +25,7 @@ struct system_logs {
     const char *format, *program; /* the names of a log_format and of one of its programs */
     const char *preset;           /* for logs that do not say their version */
 };
-/* Each program of each format must have a row. */
+/* A program without a row gets the Raft paper, which has no remedies of its own. */
 const struct system_logs *system_logs(const char *format, const char *program);
 
 /* The system's words in the advice of `diagnose`. NULL: the advice is in general words. */
