@@ -133,11 +133,11 @@ struct log_text {
 /* How a member's id is written. This says nothing else about the system. */
 enum log_ids { IDS_HEXADECIMAL, IDS_DECIMAL, IDS_FROM_ZERO, IDS_NAMES };
 
-/* A program that writes a format, with its default settings. */
+/* A program that writes a format, with its default settings. A LOGS row in
+ * sim/scenario/systems gives it a preset and remedies. */
 struct log_program {
     const char *mark; /* what its lines hold; NULL: the last row, for all other programs */
     const char *name;
-    const char *preset;                 /* whose settings a simulation of it has */
     uint64_t heartbeat_ns, election_ns; /* where the logs do not say them */
 };
 

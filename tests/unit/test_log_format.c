@@ -15,7 +15,7 @@ static const char lines[] =
 
 static const struct log_text no_texts[] = {{NULL, FACT_COUNT, NULL, false}};
 static const struct log_program programs[] = {
-    {.name = "Novel", .preset = "raft-rs-0.7", .heartbeat_ns = NS_PER_MS, .election_ns = NS_PER_S}};
+    {.name = "Novel", .heartbeat_ns = NS_PER_MS, .election_ns = NS_PER_S}};
 static const struct log_format with_names = {
     .name = "novel", .help = "Novel", .ids = IDS_NAMES, .programs = programs, .texts = no_texts};
 

@@ -105,15 +105,6 @@ static bool find_jars(struct server *server, const char *home, struct error *err
                   home);
 }
 
-/* Kafka 4.1 and 4.2 are nearer to 4.3 than to 4.0. */
-static const char *preset_of(const struct server *server)
-{
-    struct version version = version_after(server->version, "");
-    if (version.major < 4)
-        return "kraft-3.9";
-    return version.major == 4 && version.minor == 0 ? "kraft-4.0" : "kraft-4.3";
-}
-
 static bool find(struct server *server, const char *path, struct error *error)
 {
     const char *home = path ? path : getenv("KAFKA_HOME");
@@ -126,7 +117,8 @@ static bool find(struct server *server, const char *path, struct error *error)
     free(found);
     if (!has_jars)
         return false;
-    snprintf(server->preset, sizeof server->preset, "%s", preset_of(server));
+    snprintf(server->preset, sizeof server->preset, "%s",
+             preset_of_version("kraft", server->version));
     const char *binding = is_kafka_4(server) ? "log4j-slf4j" : "slf4j-reload4j";
     if (!find_jar(server->path, binding).text[0])
         return refuse(error, "Kafka would log nothing: add %s*.jar and what it needs to %s",

@@ -24,8 +24,7 @@ static bool find(struct server *server, const char *path, struct error *error)
         !program_version(server->path, "version", "Nomad v", &version, error))
         return false;
     snprintf(server->version, sizeof server->version, "%s", version.text);
-    snprintf(server->preset, sizeof server->preset, "%s",
-             is_before(&version, 1, 9) ? "nomad-1.8" : "nomad");
+    snprintf(server->preset, sizeof server->preset, "%s", preset_of_version("nomad", version.text));
     return !is_before(&version, 1, 3) ||
            refuse(error, "%s is Nomad %s: use 1.3 or later", server->path, version.text);
 }

@@ -149,7 +149,7 @@ static uint64_t local_member(const char *line)
 }
 
 static const struct log_program programs[] = {
-    {NULL, "etcd", "etcd-3.5", 100 * NS_PER_MS, NS_PER_S},
+    {NULL, "etcd", 100 * NS_PER_MS, NS_PER_S},
 };
 
 const struct log_format log_etcd = {

@@ -104,10 +104,10 @@ static uint64_t election_by_lease(uint64_t silent_ns)
 }
 
 static const struct log_program programs[] = {
-    {"nomad.raft: ", "Nomad", "nomad", 100 * NS_PER_MS, NS_PER_S},
-    {"storage.raft: ", "Vault", "vault", 500 * NS_PER_MS, 5 * NS_PER_S},
-    {"agent.server.raft: ", "Consul", "consul", 500 * NS_PER_MS, 5 * NS_PER_S},
-    {NULL, "hashicorp/raft", "consul", 500 * NS_PER_MS, 5 * NS_PER_S},
+    {"nomad.raft: ", "Nomad", 100 * NS_PER_MS, NS_PER_S},
+    {"storage.raft: ", "Vault", 500 * NS_PER_MS, 5 * NS_PER_S},
+    {"agent.server.raft: ", "Consul", 500 * NS_PER_MS, 5 * NS_PER_S},
+    {NULL, "hashicorp/raft", 500 * NS_PER_MS, 5 * NS_PER_S},
 };
 
 const struct log_format log_hashicorp = {

@@ -275,7 +275,7 @@ static void refine(struct logs *logs)
 }
 
 static const struct log_program programs[] = {
-    {NULL, "KRaft", "kraft-3.9", NS_PER_S, 2 * NS_PER_S},
+    {NULL, "KRaft", NS_PER_S, 2 * NS_PER_S},
 };
 
 const struct log_format log_kraft = {
