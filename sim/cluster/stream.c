@@ -2,45 +2,96 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+
+enum { FORWARDER = GROUP_SIZE - 1 }; /* the subscription that passes records to the next group */
+
+static void empty_group(struct subscription_group *group)
+{
+    group->count = 0;
+    memset(group->audience, 0, sizeof group->audience);
+}
 
 void stream_open(struct stream *stream)
 {
     stream->judge.broken = stream->stopped = false;
     stream->deadline_ns = 0;
-    stream->damage_count = stream->subscription_count = 0;
-    memset(stream->audience, 0, sizeof stream->audience);
+    stream->damage_count = 0;
+    empty_group(&stream->first);
     memset(stream->fates, 0, sizeof stream->fates);
     trace_hash_open(&stream->hash);
 }
 
-void cluster_subscribe(const struct cluster_state *cluster, const uint8_t *kinds,
-                       struct subscription subscription)
+void stream_free(struct stream *stream)
 {
-    struct stream *stream = cluster->stream;
-    must(stream->subscription_count < SUBSCRIPTIONS_MAX);
-    uint64_t bit = UINT64_C(1) << stream->subscription_count;
-    const uint64_t all = UINT64_MAX >> (64 - RAFT_MSG_KINDS);
-    const uint64_t messages = subscription.messages ? subscription.messages & all : all;
-    stream->subscriptions[stream->subscription_count++] = subscription;
-    for (; kinds && *kinds != RECORD_KINDS; kinds++) {
-        if (*kinds >= MESSAGE_RECORDS) {
-            stream->audience[audience_of(*kinds, 0)] |= bit;
-            continue;
-        }
-        for (uint64_t left = messages; left; left &= left - 1)
-            stream->audience[audience_of(*kinds, (uint8_t)__builtin_ctzll(left))] |= bit;
+    while (stream->first.next) {
+        struct subscription_group *group = stream->first.next;
+        stream->first.next = group->next;
+        free(group);
+    }
+    free(stream->damage);
+}
+
+static inline void notify_group(void *subscribers, const struct cluster_state *cluster,
+                                const struct record *record)
+{
+    const struct subscription_group *group = subscribers;
+    uint64_t left = group->audience[audience_of(record->kind, record->message)];
+    for (; left; left &= left - 1) {
+        const struct subscription *next = &group->subscriptions[__builtin_ctzll(left)];
+        next->observe(next->state, cluster, record);
     }
 }
 
 void stream_notify(const struct cluster_state *cluster, const struct record *record)
 {
-    const struct stream *stream = cluster->stream;
-    uint64_t left = stream->audience[audience_of(record->kind, record->message)];
-    for (; left; left &= left - 1) {
-        const struct subscription *next = &stream->subscriptions[__builtin_ctzll(left)];
-        next->observe(next->state, cluster, record);
+    notify_group(&cluster->stream->first, cluster, record);
+}
+
+/* The subscription at `position` of the group gets these records too. */
+static inline void join_audiences(struct subscription_group *group, uint32_t position,
+                                  const uint8_t *kinds, uint64_t messages)
+{
+    const uint64_t bit = UINT64_C(1) << position;
+    for (; kinds && *kinds != RECORD_KINDS; kinds++) {
+        if (*kinds >= MESSAGE_RECORDS) {
+            group->audience[audience_of(*kinds, 0)] |= bit;
+            continue;
+        }
+        for (uint64_t left = messages; left; left &= left - 1)
+            group->audience[audience_of(*kinds, (uint8_t)__builtin_ctzll(left))] |= bit;
     }
+}
+
+/* The first group that has room. All groups before it then pass these records on. */
+__attribute__((cold)) static struct subscription_group *
+group_with_room(struct subscription_group *group, const uint8_t *kinds, uint64_t messages)
+{
+    for (; group->count >= FORWARDER; group = group->next) {
+        if (group->count == FORWARDER) {
+            if (!group->next)
+                group->next = allocate(1, sizeof *group->next);
+            empty_group(group->next);
+            group->subscriptions[group->count++] =
+                (struct subscription){.observe = notify_group, .state = group->next};
+        }
+        join_audiences(group, FORWARDER, kinds, messages);
+    }
+    return group;
+}
+
+void cluster_subscribe(const struct cluster_state *cluster, const uint8_t *kinds,
+                       struct subscription subscription)
+{
+    const uint64_t all = UINT64_MAX >> (64 - RAFT_MSG_KINDS);
+    const uint64_t messages = subscription.messages ? subscription.messages & all : all;
+    struct subscription_group *group = &cluster->stream->first;
+    if (group->count >= FORWARDER)
+        group = group_with_room(group, kinds, messages);
+    const uint32_t position = group->count++;
+    group->subscriptions[position] = subscription;
+    join_audiences(group, position, kinds, messages);
 }
 
 static bool shows_loss(const char *rule)
@@ -90,10 +141,13 @@ void cluster_break(const struct cluster_state *cluster, const char *rule, uint32
     /* A rule is recorded once, however often it breaks. */
     if (judge->broken && (stream->stopped || stream_find_break(stream, rule)))
         return;
-    if (judge->broken)
+    if (judge->broken) {
+        stream->damage = make_room(stream->damage, &stream->damage_room, stream->damage_count + 1,
+                                   sizeof *stream->damage);
         judge = &stream->damage[stream->damage_count++];
+    }
     *judge = (struct judge){.broken = true, .rule = rule, .at_ns = cluster->now_ns};
-    if (!continues_after(cluster->scenario, rule) || stream->damage_count == DAMAGE_MAX)
+    if (!continues_after(cluster->scenario, rule))
         stream->stopped = true;
     if (a)
         raft_set_add(&judge->nodes, a);

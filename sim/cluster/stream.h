@@ -22,8 +22,6 @@ struct judge {
     char detail[240];
 };
 
-enum { DAMAGE_MAX = 8 }; /* rules broken in one run, after the first */
-
 /* Who wants to see records. */
 struct subscription {
     void (*observe)(void *state, const struct cluster_state *cluster, const struct record *record);
@@ -31,7 +29,6 @@ struct subscription {
     uint64_t messages; /* of sent, delivered, lost, duplicated: only these kinds of message, a bit
                           each; 0: all */
 };
-enum { SUBSCRIPTIONS_MAX = 64 };
 
 /* Records of messages, the first kinds, have an audience for each kind of message. */
 enum {
@@ -44,6 +41,16 @@ static inline size_t audience_of(uint8_t kind, uint8_t message)
                                   : (size_t)MESSAGE_RECORDS * (RAFT_MSG_KINDS - 1) + kind;
 }
 
+/* Subscriptions in their order, as many as a word has bits. When there are more, the last one
+ * passes records on to the next group, so a run with few observers pays nothing for the chain. */
+enum { GROUP_SIZE = 64 };
+struct subscription_group {
+    uint64_t audience[AUDIENCES]; /* see audience_of: which subscriptions, a bit each */
+    struct subscription subscriptions[GROUP_SIZE];
+    uint32_t count;
+    struct subscription_group *next; /* in use if count is GROUP_SIZE; kept for the next run */
+};
+
 struct stream {
     bool stopped; /* a rule is broken, `until` is met or a target was missed: no more events */
     uint64_t deadline_ns; /* see cluster_wake_by */
@@ -51,12 +58,11 @@ struct stream {
     /* How many records of messages: [message * MESSAGE_RECORDS + kind of record]. */
     uint64_t fates[RAFT_MSG_KINDS * MESSAGE_RECORDS];
     struct unanswered unanswered; /* for sim/observe/judge/stall.h */
-    uint64_t audience[AUDIENCES]; /* see audience_of: which subscriptions, a bit each */
-    struct subscription subscriptions[SUBSCRIPTIONS_MAX];
-    uint32_t subscription_count;
+    struct subscription_group first;
     struct judge judge;
-    struct judge damage[DAMAGE_MAX]; /* other rules that broke after `judge`, in that order */
+    struct judge *damage; /* other rules that broke after `judge`, in that order */
     uint32_t damage_count;
+    size_t damage_room;
     /* The driver takes a step at that time. */
     void (*alarm)(void *driver, uint64_t at_ns);
     void *driver;
@@ -64,6 +70,7 @@ struct stream {
 
 /* Forgets the last run and its observers. */
 void stream_open(struct stream *stream);
+void stream_free(struct stream *stream);
 void stream_notify(const struct cluster_state *cluster, const struct record *record);
 
 /* Something has happened now. All its observers have seen it when this returns. Always inline: of
@@ -78,13 +85,14 @@ stream_emit(struct stream *stream, const struct cluster_state *cluster, struct r
     if (record.kind < MESSAGE_RECORDS) /* counted here, for most messages have no observer */
         stream->fates[record.message * MESSAGE_RECORDS + record.kind]++;
     unanswered_add(&stream->unanswered, &record);
-    if (stream->audience[audience_of(record.kind, record.message)] != 0) {
+    if (stream->first.audience[audience_of(record.kind, record.message)] != 0) {
         struct record kept = record; /* a copy: else the record itself would have to be in memory */
         stream_notify(cluster, &kept);
     }
 }
 
-/* Observers are called in the order in which they subscribed. `kinds`: see KINDS; NULL: none. */
+/* Observers, any number of them, are called in the order in which they subscribed. `kinds`: see
+ * KINDS; NULL: none. */
 void cluster_subscribe(const struct cluster_state *cluster, const uint8_t *kinds,
                        struct subscription subscription);
 /* An invariant is broken: the run ends after this event, unless the scenario continues after that

@@ -303,6 +303,7 @@ void world_free(struct world *world)
     ledger_close(&world->ledger);
     raft_output_close(&world->output);
     queue_close(&world->queue);
+    stream_free(&world->stream);
     free(world->clients);
     free(world->nodes);
     free(world->state.nodes);
