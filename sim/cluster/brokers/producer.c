@@ -69,8 +69,10 @@ uint64_t records_bytes(const struct world *world, const struct replica *replica,
     enum { BYTES_MAX = 1 << 20 }; /* replica.fetch.max.bytes; the first record may be larger */
     uint64_t bytes = 0;
     for (uint64_t i = 0; i < *count && (world->state.tcp || world->any_bandwidth); i++) {
-        uint32_t client = record_of(world, replica_record_at(replica, offset + i)->record)->client;
-        uint64_t size = producer_of(world, client)->plan->bytes;
+        /* A follower of Chronik fills a gap in its log with empty records, and may lead later. */
+        uint32_t record = replica_record_at(replica, offset + i)->record;
+        uint64_t size =
+            record ? producer_of(world, record_of(world, record)->client)->plan->bytes : 0;
         if (i > 0 && bytes + size > BYTES_MAX)
             *count = i;
         else
