@@ -101,7 +101,7 @@ struct cluster_state {
     struct raft_ledger *ledger; /* applied entries: at least those that some log has given up */
     /* Links: [from * stride + to]. */
     uint32_t stride;
-    uint16_t *cuts; /* deeds that lose all on the link; up at 0 */
+    uint32_t *cuts; /* deeds that lose all on the link; up at 0 */
     bool tcp;       /* as in the scenario */
     /* The scenario's items. */
     struct deed *deeds; /* all that began; a number never changes */

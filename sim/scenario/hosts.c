@@ -49,6 +49,13 @@ const struct field clock_fields[] = {
     {0},
 };
 
+static bool read_one_clock(struct reader *reader, const cJSON *clock, struct node_plan *node)
+{
+    return bind_fields(reader, clock, clock_fields, node) &&
+           (node->clock_offset_ns > -(int64_t)CLOCK_EPOCH_NS ||
+            refuse_got(reader, json_member(clock, "offset"), "a clock at most 13 days behind"));
+}
+
 bool read_clock(struct reader *reader, const cJSON *value, void *member)
 {
     (void)member;
@@ -59,7 +66,7 @@ bool read_clock(struct reader *reader, const cJSON *value, void *member)
         if (!bind_name(reader, clock, clock->string, &nodes))
             return false;
         for (uint32_t id = raft_set_next(&nodes, 0); id; id = raft_set_next(&nodes, id))
-            if (!bind_fields(reader, clock, clock_fields, &reader->scenario->nodes[id]))
+            if (!read_one_clock(reader, clock, &reader->scenario->nodes[id]))
                 return false;
     }
     return true;

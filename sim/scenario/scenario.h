@@ -16,6 +16,9 @@ struct cJSON;
 
 enum start_kind { NODE_STARTS, NODE_NEVER };
 
+/* The clocks of nodes show this at simulated time 0, so that an offset may be negative: 13 days. */
+#define CLOCK_EPOCH_NS (UINT64_C(1) << 50)
+
 struct node_plan {
     char *name;
     struct raft_backend backend; /* whose raft it runs */

@@ -18,8 +18,10 @@ above "its depth" "more than 64 deep" "\"name\": $(repeated 64 '[' '\0')"
 above "its values" "more than a million values" "\"name\": [$(yes 0 | head -n 1000000 | paste -sd ,)]"
 above "a number's length" "more than 60 characters" "\"seed\": $(repeated 61 1 '\0')"
 changed "a duration" "at most 146 years" duration=1300000h
+changed "how far a clock is set back" "at most 13 days behind" 'clock={"n1": {"offset": "-14d"}}'
 changed "nodes" "1000" cluster.nodes=1001
 changed "a node's name" "at most 31 letters" "cluster.nodes=[\"$(repeated 32 a '\0')\"]"
+above "a window's name" "at most 31 letters" "\"windows\": {\"$(repeated 32 a '\0')\": [\"0s\", \"1s\"]}"
 changed "voters" "at most 99 voters" cluster.nodes=100
 changed "ticks" "1000000" cluster.raft.election_ticks=1000001
 above "items" "at most 10000" "\"timeline\": [$(repeated 10001 '{}')]"

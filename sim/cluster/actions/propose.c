@@ -35,7 +35,7 @@ static bool begin(struct world *world, struct deed *deed)
     if (!deed_aim_running(world, deed, propose->node.count ? &propose->node : &usual) ||
         !deed_begin(world, deed, HARMS_NOBODY))
         return false;
-    for (uint64_t i = 0; i < count; i++)
+    for (uint64_t i = 0; i < count && !queue_was_full(&world->queue); i++)
         for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
             node_propose(world, id, propose->bytes);
     return true;

@@ -1,16 +1,13 @@
 #include "sim/cluster/world/clock.h"
 
-/* Own clocks show this at simulated time 0, so that an offset may be negative. */
-#define EPOCH_NS (UINT64_C(1) << 50)
-
 enum { MILLION = 1000000, BURST_MAX = 150000 };
 
 void clock_open(struct world *world, struct node *node)
 {
     const struct node_plan *plan = &world->state.scenario->nodes[node->state.id];
-    must(plan->clock_offset_ns > -(int64_t)EPOCH_NS);
+    must(plan->clock_offset_ns > -(int64_t)CLOCK_EPOCH_NS);
     node->state.clock = (struct clock){
-        .base_own_ns = EPOCH_NS + (uint64_t)plan->clock_offset_ns,
+        .base_own_ns = CLOCK_EPOCH_NS + (uint64_t)plan->clock_offset_ns,
         .ppm = plan->drift_ppm,
     };
 }
@@ -51,7 +48,7 @@ uint64_t clock_when(const struct world *world, const struct node *node, uint64_t
 
 uint64_t clock_phase(uint64_t phase_ns, uint64_t tick_ns)
 {
-    return (EPOCH_NS + phase_ns) % tick_ns;
+    return (CLOCK_EPOCH_NS + phase_ns) % tick_ns;
 }
 
 static void rebase(struct world *world, struct node *node)

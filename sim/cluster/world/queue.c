@@ -49,8 +49,10 @@ uint32_t queue_new_slot(struct queue *queue)
         queue->slots = make_room(queue->slots, &queue->slot_room, room + 1, sizeof *queue->slots);
         queue->free_slots = make_room(queue->free_slots, &room, room + 1, sizeof(uint32_t));
         queue->links = make_room(queue->links, &links, links + 1, sizeof *queue->links);
-        must(room == queue->slot_room && room <= SLOT_MASK);
+        must(room == queue->slot_room && room <= SLOT_MASK + 1);
     }
+    if (queue->slots_used == QUEUE_FULL && queue->event_limit)
+        *queue->event_limit = 0;
     return (uint32_t)queue->slots_used++;
 }
 

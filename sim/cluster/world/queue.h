@@ -62,6 +62,10 @@ struct queue_key {
  * so that a queue of about one size does not change its shape back and forth. */
 enum { QUEUE_LIST_MAX = 32, QUEUE_HEAP_MIN = 8, QUEUE_SLOT_BITS = 24 };
 
+/* With so many events waiting the queue is full, and its run stops. The other half of the slots
+ * is for what the present event still schedules. */
+enum { QUEUE_FULL = 1 << (QUEUE_SLOT_BITS - 1) };
+
 /* While there are many, what is due within 16 ms stands in a ring of buckets of a quarter of a
  * millisecond, each a short list, the earliest first: a message costs the same there however many
  * are on their way. What would stand far back in a long list goes to the heap instead. */
@@ -87,8 +91,15 @@ struct queue {
     size_t slot_room, slots_used, free_count;
     size_t list_room; /* a list shorter than this has room for one more; 0: a heap */
     bool is_heap, open_root;
-    uint64_t orders; /* orders given out */
+    uint64_t orders;       /* orders given out */
+    uint64_t *event_limit; /* of the run, set to 0 when the queue becomes full; or NULL */
 };
+
+/* Has it been full since it was last cleared? */
+static inline bool queue_was_full(const struct queue *queue)
+{
+    return queue->slots_used > QUEUE_FULL;
+}
 
 /* Takes out the earliest event; false: there is none. */
 bool queue_pop(struct queue *queue, struct moment *moment, struct event *event);

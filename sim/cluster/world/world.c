@@ -108,6 +108,7 @@ void world_open(struct world *world, const struct scenario *scenario, uint64_t s
     world->seed = seed;
     world->state.now_ns = world->state.events = world->state.popped = world->state.commands = 0;
     world->state.event_limit = scenario->max_events ? scenario->max_events : UINT64_MAX;
+    world->queue.event_limit = &world->state.event_limit;
     world->time_limit_ns = TIME_LIMIT_NS;
     world->costly_steps = costs_time(&scenario->step_time);
     world->until_met = world->ended = false;

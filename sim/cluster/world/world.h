@@ -147,7 +147,7 @@ struct world {
     struct raft_output output;
     /* Network. Tables are [from * stride + to]. */
     size_t link_room;
-    uint16_t *resets;       /* those of state.cuts that answer with a reset */
+    uint32_t *resets;       /* those of state.cuts that answer with a reset */
     uint32_t *link_sent;    /* [kind * link_room + from * stride + to] */
     uint64_t kinds_sent;    /* a bit each: only their counts are not 0 */
     uint64_t *link_last_ns; /* fifo links: last planned arrival */

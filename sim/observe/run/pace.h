@@ -15,7 +15,7 @@ enum { PACE_EVERY = 1 << 16 };
 /* A storm: so many events wait at once. */
 #define PACE_WAITING_MAX UINT64_C(2000000)
 
-enum pace_kind { PACE_GOOD, PACE_STUCK, PACE_STORM };
+enum pace_kind { PACE_GOOD, PACE_STUCK, PACE_STORM, PACE_QUEUE_FULL };
 
 /* {0} at the start of a run. */
 struct pace {

@@ -167,8 +167,11 @@ static bool run_events(struct run *run, uint64_t last)
 {
     do {
         run->end = world_run(run->world, min_u64(last, run->pace_due));
-        if (run->end != RUN_GOES_ON)
+        if (run->end != RUN_GOES_ON) {
+            if (queue_was_full(&run->world->queue))
+                run->pace.kind = PACE_QUEUE_FULL;
             return false;
+        }
         keep_deadlines(run, run->cluster);
         if (run->cluster->popped > run->pace_due)
             keep_pace(run);
