@@ -1,0 +1,26 @@
+# No valid scenario crashes raftsim. tests/drawn has the generator of random ones.
+. tests/cli/lib/claims.sh
+
+holds "run, plot and explain crash on no drawn scenario; most are accepted, with every action and preset" \
+    python3 -B tests/drawn/no_crash.py "$program" "$folder" 1 100
+holds "every key of the schema and every parameter of an action is drawn" \
+    python3 -B tests/drawn/every_key.py "$program"
+
+# ---- scenarios that once ended with exit status 70 or a signal ----
+
+plan observed '{"duration": "5s", "cluster": {"nodes": 3}, "network": {"latency": "2ms", "transport": "tcp"},
+  "clients": [{"read": {"every": "300ms"}}], "topics": [{"name": "t", "partitions": 1}]}'
+expect "a run may have more than 64 observers" 0 "$program" run "$folder/observed.json"
+plan cuts '{"duration": "7s", "cluster": {"nodes": 2}, "expect": {"leaders.count": ">= 1"},
+  "chaos": [{"every": "5us", "until": "330ms", "do": "cut", "from": "n1", "to": "n2", "for": "335ms"}]}'
+if at_full_speed; then
+    expect "more than 65,535 cuts of one link may overlap, and it works after the last" 0 \
+        "$program" run "$folder/cuts.json" --format golden
+fi
+plan gap '{"duration": "10s", "cluster": {"nodes": 3}, "network": {"latency": "2ms", "bandwidth": "1Gbit/s"},
+  "topics": [{"name": "t", "partitions": 1}], "elector": {"rules": "chronik-2.2.7"},
+  "clients": [{"produce": {"topic": "t", "every": "100ms", "acks": 1}}], "continue_after": "read-never-lost",
+  "timeline": [{"at": "1ms", "do": "campaign", "node": "n2"}, {"at": "2s", "do": "drop", "kinds": ["replicate"], "for": "2s"},
+    {"at": "4s", "do": "delay", "kinds": ["replicate"], "add": "2s", "for": "1s"},
+    {"at": "5s", "do": "produce-stop", "topic": "t", "for": "3s"}, {"at": "5.1s", "do": "elect", "topic": "t", "partition": 0}]}'
+expect "a leader under Chronik's rules replicates a log that has a gap" 3 "$program" run "$folder/gap.json"

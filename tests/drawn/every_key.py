@@ -1,0 +1,39 @@
+"""Prints the keys of the schema that no drawn scenario has, and fails if there are any: every_key.py PROGRAM"""
+import sys
+
+from generator import NEVER_DRAWN, Generator
+
+SEEDS = 1000
+
+
+def drawn_keys(value):
+    """Each key; one of an item also as (action, key)."""
+    if isinstance(value, dict):
+        yield from value
+        yield from ((value["do"], key) for key in value if "do" in value)
+    for part in value.values() if isinstance(value, dict) else value if isinstance(value, list) else []:
+        yield from drawn_keys(part)
+
+
+def schema_keys(generator):
+    for schema in [generator.schema, *generator.definitions.values()]:
+        yield from schema.get("properties", [])
+    for part in generator.actions.values():
+        common = set.intersection(*(set(schema["properties"]) for schema in part.values()))
+        yield from common
+        yield from ((action, key) for action, schema in part.items() for key in schema["properties"].keys() - common)
+
+
+def main(program):
+    generator = Generator(program)
+    missing = set(schema_keys(generator)) - NEVER_DRAWN
+    for seed in range(1, SEEDS + 1):
+        missing -= set(drawn_keys(generator.draw(seed)))
+        if not missing:
+            return 0
+    print(f"never drawn in {SEEDS} scenarios:", *sorted(map(str, missing)))
+    return 1
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1]))

@@ -1,0 +1,472 @@
+"""Random scenarios that combine all features: Generator(PROGRAM).draw(SEED).
+
+Keys, actions, presets, options, records and metrics come from `raftsim schema` and `raftsim list`,
+so a new one is drawn without a change here. A new kind of value needs a method in `Draw`, named
+after its definition in the schema; without one, drawing fails. The rules between keys are not in
+the schema. `Draw` keeps the common ones, so raftsim refuses only a few of the scenarios."""
+import json
+import random
+import re
+import subprocess
+
+# Keys that name files or libraries, or that change nothing.
+NEVER_DRAWN = {"$schema", "settings", "backend"}
+# Options that need each other, so Draw.timers draws them together.
+TIMERS = {"tick", "election_ticks", "min_election_ticks", "max_election_ticks", "heartbeat_ticks", "tick_phase",
+          "missed_ticks", "skip_first_ticks", "output_at_ticks", "election_timeout", "heartbeat", "timeout_grain",
+          "candidate_timeout", "quorum_timeout"}
+OPTION_NEEDS = {"priority": {"flavor": "raft-rs"}, "read_lease": {"read": "lease"},
+                "leader_writes_first": {"async_storage": False}}
+# These need topics, which the schema does not say.
+BROKER_ACTIONS = {"heartbeat-stop"}
+BROKER_MESSAGES = re.compile("broker_|replicate|produce|fetch|alter_partition|metadata(_reply)?$")
+# A scenario may be large in one of these, with at most so many.
+LARGE = {"nodes": 130, "items": 150, "clients": 80, "topics": 70, "partitions": 300, "windows": 100,
+         "expectations": 120, "links": 70, "zones": 30, "names": 0}
+# Or it has a few values at the ends of their ranges.
+EXTREME_TIMES = ["0s", "1ns", "1000h", "1270000h"]
+TARGET_WORDS = ["leader", "leader", "leader", "follower", "candidate", "random", "minority", "majority", "all"]
+
+
+class Generator:
+    """What one build of raftsim accepts."""
+
+    def __init__(self, program):
+        def printed(*words):
+            return subprocess.check_output([program, *words], text=True)
+
+        def listed(table):
+            return [row["name"] for row in json.loads(printed("list", table, "--format", "json"))]
+
+        self.schema = json.loads(printed("schema"))
+        self.definitions = self.schema["$defs"]
+        self.presets = listed("presets")
+        self.metrics = listed("metrics")
+        self.rules = listed("invariants")
+        self.actions = {part: {case["if"]["properties"]["do"]["const"]: case["then"]
+                               for case in self.definitions[part]["allOf"]} for part in ("item", "chaos_item")}
+        self.action_names = list(self.actions["item"])
+
+    def needs_tcp(self, action):
+        return self.actions["item"][action]["description"].startswith("tcp:")
+
+    def needs_topics(self, action):
+        return action in BROKER_ACTIONS or "topic" in self.actions["item"][action]["properties"]
+
+    def needs_controller(self, action):
+        return "topic" in self.actions["item"][action]["required"]
+
+    def lasts(self, action):
+        return "for" in self.actions["item"][action]["properties"]
+
+    def action_of(self, seed):
+        return self.action_names[seed % len(self.action_names)]
+
+    def draw(self, seed):
+        """Seeds take turns at the preset and at the first action, so a few cover all of both."""
+        preset = self.presets[seed // 2 % len(self.presets)]
+        if seed % 4 == 1:  # KRaft is a second state machine, with only a few of the presets
+            kraft = [name for name in self.presets if name.startswith("kraft")]
+            preset = kraft[seed // 4 % len(kraft)]
+        return Draw(self, seed, preset, self.action_of(seed)).scenario()
+
+
+class Draw:
+    """One scenario. A method `a_NAME` draws a value of the schema's definition NAME."""
+
+    def __init__(self, generator, seed, preset, first_action):
+        self.generator, self.definitions = generator, generator.definitions
+        self.seed, self.preset, self.first_action = seed, preset, first_action
+        self.chance = chance = random.Random(seed)
+        self.large = chance.choice(list(LARGE)) if self.maybe(0.2) else None
+        self.extreme = 0.15 if self.maybe(0.15) else 0  # the share of such values
+        self.duration_ms = 1000 * chance.choice([4, 15] if self.large else [4, 15, 15, 40, 40, 120])
+        self.kraft = preset.startswith("kraft")
+        self.tcp = self.generator.needs_tcp(first_action) or self.maybe(0.35)
+        self.nodes = self.names("n", self.count("nodes", [1, 2, 3, 3, 3, 3, 4, 5, 5, 7]), 31)
+        self.brokers = self.nodes
+        self.zones = {}
+        self.topics = []
+        self.elector = "fixed"
+        self.windows = {}
+        self.reads = False
+
+    # ---- chance ----
+
+    def maybe(self, probability):
+        return self.chance.random() < probability
+
+    def count(self, what, usual):
+        return self.chance.randint(LARGE[what] // 4, LARGE[what]) if self.large == what else self.chance.choice(usual)
+
+    def names(self, prefix, count, longest):
+        width = longest if self.large == "names" else 0
+        return [f"{prefix}{number + 1}".ljust(width, "x") for number in range(count)]
+
+    def some(self, things, most=None):
+        most = min(most or len(things), len(things))
+        return self.chance.sample(things, min(most, self.chance.choice([1, 1, 2, self.chance.randint(1, most)])))
+
+    def milliseconds(self, least, most):
+        """Each order of magnitude is equally likely."""
+        return f"{round(least * (most / least) ** self.chance.random(), 3):.3f}ms"
+
+    def two_times(self, least, most):
+        return sorted((self.milliseconds(least, most) for _ in range(2)), key=lambda text: float(text[:-2]))
+
+    def spread(self, least, most):
+        """A distribution whose values are mostly between the two, in ms."""
+        if self.maybe(self.extreme / 3):
+            return self.chance.choice([*EXTREME_TIMES, {"uniform": ["0s", "1270000h"]}, {"pareto": ["1ms", 0.01]},
+                                       {"lognormal": ["1ms", 16]}])
+        low, high = self.two_times(least, most)
+        return self.chance.choice([
+            low, low, high, high, {"constant": low}, {"uniform": [low, high]}, {"uniform": [low, high]},
+            {"normal": [high, low]}, {"lognormal": [low, 0.7]}, {"exponential": low}, {"pareto": [low, 2.5]},
+            {"mixture": [[0.9, low], [0.1, {"uniform": [low, high]}]]},
+            {"histogram": {low: 90, f"{2 * float(high[:-2]):.3f}ms": 99, "+Inf": 100}}])
+
+    def period(self):
+        """Two times within the run, in their order."""
+        return [f"{time}ms" for time in sorted(self.chance.sample(range(self.duration_ms), 2))]
+
+    # ---- by the schema ----
+
+    def value(self, schema):
+        if "$ref" in schema:
+            name = schema["$ref"].rsplit("/", 1)[1]
+            if hasattr(self, f"a_{name}"):
+                return getattr(self, f"a_{name}")()
+            schema = self.definitions[name]
+        if "enum" in schema:
+            return self.chance.choice(schema["enum"])
+        if schema.get("type") == "boolean":
+            return self.maybe(0.5)
+        if schema.get("type") == "integer":
+            if self.maybe(2 * self.extreme):
+                return self.chance.choice([schema["minimum"], schema["maximum"]])
+            usual = self.chance.choice([0, 1, 2, 3, 5, 20, 300] + [-300, -500000, 3000000] * (schema["minimum"] < 0))
+            return min(max(usual, schema["minimum"]), schema["maximum"])
+        if "properties" in schema:
+            return self.members(schema)
+        raise NotImplementedError(f"Draw has no method for {json.dumps(schema)[:200]}")
+
+    def members(self, schema, given=None, share=0.3):
+        """An object with the required keys and a share of the others. `given` has those that
+        are drawn already; None there leaves a key out."""
+        schema = self.definitions[schema] if isinstance(schema, str) else schema
+        drawn = dict(given or {})
+        for key, kind in schema["properties"].items():
+            if key not in drawn and key not in NEVER_DRAWN and (key in schema["required"] or self.maybe(share)):
+                drawn[key] = self.value(kind)
+        return {key: value for key, value in drawn.items() if value is not None}
+
+    def sometimes(self, probability, draw):
+        return draw() if self.maybe(probability) else None
+
+    # ---- values ----
+
+    def a_text(self):
+        return "drawn " * (60 if self.large == "names" else 1) + str(self.seed)
+
+    def a_duration(self):
+        if self.maybe(self.extreme):
+            return self.chance.choice(EXTREME_TIMES)
+        return self.milliseconds(self.duration_ms / 500, self.duration_ms / 2)
+
+    def a_signed_duration(self):
+        return self.chance.choice(["", "-"]) + self.a_duration()
+
+    def a_range(self):
+        return self.two_times(self.duration_ms / 500, self.duration_ms / 2)
+
+    def a_distribution(self):
+        return self.spread(self.duration_ms / 2000, self.duration_ms / 4)
+
+    def a_probability(self):
+        return self.chance.choice([0.01, 0.1, "30 %", 0.5, 0.9, 1])
+
+    def a_factor(self):
+        return self.chance.choice([0.5, 2, 10, 1000])
+
+    def a_size(self):
+        return self.chance.choice(["1B", "100B", "100B", "4kB", "64KiB", "1MB"] + ["1GiB"] * 3 * bool(self.extreme))
+
+    def a_bandwidth(self):
+        return self.chance.choice(["100kbit/s", "10Mbit/s", "100Mbit/s", "1Gbit/s"]
+                                  + ["1kbit/s", "1000Gbit/s"] * 2 * bool(self.extreme))
+
+    def a_node(self):
+        return self.chance.choice(self.nodes + [f"zone:{zone}" for zone in self.zones])
+
+    def a_nodes(self):
+        return self.a_node() if self.maybe(0.5) else self.some(self.nodes)
+
+    def a_targets(self):
+        if self.topics and self.maybe(0.2):
+            topic = self.chance.choice(self.topics)
+            return f"partition-leader:{topic['name']}/{self.chance.randrange(topic['partitions'])}"
+        return self.chance.choice(TARGET_WORDS) if self.maybe(0.5) else self.a_nodes()
+
+    def a_sides(self):
+        if len(self.nodes) == 1 or self.maybe(0.4):
+            return [self.chance.choice(["leader", "minority", "majority", "random"]), "others"]
+        nodes = self.chance.sample(self.nodes, len(self.nodes))
+        count = self.chance.choice([2, self.chance.randint(2, len(nodes))])
+        return [nodes[side::count] for side in range(count)]
+
+    def a_topic(self):
+        return self.chance.choice(self.topics)["name"] if self.topics else None
+
+    def a_kinds(self):
+        kinds = self.definitions["kinds"]["anyOf"][0]["enum"]
+        return self.some([kind for kind in kinds if self.topics or not BROKER_MESSAGES.match(kind)], 5)
+
+    def a_condition(self):
+        return self.members("condition", {"node": self.sometimes(0.2, lambda: self.chance.choice(self.nodes))})
+
+    def a_safety_rules(self):
+        return self.chance.choice(["until-loss", self.generator.rules, self.some(self.generator.rules)])
+
+    # ---- the cluster ----
+
+    def timers(self):
+        if self.maybe(0.5):
+            tick, ticks = self.chance.choice([20, 100, 500]), self.chance.randint(4, 12)
+            whole = {"tick": f"{tick}ms", "election_ticks": ticks, "min_election_ticks": ticks,
+                     "max_election_ticks": ticks + self.chance.randint(1, ticks),
+                     "heartbeat_ticks": self.chance.randint(1, 3)}
+            extras = {"missed_ticks": "burst", "skip_first_ticks": True, "output_at_ticks": True,
+                      "tick_phase": self.chance.choice(["random", "1ms"])}
+            least = tick * ticks
+        else:
+            least = self.chance.choice([150, 1000, 3000])
+            whole = {"election_timeout": [f"{least}ms", f"{least * self.chance.choice([1, 2, 2, 3])}ms"],
+                     "heartbeat": f"{least // self.chance.randint(2, 6)}ms"}
+            extras = {"timeout_grain": "10ms"}
+        extras |= {"candidate_timeout": [f"{least}ms", f"{2 * least}ms"], "quorum_timeout": f"{2 * least}ms"}
+        return whole | {key: value for key, value in extras.items() if self.maybe(0.2)}
+
+    def options(self, share, **given):
+        """Most options would replace KRaft by the ordinary core, so its presets seldom get any."""
+        share *= 0.2 if self.kraft else 1
+        timers = self.timers() if self.maybe(5 * share) else {}
+        drawn = self.members("options", {"preset": None} | dict.fromkeys(TIMERS) | timers | given, share)
+        for key in OPTION_NEEDS.keys() & drawn.keys():
+            drawn |= OPTION_NEEDS[key]
+        return drawn | ({"check_quorum": True} if drawn.get("read") == "lease" else {})
+
+    def a_options(self):
+        """What a node restarts with."""
+        drawn = {key: value for key, value in self.options(0.04).items() if key not in TIMERS}
+        return drawn or {"pre_vote": self.maybe(0.5)}
+
+    def a_snapshot(self):
+        return self.members("snapshot", {"every": self.chance.choice([1, 5, 30])}, 0.4)
+
+    def a_start(self):
+        log = sorted(self.chance.choices([1, 2, 3], k=self.chance.randint(0, 4)))
+        return self.chance.choice(["never", self.period()[0], {"at": self.period()[0], "term": 3, "log": log}])
+
+    def membership(self, with_topics):
+        nodes = self.nodes
+        voters = min(self.chance.choice([1, 3, 3, 5, len(nodes)]), len(nodes), 99)
+        if with_topics and voters < len(nodes) and self.maybe(0.5):
+            if self.maybe(0.5):
+                self.brokers = nodes[:-voters]
+                return {"controllers": voters}
+            self.brokers = nodes[voters:]
+            return {"brokers": self.brokers, "controllers": nodes[:voters]}
+        if voters == len(nodes) or len(nodes) <= 99 and self.maybe(0.6):
+            return {}
+        return {"voters": voters, "learners": self.sometimes(0.5, lambda: self.some(nodes[voters:]))}
+
+    def cluster(self, with_topics):
+        if self.large == "zones":
+            self.nodes = self.brokers = self.names("n", LARGE["zones"], 31)
+        zones = self.names("z", min(self.count("zones", [0, 0, 2, 3]), len(self.nodes)), 31)
+        self.zones = {zone: self.nodes[number::len(zones)] for number, zone in enumerate(zones)}
+        raft = self.options(self.chance.choice([0, 0.03, 0.08]), preset=self.preset,
+                            snapshot=self.sometimes(0.3, self.a_snapshot))
+        overrides = {node: {"start": self.a_start()} if self.maybe(0.6) else self.a_options()
+                     for node in self.some(self.nodes, 3)}
+        given = {"nodes": self.nodes if self.large == "names" else len(self.nodes), "zones": self.zones or None,
+                 "raft": raft, "overrides": overrides if self.maybe(0.25) else None,
+                 "step": self.sometimes(0.15, lambda: self.spread(0.01, 3)),
+                 "startup": self.sometimes(0.2, lambda: self.spread(1, 2000))}
+        roles = dict.fromkeys(["voters", "learners", "controllers", "brokers"]) | self.membership(with_topics)
+        return self.members("cluster", given | roles)
+
+    def link_rule(self):
+        delay = self.chance.choice(["latency", "rtt"])
+        return {"latency": None, "rtt": None, delay: self.spread(0.1, self.chance.choice([5, 5, 100, 1000])),
+                "loss": self.sometimes(0.15, lambda: self.chance.choice([0.01, 0.1, 0.4])),
+                "duplicate": self.sometimes(0.1, lambda: 0.1)}
+
+    def a_links(self):
+        if len(self.nodes) == 1:
+            return None
+        ends = [self.chance.sample(self.nodes, 2) for _ in range(self.count("links", [1, 2, 3]))]
+        return [self.members("link", {"from": start, "to": end if self.maybe(0.7) else None} | self.link_rule())
+                for start, end in ends]
+
+    def a_interfaces(self):
+        return [self.members("interface") for _ in range(self.chance.randint(1, 2))]
+
+    def a_network(self):
+        by_transport: dict = {"transport": "tcp"}
+        if not self.tcp:
+            by_transport = {"transport": "messages", "connections": None, "buffer": None}
+        links = {"links": self.a_links()} if self.large == "links" else {}
+        return self.members("network", self.link_rule() | by_transport | links, 0.2)
+
+    def a_disk(self):
+        return self.members("disk", {"fsync": self.spread(0.1, self.chance.choice([5, 5, 50, 2000]))})
+
+    def a_clocks(self):
+        return {node: self.members("clock", share=0.7) for node in self.some(self.nodes)}
+
+    # ---- topics and clients ----
+
+    def a_topics(self):
+        for name in self.names("t", self.count("topics", [1, 1, 2]), 249):
+            replicas = self.chance.randint(1, min(len(self.brokers), 15 if self.large else 3))
+            self.topics.append(self.members("topic_plan", {
+                "name": name, "partitions": self.count("partitions", [1, 1, 2, 6]), "replication_factor": replicas,
+                "min_insync_replicas": self.sometimes(0.5, lambda: self.chance.randint(1, replicas))}))
+        return self.topics
+
+    def a_elector(self):
+        usual = self.maybe(0.6) or self.generator.needs_controller(self.first_action)
+        self.elector = self.chance.choice(["kraft", "fixed"] if usual else self.definitions["rules"]["enum"])
+        return self.members("elector", {"rules": self.elector}, 0.2)
+
+    def requests(self, kind, **given):
+        times = {"from": None, "until": None} | (dict(zip(["from", "until"], self.period())) if self.maybe(0.3) else {})
+        most = 10 if self.large else 200
+        every = self.spread(self.duration_ms / most, self.duration_ms / 5)
+        return self.members(kind, {"every": every} | times | given)
+
+    def a_client(self):
+        kinds = self.chance.choice([["propose"], ["propose"], ["read"], ["propose", "read"]]
+                                   + [["produce"]] * (6 if self.topics else 0))
+        given: dict = dict.fromkeys(["propose", "read", "produce"])
+        if kinds == ["produce"]:
+            timeout, give_up = self.a_range() if self.maybe(0.5) else (None, None)
+            given |= {"produce": self.requests("produce", timeout=timeout, give_up=give_up), "timeout": None}
+        else:
+            given |= {kind: self.requests(kind) for kind in kinds}
+        self.reads |= "read" in kinds
+        return self.members("client", given | ({} if "read" in kinds else {"keys": None}))
+
+    def a_clients(self):
+        return [self.a_client() for _ in range(self.count("clients", [0, 1, 1, 1, 2, 4]))]
+
+    # ---- actions ----
+
+    def possible_actions(self):
+        return [action for action in self.generator.action_names
+                if (self.tcp or not self.generator.needs_tcp(action)) and (self.topics or not self.generator.needs_topics(action))
+                and (self.elector in ("kraft", "fixed") or not self.generator.needs_controller(action))]
+
+    def parameters(self, action, keys):
+        """The parameters of an action that depend on each other or on the cluster."""
+        given: dict = {"id": self.sometimes(0.1, lambda: f"item-{self.chance.getrandbits(48)}")}
+        if "reset" in keys and not self.tcp:
+            given["reset"] = None
+        if "both" in keys:
+            ends = self.chance.choice([[self.a_targets(), None], [None, self.a_targets()], [None, None],
+                                       [self.a_targets(), "others"], [self.a_targets(), self.some(TARGET_WORDS[2:])]])
+            given |= dict(zip(["from", "to"], ends))
+            if "node" in keys:
+                given |= {"from": None, "to": None, "both": None, "node": self.a_targets()} if self.maybe(0.5) \
+                    else {"node": None}
+        if "topic" in keys:
+            topic = self.chance.choice(self.topics)
+            given |= {"topic": topic["name"],
+                      "partition": self.sometimes(0.6, lambda: self.chance.randrange(topic["partitions"]))}
+            if "node" in keys:
+                given |= {"topic": None, "partition": None, "node": self.some(self.brokers)} if self.maybe(0.5) \
+                    else {"node": None}
+            if "to" in keys:
+                count = self.chance.randint(topic["replication_factor"], max(3, topic["replication_factor"]))
+                given["to"] = self.chance.sample(self.brokers, min(count, len(self.brokers)))
+        if "factor" in keys and self.maybe(0.7):
+            given["add"] = self.a_distribution()
+        elif "factor" in keys:
+            given["factor"] = self.a_factor()
+        return given
+
+    def item(self, part, action, times):
+        schema = self.generator.actions[part][action]
+        keys = schema["properties"]
+        lasts = self.generator.lasts(action) and self.maybe(0.8)
+        length = self.spread(self.duration_ms / 200, self.duration_ms / 3) if lasts else None
+        given = times | self.parameters(action, keys) | {"do": action, "for": length}
+        return self.members(schema, {"do": action} | given)
+
+    def timeline_item(self, action):
+        if self.maybe(0.2):
+            times = {"at": None, "when": self.a_condition()}
+        else:
+            times = {"at": self.spread(self.duration_ms / 8, self.duration_ms * 0.6), "when": None, "after": None}
+        return self.item("item", action, times | {"optional": self.maybe(0.9)})
+
+    def a_timeline(self):
+        more = self.chance.choices(self.possible_actions(), k=self.count("items", [0, 1, 2, 3, 5, 9]))
+        return [self.timeline_item(action) for action in [self.first_action, *more]]
+
+    def a_chaos(self):
+        items = []
+        for action in self.chance.choices(self.possible_actions(), k=self.chance.randint(1, 3)):
+            times = {"every": self.spread(self.duration_ms / 20, self.duration_ms / 3)}
+            if "both" not in self.generator.actions["chaos_item"][action]["properties"]:
+                times["from"] = self.sometimes(0.3, lambda: f"{self.duration_ms // 4}ms")
+            times["until"] = self.sometimes(0.5, lambda: f"{self.duration_ms * 3 // 4}ms")
+            items.append(self.item("chaos_item", action, times))
+        return items
+
+    # ---- the end, and what is expected ----
+
+    def a_until(self):
+        early = [] if self.topics else ["failover", {"recovered": self.a_duration()}]
+        return self.chance.choice([self.a_condition(), *early])
+
+    def a_windows(self):
+        self.windows = {name: self.period() for name in self.names("w", self.count("windows", [1, 2]), 31)}
+        return self.windows
+
+    def metric(self):
+        name = self.chance.choice([name for name in self.generator.metrics
+                                   if self.reads or not name.startswith("read.")])
+        if name.startswith("failover."):
+            name += "." + self.chance.choice(["max", "mean", "p99", "count", "first"])
+        return name + (f"@{self.chance.choice(list(self.windows))}" if self.windows and self.maybe(0.4) else "")
+
+    def a_expect(self):
+        verdicts = {"safety": self.chance.choice(["holds", f"broken:{self.chance.choice(self.generator.rules)}"]),
+                    "liveness": self.value(self.definitions["expect"]["properties"]["liveness"])}
+        expected: dict = {key: value for key, value in verdicts.items() if self.maybe(0.3)}
+        if self.reads and self.maybe(0.5):
+            expected["linearizable"] = "holds"
+        for _ in range(self.count("expectations", [0, 1, 3])):
+            metric = self.metric()
+            one = "1ms" if "_ms" in metric and ".count" not in metric else "1"
+            expected[metric] = self.chance.choice(["== 0", f">= {one}", "== null", [">= 0", f"<= {one}"]])
+        return expected
+
+    def a_sweep(self):
+        return {"seeds": "1..3", "expect": {"startup.total_ms.max": "<= 5s"}}
+
+    def scenario(self):
+        with_topics = (self.generator.needs_topics(self.first_action) or self.large in ("topics", "partitions")
+                       or self.maybe(0.6 if self.kraft else 0.25))
+        # In this order, because the later parts name what the earlier ones define.
+        given = {"seed": self.seed, "duration": f"{self.duration_ms}ms", "max_events": self.sometimes(0.03, lambda: 500),
+                 "cluster": self.cluster(with_topics), "network": self.a_network(),
+                 "topics": self.a_topics() if with_topics else None,
+                 "elector": self.sometimes(0.7 * with_topics, self.a_elector), "clients": self.a_clients(),
+                 "timeline": self.a_timeline(), "until": self.sometimes(0.1, self.a_until),
+                 "windows": self.sometimes(1 if self.large in ("windows", "names") else 0.3, self.a_windows),
+                 "expect": self.sometimes(1 if self.large in ("expectations", "windows") else 0.4, self.a_expect)}
+        return self.members(self.generator.schema, given)

@@ -1,0 +1,94 @@
+"""Gives drawn scenarios to `run`, `plot` and `explain`, none of which may crash.
+
+usage: no_crash.py PROGRAM FOLDER FIRST_SEED LAST_SEED [--refusals]
+Prints each crash, and with --refusals why scenarios were refused. Those scenarios stay in FOLDER.
+The last line has the counts. It also fails if more than a fifth are refused, or if the accepted
+ones lack an action or a preset, which takes about 100 seeds."""
+import json
+import os
+import shutil
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from generator import Generator
+
+REFUSED = 2
+VERDICTS = {0, 1, 3, 4, 6}
+SECONDS = 120  # a command that takes longer hangs
+EVENTS = "20000"  # of one run, which bounds its cost
+
+
+@dataclass
+class Outcome:
+    scenario: dict
+    refusal: str = ""
+    crashes: list = field(default_factory=list)
+
+
+def commands(seed, folder):
+    """Seeds take turns at the formats."""
+    run_format = ["text", "json", "trace", "text", "perfetto", "text", "golden"][seed % 7]
+    explain = [[], ["--format", "json"], [], ["--at", f"{seed * 37 % 4000}ms"], []][seed % 5]
+    return [["run", "--format", run_format], ["plot", "--out", str(folder)],
+            ["explain", "--seeds", "1", "--jobs", "1", *explain]]
+
+
+def try_seed(program, folder, seed, scenario):
+    path, pictures = Path(folder, f"{seed}.json"), Path(folder, str(seed))
+    path.write_text(json.dumps(scenario).replace('{"do"', '\n{"do"'))
+    outcome = Outcome(scenario)
+    for name, *flags in commands(seed, pictures):
+        command = [program, name, str(path), "--max-events", EVENTS, *flags]
+        try:  # Without gnuplot in PATH, plot writes its data and script and draws nothing.
+            done = subprocess.run(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,
+                                  errors="replace", env=os.environ | {"PATH": folder}, timeout=SECONDS, check=False)
+        except subprocess.TimeoutExpired:
+            outcome.crashes.append(f"{' '.join(command)}: no end within {SECONDS} s")
+            continue
+        if done.returncode == REFUSED and name == "run":
+            outcome.refusal = done.stderr.strip()
+            break
+        # A sanitizer exits with 1, like a missed expectation; explain goes on when a worker dies.
+        reported = any(words in done.stderr for words in ("Sanitizer", "runtime error:", "must hold:"))
+        if reported or done.returncode not in VERDICTS | {REFUSED}:
+            outcome.crashes.append(f"{' '.join(command)}: exit status {done.returncode}: {done.stderr[:1500].strip()}")
+    shutil.rmtree(pictures, ignore_errors=True)
+    if not outcome.crashes and not outcome.refusal:
+        path.unlink()
+    return outcome
+
+
+def never_accepted(generator, scenarios):
+    presets = {scenario["cluster"]["raft"]["preset"] for scenario in scenarios}
+    actions = {item["do"] for scenario in scenarios for item in scenario["timeline"] + scenario.get("chaos", [])}
+    return sorted(set(generator.presets) - presets) + sorted(generator.actions["item"].keys() - actions)
+
+
+def main(program, folder, first, last, *flags):
+    program = os.path.abspath(program)
+    generator = Generator(program)
+    Path(folder).mkdir(parents=True, exist_ok=True)
+    accepted, refused, crashed = [], 0, 0
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        for outcome in pool.map(lambda seed: try_seed(program, folder, seed, generator.draw(seed)),
+                                range(int(first), int(last) + 1)):
+            if not outcome.refusal:
+                accepted.append(outcome.scenario)
+            elif "--refusals" in flags:
+                print(outcome.refusal)
+            refused += bool(outcome.refusal)
+            crashed += bool(outcome.crashes)
+            for crash in outcome.crashes:
+                print(crash, flush=True)
+    missing = never_accepted(generator, accepted)
+    if missing:
+        print("in no accepted scenario:", *missing)
+    print(f"{len(accepted)} scenarios accepted, {refused} refused, {crashed} crashed")
+    return 1 if crashed or missing or refused * 4 > len(accepted) else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(*sys.argv[1:]))
