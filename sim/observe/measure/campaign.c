@@ -183,7 +183,7 @@ static enum failure failure_of(const struct campaigns *campaigns,
     const struct term_begun *term = campaigns_term(campaigns, campaign->term);
     if (!node->running || campaigns->callers[campaign->node].paused)
         return FAILURE_STOPPED;
-    if (term && term->leader)
+    if (term && term->leader && term->leader != campaign->node)
         return FAILURE_ANOTHER;
     enum failure refusal = FAILURE_NONE;
     if (campaigns->callers[campaign->node].refused)
@@ -275,12 +275,14 @@ static void begin(struct campaigns *campaigns, const struct cluster_state *clust
     caller->refused = false;
 }
 
-/* Those who lost the term before it was won did not make it fail. */
+/* Those who lost the term before it was won did not make it fail. The winner itself may have
+ * lost it before: a crash can make a node forget that it campaigned in the term. */
 static void forgive(struct campaigns *campaigns, const struct term_begun *term)
 {
     for (uint32_t i = campaigns->count; i-- > 0 && campaigns->items[i].at_ns >= term->at_ns;) {
         struct campaign *campaign = &campaigns->items[i];
-        if (campaign->term == term->term && !campaign->prevote && campaign->ended && !campaign->won)
+        if (campaign->term == term->term && !campaign->prevote && campaign->ended &&
+            !campaign->won && campaign->node != term->leader)
             campaign->failure = FAILURE_ANOTHER;
     }
 }
