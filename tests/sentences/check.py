@@ -1,7 +1,8 @@
 """Holds the sentences of `raftsim explain` against the traces of random scenarios.
 
-usage: check.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-Prints how often each kind of sentence was false, with examples. Their scenarios stay in FOLDER."""
+usage: check.py PROGRAM FOLDER FIRST_SEED LAST_SEED [MOST_UNCLAIMED]
+Prints how often each kind of sentence was false, with examples. Their scenarios stay in FOLDER.
+It also fails if more than MOST_UNCLAIMED sentences match no claim, and so were not checked."""
 import json
 import re
 import subprocess
@@ -9,9 +10,12 @@ import sys
 from collections import Counter, defaultdict
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).parent.parent / "drawn"))
+
 from claims import CLAIMS, Instant, Page
 from draw import MS, draw
-from facts import Facts
+from facts import Facts, Unknown
+from generator import Generator
 
 
 def passages(explained):
@@ -26,7 +30,7 @@ def passages(explained):
 
 
 def judge(page, paragraphs):
-    """(sentence, pattern, whether it holds); the pattern is None if no claim knows the sentence."""
+    """(sentence, pattern, whether it holds); the pattern is None if no claim can judge the sentence."""
     for paragraph in paragraphs:
         page.label, page.paragraph = paragraph["what"], paragraph["text"]
         for sentence in re.split(r"(?<=\.) ", page.paragraph):
@@ -34,7 +38,10 @@ def judge(page, paragraphs):
             matches = [(found, claim) for claim in CLAIMS if (found := claim[1].search(sentence))]
             for found, (pattern, _, readers, holds) in sorted(matches, key=lambda match: match[0].start()):
                 groups = [text and read(text) for read, text in zip(readers, found.groups())]
-                yield sentence, pattern, bool(holds(page, *groups))
+                try:
+                    yield sentence, pattern, bool(holds(page, *groups))
+                except Unknown:
+                    yield sentence, None, True
                 if page.node and not page.campaign:  # the rest is about a campaign that never was
                     return
             if not matches:
@@ -45,13 +52,16 @@ def explain(program, path, *flags):
     return json.loads(subprocess.check_output([program, "explain", path, "--format", "json", *flags]))
 
 
-def check(program, path, seed):
-    scenario, setting = draw(seed)
+def check(program, generator, path, seed):
+    scenario, setting = draw(generator, seed)
     path.write_text(json.dumps(scenario).replace('{"at"', '\n{"at"'))
     trace = path.with_name("trace.jsonl")
     ran = subprocess.run([program, "run", path, "--trace", trace], stdout=subprocess.DEVNULL, check=False)
     assert ran.returncode != 2 and ran.returncode >= 0, f"{path} did not run"
     facts = Facts(scenario, setting, trace.read_text().splitlines())
+    if facts.reuses_a_term():
+        yield "(a run in which two leaders have one term)", None, True
+        return
     explained = explain(program, path, "--seeds", "1", "--jobs", "1")
     for episode, paragraphs in passages(explained):
         yield from judge(Page(facts, episode), paragraphs)
@@ -60,14 +70,18 @@ def check(program, path, seed):
         yield from judge(Instant(facts, at), explain(program, path, "--at", f"{at}ns")["state"])
 
 
-def main(program, folder, first, last):
+def main(program, folder, first, last, most_unclaimed=None):
+    generator = Generator(program)
+    unclaimed: Counter = Counter()
     checked: Counter = Counter()
     false = defaultdict(list)
     for seed in range(int(first), int(last) + 1):
         path = Path(folder, f"{seed}.json")
         wrong = False
-        for sentence, pattern, holds in check(program, path, seed):
+        for sentence, pattern, holds in check(program, generator, path, seed):
             checked[pattern] += 1
+            if not pattern:
+                unclaimed[re.sub(r"\d[\d.,]*", "#", sentence)] += 1
             if not holds:
                 false[pattern].append(f"{path}: {sentence}")
                 wrong = True
@@ -76,9 +90,14 @@ def main(program, folder, first, last):
     for pattern, examples in false.items():
         print(f"{len(examples)} of {checked[pattern]} false: {pattern}", *examples[:2], sep="\n    ")
     unknown = checked.pop(None, 0)
+    too_many = most_unclaimed is not None and unknown > int(most_unclaimed)
+    if too_many:
+        print(f"{unknown} sentences match no claim, and at most {most_unclaimed} may. A new or reworded one needs a "
+              "pattern in claims.py. They are:")
+        print(*(f"{count:5} {sentence}" for sentence, count in unclaimed.most_common()), sep="\n")
     print(f"{checked.total()} claims of {len(checked)} kinds, {sum(map(len, false.values()))} false; "
           f"{unknown} sentences without a claim")
-    return 1 if false or len(checked) < len(CLAIMS) // 2 else 0
+    return 1 if false or too_many or len(checked) < len(CLAIMS) // 2 else 0
 
 
 if __name__ == "__main__":

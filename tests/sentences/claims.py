@@ -9,6 +9,7 @@ from draw import MS
 from facts import FROM_FOLLOWER, NEVER
 
 CLAIMS = []
+TAKES_DOWN = ("crash", "stop", "disk-full", "new-address")
 LEAVES_OFFICE = ("became_follower", "became_precandidate", "became_candidate")  # one step may do two changes
 
 
@@ -296,13 +297,13 @@ def from_on(page, begin):
 
 @claim("voters {ns} only {ns} ran, and {i} are needed")
 def only_some_ran(page, voters, ran, needed):
-    return (voters == set(page.facts.names) and needed == page.facts.quorum
+    return (voters == page.facts.voters and needed == page.facts.quorum
             and all(state.running() == ran for state in page.states()))
 
 
 @claim("voters {ns} none ran")
-def none_ran(page, _voters):
-    return all(not state.running() for state in page.states())
+def none_ran(page, voters):
+    return voters == page.facts.voters and all(not state.running() for state in page.states())
 
 
 @claim("no {i} could reach each other")
@@ -312,13 +313,13 @@ def none_connected(page, needed):
 
 @claim("^{ns} (?:was|were) down")
 def were_down(page, nodes):
-    return all(not nodes & state.up for state in page.states())
+    return nodes <= page.facts.voters and all(not nodes & state.up for state in page.states())
 
 
 @claim("^{ns} (?:was|were) paused")
 def were_paused(page, nodes):
     paused = {node for fault in page.facts.faults_between(*page.during, "pause") for node in fault.nodes}
-    return nodes <= paused and all(nodes <= state.blocked for state in page.states())
+    return nodes <= paused & page.facts.voters and all(nodes <= state.blocked for state in page.states())
 
 
 @claim("^{ns} (?:was|were) blocked by disk writes")
@@ -338,14 +339,19 @@ def were_cut_off(page, nodes, other):
                for state in page.states() for node in nodes)
 
 
-@claim("^{ns} (?:was|were) (?:down|paused|blocked by [a-z ]+|cut off[^:]*): {w} ")
+@claim("^{ns} (?:was|were) (?:down|paused|blocked by [a-z ]+|cut off[^:]*): (?!its log lacks){w} ")
 def absent_by(page, nodes, action):
-    kinds = {"down": ("crash", "stop"), "paused": ("pause",), "disk writes": ("disk-stall", "disk-slow"),
-             "slow steps": ("slow",), "cut off": ("cut", "isolate", "partition", "hold")}
+    kinds = {"down": TAKES_DOWN, "paused": ("pause",), "disk writes": ("disk-stall", "disk-slow"),
+             "slow steps": ("slow",), "cut off": ("cut", "isolate", "partition", "hold", "flap")}
     how = next(how for how in kinds if how in page.sentences[-1].partition(":")[0])
     return action in kinds[how] and all(
         any(node in fault.nodes or any(node in link for link in fault.links)
             for fault in page.facts.faults_between(0, page.during.high, action)) for node in nodes)
+
+
+@claim("^{ns} (?:was|were) down: its log lacks committed entries")
+def panicked(page, nodes):
+    return all(any("panic" in one["why"] for one in page.facts.find("crashed", node=node)) for node in nodes)
 
 
 @claim("^(?:Start|Reconnect|Bring back) (?:. of )?{ns}")
@@ -803,7 +809,7 @@ def blocked_since(page, since):
 
 @claim("^(?:down|blocked) since [^:]*: {w} ")
 def stopped_by(page, action):
-    return action in (("crash", "stop") if page.sentences[-1].startswith("down") else
+    return action in (TAKES_DOWN if page.sentences[-1].startswith("down") else
                       ("pause", "slow", "disk-stall", "disk-slow"))
 
 

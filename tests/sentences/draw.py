@@ -1,4 +1,5 @@
-"""Random scenarios whose faults and timeouts can be read from the scenario alone."""
+"""Random scenarios whose faults and timeouts can be read from the scenario alone. They have every
+action, but fewer features than those of tests/drawn, whose Generator says what each action needs."""
 import random
 from dataclasses import dataclass
 
@@ -29,7 +30,13 @@ def draw_setting(chance, kraft):
                    ticks * 100 * MS, (2 * ticks - 1) * 100 * MS, 100 * MS)
 
 
-def draw_fault(chance, names):
+# The usual faults are drawn more often than the other actions.
+USUAL = ["crash", "stop", "pause", "isolate", "disk-stall", "disk-slow", "slow", "clock-drift", "partition", "cut",
+         "hold", "delay", "loss", "heal"]
+
+
+def draw_parameters(chance, names, kraft):
+    """For each action, parameters that name the nodes and links that it hits."""
     def some():
         return sorted(chance.sample(names, chance.choice([1, 1, 1, 2, len(names)])))
 
@@ -37,39 +44,63 @@ def draw_fault(chance, names):
         ends = chance.sample([some(), chance.choice([some(), names])], 2)
         return {"from": ends[0], "to": ends[1] if ends[0] != ends[1] else names, "both": chance.random() < 0.4}
 
-    def ms(low, high):
-        return f"{chance.randint(low, high)}ms"
-
     side = chance.sample(names, chance.randint(1, len(names) - 1))
     nodes = {"node": chance.choice(["leader", some(), some()])}
-    lasting = [
-        {"do": "crash", **nodes}, {"do": "stop", **nodes}, {"do": "pause", **nodes},
-        {"do": "isolate", **nodes}, {"do": "disk-stall", **nodes},
-        {"do": "disk-slow", **nodes, "fsync": {"uniform": [ms(5, 400), ms(400, 4000)]}},
-        {"do": "slow", **nodes, "add": chance.choice([ms(1, 30), ms(200, 3000)])},
-        {"do": "clock-drift", **nodes, "ppm": chance.choice([-500000, 200, 2000000])},
-        {"do": "partition", "sides": [side, [name for name in names if name not in side]]},
-        {"do": "cut", **links()}, {"do": "hold", **links()},
-        {"do": "delay", **links(), "add": ms(10, 2500)},
-        {"do": "loss", **links(), "probability": chance.choice([0.1, 0.5, 0.9])}]
-    brief = [{"do": "campaign", "node": chance.choice(names)}, {"do": "restart", **nodes},
-             {"do": "transfer", "to": chance.choice(names)}, {"do": "clock-jump", **nodes, "by": "3s"}]
-    fault = chance.choice(lasting * 2 + brief)
-    if fault in lasting and chance.random() < 0.85:
-        fault["for"] = chance.choice([ms(50, 1000), ms(1000, 8000), ms(1000, 8000)])
-    return {"at": ms(3000, 9000), **fault, "optional": True}
-
-
-def draw(seed):
-    """Returns a scenario and its Setting. Seeds take turns at protocols and transports."""
-    chance = random.Random(seed)
-    setting = draw_setting(chance, kraft=seed % 3 == 0)
-    names = [f"n{number + 1}" for number in range(chance.choice([2, 3, 3, 3, 4, 5]))]
+    one, other = chance.sample(names, 2)
+    partition = {"topic": "orders", "partition": 0}
     return {
+        **dict.fromkeys(["crash", "stop", "pause", "isolate", "restart", "wipe", "disk-stall", "disk-full", "disk-lie",
+                         "disk-lose", "disk-tear", "new-address", "heartbeat-stop"], nodes),
+        **dict.fromkeys(["cut", "hold", "duplicate", "reorder", "block-dial", "reset-connection"], links()),
+        **dict.fromkeys(["campaign", "propose", "remove-node"], {"node": one}),
+        "disk-slow": {**nodes, "fsync": {"uniform": [ms(chance, 5, 400), ms(chance, 400, 4000)]}},
+        "slow": {**nodes, "add": chance.choice([ms(chance, 1, 30), ms(chance, 200, 3000)])},
+        "clock-drift": {**nodes, "ppm": chance.choice([-500000, 200, 2000000])},
+        "clock-jump": {**nodes, "by": "3s"},
+        "set-timeout": {"node": one, "to": ms(chance, 100, 3000)},
+        "partition": {"sides": [side, [name for name in names if name not in side]]},
+        "delay": {**links(), "add": ms(chance, 10, 2500)},
+        "loss": {**links(), "probability": chance.choice([0.1, 0.5, 0.9])},
+        "drop": {**links(), "kinds": [chance.choice(["vote", "vote_reply", "metadata_fetch" if kraft else "append"])]},
+        "flap": {**links(), "down": ms(chance, 100, 3000), "up": ms(chance, 100, 3000)},
+        "heal": chance.choice([{}, {}, {"node": some()}]),
+        "transfer": {"to": one},
+        "add-node": {"node": one, "as": chance.choice(["voter", "learner"])},
+        "replace-node": {"node": one, "by": other},
+        "produce-stop": partition, "elect": partition, "reassign": {**partition, "to": [one, other]}}
+
+
+def ms(chance, low, high):
+    return f"{chance.randint(low, high)}ms"
+
+
+def draw_item(chance, generator, action, parameters):
+    """An action that the program has and draw_parameters lacks is a KeyError."""
+    item = {"at": ms(chance, 6000, 11000) if action == "heal" else ms(chance, 3000, 9000), "do": action,
+            **parameters[action], "optional": True}
+    if generator.lasts(action) and chance.random() < 0.85:
+        item["for"] = chance.choice([ms(chance, 50, 1000), ms(chance, 1000, 8000), ms(chance, 1000, 8000)])
+    return item
+
+
+def draw(generator, seed):
+    """Returns a scenario and its Setting. Seeds take turns at protocols, transports and one of the actions."""
+    chance = random.Random(seed)
+    kraft = seed % 3 == 0
+    setting = draw_setting(chance, kraft)
+    names = [f"n{number + 1}" for number in range(chance.choice([2, 3, 3, 3, 4, 5]))]
+    actions = [generator.action_of(seed), *chance.choices(USUAL * 3 + generator.action_names, k=chance.randint(1, 4))]
+    if "replace-node" in actions and kraft:  # KRaft has no joint change, so the ordinary core would run
+        setting = draw_setting(chance, kraft := False)
+    tcp = seed % 2 == 0 or any(map(generator.needs_tcp, actions))
+    scenario: dict = {
         "seed": seed, "duration": "20s", "cluster": {"nodes": len(names), "raft": setting.raft},
         "network": {"latency": {"uniform": ["1ms", "4ms"]}, **chance.choice([{}, {"order": "fifo"}]),
-                    "transport": "messages"} if seed % 2 else {"latency": "2ms", "transport": "tcp"},
+                    "transport": "messages"} if not tcp else {"latency": "2ms", "transport": "tcp"},
         "disk": {"fsync": {"uniform": ["1ms", "4ms"]}},
-        "clients": [{"propose": {"every": "250ms"}}] if chance.random() < 0.8 else [],
-        "timeline": [draw_fault(chance, names) for _ in range(chance.randint(1, 5))],
-    }, setting
+        "clients": [{"propose": {"every": "250ms"}}] if chance.random() < 0.8 else []}
+    if any(map(generator.needs_topics, actions)):
+        scenario["topics"] = [{"name": "orders", "partitions": 1, "replication_factor": 2}]
+    scenario["timeline"] = [draw_item(chance, generator, action, draw_parameters(chance, names, kraft))
+                            for action in actions]
+    return scenario, setting

@@ -5,9 +5,11 @@ from collections import defaultdict
 from dataclasses import dataclass, replace
 from operator import itemgetter
 
+from draw import MS
+
 TIME = itemgetter("at_ns")
 NEVER = 1 << 62
-CHANGES = {"action_begin", "action_end", "started", "crashed", "paused", "resumed", "disk_hung"}
+CHANGES = {"action_begin", "action_end", "links", "started", "crashed", "paused", "resumed", "disk_hung"}
 FROM_LEADER = {"append", "heartbeat", "snapshot", "metadata_fetch_reply"}
 FROM_FOLLOWER = {"append_reply", "heartbeat_reply", "metadata_fetch"}
 
@@ -37,16 +39,25 @@ class Fault:
     links: set
     begin: int
     end: int = NEVER
+    healed: frozenset = frozenset()  # links among these nodes work again
 
-    def cuts(self):
-        return self.item["do"] in ("cut", "isolate", "partition")
+    def cut_links(self, at):
+        """The links that it keeps down after all that happens at that instant."""
+        down = self.item["do"] in ("cut", "isolate", "partition")
+        if self.item["do"] == "flap":
+            down_ns, up_ns = (int(self.item[key].removesuffix("ms")) * MS for key in ("down", "up"))
+            down = (at - self.begin) % (down_ns + up_ns) < down_ns
+        return {link for link in self.links if down and at < self.end and not set(link) <= self.healed}
+
+
+class Unknown(Exception):
+    """The trace does not show what a claim needs, so its sentence stays unchecked."""
 
 
 class Facts:
     def __init__(self, scenario, setting, trace):
         self.scenario, self.setting = scenario, setting
         self.names = [f"n{number + 1}" for number in range(scenario["cluster"]["nodes"])]
-        self.quorum = len(self.names) // 2 + 1
         self.records = defaultdict(list)
         self.faults = {}
         self.states = [State()]
@@ -56,15 +67,36 @@ class Facts:
                 self.follow(record)
         self.end = self.records["end"][0]["at_ns"]
 
+    @property
+    def voters(self):
+        """While members change, each node counts by its own, and the trace has only their number."""
+        if any(one["index"] for one in self.records["members"]):
+            raise Unknown
+        return set(self.names)
+
+    @property
+    def quorum(self):
+        return len(self.voters) // 2 + 1
+
+    def reuses_a_term(self):
+        """Only if a quorum has lost its disks. A term then no longer names one leader."""
+        terms = [one["term"] for one in self.records["became_leader"]]
+        return len(set(terms)) < len(terms)
+
     def begin_fault(self, record):
         item = self.scenario["timeline"][record["item"]]
         nodes = set(item["node"]) if isinstance(item.get("node"), list) else {record["node"]}
         if item["do"] in ("isolate", "partition"):
             side = set(item["sides"][0]) if "sides" in item else nodes
             links = {(a, b) for a in self.names for b in self.names if (a in side) != (b in side)}
+        elif item["do"] == "new-address":
+            links = {(a, b) for a in self.names for b in nodes if a != b}
         else:
             links = {(a, b) for a in item.get("from", []) for b in item["to"] if a != b}
             links |= {(b, a) for a, b in links if item["both"]}
+        if item["do"] == "heal":
+            for fault in self.faults.values():
+                fault.healed |= set(item.get("node", self.names))
         self.faults[record["item"]] = Fault(item, nodes if "node" in item else set(), links, record["at_ns"])
 
     def follow(self, record):
@@ -73,9 +105,9 @@ class Facts:
             self.begin_fault(record)
         elif kind == "action_end":
             self.faults[record["item"]].end = record["at_ns"]
-        if kind in ("action_begin", "action_end"):
-            state = replace(state, cut=frozenset(link for fault in self.faults.values() for link in fault.links
-                                                 if fault.cuts() and fault.end == NEVER))
+        if kind in ("action_begin", "action_end", "links"):
+            state = replace(state, cut=frozenset(link for fault in self.faults.values()
+                                                 for link in fault.cut_links(record["at_ns"])))
         elif kind == "started":
             state = replace(state, up=state.up | node)
         elif kind == "crashed":
