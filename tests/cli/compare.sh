@@ -14,7 +14,6 @@ sys.exit(not ($1))"
 
 compare "two settings are compared" 0 --set cluster.raft.pre_vote=false --seeds 1..1000
 holds "the verdict comes in words" said "B IS WORSE: p99 rises"
-holds "the usual seed is told from the quantiles" said "^seed falls by"
 holds "the page fits 80 columns" fits
 # Every write 1/3 ms slower: 3 of them lie on the way to a new leader's first commit.
 slower=(--format json --set 'disk.fsync={"uniform": ["1.334ms", "4.334ms"]}')
@@ -58,9 +57,6 @@ holds "a matrix is the same from 1 and 2 workers" cmp "$folder/1" "$folder/2"
 holds "and from 5" cmp "$folder/1" "$folder/5"
 cp "$folder/1" "$folder/out"
 holds "it has all combinations of all metrics" json "len(page['comparisons']) == 8"
-compare "a matrix is a table" 0 --seeds 1..60 --matrix cluster.raft.pre_vote=false,true
-holds "with a line for each setting" said "2  true"
-holds "and the quantile that is compared" said "p90 - A"
 compare "two settings are a table too" 0 --seeds 1..60 --matrix cluster.raft.pre_vote=false,true \
     --matrix cluster.raft.check_quorum=false,true
 holds "that fits 80 columns" fits

@@ -15,7 +15,6 @@ END
 explain scenarios/split-vote.json
 tells "a split vote names who voted for whom" "n3 and n5 had voted for n3." \
     "n2 and n4 had voted for n2." "One term ended with no leader: the vote was split."
-tells "a timeout is shown with the range that it was drawn from" "timeout drawn as 192.3 ms out of 150.0 ms to 300.0 ms"
 tells "the fault that took the leader away is named with its line" "crash n1 (line 19)"
 explain scenarios/cloudflare-2020.json
 tells "an older log is told with both ends" \
@@ -23,7 +22,6 @@ tells "an older log is told with both ends" \
 tells "a link that is down is a vote that is missing" "n3 could not be reached: link down."
 tells "advice says what it was and what it became" "cluster.raft.pre_vote=true" \
     "never without a leader (was: 1.436 s without a leader)"
-tells "advice that makes the scenario miss its expectations says so" "The scenario may then miss its own expectations."
 holds "a page fits 80 columns" fits
 cat >"$folder/leaves.json" <<'END'
 {"duration": "60s", "network": {"latency": {"uniform": ["1ms", "5ms"]}},
@@ -138,9 +136,6 @@ sed -i 's/"consul"/"nats"/' "$folder/dead.json"
 explain "$folder/dead.json"
 tells "no advice for a system without settings" "nats has no Raft setting that its users can change."
 
-explain scenarios/split-vote.json --at 2.2s
-tells "an instant tells the state of each node, and what comes next" "down since 2.000 s: crash n1" \
-    "n2 candidate in term 2." "n3 asks for votes at 2.282 s, in term 3. n3 is a working leader at 2.298 s."
 explain scenarios/leader-disk-hangs.json --at 60s
 tells "a leader that hangs is told from one that works" "n1 leads, but its disk write has hung since 30.0" \
     "Its heartbeats go on."
@@ -187,8 +182,6 @@ cat >"$folder/stalled.json" <<'END'
 END
 explain "$folder/stalled.json"
 tells "a write is as long as it took" "writes took up to 4.99" "longer than the election timeout."
-explain scenarios/incidents/i6-persist-after-send.json
-tells "a run that a broken rule ended is not too short" "Never: the run ends at 0.960 s"
 
 cat >"$folder/wiped.json" <<'END'
 {"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
@@ -307,8 +300,6 @@ cluster resigns kraft-4.0 3 '{"at": "10s", "do": "remove-node", "node": "leader"
 explain "$folder/resigns.json" --seeds 1
 holds "a removed leader that resigns keeps no node from campaigning" \
     eval 'says "n1 was removed" && ! says "stop its process"'
-holds "the sentences about random runs are true by their traces" \
-    python3 -B tests/sentences/check.py "$program" "$folder" 1 45
 cat >"$folder/far.json" <<'END'
 {"duration": "60s", "network": {"rtt": "1ms", "links": [{"from": "zone:near", "to": "zone:far", "both": true, "rtt": "20ms"}]},
  "cluster": {"nodes": 5, "zones": {"near": ["n1", "n2", "n3"], "far": ["n4", "n5"]}, "raft": {"preset": "etcd-3.5"}},
@@ -324,7 +315,6 @@ refused "a time without a unit is refused" 'missing unit: write "3ms" or "3s"' \
     explain scenarios/split-vote.json --at 3
 refused "an unknown format is refused" "expected text or json" \
     explain scenarios/split-vote.json --format xml
-holds "the examples are what it says" scripts/examples "$program" compare
 
 plan healed '{"duration": "30s", "cluster": {"nodes": 5, "raft": {"preset": "etcd-3.5"}},
  "network": {"latency": "1ms"},

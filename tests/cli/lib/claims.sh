@@ -6,7 +6,7 @@ folder=$TMP
 
 indented() # file ...: its beginning
 {
-    cat "$@" 2>/dev/null | head -n 20 | head -c 2000 | sed 's/^/    /'
+    cat "$@" 2>/dev/null | head -n 20 | head -c 2000 | awk '{ print "    " $0 }' # ends the last line
 }
 expect() # name, exit status, command ...: what it says is left in out and err
 {

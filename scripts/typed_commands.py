@@ -1,0 +1,32 @@
+"""Runs commands as a reader of the docs types them, for scripts/readme and scripts/examples."""
+import os
+import re
+import subprocess
+
+# What depends on the machine: times taken and speeds.
+MACHINE = re.compile(
+    r"(?<=events, )[\d.]+ m?s"
+    r"|[\d.]+ s, (?=[\d,]+ runs)|[\d,]+ runs/s|(?<=seeds, )[\d.]+ s|slowest \S+ [\d.]+ s"
+    r"|(?<=in )[\d.]+ s\b(?= on)"
+)
+# `make sim` and the two names of the program, as a reader has them.
+SHELL = """
+raftsim() { (exec -a raftsim "$RAFTSIM" "$@"); }
+build/raftsim() { (exec -a build/raftsim "$RAFTSIM" "$@"); }
+make() { build/raftsim run "scenarios/${2#SCENARIO=}"; }
+"""
+
+
+def run(program: str, command: str, folder: str) -> list[str]:
+    environment = os.environ | {"RAFTSIM": program, "COLUMNS": "80", "NO_COLOR": "1", "LC_ALL": "C.UTF-8"}
+    done = subprocess.run(
+        ["bash", "-c", SHELL + command],
+        cwd=folder,
+        env=environment,
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        check=False,
+    )
+    return done.stdout.splitlines()

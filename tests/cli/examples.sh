@@ -1,0 +1,19 @@
+# Whole outputs of run, explain, sweep, compare and diagnose: those in reports/examples.
+. tests/cli/lib/claims.sh
+
+if scripts/examples "$program" compare >"$folder/differences" 2>&1; then
+    echo "ok the commands in reports/examples print what was accepted"
+else
+    echo "not ok the commands in reports/examples print what was accepted"
+    sed 's/^/    /' "$folder/differences"
+fi
+
+tree=$folder/tree
+mkdir -p "$tree/scripts" "$tree/reports/examples"
+cp scripts/{examples,typed_commands.py} "$tree/scripts"
+ln -s "$PWD"/{scenarios,tests} "$tree"
+grep -v '^PASS' reports/examples/run-split-vote.txt >"$tree/reports/examples/short.txt"
+expect "an output with a line more than was accepted fails" 1 "$tree/scripts/examples" "$program" compare
+holds "the diff shows that line" said '^+PASS'
+expect "accepting writes the line" 0 "$tree/scripts/examples" "$program" accept
+expect "then the output passes" 0 "$tree/scripts/examples" "$program" compare
