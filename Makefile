@@ -68,8 +68,8 @@ variants := build/same/gcc-O0 build/same/clang-O3
 scripted := $(patsubst %,tests/cli/%.sh,build install lint make servers tidy)
 # Tests of commands that repeat a run over many seeds. They get a program whose `hot` objects are
 # not sanitized; units, goldens and all other tests get one that is sanitized throughout.
-repeated := $(patsubst %,tests/cli/%.sh,advice baseline compare deployed diagnose explain field_reports \
-                report shrink suite sweep tables terminal tune)
+repeated := $(patsubst %,tests/cli/%.sh,advice baseline compare deployed diagnose examples explain field_reports \
+                report sentences shrink suite sweep tables terminal tune)
 hot      := $(call below,raft) $(call objects,sim/cluster/*.c) \
             $(call folders,cluster/world cluster/brokers observe/judge observe/invariants)
 # A warning stops the checks, but not a user whose compiler is newer than ours.
