@@ -41,9 +41,9 @@ expect "it keeps its last voter" 0 "$program" run scenarios/random-members-paper
 on_vote() { printf 's/^    uint64_t log_term = .*/&\\n    %s/' "$1"; } # C code that runs there
 library endless "$(on_vote 'for (volatile int i = 1; i;) { }')"
 given_up=${ASAN_OPTIONS:+$ASAN_OPTIONS:}detect_leaks=0 # a library that is given up frees nothing
-ASAN_OPTIONS=$given_up "$program" run scenarios/leader-crash.json --backend "$folder/libendless.so" \
+ASAN_OPTIONS=$given_up nice -n 19 "$program" run scenarios/leader-crash.json --backend "$folder/libendless.so" \
     >"$folder/endless" 2>&1 &
-endless=$! # ends after the 30 s that a call may take, while the other tests run
+endless=$! # spins for the 30 s that a call may take, on processor time that the other tests leave
 
 # ---- planted bugs: each is found by the rule that names it ----
 
