@@ -26,12 +26,29 @@ holds "a file that only moved is exempt at its new path" is_clean
 echo "$wrong_c" >"$tree/new.c"
 holds "a new C file is linted before it is added to git" finds new.c: misc-redundant-expression
 rm "$tree/new.c"
+echo 'int fine(void);' | tee "$tree/a.h" >"$tree/c.h"
+echo "static inline $wrong_c" >"$tree/b.h"
+holds "a header is linted although nothing includes it" finds b.h: misc-redundant-expression
+holds "  and the others of its folder pass" ends_with '3 passed, 1 failed'
+rm "$tree"/[bc].h
+echo '#define DIVISOR 1' >"$tree/a.h"
+printf '#include "a.h"\nint share(int a) { int by = DIVISOR; return a / by; }\n' >"$tree/new.c"
+holds "a clean C file passes" lint
+mkdir "$folder/bin"
+printf '#!/bin/sh\n[ "$1" = --version ] && exec %s --version\n' "$(command -v clang-tidy)" >"$folder/bin/clang-tidy"
+chmod +x "$folder/bin/clang-tidy"
+PATH=$folder/bin:$PATH holds "  and clang-tidy does not read it again" lint
+echo '#define DIVISOR 0' >"$tree/a.h"
+holds "  until a header that it includes changes" finds new.c: DivideZero
+rm "$tree"/{new.c,a.h}
 printf '#!/bin/sh\necho $1\n' >"$tree/scripts/new"
 holds "a new script is linted" finds scripts/new: SC2086
 rm "$tree/scripts/new"
 echo 'def f(a): return a' | tee "$tree/new.py" >"$tree/tests/new.py"
+echo 'def g(a: int) -> int: return a' >"$tree/typed.py"
 holds "new Python needs annotations" finds new.py: no-untyped-def
-rm "$tree/new.py"
+holds "  and only the wrong file of a folder fails" ends_with '3 passed, 1 failed'
+rm "$tree"/{new,typed}.py
 lint
 holds "Python of a test needs none" ends_with '2 passed, 0 failed'
 rm "$tree/tests/new.py"
