@@ -5,6 +5,8 @@ CFLAGS   ?= -O3 $(if $(filter __clang__,$(compiler)),,-flto=auto -fno-pie -no-pi
 PREFIX   ?= /usr/local
 SCENARIO ?= split-vote.json
 SERVERS  ?= build/servers
+# Searching the built-in rules would take most of the time of a make that has nothing to do.
+.SUFFIXES:
 
 # GCC clears and copies small structs by `rep`, which takes longer to begin than the rest takes.
 inline   := vector_loop:512:noalign,libcall:-1:noalign
@@ -17,6 +19,7 @@ warnings  = -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Wvla -Wstrict-protot
             $(if $(filter __clang__,$(compiler)),-Wno-unknown-warning-option -Wno-enum-float-conversion)
 language := -std=c11 -D_POSIX_C_SOURCE=200809L -D_DARWIN_C_SOURCE -I.
 compile   = $(CC) $(language) $(warnings) $(CPPFLAGS) $(CFLAGS) $(PROFILE)
+object    = $(compile) -MMD -MP -c -o $@ $<
 link      = $(CC) $(CFLAGS) $(PROFILE) $(LDFLAGS) -o $@ $^ $(LDLIBS) $(libs)
 libs      = -lcjson -lsqlite3 -lyaml -lz -lm $(if $(io),$(io_libs))
 sanitize := -g1 -O1 -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=all
@@ -60,8 +63,10 @@ setup    := $(filter setup,$(MAKECMDGOALS))
 goals    := $(filter-out setup,$(MAKECMDGOALS))
 # These need the compiler, the libraries and gnuplot; all others need what the tests need.
 plain    := all sim plot report regress install profiled deb dist clean help $(BUILD)/raftsim
-# The longest first.
-stages   := cli lint mutants docs same test tidy golden gate transcripts conformance
+# The stages: those that only read the sources run beside the builds; of the others the longest start first.
+static   := lint tidy
+dynamic  := cli mutants docs gate same test golden transcripts conformance
+stages   := $(static) $(dynamic)
 programs := $(addprefix $(BUILD)/,raftsim unit replay conformance)
 variants := build/same/gcc-O0 build/same/clang-O3
 # Tests of scripts and the Makefile, where the sanitizers have nothing to see.
@@ -73,7 +78,7 @@ repeated := $(patsubst %,tests/cli/%.sh,advice baseline compare deployed diagnos
 hot      := $(call below,raft) $(call objects,sim/cluster/*.c) \
             $(call folders,cluster/world cluster/brokers observe/judge observe/invariants)
 # A warning stops the checks, but not a user whose compiler is newer than ours.
-export WERROR ?= $(if $(filter check quick pages asan asan-units asan-cli $(stages),$(goals)),1)
+export WERROR ?= $(if $(filter check ci quick pages asan asan-units asan-cli $(stages),$(goals)),1)
 # One goal is built on all processors, unless -j says otherwise; several keep their order.
 ifeq ($(MAKELEVEL)$(word 2,$(goals)),0)
 MAKEFLAGS += -j$(shell nproc 2>/dev/null || getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)
@@ -116,9 +121,9 @@ bench: $(BUILD)/raftsim ## events and failovers a second; instructions; against 
 	@scripts/bench-libraft $<
 
 check: ## all stages from tidy to gate, a line each
-	@echo "building raftsim, its tests and two variants"
-	@$(MAKE) --no-print-directory -s $(programs) $(variants) >/dev/null
-	@scripts/check $(stages)
+	@scripts/check $(static) $(programs) $(variants) $(dynamic)
+ci: ## check, asan and regress together, a line for each stage
+	@scripts/check $(static) $(programs) $(variants) build/asan asan-cli regress asan-units $(dynamic)
 quick: $(programs) ## the stages that take seconds: run it after each change
 	@scripts/check test tidy golden gate transcripts
 tidy: ## layers, include rings, banned words, tables and files
@@ -193,9 +198,12 @@ build/same/gcc-O0: $(rest)
 	@$(MAKE) --no-print-directory BUILD=$@ REST=$(BUILD) CC=gcc CFLAGS="-O0 -DRAFTSIM_POSIX" LDFLAGS=-no-pie
 build/same/clang-O3: $(rest)
 	@$(MAKE) --no-print-directory BUILD=$@ REST=$(BUILD) CC=clang CFLAGS=-O3 LDFLAGS=-no-pie
-# The warnings of a compiler about the files that its variant does not build.
+# The warnings of a compiler about the files that its variant does not build. Files that follow
+# -Xclang are read by one process: starting clang takes longer than reading a file.
+.syntax: sources = $(wildcard $(rest:$(BUILD)/%.o=%.c))
 .syntax:
-	@$(compile) -fsyntax-only $(wildcard $(rest:$(BUILD)/%.o=%.c))
+	@$(compile) -fsyntax-only $(addprefix -Xclang ,$(filter-out $(lastword $(sources)),$(sources))) \
+	    $(lastword $(sources))
 # For scripts/mutants: how to compile, the objects, the libraries.
 .parts:
 	@printf '%s\n' '$(compile)' '$(product)' '$(libs)'
@@ -214,10 +222,13 @@ $(BUILD)/replay: $(call below,raft) $(replay)
 $(BUILD)/fuzz/%: $(BUILD)/tests/fuzz/%.o $(library)
 	@mkdir -p $(@D)
 	$(quiet)$(link)
-# An object compiled without -Werror is marked, and the checks compile it again.
+# An object is marked until it has compiled with -Werror, and the checks compile marked objects again.
+# A build with the default compiler and flags tries -Werror first, so that the checks can keep its objects.
+custom   := $(filter-out file default undefined,$(foreach name,CC CFLAGS CPPFLAGS PROFILE,$(origin $(name))))
+lenient   = $(if $(custom),,$(object) -Werror 2>/dev/null && rm $@.unchecked ||) $(object)
 $(BUILD)/%.o: %.c | $(setup)
-	@mkdir -p $(@D) $(if $(WERROR),,&& : >$@.unchecked)
-	$(quiet)$(compile) -MMD -MP -c -o $@ $< $(if $(WERROR),&& rm -f $@.unchecked)
+	@mkdir -p $(@D) && : >$@.unchecked
+	$(quiet)$(if $(WERROR),$(object) && rm $@.unchecked,$(lenient))
 ifneq ($(WERROR),)
 $(basename $(wildcard $(addsuffix .unchecked,$(product) $(tests)))): FORCE
 endif
@@ -230,4 +241,7 @@ $(BUILD)/reports/templates.o: scripts/embed $(wildcard reports/page.* reports/pi
 	@mkdir -p $(@D) && scripts/embed >$(@:.o=.c)
 	$(quiet)$(CC) -c -o $@ $(@:.o=.c)
 
+# The static stages must not read these files: the compiler may be writing them.
+ifneq ($(filter-out $(static),$(or $(goals),all)),)
 -include $(patsubst %.o,%.d,$(product) $(tests))
+endif

@@ -17,6 +17,28 @@ holds "  as an error" complained 'error: unused variable'
 echo 'int main(void) { return 0; }' >sim/main.c
 expect "without the warning the strict build passes" 0 make WERROR=1
 expect "  and is not repeated" 0 make --question WERROR=1 build/raftsim
+rm -r build
+make &>/dev/null
+expect "the checks keep an object that a user's build compiled without a warning" 0 \
+    make --question WERROR=1 build/raftsim
+rm -r build
+make CFLAGS=-O0 &>/dev/null
+expect "  unless the user chose the flags" 1 make --question WERROR=1 build/raftsim
+echo 'int main(void) { return missing; }' >sim/main.c
+expect "an error stops a user's build" 2 make BUILD=undeclared
+holds "  and is shown once" test "$(grep -c 'error: .*missing' "$folder/err")" -eq 1
+echo 'int main(void) { return 0; }' >sim/main.c
+
+mkdir sim/cli
+for name in a b c; do echo "int $name(void);" >sim/cli/$name.c; done
+expect "clang reads the files that its variant does not build" 0 make CC=clang CFLAGS= WERROR=1 .syntax
+for name in a b c; do
+    echo 'static int unused;' >>sim/cli/$name.c
+    expect "  a warning in $name.c stops it" 2 make CC=clang CFLAGS= WERROR=1 .syntax
+    holds "  and is shown" complained "$name.c:.*unused variable"
+    sed -i '$d' sim/cli/$name.c
+done
+rm -r sim/cli
 
 ln -s "$(PATH=/usr/bin:$PATH command -v clang)" bin/cc
 expect "a clang that is called cc gets flags that it takes" 0 make CC=bin/cc BUILD=clang WERROR=1
@@ -55,6 +77,11 @@ good: ; @echo 2 passed, 0 failed
 empty: ; @echo skipped: no input
 wrong: ; @echo 1 passed, 3 failed
 broken: ; @echo 1 passed, 0 failed; false
+out/slow: ; @sleep 0.2; touch built
+out/broken: ; @echo no compiler; false
+out/waits: ; @for _ in $$(seq 300); do [ ! -e started ] || exit 0; sleep 0.1; done; false
+starts: ; @touch started; echo 1 passed, 0 failed
+uses: ; @test -e built && echo 1 passed, 0 failed
 END
 expect "a stage that checked nothing does not fail the check" 0 scripts/check good empty
 holds "  it says skipped" said '^skipped empty '
@@ -64,3 +91,10 @@ holds "  the last line counts both" said '^2 passed, 0 failed, 1 skipped$'
 expect "a failed claim fails the check" 1 scripts/check wrong good
 expect "so does a stage that ends with an error" 1 scripts/check good broken
 holds "  which counts as one failure" said '^3 passed, 1 failed$'
+expect "a stage waits for the builds before it" 0 scripts/check out/slow uses
+holds "  a build has a line with its processor time" said '^built  *out/slow  *[0-9][0-9]* processor s$'
+holds "  and is not counted as a claim" said '^1 passed, 0 failed$'
+expect "a stage runs beside the builds after it" 0 scripts/check starts out/waits
+expect "a build that fails fails the check" 1 scripts/check good out/broken wrong
+holds "  its log is shown" said ' no compiler$'
+holds "  the stages before it count, and those after it do not run" said '^2 passed, 1 failed$'

@@ -29,6 +29,15 @@ sets_up() # how setup is run, then words of make
 holds "setup alone installs what builds, runs and plots" sets_up "scripts/setup" setup
 holds "so does setup with sim" sets_up "scripts/setup" setup sim
 holds "setup with check adds what the tests need" sets_up "scripts/setup check" setup check
+ci_runs() # stage ...: and every build and stage of check
+{
+    local word ci
+    ci=$(make --no-print-directory --dry-run ci)
+    for word in $(make --no-print-directory --dry-run check) "$@"; do
+        [[ " $ci " == *" $word "* ]] || return 1
+    done
+}
+holds "ci runs check, the sanitizers and regress" ci_runs asan-units asan-cli regress
 holds "setup has nothing to do if everything is installed" \
     grep -q 'everything is installed' <(make --no-print-directory setup)
 holds "sim runs a scenario by its file's name" \
