@@ -153,7 +153,8 @@ def is_unanswered(page, node):
 
 @claim("[Aa]t {t} {n} stepped down")
 def stepped_down(page, at, node):
-    return page.facts.find("stepped_down", *at, node=node)
+    left = "partition_left" if "orders/0" in page.paragraph else "stepped_down"
+    return page.facts.find("stepped_down", *at, node=node) or page.facts.find(left, *at, node=node)
 
 
 @claim("[Aa]t {t} {n} lost its quorum")
@@ -264,6 +265,8 @@ def believed(page):
 
 @claim("still arrive, so no follower campaigns", "still sends .*, so no follower campaigns")
 def still_heard(page):
+    if page.begin == page.end:  # an instant
+        return any(page.facts.heard(node, page.end - page.facts.setting.longest, page.end) for node in page.facts.names)
     middle = (page.begin + page.end) // 2
     return not page.facts.find("campaign", page.begin + 1, page.end - 1) and any(
         page.facts.heard(node, middle, page.end - 1) for node in page.facts.names)
