@@ -17,6 +17,9 @@ if at_full_speed; then
     expect "more than 65,535 cuts of one link may overlap, and it works after the last" 0 \
         "$program" run "$folder/cuts.json" --format golden
 fi
+plan forever '{"duration": "9s", "cluster": {"nodes": 3}, "timeline": [{"at": "1ms", "do": "campaign", "node": "n1"},
+  {"at": "2s", "do": "slow", "node": "n2", "add": "1000000h"}, {"at": "2s", "do": "slow", "node": "n2", "add": "1000000h"}]}'
+expect "steps that add up to centuries do not wrap around" 0 "$program" run "$folder/forever.json"
 plan gap '{"duration": "10s", "cluster": {"nodes": 3}, "network": {"latency": "2ms", "bandwidth": "1Gbit/s"},
   "topics": [{"name": "t", "partitions": 1}], "elector": {"rules": "chronik-2.2.7"},
   "clients": [{"produce": {"topic": "t", "every": "100ms", "acks": 1}}], "continue_after": "read-never-lost",

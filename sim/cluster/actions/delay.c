@@ -29,7 +29,7 @@ static void on_send(const struct deed *deed, const struct raft_message *message,
     if (!choice_takes(&delay->choice, deed, message, fate))
         return;
     uint64_t bits = deed_draw_message(deed, message, fate->number, DRAW_TIME);
-    fate->delay_ns += distribution_sample(&delay->add, bits);
+    fate->delay_ns = add_ns(fate->delay_ns, distribution_sample(&delay->add, bits));
 }
 
 static struct link_effect link_effect(const void *params)

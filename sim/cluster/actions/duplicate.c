@@ -29,7 +29,7 @@ static void on_send(const struct deed *deed, const struct raft_message *message,
         return;
     uint64_t bits = deed_draw_message(deed, message, fate->number, DRAW_TIME);
     fate->copies++;
-    fate->copy_ns += distribution_sample(&duplicate->add, bits);
+    fate->copy_ns = add_ns(fate->copy_ns, distribution_sample(&duplicate->add, bits));
 }
 
 const struct action action_duplicate = {

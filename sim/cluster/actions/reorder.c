@@ -32,7 +32,8 @@ static void on_send(const struct deed *deed, const struct raft_message *message,
     if (!choice_takes(&reorder->choice, deed, message, fate))
         return;
     uint64_t bits = deed_draw_message(deed, message, fate->number, DRAW_TIME);
-    fate->delay_ns += distribution_sample(reorder->add_given ? &reorder->add : &usual, bits);
+    fate->delay_ns = add_ns(fate->delay_ns,
+                            distribution_sample(reorder->add_given ? &reorder->add : &usual, bits));
     fate->unordered = true;
 }
 

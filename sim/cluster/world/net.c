@@ -234,7 +234,7 @@ static void launch_copies(struct world *world, const struct raft_message *label,
     const struct link_class *class = class_of(world, link_of(world, label));
     if (world->any_bandwidth)
         bandwidth_take(world, label, message_bytes(world, label), fate);
-    fate->delay_ns += fate->queued_ns;
+    fate->delay_ns = add_ns(fate->delay_ns, fate->queued_ns);
     for (uint32_t copy = 0; copy < fate->copies; copy++) {
         struct packet *packet = packet_new(world, label, body);
         packet->id = world->message_ids;
@@ -425,7 +425,7 @@ bool net_client(struct world *world, const struct client_message *message, uint6
                         : !decide_fate(world, &label, &fate, &reason);
     }
     if (fate.held && fate.held_to_ns > world->state.now_ns)
-        fate.delay_ns += fate.held_to_ns - world->state.now_ns;
+        fate.delay_ns = add_ns(fate.delay_ns, fate.held_to_ns - world->state.now_ns);
     uint64_t takes_ns = min_u64(distribution_sample(&class->latency, bits) + fate.delay_ns, NS_MAX);
     if (lost) {
         net_lose_client(world, message, reason);

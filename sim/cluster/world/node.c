@@ -500,7 +500,7 @@ static bool takes_time(struct world *world, struct node *node, struct event *eve
                                                                        : world->state.now_ns;
     node->state.busy_since_ns =
         node->state.busy_until_ns < from_ns ? from_ns : node->state.busy_since_ns;
-    node->state.busy_until_ns = from_ns + cost_ns;
+    node->state.busy_until_ns = add_ns(from_ns, cost_ns);
     event->ready = true;
     queue_push(&world->queue, node->state.busy_until_ns, *event);
     if (cost_ns > world->state.shortest_timeout_ns)

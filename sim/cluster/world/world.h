@@ -266,4 +266,10 @@ void deed_end(struct world *world, uint32_t number);
 /* Wakes the deed (action->wake) at that time, while it runs. */
 void deed_wake_at(struct world *world, struct deed *deed, uint64_t at_ns);
 
+/* For sums of any number of times, such as the delays of overlapping faults: at most NS_MAX. */
+static inline uint64_t add_ns(uint64_t a_ns, uint64_t b_ns)
+{
+    return min_u64(a_ns + b_ns, NS_MAX);
+}
+
 #endif
