@@ -334,7 +334,7 @@ static void fill_required(struct draw *draw, cJSON *item, const struct action *a
         else if (field->kind == FIELD_FACTOR)
             tree_add_count(item, field->name, dice_between(&draw->dice, 2, 100));
         else
-            must(!"a required parameter of this kind needs a row in recipes[]");
+            must(false); /* an action with a required parameter of another kind needs a recipe */
     }
 }
 
