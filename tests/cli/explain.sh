@@ -127,6 +127,9 @@ sed -i 's/{"at": "40s", "do": "wipe", "node": "n2"}/{"at": "15s", "do": "disk-li
    {"at": "39s", "do": "crash", "node": "n2", "for": "1.5s"}/; s/nats/etcd-3.5/' "$folder/forgets.json"
 explain "$folder/forgets.json"
 tells "so is one that a disk lied about" "survive a restart: see disk-lie n2 (line 5)."
+sed -i 's/{"at": "39s"/{"at": "16s", "do": "disk-slow", "node": "n2", "fsync": "5ms", "for": "1s"}, &/' "$folder/forgets.json"
+explain "$folder/forgets.json" --seeds 1
+tells "a slow disk that recovered long before the crash is not blamed" "see disk-lie n2 (line 5)."
 story dead '' '{"at": "2s", "do": "crash", "node": "n1"}'
 sed -i 's/"raft": {.*/"raft": {"preset": "consul"/; s/^ *"election_timeout.*"heartbeat": "100ms"}}/}}/; s/"6s"/"60s"/' "$folder/dead.json"
 explain "$folder/dead.json"

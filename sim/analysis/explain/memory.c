@@ -103,22 +103,30 @@ bool memory_find(const struct explain *explain, struct forgotten *forgotten)
 
 /* ---- in words ---- */
 
-/* The last deed that ended the node before it started again; `disk`: that made its disk forget. */
+/* The last deed with one of these effects on the node, from a time until it started again. */
 static const struct deed *deed_on(const struct explain *explain, const struct memory_loss *loss,
-                                  bool disk)
+                                  uint64_t from_ns, uint64_t effects)
 {
-    const struct cluster_state *cluster = explain->cluster;
-    return fault_find(cluster,
-                      (struct fault_query){.during = timespan_until(loss->at_ns),
-                                           .node = loss->node,
-                                           .effects = disk ? EFFECTS_ON_WRITES
-                                                           : EFFECT(KILLS) | EFFECT(SHUTS_DOWN)});
+    const struct fault_query query = {
+        .during = timespan(from_ns, loss->at_ns), .node = loss->node, .effects = effects};
+    return fault_find(explain->cluster, query);
+}
+
+/* The fault that made the disk forget. One that was over when the process ended cannot have, unless
+ * it waits for the next crash. */
+static const struct deed *disk_fault(const struct explain *explain, const struct memory_loss *loss)
+{
+    const struct deed *ended = deed_on(explain, loss, 0, EFFECTS_ENDING_PROCESS);
+    uint64_t ended_ns = ended ? ended->began_ns : 0;
+    const struct deed *deed = deed_on(explain, loss, ended_ns, EFFECT(FAKES_DURABILITY));
+    deed = deed ? deed : deed_on(explain, loss, ended_ns, EFFECTS_ON_WRITES);
+    return deed ? deed : deed_on(explain, loss, 0, EFFECT(DAMAGES_PENDING));
 }
 
 static void advice_text(const struct explain *explain, const struct memory_loss *loss,
                         struct text *text)
 {
-    const struct deed *deed = deed_on(explain, loss, true);
+    const struct deed *deed = disk_fault(explain, loss);
     if (loss->after.last == 0) {
         text_add(text, " A member that lost its disk must come back as a new member: remove it "
                        "from the cluster, then add it.");
@@ -136,7 +144,7 @@ void memory_text(const struct explain *explain, const struct forgotten *forgotte
                  struct text *text)
 {
     const struct memory_loss *loss = forgotten->loss;
-    const struct deed *deed = deed_on(explain, loss, false);
+    const struct deed *deed = deed_on(explain, loss, 0, EFFECTS_ENDING_PROCESS);
     const char *node = name_of(explain, loss->node), *leader = name_of(explain, forgotten->leader);
     if (forgotten->entry)
         text_add(text, "%s had stored entry %" PRIu64, node, forgotten->entry);
