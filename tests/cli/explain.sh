@@ -334,3 +334,13 @@ plan healed-cut '{"duration": "10s", "cluster": {"nodes": 3, "raft": {"preset": 
 explain "$folder/healed-cut.json" --seeds 1
 holds "a cut is still blamed for what it did before a heal ended it" says "The fault between it and n1: cut n1 > n2"
 holds "and it is told with its real end" says "cut n1 > n2 (line 4) from 2.000 s to 4.000 s"
+
+led() # name, timeline: five nodes of etcd, of which n1 leads
+{
+    plan "$1" '{"duration": "25s", "cluster": {"nodes": 5, "raft": {"preset": "etcd-3.5"}}, "network": {"latency": "1ms"},
+     "timeline": [{"at": "100ms", "do": "campaign", "node": "n1"}, '"$2"']}'
+    explain "$folder/$1.json" --seeds 1
+}
+led bystander '{"at": "3s", "do": "pause", "node": "n3", "for": "10s"}, {"at": "4s", "do": "drop", "kinds": ["snapshot"]},
+  {"at": "4s", "do": "loss", "probability": 0.001}, {"at": "5s", "do": "transfer", "to": "n3"}'
+tells "a failed transfer is blamed on the pause, not on later faults that lose few messages" "n3 could not take over: pause n3"

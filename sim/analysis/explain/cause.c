@@ -118,25 +118,33 @@ static void transfer_text(const struct explain *explain, const struct episode *e
                      : "meanwhile");
 }
 
+/* A fault that certainly stops a transfer is blamed before one that only may have. NULL: none. */
+static const struct deed *obstacle_to_transfer(const struct cluster_state *cluster,
+                                               const struct episode *episode, uint32_t transferee)
+{
+    struct fault_query query = {.during = timespan_at(episode->begin_ns),
+                                .node = transferee,
+                                .from = episode->lost,
+                                .to = transferee,
+                                .effects = EFFECT(KEEPS_DOWN) | EFFECT(FAILS_WRITES) |
+                                           EFFECT(PAUSES) | EFFECT(HANGS_WRITES) |
+                                           EFFECT(PARTITIONS) | EFFECT(CUTS_LINKS),
+                                .lasting = true};
+    const struct deed *certain = fault_find(cluster, query);
+    query.effects = EFFECT(SLOWS_STEPS) | EFFECT(SLOWS_WRITES) | EFFECTS_SEPARATING |
+                    EFFECTS_ON_SOME_LINKS | EFFECT(LOSES_PACKETS);
+    return certain ? certain : fault_find(cluster, query);
+}
+
 void transferee_text(const struct explain *explain, uint32_t at, struct text *text)
 {
-    const struct cluster_state *cluster = explain->cluster;
     const struct episode *episode = &explain->page.episodes[at];
     if (episode->cause != CAUSE_TRANSFER)
         return;
     uint32_t transferee = explain->watch->lost_leaders[at].transferee;
     if (!transferee || episode->leader == transferee)
         return;
-    const uint64_t obstacles = EFFECTS_ENDING_PROCESS | EFFECT(PAUSES) | EFFECT(SLOWS_STEPS) |
-                               EFFECTS_DELAYING_WRITES | EFFECTS_SEPARATING |
-                               EFFECTS_ON_SOME_LINKS | EFFECT(LOSES_PACKETS);
-    const struct deed *deed =
-        fault_find(cluster, (struct fault_query){.during = timespan_at(episode->begin_ns),
-                                                 .node = transferee,
-                                                 .from = episode->lost,
-                                                 .to = transferee,
-                                                 .effects = obstacles,
-                                                 .lasting = true});
+    const struct deed *deed = obstacle_to_transfer(explain->cluster, episode, transferee);
     if (deed) {
         text_add(text, " %s could not take over: ", name_of(explain, transferee));
         deed_words(explain, deed, text);
