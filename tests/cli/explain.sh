@@ -344,3 +344,8 @@ led() # name, timeline: five nodes of etcd, of which n1 leads
 led bystander '{"at": "3s", "do": "pause", "node": "n3", "for": "10s"}, {"at": "4s", "do": "drop", "kinds": ["snapshot"]},
   {"at": "4s", "do": "loss", "probability": 0.001}, {"at": "5s", "do": "transfer", "to": "n3"}'
 tells "a failed transfer is blamed on the pause, not on later faults that lose few messages" "n3 could not take over: pause n3"
+led drifted '{"at": "2s", "do": "clock-drift", "node": "n1", "ppm": 200}, {"at": "3s", "do": "heal"},
+  {"at": "20s", "do": "delay", "from": "all", "to": "n1", "add": "4s"}'
+tells "a clock that was healed long before is not mentioned" "for an election timeout, and stepped down"
+led drifts '{"at": "2s", "do": "clock-drift", "node": "n1", "ppm": 200}, {"at": "20s", "do": "delay", "from": "all", "to": "n1", "add": "4s"}'
+tells "one that still drifts is" "for an election timeout by its clock, and stepped down"

@@ -66,9 +66,14 @@ static void removed_text(const struct explain *explain, const struct episode *ep
                        "campaign: stop its process.");
 }
 
-static bool clock_was_changed(const struct explain *explain, const struct episode *episode)
+/* Could a change of the leader's clock have affected its last check of the quorum? A leader may
+ * take two checks to step down. */
+static bool clock_was_changed(const struct explain *explain, const struct episode *episode,
+                              uint64_t quorum_ns)
 {
-    const struct fault_query query = {.during = timespan_until(episode->noticed_ns),
+    uint64_t checks_ns = 2 * max_u64(quorum_ns, longest_timeout_ns(explain->page.scenario));
+    uint64_t from_ns = episode->begin_ns - min_u64(episode->begin_ns, checks_ns);
+    const struct fault_query query = {.during = timespan(from_ns, episode->noticed_ns),
                                       .node = episode->lost,
                                       .effects = EFFECT(CHANGES_CLOCK)};
     return episode->lost && fault_find(explain->cluster, query);
@@ -90,7 +95,7 @@ static void lost_leader_text(const struct explain *explain, uint32_t at, struct 
     }
     const struct raft_options *options = &explain->page.scenario->nodes[episode->lost].options;
     uint64_t quorum_ns = options->quorum_timeout * timer_unit_ns(options);
-    const char *clock = clock_was_changed(explain, episode) ? " by its clock" : "";
+    const char *clock = clock_was_changed(explain, episode, quorum_ns) ? " by its clock" : "";
     if (is_still_heard(explain, at))
         text_add(text, " Its %s still arrive, so no follower campaigns.", leader_signs(explain));
     else if (former->quit && scenario_is_kraft(explain->page.scenario))
