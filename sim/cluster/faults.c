@@ -126,3 +126,17 @@ uint64_t fault_end_for_ns(const struct cluster_state *cluster, const struct deed
     must(reach.hits);
     return min_u64(fault_end_ns(deed), reach.healed_ns);
 }
+
+uint64_t fault_partly_healed_ns(const struct cluster_state *cluster, const struct deed *deed)
+{
+    const struct raft_set *healed = &deed->healed;
+    uint64_t first_ns = NS_MAX;
+    for (uint32_t a = raft_set_next(healed, 0); a; a = raft_set_next(healed, a)) {
+        if (raft_set_has(&deed->hit, a) && set_empty(&deed->from))
+            first_ns = min_u64(first_ns, healed_ns(cluster, deed, a, a));
+        for (uint32_t b = raft_set_next(healed, 0); b; b = raft_set_next(healed, b))
+            if (deed_aimed_at(deed, a, b))
+                first_ns = min_u64(first_ns, healed_ns(cluster, deed, a, b));
+    }
+    return first_ns < fault_end_ns(deed) ? first_ns : NS_MAX;
+}

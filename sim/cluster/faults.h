@@ -66,5 +66,7 @@ uint64_t fault_end_ns(const struct deed *deed);
 /* The same for the node or link of the query, which the deed must have hit. */
 uint64_t fault_end_for_ns(const struct cluster_state *cluster, const struct deed *deed,
                           const struct fault_query *query);
+/* When a heal first freed some of its nodes or links without ending it; NS_MAX: none did. */
+uint64_t fault_partly_healed_ns(const struct cluster_state *cluster, const struct deed *deed);
 
 #endif

@@ -349,3 +349,11 @@ led drifted '{"at": "2s", "do": "clock-drift", "node": "n1", "ppm": 200}, {"at":
 tells "a clock that was healed long before is not mentioned" "for an election timeout, and stepped down"
 led drifts '{"at": "2s", "do": "clock-drift", "node": "n1", "ppm": 200}, {"at": "20s", "do": "delay", "from": "all", "to": "n1", "add": "4s"}'
 tells "one that still drifts is" "for an election timeout by its clock, and stepped down"
+led partly '{"at": "3s", "do": "pause", "node": ["n2", "n3"], "for": "17s"}, {"at": "4s", "do": "heal", "node": "n2"},
+  {"at": "10s", "do": "crash", "node": "n1", "for": "3s"}'
+tells "a heal of some nodes is told with the fault's times" "from 3.000 s to 20.000 s (partly healed at 4.000 s)"
+"$program" run "$folder/partly.json" >"$folder/out"
+tells "also by run" "pause n2 n3 (until 20 s, partly healed at 4 s)"
+led apart '{"at": "3s", "do": "isolate", "node": ["n2", "n3"]}, {"at": "4s", "do": "heal", "node": "n2"}'
+explain "$folder/apart.json" --at 6s
+tells "a healed node whose links are still cut counts as isolated" "faults isolate n2 n3 (line 2) since 3.000 s."

@@ -101,6 +101,23 @@ START_TEST(an_isolated_node_stays_so_until_all_its_links_are_healed)
 }
 END_TEST
 
+START_TEST(only_a_heal_that_frees_something_and_leaves_something_is_partial)
+{
+    struct rig rig;
+    const struct cluster_state *cluster =
+        after_run(&rig, "{'at': '2s', 'do': 'isolate', 'node': 'n2'},"
+                        "{'at': '2s', 'do': 'pause', 'node': 'n2'},"
+                        "{'at': '3s', 'do': 'heal', 'node': 'n2'},"
+                        "{'at': '4s', 'do': 'heal', 'node': 'n1'}");
+    const struct deed *isolate =
+        fault_find(cluster, (struct fault_query){.effects = EFFECT(PARTITIONS)});
+    const struct deed *pause = fault_find(cluster, (struct fault_query){.effects = EFFECT(PAUSES)});
+    ck_assert_uint_eq(fault_partly_healed_ns(cluster, isolate), 4000 * MS);
+    ck_assert_uint_eq(fault_partly_healed_ns(cluster, pause), NS_MAX);
+    rig_close(&rig);
+}
+END_TEST
+
 Suite *suite_faults(void)
 {
     Suite *suite = suite_create("faults");
@@ -111,6 +128,7 @@ Suite *suite_faults(void)
     tcase_add_test(tests, a_healed_link_was_still_cut_before_the_heal);
     tcase_add_test(tests, a_heal_of_some_nodes_ends_the_fault_for_those_only);
     tcase_add_test(tests, an_isolated_node_stays_so_until_all_its_links_are_healed);
+    tcase_add_test(tests, only_a_heal_that_frees_something_and_leaves_something_is_partial);
     suite_add_tcase(suite, tests);
     return suite;
 }

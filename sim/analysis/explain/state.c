@@ -173,8 +173,9 @@ static void under_way_line(const struct explain *explain, struct lines *lines)
         if (!deed_is_lasting(deed))
             continue;
         struct deed rest = *deed; /* without the nodes that a heal has freed */
-        if (raft_set_count(&deed->nodes))
-            rest.hit = deed->nodes;
+        for (uint32_t id = raft_set_next(&deed->hit, 0); id; id = raft_set_next(&deed->hit, id))
+            if (!fault_matches(cluster, deed, &(struct fault_query){.running = true, .node = id}))
+                raft_set_remove(&rest.hit, id);
         text_add(&said, "%s", said.count ? ", " : "");
         deed_words(explain, &rest, &said);
         text_add(&said, " since %s", short_at(deed->began_ns).text);

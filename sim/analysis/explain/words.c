@@ -55,6 +55,9 @@ void deed_time_text(const struct explain *explain, const struct deed *deed,
     text_add(text, " from %s", short_at(deed->began_ns).text);
     if (end_ns < NS_MAX)
         text_add(text, " to %s", short_at(end_ns).text);
+    uint64_t partly_ns = fault_partly_healed_ns(explain->cluster, deed);
+    if (partly_ns < end_ns)
+        text_add(text, " (partly healed at %s)", short_at(partly_ns).text);
 }
 
 uint64_t lasted_ns(const struct run *run, const struct episode *episode)

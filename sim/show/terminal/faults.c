@@ -11,16 +11,24 @@ static const struct deed *deed_of(const struct page *page, const struct span *sp
     return &page->report->run->cluster->deeds[span->number];
 }
 
-static void add_until(const struct page *page, const struct span *span, struct text *text)
+static struct short_text short_whole_ms(uint64_t at_ns)
 {
-    const struct deed *deed = deed_of(page, span);
-    uint64_t end_ns = fault_end_ns(deed);
+    return short_duration(at_ns / NS_PER_MS * NS_PER_MS);
+}
+
+static void add_until(const struct page *page, const struct deed *deed, struct text *text)
+{
     if (!deed_is_lasting(deed))
         return;
+    uint64_t end_ns = fault_end_ns(deed);
+    uint64_t partly_ns = fault_partly_healed_ns(page->report->run->cluster, deed);
     if (end_ns >= NS_MAX)
-        text_add(text, " (to the end)");
+        text_add(text, " (to the end");
     else
-        text_add(text, " (until %s)", short_duration(end_ns / NS_PER_MS * NS_PER_MS).text);
+        text_add(text, " (until %s", short_whole_ms(end_ns).text);
+    if (partly_ns < NS_MAX)
+        text_add(text, ", partly healed at %s", short_whole_ms(partly_ns).text);
+    text_add(text, ")");
 }
 
 static bool joins(const struct cluster_state *cluster, const struct span *a, const struct span *b)
@@ -48,7 +56,7 @@ static size_t add_joined(const struct page *page, const struct span *spans, size
     struct deed joined;
     size_t used = deeds_join(page->report->run->cluster, spans, count, &joined);
     deed_text(page, &joined, text);
-    add_until(page, &spans[0], text);
+    add_until(page, &joined, text);
     return used;
 }
 
