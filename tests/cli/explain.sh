@@ -357,3 +357,8 @@ tells "also by run" "pause n2 n3 (until 20 s, partly healed at 4 s)"
 led apart '{"at": "3s", "do": "isolate", "node": ["n2", "n3"]}, {"at": "4s", "do": "heal", "node": "n2"}'
 explain "$folder/apart.json" --at 6s
 tells "a healed node whose links are still cut counts as isolated" "faults isolate n2 n3 (line 2) since 3.000 s."
+plan joins '{"duration": "10s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}}, "network": {"latency": "1ms"},
+ "topics": [{"name": "t", "partitions": 1}], "elector": {"rules": "kraft"}, "clients": [{"produce": {"topic": "t", "every": "100ms"}}],
+ "timeline": [{"at": "2s", "do": "disk-slow", "node": "n2", "fsync": "80ms"}, {"at": "5s", "do": "add-node", "node": "n2"}]}'
+explain "$folder/joins.json" --seeds 1
+tells "a slow replica is blamed on its disk, not on a later request to add it" "The scenario: disk-slow n2 (line 3) from 2.000 s."

@@ -48,11 +48,13 @@ static const char *was(uint16_t set)
 struct node_fault fault_of(const struct explain *explain, uint32_t node, uint32_t other,
                            const struct stall *when)
 {
+    const uint64_t harmless = EFFECT(ADDS_MEMBER) | EFFECT(REASSIGNS);
     struct node_fault fault = {.query = {.during = timespan(when->from_ns, when->to_ns),
                                          .node = node,
                                          .from = node,
                                          .to = other,
                                          .both = true,
+                                         .effects = ~harmless,
                                          .lasting = true}};
     if (node)
         fault.deed = fault_find(explain->cluster, fault.query);
