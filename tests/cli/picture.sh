@@ -1,7 +1,9 @@
 # The page of one run: what `plot` writes for browsers. What it does there is tested by `make pages`.
 . tests/cli/lib/claims.sh
 
-facts() # Python about `facts`, `records` (how many bytes they take) and `page` of the page just written
+# Python about `facts`, `records` (how many bytes they take), `arrows` (the sentences of each record and
+# of its second cause) and `page` of the page just written.
+facts()
 {
     python3 - "$folder/pictures" "$1" <<'END'
 import base64, json, pathlib, re, sys, zlib
@@ -9,6 +11,11 @@ page = next(pathlib.Path(sys.argv[1]).glob("*.html")).read_text()
 packed = re.search(r'<script type="text/plain" id="data">(.*?)</script>', page, re.S).group(1)
 line, _, columns = zlib.decompress(base64.b64decode(packed)).partition(b"\n")
 facts, records = json.loads(line), len(columns)
+numbers = [sum((byte & 127) << 7 * i for i, byte in enumerate(number))
+           for number in re.findall(rb"[\x80-\xff]*[\x00-\x7f]", columns)]
+sentence, back = (numbers[column * facts["count"]:][:facts["count"]] for column in (8, 10))
+said = [facts["sentences"][number] for number in sentence]
+arrows = [(said[i], said[i + (step >> 1) * (1 if step & 1 else -1)]) for i, step in enumerate(back) if step]
 if not eval(f"({sys.argv[2]})"):
     sys.exit(f"{sys.argv[2]}: {list(facts)}")
 END
@@ -52,3 +59,10 @@ expect "the terminal's picture" 0 "$program" run scenarios/split-vote.json
 holds "says in the voters' lanes whom they vote for" said '^  n4  *\.*votes for n2\.*votes for n3\.*$'
 expect "a voter that refuses" 0 "$program" run scenarios/cloudflare-2020.json
 holds "says why" said '^  n2  *\.*refuses n1: log older\.*C*L*$'
+
+plan healed '{"duration": "8s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}, "network": {"latency": "1ms"},
+  "timeline": [{"at": "100ms", "do": "campaign", "node": "n1"},
+    {"at": "2s", "do": "cut", "from": "n1", "to": "all"}, {"at": "6s", "do": "heal"}]}'
+draw "$folder/healed.json" >/dev/null
+holds "a lost message leads back to its cut, although a heal ended that later" \
+    facts "any('lost' in effect and 'cut' in cause for effect, cause in arrows)"

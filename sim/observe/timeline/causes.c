@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "sim/base/map.h"
+#include "sim/cluster/faults.h"
 #include "sim/observe/timeline/film.h"
 
 /* What a node last heard of its leader, and did since. Positions are 1 + those of shots; 0: none.
@@ -51,11 +52,13 @@ static void note_deed(struct pass *pass, uint32_t at)
         }
 }
 
-static uint32_t fault_of_link(const struct pass *pass, uint32_t from, uint32_t to)
+static uint32_t fault_of_link(const struct pass *pass, uint32_t from, uint32_t to, uint64_t at_ns)
 {
+    const struct fault_query link = {.from = from, .to = to};
     for (size_t i = pass->deed_count; i-- > 0;) {
         uint64_t number = pass->film->shots[pass->deeds[i] - 1].record.value;
-        if (deed_covers(&pass->cluster->deeds[number], from, to))
+        const struct deed *deed = &pass->cluster->deeds[number];
+        if (deed_aimed_at(deed, from, to) && at_ns <= fault_end_for_ns(pass->cluster, deed, &link))
             return pass->deeds[i];
     }
     return 0;
@@ -64,8 +67,8 @@ static uint32_t fault_of_link(const struct pass *pass, uint32_t from, uint32_t t
 /* A connection needs both directions. */
 static uint32_t fault_of_connection(const struct pass *pass, const struct record *record)
 {
-    uint32_t there = fault_of_link(pass, record->node, record->peer);
-    return there ? there : fault_of_link(pass, record->peer, record->node);
+    uint32_t there = fault_of_link(pass, record->node, record->peer, record->at_ns);
+    return there ? there : fault_of_link(pass, record->peer, record->node, record->at_ns);
 }
 
 /* The fault that lost a message: of its link, or of its receiver. */
@@ -75,8 +78,9 @@ static uint32_t fault_behind(const struct pass *pass, const struct record *lost)
         return pass->nodes[lost->peer].down;
     if (lost->detail == LOSS_CHANCE || lost->detail == LOSS_BACKOFF || !lost->node || !lost->peer)
         return 0;
-    return lost->detail == LOSS_CONNECTION ? fault_of_connection(pass, lost)
-                                           : fault_of_link(pass, lost->node, lost->peer);
+    return lost->detail == LOSS_CONNECTION
+               ? fault_of_connection(pass, lost)
+               : fault_of_link(pass, lost->node, lost->peer, lost->at_ns);
 }
 
 /* ---- leaders that fall silent ---- */
