@@ -183,6 +183,12 @@ static inline bool action_crashes(const struct action *action)
     return action_does(action, EFFECT(KILLS)) && action_does(action, EFFECT(KEEPS_DOWN));
 }
 
+/* Not an instant, nor a request that waits to be carried out: a heal ends only these. */
+static inline bool action_is_lasting_fault(const struct action *action)
+{
+    return action->end || action->on_send || action->on_write || action->on_step;
+}
+
 size_t action_count(void);
 const struct action *action_at(size_t index);
 /* The action of that name, or NULL. */

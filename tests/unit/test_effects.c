@@ -3,6 +3,7 @@
 
 #include "sim/cluster/brokers/broker.h"
 #include "sim/cluster/faults.h"
+#include "sim/show/terminal/page.h"
 #include "tests/unit/quoted.h"
 #include "tests/unit/rig.h"
 #include "tests/unit/unit.h"
@@ -161,6 +162,36 @@ START_TEST(an_action_that_can_take_a_leader_away_names_its_cause)
 }
 END_TEST
 
+/* Without the trait, an election that the action causes would not count as unnecessary. */
+START_TEST(an_action_that_only_delays_is_in_the_background)
+{
+    const uint64_t passing = EFFECT(PAUSES) | EFFECT(SLOWS_STEPS) | EFFECTS_DELAYING_WRITES |
+                             EFFECT(LOSES_PACKETS) | EFFECT(DELAYS) | EFFECT(REORDERS) |
+                             EFFECT(HOLDS_MESSAGES) | EFFECT(DUPLICATES) | EFFECT(CHANGES_CLOCK);
+    const struct action *action = action_at((size_t)_i);
+    ck_assert_msg(action_does(action, ~passing) || action->traits & ACTION_BACKGROUND,
+                  "%s lacks ACTION_BACKGROUND", action->name);
+}
+END_TEST
+
+/* Without `ends_by`, it would be over at once for all who ask, and still act. */
+START_TEST(a_lasting_fault_says_how_it_ends)
+{
+    const struct action *action = action_at((size_t)_i);
+    ck_assert_msg(!action_is_lasting_fault(action) || action->ends_by, "%s lacks ends_by",
+                  action->name);
+}
+END_TEST
+
+START_TEST(a_fault_that_only_changes_writes_or_steps_is_shown_as_lasting)
+{
+    const struct action of_writes = {.on_write = action_find("disk-slow")->on_write};
+    const struct action of_steps = {.on_step = action_find("slow")->on_step};
+    ck_assert(deed_is_lasting(&(struct deed){.action = &of_writes}));
+    ck_assert(deed_is_lasting(&(struct deed){.action = &of_steps}));
+}
+END_TEST
+
 Suite *suite_effects(void)
 {
     Suite *suite = suite_create("effects");
@@ -169,6 +200,10 @@ Suite *suite_effects(void)
                         (int)action_count());
     tcase_add_loop_test(each, an_action_that_can_take_a_leader_away_names_its_cause, 0,
                         (int)action_count());
+    tcase_add_loop_test(each, an_action_that_only_delays_is_in_the_background, 0,
+                        (int)action_count());
+    tcase_add_loop_test(each, a_lasting_fault_says_how_it_ends, 0, (int)action_count());
+    tcase_add_test(each, a_fault_that_only_changes_writes_or_steps_is_shown_as_lasting);
     suite_add_tcase(suite, each);
     return suite;
 }

@@ -15,9 +15,7 @@ static const struct field fields[] = {
 /* A change of members that is still asked for has broken nothing: it goes on. */
 static bool heals(const struct deed *deed, const struct deed *other)
 {
-    const struct action *action = other->action;
-    bool breaks = action->end || action->on_send || action->on_write || action->on_step;
-    return other->running && breaks && other != deed;
+    return other->running && action_is_lasting_fault(other->action) && other != deed;
 }
 
 /* Links first and all at once, so that nobody sees the network half healed. */

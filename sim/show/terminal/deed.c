@@ -65,5 +65,5 @@ void deed_text(const struct page *page, const struct deed *deed, struct text *te
 
 bool deed_is_lasting(const struct deed *deed)
 {
-    return deed->action->end || deed->action->on_send;
+    return action_is_lasting_fault(deed->action);
 }
