@@ -391,7 +391,7 @@ class Draw:
             if "to" in keys:
                 count = self.chance.randint(topic["replication_factor"], max(3, topic["replication_factor"]))
                 given["to"] = self.chance.sample(self.brokers, min(count, len(self.brokers)))
-        if "factor" in keys and self.maybe(0.7):
+        if {"factor", "add"} <= set(keys) and self.maybe(0.7):
             given["add"] = self.a_distribution()
         elif "factor" in keys:
             given["factor"] = self.a_factor()

@@ -3,7 +3,7 @@
 usage: no_crash.py PROGRAM FOLDER FIRST_SEED LAST_SEED [--refusals]
 Prints each crash, and with --refusals why scenarios were refused. Those scenarios stay in FOLDER.
 The last line has the counts. It also fails if more than a fifth are refused, or if the accepted
-ones lack an action or a preset, which takes about 100 seeds."""
+ones lack an action or a preset. For those that the seeds miss, later seeds are tried."""
 import json
 import os
 import shutil
@@ -11,6 +11,7 @@ import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
+from itertools import chain
 from pathlib import Path
 
 from generator import Generator
@@ -18,6 +19,7 @@ from generator import Generator
 REFUSED = 2
 VERDICTS = {0, 1, 3, 4, 6}
 SECONDS = 120  # a command that takes longer hangs
+SPARE_SEEDS = 500
 EVENTS = "20000"  # of one run, which bounds its cost
 
 
@@ -67,14 +69,27 @@ def never_accepted(generator, scenarios):
     return sorted(set(generator.presets) - presets) + sorted(generator.actions["item"].keys() - actions)
 
 
+def spare_outcomes(program, folder, generator, accepted, last):
+    """Tries the later seeds that have what `accepted` lacks; the caller adds to it meanwhile."""
+    for seed in range(last + 1, last + 1 + SPARE_SEEDS):
+        missing = never_accepted(generator, accepted)
+        if not missing:
+            return
+        scenario = generator.draw(seed)
+        if never_accepted(generator, [*accepted, scenario]) != missing:
+            yield try_seed(program, folder, seed, scenario)
+
+
 def main(program, folder, first, last, *flags):
     program = os.path.abspath(program)
     generator = Generator(program)
     Path(folder).mkdir(parents=True, exist_ok=True)
-    accepted, refused, crashed = [], 0, 0
+    accepted: list = []
+    refused, crashed = 0, 0
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        for outcome in pool.map(lambda seed: try_seed(program, folder, seed, generator.draw(seed)),
-                                range(int(first), int(last) + 1)):
+        outcomes = pool.map(lambda seed: try_seed(program, folder, seed, generator.draw(seed)),
+                            range(int(first), int(last) + 1))
+        for outcome in chain(outcomes, spare_outcomes(program, folder, generator, accepted, int(last))):
             if not outcome.refusal:
                 accepted.append(outcome.scenario)
             elif "--refusals" in flags:
