@@ -19,7 +19,7 @@ LAYERS = """
     sim/cluster sim/cluster/world sim/cluster/brokers sim/cluster/actions
     sim/live/lab sim/live/member sim/live/member/io sim/live/servers sim/live/driver
     sim/observe/history sim/observe/judge sim/observe/invariants sim/observe/measure sim/observe/metrics
-    sim/observe/run sim/observe/timeline
+    sim/observe/harms sim/observe/harms/rows sim/observe/run sim/observe/timeline
     sim/show sim/show/json sim/show/gnuplot sim/show/terminal sim/show/outputs sim/show/plot sim/show/browser
     sim/analysis/store sim/analysis/batch sim/analysis/explain sim/analysis/explain/page/picture
     sim/analysis/explain/page sim/analysis/diagnose/infer sim/analysis/diagnose
@@ -35,6 +35,7 @@ TABLES = {
     "sim/scenario/actions.def": "sim/cluster/actions",
     "sim/logs/logs.def": "sim/logs/formats",
     "sim/observe/judge/invariants.def": "sim/observe/invariants",
+    "sim/observe/harms/harms.def": "sim/observe/harms/rows",
     "sim/show/outputs.def": "sim/show/outputs",
     "sim/analysis/report/charts.def": "sim/analysis/report/charts",
     "sim/cli/commands.def": "sim/cli/commands",
@@ -58,7 +59,7 @@ BANNED = [  # words, files, where they are allowed, why
     (r"\b(strcpy|strcat|sprintf|vsprintf|gets|strtok|atoi|atol|atof)\s*\(", "*", "", "use the bounded or checked form"),
     (r"\b(float|double)\b", EXACT, "", "what moves the world is exact"),
     (r"\b(printf|fprintf|puts|fputs|fopen|getenv|exit)\s*\(", "raft/*", "raft/must.c", "a backend performs no I/O"),
-    (r"\bworld\b", "sim/observe/* sim/show/*", "sim/observe/run/run.* sim/observe/run/state.h",
+    (r"\bworld\b", "sim/observe/* sim/show/*", "sim/observe/run/steps.c sim/observe/run/state.h",
      "observers read sim/cluster/state.h"),
     (r"&action_\w+", "sim/*", "sim/scenario/action.c", "ask for the action's effects"),
     (r"strcmp\([^)]*action->name\b, *\"", "sim/*", "", "ask for the action's effects"),

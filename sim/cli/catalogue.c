@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/backends/backend.h"
+#include "sim/observe/harms/harm.h"
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/measure/measure.h"
 #include "sim/scenario/bind.h"
@@ -67,6 +68,11 @@ static void add_group(cJSON *row, const char *name)
     text_close(&group);
 }
 
+static const char *worse_name(enum worse worse)
+{
+    return worse == WORSE_HIGHER ? "higher" : worse == WORSE_LOWER ? "lower" : "neither";
+}
+
 static cJSON *metric_row(size_t index)
 {
     static const char *const units[] = {[UNIT_MS] = "ms",
@@ -90,6 +96,7 @@ static cJSON *metric_row(size_t index)
     text_close(&name);
     add(row, "unit", units[metric->unit]);
     add(row, "of", of[metric->kind]);
+    add(row, "worse", worse_name(metric->worse));
     if (!also[metric->kind][0])
         return row;
     cJSON *names = cJSON_AddArrayToObject(row, "also_as");
@@ -109,6 +116,20 @@ static size_t cause_count(void)
 static cJSON *cause_row(size_t index)
 {
     return new_row(cause_name((enum cause)index), cause_info((enum cause)index)->help);
+}
+
+static size_t harm_count(void)
+{
+    return HARM_COUNT;
+}
+
+static cJSON *harm_row(size_t index)
+{
+    const struct harm *harm = harm_at((enum harm_id)index);
+    cJSON *row = new_row(harm->name, harm->help);
+    add(row, "title", harm->title);
+    add(row, "metric", harm->metric);
+    return row;
 }
 
 static cJSON *invariant_row(size_t index)
@@ -428,6 +449,10 @@ static const struct catalogue catalogues[] = {
      .help = "what takes a leader away: failover[CAUSE]",
      .count = cause_count,
      .row = cause_row},
+    {.name = "harms",
+     .help = "what can go wrong in a run, the gravest first",
+     .count = harm_count,
+     .row = harm_row},
     {.name = "invariants",
      .help = "what must never be broken",
      .count = invariant_count,

@@ -302,6 +302,12 @@ bool take_max_events(void *field, const char *argument, struct error *error)
     return again || add_setting(flag, flag->max_events_item, error);
 }
 
+bool take_strict(void *field, const char *argument, struct error *error)
+{
+    (void)argument;
+    return add_setting(field, SETTING_STRICT, error);
+}
+
 bool take_until_failover(void *field, const char *argument, struct error *error)
 {
     (void)argument;

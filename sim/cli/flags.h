@@ -76,6 +76,13 @@ struct settings_flag {
             take_max_events, offsetof(flags, member)                                               \
     }
 
+/* The row of every command that passes or fails runs: short for the change strict=true. */
+#define FLAG_STRICT(flags, member)                                                                 \
+    {                                                                                              \
+        "strict", NULL, "fail a run that has a harm which its scenario does not expect",           \
+            take_strict, offsetof(flags, member)                                                   \
+    }
+
 /* The row of commands that compare failovers: short for the change until=failover. */
 #define FLAG_UNTIL_FAILOVER(flags, member)                                                         \
     {                                                                                              \
@@ -118,7 +125,8 @@ bool take_tolerance(void *field, const char *argument, struct error *error); /* 
 bool take_setting(void *field, const char *argument,
                   struct error *error); /* struct settings_flag */
 bool take_max_events(void *field, const char *argument,
-                     struct error *error); /* struct settings_flag */
+                     struct error *error);                                /* struct settings_flag */
+bool take_strict(void *field, const char *argument, struct error *error); /* struct settings_flag */
 bool take_until_failover(void *field, const char *argument,
                          struct error *error); /* struct settings_flag */
 bool take_backend(void *field, const char *argument,

@@ -26,8 +26,9 @@ enum knowledge {
 struct clock {
     uint64_t base_ns, base_own_ns;
     int64_t ppm;
-    uint64_t highest_own_ns; /* a clock set back stands still until it has caught up */
-    uint64_t skipped_ns;     /* of missed ticks: the machine's clock is ahead by it */
+    uint64_t highest_own_ns;  /* a clock set back stands still until it has caught up */
+    uint64_t stands_until_ns; /* when it has caught up, or will; 0: it was never set back */
+    uint64_t skipped_ns;      /* of missed ticks: the machine's clock is ahead by it */
 };
 
 struct node_state {

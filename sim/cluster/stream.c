@@ -107,8 +107,8 @@ static bool shows_loss(const char *rule)
 static bool continues_after(const struct scenario *scenario, const char *rule)
 {
     bool ends_all = shows_loss(rule) || strcmp(rule, LIBRARY_FAILED) == 0;
-    for (uint32_t i = 0; i < scenario->continue_count; i++) {
-        const char *name = scenario->continue_after[i].name;
+    for (uint32_t i = 0; i < scenario->continue_after.count; i++) {
+        const char *name = scenario->continue_after.items[i].name;
         if (strcmp(name, rule) == 0 || (strcmp(name, UNTIL_LOSS) == 0 && !ends_all))
             return true;
     }

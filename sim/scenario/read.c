@@ -22,21 +22,26 @@ static bool read_duration(struct reader *reader, const cJSON *value, void *membe
            (*(uint64_t *)member > 0 || refuse_value(reader, value, "expected a duration above 0"));
 }
 
-/* One name, or a list. sim/observe/run/verdict.c knows the rules. */
-static bool read_rules(struct reader *reader, const cJSON *value, void *member)
+/* One name, or a list. */
+static bool read_names(struct reader *reader, const cJSON *value, void *member)
 {
-    struct scenario *scenario = reader->scenario;
+    struct given_names *names = member;
     const cJSON *name = cJSON_IsArray(value) ? value->child : value;
-    (void)member;
-    scenario->continue_after =
-        allocate((size_t)cJSON_GetArraySize(value) + 1, sizeof *scenario->continue_after);
+    names->items = allocate((size_t)cJSON_GetArraySize(value) + 1, sizeof *names->items);
     for (; name; name = cJSON_IsArray(value) ? name->next : NULL) {
-        struct rule_name *rule = &scenario->continue_after[scenario->continue_count++];
-        json_place(reader->json, name, false, &rule->place);
-        if (!bind_text(reader, name, &rule->name))
+        struct given_name *given = &names->items[names->count++];
+        json_place(reader->json, name, false, &given->place);
+        if (!bind_text(reader, name, &given->name))
             return false;
     }
     return true;
+}
+
+static void close_names(struct given_names *names)
+{
+    for (uint32_t i = 0; i < names->count; i++)
+        free(names->items[i].name);
+    free(names->items);
 }
 
 #define PART(key, how, definition, text)                                                           \
@@ -78,9 +83,18 @@ const struct field scenario_fields[] = {
           "ends the run early: at a record, after the \"failover\", or once \"recovered\"")},
     {PART("windows", read_windows, "windows", "times that expectations may be about")},
     {PART("expect", read_expect, "expect", "what must hold of a run"), AT(expect)},
-    {PART("continue_after", read_rules, "safety_rules",
+    {PART("continue_after", read_names, "safety_rules",
           "safety rules that do not end the run when they break, to see what follows; until-loss: "
-          "all but those that show lost data")},
+          "all but those that show lost data"),
+     AT(continue_after)},
+    {PART("expected_harms", read_names, "harms",
+          "harms that the run may have, such as no-leader; `raftsim list harms` names them"),
+     AT(expected_harms)},
+    {.name = STRICT_KEY,
+     .kind = FIELD_BOOL,
+     AT(strict),
+     .help = "a harm that the scenario does not expect fails the run; --strict sets it; default: "
+             "false"},
     {PART("sweep", read_sweep, "sweep", "seeds, and what must hold of all their runs")},
     {0},
 };
@@ -153,6 +167,23 @@ static void complete(struct scenario *scenario)
         connections_complete(scenario);
 }
 
+static void expect_no_harm(struct reader *reader, const cJSON *key)
+{
+    struct expectations *expect = &reader->scenario->expect;
+    size_t room = expect->count;
+    expect->items = make_room(expect->items, &room, expect->count + 1U, sizeof *expect->items);
+    struct expectation *strict = &expect->items[expect->count++];
+    *strict = (struct expectation){.text = copy_text(STRICT_KEY),
+                                   .metric = copy_text(STRICT_KEY),
+                                   .word = copy_text("no other harm")};
+    json_place(reader->json, key, false, &strict->place);
+}
+
+bool expectation_is_strict(const struct expectation *expectation)
+{
+    return expectation->word && strcmp(expectation->metric, STRICT_KEY) == 0;
+}
+
 static bool bind_scenario(struct scenario *scenario, const struct json *json, struct error *error)
 {
     struct reader reader = {json, scenario, error};
@@ -163,6 +194,8 @@ static bool bind_scenario(struct scenario *scenario, const struct json *json, st
         !check_backends(&reader, json_member(json->root, "cluster")) ||
         !choose_protocol(&reader, json_member(json->root, "cluster")))
         return false;
+    if (scenario->strict)
+        expect_no_harm(&reader, json_member(json->root, STRICT_KEY));
     complete(scenario);
     return lay_out(&reader);
 }
@@ -241,9 +274,8 @@ static void close_rest(struct scenario *scenario)
         distribution_close(&scenario->clients[i].read.every);
     for (uint32_t i = 0; i < scenario->window_count; i++)
         free(scenario->windows[i].name);
-    for (uint32_t i = 0; i < scenario->continue_count; i++)
-        free(scenario->continue_after[i].name);
-    free(scenario->continue_after);
+    close_names(&scenario->continue_after);
+    close_names(&scenario->expected_harms);
     free(scenario->clients);
     free(scenario->windows);
     distribution_close(&scenario->fsync);

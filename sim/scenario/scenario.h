@@ -143,10 +143,19 @@ struct expectations {
     struct expectation *items;
 };
 
-/* A safety rule after whose break the run continues. */
-struct rule_name {
+/* "strict": true is an expectation of its own, the last one. */
+#define STRICT_KEY "strict"
+bool expectation_is_strict(const struct expectation *expectation);
+
+/* Names of safety rules or of harms: sim/observe/run/expectation.c knows and checks them. */
+struct given_name {
     struct place place;
     char *name;
+};
+
+struct given_names {
+    uint32_t count;
+    struct given_name *items;
 };
 
 struct scenario {
@@ -200,9 +209,9 @@ struct scenario {
     uint32_t window_count;
     struct window *windows;
     struct expectations expect, sweep_expect;
-    uint32_t continue_count;
     char unsupported[240]; /* of one that is refused: what its Raft library lacks, if that is why */
-    struct rule_name *continue_after;
+    struct given_names continue_after, expected_harms;
+    bool strict; /* a harm that the scenario does not expect fails the run */
     bool seeds_given;
     uint64_t sweep_first, sweep_last; /* seeds, if given */
     char *text;                       /* of the plan, with all changes made, in one line */

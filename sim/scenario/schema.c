@@ -58,6 +58,7 @@ static const struct {
                                 "items": {"$ref": "#/$defs/text"}}]})
     DEFINE("safety_rules", {"anyOf": [{"$ref": "#/$defs/text"},
                                       {"type": "array", "items": {"$ref": "#/$defs/text"}}]})
+    DEFINE("harms", {"$ref": "#/$defs/safety_rules"})
     DEFINE("targets", {"$ref": "#/$defs/nodes"})
     DEFINE("sides", {"type": "array", "minItems": 2, "items": {"$ref": "#/$defs/nodes"}})
     DEFINE("seed", {"anyOf": [{"type": "integer", "minimum": 0,

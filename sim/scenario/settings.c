@@ -241,6 +241,10 @@ bool scenario_tree(struct json *json, const char *file, const struct settings *s
 
 static void add_flag(const char *item, struct text *text)
 {
+    if (strcmp(item, SETTING_STRICT) == 0) {
+        text_add(text, " --strict");
+        return;
+    }
     if (strncmp(item, SETTING_MAX_EVENTS, strlen(SETTING_MAX_EVENTS)) == 0) {
         text_add(text, " --max-events ");
         text_shell(text, item + strlen(SETTING_MAX_EVENTS));

@@ -25,6 +25,9 @@ bool scenario_tree(struct json *json, const char *file, const struct settings *s
 /* How the change begins that --max-events made. */
 #define SETTING_MAX_EVENTS "max_events="
 
+/* The change that --strict made. */
+#define SETTING_STRICT "strict=true"
+
 /* Does one of the changes name a library or program? */
 bool settings_have_backend(const struct settings *settings);
 /* Adds " --backend FILE" for each of these changes, as a shell takes it: a scenario that was

@@ -20,8 +20,8 @@ bool doc_is_narrow(const struct doc *doc)
 const char *doc_colour(const struct doc *doc, enum paint paint)
 {
     static const char *const escapes[] = {
-        [PAINT_NONE] = "\033[0m",  [PAINT_GOOD] = "\033[1;32m", [PAINT_BAD] = "\033[1;31m",
-        [PAINT_TITLE] = "\033[1m", [PAINT_DIM] = "\033[2m",
+        [PAINT_NONE] = "\033[0m",    [PAINT_GOOD] = "\033[1;32m", [PAINT_BAD] = "\033[1;31m",
+        [PAINT_WARN] = "\033[1;33m", [PAINT_TITLE] = "\033[1m",   [PAINT_DIM] = "\033[2m",
     };
     return doc->colour ? escapes[paint] : "";
 }
@@ -118,6 +118,7 @@ static void cell_as_html(struct doc *doc, const struct doc_column *column)
     bool first = column == doc->table.columns;
     const char *tag = !doc->table.has_head        ? "th scope=\"col\""
                       : cell->paint == PAINT_GOOD ? "td class=\"held\""
+                      : cell->paint == PAINT_WARN ? "td class=\"warned\""
                       : cell->paint == PAINT_BAD  ? "td class=\"missed\""
                       : first                     ? "th scope=\"row\""
                                                   : "td";

@@ -11,7 +11,7 @@
 #include "sim/base/text.h"
 
 enum doc_format { DOC_TEXT, DOC_MARKDOWN, DOC_HTML };
-enum paint { PAINT_NONE, PAINT_GOOD, PAINT_BAD, PAINT_TITLE, PAINT_DIM };
+enum paint { PAINT_NONE, PAINT_GOOD, PAINT_WARN, PAINT_BAD, PAINT_TITLE, PAINT_DIM };
 enum { DOC_COLUMNS_MAX = 12, DOC_HIDDEN = -1 };
 
 /* Positions apply to text only. A cell moves right to stay clear of the one before it, and left to

@@ -70,11 +70,11 @@ END_TEST
 START_TEST(a_run_continues_after_any_number_of_broken_rules)
 {
     struct stream *stream = allocate(1, sizeof *stream);
-    struct scenario scenario = {.continue_count = 1};
+    struct scenario scenario = {.continue_after.count = 1};
     struct cluster_state cluster = {.stream = stream, .scenario = &scenario};
     char until_loss[] = UNTIL_LOSS, rules[RULES][16];
-    scenario.continue_after = allocate(1, sizeof *scenario.continue_after);
-    scenario.continue_after[0].name = until_loss;
+    scenario.continue_after.items = allocate(1, sizeof *scenario.continue_after.items);
+    scenario.continue_after.items[0].name = until_loss;
     stream_open(stream);
     for (uint32_t i = 0; i < RULES; i++) {
         snprintf(rules[i], sizeof rules[i], "rule-%u", i);
@@ -86,7 +86,7 @@ START_TEST(a_run_continues_after_any_number_of_broken_rules)
         assert_quietly(stream_find_break(stream, rules[i])->at_ns == i);
     stream_free(stream);
     free(stream);
-    free(scenario.continue_after);
+    free(scenario.continue_after.items);
 }
 END_TEST
 

@@ -76,7 +76,7 @@ void headline_text(const struct explain *explain, struct text *text)
     else if (open && (!count || longest_episode(explain) == count))
         text_add(text, "NO %s AT THE END", has_controller(explain->run) ? "CONTROLLER" : "LEADER");
     else if (catch_up_is_worst(explain))
-        catch_up_text(run, troubled_catch_up(run), text);
+        catch_up_text(run->cluster, troubled_catch_up(run), text);
     else if (records_lost_gist(explain, NULL))
         text_add(text, "%s acknowledged records lost",
                  short_count(records_lost_gist(explain, NULL)).text);

@@ -121,7 +121,7 @@ void catch_up_gist(const struct explain *explain, struct text *text)
         return;
     const struct shipment *outdated = most_outdated(all_of(explain), one);
     text_add(text, " ");
-    catch_up_text(run, one, text);
+    catch_up_text(run->cluster, one, text);
     if (outdated)
         text_add(text,
                  ". %s of them %s out of date when restored: in the %s that one took, %s entries "
@@ -167,7 +167,7 @@ void snapshot_lines(const struct explain *explain, struct lines *lines)
         if (is_of(&all->shipments[i], one))
             shipment_text(explain, &all->shipments[i], lines_add(lines, "snapshot"));
     struct text *text = lines_add(lines, "result");
-    catch_up_text(explain->run, one, text);
+    catch_up_text(explain->cluster, one, text);
     text_add(text, ".%s",
              one->end == CATCH_UP_OPEN && is_voter(explain->cluster, one->node)
                  ? " Until it has, it does not help to commit, so one failure fewer is tolerated."

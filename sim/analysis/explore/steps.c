@@ -15,18 +15,18 @@
 
 /* What is done to a node, and to a directed link. `brief`: for half the least timeout, so that it
  * is over before most notice; else until the end. */
-struct harm {
+struct step_fault {
     const char *action;
     bool brief;
     bool loses; /* its disk loses what is under way */
 };
 
-static const struct harm node_harms[] = {
+static const struct step_fault node_faults[] = {
     {"crash", true, false},    {"crash", true, true},       {"crash", false, false},
     {"pause", true, false},    {"pause", false, false},     {"isolate", true, false},
     {"isolate", false, false}, {"disk-stall", true, false}, {"disk-stall", false, false},
 };
-static const struct harm link_harms[] = {
+static const struct step_fault link_faults[] = {
     {"cut", true, false},
     {"cut", false, false},
     {"hold", true, false},
@@ -143,7 +143,7 @@ void steps_close(struct steps *steps)
 static uint64_t harms_per_step(const struct steps *steps)
 {
     uint64_t nodes = steps->scenario.node_count;
-    return nodes * countof(node_harms) + nodes * (nodes - 1) * countof(link_harms);
+    return nodes * countof(node_faults) + nodes * (nodes - 1) * countof(link_faults);
 }
 
 static uint64_t singles(const struct steps *steps)
@@ -201,9 +201,10 @@ static void add_single(const struct steps *steps, cJSON *timeline, uint64_t numb
     uint64_t nodes = steps->scenario.node_count, links = nodes * (nodes - 1);
     uint64_t at_ns = steps->times_ns[number / harms_per_step(steps)];
     uint64_t which = number % harms_per_step(steps);
-    bool of_node = which < nodes * countof(node_harms);
-    uint64_t of_links = which - nodes * countof(node_harms);
-    const struct harm *harm = of_node ? &node_harms[which / nodes] : &link_harms[of_links / links];
+    bool of_node = which < nodes * countof(node_faults);
+    uint64_t of_links = which - nodes * countof(node_faults);
+    const struct step_fault *harm =
+        of_node ? &node_faults[which / nodes] : &link_faults[of_links / links];
     cJSON *item = item_at(harm->action, at_ns);
     if (of_node)
         cJSON_AddStringToObject(item, "node", name_of(steps, which % nodes + 1));

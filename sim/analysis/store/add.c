@@ -48,6 +48,15 @@ const char *store_verdict(uint32_t verdict)
 
 enum { HASH_DIGITS = 16 };
 
+/* An empty text is not null, which is what an older store has. */
+static void bind_harms(sqlite3_stmt *statement, int at, uint32_t harms)
+{
+    struct text names = {0};
+    harms_write(harms, &names);
+    sqlite3_bind_text(statement, at, text_of(&names), -1, SQLITE_TRANSIENT);
+    text_close(&names);
+}
+
 static bool add_run(struct store *store, const struct result *result)
 {
     sqlite3_stmt *run = store->run;
@@ -67,6 +76,10 @@ static bool add_run(struct store *store, const struct result *result)
     bind_text(run, 7, hash);
     bind_number(run, 8, ms_of(result->simulated_ns));
     bind_text(run, 9, result->later);
+    must(result->harms_known);
+    bind_harms(run, 10, result->harms);
+    bind_harms(run, 11, result->expected);
+    sqlite3_bind_int(run, 12, result->unjudged);
     bind_values(run, STORE_RUN_FIXED + 1, result->values, store->columns->run_count);
     return insert(store, run);
 }

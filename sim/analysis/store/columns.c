@@ -61,7 +61,8 @@ void columns_close(struct columns *columns)
 struct head {
     uint64_t seed, trace_hash, events, simulated_ns;
     uint32_t verdict, rule_size, detail_size, episode_count, partition_count, asked_count;
-    uint32_t broken, absent, later_size, unused;
+    uint32_t later_size, harms, expected;
+    uint8_t broken, absent, unjudged, harms_known;
 };
 
 /* The fixed part of an episode; its values follow. */
@@ -85,6 +86,10 @@ void pack_head(const struct columns *columns, const struct result *result, struc
                         .asked_count = result->asked_count,
                         .broken = result->broken,
                         .absent = result->absent,
+                        .unjudged = result->unjudged,
+                        .harms_known = result->harms_known,
+                        .harms = result->harms,
+                        .expected = result->expected,
                         .later_size = (uint32_t)strlen(later) + 1};
     bytes_add(out, &head, sizeof head);
     bytes_add(out, result->rule, head.rule_size);
@@ -168,7 +173,7 @@ static const char *detail_of(const struct run *run)
         return run->absence.text;
     case VERDICT_EXPECTATION:
         for (uint32_t i = 0; i < run->finding_count; i++)
-            if (!run->findings[i].held)
+            if (!run->findings[i].held && !run->findings[i].unchecked)
                 return run->findings[i].expectation->text;
         return "";
     case VERDICT_PASS:
@@ -197,9 +202,13 @@ void columns_pack(const struct columns *columns, struct run *run, struct bytes *
                             .trace_hash = run->trace_hash,
                             .events = run->events,
                             .simulated_ns = run->simulated_ns,
-                            .verdict = run->verdict,
+                            .verdict = run->only_unjudged ? VERDICT_PASS : run->verdict,
                             .broken = judge->broken,
                             .absent = run->liveness_absent,
+                            .unjudged = run->only_unjudged,
+                            .harms_known = true,
+                            .harms = run->account.harms,
+                            .expected = run->account.expected,
                             .values = columns->values,
                             .rule = run->verdict == VERDICT_SAFETY ? judge->rule : "",
                             .later = text_of(&later),
@@ -251,6 +260,10 @@ struct result unpack_head(struct unpacking *unpacking)
                             .verdict = head.verdict,
                             .broken = head.broken,
                             .absent = head.absent,
+                            .unjudged = head.unjudged,
+                            .harms_known = head.harms_known,
+                            .harms = head.harms,
+                            .expected = head.expected,
                             .episode_count = head.episode_count,
                             .partition_count = head.partition_count,
                             .asked_count = head.asked_count};

@@ -50,10 +50,15 @@ struct result {
     uint64_t seed, trace_hash, events, simulated_ns;
     uint32_t verdict; /* enum verdict, or VERDICT_DIED */
     bool broken, absent;
-    const double *values; /* [run_count]; NaN: null. NULL: it died */
-    const char *rule;     /* safety; "" */
-    const char *later;    /* rules that broke after the first, with blanks between; "" or NULL */
-    const char *detail;   /* why it did not pass; "" */
+    /* It ends without a leader and "liveness": "holds" could not be judged. Its verdict here is a
+     * pass: that leaves a sweep undecided only if it is true of all runs. */
+    bool unjudged;
+    bool harms_known;         /* false: the run is from an older store */
+    uint32_t harms, expected; /* as in struct account */
+    const double *values;     /* [run_count]; NaN: null. NULL: it died */
+    const char *rule;         /* safety; "" */
+    const char *later;  /* rules that broke after the first, with blanks between; "" or NULL */
+    const char *detail; /* why it did not pass; "" */
     uint32_t episode_count, partition_count, asked_count;
 };
 

@@ -8,7 +8,7 @@
 #include "sim/base/text.h"
 
 /* Columns of a table before those of metrics. */
-enum { STORE_RUN_FIXED = 9, STORE_EPISODE_FIXED = 8, STORE_PARTITION_FIXED = 8, STORE_ASKED = 3 };
+enum { STORE_RUN_FIXED = 12, STORE_EPISODE_FIXED = 8, STORE_PARTITION_FIXED = 8, STORE_ASKED = 3 };
 
 struct store {
     sqlite3 *handle;

@@ -148,7 +148,11 @@ static void read_run(struct scan *scan, sqlite3_stmt *row)
                          .absent = !number_at(row, 5),
                          .trace_hash = strtoull(store_text(row, 6), NULL, 16),
                          .simulated_ns = ns_at(row, 7),
-                         .later = store_text(row, 8)};
+                         .later = store_text(row, 8),
+                         .harms_known = sqlite3_column_type(row, 9) != SQLITE_NULL,
+                         .harms = harms_read(store_text(row, 9)),
+                         .expected = harms_read(store_text(row, 10)),
+                         .unjudged = number_at(row, 11)};
     read_rows(scan, &run);
     run.values = values_at(scan, row, STORE_RUN_FIXED, columns->run_count);
     scan->packed.size = 0;

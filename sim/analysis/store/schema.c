@@ -22,7 +22,10 @@ static const char head[] =
     "  safe INTEGER, live INTEGER, -- 1 or 0, whatever was expected\n"
     "  hash TEXT, -- of its trace\n"
     "  simulated_ms REAL,\n"
-    "  later_rules TEXT, -- that broke after the first (continue_after), with blanks between\n";
+    "  later_rules TEXT, -- that broke after the first (continue_after), with blanks between\n"
+    "  harms TEXT, -- as `raftsim list harms` names them, the gravest first; empty: none\n"
+    "  expected_harms TEXT, -- those of them that the scenario expects\n"
+    "  unjudged INTEGER, -- 1: it ends without a leader, and its liveness could not be judged\n";
 
 static const char episode[] =
     "  PRIMARY KEY (seed));\n"

@@ -119,7 +119,7 @@ cJSON *sweep_tree(const struct sweep_report *report)
     list = cJSON_AddArrayToObject(object, "failures");
     for (size_t i = 0; i < sweep->group_count; i++)
         cJSON_AddItemToArray(list, tree_of_group(report, &sweep->groups[i]));
-    if (sweep->scenario->continue_count > 0)
+    if (sweep->scenario->continue_after.count > 0)
         add_later_rules(object, sweep);
     tree_add_value(object, "elapsed_s", (struct value){true, report->elapsed_s});
     return object;

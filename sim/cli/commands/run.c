@@ -24,6 +24,7 @@ static const struct flag flags[] = {
      take_setting, offsetof(struct run_flags, settings)},
     FLAG_BACKEND(struct run_flags, settings),
     FLAG_MAX_EVENTS(struct run_flags, settings),
+    FLAG_STRICT(struct run_flags, settings),
     {"format", "NAME", "text (the default), json, trace, perfetto or golden", take_text,
      offsetof(struct run_flags, format)},
     {"out", "FILE", "write the output there, whole or not at all, instead of printing it",

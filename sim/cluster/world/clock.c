@@ -78,6 +78,16 @@ void clock_skip_ticks(struct world *world, struct node *node, uint64_t own_ns)
     node->state.clock.highest_own_ns = own_ns;
 }
 
+/* To be called when the clock was changed. */
+static void note_standstill(struct world *world, struct node *node)
+{
+    struct clock *clock = &node->state.clock;
+    if (clock->highest_own_ns > clock->base_own_ns)
+        clock->stands_until_ns = clock_when(world, node, clock->highest_own_ns + 1);
+    else
+        clock->stands_until_ns = min_u64(clock->stands_until_ns, world->state.now_ns);
+}
+
 /* Never below 0, where a clock set back stands still all the same, and forward to NS_MAX at most.
  */
 static uint64_t jumped(uint64_t own_ns, int64_t by_ns)
@@ -101,6 +111,7 @@ void clock_jump(struct world *world, uint32_t id, int64_t by_ns)
     clock_own(world, node);
     if (node->state.running && node->state.holds == 0)
         clock_skip_ticks(world, node, before_ns);
+    note_standstill(world, node);
     node_rearm(world, id);
 }
 
@@ -111,5 +122,15 @@ void clock_drift(struct world *world, uint32_t id, int64_t ppm)
     clock_own(world, node);
     rebase(world, node);
     node->state.clock.ppm = ppm;
+    note_standstill(world, node);
     node_rearm(world, id);
+}
+
+void clock_restart(struct world *world, struct node *node)
+{
+    struct clock *clock = &node->state.clock;
+    if (clock->stands_until_ns <= world->state.now_ns)
+        return;
+    clock->base_own_ns = clock->highest_own_ns;
+    clock->base_ns = clock->stands_until_ns = world->state.now_ns;
 }

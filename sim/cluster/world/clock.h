@@ -7,6 +7,9 @@
 /* Sets the clock for the start of the run: offset and drift of the plan. */
 void clock_open(struct world *world, struct node *node);
 
+/* A new process does not know that the clock was set back, so its timers run. */
+void clock_restart(struct world *world, struct node *node);
+
 /* What a clock that drifts shows now. */
 uint64_t clock_drifted(const struct world *world, const struct clock *clock);
 

@@ -94,7 +94,7 @@ static void miss(struct world *world, uint32_t index)
 {
     const struct item *item = &world->state.scenario->items[index];
     world_emit(world, (struct record){.kind = RECORD_ACTION_SKIPPED, .index = index});
-    if (item->chaos || item->optional || world->state.missed_item > 0)
+    if (item->chaos || item->optional || world->state.missed_item > 0 || world_runs_on(world))
         return;
     world->state.missed_item = index + 1;
     world->stream.stopped = true;
@@ -103,6 +103,8 @@ static void miss(struct world *world, uint32_t index)
 static void begin_item(struct world *world, uint32_t index)
 {
     const struct item *item = &world->state.scenario->items[index];
+    if (item->chaos && world_runs_on(world))
+        return;
     uint32_t turn = world->item_turns[index]++;
     if (item->chaos)
         schedule_chaos(world, index, world->state.now_ns);
@@ -160,7 +162,8 @@ void plan_observe(struct world *world, const struct record *record)
             schedule(world, i,
                      world->state.now_ns + sample(world, &item->after, item, 0, ITEM_AFTER));
     }
-    if (fires(&scenario->until, record, &world->item_seen[scenario->item_count]))
+    if (fires(&scenario->until, record, &world->item_seen[scenario->item_count]) &&
+        !world_runs_on(world))
         world->until_met = world->stream.stopped = true;
 }
 

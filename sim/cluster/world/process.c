@@ -81,6 +81,7 @@ static void start(struct world *world, struct node *node)
                          : node->state.incarnation > 0 ? START_AGAIN
                                                        : START_FIRST;
     node->state.disk.wiped = false;
+    clock_restart(world, node);
     node->tick_phase_ns = node_tick_phase(world, node);
     node->state.raft =
         node->state.backend.open(node->state.raft,

@@ -3,7 +3,8 @@
 
 static void end_run(struct world *world)
 {
-    world->until_met = world->stream.stopped = true;
+    if (!world_runs_on(world))
+        world->until_met = world->stream.stopped = true;
 }
 
 /* Has every item of the timeline begun? Those with an effect of `except` need not have. */

@@ -110,6 +110,7 @@ void world_open(struct world *world, const struct scenario *scenario, uint64_t s
     world->state.event_limit = scenario->max_events ? scenario->max_events : UINT64_MAX;
     world->queue.event_limit = &world->state.event_limit;
     world->time_limit_ns = TIME_LIMIT_NS;
+    world->run_on_ns = 0;
     world->costly_steps = costs_time(&scenario->step_time);
     world->until_met = world->ended = false;
     world->state.missed_item = 0;
@@ -145,7 +146,8 @@ void world_begin(struct world *world)
     const struct scenario *scenario = world->state.scenario;
     cluster_subscribe(&world->state, world->when_kinds,
                       (struct subscription){.observe = see_record, .state = world});
-    world->state.end_ns = scenario->duration_given ? scenario->duration_ns : world->time_limit_ns;
+    world->state.end_ns =
+        scenario->duration_given ? scenario->duration_ns + world->run_on_ns : world->time_limit_ns;
     until_begin(world);
     plan_begin(world);
     for (uint32_t id = 1; id <= world->state.node_count; id++)
@@ -255,6 +257,13 @@ static enum run_end finish(struct world *world, enum run_end end)
         world_emit(world, (struct record){.kind = RECORD_END});
     world->ended = true;
     return end;
+}
+
+enum run_end world_stop(struct world *world)
+{
+    must(world_runs_on(world));
+    world->state.end_ns = world->state.now_ns;
+    return finish(world, RUN_DURATION);
 }
 
 static enum run_end step(struct world *world)

@@ -3,12 +3,16 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/cluster/brokers/state.h"
+
 /* How many of the largest election timeouts nobody may serve while progress is owed. A term fails
  * by a split vote with some probability p; so many in a row must be out of the question. When
  * messages and writes take less than a quarter of the timeouts' spread, p is below .2, and .2^15
  * is 3e-11; nearer to the spread it is below .5, and .5^40 is 1e-12. */
 enum { PATIENCE = 15, LONG_PATIENCE = 40 };
 enum { DRIFT_PPM_MAX = 100000 };
+/* Up to this share of lost packets, 2 %, a leader is still required; it may only take longer. */
+#define SMALL_LOSS (UINT64_MAX / 50 + 1024)
 
 static const uint8_t *const liveness_kinds =
     KINDS(RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED, RECORD_LINKS,
@@ -31,22 +35,37 @@ static bool is_well(const struct cluster_state *cluster, uint32_t id)
     const struct disk *disk = &node->disk;
     int64_t ppm = node->clock.ppm;
     return node_runs(cluster, id) && disk->stalls == 0 && disk->full == 0 && disk->lies == 0 &&
-           ppm <= DRIFT_PPM_MAX && ppm >= -DRIFT_PPM_MAX &&
+           node->clock.stands_until_ns <= cluster->now_ns && ppm <= DRIFT_PPM_MAX &&
+           ppm >= -DRIFT_PPM_MAX &&
            !touched(cluster, cluster->writers, cluster->writer_count, id) &&
            !touched(cluster, cluster->steppers, cluster->stepper_count, id);
 }
 
-static bool is_disturbed(const struct cluster_state *cluster, uint32_t from, uint32_t to)
+/* The share of packets that a deed loses, of 2^64; UINT64_MAX: it disturbs in another way. */
+static uint64_t loss_by(const struct deed *deed)
+{
+    return deed->action->effects == EFFECT(LOSES_PACKETS) && deed->action->link_effect
+               ? deed->action->link_effect(deed->params).loss
+               : UINT64_MAX;
+}
+
+/* The same of a link, with all its faults; at most their sum. */
+static uint64_t loss_on(const struct cluster_state *cluster, uint32_t from, uint32_t to)
 {
     const struct scenario *scenario = cluster->scenario;
-    size_t link = (size_t)from * cluster->stride + to;
-    if (scenario->classes[scenario->link_classes[link]].loss > 0 ||
-        bandwidth_is_limited(cluster, from, to))
-        return true;
-    for (uint32_t i = 0; i < cluster->sender_count; i++)
-        if (deed_covers(&cluster->deeds[cluster->senders[i]], from, to))
-            return true;
-    return false;
+    uint64_t loss =
+        scenario->classes[scenario->link_classes[(size_t)from * cluster->stride + to]].loss;
+    for (uint32_t i = 0; i < cluster->sender_count; i++) {
+        const struct deed *deed = &cluster->deeds[cluster->senders[i]];
+        if (deed_covers(deed, from, to))
+            loss += min_u64(loss_by(deed), UINT64_MAX - loss);
+    }
+    return loss;
+}
+
+static bool is_disturbed(const struct cluster_state *cluster, uint32_t from, uint32_t to)
+{
+    return loss_on(cluster, from, to) > SMALL_LOSS;
 }
 
 static bool linked(const struct cluster_state *cluster, uint32_t a, uint32_t b)
@@ -130,7 +149,7 @@ static bool bears_them(const struct cluster_state *cluster, const struct raft_se
             if (!link_up(cluster, id, in))
                 continue;
             if (!is_well(cluster, id) || is_disturbed(cluster, id, in) ||
-                is_disturbed(cluster, in, id))
+                is_disturbed(cluster, in, id) || bandwidth_is_limited(cluster, id, in))
                 return false;
             raft_set_add(all, id);
         }
@@ -188,14 +207,51 @@ static uint64_t longest_latency_ns(const struct cluster_state *cluster, const st
     return longest_ns;
 }
 
+/* Of the links among these nodes, in bits a second; 0: none has a limit. */
+static uint64_t least_bandwidth_among(const struct cluster_state *cluster,
+                                      const struct raft_set *core)
+{
+    const struct scenario *scenario = cluster->scenario;
+    uint64_t least = UINT64_MAX;
+    for (uint32_t a = raft_set_next(core, 0); a && scenario->any_bandwidth;
+         a = raft_set_next(core, a))
+        for (uint32_t b = raft_set_next(core, 0); b; b = raft_set_next(core, b)) {
+            size_t link = (size_t)a * cluster->stride + b;
+            uint64_t limit = a == b ? scenario->nodes[a].bandwidth
+                                    : scenario->classes[scenario->link_classes[link]].bandwidth;
+            least = limit ? min_u64(least, limit) : least;
+        }
+    return least == UINT64_MAX ? 0 : least;
+}
+
+/* How long a message may queue. Bandwidth is ample if this is short although the leader sends every
+ * node all that clients have ever written, a snapshot, and the small messages of a whole timeout.
+ */
+static uint64_t queueing_ns(const struct cluster_state *cluster, const struct raft_set *core)
+{
+    enum { MESSAGE_BYTES = 256, SMALL_MESSAGES = 50 };
+    uint64_t bits_per_s = least_bandwidth_among(cluster, core), snapshot = 0;
+    if (!bits_per_s)
+        return 0;
+    for (uint32_t id = raft_set_next(core, 0); id; id = raft_set_next(core, id))
+        snapshot = max_u64(
+            snapshot, cluster->nodes[id]->view->first > 1 ? snapshot_bytes(cluster->nodes[id]) : 0);
+    uint64_t written = cluster->commands + (cluster->brokers ? cluster->brokers->records.count : 0);
+    double bytes =
+        (double)written * (double)(cluster->scenario->command_bytes_max + MESSAGE_BYTES) +
+        (double)snapshot + SMALL_MESSAGES * MESSAGE_BYTES;
+    double ns = bytes * 8 * cluster->node_count * (double)NS_PER_S / (double)bits_per_s;
+    return ns < (double)NS_MAX ? (uint64_t)ns : NS_MAX;
+}
+
 static struct timing measure(const struct cluster_state *cluster, const struct raft_set *core)
 {
     struct timing timing = {.least_ns = NS_MAX, .spread_ns = NS_MAX};
     for (uint32_t id = raft_set_next(core, 0); id; id = raft_set_next(core, id))
         widen(&timing, &cluster->nodes[id]->options, scenario_is_kraft(cluster->scenario));
-    timing.trip_ns = 2 * longest_latency_ns(cluster, core) +
-                     distribution_high(&cluster->scenario->fsync) +
-                     2 * distribution_high(&cluster->scenario->step_time);
+    timing.trip_ns =
+        2 * longest_latency_ns(cluster, core) + distribution_high(&cluster->scenario->fsync) +
+        2 * distribution_high(&cluster->scenario->step_time) + queueing_ns(cluster, core);
     return timing;
 }
 
@@ -229,6 +285,39 @@ static uint64_t times_as_patient(const struct cluster_state *cluster, const stru
     return some > 0 && some < all ? (2 * all + some - 1) / some : 1;
 }
 
+/* ---- small loss ---- */
+
+static uint64_t greatest_loss(const struct cluster_state *cluster, const struct raft_set *core)
+{
+    uint64_t loss = 0;
+    for (uint32_t a = raft_set_next(core, 0); a; a = raft_set_next(core, a))
+        for (uint32_t b = raft_set_next(core, 0); b; b = raft_set_next(core, b))
+            loss = a == b ? loss : max_u64(loss, loss_on(cluster, a, b));
+    return loss;
+}
+
+/* The wait for a leader where packets are lost with that share; 0: too many terms would fail. A
+ * term needs three round trips to each other node of a quorum: pre-vote, vote and first entry. The
+ * wait grows by a tenth, and by twice the share of terms that loss spoils. TCP may also resend one
+ * packet so often that it happens once in 2^32 times, and doubles its pause each time. Shares are
+ * of 2^64. */
+static uint64_t wait_with_loss_ns(const struct cluster_state *cluster, uint64_t wait_ns,
+                                  uint64_t loss)
+{
+    enum { MESSAGES_A_VOTER = 6, SLOWER_MAX = 4 };
+    uint64_t arrive = UINT64_MAX, resending_ns = 0;
+    if (!loss)
+        return wait_ns;
+    for (uint32_t i = 0; i < MESSAGES_A_VOTER * (raft_set_count(&cluster->members.voters) / 2); i++)
+        arrive = chance_high(arrive, UINT64_MAX - loss);
+    if (arrive < UINT64_MAX / SLOWER_MAX)
+        return 0;
+    for (uint64_t share = loss; cluster->tcp && share >> 32; share = chance_high(share, loss))
+        resending_ns = 2 * resending_ns + NS_PER_S;
+    uint64_t percent = UINT64_MAX / (arrive / 100);
+    return wait_ns / 100 * (2 * percent - 90) + resending_ns;
+}
+
 /* ---- owed? ---- */
 
 /* Why progress is not owed, or NULL: then within_ns says how long it may take. */
@@ -258,10 +347,17 @@ static const char *objection(const struct cluster_state *cluster, uint64_t *with
         return "of what a voter outside the connected quorum says there, some is lost or late";
     struct timing timing = measure(cluster, &all);
     if (timing.trip_ns >= timing.least_ns || timing.trip_ns >= timing.spread_ns)
-        return "a round trip and a write take as long as the timeouts or their spread";
+        return queueing_ns(cluster, &all) * 2 > timing.trip_ns
+                   ? "links among the voters have too little bandwidth for what they may have to "
+                     "carry"
+                   : "a round trip and a write take as long as the timeouts or their spread";
     uint64_t patience = timing.trip_ns * 4 <= timing.spread_ns ? PATIENCE : LONG_PATIENCE;
-    *within_ns = patience * times_as_patient(cluster, &core) * timing.greatest_ns +
-                 cluster->scenario->connections.recovery_ns;
+    uint64_t wait_ns =
+        wait_with_loss_ns(cluster, patience * times_as_patient(cluster, &core) * timing.greatest_ns,
+                          greatest_loss(cluster, &all));
+    if (!wait_ns)
+        return "links among so many voters lose too many packets";
+    *within_ns = wait_ns + cluster->scenario->connections.recovery_ns;
     return NULL;
 }
 
@@ -351,18 +447,36 @@ static uint32_t idle_leader(const struct cluster_state *cluster)
     return idle ? node->id : 0;
 }
 
+/* A clock that was set back and catches up is a change like the end of a fault. */
+static void note_clocks(struct liveness *liveness, const struct cluster_state *cluster,
+                        uint64_t *next_ns)
+{
+    *next_ns = NS_MAX;
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        uint64_t until_ns = cluster->nodes[id]->clock.stands_until_ns;
+        if (until_ns > cluster->now_ns)
+            *next_ns = min_u64(*next_ns, until_ns);
+        else if (until_ns > liveness->quiet_since_ns)
+            liveness->quiet_since_ns = liveness->fault_ns = until_ns;
+    }
+}
+
 void liveness_due(struct liveness *liveness, const struct cluster_state *cluster)
 {
     struct health *health = cluster->observers->health;
-    uint64_t within_ns = patience_ns(cluster);
+    uint64_t within_ns = patience_ns(cluster), clock_runs_ns;
+    note_clocks(liveness, cluster, &clock_runs_ns);
     uint64_t since_ns = liveness->quiet_since_ns > health->serving_since_ns
                             ? liveness->quiet_since_ns
                             : health->serving_since_ns;
     health->due_ns = NS_MAX;
     if (health->serving || liveness->absent)
         return;
-    if (cluster->now_ns >= since_ns + within_ns && objection(cluster, &within_ns))
+    if (cluster->now_ns >= since_ns + within_ns && objection(cluster, &within_ns)) {
+        if (clock_runs_ns < NS_MAX)
+            look_again_at(cluster, clock_runs_ns);
         return;
+    }
     bool led = bears_outsiders(cluster->scenario) && is_led(cluster);
     if (led || cluster->now_ns < since_ns + within_ns) {
         look_again_at(cluster, led ? cluster->now_ns + within_ns : since_ns + within_ns);
@@ -432,6 +546,6 @@ const char *liveness_needs(const struct liveness *liveness, const struct cluster
 {
     uint64_t within_ns = 0;
     const char *why = objection(cluster, &within_ns);
-    *until_ns = liveness->quiet_since_ns + within_ns;
+    *until_ns = max_u64(liveness->quiet_since_ns, health_of(cluster)->serving_since_ns) + within_ns;
     return why;
 }

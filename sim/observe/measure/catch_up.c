@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/quantity.h"
+
 void catch_ups_open(struct catch_ups *all)
 {
     all->count = all->shipment_count = 0;
@@ -183,4 +185,17 @@ const struct catch_up *catch_ups_worst(const struct catch_ups *all)
             worst = one;
     }
     return worst;
+}
+
+void catch_up_text(const struct cluster_state *cluster, const struct catch_up *one,
+                   struct text *text)
+{
+    bool logs = cluster_knows(cluster, KNOWS_LOGS);
+    struct short_text length = short_duration(round_near(one->end_ns - one->begin_ns, 3));
+    text_add(text, "%s %s %s and %s snapshot%s", node_name(cluster, one->node),
+             one->end == CATCH_UP_OPEN        ? "has not caught up after"
+             : one->end == CATCH_UP_NODE_GONE ? "went down or left, still behind, after"
+             : logs                           ? "caught up after"
+                                              : "had restored the leader's state after",
+             length.text, short_count(one->sent).text, one->sent == 1 ? "" : "s");
 }

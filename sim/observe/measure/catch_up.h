@@ -3,6 +3,7 @@
 #ifndef SIM_OBSERVE_MEASURE_CATCH_UP_H
 #define SIM_OBSERVE_MEASURE_CATCH_UP_H
 
+#include "sim/base/text.h"
 #include "sim/observe/measure/measure.h"
 
 /* One snapshot on its way to a follower. */
@@ -54,5 +55,8 @@ void catch_ups_close(struct catch_ups *all);
 const struct catch_ups *measures_catch_ups(const struct measures *measures);
 /* The longest of those that are open, or else of all; NULL: there is none. */
 const struct catch_up *catch_ups_worst(const struct catch_ups *all);
+/* "n3 has not caught up after 20 s and 4 snapshots" */
+void catch_up_text(const struct cluster_state *cluster, const struct catch_up *one,
+                   struct text *text);
 
 #endif

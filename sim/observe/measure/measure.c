@@ -209,7 +209,7 @@ uint32_t measures_terms(const struct measures *measures, const struct term_begun
     return measures->campaigns.term_count;
 }
 
-static const void *state_of(const struct measures *measures, const struct family *family)
+const void *measures_state(const struct measures *measures, const struct family *family)
 {
     size_t which = 0;
     while (family_at(which) != family)
@@ -223,47 +223,47 @@ uint32_t measures_partitions(const struct measures *measures,
     const struct family *family = &family_partitions;
     *episodes = NULL;
     return family_takes_part(family, measures)
-               ? family->partitions(state_of(measures, family), episodes)
+               ? family->partitions(measures_state(measures, family), episodes)
                : 0;
 }
 
 struct spurious measures_spurious(const struct measures *measures)
 {
-    const struct partition_episodes *all = state_of(measures, &family_partitions);
+    const struct partition_episodes *all = measures_state(measures, &family_partitions);
     return measures_of_topics(measures) ? all->spurious : (struct spurious){0};
 }
 
 size_t measures_partition_gaps(const struct measures *measures, const struct partition_gap **gaps)
 {
-    const struct partition_episodes *all = state_of(measures, &family_partitions);
+    const struct partition_episodes *all = measures_state(measures, &family_partitions);
     *gaps = all->gaps;
     return measures_of_topics(measures) ? all->gap_count : 0;
 }
 
 size_t measures_long_waits(const struct measures *measures, const struct stall **stalls)
 {
-    const struct produce_waits *waits = state_of(measures, &family_produce_waits);
+    const struct produce_waits *waits = measures_state(measures, &family_produce_waits);
     *stalls = waits->long_waits;
     return measures_of_topics(measures) ? waits->long_count : 0;
 }
 
 uint32_t measures_stalls(const struct measures *measures, const struct stalled **partitions)
 {
-    const struct produce_waits *waits = state_of(measures, &family_produce_waits);
+    const struct produce_waits *waits = measures_state(measures, &family_produce_waits);
     *partitions = waits->partitions;
     return measures_of_topics(measures) ? waits->partition_count : 0;
 }
 
 size_t measures_records_lost(const struct measures *measures, const struct records_lost **losses)
 {
-    const struct partition_logs *logs = state_of(measures, &family_produce);
+    const struct partition_logs *logs = measures_state(measures, &family_produce);
     *losses = logs->losses;
     return measures_of_topics(measures) ? logs->loss_count : 0;
 }
 
 const struct catch_ups *measures_catch_ups(const struct measures *measures)
 {
-    return state_of(measures, &family_snapshots);
+    return measures_state(measures, &family_snapshots);
 }
 
 /* ---- values ---- */

@@ -137,6 +137,9 @@ enum unit { UNIT_MS, UNIT_COUNT, UNIT_FRACTION, UNIT_PER_MINUTE, UNIT_PER_SECOND
 /* One value a run; one an episode without a leader; one an episode of a partition. */
 enum metric_kind { METRIC_RUN, METRIC_EPISODE, METRIC_PARTITION };
 
+/* Which way a metric is worse. 0 is no answer, so that a row cannot leave it out. */
+enum worse { WORSE_HIGHER = 1, WORSE_LOWER, WORSE_NEITHER };
+
 /* One metric of a family (sim/observe/measure/metric.h). Those of episodes exist as startup.X,
  * failover.X and failover[cause].X, those of partitions as partition.X and partition[cause].X. */
 struct metric {
@@ -144,6 +147,7 @@ struct metric {
     const char *help;
     enum unit unit;
     enum metric_kind kind;
+    enum worse worse;
 };
 
 /* A metric by its full name, resolved once. */

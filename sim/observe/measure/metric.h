@@ -60,6 +60,9 @@ struct value tally_at_end(const struct tally *tally, const struct measures *meas
                           uint32_t which, const struct period *period);
 void tally_close(struct tally *tally);
 
+/* What a family has kept of the run. */
+const void *measures_state(const struct measures *measures, const struct family *family);
+
 /* The marks at which a period begins (UINT32_MAX: at the start) and ends. */
 void measures_marks(const struct measures *measures, const struct period *period, uint32_t *begin,
                     uint32_t *end);

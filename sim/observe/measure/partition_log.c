@@ -205,6 +205,36 @@ void partition_logs_finish(void *state, const struct cluster_state *cluster)
     }
 }
 
+/* Up to where the brokers that are not gone hold the log of the partition's last leader. */
+static uint64_t surviving_end(const struct cluster_state *cluster, uint32_t partition,
+                              uint32_t leader, const struct raft_set *gone)
+{
+    const struct replica *last = best_replica(cluster, partition, leader);
+    uint64_t end = 0;
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        const struct replica *other =
+            raft_set_has(gone, id) ? NULL : broker_replica(cluster, id, partition);
+        if (other)
+            end = max_u64(end, common_end(last, other));
+    }
+    return end;
+}
+
+uint64_t partition_logs_stranded(const struct partition_logs *logs,
+                                 const struct cluster_state *cluster, const struct raft_set *gone)
+{
+    uint64_t count = 0;
+    for (uint32_t partition = 0; partition < logs->partition_count; partition++) {
+        const struct partition_log *log = &logs->items[partition];
+        if (!log->acked.count || !raft_set_has(gone, log->leader))
+            continue;
+        uint64_t end = surviving_end(cluster, partition, log->leader, gone);
+        for (uint64_t i = log->acked.count; i > 0 && acked_at(log, i - 1)->highest >= end; i--)
+            count += acked_at(log, i - 1)->record && acked_at(log, i - 1)->offset >= end;
+    }
+    return count;
+}
+
 void partition_logs_open(void *state, const struct cluster_state *cluster)
 {
     struct partition_logs *logs = state;

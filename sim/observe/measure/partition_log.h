@@ -49,6 +49,9 @@ void partition_logs_observe(void *logs, const struct cluster_state *cluster,
 /* Looks once more for what the leaders do not hold. */
 void partition_logs_finish(void *logs, const struct cluster_state *cluster);
 void partition_logs_close(void *logs);
+/* How many acknowledged records only these brokers hold. */
+uint64_t partition_logs_stranded(const struct partition_logs *logs,
+                                 const struct cluster_state *cluster, const struct raft_set *gone);
 
 /* Returns how many there are. */
 size_t measures_records_lost(const struct measures *measures, const struct records_lost **losses);

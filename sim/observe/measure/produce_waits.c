@@ -86,7 +86,9 @@ void produce_waits_finish(void *state, const struct cluster_state *cluster)
         if (!stalled->waiting)
             continue;
         pending += stalled->waiting;
+        uint64_t since_ns = stalled->since_ns;
         end_stall(waits, stalled, cluster->now_ns);
+        stalled->since_ns = since_ns; /* it still waits */
         stalled->longest.open = stalled->longest.to_ns == cluster->now_ns;
     }
     for (uint64_t number = brokers_of(cluster)->records.count; pending > 0; number--) {

@@ -4,10 +4,10 @@ enum row { APPLIED, DISCARDED, ROWS };
 
 static const struct metric metrics[] = {
     [APPLIED] = {"entries.applied", "entries applied, summed over the nodes; again after a restart",
-                 UNIT_COUNT, METRIC_RUN},
+                 UNIT_COUNT, METRIC_RUN, WORSE_LOWER},
     [DISCARDED] = {"entries.discarded",
                    "entries that a host loop threw away instead, summed over the nodes", UNIT_COUNT,
-                   METRIC_RUN},
+                   METRIC_RUN, WORSE_HIGHER},
 };
 
 struct applied {

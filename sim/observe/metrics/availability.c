@@ -6,18 +6,18 @@ enum row { OUTAGE_COUNT, OUTAGE_TOTAL, OUTAGE_LONGEST, LEADERLESS, AVAILABILITY,
 
 static const struct metric metrics[] = {
     [OUTAGE_COUNT] = {"outage.count", "times without a working leader, after the first one",
-                      UNIT_COUNT, METRIC_RUN},
+                      UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
     [OUTAGE_TOTAL] = {"outage.total_ms",
                       "how long they took together; all of a run in which no leader ever worked",
-                      UNIT_MS, METRIC_RUN},
+                      UNIT_MS, METRIC_RUN, WORSE_HIGHER},
     [OUTAGE_LONGEST] = {"outage.longest_ms", "how long the longest of them took", UNIT_MS,
-                        METRIC_RUN},
+                        METRIC_RUN, WORSE_HIGHER},
     [LEADERLESS] = {"leaderless_ms", "time without a working leader, start included", UNIT_MS,
-                    METRIC_RUN},
+                    METRIC_RUN, WORSE_HIGHER},
     [AVAILABILITY] = {"availability", "share of the time with a working leader, start included",
-                      UNIT_FRACTION, METRIC_RUN},
+                      UNIT_FRACTION, METRIC_RUN, WORSE_LOWER},
     [COMMIT_GAP] = {"commit_gap_ms", "longest time without a commit although a command was waiting",
-                    UNIT_MS, METRIC_RUN},
+                    UNIT_MS, METRIC_RUN, WORSE_HIGHER},
 };
 
 /* Of a long run with many commits only the longest gaps matter: one a window and one in all. */

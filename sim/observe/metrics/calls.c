@@ -16,25 +16,27 @@ enum row {
 };
 
 static const struct metric metrics[] = {
-    [READS] = {"read.count", "reads that were answered", UNIT_COUNT, METRIC_RUN},
+    [READS] = {"read.count", "reads that were answered", UNIT_COUNT, METRIC_RUN, WORSE_LOWER},
     [READS_REFUSED] = {"read.refused", "reads that a node rejected: it knew no leader, or lost it",
-                       UNIT_COUNT, METRIC_RUN},
+                       UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
     [READS_UNKNOWN] = {"read.unknown", "reads that were not answered in time", UNIT_COUNT,
-                       METRIC_RUN},
+                       METRIC_RUN, WORSE_HIGHER},
     [READS_STALE] =
         {"read.stale",
          "reads that showed less than an answer that any client had before they were sent",
-         UNIT_COUNT, METRIC_RUN},
-    [READ_LATENCY] = {"read.latency_ms", "sent to answered, on average", UNIT_MS, METRIC_RUN},
+         UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
+    [READ_LATENCY] = {"read.latency_ms", "sent to answered, on average", UNIT_MS, METRIC_RUN,
+                      WORSE_HIGHER},
     [READ_SLOWEST] = {"read.slowest_ms", "sent to answered, at most, up to the period's end",
-                      UNIT_MS, METRIC_RUN},
+                      UNIT_MS, METRIC_RUN, WORSE_HIGHER},
     [COMMANDS] = {"command.acked", "commands acknowledged to their clients as applied", UNIT_COUNT,
-                  METRIC_RUN},
+                  METRIC_RUN, WORSE_LOWER},
     [COMMANDS_REFUSED] = {"command.refused", "commands that a node did not take, and said so",
-                          UNIT_COUNT, METRIC_RUN},
+                          UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
     [COMMANDS_UNKNOWN] = {"command.unknown", "commands not answered in time: applied, or not",
-                          UNIT_COUNT, METRIC_RUN},
-    [COMMAND_LATENCY] = {"command.latency_ms", "sent to answered, on average", UNIT_MS, METRIC_RUN},
+                          UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
+    [COMMAND_LATENCY] = {"command.latency_ms", "sent to answered, on average", UNIT_MS, METRIC_RUN,
+                         WORSE_HIGHER},
 };
 
 struct totals {

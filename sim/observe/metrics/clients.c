@@ -4,6 +4,7 @@
 #include "sim/cluster/brokers/state.h"
 #include "sim/observe/judge/witness.h"
 #include "sim/observe/measure/metric.h"
+#include "sim/observe/metrics/waits.h"
 
 enum row { OUTAGE, ROWS };
 
@@ -11,13 +12,17 @@ static const struct metric metrics[] = {
     [OUTAGE] = {"client.outage_ms",
                 "longest time in which a client had sent commands or records and none of its own "
                 "succeeded; of the client that waited longest",
-                UNIT_MS, METRIC_RUN},
+                UNIT_MS, METRIC_RUN, WORSE_HIGHER},
 };
 
 /* `since_ns`: its first command after its last success. */
 struct patient {
     bool waits;
     uint64_t since_ns, last_ns;
+    /* For harms, by enum call_kind: since when it has asked in vain; NS_MAX: it has not. These
+     * also count reads, and commands that never reached a node. */
+    uint64_t asking_ns[2];
+    bool served;
 };
 
 struct clients {
@@ -41,7 +46,7 @@ static void open(void *state, const struct cluster_state *cluster)
     clients->longest_ns = make_room(clients->longest_ns, &clients->longest_room,
                                     scenario->window_count + 1u, sizeof *clients->longest_ns);
     for (uint32_t i = 0; i <= scenario->client_count; i++)
-        clients->items[i] = (struct patient){.waits = false};
+        clients->items[i] = (struct patient){.asking_ns = {NS_MAX, NS_MAX}};
     for (uint32_t i = 0; i <= scenario->window_count; i++)
         clients->longest_ns[i] = 0;
     clients->any = false;
@@ -51,11 +56,18 @@ static void open(void *state, const struct cluster_state *cluster)
 
 /* ---- what happens to a client ---- */
 
+static void on_asked(struct clients *clients, uint32_t client, enum call_kind kind, uint64_t at_ns)
+{
+    uint64_t *asking_ns = &clients->items[client].asking_ns[kind];
+    *asking_ns = min_u64(*asking_ns, at_ns);
+}
+
 static void on_sent(struct clients *clients, uint32_t client, uint64_t at_ns)
 {
     struct patient *patient = &clients->items[client];
     if (client == 0)
         return;
+    on_asked(clients, client, CALL_COMMAND, at_ns);
     if (!patient->waits)
         patient->since_ns = at_ns;
     patient->waits = clients->any = true;
@@ -84,6 +96,15 @@ static void end_waiting(struct clients *clients, const struct cluster_state *clu
                      from_ns > window->from_ns ? from_ns : window->from_ns,
                      to_ns < window->to_ns ? to_ns : window->to_ns);
     }
+}
+
+static void on_served(struct clients *clients, const struct cluster_state *cluster, uint32_t client,
+                      enum call_kind kind)
+{
+    clients->items[client].asking_ns[kind] = NS_MAX;
+    clients->items[client].served = true;
+    if (kind == CALL_COMMAND)
+        end_waiting(clients, cluster, client, cluster->now_ns);
 }
 
 /* A client waits for its last command no longer than until it gives up. */
@@ -116,7 +137,7 @@ static void on_committed(struct clients *clients, const struct cluster_state *cl
         if (id == 0 || id > clients->owners.count)
             continue;
         const uint32_t *owner = packed_at(&clients->owners, &owner_type, id - 1);
-        end_waiting(clients, cluster, *owner, cluster->now_ns);
+        on_served(clients, cluster, *owner, CALL_COMMAND);
     }
 }
 
@@ -136,16 +157,41 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     else if (record->kind == RECORD_PRODUCED && produced_of(cluster, record)->acks != ACKS_NONE)
         on_sent(clients, produced_of(cluster, record)->client, record->at_ns);
     else if (record->kind == RECORD_ACKED)
-        end_waiting(clients, cluster, produced_of(cluster, record)->client, cluster->now_ns);
+        on_served(clients, cluster, produced_of(cluster, record)->client, CALL_COMMAND);
     else if (record->kind == RECORD_CALLED && record->detail == CALL_COMMAND)
         on_sent(clients, (uint32_t)record->index, record->at_ns);
-    else if (record->kind == RECORD_ANSWERED && record->detail == CALL_OK &&
-             witness_call(cluster, record)->kind == CALL_COMMAND)
-        end_waiting(clients, cluster, witness_call(cluster, record)->client, cluster->now_ns);
+    else if (record->kind == RECORD_CALLED)
+        on_asked(clients, (uint32_t)record->index, CALL_READ, record->at_ns);
+    else if (record->kind == RECORD_ANSWERED && record->detail == CALL_OK)
+        on_served(clients, cluster, witness_call(cluster, record)->client,
+                  witness_call(cluster, record)->kind);
+    else if (record->kind == RECORD_SENT && !cluster->calls)
+        on_asked(clients, (uint32_t)record->index, CALL_COMMAND, record->at_ns);
     else if (record->kind == RECORD_PROPOSED && !cluster->calls)
         on_proposed(clients, record);
     else if (record->kind == RECORD_COMMITTED && !cluster->calls)
         on_committed(clients, cluster, record);
+}
+
+uint64_t client_waits_since_ns(const struct measures *measures, const struct cluster_state *cluster,
+                               uint32_t client)
+{
+    const struct clients *clients = measures_state(measures, &family_clients);
+    const struct patient *patient = &clients->items[client];
+    const struct client_plan *plan = &cluster->scenario->clients[client - 1];
+    const uint64_t until_ns[] = {
+        [CALL_COMMAND] = plan->until_ns, [CALL_READ] = plan->read.until_ns};
+    uint64_t since_ns = NS_MAX;
+    for (size_t kind = 0; kind < countof(until_ns); kind++)
+        if (!patient->served || until_ns[kind] == 0 || until_ns[kind] >= cluster->now_ns)
+            since_ns = min_u64(since_ns, patient->asking_ns[kind]);
+    return since_ns;
+}
+
+bool client_was_served(const struct measures *measures, uint32_t client)
+{
+    const struct clients *clients = measures_state(measures, &family_clients);
+    return clients->items[client].served;
 }
 
 static struct value value(const void *state, const struct measures *measures, uint32_t row,
@@ -169,7 +215,8 @@ const struct family family_clients = {
     .metrics = metrics,
     .count = ROWS,
     .kinds = KINDS(RECORD_PRODUCED, RECORD_ACKED, RECORD_CALLED, RECORD_ANSWERED, RECORD_PROPOSED,
-                   RECORD_COMMITTED, RECORD_END),
+                   RECORD_COMMITTED, RECORD_SENT, RECORD_END),
+    .messages = RAFT_MSG_BIT(CALL),
     .state_size = sizeof(struct clients),
     .open = open,
     .observe = observe,

@@ -2,6 +2,7 @@
  * that is connected to the leader has applied what any node had applied at the round's start. */
 #include "sim/observe/judge/health.h"
 #include "sim/observe/measure/metric.h"
+#include "sim/observe/metrics/waits.h"
 
 enum row { LAG, ROWS };
 
@@ -9,7 +10,7 @@ static const struct metric metrics[] = {
     [LAG] = {"followers.lag_ms",
              "since the last fault, the longest time that a member connected to the leader lacked "
              "an entry that another node had applied",
-             UNIT_MS, METRIC_RUN},
+             UNIT_MS, METRIC_RUN, WORSE_HIGHER},
 };
 
 struct followers {
@@ -19,6 +20,7 @@ struct followers {
     uint32_t waiting_count;    /* 0: no round is open */
     uint64_t round_index, round_ns;
     uint64_t highest;      /* index that any node has applied */
+    uint64_t highest_ns;   /* when that last grew */
     uint64_t members_from; /* of the members that `connected` was made from */
     uint64_t longest_ns;   /* of the rounds that have ended since the last fault */
     uint64_t fault_ns;     /* when a fault last began or ended */
@@ -83,7 +85,10 @@ static void restart(struct followers *followers, const struct cluster_state *clu
 static void on_applied(struct followers *followers, const struct cluster_state *cluster,
                        const struct record *record)
 {
-    followers->highest = max_u64(followers->highest, record->index);
+    if (record->index > followers->highest) {
+        followers->highest = record->index;
+        followers->highest_ns = cluster->now_ns;
+    }
     if (record->index >= followers->round_index &&
         raft_set_has(&followers->waiting, record->node)) {
         raft_set_remove(&followers->waiting, record->node);
@@ -106,6 +111,20 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         restart(followers, cluster);
     if (followers->members_from != cluster->members_from)
         restart(followers, cluster);
+}
+
+struct lag followers_lag(const struct measures *measures, const struct cluster_state *cluster)
+{
+    const struct followers *followers = measures_state(measures, &family_followers);
+    uint32_t leader = health_of(cluster)->serving;
+    if (!leader || !cluster_knows(cluster, KNOWS_LOGS))
+        return (struct lag){0};
+    if (followers->waiting_count)
+        return (struct lag){followers->waiting_count, raft_set_next(&followers->waiting, 0),
+                            followers->round_ns};
+    if (cluster->nodes[leader]->view->commit > followers->highest)
+        return (struct lag){raft_set_count(&followers->connected), 0, followers->highest_ns};
+    return (struct lag){0};
 }
 
 static void mark(void *state, const struct cluster_state *cluster, uint32_t mark)

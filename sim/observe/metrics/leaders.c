@@ -3,15 +3,15 @@
 enum row { COUNT, DISRUPTED, UNPLANNED, RESUMED, TWO_LEADERS, ROWS };
 
 static const struct metric metrics[] = {
-    [COUNT] = {"leaders.count", "elections won", UNIT_COUNT, METRIC_RUN},
+    [COUNT] = {"leaders.count", "elections won", UNIT_COUNT, METRIC_RUN, WORSE_NEITHER},
     [DISRUPTED] = {"leaders.disrupted", "healthy leaders deposed: they ran and reached a quorum",
-                   UNIT_COUNT, METRIC_RUN},
+                   UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
     [UNPLANNED] = {"elections.unplanned", "leaders lost though nothing was done to them",
-                   UNIT_COUNT, METRIC_RUN},
+                   UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
     [RESUMED] = {"leaders.resumed", "leaders that worked again without an election", UNIT_COUNT,
-                 METRIC_RUN},
+                 METRIC_RUN, WORSE_NEITHER},
     [TWO_LEADERS] = {"two_leaders_ms", "time with two running nodes in the role of leader", UNIT_MS,
-                     METRIC_RUN},
+                     METRIC_RUN, WORSE_HIGHER},
 };
 
 struct leaders {

@@ -5,7 +5,7 @@ enum row { CHANGED, ROWS };
 static const struct metric metrics[] = {
     [CHANGED] = {"members.changed",
                  "committed changes of members; a joint change counts when it has ended",
-                 UNIT_COUNT, METRIC_RUN},
+                 UNIT_COUNT, METRIC_RUN, WORSE_NEITHER},
 };
 
 struct members {

@@ -24,7 +24,7 @@ _Static_assert((int)RECORD_SENT == FATE_SENT && (int)RECORD_DELIVERED == FATE_DE
 /* Row: (1 + kind) * FATE_COUNT + fate; those of all kinds come first. */
 static const struct metric metrics[] = {
 #define FATE_METRIC(name, fate, help)                                                              \
-    {"messages." name fate, "messages " help, UNIT_COUNT, METRIC_RUN},
+    {"messages." name fate, "messages " help, UNIT_COUNT, METRIC_RUN, WORSE_NEITHER},
 #define X(id, fate, help) FATE_METRIC("", fate, help)
     FATES(X)
 #undef X

@@ -4,17 +4,17 @@ enum row { ACKED, UNKNOWN, LOST, CONFLICTING, LATENCY, ROWS };
 
 static const struct metric metrics[] = {
     [ACKED] = {"produce.acked", "records acknowledged to their client (acks 1 or all)", UNIT_COUNT,
-               METRIC_RUN},
+               METRIC_RUN, WORSE_LOWER},
     [UNKNOWN] = {"produce.unknown", "records that a client gave up on, never knowing", UNIT_COUNT,
-                 METRIC_RUN},
+                 METRIC_RUN, WORSE_HIGHER},
     [LOST] = {"produce.lost",
               "acknowledged records that a later leader of the partition did not hold", UNIT_COUNT,
-              METRIC_RUN},
+              METRIC_RUN, WORSE_HIGHER},
     [CONFLICTING] = {"produce.conflicting",
                      "offsets at which two brokers, each as leader, stored different records",
-                     UNIT_COUNT, METRIC_RUN},
+                     UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
     [LATENCY] = {"produce.latency_ms", "first sent to acknowledged, on average", UNIT_MS,
-                 METRIC_RUN},
+                 METRIC_RUN, WORSE_HIGHER},
 };
 
 static void mark(void *state, const struct cluster_state *cluster, uint32_t mark)

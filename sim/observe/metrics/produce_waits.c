@@ -9,11 +9,11 @@ static const struct metric metrics[] = {
         {"produce.latency_p99_ms",
          "99 of 100 records were acknowledged within this time; one that was not counts "
          "with the time that its client waited; up to 0.1 % too high beyond a million records",
-         UNIT_MS, METRIC_RUN},
+         UNIT_MS, METRIC_RUN, WORSE_HIGHER},
     [STALL] = {"produce.stall_ms",
                "longest time in which records of one partition waited and none was acknowledged; "
                "but for the wait for its first leader",
-               UNIT_MS, METRIC_RUN},
+               UNIT_MS, METRIC_RUN, WORSE_HIGHER},
 };
 
 /* A record belongs to the period in which it was first sent. */

@@ -5,22 +5,22 @@ enum row { SENT, OUTDATED, DELIVERY, CATCH_UP, BEHIND, ROWS };
 
 static const struct metric metrics[] = {
     [SENT] = {"snapshots.sent", "snapshots that leaders began to send to running followers",
-              UNIT_COUNT, METRIC_RUN},
+              UNIT_COUNT, METRIC_RUN, WORSE_NEITHER},
     [OUTDATED] = {"snapshots.outdated",
                   "restored snapshots that another had to follow: the leader had compacted the "
                   "entries after them",
-                  UNIT_COUNT, METRIC_RUN},
+                  UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
     [DELIVERY] = {"snapshots.delivery_ms",
                   "longest time from a follower's first snapshot until it had restored one, or "
                   "until the run ended",
-                  UNIT_MS, METRIC_RUN},
+                  UNIT_MS, METRIC_RUN, WORSE_HIGHER},
     [CATCH_UP] = {"snapshots.catch_up_ms",
                   "longest time from a follower's first snapshot until it had caught up, or until "
                   "the run ended",
-                  UNIT_MS, METRIC_RUN},
+                  UNIT_MS, METRIC_RUN, WORSE_HIGHER},
     [BEHIND] = {"snapshots.behind",
                 "followers that were sent a snapshot and have not caught up at the end", UNIT_COUNT,
-                METRIC_RUN},
+                METRIC_RUN, WORSE_HIGHER},
 };
 
 static const uint32_t row_needs[ROWS] = {

@@ -25,17 +25,21 @@ enum row {
 };
 
 static const struct metric metrics[] = {
-    [LAST] = {"term.last", "highest term of any node at the end", UNIT_COUNT, METRIC_RUN},
-    [BEGUN] = {"terms.begun", "terms in which some node became a candidate", UNIT_COUNT,
-               METRIC_RUN},
-    [FAILED] = {"terms.failed", "terms that elected no leader", UNIT_COUNT, METRIC_RUN},
+    [LAST] = {"term.last", "highest term of any node at the end", UNIT_COUNT, METRIC_RUN,
+              WORSE_HIGHER},
+    [BEGUN] = {"terms.begun", "terms in which some node became a candidate", UNIT_COUNT, METRIC_RUN,
+               WORSE_HIGHER},
+    [FAILED] = {"terms.failed", "terms that elected no leader", UNIT_COUNT, METRIC_RUN,
+                WORSE_HIGHER},
     [PER_MINUTE] = {"terms.per_minute", "terms begun a simulated minute", UNIT_PER_MINUTE,
-                    METRIC_RUN},
+                    METRIC_RUN, WORSE_HIGHER},
     [SPLIT_VOTES] = {"split_votes", "terms that failed because candidates shared the voters",
-                     UNIT_COUNT, METRIC_RUN},
-    [CAMPAIGNS] = {"campaigns", "campaigns begun, pre-votes too", UNIT_COUNT, METRIC_RUN},
+                     UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
+    [CAMPAIGNS] = {"campaigns", "campaigns begun, pre-votes too", UNIT_COUNT, METRIC_RUN,
+                   WORSE_HIGHER},
 #define X(id, name, help)                                                                          \
-    [FAILED_##id] = {"terms.failed." name, "terms that failed: " help, UNIT_COUNT, METRIC_RUN},
+    [FAILED_##id] = {"terms.failed." name, "terms that failed: " help, UNIT_COUNT, METRIC_RUN,     \
+                     WORSE_HIGHER},
     FAILURE_METRICS(X)
 #undef X
 };

@@ -4,11 +4,11 @@ enum row { BEGUN, ABORTED, DONE, ROWS };
 
 static const struct metric metrics[] = {
     [BEGUN] = {"transfers.begun", "campaigns that a leadership transfer began", UNIT_COUNT,
-               METRIC_RUN},
+               METRIC_RUN, WORSE_NEITHER},
     [ABORTED] = {"transfers.aborted", "leadership transfers that ran out of time", UNIT_COUNT,
-                 METRIC_RUN},
+                 METRIC_RUN, WORSE_HIGHER},
     [DONE] = {"transfers.done", "elections won by the target of a transfer, in that campaign",
-              UNIT_COUNT, METRIC_RUN},
+              UNIT_COUNT, METRIC_RUN, WORSE_NEITHER},
 };
 
 struct transfers {

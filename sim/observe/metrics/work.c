@@ -3,11 +3,12 @@
 enum row { EVENTS, PROPOSALS, COMMITS, ROWS };
 
 static const struct metric metrics[] = {
-    [EVENTS] = {"events", "events that stepped a node or changed the world", UNIT_COUNT,
-                METRIC_RUN},
-    [PROPOSALS] = {"proposals", "commands of clients that reached a node", UNIT_COUNT, METRIC_RUN},
+    [EVENTS] = {"events", "events that stepped a node or changed the world", UNIT_COUNT, METRIC_RUN,
+                WORSE_NEITHER},
+    [PROPOSALS] = {"proposals", "commands of clients that reached a node", UNIT_COUNT, METRIC_RUN,
+                   WORSE_NEITHER},
     [COMMITS] = {"entries.committed", "entries committed, those that new leaders append too",
-                 UNIT_COUNT, METRIC_RUN},
+                 UNIT_COUNT, METRIC_RUN, WORSE_LOWER},
 };
 
 struct work {

@@ -1,234 +1,28 @@
 #include "sim/observe/run/run.h"
+
 #include "sim/base/stopwatch.h"
+#include "sim/observe/run/sequel.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-
-#include "sim/backends/guard.h"
-#include "sim/backends/library.h"
-#include "sim/cluster/brokers/broker.h"
-#include "sim/observe/judge/chain.h"
-#include "sim/observe/judge/quorum.h"
-#include "sim/observe/judge/witness.h"
-
-struct run *run_new(void)
-{
-    struct run *run = allocate(1, sizeof *run);
-    run->world = world_new(&broker_hooks);
-    run->measures = measures_new();
-    run->invariant_states = allocate(invariant_count(), sizeof *run->invariant_states);
-    for (size_t i = 0; i < invariant_count(); i++)
-        run->invariant_states[i] = allocate(1, invariant_at(i)->state_size);
-    return run;
-}
-
-void run_free(struct run *run)
-{
-    for (size_t i = 0; i < invariant_count(); i++) {
-        if (invariant_at(i)->close)
-            invariant_at(i)->close(run->invariant_states[i]);
-        free(run->invariant_states[i]);
-    }
-    free(run->invariant_states);
-    free(run->findings);
-    free(run->asked);
-    measures_free(run->measures);
-    health_close(&run->observers);
-    chains_close(&run->observers);
-    witness_close(&run->observers);
-    world_free(run->world);
-    free(run);
-}
-
-static void subscribe_invariants(struct run *run)
-{
-    for (size_t i = 0; i < invariant_count(); i++) {
-        const struct invariant *invariant = invariant_at(i);
-        if (!invariant_checks(invariant, run->cluster))
-            continue;
-        if (invariant->open)
-            invariant->open(run->invariant_states[i], run->cluster);
-        cluster_subscribe(run->cluster, invariant->kinds,
-                          (struct subscription){.observe = invariant->observe,
-                                                .state = run->invariant_states[i],
-                                                .messages = invariant->messages});
-    }
-}
-
-/* Each observer may lean on those before it; health is among the last because the records that it
- * emits follow the one that they come from. */
-static void subscribe(struct run *run, struct cluster_state *cluster, uint64_t seed,
-                      const struct run_options *options)
-{
-    cluster->observers = &run->observers;
-    run->cluster = cluster;
-    run->scenario = cluster->scenario;
-    run->seed = seed;
-    run->why[0] = '\0';
-    run->pace = (struct pace){0};
-    run->pace_due = PACE_EVERY;
-    chains_open(cluster);
-    quorum_open(cluster);
-    witness_open(cluster);
-    subscribe_invariants(run);
-    measures_open(run->measures, cluster);
-    run->edge_ns = measures_next_edge_ns(run->measures);
-    if (options && options->subscribe)
-        options->subscribe(options->context, cluster);
-    health_open(cluster);
-    liveness_open(&run->liveness, cluster);
-}
-
-static void prepare(struct run *run, const struct scenario *scenario, uint64_t seed,
-                    const struct run_options *options)
-{
-    struct world *world = run->world;
-    world->forced_backend = options ? options->backend : NULL;
-    world->state.yardstick = options ? options->yardstick : NULL;
-    world_open(world, scenario, seed);
-    if (options && options->event_limit)
-        world->state.event_limit = min_u64(world->state.event_limit, options->event_limit);
-    if (options && options->time_limit_ns)
-        world->time_limit_ns = options->time_limit_ns;
-    subscribe(run, &world->state, seed, options);
-    world_begin(world);
-}
-
-struct rehearsal {
-    struct run *run;
-    const struct scenario *scenario;
-    uint64_t seed;
-    struct run_options options;
-};
-
-static void rehearse(void *context)
-{
-    const struct rehearsal *rehearsal = context;
-    prepare(rehearsal->run, rehearsal->scenario, rehearsal->seed, &rehearsal->options);
-    while (run_step(rehearsal->run))
-        ;
-    run_free(rehearsal->run);
-}
-
-void run_prepare(struct run *run, const struct scenario *scenario, uint64_t seed,
-                 const struct run_options *options)
-{
-    if (library_shares_process(&scenario->nodes[1].backend)) {
-        struct rehearsal rehearsal = {run, scenario, seed, {0}};
-        if (options)
-            rehearsal.options = *options;
-        rehearsal.options.subscribe = NULL;
-        guard_rehearse(rehearse, &rehearsal);
-    }
-    prepare(run, scenario, seed, options);
-}
-
-/* Observers' deadlines. An observer that sets an earlier one calls cluster_wake_by. */
-static void keep_deadlines(struct run *run, const struct cluster_state *cluster)
-{
-    const struct health *health = run->observers.health;
-    if (cluster->now_ns >= run->edge_ns) {
-        measures_edge(run->measures);
-        run->edge_ns = measures_next_edge_ns(run->measures);
-    }
-    if (cluster->now_ns > health->stuck_ns)
-        health_stuck(cluster);
-    if (cluster->now_ns >= health->due_ns)
-        liveness_due(&run->liveness, cluster);
-    cluster->stream->deadline_ns = min_u64(run->edge_ns, min_u64(health->stuck_ns, health->due_ns));
-}
-
-/* Only after a second, so that a short run prints nothing. */
-static void show_progress(struct run *run)
-{
-    if (run->pace_due == PACE_EVERY)
-        run->progress = progress_begin("simulated seconds");
-    else if (run->progress.shows && wall_s() > run->progress.since_s + 1)
-        progress_show(&run->progress, run->cluster->now_ns / NS_PER_S,
-                      run->cluster->end_ns / NS_PER_S);
-}
-
-/* A run with max_events goes on up to that limit, whatever its pace. */
-static void keep_pace(struct run *run)
-{
-    struct cluster_state *cluster = &run->world->state;
-    const struct queue *queue = &run->world->queue;
-    struct pace_point point = {cluster->popped, queue->slots_used - queue->free_count,
-                               cluster->now_ns, cluster->end_ns};
-    if (run->shows_progress)
-        show_progress(run);
-    run->pace_due += PACE_EVERY;
-    if (!run->scenario->max_events && !pace_holds(&run->pace, point))
-        cluster->event_limit = cluster->popped;
-}
-
-/* Runs until more than `last` events have happened; false: the run is over. */
-static bool run_events(struct run *run, uint64_t last)
-{
-    do {
-        run->end = world_run(run->world, min_u64(last, run->pace_due));
-        if (run->end != RUN_GOES_ON) {
-            if (queue_was_full(&run->world->queue))
-                run->pace.kind = PACE_QUEUE_FULL;
-            return false;
-        }
-        keep_deadlines(run, run->cluster);
-        if (run->cluster->popped > run->pace_due)
-            keep_pace(run);
-    } while (run->cluster->popped <= last);
-    return true;
-}
-
-bool run_step(struct run *run)
-{
-    return run_events(run, run->cluster->popped);
-}
-
-static void drive(struct run *run, const struct scenario *scenario, uint64_t seed,
-                  const struct run_options *options)
-{
-    const struct driver *driver = options->driver;
-    subscribe(run, driver->open(driver->self, scenario, seed), seed, options);
-    driver->begin(driver->self);
-    while ((run->end = driver->step(driver->self)) == RUN_GOES_ON)
-        keep_deadlines(run, run->cluster);
-}
-
-struct liveness_words run_liveness(const struct run *run)
-{
-    struct liveness_words words;
-    liveness_text(&run->liveness, run->cluster, words.text, sizeof words.text);
-    return words;
-}
-
+/* The expectations are judged twice in a run that goes on: first to see which harms they admit. */
 void run_judge(struct run *run)
 {
-    const struct cluster_state *cluster = run->cluster;
-    progress_end(&run->progress);
-    measures_finish(run->measures, cluster);
-    run->trace_hash = trace_hash_value(&cluster->stream->hash);
-    run->events = cluster->events;
-    run->simulated_ns = cluster->now_ns;
-    run->liveness_absent = run->liveness.absent;
-    run->liveness_holds = liveness_holds(&run->liveness, cluster);
-    if (run->liveness_absent)
-        run->absence = run_liveness(run);
+    run_finish(run);
+    run->account.ran_on_ns = 0;
+    run->account.open = run->account.open_at_end = 0;
     run_check_linearizable(run);
+    verdict_judge_expectations(run);
+    account_open(run);
+    if (sequel_run(run))
+        verdict_judge_expectations(run);
+    account_close(run);
     verdict_find(run);
-    if (library_shares_process(&run->scenario->nodes[1].backend))
-        guard_review();
 }
 
 void run_execute(struct run *run, const struct scenario *scenario, uint64_t seed,
                  const struct run_options *options)
 {
     double began_ms = wall_s() * 1e3;
-    if (options && options->driver) {
-        drive(run, scenario, seed, options);
-    } else {
-        run_prepare(run, scenario, seed, options);
-        run_events(run, run->cluster->event_limit);
-    }
+    run_through(run, scenario, seed, options);
     run_judge(run);
     run->wall_ms = wall_s() * 1e3 - began_ms;
 }

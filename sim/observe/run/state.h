@@ -4,6 +4,7 @@
 
 #include "sim/base/terminal.h"
 #include "sim/cluster/driver.h"
+#include "sim/observe/harms/harm.h"
 #include "sim/observe/judge/liveness.h"
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/measure/measure.h"
@@ -28,7 +29,11 @@ struct finding {
     const struct bound *bound; /* NULL: safety or liveness */
     struct value got;
     bool held;
-    bool unchecked;    /* the driver cannot see it: neither held nor missed */
+    bool unchecked; /* neither held nor missed: the driver cannot see it, or no more time would tell
+                     */
+    bool in_doubt;  /* the latter */
+    bool unended;   /* an episode that it is about has not ended */
+    bool at_least;  /* `got` is of a time that has not ended */
     char got_text[48]; /* "326.4 ms", "holds", "no failover happened" */
 };
 
@@ -40,6 +45,32 @@ struct asked {
 
 struct liveness_words {
     char text[240];
+};
+
+struct run_options {
+    uint64_t event_limit;               /* besides the scenario's max_events; 0: none */
+    uint64_t time_limit_ns;             /* simulated, when the plan has no duration; 0: one hour */
+    const struct raft_backend *backend; /* NULL: the scenario's */
+    const struct scenario *yardstick;   /* see struct cluster_state; a loan until the run is over */
+    const struct driver *driver;        /* NULL: the simulation; only for run_execute */
+    bool stops_at_duration; /* never runs on: for callers that read metrics, and no verdict */
+    uint64_t run_on_ns;     /* of a sequel: how long it may go on after the duration */
+    /* More observers (traces, strips): called after the invariants are subscribed. */
+    void (*subscribe)(void *context, const struct cluster_state *cluster);
+    void *context;
+};
+
+/* What harm the run had: see account.h. All sets are of enum harm_id, a bit each. */
+struct account {
+    uint32_t harms;    /* 0: the run is green */
+    uint32_t expected; /* those of them that the scenario states, or that an expectation admits */
+    struct harm_sign signs[HARM_COUNT]; /* as found at the run's end */
+    /* States, whether or not they count as harms: */
+    uint32_t open_at_end;
+    uint32_t open;                     /* those that had not ended when the sequel ended either */
+    uint64_t lasted_on_ns[HARM_COUNT]; /* how long after the run's end each was last seen */
+    uint64_t ran_on_ns;                /* 0: the run has no sequel */
+    uint32_t from_sequel;              /* harms that only the sequel had */
 };
 
 /* A run's machinery: world, observers, measures. Kept and reused from run to run. */
@@ -59,6 +90,14 @@ struct run {
     bool liveness_absent;          /* owed and absent */
     bool liveness_holds;           /* else it is absent, or not required */
     struct liveness_words absence; /* only if it is absent */
+    /* Undecided only because "liveness": "holds" could not be judged. A sweep passes such a run,
+     * unless all its runs are so. */
+    bool only_unjudged;
+    const struct finding *doubt; /* the first that is in doubt; NULL: none */
+    struct account account;
+    bool may_run_on;
+    struct run_options sequel_options;
+    struct run *sequel; /* NULL until a run needs one; of this run only if account.ran_on_ns */
     uint64_t trace_hash;
     uint64_t events, simulated_ns;
     uint64_t edge_ns; /* the next edge of a window */

@@ -4,9 +4,8 @@
 #include <string.h>
 
 #include "sim/base/text.h"
-#include "sim/observe/measure/metric.h"
-
-static const char broken[] = "broken:";
+#include "sim/cluster/faults.h"
+#include "sim/observe/run/account.h"
 
 const char *verdict_name(enum verdict verdict)
 {
@@ -24,209 +23,37 @@ int verdict_status(enum verdict verdict)
     return statuses[verdict];
 }
 
-bool bound_holds(const struct bound *bound, struct value value)
+/* ---- liveness ---- */
+
+/* The run in which the wait for a leader ended: this one, or its sequel. */
+static const struct run *liveness_source(const struct run *run)
 {
-    if (!value.known)
-        return bound->op == BOUND_NULL;
-    switch (bound->op) {
-    case BOUND_LE:
-        return value.number <= bound->number;
-    case BOUND_LT:
-        return value.number < bound->number;
-    case BOUND_GE:
-        return value.number >= bound->number;
-    case BOUND_GT:
-        return value.number > bound->number;
-    case BOUND_EQ:
-        return !(value.number < bound->number) && !(value.number > bound->number);
-    case BOUND_NE:
-        return value.number < bound->number || value.number > bound->number;
-    case BOUND_NULL:
-        return false;
-    }
-    return false;
+    const struct account *account = &run->account;
+    bool ran_on = account->ran_on_ns && harms_have(account->open_at_end, HARM_no_leader);
+    return ran_on && !run->liveness.absent ? run->sequel : run;
 }
 
-static enum unit unit_of(const struct metric *metric, const char *statistic)
+struct liveness_words run_liveness(const struct run *run)
 {
-    return statistic && strcmp(statistic, "count") == 0 ? UNIT_COUNT : metric->unit;
+    struct liveness_words words = {"holds"};
+    const struct run *source = liveness_source(run);
+    if (!run->liveness_holds)
+        liveness_text(&source->liveness, source->cluster, words.text, sizeof words.text);
+    return words;
 }
 
-void value_text(char *text, size_t size, const struct metric *metric, const char *statistic,
-                struct value value)
+static void judge_liveness(struct run *run)
 {
-    if (!value.known)
-        snprintf(text, size, "null");
-    else if (unit_of(metric, statistic) == UNIT_MS)
-        snprintf(text, size, "%s ms", short_number(value.number, 1).text);
-    else
-        snprintf(text, size, "%s", short_number(value.number, 6).text);
+    const struct run *source = liveness_source(run);
+    bool came = source != run && !harms_have(run->account.open, HARM_no_leader);
+    run->liveness_absent = source->liveness.absent;
+    run->liveness_holds =
+        !run->liveness_absent && (came || liveness_holds(&source->liveness, source->cluster));
+    if (run->liveness_absent)
+        run->absence = run_liveness(run);
 }
 
-struct episodes_metric episodes_metric(const char *metric)
-{
-    struct episodes_metric total;
-    snprintf(total.name, sizeof total.name, "%.*s.total_ms", (int)strcspn(metric, "."), metric);
-    return total;
-}
-
-void missing_text(char *text, size_t size, const struct metric_ref *ref, uint64_t episodes,
-                  bool unended)
-{
-    bool failover = ref->metric->kind != METRIC_RUN && !ref->startup;
-    snprintf(text, size, "%s",
-             unended                     ? "it did not end"
-             : failover && episodes == 0 ? "no failover happened"
-                                         : "it did not happen");
-}
-
-/* ---- what is expected ---- */
-
-bool expectation_resolve(const struct expectation *expectation, struct metric_ref *ref,
-                         const char **statistic)
-{
-    char whole[128];
-    *statistic = NULL;
-    if (!expectation->statistic)
-        return metric_resolve(expectation->metric, ref, NULL);
-    snprintf(whole, sizeof whole, "%s.%s", expectation->metric, expectation->statistic);
-    if (metric_resolve(whole, ref, NULL))
-        return true;
-    *statistic = expectation->statistic;
-    return metric_resolve(expectation->metric, ref, NULL);
-}
-
-static bool check_units(const struct scenario *scenario, const struct expectation *expectation,
-                        enum unit unit, struct error *error)
-{
-    bool time = unit == UNIT_MS;
-    for (uint32_t i = 0; i < expectation->bound_count; i++) {
-        const struct bound *bound = &expectation->bounds[i];
-        if (bound->share && unit != UNIT_FRACTION)
-            return refuse_at(error, scenario, &expectation->place,
-                             "%s is no fraction: expected a bound such as \"<= %s\", got \"%s\"",
-                             expectation->text, time ? "500ms" : "3", bound->text);
-        if (bound->time == time || (bound->number <= 0 && bound->number >= 0))
-            continue;
-        return refuse_at(error, scenario, &expectation->place,
-                         time ? "%s is a time: expected a bound with a unit, such as \"<= 500ms\", "
-                                "got \"%s\""
-                              : "%s has no unit: expected a bound such as \"<= 3\", got \"%s\"",
-                         expectation->text, bound->text);
-    }
-    return true;
-}
-
-static bool check_metric(const struct scenario *scenario, const struct expectation *expectation,
-                         struct error *error)
-{
-    struct metric_ref ref;
-    struct suggestion nearest;
-    const char *statistic;
-    if (!expectation_resolve(expectation, &ref, &statistic)) {
-        metric_resolve(expectation->metric, &ref, &nearest);
-        return refuse_at(error, scenario, &expectation->place, "no metric is called \"%s\"%s",
-                         expectation->metric, suggest_hint(&nearest).text);
-    }
-    if (statistic && !statistic_known(statistic))
-        return refuse_at(error, scenario, &expectation->place,
-                         "no statistic is called \"%s\": expected min, max, mean, count, first, "
-                         "last, p1, p5, p10, p25, p50, p75, p90, p95, p99 or p999",
-                         statistic);
-    if (!metric_is_measured(ref.metric, scenario) ||
-        (scenario->until_failover && expectation->window > 0))
-        return refuse_at(
-            error, scenario, &expectation->place,
-            "a run that stops at its failover cannot check this; remove it, or all with the change "
-            "'%sexpect={}'",
-            strncmp(expectation->place.path, "$.sweep", strlen("$.sweep")) == 0 ? "sweep." : "");
-    return check_units(scenario, expectation, unit_of(ref.metric, statistic), error);
-}
-
-static bool check_rule(const struct scenario *scenario, const struct place *place, const char *rule,
-                       struct error *error)
-{
-    struct suggestion nearest = {.word = rule};
-    for (size_t i = 0; i < invariant_count(); i++) {
-        if (strcmp(invariant_at(i)->name, rule) == 0)
-            return true;
-        suggest_try(&nearest, invariant_at(i)->name);
-    }
-    if (strstr(place->path, "continue_after"))
-        suggest_try(&nearest, UNTIL_LOSS);
-    return refuse_at(error, scenario, place, "no rule is called \"%s\"%s", rule,
-                     suggest_hint(&nearest).text);
-}
-
-static bool check_word(const struct scenario *scenario, const struct expectation *expectation,
-                       struct error *error)
-{
-    const char *word = expectation->word;
-    bool safety = strcmp(expectation->metric, "safety") == 0;
-    if (!safety || strcmp(word, "holds") == 0) /* reading has refused all other words */
-        return true;
-    if (strncmp(word, broken, strlen(broken)) != 0)
-        return refuse_at(error, scenario, &expectation->place,
-                         "expected \"holds\" or \"broken:RULE\", got \"%s\"", word);
-    const char *rule = word + strlen(broken);
-    return strcmp(rule, LIBRARY_FAILED) == 0 ||
-           check_rule(scenario, &expectation->place, rule, error);
-}
-
-static bool check_all(const struct scenario *scenario, const struct expectations *expectations,
-                      struct error *error)
-{
-    for (uint32_t i = 0; i < expectations->count; i++) {
-        const struct expectation *expectation = &expectations->items[i];
-        if (!(expectation->word ? check_word : check_metric)(scenario, expectation, error))
-            return false;
-    }
-    return true;
-}
-
-static bool is_of_one_run(const struct expectation *expectation)
-{
-    struct metric_ref ref;
-    const char *statistic;
-    return !expectation->word && expectation_resolve(expectation, &ref, &statistic) && statistic &&
-           (strcmp(statistic, "first") == 0 || strcmp(statistic, "last") == 0);
-}
-
-/* What one run breaks, and must break, another may not: that is expected of each. Runs have no
- * order, so nothing is the first of them. */
-static bool check_sweep(const struct scenario *scenario, struct error *error)
-{
-    for (uint32_t i = 0; i < scenario->sweep_expect.count; i++) {
-        const struct expectation *expectation = &scenario->sweep_expect.items[i];
-        if (is_of_one_run(expectation))
-            return refuse_at(error, scenario, &expectation->place,
-                             "expected a statistic of all runs, such as min, max, mean or p99; the "
-                             "first and the last stand in \"expect\"");
-        if (strcmp(expectation->text, "linearizable") == 0)
-            return refuse_at(error, scenario, &expectation->place,
-                             "expected it of each run, in \"expect\"");
-        if (expectation->word && strcmp(expectation->word, "holds") != 0)
-            return refuse_at(error, scenario, &expectation->place,
-                             "expected \"holds\" of a sweep, got \"%s\"; what each run must break "
-                             "stands in \"expect\"",
-                             expectation->word);
-    }
-    return true;
-}
-
-bool expectations_check(const struct scenario *scenario, struct error *error)
-{
-    for (uint32_t i = 0; i < scenario->continue_count; i++) {
-        const struct rule_name *rule = &scenario->continue_after[i];
-        if (strcmp(rule->name, UNTIL_LOSS) != 0 &&
-            !check_rule(scenario, &rule->place, rule->name, error))
-            return false;
-    }
-    return check_all(scenario, &scenario->expect, error) &&
-           check_all(scenario, &scenario->sweep_expect, error) && check_sweep(scenario, error);
-}
-
-/* ---- what came of it ---- */
+/* ---- expectations ---- */
 
 static struct finding *add_finding(struct run *run, const struct expectation *expectation)
 {
@@ -247,9 +74,11 @@ static void judge_word(struct run *run, const struct expectation *expectation)
 {
     const struct judge *judge = &run->cluster->stream->judge;
     struct finding *finding = add_finding(run, expectation);
+    if (expectation_is_strict(expectation))
+        return; /* see judge_strictly */
     bool safety = strcmp(expectation->metric, "safety") == 0;
-    const char *wanted = strncmp(expectation->word, broken, strlen(broken)) == 0
-                             ? expectation->word + strlen(broken)
+    const char *wanted = strncmp(expectation->word, BROKEN, strlen(BROKEN)) == 0
+                             ? expectation->word + strlen(BROKEN)
                              : NULL;
     const struct invariant *rule = safety && wanted ? invariant_find(wanted) : NULL;
     bool linearizable = strcmp(expectation->metric, "linearizable") == 0;
@@ -262,7 +91,7 @@ static void judge_word(struct run *run, const struct expectation *expectation)
         finding->held = wanted ? named != NULL : !judge->broken;
         judge = named ? named : judge;
         snprintf(finding->got_text, sizeof finding->got_text, "%s%s",
-                 judge->broken ? broken : "holds", judge->broken ? judge->rule : "");
+                 judge->broken ? BROKEN : "holds", judge->broken ? judge->rule : "");
         return;
     }
     if (linearizable) {
@@ -308,11 +137,53 @@ static void explain_missing(struct run *run, const struct asked *asked, bool une
                  episodes.count + episodes.unended, unended);
 }
 
+/* The states that were open at the run's end and add to a time that the expectation bounds. */
+static uint32_t states_bounded_by(const struct run *run, const struct expectation *expectation)
+{
+    uint32_t states = 0;
+    for (uint32_t left = run->account.open_at_end; left; left &= left - 1)
+        for (uint32_t i = 0; i < expectation->bound_count; i++)
+            if (account_bounds(harms_gravest(left), expectation, &expectation->bounds[i]))
+                states |= 1U << harms_gravest(left);
+    return states;
+}
+
+struct samples run_samples(struct run *run, const struct expectation *expectation,
+                           const struct metric_ref *ref, bool *at_least)
+{
+    const struct account *account = &run->account;
+    uint32_t states = states_bounded_by(run, expectation);
+    struct samples own = measure_samples(run->measures, ref, expectation->window);
+    *at_least = false;
+    if (!states || !account->ran_on_ns)
+        return own;
+    struct samples later = measure_samples(run->sequel->measures, ref, expectation->window);
+    if (ref->metric->kind != METRIC_RUN)
+        return own.unended ? later : own;
+    bool grew = later.count && (!own.count || later.items[0] > own.items[0]);
+    *at_least = grew && states & account->open && expectation->window == 0;
+    return grew ? later : own;
+}
+
+static void say_got(struct run *run, const struct asked *asked, struct finding *finding)
+{
+    char value[32];
+    if (!finding->got.known) {
+        explain_missing(run, asked, finding->unended, finding);
+        return;
+    }
+    value_text(value, sizeof value, asked->ref.metric,
+               asked->whole ? NULL : finding->expectation->statistic, finding->got);
+    snprintf(finding->got_text, sizeof finding->got_text, "%s%s",
+             finding->at_least ? "at least " : "", value);
+}
+
 static void judge_bounds(struct run *run, const struct expectation *expectation)
 {
     const struct asked *asked = &run->asked[expectation - run->scenario->expect.items];
     const char *statistic = asked->whole ? NULL : expectation->statistic;
-    struct samples samples = measure_samples(run->measures, &asked->ref, expectation->window);
+    bool at_least;
+    struct samples samples = run_samples(run, expectation, &asked->ref, &at_least);
     struct value value = sample_statistic(&samples, statistic);
     for (uint32_t i = 0; i < expectation->bound_count; i++) {
         struct finding *finding = add_finding(run, expectation);
@@ -323,23 +194,80 @@ static void judge_bounds(struct run *run, const struct expectation *expectation)
         }
         finding->got = value;
         finding->held = bound_holds(finding->bound, value);
-        if (value.known)
-            value_text(finding->got_text, sizeof finding->got_text, asked->ref.metric, statistic,
-                       value);
-        else
-            explain_missing(run, asked, samples.unended > 0, finding);
+        finding->unended = samples.unended > 0;
+        finding->at_least = at_least;
+        say_got(run, asked, finding);
     }
 }
 
-static void judge_expectations(struct run *run)
+void verdict_judge_expectations(struct run *run)
 {
     const struct expectations *expect = &run->scenario->expect;
-    run->finding_count = run->missed_count = 0;
+    run->finding_count = 0;
+    judge_liveness(run);
     find_asked(run);
     for (uint32_t i = 0; i < expect->count; i++)
         (expect->items[i].word ? judge_word : judge_bounds)(run, &expect->items[i]);
-    for (uint32_t i = 0; i < run->finding_count; i++)
-        run->missed_count += !run->findings[i].held && !run->findings[i].unchecked;
+}
+
+/* ---- what the account changes ---- */
+
+static void doubt(struct run *run, struct finding *finding)
+{
+    finding->held = false;
+    finding->unchecked = finding->in_doubt = true;
+    run->doubt = run->doubt ? run->doubt : finding;
+}
+
+static bool is_liveness(const struct finding *finding)
+{
+    return !finding->bound && strcmp(finding->expectation->metric, "liveness") == 0;
+}
+
+/* Without a sequel, a whole run's time has not ended if a harm that adds to it is still open. */
+static bool was_cut_short(const struct run *run, const struct finding *finding)
+{
+    const struct account *account = &run->account;
+    const struct asked *asked = &run->asked[finding->expectation - run->scenario->expect.items];
+    if (account->ran_on_ns || finding->expectation->window > 0 || !finding->got.known ||
+        asked->ref.metric->kind != METRIC_RUN)
+        return false;
+    for (uint32_t left = account->open & account->harms; left; left &= left - 1) {
+        const struct harm_sign *sign = &account->signs[harms_gravest(left)];
+        if (harm_lists(harm_at(harms_gravest(left))->counts_in, asked->ref.metric->name) &&
+            asked->ref.metric->unit == UNIT_MS && sign->length_ns > 0)
+            return true;
+    }
+    return false;
+}
+
+/* An upper bound does not hold of a time that has not ended, nor does liveness of a run that ends
+ * without a leader, unless the scenario expects that end. */
+static void review(struct run *run, struct finding *finding)
+{
+    const struct account *account = &run->account;
+    bool end_is_expected = harms_have(account->expected, HARM_no_leader);
+    if (finding->bound && was_cut_short(run, finding)) {
+        finding->at_least = true;
+        say_got(run, &run->asked[finding->expectation - run->scenario->expect.items], finding);
+    }
+    if (!finding->held || end_is_expected)
+        return;
+    if (finding->at_least && (finding->bound->op == BOUND_LE || finding->bound->op == BOUND_LT))
+        doubt(run, finding);
+    if (is_liveness(finding) && !run->liveness_absent && !run->liveness_holds &&
+        harms_have(account->harms, HARM_no_leader)) {
+        snprintf(finding->got_text, sizeof finding->got_text, "could not be judged");
+        doubt(run, finding);
+    }
+}
+
+static void judge_strictly(const struct run *run, struct finding *finding)
+{
+    uint32_t harms = account_unexpected(&run->account);
+    finding->held = !harms;
+    snprintf(finding->got_text, sizeof finding->got_text, "%s",
+             harms ? harm_at(harms_gravest(harms))->name : "none");
 }
 
 /* A known failure that is expected, and that came, is none. */
@@ -356,25 +284,6 @@ static bool is_expected(const struct run *run, const char *metric)
 
 /* ---- no leader in the whole run ---- */
 
-/* Does the expectation hold only where nobody leads: leaders.count == 0, or a start that never
- * ended? */
-static bool expects_no_leader(const struct finding *finding)
-{
-    const struct expectation *expectation = finding->expectation;
-    if (!finding->held || expectation->window > 0)
-        return false;
-    if (expectation->word)
-        return strcmp(expectation->metric, "liveness") == 0
-                   ? strncmp(expectation->word, "absent", 6) == 0
-                   : strncmp(expectation->word, broken, strlen(broken)) == 0;
-    const struct bound *bound = finding->bound;
-    bool zero = finding->got.known && !(finding->got.number > 0) &&
-                (bound->op == BOUND_EQ || bound->op == BOUND_LE || bound->op == BOUND_LT);
-    return (strncmp(expectation->metric, "startup.", 8) == 0 && bound->op == BOUND_NULL) ||
-           (zero && (strcmp(expectation->text, "leaders.count") == 0 ||
-                     strcmp(expectation->text, "availability") == 0));
-}
-
 /* Such a run shows nothing of elections, unless its scenario says that there is none. */
 static bool nobody_led(struct run *run)
 {
@@ -384,9 +293,15 @@ static bool nobody_led(struct run *run)
     for (uint32_t i = 0; i < count; i++)
         if (terms[i].leader)
             return false;
-    for (uint32_t i = 0; i < run->finding_count; i++)
-        if (expects_no_leader(&run->findings[i]))
-            return false;
+    if (harms_have(run->account.expected, HARM_no_leader))
+        return false;
+    if (run->liveness_holds && run->account.ran_on_ns) {
+        snprintf(run->why, sizeof run->why,
+                 "no leader was elected in %s; a run of %s would show one",
+                 short_duration(run->simulated_ns).text,
+                 short_duration((run->sequel->simulated_ns / NS_PER_S + 1) * NS_PER_S).text);
+        return true;
+    }
     const char *why = liveness_needs(&run->liveness, run->cluster, &until_ns);
     struct short_text whole = short_duration(run->simulated_ns);
     if (why)
@@ -403,13 +318,56 @@ static bool nobody_led(struct run *run)
 static bool has_unchecked(struct run *run)
 {
     for (uint32_t i = 0; i < run->finding_count; i++)
-        if (run->findings[i].unchecked) {
+        if (run->findings[i].unchecked && !run->findings[i].in_doubt) {
             snprintf(run->why, sizeof run->why,
                      "%.120s was not checked: these processes do not show it",
                      run->findings[i].expectation->text);
             return true;
         }
     return false;
+}
+
+/* The scenario tested nothing of what it was written for. */
+static bool nothing_fired(struct run *run)
+{
+    if (!harms_have(account_unexpected(&run->account), HARM_fault_not_fired))
+        return false;
+    for (uint32_t i = 0; i < run->scenario->item_count; i++)
+        if (!run->scenario->items[i].chaos &&
+            fault_find(run->cluster, (struct fault_query){.item = i + 1}))
+            return false;
+    snprintf(run->why, sizeof run->why,
+             "no item of the timeline fired, so the run tested none of them");
+    return true;
+}
+
+static bool broke_after_the_end(struct run *run)
+{
+    const struct judge *judge =
+        run->account.ran_on_ns ? &run->sequel->cluster->stream->judge : NULL;
+    if (!judge || !judge->broken || run->cluster->stream->judge.broken)
+        return false;
+    snprintf(run->why, sizeof run->why,
+             "the rule %s broke at %s, when the run went on after its end; set a longer duration "
+             "to see it",
+             judge->rule, short_at(judge->at_ns).text);
+    return true;
+}
+
+static bool is_in_doubt(struct run *run)
+{
+    if (!run->doubt)
+        return false;
+    if (is_liveness(run->doubt))
+        snprintf(run->why, sizeof run->why,
+                 "\"liveness\": \"holds\" could not be judged, and the run ends without a working "
+                 "leader; if that is intended, add \"expected_harms\": \"%s\"",
+                 harm_at(HARM_no_leader)->name);
+    else
+        snprintf(run->why, sizeof run->why,
+                 "%.100s is %s and has not ended, so its bound could not be judged",
+                 run->doubt->expectation->text, run->doubt->got_text);
+    return true;
 }
 
 static bool is_undecided(struct run *run)
@@ -422,7 +380,8 @@ static bool is_undecided(struct run *run)
         return true;
     }
     if (run->end != RUN_LIMIT)
-        return has_unchecked(run) || (run->end == RUN_DURATION && nobody_led(run));
+        return has_unchecked(run) || broke_after_the_end(run) ||
+               (run->end == RUN_DURATION && nobody_led(run)) || nothing_fired(run);
     if (run->pace.kind != PACE_GOOD)
         pace_text(&run->pace, cluster->now_ns, run->why, sizeof run->why);
     else if (cluster->popped >= cluster->event_limit)
@@ -438,8 +397,19 @@ static bool is_undecided(struct run *run)
 
 void verdict_find(struct run *run)
 {
-    judge_expectations(run);
-    bool undecided = is_undecided(run);
+    uint32_t doubts = 0;
+    run->missed_count = 0;
+    run->doubt = NULL;
+    for (uint32_t i = 0; i < run->finding_count; i++) {
+        struct finding *finding = &run->findings[i];
+        if (expectation_is_strict(finding->expectation))
+            judge_strictly(run, finding);
+        else if (run->account.open_at_end)
+            review(run, finding);
+        run->missed_count += !finding->held && !finding->unchecked;
+        doubts += finding->in_doubt;
+    }
+    bool undecided = is_undecided(run), in_doubt = !undecided && is_in_doubt(run);
     if (run->cluster->stream->judge.broken && !is_expected(run, "safety"))
         run->verdict = VERDICT_SAFETY;
     else if (run->liveness_absent && !is_expected(run, "liveness"))
@@ -451,5 +421,7 @@ void verdict_find(struct run *run)
     else if (run->missed_count > 0)
         run->verdict = VERDICT_EXPECTATION;
     else
-        run->verdict = undecided ? VERDICT_UNDECIDED : VERDICT_PASS;
+        run->verdict = undecided || in_doubt ? VERDICT_UNDECIDED : VERDICT_PASS;
+    run->only_unjudged =
+        run->verdict == VERDICT_UNDECIDED && in_doubt && doubts == 1 && is_liveness(run->doubt);
 }

@@ -2,33 +2,23 @@
 #ifndef SIM_OBSERVE_RUN_VERDICT_H
 #define SIM_OBSERVE_RUN_VERDICT_H
 
+#include "sim/observe/run/expectation.h"
 #include "sim/observe/run/state.h"
 
 const char *verdict_name(enum verdict verdict);
 int verdict_status(enum verdict verdict);
 
-/* Are the metrics, statistics and rules that the plan expects known, and do the units fit? Call
- * once after reading. */
-bool expectations_check(const struct scenario *scenario, struct error *error);
-/* What an expectation is about; `statistic` may become NULL: "term.last" is a metric's name. */
-bool expectation_resolve(const struct expectation *expectation, struct metric_ref *ref,
-                         const char **statistic);
-/* What did not happen (null) is missed, but for "== null". */
-bool bound_holds(const struct bound *bound, struct value value);
-/* "326.4 ms", "3", "0.998", "null". */
-void value_text(char *text, size_t size, const struct metric *metric, const char *statistic,
-                struct value value);
-/* Why an expected value is null, for a person: "no failover happened". `episodes`: how many samples
- * the metric has that episodes_metric names; `unended`: some of them have not ended. */
-void missing_text(char *text, size_t size, const struct metric_ref *ref, uint64_t episodes,
-                  bool unended);
-/* What counts the episodes that a metric is about: "failover[crash].total_ms". */
-struct episodes_metric {
-    char name[64];
-};
-struct episodes_metric episodes_metric(const char *metric);
+/* "holds", "not required: no quorum ...", "absent: ..." */
+struct liveness_words run_liveness(const struct run *run);
 
-/* Fills findings, verdict and why of a run that is over. */
+/* The samples by which an expectation is judged: those of the sequel, if the run went on in a time
+ * that the expectation bounds. *at_least: the largest of them is of a time that has not ended. */
+struct samples run_samples(struct run *run, const struct expectation *expectation,
+                           const struct metric_ref *ref, bool *at_least);
+
+/* Fills the findings, and what is known of liveness. */
+void verdict_judge_expectations(struct run *run);
+/* Fills verdict and why, once the account is closed. */
 void verdict_find(struct run *run);
 /* Looks whether the clients' registers are linearizable, if the plan expects anything of that. What
  * is broken and should hold breaks the run. */

@@ -6,6 +6,7 @@
 
 #include "sim/base/text.h"
 #include "sim/observe/measure/metric.h"
+#include "sim/show/light.h"
 
 enum { DECIMALS = 6 };
 
@@ -83,6 +84,8 @@ cJSON *tree_of_finding(const struct finding *finding)
     if (finding->bound) {
         cJSON_AddStringToObject(object, "want", finding->bound->text);
         tree_add_value(object, "got", finding->got);
+        if (finding->at_least)
+            cJSON_AddTrueToObject(object, "at_least");
     } else {
         cJSON_AddStringToObject(object, "want", finding->expectation->word);
         cJSON_AddStringToObject(object, "got", finding->got_text);
@@ -92,6 +95,34 @@ cJSON *tree_of_finding(const struct finding *finding)
     else
         cJSON_AddBoolToObject(object, "held", finding->held);
     return object;
+}
+
+cJSON *tree_of_harm(enum harm_id id, bool expected)
+{
+    cJSON *object = cJSON_CreateObject();
+    cJSON_AddStringToObject(object, "name", harm_at(id)->name);
+    cJSON_AddStringToObject(object, "title", harm_at(id)->title);
+    cJSON_AddBoolToObject(object, "expected", expected);
+    return object;
+}
+
+void tree_add_harms(cJSON *object, const struct run *run)
+{
+    const struct account *account = &run->account;
+    cJSON_AddStringToObject(object, "light",
+                            light_name(light_of(run->verdict == VERDICT_PASS, account->harms)));
+    cJSON *list = cJSON_AddArrayToObject(object, "harms");
+    for (uint32_t left = account->harms; left; left &= left - 1) {
+        enum harm_id id = harms_gravest(left);
+        struct text words = {0};
+        cJSON *item = tree_of_harm(id, harms_have(account->expected, id));
+        account_harm_text(run, id, &words);
+        cJSON_AddStringToObject(item, "text", text_of(&words));
+        cJSON_AddItemToArray(list, item);
+        text_close(&words);
+    }
+    if (account->ran_on_ns)
+        tree_add_ms(object, "ran_on_ms", account->ran_on_ns);
 }
 
 void tree_print(const cJSON *tree, FILE *out)

@@ -25,6 +25,10 @@ void tree_add_hash(cJSON *object, const char *name, uint64_t hash);
 cJSON *tree_of_samples(const struct samples *samples);
 /* {metric, want, got, held}. The caller owns it. */
 cJSON *tree_of_finding(const struct finding *finding);
+/* An item of a list "harms", which has the gravest first in every schema: name, title, expected. */
+cJSON *tree_of_harm(enum harm_id id, bool expected);
+/* "light", "harms" and, if the run went on after its duration, "ran_on_ms". */
+void tree_add_harms(cJSON *object, const struct run *run);
 
 /* Indented, with a newline at the end. */
 void tree_print(const cJSON *tree, FILE *out);

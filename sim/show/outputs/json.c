@@ -149,6 +149,7 @@ static void add_head(cJSON *object, const struct run *run)
         cJSON_AddNullToObject(object, "trace_hash");
     cJSON_AddStringToObject(object, "verdict", verdict_name(run->verdict));
     cJSON_AddNumberToObject(object, "exit_status", verdict_status(run->verdict));
+    tree_add_harms(object, run);
     if (run->why[0])
         cJSON_AddStringToObject(object, "why", run->why);
     cJSON_AddStringToObject(object, "liveness", run_liveness(run).text);

@@ -5,7 +5,7 @@
 struct text *finding_cells(const struct finding *finding, struct doc *doc)
 {
     doc_row(doc, finding->held ? "held" : finding->unchecked ? "?" : "MISSED");
-    doc_paint(doc, finding->held ? PAINT_GOOD : PAINT_BAD);
+    doc_paint(doc, finding->held ? PAINT_GOOD : finding->unchecked ? PAINT_WARN : PAINT_BAD);
     doc_cell(doc, finding->expectation->text);
     doc_cell(doc, finding->bound ? finding->bound->text : finding->expectation->word);
     return doc_cell(doc, finding->got_text);

@@ -3,6 +3,7 @@
 #define SIM_SHOW_TERMINAL_PAGE_H
 
 #include "sim/show/document.h"
+#include "sim/show/light.h"
 #include "sim/show/output.h"
 
 enum { PAGE_EPISODES_MAX = 8, PAGE_NAME_WIDTH_MAX = 9 };
@@ -53,12 +54,11 @@ void settings_words(const struct scenario *scenario, struct text *text);
  * outages of partitions come first. */
 void run_outages_text(const struct run *run, struct text *text);
 
-struct catch_up;
-/* "n3 has not caught up after 41 s and 4 snapshots" */
-void catch_up_text(const struct run *run, const struct catch_up *one, struct text *text);
-
 /* "EXPECTATION MISSED" */
 const char *verdict_headline(const struct run *run);
+enum light run_light(const struct run *run);
+/* What joins the headline of an amber run to its harms: ", but "; of any other run: "". */
+const char *verdict_joint(const struct run *run);
 /* "no working leader for 420 ms of 4 s, safety held, liveness held, .." */
 void verdict_text(const struct run *run, struct text *text);
 

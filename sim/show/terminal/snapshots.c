@@ -1,26 +1,13 @@
 /* Followers that needed a snapshot, and whether they caught up. */
-#include "sim/base/quantity.h"
 #include "sim/observe/measure/catch_up.h"
 #include "sim/show/terminal/page.h"
 
 enum { ROWS_MAX = 6, AT_COLUMN = 8 };
 
-void catch_up_text(const struct run *run, const struct catch_up *one, struct text *text)
-{
-    bool logs = cluster_knows(run->cluster, KNOWS_LOGS);
-    struct short_text length = short_duration(round_near(one->end_ns - one->begin_ns, 3));
-    text_add(text, "%s %s %s and %s snapshot%s", node_name(run->cluster, one->node),
-             one->end == CATCH_UP_OPEN        ? "has not caught up after"
-             : one->end == CATCH_UP_NODE_GONE ? "went down or left, still behind, after"
-             : logs                           ? "caught up after"
-                                              : "had restored the leader's state after",
-             length.text, short_count(one->sent).text, one->sent == 1 ? "" : "s");
-}
-
 static void row(const struct page *page, const struct catch_up *one)
 {
     struct text *text = page_event(page, one->begin_ns);
-    catch_up_text(page->report->run, one, text);
+    catch_up_text(page->report->run->cluster, one, text);
     if (one->outdated)
         text_add(text, ", %s of them out of date when restored", short_count(one->outdated).text);
     if (one->end == CATCH_UP_OPEN && cluster_knows(page->report->run->cluster, KNOWS_LOGS))

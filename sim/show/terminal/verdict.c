@@ -28,13 +28,6 @@ const char *verdict_headline(const struct run *run)
                                                                  : words[run->verdict];
 }
 
-/* Three digits are enough of a time that is read at a glance. */
-static uint64_t tidy_ns(uint64_t ns)
-{
-    uint64_t unit = ns >= 100 * NS_PER_S ? NS_PER_S : ns >= NS_PER_S ? 10 * NS_PER_MS : NS_PER_MS;
-    return (ns + unit / 2) / unit * unit;
-}
-
 static void add_expectations(const struct run *run, struct text *text)
 {
     uint32_t held = 0;
@@ -47,45 +40,30 @@ static void add_expectations(const struct run *run, struct text *text)
         text_add(text, ", nothing else expected");
 }
 
-/* Longer than any ordinary election, or never ended: a pass should not hide it. */
-static bool is_long_outage(const struct page *page)
-{
-    uint64_t timeout_ns = longest_timeout_ns(page->report->run->scenario);
-    for (uint32_t i = 0; i < page->episode_count; i++) {
-        const struct episode *episode = &page->episodes[i];
-        bool open = episode->outcome == OUTCOME_OPEN;
-        uint64_t end_ns = open ? page->report->run->simulated_ns : episode->end_ns;
-        if (end_ns - episode->begin_ns > (open ? 1 : 3) * timeout_ns)
-            return true;
-    }
-    return false;
-}
-
 /* "orders/4 without a leader for 7.95 s", of the worst loss. */
 static void add_loss(const struct run *run, const struct partition_outage *loss, struct text *text)
 {
     bool late = partition_outage_is_late(loss) && !loss->open;
     text_add(text, "%s%s %s %s", text->count ? ", " : "",
              partition_name(run->scenario, loss->partition).text,
-             late ? "had a new leader after" : "without a leader for",
-             short_duration(tidy_ns(late ? loss->to_ns - loss->from_ns : loss->length_ns)).text);
+             late         ? "had a new leader after"
+             : loss->open ? "without a leader for at least"
+                          : "without a leader for",
+             harm_time(late ? loss->to_ns - loss->from_ns : loss->length_ns).text);
 }
 
-/* Lost records, the worst loss of a leader, and the longest wait of a producer. */
-static void add_partitions(const struct run *run, struct text *text)
+/* The worst loss of a leader, unless a harm has told of it, and the longest wait of a producer. */
+static void add_partitions(const struct run *run, bool loss_is_told, struct text *text)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
     uint32_t count = measures_partition_outages(run->measures, outages), at = 0;
     const struct stalled *stalled;
     uint32_t partitions = measures_stalls(run->measures, &stalled), worst = 0;
-    uint64_t lost = (uint64_t)run_metric(run, "produce.lost"), wait_ns = 0;
-    if (lost)
-        text_add(text, "%s%s acknowledged record%s lost", text->count ? ", " : "",
-                 short_count(lost).text, lost == 1 ? "" : "s");
+    uint64_t wait_ns = 0;
     while (at < count && !(outages[at].episode &&
                            (outages[at].length_ns || partition_outage_is_late(&outages[at]))))
         at++;
-    if (at < count)
+    if (at < count && !loss_is_told)
         add_loss(run, &outages[at], text);
     for (uint32_t i = 0; i < partitions; i++)
         if (stalled[i].longest.to_ns - stalled[i].longest.from_ns > wait_ns) {
@@ -96,81 +74,73 @@ static void add_partitions(const struct run *run, struct text *text)
     const char *comma = text->count ? ", " : "";
     bool together = wait_ns && at < count && stalled[worst].longest.from_ns <= outages[at].to_ns &&
                     stalled[worst].longest.to_ns >= outages[at].from_ns;
+    const char *least = wait_ns && stalled[worst].longest.open ? "at least " : "";
+    if (wait_ns && *least && harms_have(run->account.harms, HARM_clients_unserved))
+        return;
     if (wait_ns >= STALL_MIN_NS && together)
-        text_add(text, ", the producer waited %s", short_duration(tidy_ns(wait_ns)).text);
+        text_add(text, ", the producer waited %s%s", least, harm_time(wait_ns).text);
     else if (wait_ns >= STALL_MIN_NS)
-        text_add(text, "%s%s without an acknowledgement for %s", comma,
-                 partition_name(run->scenario, worst).text, short_duration(tidy_ns(wait_ns)).text);
+        text_add(text, "%s%s without an acknowledgement for %s%s", comma,
+                 partition_name(run->scenario, worst).text, least, harm_time(wait_ns).text);
     else if (at == count && gap_ns >= STALL_MIN_NS)
-        text_add(text, "%sa partition could not acknowledge for %s", comma,
-                 short_duration(tidy_ns(gap_ns)).text);
-}
-
-/* A follower that has not caught up when the run ends; NULL: there is none. */
-static const struct catch_up *left_behind(const struct run *run)
-{
-    const struct catch_up *worst = catch_ups_worst(measures_catch_ups(run->measures));
-    return worst && worst->end == CATCH_UP_OPEN ? worst : NULL;
+        text_add(text, "%sa partition could not acknowledge for %s", comma, harm_time(gap_ns).text);
 }
 
 void run_outages_text(const struct run *run, struct text *text)
 {
-    struct metric_ref leaderless;
-    const struct episode *episodes;
-    uint32_t count = measures_episodes(run->measures, &episodes);
-    bool known = metric_resolve("leaderless_ms", &leaderless, NULL);
-    must(known && count > 0);
-    uint64_t all_ns = run->simulated_ns;
-    struct value without = measure_value(run->measures, &leaderless, 0);
-    uint64_t without_ns = (uint64_t)(without.number * (double)NS_PER_MS + 0.5);
-    bool open = episodes[count - 1].outcome == OUTCOME_OPEN;
-    bool controller = run->scenario->elector && run->scenario->elector->controller;
-    const char *office = controller ? "controller" : "leader";
-    if (left_behind(run))
-        catch_up_text(run, left_behind(run), text);
+    const struct harm_view view = harm_view_of(run->cluster, run->measures);
+    struct text leaderless = {0};
+    uint32_t told = account_text(run, text);
+    bool long_outage = harms_have(told, HARM_long_outage);
+    bool of_partition = long_outage && run->account.signs[HARM_long_outage].subject;
     if (run->scenario->elector)
-        add_partitions(run, text);
-    if (without_ns == 0)
-        return;
-    if (text->count)
-        text_add(text, ", ");
-    if (without_ns == all_ns) {
-        text_add(text, "no working %s in all %s", office, short_duration(tidy_ns(all_ns)).text);
-        return;
-    }
-    text_add(text, "no working %s for %s%s of", office, open ? "at least " : "",
-             short_duration(tidy_ns(without_ns)).text);
-    text_add(text, " %s", short_duration(tidy_ns(all_ns)).text);
+        add_partitions(run, of_partition || harms_have(told, HARM_partitions_down), text);
+    if (!harms_have(told, HARM_no_leader) && (!long_outage || of_partition))
+        harm_leaderless_text(&view, &leaderless);
+    if (leaderless.count)
+        text_add(text, "%s%s", text->count ? ", " : "", text_of(&leaderless));
+    text_close(&leaderless);
 }
 
 void verdict_text(const struct run *run, struct text *text)
 {
-    run_outages_text(run, text);
-    text_add(text, "%ssafety %s", text->count ? ", " : "",
-             run->cluster->stream->judge.broken && !library_failed(run) ? "broken" : "held");
-    if (run->cluster->stream->judge.broken && !library_failed(run) && run->verdict == VERDICT_PASS)
-        text_add(text, " as expected");
-    if (library_failed(run) && run->verdict == VERDICT_PASS)
-        text_add(text, ", the library failed as expected");
     size_t rules = invariants_judging(run->scenario), checked = invariants_checking(run->cluster);
+    run_outages_text(run, text);
+    if (!run->cluster->stream->judge.broken || library_failed(run))
+        text_add(text, "%ssafety held", text->count ? ", " : "");
     if (checked < rules && !run->cluster->stream->judge.broken)
         text_add(text, " in the %zu of %zu rules that could be checked", checked, rules);
     text_add(text, ", liveness %s", run->liveness_holds ? "held" : run_liveness(run).text);
     add_expectations(run, text);
 }
 
+enum light run_light(const struct run *run)
+{
+    return light_of(run->verdict == VERDICT_PASS, run->account.harms);
+}
+
+const char *verdict_joint(const struct run *run)
+{
+    return run_light(run) != LIGHT_AMBER ? "" : amber_words(account_unexpected(&run->account));
+}
+
 void page_verdict(const struct page *page)
 {
     const struct run *run = page->report->run;
-    bool passed = run->verdict == VERDICT_PASS;
-    doc_print(page->doc, "\n%s%s%s", doc_colour(page->doc, passed ? PAINT_GOOD : PAINT_BAD),
+    doc_print(page->doc, "\n%s%s%s", doc_colour(page->doc, light_paint(run_light(run))),
               verdict_headline(run), doc_colour(page->doc, PAINT_NONE));
-    bool harmed = is_long_outage(page) || left_behind(run);
-    struct text *text = doc_paragraph(page->doc, passed && harmed ? ", but " : "   ", 0);
+    struct text *text =
+        doc_paragraph(page->doc, *verdict_joint(run) ? verdict_joint(run) : "   ", 0);
     verdict_text(run, text);
     if (page->report->verified && run->verdict != VERDICT_NONDETERMINISTIC)
         text_add(text, ", run twice alike");
     bool explained = run->verdict == VERDICT_UNDECIDED || run->verdict == VERDICT_NONDETERMINISTIC;
     if (explained)
         text_add(doc_paragraph(page->doc, "", 4), "%s", run->why);
+    if (run->account.ran_on_ns && !run->account.open &&
+        !(run->account.open_at_end & run->account.harms))
+        text_add(doc_paragraph(page->doc, "", 4),
+                 "The run was cut short, so it went on for %s after its duration, until the "
+                 "cluster had recovered.",
+                 harm_time(run->account.ran_on_ns).text);
 }

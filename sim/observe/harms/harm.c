@@ -1,0 +1,121 @@
+#include "sim/observe/harms/harm.h"
+
+#include <string.h>
+
+#define ROW(name) extern const struct harm harm_##name;
+#include "sim/observe/harms/harms.def"
+#undef ROW
+
+static const struct harm *const harms[] = {
+#define ROW(name) &harm_##name,
+#include "sim/observe/harms/harms.def"
+#undef ROW
+};
+
+_Static_assert(HARM_COUNT <= 32, "a set of harms is one word");
+
+const struct harm *harm_at(enum harm_id id)
+{
+    must(id < HARM_COUNT);
+    return harms[id];
+}
+
+static enum harm_id find_word(const char *name, size_t size)
+{
+    enum harm_id id = 0;
+    while (id < HARM_COUNT &&
+           (strlen(harms[id]->name) != size || strncmp(harms[id]->name, name, size) != 0))
+        id++;
+    return id;
+}
+
+enum harm_id harm_find(const char *name)
+{
+    return find_word(name, strlen(name));
+}
+
+struct harm_view harm_view_of(const struct cluster_state *cluster, const struct measures *measures)
+{
+    return (struct harm_view){cluster, measures, longest_timeout_ns(cluster->scenario)};
+}
+
+struct harm_sign harm_look(enum harm_id id, const struct harm_view *view)
+{
+    const struct harm *harm = harm_at(id);
+    return cluster_knows(view->cluster, harm->needs) ? harm->find(view) : (struct harm_sign){0};
+}
+
+bool harm_lists(const char *list, const char *metric)
+{
+    while (list && *list) {
+        size_t size = strcspn(list, " ");
+        bool prefix = list[size - 1] == '*';
+        if (strncmp(list, metric, size - prefix) == 0 && (prefix || !metric[size]))
+            return true;
+        list += size + strspn(list + size, " ");
+    }
+    return false;
+}
+
+uint32_t harms_implied(uint32_t set)
+{
+    uint32_t implied = 0;
+    for (; set; set &= set - 1)
+        implied |= harm_at(harms_gravest(set))->implies;
+    return implied;
+}
+
+void harms_write(uint32_t set, struct text *text)
+{
+    for (const char *gap = ""; set; set &= set - 1, gap = " ")
+        text_add(text, "%s%s", gap, harm_at(harms_gravest(set))->name);
+}
+
+uint32_t harms_read(const char *names)
+{
+    uint32_t set = 0;
+    while (*names) {
+        size_t size = strcspn(names, " ");
+        enum harm_id id = find_word(names, size);
+        set |= id < HARM_COUNT ? 1U << id : 0;
+        names += size + strspn(names + size, " ");
+    }
+    return set;
+}
+
+uint64_t harm_failover_ns(const struct harm_view *view, bool of_partition)
+{
+    const struct elector_options *elector = &view->cluster->scenario->elector_options;
+    return ORDINARY_FAILOVER_TIMEOUTS * view->timeout_ns +
+           (of_partition ? elector->timeout_ns + elector->check_ns : 0);
+}
+
+const char *harm_office(const struct harm_view *view)
+{
+    const struct elector_rules *elector = view->cluster->scenario->elector;
+    return elector && elector->controller ? "controller" : "leader";
+}
+
+struct short_text harm_time(uint64_t ns)
+{
+    uint64_t unit = ns >= 100 * NS_PER_S ? NS_PER_S : ns >= NS_PER_S ? 10 * NS_PER_MS : NS_PER_MS;
+    return short_duration((ns + unit / 2) / unit * unit);
+}
+
+void harm_leaderless_text(const struct harm_view *view, struct text *text)
+{
+    const struct episode *episodes;
+    uint32_t count = measures_episodes(view->measures, &episodes);
+    uint64_t all_ns = view->cluster->now_ns, without_ns = 0;
+    must(count > 0);
+    for (uint32_t i = 0; i < count; i++)
+        without_ns += min_u64(episodes[i].end_ns, all_ns) - episodes[i].begin_ns;
+    if (without_ns == 0)
+        return;
+    if (without_ns == all_ns)
+        text_add(text, "no working %s in all %s", harm_office(view), harm_time(all_ns).text);
+    else
+        text_add(text, "no working %s for %s%s of %s", harm_office(view),
+                 episodes[count - 1].outcome == OUTCOME_OPEN ? "at least " : "",
+                 harm_time(without_ns).text, harm_time(all_ns).text);
+}

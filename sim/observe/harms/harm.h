@@ -1,0 +1,111 @@
+/* The table of harms: what can go wrong in a run, how to find it, and how to say it. Definitions
+ * for users: docs/verdicts.md. */
+#ifndef SIM_OBSERVE_HARMS_HARM_H
+#define SIM_OBSERVE_HARMS_HARM_H
+
+#include "sim/base/text.h"
+#include "sim/observe/measure/measure.h"
+
+/* Positions in the table. A set of harms has a bit for each, so its lowest bit is the gravest. */
+enum harm_id {
+#define ROW(name) HARM_##name,
+#include "sim/observe/harms/harms.def"
+#undef ROW
+    HARM_COUNT
+};
+#define HARM_BIT(name) (1U << HARM_##name)
+
+enum harm_kind {
+    HARM_EVENT, /* it has happened, and more time would not undo it */
+    HARM_STATE, /* it lasts when the run ends, and more time might end it */
+    HARM_EXCESS /* a little of it is normal: it is a harm above a limit that the timeouts set */
+};
+
+/* A run at the instant at which it is looked at. */
+struct harm_view {
+    const struct cluster_state *cluster;
+    const struct measures *measures;
+    uint64_t timeout_ns; /* the longest election timeout of any node */
+};
+
+struct harm_view harm_view_of(const struct cluster_state *cluster, const struct measures *measures);
+
+/* What a row has found. */
+struct harm_sign {
+    uint64_t count;     /* of rules, records, partitions, clients, terms ..; 0: nothing was found */
+    uint64_t length_ns; /* of a time: how long it has lasted */
+    uint32_t subject;   /* the row's own: the node, partition or client to name */
+    /* Of a state: */
+    uint64_t ordinary_ns; /* up to this length it is a request in flight, and no sign of anything */
+    uint64_t limit_ns;    /* beyond this length it is a harm even if it ends later */
+};
+
+/* Which expectations admit a harm, if they hold. Each member lists metrics, with blanks between; a
+ * name that ends in * stands for all that begin so. */
+struct admissions {
+    const char *word; /* "liveness=absent": the key, and how its value begins */
+    const char *zero; /* the bound allows only 0 */
+    const char *null; /* "== null" */
+    const char *low;  /* a share with an upper bound below 1 */
+    const char *high; /* a lower bound that the run would miss without the harm */
+};
+
+struct harm {
+    const char *name;   /* in scenarios, JSON and stores: "no-leader" */
+    const char *title;  /* "no working leader at the end" */
+    const char *help;   /* its definition, with its limit */
+    const char *metric; /* how much of it a run had; the metric says which way is worse */
+    enum harm_kind kind;
+    uint32_t needs;   /* enum knowledge: without it, the harm is not looked for */
+    uint32_t implies; /* lesser harms that follow from it, and so are no news beside it */
+    /* Metrics that it adds to, listed as in struct admissions. An upper bound on one of them that
+     * holds admits the harm; while a state lasts, their values are only lower bounds. */
+    const char *counts_in;
+    struct admissions admitted_by;
+    /* Also called in the middle of a run. */
+    struct harm_sign (*find)(const struct harm_view *view);
+    /* Adds a phrase: "no working leader for the last 55 s of 60 s". */
+    void (*text)(const struct harm_view *view, const struct harm_sign *sign, struct text *text);
+};
+
+const struct harm *harm_at(enum harm_id id);
+/* HARM_COUNT: there is none of that name. */
+enum harm_id harm_find(const char *name);
+/* What its row finds, or nothing if the driver cannot see it. */
+struct harm_sign harm_look(enum harm_id id, const struct harm_view *view);
+/* Is the metric's name in such a list? */
+bool harm_lists(const char *list, const char *metric);
+
+/* ---- sets of harms ---- */
+
+static inline bool harms_have(uint32_t harms, enum harm_id id)
+{
+    return harms >> id & 1;
+}
+
+/* HARM_COUNT: the set is empty. */
+static inline enum harm_id harms_gravest(uint32_t harms)
+{
+    return harms ? (enum harm_id)__builtin_ctz(harms) : HARM_COUNT;
+}
+
+/* All that follow from one of these. */
+uint32_t harms_implied(uint32_t harms);
+/* Their names, with blanks between, as files keep a set; and back. Unknown names are skipped. */
+void harms_write(uint32_t harms, struct text *text);
+uint32_t harms_read(const char *names);
+
+/* ---- for the rows ---- */
+
+/* An ordinary failover, with a split vote or two, takes at most so many election timeouts. */
+enum { ORDINARY_FAILOVER_TIMEOUTS = 3 };
+/* That time; with topics, also the time until a controller ends a broker's session. */
+uint64_t harm_failover_ns(const struct harm_view *view, bool of_partition);
+/* "leader", or "controller" where partitions have leaders of their own. */
+const char *harm_office(const struct harm_view *view);
+/* A time that is read at a glance: three digits. */
+struct short_text harm_time(uint64_t ns);
+/* "no working leader for 420 ms of 4 s": all episodes together; nothing if they took no time. */
+void harm_leaderless_text(const struct harm_view *view, struct text *text);
+
+#endif

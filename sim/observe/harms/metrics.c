@@ -1,0 +1,56 @@
+/* The metrics of those harms that no other family measures: what their rows find when the run ends.
+ * They have no value in a window. */
+#include "sim/observe/harms/harm.h"
+#include "sim/observe/measure/metric.h"
+
+enum row { RULES, DATA, OPEN, CLIENTS, FOLLOWERS, UNFIRED, ROWS };
+
+static const struct metric metrics[] = {
+    [RULES] = {"rules.broken", "safety rules that broke", UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
+    [DATA] = {"data.lost",
+              "acknowledged records that were lost, and records or committed entries that only "
+              "nodes hold that are down for good",
+              UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
+    [OPEN] = {"outage.open_ms", "how long no leader has worked when the run ends; 0 if one works",
+              UNIT_MS, METRIC_RUN, WORSE_HIGHER},
+    [CLIENTS] = {"clients.unserved", "clients that have waited unusually long when the run ends",
+                 UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
+    [FOLLOWERS] = {"followers.behind",
+                   "members connected to the leader that have lacked entries for more than an "
+                   "election timeout when the run ends",
+                   UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
+    [UNFIRED] = {"timeline.not_fired", "required items of the timeline that never began",
+                 UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
+};
+
+static struct value value(const void *state, const struct measures *measures, uint32_t row,
+                          const struct period *period)
+{
+    static const enum harm_id ids[ROWS] = {[RULES] = HARM_safety,
+                                           [DATA] = HARM_data_lost,
+                                           [OPEN] = HARM_no_leader,
+                                           [CLIENTS] = HARM_clients_unserved,
+                                           [FOLLOWERS] = HARM_followers_behind,
+                                           [UNFIRED] = HARM_fault_not_fired};
+    struct harm_view view = *(const struct harm_view *)state;
+    view.measures = measures;
+    if (period->window > 0 || !cluster_knows(view.cluster, harm_at(ids[row])->needs))
+        return (struct value){0};
+    struct harm_sign sign = harm_look(ids[row], &view);
+    if (row == OPEN)
+        return value_ms(sign.length_ns);
+    return value_of(sign.length_ns < sign.ordinary_ns ? 0 : (double)sign.count);
+}
+
+static void finish(void *state, const struct cluster_state *cluster)
+{
+    *(struct harm_view *)state = harm_view_of(cluster, NULL);
+}
+
+const struct family family_harms = {
+    .metrics = metrics,
+    .count = ROWS,
+    .state_size = sizeof(struct harm_view),
+    .finish = finish,
+    .value = value,
+};

@@ -1,0 +1,85 @@
+#include "sim/observe/harms/harm.h"
+#include "sim/observe/judge/promise.h"
+#include "sim/observe/measure/produce_waits.h"
+#include "sim/observe/metrics/waits.h"
+
+/* A shorter wait is a request in flight, however fast the network is. */
+#define IN_FLIGHT_NS (250 * NS_PER_MS)
+
+/* A subject from here on is a partition: its producer may get acknowledgements from others. */
+#define OF_PARTITION (UINT32_C(1) << 31)
+
+static void note_longest(struct harm_sign *sign, uint64_t length_ns, uint32_t subject)
+{
+    if (length_ns < sign->length_ns || (length_ns == sign->length_ns && sign->subject))
+        return;
+    sign->length_ns = length_ns;
+    sign->subject = subject;
+}
+
+static void find_partitions(const struct harm_view *view, struct harm_sign *sign)
+{
+    const struct stalled *partitions;
+    uint32_t count = measures_stalls(view->measures, &partitions);
+    for (uint32_t i = 0; i < count; i++)
+        if (partitions[i].waiting)
+            note_longest(sign, view->cluster->now_ns - partitions[i].since_ns, OF_PARTITION | i);
+}
+
+static struct harm_sign find(const struct harm_view *view)
+{
+    const struct cluster_state *cluster = view->cluster;
+    struct harm_sign sign = {0};
+    if (!cluster->scenario->client_count)
+        return sign;
+    sign.ordinary_ns = max_u64(IN_FLIGHT_NS, 2 * health_of(cluster)->stall.usual_ns);
+    sign.limit_ns = max_u64(sign.ordinary_ns, harm_failover_ns(view, cluster->brokers));
+    for (uint32_t client = 1; client <= cluster->scenario->client_count; client++) {
+        uint64_t since_ns = client_waits_since_ns(view->measures, cluster, client);
+        if (since_ns == NS_MAX)
+            continue;
+        sign.count += cluster->now_ns - since_ns >= sign.ordinary_ns;
+        note_longest(&sign, cluster->now_ns - since_ns, client);
+    }
+    find_partitions(view, &sign);
+    sign.count = max_u64(sign.count, sign.subject != 0);
+    return sign;
+}
+
+static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+{
+    const struct scenario *scenario = view->cluster->scenario;
+    struct short_text length = harm_time(sign->length_ns);
+    if (sign->subject & OF_PARTITION) {
+        text_add(text, "%s acknowledged no record for the last %s",
+                 partition_name(scenario, sign->subject & ~OF_PARTITION).text, length.text);
+        return;
+    }
+    if (scenario->client_count == 1)
+        text_add(text, "the client");
+    else
+        text_add(text, "client %u", sign->subject);
+    text_add(text,
+             client_was_served(view->measures, sign->subject)
+                 ? " was not served for the last %s"
+                 : " was never served, and has waited %s",
+             length.text);
+    if (sign->count > 1)
+        text_add(text, " (%s clients wait)", short_count(sign->count).text);
+}
+
+const struct harm harm_clients_unserved = {
+    .name = "clients-unserved",
+    .title = "clients not served",
+    .help = "the run ends with a client whose commands or reads all fail, or with a partition that "
+            "acknowledges no record",
+    .metric = "clients.unserved",
+    .kind = HARM_STATE,
+    .counts_in = "client.outage_ms produce.stall_ms commit_gap_ms partition.longest_outage_ms "
+                 "partition.acked_ms",
+    .admitted_by = {.zero = "command.acked produce.acked read.count entries.applied",
+                    .high = "clients.unserved client.outage_ms produce.stall_ms commit_gap_ms "
+                            "partition.longest_outage_ms"},
+    .find = find,
+    .text = say,
+};

@@ -1,0 +1,104 @@
+#include "sim/cluster/faults.h"
+#include "sim/observe/harms/harm.h"
+#include "sim/observe/judge/chain.h"
+#include "sim/observe/measure/partition_log.h"
+
+/* Nodes that are down, and that nothing in the scenario brings back. Before its duration is over,
+ * a heal may still come. */
+static struct raft_set gone_for_good(const struct cluster_state *cluster)
+{
+    struct raft_set gone = {{0}};
+    for (uint32_t id = 1; cluster->now_ns >= cluster->end_ns && id <= cluster->node_count; id++) {
+        const struct fault_query down = {
+            .running = true, .node = id, .effects = EFFECT(KEEPS_DOWN) | EFFECT(FAILS_WRITES)};
+        if (cluster->nodes[id]->running)
+            continue;
+        for (const struct deed *deed = NULL; (deed = fault_next(cluster, &down, deed));)
+            if (fault_end_ns(deed) == NS_MAX)
+                raft_set_add(&gone, id);
+    }
+    return gone;
+}
+
+/* Up to where the node's log is the committed one. */
+static uint64_t committed_prefix(const struct cluster_state *cluster, uint32_t id)
+{
+    uint64_t low = 0, high = chains_of(cluster)->committed_last;
+    while (low < high) {
+        uint64_t middle = high - (high - low) / 2;
+        if (chain_at(cluster, id, middle) == committed_at(cluster, middle).chain)
+            low = middle;
+        else
+            high = middle - 1;
+    }
+    return low;
+}
+
+/* Without clients, the log holds nothing that anybody was promised. */
+static uint64_t stranded_entries(const struct cluster_state *cluster, const struct raft_set *gone)
+{
+    uint64_t last = chains_of(cluster)->committed_last, kept = 0;
+    if (!cluster_knows(cluster, KNOWS_LOGS) || !cluster->commands)
+        return 0;
+    for (uint32_t id = 1; id <= cluster->node_count && kept < last; id++)
+        if (!raft_set_has(gone, id))
+            kept = max_u64(kept, committed_prefix(cluster, id));
+    return last - kept;
+}
+
+struct data {
+    uint64_t lost, stranded; /* records */
+    uint64_t entries;        /* of the Raft log, stranded */
+};
+
+static struct data data_of(const struct harm_view *view)
+{
+    const struct cluster_state *cluster = view->cluster;
+    struct raft_set gone = gone_for_good(cluster);
+    bool any_gone = raft_set_next(&gone, 0) != 0;
+    struct data data = {.entries = any_gone ? stranded_entries(cluster, &gone) : 0};
+    if (!cluster->brokers || !cluster_knows(cluster, KNOWS_REPLICAS))
+        return data;
+    const struct partition_logs *logs = measures_state(view->measures, &family_produce);
+    data.lost = logs->tally.now[COUNT_LOST];
+    data.stranded = any_gone ? partition_logs_stranded(logs, cluster, &gone) : 0;
+    return data;
+}
+
+static struct harm_sign find(const struct harm_view *view)
+{
+    if (!view->cluster->brokers && !view->cluster->commands)
+        return (struct harm_sign){0};
+    struct data data = data_of(view);
+    return (struct harm_sign){.count = data.lost + data.stranded + data.entries};
+}
+
+static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+{
+    struct data data = data_of(view);
+    (void)sign;
+    if (data.lost)
+        text_add(text, "%s acknowledged record%s lost", short_count(data.lost).text,
+                 data.lost == 1 ? "" : "s");
+    if (data.stranded)
+        text_add(text, "%s%s acknowledged record%s only on brokers that never return",
+                 data.lost ? ", " : "", short_count(data.stranded).text,
+                 data.stranded == 1 ? " is" : "s are");
+    if (data.entries)
+        text_add(text, "%s%s committed entr%s only on nodes that never return",
+                 data.lost || data.stranded ? ", " : "", short_count(data.entries).text,
+                 data.entries == 1 ? "y is" : "ies are");
+}
+
+const struct harm harm_data_lost = {
+    .name = "data-lost",
+    .title = "acknowledged data lost",
+    .help = "a later leader lacks acknowledged records, or acknowledged data is only on nodes that "
+            "the scenario takes down for good",
+    .metric = "data.lost",
+    .kind = HARM_EVENT,
+    .counts_in = "data.lost produce.lost",
+    .admitted_by = {.word = "safety=broken:", .high = "data.lost produce.lost"},
+    .find = find,
+    .text = say,
+};

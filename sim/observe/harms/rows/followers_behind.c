@@ -1,0 +1,62 @@
+#include "sim/observe/harms/harm.h"
+#include "sim/observe/measure/catch_up.h"
+#include "sim/observe/metrics/waits.h"
+
+/* The oldest catch-up by snapshots that has not ended; NULL: there is none. */
+static const struct catch_up *open_catch_up(const struct harm_view *view)
+{
+    const struct catch_ups *all = measures_catch_ups(view->measures);
+    for (size_t i = 0; i < all->count; i++)
+        if (all->items[i].end == CATCH_UP_OPEN)
+            return &all->items[i];
+    return NULL;
+}
+
+/* A follower that needs snapshots is behind however briefly it has been. */
+static struct harm_sign find(const struct harm_view *view)
+{
+    const struct cluster_state *cluster = view->cluster;
+    const struct catch_up *catch_up = open_catch_up(view);
+    struct lag lag = followers_lag(view->measures, cluster);
+    if (catch_up)
+        return (struct harm_sign){.count = max_u64(lag.count, 1),
+                                  .length_ns = cluster->now_ns - catch_up->begin_ns,
+                                  .subject = catch_up->node};
+    if (!lag.count)
+        return (struct harm_sign){0};
+    return (struct harm_sign){.count = lag.count,
+                              .length_ns = cluster->now_ns - lag.since_ns,
+                              .subject = lag.node,
+                              .ordinary_ns = view->timeout_ns,
+                              .limit_ns = harm_failover_ns(view, false)};
+}
+
+static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+{
+    if (open_catch_up(view)) {
+        catch_up_text(view->cluster, open_catch_up(view), text);
+        return;
+    }
+    if (!sign->subject)
+        text_add(text, "no node has applied the latest committed entries");
+    else if (sign->count == 1)
+        text_add(text, "%s has not caught up", node_name(view->cluster, sign->subject));
+    else
+        text_add(text, "%s and %s more have not caught up", node_name(view->cluster, sign->subject),
+                 short_count(sign->count - 1).text);
+    text_add(text, " for %s", harm_time(sign->length_ns).text);
+}
+
+const struct harm harm_followers_behind = {
+    .name = "followers-behind",
+    .title = "followers that do not catch up or apply",
+    .help = "the run ends with a member that is connected to the leader but still needs snapshots, "
+            "or has lacked or not applied committed entries for more than an election timeout",
+    .metric = "followers.behind",
+    .kind = HARM_STATE,
+    .counts_in = "followers.lag_ms snapshots.catch_up_ms snapshots.delivery_ms",
+    .admitted_by = {.zero = "entries.applied",
+                    .high = "followers.* snapshots.behind snapshots.catch_up_ms"},
+    .find = find,
+    .text = say,
+};

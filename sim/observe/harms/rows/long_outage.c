@@ -1,0 +1,67 @@
+#include "sim/observe/harms/harm.h"
+#include "sim/observe/judge/promise.h"
+#include "sim/observe/measure/partition_episode.h"
+
+/* An outage that has not ended is long after one election timeout already. */
+static void find_of_leader(const struct harm_view *view, struct harm_sign *sign)
+{
+    const struct episode *episodes;
+    uint32_t count = measures_episodes(view->measures, &episodes);
+    for (uint32_t i = 0; i < count; i++) {
+        bool open = episodes[i].outcome == OUTCOME_OPEN;
+        uint64_t length_ns =
+            (open ? view->cluster->now_ns : episodes[i].end_ns) - episodes[i].begin_ns;
+        if (length_ns <= (open ? view->timeout_ns : harm_failover_ns(view, false)))
+            continue;
+        sign->count++;
+        sign->length_ns = max_u64(sign->length_ns, length_ns);
+    }
+}
+
+/* The subject is 1 + the partition, if a partition had the longest outage. */
+static struct harm_sign find(const struct harm_view *view)
+{
+    struct harm_sign sign = {0};
+    const struct partition_gap *gaps;
+    find_of_leader(view, &sign);
+    size_t count = view->cluster->brokers ? measures_partition_gaps(view->measures, &gaps) : 0;
+    for (size_t i = 0; i < count; i++) {
+        uint64_t length_ns = min_u64(gaps[i].to_ns, view->cluster->now_ns) - gaps[i].from_ns;
+        if (gaps[i].waits || length_ns <= harm_failover_ns(view, true))
+            continue;
+        sign.count++;
+        if (length_ns > sign.length_ns) {
+            sign.length_ns = length_ns;
+            sign.subject = 1 + gaps[i].partition;
+        }
+    }
+    return sign;
+}
+
+static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+{
+    if (!sign->subject)
+        harm_leaderless_text(view, text);
+    else
+        text_add(text, "%s without a leader for %s",
+                 partition_name(view->cluster->scenario, sign->subject - 1).text,
+                 harm_time(sign->length_ns).text);
+}
+
+#define TIMES                                                                                      \
+    "startup.* failover* outage.total_ms outage.longest_ms leaderless_ms partition.total_ms "      \
+    "partition[* partition.unavailable_ms partition.longest_outage_ms"
+
+const struct harm harm_long_outage = {
+    .name = "long-outage",
+    .title = "long time without a leader",
+    .help =
+        "an outage took more than 3 of the longest election timeout, or more than 1 and had not "
+        "ended; that of a partition, a broker's session more",
+    .metric = "outage.longest_ms",
+    .kind = HARM_EXCESS,
+    .counts_in = TIMES,
+    .admitted_by = {.word = "liveness=absent", .low = "availability", .high = TIMES},
+    .find = find,
+    .text = say,
+};

@@ -1,0 +1,41 @@
+#include "sim/observe/harms/harm.h"
+
+static struct harm_sign find(const struct harm_view *view)
+{
+    const struct episode *episodes;
+    uint32_t count = measures_episodes(view->measures, &episodes);
+    if (health_of(view->cluster)->serving)
+        return (struct harm_sign){0};
+    must(count > 0);
+    return (struct harm_sign){.count = 1,
+                              .length_ns = view->cluster->now_ns - episodes[count - 1].begin_ns,
+                              .limit_ns = harm_failover_ns(view, false)};
+}
+
+static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+{
+    uint64_t all_ns = view->cluster->now_ns;
+    if (sign->length_ns == all_ns)
+        text_add(text, "no working %s in all %s", harm_office(view), harm_time(all_ns).text);
+    else
+        text_add(text, "no working %s for the last %s of %s", harm_office(view),
+                 harm_time(sign->length_ns).text, harm_time(all_ns).text);
+}
+
+const struct harm harm_no_leader = {
+    .name = "no-leader",
+    .title = "no working leader at the end",
+    .help = "the run ends without a working leader or controller",
+    .metric = "outage.open_ms",
+    .kind = HARM_STATE,
+    .implies = HARM_BIT(clients_unserved) | HARM_BIT(followers_behind) | HARM_BIT(long_outage),
+    .counts_in = "startup.* failover* outage.total_ms outage.longest_ms leaderless_ms "
+                 "commit_gap_ms",
+    .admitted_by = {.word = "liveness=absent",
+                    .zero = "leaders.count entries.committed",
+                    .null = "startup.* failover*",
+                    .low = "availability",
+                    .high = "outage.* leaderless_ms commit_gap_ms"},
+    .find = find,
+    .text = say,
+};

@@ -1,0 +1,64 @@
+#include "sim/observe/harms/harm.h"
+#include "sim/observe/judge/promise.h"
+#include "sim/observe/measure/partition_episode.h"
+
+/* Since when the partition has had no leader that works; NS_MAX: it has one. A leader that only
+ * waits for followers is one: what that costs shows in its clients. */
+static uint64_t down_since_ns(const struct partition_episodes *all, uint32_t partition)
+{
+    const struct partition_state *state = &all->states[partition];
+    if (!state->leader)
+        return 0;
+    const struct partition_gap *gap = state->gap ? &all->gaps[state->gap - 1] : NULL;
+    return gap && !gap->waits ? gap->from_ns : NS_MAX;
+}
+
+static struct harm_sign find(const struct harm_view *view)
+{
+    struct harm_sign sign = {0};
+    if (!view->cluster->brokers)
+        return sign;
+    const struct partition_episodes *all = measures_state(view->measures, &family_partitions);
+    for (uint32_t partition = 0; partition < all->partition_count; partition++) {
+        uint64_t since_ns = down_since_ns(all, partition);
+        if (since_ns == NS_MAX)
+            continue;
+        if (sign.count++ == 0 || view->cluster->now_ns - since_ns > sign.length_ns) {
+            sign.length_ns = view->cluster->now_ns - since_ns;
+            sign.subject = partition;
+        }
+    }
+    sign.limit_ns = harm_failover_ns(view, true);
+    return sign;
+}
+
+static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+{
+    const struct scenario *scenario = view->cluster->scenario;
+    struct short_text name = partition_name(scenario, sign->subject);
+    if (sign->count == 1)
+        text_add(text, "%s without a working leader", name.text);
+    else
+        text_add(text, "%s of %s partitions without a working leader, %s",
+                 short_count(sign->count).text, short_count(scenario->layout.partition_count).text,
+                 name.text);
+    text_add(text, " %s %s", sign->length_ns == view->cluster->now_ns ? "in all" : "for the last",
+             harm_time(sign->length_ns).text);
+}
+
+const struct harm harm_partitions_down = {
+    .name = "partitions-down",
+    .title = "partitions without a leader at the end",
+    .help = "the run ends with a partition whose leader is down, cut off or cannot write",
+    .metric = "partition.leaderless",
+    .kind = HARM_STATE,
+    .implies = HARM_BIT(clients_unserved) | HARM_BIT(long_outage),
+    .counts_in = "partition.unavailable_ms partition.longest_outage_ms partition.offline_ms "
+                 "partition.total_ms partition.acked_ms partition[*",
+    .admitted_by = {.zero = "produce.acked",
+                    .null = "partition.* partition[*",
+                    .high = "partition.leaderless partition.unavailable_ms "
+                            "partition.longest_outage_ms partition.offline_ms"},
+    .find = find,
+    .text = say,
+};

@@ -1,0 +1,31 @@
+#include <string.h>
+
+#include "sim/observe/harms/harm.h"
+
+static struct harm_sign find(const struct harm_view *view)
+{
+    const struct stream *stream = view->cluster->stream;
+    return (struct harm_sign){.count = stream->judge.broken ? 1 + stream->damage_count : 0};
+}
+
+static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+{
+    const char *rule = view->cluster->stream->judge.rule;
+    if (strcmp(rule, LIBRARY_FAILED) == 0)
+        text_add(text, "the library failed");
+    else
+        text_add(text, "the safety rule %s broke", rule);
+    if (sign->count > 1)
+        text_add(text, ", and then %s more", short_count(sign->count - 1).text);
+}
+
+const struct harm harm_safety = {
+    .name = "safety",
+    .title = "safety broken",
+    .help = "a safety rule broke, or the library under test failed",
+    .metric = "rules.broken",
+    .kind = HARM_EVENT,
+    .admitted_by = {.word = "safety=broken:"},
+    .find = find,
+    .text = say,
+};

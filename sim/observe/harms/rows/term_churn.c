@@ -1,0 +1,61 @@
+#include "sim/observe/harms/harm.h"
+
+/* Ten split votes in a row are all but impossible; a node that campaigns in vain begins a term with
+ * each timeout. */
+enum { TERMS_LIMIT = 10, WITHIN_TIMEOUTS = 30 };
+
+/* The start, and each fault that takes the leader away, needs one term. */
+static bool was_needed(const struct term_begun *terms, uint32_t at, const struct episode *episodes)
+{
+    uint32_t episode = terms[at].episode;
+    return episode != UINT32_MAX && episodes[episode].cause != CAUSE_UNPLANNED &&
+           (at == 0 || terms[at - 1].episode != episode);
+}
+
+/* The count is of all terms that were not needed, once some stretch has too many of them. */
+static struct harm_sign find(const struct harm_view *view)
+{
+    const struct term_begun *terms;
+    const struct episode *episodes;
+    uint32_t count = measures_terms(view->measures, &terms), needless = 0;
+    uint64_t recent_ns[TERMS_LIMIT]; /* when the latest of them began, a ring */
+    bool churns = false;
+    if (count < TERMS_LIMIT)
+        return (struct harm_sign){0};
+    measures_episodes(view->measures, &episodes);
+    for (uint32_t i = 0; i < count; i++) {
+        if (was_needed(terms, i, episodes))
+            continue;
+        recent_ns[needless++ % TERMS_LIMIT] = terms[i].at_ns;
+        churns |= needless >= TERMS_LIMIT && terms[i].at_ns - recent_ns[needless % TERMS_LIMIT] <=
+                                                 WITHIN_TIMEOUTS * view->timeout_ns;
+    }
+    return (struct harm_sign){.count = churns ? needless : 0};
+}
+
+static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+{
+    const struct term_begun *terms;
+    uint32_t count = measures_terms(view->measures, &terms), failed = 0;
+    (void)sign;
+    for (uint32_t i = 0; i < count; i++)
+        failed += term_failed(&terms[i]);
+    text_add(text, "term churn: %s terms in %s", short_count(count).text,
+             harm_time(view->cluster->now_ns).text);
+    if (failed)
+        text_add(text, ", %s of them without a leader", short_count(failed).text);
+}
+
+const struct harm harm_term_churn = {
+    .name = "term-churn",
+    .title = "term churn",
+    .help = "10 terms began within 30 of the longest election timeout, besides the one that the "
+            "start and each fault of the leader needs",
+    .metric = "terms.begun",
+    .kind = HARM_EXCESS,
+    .counts_in = "terms.begun term.last",
+    .admitted_by = {.high = "terms.* term.last campaigns split_votes leaders.count "
+                            "leaders.disrupted elections.unplanned"},
+    .find = find,
+    .text = say,
+};

@@ -1,0 +1,23 @@
+/* Who is waiting now, as the families clients.c and followers.c have followed it. */
+#ifndef SIM_OBSERVE_METRICS_WAITS_H
+#define SIM_OBSERVE_METRICS_WAITS_H
+
+#include "sim/observe/measure/measure.h"
+
+/* Since when all commands, or all reads, of the client (from 1) have failed or wait; NS_MAX: its
+ * last ones succeeded, or it has stopped sending and was served before. */
+uint64_t client_waits_since_ns(const struct measures *measures, const struct cluster_state *cluster,
+                               uint32_t client);
+/* Has anything that it sent ever succeeded? */
+bool client_was_served(const struct measures *measures, uint32_t client);
+
+/* Members that are connected to the leader and have not applied what they should have. */
+struct lag {
+    uint32_t count; /* 0: none */
+    uint32_t node;  /* the first; 0: no node at all has applied what the leader has committed */
+    uint64_t since_ns;
+};
+
+struct lag followers_lag(const struct measures *measures, const struct cluster_state *cluster);
+
+#endif

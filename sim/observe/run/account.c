@@ -1,0 +1,184 @@
+#include "sim/observe/run/account.h"
+
+#include <string.h>
+
+#include "sim/observe/run/expectation.h"
+
+/* ---- which harms the scenario expects ---- */
+
+static bool is_upper(const struct bound *bound)
+{
+    return bound->op == BOUND_LE || bound->op == BOUND_LT;
+}
+
+static bool lists(const char *list, const struct expectation *expectation)
+{
+    return harm_lists(list, expectation->metric) || harm_lists(list, expectation->text);
+}
+
+bool account_bounds(enum harm_id id, const struct expectation *expectation,
+                    const struct bound *bound)
+{
+    const struct harm *harm = harm_at(id);
+    return harm->kind == HARM_STATE && bound->time && is_upper(bound) &&
+           lists(harm->counts_in, expectation);
+}
+
+uint64_t account_largest_bound_ns(const struct scenario *scenario, enum harm_id id)
+{
+    const struct expectations *const lists[] = {&scenario->expect, &scenario->sweep_expect};
+    double largest_ms = 0;
+    for (size_t list = 0; list < countof(lists); list++)
+        for (uint32_t i = 0; i < lists[list]->count; i++) {
+            const struct expectation *expectation = &lists[list]->items[i];
+            for (uint32_t b = 0; b < expectation->bound_count; b++)
+                if (account_bounds(id, expectation, &expectation->bounds[b]) &&
+                    expectation->bounds[b].number > largest_ms)
+                    largest_ms = expectation->bounds[b].number;
+        }
+    return largest_ms < (double)(NS_MAX / NS_PER_MS) ? (uint64_t)(largest_ms * NS_PER_MS) : NS_MAX;
+}
+
+/* How much the harm adds to the metric of a finding. */
+static double share_of(const struct harm_sign *sign, const struct bound *bound)
+{
+    return bound->time ? (double)sign->length_ns / (double)NS_PER_MS : (double)sign->count;
+}
+
+static bool word_admits(const char *word, const struct expectation *expectation)
+{
+    size_t key = strlen(expectation->metric);
+    return word && strncmp(word, expectation->metric, key) == 0 && word[key] == '=' &&
+           strncmp(word + key + 1, expectation->word, strlen(word + key + 1)) == 0;
+}
+
+/* Does the finding, which holds, demand the harm? */
+static bool demands(const struct run *run, enum harm_id id, const struct finding *finding)
+{
+    const struct admissions *by = &harm_at(id)->admitted_by;
+    const struct expectation *expectation = finding->expectation;
+    const struct bound *bound = finding->bound;
+    if (!bound)
+        return word_admits(by->word, expectation);
+    bool ends_earlier =
+        expectation->window > 0 && run->scenario->windows[expectation->window - 1].to_ns <
+                                       run->simulated_ns - run->account.signs[id].length_ns;
+    if (harm_at(id)->kind == HARM_STATE && ends_earlier)
+        return false;
+    if (bound->op == BOUND_NULL)
+        return lists(by->null, expectation) && finding->unended;
+    if (lists(by->zero, expectation) && !bound_holds(bound, value_of(1)) &&
+        !(finding->got.number > 0))
+        return true;
+    if (lists(by->low, expectation) && !bound_holds(bound, value_of(1)))
+        return true;
+    double without = finding->got.number - share_of(&run->account.signs[id], bound);
+    return lists(by->high, expectation) && !is_upper(bound) &&
+           !bound_holds(bound, value_of(without > 0 ? without : 0));
+}
+
+/* Has the finding, which holds, seen all of the harm and found it small enough? */
+static bool tolerates(const struct run *run, enum harm_id id, const struct finding *finding)
+{
+    const double rounding_ms = 1e-3;
+    return finding->bound && is_upper(finding->bound) && !finding->at_least &&
+           !harms_have(run->account.open, id) &&
+           lists(harm_at(id)->counts_in, finding->expectation) &&
+           finding->got.number + rounding_ms >= share_of(&run->account.signs[id], finding->bound);
+}
+
+static uint32_t named_harms(const struct scenario *scenario)
+{
+    uint32_t named = 0;
+    for (uint32_t i = 0; i < scenario->expected_harms.count; i++)
+        named |= harms_read(scenario->expected_harms.items[i].name);
+    return named;
+}
+
+/* Of these harms. What follows from an expected harm is expected too. */
+static uint32_t expected_of(const struct run *run, uint32_t harms)
+{
+    uint32_t expected = harms & named_harms(run->scenario);
+    for (uint32_t left = harms; left; left &= left - 1) {
+        enum harm_id id = harms_gravest(left);
+        for (uint32_t i = 0; i < run->finding_count; i++) {
+            const struct finding *finding = &run->findings[i];
+            if (finding->held && (demands(run, id, finding) || tolerates(run, id, finding)))
+                expected |= 1U << id;
+        }
+    }
+    return (expected | harms_implied(expected)) & harms;
+}
+
+/* ---- which harms the run has ---- */
+
+void account_open(struct run *run)
+{
+    struct account *account = &run->account;
+    const struct harm_view view = harm_view_of(run->cluster, run->measures);
+    /* A run that was stopped from outside its scenario has no end to be judged. */
+    bool has_end =
+        run->end == RUN_DURATION || run->end == RUN_UNTIL || run->end == RUN_NOTHING_LEFT;
+    account->harms = account->open = account->expected = account->from_sequel = 0;
+    account->ran_on_ns = 0;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+        bool is_state = harm_at(id)->kind == HARM_STATE;
+        account->signs[id] = is_state && !has_end ? (struct harm_sign){0} : harm_look(id, &view);
+        account->lasted_on_ns[id] = 0;
+        if (account->signs[id].count)
+            *(is_state ? &account->open : &account->harms) |= 1U << id;
+    }
+    account->open_at_end = account->open;
+    if (account->open)
+        account->expected = expected_of(run, account->harms | account->open);
+}
+
+/* A state that lasted at the run's end is a harm if it is long. If it is not known how long it is,
+ * only a run that its own "until" has ended gets the benefit of the doubt. */
+static bool state_is_harm(const struct run *run, enum harm_id id)
+{
+    const struct account *account = &run->account;
+    const struct harm_sign *sign = &account->signs[id];
+    uint64_t length_ns = sign->length_ns + account->lasted_on_ns[id];
+    bool in_doubt = harms_have(account->open, id) && run->end != RUN_UNTIL;
+    return length_ns > sign->limit_ns || (in_doubt && length_ns >= sign->ordinary_ns);
+}
+
+void account_close(struct run *run)
+{
+    struct account *account = &run->account;
+    for (uint32_t left = account->open_at_end; left; left &= left - 1)
+        if (state_is_harm(run, harms_gravest(left)))
+            account->harms |= 1U << harms_gravest(left);
+    account->expected = account->harms ? expected_of(run, account->harms) : 0;
+}
+
+/* ---- in words ---- */
+
+void account_harm_text(const struct run *run, enum harm_id id, struct text *text)
+{
+    const struct account *account = &run->account;
+    const struct run *seen_in = harms_have(account->from_sequel, id) ? run->sequel : run;
+    const struct harm_view view = harm_view_of(seen_in->cluster, seen_in->measures);
+    must(harms_have(account->harms, id));
+    harm_at(id)->text(&view, &account->signs[id], text);
+    if (seen_in != run)
+        text_add(text, " after the end");
+    else if (account->lasted_on_ns[id] && harms_have(account->open, id))
+        text_add(text, " (and for at least %s after the end)",
+                 harm_time(account->lasted_on_ns[id]).text);
+    else if (account->lasted_on_ns[id])
+        text_add(text, " (and for about %s after the end)",
+                 harm_time(account->lasted_on_ns[id]).text);
+}
+
+uint32_t account_text(const struct run *run, struct text *text)
+{
+    uint32_t told = run->account.harms & ~harms_implied(run->account.harms);
+    const char *gap = "";
+    for (uint32_t left = told; left; left &= left - 1, gap = "; ") {
+        text_add(text, "%s", gap);
+        account_harm_text(run, harms_gravest(left), text);
+    }
+    return told;
+}

@@ -1,0 +1,33 @@
+/* The one account of a run's harm: which rows of the table apply, and which of those the scenario
+ * expects. Every command reads it, and judges by no list of its own. */
+#ifndef SIM_OBSERVE_RUN_ACCOUNT_H
+#define SIM_OBSERVE_RUN_ACCOUNT_H
+
+#include "sim/observe/run/state.h"
+
+/* Looks for all harms at the run's end, and which of them the findings so far admit. */
+void account_open(struct run *run);
+/* Decides, with what running on has shown and with the final findings. */
+void account_close(struct run *run);
+
+/* Does more time add to the value that this expectation bounds from above, while the state lasts?
+ */
+bool account_bounds(enum harm_id id, const struct expectation *expectation,
+                    const struct bound *bound);
+/* The same for any expectation of the scenario or of its sweep: the largest such bound in ns, or 0.
+ */
+uint64_t account_largest_bound_ns(const struct scenario *scenario, enum harm_id id);
+
+/* The harms that the scenario does not expect: they fail a strict run. */
+static inline uint32_t account_unexpected(const struct account *account)
+{
+    return account->harms & ~account->expected;
+}
+
+/* Adds the phrase of one harm that the run has. */
+void account_harm_text(const struct run *run, enum harm_id id, struct text *text);
+/* Adds those of all, the gravest first, without those that follow from a graver one. Returns the
+ * harms that it has told. */
+uint32_t account_text(const struct run *run, struct text *text);
+
+#endif

@@ -1,0 +1,224 @@
+#include "sim/observe/run/expectation.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/observe/harms/harm.h"
+#include "sim/observe/judge/observer.h"
+
+bool bound_holds(const struct bound *bound, struct value value)
+{
+    if (!value.known)
+        return bound->op == BOUND_NULL;
+    switch (bound->op) {
+    case BOUND_LE:
+        return value.number <= bound->number;
+    case BOUND_LT:
+        return value.number < bound->number;
+    case BOUND_GE:
+        return value.number >= bound->number;
+    case BOUND_GT:
+        return value.number > bound->number;
+    case BOUND_EQ:
+        return !(value.number < bound->number) && !(value.number > bound->number);
+    case BOUND_NE:
+        return value.number < bound->number || value.number > bound->number;
+    case BOUND_NULL:
+        return false;
+    }
+    return false;
+}
+
+static enum unit unit_of(const struct metric *metric, const char *statistic)
+{
+    return statistic && strcmp(statistic, "count") == 0 ? UNIT_COUNT : metric->unit;
+}
+
+void value_text(char *text, size_t size, const struct metric *metric, const char *statistic,
+                struct value value)
+{
+    if (!value.known)
+        snprintf(text, size, "null");
+    else if (unit_of(metric, statistic) == UNIT_MS)
+        snprintf(text, size, "%s ms", short_number(value.number, 1).text);
+    else
+        snprintf(text, size, "%s", short_number(value.number, 6).text);
+}
+
+struct episodes_metric episodes_metric(const char *metric)
+{
+    struct episodes_metric total;
+    snprintf(total.name, sizeof total.name, "%.*s.total_ms", (int)strcspn(metric, "."), metric);
+    return total;
+}
+
+void missing_text(char *text, size_t size, const struct metric_ref *ref, uint64_t episodes,
+                  bool unended)
+{
+    bool failover = ref->metric->kind != METRIC_RUN && !ref->startup;
+    snprintf(text, size, "%s",
+             unended                     ? "it did not end"
+             : failover && episodes == 0 ? "no failover happened"
+                                         : "it did not happen");
+}
+
+/* ---- what is expected ---- */
+
+bool expectation_resolve(const struct expectation *expectation, struct metric_ref *ref,
+                         const char **statistic)
+{
+    char whole[128];
+    *statistic = NULL;
+    if (!expectation->statistic)
+        return metric_resolve(expectation->metric, ref, NULL);
+    snprintf(whole, sizeof whole, "%s.%s", expectation->metric, expectation->statistic);
+    if (metric_resolve(whole, ref, NULL))
+        return true;
+    *statistic = expectation->statistic;
+    return metric_resolve(expectation->metric, ref, NULL);
+}
+
+static bool check_units(const struct scenario *scenario, const struct expectation *expectation,
+                        enum unit unit, struct error *error)
+{
+    bool time = unit == UNIT_MS;
+    for (uint32_t i = 0; i < expectation->bound_count; i++) {
+        const struct bound *bound = &expectation->bounds[i];
+        if (bound->share && unit != UNIT_FRACTION)
+            return refuse_at(error, scenario, &expectation->place,
+                             "%s is no fraction: expected a bound such as \"<= %s\", got \"%s\"",
+                             expectation->text, time ? "500ms" : "3", bound->text);
+        if (bound->time == time || (bound->number <= 0 && bound->number >= 0))
+            continue;
+        return refuse_at(error, scenario, &expectation->place,
+                         time ? "%s is a time: expected a bound with a unit, such as \"<= 500ms\", "
+                                "got \"%s\""
+                              : "%s has no unit: expected a bound such as \"<= 3\", got \"%s\"",
+                         expectation->text, bound->text);
+    }
+    return true;
+}
+
+static bool check_metric(const struct scenario *scenario, const struct expectation *expectation,
+                         struct error *error)
+{
+    struct metric_ref ref;
+    struct suggestion nearest;
+    const char *statistic;
+    if (!expectation_resolve(expectation, &ref, &statistic)) {
+        metric_resolve(expectation->metric, &ref, &nearest);
+        return refuse_at(error, scenario, &expectation->place, "no metric is called \"%s\"%s",
+                         expectation->metric, suggest_hint(&nearest).text);
+    }
+    if (statistic && !statistic_known(statistic))
+        return refuse_at(error, scenario, &expectation->place,
+                         "no statistic is called \"%s\": expected min, max, mean, count, first, "
+                         "last, p1, p5, p10, p25, p50, p75, p90, p95, p99 or p999",
+                         statistic);
+    if (!metric_is_measured(ref.metric, scenario) ||
+        (scenario->until_failover && expectation->window > 0))
+        return refuse_at(
+            error, scenario, &expectation->place,
+            "a run that stops at its failover cannot check this; remove it, or all with the change "
+            "'%sexpect={}'",
+            strncmp(expectation->place.path, "$.sweep", strlen("$.sweep")) == 0 ? "sweep." : "");
+    return check_units(scenario, expectation, unit_of(ref.metric, statistic), error);
+}
+
+static bool check_rule(const struct scenario *scenario, const struct place *place, const char *rule,
+                       struct error *error)
+{
+    struct suggestion nearest = {.word = rule};
+    for (size_t i = 0; i < invariant_count(); i++) {
+        if (strcmp(invariant_at(i)->name, rule) == 0)
+            return true;
+        suggest_try(&nearest, invariant_at(i)->name);
+    }
+    if (strstr(place->path, "continue_after"))
+        suggest_try(&nearest, UNTIL_LOSS);
+    return refuse_at(error, scenario, place, "no rule is called \"%s\"%s", rule,
+                     suggest_hint(&nearest).text);
+}
+
+static bool check_word(const struct scenario *scenario, const struct expectation *expectation,
+                       struct error *error)
+{
+    const char *word = expectation->word;
+    bool safety = strcmp(expectation->metric, "safety") == 0;
+    if (!safety || strcmp(word, "holds") == 0) /* reading has refused all other words */
+        return true;
+    if (strncmp(word, BROKEN, strlen(BROKEN)) != 0)
+        return refuse_at(error, scenario, &expectation->place,
+                         "expected \"holds\" or \"broken:RULE\", got \"%s\"", word);
+    const char *rule = word + strlen(BROKEN);
+    return strcmp(rule, LIBRARY_FAILED) == 0 ||
+           check_rule(scenario, &expectation->place, rule, error);
+}
+
+static bool check_all(const struct scenario *scenario, const struct expectations *expectations,
+                      struct error *error)
+{
+    for (uint32_t i = 0; i < expectations->count; i++) {
+        const struct expectation *expectation = &expectations->items[i];
+        if (!(expectation->word ? check_word : check_metric)(scenario, expectation, error))
+            return false;
+    }
+    return true;
+}
+
+static bool is_of_one_run(const struct expectation *expectation)
+{
+    struct metric_ref ref;
+    const char *statistic;
+    return !expectation->word && expectation_resolve(expectation, &ref, &statistic) && statistic &&
+           (strcmp(statistic, "first") == 0 || strcmp(statistic, "last") == 0);
+}
+
+/* What one run breaks, and must break, another may not: that is expected of each. Runs have no
+ * order, so nothing is the first of them. */
+static bool check_sweep(const struct scenario *scenario, struct error *error)
+{
+    for (uint32_t i = 0; i < scenario->sweep_expect.count; i++) {
+        const struct expectation *expectation = &scenario->sweep_expect.items[i];
+        if (is_of_one_run(expectation))
+            return refuse_at(error, scenario, &expectation->place,
+                             "expected a statistic of all runs, such as min, max, mean or p99; the "
+                             "first and the last stand in \"expect\"");
+        if (strcmp(expectation->text, "linearizable") == 0)
+            return refuse_at(error, scenario, &expectation->place,
+                             "expected it of each run, in \"expect\"");
+        if (expectation->word && strcmp(expectation->word, "holds") != 0)
+            return refuse_at(error, scenario, &expectation->place,
+                             "expected \"holds\" of a sweep, got \"%s\"; what each run must break "
+                             "stands in \"expect\"",
+                             expectation->word);
+    }
+    return true;
+}
+
+static bool check_harm(const struct scenario *scenario, const struct given_name *harm,
+                       struct error *error)
+{
+    struct suggestion nearest = {.word = harm->name};
+    if (harm_find(harm->name) < HARM_COUNT)
+        return true;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        suggest_try(&nearest, harm_at(id)->name);
+    return refuse_at(error, scenario, &harm->place, "unknown harm \"%s\"%s", harm->name,
+                     suggest_hint(&nearest).text);
+}
+
+bool expectations_check(const struct scenario *scenario, struct error *error)
+{
+    for (uint32_t i = 0; i < scenario->expected_harms.count; i++)
+        if (!check_harm(scenario, &scenario->expected_harms.items[i], error))
+            return false;
+    for (uint32_t i = 0; i < scenario->continue_after.count; i++) {
+        const struct given_name *rule = &scenario->continue_after.items[i];
+        if (strcmp(rule->name, UNTIL_LOSS) != 0 &&
+            !check_rule(scenario, &rule->place, rule->name, error))
+            return false;
+    }
+    return check_all(scenario, &scenario->expect, error) &&
+           check_all(scenario, &scenario->sweep_expect, error) && check_sweep(scenario, error);
+}

@@ -1,0 +1,147 @@
+#include "sim/observe/run/sequel.h"
+
+#include "sim/cluster/faults.h"
+#include "sim/observe/run/account.h"
+#include "sim/observe/run/steps.h"
+
+struct question {
+    uint32_t bounded;  /* open states that an expectation bounds */
+    uint64_t limit_ns; /* up to when to wait for an answer */
+};
+
+/* Is it worth waiting longer for the end of this state? A leader is waited for until liveness can
+ * be judged, a bounded time for its true length, anything else until it is long. */
+static bool is_awaited(const struct run *run, const struct question *question, enum harm_id id)
+{
+    const struct account *account = &run->account;
+    const struct harm_sign *sign = &account->signs[id];
+    uint64_t length_ns = sign->length_ns + account->lasted_on_ns[id];
+    if (harms_have(question->bounded, id))
+        return true;
+    bool judged = run->liveness.absent || (account->ran_on_ns && run->sequel->liveness.absent);
+    return !harms_have(account->expected, id) &&
+           (length_ns <= sign->limit_ns || (id == HARM_no_leader && !judged));
+}
+
+static bool awaits_any(const struct run *run, const struct question *question, uint32_t states)
+{
+    for (; states; states &= states - 1)
+        if (is_awaited(run, question, harms_gravest(states)))
+            return true;
+    return false;
+}
+
+/* The open states that are more than a request in flight. */
+static uint32_t unusual(const struct account *account)
+{
+    uint32_t states = 0;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        if (harms_have(account->open, id) &&
+            account->signs[id].length_ns >= account->signs[id].ordinary_ns)
+            states |= 1U << id;
+    return states;
+}
+
+/* Faults that are planned to end are waited for; then comes the longest wait for a leader that
+ * liveness allows, or the largest bound. */
+static struct question question_of(const struct run *run)
+{
+    const struct cluster_state *cluster = run->cluster;
+    const struct fault_query running = {.running = true};
+    struct question question = {0};
+    uint64_t from_ns = cluster->now_ns, wait_ns = liveness_longest_ns(run->scenario);
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+        uint64_t bound_ns =
+            harms_have(run->account.open, id) ? account_largest_bound_ns(run->scenario, id) : 0;
+        question.bounded |= bound_ns ? 1U << id : 0;
+        wait_ns = max_u64(wait_ns, max_u64(bound_ns, run->account.signs[id].limit_ns) + NS_PER_S);
+    }
+    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &running, deed));)
+        if (fault_end_ns(deed) < NS_MAX)
+            from_ns = max_u64(from_ns, fault_end_ns(deed));
+    question.limit_ns = from_ns + min_u64(wait_ns, SEQUEL_MAX_NS);
+    return question;
+}
+
+/* Notes which of the states that were open at the run's end are the same ones still. */
+static void look(struct run *run, const struct harm_view *view)
+{
+    struct account *account = &run->account;
+    uint64_t after_ns = account->ran_on_ns = view->cluster->now_ns - run->simulated_ns;
+    for (uint32_t left = account->open; left; left &= left - 1) {
+        enum harm_id id = harms_gravest(left);
+        struct harm_sign sign = harm_look(id, view);
+        if (sign.count && sign.length_ns >= after_ns)
+            account->lasted_on_ns[id] = after_ns;
+        else
+            account->open &= ~(1U << id);
+    }
+}
+
+/* Liveness may need longer than was foreseen: on lossy links, or where few nodes can win. */
+static uint64_t limit_now_ns(const struct run *run, const struct question *question)
+{
+    const struct run *sequel = run->sequel;
+    uint64_t limit_ns = question->limit_ns, judged_ns = 0;
+    if (harms_have(run->account.open, HARM_no_leader) && sequel->cluster->now_ns >= limit_ns &&
+        !sequel->liveness.absent && !liveness_needs(&sequel->liveness, sequel->cluster, &judged_ns))
+        limit_ns = max_u64(limit_ns, judged_ns + NS_PER_S);
+    return limit_ns;
+}
+
+static void run_on(struct run *run, const struct question *question)
+{
+    struct run *sequel = run->sequel;
+    struct account *account = &run->account;
+    const struct harm_view view = harm_view_of(sequel->cluster, sequel->measures);
+    uint64_t at_ns = run->simulated_ns;
+    bool goes_on = true;
+    while (goes_on) {
+        at_ns += max_u64(view.timeout_ns / 20 + 1, (at_ns - run->simulated_ns) / 50);
+        goes_on = run_until(sequel, at_ns);
+        if (sequel->cluster->now_ns <= run->simulated_ns)
+            return; /* out of events before the run's own end */
+        look(run, &view);
+        goes_on = goes_on && awaits_any(run, question, account->open) &&
+                  at_ns < limit_now_ns(run, question);
+    }
+}
+
+/* What had not happened by the run's end may follow from it, as records that a new leader lacks. */
+static void take_lost_data(struct run *run)
+{
+    struct account *account = &run->account;
+    const struct harm_view view = harm_view_of(run->sequel->cluster, run->sequel->measures);
+    struct harm_sign sign = harm_look(HARM_data_lost, &view);
+    if (!sign.count) {
+        account->harms &= ~HARM_BIT(data_lost); /* the nodes that held it came back */
+    } else if (!harms_have(account->harms, HARM_data_lost)) {
+        account->harms |= HARM_BIT(data_lost);
+        account->from_sequel |= HARM_BIT(data_lost);
+        account->signs[HARM_data_lost] = sign;
+    }
+}
+
+bool sequel_run(struct run *run)
+{
+    struct account *account = &run->account;
+    if (!account->open || run->end != RUN_DURATION || !run->may_run_on ||
+        harms_have(account->expected, HARM_no_leader))
+        return false;
+    const struct question question = question_of(run);
+    if (!awaits_any(run, &question, unusual(account)))
+        return false;
+    struct run_options options = run->sequel_options;
+    options.run_on_ns = SEQUEL_MAX_NS;
+    uint64_t events = run->cluster->popped + SEQUEL_EVENTS_MAX;
+    options.event_limit = options.event_limit ? min_u64(options.event_limit, events) : events;
+    if (!run->sequel)
+        run->sequel = run_new();
+    run_prepare(run->sequel, run->scenario, run->seed, &options);
+    run_on(run, &question);
+    run_finish(run->sequel);
+    if (!account->ran_on_ns)
+        return false;
+    take_lost_data(run);
+    return true;
+}

@@ -1,0 +1,248 @@
+/* The account of a run's harm: what is found, what the scenario may expect, and running on. */
+#include <stdio.h>
+#include <string.h>
+
+#include "tests/unit/quoted.h"
+#include "tests/unit/stage.h"
+#include "tests/unit/unit.h"
+
+#define ETCD "'cluster': {'nodes': 3, 'raft': {'preset': 'etcd-3.5'}}, "
+#define LAN "'network': {'latency': '1ms'}, "
+#define LED "{'at': '10ms', 'do': 'campaign', 'node': 'n1'}"
+#define KAFKA                                                                                      \
+    "'cluster': {'nodes': 6, 'controllers': 3, 'raft': {'preset': 'kraft-4.3'}}, " LAN             \
+    "'topics': [{'name': 't', 'partitions': 3, 'replication_factor': 3, "                          \
+    "'min_insync_replicas': 2}], 'elector': {'rules': 'kraft'}, "
+#define PRODUCER "'clients': [{'produce': {'topic': 't', 'every': '100ms', 'acks': 'all'}}], "
+#define QUORUM_LOST                                                                                \
+    "'duration': '20s', " ETCD LAN "'timeline': [{'at': '5s', 'do': 'crash', 'node': ['n1', "      \
+    "'n2']}]"
+#define LEADER_DIES_LATE                                                                           \
+    "'duration': '10s', " ETCD "'timeline': [{'at': '9.9s', 'do': 'crash', 'node': 'leader'}]"
+#define BROKER_DIES_LATE                                                                           \
+    "'duration': '20s', " KAFKA PRODUCER                                                           \
+    "'timeline': [{'at': '18s', 'do': 'crash', 'node': 'partition-leader:t/0'}]"
+#define REMOVED_LEADER                                                                             \
+    "'cluster': {'nodes': 3, 'raft': {'preset': 'raft-rs-0.7'}}, 'timeline': [{'at': '6s', 'do': " \
+    "'remove-node', 'node': 'leader'}]"
+
+static const struct {
+    const char *claim, *scenario;
+    const char *harms, *expected; /* by name */
+    int status;
+} cases[] = {
+    {"an ordinary failover is no harm",
+     "'duration': '10s', " ETCD LAN "'timeline': [{'at': '5s', 'do': 'crash', 'node': 'leader'}]",
+     "", "", 0},
+    {"nor is one that the run's end cuts short", LAN LEADER_DIES_LATE, "", "", 0},
+    {"its bound is judged by its true length",
+     LAN LEADER_DIES_LATE ", 'expect': {'outage.longest_ms': '<= 500ms'}", "", "", 1},
+    {"which may meet the bound", LAN LEADER_DIES_LATE ", 'expect': {'failover.total_ms': '<= 5s'}",
+     "", "", 0},
+    {"a lost quorum is amber", QUORUM_LOST, "no-leader long-outage", "", 0},
+    {"a strict scenario fails on it", QUORUM_LOST ", 'strict': true", "no-leader long-outage", "",
+     1},
+    {"liveness does not hold of it", QUORUM_LOST ", 'expect': {'liveness': 'holds'}",
+     "no-leader long-outage", "", 6},
+    {"unless the scenario names that end",
+     QUORUM_LOST ", 'strict': true, 'expected_harms': 'no-leader', 'expect': {'liveness': 'holds'}",
+     "no-leader long-outage", "no-leader long-outage", 0},
+    {"or an expectation admits it",
+     QUORUM_LOST ", 'strict': true, 'expect': {'liveness': 'holds', 'availability': '< 0.5'}",
+     "no-leader long-outage", "no-leader long-outage", 0},
+    {"a bound that holds without the harm admits nothing",
+     QUORUM_LOST ", 'strict': true, 'expect': {'leaderless_ms': '>= 1ms', 'availability': '> 0.1'}",
+     "no-leader long-outage", "", 1},
+    {"a time that never ends misses its bound",
+     QUORUM_LOST ", 'expect': {'outage.longest_ms': '<= 10min'}", "no-leader long-outage", "", 1},
+    {"a bound beyond the limit is undecided",
+     QUORUM_LOST ", 'expect': {'outage.longest_ms': '<= 2h'}", "no-leader long-outage", "", 6},
+    {"a run too short to require a leader goes on", "'duration': '7s', " LAN REMOVED_LEADER,
+     "no-leader", "", 4},
+    {"small loss only lengthens the wait",
+     "'duration': '7s', 'network': {'latency': '1ms', 'loss': 0.01, 'transport': "
+     "'tcp'}, " REMOVED_LEADER,
+     "no-leader", "", 4},
+    {"so does ample bandwidth",
+     "'duration': '7s', 'network': {'latency': '1ms', 'bandwidth': '1Gbit/s'}, " REMOVED_LEADER,
+     "no-leader", "", 4},
+    {"heavy loss requires no leader",
+     "'duration': '7s', 'network': {'latency': '1ms', 'loss': 0.05}, " REMOVED_LEADER, "no-leader",
+     "", 0},
+    {"nor do clocks that stand still",
+     "'duration': '15s', 'cluster': {'nodes': 3}, " LAN
+     "'timeline': [{'at': '2s', 'do': 'clock-jump', 'node': 'all', 'by': '-1h'}, {'at': '3s', "
+     "'do': 'crash', 'node': 'leader'}]",
+     "no-leader long-outage", "", 0},
+    {"a restarted process does not wait for its clock",
+     "'duration': '15s', 'cluster': {'nodes': 3}, " LAN
+     "'timeline': [{'at': '2s', 'do': 'clock-jump', 'node': 'all', 'by': '-1h'}, {'at': '3s', "
+     "'do': 'restart', 'node': 'all'}]",
+     "", "", 0},
+    {"entries that only dead nodes hold are lost",
+     "'duration': '10s', " ETCD LAN
+     "'clients': [{'propose': {'every': '100ms'}}], 'timeline': [" LED
+     ", {'at': '2s', 'do': 'isolate', 'node': 'n3', 'for': '3s'}, {'at': '4s', 'do': 'crash', "
+     "'node': ['n1', 'n2']}]",
+     "data-lost no-leader clients-unserved long-outage", "", 0},
+    {"so are records that a power failure takes",
+     "'duration': '50s', " KAFKA PRODUCER "'timeline': [{'at': '20s', 'do': 'crash', 'node': "
+     "['n1', 'n2', 'n3'], 'power': true, 'for': '1s'}]",
+     "data-lost", "", 0},
+    {"partitions without brokers have no leader",
+     "'duration': '60s', " KAFKA
+     "'timeline': [{'at': '10s', 'do': 'crash', 'node': ['n1', 'n2', 'n3']}]",
+     "partitions-down long-outage", "", 0},
+    {"a broker's failover that the end cuts short is no harm", BROKER_DIES_LATE, "", "", 0},
+    {"its stall is judged by its true length",
+     BROKER_DIES_LATE ", 'expect': {'produce.stall_ms': '<= 5s'}", "", "", 1},
+    {"one partition that stalls leaves its producer unserved",
+     "'duration': '40s', " KAFKA PRODUCER
+     "'timeline': [{'at': '15s', 'do': 'cut', 'from': 'partition-leader:t/0', 'to': ['n1', 'n2', "
+     "'n3'], 'both': true}]",
+     "partitions-down clients-unserved long-outage", "", 0},
+    {"a client beside a dead node is not served",
+     "'duration': '15s', " ETCD LAN
+     "'clients': [{'propose': {'every': '200ms', 'ask': 'any'}, 'at': 'n2'}], 'timeline': [" LED
+     ", {'at': '3s', 'do': 'crash', 'node': 'n2'}]",
+     "clients-unserved", "", 0},
+    {"nor is one that only reads",
+     "'duration': '15s', " ETCD LAN
+     "'clients': [{'read': {'every': '200ms', 'ask': 'any'}, 'at': 'n2'}], 'timeline': [" LED
+     ", {'at': '3s', 'do': 'crash', 'node': 'n2'}]",
+     "clients-unserved", "", 0},
+    {"a follower that gets no entries is behind",
+     "'duration': '15s', " ETCD LAN
+     "'clients': [{'propose': {'every': '200ms'}}], 'timeline': [" LED
+     ", {'at': '3s', 'do': 'drop', 'to': 'n3', 'kinds': ['append']}]",
+     "followers-behind", "", 0},
+    {"an outage of many timeouts is long",
+     "'duration': '30s', " ETCD LAN
+     "'timeline': [{'at': '5s', 'do': 'crash', 'node': 'all', 'for': '10s'}]",
+     "long-outage", "", 0},
+    {"a bound that has measured it allows it",
+     "'duration': '30s', " ETCD LAN
+     "'strict': true, 'expect': {'outage.longest_ms': '<= 20s'}, 'timeline': [{'at': '5s', 'do': "
+     "'crash', 'node': 'all', 'for': '10s'}]",
+     "long-outage", "long-outage", 0},
+    {"a node that campaigns in vain churns terms",
+     "'duration': '30s', 'cluster': {'nodes': 3, 'raft': {'preset': 'etcd-3.5', 'pre_vote': "
+     "false}}, " LAN "'timeline': [" LED ", {'at': '3s', 'do': 'isolate', 'node': 'n3'}]",
+     "term-churn", "", 0},
+    {"one term for each crash is no churn",
+     "'duration': '60s', " ETCD LAN
+     "'chaos': [{'every': '4s', 'until': '55s', 'do': 'crash', 'node': 'leader', 'for': '500ms'}]",
+     "", "", 0},
+    {"a fault that never fires is amber",
+     "'duration': '10s', " ETCD LAN "'timeline': [" LED
+     ", {'when': {'record': 'became_leader', 'count': 5}, 'do': 'crash', 'node': 'leader'}]",
+     "fault-not-fired", "", 0},
+    {"a timeline of which nothing fires is undecided",
+     "'duration': '10s', " ETCD LAN "'timeline': [{'when': {'record': 'became_leader', 'count': "
+     "5}, 'do': 'crash', 'node': 'leader'}]",
+     "fault-not-fired", "", 6},
+    {"a run that its until ends does not go on",
+     "'duration': '10s', " ETCD LAN
+     "'until': {'record': 'crashed'}, 'timeline': [{'at': '5s', 'do': 'crash', 'node': 'all'}], "
+     "'expect': {'liveness': 'holds'}",
+     "", "", 0},
+};
+
+static void open_case(struct stage *stage, const char *scenario)
+{
+    struct text text = {0};
+    struct error error = {0};
+    text_add(&text, "{%s}", scenario);
+    *stage = (struct stage){.run = run_new()};
+    ck_assert_msg(quoted_read(text_of(&text), &stage->scenario, &error) &&
+                      expectations_check(&stage->scenario, &error),
+                  "%s", error.text);
+    text_close(&text);
+}
+
+START_TEST(a_run_has_these_harms_and_this_exit_status)
+{
+    struct stage stage;
+    struct text harms = {0}, expected = {0}, words = {0};
+    open_case(&stage, cases[_i].scenario);
+    stage_run(&stage);
+    harms_write(stage.run->account.harms, &harms);
+    harms_write(stage.run->account.expected, &expected);
+    account_text(stage.run, &words);
+    int status = verdict_status(stage.run->verdict);
+    ck_assert_msg(strcmp(text_of(&harms), cases[_i].harms) == 0 &&
+                      strcmp(text_of(&expected), cases[_i].expected) == 0 &&
+                      status == cases[_i].status,
+                  "%s: got [%s], of which [%s] expected, exit status %d", cases[_i].claim,
+                  text_of(&harms), text_of(&expected), status);
+    ck_assert_int_eq(words.count > 0, harms.count > 0);
+    text_close(&harms);
+    text_close(&expected);
+    text_close(&words);
+    stage_close(&stage);
+}
+END_TEST
+
+START_TEST(running_on_changes_neither_the_hash_nor_the_metrics)
+{
+    struct stage stage;
+    open_case(&stage, cases[_i].scenario);
+    run_execute(stage.run, &stage.scenario, 1, &(struct run_options){.stops_at_duration = true});
+    uint64_t hash = stage.run->trace_hash, end_ns = stage.run->simulated_ns;
+    double leaderless_ms = run_metric(stage.run, "leaderless_ms");
+    ck_assert_uint_eq(stage.run->account.ran_on_ns, 0);
+    stage_run(&stage);
+    ck_assert_uint_eq(stage.run->trace_hash, hash);
+    ck_assert_uint_eq(stage.run->simulated_ns, end_ns);
+    ck_assert_double_eq(run_metric(stage.run, "leaderless_ms"), leaderless_ms);
+    stage_close(&stage);
+}
+END_TEST
+
+static void check_listed(const char *list, const char *harm)
+{
+    char name[64];
+    struct metric_ref ref;
+    while (list && *list) {
+        size_t size = strcspn(list, " ");
+        snprintf(name, sizeof name, "%.*s", (int)size, list);
+        ck_assert_msg(name[size - 1] == '*' || metric_resolve(name, &ref, NULL),
+                      "%s lists the unknown metric %s", harm, name);
+        list += size + strspn(list + size, " ");
+    }
+}
+
+START_TEST(a_harm_names_known_metrics_and_implies_only_lesser_harms)
+{
+    const struct harm *harm = harm_at((enum harm_id)_i);
+    const struct admissions *by = &harm->admitted_by;
+    const char *const lists[] = {harm->counts_in, by->zero, by->null, by->low, by->high};
+    struct metric_ref ref;
+    ck_assert(metric_resolve(harm->metric, &ref, NULL) && ref.metric->worse != WORSE_NEITHER);
+    for (size_t i = 0; i < countof(lists); i++)
+        check_listed(lists[i], harm->name);
+    ck_assert_int_gt(harms_gravest(harm->implies), _i);
+    ck_assert_uint_eq(harms_read(harm->name), 1U << _i);
+}
+END_TEST
+
+START_TEST(every_metric_says_which_way_is_worse)
+{
+    for (size_t i = 0; i < metric_count(); i++)
+        ck_assert_msg(metric_at(i)->worse, "%s does not", metric_at(i)->name);
+}
+END_TEST
+
+Suite *suite_harms(void)
+{
+    Suite *suite = suite_create("harms");
+    TCase *tests = tcase_create("account");
+    tcase_add_loop_test(tests, a_run_has_these_harms_and_this_exit_status, 0, (int)countof(cases));
+    tcase_add_loop_test(tests, running_on_changes_neither_the_hash_nor_the_metrics, 0,
+                        (int)countof(cases));
+    tcase_add_loop_test(tests, a_harm_names_known_metrics_and_implies_only_lesser_harms, 0,
+                        HARM_COUNT);
+    tcase_add_test(tests, every_metric_says_which_way_is_worse);
+    suite_add_tcase(suite, tests);
+    return suite;
+}
