@@ -254,6 +254,14 @@ static void add_flag(const char *item, struct text *text)
     text_shell(text, is_backend(item) ? item + strlen(SETTING_BACKEND) : item);
 }
 
+bool settings_change_runs(const struct settings *settings)
+{
+    for (uint32_t i = 0; i < settings->count; i++)
+        if (strcmp(settings->items[i], SETTING_STRICT) != 0)
+            return true;
+    return false;
+}
+
 bool settings_have_backend(const struct settings *settings)
 {
     for (uint32_t i = 0; i < settings->count; i++)

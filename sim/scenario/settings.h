@@ -28,6 +28,8 @@ bool scenario_tree(struct json *json, const char *file, const struct settings *s
 /* The change that --strict made. */
 #define SETTING_STRICT "strict=true"
 
+/* Is there a change other than --strict, which only judges the same run more strictly? */
+bool settings_change_runs(const struct settings *settings);
 /* Does one of the changes name a library or program? */
 bool settings_have_backend(const struct settings *settings);
 /* Adds " --backend FILE" for each of these changes, as a shell takes it: a scenario that was

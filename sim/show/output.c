@@ -53,7 +53,7 @@ enum golden golden_compare(const struct report *report, uint64_t *accepted)
     free(text);
     free(path);
     if (!read || seed != report->run->seed || version != TRACE_HASH_VERSION ||
-        report->settings->count > 0)
+        settings_change_runs(report->settings))
         return GOLDEN_NONE;
     return *accepted == report->run->trace_hash ? GOLDEN_SAME : GOLDEN_DIFFERS;
 }
