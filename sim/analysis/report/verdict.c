@@ -58,11 +58,8 @@ bool report_verdict(const struct study *study, struct text *words)
         text_add(words, "All %s runs failed as the scenario expects.", runs.text);
     else
         text_add(words, "All %s runs were safe%s and met every expectation%s.", runs.text,
-                 sweep->leaderless ? "" : ", elected a leader when they could,",
+                 sweep->live < sweep->runs ? "" : ", elected a leader when they could,",
                  missed ? " of a single run" : "");
-    if (sweep->leaderless)
-        text_add(words, " At the end of %s of them no leader works, and none was required.",
-                 short_count(sweep->leaderless).text);
     text_add(words, " Outages: ");
     sweep_outages_text(sweep, words);
     text_add(words, ".");

@@ -80,6 +80,7 @@ static bool add_run(struct store *store, const struct result *result)
     bind_harms(run, 10, result->harms);
     bind_harms(run, 11, result->expected);
     sqlite3_bind_int(run, 12, result->unjudged);
+    sqlite3_bind_int(run, 13, result->judged);
     bind_values(run, STORE_RUN_FIXED + 1, result->values, store->columns->run_count);
     return insert(store, run);
 }

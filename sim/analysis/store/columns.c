@@ -62,7 +62,8 @@ struct head {
     uint64_t seed, trace_hash, events, simulated_ns;
     uint32_t verdict, rule_size, detail_size, episode_count, partition_count, asked_count;
     uint32_t later_size, harms, expected;
-    uint8_t broken, absent, unjudged, harms_known;
+    uint8_t broken, absent, unjudged, judged, harms_known;
+    uint8_t unused[7];
 };
 
 /* The fixed part of an episode; its values follow. */
@@ -87,6 +88,7 @@ void pack_head(const struct columns *columns, const struct result *result, struc
                         .broken = result->broken,
                         .absent = result->absent,
                         .unjudged = result->unjudged,
+                        .judged = result->judged,
                         .harms_known = result->harms_known,
                         .harms = result->harms,
                         .expected = result->expected,
@@ -206,6 +208,7 @@ void columns_pack(const struct columns *columns, struct run *run, struct bytes *
                             .broken = judge->broken,
                             .absent = run->liveness_absent,
                             .unjudged = run->only_unjudged,
+                            .judged = run->liveness_holds || run->liveness_absent,
                             .harms_known = true,
                             .harms = run->account.harms,
                             .expected = run->account.expected,
@@ -261,6 +264,7 @@ struct result unpack_head(struct unpacking *unpacking)
                             .broken = head.broken,
                             .absent = head.absent,
                             .unjudged = head.unjudged,
+                            .judged = head.judged,
                             .harms_known = head.harms_known,
                             .harms = head.harms,
                             .expected = head.expected,

@@ -53,7 +53,9 @@ struct result {
     /* It ends without a leader and "liveness": "holds" could not be judged. Its verdict here is a
      * pass: that leaves a sweep undecided only if it is true of all runs. */
     bool unjudged;
-    bool harms_known;         /* false: the run is from an older store */
+    bool judged; /* its liveness held or was absent */
+    bool
+        harms_known; /* false: it is from an older store, and has the harms that its columns show */
     uint32_t harms, expected; /* as in struct account */
     const double *values;     /* [run_count]; NaN: null. NULL: it died */
     const char *rule;         /* safety; "" */
@@ -61,6 +63,13 @@ struct result {
     const char *detail; /* why it did not pass; "" */
     uint32_t episode_count, partition_count, asked_count;
 };
+
+/* Did the scenario's `until` end the run? */
+static inline bool result_met_until(const struct result *run, const struct scenario *scenario)
+{
+    return scenario->until.given &&
+           (!scenario->duration_given || run->simulated_ns < scenario->duration_ns);
+}
 
 /* Packs a finished run. */
 void columns_pack(const struct columns *columns, struct run *run, struct bytes *out);

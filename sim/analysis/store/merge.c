@@ -109,7 +109,7 @@ static bool copy(struct store *store)
     for (size_t i = 0; i < countof(tables) && ok; i++)
         ok = store_copy_table(store, tables[i],
                               "WHERE NOT EXISTS (SELECT 1 FROM main.run m WHERE m.seed = p.seed)");
-    return ok && store_fill_outages(store) && store_do(store, "COMMIT");
+    return ok && store_fill_columns(store) && store_do(store, "COMMIT");
 }
 
 static bool attach(struct store *store, const char *path)

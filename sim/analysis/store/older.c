@@ -63,9 +63,43 @@ static bool fill_partition_outages(struct store *store)
                     "WHERE \"partition.longest_outage_ms\" IS NULL AND simulated_ms NOT NULL");
 }
 
-bool store_fill_outages(struct store *store)
+/* Liveness was judged if it was absent, or if no outage was open at the end. */
+static bool fill_end(struct store *store)
 {
-    return fill_raft_outages(store) && fill_partition_outages(store);
+    return store_do(store, "UPDATE main.run SET (\"outage.open_ms\", judged) = "
+                           "(SELECT coalesce(run.simulated_ms - max(at_ms), 0), "
+                           "NOT run.live OR count(*) = 0 "
+                           "FROM main.episode e WHERE e.seed = run.seed AND outcome = 'open') "
+                           "WHERE judged IS NULL AND simulated_ms NOT NULL");
+}
+
+bool store_fill_columns(struct store *store)
+{
+    return fill_raft_outages(store) && fill_partition_outages(store) && fill_end(store);
+}
+
+/* Does any value above 0 of that metric show the harm? An excess needs the run's timeouts. */
+static bool shows(const struct harm *harm, const char *metric)
+{
+    return harm->kind != HARM_EXCESS &&
+           (strcmp(harm->metric, metric) == 0 ||
+            (harm->kind == HARM_EVENT && harm_lists(harm->counts_in, metric)));
+}
+
+/* These runs did not go on after their end, so every state that was open then counts, unless the
+ * scenario's `until` or a broken rule stopped the run. Of the expectations, only the verdict is
+ * known: a run that passes with broken safety or absent liveness was expected to. */
+void store_derive_harms(const struct columns *columns, struct result *run)
+{
+    bool has_end = !run->broken && !result_met_until(run, columns->scenario);
+    run->harms = run->broken ? HARM_BIT(safety) : 0;
+    for (uint32_t i = 0; i < columns->run_count; i++)
+        for (enum harm_id id = 0; run->values[i] > 0 && id < HARM_COUNT; id++)
+            if ((has_end || harm_at(id)->kind != HARM_STATE) &&
+                shows(harm_at(id), columns->run[i].name))
+                run->harms |= 1U << id;
+    if (run->verdict == VERDICT_PASS && (run->broken || run->absent))
+        run->expected = run->harms;
 }
 
 bool store_take_older(struct store *store, const char *path)
@@ -77,7 +111,7 @@ bool store_take_older(struct store *store, const char *path)
     sqlite3_free(attach);
     for (size_t i = 0; i < countof(tables) && ok; i++)
         ok = store_copy_table(store, tables[i], "");
-    return ok && store_fill_outages(store) &&
+    return ok && store_fill_columns(store) &&
            store_do(store, "UPDATE main.sweep SET (first_seed, last_seed) = "
                            "(SELECT first_seed, last_seed FROM part.sweep);"
                            "COMMIT; DETACH part");

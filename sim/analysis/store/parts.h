@@ -8,7 +8,7 @@
 #include "sim/base/text.h"
 
 /* Columns of a table before those of metrics. */
-enum { STORE_RUN_FIXED = 12, STORE_EPISODE_FIXED = 8, STORE_PARTITION_FIXED = 8, STORE_ASKED = 3 };
+enum { STORE_RUN_FIXED = 13, STORE_EPISODE_FIXED = 8, STORE_PARTITION_FIXED = 8, STORE_ASKED = 3 };
 
 struct store {
     sqlite3 *handle;
@@ -45,8 +45,10 @@ bool store_check_format(sqlite3 *handle, const char *path, struct error *error);
 
 /* Copies rows of the attached store `part`, column by column by their names. */
 bool store_copy_table(struct store *store, const char *table, const char *where);
-/* Runs of a version that did not count outages get theirs from their episodes. */
-bool store_fill_outages(struct store *store);
+/* Runs of an older version get the columns that follow from their others and their episodes. */
+bool store_fill_columns(struct store *store);
+/* Gives a run that was stored without its harms those that its columns show. */
+void store_derive_harms(const struct columns *columns, struct result *run);
 /* Fills an empty store with the results of another version's. */
 bool store_take_older(struct store *store, const char *path);
 

@@ -152,9 +152,12 @@ static void read_run(struct scan *scan, sqlite3_stmt *row)
                          .harms_known = sqlite3_column_type(row, 9) != SQLITE_NULL,
                          .harms = harms_read(store_text(row, 9)),
                          .expected = harms_read(store_text(row, 10)),
-                         .unjudged = number_at(row, 11)};
+                         .unjudged = number_at(row, 11),
+                         .judged = number_at(row, 12)};
     read_rows(scan, &run);
     run.values = values_at(scan, row, STORE_RUN_FIXED, columns->run_count);
+    if (!run.harms_known && run.verdict != VERDICT_DIED)
+        store_derive_harms(columns, &run);
     scan->packed.size = 0;
     pack_head(columns, &run, &scan->packed);
     bytes_add(&scan->packed, scan->rows.data, scan->rows.size);

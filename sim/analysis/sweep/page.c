@@ -73,11 +73,6 @@ static void print_counts(const struct sweep_report *report, struct doc *doc)
     if (sweep->verdicts[VERDICT_SAFETY])
         doc_print(doc, "\nSAFETY BROKEN in %s; rules and seeds are at the end",
                   short_count(sweep->verdicts[VERDICT_SAFETY]).text);
-    if (sweep->leaderless)
-        doc_print(doc,
-                  "\nNO LEADER at the end of %s run%s; none was required (first seed %" PRIu64 ")",
-                  short_count(sweep->leaderless).text, sweep->leaderless == 1 ? "" : "s",
-                  sweep->leaderless_seed);
     if (missed)
         doc_print(doc, "\n%u expectation%s of all runs MISSED", missed, missed == 1 ? "" : "s");
     if (died)

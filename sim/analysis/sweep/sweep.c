@@ -54,6 +54,12 @@ const struct summary *sweep_find(const struct sweep *sweep, const char *name)
     return NULL;
 }
 
+static void doubt(struct finding *finding)
+{
+    finding->held = false;
+    finding->unchecked = finding->in_doubt = true;
+}
+
 /* "safety": "holds" and "liveness": "holds", of all runs. */
 static void find_word(const struct sweep *sweep, struct finding *finding)
 {
@@ -64,6 +70,10 @@ static void find_word(const struct sweep *sweep, struct finding *finding)
              runs == 0 ? "holds"
              : safety  ? "broken"
                        : "absent");
+    if (!safety && sweep->runs > 0 && sweep->liveness_in_doubt == sweep->runs) {
+        doubt(finding);
+        snprintf(finding->got_text, sizeof finding->got_text, "could not be judged");
+    }
 }
 
 static uint32_t find_bounds(const struct sweep *sweep, uint32_t number, struct finding *findings)
@@ -109,14 +119,17 @@ uint32_t sweep_findings(const struct sweep *sweep, struct finding *findings)
 int sweep_status(const struct sweep *sweep, const struct finding *findings, uint32_t count)
 {
     bool missed = sweep->verdicts[VERDICT_EXPECTATION] > 0;
+    bool undecided = sweep->verdicts[VERDICT_UNDECIDED] > 0;
     if (sweep->verdicts[VERDICT_DIED] > 0)
         return MUST_STATUS;
-    for (uint32_t i = 0; i < count; i++)
-        missed = missed || !findings[i].held;
+    for (uint32_t i = 0; i < count; i++) {
+        missed = missed || (!findings[i].held && !findings[i].in_doubt);
+        undecided = undecided || findings[i].in_doubt;
+    }
     for (enum verdict verdict = 0; verdict < VERDICT_COUNT; verdict++)
         if (sweep->verdicts[verdict] > 0 && verdict < VERDICT_EXPECTATION)
             return verdict_status(verdict);
     if (missed)
         return verdict_status(VERDICT_EXPECTATION);
-    return verdict_status(sweep->verdicts[VERDICT_UNDECIDED] ? VERDICT_UNDECIDED : VERDICT_PASS);
+    return verdict_status(undecided ? VERDICT_UNDECIDED : VERDICT_PASS);
 }

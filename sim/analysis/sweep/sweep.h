@@ -3,8 +3,11 @@
 #ifndef SIM_ANALYSIS_SWEEP_SWEEP_H
 #define SIM_ANALYSIS_SWEEP_SWEEP_H
 
+#include <cjson/cJSON.h>
+
 #include "sim/analysis/store/store.h"
 #include "sim/base/statistics.h"
+#include "sim/show/light.h"
 
 /* Which seeds: every `shards`-th of first..last, beginning with first + shard. */
 struct seed_range {
@@ -39,13 +42,21 @@ struct summary {
     struct value slowest[PHASE_COUNT]; /* of failover[cause].total_ms: means, from its p99 up */
 };
 
-/* Runs that failed alike (the same verdict and rule, or the same first missed expectation): told
- * once, by the least seed. */
+/* Runs that failed alike (the same verdict and rule, the same first missed expectation, or under
+ * "strict" the same harm): listed once, by the least seed. */
 struct failure_group {
     uint32_t verdict; /* enum verdict, or VERDICT_DIED */
     uint64_t seed, runs;
     char *rule; /* safety; else NULL */
     char *detail;
+    enum harm_id harm; /* the gravest unexpected one, if only "strict" failed; else HARM_COUNT */
+};
+
+/* The runs that have one harm. */
+struct harm_runs {
+    uint64_t runs;
+    uint64_t unexpected; /* those of them in which the scenario does not expect it */
+    uint64_t seed;       /* the least of the unexpected ones, or else of all */
 };
 
 /* A rule that broke after the first one of a run (continue_after). */
@@ -88,10 +99,15 @@ struct sweep {
     struct seed_range range; /* that were asked for */
     uint64_t runs, verdicts[VERDICT_DIED + 1];
     uint64_t unsafe, absent;
-    uint64_t live; /* decided, not absent, and a leader works at the end */
-    /* Runs that end without a working leader, where liveness required none; the least seed. */
-    uint64_t leaderless, leaderless_seed;
-    uint64_t hash; /* of all runs, whatever their order */
+    uint64_t live;   /* decided, with a leader at the end, and without a lasting harm */
+    uint64_t judged; /* runs in which liveness held or was absent */
+    /* Runs in which it was neither, and that end without a leader although that is not expected. */
+    uint64_t liveness_in_doubt;
+    struct harm_runs harms[HARM_COUNT];
+    /* The same without the runs in which the harm follows from a graver one: what pages print. */
+    struct harm_runs news[HARM_COUNT];
+    uint64_t harms_unknown; /* runs of an older store: they may have more harms than are counted */
+    uint64_t hash;          /* of all runs, whatever their order */
     double simulated_ms;
     uint64_t unplanned;
     uint64_t partition_outages; /* runs in which a partition had no working leader */
@@ -115,10 +131,27 @@ void sweep_close(struct sweep *sweep);
 
 /* The summary of that full name, or NULL. */
 const struct summary *sweep_find(const struct sweep *sweep, const char *name);
-/* How sweep.expect came out: one for each bound; `findings` has room for 4 an expectation. */
+/* How sweep.expect came out: one for each bound; `findings` has room for 4 an expectation. One
+ * that is `in_doubt` is neither held nor missed. */
 uint32_t sweep_findings(const struct sweep *sweep, struct finding *findings);
 /* The exit status: the gravest of all runs and of what was expected of them together. */
 int sweep_status(const struct sweep *sweep, const struct finding *findings, uint32_t count);
+
+/* ---- harms.c ---- */
+
+/* The harms that any run has, and those that any run has without expecting them. */
+uint32_t sweep_harms(const struct sweep *sweep);
+uint32_t sweep_unexpected_harms(const struct sweep *sweep);
+/* The colour of a sweep with that exit status. Unknown harms are amber. */
+enum light sweep_light(const struct sweep *sweep, int status);
+/* What follows "PASS" in amber, before sweep_harms_text: ", but " or ", but it fails as ..". */
+const char *sweep_amber_words(const struct sweep *sweep);
+/* Adds "term churn in 3 of 40 runs" for one of sweep->news. */
+void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *text);
+/* Adds that for all of them, the gravest first, and what an older store lacks; or nothing. */
+void sweep_harms_text(const struct sweep *sweep, struct text *text);
+/* Adds "light", "harms", "harms_unknown_runs" and "liveness_judged_runs" to a JSON object. */
+void sweep_add_harms(cJSON *object, const struct sweep *sweep, int status);
 
 /* ---- totals.c ---- */
 

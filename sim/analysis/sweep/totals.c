@@ -40,11 +40,18 @@ struct totals *totals_new(const struct columns *columns, const struct seed_range
 
 /* ---- one run ---- */
 
-/* Runs fail alike if they have the same verdict and rule, or miss the same expectation first. */
+/* "strict" is the last expectation, so it is the first missed one only if no other is missed. */
+static enum harm_id strict_harm(const struct result *run)
+{
+    bool strict = run->verdict == VERDICT_EXPECTATION && strcmp(run->detail, STRICT_KEY) == 0;
+    return harms_gravest(strict ? run->harms & ~run->expected : 0);
+}
+
 static bool is_of(const struct failure_group *group, const struct result *run)
 {
     return group->verdict == run->verdict && strcmp(group->rule, run->rule) == 0 &&
-           (run->verdict != VERDICT_EXPECTATION || strcmp(group->detail, run->detail) == 0);
+           (run->verdict != VERDICT_EXPECTATION ||
+            (strcmp(group->detail, run->detail) == 0 && group->harm == strict_harm(run)));
 }
 
 static void add_failure(struct sweep *sweep, const struct result *run)
@@ -54,8 +61,8 @@ static void add_failure(struct sweep *sweep, const struct result *run)
         at++;
     if (at == sweep->group_count) {
         sweep->groups = make_room(sweep->groups, &sweep->group_room, at + 1, sizeof *sweep->groups);
-        sweep->groups[sweep->group_count++] =
-            (struct failure_group){.verdict = run->verdict, .rule = copy_text(run->rule)};
+        sweep->groups[sweep->group_count++] = (struct failure_group){
+            .verdict = run->verdict, .rule = copy_text(run->rule), .harm = strict_harm(run)};
     }
     struct failure_group *group = &sweep->groups[at];
     if (group->runs++ > 0 && group->seed < run->seed)
@@ -133,9 +140,8 @@ static void add_run(struct totals *totals, const struct result *run)
     }
 }
 
-/* `worst` becomes this episode if it is the run's longest outage so far. Returns whether the
- * episode has not ended. */
-static bool add_episode(struct totals *totals, const struct result *run, uint32_t number,
+/* `worst` becomes this episode if it is the run's longest outage so far. */
+static void add_episode(struct totals *totals, const struct result *run, uint32_t number,
                         struct worst *worst)
 {
     const struct pools *pools = &totals->pools[METRIC_EPISODE];
@@ -150,7 +156,7 @@ static bool add_episode(struct totals *totals, const struct result *run, uint32_
             spool_add(&row[i].values, &totals->file, episode.values[i]);
     totals->sweep.unplanned += is_unplanned_election(episode.cause, episode.outcome);
     if (number == 0 && !open)
-        return false;
+        return;
     double ms = episode.values[totals->at.outage], terms = episode.values[totals->at.terms];
     struct worst outage = {run->seed, ms, (uint32_t)fmin(fmax(terms, 0), UINT32_MAX),
                            .open = isnan(ms)};
@@ -160,21 +166,43 @@ static bool add_episode(struct totals *totals, const struct result *run, uint32_
         *worst = outage;
     if (episode.outcome == OUTCOME_ELECTED)
         spool_add(&totals->terms.values, &totals->file, outage.terms);
-    return open;
 }
 
-/* The last outage says nothing if the scenario's `until` or a broken rule cut it short. */
-static void add_liveness(struct sweep *sweep, const struct result *run, bool ends_open)
+static void count_harms(struct harm_runs *counts, uint32_t harms, const struct result *run)
 {
-    if (run->absent || run->verdict == VERDICT_UNDECIDED)
+    for (; harms; harms &= harms - 1) {
+        struct harm_runs *harm = &counts[harms_gravest(harms)];
+        bool unexpected = !harms_have(run->expected, harms_gravest(harms));
+        bool first = unexpected ? harm->unexpected == 0 : harm->runs == 0;
+        if (first || (run->seed < harm->seed && (unexpected || harm->unexpected == 0)))
+            harm->seed = run->seed;
+        harm->runs++;
+        harm->unexpected += unexpected;
+    }
+}
+
+/* A cluster is not live if it ends in a broken state, or has lost data. */
+static bool has_lasting_harm(uint32_t harms)
+{
+    for (uint32_t left = harms; left; left &= left - 1)
+        if (harm_at(harms_gravest(left))->kind == HARM_STATE)
+            return true;
+    return harms_have(harms, HARM_data_lost);
+}
+
+static void add_harms(struct sweep *sweep, const struct result *run)
+{
+    sweep->judged += run->judged;
+    sweep->harms_unknown += !run->harms_known;
+    sweep->live += !run->absent && run->verdict != VERDICT_UNDECIDED &&
+                   (run->judged || result_met_until(run, sweep->scenario)) &&
+                   !has_lasting_harm(run->harms);
+    if (!run->harms)
         return;
-    const struct scenario *scenario = sweep->scenario;
-    bool met_until = scenario->until.given &&
-                     (!scenario->duration_given || run->simulated_ns < scenario->duration_ns);
-    if (!ends_open || met_until)
-        sweep->live++;
-    else if (!run->broken && (sweep->leaderless++ == 0 || run->seed < sweep->leaderless_seed))
-        sweep->leaderless_seed = run->seed;
+    count_harms(sweep->harms, run->harms, run);
+    count_harms(sweep->news, run->harms & ~harms_implied(run->harms), run);
+    sweep->liveness_in_doubt +=
+        !run->judged && harms_have(run->harms & ~run->expected, HARM_no_leader);
 }
 
 /* The phases that an open episode of a partition has reached have their values. */
@@ -198,7 +226,7 @@ void totals_add(struct totals *totals, const struct bytes *packed)
     struct result run = unpack_head(&totals->unpacking);
     totals->sweep.runs++;
     totals->sweep.verdicts[run.verdict]++;
-    if (run.verdict != VERDICT_PASS)
+    if (run.verdict != VERDICT_PASS || run.unjudged)
         add_failure(&totals->sweep, &run);
     if (run.verdict == VERDICT_DIED)
         return;
@@ -207,10 +235,9 @@ void totals_add(struct totals *totals, const struct bytes *packed)
         add_later_rules(&totals->sweep, &run);
     double longest_ms = run.values[totals->at.longest];
     struct worst worst = {.ms = -1};
-    bool ends_open = false;
     for (uint32_t i = 0; i < run.episode_count; i++)
-        ends_open = add_episode(totals, &run, i, &worst);
-    add_liveness(&totals->sweep, &run, ends_open);
+        add_episode(totals, &run, i, &worst);
+    add_harms(&totals->sweep, &run);
     if (longest_ms > 0 && worst.ms >= 0)
         rank(&totals->worst, longest_ms, worst);
     for (uint32_t i = 0; i < run.partition_count; i++)
@@ -252,8 +279,30 @@ static char *escaped(char *raw)
     return words.data;
 }
 
+/* Runs whose liveness could not be judged are the one group with the verdict "pass". They are
+ * undecided if there are no other runs, and otherwise no failure. */
+static void settle_unjudged(struct sweep *sweep)
+{
+    size_t at = 0;
+    while (at < sweep->group_count && sweep->groups[at].verdict != VERDICT_PASS)
+        at++;
+    if (at == sweep->group_count)
+        return;
+    struct failure_group *group = &sweep->groups[at];
+    if (group->runs == sweep->runs) {
+        group->verdict = VERDICT_UNDECIDED;
+        sweep->verdicts[VERDICT_UNDECIDED] = sweep->runs;
+        sweep->verdicts[VERDICT_PASS] = 0;
+        return;
+    }
+    free(group->rule);
+    free(group->detail);
+    *group = sweep->groups[--sweep->group_count];
+}
+
 static void finish_groups(struct sweep *sweep)
 {
+    settle_unjudged(sweep);
     if (sweep->group_count > 1)
         qsort(sweep->groups, sweep->group_count, sizeof *sweep->groups, by_seed);
     for (size_t i = 0; i < sweep->group_count; i++) {

@@ -45,6 +45,8 @@ static cJSON *tree_of_group(const struct sweep_report *report, const struct fail
     tree_add_text(item, "rule", group->rule);
     tree_add_count(item, "runs", group->runs);
     cJSON_AddStringToObject(item, "detail", group->detail);
+    if (group->harm < HARM_COUNT)
+        cJSON_AddStringToObject(item, "harm", harm_at(group->harm)->name);
     sweep_command(report, "run", &replay);
     text_add(&replay, " --seed %" PRIu64, group->seed);
     cJSON_AddStringToObject(item, "replay", text_of(&replay));
@@ -107,6 +109,7 @@ cJSON *sweep_tree(const struct sweep_report *report)
     for (uint32_t verdict = 0; verdict <= VERDICT_DIED; verdict++)
         if (verdict < VERDICT_DIED || sweep->verdicts[verdict] > 0)
             tree_add_count(verdicts, store_verdict(verdict), sweep->verdicts[verdict]);
+    sweep_add_harms(object, sweep, sweep_status(sweep, report->findings, report->finding_count));
     cJSON *list = cJSON_AddArrayToObject(object, "expectations");
     for (uint32_t i = 0; i < report->finding_count; i++)
         cJSON_AddItemToArray(list, tree_of_finding(&report->findings[i]));

@@ -1,0 +1,88 @@
+/* The harms of all runs of a sweep: as a colour, in words and as JSON. */
+#include "sim/analysis/sweep/sweep.h"
+#include "sim/show/json/tree.h"
+
+uint32_t sweep_harms(const struct sweep *sweep)
+{
+    uint32_t harms = 0;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        harms |= sweep->harms[id].runs ? 1U << id : 0;
+    return harms;
+}
+
+uint32_t sweep_unexpected_harms(const struct sweep *sweep)
+{
+    uint32_t harms = 0;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        harms |= sweep->harms[id].unexpected ? 1U << id : 0;
+    return harms;
+}
+
+enum light sweep_light(const struct sweep *sweep, int status)
+{
+    return light_of(status == verdict_status(VERDICT_PASS),
+                    sweep_harms(sweep) || sweep->harms_unknown);
+}
+
+const char *sweep_amber_words(const struct sweep *sweep)
+{
+    return amber_words(sweep_unexpected_harms(sweep) || sweep->harms_unknown);
+}
+
+/* "in 3 of 40 runs", "in all 40 runs" */
+static void add_runs(const struct sweep *sweep, uint64_t runs, struct text *text)
+{
+    must(runs > 0 && runs <= sweep->runs);
+    if (sweep->runs == 1)
+        text_add(text, " in the one run");
+    else if (runs == sweep->runs)
+        text_add(text, " in all %s runs", short_count(runs).text);
+    else
+        text_add(text, " in %s of %s runs", short_count(runs).text, short_count(sweep->runs).text);
+}
+
+/* If every harm is expected, a passing headline has said so; beside an unexpected one, each does.
+ */
+void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *text)
+{
+    const struct harm_runs *harm = &sweep->news[id];
+    text_add(text, "%s", harm_at(id)->title);
+    add_runs(sweep, harm->runs, text);
+    if (harm->unexpected == 0 && (sweep_unexpected_harms(sweep) || sweep->harms_unknown))
+        text_add(text, " (expected)");
+    else if (harm->unexpected > 0 && harm->unexpected < harm->runs)
+        text_add(text, " (expected in %s)", short_count(harm->runs - harm->unexpected).text);
+}
+
+void sweep_harms_text(const struct sweep *sweep, struct text *text)
+{
+    const char *gap = "";
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+        if (!sweep->news[id].runs)
+            continue;
+        text_add(text, "%s", gap);
+        sweep_harm_text(sweep, id, text);
+        gap = "; ";
+    }
+    if (!sweep->harms_unknown)
+        return;
+    text_add(text, "%s%sharms are unknown", gap, *gap ? "other " : "");
+    add_runs(sweep, sweep->harms_unknown, text);
+    text_add(text, " (an older raftsim did not store them; sweep again into a new store)");
+}
+
+void sweep_add_harms(cJSON *object, const struct sweep *sweep, int status)
+{
+    cJSON_AddStringToObject(object, "light", light_name(sweep_light(sweep, status)));
+    cJSON *list = cJSON_AddArrayToObject(object, "harms");
+    for (uint32_t left = sweep_harms(sweep); left; left &= left - 1) {
+        const struct harm_runs *harm = &sweep->harms[harms_gravest(left)];
+        cJSON *item = tree_of_harm(harms_gravest(left), harm->unexpected == 0);
+        tree_add_count(item, "runs", harm->runs);
+        tree_add_count(item, "unexpected_runs", harm->unexpected);
+        tree_add_count(item, "seed", harm->seed);
+        cJSON_AddItemToArray(list, item);
+    }
+    tree_add_count(object, "harms_unknown_runs", sweep->harms_unknown);
+    tree_add_count(object, "liveness_judged_runs", sweep->judged);
+}
