@@ -94,7 +94,7 @@ plan still '{"duration": "5s", "cluster": {"nodes": 1, "raft": {"no_voters": tru
 expect "a node without voters only starts" 4 "$program" run "$folder/still.json"
 holds "that is one event" said "   1 event, "
 expect "a run in which nobody was elected is undecided" 6 "$program" run "$folder/unnamed.json"
-holds "liveness that is not owed is not missed, and not said to hold" said "held  liveness  *holds  *not required"
+holds "liveness that is not required is neither missed nor held" said "?  *liveness  *holds  *could not be judged"
 holds "a plan without a description has its name alone" said "^unnamed$"
 holds "a picture that reaches the run's end has no room beside it" grep -qE '^ +0 .* 10 s$' "$folder/out"
 expect "late answers are not called lost ones" 6 "$program" run "$folder/unnamed.json" --format golden
@@ -106,7 +106,7 @@ holds "until then the picture says so" sh -c "said() { grep -qF -- \"\$1\" '$fol
 expect "an outage that began with the loss of the quorum" 0 "$program" run scenarios/majority-lost.json
 holds "tells how long there was none" said "^  *10000.0 without a quorum$"
 expect "a long outage stands beside PASS" 0 "$program" run scenarios/deaf-leader.json
-holds "with its length" said "^PASS, but no working leader for 101 s of 130 s"
+holds "with its length" says "PASS, but it fails as expected: no working leader for 101 s of 130 s"
 expect "the JSON has the same outages" 0 "$program" run scenarios/majority-lost.json --format json
 holds "whose parts add up" python3 -c "
 import json

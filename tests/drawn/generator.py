@@ -43,6 +43,7 @@ class Generator:
         self.presets = listed("presets")
         self.metrics = listed("metrics")
         self.rules = listed("invariants")
+        self.harms = listed("harms")
         self.actions = {part: {case["if"]["properties"]["do"]["const"]: case["then"]
                                for case in self.definitions[part]["allOf"]} for part in ("item", "chaos_item")}
         self.action_names = list(self.actions["item"])
@@ -227,6 +228,9 @@ class Draw:
 
     def a_safety_rules(self):
         return self.chance.choice(["until-loss", self.generator.rules, self.some(self.generator.rules)])
+
+    def a_harms(self):
+        return self.some(self.generator.harms, 2)
 
     # ---- the cluster ----
 

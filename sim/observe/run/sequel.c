@@ -5,6 +5,7 @@
 #include "sim/observe/run/steps.h"
 
 struct question {
+    uint32_t unusual;  /* open states that are more than a request in flight */
     uint32_t bounded;  /* open states that an expectation bounds */
     uint64_t limit_ns; /* up to when to wait for an answer */
 };
@@ -31,7 +32,6 @@ static bool awaits_any(const struct run *run, const struct question *question, u
     return false;
 }
 
-/* The open states that are more than a request in flight. */
 static uint32_t unusual(const struct account *account)
 {
     uint32_t states = 0;
@@ -48,7 +48,7 @@ static struct question question_of(const struct run *run)
 {
     const struct cluster_state *cluster = run->cluster;
     const struct fault_query running = {.running = true};
-    struct question question = {0};
+    struct question question = {.unusual = unusual(&run->account)};
     uint64_t from_ns = cluster->now_ns, wait_ns = liveness_longest_ns(run->scenario);
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         uint64_t bound_ns =
@@ -63,19 +63,33 @@ static struct question question_of(const struct run *run)
     return question;
 }
 
-/* Notes which of the states that were open at the run's end are the same ones still. */
-static void look(struct run *run, const struct harm_view *view)
+/* Notes which of the states that were open at the run's end still are. One that was more than a
+ * request in flight and comes back has not ended. */
+static void look(struct run *run, const struct question *question, const struct harm_view *view)
 {
     struct account *account = &run->account;
     uint64_t after_ns = account->ran_on_ns = view->cluster->now_ns - run->simulated_ns;
-    for (uint32_t left = account->open; left; left &= left - 1) {
+    account->open = 0;
+    for (uint32_t left = account->open_at_end; left; left &= left - 1) {
         enum harm_id id = harms_gravest(left);
         struct harm_sign sign = harm_look(id, view);
-        if (sign.count && sign.length_ns >= after_ns)
-            account->lasted_on_ns[id] = after_ns;
-        else
-            account->open &= ~(1U << id);
+        bool is_back = harms_have(question->unusual, id) && sign.length_ns >= sign.ordinary_ns;
+        if (!sign.count || (sign.length_ns < after_ns && !is_back))
+            continue;
+        account->open |= 1U << id;
+        account->lasted_on_ns[id] = after_ns;
     }
+}
+
+/* Those that are open, or ended less than an election timeout ago and so may come back. */
+static uint32_t unsettled(const struct account *account, const struct question *question,
+                          uint64_t timeout_ns)
+{
+    uint32_t states = account->open;
+    for (uint32_t left = question->unusual; left; left &= left - 1)
+        if (account->lasted_on_ns[harms_gravest(left)] + timeout_ns > account->ran_on_ns)
+            states |= 1U << harms_gravest(left);
+    return states;
 }
 
 /* Liveness may need longer than was foreseen: on lossy links, or where few nodes can win. */
@@ -101,8 +115,9 @@ static void run_on(struct run *run, const struct question *question)
         goes_on = run_until(sequel, at_ns);
         if (sequel->cluster->now_ns <= run->simulated_ns)
             return; /* out of events before the run's own end */
-        look(run, &view);
-        goes_on = goes_on && awaits_any(run, question, account->open) &&
+        look(run, question, &view);
+        goes_on = goes_on &&
+                  awaits_any(run, question, unsettled(account, question, view.timeout_ns)) &&
                   at_ns < limit_now_ns(run, question);
     }
 }
@@ -129,7 +144,7 @@ bool sequel_run(struct run *run)
         harms_have(account->expected, HARM_no_leader))
         return false;
     const struct question question = question_of(run);
-    if (!awaits_any(run, &question, unusual(account)))
+    if (!awaits_any(run, &question, question.unusual))
         return false;
     struct run_options options = run->sequel_options;
     options.run_on_ns = SEQUEL_MAX_NS;

@@ -140,7 +140,7 @@ void page_verdict(const struct page *page)
     if (run->account.ran_on_ns && !run->account.open &&
         !(run->account.open_at_end & run->account.harms))
         text_add(doc_paragraph(page->doc, "", 4),
-                 "The run was cut short, so it went on for %s after its duration, until the "
-                 "cluster had recovered.",
+                 "The run's end cut an election or a wait short. It went on for %s, and the "
+                 "cluster recovered.",
                  harm_time(run->account.ran_on_ns).text);
 }

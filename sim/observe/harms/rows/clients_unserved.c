@@ -30,6 +30,7 @@ static struct harm_sign find(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
     struct harm_sign sign = {0};
+    bool any_never_served = false;
     if (!cluster->scenario->client_count)
         return sign;
     sign.ordinary_ns = max_u64(IN_FLIGHT_NS, 2 * health_of(cluster)->stall.usual_ns);
@@ -40,7 +41,10 @@ static struct harm_sign find(const struct harm_view *view)
             continue;
         sign.count += cluster->now_ns - since_ns >= sign.ordinary_ns;
         note_longest(&sign, cluster->now_ns - since_ns, client);
+        any_never_served |= !client_was_served(view->measures, client);
     }
+    if (any_never_served) /* nothing shows yet that its requests ever succeed */
+        sign.ordinary_ns = 0;
     find_partitions(view, &sign);
     sign.count = max_u64(sign.count, sign.subject != 0);
     return sign;

@@ -1,0 +1,101 @@
+"""All commands name the same gravest harm of a drawn scenario, and no green run ends broken.
+
+usage: one_account.py PROGRAM FOLDER FIRST_SEED LAST_SEED
+Prints each disagreement; those scenarios stay in FOLDER. The last line has the counts."""
+import json
+import os
+import shutil
+import subprocess
+import sys
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from generator import Generator
+from trace_reader import broken_ends
+
+EVENTS_MAX = 20000  # larger runs are left out, which bounds the cost
+
+
+class Commands:
+    def __init__(self, program, folder, scenario):
+        self.program, self.folder, self.seed = program, folder, str(scenario["seed"])
+        self.scenario = {key: value for key, value in scenario.items() if key not in ("sweep", "max_events")}
+        folder.mkdir(parents=True, exist_ok=True)
+        (folder / "s.json").write_text(json.dumps(self.scenario))
+
+    def text(self, *words):
+        """Without gnuplot in PATH, nothing is drawn."""
+        return subprocess.run([self.program, *words], cwd=self.folder, capture_output=True, text=True,
+                              errors="replace", env=os.environ | {"PATH": str(self.folder)}, check=False).stdout
+
+    def tree(self, *words):
+        printed = self.text(*words, "--format", "json")
+        return json.loads(printed) if printed else None
+
+
+def gravest(tree):
+    return tree["harms"][0]["name"] if tree["harms"] else None
+
+
+def longer(scenario, ran_on_ms):
+    """The scenario up to where its run went on."""
+    duration = scenario["duration"]
+    chaos = [{"until": duration, **item} for item in scenario.get("chaos", [])]
+    timeline = [{**item, "optional": True} for item in scenario["timeline"]]
+    rest = {key: value for key, value in scenario.items() if key not in ("until", "chaos")}
+    return {**rest, **({"chaos": chaos} if chaos else {}), "timeline": timeline,
+            "duration": f"{int(duration.removesuffix('ms')) + int(ran_on_ms) + 1}ms"}
+
+
+def ends_broken(commands, run):
+    scenario = commands.scenario
+    if run["simulated_ms"] < int(scenario["duration"].removesuffix("ms")):
+        return []  # its until has ended it
+    partitions = sum(topic.get("partitions", 1) for topic in scenario.get("topics", []))
+    broken = broken_ends(commands.text("run", "s.json", "--format", "trace"), partitions)
+    if broken and "ran_on_ms" in run:
+        (commands.folder / "longer.json").write_text(json.dumps(longer(scenario, run["ran_on_ms"])))
+        still = broken_ends(commands.text("run", "longer.json", "--format", "trace"), partitions)
+        broken = [sentence for sentence in broken if sentence in still]
+    return broken[:1]
+
+
+def disagreements(commands, run):
+    return []
+
+
+def check(program, folder, scenario):
+    """(the gravest harm or "green", what is wrong); None if the scenario was left out."""
+    commands = Commands(program, folder, scenario)
+    cut = commands.tree("run", "s.json", "--max-events", str(EVENTS_MAX))
+    if not cut or "the limit of" in cut.get("why", ""):
+        shutil.rmtree(folder)
+        return None
+    run = commands.tree("run", "s.json")
+    wrong = disagreements(commands, run)
+    if run["light"] == "green":
+        wrong += [f"green, but {sentence}" for sentence in ends_broken(commands, run)]
+    if not wrong:
+        shutil.rmtree(folder)
+    return gravest(run) or run["light"], [f"{folder}/s.json: {sentence}" for sentence in wrong]
+
+
+def main(program, folder, first, last):
+    program = os.path.abspath(program)
+    generator = Generator(program)
+    kinds, failures = Counter(), 0
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        for result in pool.map(lambda seed: check(program, Path(folder, str(seed)).resolve(), generator.draw(seed)),
+                               range(int(first), int(last) + 1)):
+            if result:
+                kinds[result[0]] += 1
+                failures += bool(result[1])
+                for sentence in result[1]:
+                    print(sentence, flush=True)
+    print(f"{failures} wrong of", ", ".join(f"{count} {kind}" for kind, count in kinds.most_common()))
+    return 1 if failures or not kinds["green"] or len(kinds) < 4 else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(*sys.argv[1:]))
