@@ -11,8 +11,8 @@
  * is 3e-11; nearer to the spread it is below .5, and .5^40 is 1e-12. */
 enum { PATIENCE = 15, LONG_PATIENCE = 40 };
 enum { DRIFT_PPM_MAX = 100000 };
-/* Up to this share of lost packets, 2 %, a leader is still required; it may only take longer. */
-#define SMALL_LOSS (UINT64_MAX / 50 + 1024)
+/* Up to this share of lost packets, 1 %, a leader is still required; it may only take longer. */
+#define SMALL_LOSS (UINT64_MAX / 100 + 1024)
 
 static const uint8_t *const liveness_kinds =
     KINDS(RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED, RECORD_LINKS,
