@@ -35,18 +35,23 @@ static uint64_t usual_wait_ns(const struct scenario *scenario)
 
 /* The patience is the shortest election timeout, as for a disk write, on top of the usual wait. It
  * never exceeds the longest election timeout. */
-static uint64_t patience_ns(const struct cluster_state *cluster, const struct scenario *scenario)
+static uint64_t patience_ns(const struct cluster_state *cluster, const struct scenario *scenario,
+                            uint64_t longest_ns)
 {
-    return min_u64(cluster->shortest_timeout_ns + usual_wait_ns(scenario),
-                   longest_timeout_ns(scenario));
+    return min_u64(cluster->shortest_timeout_ns + usual_wait_ns(scenario), longest_ns);
 }
 
 void stall_open(struct stall_watch *stall, const struct cluster_state *cluster)
 {
-    *stall = (struct stall_watch){.usual_ns = usual_wait_ns(cluster->scenario),
-                                  .patience_ns = patience_ns(cluster, cluster->scenario)};
+    uint64_t longest_ns = longest_timeout_ns(cluster->scenario);
+    *stall =
+        (struct stall_watch){.timeout_ns = longest_ns,
+                             .usual_ns = usual_wait_ns(cluster->scenario),
+                             .patience_ns = patience_ns(cluster, cluster->scenario, longest_ns)};
     if (cluster->yardstick)
-        stall->patience_ns = min_u64(stall->patience_ns, patience_ns(cluster, cluster->yardstick));
+        stall->patience_ns =
+            min_u64(stall->patience_ns, patience_ns(cluster, cluster->yardstick,
+                                                    longest_timeout_ns(cluster->yardstick)));
     uint64_t slowest_ns = commit_wait_ns(cluster->scenario, distribution_high);
     stall->commit_patience_ns =
         min_u64(stall->patience_ns, max_u64(FELT_NS + stall->usual_ns, slowest_ns));

@@ -244,8 +244,9 @@ void metric_each(const struct measures *measures,
 
 bool metric_is_measured(const struct metric *metric, const struct scenario *scenario)
 {
-    static const char *const of_elections[] = {"terms.failed", "terms.begun", "split_votes",
-                                               "campaigns", "outage."};
+    static const char *const of_elections[] = {
+        "terms.failed", "terms.begun",     "split_votes",      "campaigns",
+        "outage.count", "outage.total_ms", "outage.longest_ms"};
     if (!scenario->until_failover)
         return true;
     if (metric->kind != METRIC_RUN)
