@@ -224,18 +224,16 @@ static bool is_liveness(const struct finding *finding)
     return !finding->bound && strcmp(finding->expectation->metric, "liveness") == 0;
 }
 
-/* Without a sequel, a whole run's time has not ended if a harm that adds to it is still open. */
-static bool was_cut_short(const struct run *run, const struct finding *finding)
+bool run_was_cut_short(const struct run *run, const struct expectation *expectation,
+                       const struct metric_ref *ref)
 {
     const struct account *account = &run->account;
-    const struct asked *asked = &run->asked[finding->expectation - run->scenario->expect.items];
-    if (account->ran_on_ns || finding->expectation->window > 0 || !finding->got.known ||
-        asked->ref.metric->kind != METRIC_RUN)
+    if (account->ran_on_ns || expectation->window > 0 || ref->metric->kind != METRIC_RUN)
         return false;
     for (uint32_t left = account->open & account->harms; left; left &= left - 1) {
         const struct harm_sign *sign = &account->signs[harms_gravest(left)];
-        if (harm_lists(harm_at(harms_gravest(left))->counts_in, asked->ref.metric->name) &&
-            asked->ref.metric->unit == UNIT_MS && sign->length_ns > 0)
+        if (harm_lists(harm_at(harms_gravest(left))->counts_in, ref->metric->name) &&
+            ref->metric->unit == UNIT_MS && sign->length_ns > 0)
             return true;
     }
     return false;
@@ -247,9 +245,10 @@ static void review(struct run *run, struct finding *finding)
 {
     const struct account *account = &run->account;
     bool end_is_expected = harms_have(account->expected, HARM_no_leader);
-    if (finding->bound && was_cut_short(run, finding)) {
+    const struct asked *asked = &run->asked[finding->expectation - run->scenario->expect.items];
+    if (finding->got.known && run_was_cut_short(run, finding->expectation, &asked->ref)) {
         finding->at_least = true;
-        say_got(run, &run->asked[finding->expectation - run->scenario->expect.items], finding);
+        say_got(run, asked, finding);
     }
     if (!finding->held || end_is_expected)
         return;

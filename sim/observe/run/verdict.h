@@ -15,6 +15,10 @@ struct liveness_words run_liveness(const struct run *run);
  * that the expectation bounds. *at_least: the largest of them is of a time that has not ended. */
 struct samples run_samples(struct run *run, const struct expectation *expectation,
                            const struct metric_ref *ref, bool *at_least);
+/* The same as *at_least for a run that did not go on: a whole run's time has not ended if a harm
+ * that adds to it is still open. Call it once the account is closed. */
+bool run_was_cut_short(const struct run *run, const struct expectation *expectation,
+                       const struct metric_ref *ref);
 
 /* Fills the findings, and what is known of liveness. */
 void verdict_judge_expectations(struct run *run);
