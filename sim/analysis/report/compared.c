@@ -3,25 +3,17 @@
 
 #include "sim/analysis/report/parts.h"
 
-static uint64_t unsafe_runs(const struct source *source)
-{
-    struct text range = {0};
-    sqlite3_stmt *row = store_prepare(source->store, "SELECT count(*) FROM run %s AND NOT safe",
-                                      range_where(&source->range, &range));
-    uint64_t count = store_step(source->store, row) ? (uint64_t)sqlite3_column_int64(row, 0) : 0;
-    sqlite3_finalize(row);
-    text_close(&range);
-    return count;
-}
-
 static void add_source(const struct study *study, const struct source *source, struct doc *doc)
 {
     enum { TOLD = 3 }; /* p50, p90, p99 */
     struct drawn_samples samples = source_samples(source, study->compared.text);
-    uint64_t unsafe = unsafe_runs(source);
+    struct sweep other = {0};
+    const struct sweep *sweep = source == &study->own ? &study->sweep : &other;
+    if (sweep == &other) /* report_write finds a store that has failed */
+        sweep_read(&other, &source->columns, source->store, &source->range);
     struct text *name = doc_row(doc, text_of(&source->name));
-    if (unsafe)
-        text_add(name, ": SAFETY BROKEN in %s runs", short_count(unsafe).text);
+    if (sweep->unsafe)
+        text_add(name, ": SAFETY BROKEN in %s runs", short_count(sweep->unsafe).text);
     doc_cell(doc, short_count(samples.all).text);
     struct samples all = {.count = (uint32_t)samples.count,
                           .unended = (uint32_t)(samples.all - samples.count),
@@ -35,6 +27,10 @@ static void add_source(const struct study *study, const struct source *source, s
         doc_cell(doc, "this scenario");
     else
         plan_difference(&study->own.scenario, &source->scenario, doc_cell(doc, ""));
+    bool harmless = !sweep_harms(sweep) && !sweep->harms_unknown;
+    sweep_harms_text(sweep, doc_cell(doc, harmless ? "none" : ""));
+    doc_paint(doc, harmless ? PAINT_GOOD : PAINT_WARN);
+    sweep_close(&other);
     free(samples.items);
 }
 
@@ -43,13 +39,11 @@ void part_compared(const struct leaf *leaf, struct doc *doc)
     const struct study *study = leaf->study;
     if (!study->compared.text[0])
         return;
-    static const struct doc_column columns[] = {{.title = "ms"},
-                                                {"n", .right = true},
-                                                {"p50", .right = true},
-                                                {"p90", .right = true},
-                                                {"p99", .right = true},
-                                                {.title = "what it sets otherwise"},
-                                                {0}};
+    static const struct doc_column columns[] = {
+        {.title = "ms"},        {"n", .right = true},
+        {"p50", .right = true}, {"p90", .right = true},
+        {"p99", .right = true}, {.title = "what it sets otherwise"},
+        {.title = "harms"},     {0}};
     text_add(doc_table(doc, columns), "Compared: %s", study->compared_words);
     add_source(study, &study->own, doc);
     for (uint32_t i = 0; i < study->other_count; i++)

@@ -16,7 +16,7 @@ struct pictures {
 };
 
 /* Pages of single runs, in runs/ beside the report. */
-enum { RUN_PAGES_MAX = 10 };
+enum { RUN_PAGES_MAX = HARM_COUNT + 10 };
 struct run_pages {
     struct run_page {
         uint64_t seed;
@@ -38,8 +38,7 @@ void pictures_close(struct pictures *pictures);
 enum chart_place { PLACE_LEAD, PLACE_TIMES, PLACE_WORST };
 void add_pictures(const struct leaf *leaf, enum chart_place place, struct doc *doc);
 
-/* Draws the runs that failed, the lowest seed of each kind of failure, and those with the longest
- * outages. */
+/* Draws a run of each harm and of each kind of failure, and those with the longest outages. */
 bool run_pages_write(struct run_pages *pages, const struct study *study, struct error *error);
 void run_pages_close(struct run_pages *pages);
 /* "seed 7", as a link if that run has a page. */

@@ -36,6 +36,9 @@ bool run_pages_write(struct run_pages *pages, const struct study *study, struct 
 {
     const struct sweep *sweep = &study->sweep;
     bool ok = true;
+    for (enum harm_id id = 0; id < HARM_COUNT && ok; id++)
+        if (sweep->news[id].runs)
+            ok = write_run(pages, study, sweep->news[id].seed, error);
     for (size_t i = 0; i < sweep->group_count && ok; i++)
         if (sweep->groups[i].verdict != VERDICT_DIED) /* raftsim would crash again */
             ok = write_run(pages, study, sweep->groups[i].seed, error);

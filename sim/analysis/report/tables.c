@@ -13,8 +13,8 @@ static void add_number(struct doc *doc, struct estimate ms, const char *words)
         return;
     bool seconds = ms.at.number >= LONG_MS;
     double unit = seconds ? 1000 : 1;
-    doc_print(doc, "<div><dt>%s</dt><dd>%s %s", words, sweep_number(ms.at.number / unit).text,
-              seconds ? "s" : "ms");
+    doc_print(doc, "<div><dt>%s</dt><dd>%s%s %s", words, ms.at_least ? "at least " : "",
+              sweep_number(ms.at.number / unit).text, seconds ? "s" : "ms");
     if (ms.bounded)
         doc_print(doc, "<small>%s to %s</small>", sweep_number(ms.low / unit).text,
                   isfinite(ms.high) ? sweep_number(ms.high / unit).text : "never");
@@ -32,7 +32,7 @@ static void add_answer(const struct group *group, struct doc *doc)
               short_count(group->count).text);
     add_number(doc, sweep_quantile(total, 0), "half were over by then (p50)");
     add_number(doc, sweep_quantile(total, 2), "99 % were over by then (p99)");
-    add_number(doc, (struct estimate){.at = total->max}, "the longest");
+    add_number(doc, sweep_max(total), "the longest");
     if (total->unended)
         doc_print(doc, "<div><dt>were not over when their run ended</dt><dd>%s</dd></div>\n",
                   short_count(total->unended).text);
@@ -50,7 +50,7 @@ static void add_longest(const struct study *study, const char *metric, const cha
               title, short_count(summary->count).text);
     add_number(doc, sweep_quantile(summary, 0), "half of the runs (p50)");
     add_number(doc, sweep_quantile(summary, 2), "99 % of the runs (p99)");
-    add_number(doc, (struct estimate){.at = summary->max}, "the longest");
+    add_number(doc, sweep_max(summary), "the longest");
     doc_print(doc, "</dl>");
 }
 

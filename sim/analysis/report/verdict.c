@@ -27,57 +27,135 @@ static void add_failures(const struct study *study, struct text *text)
     }
 }
 
-static uint32_t count_missed(const struct study *study)
+static int status_of(const struct study *study)
 {
-    uint32_t missed = 0;
-    for (uint32_t i = 0; i < study->report.finding_count; i++)
-        missed += !study->findings[i].held;
-    return missed;
+    return sweep_status(&study->sweep, study->findings, study->report.finding_count);
 }
 
-bool report_verdict(const struct study *study, struct text *words)
+static void add_unmet(uint32_t count, const char *what, struct text *words)
+{
+    if (count)
+        text_add(words, " %u expectation%s of all runs together %s %s.", count,
+                 count == 1 ? "" : "s", count == 1 ? "was" : "were", what);
+}
+
+/* How the runs met their expectations. Only a green sweep is called safe and live. */
+static void add_expectations(const struct study *study, enum light light, struct text *words)
 {
     const struct sweep *sweep = &study->sweep;
-    struct text failures = {0}, incomplete = {0};
-    uint32_t missed = count_missed(study);
+    struct unmet unmet = sweep_unmet(&study->report);
     struct short_text runs = short_count(sweep->runs);
+    struct text failures = {0};
     add_failures(study, &failures);
-    sweep_incomplete_text(sweep, &incomplete);
-    bool held = !failures.count && !missed, whole = !incomplete.count;
-    text_add(words, "%s ", !held ? "Failed." : !whole ? "Incomplete." : "Passed.");
-    if (sweep->verdicts[VERDICT_SAFETY])
-        text_add(words, "SAFETY BROKEN. ");
-    if (!whole)
-        text_add(words, "The sweep has only %s. ", text_of(&incomplete));
-    if (missed)
-        text_add(words, "%u expectation%s of all runs together %s missed. ", missed,
-                 missed == 1 ? "" : "s", missed == 1 ? "was" : "were");
+    add_unmet(unmet.missed, "missed", words);
+    add_unmet(unmet.in_doubt, "not judged", words);
     if (failures.count)
-        text_add(words, "Of %s runs %s.", runs.text, text_of(&failures));
-    else if (sweep->unsafe + sweep->absent > 0)
-        text_add(words, "All %s runs failed as the scenario expects.", runs.text);
+        text_add(words, " Of %s runs %s.", runs.text, text_of(&failures));
+    else if (light != LIGHT_GREEN)
+        text_add(words, " All %s runs met every expectation%s.", runs.text,
+                 light == LIGHT_RED ? " of a single run" : "");
     else
-        text_add(words, "All %s runs were safe%s and met every expectation%s.", runs.text,
-                 sweep->live < sweep->runs ? "" : ", elected a leader when they could,",
-                 missed ? " of a single run" : "");
-    text_add(words, " Outages: ");
+        text_add(words, " All %s runs were safe%s and met every expectation.", runs.text,
+                 sweep->live < sweep->runs ? "" : ", elected a leader when they could,");
+    text_close(&failures);
+}
+
+/* The first word is the verdict. An incomplete sweep has not passed, so it is red. */
+static enum light add_headline(const struct study *study, struct text *words)
+{
+    const struct sweep *sweep = &study->sweep;
+    struct text harms = {0}, lost = {0}, incomplete = {0};
+    enum light light = sweep_light(sweep, status_of(study));
+    sweep_harms_text(sweep, &harms);
+    sweep_lost_text(sweep, &lost);
+    sweep_incomplete_text(sweep, &incomplete);
+    bool whole = !incomplete.count, says_but = light == LIGHT_AMBER && whole;
+    if (says_but)
+        text_add(words, "Passed%s%s.", sweep_amber_words(sweep), text_of(&harms));
+    else if (light != LIGHT_RED)
+        text_add(words, whole ? "Passed." : "Incomplete.");
+    else
+        text_add(words,
+                 status_of(study) == verdict_status(VERDICT_UNDECIDED) ? "Undecided." : "Failed.");
+    if (sweep->verdicts[VERDICT_SAFETY])
+        text_add(words, " SAFETY BROKEN.");
+    if (!whole)
+        text_add(words, " The sweep has only %s.", text_of(&incomplete));
+    if (harms.count && !says_but)
+        text_add(words, " Harms: %s.", text_of(&harms));
+    if (lost.count)
+        text_add(words, " Lost: %s.", text_of(&lost));
+    add_expectations(study, light, words);
+    sweep_judged_text(sweep, words);
+    text_close(&incomplete);
+    text_close(&lost);
+    text_close(&harms);
+    return whole ? light : LIGHT_RED;
+}
+
+static void add_outages(const struct sweep *sweep, struct text *words)
+{
+    text_add(words, "%sOutages: ", words->count ? " " : "");
     sweep_outages_text(sweep, words);
     text_add(words, ".");
     until_caveat(sweep->scenario, words);
-    text_close(&incomplete);
-    text_close(&failures);
-    return held && whole;
+}
+
+void report_verdict(const struct study *study, struct text *words)
+{
+    add_headline(study, words);
+    add_outages(&study->sweep, words);
+}
+
+/* The store has only the harm's name; the run itself has its size. A run of an older store may be
+ * another run today, and then gets no words. */
+static void add_harm(const struct leaf *leaf, enum harm_id id, struct run *run, struct doc *doc)
+{
+    const struct study *study = leaf->study;
+    uint64_t seed = study->sweep.news[id].seed;
+    struct text words = {0};
+    if (run->scenario == NULL || run->seed != seed)
+        run_execute(run, &study->own.scenario, seed, NULL);
+    if (harms_have(run->account.harms, id))
+        account_harm_text(run, id, &words);
+    else
+        text_add(&words, "%s", harm_at(id)->title);
+    doc_print(doc, "<li>");
+    add_seed(leaf, seed, doc);
+    doc_print(doc, ": ");
+    html_words(doc_text(doc), text_of(&words));
+    sweep_seed_command(&study->report, "run", seed, doc_command(doc, "", 0));
+    doc_print(doc, "</li>\n");
+    text_close(&words);
+}
+
+static void add_harms(const struct leaf *leaf, struct doc *doc)
+{
+    const struct sweep *sweep = &leaf->study->sweep;
+    if (!sweep_harms(sweep))
+        return;
+    struct run *run = run_new();
+    doc_print(doc, "<ul class=\"harms\">\n");
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        if (sweep->news[id].runs)
+            add_harm(leaf, id, run, doc);
+    doc_print(doc, "</ul>\n");
+    run_free(run);
 }
 
 void part_verdict(const struct leaf *leaf, struct doc *doc)
 {
+    static const char *const classes[] = {
+        [LIGHT_GREEN] = "held", [LIGHT_AMBER] = "warned", [LIGHT_RED] = "missed"};
     struct text words = {0};
-    bool passed = report_verdict(leaf->study, &words);
+    enum light light = add_headline(leaf->study, &words);
     size_t first = strcspn(text_of(&words), " ");
-    doc_print(doc, "<p class=\"verdict %s\"><strong>%.*s</strong> <span>",
-              passed ? "held" : "missed", (int)first, text_of(&words));
+    doc_print(doc, "<p class=\"verdict %s\"><strong>%.*s</strong> <span>", classes[light],
+              (int)first, text_of(&words));
     html_words(doc_text(doc), text_of(&words) + first + 1);
-    doc_print(doc, "</span></p>");
+    doc_print(doc, "</span></p>\n");
+    add_harms(leaf, doc);
+    add_outages(&leaf->study->sweep, doc_paragraph(doc, "", 0));
     text_close(&words);
 }
 
@@ -120,8 +198,7 @@ static void add_failure(const struct leaf *leaf, const struct failure_group *gro
     struct text words = {0};
     text_add(&words, "%s in %s run%s", kinds[group->verdict], short_count(group->runs).text,
              group->runs == 1 ? "" : "s");
-    if (group->rule)
-        text_add(&words, ": %s", group->rule);
+    sweep_group_text(group, &words);
     html_element(doc_text(doc), "h3", text_of(&words));
     if (group->verdict == VERDICT_EXPECTATION)
         add_missed(leaf->study, group->seed, doc);

@@ -4,8 +4,7 @@
 
 #include "sim/analysis/report/study.h"
 
-/* Adds the verdict of all runs: "Passed. All 1,000 runs ..". True: it is that, and the sweep is
- * complete. */
-bool report_verdict(const struct study *study, struct text *words);
+/* Adds the verdict of all runs, their harms and their outages: "Passed. All 1,000 runs ..". */
+void report_verdict(const struct study *study, struct text *words);
 
 #endif

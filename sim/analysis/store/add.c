@@ -81,6 +81,7 @@ static bool add_run(struct store *store, const struct result *result)
     bind_harms(run, 11, result->expected);
     sqlite3_bind_int(run, 12, result->unjudged);
     sqlite3_bind_int(run, 13, result->judged);
+    bind_harms(run, 14, result->open);
     bind_values(run, STORE_RUN_FIXED + 1, result->values, store->columns->run_count);
     return insert(store, run);
 }
@@ -134,12 +135,20 @@ static bool add_partition(struct store *store, uint64_t seed, uint32_t number)
     return insert(store, partition);
 }
 
+const char *store_asked_kind(uint32_t kind)
+{
+    static const char *const names[ASKED_KINDS] = {
+        [ASKED_SAMPLE] = "sample", [ASKED_AT_LEAST] = "at least", [ASKED_REPLACED] = "replaced"};
+    return names[kind];
+}
+
 static bool add_asked(struct store *store, uint64_t seed)
 {
     struct asked_result result = unpack_asked(&store->unpacking);
     sqlite3_bind_int64(store->asked, 1, (sqlite3_int64)seed);
     sqlite3_bind_int64(store->asked, 2, (sqlite3_int64)result.expectation);
     bind_number(store->asked, 3, result.value);
+    bind_text(store->asked, 4, store_asked_kind(result.kind));
     return insert(store, store->asked);
 }
 

@@ -17,6 +17,20 @@ static bool is_kept(const struct metric *metric, const struct family *family,
            metric_is_measured(metric, scenario);
 }
 
+static uint32_t states_that_add_to(const struct metric *metric)
+{
+    uint32_t states = 0;
+    if (metric->kind != METRIC_RUN || metric->unit != UNIT_MS)
+        return 0;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+        const struct harm *harm = harm_at(id);
+        if (harm->kind == HARM_STATE &&
+            (harm_lists(harm->counts_in, metric->name) || strcmp(harm->metric, metric->name) == 0))
+            states |= 1U << id;
+    }
+    return states;
+}
+
 static uint32_t find_columns(struct column *columns, enum metric_kind kind,
                              const struct scenario *scenario)
 {
@@ -24,7 +38,8 @@ static uint32_t find_columns(struct column *columns, enum metric_kind kind,
     for (size_t i = 0; i < metric_count(); i++) {
         struct metric_ref ref = metric_ref_at(i);
         if (ref.metric->kind == kind && is_kept(ref.metric, family_at(ref.family), scenario))
-            columns[count++] = (struct column){ref.metric->name, ref};
+            columns[count++] =
+                (struct column){ref.metric->name, ref, states_that_add_to(ref.metric)};
     }
     return count;
 }
@@ -37,13 +52,11 @@ void columns_open(struct columns *columns, const struct scenario *scenario)
     columns->episode = allocate(metric_count(), sizeof *columns->episode);
     columns->partition = allocate(metric_count(), sizeof *columns->partition);
     columns->values = allocate(metric_count(), sizeof *columns->values);
-    columns->asked = allocate(expect->count, sizeof *columns->asked);
     columns->run_count = find_columns(columns->run, METRIC_RUN, scenario);
     columns->episode_count = find_columns(columns->episode, METRIC_EPISODE, scenario);
     columns->partition_count = find_columns(columns->partition, METRIC_PARTITION, scenario);
     for (uint32_t i = 0; i < expect->count; i++)
-        if (!expect->items[i].word && expect->items[i].window > 0)
-            columns->asked[columns->asked_count++] = i;
+        columns->asks_windows |= !expect->items[i].word && expect->items[i].window > 0;
 }
 
 void columns_close(struct columns *columns)
@@ -51,7 +64,6 @@ void columns_close(struct columns *columns)
     free(columns->run);
     free(columns->episode);
     free(columns->partition);
-    free(columns->asked);
     free(columns->values);
 }
 
@@ -61,9 +73,9 @@ void columns_close(struct columns *columns)
 struct head {
     uint64_t seed, trace_hash, events, simulated_ns;
     uint32_t verdict, rule_size, detail_size, episode_count, partition_count, asked_count;
-    uint32_t later_size, harms, expected;
+    uint32_t later_size, harms, expected, open;
     uint8_t broken, absent, unjudged, judged, harms_known;
-    uint8_t unused[7];
+    uint8_t unused[3];
 };
 
 /* The fixed part of an episode; its values follow. */
@@ -92,6 +104,7 @@ void pack_head(const struct columns *columns, const struct result *result, struc
                         .harms_known = result->harms_known,
                         .harms = result->harms,
                         .expected = result->expected,
+                        .open = result->open,
                         .later_size = (uint32_t)strlen(later) + 1};
     bytes_add(out, &head, sizeof head);
     bytes_add(out, result->rule, head.rule_size);
@@ -145,25 +158,59 @@ static void pack_partitions(const struct columns *columns, struct run *run, stru
     }
 }
 
+static uint32_t pack_samples(struct samples samples, struct asked_result asked, struct bytes *out)
+{
+    for (uint32_t i = 0; i < samples.count + samples.unended; i++) {
+        asked.value = i < samples.count ? samples.items[i] : (double)NAN;
+        bytes_add(out, &asked, sizeof asked);
+    }
+    return samples.count + samples.unended;
+}
+
+static uint32_t pack_expectation(const struct columns *columns, struct run *run, uint32_t position,
+                                 struct bytes *out)
+{
+    const struct expectation *expectation = &columns->scenario->sweep_expect.items[position];
+    struct metric_ref ref;
+    const char *statistic;
+    bool known = expectation_resolve(expectation, &ref, &statistic), at_least;
+    must(known);
+    bool cut_short = run_was_cut_short(run, expectation, &ref);
+    bool replaces = expectation->window == 0;
+    if (replaces && !cut_short && !(run->account.ran_on_ns && ref.metric->unit == UNIT_MS))
+        return 0;
+    uint32_t packed = replaces
+                          ? pack_samples(measure_samples(run->measures, &ref, 0),
+                                         (struct asked_result){position, ASKED_REPLACED, 0}, out)
+                          : 0;
+    struct samples samples = run_samples(run, expectation, &ref, &at_least);
+    enum asked_kind kind = at_least || cut_short ? ASKED_AT_LEAST : ASKED_SAMPLE;
+    must(kind == ASKED_SAMPLE || samples.count <= 1); /* only a whole run's time is so */
+    return packed + pack_samples(samples, (struct asked_result){position, kind, 0}, out);
+}
+
 static uint32_t pack_asked(const struct columns *columns, struct run *run, struct bytes *out)
 {
+    const struct expectations *expect = &columns->scenario->sweep_expect;
+    const struct account *account = &run->account;
     uint32_t packed = 0;
-    for (uint32_t i = 0; i < columns->asked_count; i++) {
-        uint32_t position = columns->asked[i];
-        const struct expectation *expectation = &columns->scenario->sweep_expect.items[position];
-        struct metric_ref ref;
-        const char *statistic;
-        bool known = expectation_resolve(expectation, &ref, &statistic);
-        must(known);
-        struct samples samples = measure_samples(run->measures, &ref, expectation->window);
-        for (uint32_t s = 0; s < samples.count + samples.unended; s++) {
-            struct asked_result asked = {position,
-                                         s < samples.count ? samples.items[s] : (double)NAN};
-            bytes_add(out, &asked, sizeof asked);
-            packed++;
-        }
-    }
+    if (!columns->asks_windows && !account->ran_on_ns && !(account->open & account->harms))
+        return 0;
+    for (uint32_t i = 0; i < expect->count; i++)
+        if (!expect->items[i].word)
+            packed += pack_expectation(columns, run, i, out);
     return packed;
+}
+
+static uint32_t open_states(const struct account *account)
+{
+    uint32_t states = 0;
+    for (uint32_t left = account->open_at_end; left; left &= left - 1) {
+        const struct harm_sign *sign = &account->signs[harms_gravest(left)];
+        if (sign->length_ns > 0 && sign->length_ns >= sign->ordinary_ns)
+            states |= 1U << harms_gravest(left);
+    }
+    return states;
 }
 
 static const char *detail_of(const struct run *run)
@@ -212,6 +259,7 @@ void columns_pack(const struct columns *columns, struct run *run, struct bytes *
                             .harms_known = true,
                             .harms = run->account.harms,
                             .expected = run->account.expected,
+                            .open = open_states(&run->account),
                             .values = columns->values,
                             .rule = run->verdict == VERDICT_SAFETY ? judge->rule : "",
                             .later = text_of(&later),
@@ -268,6 +316,7 @@ struct result unpack_head(struct unpacking *unpacking)
                             .harms_known = head.harms_known,
                             .harms = head.harms,
                             .expected = head.expected,
+                            .open = head.open,
                             .episode_count = head.episode_count,
                             .partition_count = head.partition_count,
                             .asked_count = head.asked_count};

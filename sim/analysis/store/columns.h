@@ -11,16 +11,15 @@
 struct column {
     const char *name; /* "term.last"; of episodes: "detect_ms" */
     struct metric_ref ref;
+    uint32_t grows_in; /* of a whole run's time: the states (harms) during which it grows */
 };
 
 struct columns {
     const struct scenario *scenario;
     struct column *run, *episode, *partition;
     uint32_t run_count, episode_count, partition_count;
-    /* Positions in sweep.expect of those that are about a window: no column has their samples. */
-    uint32_t *asked;
-    uint32_t asked_count;
-    double *values; /* room for the row that is being packed */
+    bool asks_windows; /* sweep.expect has a window: no column has those samples */
+    double *values;    /* room for the row that is being packed */
 };
 
 /* Messages by kind are left out: they are for single runs. So is what a run that stops at its
@@ -39,10 +38,18 @@ struct episode_result {
     const double *values;
 };
 
-/* One sample of an expectation about a window; NaN: an episode that has not ended. */
+/* sweep.expect is judged by the columns, corrected by these samples. */
+enum asked_kind {
+    ASKED_SAMPLE,   /* of a window, or of a run that went on after its duration */
+    ASKED_AT_LEAST, /* the same, but its time has not ended */
+    ASKED_REPLACED, /* of the columns: the run's other samples count in its place */
+    ASKED_KINDS
+};
+
 struct asked_result {
-    uint64_t expectation;
-    double value;
+    uint32_t expectation; /* its position in sweep.expect */
+    uint32_t kind;        /* enum asked_kind */
+    double value;         /* NaN: an episode that has not ended */
 };
 
 /* An unpacked run: loans of the bytes and of the reader's memory. */
@@ -57,10 +64,11 @@ struct result {
     bool
         harms_known; /* false: it is from an older store, and has the harms that its columns show */
     uint32_t harms, expected; /* as in struct account */
-    const double *values;     /* [run_count]; NaN: null. NULL: it died */
-    const char *rule;         /* safety; "" */
-    const char *later;  /* rules that broke after the first, with blanks between; "" or NULL */
-    const char *detail; /* why it did not pass; "" */
+    uint32_t open;        /* states that lasted at its duration, other than a request in flight */
+    const double *values; /* [run_count]; NaN: null. NULL: it died */
+    const char *rule;     /* safety; "" */
+    const char *later;    /* rules that broke after the first, with blanks between; "" or NULL */
+    const char *detail;   /* why it did not pass; "" */
     uint32_t episode_count, partition_count, asked_count;
 };
 

@@ -94,10 +94,13 @@ void store_derive_harms(const struct columns *columns, struct result *run)
     bool has_end = !run->broken && !result_met_until(run, columns->scenario);
     run->harms = run->broken ? HARM_BIT(safety) : 0;
     for (uint32_t i = 0; i < columns->run_count; i++)
-        for (enum harm_id id = 0; run->values[i] > 0 && id < HARM_COUNT; id++)
-            if ((has_end || harm_at(id)->kind != HARM_STATE) &&
-                shows(harm_at(id), columns->run[i].name))
-                run->harms |= 1U << id;
+        for (enum harm_id id = 0; run->values[i] > 0 && id < HARM_COUNT; id++) {
+            bool is_state = harm_at(id)->kind == HARM_STATE;
+            if (!shows(harm_at(id), columns->run[i].name))
+                continue;
+            run->open |= is_state ? 1U << id : 0;
+            run->harms |= has_end || !is_state ? 1U << id : 0;
+        }
     if (run->verdict == VERDICT_PASS && (run->broken || run->absent))
         run->expected = run->harms;
 }

@@ -8,7 +8,7 @@
 #include "sim/base/text.h"
 
 /* Columns of a table before those of metrics. */
-enum { STORE_RUN_FIXED = 13, STORE_EPISODE_FIXED = 8, STORE_PARTITION_FIXED = 8, STORE_ASKED = 3 };
+enum { STORE_RUN_FIXED = 14, STORE_EPISODE_FIXED = 8, STORE_PARTITION_FIXED = 8, STORE_ASKED = 4 };
 
 struct store {
     sqlite3 *handle;
@@ -31,6 +31,8 @@ void store_schema(struct text *sql, const struct columns *columns);
 enum { STORE_OUTCOMES = 3, STORE_PARTITION_OUTCOMES = 4 };
 const char *store_outcome(uint32_t outcome);
 const char *store_partition_outcome(uint32_t outcome);
+/* The same for enum asked_kind. */
+const char *store_asked_kind(uint32_t kind);
 
 /* Opens a connection that waits so long for another process's lock; path NULL: a temporary file.
  * The caller closes the handle, also after false. */

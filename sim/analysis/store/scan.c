@@ -128,9 +128,13 @@ static void read_rows(struct scan *scan, struct result *run)
         run->partition_count++;
     }
     for (; is_at(scan, &scan->asked, run->seed); advance(scan, &scan->asked)) {
-        struct asked_result asked = {number_at(scan->asked.row, 1), value_at(scan->asked.row, 2)};
-        if (asked.expectation >= columns->scenario->sweep_expect.count)
+        sqlite3_stmt *row = scan->asked.row;
+        if (number_at(row, 1) >= columns->scenario->sweep_expect.count)
             continue;
+        struct asked_result asked = {
+            (uint32_t)number_at(row, 1),
+            name_at(store_text(row, 3), store_asked_kind, ASKED_KINDS, ASKED_SAMPLE),
+            value_at(row, 2)};
         bytes_add(&scan->rows, &asked, sizeof asked);
         run->asked_count++;
     }
@@ -153,7 +157,8 @@ static void read_run(struct scan *scan, sqlite3_stmt *row)
                          .harms = harms_read(store_text(row, 9)),
                          .expected = harms_read(store_text(row, 10)),
                          .unjudged = number_at(row, 11),
-                         .judged = number_at(row, 12)};
+                         .judged = number_at(row, 12),
+                         .open = harms_read(store_text(row, 13))};
     read_rows(scan, &run);
     run.values = values_at(scan, row, STORE_RUN_FIXED, columns->run_count);
     if (!run.harms_known && run.verdict != VERDICT_DIED)

@@ -26,7 +26,8 @@ static const char head[] =
     "  harms TEXT, -- as `raftsim list harms` names them, the gravest first; empty: none\n"
     "  expected_harms TEXT, -- those of them that the scenario expects\n"
     "  unjudged INTEGER, -- 1: \"liveness\": \"holds\" is expected, and could not be judged\n"
-    "  judged INTEGER, -- 1: its liveness held or was absent; 0: no leader was required\n";
+    "  judged INTEGER, -- 1: its liveness held or was absent; 0: no leader was required\n"
+    "  open_states TEXT, -- named as harms: what had not ended when its metrics were taken\n";
 
 static const char episode[] =
     "  PRIMARY KEY (seed));\n"
@@ -48,13 +49,16 @@ static const char partition[] =
     "  at_ms REAL,\n"
     "  lost INTEGER, leader INTEGER, -- brokers; 0: none\n";
 
-static const char tail[] = "  PRIMARY KEY (seed, number)) WITHOUT ROWID;\n"
-                           "-- Samples of the expectations of the sweep that are about a window.\n"
-                           "CREATE TABLE asked (\n"
-                           "  seed INTEGER,\n"
-                           "  expectation INTEGER, -- its position in sweep.expect\n"
-                           "  value REAL -- null: an episode that had not ended\n"
-                           ");\n";
+static const char tail[] =
+    "  PRIMARY KEY (seed, number)) WITHOUT ROWID;\n"
+    "-- Samples for sweep.expect that no column has: of windows, and of runs that were cut short.\n"
+    "CREATE TABLE asked (\n"
+    "  seed INTEGER,\n"
+    "  expectation INTEGER, -- its position in sweep.expect\n"
+    "  value REAL, -- null: an episode that had not ended\n"
+    "  kind TEXT -- sample; at least: it had not ended; replaced: a column's, which does not "
+    "count\n"
+    ");\n";
 
 static void add_columns(struct text *sql, const struct column *columns, uint32_t count)
 {

@@ -21,16 +21,20 @@ uint32_t sweep_unexpected_harms(const struct sweep *sweep)
 enum light sweep_light(const struct sweep *sweep, int status)
 {
     return light_of(status == verdict_status(VERDICT_PASS),
-                    sweep_harms(sweep) || sweep->harms_unknown);
+                    sweep_harms(sweep) || sweep->harms_unknown || sweep->runs == 0);
+}
+
+static bool all_are_expected(const struct sweep *sweep)
+{
+    return sweep->runs > 0 && !sweep->harms_unknown && !sweep_unexpected_harms(sweep);
 }
 
 const char *sweep_amber_words(const struct sweep *sweep)
 {
-    return amber_words(sweep_unexpected_harms(sweep) || sweep->harms_unknown);
+    return amber_words(!all_are_expected(sweep));
 }
 
-/* "in 3 of 40 runs", "in all 40 runs" */
-static void add_runs(const struct sweep *sweep, uint64_t runs, struct text *text)
+void sweep_runs_text(const struct sweep *sweep, uint64_t runs, struct text *text)
 {
     must(runs > 0 && runs <= sweep->runs);
     if (sweep->runs == 1)
@@ -47,8 +51,8 @@ void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *te
 {
     const struct harm_runs *harm = &sweep->news[id];
     text_add(text, "%s", harm_at(id)->title);
-    add_runs(sweep, harm->runs, text);
-    if (harm->unexpected == 0 && (sweep_unexpected_harms(sweep) || sweep->harms_unknown))
+    sweep_runs_text(sweep, harm->runs, text);
+    if (harm->unexpected == 0 && !all_are_expected(sweep))
         text_add(text, " (expected)");
     else if (harm->unexpected > 0 && harm->unexpected < harm->runs)
         text_add(text, " (expected in %s)", short_count(harm->runs - harm->unexpected).text);
@@ -57,6 +61,8 @@ void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *te
 void sweep_harms_text(const struct sweep *sweep, struct text *text)
 {
     const char *gap = "";
+    if (sweep->runs == 0)
+        text_add(text, "there are no runs");
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         if (!sweep->news[id].runs)
             continue;
@@ -67,8 +73,18 @@ void sweep_harms_text(const struct sweep *sweep, struct text *text)
     if (!sweep->harms_unknown)
         return;
     text_add(text, "%s%sharms are unknown", gap, *gap ? "other " : "");
-    add_runs(sweep, sweep->harms_unknown, text);
+    sweep_runs_text(sweep, sweep->harms_unknown, text);
     text_add(text, " (an older raftsim did not store them; sweep again into a new store)");
+}
+
+void sweep_judged_text(const struct sweep *sweep, struct text *text)
+{
+    if (sweep->judged + sweep->verdicts[VERDICT_DIED] == sweep->runs)
+        return;
+    text_add(text,
+             "%sLiveness was judged in %s of %s run%s: %s ended while no leader was required.",
+             text->count ? " " : "", short_count(sweep->judged).text, short_count(sweep->runs).text,
+             sweep->runs == 1 ? "" : "s", sweep->judged ? "the others" : "each");
 }
 
 void sweep_add_harms(cJSON *object, const struct sweep *sweep, int status)

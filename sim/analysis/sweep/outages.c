@@ -59,12 +59,28 @@ static void raft_text(const struct sweep *sweep, struct text *text)
 
 /* ---- partitions ---- */
 
+static void add_estimate(struct text *text, const char *name, struct estimate ms)
+{
+    text_add(text, "%s", name);
+    add_length(text, ms.at_least ? " at least" : "", ms.at);
+}
+
 /* "median 8.21 s, p99 9.3 s, longest 9.4 s" */
 static void add_spread(struct text *text, const struct summary *summary)
 {
-    add_length(text, "median", summary->quantiles[0].at);
-    add_length(text, ", p99", summary->quantiles[2].at);
-    add_length(text, ", longest", summary->max);
+    add_estimate(text, "median", summary->quantiles[0]);
+    add_estimate(text, ", p99", summary->quantiles[2]);
+    add_estimate(text, ", longest", sweep_max(summary));
+}
+
+void sweep_lost_text(const struct sweep *sweep, struct text *text)
+{
+    const struct summary *lost = sweep_find(sweep, "produce.lost");
+    if (!lost || !(lost->max.number > 0))
+        return;
+    uint64_t records = (uint64_t)(lost->mean.number * (double)lost->count + 0.5);
+    text_add(text, "%s acknowledged record%s, at most %s in a run", short_count(records).text,
+             records == 1 ? "" : "s", short_count((uint64_t)lost->max.number).text);
 }
 
 static void partitions_text(const struct sweep *sweep, struct text *text)
@@ -112,8 +128,8 @@ static void snapshots_text(const struct sweep *sweep, struct text *text)
     if (followers)
         text_add(text, "%s follower%s NOT CAUGHT UP when %s ended; ", short_count(followers).text,
                  followers == 1 ? "" : "s", followers == 1 ? "its run" : "their runs");
-    text_add(text, "%s sent in a run on average; the longest catch-up of a run%s: ",
-             short_number(sent->mean.number, 1).text, followers ? ", at least" : "");
+    text_add(text, "%s sent in a run on average; the longest catch-up of a run: ",
+             short_number(sent->mean.number, 1).text);
     add_spread(text, time);
 }
 
@@ -131,6 +147,7 @@ static const struct line {
 void sweep_outages_lines(const struct sweep *sweep, struct doc *doc)
 {
     enum { COLUMN = 10, TOPICS_COLUMN = 12 };
+    sweep_lost_text(sweep, doc_paragraph(doc, "LOST", TOPICS_COLUMN));
     snapshots_text(sweep,
                    doc_paragraph(doc, "SNAPSHOTS",
                                  sweep->scenario->layout.partition_count ? TOPICS_COLUMN : COLUMN));

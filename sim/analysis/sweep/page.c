@@ -58,26 +58,90 @@ static void print_head(const struct sweep *sweep, struct doc *doc)
     transport_caveat(scenario, "--set", doc_paragraph(doc, "", 0));
 }
 
-static void print_counts(const struct sweep_report *report, struct doc *doc)
+/* ---- the verdict ---- */
+
+struct unmet sweep_unmet(const struct sweep_report *report)
+{
+    struct unmet unmet = {0};
+    for (uint32_t i = 0; i < report->finding_count; i++) {
+        unmet.missed += !report->findings[i].held && !report->findings[i].in_doubt;
+        unmet.in_doubt += report->findings[i].in_doubt;
+    }
+    return unmet;
+}
+
+void sweep_harm_commands(const struct sweep_report *report, struct doc *doc)
+{
+    const struct harm_runs *news = report->sweep->news;
+    size_t widest = 0;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        widest = max_u64(widest, news[id].runs ? strlen(harm_at(id)->name) : 0);
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+        struct text label = {0};
+        text_add(&label, "  %s", harm_at(id)->name);
+        if (news[id].runs)
+            sweep_seed_command(report, "run", news[id].seed,
+                               doc_command(doc, text_of(&label), widest + 4));
+        text_close(&label);
+    }
+}
+
+/* "SAFETY BROKEN in 3 of 40 runs": the verdict that gives the exit status. */
+static void add_failure(const struct sweep_report *report, int status, struct text *text)
+{
+    static const char *const words[] = {[VERDICT_NONDETERMINISTIC] = "TWO RUNS FROM ONE SEED",
+                                        [VERDICT_SAFETY] = "SAFETY BROKEN",
+                                        [VERDICT_LIVENESS] = "LIVENESS ABSENT",
+                                        [VERDICT_EXPECTATION] = "EXPECTATION MISSED",
+                                        [VERDICT_UNDECIDED] = "UNDECIDED",
+                                        [VERDICT_DIED] = "raftsim itself DIED"};
+    const struct sweep *sweep = report->sweep;
+    struct unmet unmet = sweep_unmet(report);
+    uint32_t verdict = 0;
+    while (verdict < VERDICT_DIED && verdict_status((enum verdict)verdict) != status)
+        verdict++;
+    must(verdict != VERDICT_PASS);
+    text_add(text, "%s", words[verdict]);
+    if (sweep->verdicts[verdict])
+        sweep_runs_text(sweep, sweep->verdicts[verdict], text);
+    if (unmet.missed)
+        text_add(text, "; %u expectation%s of all runs together missed", unmet.missed,
+                 unmet.missed == 1 ? "" : "s");
+    if (unmet.in_doubt)
+        text_add(text, "; %u expectation%s of all runs together could not be judged",
+                 unmet.in_doubt, unmet.in_doubt == 1 ? "" : "s");
+}
+
+static void print_headline(const struct sweep_report *report, struct doc *doc)
 {
     const struct sweep *sweep = report->sweep;
-    uint64_t died = sweep->verdicts[VERDICT_DIED];
-    uint32_t missed = 0;
-    doc_print(doc, "\n%s run%s   %s safe   %s live   %s undecided   %s missed",
+    int status = sweep_status(sweep, report->findings, report->finding_count);
+    enum light light = sweep_light(sweep, status);
+    struct text harms = {0};
+    sweep_harms_text(sweep, &harms);
+    struct text *text = doc_paragraph(doc, "\n", 0);
+    if (light == LIGHT_GREEN) {
+        text_add(text, "PASS, and no run has a harm");
+    } else if (light == LIGHT_AMBER) {
+        text_add(text, "PASS%s%s", sweep_amber_words(sweep), text_of(&harms));
+    } else {
+        add_failure(report, status, text);
+        if (harms.count)
+            text_add(text, ". Harms: %s", text_of(&harms));
+    }
+    doc_paint(doc, light_paint(light));
+    sweep_harm_commands(report, doc);
+    text_close(&harms);
+}
+
+static void print_counts(const struct sweep *sweep, struct doc *doc)
+{
+    doc_print(doc, "\n%s run%s   %s safe   %s live   %s undecided   %s missed\n",
               short_count(sweep->runs).text, sweep->runs == 1 ? "" : "s",
-              short_count(sweep->runs - sweep->unsafe - died).text, short_count(sweep->live).text,
-              short_count(sweep->verdicts[VERDICT_UNDECIDED]).text,
+              short_count(sweep->runs - sweep->unsafe - sweep->verdicts[VERDICT_DIED]).text,
+              short_count(sweep->live).text, short_count(sweep->verdicts[VERDICT_UNDECIDED]).text,
               short_count(sweep->verdicts[VERDICT_EXPECTATION]).text);
-    for (uint32_t i = 0; i < report->finding_count; i++)
-        missed += !report->findings[i].held;
-    if (sweep->verdicts[VERDICT_SAFETY])
-        doc_print(doc, "\nSAFETY BROKEN in %s; rules and seeds are at the end",
-                  short_count(sweep->verdicts[VERDICT_SAFETY]).text);
-    if (missed)
-        doc_print(doc, "\n%u expectation%s of all runs MISSED", missed, missed == 1 ? "" : "s");
-    if (died)
-        doc_print(doc, "\nraftsim itself DIED in %s", short_count(died).text);
-    doc_print(doc, "\n");
+    sweep_judged_text(sweep, doc_paragraph(doc, "", 0));
 }
 
 /* ---- terms ---- */
@@ -163,14 +227,24 @@ void sweep_expected(const struct sweep_report *report, struct doc *doc)
                 finding_cells(&report->findings[i], doc);
 }
 
+void sweep_group_text(const struct failure_group *group, struct text *text)
+{
+    if (group->rule)
+        text_add(text, ": %s", group->rule);
+    if (group->harm < HARM_COUNT)
+        text_add(text, ": %s, which a strict scenario must expect", harm_at(group->harm)->title);
+}
+
 static void print_failures(const struct sweep_report *report, struct doc *doc)
 {
     for (size_t i = 0; i < report->sweep->group_count; i++) {
         const struct failure_group *group = &report->sweep->groups[i];
-        text_add(doc_paragraph(doc, "\n", 0), "%s in %s run%s: %s%s%s",
-                 store_verdict(group->verdict), short_count(group->runs).text,
-                 group->runs == 1 ? "" : "s", group->rule ? group->rule : "",
-                 group->rule ? ": " : "", group->detail);
+        struct text *text = doc_paragraph(doc, "\n", 0);
+        text_add(text, "%s in %s run%s", store_verdict(group->verdict),
+                 short_count(group->runs).text, group->runs == 1 ? "" : "s");
+        sweep_group_text(group, text);
+        if (group->harm == HARM_COUNT)
+            text_add(text, ": %s", group->detail);
         sweep_seed_command(report, "run", group->seed, doc_command(doc, "", 2));
         if (group->verdict == VERDICT_SAFETY || group->verdict == VERDICT_LIVENESS)
             sweep_seed_command(report, "explain", group->seed, doc_command(doc, "", 2));
@@ -240,7 +314,8 @@ static void print_page(const struct sweep_report *report, struct doc *doc)
     const struct sweep *sweep = report->sweep;
     print_incomplete(report, doc);
     print_head(sweep, doc);
-    print_counts(report, doc);
+    print_headline(report, doc);
+    print_counts(sweep, doc);
     sweep_outages_lines(sweep, doc);
     sweep_tables(sweep, doc);
     doc_print(doc, "\n");

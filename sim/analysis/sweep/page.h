@@ -26,6 +26,16 @@ void sweep_command(const struct sweep_report *report, const char *command, struc
 void sweep_seed_command(const struct sweep_report *report, const char *command, uint64_t seed,
                         struct text *text);
 
+/* How many of the findings are missed, and how many are in doubt. */
+struct unmet {
+    uint32_t missed, in_doubt;
+};
+struct unmet sweep_unmet(const struct sweep_report *report);
+/* For each harm that the headline names, the command that replays a run with it. */
+void sweep_harm_commands(const struct sweep_report *report, struct doc *doc);
+/* Adds the rule or the harm that the runs of a group share, after ": "; or nothing. */
+void sweep_group_text(const struct failure_group *group, struct text *text);
+
 /* "300 of 1,000 runs" if the store lacks some of the seeds that were asked for; or "". */
 void sweep_incomplete_text(const struct sweep *sweep, struct text *text);
 /* "3095 ms, 2 terms" or "at least 25000 ms". */
@@ -59,6 +69,7 @@ const struct summary *sweep_phase(const struct sweep *sweep, const char *group, 
 /* A quantile as every page shows it: p99.9 only where the samples bound it, and no interval for
  * outages of partitions, because those of one run are not independent samples. */
 struct estimate sweep_quantile(const struct summary *summary, size_t which);
+struct estimate sweep_max(const struct summary *summary);
 /* "1,083", "6.4": three digits and no more than one decimal. */
 struct short_text sweep_number(double number);
 /* The same of a rate, in groups of digits: it may be of any size. */
@@ -72,10 +83,12 @@ struct outages {
     struct value share;                /* of the simulated time */
 };
 struct outages sweep_outages(const struct sweep *sweep);
-/* The first lines of a sweep: with topics the outages of partitions, their failovers and the waits
- * of producers; then the outages of the Raft leader. */
+/* The first lines of a sweep: with topics the lost records, the outages of partitions, their
+ * failovers and the waits of producers; then the outages of the Raft leader. */
 void sweep_outages_lines(const struct sweep *sweep, struct doc *doc);
-/* The same as sentences: "1,204, median 1.31 s, .." */
+/* Adds "7,960 acknowledged records, at most 240 in a run", if any were lost. */
+void sweep_lost_text(const struct sweep *sweep, struct text *text);
+/* The outages as sentences: "1,204, median 1.31 s, .." */
 void sweep_outages_text(const struct sweep *sweep, struct text *text);
 void sweep_outages_tree(const struct sweep *sweep, cJSON *object);
 

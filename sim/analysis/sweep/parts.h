@@ -28,6 +28,18 @@ struct pools {
     struct pool *items; /* [scope * count + column] */
 };
 
+/* The corrections for one of sweep.expect. */
+struct asked_pools {
+    struct pool kinds[ASKED_KINDS];
+    bool must_end; /* a time has not ended, in a run that is not expected to end without a leader */
+};
+
+/* The values of a whole run's time, of the runs that ended while it could still grow. */
+struct cut_short {
+    uint64_t runs;
+    double longest;
+};
+
 /* The longest outages so far, by `by` and then by seed. */
 struct ranking {
     struct worst items[WORST_MAX];
@@ -40,7 +52,8 @@ struct totals {
     struct sweep sweep;         /* the counts; the rest follows from the pools */
     uint64_t whole_ms, rest_ns; /* simulated: sums of integers do not depend on the order */
     struct pools pools[METRIC_PARTITION + 1]; /* [enum metric_kind] */
-    struct pool *asked;                       /* [position in sweep.expect] */
+    struct cut_short *cut_short;              /* [column of runs] */
+    struct asked_pools *asked;                /* [position in sweep.expect] */
     struct pool terms;                        /* of each failover that elected a leader */
     struct pool new_leaders[PARTITION_CAUSE_COUNT];
     struct ranking worst, worst_partitions;
@@ -63,8 +76,20 @@ void sweep_summarise(struct sweep *sweep, const struct totals *totals);
 
 /* ---- summary.c ---- */
 
-/* Appends the summary of these samples, and answers what sweep.expect asks of them. */
+/* Appends the summary of these samples. */
 struct summary *summary_add(struct sweep *sweep, const char *name, const struct metric_ref *ref,
                             const struct samples *samples);
+
+/* Marks what may be longer than the summary says. */
+void summary_cut_short(struct summary *summary, const struct cut_short *cut);
+
+/* ---- answers.c ---- */
+
+/* Answers the expectations about windows. The others get the answer for a metric that no run had
+ * anything to say about, a count of 0 and nothing else, until sweep_answer has their samples. */
+void sweep_open_answers(struct sweep *sweep, const struct totals *totals);
+/* Answers what sweep.expect asks of the metric of that full name. */
+void sweep_answer(struct sweep *sweep, const struct totals *totals, const char *name,
+                  const struct samples *samples);
 
 #endif

@@ -112,25 +112,12 @@ static void summarise(void *context, const char *name, const struct metric_ref *
     if (ref->metric->kind != METRIC_RUN && samples.count + samples.unended == 0)
         return;
     struct summary *summary = summary_add(work->sweep, name, ref, &samples);
+    sweep_answer(work->sweep, work->totals, name, &samples);
+    if (ref->metric->kind == METRIC_RUN && samples.count > 0)
+        summary_cut_short(summary, &work->totals->cut_short[column]);
     if (ref->metric->kind == METRIC_EPISODE && ref->one_cause && summary->quantiles[2].at.known &&
         strcmp(ref->metric->name, "total_ms") == 0)
         add_slowest(work, summary, column);
-}
-
-/* Answers the expectations about windows. The others get the answer for a metric that no run had
- * anything to say about, a count of 0 and nothing else, until summary_add finds their samples. */
-static void answer_asked(struct summarising *work)
-{
-    const struct expectations *expect = &work->sweep->scenario->sweep_expect;
-    work->sweep->got = allocate(expect->count, sizeof *work->sweep->got);
-    for (uint32_t i = 0; i < expect->count; i++) {
-        struct metric_ref ref;
-        const char *statistic;
-        if (expect->items[i].word || !expectation_resolve(&expect->items[i], &ref, &statistic))
-            continue;
-        struct samples samples = samples_of(work, &work->totals->asked[i]);
-        work->sweep->got[i] = sample_statistic(&samples, statistic);
-    }
 }
 
 /* ---- what no metric has ---- */
@@ -168,7 +155,7 @@ static void find_new_leaders(struct summarising *work)
 void sweep_summarise(struct sweep *sweep, const struct totals *totals)
 {
     struct summarising work = {.sweep = sweep, .totals = totals};
-    answer_asked(&work);
+    sweep_open_answers(sweep, totals);
     for (size_t kind = 0; kind < countof(totals->pools); kind++) {
         work.pools = &totals->pools[kind];
         if (work.pools->count > 0)

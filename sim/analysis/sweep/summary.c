@@ -47,22 +47,6 @@ static void add_bins(struct summary *summary, const struct samples *samples)
     }
 }
 
-static void add_answers(struct sweep *sweep, const char *name, const struct samples *samples)
-{
-    const struct expectations *expect = &sweep->scenario->sweep_expect;
-    size_t size = strlen(name);
-    for (uint32_t i = 0; i < expect->count; i++) {
-        const struct expectation *one = &expect->items[i];
-        struct metric_ref ref;
-        const char *statistic;
-        if (one->word || one->window > 0 || strncmp(one->text, name, size) != 0 ||
-            !expectation_resolve(one, &ref, &statistic))
-            continue;
-        if (one->text[size] == '\0' || (statistic && one->text[size] == '.'))
-            sweep->got[i] = sample_statistic(samples, statistic);
-    }
-}
-
 struct summary *summary_add(struct sweep *sweep, const char *name, const struct metric_ref *ref,
                             const struct samples *samples)
 {
@@ -80,6 +64,15 @@ struct summary *summary_add(struct sweep *sweep, const char *name, const struct 
         summary->quantiles[i] = estimate_of(samples, i);
     if (ref->metric->unit == UNIT_MS)
         add_bins(summary, samples);
-    add_answers(sweep, name, samples);
     return summary;
+}
+
+/* A quantile is marked once more runs were cut short than lie above it. */
+void summary_cut_short(struct summary *summary, const struct cut_short *cut)
+{
+    summary->max_at_least = cut->runs > 0 && cut->longest >= summary->max.number;
+    for (size_t i = 0; i < QUANTILES; i++)
+        summary->quantiles[i].at_least =
+            cut->runs >
+            summary->count - quantile_rank(summary->count, quantiles[i].share, quantiles[i].of);
 }

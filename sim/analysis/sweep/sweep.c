@@ -43,7 +43,7 @@ void sweep_close(struct sweep *sweep)
     }
     free(sweep->summaries);
     free(sweep->groups);
-    free(sweep->got);
+    free(sweep->answers);
 }
 
 const struct summary *sweep_find(const struct sweep *sweep, const char *name)
@@ -65,38 +65,47 @@ static void find_word(const struct sweep *sweep, struct finding *finding)
 {
     bool safety = strcmp(finding->expectation->metric, "safety") == 0;
     uint64_t runs = sweep->verdicts[safety ? VERDICT_SAFETY : VERDICT_LIVENESS];
+    const char *got = "holds";
     finding->held = runs == 0;
-    snprintf(finding->got_text, sizeof finding->got_text, "%s",
-             runs == 0 ? "holds"
-             : safety  ? "broken"
-                       : "absent");
-    if (!safety && sweep->runs > 0 && sweep->liveness_in_doubt == sweep->runs) {
+    if (runs > 0) {
+        got = safety ? "broken" : "absent";
+    } else if (!safety && sweep->runs > 0 && sweep->liveness_in_doubt == sweep->runs) {
+        got = "could not be judged";
         doubt(finding);
-        snprintf(finding->got_text, sizeof finding->got_text, "could not be judged");
+    } else if (!safety && sweep->judged == 0) {
+        got = "not required";
     }
+    snprintf(finding->got_text, sizeof finding->got_text, "%s", got);
 }
 
 static uint32_t find_bounds(const struct sweep *sweep, uint32_t number, struct finding *findings)
 {
     const struct expectation *expectation = &sweep->scenario->sweep_expect.items[number];
-    struct value got = sweep->got[number];
+    const struct answer *answer = &sweep->answers[number];
     struct metric_ref ref;
     const char *statistic;
     bool known = expectation_resolve(expectation, &ref, &statistic);
     must(known);
     const struct summary *total = sweep_find(sweep, episodes_metric(expectation->metric).name);
+    char got[32];
+    if (answer->got.known)
+        value_text(got, sizeof got, ref.metric, statistic, answer->got);
+    else
+        missing_text(got, sizeof got, &ref, total ? total->count + total->unended : 0,
+                     total && total->unended > 0);
     for (uint32_t i = 0; i < expectation->bound_count; i++) {
         const struct bound *bound = &expectation->bounds[i];
-        findings[i] = (struct finding){.expectation = expectation,
-                                       .bound = bound,
-                                       .got = got,
-                                       .held = bound_holds(bound, got)};
-        if (got.known)
-            value_text(findings[i].got_text, sizeof findings[i].got_text, ref.metric, statistic,
-                       got);
-        else
-            missing_text(findings[i].got_text, sizeof findings[i].got_text, &ref,
-                         total ? total->count + total->unended : 0, total && total->unended > 0);
+        struct finding *finding = &findings[i];
+        *finding = (struct finding){.expectation = expectation,
+                                    .bound = bound,
+                                    .got = answer->got,
+                                    .held = bound_holds(bound, answer->got),
+                                    .at_least = answer->at_least};
+        snprintf(finding->got_text, sizeof finding->got_text, "%s%s",
+                 answer->at_least ? "at least " : "", got);
+        if (finding->held && answer->at_least && (bound->op == BOUND_LE || bound->op == BOUND_LT) &&
+            !bound_holds(bound, answer->at_most))
+            doubt(finding);
     }
     return expectation->bound_count;
 }

@@ -25,6 +25,7 @@ struct estimate {
     struct value at;
     bool bounded; /* there are enough samples for an interval */
     double low, high;
+    bool at_least; /* runs ended during this time, so it may be longer */
 };
 enum { QUANTILES = 4 }; /* p50, p90, p99, p999 */
 struct estimate estimate_of(const struct samples *samples, size_t which);
@@ -36,6 +37,7 @@ struct summary {
     struct metric_ref ref;
     uint64_t count, unended;
     struct value min, max, mean;
+    bool max_at_least; /* its run ended during this time */
     struct estimate quantiles[QUANTILES];
     double bin_from, bin_step;         /* step 0: too few samples for a picture */
     uint64_t bins[BINS];               /* the last holds all above it too */
@@ -94,6 +96,13 @@ struct terms_taken {
     uint64_t more; /* failovers that are in no row */
 };
 
+/* What one of sweep.expect came to. */
+struct answer {
+    struct value got;     /* words: not known */
+    bool at_least;        /* times that have not ended could raise it */
+    struct value at_most; /* then: what an upper bound must hold of; not known: no bound can */
+};
+
 struct sweep {
     const struct scenario *scenario;
     struct seed_range range; /* that were asked for */
@@ -115,7 +124,7 @@ struct sweep {
     struct terms_taken terms;
     struct summary *summaries; /* in the order of the table of metrics */
     size_t summary_count, summary_room;
-    struct value *got; /* what each of sweep.expect came to; words: not known */
+    struct answer *answers; /* [position in sweep.expect] */
     struct failure_group *groups;
     size_t group_count, group_room;
     struct later_rule *later; /* the most frequent first */
@@ -142,7 +151,7 @@ int sweep_status(const struct sweep *sweep, const struct finding *findings, uint
 /* The harms that any run has, and those that any run has without expecting them. */
 uint32_t sweep_harms(const struct sweep *sweep);
 uint32_t sweep_unexpected_harms(const struct sweep *sweep);
-/* The colour of a sweep with that exit status. Unknown harms are amber. */
+/* The colour of a sweep with that exit status. Without runs, or with unknown harms, it is amber. */
 enum light sweep_light(const struct sweep *sweep, int status);
 /* What follows "PASS" in amber, before sweep_harms_text: ", but " or ", but it fails as ..". */
 const char *sweep_amber_words(const struct sweep *sweep);
@@ -150,6 +159,10 @@ const char *sweep_amber_words(const struct sweep *sweep);
 void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *text);
 /* Adds that for all of them, the gravest first, and what an older store lacks; or nothing. */
 void sweep_harms_text(const struct sweep *sweep, struct text *text);
+/* Adds a sentence on the runs whose liveness was judged, unless that is all of them. */
+void sweep_judged_text(const struct sweep *sweep, struct text *text);
+/* Adds " in 3 of 40 runs" or " in all 40 runs". */
+void sweep_runs_text(const struct sweep *sweep, uint64_t runs, struct text *text);
 /* Adds "light", "harms", "harms_unknown_runs" and "liveness_judged_runs" to a JSON object. */
 void sweep_add_harms(cJSON *object, const struct sweep *sweep, int status);
 

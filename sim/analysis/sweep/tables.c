@@ -22,7 +22,11 @@ struct short_text sweep_rate(double number)
 
 void sweep_cell(struct estimate estimate, struct doc *doc)
 {
-    doc_cell(doc, estimate.at.known ? sweep_number(estimate.at.number).text : "-");
+    const char *least = !estimate.at_least ? "" : doc->format == DOC_TEXT ? ">=" : "at least ";
+    if (estimate.at.known)
+        text_add(doc_cell(doc, least), "%s", sweep_number(estimate.at.number).text);
+    else
+        doc_cell(doc, "-");
     if (estimate.bounded)
         doc_interval(doc, sweep_number(estimate.low).text,
                      isfinite(estimate.high) ? sweep_number(estimate.high).text : "never");
@@ -33,9 +37,14 @@ struct estimate sweep_quantile(const struct summary *summary, size_t which)
     struct estimate estimate = summary->quantiles[which];
     if (which + 1 == QUANTILES && !estimate.bounded)
         estimate.at.known = false;
-    if (summary->ref.metric->kind == METRIC_PARTITION)
+    if (summary->ref.metric->kind == METRIC_PARTITION || estimate.at_least)
         estimate.bounded = false;
     return estimate;
+}
+
+struct estimate sweep_max(const struct summary *summary)
+{
+    return (struct estimate){.at = summary->max, .at_least = summary->max_at_least};
 }
 
 /* At 80 columns an interval fits below each quantile. `first` is the title of a column before them.
@@ -64,7 +73,7 @@ static void add_quantiles(const struct summary *summary, bool total, struct doc 
         estimate.bounded &= total || doc->format != DOC_TEXT;
         sweep_cell(estimate, doc);
     }
-    sweep_cell((struct estimate){.at = summary->max}, doc);
+    sweep_cell(sweep_max(summary), doc);
 }
 
 const struct summary *sweep_phase(const struct sweep *sweep, const char *group, const char *phase)
@@ -210,6 +219,7 @@ void sweep_watched_table(const struct sweep *sweep, struct doc *doc)
         {"ISR expands", "partition.isr_expands"},
     };
     bool means = doc->format != DOC_TEXT;
+    bool cut_short = false;
     struct text *caption = begin_quantiles(means ? "mean" : "", doc);
     for (size_t i = 0; i < countof(rows); i++) {
         const struct summary *summary = sweep_find(sweep, rows[i].metric);
@@ -220,7 +230,10 @@ void sweep_watched_table(const struct sweep *sweep, struct doc *doc)
         doc_row(doc, rows[i].title);
         doc_cell(doc, means ? sweep_number(summary->mean.number).text : "");
         add_quantiles(summary, false, doc);
+        cut_short |= summary->max_at_least || summary->quantiles[2].at_least;
     }
+    if (cut_short && doc->format == DOC_TEXT)
+        text_add(doc_paragraph(doc, "", 2), ">= means at least: runs ended during that time.");
 }
 
 /* Returns whether the group occurred. */

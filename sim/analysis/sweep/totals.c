@@ -28,6 +28,7 @@ struct totals *totals_new(const struct columns *columns, const struct seed_range
     pools[METRIC_RUN] = pools_of(columns->run, columns->run_count);
     pools[METRIC_EPISODE] = pools_of(columns->episode, columns->episode_count);
     pools[METRIC_PARTITION] = pools_of(columns->partition, columns->partition_count);
+    totals->cut_short = allocate(columns->run_count, sizeof *totals->cut_short);
     totals->asked = allocate(columns->scenario->sweep_expect.count, sizeof *totals->asked);
     totals->at.longest = pools_find(&pools[METRIC_RUN], "outage.longest_ms");
     totals->at.partition_longest = pools_find(&pools[METRIC_RUN], "partition.longest_outage_ms");
@@ -121,6 +122,18 @@ static void add_or_unended(struct totals *totals, struct pool *pool, double valu
         spool_add(&pool->values, &totals->file, value);
 }
 
+static void add_cut_short(struct totals *totals, const struct result *run)
+{
+    const struct columns *columns = totals->columns;
+    for (uint32_t i = 0; i < columns->run_count; i++) {
+        struct cut_short *cut = &totals->cut_short[i];
+        if (columns->run[i].grows_in & run->open && run->values[i] > 0) {
+            cut->runs++;
+            cut->longest = fmax(cut->longest, run->values[i]);
+        }
+    }
+}
+
 static void add_run(struct totals *totals, const struct result *run)
 {
     struct sweep *sweep = &totals->sweep;
@@ -132,11 +145,15 @@ static void add_run(struct totals *totals, const struct result *run)
     totals->rest_ns += run->simulated_ns % NS_PER_MS;
     for (uint32_t i = 0; i < pools->count; i++)
         spool_add(&pools->items[i].values, &totals->file, run->values[i]);
+    if (run->open)
+        add_cut_short(totals, run);
     if (totals->at.partition_longest < pools->count &&
         run->values[totals->at.partition_longest] > 0) {
         double ms = fmax(run->values[totals->at.partition_longest], run->values[totals->at.stall]);
+        bool open = pools->columns[totals->at.partition_longest].grows_in & run->open;
         sweep->partition_outages++;
-        rank(&totals->worst_partitions, ms, (struct worst){run->seed, ms, .of_partition = true});
+        rank(&totals->worst_partitions, ms,
+             (struct worst){run->seed, ms, .open = open, .of_partition = true});
     }
 }
 
@@ -220,6 +237,14 @@ static void add_partition(struct totals *totals)
                        episode.values[totals->at.partition_total]);
 }
 
+static void add_asked(struct totals *totals, const struct result *run)
+{
+    struct asked_result sample = unpack_asked(&totals->unpacking);
+    struct asked_pools *asked = &totals->asked[sample.expectation];
+    add_or_unended(totals, &asked->kinds[sample.kind], sample.value);
+    asked->must_end |= sample.kind == ASKED_AT_LEAST && !harms_have(run->expected, HARM_no_leader);
+}
+
 void totals_add(struct totals *totals, const struct bytes *packed)
 {
     unpack_begin(&totals->unpacking, totals->columns, packed);
@@ -242,10 +267,8 @@ void totals_add(struct totals *totals, const struct bytes *packed)
         rank(&totals->worst, longest_ms, worst);
     for (uint32_t i = 0; i < run.partition_count; i++)
         add_partition(totals);
-    for (uint32_t i = 0; i < run.asked_count; i++) {
-        struct asked_result asked = unpack_asked(&totals->unpacking);
-        add_or_unended(totals, &totals->asked[asked.expectation], asked.value);
-    }
+    for (uint32_t i = 0; i < run.asked_count; i++)
+        add_asked(totals, &run);
     unpack_end(&totals->unpacking);
 }
 
@@ -347,12 +370,14 @@ static void free_totals(struct totals *totals)
         free(totals->pools[kind].items);
     }
     for (uint32_t i = 0; i < totals->columns->scenario->sweep_expect.count; i++)
-        spool_close(&totals->asked[i].values);
+        for (enum asked_kind kind = 0; kind < ASKED_KINDS; kind++)
+            spool_close(&totals->asked[i].kinds[kind].values);
     for (size_t i = 0; i < countof(totals->new_leaders); i++)
         spool_close(&totals->new_leaders[i].values);
     spool_close(&totals->terms.values);
     spool_file_close(&totals->file);
     unpack_close(&totals->unpacking);
+    free(totals->cut_short);
     free(totals->asked);
     free(totals);
 }

@@ -30,6 +30,8 @@ static cJSON *tree_of_summary(const struct summary *summary)
         tree_add_count(object, "unended", summary->unended);
     tree_add_value(object, "min", summary->min);
     tree_add_value(object, "max", summary->max);
+    if (summary->max_at_least)
+        cJSON_AddTrueToObject(object, "max_at_least");
     tree_add_value(object, "mean", summary->mean);
     for (size_t i = 0; i < QUANTILES; i++)
         add_quantile(object, quantiles[i], &summary->quantiles[i]);
@@ -52,6 +54,19 @@ static cJSON *tree_of_group(const struct sweep_report *report, const struct fail
     cJSON_AddStringToObject(item, "replay", text_of(&replay));
     text_close(&replay);
     return item;
+}
+
+static void add_harms(cJSON *object, const struct sweep_report *report)
+{
+    const struct sweep *sweep = report->sweep;
+    sweep_add_harms(object, sweep, sweep_status(sweep, report->findings, report->finding_count));
+    cJSON *item = cJSON_GetObjectItemCaseSensitive(object, "harms")->child;
+    for (uint32_t left = sweep_harms(sweep); left; left &= left - 1, item = item->next) {
+        struct text replay = {0};
+        sweep_seed_command(report, "run", sweep->harms[harms_gravest(left)].seed, &replay);
+        cJSON_AddStringToObject(item, "replay", text_of(&replay));
+        text_close(&replay);
+    }
 }
 
 static void add_later_rules(cJSON *object, const struct sweep *sweep)
@@ -109,7 +124,7 @@ cJSON *sweep_tree(const struct sweep_report *report)
     for (uint32_t verdict = 0; verdict <= VERDICT_DIED; verdict++)
         if (verdict < VERDICT_DIED || sweep->verdicts[verdict] > 0)
             tree_add_count(verdicts, store_verdict(verdict), sweep->verdicts[verdict]);
-    sweep_add_harms(object, sweep, sweep_status(sweep, report->findings, report->finding_count));
+    add_harms(object, report);
     cJSON *list = cJSON_AddArrayToObject(object, "expectations");
     for (uint32_t i = 0; i < report->finding_count; i++)
         cJSON_AddItemToArray(list, tree_of_finding(&report->findings[i]));

@@ -12,6 +12,7 @@
 #include "sim/base/terminal.h"
 #include "sim/cli/command.h"
 #include "sim/cli/flags.h"
+#include "sim/scenario/settings.h"
 
 struct report_flags {
     struct seeds_flag seeds;
@@ -40,6 +41,7 @@ static const struct flag flags[] = {
     FLAG_RUNS(struct report_flags, seeds),
     {"set", "PATH=VALUE", "change a key of the scenario", take_setting,
      offsetof(struct report_flags, settings)},
+    FLAG_STRICT(struct report_flags, settings),
     FLAG_BACKEND(struct report_flags, settings),
     FLAG_MAX_EVENTS(struct report_flags, settings),
     {"with", "OTHER.db", "draw the runs of this store beside them; up to 5", take_with, 0},
@@ -160,9 +162,14 @@ static int take_store(struct request *request, struct error *error)
 {
     const struct report_flags *given = request->given;
     struct source *own = &request->study.own;
-    if (given->settings.settings.count > given->settings.backend_count || given->store) {
+    const struct settings *settings = &given->settings.settings;
+    const char *change = "set";
+    for (uint32_t i = 0; i < settings->count; i++)
+        if (strcmp(settings->items[i], SETTING_STRICT) == 0)
+            change = "strict";
+    if (settings->count > given->settings.backend_count || given->store) {
         refuse(error, "%s: is a store, whose runs are made: --%s is for scenarios", request->file,
-               given->store ? "store" : "set");
+               given->store ? "store" : change);
         return STATUS_USAGE;
     }
     int status = status_of(source_open(own, request->file, error));
@@ -205,10 +212,12 @@ static void print_verdict(const struct study *study)
 {
     struct doc doc = {.columns = COLUMNS_USUAL};
     report_verdict(study, doc_paragraph(&doc, "", 0));
+    sweep_harm_commands(&study->report, &doc);
     for (uint32_t i = 0; i < study->report.finding_count; i++) {
         const struct finding *finding = &study->findings[i];
         if (!finding->held)
-            doc_print(&doc, "  missed  %s  wanted %s  got %s\n", finding->expectation->text,
+            doc_print(&doc, "  %s  %s  wanted %s  got %s\n",
+                      finding->in_doubt ? "not judged" : "missed", finding->expectation->text,
                       finding->bound ? finding->bound->text : finding->expectation->word,
                       finding->got_text);
     }

@@ -55,6 +55,7 @@ static const struct flag flags[] = {
      offsetof(struct sweep_flags, budget_ns)},
     {"set", "PATH=VALUE", "change a key of the scenario", take_setting,
      offsetof(struct sweep_flags, settings)},
+    FLAG_STRICT(struct sweep_flags, settings),
     FLAG_UNTIL_FAILOVER(struct sweep_flags, settings),
     FLAG_BACKEND(struct sweep_flags, settings),
     FLAG_MAX_EVENTS(struct sweep_flags, settings),

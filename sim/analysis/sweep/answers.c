@@ -1,0 +1,106 @@
+/* What sweep.expect comes to. Summaries have each run's values at its duration; an expectation is
+ * judged by how a time went on after that. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/sweep/parts.h"
+
+/* Appends the values of a pool; `items` has room for them. */
+static size_t append(double *items, size_t count, const struct totals *totals,
+                     const struct pool *pool)
+{
+    spool_read(&pool->values, &totals->file, items + count);
+    return count + spool_count(&pool->values);
+}
+
+static struct value statistic_of(double *items, size_t count, uint64_t unended,
+                                 const char *statistic)
+{
+    must(count + unended <= UINT32_MAX);
+    if (count > 1)
+        statistics_sort(items, count);
+    struct samples samples = {
+        .count = (uint32_t)count, .unended = (uint32_t)unended, .items = items};
+    return sample_statistic(&samples, statistic);
+}
+
+/* Copies the samples of the columns but for those that are replaced. Returns how many. */
+static size_t copy_kept(double *items, const struct samples *samples, const struct totals *totals,
+                        const struct pool *replaced)
+{
+    double *gone = allocate(spool_count(&replaced->values) + 1, sizeof *gone);
+    size_t gone_count = append(gone, 0, totals, replaced), next = 0, count = 0;
+    if (gone_count > 1)
+        statistics_sort(gone, gone_count);
+    for (uint32_t i = 0; i < samples->count; i++) {
+        while (next < gone_count && gone[next] < samples->items[i])
+            next++;
+        if (next < gone_count && gone[next] <= samples->items[i])
+            next++;
+        else
+            items[count++] = samples->items[i];
+    }
+    free(gone);
+    return count;
+}
+
+static bool has_corrections(const struct asked_pools *asked)
+{
+    for (enum asked_kind kind = 0; kind < ASKED_KINDS; kind++)
+        if (spool_count(&asked->kinds[kind].values) + asked->kinds[kind].unended > 0)
+            return true;
+    return false;
+}
+
+/* A time that has not ended counts once as long as it is, and once as longer than all others. If
+ * both give the same statistic, its end does not matter. */
+static struct answer answer_of(const struct totals *totals, const struct asked_pools *asked,
+                               const struct samples *samples, const char *statistic)
+{
+    if (!has_corrections(asked))
+        return (struct answer){.got = sample_statistic(samples, statistic)};
+    const struct pool *added = &asked->kinds[ASKED_SAMPLE], *open = &asked->kinds[ASKED_AT_LEAST];
+    const struct pool *replaced = &asked->kinds[ASKED_REPLACED];
+    size_t open_count = spool_count(&open->values);
+    double *items =
+        allocate(samples->count + spool_count(&added->values) + open_count + 1, sizeof *items);
+    size_t count = append(items, copy_kept(items, samples, totals, replaced), totals, added);
+    uint64_t unended =
+        samples->unended - min_u64(samples->unended, replaced->unended) + added->unended;
+    struct value at_most = statistic_of(items, count, unended + open_count, statistic);
+    struct value got = statistic_of(items, append(items, count, totals, open), unended, statistic);
+    free(items);
+    return (struct answer){.got = got,
+                           .at_least = got.known && (!at_most.known || at_most.number > got.number),
+                           .at_most = asked->must_end ? at_most : got};
+}
+
+void sweep_open_answers(struct sweep *sweep, const struct totals *totals)
+{
+    const struct expectations *expect = &sweep->scenario->sweep_expect;
+    sweep->answers = allocate(expect->count, sizeof *sweep->answers);
+    for (uint32_t i = 0; i < expect->count; i++) {
+        struct metric_ref ref;
+        const char *statistic;
+        if (!expect->items[i].word && expectation_resolve(&expect->items[i], &ref, &statistic))
+            sweep->answers[i] =
+                answer_of(totals, &totals->asked[i], &(struct samples){0}, statistic);
+    }
+}
+
+void sweep_answer(struct sweep *sweep, const struct totals *totals, const char *name,
+                  const struct samples *samples)
+{
+    const struct expectations *expect = &sweep->scenario->sweep_expect;
+    size_t size = strlen(name);
+    for (uint32_t i = 0; i < expect->count; i++) {
+        const struct expectation *one = &expect->items[i];
+        struct metric_ref ref;
+        const char *statistic;
+        if (one->word || one->window > 0 || strncmp(one->text, name, size) != 0 ||
+            !expectation_resolve(one, &ref, &statistic))
+            continue;
+        if (one->text[size] == '\0' || (statistic && one->text[size] == '.'))
+            sweep->answers[i] = answer_of(totals, &totals->asked[i], samples, statistic);
+    }
+}
