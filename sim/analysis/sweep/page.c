@@ -104,12 +104,13 @@ static void add_failure(const struct sweep_report *report, int status, struct te
     text_add(text, "%s", words[verdict]);
     if (sweep->verdicts[verdict])
         sweep_runs_text(sweep, sweep->verdicts[verdict], text);
+    const char *gap = sweep->verdicts[verdict] ? "; " : ": ";
     if (unmet.missed)
-        text_add(text, "; %u expectation%s of all runs together missed", unmet.missed,
+        text_add(text, "%s%u expectation%s of all runs together missed", gap, unmet.missed,
                  unmet.missed == 1 ? "" : "s");
     if (unmet.in_doubt)
-        text_add(text, "; %u expectation%s of all runs together could not be judged",
-                 unmet.in_doubt, unmet.in_doubt == 1 ? "" : "s");
+        text_add(text, "%s%u expectation%s of all runs together could not be judged",
+                 unmet.missed ? "; " : gap, unmet.in_doubt, unmet.in_doubt == 1 ? "" : "s");
 }
 
 static void print_headline(const struct sweep_report *report, struct doc *doc)

@@ -230,7 +230,7 @@ void sweep_watched_table(const struct sweep *sweep, struct doc *doc)
         doc_row(doc, rows[i].title);
         doc_cell(doc, means ? sweep_number(summary->mean.number).text : "");
         add_quantiles(summary, false, doc);
-        cut_short |= summary->max_at_least || summary->quantiles[2].at_least;
+        cut_short |= summary->max_at_least || summary->quantiles[QUANTILES - 1].at_least;
     }
     if (cut_short && doc->format == DOC_TEXT)
         text_add(doc_paragraph(doc, "", 2), ">= means at least: runs ended during that time.");

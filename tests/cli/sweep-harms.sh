@@ -1,0 +1,130 @@
+# sweep, merge and report name the harms of their runs, and are never green for a broken cluster.
+. tests/cli/lib/claims.sh
+
+sweep() { "$program" sweep "$folder/$1.json" "${@:2}"; } # plan, flag ...
+report() { "$program" report "$@" --out "$folder/page" 2>&1; }
+shows() { grep -qF -- "$1" "$folder/page/index.html"; }
+json() { python3 -c "import json; got = json.load(open('$folder/out')); assert $1, got"; }
+
+# ---- a quorum that is lost for good ----
+
+plan lost '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
+    "network": {"latency": "1ms"}, "timeline": [{"at": "5s", "do": "crash", "node": ["n1", "n2"]}]}'
+expect "a sweep without a quorum passes if nothing is expected" 0 sweep lost --runs 4
+tells "but its headline names the harm, and no run is live" \
+    "PASS, but no working leader at the end in all 4 runs no-leader" "--seed 1 4 runs 4 safe 0 live" \
+    "Liveness was judged in 0 of 4 runs"
+holds "a harm that follows from a graver one is not printed" sh -c "! grep -q 'long time' '$folder/out'"
+expect "the same as JSON" 0 sweep lost --seeds 3..6 --format json
+holds "is amber, and has all harms, the gravest first" json \
+    "got['light'] == 'amber' and [h['name'] for h in got['harms']] == ['no-leader', 'long-outage']"
+holds "with their counts and the command that replays the least seed" json \
+    "got['harms'][0]['unexpected_runs'] == 4 and got['harms'][0]['replay'].endswith(' --seed 3')"
+for key in expect sweep.expect; do
+    expect "liveness in $key is undecided if no run could judge it" 6 \
+        sweep lost --runs 4 --set "$key={\"liveness\": \"holds\"}"
+    tells "and the headline says so" "UNDECIDED" "could not be judged"
+    expect "liveness in $key passes if the scenario expects that end" 0 \
+        sweep lost --runs 4 --set "$key={\"liveness\": \"holds\"}" --set 'expected_harms=["no-leader"]' --strict
+    tells "which fails as expected" "PASS, but it fails as expected: no working leader at the end"
+done
+expect "its report is undecided too" 6 report "$folder/lost.json" --runs 4 --set 'expect={"liveness": "holds"}'
+holds "in red" shows '<p class="verdict missed"><strong>Undecided.</strong>'
+
+# The two crashes hit one node in some seeds, and two nodes in the others.
+plan some '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
+    "network": {"latency": "1ms"}, "expect": {"liveness": "holds"},
+    "timeline": [{"at": "5s", "do": "crash", "node": "leader"},
+                 {"at": "6s", "do": "crash", "node": "n1", "optional": true}],
+    "sweep": {"seeds": "13..24", "expect": {"liveness": "holds"}}}'
+expect "a sweep passes if some of its runs could judge liveness" 0 sweep some --format json
+holds "and counts the others as harmed, not as failures" json \
+    "0 < got['liveness_judged_runs'] == 12 - got['harms'][0]['runs'] < 12 and not got['failures']"
+grep -v elapsed_s "$folder/out" >"$folder/whole"
+for shard in 1 2 3; do sweep some --shard $shard/3 --store "$folder/some$shard.db" >/dev/null; done
+"$program" merge "$folder"/some{3,1,2}.db --format json | grep -v elapsed_s >"$folder/merged"
+holds "merged shards have the same harms and seeds" cmp "$folder/whole" "$folder/merged"
+
+# ---- partitions ----
+
+plan power '{"duration": "50s", "cluster": {"nodes": 6, "controllers": 3, "raft": {"preset": "kraft-4.3"}},
+    "network": {"latency": "1ms"}, "elector": {"rules": "kraft"},
+    "topics": [{"name": "orders", "partitions": 3, "replication_factor": 3, "min_insync_replicas": 2}],
+    "clients": [{"produce": {"topic": "orders", "every": "100ms", "acks": "all"}}],
+    "timeline": [{"at": "20s", "do": "crash", "node": ["n1", "n2", "n3"], "power": true, "for": "5s"}]}'
+expect "a power failure with flushed records" 0 sweep power --runs 3 --set 'topics[0].flush_each_record=true'
+tells "is green" "PASS, and no run has a harm 3 runs 3 safe 3 live"
+expect "without flushes" 0 sweep power --runs 3 --store "$folder/power.db"
+tells "the loss comes first, and no run is live" "PASS, but acknowledged data lost in all 3 runs" "3 safe 0 live"
+holds "the records are counted" said "^LOST  *[0-9,]* acknowledged records, at most [0-9]* in a run"
+expect "its report" 0 report "$folder/power.db"
+tells "names the loss first" "Passed, but acknowledged data lost in all 3 runs. Lost: "
+holds "in amber" shows '<p class="verdict warned">'
+holds "and links a run that lost records" grep -qE \
+    '<li><a href="runs/[^"]*">seed 1</a>: [0-9]+ acknowledged records lost' "$folder/page/index.html"
+expect "brokers that never return" 0 sweep power --runs 3 --set 'topics[0].flush_each_record=true' \
+    --set 'timeline=[{"at": "20s", "do": "crash", "node": ["n1", "n2", "n3"]}]'
+tells "leave no run live, though the controller works" \
+    "partitions without a leader at the end in all 3 runs" "3 safe 0 live"
+
+# ---- --strict ----
+
+expect "a strict sweep fails on a harm" 1 sweep power --runs 3 --strict --store "$folder/strict.db"
+tells "which names its group of runs" "expectation in 3 runs: acknowledged data lost" "--strict --seed 1"
+expect "a merge is as strict as its stores" 1 "$program" merge "$folder/strict.db"
+expect "a strict report fails too" 1 report "$folder/power.json" --runs 3 --strict
+refused "stored runs cannot be made strict" "--strict is for scenarios" report "$folder/power.db" --strict
+expect "strict runs with different harms" 1 sweep some --strict --format json \
+    --set 'timeline[2]={"do": "pause", "node": "n2", "for": "1ms", "when": {"record": "serving", "count": 99}}'
+holds "are grouped by their gravest" json \
+    "sorted(f['harm'] for f in got['failures']) == ['fault-not-fired', 'no-leader']"
+
+# ---- times that the end of a run cuts short ----
+
+# The producer waits 30 s for the silent broker, of which 22 s are within the run.
+stall() # bound, flag ...
+{
+    sweep power --runs 3 --set duration=42s --set "sweep.expect={\"produce.stall_ms.max\": \"$1\"}" "${@:2}" \
+        --set 'timeline=[{"at": "20s", "do": "isolate", "node": "n1"}]'
+}
+expect "a stall that goes on beyond its bound misses it" 1 stall "<= 25s" --store "$folder/stall.db"
+holds "with its whole length" said "MISSED  *produce.stall_ms.max  *<= 25s  *300[0-9.]* ms"
+holds "while the summary has a lower bound" says_like "longest at least 2[12][.0-9]* s \(worst of a run\)"
+holds "and the table too" said "^  no ack for .* >=2[12][0-9]*$"
+expect "its store misses the bound too" 1 "$program" merge "$folder/stall.db" --format json
+holds "and marks the maximum at the duration" json \
+    "got['metrics']['produce.stall_ms']['max_at_least'] and got['metrics']['produce.stall_ms']['max'] < 25000"
+expect "a stall that ends within its bound holds it" 0 stall "<= 35s"
+bound() { sweep "$1" --set "sweep.expect={\"$2\": \"$3\"}" "${@:4}"; } # plan, metric, bound, flag ...
+expect "an outage that never ends is undecided below its bound" 6 bound lost outage.longest_ms.p99 "<= 2h" --runs 2
+holds "and is printed as a lower bound" said "?  *outage.longest_ms.p99  *<= 2h  *at least "
+expect "and misses a bound that it outlasts" 1 bound lost outage.longest_ms.p99 "<= 40s" --runs 2
+expect "a quantile below all open outages is judged" 0 bound some outage.longest_ms.p10 "<= 20s"
+expect "a mean that includes one is not" 6 bound some outage.longest_ms.mean "<= 2h"
+late=(--runs 5 --set duration=5500ms --set 'timeline[0].node=leader')
+expect "a failover that ends after the duration is judged by its end" 0 \
+    bound lost failover.total_ms.p99 "<= 10s" "${late[@]}"
+expect "also if it is too long" 1 bound lost failover.total_ms.p99 "<= 600ms" "${late[@]}"
+expect "and counts once" 0 sweep lost "${late[@]}" \
+    --set 'sweep.expect={"failover.total_ms.max": "<= 10s", "failover.total_ms.count": "== 5"}'
+
+# ---- stores of a version without harms ----
+
+make_older() # store
+{
+    local column
+    for column in harms expected_harms unjudged judged open_states data.lost outage.open_ms; do
+        sqlite3 "$1" "ALTER TABLE run DROP COLUMN \"$column\""
+    done
+    sqlite3 "$1" 'ALTER TABLE asked DROP COLUMN kind' "UPDATE sweep SET tables = '0'"
+}
+sweep power --runs 3 --set 'timeline=[]' --store "$folder/quiet.db" >/dev/null
+sweep lost --runs 3 --store "$folder/lost.db" >/dev/null
+for store in quiet power lost; do make_older "$folder/$store.db"; done
+expect "an older store is reported" 0 report "$folder/quiet.db"
+tells "with what it lacks" "Passed, but harms are unknown in all 3 runs"
+holds "and not in green" shows '<p class="verdict warned">'
+expect "an older store with lost records is merged" 0 "$program" merge "$folder/power.db"
+tells "and shows the loss" "PASS, but acknowledged data lost in all 3 runs; other harms are unknown" "0 live"
+expect "one without a leader is merged into a new store" 0 "$program" merge "$folder/lost.db" --store "$folder/all.db"
+tells "and shows that end" "no working leader at the end in all 3 runs" "Liveness was judged in 0 of 3"
