@@ -343,6 +343,7 @@ int sweep_print(const struct sweep *sweep, struct sweep_report report, bool json
         cJSON_Delete(tree);
     } else {
         struct doc doc = doc_terminal();
+        doc.colour = terminal_has_colours();
         print_page(&report, &doc);
         doc_write(&doc, stdout);
     }
