@@ -45,6 +45,15 @@ struct harm_sign harm_look(enum harm_id id, const struct harm_view *view)
     return cluster_knows(view->cluster, harm->needs) ? harm->find(view) : (struct harm_sign){0};
 }
 
+uint32_t harms_not_checked(const struct cluster_state *cluster)
+{
+    uint32_t set = 0;
+    for (enum harm_id id = 0; cluster->knows != KNOWS_ALL && id < HARM_COUNT; id++)
+        if (!cluster_knows(cluster, harms[id]->needs | harms[id]->needs_for_all))
+            set |= 1U << id;
+    return set;
+}
+
 bool harm_lists(const char *list, const char *metric)
 {
     while (list && *list) {

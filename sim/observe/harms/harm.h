@@ -56,8 +56,9 @@ struct harm {
     const char *help;   /* its definition, with its limit */
     const char *metric; /* how much of it a run had; the metric says which way is worse */
     enum harm_kind kind;
-    uint32_t needs;   /* enum knowledge: without it, the harm is not looked for */
-    uint32_t implies; /* lesser harms that follow from it, and so are no news beside it */
+    uint32_t needs;         /* enum knowledge: without it, the harm is not looked for */
+    uint32_t needs_for_all; /* the same: without it, only some cases of the harm are found */
+    uint32_t implies;       /* lesser harms that follow from it, and so are no news beside it */
     /* Metrics that it adds to, listed as in struct admissions. An upper bound on one of them that
      * holds admits the harm; while a state lasts, their values are only lower bounds. */
     const char *counts_in;
@@ -73,6 +74,8 @@ const struct harm *harm_at(enum harm_id id);
 enum harm_id harm_find(const char *name);
 /* What its row finds, or nothing if the driver cannot see it. */
 struct harm_sign harm_look(enum harm_id id, const struct harm_view *view);
+/* The harms that this driver could miss, so that finding none proves nothing. */
+uint32_t harms_not_checked(const struct cluster_state *cluster);
 /* Is the metric's name in such a list? */
 bool harm_lists(const char *list, const char *metric);
 

@@ -23,6 +23,9 @@ static const struct metric metrics[] = {
                  UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
 };
 
+/* As their harms need it: an expectation about these is not checked without it. */
+static const uint32_t row_needs[ROWS] = {[DATA] = KNOWS_LOGS, [FOLLOWERS] = KNOWS_LOGS};
+
 static struct value value(const void *state, const struct measures *measures, uint32_t row,
                           const struct period *period)
 {
@@ -34,7 +37,7 @@ static struct value value(const void *state, const struct measures *measures, ui
                                            [UNFIRED] = HARM_fault_not_fired};
     struct harm_view view = *(const struct harm_view *)state;
     view.measures = measures;
-    if (period->window > 0 || !cluster_knows(view.cluster, harm_at(ids[row])->needs))
+    if (period->window > 0 || harms_have(harms_not_checked(view.cluster), ids[row]))
         return (struct value){0};
     struct harm_sign sign = harm_look(ids[row], &view);
     if (row == OPEN)
@@ -50,6 +53,7 @@ static void finish(void *state, const struct cluster_state *cluster)
 const struct family family_harms = {
     .metrics = metrics,
     .count = ROWS,
+    .row_needs = row_needs,
     .state_size = sizeof(struct harm_view),
     .finish = finish,
     .value = value,

@@ -38,7 +38,7 @@ static uint64_t committed_prefix(const struct cluster_state *cluster, uint32_t i
 static uint64_t stranded_entries(const struct cluster_state *cluster, const struct raft_set *gone)
 {
     uint64_t last = chains_of(cluster)->committed_last, kept = 0;
-    if (!cluster_knows(cluster, KNOWS_LOGS) || !cluster->commands)
+    if (!cluster->commands)
         return 0;
     for (uint32_t id = 1; id <= cluster->node_count && kept < last; id++)
         if (!raft_set_has(gone, id))
@@ -97,6 +97,7 @@ const struct harm harm_data_lost = {
             "the scenario takes down for good",
     .metric = "data.lost",
     .kind = HARM_EVENT,
+    .needs = KNOWS_LOGS, /* no driver has topics and these, but lacks KNOWS_REPLICAS */
     .counts_in = "data.lost produce.lost",
     .admitted_by = {.word = "safety=broken:", .high = "data.lost produce.lost"},
     .find = find,

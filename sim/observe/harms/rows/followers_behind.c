@@ -54,6 +54,7 @@ const struct harm harm_followers_behind = {
             "or has lacked or not applied committed entries for more than an election timeout",
     .metric = "followers.behind",
     .kind = HARM_STATE,
+    .needs_for_all = KNOWS_LOGS, /* without them, only a snapshot that is not restored shows */
     .counts_in = "followers.lag_ms snapshots.catch_up_ms snapshots.delivery_ms",
     .admitted_by = {.zero = "entries.applied",
                     .high = "followers.* snapshots.behind snapshots.catch_up_ms"},
