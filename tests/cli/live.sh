@@ -90,6 +90,7 @@ holds "the JSON is that of run" json "r['schema'] == 'raftsim-run/1' and r['epis
 holds "what only a simulation has is null" json "r['trace_hash'] is None and r['metrics']['events'] is None"
 holds "messages are counted" json "r['metrics']['messages.vote.delivered'] >= 2"
 holds "the rule that was not checked is named" json "r['live']['rules_not_checked'] == ['prevote-harmless']"
+holds "all harms were checked" json "r['live']['harms_not_checked'] == []"
 holds "the faults are kept as they happened" grep -qP '\tbegin\tcrash\tn[123]\t' "$folder/kept/faults.tsv"
 holds "and each node's log" [ "$(cat "$folder"/kept/n[123].log | grep -c 'becomes leader')" -ge 2 ]
 
@@ -130,6 +131,23 @@ holds "their page fits 80 columns" fits
 holds "both curves are in one chart" grep -q "simulated.*built-in core" <(tr -d '\n' <"$folder/chart/failover-live-builtin.svg")
 holds "it counts the runs on both sides" words "2 real runs of the built-in core over TCP and TLS beside 1,000"
 
+# ---- harms ----
+
+# The client waits, and with timeouts of a minute nobody campaigns, however late the machine is.
+scenario leaderless '"clients": [{"propose": {"every": "50ms"}}]'
+leaderless=(live "$folder/leaderless.json" --set duration=500ms --set 'cluster.raft.election_timeout=["60s", "70s"]')
+expect "--strict fails a real run that has a harm" 1 "$program" "${leaderless[@]}" --strict --format json
+holds "the gravest comes first" json "[h['name'] for h in r['harms']] == ['no-leader', 'clients-unserved']"
+holds "the run does not go on after its duration" json "'ran_on_ms' not in r"
+expect "an expected harm passes" 0 "$program" "${leaderless[@]}" --strict --set expected_harms=no-leader
+holds "in amber" words "PASS, but it fails as expected: no working leader"
+expect "--strict fails several runs too" 1 "$program" "${leaderless[@]}" --strict --runs 2 --format json
+holds "and counts those that have the harm" \
+    json "r['light'] == 'red' and r['harms'][0]['name'] == 'no-leader' and r['harms'][0]['runs'] == 2"
+expect "real and simulated runs may agree in having no leader" 0 "$program" "${leaderless[@]}" --runs 20 \
+    --set 'clients=[]' --set duration=50ms --out "$folder/chart"
+holds "but that is not green" words "AGREES, but no working leader at the end in all 20 runs"
+
 # ---- a server ----
 
 fake_etcd broken 'echo "no space left"; exit 3'
@@ -155,6 +173,13 @@ expect "an expectation that cannot be checked does not pass" 6 \
     "$program" live "$folder/unseen.json" "${etcd[@]}" "etcd=$folder/idle" --format json
 holds "it is neither held nor missed" json "r['expectations'][0]['held'] is None"
 holds "its metric is null" json "r['metrics']['messages.sent'] is None"
+holds "the harms that a server can hide are named" json "r['live']['harms_not_checked'] == ['data-lost', 'followers-behind']"
+expect "an expectation about one of them does not pass" 6 \
+    "$program" live "$folder/unseen.json" "${etcd[@]}" "etcd=$folder/idle" --set 'expect={"data.lost": "== 0"}'
+holds "and the page says why" words "not checked, or only in part: acknowledged data lost"
+expect "several runs of a server" 6 "$program" live "$folder/unseen.json" "${etcd[@]}" "etcd=$folder/idle" \
+    --runs 2 --format json
+holds "name them too" json "r['harms_not_checked'] == ['data-lost', 'followers-behind']"
 
 # ---- nothing is left ----
 

@@ -60,6 +60,8 @@ void live_study_json(const struct live_study *study, FILE *out)
     cJSON_AddItemToObject(object, "server", tree_of_server(study->plan.server));
     tree_add_text(object, "verdict", agreement_name(study->agreement));
     cJSON_AddNumberToObject(object, "exit_status", agreement_status(study->agreement));
+    sweep_add_harms(object, &study->all, agreement_status(study->agreement));
+    tree_add_unchecked_harms(object, study->unchecked_harms);
     tree_add_text(object, "why", text_of(&reason));
     tree_add_text(object, "differs_in",
                   study->agreement == AGREEMENT_DIFFERS ? figure_at(study->culprit)->name : NULL);

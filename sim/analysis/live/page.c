@@ -59,6 +59,9 @@ void live_study_reason(const struct live_study *study, struct text *text)
                  "--jobs",
                  short_count(study->spoiled).text, short_count(study->done).text);
         break;
+    case AGREEMENT_HARM:
+        sweep_harms_text(&study->all, text);
+        break;
     case AGREEMENT_DIFFERS:
         add_difference(study, text);
         break;
@@ -156,6 +159,21 @@ static void add_runs(const struct live_study *study, struct text *text)
         text_add(text, ", not counting %s that are left out because it was later",
                  short_count(study->spoiled).text);
     text_add(text, ".");
+    unchecked_harms_words(study->unchecked_harms, text);
+}
+
+/* Real and simulated clusters may well agree in being broken. */
+static void add_verdict(const struct live_study *study, struct doc *doc)
+{
+    enum light light = sweep_light(&study->all, agreement_status(study->agreement));
+    doc_print(doc, "\n%s%s%s", doc_colour(doc, light_paint(light)),
+              agreement_headline(study->agreement), doc_colour(doc, PAINT_NONE));
+    if (light == LIGHT_AMBER)
+        sweep_harms_text(&study->all, doc_paragraph(doc, sweep_amber_words(&study->all), 0));
+    live_study_reason(
+        study, doc_paragraph(doc, light == LIGHT_AMBER ? "" : "   ", light == LIGHT_AMBER ? 4 : 0));
+    if (light == LIGHT_RED && study->agreement != AGREEMENT_HARM)
+        sweep_harms_text(&study->all, doc_paragraph(doc, "harms of the real runs: ", 0));
 }
 
 void live_study_page(const struct live_study *study, struct doc *doc)
@@ -168,10 +186,7 @@ void live_study_page(const struct live_study *study, struct doc *doc)
     server_words(study->plan.server, text);
     text_add(text, " beside %s simulated ones", short_count(study->simulated_runs).text);
     settings_words(study->scenario, doc_paragraph(doc, "", 0));
-    doc_print(doc, "\n%s%s%s",
-              doc_colour(doc, study->agreement == AGREEMENT_AGREES ? PAINT_GOOD : PAINT_BAD),
-              agreement_headline(study->agreement), doc_colour(doc, PAINT_NONE));
-    live_study_reason(study, doc_paragraph(doc, "   ", 0));
+    add_verdict(study, doc);
     add_table(study, doc);
     add_runs(study, doc_paragraph(doc, "", 0));
 }

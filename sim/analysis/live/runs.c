@@ -18,13 +18,15 @@
 #define LOOK_NS (400 * NS_PER_MS)
 #define MEMORY_RESERVE (UINT64_C(1) << 30)
 
-/* What a run sends back. Its text follows, and then its samples. */
+/* What a run sends back. Its text follows, then its row as a sweep has it, then its samples. */
 struct run_summary {
     enum live_end end;
     enum verdict verdict;
     struct lateness lateness;
     bool spoiled;
+    uint32_t unchecked_harms;
     size_t text_size; /* the trouble, or the rule that was broken */
+    size_t row_size;
 };
 
 struct child {
@@ -36,6 +38,7 @@ struct child {
 
 struct pool {
     struct live_study *study;
+    struct totals *totals;
     struct child *children;
     struct pollfd *polled;
     uint32_t count, limit;
@@ -46,22 +49,30 @@ struct pool {
 
 /* ---- in the child ---- */
 
-static void pack(struct live_trial *trial, enum live_end end, struct bytes *packed)
+static void pack(const struct live_study *study, struct live_trial *trial, enum live_end end,
+                 struct bytes *packed)
 {
     struct run_summary outcome = {.end = end};
+    struct bytes row = {0};
     if (end == LIVE_RAN) {
         const struct judge *judge = &trial->run->cluster->stream->judge;
         outcome.verdict = trial->run->verdict;
         outcome.lateness = trial->facts->lateness;
         outcome.spoiled = trial->facts->spoiled;
+        outcome.unchecked_harms = harms_not_checked(trial->run->cluster);
+        columns_pack(&study->columns, trial->run, &row);
         if (outcome.verdict == VERDICT_SAFETY)
             text_add(&trial->trouble, "%s: %s", judge->rule, judge->detail);
     }
     outcome.text_size = trial->trouble.count;
+    outcome.row_size = row.size;
     bytes_add(packed, &outcome, sizeof outcome);
     bytes_add(packed, text_of(&trial->trouble), outcome.text_size);
-    if (end == LIVE_RAN)
-        figures_pack(trial->run, packed);
+    if (end != LIVE_RAN)
+        return;
+    bytes_add(packed, row.data, row.size);
+    figures_pack(trial->run, packed);
+    free(row.data);
 }
 
 static _Noreturn void run_child(const struct live_study *study, uint64_t seed, int out)
@@ -73,7 +84,7 @@ static _Noreturn void run_child(const struct live_study *study, uint64_t seed, i
         text_add(&folder, "%s/seed-%" PRIu64, study->folder, seed);
     struct live_trial trial = {
         .plan = study->plan, .scenario = study->scenario, .seed = seed, .folder = folder.data};
-    pack(&trial, live_trial_run(&trial), &packed);
+    pack(study, &trial, live_trial_run(&trial), &packed);
     for (size_t at = 0; at < packed.size;) {
         ssize_t count = write(out, packed.data + at, packed.size - at);
         if (count < 0 && errno != EINTR)
@@ -129,12 +140,13 @@ static bool has_room(struct pool *pool)
             2 * (pool->load.idle_ticks - before.idle_ticks) > pool->load.ticks - before.ticks);
 }
 
-static void take_run(struct pool *pool, const struct run_summary *outcome,
-                     const unsigned char *samples)
+static void take_run(struct pool *pool, const struct run_summary *outcome, unsigned char *row)
 {
     struct live_study *study = pool->study;
     struct lateness *worst = &study->lateness;
     bool none_counts = study->spoiled == study->done;
+    totals_add(pool->totals, &(struct bytes){.data = row, .size = outcome->row_size});
+    study->unchecked_harms |= outcome->unchecked_harms;
     study->done++;
     study->verdicts[outcome->verdict]++;
     if (none_counts && !outcome->spoiled)
@@ -147,7 +159,7 @@ static void take_run(struct pool *pool, const struct run_summary *outcome,
         study->spoiled++;
         pool->limit -= pool->limit > 1;
     } else {
-        figures_unpack(samples, study->real);
+        figures_unpack(row + outcome->row_size, study->real);
     }
 }
 
@@ -162,7 +174,7 @@ static void take(struct pool *pool, const struct child *child, int status)
         return;
     }
     memcpy(&outcome, child->sent.data, sizeof outcome);
-    const unsigned char *text = child->sent.data + sizeof outcome;
+    unsigned char *text = child->sent.data + sizeof outcome;
     struct text *said = outcome.end == LIVE_RAN ? &study->unsafe : &study->trouble;
     if (outcome.text_size && !said->count && outcome.end != LIVE_INTERRUPTED)
         text_add(said, "seed %" PRIu64 ": %.*s", child->seed, (int)outcome.text_size,
@@ -205,7 +217,10 @@ static void wait_for_children(struct pool *pool)
 enum live_end live_study_run_real(struct live_study *study)
 {
     struct progress progress = progress_begin("real runs");
+    struct seed_range range = {study->first_seed, study->first_seed + study->runs - 1, 0, 1};
+    columns_open(&study->columns, study->scenario);
     struct pool pool = {.study = study,
+                        .totals = totals_new(&study->columns, &range),
                         .children = allocate(study->jobs, sizeof *pool.children),
                         .polled = allocate(study->jobs, sizeof *pool.polled),
                         .limit = study->jobs};
@@ -218,6 +233,7 @@ enum live_end live_study_run_real(struct live_study *study)
         wait_for_children(&pool);
     }
     progress_end(&progress);
+    totals_finish(pool.totals, &study->all);
     free(pool.children);
     free(pool.polled);
     return pool.end;

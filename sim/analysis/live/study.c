@@ -36,7 +36,8 @@ int agreement_status(enum agreement agreement)
 static void simulate(void *context, struct run **worlds, uint64_t job, struct bytes *result)
 {
     const struct live_study *study = context;
-    run_execute(worlds[0], study->scenario, study->first_seed + job, NULL);
+    run_execute(worlds[0], study->scenario, study->first_seed + job,
+                &(struct run_options){.stops_at_duration = true});
     figures_pack(worlds[0], result);
 }
 
@@ -124,8 +125,10 @@ void live_study_judge(struct live_study *study)
     if (first < FIGURES)
         study->culprit = figure_at(first)->kind == FIGURE_WHOLE ? blame_phase(study, first) : first;
     bool too_few = live_study_samples(study) < SAMPLES_ENOUGH;
+    bool harmed = study->scenario->strict && sweep_unexpected_harms(&study->all);
     study->agreement = study->unsafe.count                ? AGREEMENT_UNSAFE
                        : 4 * study->spoiled > study->done ? AGREEMENT_LATE
+                       : harmed                           ? AGREEMENT_HARM
                        : first < FIGURES                  ? AGREEMENT_DIFFERS
                        : too_few                          ? AGREEMENT_TOO_FEW
                                                           : AGREEMENT_AGREES;
@@ -137,6 +140,8 @@ void live_study_close(struct live_study *study)
         free(study->real[i].items);
         free(study->simulated[i].items);
     }
+    sweep_close(&study->all);
+    columns_close(&study->columns);
     text_close(&study->unsafe);
     text_close(&study->trouble);
 }

@@ -4,11 +4,13 @@
 
 #include "sim/analysis/live/figures.h"
 #include "sim/analysis/live/trial.h"
+#include "sim/analysis/sweep/sweep.h"
 
 /* X(id, name, headline, exit status). The first that applies. */
 #define AGREEMENTS(X)                                                                              \
     X(UNSAFE, "safety", "SAFETY BROKEN", 3)                                                        \
     X(LATE, "machine late", "MACHINE TOO LATE", 6)                                                 \
+    X(HARM, "expectation", "UNEXPECTED HARM", 1)                                                   \
     X(DIFFERS, "differs", "DIFFERS", 1)                                                            \
     X(TOO_FEW, "too few runs", "TOO FEW RUNS", 6)                                                  \
     X(AGREES, "agrees", "AGREES", 0)
@@ -29,6 +31,9 @@ struct live_study {
     const char *folder; /* keeps each real run in FOLDER/seed-N; or NULL */
     /* Real runs. Those that the machine's lateness spoiled give no samples. */
     uint64_t done, spoiled, verdicts[VERDICT_COUNT];
+    struct columns columns;
+    struct sweep all;         /* for their harms, also those of the spoiled ones */
+    uint32_t unchecked_harms; /* that these processes could hide */
     uint32_t most_at_once;
     struct lateness lateness; /* the worst of those that are not spoiled, or of all if all are */
     struct text unsafe;       /* "seed 7: RULE: DETAIL", of the first that broke a rule */

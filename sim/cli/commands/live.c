@@ -38,6 +38,7 @@ static const struct flag flags[] = {
     {"set", "PATH=VALUE", "change a key of the scenario, such as cluster.raft.pre_vote=true",
      take_setting, offsetof(struct live_flags, settings)},
     FLAG_MAX_EVENTS(struct live_flags, settings),
+    FLAG_STRICT(struct live_flags, settings),
     {"format", "NAME", "text (the default) or json", take_json, offsetof(struct live_flags, json)},
     {"keep", "DIR", "keep each node's log, the faults as they happened, and the trace there",
      take_text, offsetof(struct live_flags, keep)},
@@ -56,7 +57,8 @@ static const struct usage usage = {
     .examples = "  raftsim live leader-crash\n"
                 "  raftsim live leader-crash --server etcd --runs 30\n\n"
                 "exit status: as of `run`; 2 also if a server does not start. With --runs:\n"
-                "  0 agrees, 1 differs, 3 safety broken, 6 too few runs or the machine was late\n",
+                "  0 agrees, 1 differs or, with --strict, an unexpected harm, 3 safety broken,\n"
+                "  6 too few runs or the machine was late\n",
     .flags = flags,
     .least = 1,
     .most = 1,

@@ -9,6 +9,13 @@ cJSON *tree_of_server(const struct server *server)
     return object;
 }
 
+void tree_add_unchecked_harms(cJSON *object, uint32_t harms)
+{
+    cJSON *list = cJSON_AddArrayToObject(object, "harms_not_checked");
+    for (; harms; harms &= harms - 1)
+        cJSON_AddItemToArray(list, cJSON_CreateString(harm_at(harms_gravest(harms))->name));
+}
+
 static cJSON *tree_of_incident(const struct cluster_state *cluster,
                                const struct live_incident *incident)
 {
@@ -35,6 +42,7 @@ void tree_add_live(cJSON *object, const struct run *run, const struct live_facts
         if (invariant_judges(invariant_at(i), run->scenario) &&
             !invariant_checks(invariant_at(i), run->cluster))
             cJSON_AddItemToArray(list, cJSON_CreateString(invariant_at(i)->name));
+    tree_add_unchecked_harms(live, harms_not_checked(run->cluster));
     list = cJSON_AddArrayToObject(live, "incidents");
     for (size_t i = 0; i < facts->incident_count; i++)
         cJSON_AddItemToArray(list, tree_of_incident(run->cluster, &facts->incidents[i]));

@@ -43,6 +43,8 @@ struct live_facts;
 struct server;
 /* {name, version}. The caller owns it. */
 cJSON *tree_of_server(const struct server *server);
+/* "harms_not_checked": their names. */
+void tree_add_unchecked_harms(cJSON *object, uint32_t harms);
 /* Adds "live": what ran, what was not checked, how late the machine was. */
 void tree_add_live(cJSON *object, const struct run *run, const struct live_facts *facts);
 

@@ -27,6 +27,14 @@ void lateness_words(const struct lateness *lateness, struct text *text)
              about(lateness->p99_ns).text);
 }
 
+void unchecked_harms_words(uint32_t harms, struct text *text)
+{
+    const char *gap = " These harms are not checked, or only in part: ";
+    for (uint32_t left = harms; left; left &= left - 1, gap = "; ")
+        text_add(text, "%s%s", gap, harm_at(harms_gravest(left))->title);
+    text_add(text, "%s", harms ? "." : "");
+}
+
 void page_live(const struct page *page)
 {
     const struct live_facts *facts = page->report->live;
@@ -45,6 +53,7 @@ void page_live(const struct page *page)
         (cluster->brokers || !page->scenario->client_count))
         text_add(text, " A leader that stalls but keeps its office is not seen%s.",
                  facts->server->system->has_topics ? "" : ": add a client");
+    unchecked_harms_words(harms_not_checked(cluster), text);
 }
 
 void page_lateness(const struct page *page)

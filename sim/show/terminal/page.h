@@ -85,6 +85,8 @@ struct lateness;
 void server_words(const struct server *server, struct text *text);
 /* "the machine was late by up to 3 ms (p99 0.2 ms)" */
 void lateness_words(const struct lateness *lateness, struct text *text);
+/* Adds " These harms are not checked ..", or nothing for an empty set of harms. */
+void unchecked_harms_words(uint32_t harms, struct text *text);
 /* Of a live run; nothing of a simulated one. */
 void page_live(const struct page *page);
 void page_lateness(const struct page *page);
