@@ -71,6 +71,15 @@ expect "a program without any scenarios at hand has nothing to test" 2 empty/raf
 expect "no workers at all is a mistake" 2 "$program" test held.json --jobs 0
 
 "$program" new >mine.json
+holds "a starter is strict" grep -q '"strict": true' mine.json
+mkdir starters
+for preset in $("$program" list presets | awk '/^  [a-z]/ { print $1 }'); do
+    "$program" new --preset "$preset" --name "$preset" >"starters/$preset.json"
+    "$program" new --preset "$preset" --name "$preset-zones" --zones 3 >"starters/$preset-zones.json"
+done
+"$program" new --preset kraft --brokers 6 --zones 3 >starters/brokers.json
+expect "the starters of all presets pass, with and without zones" 0 "$program" test starters --quick
+holds "and there are many" grep -qE '^[0-9]{2,} passed, 0 failed$' out
 if at_full_speed; then
     expect "a first scenario passes beside those of this repository" 0 \
         sh -c "cd '$top' && '$program' test '$PWD/mine.json'"
@@ -81,6 +90,8 @@ cp "$top/scenarios/split-vote.json" .
 expect "the run that was accepted passes" 0 "$program" test split-vote.json
 sed -i '1s/trace ./trace f/;1s/trace f\(.*\)/trace 0\1/;$s/at [0-9.]*/at 9.999/' tests/golden/split-vote.txt
 expect "another run than the accepted one exits 1" 1 "$program" test split-vote.json
+expect "also under --strict" 1 "$program" test split-vote.json --strict
+holds "as a change of behaviour" said "BEHAVIOUR CHANGED"
 holds "and says where they part" grep -qE '^        accepted  term .* 9\.999' out
 
 mkdir -p many/deep
@@ -121,7 +132,74 @@ expect "what loses its leader may pass" 0 "$program" test lost --summary lost.md
 holds "but the summary tells the outages of its sweep" \
     grep -q '^| sweep | 40, median .* of the time |$' lost.md
 holds "or of its own seed" grep -q '^| own | no working leader for .* of 9 s |$' lost.md
-holds "also one without an end" grep -q '^| for-ever | no working leader for at least 6' lost.md
+holds "also one without an end" grep -q '^| for-ever | no working leader for the last 6' lost.md
+
+# ---- harms ----
+
+last_line_is() { [ "$(tail -n 1 out)" = "$1" ]; }
+quorum_lost() # name, more keys
+{
+    plan "$1" '{"duration": "9s", "cluster": {"nodes": 3},
+      "timeline": [{"at": "3s", "do": "crash", "node": ["n1", "n2"]}]'"${2:+, $2}}"
+}
+mkdir harms
+cp held.json harms
+quorum_lost harms/silent '"sweep": {"seeds": "3..6"}'
+quorum_lost harms/stated '"expected_harms": ["no-leader"]'
+plan harms/late '{"duration": "9s", "cluster": {"nodes": 3},
+  "timeline": [{"at": "3s", "do": "crash", "node": "all", "for": "3s"}]}'
+expect "a cluster that ends broken passes if nothing is expected of it" 0 \
+    "$program" test harms --junit harms.xml --summary harms.md
+tells "but is listed without -v, with its harm and the number of runs" \
+    "ok 3 - silent PASS, but 4 seeds no working leader at the end in all 4 runs"
+holds "an expected harm is counted, and not listed" eval '! said "- stated" && said "fails as expected  *1 "'
+holds "the totals count amber apart" eval 'said "^  passed  *1 " && said "passed, but with a harm  *2 "'
+tells "and name the gravest harm first" "scenarios no-leader 1 long-outage 1"
+holds "the last line keeps its form" last_line_is "4 passed, 0 failed"
+holds "the page of harms fits 80 columns" fits <(grep -v "$program" out)
+expect "the replay of a harm works as printed" 0 sh -c "$(printed again)"
+holds "and shows it" said "^PASS, but no working leader"
+holds "XML with harms is valid" valid harms.xml
+holds "has no failure for them" grep -q 'failures="0" errors="0"' harms.xml
+holds "and lists them, the gravest first" test "$(grep -o '[a-z_]*harm\.[a-z-]*' harms.xml | head -n 3 | xargs)" = \
+    "harm.no-leader expected_harm.no-leader harm.long-outage"
+holds "the summary's title is not green" grep -qx '## raftsim: 4 of 4 scenarios passed, but 2 have a harm' harms.md
+holds "its first row has the gravest harm" sh -c "grep -A 1 -m 1 '^|---' harms.md | grep -q '^| silent .*--seed 3'"
+"$program" test harms -v >out
+holds "-v lists the expected harm" said "^ok 4 - stated  *fails as expected"
+expect "--strict fails an unexpected harm" 1 "$program" test harms --strict --junit harms.xml
+holds "under the harm's name" said "^not ok 3 - silent  *NO-LEADER  *4 of 4 seeds"
+holds "and passes an expected one" last_line_is "2 passed, 2 failed"
+holds "the failure in XML has that name too" grep -q '<failure message="[^"]*" type="no-leader">' harms.xml
+holds "and is valid" valid harms.xml
+expect "the replay of a strict failure fails too" 1 sh -c "$(printed again)"
+expect "a missed expectation stays one under --strict" 1 \
+    "$program" test harms/silent.json --strict --set 'expect={"leaders.count": "> 5"}'
+tells "and the harm is named before it" "EXPECTATION MISSED 4 of 4 seeds harms no working leader at the end"
+
+quorum_lost unjudged '"expect": {"liveness": "holds"}'
+expect "liveness that could not be judged is undecided" 6 "$program" test unjudged.json
+expect "also in all runs of a sweep" 6 "$program" test unjudged.json --runs 4
+holds "which are counted" said "UNDECIDED  *4 of 4 seeds"
+quorum_lost together '"sweep": {"seeds": "1..4", "expect": {"liveness": "holds"}}'
+expect "also if the sweep expects it" 6 "$program" test together.json
+holds "with the place in the file" said 'together.json:2:[0-9]*  \$.sweep.expect'
+# The second crash takes the quorum, in the runs that it falls into.
+plan sometimes '{"duration": "9s", "cluster": {"nodes": 3}, "expect": {"liveness": "holds"},
+  "timeline": [{"at": "2s", "do": "crash", "node": "n1"},
+               {"at": {"uniform": ["3s", "15s"]}, "do": "crash", "node": "n2", "optional": true}]}'
+for seed in $(seq 20); do
+    if "$program" run sometimes.json --seed "$seed" >out; then healthy=$seed; else broken=$seed; fi
+done
+expect "a sweep in which only some runs are unjudged passes" 0 \
+    "$program" test sometimes.json --set "seed=$healthy" --runs 20
+holds "in amber" says_like "PASS, but 20 seeds no working leader at the end in [0-9]+ of 20 runs"
+expect "unless the scenario's own seed is one of them" 6 "$program" test sometimes.json --set "seed=$broken" --runs 20
+expect "a sweep of such runs alone is undecided, whatever the own seed does" 6 \
+    "$program" test sometimes.json --set "seed=$healthy" --set "sweep.seeds=$broken..$broken"
+expect "and names one that replays it" 6 sh -c "$(printed again)"
+
+# ---- baselines ----
 
 mkdir gate
 cp held.json gate
@@ -138,7 +216,11 @@ expect "in a command that works as printed" 1 sh -c "$(printed again)"
 holds "in XML" grep -q '<failure message="worse than baseline: failover' gate.xml
 holds "which is valid" valid gate.xml
 holds "and in the summary" grep -q '^| held | worse than baseline | 1 |' gate.md
+expect "--strict does not switch the baseline off" 1 "$program" test gate --strict --set "$slower"
+holds "which is still worse" said 'WORSE THAN BASELINE'
+expect "--tolerance lets the change pass" 0 "$program" test gate --set "$slower" --tolerance 1000%
 sed -i 's/"9s"/"8s"/' gate/held.json
+expect "--strict does not let an edited scenario through" 2 "$program" test gate --strict
 expect "a baseline that cannot be compared exits 2" 2 "$program" test gate
 holds "and the reason is said" grep -q 'saved with another "duration"' out
 

@@ -1,9 +1,25 @@
 /* The baseline beside a scenario, as part of its case. */
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/analysis/baseline/baseline.h"
+#include "sim/analysis/batch/batch.h"
 #include "sim/analysis/suite/parts.h"
+#include "sim/scenario/settings.h"
+
+/* With --strict, the scenario would differ from the saved one, and a harm that it always had would
+ * count as a newly missed expectation. */
+void suite_baseline_settings(struct suite *suite)
+{
+    const char **items = allocate(suite->settings->count + 1U, sizeof *items);
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < suite->settings->count; i++)
+        if (strcmp(suite->settings->items[i], SETTING_STRICT) != 0)
+            items[count++] = suite->settings->items[i];
+    suite->baseline_items = items;
+    suite->baseline_settings = (struct settings){count, items};
+}
 
 void suite_baseline_open(const struct suite *suite, struct suite_case *one)
 {
@@ -12,9 +28,11 @@ void suite_baseline_open(const struct suite *suite, struct suite_case *one)
         return;
     one->has_baseline = true;
     one->baseline = allocate(1, sizeof *one->baseline);
-    one->baseline->now = &one->scenario;
-    one->baseline->settings = suite->settings;
-    if (baseline_check_open(one->baseline, &error)) {
+    one->gated = allocate(1, sizeof *one->gated);
+    one->baseline->now = one->gated;
+    one->baseline->settings = &suite->baseline_settings;
+    if (variant_read(one->gated, one->scenario.file, NULL, &suite->baseline_settings, &error) &&
+        baseline_check_open(one->baseline, &error)) {
         runs_prepare(one->baseline->runs);
         return;
     }
@@ -26,10 +44,14 @@ void suite_baseline_open(const struct suite *suite, struct suite_case *one)
 
 void suite_baseline_close(struct suite_case *one)
 {
-    if (one->baseline)
-        baseline_check_close(one->baseline);
+    if (!one->baseline)
+        return;
+    baseline_check_close(one->baseline);
+    scenario_close(one->gated);
     free(one->baseline);
+    free(one->gated);
     one->baseline = NULL;
+    one->gated = NULL;
 }
 
 /* A seed of the baseline, which no sweep need have, broke safety or had no leader. */
@@ -80,7 +102,7 @@ void suite_baseline_finish(const struct suite *suite, struct suite_case *one)
         return;
     /* A worker that died has left a failure already. */
     if (check->runs->done == check->runs->last - check->runs->first + 1)
-        baseline_check_judge(check, BASELINE_TOLERANCE);
+        baseline_check_judge(check, suite->tolerance);
     else
         check->verdict = VERDICT_PASS;
     if (check->verdict != VERDICT_PASS) {

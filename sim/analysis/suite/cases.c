@@ -1,5 +1,8 @@
 #include "sim/analysis/suite/cases.h"
 
+#include <stdlib.h>
+#include <string.h>
+
 #include "sim/analysis/baseline/baseline.h"
 
 const char *suite_kind_name(enum suite_kind kind)
@@ -69,6 +72,24 @@ struct suite_failure *suite_add_failure(struct suite_case *one, enum suite_kind 
     return failure;
 }
 
+struct suite_failure *suite_failure_like(struct suite_case *one, enum suite_kind kind,
+                                         const char *key)
+{
+    for (uint32_t i = 0; i < one->failure_count; i++)
+        if (one->failures[i].source == SUITE_OF_RUNS && one->failures[i].kind == kind &&
+            strcmp(one->failures[i].key, key) == 0)
+            return &one->failures[i];
+    return suite_add_failure(one, kind, SUITE_OF_RUNS, key);
+}
+
+void suite_set_harm(struct suite_case *one, enum harm_id id, const char *words, uint64_t seed)
+{
+    must(id < HARM_COUNT);
+    free(one->harm[id].words);
+    one->harm[id] = (struct suite_harm){copy_text(words), seed};
+    one->harms |= 1U << id;
+}
+
 uint32_t suite_count(const struct suite *suite, enum suite_kind kind)
 {
     uint32_t count = 0;
@@ -77,9 +98,25 @@ uint32_t suite_count(const struct suite *suite, enum suite_kind kind)
     return count;
 }
 
+uint32_t suite_count_harm(const struct suite *suite, enum harm_id id)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < suite->count; i++)
+        count += harms_have(suite->cases[i].unexpected, id);
+    return count;
+}
+
+uint32_t suite_passed(const struct suite *suite)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < suite->count; i++)
+        count += suite_kind_passes(suite->cases[i].kind);
+    return count;
+}
+
 uint32_t suite_failed(const struct suite *suite)
 {
-    return suite->count - suite_count(suite, SUITE_PASSED) - suite_count(suite, SUITE_SKIPPED) -
+    return suite->count - suite_passed(suite) - suite_count(suite, SUITE_SKIPPED) -
            suite_count(suite, SUITE_NOT_RUN);
 }
 
@@ -91,9 +128,26 @@ bool suite_loses(const struct suite_case *one)
     return false;
 }
 
+static uint32_t rank_of(const struct suite_case *one)
+{
+    uint32_t kind = suite_loses(one) ? 0 : 1U + one->kind;
+    return kind * (HARM_COUNT + 1U) + harms_gravest(one->unexpected ? one->unexpected : one->harms);
+}
+
+uint32_t *suite_gravest_first(const struct suite *suite)
+{
+    uint32_t *order = allocate(suite->count + 1U, sizeof *order);
+    uint32_t count = 0;
+    for (uint32_t rank = 0; count < suite->count; rank++)
+        for (uint32_t i = 0; i < suite->count; i++)
+            if (rank_of(&suite->cases[i]) == rank)
+                order[count++] = i;
+    return order;
+}
+
 enum suite_kind suite_gravest(const struct suite *suite)
 {
-    for (enum suite_kind kind = 0; kind < SUITE_PASSED; kind++)
+    for (enum suite_kind kind = 0; suite_kind_fails(kind); kind++)
         if (suite_count(suite, kind) > 0)
             return kind;
     return SUITE_PASSED;

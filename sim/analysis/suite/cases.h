@@ -12,10 +12,13 @@
     X(NONDETERMINISTIC, "two runs from one seed", 5, "error")                                      \
     X(SAFETY, "safety broken", 3, "failure")                                                       \
     X(LIVENESS, "liveness absent", 4, "failure")                                                   \
+    X(HARM, "unexpected harm", 1, "failure")                                                       \
     X(EXPECTATION, "expectation missed", 1, "failure")                                             \
     X(WORSE, "worse than baseline", 1, "failure")                                                  \
     X(CHANGED, "behaviour changed", 1, "failure")                                                  \
     X(UNDECIDED, "undecided", 6, "error")                                                          \
+    X(AMBER, "passed, but with a harm", 0, NULL)                                                   \
+    X(AS_EXPECTED, "fails as expected", 0, NULL)                                                   \
     X(PASSED, "passed", 0, NULL)                                                                   \
     X(SKIPPED, "skipped", 0, "skipped")                                                            \
     X(NOT_RUN, "not run", 0, "skipped")
@@ -28,6 +31,15 @@ const char *suite_kind_name(enum suite_kind kind);
 int suite_kind_status(enum suite_kind kind);
 enum suite_kind suite_kind_of(enum verdict verdict);
 
+static inline bool suite_kind_fails(enum suite_kind kind)
+{
+    return kind < SUITE_AMBER;
+}
+static inline bool suite_kind_passes(enum suite_kind kind)
+{
+    return kind >= SUITE_AMBER && kind <= SUITE_PASSED;
+}
+
 struct baseline_check;
 
 /* What a failure was found in. */
@@ -37,13 +49,19 @@ enum suite_source { SUITE_OF_RUNS, SUITE_OF_SWEEP, SUITE_OF_BASELINE };
 struct suite_failure {
     enum suite_kind kind;
     enum suite_source source;
-    char *key;    /* what makes them alike: the rule, the expectation, the item, the metric */
+    char *key;    /* what makes them alike: the rule, harm, expectation, item or metric */
     char *detail; /* lines for a person (of runs: about that of `seed`), with a command to replay */
     uint32_t line; /* of the scenario's file that it is about, or 0 */
     uint64_t seed; /* of runs: the scenario's own, else the least */
     uint64_t runs; /* of runs: how many of the sweep; of a baseline: pairs that were compared */
     bool own;      /* the scenario's own seed fails so */
     bool loses;    /* committed data was lost, and `key` is the rule that shows it */
+};
+
+/* One harm of a case: as its sweep has it, or else as its own seed has it. */
+struct suite_harm {
+    char *words;
+    uint64_t seed; /* of a run that has it */
 };
 
 struct suite_case {
@@ -53,12 +71,16 @@ struct suite_case {
     uint64_t first_job, jobs, ended; /* the own seed, then the sweep's, then the baseline's */
     uint64_t seeds;                  /* of the sweep; 0: none */
     struct baseline_check *baseline; /* NULL: there is none, or it is over */
+    struct scenario *gated;          /* the scenario that `baseline` checks: without --strict */
     bool has_baseline;
     struct columns columns;         /* of the sweep, if there is one, while it is run */
     struct store *store;            /* of its results, while they come in */
     struct suite_failure *failures; /* once it has ended: the most serious first */
     uint32_t failure_count;
     size_t failure_room;
+    /* Sets, without the harms that only follow from a graver one. */
+    uint32_t harms, unexpected;
+    struct suite_harm harm[HARM_COUNT];
     char *outages;    /* of the sweep, or else of the own seed: a phrase, or NULL */
     uint64_t work_ns; /* of all its runs */
     uint64_t weight;  /* what a run of it may cost, for estimates */
@@ -68,7 +90,10 @@ struct suite_case {
 struct suite {
     const char *program; /* as it was called */
     const struct settings *settings;
-    bool quick;    /* each scenario's own seed only: no sweep, no baseline */
+    struct settings baseline_settings; /* the same without --strict */
+    const char **baseline_items;       /* of those */
+    double tolerance;                  /* of baselines */
+    bool quick;                        /* each scenario's own seed only: no sweep, no baseline */
     uint64_t runs; /* each scenario is run with seeds 1 to this one; 0: with its own sweep.seeds */
     bool can_shrink, can_explain; /* commands that a page may name */
     struct suite_case *cases;
@@ -88,21 +113,24 @@ uint64_t suite_baseline_job(const struct suite_case *one);
 /* Adds a failure; the rest of it is for the caller to fill. It is good until the next one. */
 struct suite_failure *suite_add_failure(struct suite_case *one, enum suite_kind kind,
                                         enum suite_source source, const char *key);
+/* The failure of runs that is of this kind and key; it is added if there is none. */
+struct suite_failure *suite_failure_like(struct suite_case *one, enum suite_kind kind,
+                                         const char *key);
+/* Notes a harm, in place of what was noted of it before. */
+void suite_set_harm(struct suite_case *one, enum harm_id id, const char *words, uint64_t seed);
 
 uint32_t suite_count(const struct suite *suite, enum suite_kind kind);
 /* Cases that are over and did not pass. */
 uint32_t suite_failed(const struct suite *suite);
+/* Cases that have the harm and do not expect it. */
+uint32_t suite_count_harm(const struct suite *suite, enum harm_id id);
+/* Cases that passed, with or without harms. */
+uint32_t suite_passed(const struct suite *suite);
 /* Did a run of it lose committed data? */
 bool suite_loses(const struct suite_case *one);
-/* The order in which cases are listed, from 0: those that lose data, then by kind. */
-static inline int suite_rank_of(enum suite_kind kind)
-{
-    return 1 + (int)kind;
-}
-static inline int suite_rank(const struct suite_case *one)
-{
-    return suite_loses(one) ? 0 : suite_rank_of(one->kind);
-}
+/* The positions of all cases: those that lose data, then by kind, then by their gravest harm. The
+ * caller frees them. */
+uint32_t *suite_gravest_first(const struct suite *suite);
 /* The gravest kind of all cases. */
 enum suite_kind suite_gravest(const struct suite *suite);
 

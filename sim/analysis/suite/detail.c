@@ -36,6 +36,19 @@ void suite_write_place(const struct scenario *scenario, const struct place *plac
 
 /* ---- an expectation ---- */
 
+static bool is_missed(const struct finding *finding)
+{
+    return !finding->held && !finding->unchecked;
+}
+
+const struct expectation *suite_first_missed(const struct run *run)
+{
+    for (uint32_t i = 0; i < run->finding_count; i++)
+        if (is_missed(&run->findings[i]))
+            return run->findings[i].expectation;
+    return NULL;
+}
+
 void suite_write_finding(const struct finding *finding, struct doc *doc)
 {
     const char *wanted = finding->bound ? finding->bound->text : finding->expectation->word;
@@ -101,7 +114,7 @@ static void write_all_missed(const struct page *page)
     const struct finding *first = NULL;
     uint32_t shown = 0;
     for (uint32_t i = 0; i < run->finding_count && shown < MISSED_SHOWN; i++)
-        if (!run->findings[i].held) {
+        if (is_missed(&run->findings[i])) {
             write_missed(run->scenario, &run->findings[i], page->doc);
             first = first ? first : &run->findings[i];
             shown++;
@@ -110,6 +123,26 @@ static void write_all_missed(const struct page *page)
         doc_print(page->doc, "    and %u more\n", run->missed_count - shown);
     if (first)
         write_slowest(page, first);
+}
+
+/* ---- a harm under "strict" ---- */
+
+enum harm_id suite_strict_harm(const struct run *run)
+{
+    bool alone = run->verdict == VERDICT_EXPECTATION && run->missed_count == 1 &&
+                 expectation_is_strict(suite_first_missed(run));
+    return harms_gravest(alone ? account_unexpected(&run->account) : 0);
+}
+
+static void write_harm(const struct page *page, enum harm_id id)
+{
+    const struct run *run = page->report->run;
+    struct text *text = doc_paragraph(page->doc, "", 4);
+    text_add(text, "seed %" PRIu64 ": ", run->seed);
+    account_text(run, text);
+    text_add(doc_paragraph(page->doc, "", 4),
+             "If that is intended, add \"%s\" to the scenario's \"expected_harms\".",
+             harm_at(id)->name);
 }
 
 /* ---- an item that hit nothing, or a limit ---- */
@@ -189,7 +222,10 @@ void suite_write_failure(const struct suite *suite, const struct report *report,
         page_violation(&page);
         break;
     case VERDICT_EXPECTATION:
-        write_all_missed(&page);
+        if (suite_strict_harm(run) < HARM_COUNT)
+            write_harm(&page, suite_strict_harm(run));
+        else
+            write_all_missed(&page);
         break;
     case VERDICT_UNDECIDED:
         write_undecided(&page);

@@ -1,6 +1,7 @@
 #include "sim/analysis/suite/junit.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/analysis/suite/words.h"
@@ -96,7 +97,7 @@ static void add_message(struct text *text, const struct suite_case *one)
     text_close(&line);
 }
 
-static void add_outcome(struct text *text, const struct suite_case *one)
+static void add_outcome(struct text *text, const struct suite *suite, const struct suite_case *one)
 {
     const char *element = element_of(one->kind);
     struct text detail = {0};
@@ -106,15 +107,15 @@ static void add_outcome(struct text *text, const struct suite_case *one)
         text_add(text, "/>\n");
         return;
     }
-    add_attribute(text, "type", suite_kind_name(one->kind));
+    add_attribute(text, "type", suite_what(one));
     text_add(text, ">\n");
-    suite_detail(one, &detail);
+    suite_detail(suite, one, &detail);
     add_escaped(text, text_of(&detail));
     text_add(text, "</%s>\n", element);
     text_close(&detail);
 }
 
-static void add_case(struct text *text, const struct suite_case *one)
+static void add_case(struct text *text, const struct suite *suite, const struct suite_case *one)
 {
     text_add(text, "    <testcase");
     add_class(text, one->scenario.file);
@@ -127,7 +128,7 @@ static void add_case(struct text *text, const struct suite_case *one)
         return;
     }
     text_add(text, ">\n");
-    add_outcome(text, one);
+    add_outcome(text, suite, one);
     text_add(text, "    </testcase>\n");
 }
 
@@ -137,6 +138,43 @@ static void add_property(struct text *text, const char *name, const char *value)
     add_attribute(text, "name", name);
     add_attribute(text, "value", value);
     text_add(text, "/>\n");
+}
+
+/* ---- harms: not all schemas of JUnit let a case that passed have children ---- */
+
+/* name="harm.no-leader" value="FILE: no working leader for ..", or "expected_harm.no-leader" */
+static void add_harms(struct text *text, const struct suite *suite, enum harm_id id)
+{
+    for (uint32_t i = 0; i < suite->count; i++) {
+        const struct suite_case *one = &suite->cases[i];
+        if (!harms_have(one->harms, id))
+            continue;
+        struct text name = {0}, value = {0};
+        text_add(&name, "%sharm.%s", harms_have(one->unexpected, id) ? "" : "expected_",
+                 harm_at(id)->name);
+        text_add(&value, "%s: %s", one->scenario.file, one->harm[id].words);
+        add_property(text, text_of(&name), text_of(&value));
+        text_close(&name);
+        text_close(&value);
+    }
+}
+
+static void add_output(struct text *text, const struct suite *suite)
+{
+    uint32_t *order = suite_gravest_first(suite);
+    struct text lines = {0};
+    for (uint32_t i = 0; i < suite->count; i++) {
+        const struct suite_case *one = &suite->cases[order[i]];
+        if (!suite_kind_passes(one->kind) || !one->harms)
+            continue;
+        text_add(&lines, "%s: %s\n", suite_name(one), suite_what(one));
+        suite_detail(suite, one, &lines);
+    }
+    text_add(text, "    <system-out%s>", lines.count ? "" : "/");
+    add_escaped(text, text_of(&lines));
+    text_add(text, "%s\n", lines.count ? "</system-out>" : "");
+    text_close(&lines);
+    free(order);
 }
 
 void junit_write(const struct junit *junit, FILE *out)
@@ -156,10 +194,13 @@ void junit_write(const struct junit *junit, FILE *out)
     add_property(&text, "raftsim", RAFTSIM_VERSION);
     for (uint32_t i = 0; i < suite->settings->count; i++)
         add_property(&text, "set", suite->settings->items[i]);
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        add_harms(&text, suite, id);
     text_add(&text, "    </properties>\n");
     for (uint32_t i = 0; i < suite->count; i++)
-        add_case(&text, &suite->cases[i]);
-    text_add(&text, "    <system-out/>\n    <system-err/>\n  </testsuite>\n</testsuites>\n");
+        add_case(&text, suite, &suite->cases[i]);
+    add_output(&text, suite);
+    text_add(&text, "    <system-err/>\n  </testsuite>\n</testsuites>\n");
     fputs(text_of(&text), out);
     text_close(&text);
 }

@@ -1,8 +1,10 @@
 /* The summary that CI shows beside a change: GitHub's Markdown, with what a person's text may hold
  * made harmless. */
-#include "sim/base/markdown.h"
+#include <stdlib.h>
+
 #include "sim/analysis/suite/page.h"
 #include "sim/analysis/suite/words.h"
+#include "sim/base/markdown.h"
 #include "sim/show/document.h"
 
 /* CI pages take 1 MiB a step. */
@@ -11,20 +13,52 @@ enum { DETAILS_SIZE_MAX = 900 << 10 };
 static void add_row(const struct suite *suite, const struct suite_case *one, struct doc *doc)
 {
     doc_row(doc, suite_name(one));
-    text_add(doc_cell(doc, suite_kind_name(one->kind)), "%s",
-             suite_loses(one) ? ", data lost" : "");
+    text_add(doc_cell(doc, suite_what(one)), "%s", suite_loses(one) ? ", data lost" : "");
     text_add(doc_cell(doc, ""), "%d", suite_kind_status(one->kind));
     suite_seeds(one, doc_cell(doc, ""));
+    suite_harms(one, doc_cell(doc, ""));
     suite_replay(suite, one, doc_cell(doc, ""));
 }
 
-static void add_details(const struct suite_case *one, struct text *text)
+/* The cases from that kind to that one. */
+static void add_table(const struct suite *suite, enum suite_kind first, enum suite_kind last,
+                      struct doc *doc)
+{
+    static const struct doc_column columns[] = {{.title = "scenario"},
+                                                {.title = "what"},
+                                                {.title = "exit"},
+                                                {.title = "seeds"},
+                                                {.title = "harms"},
+                                                {"again", .code = true},
+                                                {0}};
+    uint32_t *order = suite_gravest_first(suite);
+    doc_table(doc, columns);
+    for (uint32_t i = 0; i < suite->count; i++) {
+        const struct suite_case *one = &suite->cases[order[i]];
+        if (one->kind >= first && one->kind <= last)
+            add_row(suite, one, doc);
+    }
+    free(order);
+}
+
+static void add_expected(const struct suite *suite, struct doc *doc)
+{
+    uint32_t count = suite_count(suite, SUITE_AS_EXPECTED);
+    if (count == 0)
+        return;
+    doc_print(doc, "\n<details><summary>%u fail%s as expected</summary>\n", count,
+              count == 1 ? "s" : "");
+    add_table(suite, SUITE_AS_EXPECTED, SUITE_AS_EXPECTED, doc);
+    doc_print(doc, "\n</details>\n");
+}
+
+static void add_details(const struct suite *suite, const struct suite_case *one, struct text *text)
 {
     struct text detail = {0};
-    suite_detail(one, &detail);
+    suite_detail(suite, one, &detail);
     text_add(text, "\n<details><summary>");
     markdown_lines(text, suite_name(one));
-    text_add(text, ": %s</summary>\n\n<pre>\n", suite_kind_name(one->kind));
+    text_add(text, ": %s</summary>\n\n<pre>\n", suite_what(one));
     markdown_lines(text, text_of(&detail));
     text_add(text, "</pre>\n\n</details>\n");
     text_close(&detail);
@@ -33,10 +67,11 @@ static void add_details(const struct suite_case *one, struct text *text)
 /* Most serious first, so that a page that is cut off loses only the minor failures. */
 static void add_all_details(const struct suite *suite, struct text *text)
 {
-    for (int rank = 0; rank < suite_rank_of(SUITE_PASSED); rank++)
-        for (uint32_t i = 0; i < suite->count && text->count < DETAILS_SIZE_MAX; i++)
-            if (suite_rank(&suite->cases[i]) == rank)
-                add_details(&suite->cases[i], text);
+    uint32_t *order = suite_gravest_first(suite);
+    for (uint32_t i = 0; i < suite->count && text->count < DETAILS_SIZE_MAX; i++)
+        if (suite_kind_fails(suite->cases[order[i]].kind))
+            add_details(suite, &suite->cases[order[i]], text);
+    free(order);
     if (text->count >= DETAILS_SIZE_MAX)
         text_add(text, "\nThere is more, but a page of CI is full: see the log.\n");
 }
@@ -61,20 +96,36 @@ static void add_outages(const struct suite *suite, struct doc *doc)
         doc_print(doc, "\n</details>\n");
 }
 
+static void add_title(const struct suite *suite, struct doc *doc)
+{
+    uint32_t failed = suite_failed(suite), amber = suite_count(suite, SUITE_AMBER);
+    uint32_t expected = suite_count(suite, SUITE_AS_EXPECTED);
+    bool any = false;
+    doc_print(doc, "## raftsim: %s%u of %u scenarios %s",
+              suite_count(suite, SUITE_SAFETY) ? "SAFETY BROKEN; " : "",
+              failed ? failed : suite_passed(suite), suite->count, failed ? "failed" : "passed");
+    if (amber)
+        doc_print(doc, failed ? ", and %u more %s a harm" : ", but %u %s a harm", amber,
+                  amber == 1 ? "has" : "have");
+    else if (expected && !failed)
+        doc_print(doc, ", but %u fail%s as expected", expected, expected == 1 ? "s" : "");
+    doc_print(doc, "\n");
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+        uint32_t count = suite_count_harm(suite, id);
+        if (count == 0)
+            continue;
+        doc_print(doc, "%s- %s: %u scenario%s\n", any ? "" : "\n", harm_at(id)->title, count,
+                  count == 1 ? "" : "s");
+        any = true;
+    }
+}
+
 void suite_markdown(const struct suite *suite, const struct suite_end *end, FILE *out)
 {
-    static const struct doc_column columns[] = {{.title = "scenario"},   {.title = "what"},
-                                                {.title = "exit"},       {.title = "seeds"},
-                                                {"again", .code = true}, {0}};
     struct doc doc = {.format = DOC_MARKDOWN};
-    uint32_t wrong = suite_failed(suite), not_run = suite_count(suite, SUITE_NOT_RUN);
+    uint32_t not_run = suite_count(suite, SUITE_NOT_RUN);
     uint32_t baselines = 0;
-    if (wrong)
-        doc_print(&doc, "## raftsim: %s%u of %u scenarios failed\n",
-                  suite_count(suite, SUITE_SAFETY) ? "SAFETY BROKEN; " : "", wrong, suite->count);
-    else
-        doc_print(&doc, "## raftsim: %u of %u scenarios passed\n", suite_count(suite, SUITE_PASSED),
-                  suite->count);
+    add_title(suite, &doc);
     doc_print(&doc, "\n%s runs in %s s, raftsim %s.", short_count(suite->ended).text,
               short_number(end->elapsed_s, 1).text, RAFTSIM_VERSION);
     if (not_run)
@@ -87,11 +138,8 @@ void suite_markdown(const struct suite *suite, const struct suite_end *end, FILE
     if (baselines)
         doc_print(&doc, " Baselines checked: %u.", baselines);
     doc_print(&doc, "\n");
-    doc_table(&doc, columns);
-    for (int rank = 0; rank < suite_rank_of(SUITE_PASSED); rank++)
-        for (uint32_t i = 0; i < suite->count; i++)
-            if (suite_rank(&suite->cases[i]) == rank)
-                add_row(suite, &suite->cases[i], &doc);
+    add_table(suite, SUITE_REFUSED, SUITE_AMBER, &doc);
+    add_expected(suite, &doc);
     add_outages(suite, &doc);
     add_all_details(suite, doc_text(&doc));
     doc_write(&doc, out);

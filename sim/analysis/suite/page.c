@@ -23,11 +23,16 @@ void suite_page_head(const struct suite *suite, uint32_t workers, bool all, FILE
                           : "        (-v also lists what passed)");
 }
 
-/* "SAFETY BROKEN" */
-static void add_headline(struct text *text, enum suite_kind kind)
+/* "SAFETY BROKEN", "PASS, but"; nothing for a green case. */
+static void add_headline(struct text *text, const struct suite_case *one)
 {
-    for (const char *at = suite_kind_name(kind); *at; at++)
-        text_add(text, "%c", toupper((unsigned char)*at));
+    if (one->kind == SUITE_AMBER)
+        text_add(text, "PASS, but");
+    else if (one->kind == SUITE_AS_EXPECTED)
+        text_add(text, "%s", suite_what(one));
+    else if (one->kind != SUITE_PASSED)
+        for (const char *at = suite_what(one); *at; at++)
+            text_add(text, "%c", toupper((unsigned char)*at));
 }
 
 static void add_seconds(struct text *text, uint64_t ns)
@@ -55,25 +60,24 @@ void suite_page_case(const struct suite *suite, uint32_t number, FILE *out)
         return;
     }
     struct text text = {0};
-    bool passed = one->kind == SUITE_PASSED;
+    bool green = one->kind == SUITE_PASSED;
     size_t narrower = is_narrow() ? NARROWER : 0;
-    text_add(&text, "%s %u - ", passed ? "ok" : "not ok", number + 1);
+    text_add(&text, "%s %u - ", suite_kind_passes(one->kind) ? "ok" : "not ok", number + 1);
     text_escape(&text, suite_name(one));
     text_column(&text, KIND_COLUMN - narrower, 2);
-    if (!passed)
-        add_headline(&text, one->kind);
+    add_headline(&text, one);
     if (!one->refusal) {
-        text_column(&text, SEEDS_COLUMN - narrower, passed ? 0 : 2);
+        text_column(&text, SEEDS_COLUMN - narrower, green ? 0 : 2);
         suite_seeds(one, &text);
     }
-    if (passed) {
+    if (green) {
         text_add(&text, ", ");
         add_seconds(&text, one->work_ns);
     }
     text_add(&text, "\n");
-    if (!passed)
-        suite_detail(one, &text);
-    fprintf(out, "%s%s", passed ? "" : "\n", text_of(&text));
+    if (!green)
+        suite_detail(suite, one, &text);
+    fprintf(out, "%s%s", green ? "" : "\n", text_of(&text));
     text_close(&text);
 }
 
@@ -123,6 +127,26 @@ static void print_losses(const struct suite *suite, FILE *out)
     doc_write(&doc, out);
 }
 
+/* Cases are listed in the order of their files, so the gravest harm may be far up. */
+static void print_harms(const struct suite *suite, FILE *out)
+{
+    static const struct doc_column columns[] = {
+        {"unexpected harm", .at = 2}, {"scenarios", .at = 35, .right = true}, {0}};
+    struct doc doc = doc_terminal();
+    bool any = false;
+    doc_table(&doc, columns);
+    for (enum harm_id id = 0; suite->count > 1 && id < HARM_COUNT; id++) {
+        if (suite_count_harm(suite, id) == 0)
+            continue;
+        if (!any)
+            doc_print(&doc, "\n");
+        any = true;
+        doc_row(&doc, harm_at(id)->name);
+        text_add(doc_cell(&doc, ""), "%u", suite_count_harm(suite, id));
+    }
+    doc_write(&doc, out);
+}
+
 static const struct suite_case *slowest(const struct suite *suite)
 {
     const struct suite_case *found = NULL;
@@ -137,6 +161,7 @@ void suite_page_end(const struct suite *suite, const struct suite_end *end, FILE
     const struct suite_case *slow = slowest(suite);
     struct text text = {0};
     uint32_t not_run = suite_count(suite, SUITE_NOT_RUN);
+    print_harms(suite, out);
     print_kinds(suite, end, out);
     print_losses(suite, out);
     add_seconds(&text, (uint64_t)(end->elapsed_s * 1e9));
@@ -157,7 +182,7 @@ void suite_page_end(const struct suite *suite, const struct suite_end *end, FILE
     if (not_run > 0)
         fprintf(out, "%s: %u of %u scenarios were not run to their end\n",
                 end->signal ? "interrupted" : "stopped", not_run, suite->count);
-    fprintf(out, "%u passed, %u failed", suite_count(suite, SUITE_PASSED), suite_failed(suite));
+    fprintf(out, "%u passed, %u failed", suite_passed(suite), suite_failed(suite));
     if (suite_count(suite, SUITE_SKIPPED))
         fprintf(out, ", %u skipped", suite_count(suite, SUITE_SKIPPED));
     fputc('\n', out);

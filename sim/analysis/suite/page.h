@@ -9,7 +9,7 @@
 
 /* How many there are, and with how many workers; all: what passes will be listed too. */
 void suite_page_head(const struct suite *suite, uint32_t workers, bool all, FILE *out);
-/* A case that is over: "not ok 14 - leader-crash ...", and why; or "ok ...". */
+/* A case that is over: "not ok 14 - leader-crash ...", and why; or "ok ...", and its harms. */
 void suite_page_case(const struct suite *suite, uint32_t number, FILE *out);
 /* What came of all: kinds with exit statuses, the time that it took, the files that were written,
  * "N passed, N failed". */
@@ -19,7 +19,7 @@ struct suite_end {
     const char *files[2]; /* that were written; or NULL */
 };
 void suite_page_end(const struct suite *suite, const struct suite_end *end, FILE *out);
-/* A table of what failed, then the details, folded. */
+/* A table of what failed or has a harm, then the details, folded. */
 void suite_markdown(const struct suite *suite, const struct suite_end *end, FILE *out);
 
 #endif

@@ -7,12 +7,14 @@
 #include "sim/show/document.h"
 #include "sim/show/output.h"
 
-/* What a worker says of a run; the key, the detail, the outages and what was measured follow. */
+/* What a worker says of a run; the key, the detail, the outages, a phrase for each of `harms` and
+ * what was measured follow. */
 struct suite_result {
     enum suite_kind kind;
     bool own;   /* it was of the scenario's own seed */
     bool loses; /* committed data */
     uint32_t key_size, detail_size, outages_size, line;
+    uint32_t harms, unexpected; /* of the own seed, as in struct suite_case */
     uint64_t work_ns;
 };
 
@@ -24,6 +26,8 @@ struct report suite_report(const struct suite *suite, const struct run *run,
 void *suite_worker_open(void);
 void suite_work(const struct suite *suite, void *worker, uint64_t job, struct bytes *result);
 
+/* Sets suite->baseline_settings. */
+void suite_baseline_settings(struct suite *suite);
 /* Reads the baseline beside the scenario, if there is one. One that cannot be compared is a failure
  * of the case. */
 void suite_baseline_open(const struct suite *suite, struct suite_case *one);
@@ -37,6 +41,10 @@ bool suite_sweep_add(struct suite *suite, struct suite_case *one, const struct b
  */
 bool suite_sweep_finish(struct suite *suite, struct suite_case *one);
 
+/* The harm that "strict" does not allow, if the run misses nothing else; or HARM_COUNT. */
+enum harm_id suite_strict_harm(const struct run *run);
+/* The first expectation that the run has missed, or NULL. */
+const struct expectation *suite_first_missed(const struct run *run);
 /* Writes of a failed run what a person should know, as lines indented by 4. */
 void suite_write_failure(const struct suite *suite, const struct report *report, struct doc *doc);
 /* Writes where the run parts from the accepted one, as far as its summary shows. */

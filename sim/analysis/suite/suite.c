@@ -15,16 +15,6 @@ struct running {
 
 /* ---- what comes back ---- */
 
-static struct suite_failure *failure_like(struct suite_case *one, enum suite_kind kind,
-                                          const char *key)
-{
-    for (uint32_t i = 0; i < one->failure_count; i++)
-        if (one->failures[i].source == SUITE_OF_RUNS && one->failures[i].kind == kind &&
-            strcmp(one->failures[i].key, key) == 0)
-            return &one->failures[i];
-    return suite_add_failure(one, kind, SUITE_OF_RUNS, key);
-}
-
 /* The own seed is the one that is shown; else the least. */
 static void add_run(struct suite_failure *failure, uint64_t seed, bool own, const char *detail)
 {
@@ -46,6 +36,8 @@ static int graver_first(const void *a, const void *b)
         return x->kind < y->kind ? -1 : 1;
     if (x->loses != y->loses)
         return x->loses ? -1 : 1;
+    if (x->kind == SUITE_HARM)
+        return (int)harm_find(x->key) - (int)harm_find(y->key);
     if (x->source != y->source)
         return x->source < y->source ? -1 : 1;
     if (x->own != y->own)
@@ -62,7 +54,10 @@ static void finish(struct running *running, struct suite_case *one)
     suite_baseline_finish(running->suite, one);
     if (one->failure_count > 1)
         qsort(one->failures, one->failure_count, sizeof *one->failures, graver_first);
-    one->kind = one->failure_count > 0 ? one->failures[0].kind : SUITE_PASSED;
+    one->kind = one->failure_count > 0 ? one->failures[0].kind
+                : one->unexpected      ? SUITE_AMBER
+                : one->harms           ? SUITE_AS_EXPECTED
+                                       : SUITE_PASSED;
     one->over = true;
 }
 
@@ -97,11 +92,17 @@ static void take(void *context, uint64_t job, const struct bytes *result)
     if (head.outages_size)
         one->outages = copy_text((const char *)result->data + at);
     at += head.outages_size;
+    for (uint32_t left = head.harms; left; left &= left - 1) {
+        const char *words = (const char *)result->data + at;
+        suite_set_harm(one, harms_gravest(left), words, one->scenario.seed);
+        at += strlen(words) + 1;
+    }
+    one->unexpected |= head.unexpected;
     must(at <= result->size);
     one->work_ns += head.work_ns;
     struct bytes rest = {.data = result->data + at, .size = result->size - at};
     if (head.kind != SUITE_PASSED) {
-        struct suite_failure *failure = failure_like(one, head.kind, key);
+        struct suite_failure *failure = suite_failure_like(one, head.kind, key);
         failure->line = head.line;
         failure->loses = head.loses;
         add_run(failure, suite_seed_of(one, job), head.own, detail);
@@ -120,7 +121,7 @@ static void lost(void *context, uint64_t job, const char *why)
     struct suite_case *one = &running->suite->cases[suite_case_of(running->suite, job)];
     uint64_t seed = suite_seed_of(one, job);
     char *detail = suite_words_of_death(running->suite, one, seed, why);
-    add_run(failure_like(one, SUITE_FAULT, why), seed, job == one->first_job, detail);
+    add_run(suite_failure_like(one, SUITE_FAULT, why), seed, job == one->first_job, detail);
     free(detail);
     count_run(running, one);
 }
@@ -164,6 +165,7 @@ static void close_sweep(struct suite_case *one)
 /* Numbers the jobs. The cases no longer move, so that others may point to their scenarios. */
 static void prepare(struct suite *suite)
 {
+    suite_baseline_settings(suite);
     for (uint32_t i = 0; i < suite->count; i++) {
         struct suite_case *one = &suite->cases[i];
         one->first_job = suite->jobs;
@@ -209,6 +211,8 @@ static void close_case(struct suite_case *one)
         free(one->failures[i].key);
         free(one->failures[i].detail);
     }
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        free(one->harm[id].words);
     free(one->failures);
     free(one->refusal);
     free(one->outages);
@@ -221,4 +225,5 @@ void suite_close(struct suite *suite)
     for (uint32_t i = 0; i < suite->count; i++)
         close_case(&suite->cases[i]);
     free(suite->cases);
+    free(suite->baseline_items);
 }

@@ -223,7 +223,7 @@ static void write_missed(struct missed *missed)
 
 /* ---- all of them ---- */
 
-/* Returns the first that was missed, or NULL. */
+/* Returns the first bound that was missed, or NULL. A missed word is a failure of single runs. */
 static const struct expectation *write_all(const struct missed *common,
                                            const struct finding *findings, uint32_t count)
 {
@@ -231,7 +231,7 @@ static const struct expectation *write_all(const struct missed *common,
     const struct expectation *first = NULL;
     uint32_t wrong = 0;
     for (uint32_t i = 0; i < count; i++) {
-        if (findings[i].held || !findings[i].bound)
+        if (findings[i].held || findings[i].in_doubt || !findings[i].bound)
             continue;
         struct missed missed = *common;
         missed.finding = &findings[i];
@@ -259,6 +259,58 @@ static void keep_outages(struct suite_case *one, const struct sweep *sweep)
     one->outages = text.data;
 }
 
+/* The own seed's words stay only if the scenario expects a harm in the sweep but not there. */
+static void keep_harms(struct suite_case *one, const struct sweep *sweep)
+{
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+        const struct harm_runs *harm = &sweep->news[id];
+        if (!harm->runs || (!harm->unexpected && harms_have(one->unexpected, id)))
+            continue;
+        struct text words = {0};
+        sweep_harm_text(sweep, id, &words);
+        suite_set_harm(one, id, text_of(&words), harm->seed);
+        one->unexpected |= harm->unexpected ? 1U << id : 0;
+        text_close(&words);
+    }
+}
+
+/* Runs whose liveness could not be judged have passed one by one. The sweep counts them as
+ * undecided if it has no others. */
+static void add_unjudged(const struct suite *suite, struct suite_case *one,
+                         const struct sweep *sweep)
+{
+    for (uint32_t i = 0; i < one->failure_count; i++)
+        if (one->failures[i].runs > 0)
+            return;
+    if (sweep->verdicts[VERDICT_UNDECIDED] == 0)
+        return;
+    must(sweep->group_count == 1);
+    struct suite_failure *failure = suite_failure_like(one, SUITE_UNDECIDED, "liveness");
+    failure->runs = sweep->runs;
+    if (failure->own)
+        return;
+    struct doc doc = {.columns = COLUMNS_USUAL};
+    failure->seed = sweep->groups[0].seed;
+    text_add(doc_paragraph(&doc, "", 4), "%s", sweep->groups[0].detail);
+    suite_seed_line(suite, one, failure->seed, "again", &doc);
+    failure->detail = doc_take(&doc);
+}
+
+static void add_doubt(const struct suite *suite, struct suite_case *one,
+                      const struct finding *finding)
+{
+    const struct expectation *expectation = finding->expectation;
+    struct doc doc = {.columns = COLUMNS_USUAL};
+    suite_write_place(&one->scenario, &expectation->place, &doc);
+    doc_print(&doc, "  $.sweep.expect\n");
+    suite_write_finding(finding, &doc);
+    suite_command(suite, one, "sweep", suite_command_line("again", &doc));
+    struct suite_failure *failure =
+        suite_add_failure(one, SUITE_UNDECIDED, SUITE_OF_SWEEP, expectation->text);
+    failure->line = expectation->place.line;
+    failure->detail = doc_take(&doc);
+}
+
 static bool judge(const struct suite *suite, struct suite_case *one)
 {
     const struct scenario *scenario = &one->scenario;
@@ -268,11 +320,16 @@ static bool judge(const struct suite *suite, struct suite_case *one)
     struct sweep sweep;
     bool read = store_save(one->store) && sweep_read(&sweep, &one->columns, one->store, &range);
     if (read) {
+        uint32_t count = sweep_findings(&sweep, findings);
         keep_outages(one, &sweep);
+        keep_harms(one, &sweep);
+        add_unjudged(suite, one, &sweep);
+        for (uint32_t i = 0; i < count; i++)
+            if (findings[i].in_doubt)
+                add_doubt(suite, one, &findings[i]);
         struct doc doc = {.columns = COLUMNS_USUAL};
         struct missed common = {.suite = suite, .one = one, .sweep = &sweep, .doc = &doc};
-        const struct expectation *missed =
-            write_all(&common, findings, sweep_findings(&sweep, findings));
+        const struct expectation *missed = write_all(&common, findings, count);
         if (missed) {
             struct suite_failure *failure =
                 suite_add_failure(one, SUITE_EXPECTATION, SUITE_OF_SWEEP, missed->text);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/suite/parts.h"
 #include "sim/scenario/settings.h"
 
@@ -12,7 +13,12 @@ enum { FAILURES_SHOWN = 3 };
 void suite_command(const struct suite *suite, const struct suite_case *one, const char *command,
                    struct text *text)
 {
-    settings_add_command(suite->settings, suite->program, command, one->scenario.file, text);
+    bool of_baseline = strncmp(command, "baseline", strlen("baseline")) == 0;
+    settings_add_command(of_baseline ? &suite->baseline_settings : suite->settings, suite->program,
+                         command, one->scenario.file, text);
+    if (strcmp(command, "baseline check") == 0 &&
+        (suite->tolerance < BASELINE_TOLERANCE || suite->tolerance > BASELINE_TOLERANCE))
+        text_add(text, " --tolerance %g%%", 100 * suite->tolerance);
     if (suite->runs > 0 && strcmp(command, "sweep") == 0)
         text_add(text, " --runs %" PRIu64, suite->runs);
 }
@@ -33,6 +39,26 @@ void suite_replay(const struct suite *suite, const struct suite_case *one, struc
     suite_command(suite, one, commands[failure ? failure->source : SUITE_OF_RUNS], text);
     if (failure && failure->source == SUITE_OF_RUNS)
         text_add(text, " --seed %" PRIu64, failure->seed);
+    else if (!failure && one->harms)
+        text_add(text, " --seed %" PRIu64,
+                 one->harm[harms_gravest(one->unexpected ? one->unexpected : one->harms)].seed);
+}
+
+static const char *name_of(const struct suite_failure *failure)
+{
+    return failure->kind == SUITE_HARM ? failure->key : suite_kind_name(failure->kind);
+}
+
+const char *suite_what(const struct suite_case *one)
+{
+    return one->kind == SUITE_HARM ? suite_key(one) : suite_kind_name(one->kind);
+}
+
+void suite_harms(const struct suite_case *one, struct text *text)
+{
+    const char *gap = "";
+    for (uint32_t left = one->harms; left; left &= left - 1, gap = "; ")
+        text_add(text, "%s%s", gap, one->harm[harms_gravest(left)].words);
 }
 
 const char *suite_name(const struct suite_case *one)
@@ -86,14 +112,41 @@ void suite_seeds(const struct suite_case *one, struct text *text)
 static void add_heading(const struct suite_case *one, const struct suite_failure *failure,
                         struct text *text)
 {
-    text_add(text, "    also %s, ", suite_kind_name(failure->kind));
+    text_add(text, "    also %s, ", name_of(failure));
     add_seeds(one, failure, text);
     text_add(text, "%s:\n", failure->source == SUITE_OF_SWEEP ? " together" : "");
 }
 
-void suite_detail(const struct suite_case *one, struct text *text)
+/* Harms that one seed shows share its command. */
+static void write_replays(const struct suite *suite, const struct suite_case *one, struct doc *doc)
+{
+    for (uint32_t left = one->harms; left;) {
+        const struct suite_harm *harm = &one->harm[harms_gravest(left)];
+        left &= left - 1;
+        text_add(doc_paragraph(doc, "", 4), "%s", harm->words);
+        if (!left || one->harm[harms_gravest(left)].seed != harm->seed)
+            suite_seed_line(suite, one, harm->seed, "again", doc);
+    }
+}
+
+/* A failure has commands of its own. That of a single strict run also names its harms. */
+static void add_harms(const struct suite *suite, const struct suite_case *one, struct text *text)
+{
+    struct doc doc = {.columns = COLUMNS_USUAL};
+    if (one->failure_count == 0)
+        write_replays(suite, one, &doc);
+    else if (one->kind != SUITE_HARM || one->seeds > 0)
+        suite_harms(one, doc_paragraph(&doc, "    harms", 11));
+    char *lines = doc_take(&doc);
+    text_add(text, "%s", lines);
+    free(lines);
+}
+
+void suite_detail(const struct suite *suite, const struct suite_case *one, struct text *text)
 {
     uint32_t runs = 0;
+    if (one->harms)
+        add_harms(suite, one, text);
     if (one->refusal)
         text_add(text, "    %s\n", one->refusal);
     for (uint32_t i = 0; i < one->failure_count; i++) {

@@ -7,11 +7,15 @@
 /* Which seeds it was run with, such as "seed 7" or "12 of 1,000 seeds"; of the gravest failure, or
  * of all runs when it passed. The caller closes the text. */
 void suite_seeds(const struct suite_case *one, struct text *text);
-/* What is wrong in a word: the rule, the expectation, the item, the metric; or "". */
+/* The name of its kind; under "strict", that of the harm which fails it. */
+const char *suite_what(const struct suite_case *one);
+/* Adds the harms of a case, the gravest first; or nothing. */
+void suite_harms(const struct suite_case *one, struct text *text);
+/* What is wrong in a word: the rule, harm, expectation, item or metric; or "". */
 const char *suite_key(const struct suite_case *one);
-/* All that there is to say of a case that did not pass: lines indented by 4. */
-void suite_detail(const struct suite_case *one, struct text *text);
-/* The command that shows its gravest failure again. */
+/* All that there is to say of a case that is not green: lines indented by 4. */
+void suite_detail(const struct suite *suite, const struct suite_case *one, struct text *text);
+/* The command that shows its gravest failure again, or else its gravest harm. */
 void suite_replay(const struct suite *suite, const struct suite_case *one, struct text *text);
 /* The line of the scenario's file where what is wrong stands, or 1. */
 uint32_t suite_line(const struct suite_case *one);

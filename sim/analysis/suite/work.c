@@ -38,6 +38,25 @@ static const struct judge *loss_of(const struct run *run)
     return run->verdict == VERDICT_SAFETY ? stream_find_loss(run->cluster->stream) : NULL;
 }
 
+static enum suite_kind kind_of(const struct run *run)
+{
+    return suite_strict_harm(run) < HARM_COUNT ? SUITE_HARM : suite_kind_of(run->verdict);
+}
+
+static const char *key_of_undecided(const struct run *run)
+{
+    uint32_t harms = account_unexpected(&run->account);
+    if (run->end == RUN_MISSED_TARGET)
+        return run->scenario->items[run->cluster->missed_item - 1].place.path;
+    if (run->end == RUN_LIMIT || strcmp(run->linearizable, "unknown") == 0)
+        return "a limit";
+    if (run->doubt)
+        return run->doubt->expectation->text;
+    if (run_metric(run, "leaders.count") < 1)
+        return "no leader was elected";
+    return harms ? harm_at(harms_gravest(harms))->name : "";
+}
+
 /* What makes runs of one kind alike. */
 static const char *key_of(const struct run *run)
 {
@@ -45,16 +64,10 @@ static const char *key_of(const struct run *run)
     case VERDICT_SAFETY:
         return (loss_of(run) ? loss_of(run) : &run->cluster->stream->judge)->rule;
     case VERDICT_EXPECTATION:
-        for (uint32_t i = 0; i < run->finding_count; i++)
-            if (!run->findings[i].held)
-                return run->findings[i].expectation->text;
-        return "";
+        return kind_of(run) == SUITE_HARM ? harm_at(suite_strict_harm(run))->name
+                                          : suite_first_missed(run)->text;
     case VERDICT_UNDECIDED:
-        if (run->end == RUN_MISSED_TARGET)
-            return run->scenario->items[run->cluster->missed_item - 1].place.path;
-        return run->end == RUN_DURATION && strcmp(run->linearizable, "unknown") != 0
-                   ? "no leader was elected"
-                   : "a limit";
+        return key_of_undecided(run);
     case VERDICT_NONDETERMINISTIC:
     case VERDICT_LIVENESS:
     case VERDICT_PASS:
@@ -68,12 +81,12 @@ static const char *key_of(const struct run *run)
 static uint32_t line_of(const struct run *run)
 {
     if (run->verdict == VERDICT_EXPECTATION)
-        for (uint32_t i = 0; i < run->finding_count; i++)
-            if (!run->findings[i].held)
-                return run->findings[i].expectation->place.line;
-    if (run->verdict == VERDICT_UNDECIDED && run->end == RUN_MISSED_TARGET)
+        return suite_first_missed(run)->place.line;
+    if (run->verdict != VERDICT_UNDECIDED)
+        return 0;
+    if (run->end == RUN_MISSED_TARGET)
         return run->scenario->items[run->cluster->missed_item - 1].place.line;
-    return 0;
+    return run->doubt ? run->doubt->expectation->place.line : 0;
 }
 
 /* Is it the least seed so far of those that fail so? */
@@ -116,7 +129,7 @@ static enum suite_kind try_own(struct worker_state *state, const struct suite_ca
     struct run_options options = {.subscribe = watch, .context = state};
     uint64_t accepted;
     run_verify(state->run, &one->scenario, one->scenario.seed, &options);
-    enum suite_kind kind = suite_kind_of(state->run->verdict);
+    enum suite_kind kind = kind_of(state->run);
     bool changed = kind == SUITE_PASSED && golden_compare(report, &accepted) == GOLDEN_DIFFERS;
     return changed ? SUITE_CHANGED : kind;
 }
@@ -135,6 +148,16 @@ static void pack(struct bytes *result, const struct suite_result *head, const ch
     bytes_add(result, outages, fixed.outages_size);
 }
 
+static void pack_harms(const struct run *run, uint32_t harms, struct bytes *result)
+{
+    for (; harms; harms &= harms - 1) {
+        struct text words = {0};
+        account_harm_text(run, harms_gravest(harms), &words);
+        bytes_add(result, text_of(&words), words.count + 1);
+        text_close(&words);
+    }
+}
+
 /* A seed of the baseline: only its values count, and they are judged when all are in. */
 static void work_baseline(struct worker_state *state, const struct suite_case *one, uint64_t number,
                           struct bytes *result)
@@ -149,7 +172,8 @@ static void work_baseline(struct worker_state *state, const struct suite_case *o
     free(values.data);
 }
 
-/* A seed of the sweep runs again when it failed, for the records that show why. */
+/* A seed of the sweep runs again when it failed, for the records that show why. If only its
+ * liveness could not be judged, the sweep as a whole decides. */
 void suite_work(const struct suite *suite, void *worker, uint64_t job, struct bytes *result)
 {
     struct worker_state *state = worker;
@@ -170,9 +194,11 @@ void suite_work(const struct suite *suite, void *worker, uint64_t job, struct by
     if (head.own) {
         head.kind = try_own(state, one, &report);
         run_outages_text(run, &outages);
+        head.harms = run->account.harms & ~harms_implied(run->account.harms);
+        head.unexpected = head.harms & account_unexpected(&run->account);
     } else {
         run_execute(run, &one->scenario, now.seed, NULL);
-        head.kind = suite_kind_of(run->verdict);
+        head.kind = run->only_unjudged ? SUITE_PASSED : kind_of(run);
     }
     head.work_ns = wall_ns() - began_ns;
     now.kind = head.kind;
@@ -185,6 +211,7 @@ void suite_work(const struct suite *suite, void *worker, uint64_t job, struct by
         detail = words_for(suite, &report, head.kind);
     }
     pack(result, &head, now.key, detail, text_of(&outages));
+    pack_harms(run, head.harms, result);
     if (!head.own)
         columns_pack(&one->columns, run, result);
     free(detail);

@@ -316,6 +316,7 @@ static void add_scenario(struct text *text, const struct new_flags *given)
     text_add(text, "  \"description\": \"%s crashes at a random instant\",\n",
              given->brokers ? "a broker that leads a partition" : "the leader");
     text_add(text, "  \"seed\": 1,\n  \"duration\": \"%s\",\n", duration_write(end_ns).text);
+    text_add(text, "  \"strict\": true,\n");
     text_add(text, "  \"cluster\": {\n");
     add_members(text, given);
     add_zones(text, given);

@@ -4,6 +4,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/suite/junit.h"
 #include "sim/analysis/suite/page.h"
 #include "sim/analysis/suite/suite.h"
@@ -24,6 +25,7 @@ enum { WORKERS_MAX = 1024 };
 struct test_flags {
     uint64_t jobs, runs;
     bool quick;
+    double tolerance;
     const char *junit, *summary;
     bool verbose;
     struct settings_flag settings;
@@ -36,6 +38,9 @@ static const struct flag flags[] = {
      offsetof(struct test_flags, runs)},
     {"quick", NULL, "run only each scenario's own seed: no sweeps, no baselines", take_switch,
      offsetof(struct test_flags, quick)},
+    FLAG_STRICT(struct test_flags, settings),
+    {"tolerance", "SHARE", "accept changes from a baseline up to this share (5%)", take_tolerance,
+     offsetof(struct test_flags, tolerance)},
     {"junit", "FILE", "also write JUnit XML there", take_text, offsetof(struct test_flags, junit)},
     {"summary", "FILE", "also write a summary in Markdown there, for CI pages", take_text,
      offsetof(struct test_flags, summary)},
@@ -54,17 +59,18 @@ static const struct usage usage = {
             "expect with the scenario's own seed and with each of sweep.seeds, sweep.expect over "
             "all of these together, the accepted trace hash (tests/golden), and the baseline "
             "beside it (raftsim baseline save). Prints why each failed and how to replay it. "
+            "A scenario that passes with a harm (raftsim list harms) is listed too. "
             "The folder library holds general tests of a Raft library; it is the default with "
             "--backend if there is no scenarios/ here. Scenarios of a folder that need what the "
             "library does not support are skipped, and lost data is listed first.",
-    .examples = "example: raftsim test scenarios/ --junit build/junit.xml\n"
+    .examples = "example: raftsim test scenarios/ --strict --junit build/junit.xml\n"
                 "         raftsim test library --backend ./libmine.so\n"
                 "\n"
                 "exit status, that of the most serious failure: 2 an error in the input,\n"
                 "  70 raftsim itself failed, 5 the same seed gave two runs, 3 safety broken,\n"
                 "  4 no leader elected although a healthy quorum was connected,\n"
-                "  1 expectation missed, worse than the baseline or behaviour changed,\n"
-                "  6 undecided, 0 all passed\n",
+                "  1 expectation missed, worse than the baseline, behaviour changed, or with\n"
+                "  --strict an unexpected harm, 6 undecided, 0 all passed\n",
     .flags = flags,
     .most = UINT32_MAX,
 };
@@ -91,11 +97,17 @@ static bool waits(const struct session *session, const struct suite_case *one)
     return session->of_library && one->kind != SUITE_PASSED && !suite_loses(one);
 }
 
+static bool is_listed(const struct session *session, const struct suite_case *one)
+{
+    bool needs_no_look = one->kind == SUITE_PASSED || one->kind == SUITE_AS_EXPECTED;
+    return one->kind != SUITE_NOT_RUN && (session->given->verbose || !needs_no_look);
+}
+
 static void show_case(void *context, const struct suite *suite, uint32_t number)
 {
     const struct session *session = context;
     const struct suite_case *one = &suite->cases[number];
-    if (waits(session, one) || (one->kind == SUITE_PASSED && !session->given->verbose))
+    if (waits(session, one) || !is_listed(session, one))
         return;
     clear_progress(session);
     suite_page_case(suite, number, stdout);
@@ -104,13 +116,18 @@ static void show_case(void *context, const struct suite *suite, uint32_t number)
 
 static void show_waiting(const struct session *session, const struct suite *suite)
 {
-    for (enum suite_kind kind = 0; kind < SUITE_NOT_RUN; kind++) {
-        if (kind == SUITE_SKIPPED && suite_count(suite, kind) > 0)
+    uint32_t *order = suite_gravest_first(suite);
+    bool skipped = false;
+    for (uint32_t i = 0; i < suite->count; i++) {
+        const struct suite_case *one = &suite->cases[order[i]];
+        if (!waits(session, one) || !is_listed(session, one))
+            continue;
+        if (one->kind == SUITE_SKIPPED && !skipped)
             putchar('\n');
-        for (uint32_t i = 0; i < suite->count; i++)
-            if (suite->cases[i].kind == kind && waits(session, &suite->cases[i]))
-                suite_page_case(suite, i, stdout);
+        skipped = one->kind == SUITE_SKIPPED;
+        suite_page_case(suite, order[i], stdout);
     }
+    free(order);
 }
 
 /* How much of all has been done, by what runs may cost. */
@@ -214,7 +231,7 @@ static bool add_all(struct suite *suite, char **paths, int count, struct error *
 
 static int command(int argc, char **argv)
 {
-    struct test_flags given = {0};
+    struct test_flags given = {.tolerance = BASELINE_TOLERANCE};
     struct session session = {.given = &given, .began_s = wall_s()};
     struct suite suite = {.program = argv[0], .settings = &given.settings.settings};
     struct error error;
@@ -228,6 +245,7 @@ static int command(int argc, char **argv)
              gmtime_r(&now, &date));
     suite.runs = given.runs;
     suite.quick = given.quick;
+    suite.tolerance = given.tolerance;
     session.of_library = settings_have_backend(suite.settings);
     session.terminal = terminal_rewrites();
     suite.can_shrink = command_find("shrink") != NULL;
