@@ -3,11 +3,16 @@ name: raftsim
 description: Test how a cluster elects its leaders
 inputs:
   scenarios:
-    description: Files and folders, apart by spaces
+    description: Files and folders, separated by spaces
     default: scenarios/
   junit:
     description: Where the results go as JUnit XML
     default: junit/raftsim.xml
+  strict:
+    description: >-
+      With true, the step also fails if a run has a harm that its scenario does not expect. It has no effect with
+      `settings`, which always compares all harms
+    default: "false"
   settings:
     description: >-
       A file that the system is deployed with. The step then fails if it makes the elections of the one scenario in
@@ -15,18 +20,31 @@ inputs:
   settings-before:
     description: The same file before the change, such as that of the pull request's base
   tolerance:
-    description: With `settings`, the share by which times may grow, such as 5%
+    description: The share by which times may grow beyond a baseline or beyond `settings-before`, such as 5%
 runs:
   using: composite
   steps:
-    - run: sudo "$GITHUB_ACTION_PATH/scripts/setup"
+    - run: |
+        # A container may have no sudo. Without root, setup only checks that all is installed.
+        if [ "$(id -u)" -ne 0 ] && sudo -n true 2>/dev/null; then
+          sudo -n "$GITHUB_ACTION_PATH/scripts/setup"
+        else
+          "$GITHUB_ACTION_PATH/scripts/setup"
+        fi
       shell: bash
     - run: |
+        case $STRICT in
+        true) strict=--strict ;;
+        false | '') strict= ;;
+        *) echo "raftsim: strict: expected true or false, got '$STRICT'" >&2 && exit 2 ;;
+        esac
+        [ -z "$RAFTSIM_SETTINGS" ] || strict=
         # shellcheck disable=SC2086 # files and folders are words
-        "$GITHUB_ACTION_PATH/scripts/ci/raftsim-check" ${TOLERANCE:+--tolerance "$TOLERANCE"} $SCENARIOS
+        "$GITHUB_ACTION_PATH/scripts/ci/raftsim-check" $strict ${TOLERANCE:+--tolerance "$TOLERANCE"} $SCENARIOS
       shell: bash
       env:
         SCENARIOS: ${{ inputs.scenarios }}
+        STRICT: ${{ inputs.strict }}
         JUNIT: ${{ inputs.junit }}
         RAFTSIM_SETTINGS: ${{ inputs.settings }}
         RAFTSIM_SETTINGS_BEFORE: ${{ inputs.settings-before }}

@@ -12,7 +12,7 @@ raftsim:
     - git clone --depth 1 --branch "$RAFTSIM_REF" "$RAFTSIM_URL" raftsim
     - raftsim/scripts/setup
   script:
-    - raftsim/scripts/ci/raftsim-check scenarios/
+    - raftsim/scripts/ci/raftsim-check --strict scenarios/
   artifacts:
     when: always
     paths: [junit/]

@@ -1,0 +1,69 @@
+# The GitHub action and its examples, by running the scripts of action.yml. The action's tree is a
+# copy in which setup, id and sudo are stand-ins: nothing is installed.
+. tests/cli/lib/claims.sh
+RAFTSIM=$(realpath "$RAFTSIM")
+top=$PWD
+cd "$folder" || exit 1
+
+mkdir -p action/scripts/ci bin scenarios deploy base/deploy
+cp "$top/action.yml" action
+cp "$top/scripts/ci/raftsim-check" action/scripts/ci
+stand_in() { printf '#!/bin/sh\n%s\n' "$2" >"$1" && chmod +x "$1"; } # file, script
+# shellcheck disable=SC2016 # the stand-in expands it
+stand_in action/scripts/setup 'echo "setup ran${THROUGH-}"'
+stand_in bin/id 'echo 0'
+stand_in bin/sudo 'echo "sudo: command not found" >&2; exit 127'
+
+workflow() # file, event
+{
+    PATH=$PWD/bin:$PATH GITHUB_ACTION_PATH=$PWD/action GITHUB_STEP_SUMMARY=step.md \
+        python3 "$top/tests/cli/lib/workflow.py" "$@"
+}
+action() # inputs
+{
+    printf -- '- uses: OWNER/raftsim@main\n  with: {%s}\n' "$1" >steps.yml
+    workflow steps.yml push
+}
+
+plan mine '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
+    "timeline": [{"at": "3s", "do": "crash", "node": "leader"}], "sweep": {"seeds": "1..40"}}'
+plan scenarios/quorum-lost '{"duration": "9s", "cluster": {"nodes": 3},
+    "timeline": [{"at": "3s", "do": "crash", "node": ["n1", "n2"]}]}'
+
+# ---- installing ----
+
+expect "root needs no sudo" 0 action "scenarios: mine.json"
+holds "  to run setup" said '^setup ran$'
+stand_in bin/id 'echo 1001'
+expect "another user needs none if all is installed" 0 action "scenarios: mine.json"
+holds "  which setup checks" said '^setup ran$'
+stand_in bin/sudo 'shift; THROUGH=" through sudo" exec "$@"'
+expect "a hosted runner has sudo" 0 action "scenarios: mine.json"
+holds "  and uses it" said '^setup ran through sudo$'
+
+# ---- strict ----
+
+expect "by default, a harm does not fail the step" 0 action ""
+holds "  but the summary names it" grep -q 'no working leader at the end' step.md
+expect "the example workflow fails on it" 1 workflow "$top/scripts/ci/github.yml" push
+holds "  under its name" grep -q 'type="no-leader"' junit/raftsim.xml
+expect "a value of strict that is no boolean is refused" 2 action "strict: yes"
+holds "the example for GitLab is strict too" grep -q 'raftsim-check --strict' "$top/scripts/ci/gitlab.yml"
+
+# ---- tolerance without settings ----
+
+"$RAFTSIM" baseline save mine.json --seeds 1..200 >out
+sed -i 's/^{/{"network": {"latency": "3ms"}, /' mine.json
+expect "a scenario that is slower than its baseline fails" 1 action "scenarios: mine.json"
+expect "  and passes within the tolerance" 0 action "scenarios: mine.json, tolerance: 1000%"
+
+# ---- the example for deployed settings ----
+
+awk '/^```/ { inside = /yaml/ } inside' "$top/docs/ci.md" >example.yml
+echo 'election-timeout: 1000' >base/deploy/etcd.yaml
+echo 'election-timeout: 2000' >deploy/etcd.yaml
+expect "a pull request that makes elections slower fails" 1 workflow example.yml pull_request
+holds "  as worse" said 'WORSE'
+expect "a push has no base, so the step is skipped and not green" 99 workflow example.yml push
+expect "strict does not get in the way of settings" 1 action \
+    "scenarios: mine.json, strict: true, settings: deploy/etcd.yaml, settings-before: base/deploy/etcd.yaml"

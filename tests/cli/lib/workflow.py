@@ -1,0 +1,51 @@
+"""Runs the steps of a GitHub workflow that use raftsim's action: workflow.py FILE EVENT
+
+FILE holds steps as the examples write them. The action's scripts and defaults are read from
+$GITHUB_ACTION_PATH/action.yml. Exits with the status of the first script that fails, or with 99 if
+the event skips every such step."""
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import textwrap
+
+
+def items(text, first_key):
+    """The items of a YAML list that begin with this key."""
+    return re.split(rf"^ *- (?={first_key}:)", text, flags=re.M)[1:]
+
+
+def run_action(given):
+    action = pathlib.Path(os.environ["GITHUB_ACTION_PATH"], "action.yml").read_text()
+    head, steps = action.split("\nruns:\n")
+    inputs = {}
+    for name, body in re.findall(r"^  ([\w-]+):\n((?:    .*\n?)+)", head, re.M):
+        default = re.search(r"^    default: (.*)", body, re.M)
+        inputs[name] = default[1].strip('"') if default else ""
+    assert given.keys() <= inputs.keys(), f"the action has no input {given.keys() - inputs.keys()}"
+    inputs |= given
+    for step in items(steps, "run"):
+        script = textwrap.dedent(re.match(r"run: \|\n((?: {8}.*\n)+)", step)[1])
+        env = {name: inputs[key] for name, key in re.findall(r"(\w+): \$\{\{ inputs\.([\w-]+) \}\}", step)}
+        shell = ["bash", "--noprofile", "--norc", "-eo", "pipefail", "-c", script]
+        status = subprocess.run(shell, env=os.environ | env, check=False).returncode
+        if status:
+            return status
+    return 0
+
+
+def main():
+    status = 99
+    for step in items(re.sub(r" *#.*", "", pathlib.Path(sys.argv[1]).read_text()), "uses"):
+        condition = re.search(r"if: github.event_name == '(\w+)'", step)
+        if "/raftsim@" not in step or (condition and condition[1] != sys.argv[2]):
+            continue
+        status = run_action(dict(re.findall(r"([\w-]+): ([^\s,}]+)", step.partition("with:")[2])))
+        if status:
+            break
+    return status
+
+
+if __name__ == "__main__":
+    sys.exit(main())
