@@ -160,6 +160,15 @@ void catch_ups_observe_sent(void *state, const struct cluster_state *cluster,
                                                       .end_ns = NS_MAX};
 }
 
+/* A leader may send a snapshot to a follower that has applied all of it, while the reply that says
+ * so is on its way. In an idle cluster no later record ends that catch-up. */
+static bool was_needless(const struct catch_ups *all, const struct cluster_state *cluster,
+                         const struct catch_up *one)
+{
+    return cluster_knows(cluster, KNOWS_LOGS) && one->lag == 0 &&
+           cluster->nodes[one->node]->applied >= all->shipments[one->shipment].index;
+}
+
 void catch_ups_finish(struct catch_ups *all, const struct cluster_state *cluster)
 {
     for (uint32_t id = 1; all->count && id <= cluster->node_count; id++) {
@@ -170,6 +179,11 @@ void catch_ups_finish(struct catch_ups *all, const struct cluster_state *cluster
         one->lag = committed_since(cluster, cluster->nodes[id]->applied);
         if (!members_have(&cluster->members, id))
             end(all, cluster, one, CATCH_UP_NODE_GONE);
+        else if (was_needless(all, cluster, one)) {
+            end(all, cluster, one, CATCH_UP_DONE);
+            one->end_ns = all->shipments[one->shipment].end_ns =
+                all->shipments[one->shipment].sent_ns;
+        }
     }
 }
 

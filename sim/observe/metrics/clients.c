@@ -188,6 +188,12 @@ uint64_t client_waits_since_ns(const struct measures *measures, const struct clu
     return since_ns;
 }
 
+uint64_t client_stops_ns(const struct client_plan *plan)
+{
+    return max_u64(distribution_high(&plan->every) ? plan->until_ns : 0,
+                   distribution_high(&plan->read.every) ? plan->read.until_ns : 0);
+}
+
 bool client_was_served(const struct measures *measures, uint32_t client)
 {
     const struct clients *clients = measures_state(measures, &family_clients);

@@ -8,6 +8,8 @@
  * last ones succeeded, or it has stopped sending and was served before. */
 uint64_t client_waits_since_ns(const struct measures *measures, const struct cluster_state *cluster,
                                uint32_t client);
+/* When the client stops sending commands, records and reads; NS_MAX: never. */
+uint64_t client_stops_ns(const struct client_plan *plan);
 /* Has anything that it sent ever succeeded? */
 bool client_was_served(const struct measures *measures, uint32_t client);
 

@@ -63,11 +63,13 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
         text_add(text, "the client");
     else
         text_add(text, "client %u", sign->subject);
-    text_add(text,
-             client_was_served(view->measures, sign->subject)
-                 ? " was not served for the last %s"
-                 : " was never served, and has waited %s",
-             length.text);
+    uint64_t stops_ns = client_stops_ns(&scenario->clients[sign->subject - 1]);
+    if (client_was_served(view->measures, sign->subject))
+        text_add(text, " was not served for the last %s", length.text);
+    else if (stops_ns < view->cluster->now_ns)
+        text_add(text, " was never served, and stopped sending at %s", harm_time(stops_ns).text);
+    else
+        text_add(text, " was never served, and has waited %s", length.text);
     if (sign->count > 1)
         text_add(text, " (%s clients wait)", short_count(sign->count).text);
 }
