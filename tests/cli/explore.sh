@@ -58,3 +58,24 @@ expect "files that cannot be written exit 74" 74 \
 timeout --foreground --preserve-status -s INT 1 "$program" explore --swarm --budget 60s >"$folder/out" 2>"$folder/err"
 holds "Ctrl-C exits 130" [ $? -eq 130 ]
 holds "and reports what was done" grep -q interrupted "$folder/out"
+
+plan lossy '{"duration": "29s", "strict": true, "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
+ "network": {"latency": "1ms", "loss": 0.001}, "clients": [{"propose": {"every": "100ms", "ask": "any"}, "at": "n2"}]}'
+expect "a cluster that sends nothing is found out under small loss" 4 \
+    "$program" explore "$folder/lossy.json" --runs 10 --set cluster.raft.no_transport=true
+expect "a search that could never judge liveness is undecided" 6 \
+    "$program" explore "$folder/lossy.json" --runs 10 --set cluster.raft.no_transport=true --set network.loss=0.3
+tells "and says so" UNDECIDED "Liveness could be judged in none of 10 schedules"
+expect "a harm that outlasts the repair passes, though the file is strict" 0 \
+    "$program" explore "$folder/lossy.json" --runs 40 --out "$folder/harms"
+tells "and is reported" "PASS, but harm found in 40 schedules" "HARM clients not served"
+expect "its scenario expects it" 0 "$program" run "$folder"/harms/clients-unserved-*.json --strict
+tells "and has it" "fails as expected: the client was n"
+expect "--strict fails it" 1 "$program" explore "$folder/lossy.json" --runs 40 --strict --format json
+holds "and its replay has the same harm" python3 -c "
+import json, shlex, subprocess, sys
+harm = [one for one in json.load(open('$folder/out'))['harms'] if one['name'] == 'clients-unserved'][0]
+again = subprocess.run(shlex.split(harm['replay'].replace('--out found', '--format json')), capture_output=True)
+sys.exit(again.returncode != 1 or json.loads(again.stdout)['harms'][0]['detail'] != harm['detail'])"
+expect "a snapshot that its follower did not need" 0 "$program" explore --swarm --schedule 738+1054
+tells "is no harm" "NOTHING FOUND"

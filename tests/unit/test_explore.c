@@ -171,6 +171,47 @@ START_TEST(a_schedule_that_reaches_the_limit_of_events_is_told_as_it_is)
 }
 END_TEST
 
+/* The client is beside one node, which a schedule may leave broken, and sends so seldom that a
+ * leader has long worked before its next command fails. */
+START_TEST(ending_a_run_early_neither_hides_nor_invents_a_harm)
+{
+    const uint32_t compared =
+        HARM_BIT(data_lost) | HARM_BIT(no_leader) | HARM_BIT(clients_unserved);
+    cJSON *base = cJSON_Parse("{\"cluster\": {\"nodes\": 3}, \"clients\": [{\"propose\": "
+                              "{\"every\": \"4s\", \"ask\": \"any\"}, \"at\": \"n2\"}]}");
+    const struct swarm swarm = {.file = "swarm", .base = base};
+    struct coverage *nothing = allocate(1, sizeof *nothing);
+    struct testbed *bed = testbed_open("swarm", nothing, 0);
+    struct run *whole = run_new();
+    uint32_t harmed = 0, early = 0;
+    for (uint64_t seed = 1; seed <= 300; seed++) {
+        struct scenario scenario;
+        struct trial trial;
+        struct bytes result = {0};
+        cJSON *schedule = swarm_draw(&swarm, seed);
+        testbed_try(bed, schedule, &result);
+        memcpy(&trial, result.data, sizeof trial);
+        swarm_read("swarm", schedule, &scenario);
+        run_execute(whole, &scenario, scenario.seed, NULL);
+        if (trial.end <= EXPLORE_HARMED) {
+            ck_assert_msg((trial.harms & compared) == (whole->account.harms & compared),
+                          "schedule %d: %x, but %x in the whole run", (int)seed, trial.harms,
+                          whole->account.harms);
+            harmed += trial.harms != 0;
+            early += trial.simulated_ns < whole->simulated_ns;
+        }
+        scenario_close(&scenario);
+        cJSON_Delete(schedule);
+        free(result.data);
+    }
+    ck_assert(harmed >= 10 && early >= 100);
+    run_free(whole);
+    testbed_close(bed);
+    free(nothing);
+    cJSON_Delete(base);
+}
+END_TEST
+
 /* Enough for three rounds, so that schedules are changed from others. */
 START_TEST(what_is_found_does_not_depend_on_the_number_of_workers)
 {
@@ -309,6 +350,7 @@ Suite *suite_explore(void)
     tcase_add_test(tests, the_cluster_of_a_plan_stays_and_what_happens_in_it_goes);
     tcase_add_test(tests, a_state_is_new_once);
     tcase_add_test(tests, a_schedule_that_reaches_the_limit_of_events_is_told_as_it_is);
+    tcase_add_test(tests, ending_a_run_early_neither_hides_nor_invents_a_harm);
     tcase_add_test(tests, what_is_found_does_not_depend_on_the_number_of_workers);
     tcase_add_test(tests, no_cause_contains_another_of_the_same_rule);
     tcase_add_test(tests, a_leadership_that_a_crash_undid_need_not_match);

@@ -40,6 +40,8 @@ void explore_free(struct explore *explore)
         free(explore->found[i].name);
         free(explore->found[i].text);
     }
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        free(explore->harmed[id].name);
     free(explore->corpus);
     free(explore->found);
     free(explore);
@@ -187,6 +189,22 @@ static void take_discovery(struct explore *explore, const struct trial *trial, c
     add_discovery(explore, trial, text, name);
 }
 
+static void count_harms(struct explore *explore, const struct trial *trial, const char *name)
+{
+    uint32_t told = trial->end == EXPLORE_HARMED ? trial->harms & ~harms_implied(trial->harms) : 0;
+    explore->counts.harms |= trial->harms;
+    explore->counts.unexpected |= trial->harms & ~trial->expected;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+        struct harmed *harmed = &explore->harmed[id];
+        explore->counts.by_harm[id] += harms_have(trial->harms, id);
+        if (harms_have(told, id) && (harmed->schedules++ == 0 || trial->faults < harmed->faults)) {
+            free(harmed->name);
+            harmed->name = copy_text(name);
+            harmed->faults = trial->faults;
+        }
+    }
+}
+
 static void count(struct explore *explore, const struct trial *trial, const char *name)
 {
     struct explore_counts *counts = &explore->counts;
@@ -195,6 +213,8 @@ static void count(struct explore *explore, const struct trial *trial, const char
     counts->events += trial->events;
     counts->simulated_ns += trial->simulated_ns;
     counts->by_end[trial->end]++;
+    counts->liveness_judged += trial->liveness_judged;
+    count_harms(explore, trial, name);
 }
 
 /* ---- what was reached ---- */
@@ -365,11 +385,9 @@ static bool run_named(struct explore *explore, struct error *error)
     return true;
 }
 
-bool explore_run(struct explore *explore, struct error *error)
+static void run_rounds(struct explore *explore)
 {
     uint64_t size = ROUND_FIRST;
-    if (explore->name)
-        return run_named(explore, error);
     for (uint64_t next = explore->first; next <= explore->last;) {
         uint64_t left = explore->last - next + 1;
         uint64_t now = size < left ? size : left;
@@ -380,6 +398,38 @@ bool explore_run(struct explore *explore, struct error *error)
             break;
         size = size < ROUND_MAX ? 2 * size : ROUND_MAX;
     }
+}
+
+static void discover_harm(struct explore *explore, enum harm_id id)
+{
+    const struct harmed *harmed = &explore->harmed[id];
+    struct testbed *bed = open_testbed(explore);
+    struct trial trial;
+    cJSON *schedule = named_schedule(explore, harmed->name);
+    char *text = testbed_reduce_harm(bed, schedule, id, &trial);
+    if (!text) { /* a backend that does not repeat itself */
+        trial = (struct trial){.end = EXPLORE_HARMED,
+                               .cause = "this schedule",
+                               .detail = "a second run of it ended differently"};
+        snprintf(trial.rule, sizeof trial.rule, "%s", harm_at(id)->name);
+        text = json_text(schedule);
+    }
+    add_discovery(explore, &trial, text, copy_text(harmed->name));
+    explore->found[explore->found_count - 1].schedules = harmed->schedules;
+    free(text);
+    cJSON_Delete(schedule);
+    testbed_close(bed);
+}
+
+bool explore_run(struct explore *explore, struct error *error)
+{
+    if (!explore->name)
+        run_rounds(explore);
+    else if (!run_named(explore, error))
+        return false;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        if (explore->harmed[id].schedules)
+            discover_harm(explore, id);
     return true;
 }
 
@@ -392,5 +442,8 @@ int explore_status(const struct explore *explore)
         return verdict_status(VERDICT_SAFETY);
     if (ends[EXPLORE_LIVENESS])
         return verdict_status(VERDICT_LIVENESS);
-    return verdict_status(ends[EXPLORE_UNDECIDED] ? VERDICT_UNDECIDED : VERDICT_PASS);
+    if (explore->strict && explore->counts.unexpected)
+        return verdict_status(VERDICT_EXPECTATION);
+    bool undecided = ends[EXPLORE_UNDECIDED] || !explore->counts.liveness_judged;
+    return verdict_status(undecided ? VERDICT_UNDECIDED : VERDICT_PASS);
 }

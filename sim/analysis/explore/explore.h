@@ -20,7 +20,7 @@ enum explore_mode { EXPLORE_DRAWN, EXPLORE_SINGLES, EXPLORE_PAIRS };
 struct discovery {
     enum explore_end end;
     uint64_t needs; /* a bit for each kind of fault of its cause, then for what hosts do wrong */
-    char rule[64];  /* "one-vote-per-term", "liveness", "signal 11" */
+    char rule[64];  /* "one-vote-per-term", "liveness", a harm's name, "signal 11" */
     char
         cause[CAUSE_SIZE]; /* kinds of fault without which it does not happen: "crash, disk-lose" */
     char detail[240];
@@ -41,6 +41,17 @@ struct explore_counts {
     uint64_t schedules, changed;
     uint64_t by_end[EXPLORE_DIED + 1];
     uint64_t events, simulated_ns;
+    uint64_t liveness_judged;
+    uint64_t by_harm[HARM_COUNT]; /* schedules that had it, whatever their end */
+    uint32_t harms, unexpected;   /* of any schedule */
+};
+
+/* The schedules that passed with one harm. Such schedules may be frequent and are long, so only
+ * one is reduced, after the search: the first of those with the fewest faults. */
+struct harmed {
+    uint64_t schedules;
+    char *name;
+    uint32_t faults;
 };
 
 struct steps; /* sim/analysis/explore/steps.h: what a systematic search goes through */
@@ -52,6 +63,7 @@ struct explore {
     const char *name;     /* of one schedule to run, or NULL */
     uint64_t first, last; /* seeds, or numbers of a systematic search */
     uint32_t jobs;
+    bool strict;         /* a harm that the scenario does not expect fails the search */
     uint64_t max_events; /* of a schedule; 0: its usual budget */
     /* Asked some ten times a second whether to go on; NULL: to the last. */
     enum workers_stop (*tick)(void *context);
@@ -59,6 +71,7 @@ struct explore {
     struct steps *steps; /* of a systematic search */
     /* What came of it. */
     struct explore_counts counts;
+    struct harmed harmed[HARM_COUNT];
     struct coverage coverage;
     uint64_t done; /* schedules, those of the round under way included: for progress */
     struct kept *corpus;

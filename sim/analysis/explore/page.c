@@ -6,6 +6,7 @@
 
 #include "sim/show/document.h"
 #include "sim/show/json/tree.h"
+#include "sim/show/light.h"
 
 enum { SHOWN_MAX = 40, INDENT = 11 };
 
@@ -14,6 +15,8 @@ static const char *verdict_of(enum explore_end end)
     switch (end) {
     case EXPLORE_HELD:
         return "HELD";
+    case EXPLORE_HARMED:
+        return "HARM";
     case EXPLORE_UNDECIDED:
         return "UNDECIDED";
     case EXPLORE_SAFETY:
@@ -24,6 +27,24 @@ static const char *verdict_of(enum explore_end end)
         return "RAFTSIM";
     }
     return "";
+}
+
+static enum light search_light(const struct explore *explore)
+{
+    return light_of(explore_status(explore) == 0, explore->counts.harms);
+}
+
+/* The place of a discovery on the page: crashes of raftsim, the harms in the order of their table
+ * with failures before passes, then what is undecided. */
+enum { RANK_LAST = 2 * HARM_COUNT + 1 };
+
+static uint32_t rank_of(const struct discovery *one)
+{
+    if (one->end == EXPLORE_HARMED)
+        return 2 * harm_find(one->rule) + 2;
+    if (one->end == EXPLORE_SAFETY || one->end == EXPLORE_LIVENESS)
+        return 2 * (one->end == EXPLORE_SAFETY ? HARM_safety : HARM_no_leader) + 1;
+    return one->end == EXPLORE_DIED ? 0 : RANK_LAST;
 }
 
 /* The one command that shows it again. */
@@ -48,7 +69,9 @@ static void print_discovery(const struct explore_report *report, size_t i, struc
 {
     const struct discovery *one = &report->explore->found[i];
     doc_print(doc, "  %-8s %s", verdict_of(one->end),
-              one->end == EXPLORE_LIVENESS ? "no working leader" : one->rule);
+              one->end == EXPLORE_LIVENESS ? "no working leader"
+              : one->end == EXPLORE_HARMED ? harm_at(harm_find(one->rule))->title
+                                           : one->rule);
     text_column(doc_text(doc), doc_is_narrow(doc) ? 42 : 62, 2);
     doc_print(doc, "%s schedule%s\n", short_count(one->schedules).text,
               one->schedules == 1 ? "" : "s");
@@ -57,24 +80,37 @@ static void print_discovery(const struct explore_report *report, size_t i, struc
     add_replay(report, i, doc_command(doc, "", INDENT));
 }
 
+static void print_headline(const struct explore *explore, struct doc *doc)
+{
+    const struct explore_counts *counts = &explore->counts;
+    enum light light = search_light(explore);
+    bool failed = counts->schedules > counts->by_end[EXPLORE_HELD] + counts->by_end[EXPLORE_HARMED];
+    const char *words = failed                                  ? "FOUND"
+                        : explore->strict && counts->unexpected ? "HARM FOUND"
+                        : light == LIGHT_RED                    ? "UNDECIDED"
+                        : light == LIGHT_AMBER                  ? "PASS, but harm found"
+                                                                : "NOTHING FOUND";
+    doc_print(doc, "%s%s%s in %s schedule%s%s\n", doc_colour(doc, light_paint(light)), words,
+              doc_colour(doc, PAINT_NONE), short_count(counts->schedules).text,
+              counts->schedules == 1 ? "" : "s", failed ? ", each rule and cause once" : "");
+}
+
 static void print_found(const struct explore_report *report, struct doc *doc)
 {
     const struct explore *explore = report->explore;
-    uint64_t schedules = explore->counts.schedules;
-    if (explore->found_count == 0) {
-        doc_print(doc, "NOTHING FOUND in %s schedule%s\n", short_count(schedules).text,
-                  schedules == 1 ? "" : "s");
-        return;
-    }
-    doc_print(doc, "FOUND in %s schedule%s, each rule and cause once\n",
-              short_count(schedules).text, schedules == 1 ? "" : "s");
-    for (enum explore_end end = EXPLORE_DIED; end > EXPLORE_HELD; end--)
+    const struct explore_counts *counts = &explore->counts;
+    size_t failures = 0;
+    print_headline(explore, doc);
+    for (uint32_t rank = 0; rank <= RANK_LAST; rank++)
         for (size_t i = 0; i < explore->found_count; i++)
-            if (explore->found[i].end == end && i < SHOWN_MAX)
+            if (rank_of(&explore->found[i]) == rank &&
+                (explore->found[i].end == EXPLORE_HARMED || failures++ < SHOWN_MAX))
                 print_discovery(report, i, doc);
-    if (explore->found_count > SHOWN_MAX)
-        doc_print(doc, "  and %zu more causes: --format json has them all\n",
-                  explore->found_count - SHOWN_MAX);
+    if (failures > SHOWN_MAX)
+        doc_print(doc, "  and %zu more causes: --format json has them all\n", failures - SHOWN_MAX);
+    doc_print(doc, "Liveness could be judged in %s of %s schedule%s.\n",
+              counts->liveness_judged ? short_count(counts->liveness_judged).text : "none",
+              short_count(counts->schedules).text, counts->schedules == 1 ? "" : "s");
 }
 
 /* A name with its count, on a new line if this one is full. */
@@ -141,25 +177,51 @@ void explore_page(const struct explore_report *report, FILE *out)
 
 /* ---- JSON ---- */
 
-static cJSON *tree_of_discovery(const struct explore_report *report, size_t i)
+static void add_example(const struct explore_report *report, size_t i, cJSON *item)
 {
     const struct discovery *one = &report->explore->found[i];
     struct text replay = {0};
-    cJSON *item = cJSON_CreateObject();
-    bool ruled = one->end == EXPLORE_SAFETY;
-    static const char *const verdicts[] = {"held", "undecided", "liveness", "safety", "died"};
-    cJSON_AddStringToObject(item, "verdict", verdicts[one->end]);
-    tree_add_text(item, "rule", ruled ? one->rule : NULL);
     cJSON_AddStringToObject(item, "cause", one->cause);
     cJSON_AddStringToObject(item, "detail", one->detail);
     cJSON_AddStringToObject(item, "schedule", one->name);
-    tree_add_count(item, "schedules", one->schedules);
     tree_add_count(item, "faults", one->faults);
     tree_add_text(item, "file", report->paths ? report->paths[i] : NULL);
     add_replay(report, i, &replay);
     cJSON_AddStringToObject(item, "replay", text_of(&replay));
     text_close(&replay);
+}
+
+static cJSON *tree_of_failure(const struct explore_report *report, size_t i)
+{
+    static const char *const verdicts[] = {[EXPLORE_UNDECIDED] = "undecided",
+                                           [EXPLORE_LIVENESS] = "liveness",
+                                           [EXPLORE_SAFETY] = "safety",
+                                           [EXPLORE_DIED] = "died"};
+    const struct discovery *one = &report->explore->found[i];
+    cJSON *item = cJSON_CreateObject();
+    must(one->end > EXPLORE_HARMED);
+    cJSON_AddStringToObject(item, "verdict", verdicts[one->end]);
+    tree_add_text(item, "rule", one->end == EXPLORE_SAFETY ? one->rule : NULL);
+    tree_add_count(item, "schedules", one->schedules);
+    add_example(report, i, item);
     return item;
+}
+
+/* A harm has an example if a schedule passed with it; failures have theirs in "found". */
+static void add_harms(const struct explore_report *report, cJSON *object)
+{
+    const struct explore *explore = report->explore;
+    cJSON_AddStringToObject(object, "light", light_name(search_light(explore)));
+    cJSON *list = cJSON_AddArrayToObject(object, "harms");
+    for (uint32_t left = explore->counts.harms; left; left &= left - 1) {
+        enum harm_id id = harms_gravest(left);
+        cJSON *item = tree_of_harm(id, !harms_have(explore->counts.unexpected, id));
+        tree_add_count(item, "schedules", explore->counts.by_harm[id]);
+        for (size_t i = 0; i < explore->found_count; i++)
+            if (explore->found[i].end == EXPLORE_HARMED && harm_find(explore->found[i].rule) == id)
+                add_example(report, i, item);
+        cJSON_AddItemToArray(list, item);
+    }
 }
 
 static cJSON *tree_of_coverage(const struct coverage *coverage)
@@ -188,6 +250,8 @@ void explore_json(const struct explore_report *report, FILE *out)
     cJSON_AddStringToObject(object, "searched", report->searched);
     tree_add_count(object, "exit_status", (uint64_t)report->status);
     tree_add_count(object, "schedules", explore->counts.schedules);
+    add_harms(report, object);
+    tree_add_count(object, "liveness_judged", explore->counts.liveness_judged);
     tree_add_count(object, "changed", explore->counts.changed);
     tree_add_count(object, "kept", explore->corpus_count);
     tree_add_count(object, "undecided", explore->counts.by_end[EXPLORE_UNDECIDED]);
@@ -195,7 +259,8 @@ void explore_json(const struct explore_report *report, FILE *out)
     tree_add_ms(object, "simulated_ms", explore->counts.simulated_ns);
     cJSON *list = cJSON_AddArrayToObject(object, "found");
     for (size_t i = 0; i < explore->found_count; i++)
-        cJSON_AddItemToArray(list, tree_of_discovery(report, i));
+        if (explore->found[i].end != EXPLORE_HARMED)
+            cJSON_AddItemToArray(list, tree_of_failure(report, i));
     cJSON_AddItemToObject(object, "coverage", tree_of_coverage(&explore->coverage));
     tree_add_value(object, "elapsed_s", (struct value){true, report->elapsed_s});
     tree_print(object, out);

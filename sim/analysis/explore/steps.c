@@ -93,7 +93,8 @@ static void keep_election(struct steps *steps, const struct episode *election)
 static bool find_steps(struct steps *steps)
 {
     struct run *run = run_new();
-    struct run_options options = {.subscribe = subscribe, .context = steps};
+    struct run_options options = {
+        .subscribe = subscribe, .context = steps, .stops_at_duration = true};
     run_execute(run, &steps->scenario, steps->scenario.seed, &options);
     const struct episode *election = election_of(run);
     if (election)
@@ -242,7 +243,8 @@ static void replace_text(cJSON *object, const char *name, const char *text)
 /* The plan's own faults stay; what it expects of them does not. */
 static cJSON *copy_plan(const struct steps *steps)
 {
-    static const char *const gone[] = {"until", "windows", "expect", "sweep", "$schema"};
+    static const char *const gone[] = {"until", "windows", "expect",
+                                       "sweep", "$schema", STRICT_KEY};
     cJSON *copy = cJSON_Duplicate(steps->plan, true);
     for (size_t i = 0; i < countof(gone); i++)
         cJSON_DeleteItemFromObjectCaseSensitive(copy, gone[i]);

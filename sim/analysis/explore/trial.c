@@ -7,13 +7,18 @@
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
 #include "sim/base/text.h"
+#include "sim/cluster/faults.h"
 #include "sim/observe/judge/health.h"
+#include "sim/observe/metrics/waits.h"
+#include "sim/observe/run/account.h"
+#include "sim/show/json/tree.h"
 
 struct testbed *testbed_open(const char *file, const struct coverage *known, uint64_t event_limit)
 {
     struct testbed *bed = allocate(1, sizeof *bed);
     bed->file = file;
     bed->event_limit = event_limit;
+    bed->aim = HARM_COUNT;
     bed->run = run_new();
     bed->seen = allocate(1, sizeof *bed->seen);
     bed->watch = (struct coverage_watch){.known = known, .seen = bed->seen};
@@ -45,23 +50,126 @@ static uint64_t calm_from_ns(const struct scenario *scenario)
     return last_ns;
 }
 
-/* Once a leader has served for as long as a few timeouts in the calm, the rest of the run would be
- * the same over and over. Over TCP the calm begins only when stalled connections have recovered:
- * until then old messages may arrive, and a node may return with a higher term. */
-static void run_until_settled(struct testbed *bed, const struct scenario *scenario)
+enum { SETTLED_TIMEOUTS = 3 };
+
+/* Runs until a leader has served for a few timeouts in the calm, or liveness is absent; false: the
+ * run is over. Over TCP the calm begins only when stalled connections have recovered: until then
+ * old messages may arrive, and a node may return with a higher term. */
+static bool run_until_settled(struct run *run, uint64_t calm_ns, uint64_t rest_ns)
+{
+    while (run_step(run)) {
+        const struct health *health = health_of(run->cluster);
+        if (run->liveness.absent ||
+            (health->serving &&
+             run->cluster->now_ns >= max_u64(calm_ns, health->serving_since_ns) + rest_ns))
+            return true;
+    }
+    return false;
+}
+
+/* By when, after a calm from that time, delayed faults have begun and each client has sent again.
+ */
+static uint64_t all_tried_ns(const struct scenario *scenario, uint64_t calm_ns)
+{
+    uint64_t last_ns = calm_ns;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct item *item = &scenario->items[i];
+        last_ns = max_u64(last_ns, item->chaos ? min_u64(item->until_ns, scenario->duration_ns)
+                                               : calm_ns + distribution_high(&item->after));
+    }
+    calm_ns = last_ns;
+    for (uint32_t i = 0; i < scenario->client_count; i++) {
+        const struct client_plan *client = &scenario->clients[i];
+        uint64_t write_ns = max_u64(calm_ns, client->from_ns) + distribution_high(&client->every);
+        uint64_t read_ns =
+            max_u64(calm_ns, client->read.from_ns) + distribution_high(&client->read.every);
+        last_ns = max_u64(last_ns, max_u64(min_u64(write_ns, client->until_ns),
+                                           min_u64(read_ns, client->read.until_ns)));
+    }
+    return last_ns;
+}
+
+static bool any_client_goes_on(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->client_count; i++)
+        if (client_stops_ns(&scenario->clients[i]) >= scenario->duration_ns)
+            return true;
+    return false;
+}
+
+/* Can all the followers that lag be ones that the schedule leaves broken? */
+static bool only_broken_nodes_lag(const struct cluster_state *cluster, const struct harm_sign *sign)
+{
+    uint32_t leader = health_of(cluster)->serving;
+    struct raft_set broken = {{0}};
+    for (uint32_t id = 1; leader && id <= cluster->node_count; id++) {
+        const struct fault_query query = {
+            .running = true, .node = id, .from = leader, .to = id, .both = true};
+        if (id != leader && node_runs(cluster, id) && fault_find(cluster, query))
+            raft_set_add(&broken, id);
+    }
+    return sign->subject && raft_set_has(&broken, sign->subject) &&
+           sign->count <= raft_set_count(&broken);
+}
+
+/* What a schedule causes on purpose is no finding: long outages and churn during its faults, the
+ * lag of nodes that it does not heal, and the wait of clients that stop before they can try again.
+ */
+static bool is_by_design(const struct cluster_state *cluster, enum harm_id id,
+                         const struct harm_sign *sign)
+{
+    return harm_at(id)->kind == HARM_EXCESS ||
+           (id == HARM_clients_unserved && !any_client_goes_on(cluster->scenario)) ||
+           (id == HARM_followers_behind && only_broken_nodes_lag(cluster, sign));
+}
+
+static uint32_t lasting_harms(const struct run *run)
+{
+    uint32_t harms = run->account.harms;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        if (harms_have(harms, id) && is_by_design(run->cluster, id, &run->account.signs[id]))
+            harms &= ~(1U << id);
+    return harms;
+}
+
+/* Would a run that ended now show no sign of any lasting harm? A request in flight is no sign, if
+ * it was sent within the last `rest_ns`. */
+static bool looks_unharmed(const struct run *run, uint64_t rest_ns)
+{
+    struct cluster_state ended = *run->cluster;
+    ended.end_ns = ended.now_ns; /* nodes that are down now stay down */
+    const struct harm_view view = harm_view_of(&ended, run->measures);
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+        struct harm_sign sign = harm_look(id, &view);
+        if (sign.count && sign.length_ns >= min_u64(sign.ordinary_ns, rest_ns) &&
+            !is_by_design(&ended, id, &sign))
+            return false;
+    }
+    return true;
+}
+
+/* The rest of a settled run without a sign of harm would be the same over and over, so it ends
+ * early. Any other run goes on to its duration: a harm is only ever reported of a whole run.
+ * Returns how many new states the run reached until it first settled. */
+static uint32_t run_as_needed(struct testbed *bed, const struct scenario *scenario)
 {
     struct run *run = bed->run;
-    uint64_t rest_ns = 3 * swarm_timeout_ns(scenario);
+    uint64_t rest_ns = SETTLED_TIMEOUTS * swarm_timeout_ns(scenario);
     uint64_t calm_ns = calm_from_ns(scenario) + scenario->connections.recovery_ns;
-    while (run_step(run)) {
-        const struct cluster_state *cluster = run->cluster;
-        const struct health *health = health_of(cluster);
-        if (cluster->now_ns >= calm_ns + rest_ns && health->serving &&
-            cluster->now_ns >= health->serving_since_ns + rest_ns)
+    bool goes_on = run_until_settled(run, calm_ns, rest_ns);
+    uint32_t fresh_count = bed->watch.fresh_count;
+    uint64_t look_ns = 0;
+    for (; goes_on; goes_on = run_until_settled(run, calm_ns, rest_ns)) {
+        uint64_t now_ns = run->cluster->now_ns;
+        if (run->liveness.absent || now_ns < look_ns)
+            continue;
+        uint64_t served_ns = max_u64(calm_ns, health_of(run->cluster)->serving_since_ns);
+        look_ns = all_tried_ns(scenario, served_ns) + rest_ns;
+        if (now_ns >= look_ns && looks_unharmed(run, rest_ns))
             break;
-        if (run->liveness.absent)
-            break;
+        look_ns = max_u64(look_ns, now_ns + rest_ns / SETTLED_TIMEOUTS);
     }
+    return fresh_count;
 }
 
 static void subscribe(void *context, const struct cluster_state *cluster)
@@ -69,27 +177,55 @@ static void subscribe(void *context, const struct cluster_state *cluster)
     coverage_open(context, cluster);
 }
 
+/* The harms of that set in the account's words, each followed by `end`. */
+static void add_harms(const struct run *run, uint32_t harms, const char *end, struct text *text)
+{
+    for (harms &= run->account.harms; harms; harms &= harms - 1) {
+        account_harm_text(run, harms_gravest(harms), text);
+        text_add(text, "%s", end);
+    }
+}
+
 static void judge(struct testbed *bed, struct trial *trial)
 {
     const struct run *run = bed->run;
     const struct cluster_state *cluster = run->cluster;
+    struct text detail = {0};
     trial->events = cluster->events;
     trial->simulated_ns = cluster->now_ns;
+    trial->harms = lasting_harms(run);
+    trial->expected = run->account.expected & trial->harms;
+    trial->liveness_judged =
+        run->liveness_absent ||
+        (run->liveness_holds && !harms_have(run->account.open, HARM_no_leader));
     if (cluster->stream->judge.broken) {
         trial->end = EXPLORE_SAFETY;
         snprintf(trial->rule, sizeof trial->rule, "%s", cluster->stream->judge.rule);
-        snprintf(trial->detail, sizeof trial->detail, "%s", cluster->stream->judge.detail);
-    } else if (run->liveness.absent) {
+        text_add(&detail, "%s", cluster->stream->judge.detail);
+    } else if (run->liveness_absent) {
         trial->end = EXPLORE_LIVENESS;
         snprintf(trial->rule, sizeof trial->rule, "liveness");
-        liveness_text(&run->liveness, cluster, trial->detail, sizeof trial->detail);
+        add_harms(run, HARM_BIT(no_leader) - 1, "; liveness ", &detail);
+        text_add(&detail, "%s", run_liveness(run).text);
     } else if (run->end == RUN_LIMIT) {
         trial->end = EXPLORE_UNDECIDED;
         snprintf(trial->rule, sizeof trial->rule, "limit of events");
-        snprintf(trial->cause, sizeof trial->cause, "this schedule");
-        snprintf(trial->detail, sizeof trial->detail, "%s events were over at %s: undecided",
-                 short_count(cluster->popped).text, short_at(cluster->now_ns).text);
+        text_add(&detail, "%s events were over at %s: undecided", short_count(cluster->popped).text,
+                 short_at(cluster->now_ns).text);
+    } else if (run->account.ran_on_ns && run->sequel->cluster->stream->judge.broken) {
+        trial->end = EXPLORE_UNDECIDED;
+        snprintf(trial->rule, sizeof trial->rule, "a rule broke after the end");
+        text_add(&detail, "%s", run->why);
+    } else if (trial->harms) {
+        trial->end = EXPLORE_HARMED;
+        add_harms(run, 1U << bed->aim, "", &detail);
+        if (bed->aim == HARM_no_leader && !run->liveness_holds)
+            text_add(&detail, "; liveness %s", run_liveness(run).text);
     }
+    if (trial->end == EXPLORE_UNDECIDED)
+        snprintf(trial->cause, sizeof trial->cause, "this schedule");
+    snprintf(trial->detail, sizeof trial->detail, "%s", text_of(&detail));
+    text_close(&detail);
 }
 
 static void run_once(struct testbed *bed, const cJSON *schedule, struct trial *trial)
@@ -100,7 +236,8 @@ static void run_once(struct testbed *bed, const cJSON *schedule, struct trial *t
     swarm_read(bed->file, schedule, &scenario);
     *trial = (struct trial){.end = EXPLORE_HELD};
     run_prepare(bed->run, &scenario, scenario.seed, &options);
-    run_until_settled(bed, &scenario);
+    trial->fresh_count = run_as_needed(bed, &scenario);
+    run_judge(bed->run);
     judge(bed, trial);
     scenario_close(&scenario);
 }
@@ -111,7 +248,9 @@ static bool fails_alike(struct testbed *bed, const cJSON *schedule, const struct
                         struct trial *trial)
 {
     run_once(bed, schedule, trial);
-    return trial->end == wanted->end && strcmp(trial->rule, wanted->rule) == 0;
+    return trial->end == wanted->end && strcmp(trial->rule, wanted->rule) == 0 &&
+           (bed->aim == HARM_COUNT ||
+            harms_have(trial->harms & ~harms_implied(trial->harms), bed->aim));
 }
 
 /* What can be left out: items, clients, what is special about nodes. */
@@ -133,12 +272,16 @@ static cJSON *list_of(const cJSON *schedule, enum list list)
     return NULL;
 }
 
-/* Leaves out each member of the list alone, the last first. True: some could be. */
+/* Leaves out each member of the list alone, the last first. True: some could be. A harm is
+ * one because it outlasts the heal, so that stays. */
 static bool reduce_list(struct testbed *bed, cJSON **schedule, enum list list, struct trial *trial)
 {
     struct trial another;
     bool reduced = false;
     for (int i = cJSON_GetArraySize(list_of(*schedule, list)); i-- > 0;) {
+        if (bed->aim < HARM_COUNT && list == LIST_TIMELINE &&
+            cJSON_GetArrayItem(list_of(*schedule, list), i) == swarm_heal(*schedule))
+            continue;
         cJSON *copy = cJSON_Duplicate(*schedule, true);
         cJSON_DeleteItemFromArray(list_of(copy, list), i);
         bool alike = fails_alike(bed, copy, trial, &another);
@@ -236,7 +379,10 @@ static char *reduce(struct testbed *bed, const cJSON *schedule, struct trial *tr
     for (enum list list = LIST_CLIENTS; list < LISTS; list++)
         reduce_list(bed, &left, list, trial);
     name_cause(left, trial);
-    expect_it(left, trial);
+    if (trial->end == EXPLORE_HARMED)
+        tree_expect_harms(left, trial->harms);
+    else
+        expect_it(left, trial);
     drop_empty(left);
     char *text = json_text(left);
     cJSON_Delete(left);
@@ -245,18 +391,31 @@ static char *reduce(struct testbed *bed, const cJSON *schedule, struct trial *tr
 
 /* ---- a trial ---- */
 
+char *testbed_reduce_harm(struct testbed *bed, const cJSON *schedule, enum harm_id harm,
+                          struct trial *trial)
+{
+    bed->aim = harm;
+    bool again = fails_alike(bed, schedule, &(struct trial){.end = EXPLORE_HARMED}, trial);
+    char *text = again ? reduce(bed, schedule, trial) : NULL;
+    bed->aim = HARM_COUNT;
+    snprintf(trial->rule, sizeof trial->rule, "%s", harm_at(harm)->name);
+    return text;
+}
+
 void testbed_try(struct testbed *bed, const cJSON *schedule, struct bytes *result)
 {
     struct trial trial;
     struct bytes fresh = {0};
     char *text = NULL;
     run_once(bed, schedule, &trial);
-    uint32_t count = bed->watch.fresh_count;
+    uint32_t count = trial.fresh_count;
     bytes_add(&fresh, bed->watch.fresh, count * sizeof *bed->watch.fresh);
     if (trial.end == EXPLORE_SAFETY || trial.end == EXPLORE_LIVENESS)
         text = reduce(bed, schedule, &trial);
     else if (trial.end == EXPLORE_UNDECIDED)
         text = json_text(schedule);
+    else
+        trial.faults = (uint32_t)cJSON_GetArraySize(list_of(schedule, LIST_TIMELINE));
     trial.fresh_count = count;
     trial.text_size = text ? (uint32_t)strlen(text) + 1 : 0;
     bytes_add(result, &trial, sizeof trial);

@@ -11,7 +11,8 @@
 /* The gravest last. */
 enum explore_end {
     EXPLORE_HELD,
-    EXPLORE_UNDECIDED, /* the limit of events was reached */
+    EXPLORE_HARMED,    /* it passed, but a harm outlasted the repair */
+    EXPLORE_UNDECIDED, /* the limit of events was reached, or a rule broke after the duration */
     EXPLORE_LIVENESS,
     EXPLORE_SAFETY,
     EXPLORE_DIED /* raftsim itself */
@@ -26,6 +27,7 @@ struct testbed {
     struct run *run;
     struct coverage *seen;
     struct coverage_watch watch;
+    enum harm_id aim; /* the harm that is being reduced; HARM_COUNT: none */
 };
 
 /* What came of one schedule; `fresh_count` states and `text_size` bytes follow it. */
@@ -34,6 +36,8 @@ struct trial {
     enum explore_end end;
     uint32_t fresh_count;
     uint32_t text_size, faults;
+    uint32_t harms, expected; /* of its account, without what a schedule causes on purpose */
+    bool liveness_judged;     /* a leader worked in the end, or one was required and did not come */
     char rule[64], cause[CAUSE_SIZE], detail[240];
 };
 
@@ -41,6 +45,10 @@ struct trial {
 struct testbed *testbed_open(const char *file, const struct coverage *known, uint64_t event_limit);
 /* Runs the schedule; of one that fails, leaves out what it does not need. */
 void testbed_try(struct testbed *bed, const cJSON *schedule, struct bytes *result);
+/* Of a schedule that passes with this harm: leaves out what the harm does not need. The caller
+ * frees the scenario that is returned. NULL: this run of it did not have the harm. */
+char *testbed_reduce_harm(struct testbed *bed, const cJSON *schedule, enum harm_id harm,
+                          struct trial *trial);
 void testbed_close(struct testbed *bed);
 
 #endif

@@ -18,7 +18,7 @@
 enum { DRAWN_DEFAULT = 10000, PAIRS_DEFAULT = 100000, JOBS_MAX = 256 };
 
 struct explore_flags {
-    bool swarm, systematic, pairs, hosts;
+    bool swarm, systematic, pairs, hosts, strict;
     struct seeds_flag seeds;
     const char *schedule, *folder;
     bool json;
@@ -38,6 +38,8 @@ static const struct flag flags[] = {
      "also use hosts and disks that break what Raft relies on: disk-lie, wipe, persist_after_send "
      "...",
      take_switch, AT(hosts)},
+    {"strict", NULL, "fail if a harm outlasts the repair and FILE does not expect it", take_switch,
+     AT(strict)},
     {"seeds", "A..B", "which schedules (1..10000; --systematic: all; --pairs: 1..100000)",
      take_seeds, AT(seeds)},
     {"runs", "N", "how many: schedules 1 to N", take_runs, AT(seeds)},
@@ -46,7 +48,7 @@ static const struct flag flags[] = {
     {"schedule", "NAME", "run only this schedule, by the name that a search gave it", take_text,
      AT(schedule)},
     {"jobs", "N", "workers (one for each processor)", take_count, AT(jobs)},
-    {"out", "DIR", "write a scenario there for each failure", take_text, AT(folder)},
+    {"out", "DIR", "write a scenario there for each failure and harm", take_text, AT(folder)},
     {"set", "PATH=VALUE", "change a key of FILE", take_setting, AT(settings)},
     FLAG_BACKEND(struct explore_flags, settings),
     FLAG_MAX_EVENTS(struct explore_flags, settings),
@@ -59,12 +61,14 @@ static const struct usage usage = {
     .operands = "[FILE]",
     .help = "Draws schedules of faults for the cluster of FILE (its timeline, chaos and "
             "expectations are left out) or for any cluster, repairs a majority at the end, and "
-            "reports what broke a safety rule or kept that majority from electing a leader.",
+            "reports what broke a safety rule, kept that majority from electing a leader, or did "
+            "harm that outlasted the repair.",
     .examples = "example: raftsim explore mine.json --budget 5m --out found\n"
                 "\n"
-                "exit status: 0 nothing found, 3 safety broken,\n"
+                "exit status: 0 nothing failed, 1 a harm with --strict, 3 safety broken,\n"
                 "  4 no leader elected although a healthy quorum was connected,\n"
-                "  6 a limit of events was reached, 70 raftsim itself failed\n",
+                "  6 a limit of events was reached, or liveness could never be judged,\n"
+                "  70 raftsim itself failed\n",
     .flags = flags,
     .least = 0,
     .most = 1,
@@ -109,8 +113,9 @@ static enum workers_stop tick(void *context)
 /* What repeats the search, but for FILE, seeds and schedule. */
 static void add_flags(const struct explore_flags *given, struct text *text)
 {
-    text_add(text, "%s%s%s", given->systematic ? " --systematic" : "",
-             given->pairs ? " --pairs" : "", given->hosts ? " --hosts" : "");
+    text_add(text, "%s%s%s%s", given->systematic ? " --systematic" : "",
+             given->pairs ? " --pairs" : "", given->hosts ? " --hosts" : "",
+             given->strict ? " --strict" : "");
     settings_add_flags(&given->settings.settings, text);
 }
 
@@ -263,6 +268,7 @@ static int command(int argc, char **argv)
                     : given.pairs    ? EXPLORE_PAIRS
                                      : EXPLORE_DRAWN;
     explore->name = given.schedule;
+    explore->strict = given.strict;
     explore->jobs = (uint32_t)given.jobs;
     explore->max_events = given.settings.max_events;
     if (check_flags(&given, file, &error) &&

@@ -125,6 +125,14 @@ void tree_add_harms(cJSON *object, const struct run *run)
         tree_add_ms(object, "ran_on_ms", account->ran_on_ns);
 }
 
+void tree_expect_harms(cJSON *plan, uint32_t harms)
+{
+    cJSON_DeleteItemFromObjectCaseSensitive(plan, "expected_harms");
+    cJSON *names = cJSON_AddArrayToObject(plan, "expected_harms");
+    for (harms &= ~harms_implied(harms); harms; harms &= harms - 1)
+        cJSON_AddItemToArray(names, cJSON_CreateString(harm_at(harms_gravest(harms))->name));
+}
+
 void tree_print(const cJSON *tree, FILE *out)
 {
     char *printed = cJSON_Print(tree);

@@ -29,6 +29,8 @@ cJSON *tree_of_finding(const struct finding *finding);
 cJSON *tree_of_harm(enum harm_id id, bool expected);
 /* "light", "harms" and, if the run went on after its duration, "ran_on_ms". */
 void tree_add_harms(cJSON *object, const struct run *run);
+/* Makes a scenario expect these harms, and no others. */
+void tree_expect_harms(cJSON *plan, uint32_t harms);
 
 /* Indented, with a newline at the end. */
 void tree_print(const cJSON *tree, FILE *out);
