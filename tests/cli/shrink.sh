@@ -103,3 +103,31 @@ plan long '{"name": "long", "description": "Cannot become small: it is too many 
 expect "Ctrl-C writes the smallest so far and exits 130" 130 timeout --foreground --preserve-status -s INT 1 \
     "$program" shrink "$folder/long.json" --out "$folder/min.json"
 expect "and that one fails" 0 "$program" run "$folder/min.json"
+
+plan unserved '{"duration": "15s", "cluster": {"nodes": 4},
+ "clients": [{"propose": {"every": "227ms", "ask": "any"}, "at": "n2"}],
+ "timeline": [{"at": "100ms", "do": "crash", "node": "n2"}, {"at": "3s", "do": "pause", "node": "n1", "for": "10ms"}]}'
+gravest_is() # harm: of what was written, run with no harm expected
+{
+    "$program" run "$folder/min.json" --set 'expected_harms=[]' --format json |
+        python3 -c "import json, sys; sys.exit(json.load(sys.stdin)['harms'][0]['name'] != '$1')"
+}
+expect "a run that passes with a harm is shrunk" 0 shrink unserved
+tells "and the harm is named" "HARM clients-unserved: the client was never served"
+shrunk_to "to the fault that causes it" "len(plan['timeline']) == 1 and plan['expected_harms'] == ['clients-unserved']"
+holds "which is its gravest harm" gravest_is clients-unserved
+expect "and which it expects" 0 "$program" run "$folder/min.json" --strict
+expect "a strict run that fails by a harm is shrunk" 0 shrink unserved --strict
+holds "to the same harm" gravest_is clients-unserved
+expect "an expected end without a leader is shrunk" 0 shrink never --set 'expect={}' --set expected_harms=no-leader
+holds "to one that running on does not mend" gravest_is no-leader
+expect "an outage that misses its bound by never ending is shrunk" 0 shrink never
+expect "to one that misses that bound too" 1 "$program" run "$folder/min.json" \
+    --set 'expect={"failover.total_ms.max": "<= 3s"}'
+expect "liveness that is absent only after the duration is shrunk" 0 shrink absent --set duration=1s
+holds "to a run that shows it without going on" sh -c "
+    '$program' run '$folder/min.json' --format json >'$folder/run' && ! grep -q ran_on_ms '$folder/run'"
+plan stall '{"duration": "3s", "cluster": {"nodes": 3}, "clients": [{"propose": {"every": "100ms"}}],
+ "timeline": [{"at": "2s", "do": "pause", "node": ["n1", "n2"], "for": "4s"}], "expect": {"commit_gap_ms": "<= 3s"}}'
+expect "a bound that is missed only after the duration is shrunk" 0 shrink stall
+expect "to a run that misses it too" 1 "$program" run "$folder/min.json" --set 'expect={"commit_gap_ms": "<= 3s"}'

@@ -6,9 +6,23 @@ enum verdict shrink_failure(const struct shrink_trial *trial)
         return VERDICT_SAFETY;
     if (trial->absent)
         return VERDICT_LIVENESS;
-    if (trial->verdict == VERDICT_UNDECIDED)
+    if (trial->verdict == VERDICT_UNDECIDED && !trial->in_doubt)
         return VERDICT_UNDECIDED;
     return *trial->key ? VERDICT_EXPECTATION : VERDICT_PASS;
+}
+
+enum harm_id shrink_harm_of(const struct shrink_trial *trial)
+{
+    uint32_t unexpected = trial->harms & ~trial->expected;
+    return harms_gravest(unexpected ? unexpected : trial->harms);
+}
+
+static bool has_same_harm(const struct shrink *shrink, const struct shrink_trial *outcome)
+{
+    uint32_t graver = (1U << shrink->harm) - 1;
+    return harms_have(outcome->harms, shrink->harm) &&
+           !(outcome->harms & graver & ~shrink->first.harms) &&
+           (shrink->may_be_late || !harms_have(outcome->late_harms, shrink->harm));
 }
 
 bool goal_met(const struct shrink *shrink, const struct shrink_trial *outcome)
@@ -19,8 +33,19 @@ bool goal_met(const struct shrink *shrink, const struct shrink_trial *outcome)
     if (shrink->keeps && (outcome->faults < first->faults || outcome->nodes < first->nodes ||
                           outcome->simulated_ns < first->simulated_ns))
         return false;
+    if (outcome->ends_well ||
+        (shrink_failure(first) == VERDICT_LIVENESS && outcome->absent_late && !shrink->may_be_late))
+        return false;
+    if (shrink->harm < HARM_COUNT && !has_same_harm(shrink, outcome))
+        return false;
     if (shrink_failure(first) == VERDICT_UNDECIDED)
         return outcome->verdict == VERDICT_UNDECIDED && outcome->end == first->end &&
-               outcome->missed == first->missed;
-    return outcome->verdict == VERDICT_PASS;
+               outcome->missed == first->missed &&
+               (first->end != RUN_DURATION ||
+                harms_gravest(outcome->harms) == harms_gravest(first->harms));
+    /* Without the expectation of its harm, a run that never elects or tests anything is undecided.
+     */
+    return outcome->verdict == VERDICT_PASS ||
+           (shrink_failure(first) == VERDICT_PASS && outcome->verdict == VERDICT_UNDECIDED &&
+            shrink->outcome.verdict == VERDICT_UNDECIDED && outcome->end == first->end);
 }

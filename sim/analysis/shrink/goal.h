@@ -8,5 +8,7 @@
 enum verdict shrink_failure(const struct shrink_trial *trial);
 /* Did it fail as the plan did at first? */
 bool goal_met(const struct shrink *shrink, const struct shrink_trial *outcome);
+/* The gravest harm that the scenario does not expect, else the gravest; HARM_COUNT: none. */
+enum harm_id shrink_harm_of(const struct shrink_trial *trial);
 
 #endif

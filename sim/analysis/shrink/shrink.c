@@ -6,6 +6,7 @@
 
 #include "sim/analysis/shrink/parts.h"
 #include "sim/backends/library.h"
+#include "sim/base/quantity.h"
 #include "sim/base/suggest.h"
 #include "sim/scenario/find.h"
 #include "sim/scenario/settings.h"
@@ -23,7 +24,8 @@ static const char *absent_word(const cJSON *plan)
 }
 
 /* Expectations become the one that fails, turned round, so that the plan passes while it fails.
- * An undecided run meets none. */
+ * An undecided run meets none. A harm is expected only in the file that is written: a run does not
+ * go on to see whether an expected harm ends, so any election that is cut short would do. */
 static void expect_failure(struct shrink *shrink)
 {
     const struct shrink_trial *first = &shrink->first;
@@ -38,7 +40,10 @@ static void expect_failure(struct shrink *shrink)
         tree_put(expect, first->key, first->turned);
     text_close(&broken);
     cJSON_DeleteItemFromObjectCaseSensitive(shrink->plan, "sweep");
-    if (shrink_failure(first) == VERDICT_UNDECIDED) {
+    cJSON_DeleteItemFromObjectCaseSensitive(shrink->plan, STRICT_KEY);
+    if (shrink->harm < HARM_COUNT)
+        cJSON_DeleteItemFromObjectCaseSensitive(shrink->plan, "expected_harms");
+    if (!expect->child || shrink_failure(first) == VERDICT_UNDECIDED) {
         cJSON_Delete(expect);
         cJSON_DeleteItemFromObjectCaseSensitive(shrink->plan, "expect");
         return;
@@ -118,9 +123,13 @@ static struct shrink_trial probe_plan(struct shrink *shrink)
 }
 
 /* When too little happened, and does without any fault as well, then leaving out faults, nodes,
- * options or time would show nothing: it is their effect that was expected. */
+ * options or time would show nothing: it is their effect that was expected. A fault that never
+ * fired would not fire in an empty run either. */
 static bool is_wanting(struct shrink *shrink)
 {
+    if (shrink_harm_of(&shrink->first) == HARM_fault_not_fired &&
+        (shrink->harm < HARM_COUNT || shrink_failure(&shrink->first) == VERDICT_UNDECIDED))
+        return true;
     if (shrink_failure(&shrink->first) != VERDICT_EXPECTATION || !shrink->first.below ||
         items_count(shrink->plan) == 0)
         return false;
@@ -134,6 +143,41 @@ static bool is_wanting(struct shrink *shrink)
     return goal_met(shrink, &bare);
 }
 
+/* The time that the run went on becomes a part of it, in which no chaos begins. */
+static void include_sequel(cJSON *plan, uint64_t duration_ns, uint64_t ran_on_ns)
+{
+    cJSON *item;
+    cJSON_ArrayForEach(item, json_member(plan, "chaos"))
+    {
+        if (!json_member(item, "until"))
+            tree_put(item, "until", duration_write(duration_ns).text);
+    }
+    tree_put(plan, "duration", duration_write(duration_ns + ran_on_ns).text);
+}
+
+/* A failure should show within the duration. If it came later, the run is lengthened first. */
+static bool reach_goal(struct shrink *shrink)
+{
+    const struct shrink_trial as_given = shrink->outcome = probe_plan(shrink);
+    uint64_t ran_on_ns = max_u64(shrink->first.ran_on_ns, as_given.ran_on_ns);
+    if (goal_met(shrink, &as_given))
+        return true;
+    cJSON *given = shrink->plan;
+    shrink->plan = cJSON_Duplicate(given, true);
+    include_sequel(shrink->plan, shrink->first.simulated_ns, ran_on_ns);
+    if (ran_on_ns)
+        shrink->outcome = probe_plan(shrink);
+    if (goal_met(shrink, &shrink->outcome)) {
+        cJSON_Delete(given);
+        return true;
+    }
+    cJSON_Delete(shrink->plan);
+    shrink->plan = given;
+    shrink->outcome = as_given;
+    shrink->may_be_late = true;
+    return goal_met(shrink, &as_given);
+}
+
 static bool set_goal(struct shrink *shrink, struct error *error)
 {
     enum { SLACK = 100000, TIMES = 4 };
@@ -142,19 +186,21 @@ static bool set_goal(struct shrink *shrink, struct error *error)
         return refuse(error,
                       "%.300s: raftsim itself ends there with seed %" PRIu64 ": see raftsim run",
                       shrink->file, shrink->seed);
-    if (shrink_failure(first) == VERDICT_PASS)
+    if (shrink_failure(first) == VERDICT_PASS && !first->harms)
         return refuse(error,
                       "%.300s: nothing fails with seed %" PRIu64 ", so there is nothing to shrink",
                       shrink->file, shrink->seed);
-    if (shrink_failure(first) != VERDICT_UNDECIDED)
-        shrink->state->event_limit = first->popped * TIMES + SLACK;
+    if (shrink_failure(first) == VERDICT_PASS ||
+        (shrink_failure(first) == VERDICT_EXPECTATION && first->strict_missed))
+        shrink->harm = shrink_harm_of(first);
     write_ids(shrink->plan);
     expect_failure(shrink);
-    shrink->outcome = probe_plan(shrink);
-    if (!goal_met(shrink, &shrink->outcome))
+    if (!reach_goal(shrink))
         return refuse(
             error, "%.300s: the failure of seed %" PRIu64 " cannot be expressed as an expectation",
             shrink->file, shrink->seed);
+    if (shrink_failure(first) != VERDICT_UNDECIDED)
+        shrink->state->event_limit = shrink->outcome.popped * TIMES + SLACK;
     shrink->keeps = is_wanting(shrink);
     return true;
 }
@@ -193,7 +239,7 @@ static bool aim_at(struct shrink *shrink, const char *rule, struct error *error)
 bool shrink_open(struct shrink *shrink, const char *file, const struct settings *settings,
                  struct shrink_aim aim, struct error *error)
 {
-    *shrink = (struct shrink){.state = allocate(1, sizeof *shrink->state)};
+    *shrink = (struct shrink){.harm = HARM_COUNT, .state = allocate(1, sizeof *shrink->state)};
     if (!check_rule(aim.rule, error) || !scenario_find(file, &shrink->file, error) ||
         !check_plan(shrink, settings, aim.seed, error) || !read_plan(shrink, settings, error))
         return false;
@@ -274,6 +320,8 @@ static void add_sentence(const struct shrink *shrink, struct text *text)
         text_add(text, "undecided.");
         break;
     case VERDICT_PASS:
+        text_add(text, "%s.", harm_at(shrink->harm)->title);
+        break;
     case VERDICT_NONDETERMINISTIC:
     case VERDICT_COUNT:
         break;
@@ -304,6 +352,8 @@ char *shrink_text(const struct shrink *shrink)
     cJSON *plan = cJSON_Duplicate(shrink->plan, true);
     struct text text = {0};
     describe(shrink, plan);
+    if (shrink->harm < HARM_COUNT)
+        tree_expect_harms(plan, shrink->outcome.harms);
     tree_write_plan(plan, &text);
     cJSON_Delete(plan);
     return text.data;

@@ -17,15 +17,24 @@ struct shrink_trial {
     bool absent;     /* liveness was owed and absent */
     uint64_t faults; /* actions that took effect */
     uint64_t nodes;
-    uint64_t events, popped, simulated_ns; /* popped: taken from the queue */
-    uint64_t broken_ns;                    /* when the rule was broken */
+    uint64_t events, simulated_ns;
+    uint64_t popped;        /* taken from the queue, also while the run went on */
+    uint64_t broken_ns;     /* when the rule was broken */
     bool below;             /* too little happened, or nothing: what missed its bound is under it */
     char rule[SHRINK_WORD]; /* broken or "" */
     char key[SHRINK_WORD];  /* of the first expectation missed, or "" */
     char wanted[SHRINK_WORD]; /* it was, */
     char turned[SHRINK_WORD]; /* and the bound that what came meets */
     char got[48];
-    char why[240]; /* undecided; liveness absent */
+    char why[240];            /* undecided; liveness absent */
+    uint32_t harms, expected; /* of its account */
+    uint32_t late_harms;      /* those that are harms only by what came after the duration */
+    char harm_text[240];      /* the words for shrink_harm_of */
+    uint64_t ran_on_ns;
+    bool strict_missed;
+    bool in_doubt;    /* an expectation could not be judged, because a harm had not ended */
+    bool absent_late; /* liveness was absent only after the duration */
+    bool ends_well;   /* given time to run on, it meets the expectation that the first run missed */
 };
 
 /* How large a plan is. */
@@ -38,10 +47,13 @@ struct shrink {
     cJSON *plan; /* the smallest so far; its expectations are what fails, turned round */
     struct shrink_trial first, outcome; /* of the plan as it was, and as it is */
     struct shrink_size before;
-    uint64_t seed; /* of the failure */
-    uint64_t runs; /* plans tried */
-    bool program;  /* its Raft is a program, which a second worker would start for each batch */
-    uint32_t jobs; /* workers; 0: one for each processor, but one alone for a program */
+    enum harm_id harm; /* must stay the gravest, besides graver ones that were expected; HARM_COUNT:
+                          none */
+    bool may_be_late;  /* the failure shows only after the duration, however long that is */
+    uint64_t seed;     /* of the failure */
+    uint64_t runs;     /* plans tried */
+    bool program;      /* its Raft is a program, which a second worker would start for each batch */
+    uint32_t jobs;     /* workers; 0: one for each processor, but one alone for a program */
     bool ended_early;
     bool keeps; /* faults, nodes, options and time: something is missing that they should cause */
     /* Asked again and again; false: that will do. May be NULL. */

@@ -8,6 +8,7 @@
 
 #include "sim/analysis/shrink/parts.h"
 #include "sim/base/workers.h"
+#include "sim/observe/run/account.h"
 
 /* ---- in a worker ---- */
 
@@ -55,7 +56,8 @@ static void note_missed(const struct run *run, struct shrink_trial *outcome)
 {
     for (uint32_t i = 0; i < run->finding_count; i++) {
         const struct finding *finding = &run->findings[i];
-        if (finding->held || !finding->bound || *outcome->key)
+        outcome->strict_missed |= !finding->held && expectation_is_strict(finding->expectation);
+        if (finding->held || finding->unchecked || !finding->bound || *outcome->key)
             continue;
         snprintf(outcome->key, SHRINK_WORD, "%s", finding->expectation->text);
         snprintf(outcome->wanted, SHRINK_WORD, "%s", finding->bound->text);
@@ -74,6 +76,25 @@ static const struct judge *aimed_break(const struct run *run)
     return expected ? expected : &stream->judge;
 }
 
+static void note_harms(const struct run *run, struct shrink_trial *outcome)
+{
+    const struct account *account = &run->account;
+    struct text words = {0};
+    outcome->harms = account->harms;
+    outcome->expected = account->expected;
+    outcome->late_harms = account->from_sequel;
+    outcome->ran_on_ns = account->ran_on_ns;
+    for (uint32_t left = account->harms & account->open_at_end; left; left &= left - 1) {
+        const struct harm_sign *sign = &account->signs[harms_gravest(left)];
+        if (sign->length_ns <= max_u64(sign->limit_ns, sign->ordinary_ns))
+            outcome->late_harms |= 1U << harms_gravest(left);
+    }
+    if (account->harms)
+        account_harm_text(run, shrink_harm_of(outcome), &words);
+    snprintf(outcome->harm_text, sizeof outcome->harm_text, "%s", text_of(&words));
+    text_close(&words);
+}
+
 static void note(const struct run *run, struct shrink_trial *outcome)
 {
     const struct cluster_state *cluster = run->cluster;
@@ -82,9 +103,11 @@ static void note(const struct run *run, struct shrink_trial *outcome)
     outcome->faults = cluster->deed_count;
     outcome->nodes = cluster->node_count;
     outcome->events = run->events;
-    outcome->popped = cluster->popped;
+    outcome->popped = (run->account.ran_on_ns ? run->sequel->cluster : cluster)->popped;
     outcome->simulated_ns = run->simulated_ns;
     outcome->absent = run->liveness_absent;
+    outcome->absent_late = run->liveness_absent && !run->liveness.absent;
+    outcome->in_doubt = run->doubt && run->end != RUN_LIMIT && run->end != RUN_MISSED_TARGET;
     snprintf(outcome->why, sizeof outcome->why, "%s",
              run->verdict == VERDICT_UNDECIDED ? run->why : run_liveness(run).text);
     if (cluster->missed_item > 0)
@@ -95,12 +118,34 @@ static void note(const struct run *run, struct shrink_trial *outcome)
         outcome->broken_ns = judge->at_ns;
     }
     note_missed(run, outcome);
+    note_harms(run, outcome);
+}
+
+/* A candidate expects the opposite of what was missed, and so does not run on: "== null" holds of
+ * any outage that a shorter duration cuts off. So the original expectation is tried on it too. */
+static bool meets_original(const struct trials *trials, const char *text, struct run *run)
+{
+    const struct shrink *shrink = trials->shrink;
+    struct scenario scenario;
+    struct json json;
+    struct error error;
+    bool ok = json_open(&json, trials->file, text, strlen(text), &error);
+    must(ok);
+    tree_put(json_member(json.root, "expect"), shrink->first.key, shrink->first.wanted);
+    ok = scenario_build(&scenario, trials->file, json.root, &error);
+    if (ok)
+        run_execute(run, &scenario, scenario.seed,
+                    &(struct run_options){.event_limit = shrink->state->event_limit});
+    scenario_close(&scenario);
+    json_close(&json);
+    return !ok || run->missed_count == 0;
 }
 
 static void work(void *context, void *state, uint64_t job, struct bytes *result)
 {
     const struct trials *trials = context;
     const char *text = trials->texts[trials->jobs[job]];
+    struct run *run = state;
     struct shrink_trial outcome = {.refused = true};
     struct scenario scenario;
     struct error error;
@@ -108,8 +153,11 @@ static void work(void *context, void *state, uint64_t job, struct bytes *result)
         expectations_check(&scenario, &error)) {
         outcome.refused = false;
         struct run_options options = {.event_limit = trials->shrink->state->event_limit};
-        run_execute(state, &scenario, scenario.seed, &options);
-        note(state, &outcome);
+        run_execute(run, &scenario, scenario.seed, &options);
+        note(run, &outcome);
+        if (shrink_failure(&trials->shrink->first) == VERDICT_EXPECTATION &&
+            run->verdict == VERDICT_PASS && run->account.open_at_end)
+            outcome.ends_well = meets_original(trials, text, run);
     }
     scenario_close(&scenario);
     bytes_add(result, &outcome, sizeof outcome);

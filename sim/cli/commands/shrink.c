@@ -14,6 +14,7 @@
 #include "sim/cli/flags.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/json/tree.h"
+#include "sim/show/light.h"
 #include "sim/show/terminal/page.h"
 
 struct shrink_flags {
@@ -33,6 +34,7 @@ static const struct flag flags[] = {
      offsetof(struct shrink_flags, out)},
     {"set", "PATH=VALUE", "change a key of the scenario first", take_setting,
      offsetof(struct shrink_flags, settings)},
+    FLAG_STRICT(struct shrink_flags, settings),
     FLAG_BACKEND(struct shrink_flags, settings),
     FLAG_MAX_EVENTS(struct shrink_flags, settings),
     {"budget", "TIME", "end the search after this time (60s)", take_duration,
@@ -49,10 +51,11 @@ static const struct usage usage = {
     .operands = "FILE",
     .help = "Reduces a failing run to the smallest scenario that still fails in the same way. The "
             "small scenario expects that failure: a regression test that passes as long as the "
-            "failure is there.",
+            "failure is there. A run that passes with a harm is reduced to the smallest scenario "
+            "with that harm.",
     .examples = "example: raftsim shrink scenarios/random-faults.json --seed 7 \\\n"
                 "             --set 'expect={\"split_votes\": \"== 0\"}' --out min.json\n"
-                "exit status: 0 written, 2 nothing fails or an error in the input,\n"
+                "exit status: 0 written, 2 no failure and no harm, or an error in the input,\n"
                 "  74 it cannot be written\n",
     .flags = flags,
     .least = 1,
@@ -96,9 +99,13 @@ static void add_counts(struct doc *doc, const char *label, uint64_t before, uint
     add_row(doc, label, short_count(before).text, short_count(after).text);
 }
 
-static void add_failure(struct text *text, const struct shrink *shrink)
+static void add_failure(struct doc *doc, const struct shrink *shrink)
 {
     const struct shrink_trial *first = &shrink->first;
+    if (shrink->harm < HARM_COUNT)
+        text_add(doc_paragraph(doc, "HARM", 7), "%s: %s", harm_at(shrink->harm)->name,
+                 first->harm_text);
+    struct text *text = doc_text(doc);
     switch (shrink_failure(first)) {
     case VERDICT_SAFETY:
         text_add(text, "SAFETY BROKEN   %s at %s\n", first->rule,
@@ -157,7 +164,7 @@ static void print_page(const struct shrink *shrink, const char *out)
     const struct watch *watch = shrink->context;
     uint64_t tenths = (wall_ns() - watch->since_ns) / (NS_PER_S / 10);
     struct doc doc = doc_terminal();
-    add_failure(doc_text(&doc), shrink);
+    add_failure(&doc, shrink);
     add_sizes(&doc, shrink);
     doc_print(&doc, "\n%s runs in %" PRIu64 ".%" PRIu64 " s; %s\n", short_count(shrink->runs).text,
               tenths / 10, tenths % 10,
@@ -166,7 +173,9 @@ static void print_page(const struct shrink *shrink, const char *out)
     if (shrink->keeps)
         doc_print(&doc, "Something is missing that faults, nodes, options and time should cause: "
                         "they stay.\n");
-    if (shrink_failure(&shrink->first) != VERDICT_UNDECIDED)
+    if (shrink_failure(&shrink->first) == VERDICT_PASS)
+        doc_print(&doc, "The small scenario expects this harm: see its \"expected_harms\".\n");
+    else if (shrink_failure(&shrink->first) != VERDICT_UNDECIDED)
         doc_print(&doc,
                   "The small scenario expects this failure: it passes until the cause is fixed.\n");
     else
@@ -188,6 +197,20 @@ static void add_size(cJSON *object, const char *name, const struct shrink_size *
     tree_add_count(item, "bytes", size->bytes);
 }
 
+/* Of the run that was shrunk. */
+static void add_harms(cJSON *object, const struct shrink *shrink)
+{
+    const struct shrink_trial *first = &shrink->first;
+    enum light light = light_of(first->verdict == VERDICT_PASS, first->harms);
+    cJSON_AddStringToObject(object, "light", light_name(light));
+    cJSON *list = cJSON_AddArrayToObject(object, "harms");
+    for (uint32_t left = first->harms; left; left &= left - 1) {
+        enum harm_id id = harms_gravest(left);
+        cJSON_AddItemToArray(list, tree_of_harm(id, harms_have(first->expected, id)));
+    }
+    tree_add_text(object, "harm", shrink->harm < HARM_COUNT ? harm_at(shrink->harm)->name : NULL);
+}
+
 static void print_json(const struct shrink *shrink, const char *out)
 {
     struct shrink_size now = shrink_size_now(shrink);
@@ -199,9 +222,11 @@ static void print_json(const struct shrink *shrink, const char *out)
     cJSON_AddStringToObject(object, "schema", "raftsim-shrink/1");
     cJSON_AddStringToObject(object, "file", shrink->file);
     tree_add_count(object, "seed", shrink->seed);
-    cJSON_AddStringToObject(object, "verdict", verdict_name(failure));
+    cJSON_AddStringToObject(object, "verdict",
+                            verdict_name(failure == VERDICT_PASS ? first->verdict : failure));
     cJSON_AddStringToObject(object, "rule",
                             failure == VERDICT_EXPECTATION ? first->key : first->rule);
+    add_harms(object, shrink);
     add_size(object, "before", &shrink->before);
     add_size(object, "after", &now);
     tree_add_count(object, "runs", shrink->runs);
