@@ -236,9 +236,8 @@ function click(scene, hit) {
 }
 
 function writeTexts({facts}) {
-  const verdict = facts.broken && facts.passed ? 'BROKEN, as the scenario expects' : facts.verdict;
-  $('verdict').textContent = verdict;
-  $('verdict').classList.toggle('bad', !facts.passed || Boolean(facts.broken));
+  $('verdict').textContent = facts.verdict + (facts.joint ?? '').trimEnd();
+  $('verdict').className = facts.light ?? (facts.passed ? 'green' : 'red'); // an incident from logs has no light
   $('judged').textContent = facts.judged;
   $('gist').textContent = facts.gist;
   $('settings').textContent = facts.settings;

@@ -11,7 +11,8 @@ enum {
     MARGIN = 20,
     TITLE = 24,
     SUBTITLE = 48,
-    HEAD = 68,
+    SETTINGS = 68,
+    HEAD = 88,
     ROW = 22,
     LANE = 40,
     GAP = 12,
@@ -24,6 +25,7 @@ enum {
 };
 
 enum { TITLE_COLUMNS = 80, COMMAND_COLUMNS = 130, NAME_COLUMNS = 9 };
+enum { SUBTITLE_COLUMNS = 130 }; /* a longer line would leave the picture */
 
 #define FAULT_COLOUR "#d55e00"
 #define FAULT_FILLING "solid 0.28"
@@ -94,36 +96,38 @@ static struct short_text filling(const struct look_style *style)
 
 /* ---- its parts, from top to bottom ---- */
 
-static const char *title_word(enum verdict verdict)
+/* The verdict in its colour, then the harms, the gravest first. */
+static void verdict_line(const struct sheet *sheet)
 {
-    static const char *const words[VERDICT_COUNT] = {
-        [VERDICT_SAFETY] = "safety broken",
-        [VERDICT_LIVENESS] = "liveness absent",
-        [VERDICT_EXPECTATION] = "expectation missed",
+    static const char *const styles[] = {
+        [LIGHT_GREEN] = "left font ',10' tc rgb '#00694e'",
+        [LIGHT_AMBER] = "left font ',10' tc rgb '#a86400'",
+        [LIGHT_RED] = "left font ',10' tc rgb '#b3261e'",
     };
-    return words[verdict] ? words[verdict] : verdict_name(verdict);
+    const struct run *run = sheet->plot->report->run;
+    struct text outages = {0}, text = {0}, clipped = {0};
+    run_outages_text(run, &outages);
+    const char *joint = *verdict_joint(run) || !outages.count ? verdict_joint(run) : ": ";
+    text_add(&text, "%s%s%s", verdict_headline(run), joint, text_of(&outages));
+    draw_clipped(text_of(&text), SUBTITLE_COLUMNS, &clipped);
+    put(sheet, MARGIN, SUBTITLE, text_of(&clipped), styles[run_light(run)]);
+    text_close(&outages);
+    text_close(&text);
+    text_close(&clipped);
 }
 
 static void title(const struct sheet *sheet)
 {
-    enum { SUBTITLE_COLUMNS = 135 }; /* a longer line would leave the picture */
     const struct run *run = sheet->plot->report->run;
     const struct scenario *scenario = run->scenario;
     struct text text = {0}, name = {0};
     draw_clipped(scenario->name, TITLE_COLUMNS - 24, &name);
-    text_add(&text, "%s, seed %" PRIu64 ": %s", text_of(&name), run->seed,
-             title_word(run->verdict));
+    text_add(&text, "%s, seed %" PRIu64, text_of(&name), run->seed);
     put(sheet, MARGIN, TITLE, text_of(&text), "left font ',14'");
+    verdict_line(sheet);
     text_clear(&text);
-    run_outages_text(run, &text);
-    if (!text.count)
-        text_add(&text, "%s simulated", short_duration(run->simulated_ns).text);
-    if (scenario->layout.partition_count) { /* their outages take the whole line */
-        put(sheet, MARGIN, SUBTITLE, text_of(&text), "left font ',10'");
-        text_clear(&text);
-    }
-    text_add(&text, "%s%u node%s", text.count ? "; " : "", scenario->node_count,
-             scenario->node_count == 1 ? "" : "s");
+    text_add(&text, "%s simulated", short_duration(run->simulated_ns).text);
+    text_add(&text, "; %u node%s", scenario->node_count, scenario->node_count == 1 ? "" : "s");
     if (scenario->preset)
         text_add(&text, ", preset %s", scenario->preset);
     size_t needed = text.count;
@@ -131,8 +135,7 @@ static void title(const struct sheet *sheet)
              run->trace_hash);
     if (text.count > SUBTITLE_COLUMNS)
         text.data[text.count = needed] = '\0';
-    put(sheet, MARGIN, sheet->faults - (HEAD - SUBTITLE), text_of(&text),
-        "left font ',10' tc rgb '" GREY "'");
+    put(sheet, MARGIN, SETTINGS, text_of(&text), "left font ',10' tc rgb '" GREY "'");
     text_close(&name);
     text_close(&text);
 }
@@ -359,7 +362,7 @@ static void arrange(struct sheet *sheet)
     add_command(&sheet->foot, "again  ", text_of(&command), COMMAND_COLUMNS);
     text_close(&command);
     uint32_t rows = plot_rows(sheet->plot);
-    sheet->faults = HEAD + (sheet->plot->report->run->scenario->layout.partition_count ? ROW : 0);
+    sheet->faults = HEAD;
     sheet->gauges = sheet->lanes = sheet->faults + (rows ? rows * ROW + 4 : 0);
     for (uint32_t gauge = 0; gauge < ISR_GAUGE_COUNT; gauge++)
         sheet->lanes += sheet->plot->most[gauge] ? GAUGE : 0;

@@ -245,6 +245,8 @@ static void add_run(const struct facts *facts, cJSON *tree)
     text_add(&settings, ", seed %" PRIu64, run->seed);
     add_text(tree, "settings", &settings);
     cJSON_AddStringToObject(tree, "verdict", verdict_headline(run));
+    cJSON_AddStringToObject(tree, "joint", verdict_joint(run));
+    tree_add_harms(tree, run);
     verdict_text(run, &verdict);
     add_text(tree, "judged", &verdict);
     cJSON_AddBoolToObject(tree, "passed", run->verdict == VERDICT_PASS);
