@@ -362,3 +362,28 @@ plan joins '{"duration": "10s", "cluster": {"nodes": 3, "raft": {"preset": "pape
  "timeline": [{"at": "2s", "do": "disk-slow", "node": "n2", "fsync": "80ms"}, {"at": "5s", "do": "add-node", "node": "n2"}]}'
 explain "$folder/joins.json" --seeds 1
 tells "a slow replica is blamed on its disk, not on a later request to add it" "The scenario: disk-slow n2 (line 3) from 2.000 s."
+plan unserved '{"duration": "15s", "cluster": {"nodes": 4},
+ "clients": [{"propose": {"every": "227ms", "ask": "any"}, "at": "n2"}],
+ "timeline": [{"at": "100ms", "do": "crash", "node": "n2"}, {"at": "3s", "do": "pause", "node": "n1", "for": "10ms"}]}'
+explain "$folder/unserved.json" --seeds 1
+tells "an unserved client is the headline, with its node and the fault" \
+    "seed 1: the client was never served" "it is beside n2, which is down" "crash n2 (line 3) from 0.100 s"
+explain "$folder/unserved.json" --seeds 1 --format json
+holds "JSON has the colour and the harms" python3 -c "
+import json, sys
+run = json.load(open('$folder/out'))
+sys.exit((run['light'], run['harms'][0]['name'], run['harms'][0]['text']) != ('amber', 'clients-unserved', run['headline']))"
+explain "$folder/unserved.json" --seeds 1 --set 'clients[0].propose.until=2s'
+tells "a client that has stopped is not said to wait" "was never served, and stopped sending at 2 s"
+plan starved '{"duration": "10s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
+ "clients": [{"propose": {"every": "100ms"}}], "timeline": [{"at": "10ms", "do": "campaign", "node": "n1"},
+  {"at": "2s", "do": "drop", "kinds": ["append"], "to": "n3"},
+  {"when": {"record": "became_leader", "count": 5}, "do": "crash", "node": "leader"}]}'
+explain "$folder/starved.json" --seeds 1
+tells "a follower that lags is named with its fault" "seed 1: n3 has not caught up" "In effect then: drop"
+tells "and a lesser harm follows" "Also, the crash of" "The run did not test the crash (line 4)"
+plan stranded '{"duration": "5s", "cluster": {"nodes": 3}, "clients": [{"propose": {"every": "100ms"}}],
+ "timeline": [{"at": "1s", "do": "isolate", "node": "n3"}, {"at": "3s", "do": "crash", "node": ["n1", "n2"]}]}'
+explain "$folder/stranded.json" --seeds 1
+holds "data on nodes that never return comes before the missing leader" \
+    says_like "^stranded, seed 1: [0-9]+ committed entries are only on .* Nothing in the scenario restarts n1 and n2"

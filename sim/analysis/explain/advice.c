@@ -475,6 +475,27 @@ static bool promises(const struct advices *advices, const struct advice *advice)
             (here->decided && is_steadier(here, before)));
 }
 
+/* Has the run with this setting a graver harm than the original? Only running on can tell that of a
+ * trial that was cut short. Whether a cure may keep a fault from firing is up to faults_differ. */
+static bool does_graver_harm(struct search *search, const struct advice *advice)
+{
+    const struct explain *explain = search->explain;
+    const struct run *shown = explain->run;
+    const struct trial trial = {.seed = shown->seed,
+                                .event_limit = event_limit(explain),
+                                .shown = shown->scenario,
+                                .runs_on = true};
+    struct tried tried = {.score = advice->here};
+    if (advice->here.cut_short && !search->advices->here.broken)
+        run_round(
+            &(struct round){explain, &search->advices->aim, advice, &trial, 1, .results = &tried},
+            1);
+    bool graver = tried.score.gravest < search->advices->here.gravest &&
+                  tried.score.gravest != HARM_fault_not_fired;
+    tried_close(&tried);
+    return graver;
+}
+
 static void check(struct search *search)
 {
     struct advices *advices = search->advices;
@@ -482,7 +503,8 @@ static void check(struct search *search)
     for (uint32_t i = 0; i < advices->count && checked < most; i++) {
         struct advice *advice = &advices->items[i];
         if (!promises(advices, advice) || adds_nothing(search, advice) ||
-            (advice->remedy == REMEDY_REMOVES && checked + 1 == most))
+            (advice->remedy == REMEDY_REMOVES && checked + 1 == most) ||
+            does_graver_harm(search, advice))
             continue;
         if (checked++ == 0)
             run_before(search);
@@ -580,7 +602,7 @@ static void score_text(const struct aim *aim, const struct score *score, struct 
     else if (aim->focus == FOCUS_CATCH_UP)
         text_add(text, "%scaught up after %s", score->unended ? "not " : "", length.text);
     else if (aim->focus == FOCUS_LATENCY)
-        text_add(text, "%s", length.text);
+        text_add(text, "%s%s", score->unended ? "at least " : "", length.text);
     else if (aim->focus == FOCUS_START && score->unended)
         text_add(text, "never a leader");
     else if (aim->focus == FOCUS_START)
@@ -589,8 +611,9 @@ static void score_text(const struct aim *aim, const struct score *score, struct 
         text_add(text, aim->focus == FOCUS_PARTITIONS ? "no partition ever without a leader"
                                                       : "never without a leader");
     else
-        text_add(text, "%s%s without a leader",
-                 aim->focus == FOCUS_PARTITIONS ? "partitions in all " : "", length.text);
+        text_add(text, "%s%s%s without a leader",
+                 aim->focus == FOCUS_PARTITIONS ? "partitions in all " : "",
+                 score->unended ? "at least " : "", length.text);
 }
 
 static void seeds_text(const struct advices *advices, const struct advice *advice,
@@ -618,7 +641,7 @@ static void seeds_text(const struct advices *advices, const struct advice *advic
     if (advice->steadier && advice->median_ns * 10 > advice->median_before_ns * 9)
         text_add(text, " The leader changes %s times instead of %s.",
                  short_count(sum->changes).text, short_count(before->changes).text);
-    if (before->unended)
+    if (before->unended && advices->aim.focus != FOCUS_LATENCY)
         text_add(text, " %s at the end: %s instead of %s.",
                  advices->aim.focus == FOCUS_CATCH_UP ? "Followers behind" : "Without a leader",
                  short_count(sum->unended).text, short_count(before->unended).text);

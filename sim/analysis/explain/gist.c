@@ -6,8 +6,10 @@
 #include "sim/analysis/explain/cause.h"
 #include "sim/analysis/explain/connections.h"
 #include "sim/analysis/explain/gist.h"
+#include "sim/analysis/explain/harms.h"
 #include "sim/analysis/explain/partitions.h"
 #include "sim/analysis/explain/snapshots.h"
+#include "sim/observe/run/account.h"
 
 uint32_t longest_episode(const struct explain *explain)
 {
@@ -42,7 +44,10 @@ static uint64_t raft_harm_ns(const struct explain *explain)
 
 bool partitions_are_worst(const struct explain *explain)
 {
-    return !explain->cluster->stream->judge.broken &&
+    enum harm_id gravest = harms_gravest(explain->run->account.harms);
+    if (gravest == HARM_partitions_down)
+        return true;
+    return gravest != HARM_safety && gravest != HARM_no_leader &&
            explain->page.episodes[0].outcome != OUTCOME_OPEN &&
            (records_lost_gist(explain, NULL) ||
             partition_headline(explain, raft_harm_ns(explain), NULL));
@@ -59,27 +64,17 @@ bool catch_up_is_worst(const struct explain *explain)
            one->end_ns - one->begin_ns > without_ns(explain);
 }
 
-void headline_text(const struct explain *explain, struct text *text)
+/* What stood out in a run without a harm. */
+static void harmless_headline(const struct explain *explain, struct text *text)
 {
     const struct run *run = explain->run;
     uint32_t count = explain->page.episode_count - 1;
     bool open = explain->page.episodes[count].outcome == OUTCOME_OPEN;
-    if (run->cluster->stream->judge.broken)
-        text_add(text, "SAFETY BROKEN at %s: %s",
-                 short_instant(run->cluster->stream->judge.at_ns).text,
-                 run->cluster->stream->judge.rule);
-    else if (run->liveness_absent)
-        text_add(text, "LIVENESS ABSENT");
-    else if (latency_missed(run) != UINT32_MAX)
-        text_add(text, "%s was %s", run->findings[latency_missed(run)].expectation->text,
-                 run->findings[latency_missed(run)].got_text);
-    else if (open && (!count || longest_episode(explain) == count))
-        text_add(text, "NO %s AT THE END", has_controller(explain->run) ? "CONTROLLER" : "LEADER");
+    if (open && !count)
+        text_add(text, "the run ends before the first %s works",
+                 has_controller(run) ? "controller" : "leader");
     else if (catch_up_is_worst(explain))
         catch_up_text(run->cluster, troubled_catch_up(run), text);
-    else if (records_lost_gist(explain, NULL))
-        text_add(text, "%s acknowledged records lost",
-                 short_count(records_lost_gist(explain, NULL)).text);
     else if (partition_headline(explain, raft_harm_ns(explain), text))
         return;
     else if (count)
@@ -91,6 +86,27 @@ void headline_text(const struct explain *explain, struct text *text)
         text_add(text, "records waited for %s", name_of(explain, slow_replica(explain)));
     else
         text_add(text, "no leader was lost");
+}
+
+void headline_text(const struct explain *explain, struct text *text)
+{
+    const struct run *run = explain->run;
+    const struct judge *judge = &run->cluster->stream->judge;
+    const char *gap = run->account.harms ? "; " : "";
+    uint32_t latency = latency_missed(run);
+    if (judge->broken) {
+        text_add(text, "SAFETY BROKEN at %s: %s", short_instant(judge->at_ns).text, judge->rule);
+        return;
+    }
+    if (run->account.harms)
+        account_harm_text(run, harms_gravest(run->account.harms), text);
+    if (run->liveness_absent)
+        text_add(text, "%sLIVENESS ABSENT", gap);
+    else if (latency != UINT32_MAX)
+        text_add(text, "%s%s was %s", gap, run->findings[latency].expectation->text,
+                 run->findings[latency].got_text);
+    else if (!run->account.harms)
+        harmless_headline(explain, text);
 }
 
 /* ---- where the time went ---- */
@@ -321,6 +337,7 @@ void gist_text(const struct explain *explain, struct text *text)
         broken_text(explain, text);
         return;
     }
+    gravest_harm_gist(explain, text);
     if (latency_missed(run) != UINT32_MAX) {
         latency_text(explain, latency_missed(run), text);
         text_add(text, " ");
@@ -338,8 +355,9 @@ void gist_text(const struct explain *explain, struct text *text)
     if (count == 1)
         text_add(text, "The %s was lost once: ", office ? "controller" : "leader");
     else if (count) {
-        text_add(text, "The %s was lost %s times: %s of %s without one. ",
+        text_add(text, "The %s was lost %s times: %s%s of %s without one. ",
                  office ? "controller" : "leader", short_count(count).text,
+                 explain->page.episodes[count].outcome == OUTCOME_OPEN ? "at least " : "",
                  length_text(without_ns(explain)).text, length_text(run->simulated_ns).text);
         causes_text(explain, text);
         text_add(text, "The longest: ");
@@ -360,4 +378,5 @@ void gist_text(const struct explain *explain, struct text *text)
         text_add(text, " Liveness is %s.", run_liveness(run).text);
     partition_gist(explain, told, text);
     catch_up_gist(explain, text);
+    lesser_harms_gist(explain, text);
 }

@@ -4,7 +4,8 @@
 
 #include "sim/analysis/explain/words.h"
 
-/* The verdict in one line, and the gist of the run in a few sentences. */
+/* The gravest harm, or else what stood out, in one line; and the gist of the run in a few
+ * sentences. */
 void headline_text(const struct explain *explain, struct text *text);
 void gist_text(const struct explain *explain, struct text *text);
 /* Is the Raft leader the controller of a Kafka cluster? Chronik's electors are none. */

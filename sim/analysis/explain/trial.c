@@ -165,12 +165,15 @@ struct score score_of(const struct run *run, const struct aim *aim)
         .broken = run->cluster->stream->judge.broken,
         .decided = run->end != RUN_LIMIT && run->end != RUN_MISSED_TARGET,
         .missed = run->missed_count > 0,
+        .gravest = harms_gravest(run->account.harms),
+        .cut_short = run->account.open & run->account.harms,
         .terms = measures_terms(run->measures, &terms),
         .deposed = count_deposed(run),
     };
     if (aim->focus == FOCUS_LATENCY) {
         const struct value *got = &run->findings[aim->finding].got;
         score.decided &= got->known;
+        score.unended = run->findings[aim->finding].at_least;
         score.without_ns = (uint64_t)(got->number * (double)NS_PER_MS);
         return score;
     }
@@ -214,7 +217,8 @@ void trial_run(struct run *run, struct scenario *scenario, const struct trial *t
     struct run_options options = {.event_limit = trial->event_limit,
                                   .subscribe = subscribe,
                                   .context = &tried->faults,
-                                  .yardstick = trial->shown};
+                                  .yardstick = trial->shown,
+                                  .stops_at_duration = !trial->runs_on};
     if (trial->moved_ns)
         move(scenario, trial);
     run_execute(run, scenario, trial->seed, &options);

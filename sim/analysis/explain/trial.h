@@ -51,8 +51,10 @@ struct score {
     uint64_t without_ns; /* of the times that are looked at, an unended one up to the run's end;
                             LATENCY: what was expected to be shorter; LOST: records; TERMS: terms */
     uint32_t episodes, terms, unended;
-    uint32_t changes; /* leaders elected after the first */
-    uint32_t deposed; /* leaders, also of partitions, that were lost although they ran */
+    uint32_t changes;     /* leaders elected after the first */
+    uint32_t deposed;     /* leaders, also of partitions, that were lost although they ran */
+    enum harm_id gravest; /* HARM_COUNT: no harm */
+    bool cut_short;       /* it ends in a state that running on might end, or make worse */
     bool broken, decided, missed; /* missed: an expectation of the scenario */
 };
 
@@ -63,6 +65,7 @@ struct trial {
     uint64_t moved_ns; /* faults and clients begin up to so much later, by chance; 0: as written */
     uint64_t event_limit;
     const struct scenario *shown; /* whose timeouts tell an outage from latency */
+    bool runs_on;                 /* after its duration; trials that compare times do not */
 };
 
 struct tried {

@@ -181,6 +181,7 @@ static void add_run(const struct explain *explain, cJSON *tree)
 {
     struct lines lines = {0};
     struct text text = {0};
+    tree_add_harms(tree, explain->run);
     headline_text(explain, &text);
     add_text(tree, "headline", &text);
     text_clear(&text);

@@ -1,0 +1,180 @@
+#include "sim/analysis/explain/harms.h"
+
+#include "sim/analysis/explain/partitions.h"
+#include "sim/analysis/explain/snapshots.h"
+#include "sim/observe/metrics/waits.h"
+#include "sim/observe/run/account.h"
+
+enum { FAULTS_NAMED_MAX = 3 };
+
+/* "In effect then: crash n2 (line 6) from 0.100 s." */
+static void faults_text(const struct explain *explain, struct fault_query query, struct text *text)
+{
+    uint32_t count = 0;
+    query.lasting = true;
+    for (const struct deed *deed = NULL; (deed = fault_previous(explain->cluster, &query, deed));) {
+        if (count++ >= FAULTS_NAMED_MAX)
+            continue;
+        text_add(text, count == 1 ? "In effect then: " : "; ");
+        deed_words(explain, deed, text);
+        deed_time_text(explain, deed, &query, text);
+    }
+    if (count > FAULTS_NAMED_MAX)
+        text_add(text, "; and %s more", short_count(count - FAULTS_NAMED_MAX).text);
+    text_add(text, count ? "." : "No lasting fault was in effect then.");
+}
+
+/* While a state lasted; of any other harm, in the whole run. */
+static void faults_during(const struct explain *explain, enum harm_id id, struct text *text)
+{
+    uint64_t length_ns = explain->run->account.signs[id].length_ns;
+    uint64_t from_ns = harm_at(id)->kind == HARM_STATE ? explain->run->simulated_ns - length_ns : 0;
+    faults_text(explain, (struct fault_query){.during = timespan_since(from_ns)}, text);
+}
+
+static void stranded_text(const struct explain *explain, enum harm_id id, struct text *text)
+{
+    const struct fault_query down = {.running = true,
+                                     .effects = EFFECT(KEEPS_DOWN) | EFFECT(FAILS_WRITES)};
+    struct raft_set gone = {{0}};
+    if (harms_have(explain->run->account.from_sequel, id)) {
+        text_add(text, "The data was lost only when the run went on after its end: set a longer "
+                       "duration to see how.");
+        return;
+    }
+    for (uint32_t node = 1; node <= explain->cluster->node_count; node++) {
+        struct fault_query query = down;
+        query.node = node;
+        const struct deed *deed = fault_find(explain->cluster, query);
+        if (deed && fault_end_ns(deed) == NS_MAX && !explain->cluster->nodes[node]->running)
+            raft_set_add(&gone, node);
+    }
+    text_add(text, "Nothing in the scenario restarts ");
+    names_text(explain, &gone, text);
+    text_add(text, ", and no other node has that data. ");
+    faults_text(explain, down, text);
+}
+
+static void client_text(const struct explain *explain, uint32_t client, struct text *text)
+{
+    const struct client_plan *plan = &explain->page.scenario->clients[client - 1];
+    uint64_t since_ns = client_waits_since_ns(explain->run->measures, explain->cluster, client);
+    uint32_t running = 0;
+    uint64_t until_ns = client_stops_ns(plan);
+    text_add(text, "Client %u has had no success since it sent at %s", client,
+             short_at(since_ns).text);
+    if (until_ns < explain->run->simulated_ns)
+        text_add(text, ", and it stopped sending at %s", short_at(until_ns).text);
+    if (plan->placed) {
+        text_add(text, "; it is beside ");
+        names_text(explain, &plan->near, text);
+        for (uint32_t id = raft_set_next(&plan->near, 0); id; id = raft_set_next(&plan->near, id))
+            running += explain->cluster->nodes[id]->running;
+        if (!running)
+            text_add(text, ", which %s down", raft_set_count(&plan->near) == 1 ? "is" : "are");
+    }
+    text_add(text, ". ");
+}
+
+static void clients_text(const struct explain *explain, enum harm_id id, struct text *text)
+{
+    uint32_t longest = 0;
+    uint64_t first_ns = NS_MAX;
+    for (uint32_t client = 1; client <= explain->page.scenario->client_count; client++) {
+        uint64_t since_ns = client_waits_since_ns(explain->run->measures, explain->cluster, client);
+        longest = since_ns < first_ns ? client : longest;
+        first_ns = min_u64(first_ns, since_ns);
+    }
+    if (longest &&
+        explain->run->simulated_ns - first_ns >= explain->run->account.signs[id].ordinary_ns)
+        client_text(explain, longest, text);
+    faults_during(explain, id, text);
+}
+
+static void followers_text(const struct explain *explain, enum harm_id id, struct text *text)
+{
+    const struct harm_sign *sign = &explain->run->account.signs[id];
+    struct short_text since = short_at(explain->run->simulated_ns - sign->length_ns);
+    if (sign->subject)
+        text_add(text, "Since %s, %s has not applied all that is committed. ", since.text,
+                 name_of(explain, sign->subject));
+    else
+        text_add(text, "Since %s, entries are committed that no node has applied. ", since.text);
+    faults_during(explain, id, text);
+}
+
+static void churn_text(const struct explain *explain, enum harm_id id, struct text *text)
+{
+    uint32_t most = 0, most_count = 0;
+    for (uint32_t node = 1; node <= explain->cluster->node_count; node++) {
+        uint32_t count = 0;
+        for (uint32_t i = 0; i < explain->page.campaign_count; i++)
+            count += explain->page.campaigns[i].node == node && !explain->page.campaigns[i].prevote;
+        most = count > most_count ? node : most;
+        most_count = count > most_count ? count : most_count;
+    }
+    if (most)
+        text_add(text, "No node campaigned more often than %s: %s times. ", name_of(explain, most),
+                 short_count(most_count).text);
+    faults_during(explain, id, text);
+}
+
+static void not_fired_text(const struct explain *explain, enum harm_id id, struct text *text)
+{
+    uint32_t at = explain->run->account.signs[id].subject;
+    const struct item *item = &explain->page.scenario->items[at];
+    text_add(text, "The run did not test the %s", item->action->name);
+    item_text(explain, at + 1, text);
+    text_add(text, ": it ended at %s, before that began.",
+             short_at(explain->run->simulated_ns).text);
+}
+
+/* Do the sections on leaders, partitions, records and snapshots explain it? */
+static bool has_section(const struct explain *explain, enum harm_id id)
+{
+    const uint32_t always =
+        HARM_BIT(safety) | HARM_BIT(no_leader) | HARM_BIT(partitions_down) | HARM_BIT(long_outage);
+    const struct catch_up *catch_up = troubled_catch_up(explain->run);
+    if (id == HARM_data_lost)
+        return records_lost_gist(explain, NULL) > 0;
+    if (id == HARM_followers_behind)
+        return catch_up && catch_up->end == CATCH_UP_OPEN;
+    if (id == HARM_term_churn)
+        return explain->page.episode_count > 1;
+    return harms_have(always, id);
+}
+
+/* A harm without sentences of its own gets the faults that were in effect. */
+static void harm_gist(const struct explain *explain, enum harm_id id, struct text *text)
+{
+    static void (*const sentences[HARM_COUNT])(const struct explain *, enum harm_id,
+                                               struct text *) = {
+        [HARM_data_lost] = stranded_text,         [HARM_clients_unserved] = clients_text,
+        [HARM_followers_behind] = followers_text, [HARM_term_churn] = churn_text,
+        [HARM_fault_not_fired] = not_fired_text,
+    };
+    (sentences[id] ? sentences[id] : faults_during)(explain, id, text);
+}
+
+void gravest_harm_gist(const struct explain *explain, struct text *text)
+{
+    enum harm_id id = harms_gravest(explain->run->account.harms);
+    if (id == HARM_COUNT || has_section(explain, id))
+        return;
+    harm_gist(explain, id, text);
+    text_add(text, " ");
+}
+
+void lesser_harms_gist(const struct explain *explain, struct text *text)
+{
+    uint32_t harms = explain->run->account.harms;
+    for (uint32_t left = harms & (harms - 1) & ~harms_implied(harms); left; left &= left - 1) {
+        enum harm_id id = harms_gravest(left);
+        if (has_section(explain, id))
+            continue;
+        text_add(text, " Also, ");
+        account_harm_text(explain->run, id, text);
+        text_add(text, ". ");
+        harm_gist(explain, id, text);
+    }
+}
