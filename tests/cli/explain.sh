@@ -386,4 +386,4 @@ plan stranded '{"duration": "5s", "cluster": {"nodes": 3}, "clients": [{"propose
  "timeline": [{"at": "1s", "do": "isolate", "node": "n3"}, {"at": "3s", "do": "crash", "node": ["n1", "n2"]}]}'
 explain "$folder/stranded.json" --seeds 1
 holds "data on nodes that never return comes before the missing leader" \
-    says_like "^stranded, seed 1: [0-9]+ committed entries are only on .* Nothing in the scenario restarts n1 and n2"
+    says_like "^stranded, seed 1: [0-9]+ committed entr(y is|ies are) only on .* Nothing in the scenario restarts n1 and n2"

@@ -127,7 +127,7 @@ expect "to one that misses that bound too" 1 "$program" run "$folder/min.json" \
 expect "liveness that is absent only after the duration is shrunk" 0 shrink absent --set duration=1s
 holds "to a run that shows it without going on" sh -c "
     '$program' run '$folder/min.json' --format json >'$folder/run' && ! grep -q ran_on_ms '$folder/run'"
-plan stall '{"duration": "3s", "cluster": {"nodes": 3}, "clients": [{"propose": {"every": "100ms"}}],
- "timeline": [{"at": "2s", "do": "pause", "node": ["n1", "n2"], "for": "4s"}], "expect": {"commit_gap_ms": "<= 3s"}}'
+plan stall '{"duration": "3s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}, "clients": [{"propose": {"every": "100ms"}}],
+ "timeline": [{"at": "2.8s", "do": "crash", "node": "leader"}], "expect": {"commit_gap_ms": "<= 700ms"}}'
 expect "a bound that is missed only after the duration is shrunk" 0 shrink stall
-expect "to a run that misses it too" 1 "$program" run "$folder/min.json" --set 'expect={"commit_gap_ms": "<= 3s"}'
+expect "to a run that misses it too" 1 "$program" run "$folder/min.json" --set 'expect={"commit_gap_ms": "<= 700ms"}'

@@ -177,9 +177,12 @@ START_TEST(ending_a_run_early_neither_hides_nor_invents_a_harm)
 {
     const uint32_t compared =
         HARM_BIT(data_lost) | HARM_BIT(no_leader) | HARM_BIT(clients_unserved);
-    cJSON *base = cJSON_Parse("{\"cluster\": {\"nodes\": 3}, \"clients\": [{\"propose\": "
-                              "{\"every\": \"4s\", \"ask\": \"any\"}, \"at\": \"n2\"}]}");
-    const struct swarm swarm = {.file = "swarm", .base = base};
+    const char *text = "{\"cluster\": {\"nodes\": 3}, \"clients\": [{\"propose\": "
+                       "{\"every\": \"4s\", \"ask\": \"any\"}, \"at\": \"n2\"}]}";
+    struct json base;
+    struct error error;
+    ck_assert(json_open(&base, "base", text, strlen(text), &error));
+    const struct swarm swarm = {.file = "swarm", .base = base.root};
     struct coverage *nothing = allocate(1, sizeof *nothing);
     struct testbed *bed = testbed_open("swarm", nothing, 0);
     struct run *whole = run_new();
@@ -208,7 +211,7 @@ START_TEST(ending_a_run_early_neither_hides_nor_invents_a_harm)
     run_free(whole);
     testbed_close(bed);
     free(nothing);
-    cJSON_Delete(base);
+    json_close(&base);
 }
 END_TEST
 

@@ -148,6 +148,16 @@ static bool looks_unharmed(const struct run *run, uint64_t rest_ns)
     return true;
 }
 
+/* While a link flaps or loses packets, one request that was served says nothing of the next. */
+static bool clients_depend_on_luck(const struct cluster_state *cluster)
+{
+    const struct fault_query running = {.running = true};
+    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &running, deed));)
+        if (deed->turns || action_does(deed->action, EFFECT(LOSES_PACKETS)))
+            return any_client_goes_on(cluster->scenario);
+    return false;
+}
+
 /* The rest of a settled run without a sign of harm would be the same over and over, so it ends
  * early. Any other run goes on to its duration: a harm is only ever reported of a whole run.
  * Returns how many new states the run reached until it first settled. */
@@ -165,7 +175,8 @@ static uint32_t run_as_needed(struct testbed *bed, const struct scenario *scenar
             continue;
         uint64_t served_ns = max_u64(calm_ns, health_of(run->cluster)->serving_since_ns);
         look_ns = all_tried_ns(scenario, served_ns) + rest_ns;
-        if (now_ns >= look_ns && looks_unharmed(run, rest_ns))
+        if (now_ns >= look_ns && !clients_depend_on_luck(run->cluster) &&
+            looks_unharmed(run, rest_ns))
             break;
         look_ns = max_u64(look_ns, now_ns + rest_ns / SETTLED_TIMEOUTS);
     }

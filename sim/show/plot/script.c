@@ -11,7 +11,7 @@ enum {
     MARGIN = 20,
     TITLE = 24,
     SUBTITLE = 48,
-    SETTINGS = 68,
+    SUBTITLE_ROW = 20,
     HEAD = 88,
     ROW = 22,
     LANE = 40,
@@ -96,8 +96,31 @@ static struct short_text filling(const struct look_style *style)
 
 /* ---- its parts, from top to bottom ---- */
 
-/* The verdict in its colour, then the harms, the gravest first. */
-static void verdict_line(const struct sheet *sheet)
+/* The verdict, then the harms, the gravest first. Returns where its second line begins, which is
+ * its end if one line holds it. */
+static size_t subtitle_text(const struct run *run, struct text *text)
+{
+    struct text outages = {0};
+    run_outages_text(run, &outages);
+    const char *joint = *verdict_joint(run) || !outages.count ? verdict_joint(run) : ": ";
+    text_add(text, "%s%s%s", verdict_headline(run), joint, text_of(&outages));
+    text_close(&outages);
+    size_t end = text_fitting(text_of(text), SUBTITLE_COLUMNS);
+    while (end < text->count && text->data[end - 1] != ' ')
+        end--;
+    return end;
+}
+
+static uint32_t head_height(const struct run *run)
+{
+    struct text text = {0};
+    size_t second = subtitle_text(run, &text);
+    uint32_t height = HEAD + (second < text.count ? SUBTITLE_ROW : 0);
+    text_close(&text);
+    return height;
+}
+
+static void subtitle(const struct sheet *sheet)
 {
     static const char *const styles[] = {
         [LIGHT_GREEN] = "left font ',10' tc rgb '#00694e'",
@@ -105,15 +128,16 @@ static void verdict_line(const struct sheet *sheet)
         [LIGHT_RED] = "left font ',10' tc rgb '#b3261e'",
     };
     const struct run *run = sheet->plot->report->run;
-    struct text outages = {0}, text = {0}, clipped = {0};
-    run_outages_text(run, &outages);
-    const char *joint = *verdict_joint(run) || !outages.count ? verdict_joint(run) : ": ";
-    text_add(&text, "%s%s%s", verdict_headline(run), joint, text_of(&outages));
-    draw_clipped(text_of(&text), SUBTITLE_COLUMNS, &clipped);
-    put(sheet, MARGIN, SUBTITLE, text_of(&clipped), styles[run_light(run)]);
-    text_close(&outages);
+    struct text text = {0}, line = {0};
+    size_t second = subtitle_text(run, &text);
+    text_bytes(&line, text.data, second);
+    put(sheet, MARGIN, SUBTITLE, text_of(&line), styles[run_light(run)]);
+    text_clear(&line);
+    draw_clipped(text.data + second, SUBTITLE_COLUMNS, &line);
+    if (line.count)
+        put(sheet, MARGIN, SUBTITLE + SUBTITLE_ROW, text_of(&line), styles[run_light(run)]);
     text_close(&text);
-    text_close(&clipped);
+    text_close(&line);
 }
 
 static void title(const struct sheet *sheet)
@@ -124,7 +148,7 @@ static void title(const struct sheet *sheet)
     draw_clipped(scenario->name, TITLE_COLUMNS - 24, &name);
     text_add(&text, "%s, seed %" PRIu64, text_of(&name), run->seed);
     put(sheet, MARGIN, TITLE, text_of(&text), "left font ',14'");
-    verdict_line(sheet);
+    subtitle(sheet);
     text_clear(&text);
     text_add(&text, "%s simulated", short_duration(run->simulated_ns).text);
     text_add(&text, "; %u node%s", scenario->node_count, scenario->node_count == 1 ? "" : "s");
@@ -135,7 +159,8 @@ static void title(const struct sheet *sheet)
              run->trace_hash);
     if (text.count > SUBTITLE_COLUMNS)
         text.data[text.count = needed] = '\0';
-    put(sheet, MARGIN, SETTINGS, text_of(&text), "left font ',10' tc rgb '" GREY "'");
+    put(sheet, MARGIN, sheet->faults - SUBTITLE_ROW, text_of(&text),
+        "left font ',10' tc rgb '" GREY "'");
     text_close(&name);
     text_close(&text);
 }
@@ -362,7 +387,7 @@ static void arrange(struct sheet *sheet)
     add_command(&sheet->foot, "again  ", text_of(&command), COMMAND_COLUMNS);
     text_close(&command);
     uint32_t rows = plot_rows(sheet->plot);
-    sheet->faults = HEAD;
+    sheet->faults = head_height(sheet->plot->report->run);
     sheet->gauges = sheet->lanes = sheet->faults + (rows ? rows * ROW + 4 : 0);
     for (uint32_t gauge = 0; gauge < ISR_GAUGE_COUNT; gauge++)
         sheet->lanes += sheet->plot->most[gauge] ? GAUGE : 0;
