@@ -129,6 +129,15 @@ static void not_fired_text(const struct explain *explain, enum harm_id id, struc
              short_at(explain->run->simulated_ns).text);
 }
 
+static bool most_terms_began_in_outages(const struct run *run)
+{
+    const struct term_begun *terms;
+    uint32_t count = measures_terms(run->measures, &terms), in_outages = 0;
+    for (uint32_t i = 0; i < count; i++)
+        in_outages += terms[i].episode != NO_EPISODE;
+    return in_outages * 2 > count;
+}
+
 /* Do the sections on leaders, partitions, records and snapshots explain it? */
 static bool has_section(const struct explain *explain, enum harm_id id)
 {
@@ -140,7 +149,7 @@ static bool has_section(const struct explain *explain, enum harm_id id)
     if (id == HARM_followers_behind)
         return catch_up && catch_up->end == CATCH_UP_OPEN;
     if (id == HARM_term_churn)
-        return explain->page.episode_count > 1;
+        return most_terms_began_in_outages(explain->run);
     return harms_have(always, id);
 }
 

@@ -151,11 +151,9 @@ static bool looks_unharmed(const struct run *run, uint64_t rest_ns)
 /* While a link flaps or loses packets, one request that was served says nothing of the next. */
 static bool clients_depend_on_luck(const struct cluster_state *cluster)
 {
-    const struct fault_query running = {.running = true};
-    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &running, deed));)
-        if (deed->turns || action_does(deed->action, EFFECT(LOSES_PACKETS)))
-            return any_client_goes_on(cluster->scenario);
-    return false;
+    const struct fault_query by_chance = {.running = true,
+                                          .effects = EFFECT(FLAPS_LINKS) | EFFECT(LOSES_PACKETS)};
+    return any_client_goes_on(cluster->scenario) && fault_find(cluster, by_chance);
 }
 
 /* The rest of a settled run without a sign of harm would be the same over and over, so it ends
