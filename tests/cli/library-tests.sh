@@ -57,6 +57,11 @@ expect "shrink aims at a later rule" 0 "$program" shrink storm-of-cuts --seed "$
 holds "  the small scenario expects it" grep -q 'broken:leader-completeness' "$folder/min.json"
 expect "  and passes while it breaks" 0 "$program" run "$folder/min.json" --backend "$hasty"
 expect "  but not once that is fixed" 1 "$program" run "$folder/min.json" --backend "$plain"
+plan cut-short '{"duration": "1.1s", "cluster": {"nodes": 3}, "clients": [{"propose": {"every": "100ms"}}],
+    "timeline": [{"at": "1s", "do": "isolate", "node": "leader"}]}'
+expect "a run that goes on is not rehearsed for a simulated hour" 0 \
+    bash -c 'ulimit -t 5 && exec "$@"' - "$program" run "$folder/cut-short.json" --backend "$plain" --format json
+holds "  although it does go on" field '.ran_on_ms > 0'
 refused "a rule that the run does not reach is refused" "continue_after=until-loss" shrink "$folder/harmless.json" \
     --backend "$hasty" --rule leader-completeness --out "$folder/none.json"
 refused "so is one that does not exist" 'did you mean "log-matching"' shrink storm-of-cuts --rule log-maching \
@@ -64,18 +69,20 @@ refused "so is one that does not exist" 'did you mean "log-matching"' shrink sto
 
 # ---- catching up ----
 
-lag() # what it shows, timeline, bounds
+lag() # what it shows, timeline, bounds, exit status
 {
     plan lag '{"duration": "5s", "cluster": {"nodes": 3, "raft": {"flavor": "etcd"}},
         "clients": [{"propose": {"every": "100ms"}}],
         "timeline": ['"$2"'], "expect": {"followers.lag_ms": '"$3"'}}'
-    expect "$1" 0 "$program" run "$folder/lag.json"
+    expect "$1" "${4:-0}" "$program" run "$folder/lag.json"
 }
 lag "a follower that returns catches up at once" '{"at": "1s", "do": "crash", "node": "follower", "for": "2s"}' \
     '["> 0ms", "< 300ms"]'
 lag "one that is down does not count" '{"at": "1s", "do": "crash", "node": "follower"}' '"< 100ms"'
 lag "nor does one that is cut off" '{"at": "1s", "do": "isolate", "node": "follower"}' '"< 100ms"'
-lag "one that gets only heartbeats lags to the end" '{"at": "1s", "do": "drop", "kinds": ["append"], "to": "follower"}' \
-    '["> 3800ms", "<= 4s"]'
+starved='{"at": "1s", "do": "drop", "kinds": ["append"], "to": "follower"}'
+lag "one that gets only heartbeats lags to the end" "$starved" '"> 3800ms"'
+tells "  for all 4 s" "has not caught up for 4 s"
+lag "  and beyond it, so no upper bound holds" "$starved" '"<= 4s"' 1
 lag "without a leader there is no value" '{"at": "1s", "do": "crash", "node": "follower"},
     {"at": "2s", "do": "crash", "node": "leader"}' '"== null"'

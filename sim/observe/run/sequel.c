@@ -148,6 +148,7 @@ bool sequel_run(struct run *run)
         return false;
     struct run_options options = run->sequel_options;
     options.run_on_ns = SEQUEL_MAX_NS;
+    options.rehearse_ns = question.limit_ns;
     uint64_t events = run->cluster->popped + SEQUEL_EVENTS_MAX;
     options.event_limit = options.event_limit ? min_u64(options.event_limit, events) : events;
     if (!run->sequel)

@@ -55,6 +55,7 @@ struct run_options {
     const struct driver *driver;        /* NULL: the simulation; only for run_execute */
     bool stops_at_duration; /* never runs on: for callers that read metrics, and no verdict */
     uint64_t run_on_ns;     /* of a sequel: how long it may go on after the duration */
+    uint64_t rehearse_ns;   /* of a sequel: where a library's rehearsal stops; 0: at the end */
     /* More observers (traces, strips): called after the invariants are subscribed. */
     void (*subscribe)(void *context, const struct cluster_state *cluster);
     void *context;

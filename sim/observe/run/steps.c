@@ -110,7 +110,8 @@ static void rehearse(void *context)
 {
     const struct rehearsal *rehearsal = context;
     prepare(rehearsal->run, rehearsal->scenario, rehearsal->seed, &rehearsal->options);
-    while (run_step(rehearsal->run))
+    uint64_t until_ns = rehearsal->options.rehearse_ns ? rehearsal->options.rehearse_ns : NS_MAX;
+    while (run_step(rehearsal->run) && rehearsal->run->cluster->now_ns <= until_ns)
         ;
     run_free(rehearsal->run);
 }
