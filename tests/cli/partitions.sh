@@ -150,3 +150,7 @@ apart run '{"at": "10s", "do": "crash", "node": ["n5", "n6", "n7"], "for": "30s"
     {"at": "12s", "do": "stop", "node": ["n1", "n2", "n3", "n4"], "for": "30s"},
     {"at": "25s", "do": "crash", "node": ["n1", "n2", "n3", "n4"], "power": true, "for": "5s"}'
 holds "brokers close their logs although no controller answers their shutdown" said 'unknown, 0 lost'
+
+# Reordered records leave holes in the logs of Chronik's followers: 23 of 4,038.
+expect "a leader that never returns takes only the records that no follower has" 0 \
+    "$program" run detect-chronik-2.2.7 --set 'expect={"data.lost": [">= 1", "<= 100"]}'

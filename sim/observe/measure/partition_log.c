@@ -220,6 +220,20 @@ static uint64_t surviving_end(const struct cluster_state *cluster, uint32_t part
     return end;
 }
 
+/* A log with a hole parts from the leader's there, but has the later records at their offsets. */
+static bool survives(const struct cluster_state *cluster, uint32_t partition,
+                     const struct acked *acked, const struct raft_set *gone)
+{
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        const struct replica *other =
+            raft_set_has(gone, id) ? NULL : broker_replica(cluster, id, partition);
+        if (other && acked->offset < other->end &&
+            replica_record_at(other, acked->offset)->record == acked->record)
+            return true;
+    }
+    return false;
+}
+
 uint64_t partition_logs_stranded(const struct partition_logs *logs,
                                  const struct cluster_state *cluster, const struct raft_set *gone)
 {
@@ -229,8 +243,11 @@ uint64_t partition_logs_stranded(const struct partition_logs *logs,
         if (!log->acked.count || !raft_set_has(gone, log->leader))
             continue;
         uint64_t end = surviving_end(cluster, partition, log->leader, gone);
-        for (uint64_t i = log->acked.count; i > 0 && acked_at(log, i - 1)->highest >= end; i--)
-            count += acked_at(log, i - 1)->record && acked_at(log, i - 1)->offset >= end;
+        for (uint64_t i = log->acked.count; i > 0 && acked_at(log, i - 1)->highest >= end; i--) {
+            const struct acked acked = *acked_at(log, i - 1);
+            count +=
+                acked.record && acked.offset >= end && !survives(cluster, partition, &acked, gone);
+        }
     }
     return count;
 }
