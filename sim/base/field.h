@@ -33,6 +33,14 @@ enum field_kind {
 struct reader;
 struct cJSON;
 
+/* What a scenario must do to the cluster for a setting to matter. */
+struct exercise {
+    const char *fault; /* "a crash of the leader" */
+    /* Metrics, with blanks between; or NULL. The setting is judged only if one of them is above 0
+     * in some run, or is a metric of episodes that is compared. */
+    const char *signs;
+};
+
 struct field {
     const char *name; /* NULL ends the table */
     enum field_kind kind;
@@ -45,7 +53,8 @@ struct field {
     size_t given;               /* offset of a bool set true when the key is there; 0: none */
     /* FIELD_SPECIAL: reads `value` into the member at `offset`; see sim/scenario/bind.h. */
     bool (*read)(struct reader *reader, const struct cJSON *value, void *member);
-    const char *schema; /* FIELD_SPECIAL: its name among the schema's definitions */
+    const char *schema;              /* FIELD_SPECIAL: its name among the schema's definitions */
+    const struct exercise *exercise; /* of settings; NULL: no special fault is needed */
 };
 
 /* What a kind of field is called in the schema, and what a refusal says was expected. */

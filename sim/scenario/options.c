@@ -146,15 +146,43 @@ const char *const sync_blocks_names[] = {[SYNC_BLOCKS_WRITES] = "writes",
     {                                                                                              \
         {__VA_ARGS__}, way, BRACED how                                                             \
     }
-#define TICKS(key, how, text)                                                                      \
+#define TICKS(key, how, ...)                                                                       \
     ROW_OF(WAY_TICKS, how, .name = key, .kind = FIELD_COUNT, .low = 1, .high = TICKS_MAX,          \
-           .help = text)
-#define SWITCH(key, how, text) ROW_OF(WAY_ANY, how, .name = key, .kind = FIELD_BOOL, .help = text)
-#define CHOICE(key, list, how, text)                                                               \
-    ROW_OF(WAY_ANY, how, .name = key, .kind = FIELD_CHOICE, .choices = list, .help = text)
-#define LIMIT(key, most, how, text)                                                                \
-    ROW_OF(WAY_ANY, how, .name = key, .kind = FIELD_COUNT, .high = most, .help = text)
-#define VALUE(key, what, way, how, text) ROW_OF(way, how, .name = key, .kind = what, .help = text)
+           .help = __VA_ARGS__)
+#define SWITCH(key, how, ...)                                                                      \
+    ROW_OF(WAY_ANY, how, .name = key, .kind = FIELD_BOOL, .help = __VA_ARGS__)
+#define CHOICE(key, list, how, ...)                                                                \
+    ROW_OF(WAY_ANY, how, .name = key, .kind = FIELD_CHOICE, .choices = list, .help = __VA_ARGS__)
+#define LIMIT(key, most, how, ...)                                                                 \
+    ROW_OF(WAY_ANY, how, .name = key, .kind = FIELD_COUNT, .high = most, .help = __VA_ARGS__)
+#define VALUE(key, what, way, how, ...)                                                            \
+    ROW_OF(way, how, .name = key, .kind = what, .help = __VA_ARGS__)
+
+/* What exercises the options. */
+static const struct exercise leader_loss = {
+    "a crash of the leader (with KRaft, of the active controller)",
+    "outage.count startup.total_ms"};
+static const struct exercise split_vote = {"a crash of the leader that is followed by a split vote",
+                                           NULL};
+static const struct exercise rejoining = {"a follower that is isolated and comes back", NULL};
+static const struct exercise leader_cut_off = {"a leader that is isolated from its followers",
+                                               NULL};
+static const struct exercise removal = {"a remove-node of the leader", NULL};
+static const struct exercise two_changes = {"two changes of members at once", NULL};
+static const struct exercise reading = {"a client that reads while the leader is isolated", NULL};
+static const struct exercise slow_disk = {"a slow or stalled disk", NULL};
+static const struct exercise backlog = {"a follower that restarts after it has missed many entries",
+                                        NULL};
+static const struct exercise pausing = {"a pause of a node", NULL};
+static const struct exercise clock_jump = {"a clock-jump", NULL};
+static const struct exercise restarting = {"a restart of a node", NULL};
+static const struct exercise stopping = {"a stop of the leader", NULL};
+static const struct exercise dead_nodes = {"nodes that crash and stay down for long", NULL};
+static const struct exercise asking = {"a client that waits for answers while the leader crashes",
+                                       NULL};
+static const struct exercise snapshots = {"a follower that falls behind by more entries than the "
+                                          "leader keeps, and cluster.raft.snapshot.size or restore",
+                                          "snapshots.catch_up_ms"};
 
 static const struct option options_table[] = {
     CHOICE("flavor", flavors, MEMBER(raft.flavor), "whose details the protocol follows"),
@@ -165,118 +193,152 @@ static const struct option options_table[] = {
     VALUE("tick", FIELD_DURATION, WAY_TICKS, MEMBER(raft.tick_ns),
           "what all timers count, such as 100ms"),
     TICKS("election_ticks", APPLY(apply_election_ticks),
-          "E: timeouts are drawn from E to 2E - 1 ticks; leases and quorum checks last E"),
-    TICKS("min_election_ticks", MEMBER(raft.election_min), "least timeout in ticks, instead of E"),
+          "E: timeouts are drawn from E to 2E - 1 ticks; leases and quorum checks last E",
+          .exercise = &leader_loss),
+    TICKS("min_election_ticks", MEMBER(raft.election_min), "least timeout in ticks, instead of E",
+          .exercise = &leader_loss),
     TICKS("max_election_ticks", APPLY(apply_max_election_ticks),
-          "timeouts stay below so many ticks, instead of 2E"),
+          "timeouts stay below so many ticks, instead of 2E", .exercise = &leader_loss),
     TICKS("heartbeat_ticks", MEMBER(raft.heartbeat), "ticks between a leader's heartbeats"),
     VALUE("election_timeout", FIELD_RANGE, WAY_RANGES, APPLY(apply_election_timeout),
-          "[min, max], both included; leases and quorum checks last min"),
+          "[min, max], both included; leases and quorum checks last min", .exercise = &leader_loss),
     VALUE("heartbeat", FIELD_DURATION, WAY_RANGES, MEMBER(raft.heartbeat),
           "time between a leader's heartbeats"),
     VALUE("candidate_timeout", FIELD_RANGE, WAY_ANY, APPLY(apply_candidate_timeout),
-          "[min, max] for candidates, instead of the election timeout; whole ticks, if any"),
+          "[min, max] for candidates, instead of the election timeout; whole ticks, if any",
+          .exercise = &leader_loss),
     CHOICE(
         "election_timer", election_timers, MEMBER(raft.election_timer),
         "\"restart\": each message of the leader restarts it; \"poll\": it runs on, and a follower "
         "campaigns at its end if the leader was silent for the least timeout (hashicorp/raft), "
-        "\"poll-whole\": for the whole one (Ratis); default: restart"),
+        "\"poll-whole\": for the whole one (Ratis); default: restart",
+        .exercise = &leader_loss),
     VALUE("timeout_grain", FIELD_DURATION, WAY_RANGES, MEMBER(raft.grain),
-          "timeouts are rounded to the nearest multiple of this, such as 1ms; default: 1ns"),
+          "timeouts are rounded to the nearest multiple of this, such as 1ms; default: 1ns",
+          .exercise = &split_vote),
     LIMIT("backoff", BACKOFF_MAX, MEMBER(raft.backoff),
-          "a candidate's range doubles with each failed term, at most so often; 0: never"),
-    SWITCH("pre_vote", MEMBER(raft.pre_vote), "candidates ask first whether they could win"),
+          "a candidate's range doubles with each failed term, at most so often; 0: never",
+          .exercise = &split_vote),
+    SWITCH("pre_vote", MEMBER(raft.pre_vote), "candidates ask first whether they could win",
+           .exercise = &rejoining),
     SWITCH("pre_vote_ignores_log", MEMBER(raft.pre_vote_ignores_log),
            "voters grant a pre-vote without comparing logs, so a node that is behind can begin a "
-           "term that it cannot win (NuRaft)"),
+           "term that it cannot win (NuRaft)",
+           .exercise = &rejoining),
     SWITCH("check_quorum", MEMBER(raft.check_quorum),
-           "leaders that reach no quorum step down; voters that hear a leader refuse others"),
+           "leaders that reach no quorum step down; voters that hear a leader refuse others",
+           .exercise = &leader_cut_off),
     VALUE("quorum_timeout", FIELD_DURATION, WAY_ANY, APPLY(apply_quorum_timeout),
           "a leader steps down once no quorum has answered it for this long; unlike check_quorum, "
-          "this makes no voter refuse candidates; default: never"),
-    SWITCH("sticky", MEMBER(raft.sticky), "voters that hear a leader refuse others, in any case"),
+          "this makes no voter refuse candidates; default: never",
+          .exercise = &leader_cut_off),
+    SWITCH("sticky", MEMBER(raft.sticky), "voters that hear a leader refuse others, in any case",
+           .exercise = &rejoining),
     SWITCH("refuse_until_timeout", MEMBER(raft.refuse_until_timeout),
            "with check_quorum or sticky: voters that hear a leader refuse others until their own "
-           "election timeout ends, not only for the least one (hashicorp/raft, dqlite, Kafka 4)"),
+           "election timeout ends, not only for the least one (hashicorp/raft, dqlite, Kafka 4)",
+           .exercise = &rejoining),
     SWITCH(
         "candidates_refuse", MEMBER(raft.candidates_refuse),
-        "a candidate gives no vote to the newer term that makes it a follower (a common mistake)"),
+        "a candidate gives no vote to the newer term that makes it a follower (a common mistake)",
+        .exercise = &split_vote),
     VALUE("priority", FIELD_INTEGER, WAY_ANY, MEMBER(raft.priority),
-          "raft-rs: refuses candidates of a lower one, unless their log is longer"),
+          "raft-rs: refuses candidates of a lower one, unless their log is longer",
+          .exercise = &split_vote),
     SWITCH("step_down_on_removal", MEMBER(raft.step_down_on_removal),
-           "a removed or demoted leader steps down"),
+           "a removed or demoted leader steps down", .exercise = &removal),
     SWITCH("unchecked_changes", MEMBER(raft.unchecked_changes),
-           "a leader takes a change of members though another is under way"),
+           "a leader takes a change of members though another is under way",
+           .exercise = &two_changes),
     CHOICE(
         "read", reads, MEMBER(raft.read),
         "how reads are answered: \"index\", the leader asks a quorum whether it leads; \"lease\", "
-        "it trusts check_quorum; \"local\", any node as it is; default: index"),
+        "it trusts check_quorum; \"local\", any node as it is; default: index",
+        .exercise = &reading),
     VALUE(
         "read_lease", FIELD_DURATION, WAY_ANY, MEMBER(raft.read_lease_ns),
-        "lease: trusts only so long after it last asked a quorum (TiKV); default: no limit (etcd)"),
+        "lease: trusts only so long after it last asked a quorum (TiKV); default: no limit (etcd)",
+        .exercise = &reading),
     SWITCH("async_storage", APPLY(apply_async_storage),
-           "only votes and acknowledgements wait for disks"),
+           "only votes and acknowledgements wait for disks", .exercise = &slow_disk),
     CHOICE("self_vote", self_votes, MEMBER(raft.self_vote_durable),
-           "when a candidate's own vote counts: at once, or when it is on disk"),
+           "when a candidate's own vote counts: at once, or when it is on disk",
+           .exercise = &slow_disk),
     SWITCH("leader_writes_first", MEMBER(raft.leader_writes_first),
-           "a leader writes its entries before it sends them, not meanwhile"),
+           "a leader writes its entries before it sends them, not meanwhile",
+           .exercise = &slow_disk),
     LIMIT("max_inflight", INFLIGHT_MAX, MEMBER(raft.inflight_max),
-          "appends unacknowledged to one follower; 0: no limit"),
+          "appends unacknowledged to one follower; 0: no limit", .exercise = &backlog),
     LIMIT("max_entries", INFLIGHT_MAX, MEMBER(raft.entries_max),
-          "entries in one append; 0: no limit"),
+          "entries in one append; 0: no limit", .exercise = &backlog),
     ROW_OF(WAY_ANY, APPLY(apply_tick_phase), .name = "tick_phase", .kind = FIELD_SPECIAL,
            .schema = "tick_phase",
            .help = "where in a tick the node's ticks fall: \"random\", or a duration"),
     CHOICE("missed_ticks", missed_ticks, MEMBER(burst),
-           "after a pause, ticks that were missed are skipped, or made up in a burst"),
+           "after a pause, ticks that were missed are skipped, or made up in a burst",
+           .exercise = &pausing),
     CHOICE("sync_blocks", sync_blocks_names, MEMBER(host.sync_blocks),
            "what waits for a disk write, unless \"disk\" says it: \"writes\", what depends on it; "
            "\"loop\", also the node's ticks and all that it sends (etcd); \"node\", everything; "
-           "default: writes"),
+           "default: writes",
+           .exercise = &slow_disk),
     CHOICE(
         "timer_clock", timer_clocks, MEMBER(host.monotonic),
         "what timers follow: the \"wall\" clock, which may be set, or a \"monotonic\" one, which "
-        "no clock-jump reaches; default: wall"),
+        "no clock-jump reaches; default: wall",
+        .exercise = &clock_jump),
     SWITCH("skip_first_ticks", MEMBER(host.skip_first_ticks),
            "after a start, E - 2 ticks are skipped once two peers are connected, and E - 1 by a "
-           "single member (etcd)"),
+           "single member (etcd)",
+           .exercise = &restarting),
     VALUE("peer_backoff", FIELD_RANGE, WAY_ANY, APPLY(apply_peer_backoff),
           "[min, max]: how long a leader waits before it contacts a peer again that it could not "
-          "reach, twice as long each time (hashicorp/raft); default: not at all"),
+          "reach, twice as long each time (hashicorp/raft); default: not at all",
+          .exercise = &rejoining),
     SWITCH("restore_blocks", MEMBER(host.restore_blocks),
            "a follower acknowledges a snapshot only when it has restored it, so it gets no entries "
-           "meanwhile (hashicorp/raft)"),
+           "meanwhile (hashicorp/raft)",
+           .exercise = &snapshots),
     SWITCH("stop_hands_over", MEMBER(host.hands_over),
-           "on SIGTERM a leader transfers its leadership before it exits (etcd)"),
+           "on SIGTERM a leader transfers its leadership before it exits (etcd)",
+           .exercise = &stopping),
     SWITCH("stop_leaves", MEMBER(host.leaves),
            "on SIGTERM a node leaves the cluster, and waits up to 5 s for its removal before it "
-           "exits (Consul's and Nomad's leave_on_terminate)"),
+           "exits (Consul's and Nomad's leave_on_terminate)",
+           .exercise = &stopping),
     VALUE("remove_dead_after", FIELD_DURATION, WAY_ANY, MEMBER(host.dead_after_ns),
           "every 10 s the leader removes members that have been down or cut off for this long, but "
-          "fewer than half of the voters (autopilot's cleanup_dead_servers); default: 0s, never"),
+          "fewer than half of the voters (autopilot's cleanup_dead_servers); default: 0s, never",
+          .exercise = &dead_nodes),
     LIMIT("min_voters", RAFT_VOTERS_MAX, MEMBER(host.min_voters),
-          "remove_dead_after leaves at least so many voters (autopilot's min_quorum); default: 0"),
+          "remove_dead_after leaves at least so many voters (autopilot's min_quorum); default: 0",
+          .exercise = &dead_nodes),
     SWITCH("rejoin", APPLY(apply_rejoin),
            "a node that left or was removed as dead is added again when it returns, and votes "
-           "after 10 to 20 s (Consul, Nomad); default: true"),
+           "after 10 to 20 s (Consul, Nomad); default: true",
+           .exercise = &dead_nodes),
     VALUE("exit_on_removal", FIELD_DURATION, WAY_ANY, APPLY(apply_exit_on_removal),
           "a node's process exits this long after it learned that it was removed (etcd: 1s); "
-          "default: it runs on"),
+          "default: it runs on",
+          .exercise = &removal),
     CHOICE(
         "followers", followers, MEMBER(host.refuses),
         "what followers do with commands of clients that wait for answers (those with \"at\", "
         "\"timeout\" or \"one_at_a_time\"): \"forward\" them to the leader, or \"refuse\" them and "
-        "name it; default: forward"),
+        "name it; default: forward",
+        .exercise = &asking),
     VALUE(
         "request_timeout", FIELD_DURATION, WAY_ANY, MEMBER(host.request_ns),
         "a node fails the command of such a client if it is not applied within this and two "
         "election timeouts; without a leader the command waits for one (etcd); default: no limit, "
-        "but without a leader it is refused at once"),
+        "but without a leader it is refused at once",
+        .exercise = &asking),
     ROW_OF(WAY_ANY, APPLY(apply_snapshot), .name = "snapshot", .kind = FIELD_SPECIAL,
            .schema = "snapshot",
            .help = "log compaction: {\"every\": entries, \"keep\": entries, \"size\": bytes, "
                    "\"make\": time, \"restore\": time, \"interval\": time, \"hold\": time}; "
-                   "default: never"),
+                   "default: never",
+           .exercise = &snapshots),
 #define X(id, key, text) SWITCH(key, APPLY(apply_##id), text),
     HOST_FAULTS(X)
 #undef X

@@ -9,6 +9,20 @@ enum { TOPIC_NAME_MAX = 249 /* Kafka's limit */ };
 #define PART(key, how, definition, text)                                                           \
     .name = key, .kind = FIELD_SPECIAL, .read = how, .schema = definition, .help = text
 
+/* What exercises the settings. */
+static const struct exercise broker_loss = {"a crash of a broker that leads a partition", NULL};
+static const struct exercise lagging = {
+    "a broker that is slow or cut off from a partition's leader, but keeps its session", NULL};
+static const struct exercise returning = {
+    "a crash of a broker that comes back, and a run longer than the time between two rebalances",
+    NULL};
+static const struct exercise few_replicas = {
+    "crashes of so many brokers that fewer replicas than that are in sync", NULL};
+static const struct exercise last_replica = {
+    "a crash of the last replica in sync while another replica runs", NULL};
+static const struct exercise power_loss = {
+    "a crash with \"power\": true of all replicas of a partition", NULL};
+
 /* ---- topics ---- */
 
 /* One topic as it is given. */
@@ -42,16 +56,19 @@ const struct field topic_fields[] = {
      .offset = offsetof(struct topic, min_insync),
      .low = 1,
      .high = METADATA_REPLICAS_MAX,
-     .help = "a produce with acks all needs so many replicas in sync, or all of fewer; default: 1"},
+     .help = "a produce with acks all needs so many replicas in sync, or all of fewer; default: 1",
+     .exercise = &few_replicas},
     {.name = "unclean_leader_election",
      .kind = FIELD_BOOL,
      .offset = offsetof(struct topic, unclean),
-     .help = "a replica out of sync may lead rather than none; default: false"},
+     .help = "a replica out of sync may lead rather than none; default: false",
+     .exercise = &last_replica},
     {.name = "flush_each_record",
      .kind = FIELD_BOOL,
      .offset = offsetof(struct topic, flushes),
      .help = "a record is on disk before it is acknowledged (Kafka: flush.messages=1); then writes "
-             "of these brokers to partition logs take disk.fsync; default: false"},
+             "of these brokers to partition logs take disk.fsync; default: false",
+     .exercise = &power_loss},
     {0},
 };
 
@@ -170,10 +187,10 @@ static bool read_initialise(struct reader *reader, const cJSON *value, void *mem
     return ok;
 }
 
-#define TIME(key, member, text)                                                                    \
+#define TIME(key, member, ...)                                                                     \
     {                                                                                              \
         .name = key, .kind = FIELD_DURATION,                                                       \
-        .offset = offsetof(struct scenario, elector_options.member), .help = text                  \
+        .offset = offsetof(struct scenario, elector_options.member), .help = __VA_ARGS__           \
     }
 
 const struct field elector_fields[] = {
@@ -182,22 +199,29 @@ const struct field elector_fields[] = {
         "check", check_ns,
         "between two rounds of checks; 0s: none, and kraft and fixed fence a broker as soon as its "
         "session ends; default: the rules', or an eighth of timeout for kraft with a preset of "
-        "Kafka 4"),
+        "Kafka 4",
+        .exercise = &broker_loss),
     TIME("timeout", timeout_ns,
-         "silence after which a partition, stream or broker is lost; default: the rules'"),
+         "silence after which a partition, stream or broker is lost; default: the rules'",
+         .exercise = &broker_loss),
     TIME("heartbeat", heartbeat_ns,
-         "between heartbeats of a broker or stream; 0s: none; default: the rules'"),
+         "between heartbeats of a broker or stream; 0s: none; default: the rules'",
+         .exercise = &broker_loss),
     TIME("replica_lag", lag_ns,
-         "a follower so far behind leaves the in-sync replicas; 0s: never; default: the rules'"),
+         "a follower so far behind leaves the in-sync replicas; 0s: never; default: the rules'",
+         .exercise = &lagging),
     TIME("rebalance", rebalance_ns,
-         "between two looks for preferred leaders; 0s: never; default: the rules'"),
+         "between two looks for preferred leaders; 0s: never; default: the rules'",
+         .exercise = &returning),
     TIME("retry", retry_ns,
-         "what was not taken is proposed again after so long; 0s: never; default: the rules'"),
+         "what was not taken is proposed again after so long; 0s: never; default: the rules'",
+         .exercise = &broker_loss),
     {.name = "elr",
      .kind = FIELD_BOOL,
      .offset = offsetof(struct scenario, elector_options.elr),
      .help =
-         "eligible leader replicas (KIP-966); default: true for kraft with the preset kraft-4.3"},
+         "eligible leader replicas (KIP-966); default: true for kraft with the preset kraft-4.3",
+     .exercise = &last_replica},
     {PART("initialise", read_initialise, "initialise",
           "new partitions are proposed when an elector starts, or when a leader is there; default: "
           "the rules'"),

@@ -18,11 +18,11 @@ baseline "what has not changed passes" 0 check "$plan" "$folder/split-vote.json"
 holds "as the same runs" said "the same runs, 500 seeds"
 baseline "fresh seeds pass" 0 check "$plan" --seeds 501..1000
 holds "though they are other runs" said "no change for the worse"
-baseline "a vote that takes 5 ms longer fails" 1 check "$plan" --set \
-    'timeline[1]={"at": "0s", "do": "delay", "kinds": ["vote_reply"], "add": "5ms"}'
-holds "and the phase is named" said "worse   failover\[crash\].vote_ms p50 +4"
+baseline "a disk that takes 2 ms longer fails" 1 check "$plan" --set \
+    'disk.fsync={"uniform": ["3ms", "6ms"]}'
+holds "and the phase is named" said "worse   failover\[crash\].vote_ms p50 +3"
 baseline "within the tolerance it passes" 0 check "$plan" --tolerance 60% --set \
-    'timeline[1]={"at": "0s", "do": "delay", "kinds": ["vote_reply"], "add": "5ms"}'
+    'disk.fsync={"uniform": ["3ms", "6ms"]}'
 baseline "what became faster passes" 0 check "$plan" --set 'disk.fsync="100us"'
 holds "and is told" said "better  failover\[crash\].vote_ms"
 cp scenarios/incidents/i1-no-transport-fixed.json "$folder/quiet.json"
@@ -71,7 +71,7 @@ open(sys.argv[3], "wb").write(b"\n".join([magic, json.dumps(other).encode(), val
 END
 }
 baseline "a change can be saved" 0 save "$plan" --seeds 1..500 --set \
-    'timeline[1]={"at": "0s", "do": "delay", "kinds": ["vote_reply"], "add": "5ms"}'
+    'disk.fsync={"uniform": ["3ms", "6ms"]}'
 cp "$folder/leader-crash.baseline" "$folder/slower"
 graft "$folder/first" "$folder/slower"
 baseline "what this raftsim does not measure any more leaves a check undecided" 6 check "$plan"

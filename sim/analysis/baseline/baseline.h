@@ -1,5 +1,6 @@
 /* A baseline is a small file beside a scenario: the scenario as it was saved, and each seed's
- * values of the metrics that are gated. A check runs the same seeds of the scenario as it is now.
+ * harms, missed expectations and values of the metrics that are gated. A check runs the same seeds
+ * of the scenario as it is now.
  *
  * A check fails only on a change for the worse that is both sure and larger than is tolerated, and
  * only if the scenario causes it. To know that, it also runs the saved scenario: if neither its
@@ -9,10 +10,16 @@
 
 #include <stdio.h>
 
-#include "sim/analysis/compare/compare.h"
+#include "sim/analysis/compare/exercise.h"
+#include "sim/analysis/compare/harms.h"
 #include "sim/show/document.h"
 
-enum { ALARMS_MAX = 64, GATED_MAX = 12, KEPT_MAX = 32 };
+enum {
+    GATED_MAX = 12,
+    KEPT_MAX = 32,
+    SAVED_ROWS_MAX = 48,
+    ALARMS_MAX = HARM_ROWS + (GATED_MAX + 1) * CHANGES + RATES
+};
 /* Changes for the worse up to this share pass, unless the user says otherwise. */
 #define BASELINE_TOLERANCE .05
 
@@ -27,6 +34,9 @@ struct baseline {
     uint32_t gated_count;
     char *kept[KEPT_MAX]; /* metrics that the file has values of, in its order */
     uint32_t kept_count;
+    /* For each bit of harm that a seed has in the file, its row (see harms.h); HARM_ROWS: one that
+     * this raftsim does not know. Up to raftsim 0.3.0 there were none. */
+    uint32_t rows[SAVED_ROWS_MAX], row_count;
     uint64_t size, packed; /* bytes of the values, and of them in the file */
     long values_at;        /* where they begin in it */
 };
@@ -68,13 +78,18 @@ struct alarm {
     struct confidence bounds;       /* of the share */
     uint64_t pairs;                 /* that were compared */
     bool worse;
+    bool neutral;      /* neither worse nor better */
+    bool of_harm;      /* `metric` is the name of a row of `harms` */
+    bool of_elections; /* it is a time of elections, or a rate */
 };
 
 struct judgement {
     struct alarm alarms[ALARMS_MAX];
     uint32_t alarm_count, worse_count;
     uint64_t pairs;
-    bool same_runs; /* every run has the hash that it had */
+    bool same_runs; /* every run has the hash and the metrics that it had */
+    struct harm_comparison harms;
+    struct differences unexercised;
 };
 
 /* ---- check.c ---- */
@@ -94,6 +109,7 @@ struct baseline_check {
     struct judgement judgement;
     enum verdict verdict; /* EXPECTATION: worse than the baseline */
     const char *why;      /* undecided: the reason */
+    bool model_changed;
 };
 
 /* Is there a baseline beside this scenario? */
@@ -103,11 +119,11 @@ bool baseline_exists(const char *scenario);
 bool baseline_check_open(struct baseline_check *check, struct error *error);
 /* All runs are over: judges them. */
 void baseline_check_judge(struct baseline_check *check, double tolerance);
-/* Changes that are sure, a line each, indented by 4. */
+/* Harms, settings that were not judged, and changes that are sure; indented by 4. */
 void baseline_write_changes(const struct baseline_check *check, struct doc *doc);
 void baseline_check_close(struct baseline_check *check);
 
-/* Compares side 1 with `side` in all gated metrics. */
+/* Compares side 1 with `side` in all harms and all gated metrics. */
 void baseline_compare(struct baseline_check *check, uint32_t side, double tolerance);
 
 #endif

@@ -1,3 +1,4 @@
+#include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -43,6 +44,22 @@ static const char *other_experiment(const struct scenario *saved, const struct s
     return differs;
 }
 
+/* Reads the scenario again without the keys that only say how harms are judged. */
+static bool drop_judging_keys(struct scenario *scenario, const char *file, struct error *error)
+{
+    struct json json;
+    bool read = json_open(&json, "", scenario->text, strlen(scenario->text), error);
+    must(read);
+    cJSON_DeleteItemFromObjectCaseSensitive(json.root, STRICT_KEY);
+    cJSON_DeleteItemFromObjectCaseSensitive(json.root, "expected_harms");
+    char *text = json_text(json.root);
+    json_close(&json);
+    scenario_close(scenario);
+    read = variant_read(scenario, file, text, NULL, error);
+    free(text);
+    return read;
+}
+
 /* Raftsim 0.2.0 kept only the digest of the scenario: its text is known if the file has not
  * changed since, whatever --set changes now. */
 static bool read_saved(struct baseline_check *check, struct error *error)
@@ -51,17 +68,18 @@ static bool read_saved(struct baseline_check *check, struct error *error)
     const struct scenario *now = check->now;
     const char *file = now->file;
     bool same = baseline->plan == now->digest;
-    if (!variant_read(&check->saved, file, same ? now->text : baseline->text, NULL, error))
+    if (!variant_read(&check->saved, file, same ? now->text : baseline->text, NULL, error) ||
+        (!baseline->text && check->saved.digest != baseline->plan &&
+         !drop_judging_keys(&check->saved, file, error)))
         return refuse(error, "%s: this raftsim cannot read the saved scenario; save it again",
                       check->path);
     if (check->saved.digest != baseline->plan)
         return refuse(error, "%s: saved for another version of %s; save it again", check->path,
                       file);
-    if (same || check->settings->count > 0)
-        return true;
     const char *other = other_experiment(&check->saved, now);
-    return !other || refuse(error, "%s: saved with another \"%s\" than %s has now; save it again",
-                            check->path, other, file);
+    return !other ||
+           refuse(error, "%s: saved with another \"%s\" than %s has now%s; save it again",
+                  check->path, other, file, check->settings->count ? " with these flags" : "");
 }
 
 bool baseline_check_open(struct baseline_check *check, struct error *error)
@@ -81,11 +99,15 @@ bool baseline_check_open(struct baseline_check *check, struct error *error)
     runs_open(check->runs, baseline->first, baseline->last);
     runs_add_side(check->runs, NULL);
     runs_add_side(check->runs, check->now);
-    if (runs_saved)
+    if (runs_saved) {
         runs_add_side(check->runs, &check->saved);
+        check->runs->yardstick = &check->saved;
+    }
     if (check->is_fresh)
         check->runs->sides[NOW].shift = check->fresh_first - baseline->first;
     baseline_ask(baseline, check->runs, check->metrics);
+    for (uint32_t i = 0; i < baseline->gated_count; i++)
+        runs_note_compared(check->runs, check->metrics[i]);
     return baseline_read(baseline, check->path, check->runs, error);
 }
 
@@ -94,6 +116,7 @@ void baseline_check_close(struct baseline_check *check)
     if (check->runs)
         runs_close(check->runs);
     free(check->runs);
+    differences_close(&check->judgement.unexercised);
     baseline_close(&check->baseline);
     scenario_close(&check->saved);
     free(check->path);
@@ -123,17 +146,48 @@ static bool same_values(const struct baseline_check *check, uint32_t side)
     return true;
 }
 
+static bool same_harms(const struct runs *runs, uint32_t side)
+{
+    const struct side *saved = &runs->sides[SAVED_VALUES];
+    for (uint64_t job = 0; job <= runs->last - runs->first; job++) {
+        const struct run_account *then = &saved->facts[job].account;
+        const struct run_account *now = &runs->sides[side].facts[job].account;
+        uint32_t rows = (then->harms ^ now->harms) | (uint32_t)(!then->missed != !now->missed)
+                                                         << ROW_MISSED;
+        if (rows & ~saved->lacks)
+            return false;
+    }
+    return true;
+}
+
 /* Does the saved scenario still behave as it did? Another version of raftsim may measure the same
- * runs otherwise, or hash runs otherwise that measure the same. */
+ * runs otherwise, or hash runs otherwise that measure the same. Its harms must stay in any case:
+ * records can be lost under the same hash. */
 static bool same_model(const struct baseline_check *check, uint32_t side)
 {
-    return check->runs->sides[side].hash == check->baseline.trace_hash || same_values(check, side);
+    return same_harms(check->runs, side) &&
+           (check->runs->sides[side].hash == check->baseline.trace_hash ||
+            same_values(check, side));
 }
 
 /* Up to 0.3.0 a baseline kept the name of a file of samples, not the samples. */
 static bool names_samples(const struct baseline *baseline)
 {
     return baseline->text && strstr(baseline->text, "{\"empirical\":\"");
+}
+
+/* Why a check that found nothing worse still does not pass; NULL: it does. */
+static const char *doubt_of(struct baseline_check *check)
+{
+    if (check->judgement.harms.verdict == WORTH_UNSURE)
+        return "cannot tell: too few runs have the new harm; save more seeds";
+    if (check->runs->side_count <= SAVED_AGAIN)
+        return NULL;
+    const struct harm_change *undecided = &check->judgement.harms.undecided;
+    if (undecided->worth == WORTH_UNSURE || undecided->against[1] == check->runs->done)
+        return "more runs are undecided than in the baseline";
+    check->judgement.unexercised = unexercised_find(check->runs, SAVED_AGAIN, NOW);
+    return check->judgement.unexercised.count ? "a changed setting is not judged" : NULL;
 }
 
 void baseline_check_judge(struct baseline_check *check, double tolerance)
@@ -143,21 +197,26 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
     for (uint32_t side = NOW; side < runs->side_count; side++)
         baseline_round(check->runs, side);
     bool same = same_model(check, before == SAVED_AGAIN ? SAVED_AGAIN : NOW);
-    check->judgement =
-        (struct judgement){.same_runs = runs->sides[before].hash == runs->sides[NOW].hash};
+    check->judgement = (struct judgement){.same_runs = before == SAVED_AGAIN
+                                                           ? runs_are_identical(runs, before, NOW)
+                                                           : same && runs->sides[before].hash ==
+                                                                         runs->sides[NOW].hash};
     /* Where the scenario and its runs are as they were, only this version's measures can differ. */
     baseline_compare(check, same && before == SAVED_VALUES ? NOW : before, tolerance);
     check->verdict = runs_verdict(runs, NOW);
     if (check->verdict != VERDICT_PASS)
         return;
-    if (!same) {
-        check->verdict = VERDICT_UNDECIDED;
+    check->model_changed = !same;
+    if (!same)
         check->why = names_samples(&check->baseline)
                          ? "the model or a file of samples changed; save again"
                          : "the model changed; save again";
-    } else if (check->judgement.worse_count > 0) {
+    else if (check->judgement.worse_count > 0)
         check->verdict = VERDICT_EXPECTATION;
-    }
+    else
+        check->why = doubt_of(check);
+    if (check->why)
+        check->verdict = VERDICT_UNDECIDED;
 }
 
 /* ---- in words ---- */
@@ -174,20 +233,62 @@ static void add_share(struct text *text, const struct alarm *alarm)
                  short_number(alarm->a, 1).text, short_number(alarm->b, 1).text);
 }
 
-void baseline_write_changes(const struct baseline_check *check, struct doc *doc)
+/* The changes of one worth: harms first, the gravest first. SAME: the harms that remain. */
+static void write_changes(const struct judgement *judgement, enum worth worth, struct doc *doc)
 {
-    const struct judgement *judgement = &check->judgement;
-    if (check->verdict == VERDICT_UNDECIDED && judgement->alarm_count > 0)
-        doc_print(doc,
-                  check->runs->side_count > SAVED_AGAIN
-                      ? "    the saved scenario against this one, both in this raftsim:\n"
-                      : "    the same scenario in the raftsim that saved it, against this one:\n");
+    const struct harm_comparison *harms = &judgement->harms;
+    char label[16];
+    snprintf(label, sizeof label, "    %s", worth == WORTH_SAME ? "harm" : worth_name(worth));
+    for (uint32_t row = 0; row < HARM_ROWS; row++) {
+        const struct harm_change *change = &harms->rows[row];
+        if (change->worth != worth || (worth == WORTH_SAME && !change->runs[1]))
+            continue;
+        struct text *text = doc_paragraph(doc, label, 12);
+        harm_change_text(harms, row, "in the baseline", text);
+        if (change->runs[1] || change->against[1])
+            text_add(text, "; see seed %" PRIu64, change->seed);
+    }
     for (uint32_t i = 0; i < judgement->alarm_count; i++) {
         const struct alarm *alarm = &judgement->alarms[i];
+        if (alarm->of_harm || worth != (alarm->neutral ? WORTH_DIFFERS
+                                        : alarm->worse ? WORTH_WORSE
+                                                       : WORTH_BETTER))
+            continue;
         struct text *text = doc_text(doc);
-        text_add(text, "    %s  %s %s ", alarm->worse ? "worse " : "better", alarm->metric,
+        text_add(text, "%-11s %s %s ", label, alarm->metric,
                  alarm->statistic ? alarm->statistic : "");
         add_share(text, alarm);
         text_add(text, ", %s pairs\n", short_count(alarm->pairs).text);
     }
+}
+
+static void write_lacks(const struct baseline_check *check, struct doc *doc)
+{
+    uint32_t lacks = check->runs->sides[SAVED_VALUES].lacks;
+    if (!lacks)
+        return;
+    struct text *text = doc_paragraph(doc, "    note", 12);
+    text_add(text, "the baseline lacks ");
+    if (check->baseline.row_count == 0)
+        text_add(text, "the harms and missed expectations of its runs");
+    for (const char *gap = ""; check->baseline.row_count && lacks; lacks &= lacks - 1, gap = ", ")
+        text_add(text, "%s%s", gap, harm_row_name((uint32_t)__builtin_ctz(lacks)));
+    text_add(text, check->model_changed ? ", and this raftsim cannot repeat those runs"
+                                        : "; the saved scenario was run again to get them");
+}
+
+void baseline_write_changes(const struct baseline_check *check, struct doc *doc)
+{
+    static const enum worth order[] = {WORTH_WORSE, WORTH_UNSURE, WORTH_SAME, WORTH_BETTER,
+                                       WORTH_DIFFERS};
+    const struct judgement *judgement = &check->judgement;
+    if (check->model_changed && judgement->alarm_count > 0)
+        doc_print(doc,
+                  check->runs->side_count > SAVED_AGAIN
+                      ? "    the saved scenario against this one, both in this raftsim:\n"
+                      : "    the same scenario in the raftsim that saved it, against this one:\n");
+    unexercised_text(&judgement->unexercised, doc_paragraph(doc, "    unsure", 12));
+    for (size_t i = 0; i < countof(order); i++)
+        write_changes(judgement, order[i], doc);
+    write_lacks(check, doc);
 }

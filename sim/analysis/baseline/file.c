@@ -14,13 +14,14 @@
 /* The first line; then a line of JSON, then the values, by zlib. The line keeps the scenario too,
  * so that a reviewer sees what the values are of.
  *
- * Values: a byte of flags for each seed, its unplanned elections, the simulated time of all; for
- * each table how many rows each seed has; for each metric the values of all rows, seed after seed.
- * Numbers are 7 bits a byte, the lowest first, with bit 7 set when more follow. */
+ * Values: for each seed its flags, with a bit for each name in the head's "harms", and its
+ * unplanned elections; the simulated time of all; for each table how many rows each seed has; for
+ * each metric the values of all rows, seed after seed. Numbers are 7 bits a byte, the lowest first,
+ * with bit 7 set when more follow. */
 static const char magic[] = "raftsim-baseline/1\n";
 
 enum { NOT_REACHED = 0, NEVER = 1, FIRST_STEP = 2 };
-enum { FLAG_DONE = 1, FLAG_BROKEN = 2, FLAG_ABSENT = 4 };
+enum { FLAG_DONE = 1, FLAG_BROKEN = 2, FLAG_ABSENT = 4, FIRST_HARM_BIT = 3 };
 #define SIZE_LIMIT (UINT64_C(1) << 30)
 
 /* ---- packing ---- */
@@ -58,7 +59,9 @@ static void pack(struct bytes *bytes, const struct runs *runs)
     const struct side *side = &runs->sides[0];
     for (uint64_t i = 0; i < seeds; i++) {
         const struct run_facts *facts = &side->facts[i];
-        add_number(bytes, (facts->done ? FLAG_DONE : 0) | (facts->broken ? FLAG_BROKEN : 0) |
+        uint64_t rows = facts->account.harms | (uint64_t)(facts->account.missed != 0) << ROW_MISSED;
+        add_number(bytes, rows << FIRST_HARM_BIT | (facts->done ? FLAG_DONE : 0) |
+                              (facts->broken ? FLAG_BROKEN : 0) |
                               (facts->absent ? FLAG_ABSENT : 0));
         add_number(bytes, facts->unplanned);
         simulated_ns += facts->simulated_ns;
@@ -86,6 +89,9 @@ static void print_head(const struct baseline *baseline, const struct runs *runs,
     cJSON *kept = cJSON_AddArrayToObject(head, "kept");
     for (uint32_t i = 0; i < runs->metric_count; i++)
         cJSON_AddItemToArray(kept, cJSON_CreateString(runs->metrics[i].name));
+    cJSON *harms = cJSON_AddArrayToObject(head, "harms");
+    for (uint32_t row = 0; row < HARM_ROWS; row++)
+        cJSON_AddItemToArray(harms, cJSON_CreateString(harm_row_name(row)));
     tree_add_count(head, "size", baseline->size);
     tree_add_count(head, "packed", baseline->packed);
     cJSON_AddRawToObject(head, "scenario", runs->sides[0].plan->text);
@@ -161,6 +167,21 @@ static bool names_of(const cJSON *list, char **names, uint32_t *count, uint32_t 
     return *count > 0;
 }
 
+static bool rows_of(const cJSON *list, struct baseline *baseline)
+{
+    const cJSON *one;
+    cJSON_ArrayForEach(one, list)
+    {
+        uint32_t row = 0;
+        if (!cJSON_IsString(one) || baseline->row_count == SAVED_ROWS_MAX)
+            return false;
+        while (row < HARM_ROWS && strcmp(harm_row_name(row), one->valuestring) != 0)
+            row++;
+        baseline->rows[baseline->row_count++] = row;
+    }
+    return true;
+}
+
 static bool read_head(struct baseline *baseline, const cJSON *head)
 {
     const char *seeds = cJSON_GetStringValue(json_member(head, "seeds"));
@@ -170,7 +191,8 @@ static bool read_head(struct baseline *baseline, const cJSON *head)
     baseline->program = copy_text(program);
     if (cJSON_IsObject(json_member(head, "scenario")))
         baseline->text = json_text(json_member(head, "scenario"));
-    return hash_of(head, "plan", &baseline->plan) &&
+    return rows_of(json_member(head, "harms"), baseline) &&
+           hash_of(head, "plan", &baseline->plan) &&
            hash_of(head, "trace_hash", &baseline->trace_hash) &&
            count_of(head, "size", &baseline->size) && count_of(head, "packed", &baseline->packed) &&
            baseline->size < SIZE_LIMIT && baseline->packed < SIZE_LIMIT &&
@@ -242,7 +264,17 @@ static double value_of_code(uint64_t code, const struct metric *metric)
     return (double)(code - FIRST_STEP) / baseline_steps(metric);
 }
 
-static void unpack_facts(struct source *source, struct runs *runs)
+/* The rows that these bits of the file stand for, a bit each. */
+static uint32_t rows_in(const struct baseline *baseline, uint64_t bits)
+{
+    uint32_t rows = 0;
+    for (uint32_t i = 0; i < baseline->row_count; i++)
+        if (bits >> i & 1 && baseline->rows[i] < HARM_ROWS)
+            rows |= 1U << baseline->rows[i];
+    return rows;
+}
+
+static void unpack_facts(struct source *source, const struct baseline *baseline, struct runs *runs)
 {
     struct side *side = &runs->sides[0];
     uint64_t seeds = runs->last - runs->first + 1;
@@ -253,7 +285,11 @@ static void unpack_facts(struct source *source, struct runs *runs)
                                             .absent = (flags & FLAG_ABSENT) != 0,
                                             .verdict = VERDICT_PASS,
                                             .unplanned = (uint32_t)take_number(source)};
+        uint32_t rows = rows_in(baseline, flags >> FIRST_HARM_BIT);
+        side->facts[i].account.harms = rows & ~(1U << ROW_MISSED);
+        side->facts[i].account.missed = rows >> ROW_MISSED;
     }
+    side->lacks = ((1U << HARM_ROWS) - 1) & ~rows_in(baseline, UINT64_MAX);
     side->facts[0].simulated_ns = take_number(source);
 }
 
@@ -319,7 +355,7 @@ bool baseline_read(const struct baseline *baseline, const char *path, struct run
     struct source source = {.data = values, .size = (size_t)baseline->size};
     must(!runs->sides[0].plan);
     runs_prepare(runs);
-    unpack_facts(&source, runs);
+    unpack_facts(&source, baseline, runs);
     if (!source.bad)
         unpack_rows(&source, runs, baseline->kept_count);
     runs->sides[0].hash = baseline->trace_hash;

@@ -5,8 +5,7 @@
 #include "sim/analysis/baseline/swap.h"
 
 /* A check tests up to 8 metrics in 5 ways each, and 5 rates. All of these together take chance for
- * a change in 1 of 10,000 checks at most, so that 1,000 checks of what has not changed raise no
- * alarm, or one: 2e-6 * 45 < 1e-4. */
+ * a change in 9 of 100,000 checks at most (2e-6 * 45), and the harms in 1 more: 1 of 10,000. */
 static const struct rarity rarity = {.tail = 2e-6, .errors = 4.85};
 /* Times that differ by less are alike to whoever waits for them. */
 #define LEAST_MS 0.1
@@ -51,6 +50,7 @@ static void add_change(struct judgement *judgement, const struct comparison *c, 
 {
     const struct change *change = &c->changes[row];
     double a = fabs(change->a.number);
+    enum worth worth = worth_of_move(c, change->gap.number > 0);
     struct confidence none = {-INFINITY, INFINITY};
     struct confidence share = {fmax(change->paired.low / a, -1), change->paired.high / a};
     add_alarm(judgement, &(struct alarm){.metric = c->runs->metrics[c->metric].name,
@@ -60,7 +60,9 @@ static void add_change(struct judgement *judgement, const struct comparison *c, 
                                          .share = change->gap.number / a,
                                          .bounds = change->bounded ? share : none,
                                          .pairs = c->pairs,
-                                         .worse = (change->gap.number > 0) != c->more_is_better});
+                                         .worse = worth == WORTH_WORSE,
+                                         .neutral = worth == WORTH_DIFFERS,
+                                         .of_elections = c->has_terms});
 }
 
 /* Intervals take long to draw: only what has changed gets them. */
@@ -108,18 +110,13 @@ static void judge_rates(struct judgement *judgement, const struct comparison *c,
                                                  .b = b,
                                                  .share = b / a - 1,
                                                  .pairs = c->pairs,
-                                                 .worse = way > 0});
+                                                 .worse = way > 0,
+                                                 .of_elections = true});
     }
 }
 
-static bool is_of_partitions(const char *metric)
-{
-    return strstr(metric, "partition") == metric || strstr(metric, "produce.") == metric;
-}
-
 /* Time in outages comes first. If all that changed of it became better, no phase and no deposed
- * leader makes the change a worse one; broken safety, runs that end without a leader and the
- * outages of partitions still do. */
+ * leader makes the change a worse one; harms and all other metrics still do. */
 static void judge_outages(struct judgement *judgement, const struct comparison *c, double tolerance)
 {
     struct comparison outages;
@@ -132,7 +129,7 @@ static void judge_outages(struct judgement *judgement, const struct comparison *
         c->rates[RATE_UNENDED].sure != WORTH_WORSE) {
         uint32_t kept = 0;
         for (uint32_t i = 0; i < judgement->alarm_count; i++)
-            if (!judgement->alarms[i].worse || is_of_partitions(judgement->alarms[i].metric))
+            if (!judgement->alarms[i].worse || !judgement->alarms[i].of_elections)
                 judgement->alarms[kept++] = judgement->alarms[i];
             else
                 judgement->worse_count--;
@@ -154,9 +151,29 @@ static uint32_t metric_of_rates(const struct baseline_check *check)
     return 0;
 }
 
+static void judge_harms(struct judgement *judgement)
+{
+    const struct harm_comparison *harms = &judgement->harms;
+    for (uint32_t row = 0; row < HARM_ROWS; row++) {
+        const struct harm_change *change = &harms->rows[row];
+        double a = (double)change->runs[0] / (double)harms->seeds;
+        double b = (double)change->runs[1] / (double)harms->seeds;
+        if (change->worth == WORTH_WORSE || change->worth == WORTH_BETTER)
+            add_alarm(judgement, &(struct alarm){.metric = harm_row_name(row),
+                                                 .a = a,
+                                                 .b = b,
+                                                 .share = b / a - 1,
+                                                 .pairs = harms->seeds,
+                                                 .worse = change->worth == WORTH_WORSE,
+                                                 .of_harm = true});
+    }
+}
+
 void baseline_compare(struct baseline_check *check, uint32_t side, double tolerance)
 {
     struct judgement *judgement = &check->judgement;
+    judgement->harms = harms_compare(check->runs, side, 1, tolerance);
+    judge_harms(judgement);
     for (uint32_t i = 0; i < check->baseline.gated_count; i++) {
         struct comparison c;
         compare_pairs(&c, check->runs, check->metrics[i], side, 1);

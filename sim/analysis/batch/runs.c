@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/observe/judge/health.h"
+#include "sim/observe/judge/stall.h"
 #include "sim/observe/measure/metric.h"
 
 bool runs_can_hold(uint64_t first, uint64_t last, struct error *error)
@@ -17,6 +19,8 @@ void runs_open(struct runs *runs, uint64_t first, uint64_t last)
 {
     *runs = (struct runs){.first = first, .last = last, .jobs = 1};
     bool known = metric_resolve("terms.failed", &runs->failed_terms, NULL);
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        known = known && metric_resolve(harm_at(id)->metric, &runs->harm_metrics[id], NULL);
     must(known);
 }
 
@@ -25,8 +29,17 @@ void runs_add_side(struct runs *runs, const struct scenario *plan)
     must(runs->side_count < SIDES_MAX);
     struct side *side = &runs->sides[runs->side_count++];
     side->plan = plan;
-    if (plan)
-        columns_open(&side->columns, plan);
+    if (!plan)
+        return;
+    columns_open(&side->columns, plan);
+    side->largest = allocate(side->columns.run_count, sizeof *side->largest);
+    side->counted_in = allocate(side->columns.run_count, sizeof *side->counted_in);
+    for (uint32_t i = 0; i < side->columns.run_count; i++)
+        for (enum harm_id id = 0; id < HARM_COUNT; id++)
+            if (harm_lists(harm_at(id)->counts_in, side->columns.run[i].name))
+                side->counted_in[i] |= 1U << id;
+    if (runs->side_count == 1)
+        runs->yardstick = plan;
 }
 
 static bool same_group(const struct metric_ref *a, const struct metric_ref *b)
@@ -50,18 +63,134 @@ uint32_t runs_ask(struct runs *runs, const char *name)
     if (table == runs->table_count)
         runs->tables[runs->table_count++].group = ref;
     runs->metrics[runs->metric_count] =
-        (struct asked_metric){copy_text(name), ref, table, runs->tables[table].width++};
+        (struct asked_metric){copy_text(name), ref, table, runs->tables[table].width++, false};
     return runs->metric_count++;
+}
+
+void runs_note_compared(struct runs *runs, uint32_t metric)
+{
+    runs->metrics[metric].compared = runs->metrics[metric].ref.metric->kind != METRIC_RUN;
 }
 
 /* ---- in a worker ---- */
 
-/* A world of its own for each side: it finds its memory as it left it. A longer election timeout
- * makes no outage shorter: all are measured by the timeouts of the first side, if these are
- * shorter. */
+uint64_t run_fingerprint(const struct run *run, const struct columns *columns)
+{
+    uint64_t print = run->trace_hash;
+    for (uint32_t i = 0; i < columns->run_count; i++) {
+        const struct metric_ref *ref = &columns->run[i].ref;
+        if (ref->metric->worse == WORSE_NEITHER)
+            continue;
+        struct value value = measure_value(run->measures, ref, 0);
+        uint64_t bits = UINT64_MAX;
+        if (value.known)
+            memcpy(&bits, &value.number, sizeof bits);
+        print = chance_mix(print ^ bits);
+    }
+    return print;
+}
+
+/* What a worker sends after the columns of a run. */
+struct judged {
+    uint64_t fingerprint;
+    uint32_t verdict;
+    bool absent;
+    struct run_account account;
+};
+
+static float amount_of(const struct run *run, const struct metric_ref *ref)
+{
+    struct value value = measure_value(run->measures, ref, 0);
+    return !value.known ? 0
+                        : (float)(ref->metric->worse == WORSE_LOWER ? -value.number : value.number);
+}
+
+static void measure_harms(const struct runs *runs, const struct side *side, const struct run *run,
+                          struct run_account *account)
+{
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+        const struct metric_ref *own = &runs->harm_metrics[id];
+        struct harm_amount *amount = &account->amounts[id];
+        amount->metric = amount_of(run, own);
+        for (uint32_t i = 0; harm_at(id)->kind == HARM_EXCESS && i < side->columns.run_count; i++) {
+            const struct column *column = &side->columns.run[i];
+            if (side->counted_in[i] >> id & 1 && column->ref.metric->unit == own->metric->unit)
+                amount->extent = fmaxf(amount->extent, amount_of(run, &column->ref));
+        }
+    }
+}
+
+static void take_verdict(const struct run *run, struct judged *judged)
+{
+    const struct account *account = &run->account;
+    judged->verdict = run->only_unjudged ? VERDICT_PASS : run->verdict;
+    judged->absent = run->liveness_absent;
+    judged->account.harms = account->harms;
+    judged->account.expected = account->expected;
+    for (uint32_t left = account->open_at_end; left; left &= left - 1) {
+        enum harm_id id = harms_gravest(left);
+        uint64_t length_ns = account->signs[id].length_ns + account->lasted_on_ns[id];
+        judged->account.amounts[id].extent = (float)value_ms(length_ns + 1).number;
+    }
+    for (uint32_t i = 0; i < run->finding_count; i++) {
+        const struct finding *finding = &run->findings[i];
+        uint32_t position = (uint32_t)(finding->expectation - run->scenario->expect.items);
+        if (!finding->held && !finding->unchecked && !expectation_is_strict(finding->expectation))
+            judged->account.missed |= UINT64_C(1) << missed_bit(position);
+    }
+}
+
+uint64_t shortest_election_ns(const struct scenario *scenario)
+{
+    uint64_t least_ns = NS_MAX;
+    for (uint32_t id = 1; id <= scenario->node_count; id++) {
+        const struct raft_options *options = &scenario->nodes[id].options;
+        least_ns = min_u64(least_ns, options->election_min * timer_unit_ns(options));
+    }
+    return least_ns;
+}
+
+static bool has_shorter_timeouts(const struct scenario *yardstick, const struct scenario *scenario)
+{
+    return yardstick && (shortest_election_ns(yardstick) < shortest_election_ns(scenario) ||
+                         longest_timeout_ns(yardstick) < longest_timeout_ns(scenario));
+}
+
+/* A yardstick with the same timeouts but shorter delays only finds a stall sooner, so a run that
+ * passes without harm would do so without it. */
+static bool may_be_judged_harder(const struct run *run)
+{
+    const struct stall_watch *stall = &health_of(run->cluster)->stall;
+    uint64_t own_ns = min_u64(run->cluster->shortest_timeout_ns + stall->usual_ns,
+                              longest_timeout_ns(run->scenario));
+    return stall->patience_ns < own_ns && (run->account.harms || run->verdict != VERDICT_PASS);
+}
+
+/* Metrics are measured with the yardstick. Verdict and harms must be those of `raftsim run`, so
+ * where the yardstick may change them, the seed runs a second time without it. */
+static void run_side(const struct runs *runs, const struct side *side, struct run *run,
+                     uint64_t seed, struct bytes *result)
+{
+    struct judged judged;
+    memset(&judged, 0, sizeof judged); /* its padding is sent too */
+    bool shorter = has_shorter_timeouts(runs->yardstick, side->plan);
+    run_execute(run, side->plan, seed,
+                &(struct run_options){.yardstick = runs->yardstick,
+                                      .stops_at_duration = shorter || runs->metrics_only});
+    columns_pack(&side->columns, run, result);
+    if (!runs->metrics_only) {
+        judged.fingerprint = run_fingerprint(run, &side->columns);
+        measure_harms(runs, side, run, &judged.account);
+        if (shorter || may_be_judged_harder(run))
+            run_execute(run, side->plan, seed, NULL);
+    }
+    take_verdict(run, &judged);
+    bytes_add(result, &judged, sizeof judged);
+}
+
+/* A world of its own for each side: it finds its memory as it left it. */
 void runs_work(const struct runs *runs, struct run **worlds, uint64_t job, struct bytes *result)
 {
-    const struct run_options options = {.yardstick = runs->sides[0].plan};
     for (uint32_t i = 0; i < runs->side_count; i++) {
         const struct side *side = &runs->sides[i];
         uint64_t size = 0;
@@ -71,8 +200,7 @@ void runs_work(const struct runs *runs, struct run **worlds, uint64_t job, struc
         bytes_add(result, &size, sizeof size);
         if (!worlds[i])
             worlds[i] = run_new();
-        run_execute(worlds[i], side->plan, runs->first + side->shift + job, &options);
-        columns_pack(&side->columns, worlds[i], result);
+        run_side(runs, side, worlds[i], runs->first + side->shift + job, result);
         size = result->size - head - sizeof size;
         memcpy(result->data + head, &size, sizeof size);
     }
@@ -129,6 +257,8 @@ static void take_run_metrics(struct runs *runs, struct side *side, uint64_t job,
 {
     struct source source = {side->columns.run, side->columns.run_count, values};
     side->facts[job].failed_terms = (uint32_t)value_in(&source, runs->failed_terms.index);
+    for (uint32_t i = 0; i < source.count; i++)
+        side->largest[i] = fmax(side->largest[i], values[i]);
     for (uint32_t table = 0; table < runs->table_count; table++)
         if (runs->tables[table].group.metric->kind == METRIC_RUN)
             fill(add_row(side, runs, table, job), runs, table, &source);
@@ -173,14 +303,20 @@ static void take_partition(struct runs *runs, struct side *side, uint64_t job)
 static void take_side(struct runs *runs, struct side *side, uint64_t job,
                       const struct bytes *packed)
 {
-    unpack_begin(&runs->unpacking, &side->columns, packed);
+    struct judged judged;
+    must(packed->size >= sizeof judged);
+    const struct bytes columns = {.data = packed->data, .size = packed->size - sizeof judged};
+    memcpy(&judged, packed->data + columns.size, sizeof judged);
+    unpack_begin(&runs->unpacking, &side->columns, &columns);
     struct result head = unpack_head(&runs->unpacking);
     side->facts[job] = (struct run_facts){.done = true,
                                           .broken = head.broken,
-                                          .absent = head.absent,
-                                          .verdict = head.verdict,
+                                          .absent = judged.absent,
+                                          .verdict = judged.verdict,
                                           .hash = head.trace_hash,
-                                          .simulated_ns = head.simulated_ns};
+                                          .simulated_ns = head.simulated_ns,
+                                          .fingerprint = judged.fingerprint,
+                                          .account = judged.account};
     side->hash += chance_mix(head.trace_hash ^ chance_mix(head.seed));
     if (head.rule[0] && (!side->rule[0] || head.seed < side->broken_seed)) {
         side->broken_seed = head.seed;
@@ -260,6 +396,8 @@ void runs_close(struct runs *runs)
         }
         free(side->rows);
         free(side->facts);
+        free(side->largest);
+        free(side->counted_in);
         if (side->plan)
             columns_close(&side->columns);
     }
@@ -267,6 +405,26 @@ void runs_close(struct runs *runs)
         free(runs->metrics[i].name);
     unpack_close(&runs->unpacking);
     *runs = (struct runs){0};
+}
+
+bool runs_are_identical(const struct runs *runs, uint32_t one, uint32_t other)
+{
+    const struct side *first = &runs->sides[one], *second = &runs->sides[other];
+    must(first->plan && second->plan);
+    bool same = first->shift == second->shift;
+    for (uint64_t job = 0; same && job <= runs->last - runs->first; job++)
+        same = first->facts[job].fingerprint == second->facts[job].fingerprint;
+    return same;
+}
+
+double runs_largest(const struct runs *runs, const char *metric)
+{
+    double largest = 0;
+    for (const struct side *side = runs->sides; side < runs->sides + runs->side_count; side++)
+        for (uint32_t i = 0; i < side->columns.run_count; i++)
+            if (strcmp(side->columns.run[i].name, metric) == 0)
+                largest = fmax(largest, side->largest[i]);
+    return largest;
 }
 
 bool runs_has(const struct runs *runs, uint64_t seed)

@@ -15,6 +15,7 @@ struct asked_metric {
     char *name;
     struct metric_ref ref;
     uint32_t table, column;
+    bool compared; /* it is of episodes, and a verdict rests on it */
 };
 
 /* The rows of one run: an episode each, in the order of time; of a whole run it is one row. */
@@ -35,6 +36,28 @@ struct table {
     uint32_t width;
 };
 
+/* How much of a harm a run has, also if that is too little to be one. Higher is worse. */
+struct harm_amount {
+    float metric; /* the harm's own */
+    /* Of a state, its length in ms. Else the largest metric of that unit that the harm counts in:
+     * its own may not cover all of it, such as the outages of partitions. */
+    float extent;
+};
+
+/* Later expectations share the last bit. */
+enum { MISSED_BITS = 64 };
+static inline uint32_t missed_bit(uint32_t expectation)
+{
+    return expectation < MISSED_BITS ? expectation : MISSED_BITS - 1;
+}
+
+/* A run as `raftsim run` judges it, without a yardstick. Only the amounts are measured with one. */
+struct run_account {
+    uint32_t harms, expected; /* as in struct account */
+    uint64_t missed;          /* expectations by their position, without "strict" */
+    struct harm_amount amounts[HARM_COUNT];
+};
+
 struct run_facts {
     bool done, broken, absent;
     bool leaderless;  /* it ended in an outage, of the cluster or of a partition */
@@ -42,6 +65,8 @@ struct run_facts {
     uint32_t unplanned;
     uint32_t failed_terms; /* that elected no leader */
     uint64_t hash, simulated_ns;
+    uint64_t fingerprint;
+    struct run_account account;
 };
 
 struct side {
@@ -51,8 +76,11 @@ struct side {
     struct run_facts *facts; /* [seed - first] */
     struct side_rows *rows;  /* [table] */
     uint64_t hash;           /* of all its runs */
-    uint64_t broken_seed;    /* the least with the verdict SAFETY, if `rule` is not empty */
-    char rule[64];           /* that it broke */
+    double *largest;         /* [columns.run_count]: of all its runs; at least 0 */
+    uint32_t *counted_in;    /* [columns.run_count]: the harms that add to each */
+    uint32_t lacks; /* of a given side: harms that it has no record of; bit HARM_COUNT: `missed` */
+    uint64_t broken_seed; /* the least with the verdict SAFETY, if `rule` is not empty */
+    char rule[64];        /* that it broke */
 };
 
 struct runs {
@@ -62,11 +90,15 @@ struct runs {
     uint64_t lost_seed;
     char lost_why[48];
     uint32_t jobs; /* the workers that ran them, and that may work on their results */
+    /* Outages are measured by its election timeouts where these are shorter, so that a longer
+     * timeout hides none. The first side's scenario, unless the caller sets another. */
+    const struct scenario *yardstick;
+    bool metrics_only; /* nobody reads verdicts or harms, so no run goes on after its duration */
     uint32_t side_count, metric_count, table_count;
     struct side sides[SIDES_MAX];
     struct asked_metric metrics[METRICS_MAX];
     struct table tables[METRICS_MAX];
-    struct metric_ref failed_terms;
+    struct metric_ref failed_terms, harm_metrics[HARM_COUNT];
     struct unpacking unpacking;
 };
 
@@ -83,6 +115,8 @@ void runs_prepare(struct runs *runs);
 double *runs_add_row(struct runs *runs, uint32_t side, uint32_t table, uint64_t seed);
 /* Asks for a metric, once; returns its position in `metrics`. The name must be known. */
 uint32_t runs_ask(struct runs *runs, const char *name);
+/* Notes that a verdict rests on that metric. */
+void runs_note_compared(struct runs *runs, uint32_t metric);
 /* Runs all seeds; 0 jobs: one for each processor. `what` names them in the line of progress. */
 void runs_execute(struct runs *runs, uint32_t jobs, const char *what);
 void runs_close(struct runs *runs);
@@ -95,6 +129,15 @@ void runs_take(struct runs *runs, uint64_t job, const struct bytes *result);
 
 /* SAFETY or LIVENESS if a run of that side has it, else PASS. */
 enum verdict runs_verdict(const struct runs *runs, uint32_t side);
+/* A hash of a run's trace, and of those columns that can be worse or better. The trace alone is not
+ * enough: records can be lost under the same one. */
+uint64_t run_fingerprint(const struct run *run, const struct columns *columns);
+/* The least election timeout of any node. */
+uint64_t shortest_election_ns(const struct scenario *scenario);
+/* Did both sides run the same seeds, with the same fingerprints? */
+bool runs_are_identical(const struct runs *runs, uint32_t one, uint32_t other);
+/* The largest value of a metric of whole runs on any side; at least 0. */
+double runs_largest(const struct runs *runs, const char *metric);
 /* Did every side run this seed to its end? */
 bool runs_has(const struct runs *runs, uint64_t seed);
 /* How many rows the metric has in the run, and its value in one of them. */

@@ -9,11 +9,7 @@
 
 static enum worth worth_of(const struct comparison *c, struct confidence bounds)
 {
-    if (bounds.low > 0)
-        return c->more_is_better ? WORTH_BETTER : WORTH_WORSE;
-    if (bounds.high < 0)
-        return c->more_is_better ? WORTH_WORSE : WORTH_BETTER;
-    return WORTH_SAME;
+    return bounds.low > 0 || bounds.high < 0 ? worth_of_move(c, bounds.low > 0) : WORTH_SAME;
 }
 
 static void judge(const struct comparison *c, struct change *change, struct confidence strict)
@@ -34,7 +30,7 @@ static struct value finite(double number)
 
 /* ---- quantiles of all episodes ---- */
 
-const struct quantile compare_quantiles[QUANTILES] = {
+const struct quantile compare_quantiles[CHANGE_QUANTILES] = {
     {"p50", 50, 100},
     {"p90", 90, 100},
     {"p99", 99, 100},
@@ -43,8 +39,8 @@ const struct quantile compare_quantiles[QUANTILES] = {
 
 static void find_quantiles(struct comparison *c)
 {
-    struct quantile_gap gaps[QUANTILES];
-    for (int i = 0; i < QUANTILES; i++)
+    struct quantile_gap gaps[CHANGE_QUANTILES];
+    for (int i = 0; i < CHANGE_QUANTILES; i++)
         gaps[i] = (struct quantile_gap){.share = compare_quantiles[i].share,
                                         .of = compare_quantiles[i].of};
     bootstrap_gaps(c->samples, (uint32_t)(c->runs->last - c->runs->first + 1), gaps, countof(gaps),
@@ -172,7 +168,9 @@ static enum worth both(enum worth one, enum worth other)
 {
     if (one == WORTH_SAME || one == other)
         return other;
-    return other == WORTH_SAME ? one : WORTH_MIXED;
+    if (other == WORTH_SAME || other == WORTH_DIFFERS)
+        return one;
+    return one == WORTH_DIFFERS ? other : WORTH_MIXED;
 }
 
 /* Broken safety weighs most, then runs that end without a leader; then what moved among all

@@ -59,7 +59,7 @@ bool compare_default_metric(const struct scenario *plan, uint64_t seed, struct t
     struct run *run = run_new();
     for (uint64_t i = 0; i < TRIES; i++) {
         const struct episode *episodes;
-        run_execute(run, plan, seed + i, NULL);
+        run_execute(run, plan, seed + i, &(struct run_options){.stops_at_duration = true});
         uint32_t count = measures_episodes(run->measures, &episodes);
         for (uint32_t at = 1; at < count; at++)
             counts[episodes[at].cause]++;
@@ -77,12 +77,7 @@ bool compare_default_metric(const struct scenario *plan, uint64_t seed, struct t
 
 double compare_cold_start_ms(const struct scenario *plan)
 {
-    uint64_t least_ns = NS_MAX;
-    for (uint32_t id = 1; id <= plan->node_count; id++) {
-        const struct raft_options *options = &plan->nodes[id].options;
-        least_ns = min_u64(least_ns, options->election_min * timer_unit_ns(options));
-    }
-    return (double)least_ns / (double)NS_PER_MS / 10;
+    return (double)shortest_election_ns(plan) / (double)NS_PER_MS / 10;
 }
 
 bool compare_partition_failover(const struct scenario *plan, uint64_t seed, struct text *name)
@@ -93,7 +88,7 @@ bool compare_partition_failover(const struct scenario *plan, uint64_t seed, stru
     struct run *run = run_new();
     for (uint64_t i = 0; i < TRIES; i++) {
         const struct partition_episode *episodes;
-        run_execute(run, plan, seed + i, NULL);
+        run_execute(run, plan, seed + i, &(struct run_options){.stops_at_duration = true});
         uint32_t count = measures_partitions(run->measures, &episodes);
         for (uint32_t at = 0; at < count; at++)
             counts[episodes[at].cause] += episodes[at].outcome != PARTITION_KEPT;
@@ -103,49 +98,6 @@ bool compare_partition_failover(const struct scenario *plan, uint64_t seed, stru
     if (usual != PARTITION_LOST_START)
         text_add(name, "partition[%s].total_ms", partition_cause_name(usual));
     return usual != PARTITION_LOST_START;
-}
-
-bool compare_snapshots_differ(const struct runs *runs)
-{
-    const struct scenario *a = runs->sides[0].plan;
-    for (uint32_t side = 1; side < runs->side_count; side++) {
-        const struct scenario *b = runs->sides[side].plan;
-        for (uint32_t id = 1; a && b && id <= a->node_count && id <= b->node_count; id++)
-            if (memcmp(&a->nodes[id].host.snapshot, &b->nodes[id].host.snapshot,
-                       sizeof(struct snapshot_options)) != 0)
-                return true;
-    }
-    return false;
-}
-
-uint32_t compare_harms(const struct runs *runs, const char *names[HARMS_MAX])
-{
-    static const struct {
-        const char *name;
-        double harmless;
-        bool of_topics;
-    } harms[HARMS_MAX] = {{"produce.lost", 0, true},
-                          {"partition.unavailable_ms", 0, true},
-                          {"produce.stall_ms", 1000, true},
-                          {"snapshots.catch_up_ms", 0, false}};
-    bool seen[HARMS_MAX] = {false}, topics = true;
-    uint32_t count = 0;
-    for (uint32_t side = 0; side < runs->side_count; side++)
-        topics &= runs->sides[side].plan->layout.partition_count > 0;
-    const struct snapshot_options *snapshot = &runs->sides[0].plan->nodes[1].host.snapshot;
-    if (!topics && !snapshot->bytes && !snapshot->restore_ns && !compare_snapshots_differ(runs))
-        return 0;
-    struct run *run = run_new();
-    for (uint32_t i = 0; i < runs->side_count * TRIES; i++) {
-        run_execute(run, runs->sides[i / TRIES].plan, runs->first + i % TRIES, NULL);
-        for (size_t k = 0; k < countof(harms); k++)
-            seen[k] |= run_metric(run, harms[k].name) > harms[k].harmless;
-    }
-    run_free(run);
-    for (size_t k = 0; k < countof(harms); k++)
-        if (seen[k] && (topics || !harms[k].of_topics))
-            names[count++] = harms[k].name;
-    return count;
 }
 
 /* ---- pairs ---- */
@@ -206,7 +158,7 @@ static void note_pair(struct comparison *c, uint64_t seed, uint32_t row, double 
         return;
     move(&c->all, c, seed, row);
     if (gap != 0)
-        move((gap > 0) == c->more_is_better ? &c->gained : &c->lost, c, seed, row);
+        move((gap > 0) == (c->worse == WORSE_LOWER) ? &c->gained : &c->lost, c, seed, row);
     if (!c->has_terms)
         return;
     bool a = value_at(c, 0, c->terms, seed, row) > 1, b = value_at(c, 1, c->terms, seed, row) > 1;
@@ -271,19 +223,10 @@ static void count_rates(struct comparison *c, uint64_t seed, uint64_t simulated_
 
 /* ---- all of it ---- */
 
-static bool grows_better(const char *name)
-{
-    static const char *const names[] = {"availability", "produce.acked"};
-    for (size_t i = 0; i < countof(names); i++)
-        if (strcmp(name, names[i]) == 0)
-            return true;
-    return false;
-}
-
 static void find_metrics(struct comparison *c)
 {
     const struct metric_ref *ref = &c->runs->metrics[c->metric].ref;
-    c->more_is_better = grows_better(ref->metric->name);
+    c->worse = ref->metric->worse;
     c->has_phases = has_phases(ref);
     c->has_terms = ref->metric->kind == METRIC_EPISODE;
     c->terms = find_beside(c->runs, c->metric, "terms");
@@ -363,6 +306,27 @@ void compare_close(struct comparison *c)
 
 const char *worth_name(enum worth worth)
 {
-    static const char *const names[] = {"same", "better", "worse", "mixed", "unsafe"};
+    static const char *const names[] = {"same",   "better", "worse",  "mixed",
+                                        "unsafe", "unsure", "differs"};
     return names[worth];
+}
+
+int worth_rank(enum worth worth)
+{
+    static const int ranks[] = {
+        [WORTH_WORSE] = 0,  [WORTH_MIXED] = 1,   [WORTH_UNSURE] = 2, [WORTH_UNSAFE] = 3,
+        [WORTH_BETTER] = 4, [WORTH_DIFFERS] = 5, [WORTH_SAME] = 6};
+    return ranks[worth];
+}
+
+enum worth worth_worst(enum worth one, enum worth other)
+{
+    return worth_rank(one) < worth_rank(other) ? one : other;
+}
+
+enum worth worth_of_move(const struct comparison *c, bool rises)
+{
+    if (c->worse == WORSE_NEITHER)
+        return WORTH_DIFFERS;
+    return rises == (c->worse == WORSE_HIGHER) ? WORTH_WORSE : WORTH_BETTER;
 }

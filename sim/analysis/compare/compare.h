@@ -7,9 +7,17 @@
 #include "sim/analysis/compare/bootstrap.h"
 #include "sim/base/text.h"
 
-/* What a change is to whoever waits for a leader. UNSAFE is a verdict only: B breaks safety, though
- * no more often than A. */
-enum worth { WORTH_SAME, WORTH_BETTER, WORTH_WORSE, WORTH_MIXED, WORTH_UNSAFE };
+/* What a change is worth. UNSAFE: B breaks safety, though no more often than A. UNSURE: the runs
+ * cannot tell. DIFFERS: a metric changed of which neither more nor less is worse. */
+enum worth {
+    WORTH_SAME,
+    WORTH_BETTER,
+    WORTH_WORSE,
+    WORTH_MIXED,
+    WORTH_UNSAFE,
+    WORTH_UNSURE,
+    WORTH_DIFFERS
+};
 
 /* Changes that are too small for a verdict, however sure they are. {0}: none is. */
 struct tolerance {
@@ -31,10 +39,10 @@ struct change {
     enum worth judged;               /* `sure`, if the change is above the tolerance */
 };
 enum change_row { CHANGE_P50, CHANGE_P90, CHANGE_P99, CHANGE_P999, CHANGE_MEAN, CHANGE_SEED };
-enum { CHANGES = CHANGE_SEED + 1, QUANTILES = CHANGE_P999 + 1 };
+enum { CHANGES = CHANGE_SEED + 1, CHANGE_QUANTILES = CHANGE_P999 + 1 };
 
 /* Those that are compared, in the order of change_row. */
-extern const struct quantile compare_quantiles[QUANTILES];
+extern const struct quantile compare_quantiles[CHANGE_QUANTILES];
 
 /* Pairs that changed alike and ended under both: how many, and what they changed by, together. */
 struct movers {
@@ -72,7 +80,7 @@ struct comparison {
     uint64_t unended[2];
     uint64_t seeds;           /* that ran under both */
     uint64_t pairs, unpaired; /* episodes of the same seed and the same place in it */
-    bool more_is_better;
+    enum worse worse;         /* of the metric */
     bool until_failover; /* the runs stop there: no disrupted leaders, no unplanned elections */
     struct tolerance tolerance;
     struct change changes[CHANGES];
@@ -85,6 +93,7 @@ struct comparison {
     struct change outage;      /* mean time in outages a run; its name is NULL: not compared */
     bool by_outages;           /* they decided the verdict */
     enum worth verdict;
+    bool beside_bad_news; /* B has a harm, or is not as good elsewhere: it is not "the same" */
 };
 
 /* Asks the runs, before they are made, for all that a comparison of this metric looks at. Returns
@@ -102,8 +111,13 @@ void compare_pairs(struct comparison *comparison, const struct runs *runs, uint3
 bool compare_lacks_seeds(const struct comparison *comparison);
 void compare_close(struct comparison *comparison);
 
-/* "same", "better", "worse", "mixed", "unsafe" */
+/* "same", "better", "worse", "mixed", "unsafe", "unsure", "differs" */
 const char *worth_name(enum worth worth);
+/* Its place when the worst comes first, from 0. */
+int worth_rank(enum worth worth);
+enum worth worth_worst(enum worth one, enum worth other);
+/* What it is worth that the compared metric rises, or falls. */
+enum worth worth_of_move(const struct comparison *comparison, bool rises);
 
 /* ---- changes.c: from pairs to rates, changes and a verdict ---- */
 
@@ -135,11 +149,5 @@ bool compare_default_metric(const struct scenario *plan, uint64_t seed, struct t
 double compare_cold_start_ms(const struct scenario *plan);
 /* The default metric of partitions: "partition[crash].total_ms". False: none changed its leader. */
 bool compare_partition_failover(const struct scenario *plan, uint64_t seed, struct text *name);
-/* What clients of partitions and followers suffer in the first runs of any side: lost records, time
- * without a leader or an acknowledgement, time to catch up. Returns how many metrics that is. */
-enum { HARMS_MAX = 4 };
-uint32_t compare_harms(const struct runs *runs, const char *names[HARMS_MAX]);
-/* Does any side compact its logs, or pay for snapshots, otherwise than the first? */
-bool compare_snapshots_differ(const struct runs *runs);
 
 #endif

@@ -5,6 +5,7 @@
 #include "sim/analysis/compare/report.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/json/tree.h"
+#include "sim/show/light.h"
 
 struct short_text side_name(const struct compare_report *report, uint32_t side)
 {
@@ -204,6 +205,38 @@ static cJSON *tree_of_failures(const struct compare_report *report)
     return list;
 }
 
+/* One row of the table of harms, for each side that has it or whose A has it. */
+static void add_harm_row(cJSON *list, const struct compare_report *report, uint32_t row)
+{
+    for (uint32_t side = 1; side < report->runs->side_count; side++) {
+        const struct harm_comparison *harms = &report->variants[side].harms;
+        if (!harms->rows[row].runs[0] && !harms->rows[row].runs[1])
+            continue;
+        cJSON *one = tree_of_harm_change(harms, row);
+        cJSON_AddStringToObject(one, "b", side_name(report, side).text);
+        cJSON_AddItemToArray(list, one);
+    }
+}
+
+static void add_verdict(cJSON *object, const struct compare_report *report)
+{
+    enum worth verdict = compare_verdict(report);
+    bool passed = worth_rank(verdict) >= worth_rank(WORTH_BETTER), harmed = false;
+    for (uint32_t side = 0; side < report->runs->side_count; side++) {
+        passed = passed && runs_verdict(report->runs, side) == VERDICT_PASS;
+        harmed = harmed || (side > 0 && harms_remain(&report->variants[side].harms));
+    }
+    cJSON_AddStringToObject(object, "verdict", worth_name(verdict));
+    cJSON_AddStringToObject(object, "light", light_name(light_of(passed, harmed)));
+    cJSON *harms = cJSON_AddArrayToObject(object, "harms");
+    for (uint32_t row = 0; row < HARM_COUNT; row++)
+        add_harm_row(harms, report, row);
+    add_harm_row(cJSON_AddArrayToObject(object, "missed"), report, ROW_MISSED);
+    for (uint32_t side = 1; side < report->runs->side_count; side++)
+        unexercised_add_json(object, &report->variants[side].unexercised,
+                             side_name(report, side).text);
+}
+
 void compare_json(const struct compare_report *report, FILE *out)
 {
     const struct runs *runs = report->runs;
@@ -211,6 +244,7 @@ void compare_json(const struct compare_report *report, FILE *out)
     cJSON *object = cJSON_CreateObject();
     cJSON_AddStringToObject(object, "schema", "raftsim-compare/1");
     cJSON_AddStringToObject(object, "scenario", report->variants[0].scenario.given_name);
+    add_verdict(object, report);
     cJSON_AddItemToObject(object, "failures", tree_of_failures(report));
     tree_add_number(object, "tolerance", report->comparisons[0].tolerance.share);
     text_add(&seeds, "%" PRIu64 "..%" PRIu64, runs->first, runs->last);

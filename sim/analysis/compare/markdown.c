@@ -1,5 +1,6 @@
 /* What a reviewer needs beside a change: the verdict, the figures, and the seed to look at. */
 #include <inttypes.h>
+#include <stdlib.h>
 
 #include "sim/analysis/compare/report.h"
 #include "sim/base/markdown.h"
@@ -24,15 +25,9 @@ static void add_side(const struct compare_report *report, uint32_t side, struct 
 static void add_comparison(const struct compare_report *report, const struct comparison *c,
                            struct doc *doc)
 {
-    const struct extreme *most = c->verdict == WORTH_BETTER ? &c->fell : &c->rose;
+    bool fell = c->verdict == worth_of_move(c, false);
+    const struct extreme *most = fell && c->fell.seed != UINT64_MAX ? &c->fell : &c->rose;
     struct text words = {0};
-    if (report->axis_count && c->metric == report->comparisons[0].metric)
-        doc_print(doc, "\n### B is setting %s\n", side_name(report, c->sides[1]).text);
-    compare_sentence(c, &words);
-    doc_print(doc, "\n**");
-    markdown_cell(doc_text(doc), text_of(&words));
-    doc_print(doc, "**\n");
-    text_clear(&words);
     text_add(&words, "%s%s", plain_name(c),
              plain_name(c) == c->runs->metrics[c->metric].name ? "" : ", ms");
     compare_table(c, text_of(&words), doc);
@@ -41,6 +36,45 @@ static void add_comparison(const struct compare_report *report, const struct com
         add_seed_command(report, c->sides[1], most->seed, doc_command(doc, "", 0));
     }
     text_close(&words);
+}
+
+static void add_finding(const struct compare_report *report, const struct compare_finding *finding,
+                        struct doc *doc)
+{
+    struct text words = {0};
+    finding_sentence(report, finding, &words);
+    doc_print(doc, "\n**");
+    markdown_cell(doc_text(doc), text_of(&words));
+    doc_print(doc, "**\n");
+    text_clear(&words);
+    if (finding->kind == FOUND_METRIC)
+        add_comparison(report, finding->comparison, doc);
+    if (finding->kind == FOUND_HARMS)
+        compare_harms_table(report, finding->side, doc);
+    if (finding->kind == FOUND_HARMS && add_harm_command(report, finding->side, &words)) {
+        doc_print(doc, "\nA run that shows it: ");
+        text_add(doc_command(doc, "", 0), "%s", text_of(&words));
+    }
+    text_close(&words);
+}
+
+/* A side comes with all its findings, in the place of its worst one. */
+static void add_findings(const struct compare_report *report, struct doc *doc)
+{
+    struct compare_findings findings = findings_in_order(report);
+    bool told[SIDES_MAX] = {false};
+    for (uint32_t first = 0; first < findings.count; first++) {
+        uint32_t side = findings.items[first].side;
+        if (told[side])
+            continue;
+        told[side] = true;
+        if (report->axis_count)
+            doc_print(doc, "\n### B is setting %s\n", side_name(report, side).text);
+        for (uint32_t i = first; i < findings.count; i++)
+            if (findings.items[i].side == side)
+                add_finding(report, &findings.items[i], doc);
+    }
+    free(findings.items);
 }
 
 void compare_markdown(const struct compare_report *report, FILE *out)
@@ -56,8 +90,7 @@ void compare_markdown(const struct compare_report *report, FILE *out)
         add_side(report, side, doc_text(&doc));
     doc_print(&doc, "\n%s of %s seeds, each with the same faults, timeouts and delays.\n",
               short_count(runs->done).text, short_count(runs->last - runs->first + 1).text);
-    for (uint32_t i = 0; i < (runs->side_count - 1) * report->metric_count; i++)
-        add_comparison(report, &report->comparisons[i], &doc);
+    add_findings(report, &doc);
     compare_caveat(report, doc_paragraph(&doc, "", 0));
     untested_text(&report->variants[0].scenario, doc_paragraph(&doc, "", 0));
     doc_write(&doc, out);

@@ -2,7 +2,7 @@
 
 #include "sim/analysis/compare/report.h"
 
-enum { NUMBER_WIDTH = 5, FIGURES_WIDTH = 26, WORTH_WIDTH = 6 };
+enum { NUMBER_WIDTH = 5, FIGURES_WIDTH = 26, WORTH_WIDTH = 7 };
 
 /* The table of one metric. */
 struct grid {
@@ -87,7 +87,10 @@ static void print_side(const struct compare_report *report, const struct compari
     doc_cell(doc, compare_number(c, c->changes[table->slow].b).text);
     doc_cell(doc, compare_number(c, c->changes[table->slow].gap).text);
     doc_cell(doc, bounds_of(c, table->slow).text);
-    doc_cell(doc, worth_name(c->rates[RATE_BROKEN].hits[1] ? WORTH_UNSAFE : c->verdict));
+    enum worth worth = worth_worst(c->verdict, variant->harms.verdict);
+    if (variant->unexercised.count)
+        worth = worth_worst(worth, WORTH_UNSURE);
+    doc_cell(doc, worth_name(c->rates[RATE_BROKEN].hits[1] ? WORTH_UNSAFE : worth));
 }
 
 static void print_head(const struct compare_report *report, uint32_t metric,

@@ -1,5 +1,6 @@
 #include <inttypes.h>
 #include <math.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/analysis/compare/report.h"
@@ -44,34 +45,11 @@ static void add_unstarted(const struct compare_report *report, struct text *text
     text_add(text, "%s", count > 1 ? "." : "");
 }
 
-static bool same_preset(const struct scenario *a, const struct scenario *b)
-{
-    return strcmp(a->preset ? a->preset : "", b->preset ? b->preset : "") == 0;
-}
-
-bool compare_leaves_snapshots_unjudged(const struct compare_report *report)
-{
-    const struct runs *runs = report->runs;
-    for (uint32_t i = 0; i < runs->metric_count; i++)
-        if (strstr(runs->metrics[i].name, "snapshots."))
-            return false;
-    for (uint32_t i = 1; i < runs->side_count; i++)
-        if (!same_preset(&report->variants[i].scenario, &report->variants[0].scenario))
-            return false;
-    return compare_snapshots_differ(runs);
-}
-
 void compare_caveat(const struct compare_report *report, struct text *text)
 {
     struct text transport = {0};
     add_unstarted(report, text);
     until_caveat(&report->variants[0].scenario, text);
-    if (compare_leaves_snapshots_unjudged(report))
-        text_add(text,
-                 "%sThe settings of snapshots differ, but that is NOT JUDGED: it takes a follower "
-                 "that falls behind by more entries than the leader keeps, and "
-                 "cluster.raft.snapshot.size or restore.",
-                 text->count ? " " : "");
     for (uint32_t i = 0; i < report->runs->side_count; i++)
         if (report->variants[i].scenario.tcp)
             return;
@@ -386,9 +364,36 @@ static void print_comparison(const struct compare_report *report, const struct c
     print_extremes(report, c, doc);
 }
 
+/* Of a matrix only the sentence, after the number of its setting. */
+static void print_finding(const struct compare_report *report,
+                          const struct compare_finding *finding, struct doc *doc)
+{
+    if (finding->kind == FOUND_METRIC) {
+        if (!report->axis_count)
+            print_comparison(report, finding->comparison, doc);
+        return;
+    }
+    const struct harm_comparison *harms = &report->variants[finding->side].harms;
+    struct text *text = doc_paragraph(doc, "\n", 0);
+    if (report->axis_count)
+        text_add(text, "With setting %s as B, ", side_name(report, finding->side).text);
+    finding_sentence(report, finding, text);
+    if (finding->kind == FOUND_UNEXERCISED || harms->verdict == WORTH_WORSE ||
+        harms->verdict == WORTH_UNSURE)
+        doc_paint(doc, PAINT_BAD);
+    else if (harms_remain(harms))
+        doc_paint(doc, PAINT_WARN);
+    if (finding->kind == FOUND_UNEXERCISED || report->axis_count)
+        return;
+    add_harm_command(report, finding->side, doc_command(doc, "  under B", 11));
+    doc_print(doc, "\n");
+    compare_harms_table(report, finding->side, doc);
+}
+
 void compare_page(const struct compare_report *report, FILE *out)
 {
     struct doc doc = doc_terminal();
+    struct compare_findings findings = findings_in_order(report);
     const struct runs *runs = report->runs;
     uint64_t all = runs->last - runs->first + 1;
     compare_failures(report, &doc);
@@ -396,11 +401,11 @@ void compare_page(const struct compare_report *report, FILE *out)
         doc_print(&doc, "INCOMPLETE: %s of %s seeds%s\n", short_count(runs->done).text,
                   short_count(all).text, runs->done + runs->lost < all ? ", interrupted" : "");
     print_sides(report, &doc);
+    for (uint32_t i = 0; i < findings.count; i++)
+        print_finding(report, &findings.items[i], &doc);
+    free(findings.items);
     if (report->axis_count)
         compare_matrix(report, &doc);
-    else
-        for (uint32_t i = 0; i < report->metric_count; i++)
-            print_comparison(report, &report->comparisons[i], &doc);
     print_limits(report, &doc);
     doc_write(&doc, out);
 }

@@ -4,7 +4,8 @@
 
 #include <stdio.h>
 
-#include "sim/analysis/compare/compare.h"
+#include "sim/analysis/compare/exercise.h"
+#include "sim/analysis/compare/harms.h"
 #include "sim/show/document.h"
 #include "sim/show/gnuplot/draw.h"
 
@@ -17,6 +18,9 @@ struct variant {
     const char *items[CHANGES_MAX];
     const char *values[AXES_MAX]; /* of a matrix: where it stands on each axis */
     struct scenario scenario;
+    /* Against A, after compare_judge: */
+    struct harm_comparison harms;
+    struct differences unexercised;
 };
 
 struct compare_report {
@@ -33,9 +37,6 @@ struct compare_report {
 
 /* "A", "B"; of a matrix "A", "1", "2" .. */
 struct short_text side_name(const struct compare_report *report, uint32_t side);
-/* Do the sides differ in settings of snapshots that no run has used? Such a change shows only after
- * days, and must not pass as harmless. A side with another preset changes much more: false. */
-bool compare_leaves_snapshots_unjudged(const struct compare_report *report);
 /* The sides under which the system would not start; then the first transport_caveat of a side,
  * unless another side runs over TCP. */
 void compare_caveat(const struct compare_report *report, struct text *text);
@@ -60,6 +61,36 @@ bool compare_is_unsafe(const struct runs *runs);
 /* A paragraph for each way in which runs failed, most serious first, with a command that shows it.
  */
 void compare_failures(const struct compare_report *report, struct doc *doc);
+
+/* ---- findings.c ---- */
+
+/* Once the metrics are compared: compares the harms, and finds the settings that were not
+ * exercised. The caller closes `unexercised` of each variant. */
+void compare_judge(struct compare_report *report, double tolerance);
+/* The worst of all that was found of a side; of all sides. */
+enum worth side_verdict(const struct compare_report *report, uint32_t side);
+enum worth compare_verdict(const struct compare_report *report);
+
+struct compare_finding {
+    enum { FOUND_HARMS, FOUND_UNEXERCISED, FOUND_METRIC } kind;
+    uint32_t side;
+    const struct comparison *comparison; /* of a metric */
+};
+
+struct compare_findings {
+    struct compare_finding *items;
+    uint32_t count;
+};
+
+/* Of all sides, the worst first. The caller frees `items`. */
+struct compare_findings findings_in_order(const struct compare_report *report);
+/* "B IS WORSE: acknowledged data lost in ..." */
+void finding_sentence(const struct compare_report *report, const struct compare_finding *finding,
+                      struct text *text);
+/* How many runs of A and of this side have each harm. */
+void compare_harms_table(const struct compare_report *report, uint32_t side, struct doc *doc);
+/* Adds the command that explains a run of this side with its leading harm. False: there is none. */
+bool add_harm_command(const struct compare_report *report, uint32_t side, struct text *text);
 
 /* ---- the formats ---- */
 

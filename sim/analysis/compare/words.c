@@ -248,6 +248,8 @@ static void add_what(struct text *text, const struct comparison *c)
     if (named && c->verdict == WORTH_MIXED)
         text_add(text, "; but ");
     named += add_changes(text, c, WORTH_WORSE);
+    if (!named)
+        named = add_moves(text, c, WORTH_DIFFERS);
     size_t before = text->count;
     add_seeds(text, c, !named);
     if (!named && c->rates[RATE_TERMS].judged != WORTH_SAME) {
@@ -271,15 +273,21 @@ static void add_notes(struct text *text, const struct comparison *c)
 
 void compare_sentence(const struct comparison *c, struct text *text)
 {
-    static const char *const words[] = {"THE SAME", "B IS BETTER", "B IS WORSE", "MIXED",
-                                        "Times are not judged"};
+    static const char *const words[] = {"THE SAME", "B IS BETTER",          "B IS WORSE",
+                                        "MIXED",    "Times are not judged", "CANNOT TELL",
+                                        "B DIFFERS"};
     if (c->rates[RATE_BROKEN].hits[0] + c->rates[RATE_BROKEN].hits[1] > 0) {
         text_add(text, "SAFETY BROKEN: ");
         add_rate(text, c, RATE_BROKEN);
         text_add(text, ". %s.", words[c->verdict]);
         return;
     }
-    text_add(text, "%s: ", compare_lacks_seeds(c) ? "TOO FEW RUNS" : words[c->verdict]);
+    if (compare_lacks_seeds(c))
+        text_add(text, "TOO FEW RUNS: ");
+    else if (c->verdict == WORTH_SAME && c->beside_bad_news)
+        text_add(text, "No change in %s: ", c->runs->metrics[c->metric].name);
+    else
+        text_add(text, "%s: ", words[c->verdict]);
     add_what(text, c);
     text_add(text, ".");
     add_notes(text, c);

@@ -20,6 +20,8 @@ double unplanned_a_day(const struct candidate *candidate)
 
 static enum flaw flaw_of(const struct candidate *candidate, const struct demands *demands)
 {
+    if (candidate->adds || candidate->undecides)
+        return FLAW_HARM;
     if (candidate->refused)
         return FLAW_REFUSED;
     if (!candidate->p99.at.known)

@@ -5,6 +5,7 @@
 #include "sim/analysis/tune/report.h"
 #include "sim/scenario/system_settings.h"
 #include "sim/show/json/tree.h"
+#include "sim/show/light.h"
 #include "sim/show/system.h"
 
 static void add_bounds(cJSON *object, struct confidence bounds)
@@ -44,6 +45,9 @@ static cJSON *tree_of_candidate(const struct tune *tune, const struct candidate 
     cJSON_AddBoolToObject(object, "present", candidate->present);
     cJSON_AddBoolToObject(object, "recommended", candidate == &tune->candidates[tune->chosen]);
     cJSON_AddStringToObject(object, "flaw", flaw_name(candidate->flaw));
+    cJSON *adds = cJSON_AddArrayToObject(object, "adds_harms");
+    for (uint32_t left = candidate->adds; left; left &= left - 1)
+        cJSON_AddItemToArray(adds, cJSON_CreateString(harm_at(harms_gravest(left))->name));
     cJSON_AddBoolToObject(object, "dominated", candidate->dominated);
     cJSON *failover = cJSON_AddObjectToObject(object, "failover_ms");
     tree_add_count(failover, "count", candidate->crashes);
@@ -85,6 +89,25 @@ static void add_recommended(cJSON *object, const struct tune *tune)
     text_close(&text);
 }
 
+/* Of the scenario as it is. */
+static void add_harms(cJSON *object, const struct tune *tune)
+{
+    bool passed = !tune->broken && !tune->lost && tune->candidates[tune->chosen].flaw == FLAW_NONE;
+    uint32_t harms = 0;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        harms |= tune->harms[id].runs[1] ? 1U << id : 0;
+    cJSON_AddStringToObject(object, "light", light_name(light_of(passed, harms)));
+    cJSON *list = cJSON_AddArrayToObject(object, "harms");
+    for (; harms; harms &= harms - 1) {
+        const struct harm_change *harm = &tune->harms[harms_gravest(harms)];
+        cJSON *one = tree_of_harm(harms_gravest(harms), !harm->unexpected);
+        tree_add_count(one, "runs", harm->runs[1]);
+        tree_add_count(one, "of", tune->whole_runs);
+        tree_add_count(one, "seed", harm->seed);
+        cJSON_AddItemToArray(list, one);
+    }
+}
+
 cJSON *tune_tree(const struct tune_report *report)
 {
     const struct tune *tune = report->tune;
@@ -99,6 +122,7 @@ cJSON *tune_tree(const struct tune_report *report)
                             chosen->flaw != FLAW_NONE ? "missed"
                             : chosen->present         ? "keep"
                                                       : "change");
+    add_harms(object, tune);
     tree_add_number(object, "allowed_a_day", tune->demands.a_day);
     tree_add_ms(object, "stall_ms", tune->demands.stall_ns);
     tree_add_count(object, "safety_broken", tune->broken);

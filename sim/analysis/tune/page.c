@@ -200,6 +200,8 @@ static void print_legend(const struct tune *tune, struct doc *doc)
     }
     doc_print(doc, tune->candidates[tune->chosen].present ? "    > now, and best\n"
                                                           : "    > best   * now\n");
+    if (flaws[FLAW_HARM])
+        doc_print(doc, "    h adds a harm to the whole scenario, or leaves it undecided\n");
     if (flaws[FLAW_REFUSED])
         doc_print(doc, "    r %s would not start\n", tune->scenario->preset);
     if (flaws[FLAW_UNENDED])
@@ -222,6 +224,8 @@ static void print_trouble(const struct tune *tune, struct doc *doc)
                   short_count(tune->broken).text);
     if (tune->lost)
         doc_print(doc, "\nraftsim crashed on %s runs.\n", short_count(tune->lost).text);
+    add_harm(tune, doc_paragraph(doc, "\nHARM", LABEL));
+    doc_paint(doc, PAINT_WARN);
 }
 
 static void print_too_good(const struct tune *tune, struct doc *doc)

@@ -44,7 +44,8 @@ static void keep_weather(const struct scenario *scenario, cJSON *chaos)
 
 static void leave_out(const struct scenario *scenario, cJSON *plan)
 {
-    static const char *const parts[] = {"timeline", "until", "windows", "expect", "sweep"};
+    static const char *const parts[] = {"timeline", "until", "windows",
+                                        "expect",   "sweep", STRICT_KEY};
     for (size_t i = 0; i < countof(parts); i++)
         drop(plan, parts[i]);
     keep_weather(scenario, json_member(plan, "chaos"));
@@ -87,10 +88,12 @@ bool experiment_plan(const struct scenario *scenario, const struct candidate *ca
     struct error error;
     bool ok = json_open(&json, scenario->file, scenario->text, strlen(scenario->text), &error);
     must(ok);
-    leave_out(scenario, json.root);
+    if (experiment != WHOLE_SCENARIO)
+        leave_out(scenario, json.root);
     for (uint32_t i = 0; i < count; i++)
         text_add(&texts[i], "cluster.raft.%s=%s", options[i].key, options[i].value.text);
-    text_add(&texts[count++], "duration=%" PRIu64 "ns", whole_ns(scenario, duration_ns));
+    if (experiment != WHOLE_SCENARIO)
+        text_add(&texts[count++], "duration=%" PRIu64 "ns", whole_ns(scenario, duration_ns));
     if (experiment == CRASH_OF_LEADER)
         add_crash(&texts[count++], &candidate->timers);
     for (; settings.count < count; settings.count++)
@@ -98,7 +101,7 @@ bool experiment_plan(const struct scenario *scenario, const struct candidate *ca
     char *text = json_text(json.root);
     ok = variant_read(plan, scenario->file, text, &settings, &error);
     /* Not by the key "until", which is refused with topics: tune measures the Raft leader alone. */
-    plan->until_failover = experiment == CRASH_OF_LEADER;
+    plan->until_failover |= experiment == CRASH_OF_LEADER;
     free(text);
     json_close(&json);
     for (uint32_t i = 0; i < count; i++)

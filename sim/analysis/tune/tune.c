@@ -1,6 +1,7 @@
 /* The runs: crashes under every setting, then long quiet times, most of them for the best. */
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/analysis/batch/runs.h"
 #include "sim/analysis/tune/silence.h"
@@ -38,6 +39,7 @@ enum { TOTAL, SPLIT }; /* metrics, in the order in which they are asked for */
 
 static void execute(struct tune *tune, struct runs *runs, const char *what)
 {
+    runs->metrics_only = true;
     runs_execute(runs, tune->jobs, what);
     tune->lost += runs->lost;
     for (uint32_t side = 0; side < runs->side_count; side++)
@@ -93,6 +95,74 @@ static void run_crashes(struct tune *tune)
     for (uint32_t i = 0; i < tune->count; i++)
         scenario_close(&plans[i]);
     free(plans);
+}
+
+/* ---- the whole scenario ---- */
+
+/* The share of the budget for one setting, and the limits of its seeds. */
+#define WHOLE_SHARE 0.05
+enum { WHOLE_LEAST = 2, WHOLE_MOST = 400 };
+
+static uint64_t whole_seeds(const struct tune *tune, const struct candidate *candidate)
+{
+    const struct scenario *scenario = tune->scenario;
+    double ns = (double)(scenario->duration_given ? scenario->duration_ns : 3600 * NS_PER_S);
+    double seeds = events_of(tune) * WHOLE_SHARE / (candidate->events_a_ns * ns);
+    return (uint64_t)fmin(fmax(seeds, WHOLE_LEAST), WHOLE_MOST);
+}
+
+/* Runs the scenario as it is, and with the candidate's timers unless these are the present ones. */
+static struct harm_comparison run_whole(struct tune *tune, const struct candidate *candidate)
+{
+    struct scenario plan;
+    struct runs runs;
+    bool ok = experiment_plan(tune->scenario, candidate, WHOLE_SCENARIO, 0, &plan);
+    must(ok);
+    runs_open(&runs, tune->first, tune->first + whole_seeds(tune, candidate) - 1);
+    runs_add_side(&runs, tune->scenario);
+    if (!candidate->present)
+        runs_add_side(&runs, &plan);
+    runs_execute(&runs, tune->jobs, "runs of the whole scenario");
+    tune->lost += runs.lost;
+    struct harm_comparison harms = harms_compare(&runs, 0, runs.side_count - 1, 0);
+    harms.runs = NULL;
+    if (candidate->present) {
+        tune->whole_runs = harms.seeds;
+        memcpy(tune->harms, harms.rows, sizeof tune->harms);
+    }
+    runs_close(&runs);
+    scenario_close(&plan);
+    return harms;
+}
+
+/* The seeds may be too few for significance, so one run with a new harm is enough. */
+static uint32_t added_harms(const struct harm_comparison *harms)
+{
+    uint32_t added = 0;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+        const struct harm_change *change = &harms->rows[id];
+        bool worse = change->worth == WORTH_WORSE || change->worth == WORTH_UNSURE ||
+                     (!change->runs[0] && change->against[1] > change->against[0]);
+        if (worse && change->runs[1] > change->runs[0])
+            added |= 1U << id;
+    }
+    return added;
+}
+
+/* The best of those that add no harm. The present timers add none, so there is one. */
+static uint32_t choose_harmless(struct tune *tune)
+{
+    for (;;) {
+        uint32_t best = choose(tune->candidates, tune->count, &tune->demands);
+        struct candidate *candidate = &tune->candidates[best];
+        if (candidate->present || candidate->tried || interrupt_signal())
+            return best;
+        struct harm_comparison harms = run_whole(tune, candidate);
+        candidate->tried = true;
+        candidate->adds = added_harms(&harms);
+        candidate->undecides = harms.undecided.worth == WORTH_UNSURE ||
+                               (harms.undecided.runs[1] && !harms.undecided.runs[0]);
+    }
 }
 
 /* ---- quiet times ---- */
@@ -160,7 +230,7 @@ static void run_all_quiet(struct tune *tune)
         all[i] = i;
     run_quiet(tune, &quiet, all, tune->count, QUIET_SEEDS);
     for (int round = 0; round < LEADING_ROUNDS && !interrupt_signal(); round++) {
-        uint32_t best = choose(tune->candidates, tune->count, &tune->demands);
+        uint32_t best = choose_harmless(tune);
         double events = events_of(tune) * (1 - SHARED) / LEADING_ROUNDS;
         run_quiet(tune, &quiet, &best, 1, 1 + (uint64_t)(events / quiet.events[best]));
     }
@@ -177,10 +247,12 @@ static void leave_out_refused(struct tune *tune)
 {
     uint32_t kept = 0;
     for (uint32_t i = 0; i < tune->count; i++) {
-        struct scenario plan;
-        if (experiment_plan(tune->scenario, &tune->candidates[i], QUIET, NS_PER_S, &plan))
+        struct scenario plan, whole = {0};
+        if (experiment_plan(tune->scenario, &tune->candidates[i], QUIET, NS_PER_S, &plan) &&
+            experiment_plan(tune->scenario, &tune->candidates[i], WHOLE_SCENARIO, 0, &whole))
             tune->candidates[kept++] = tune->candidates[i];
         scenario_close(&plan);
+        scenario_close(&whole);
     }
     tune->count = kept;
 }
@@ -193,7 +265,7 @@ static double cost_of(const struct tune *tune, const struct candidate *candidate
     bool ok = experiment_plan(tune->scenario, candidate, QUIET,
                               PILOT_BEATS * timers->heartbeat * timer_unit_ns(timers), &plan);
     must(ok);
-    run_execute(run, &plan, tune->first, NULL);
+    run_execute(run, &plan, tune->first, &(struct run_options){.stops_at_duration = true});
     scenario_close(&plan);
     /* Packets step no node, but take time to simulate. */
     uint64_t events = tune->scenario->tcp ? run->cluster->popped : run->events;
@@ -227,9 +299,12 @@ bool tune_run(struct tune *tune)
     leave_out_refused(tune);
     must(tune->count > 0); /* the plan's own timers are among them */
     prepare(tune);
+    for (uint32_t i = 0; i < tune->count; i++)
+        if (tune->candidates[i].present)
+            run_whole(tune, &tune->candidates[i]);
     run_crashes(tune);
     if (!interrupt_signal())
         run_all_quiet(tune);
-    tune->chosen = choose(tune->candidates, tune->count, &tune->demands);
+    tune->chosen = choose_harmless(tune);
     return !interrupt_signal();
 }

@@ -3,6 +3,7 @@
 #ifndef SIM_ANALYSIS_TUNE_TUNE_H
 #define SIM_ANALYSIS_TUNE_TUNE_H
 
+#include "sim/analysis/compare/harms.h"
 #include "sim/analysis/sweep/sweep.h"
 
 enum { CANDIDATES_MAX = 40 };
@@ -11,6 +12,7 @@ enum { CRASH_TIMEOUTS = 50 };
 
 /* Why a setting is not recommended, the gravest first. X(id, name, mark): of the page's table. */
 #define FLAWS(X)                                                                                   \
+    X(HARM, "harm", "h")           /* it adds a harm to the scenario as it is */                   \
     X(REFUSED, "refused", "r")     /* the preset's system would not start */                       \
     X(UNENDED, "unended", "n")     /* after more than 1 % of the crashes nobody led again */       \
     X(UNPLANNED, "unplanned", "u") /* more unplanned elections than are allowed */                 \
@@ -39,6 +41,10 @@ struct candidate {
     double calculated;    /* such elections a day, from latency and loss alone (silence.h) */
     double events_a_ns;   /* what simulating it costs */
     uint64_t patience_ns; /* a leader that stands still for so long is not replaced */
+    /* The whole scenario, with its timeline: run only for those that would be recommended. */
+    bool tried;
+    bool undecides; /* it leaves runs undecided, which may hide any harm */
+    uint32_t adds;  /* the harms that it adds to those under the present timers */
     /* What the choice says of it. */
     enum flaw flaw;
     bool dominated; /* a longer timeout is faster, and no worse in anything else */
@@ -86,10 +92,10 @@ void add_timer_flags(struct text *text, const struct raft_options *timers);
 
 /* ---- the plans that are run (plans.c) ---- */
 
-enum experiment { CRASH_OF_LEADER, QUIET };
+enum experiment { CRASH_OF_LEADER, QUIET, WHOLE_SCENARIO };
 /* The plan with a candidate's timers, and nothing happening but that experiment and what network,
- * disks and hosts do by themselves; at most so long. False: its options refuse such timers. The
- * caller closes it. */
+ * disks and hosts do by themselves; at most so long. WHOLE_SCENARIO changes only the timers. False:
+ * its options refuse such timers. The caller closes it. */
 bool experiment_plan(const struct scenario *scenario, const struct candidate *candidate,
                      enum experiment experiment, uint64_t duration_ns, struct scenario *plan);
 
@@ -105,8 +111,11 @@ struct tune {
     /* Told: */
     struct candidate candidates[CANDIDATES_MAX];
     uint32_t count, chosen;
-    uint64_t broken; /* runs that broke safety */
-    uint64_t lost;   /* runs at which raftsim itself ended */
+    /* The whole scenario under the present timers: */
+    uint64_t whole_runs;
+    struct harm_change harms[HARM_COUNT]; /* in which A and B are the same side */
+    uint64_t broken;                      /* runs that broke safety */
+    uint64_t lost;                        /* runs at which raftsim itself ended */
 };
 
 /* The budget stands for a number of events, what two processors do in about that time: so the

@@ -83,7 +83,11 @@ void add_flaw(const struct tune *tune, const struct candidate *one, struct text 
     if (one->flaw == FLAW_NONE)
         return;
     text_add(text, "At %s ", timeout_words(&one->timers).text);
-    if (one->flaw == FLAW_REFUSED) {
+    if (one->flaw == FLAW_HARM && !one->adds) {
+        text_add(text, "runs of the scenario become undecided, as when a fault finds no leader");
+    } else if (one->flaw == FLAW_HARM) {
+        text_add(text, "the scenario has a new harm: %s", harm_at(harms_gravest(one->adds))->title);
+    } else if (one->flaw == FLAW_REFUSED) {
         text_add(text, "%s would not start", tune->scenario->preset);
     } else if (one->flaw == FLAW_UNENDED) {
         text_add(text, "no leader for %d timeouts after some crashes", CRASH_TIMEOUTS);
@@ -96,6 +100,21 @@ void add_flaw(const struct tune *tune, const struct candidate *one, struct text 
         add_cause(tune, one, text);
     }
     text_add(text, ".");
+}
+
+void add_harm(const struct tune *tune, struct text *text)
+{
+    enum harm_id id = 0;
+    while (id < HARM_COUNT && !tune->harms[id].runs[1])
+        id++;
+    if (id == HARM_COUNT)
+        return;
+    const struct harm_change *harm = &tune->harms[id];
+    text_add(text,
+             "The scenario as it is has %s harm: %s in %s of %s runs, first with seed %" PRIu64
+             ". The advice is not meant to cure that: see raftsim explain.",
+             harm->unexpected ? "a" : "an expected", harm_at(id)->title,
+             short_count(harm->runs[1]).text, short_count(tune->whole_runs).text, harm->seed);
 }
 
 void add_why_not_shorter(const struct tune *tune, struct text *text)
@@ -168,8 +187,8 @@ static bool add_left_out(const struct tune *tune, struct text *text)
     if (stays)
         text_add(text, " What its chaos does to nodes, links and disks happens there too.");
     if (timeline || goes)
-        text_add(text, " Left out: its %s%s%s.", timeline ? "timeline" : "",
-                 timeline && goes ? ", and " : "",
+        text_add(text, " Left out: its %s%s%s, except to check for new harms.",
+                 timeline ? "timeline" : "", timeline && goes ? ", and " : "",
                  goes ? "chaos that stops nodes or cuts links" : "");
     return stays > 0;
 }

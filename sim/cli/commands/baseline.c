@@ -12,6 +12,7 @@
 #include "sim/cli/flags.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/json/tree.h"
+#include "sim/show/light.h"
 
 enum { FILES_MAX = 10000 };
 
@@ -59,14 +60,16 @@ static const struct flag flags[] = {
 static const struct usage usage = {
     .command = "baseline",
     .operands = "save|check FILE|DIR...",
-    .help = "save: store how long elections take now, in a small file beside each scenario. check: "
-            "run the same seeds again, and fail if outages or elections became longer by more than "
-            "the tolerance and that is sure.",
+    .help = "save: store each seed's harms and how long its elections take, in a small file beside "
+            "each scenario. check: run the same seeds again, and fail if significantly more runs "
+            "have a harm or miss an expectation, or if outages or elections became significantly "
+            "longer, by more than the tolerance.",
     .examples = "example: raftsim baseline save scenarios/leader-crash.json\n"
                 "         raftsim baseline check scenarios/leader-crash.json --tolerance 5%\n"
                 "exit status: 0 passed, 1 worse, 2 an error in the input, 3 safety broken,\n"
                 "  4 no leader elected although a healthy quorum was connected,\n"
-                "  6 undecided: the model changed since it was saved\n",
+                "  6 undecided: the model changed since it was saved, too few runs have a new\n"
+                "    harm to tell, or no run exercised a changed setting\n",
     .flags = flags,
     .least = 2,
     .most = FILES_MAX,
@@ -107,12 +110,25 @@ static int refused(const struct job *job, int status)
     return status;
 }
 
+/* "light", and the lists "harms" and "missed", as `compare` has them. */
+static void add_harms(cJSON *object, const struct harm_comparison *harms, bool passed)
+{
+    cJSON_AddStringToObject(object, "light", light_name(light_of(passed, harms_remain(harms))));
+    cJSON *list = cJSON_AddArrayToObject(object, "harms");
+    for (uint32_t left = harms->harms[0] | harms->harms[1]; left; left &= left - 1)
+        cJSON_AddItemToArray(list, tree_of_harm_change(harms, harms_gravest(left)));
+    list = cJSON_AddArrayToObject(object, "missed");
+    if (harms->rows[ROW_MISSED].runs[0] || harms->rows[ROW_MISSED].runs[1])
+        cJSON_AddItemToArray(list, tree_of_harm_change(harms, ROW_MISSED));
+}
+
 /* ---- save ---- */
 
 static void print_saved(const struct job *job, const struct runs *runs, const char *path,
                         const char *metric, cJSON *saved)
 {
     struct text seeds = {0}, shown = {0};
+    const struct harm_comparison harms = harms_compare(runs, 0, 0, 0);
     text_add(&seeds, "%" PRIu64 "..%" PRIu64, runs->first, runs->last);
     text_escape(&shown, path);
     if (job->given->json) {
@@ -121,9 +137,14 @@ static void print_saved(const struct job *job, const struct runs *runs, const ch
         cJSON_AddStringToObject(object, "baseline", path);
         cJSON_AddStringToObject(object, "seeds", text_of(&seeds));
         cJSON_AddStringToObject(object, "metric", metric);
+        add_harms(object, &harms, true);
         cJSON_AddItemToArray(saved, object);
     } else {
         printf("saved %s: seeds %s, %s\n", text_of(&shown), text_of(&seeds), metric);
+        for (uint32_t row = 0; row < HARM_ROWS; row++)
+            if (harms.rows[row].runs[1])
+                printf("    harm    %s in %s of %s runs\n", harm_row_title(row),
+                       short_count(harms.rows[row].runs[1]).text, short_count(harms.seeds).text);
     }
     text_close(&seeds);
     text_close(&shown);
@@ -173,6 +194,7 @@ static void print_check(const struct job *job, const struct baseline_check *chec
 {
     const struct judgement *judgement = &check->judgement;
     const char *name = job->scenario.name;
+    const char *ok = harms_remain(&judgement->harms) ? "ok, but" : "ok     ";
     if (check->verdict == VERDICT_UNDECIDED)
         printf("undecided  %s  %s\n", name, check->why);
     else if (is_broken(check->verdict))
@@ -180,9 +202,9 @@ static void print_check(const struct job *job, const struct baseline_check *chec
     else if (judgement->worse_count > 0)
         printf("not ok  %s  WORSE than the baseline\n", name);
     else if (judgement->same_runs)
-        printf("ok      %s  the same runs, %s seeds\n", name, short_count(check->runs->done).text);
+        printf("%s %s  the same runs, %s seeds\n", ok, name, short_count(check->runs->done).text);
     else
-        printf("ok      %s  no change for the worse above %s %% is sure, %s pairs\n", name,
+        printf("%s %s  no change for the worse above %s %% is sure, %s pairs\n", ok, name,
                short_number(100 * job->given->tolerance, 2).text,
                short_count(judgement->pairs).text);
     struct doc doc = doc_terminal();
@@ -194,7 +216,7 @@ static void print_check(const struct job *job, const struct baseline_check *chec
         struct text command = {0};
         settings_add_command(&job->given->settings.settings, job->program, "baseline save",
                              job->file, &command);
-        printf("    %s  %s\n", check->verdict == VERDICT_UNDECIDED ? "save again" : "intended?",
+        printf("    %s  %s\n", check->model_changed ? "save again" : "intended?",
                text_of(&command));
         text_close(&command);
     }
@@ -212,6 +234,12 @@ static cJSON *tree_of_check(const struct baseline_check *check)
     cJSON_AddBoolToObject(object, "same_runs", judgement->same_runs);
     cJSON_AddBoolToObject(object, "held", check->verdict == VERDICT_PASS);
     tree_add_text(object, "undecided", check->why);
+    add_harms(object, &judgement->harms, check->verdict == VERDICT_PASS);
+    unexercised_add_json(object, &judgement->unexercised, NULL);
+    cJSON *lacks = cJSON_AddArrayToObject(object, "lacks");
+    for (uint32_t row = 0; row < HARM_ROWS; row++)
+        if (check->runs->sides[0].lacks >> row & 1)
+            cJSON_AddItemToArray(lacks, cJSON_CreateString(harm_row_name(row)));
     cJSON *list = cJSON_AddArrayToObject(object, "changes");
     for (uint32_t i = 0; i < judgement->alarm_count; i++) {
         const struct alarm *alarm = &judgement->alarms[i];
@@ -362,6 +390,6 @@ static int command(int argc, char **argv)
 
 const struct command command_baseline = {
     .name = "baseline",
-    .help = "fail when elections take longer than they did",
+    .help = "fail when a change adds harm or makes elections slower",
     .run = command,
 };

@@ -10,7 +10,7 @@
 #include "sim/observe/measure/metric.h"
 #include "sim/scenario/deployed.h"
 
-enum { ASKED_MAX = HARMS_MAX + 2 };
+enum { ASKED_MAX = 6 };
 
 /* --matrix PATH=V1,V2: the values that one key takes. */
 struct axis {
@@ -73,7 +73,7 @@ static const struct flag flags[] = {
      offsetof(struct compare_flags, matrix)},
     {"settings", "FILE",
      "B takes its Raft settings from this file, with which the system is deployed; given twice, A "
-     "from the first; exit status 1 if B is worse",
+     "from the first; exit status 1 if B is worse, 6 if the runs cannot tell",
      take_deployed, offsetof(struct compare_flags, deployed)},
     {"both", "PATH=VALUE", "change a key of A and of B alike", take_setting,
      offsetof(struct compare_flags, both)},
@@ -84,7 +84,7 @@ static const struct flag flags[] = {
      offsetof(struct compare_flags, seeds)},
     FLAG_RUNS(struct compare_flags, seeds),
     {"metric", "NAME",
-     "compare this metric; up to 5 (default: total_ms of the usual failover; with topics, that of "
+     "compare this metric; up to 6 (default: total_ms of the usual failover; with topics, that of "
      "partitions and their outages first)",
      take_metric, offsetof(struct compare_flags, metrics)},
     {"tolerance", "SHARE", "changes of times up to this share, such as 5%, are no verdict (0%)",
@@ -264,48 +264,73 @@ struct chosen {
     bool cold_start; /* nothing was asked for, and A loses no leader */
 };
 
+/* Waits that have ended are no harm, but they may grow. Each is compared if any run has one that is
+ * longer than usual. */
+static const struct {
+    const char *metric;
+    double usual_ms;
+    bool of_topics;
+} waits[] = {{"partition.unavailable_ms", 0, true},
+             {"produce.stall_ms", 1000, true},
+             {"snapshots.catch_up_ms", 0, false}};
+
+/* Before the runs: all metrics that may be compared. */
 static struct chosen ask(struct runs *runs, const struct request *request)
 {
     const struct settings_flag *names = &request->given->metrics;
-    const char *harms[HARMS_MAX];
     struct chosen chosen = {.count = 0};
     struct text name = {0};
+    bool topics = true;
     for (uint32_t i = 0; i < names->settings.count; i++)
         chosen.metrics[chosen.count++] = compare_ask(runs, names->items[i]);
     if (chosen.count)
         return chosen;
     if (compare_partition_failover(runs->sides[0].plan, runs->first, &name))
         chosen.metrics[chosen.count++] = compare_ask(runs, text_of(&name));
-    uint32_t harm_count = compare_harms(runs, harms);
-    for (uint32_t i = 0; i < harm_count; i++)
-        chosen.metrics[chosen.count++] = compare_ask(runs, harms[i]);
+    for (uint32_t side = 0; side < runs->side_count; side++)
+        topics = topics && runs->sides[side].plan->layout.partition_count > 0;
+    for (size_t i = 0; i < countof(waits); i++)
+        if (topics || !waits[i].of_topics)
+            chosen.metrics[chosen.count++] = compare_ask(runs, waits[i].metric);
     text_clear(&name);
-    bool failover = compare_default_metric(runs->sides[0].plan, runs->first, &name);
-    chosen.cold_start = !failover && !chosen.count;
-    if (failover || chosen.cold_start)
-        chosen.metrics[chosen.count++] = compare_ask(runs, text_of(&name));
+    chosen.cold_start = !compare_default_metric(runs->sides[0].plan, runs->first, &name);
+    chosen.metrics[chosen.count++] = compare_ask(runs, text_of(&name));
     text_close(&name);
     return chosen;
 }
 
-/* Without --settings a comparison is no gate. A gate is not passed by a side of which no run could
- * be judged. */
+/* After the runs: drops the waits that no run had, and the first election if anything else is left.
+ */
+static void drop_idle(struct runs *runs, struct chosen *chosen)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < chosen->count; i++) {
+        const char *name = runs->metrics[chosen->metrics[i]].name;
+        bool idle = false;
+        for (size_t wait = 0; wait < countof(waits); wait++)
+            if (strcmp(waits[wait].metric, name) == 0)
+                idle = runs_largest(runs, name) <= waits[wait].usual_ms;
+        if (!idle)
+            chosen->metrics[kept++] = chosen->metrics[i];
+    }
+    chosen->count = chosen->cold_start && kept > 1 ? kept - 1 : kept;
+    chosen->cold_start = chosen->cold_start && kept == 1;
+}
+
+/* Without --settings a comparison is no gate. Broken safety has its own exit status, unless the
+ * scenario expects it. */
 static enum verdict gate_verdict(const struct request *request, const struct compare_report *report)
 {
-    const struct runs *runs = report->runs;
-    if (!request->given->deployed.count)
-        return VERDICT_PASS;
-    for (uint32_t i = 0; i < (runs->side_count - 1) * report->metric_count; i++)
-        if (report->comparisons[i].verdict == WORTH_WORSE)
+    enum verdict verdict = VERDICT_PASS;
+    for (uint32_t side = 1; request->given->deployed.count && side < report->runs->side_count;
+         side++) {
+        enum worth worth = side_verdict(report, side);
+        if (worth == WORTH_WORSE)
             return VERDICT_EXPECTATION;
-    for (uint32_t i = 0; i < (runs->side_count - 1) * report->metric_count; i++)
-        if (report->comparisons[i].verdict == WORTH_MIXED ||
-            compare_lacks_seeds(&report->comparisons[i]))
-            return VERDICT_UNDECIDED;
-    for (uint32_t side = 1; side < runs->side_count; side++)
-        if (side_failure(runs, side, VERDICT_UNDECIDED).runs == runs->done)
-            return VERDICT_UNDECIDED;
-    return compare_leaves_snapshots_unjudged(report) ? VERDICT_UNDECIDED : VERDICT_PASS;
+        if (worth == WORTH_MIXED || worth == WORTH_UNSURE)
+            verdict = VERDICT_UNDECIDED;
+    }
+    return verdict;
 }
 
 static int status_of(const struct request *request, const struct compare_report *report)
@@ -357,6 +382,7 @@ static int print_result(const struct request *request, struct compare_report *re
     for (uint32_t i = 0; i < count; i++)
         compare_sides(&report->comparisons[i], report->runs, chosen->metrics[i % chosen->count],
                       1 + i / chosen->count, tolerance);
+    compare_judge(report, tolerance.share);
     if (request->given->json)
         compare_json(report, stdout);
     else
@@ -367,6 +393,8 @@ static int print_result(const struct request *request, struct compare_report *re
     for (uint32_t i = 0; i < count; i++)
         compare_close(&report->comparisons[i]);
     free(report->comparisons);
+    for (uint32_t side = 1; side < report->runs->side_count; side++)
+        differences_close(&report->variants[side].unexercised);
     return status;
 }
 
@@ -389,6 +417,10 @@ static int compare(const char *program, const struct request *request, struct va
         runs_add_side(runs, &variants[side].scenario);
     struct chosen chosen = ask(runs, request);
     runs_execute(runs, (uint32_t)given->jobs, "seeds");
+    if (!given->metrics.settings.count)
+        drop_idle(runs, &chosen);
+    for (uint32_t i = 0; i < chosen.count; i++)
+        runs_note_compared(runs, chosen.metrics[i]);
     int status = print_result(request, &report, &chosen);
     runs_close(runs);
     free(runs);

@@ -59,7 +59,8 @@ static const struct usage usage = {
         "a "
         "quarter of it are as good, and of these the longest has the most margin. The present "
         "setting is kept if it is one of them. The scenario's timeline is left out, and its chaos "
-        "but for what slows nodes, links and disks.",
+        "but for what slows nodes, links and disks; but no setting is recommended that adds a harm "
+        "to the whole scenario.",
     .examples = "example: raftsim tune scenarios/wan-five-regions.json\n"
                 "         raftsim tune mine.json --stall 1s --spurious 24h --budget 60s\n"
                 "\nexit status: 0 recommended, 1 no timeout meets the demands, 2 wrong input,\n"

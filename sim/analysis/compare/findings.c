@@ -1,0 +1,168 @@
+/* What a comparison has found, the worst first: harms, settings that were not judged, metrics. */
+#include <stdlib.h>
+
+#include "sim/analysis/compare/report.h"
+
+/* ---- their order ---- */
+
+static enum worth worth_of_metric(const struct comparison *comparison)
+{
+    return compare_lacks_seeds(comparison) ? WORTH_UNSURE : comparison->verdict;
+}
+
+enum worth side_verdict(const struct compare_report *report, uint32_t side)
+{
+    const struct variant *variant = &report->variants[side];
+    enum worth verdict = worth_worst(variant->harms.verdict, variant->harms.undecided.worth);
+    for (uint32_t i = 0; i < report->metric_count; i++)
+        verdict = worth_worst(
+            verdict, worth_of_metric(&report->comparisons[(side - 1) * report->metric_count + i]));
+    bool all_undecided =
+        side_failure(report->runs, side, VERDICT_UNDECIDED).runs == report->runs->done;
+    return variant->unexercised.count || all_undecided ? worth_worst(verdict, WORTH_UNSURE)
+                                                       : verdict;
+}
+
+enum worth compare_verdict(const struct compare_report *report)
+{
+    enum worth verdict = WORTH_SAME;
+    for (uint32_t side = 1; side < report->runs->side_count; side++)
+        verdict = worth_worst(verdict, side_verdict(report, side));
+    return verdict;
+}
+
+/* A harm that B has comes before all good news, even if A has it too. */
+static int rank_of(const struct compare_report *report, const struct compare_finding *finding)
+{
+    const struct harm_comparison *harms = &report->variants[finding->side].harms;
+    if (finding->kind == FOUND_METRIC)
+        return 2 * worth_rank(worth_of_metric(finding->comparison));
+    if (finding->kind == FOUND_UNEXERCISED)
+        return 2 * worth_rank(WORTH_UNSURE);
+    if (harms->verdict == WORTH_SAME && !harms_remain(harms))
+        return 2 * worth_rank(WORTH_SAME) + 1;
+    return 2 * worth_rank(worth_worst(harms->verdict, WORTH_BETTER)) - 1;
+}
+
+static void insert(const struct compare_report *report, struct compare_findings *findings,
+                   struct compare_finding finding)
+{
+    uint32_t at = findings->count++;
+    for (; at > 0 && rank_of(report, &findings->items[at - 1]) > rank_of(report, &finding); at--)
+        findings->items[at] = findings->items[at - 1];
+    findings->items[at] = finding;
+}
+
+struct compare_findings findings_in_order(const struct compare_report *report)
+{
+    size_t most = (size_t)report->runs->side_count * (report->metric_count + 2);
+    struct compare_findings findings = {allocate(most, sizeof *findings.items), 0};
+    for (uint32_t side = 1; side < report->runs->side_count; side++) {
+        const struct variant *variant = &report->variants[side];
+        const struct comparison *comparisons =
+            &report->comparisons[(size_t)(side - 1) * report->metric_count];
+        if (harms_remain(&variant->harms) || variant->harms.harms[0] ||
+            variant->harms.rows[ROW_MISSED].runs[0])
+            insert(report, &findings, (struct compare_finding){FOUND_HARMS, side, NULL});
+        if (variant->unexercised.count)
+            insert(report, &findings, (struct compare_finding){FOUND_UNEXERCISED, side, NULL});
+        for (uint32_t i = 0; i < report->metric_count; i++)
+            insert(report, &findings,
+                   (struct compare_finding){FOUND_METRIC, side, &comparisons[i]});
+    }
+    return findings;
+}
+
+void compare_judge(struct compare_report *report, double tolerance)
+{
+    for (uint32_t side = 1; side < report->runs->side_count; side++) {
+        struct variant *variant = &report->variants[side];
+        variant->harms = harms_compare(report->runs, 0, side, tolerance);
+        variant->unexercised = unexercised_find(report->runs, 0, side);
+        bool has_bad_news = worth_rank(side_verdict(report, side)) < worth_rank(WORTH_BETTER) ||
+                            harms_remain(&variant->harms);
+        for (uint32_t i = 0; i < report->metric_count; i++)
+            report->comparisons[(side - 1) * report->metric_count + i].beside_bad_news =
+                has_bad_news;
+    }
+}
+
+/* ---- in words ---- */
+
+static const char *harms_headline(const struct harm_comparison *harms, uint32_t row)
+{
+    if (harms->verdict == WORTH_WORSE)
+        return "B IS WORSE";
+    if (harms->verdict == WORTH_UNSURE)
+        return "CANNOT TELL";
+    if (harms->verdict == WORTH_BETTER)
+        return "B IS BETTER";
+    return harms->rows[row].runs[0] ? "BOTH SIDES HAVE HARM" : "B HAS HARM";
+}
+
+static void add_harms(const struct harm_comparison *harms, struct text *text)
+{
+    uint32_t row = harms_leading_row(harms);
+    if (row == HARM_ROWS) {
+        text_add(text, "Only A has harm, and the difference is not significant.");
+        return;
+    }
+    text_add(text, "%s: ", harms_headline(harms, row));
+    harm_change_text(harms, row, "under A", text);
+    if (harms->verdict == WORTH_UNSURE)
+        text_add(text, ". That is too few to rule out chance: run more seeds");
+    uint32_t gravest = harms_gravest(harms->harms[1] & ~(1U << row));
+    if (gravest != HARM_COUNT && (gravest < row || harms->verdict == WORTH_BETTER)) {
+        text_add(text, ". B has ");
+        harm_change_text(harms, gravest, "under A", text);
+    }
+    if (row != ROW_MISSED && harms->rows[ROW_MISSED].runs[1]) {
+        text_add(text, "; ");
+        harm_change_text(harms, ROW_MISSED, "under A", text);
+    }
+    text_add(text, ".");
+}
+
+void finding_sentence(const struct compare_report *report, const struct compare_finding *finding,
+                      struct text *text)
+{
+    const struct variant *variant = &report->variants[finding->side];
+    if (finding->kind == FOUND_METRIC) {
+        compare_sentence(finding->comparison, text);
+    } else if (finding->kind == FOUND_HARMS) {
+        add_harms(&variant->harms, text);
+    } else {
+        text_add(text, "NOT JUDGED: ");
+        unexercised_text(&variant->unexercised, text);
+    }
+}
+
+void compare_harms_table(const struct compare_report *report, uint32_t side, struct doc *doc)
+{
+    static const struct doc_column columns[] = {{"runs with harm", .at = 2, .heading = true},
+                                                {"A", .at = 51, .narrow = 44, .right = true},
+                                                {"B", .at = 60, .narrow = 51, .right = true},
+                                                {"", .at = 62, .narrow = 53},
+                                                {0}};
+    const struct harm_comparison *harms = &report->variants[side].harms;
+    doc_table(doc, columns);
+    for (uint32_t row = 0; row < HARM_ROWS; row++) {
+        const struct harm_change *change = &harms->rows[row];
+        if (!change->runs[0] && !change->runs[1])
+            continue;
+        doc_row(doc, harm_row_title(row));
+        doc_cell(doc, short_count(change->runs[0]).text);
+        doc_cell(doc, short_count(change->runs[1]).text);
+        doc_cell(doc, change->worth == WORTH_SAME ? "" : worth_name(change->worth));
+    }
+}
+
+bool add_harm_command(const struct compare_report *report, uint32_t side, struct text *text)
+{
+    const struct harm_comparison *harms = &report->variants[side].harms;
+    uint32_t row = harms_leading_row(harms);
+    if (row == HARM_ROWS || (!harms->rows[row].runs[1] && harms->verdict == WORTH_BETTER))
+        return false;
+    add_seed_command(report, side, harms->rows[row].seed, text);
+    return true;
+}

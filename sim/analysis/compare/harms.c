@@ -1,0 +1,309 @@
+#include "sim/analysis/compare/harms.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/observe/measure/metric.h"
+#include "sim/show/json/tree.h"
+
+/* Tails of the sign test. With the same seeds, 10 seeds against B and none against A are enough,
+ * and 7 are a reason for doubt. With other seeds on each side, all rows together take chance for a
+ * change in 1 of 100,000 comparisons at most. */
+#define TAIL_SAME_SEEDS 1e-3
+#define TAIL_DOUBT 1e-2
+#define TAIL_OTHER_SEEDS (1e-5 / (HARM_ROWS + 1))
+/* Amounts of harm that differ by a smaller share are the same, whatever the tolerance. */
+#define AMOUNT_TOLERANCE .05
+
+enum { NEITHER = 2 }; /* beside 0 for A and 1 for B */
+
+/* ---- one seed ---- */
+
+struct pair {
+    const struct scenario *scenarios[2]; /* NULL: a saved side, which has no amounts */
+    const struct run_account *accounts[2];
+    bool undecided[2];
+    double tolerance;
+    bool same_timeouts;
+    /* For each expectation of B, the bit of the same one in A's `missed`; 0: A lacks it. */
+    uint64_t partners[MISSED_BITS];
+    uint64_t
+        pin_failure; /* those of B that a better cluster may miss, such as "availability <= 0.1" */
+};
+
+static bool exceeds(float amount, float other, double tolerance)
+{
+    return (double)amount > (double)other + tolerance * fabs((double)other);
+}
+
+/* The limit of an excess or a state comes from each side's own timeouts, so having the harm does
+ * not make a side the worse one: it must also have more of it. Nor does a longer timeout excuse an
+ * excess that is larger than the other side's harm. */
+static int worse_of_one(const struct pair *pair, enum harm_id id, int has)
+{
+    enum harm_kind kind = harm_at(id)->kind;
+    const struct harm_amount *own = &pair->accounts[has]->amounts[id];
+    const struct harm_amount *other = &pair->accounts[!has]->amounts[id];
+    if (kind == HARM_EVENT || !pair->scenarios[0])
+        return has;
+    if (kind == HARM_STATE)
+        return own->extent > other->extent ? has : NEITHER;
+    if (exceeds(own->metric, other->metric, pair->tolerance) ||
+        exceeds(own->extent, other->extent, pair->tolerance))
+        return has;
+    return exceeds(other->metric, own->metric, pair->tolerance) ||
+                   exceeds(other->extent, own->extent, pair->tolerance)
+               ? !has
+               : NEITHER;
+}
+
+/* Where both have an excess, shorter timeouts alone change its amount. */
+static int worse_of_both(const struct pair *pair, enum harm_id id)
+{
+    float first = pair->accounts[0]->amounts[id].metric;
+    float second = pair->accounts[1]->amounts[id].metric;
+    if (!pair->scenarios[0] || (harm_at(id)->kind == HARM_EXCESS && !pair->same_timeouts))
+        return NEITHER;
+    if (exceeds(second, first, pair->tolerance))
+        return 1;
+    return exceeds(first, second, pair->tolerance) ? 0 : NEITHER;
+}
+
+/* Only expectations that both sides have are compared. One that describes a failure does not count
+ * against a side that has cured it. */
+static int worse_in_expectations(const struct pair *pair, const bool cured[2])
+{
+    const uint64_t missed[2] = {pair->accounts[0]->missed, pair->accounts[1]->missed};
+    bool alone[2] = {false, false};
+    if (!pair->scenarios[0])
+        return !missed[0] == !missed[1] ? NEITHER : missed[1] != 0;
+    for (uint32_t i = 0; (missed[0] | missed[1]) && i < MISSED_BITS; i++) {
+        bool first = (missed[0] & pair->partners[i]) != 0;
+        bool second = (missed[1] >> i & 1) != 0;
+        if (pair->partners[i] && first != second && !(cured[second] && pair->pin_failure >> i & 1))
+            alone[second] = true;
+    }
+    return alone[0] == alone[1] ? NEITHER : alone[1];
+}
+
+static void count_row(struct harm_change *row, const bool has[2], int worse, uint64_t seed)
+{
+    if ((worse == 1 && !row->against[1]) || (has[1] && !row->runs[1] && !row->against[1]))
+        row->seed = seed;
+    row->runs[0] += has[0];
+    row->runs[1] += has[1];
+    if (worse != NEITHER)
+        row->against[worse]++;
+}
+
+/* A run with a graver harm may lack a lesser one for that very reason: a cluster that broke safety
+ * has stopped. So a lesser harm does not count against the side that avoids the graver one, or at
+ * least half of it. */
+static void count_seed(struct harm_comparison *comparison, const struct pair *pair, uint32_t known,
+                       uint64_t seed)
+{
+    const struct run_account *first = pair->accounts[0];
+    const struct run_account *second = pair->accounts[1];
+    bool excused[NEITHER + 1] = {false};
+    /* An undecided run may lack a harm only because it stopped early. */
+    int stopped = pair->undecided[0] == pair->undecided[1] ? NEITHER : pair->undecided[1];
+    count_row(&comparison->undecided, pair->undecided, stopped, seed);
+    if (stopped != NEITHER)
+        excused[!stopped] = true;
+    for (uint32_t left = (first->harms | second->harms) & known; left; left &= left - 1) {
+        enum harm_id id = harms_gravest(left);
+        const bool has[2] = {harms_have(first->harms, id), harms_have(second->harms, id)};
+        int worse = has[0] && has[1] ? worse_of_both(pair, id) : worse_of_one(pair, id, has[1]);
+        if (excused[worse])
+            worse = NEITHER;
+        if (worse != NEITHER && has[worse] &&
+            (!has[!worse] || exceeds(pair->accounts[worse]->amounts[id].metric,
+                                     pair->accounts[!worse]->amounts[id].metric, 1)))
+            excused[!worse] = true;
+        count_row(&comparison->rows[id], has, worse, seed);
+        comparison->rows[id].unexpected += harms_have(second->harms & ~second->expected, id);
+    }
+    comparison->harms[0] |= first->harms & known;
+    comparison->harms[1] |= second->harms & known;
+    if (known >> ROW_MISSED & 1)
+        count_row(&comparison->rows[ROW_MISSED],
+                  (const bool[2]){first->missed != 0, second->missed != 0},
+                  worse_in_expectations(pair, excused), seed);
+}
+
+/* ---- all seeds ---- */
+
+static bool same_expectation(const struct expectation *one, const struct expectation *other)
+{
+    bool same = strcmp(one->text, other->text) == 0 && one->bound_count == other->bound_count &&
+                strcmp(one->word ? one->word : "", other->word ? other->word : "") == 0;
+    for (uint32_t i = 0; same && i < one->bound_count; i++)
+        same = one->bounds[i].op == other->bounds[i].op &&
+               one->bounds[i].number == other->bounds[i].number;
+    return same;
+}
+
+/* Is it met by anything that is good enough? */
+static bool asks_for_good(const struct expectation *expectation)
+{
+    struct metric_ref ref;
+    const char *statistic = NULL;
+    if (expectation->word)
+        return strcmp(expectation->word, "holds") == 0;
+    bool known = expectation_resolve(expectation, &ref, &statistic);
+    must(known);
+    bool good = ref.metric->worse != WORSE_NEITHER;
+    for (uint32_t i = 0; i < expectation->bound_count; i++)
+        good =
+            good && bound_holds(&expectation->bounds[i],
+                                value_of(ref.metric->worse == WORSE_HIGHER ? 0 : (double)INFINITY));
+    return good;
+}
+
+static void find_partners(struct pair *pair)
+{
+    const struct expectations *first = &pair->scenarios[0]->expect;
+    const struct expectations *second = &pair->scenarios[1]->expect;
+    for (uint32_t i = 0; i < second->count; i++)
+        if (!asks_for_good(&second->items[i]))
+            pair->pin_failure |= UINT64_C(1) << missed_bit(i);
+    for (uint32_t i = 0; i < second->count; i++)
+        for (uint32_t j = 0; j < first->count; j++)
+            if (same_expectation(&second->items[i], &first->items[j]))
+                pair->partners[missed_bit(i)] |= UINT64_C(1) << missed_bit(j);
+}
+
+/* If nothing had changed, a seed would count against either side as often as against the other. An
+ * excess happens now and then in any cluster, so only a significant change of it counts. */
+static enum worth worth_of(const struct harm_change *change, uint32_t row, bool same_seeds)
+{
+    const uint64_t *against = change->against;
+    double tail = same_seeds ? TAIL_SAME_SEEDS : TAIL_OTHER_SEEDS;
+    if (coin_leans(against[0], against[1], tail))
+        return WORTH_WORSE;
+    if (coin_leans(against[1], against[0], tail))
+        return WORTH_BETTER;
+    if (!same_seeds || (row != ROW_MISSED && harm_at(row)->kind == HARM_EXCESS))
+        return WORTH_SAME;
+    bool is_new = change->runs[0] == 0 && against[1] > 0;
+    return is_new || coin_leans(against[0], against[1], TAIL_DOUBT) ? WORTH_UNSURE : WORTH_SAME;
+}
+
+struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, uint32_t after,
+                                     double tolerance)
+{
+    const struct side *first = &runs->sides[before];
+    const struct side *second = &runs->sides[after];
+    struct harm_comparison comparison = {.runs = runs, .sides = {before, after}};
+    struct pair pair = {.scenarios = {first->plan, second->plan},
+                        .tolerance = fmax(tolerance, AMOUNT_TOLERANCE)};
+    must(second->plan != NULL);
+    if (first->plan) {
+        pair.same_timeouts = longest_timeout_ns(first->plan) == longest_timeout_ns(second->plan);
+        find_partners(&pair);
+    }
+    for (uint64_t job = 0; job <= runs->last - runs->first; job++) {
+        if (!runs_has(runs, runs->first + job))
+            continue;
+        pair.accounts[0] = &first->facts[job].account;
+        pair.accounts[1] = &second->facts[job].account;
+        pair.undecided[0] = first->facts[job].verdict == VERDICT_UNDECIDED;
+        pair.undecided[1] = second->facts[job].verdict == VERDICT_UNDECIDED;
+        count_seed(&comparison, &pair, ~first->lacks, runs->first + second->shift + job);
+        comparison.seeds++;
+    }
+    for (uint32_t row = 0; row < HARM_ROWS; row++) {
+        struct harm_change *change = &comparison.rows[row];
+        change->worth = worth_of(change, row, first->shift == second->shift);
+        comparison.verdict = worth_worst(comparison.verdict, change->worth);
+    }
+    if (first->plan &&
+        coin_leans(comparison.undecided.against[0], comparison.undecided.against[1],
+                   first->shift == second->shift ? TAIL_SAME_SEEDS : TAIL_OTHER_SEEDS))
+        comparison.undecided.worth = WORTH_UNSURE;
+    return comparison;
+}
+
+/* ---- in words ---- */
+
+const char *harm_row_name(uint32_t row)
+{
+    return row == ROW_MISSED ? "expectations" : harm_at(row)->name;
+}
+
+const char *harm_row_title(uint32_t row)
+{
+    return row == ROW_MISSED ? "expectations missed" : harm_at(row)->title;
+}
+
+bool harms_remain(const struct harm_comparison *comparison)
+{
+    return comparison->harms[1] || comparison->rows[ROW_MISSED].runs[1];
+}
+
+uint32_t harms_leading_row(const struct harm_comparison *comparison)
+{
+    uint32_t row = 0;
+    while (row < HARM_ROWS &&
+           (comparison->verdict == WORTH_SAME ? !comparison->rows[row].runs[1]
+                                              : comparison->rows[row].worth != comparison->verdict))
+        row++;
+    return row;
+}
+
+static struct short_text count_or_none(uint64_t count)
+{
+    return count ? short_count(count) : (struct short_text){"none"};
+}
+
+/* Adds " (produce.lost)": what B misses in the run that is shown. */
+static void add_missed(const struct harm_comparison *comparison, struct text *text)
+{
+    const struct side *side = &comparison->runs->sides[comparison->sides[1]];
+    const struct harm_change *change = &comparison->rows[ROW_MISSED];
+    if (!change->runs[1])
+        return;
+    uint64_t job = change->seed - side->shift - comparison->runs->first;
+    const char *gap = " (";
+    for (uint64_t left = side->facts[job].account.missed; left; left &= left - 1, gap = ", ") {
+        text_add(text, "%s", gap);
+        text_escape(text, side->plan->expect.items[__builtin_ctzll(left)].text);
+    }
+    text_add(text, ")");
+}
+
+void harm_change_text(const struct harm_comparison *comparison, uint32_t row, const char *before,
+                      struct text *text)
+{
+    const struct harm_change *change = &comparison->rows[row];
+    int worse = change->worth != WORTH_BETTER;
+    text_add(text, "%s", harm_row_title(row));
+    if (row == ROW_MISSED)
+        add_missed(comparison, text);
+    else if (change->runs[1] && !change->unexpected)
+        text_add(text, " (expected)");
+    text_add(text, " in %s of %s runs, %s in %s", count_or_none(change->runs[1]).text,
+             short_count(comparison->seeds).text, before, count_or_none(change->runs[0]).text);
+    if (change->worth == WORTH_SAME ||
+        change->runs[worse] >= change->runs[!worse] + change->against[worse] / 2 + 1)
+        return;
+    text_add(text, ", but %s of it in %s", worse ? "more" : "less",
+             short_count(change->against[worse]).text);
+    if (row != ROW_MISSED)
+        text_add(text, " (see --metric %s)", harm_at(row)->metric);
+}
+
+cJSON *tree_of_harm_change(const struct harm_comparison *comparison, uint32_t row)
+{
+    const struct harm_change *change = &comparison->rows[row];
+    cJSON *object = row == ROW_MISSED ? cJSON_CreateObject()
+                                      : tree_of_harm(row, change->runs[1] && !change->unexpected);
+    cJSON_AddStringToObject(object, "verdict", worth_name(change->worth));
+    tree_add_count(object, "a_runs", change->runs[0]);
+    tree_add_count(object, "b_runs", change->runs[1]);
+    tree_add_count(object, "a_worse", change->against[0]);
+    tree_add_count(object, "b_worse", change->against[1]);
+    if (change->runs[1] || change->against[1])
+        tree_add_count(object, "seed", change->seed);
+    return object;
+}

@@ -1,0 +1,53 @@
+/* Two sides, compared seed by seed in every row of the table of harms, and in the expectations that
+ * they miss. `compare`, `baseline check` and `tune` all judge harm by this. */
+#ifndef SIM_ANALYSIS_COMPARE_HARMS_H
+#define SIM_ANALYSIS_COMPARE_HARMS_H
+
+#include "sim/analysis/compare/compare.h"
+
+/* The rows: those of enum harm_id, then missed expectations. */
+enum { ROW_MISSED = HARM_COUNT, HARM_ROWS };
+_Static_assert(HARM_ROWS < 32, "a set of rows is one word");
+
+struct harm_change {
+    uint64_t runs[2];    /* of A and of B that have it */
+    uint64_t against[2]; /* seeds in which that side is the worse one */
+    uint64_t unexpected; /* runs of B in which its scenario does not expect it */
+    /* One to look at: the first that counts against B, else the first in which B has it. */
+    uint64_t seed;
+    enum worth worth; /* SAME, BETTER, WORSE or UNSURE */
+};
+
+struct harm_comparison {
+    const struct runs *runs;
+    uint32_t sides[2];
+    uint64_t seeds;
+    struct harm_change rows[HARM_ROWS];
+    /* Runs that stopped early or tested nothing, which may hide any harm. Its worth is UNSURE if B
+     * has significantly more of them, else SAME; it is no part of `verdict`. */
+    struct harm_change undecided;
+    uint32_t harms[2];  /* that any run of A, of B has */
+    enum worth verdict; /* the worst of the rows; BETTER only if none is worse or unsure */
+};
+
+/* `tolerance`: the share by which an amount of harm may grow. Whether a run has it is never
+ * tolerated, except for a harm that is only too much of a normal thing. */
+struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, uint32_t after,
+                                     double tolerance);
+
+/* "data-lost", or "expectations" */
+const char *harm_row_name(uint32_t row);
+/* "acknowledged data lost", or "expectations missed" */
+const char *harm_row_title(uint32_t row);
+/* Does B have a harm, or miss an expectation, in any run? */
+bool harms_remain(const struct harm_comparison *comparison);
+/* The gravest row that decided the verdict; if that is SAME, the gravest that B has. HARM_ROWS:
+ * there is none. */
+uint32_t harms_leading_row(const struct harm_comparison *comparison);
+/* Adds "acknowledged data lost in 16 of 200 runs, under A in none"; `before` is "under A". */
+void harm_change_text(const struct harm_comparison *comparison, uint32_t row, const char *before,
+                      struct text *text);
+/* One row as JSON. The caller owns it. */
+struct cJSON *tree_of_harm_change(const struct harm_comparison *comparison, uint32_t row);
+
+#endif

@@ -1,0 +1,192 @@
+#include "sim/scenario/differences.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/scenario/read.h"
+
+/* ---- as they are written ---- */
+
+struct walk {
+    const cJSON *root;          /* of the second scenario, which is changed and restored */
+    const struct field *fields; /* of the part that is walked; NULL: the options of Raft */
+    struct text path;
+    struct differences found;
+};
+
+static const struct field *row_of(const struct walk *walk, const char *key)
+{
+    if (walk->fields)
+        return field_find(walk->fields, key);
+    for (size_t i = 0; i < option_count(); i++)
+        if (strcmp(option_at(i)->name, key) == 0)
+            return option_at(i);
+    return NULL;
+}
+
+static bool same_text(const cJSON *first, const cJSON *second)
+{
+    if (!first || !second)
+        return first == second;
+    char *one = json_text(first);
+    char *other = json_text(second);
+    bool same = strcmp(one, other) == 0;
+    free(one);
+    free(other);
+    return same;
+}
+
+static void add_difference(struct walk *walk, const cJSON *old, cJSON *object, const char *key)
+{
+    struct differences *found = &walk->found;
+    cJSON *own = cJSON_DetachItemFromObjectCaseSensitive(object, key);
+    if (old)
+        cJSON_AddItemToObject(object, key, cJSON_Duplicate(old, true));
+    found->items = make_room(found->items, &found->room, found->count + 1, sizeof *found->items);
+    found->items[found->count++] = (struct difference){copy_text(text_of(&walk->path)),
+                                                       row_of(walk, key), json_text(walk->root)};
+    cJSON_DeleteItemFromObjectCaseSensitive(object, key);
+    if (own)
+        cJSON_AddItemToObject(object, key, own);
+}
+
+static void walk_key(struct walk *walk, const cJSON *first, cJSON *second, const char *key);
+
+/* The keys are copied first, because walking a key moves it within its object. */
+// NOLINTNEXTLINE(misc-no-recursion): the depth is that of a scenario that was read
+static void walk_object(struct walk *walk, const cJSON *first, cJSON *second)
+{
+    cJSON *keys = cJSON_Duplicate(second, true);
+    for (const cJSON *one = first ? first->child : NULL; one; one = one->next)
+        if (!json_member(keys, one->string))
+            cJSON_AddNullToObject(keys, one->string);
+    for (const cJSON *one = keys->child; one; one = one->next)
+        walk_key(walk, first, second, one->string);
+    cJSON_Delete(keys);
+}
+
+static bool is_list_of_objects(const cJSON *value)
+{
+    return cJSON_IsArray(value) && cJSON_IsObject(value->child);
+}
+
+// NOLINTNEXTLINE(misc-no-recursion): as above
+static void walk_key(struct walk *walk, const cJSON *first, cJSON *second, const char *key)
+{
+    const cJSON *old = first ? json_member(first, key) : NULL;
+    cJSON *own = json_member(second, key);
+    if (same_text(old, own))
+        return;
+    struct text outer = walk->path;
+    walk->path = (struct text){0};
+    text_add(&walk->path, "%s%s%s", text_of(&outer), outer.count ? "." : "", key);
+    if (!row_of(walk, key) && (!old || cJSON_IsObject(old)) && (!own || cJSON_IsObject(own))) {
+        walk_object(walk, old, own ? own : cJSON_AddObjectToObject(second, key));
+        if (!own)
+            cJSON_DeleteItemFromObjectCaseSensitive(second, key);
+    } else if (is_list_of_objects(old) && is_list_of_objects(own)) {
+        for (int i = 0; i < cJSON_GetArraySize(old) && i < cJSON_GetArraySize(own); i++) {
+            text_clear(&walk->path);
+            text_add(&walk->path, "%s%s%s[%d]", text_of(&outer), outer.count ? "." : "", key, i);
+            walk_object(walk, cJSON_GetArrayItem(old, i), cJSON_GetArrayItem(own, i));
+        }
+    } else {
+        add_difference(walk, old, second, key);
+    }
+    text_close(&walk->path);
+    walk->path = outer;
+}
+
+struct differences differences_find(const struct scenario *first, const struct scenario *second)
+{
+    static const struct {
+        const char *key;
+        const struct field *fields;
+    } parts[] = {{"cluster", NULL}, {"elector", elector_fields}, {"topics", topic_fields}};
+    struct error ignored;
+    struct json old;
+    struct json own;
+    bool parsed = json_open(&old, "", first->text, strlen(first->text), &ignored);
+    parsed = json_open(&own, "", second->text, strlen(second->text), &ignored) && parsed;
+    must(parsed);
+    struct walk walk = {.root = own.root};
+    for (size_t i = 0; i < countof(parts); i++) {
+        walk.fields = parts[i].fields;
+        walk_key(&walk, old.root, own.root, parts[i].key);
+    }
+    json_close(&old);
+    json_close(&own);
+    return walk.found;
+}
+
+void differences_close(struct differences *differences)
+{
+    for (size_t i = 0; i < differences->count; i++) {
+        free(differences->items[i].path);
+        free(differences->items[i].undone);
+    }
+    free(differences->items);
+    *differences = (struct differences){0};
+}
+
+/* ---- as they were read ---- */
+
+/* Member by member, because padding has no defined value. tests/unit/test_differences.c changes
+ * each option, and fails if one is missing here. */
+#define SAME(member) (a->member == b->member)
+
+static bool same_timers(const struct raft_options *a, const struct raft_options *b)
+{
+    return SAME(tick_ns) && SAME(election_min) && SAME(election_max) && SAME(election_base) &&
+           SAME(heartbeat) && SAME(candidate_min) && SAME(candidate_max) && SAME(backoff) &&
+           SAME(election_timer) && SAME(grain) && SAME(quorum_timeout) && SAME(read_lease_ns);
+}
+
+static bool same_protocol(const struct raft_options *a, const struct raft_options *b)
+{
+    return SAME(flavor) && SAME(protocol) && SAME(pre_vote) && SAME(check_quorum) &&
+           SAME(async_storage) && SAME(self_vote_durable) && SAME(leader_writes_first) &&
+           SAME(candidates_refuse) && SAME(pre_vote_ignores_log) && SAME(step_down_on_removal) &&
+           SAME(unchecked_changes) && SAME(read) && SAME(sticky) && SAME(refuse_until_timeout) &&
+           SAME(priority) && SAME(inflight_max) && SAME(entries_max);
+}
+
+static bool same_host(const struct host_options *a, const struct host_options *b)
+{
+    return SAME(faults) && SAME(sync_blocks) && SAME(monotonic) && SAME(skip_first_ticks) &&
+           SAME(hands_over) && SAME(leaves) && SAME(stays_out) && SAME(min_voters) &&
+           SAME(dead_after_ns) && SAME(exits) && SAME(exit_ns) && SAME(refuses) &&
+           SAME(request_ns) && SAME(retry_min_ns) && SAME(retry_max_ns) && SAME(restore_blocks) &&
+           memcmp(&a->snapshot, &b->snapshot, sizeof a->snapshot) == 0;
+}
+
+static bool same_node(const struct node_plan *a, const struct node_plan *b)
+{
+    return same_timers(&a->options, &b->options) && same_protocol(&a->options, &b->options) &&
+           same_host(&a->host, &b->host) && SAME(burst) && SAME(tick_phase_given) &&
+           SAME(tick_phase_ns);
+}
+
+static bool same_elector(const struct elector_options *a, const struct elector_options *b)
+{
+    return SAME(check_ns) && SAME(timeout_ns) && SAME(heartbeat_ns) && SAME(lag_ns) &&
+           SAME(rebalance_ns) && SAME(retry_ns) && SAME(elr) && SAME(at_start);
+}
+
+static bool same_topic(const struct metadata_topic *a, const struct metadata_topic *b)
+{
+    return SAME(count) && SAME(replication_factor) && SAME(min_insync) && SAME(unclean) &&
+           SAME(flushes);
+}
+
+bool scenarios_have_same_settings(const struct scenario *first, const struct scenario *second)
+{
+    bool same = first->node_count == second->node_count && first->elector == second->elector &&
+                first->layout.topic_count == second->layout.topic_count &&
+                same_elector(&first->elector_options, &second->elector_options);
+    for (uint32_t id = 1; same && id <= first->node_count; id++)
+        same = same_node(&first->nodes[id], &second->nodes[id]);
+    for (uint32_t i = 0; same && i < first->layout.topic_count; i++)
+        same = same_topic(&first->topics[i], &second->topics[i]);
+    return same;
+}

@@ -1,0 +1,26 @@
+/* The settings in which two scenarios differ: options of Raft, of the elector and of topics. */
+#ifndef SIM_SCENARIO_DIFFERENCES_H
+#define SIM_SCENARIO_DIFFERENCES_H
+
+#include "sim/scenario/scenario.h"
+
+/* A key that two scenarios write differently. Its meaning may still be the same. */
+struct difference {
+    char *path;                /* "cluster.raft.pre_vote" */
+    const struct field *field; /* its row; NULL: it has none, as "preset" */
+    char *undone;              /* the text of the second scenario, with this key as in the first */
+};
+
+struct differences {
+    struct difference *items;
+    size_t count, room;
+};
+
+/* The caller closes them. */
+struct differences differences_find(const struct scenario *first, const struct scenario *second);
+void differences_close(struct differences *differences);
+
+/* Do the two have the same settings, however these are spelled? */
+bool scenarios_have_same_settings(const struct scenario *first, const struct scenario *second);
+
+#endif

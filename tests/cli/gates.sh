@@ -1,0 +1,207 @@
+# The gates, `compare --settings` and `baseline check`: every harm is found, the worst comes first,
+# and what the runs cannot tell does not pass.
+. tests/cli/lib/claims.sh
+echo '# raftsim: defaults' >"$folder/defaults"
+
+gate() # name, exit status, scenario, flags
+{
+    expect "$1" "$2" "$program" compare "$folder/$3.json" --settings "$folder/defaults" \
+        --settings "$folder/defaults" "${@:4}"
+}
+json() # Python that is to be true of `page`
+{
+    python3 -c "
+import json
+page = json.load(open('$folder/out'))
+assert $1, [page.get(key) for key in ('harms', 'checks', 'not_judged')]"
+}
+opens_with() # pattern of the first verdict, [file]
+{
+    grep -m 1 -E '^(\*\*)?(B IS|B HAS|B DIFFERS|BOTH|THE SAME|MIXED|CANNOT|NOT JUDGED|No change)' \
+        "${2:-$folder/out}" | grep -- "$1"
+}
+lacks() { ! grep -- "$1" "$folder/out"; }
+
+etcd='"cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}, "network": {"latency": "1ms"}'
+kafka='"cluster": {"nodes": 6, "controllers": 3, "raft": {"preset": "kraft-4.3"}},
+    "network": {"latency": "1ms"}, "elector": {"rules": "kraft", "timeout": "2s", "heartbeat": "500ms"},
+    "topics": [{"name": "t", "partitions": 1, "min_insync_replicas": 2, "flush_each_record": true}]'
+producer='"clients": [{"produce": {"topic": "t", "every": "500ms", "acks": "all"}}]'
+proposer='"clients": [{"propose": {"every": "200ms"}}]'
+rarely='"every": {"exponential": "20s"}, "from": "5s", "until": "6s"' # in 5 % of the seeds
+
+# ---- each harm, in 5 % of 400 seeds ----
+
+case_of() # harm: writes its scenario, and sets `change`, which causes the harm and none graver
+{
+    local body
+    case $1 in
+    safety)
+        change=cluster.raft.persist_after_send=true
+        body="\"duration\": \"7s\", $etcd, $proposer,
+            \"chaos\": [{$rarely, \"do\": \"disk-stall\", \"node\": \"follower\", \"for\": \"500ms\"}]" ;;
+    data-lost)
+        change='topics[0].flush_each_record=false'
+        body="\"duration\": \"14s\", $kafka, $producer, \"chaos\": [{$rarely, \"do\": \"crash\",
+            \"node\": [\"n1\", \"n2\", \"n3\"], \"power\": true, \"for\": \"1s\"}]" ;;
+    no-leader)
+        change=cluster.voters=2
+        body="\"duration\": \"9s\", $etcd, \"chaos\": [{$rarely, \"do\": \"crash\", \"node\": \"n1\", \"for\": \"1h\"}]" ;;
+    partitions-down)
+        change='topics[0].replication_factor=1'
+        body="\"duration\": \"10s\", $kafka, \"chaos\": [{$rarely, \"do\": \"crash\", \"node\": \"n1\", \"for\": \"1h\"}]" ;;
+    clients-unserved)
+        change='topics[0].min_insync_replicas=3'
+        body="\"duration\": \"10s\", $kafka, $producer,
+            \"chaos\": [{$rarely, \"do\": \"crash\", \"node\": \"n2\", \"for\": \"1h\"}]" ;;
+    followers-behind)
+        change='cluster.raft.snapshot={"every": 2, "keep": 0, "restore": "1h"}'
+        body="\"duration\": \"10s\", $etcd, $proposer,
+            \"chaos\": [{$rarely, \"do\": \"crash\", \"node\": \"follower\", \"for\": \"2s\"}]" ;;
+    long-outage)
+        change=cluster.voters=2
+        body="\"duration\": \"16s\", $etcd,
+            \"chaos\": [{$rarely, \"do\": \"crash\", \"node\": \"n1\", \"for\": \"6s\"}]" ;;
+    term-churn)
+        change=cluster.raft.pre_vote=false
+        body="\"duration\": \"25s\", $etcd,
+            \"chaos\": [{$rarely, \"do\": \"isolate\", \"node\": \"follower\", \"for\": \"1h\"}]" ;;
+    fault-not-fired) # a second leader is elected only if the forced campaign needs no pre-vote, or gets one
+        change=cluster.raft.pre_vote=true
+        body="\"duration\": \"8s\", \"network\": {\"latency\": \"1ms\"},
+            \"cluster\": {\"nodes\": 3, \"raft\": {\"preset\": \"etcd-3.4\", \"check_quorum\": false}},
+            \"timeline\": [{\"at\": \"7s\", \"do\": \"campaign\", \"node\": \"follower\"},
+                {\"when\": {\"record\": \"became_leader\", \"count\": 2}, \"do\": \"pause\", \"node\": \"follower\", \"for\": \"1ms\"}],
+            \"chaos\": [{$rarely, \"do\": \"drop\", \"kinds\": [\"prevote\"], \"for\": \"1h\"}]" ;;
+    *) return 1 ;;
+    esac
+    plan "$1" "{$body, \"sweep\": {\"seeds\": \"1..400\"}}"
+}
+
+for harm in $("$program" list harms | awk '/^  [a-z]/ { print $1 }'); do
+    if ! case_of "$harm"; then
+        echo "not ok the harm $harm has a case in this file"
+        continue
+    fi
+    file=$folder/$harm.json status=1
+    [ "$harm" != safety ] || status=3
+    found="(first := %s['harms'][0])['name'] == '$harm' and first['verdict'] == 'worse'
+        and first['a_runs'] == 0 and 12 <= first['b_runs'] <= 30"
+    found=${found//$'\n'/}
+    gate "$harm in 5 % of the seeds fails compare" $status "$harm" --set "$change" --format json
+    holds "  as the gravest harm" json "${found/\%s/page}"
+    "$program" baseline save "$file" >"$folder/out"
+    expect "  and baseline check" $status "$program" baseline check "$file" --set "$change" --format json
+    holds "  as the gravest harm too" json "${found/\%s/page[\"checks\"][0]}"
+    seed=$(python3 -c "import json; print(json.load(open('$folder/out'))['checks'][0]['harms'][0]['seed'])")
+    expect "  and a strict test of that seed" $status "$program" test "$file" --quick --set strict=true \
+        --set "$change" --set "seed=$seed"
+done
+
+# ---- few runs, and both sides ----
+
+lose=(--set 'topics[0].flush_each_record=false')
+gate "records lost in a few runs, and never under A, are undecided" 6 data-lost "${lose[@]}" --runs 80
+holds "  and the page opens with that" opens_with "^CANNOT TELL: acknowledged data lost"
+holds "  and calls nothing the same" lacks "THE SAME"
+"$program" baseline save "$folder/data-lost.json" --runs 80 >"$folder/out"
+expect "  also for a baseline" 6 "$program" baseline check "$folder/data-lost.json" "${lose[@]}"
+
+plan power "{\"duration\": \"14s\", $kafka, $producer, \"sweep\": {\"seeds\": \"1..20\"}, \"expect\": {\"produce.lost\": \"== 0\"},
+    \"timeline\": [{\"at\": \"5s\", \"do\": \"crash\", \"node\": [\"n1\", \"n2\", \"n3\"], \"power\": true, \"for\": \"1s\"}]}"
+gate "a harm that the scenario expects is compared too" 1 power "${lose[@]}" --both expected_harms=data-lost \
+    --metric term.last --summary "$folder/comment.md"
+holds "  whatever the metric, and comes first" opens_with "^B IS WORSE: acknowledged data lost (expected)"
+holds "  also in the summary" opens_with "B IS WORSE: acknowledged data lost" "$folder/comment.md"
+tells "  with the expectation that B misses" "expectations missed (produce.lost) in 20 of 20 runs, under A in none"
+holds "  within 80 columns" fits
+gate "a harm of both sides passes" 0 power --both "${lose[1]}"
+holds "  but is named" opens_with "^BOTH SIDES HAVE HARM: acknowledged data lost"
+expect "a matrix names the setting with the harm" 0 "$program" compare "$folder/power.json" \
+    --matrix 'topics[0].flush_each_record=true,false'
+tells "  before its tables" "With setting 2 as B, B IS WORSE: acknowledged data lost"
+"$program" baseline save "$folder/power.json" --set "${lose[1]}" >"$folder/out"
+expect "strict and expected_harms change nothing for a baseline" 0 "$program" baseline check "$folder/power.json" \
+    "${lose[@]}" --set strict=true --set expected_harms=long-outage
+holds "  which names the harm that stays" said "^ok, but power  the same runs"
+
+plan calm "{\"duration\": \"12s\", $etcd, \"sweep\": {\"seeds\": \"1..30\"}, \"clients\": [{\"propose\":
+    {\"every\": \"100ms\", \"one_at_a_time\": true}}], \"timeline\": [{\"at\": \"5s\", \"do\": \"transfer\", \"to\": \"follower\"}]}"
+gate "a missed expectation alone is worse" 1 calm --both 'expect={"command.acked": ">= 60"}' \
+    --set network.latency=40ms --tolerance 90%
+holds "  and is named" opens_with "^B IS WORSE: expectations missed (command.acked)"
+
+expect "a cure of the failure that a scenario expects" 0 "$program" compare scenarios/deaf-leader.json --runs 100 \
+    --set cluster.raft.check_quorum=true
+holds "  is better, though it misses those expectations" opens_with "^B IS BETTER: long time without a leader"
+
+# ---- limits that follow each side's timeouts ----
+
+plan down "{\"duration\": \"30s\", $etcd, \"sweep\": {\"seeds\": \"1..30\"},
+    \"timeline\": [{\"at\": \"12s\", \"do\": \"crash\", \"node\": \"all\", \"for\": \"2s\"}]}"
+gate "a shorter timeout, by whose limit a shorter outage is long, is not worse" 0 down --set cluster.raft.tick=20ms
+holds "  though the harm is named" said "long time without a leader  *0  *30"
+gate "a longer timeout does not hide a longer outage" 1 down --both 'timeline[0].for=6s' \
+    --set cluster.raft.tick=400ms --metric leaders.count
+holds "  whatever the metric" opens_with "^B IS WORSE: long time without a leader in none of 30 runs"
+plan stall "{\"duration\": \"30s\", $etcd, \"expect\": {\"outage.count\": \"== 0\"},
+    \"timeline\": [{\"at\": \"20s\", \"do\": \"delay\", \"kinds\": [\"append_reply\", \"heartbeat_reply\"], \"add\": \"1500ms\", \"for\": \"2s\"}]}"
+"$program" sweep "$folder/stall.json" --runs 20 --set cluster.raft.tick=500ms >"$folder/out"
+alone=$?
+expect "a side is judged as run judges it, not by the yardstick" 0 "$program" compare "$folder/stall.json" \
+    --runs 20 --set cluster.raft.tick=500ms --format json
+holds "  so it misses nothing that it holds alone" json "$alone == 0 and not any(m['b_runs'] for m in page['missed'])"
+
+# ---- which way is worse ----
+
+expect "fewer acknowledged commands" 0 "$program" compare "$folder/calm.json" --set network.latency=40ms --metric command.acked
+holds "  are worse" opens_with "^B IS WORSE"
+expect "more messages" 0 "$program" compare "$folder/calm.json" --set cluster.raft.heartbeat_ticks=2 --metric messages.sent
+holds "  only differ" opens_with "^B DIFFERS"
+
+# ---- settings that no run exercised ----
+
+plan broker "{\"duration\": \"12s\", $kafka, $producer, \"sweep\": {\"seeds\": \"1..20\"},
+    \"timeline\": [{\"at\": \"5s\", \"do\": \"crash\", \"node\": \"partition-leader:t/0\"}]}"
+fetch='cluster.raft.election_timeout=["10min", "10min"]'
+gate "a fetch timeout is not judged where no controller fails" 6 broker --set "$fetch"
+holds "  and the page opens with that" opens_with "^NOT JUDGED: no run exercised cluster.raft.election_timeout"
+tells "  and names the fault" "that takes a crash of the leader"
+gate "nor is a setting beside one that is exercised" 6 broker --set elector.timeout=1500ms \
+    --set 'topics[0].unclean_leader_election=true' --format json
+holds "  which alone is named" json "[one['setting'] for one in page['not_judged']] == ['topics[0].unclean_leader_election']"
+gate "another spelling is no change" 0 broker --set elector.timeout=2000ms --set 'topics[0].unclean_leader_election=false'
+holds "  but the same" opens_with "^THE SAME"
+expect "without --settings compare is no gate" 0 "$program" compare "$folder/broker.json" --set "$fetch"
+"$program" baseline save "$folder/broker.json" >"$folder/out"
+expect "a baseline does not judge it either" 6 "$program" baseline check "$folder/broker.json" --set "$fetch"
+tells "  and says why" "no run exercised cluster.raft.election_timeout"
+
+# ---- what a baseline refuses, and what it lacks ----
+
+for change in 'timeline=[]' 'clients=[]' duration=13s 'chaos=[{"every": "9s", "do": "pause", "node": "n1", "for": "1ms"}]'; do
+    refused "--set cannot change the ${change%%=*} of a baseline" "saved with another \"${change%%=*}\"" \
+        baseline check "$folder/broker.json" --set "$change"
+done
+expect "runs that a limit cuts short do not pass a baseline" 6 "$program" baseline check "$folder/no-leader.json" --max-events 300
+"$program" baseline save "$folder/power.json" >"$folder/out"
+cp "$folder/power.baseline" "$folder/whole"
+LC_ALL=C sed '2s/"harms":\[[^]]*\],//' "$folder/whole" >"$folder/power.baseline"
+expect "a baseline without harms still finds lost records" 1 "$program" baseline check "$folder/power.json" "${lose[@]}"
+tells "  and says what it lacks" "lacks the harms and missed expectations of its runs; the saved scenario was run again"
+"$program" baseline save "$folder/power.json" "${lose[@]}" >"$folder/out"
+digest=$(sed -n 2p "$folder/whole" | cut -d, -f1)
+LC_ALL=C sed -i "2s/^[^,]*/$digest/" "$folder/power.baseline"
+expect "other harms under the same hashes are another model" 6 "$program" baseline check "$folder/power.json"
+
+# ---- tune ----
+
+plan jam "{\"duration\": \"20s\", $etcd, \"timeline\": [{\"at\": \"5s\", \"do\": \"delay\", \"add\": \"300ms\"},
+    {\"at\": \"6s\", \"do\": \"crash\", \"node\": \"leader\"}]}"
+expect "tune takes a scenario in which short timeouts elect nobody" 0 "$program" tune "$folder/jam.json" \
+    --runs 100 --budget 100ms --format json
+holds "  and does not recommend those" json "any(c['flaw'] == 'harm' for c in page['candidates']) and \
+    [c['timeout_ms'] >= 300 and not c['adds_harms'] for c in page['candidates'] if c['recommended']] == [True]"
+expect "tune takes a scenario that loses its quorum" 0 "$program" tune "$folder/calm.json" --runs 100 --budget 100ms \
+    --set 'timeline=[{"at": "5s", "do": "crash", "node": ["n1", "n2"]}]'
+tells "  and names that" "HARM The scenario as it is has a harm: no working leader at the end"

@@ -1,0 +1,37 @@
+/* Settings that differ: no option escapes the comparison. */
+#include "sim/scenario/differences.h"
+#include "tests/unit/unit.h"
+
+static struct scenario of_one_node(struct node_plan nodes[2], const struct option_change *change)
+{
+    struct option_change item = *change;
+    struct node_options options = {0};
+    options_apply(&options, &(struct option_changes){.count = 1, .items = &item});
+    nodes[1] = (struct node_plan){.options = options.raft,
+                                  .host = options.host,
+                                  .burst = options.burst,
+                                  .tick_phase_given = options.tick_phase_given,
+                                  .tick_phase_ns = options.tick_phase_ns};
+    return (struct scenario){.node_count = 1, .nodes = nodes};
+}
+
+START_TEST(a_change_of_any_option_is_a_change_of_settings)
+{
+    const struct field *field = option_at((size_t)_i);
+    struct node_plan nodes[2][2];
+    struct scenario off = of_one_node(nodes[0], &(struct option_change){field, 0, 0});
+    struct scenario on = of_one_node(nodes[1], &(struct option_change){field, 1, 1});
+    ck_assert(scenarios_have_same_settings(&on, &on));
+    ck_assert_msg(!scenarios_have_same_settings(&off, &on), "%s is not compared", field->name);
+}
+END_TEST
+
+Suite *suite_differences(void)
+{
+    Suite *suite = suite_create("differences");
+    TCase *each = tcase_create("differences");
+    tcase_add_loop_test(each, a_change_of_any_option_is_a_change_of_settings, 0,
+                        (int)option_count());
+    suite_add_tcase(suite, each);
+    return suite;
+}
