@@ -364,13 +364,24 @@ static void print_comparison(const struct compare_report *report, const struct c
     print_extremes(report, c, doc);
 }
 
-/* Of a matrix only the sentence, after the number of its setting. */
+/* A matrix has only sentences before its tables, and of metrics only the worse ones that something
+ * less bad would otherwise precede. */
+static bool is_told(const struct compare_report *report, const struct compare_findings *findings,
+                    uint32_t at)
+{
+    const struct compare_finding *finding = &findings->items[at];
+    if (!report->axis_count || finding->kind != FOUND_METRIC)
+        return true;
+    while (at < findings->count && findings->items[at].kind == FOUND_METRIC)
+        at++;
+    return at < findings->count && finding->comparison->verdict == WORTH_WORSE;
+}
+
 static void print_finding(const struct compare_report *report,
                           const struct compare_finding *finding, struct doc *doc)
 {
-    if (finding->kind == FOUND_METRIC) {
-        if (!report->axis_count)
-            print_comparison(report, finding->comparison, doc);
+    if (finding->kind == FOUND_METRIC && !report->axis_count) {
+        print_comparison(report, finding->comparison, doc);
         return;
     }
     const struct harm_comparison *harms = &report->variants[finding->side].harms;
@@ -378,6 +389,8 @@ static void print_finding(const struct compare_report *report,
     if (report->axis_count)
         text_add(text, "With setting %s as B, ", side_name(report, finding->side).text);
     finding_sentence(report, finding, text);
+    if (finding->kind == FOUND_METRIC)
+        return;
     if (finding->kind == FOUND_UNEXERCISED || harms->verdict == WORTH_WORSE ||
         harms->verdict == WORTH_UNSURE)
         doc_paint(doc, PAINT_BAD);
@@ -402,7 +415,8 @@ void compare_page(const struct compare_report *report, FILE *out)
                   short_count(all).text, runs->done + runs->lost < all ? ", interrupted" : "");
     print_sides(report, &doc);
     for (uint32_t i = 0; i < findings.count; i++)
-        print_finding(report, &findings.items[i], &doc);
+        if (is_told(report, &findings, i))
+            print_finding(report, &findings.items[i], &doc);
     free(findings.items);
     if (report->axis_count)
         compare_matrix(report, &doc);
