@@ -111,14 +111,22 @@ struct short_text harm_time(uint64_t ns)
     return short_duration((ns + unit / 2) / unit * unit);
 }
 
+uint64_t harm_leaderless_ns(const struct harm_view *view)
+{
+    const struct episode *episodes;
+    uint32_t count = measures_episodes(view->measures, &episodes);
+    uint64_t without_ns = 0;
+    for (uint32_t i = 0; i < count; i++)
+        without_ns += min_u64(episodes[i].end_ns, view->cluster->now_ns) - episodes[i].begin_ns;
+    return without_ns;
+}
+
 void harm_leaderless_text(const struct harm_view *view, struct text *text)
 {
     const struct episode *episodes;
     uint32_t count = measures_episodes(view->measures, &episodes);
-    uint64_t all_ns = view->cluster->now_ns, without_ns = 0;
+    uint64_t all_ns = view->cluster->now_ns, without_ns = harm_leaderless_ns(view);
     must(count > 0);
-    for (uint32_t i = 0; i < count; i++)
-        without_ns += min_u64(episodes[i].end_ns, all_ns) - episodes[i].begin_ns;
     if (without_ns == 0)
         return;
     if (without_ns == all_ns)

@@ -108,7 +108,9 @@ uint64_t harm_failover_ns(const struct harm_view *view, bool of_partition);
 const char *harm_office(const struct harm_view *view);
 /* A time that is read at a glance: three digits. */
 struct short_text harm_time(uint64_t ns);
-/* "no working leader for 420 ms of 4 s": all episodes together; nothing if they took no time. */
+/* All episodes together. */
+uint64_t harm_leaderless_ns(const struct harm_view *view);
+/* "no working leader for 420 ms of 4 s": that time; nothing if it is 0. */
 void harm_leaderless_text(const struct harm_view *view, struct text *text);
 
 #endif

@@ -15,11 +15,15 @@ static struct harm_sign find(const struct harm_view *view)
 static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
     uint64_t all_ns = view->cluster->now_ns;
-    if (sign->length_ns == all_ns)
-        text_add(text, "no working %s in all %s", harm_office(view), harm_time(all_ns).text);
-    else
+    if (sign->length_ns == all_ns) {
+        harm_leaderless_text(view, text);
+    } else if (harm_leaderless_ns(view) > sign->length_ns + sign->limit_ns) {
+        harm_leaderless_text(view, text); /* earlier outages are news too */
+        text_add(text, ", and none for the last %s", harm_time(sign->length_ns).text);
+    } else {
         text_add(text, "no working %s for the last %s of %s", harm_office(view),
                  harm_time(sign->length_ns).text, harm_time(all_ns).text);
+    }
 }
 
 const struct harm harm_no_leader = {
