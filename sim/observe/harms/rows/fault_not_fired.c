@@ -8,7 +8,8 @@ static struct harm_sign find(const struct harm_view *view)
     const struct cluster_state *cluster = view->cluster;
     const struct scenario *scenario = cluster->scenario;
     struct harm_sign sign = {0};
-    if (cluster->missed_item || (cluster->stream->judge.broken && cluster->stream->stopped))
+    if (cluster->missed_item || cluster->popped >= cluster->event_limit ||
+        (cluster->stream->judge.broken && cluster->stream->stopped))
         return sign;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *item = &scenario->items[i];

@@ -233,9 +233,9 @@ START_TEST(every_metric_says_which_way_is_worse)
 }
 END_TEST
 
-Suite *suite_harms(void)
+Suite *suite_account(void)
 {
-    Suite *suite = suite_create("harms");
+    Suite *suite = suite_create("account");
     TCase *tests = tcase_create("account");
     tcase_add_loop_test(tests, a_run_has_these_harms_and_this_exit_status, 0, (int)countof(cases));
     tcase_add_loop_test(tests, running_on_changes_neither_the_hash_nor_the_metrics, 0,
