@@ -172,7 +172,9 @@ holds "under the harm's name" said "^not ok 3 - silent  *NO-LEADER  *4 of 4 seed
 holds "and passes an expected one" last_line_is "2 passed, 2 failed"
 holds "the failure in XML has that name too" grep -q '<failure message="[^"]*" type="no-leader">' harms.xml
 holds "and is valid" valid harms.xml
+why=$(printed why)
 expect "the replay of a strict failure fails too" 1 sh -c "$(printed again)"
+expect "and its explanation works as printed" 0 sh -c "$why"
 expect "a missed expectation stays one under --strict" 1 \
     "$program" test harms/silent.json --strict --set 'expect={"leaders.count": "> 5"}'
 tells "and the harm is named before it" "EXPECTATION MISSED 4 of 4 seeds harms no working leader at the end"

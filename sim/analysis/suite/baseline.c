@@ -1,26 +1,13 @@
 /* The baseline beside a scenario, as part of its case. */
 #include <inttypes.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/batch/batch.h"
 #include "sim/analysis/suite/parts.h"
-#include "sim/scenario/settings.h"
 
-/* With --strict, the scenario would differ from the saved one, and a harm that it always had would
- * count as a newly missed expectation. */
-void suite_baseline_settings(struct suite *suite)
-{
-    const char **items = allocate(suite->settings->count + 1U, sizeof *items);
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < suite->settings->count; i++)
-        if (strcmp(suite->settings->items[i], SETTING_STRICT) != 0)
-            items[count++] = suite->settings->items[i];
-    suite->baseline_items = items;
-    suite->baseline_settings = (struct settings){count, items};
-}
-
+/* A baseline is checked without --strict: the scenario would differ from the saved one, and a harm
+ * that it always had would count as a newly missed expectation. */
 void suite_baseline_open(const struct suite *suite, struct suite_case *one)
 {
     struct error error;
@@ -30,8 +17,8 @@ void suite_baseline_open(const struct suite *suite, struct suite_case *one)
     one->baseline = allocate(1, sizeof *one->baseline);
     one->gated = allocate(1, sizeof *one->gated);
     one->baseline->now = one->gated;
-    one->baseline->settings = &suite->baseline_settings;
-    if (variant_read(one->gated, one->scenario.file, NULL, &suite->baseline_settings, &error) &&
+    one->baseline->settings = &suite->lenient;
+    if (variant_read(one->gated, one->scenario.file, NULL, &suite->lenient, &error) &&
         baseline_check_open(one->baseline, &error)) {
         runs_prepare(one->baseline->runs);
         return;

@@ -90,10 +90,10 @@ struct suite_case {
 struct suite {
     const char *program; /* as it was called */
     const struct settings *settings;
-    struct settings baseline_settings; /* the same without --strict */
-    const char **baseline_items;       /* of those */
-    double tolerance;                  /* of baselines */
-    bool quick;                        /* each scenario's own seed only: no sweep, no baseline */
+    struct settings lenient;    /* the same without --strict */
+    const char **lenient_items; /* of those */
+    double tolerance;           /* of baselines */
+    bool quick;                 /* each scenario's own seed only: no sweep, no baseline */
     uint64_t runs; /* each scenario is run with seeds 1 to this one; 0: with its own sweep.seeds */
     bool can_shrink, can_explain; /* commands that a page may name */
     struct suite_case *cases;

@@ -206,8 +206,13 @@ static void write_commands(const struct suite *suite, const struct page *page)
             text_add(small, " --rule %s", loss->rule);
         text_add(small, " --out min.json");
     }
-    if (suite->can_explain && verdict != VERDICT_NONDETERMINISTIC)
-        page_seed_command(page, "explain", page_command(page, "    why"));
+    if (!suite->can_explain || verdict == VERDICT_NONDETERMINISTIC)
+        return;
+    struct report lenient = *page->report; /* explain judges nothing */
+    lenient.settings = &suite->lenient;
+    struct text *why = page_command(page, "    why");
+    report_command(&lenient, "explain", why);
+    text_add(why, " --seed %" PRIu64, lenient.run->seed);
 }
 
 void suite_write_failure(const struct suite *suite, const struct report *report, struct doc *doc)

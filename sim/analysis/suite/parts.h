@@ -26,8 +26,6 @@ struct report suite_report(const struct suite *suite, const struct run *run,
 void *suite_worker_open(void);
 void suite_work(const struct suite *suite, void *worker, uint64_t job, struct bytes *result);
 
-/* Sets suite->baseline_settings. */
-void suite_baseline_settings(struct suite *suite);
 /* Reads the baseline beside the scenario, if there is one. One that cannot be compared is a failure
  * of the case. */
 void suite_baseline_open(const struct suite *suite, struct suite_case *one);

@@ -6,6 +6,7 @@
 
 #include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/suite/parts.h"
+#include "sim/scenario/settings.h"
 
 /* A suite that is being run. */
 struct running {
@@ -162,10 +163,21 @@ static void close_sweep(struct suite_case *one)
     columns_close(&one->columns);
 }
 
+static void drop_strict(struct suite *suite)
+{
+    const char **items = allocate(suite->settings->count + 1U, sizeof *items);
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < suite->settings->count; i++)
+        if (strcmp(suite->settings->items[i], SETTING_STRICT) != 0)
+            items[count++] = suite->settings->items[i];
+    suite->lenient_items = items;
+    suite->lenient = (struct settings){count, items};
+}
+
 /* Numbers the jobs. The cases no longer move, so that others may point to their scenarios. */
 static void prepare(struct suite *suite)
 {
-    suite_baseline_settings(suite);
+    drop_strict(suite);
     for (uint32_t i = 0; i < suite->count; i++) {
         struct suite_case *one = &suite->cases[i];
         one->first_job = suite->jobs;
@@ -225,5 +237,5 @@ void suite_close(struct suite *suite)
     for (uint32_t i = 0; i < suite->count; i++)
         close_case(&suite->cases[i]);
     free(suite->cases);
-    free(suite->baseline_items);
+    free(suite->lenient_items);
 }

@@ -14,8 +14,8 @@ void suite_command(const struct suite *suite, const struct suite_case *one, cons
                    struct text *text)
 {
     bool of_baseline = strncmp(command, "baseline", strlen("baseline")) == 0;
-    settings_add_command(of_baseline ? &suite->baseline_settings : suite->settings, suite->program,
-                         command, one->scenario.file, text);
+    settings_add_command(of_baseline ? &suite->lenient : suite->settings, suite->program, command,
+                         one->scenario.file, text);
     if (strcmp(command, "baseline check") == 0 &&
         (suite->tolerance < BASELINE_TOLERANCE || suite->tolerance > BASELINE_TOLERANCE))
         text_add(text, " --tolerance %g%%", 100 * suite->tolerance);
