@@ -158,7 +158,7 @@ mutants: build/same/clang-O3 ## every planted bug breaks the rule that it names
 gate: $(BUILD)/raftsim ## instructions by callgrind, against tests/gate/accepted.txt
 	@scripts/gate $< compare
 regress: $(BUILD)/raftsim ## all of scenarios/ with their sweeps, into build/junit.xml
-	@$< test scenarios/ --junit build/junit.xml
+	@$< test scenarios/ --strict --junit build/junit.xml
 bless: $(BUILD)/raftsim ## accept goldens, docs and instruction count as they are now
 	@scripts/golden $< accept
 	@scripts/readme $< accept
