@@ -26,7 +26,7 @@ def run_action(given):
     assert given.keys() <= inputs.keys(), f"the action has no input {given.keys() - inputs.keys()}"
     inputs |= given
     for step in items(steps, "run"):
-        script = textwrap.dedent(re.match(r"run: \|\n((?: {8}.*\n)+)", step)[1])
+        script = textwrap.dedent(re.findall(r"^run: \|\n((?: {8}.*\n)+)", step)[0])
         env = {name: inputs[key] for name, key in re.findall(r"(\w+): \$\{\{ inputs\.([\w-]+) \}\}", step)}
         shell = ["bash", "--noprofile", "--norc", "-eo", "pipefail", "-c", script]
         status = subprocess.run(shell, env=os.environ | env, check=False).returncode
