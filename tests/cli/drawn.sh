@@ -6,6 +6,11 @@ holds "run, plot and explain crash on no drawn scenario; most are accepted, with
 holds "every key of the schema and every parameter of an action is drawn" \
     python3 -B tests/drawn/every_key.py "$program"
 
+if at_full_speed; then
+    holds "all commands name the same gravest harm, and no green run ends broken" \
+        python3 -B tests/drawn/one_account.py "$program" "$folder/account" 1 60
+fi
+
 # ---- scenarios that once ended with exit status 70 or a signal ----
 
 plan observed '{"duration": "5s", "cluster": {"nodes": 3}, "network": {"latency": "2ms", "transport": "tcp"},

@@ -4,6 +4,7 @@ usage: one_account.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 Prints each disagreement; those scenarios stay in FOLDER. The last line has the counts."""
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -61,11 +62,45 @@ def ends_broken(commands, run):
     return broken[:1]
 
 
-def disagreements(commands, run):
-    return []
+def first_in(text, spellings):
+    """Of {spelling: harm}, the harm that the text names first."""
+    found = sorted((text.find(words), harm) for words, harm in spellings.items() if words in text)
+    return found[0][1] if found else None
 
 
-def check(program, folder, scenario):
+def named_by_commands(commands, run, titles):
+    """(command, the gravest harm that it names) for the scenario's own seed."""
+    seeds = ["--seeds", f"{commands.seed}..{commands.seed}", "--jobs", "1"]
+    phrases = {harm["text"]: harm["name"] for harm in run["harms"]}
+    yield "sweep", gravest(commands.tree("sweep", "s.json", *seeds, "--store", "s.db"))
+    yield "merge", gravest(commands.tree("merge", "s.db"))
+    yield "explain", gravest(commands.tree("explain", "s.json", "--seeds", "1", "--jobs", "1"))
+    yield "compare", gravest(commands.tree("compare", "s.json", *seeds, "--set", "description=other"))
+    commands.text("report", "s.db", "--out", "report", "--jobs", "1")
+    banner = (commands.folder / "report/index.html").read_text().partition('class="verdict')[2].partition("</p>")[0]
+    yield "report", first_in(banner.lower(), titles)
+    commands.text("plot", "s.json", "--out", "plot")
+    page = next((commands.folder / "plot").glob("*.html")).read_text()
+    yield "plot", first_in(json.JSONDecoder().raw_decode(page.partition('"summary":')[2] or '""')[0], phrases)
+    commands.text("test", "s.json", "--jobs", "1", "--junit", "junit.xml")
+    names = re.findall(r'name="harm\.([a-z-]+)"', (commands.folder / "junit.xml").read_text())
+    yield "test", names[0] if names else None
+    if run["light"] == "amber":
+        shrunk = commands.tree("shrink", "s.json", "--out", "min.json", "--budget", "20ms", "--jobs", "1")
+        yield "shrink", gravest(shrunk)
+    if run["verdict"] == "pass":
+        commands.text("baseline", "save", "s.json", *seeds)
+        checked = commands.tree("baseline", "check", "s.json", "--jobs", "1")
+        if checked:  # a scenario without an election has no baseline
+            yield "baseline", gravest(checked["checks"][0])
+
+
+def disagreements(commands, run, titles):
+    return [f"run names {gravest(run)}, but {command} {harm}"
+            for command, harm in named_by_commands(commands, run, titles) if harm != gravest(run)]
+
+
+def check(program, folder, scenario, titles):
     """(the gravest harm or "green", what is wrong); None if the scenario was left out."""
     commands = Commands(program, folder, scenario)
     cut = commands.tree("run", "s.json", "--max-events", str(EVENTS_MAX))
@@ -73,7 +108,7 @@ def check(program, folder, scenario):
         shutil.rmtree(folder)
         return None
     run = commands.tree("run", "s.json")
-    wrong = disagreements(commands, run)
+    wrong = disagreements(commands, run, titles)
     if run["light"] == "green":
         wrong += [f"green, but {sentence}" for sentence in ends_broken(commands, run)]
     if not wrong:
@@ -84,9 +119,11 @@ def check(program, folder, scenario):
 def main(program, folder, first, last):
     program = os.path.abspath(program)
     generator = Generator(program)
+    listed = json.loads(subprocess.check_output([program, "list", "harms", "--format", "json"]))
+    titles = {harm["title"]: harm["name"] for harm in listed}
     kinds, failures = Counter(), 0
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        for result in pool.map(lambda seed: check(program, Path(folder, str(seed)).resolve(), generator.draw(seed)),
+        for result in pool.map(lambda seed: check(program, Path(folder, str(seed)).resolve(), generator.draw(seed), titles),
                                range(int(first), int(last) + 1)):
             if result:
                 kinds[result[0]] += 1

@@ -2,7 +2,7 @@
 #include "sim/observe/harms/harm.h"
 
 /* Chaos may well draw nothing, and a heal that is not needed tests nothing less. A run that a
- * broken rule or a missed target stopped has said why the rest did not happen. */
+ * broken rule, a limit or a missed target stopped has said why the rest did not happen. */
 static struct harm_sign find(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
