@@ -2,12 +2,14 @@
 
 usage: one_account.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 Prints each disagreement; those scenarios stay in FOLDER. The last line has the counts."""
+import base64
 import json
 import os
 import re
 import shutil
 import subprocess
 import sys
+import zlib
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -68,10 +70,14 @@ def first_in(text, spellings):
     return found[0][1] if found else None
 
 
+def facts_of(page):
+    packed = page.partition('<script type="text/plain" id="data">')[2].partition("</script>")[0]
+    return json.loads(zlib.decompress(base64.b64decode(packed)).partition(b"\n")[0])
+
+
 def named_by_commands(commands, run, titles):
     """(command, the gravest harm that it names) for the scenario's own seed."""
     seeds = ["--seeds", f"{commands.seed}..{commands.seed}", "--jobs", "1"]
-    phrases = {harm["text"]: harm["name"] for harm in run["harms"]}
     yield "sweep", gravest(commands.tree("sweep", "s.json", *seeds, "--store", "s.db"))
     yield "merge", gravest(commands.tree("merge", "s.db"))
     yield "explain", gravest(commands.tree("explain", "s.json", "--seeds", "1", "--jobs", "1"))
@@ -81,9 +87,9 @@ def named_by_commands(commands, run, titles):
     yield "report", first_in(banner.lower(), titles)
     commands.text("plot", "s.json", "--out", "plot")
     page = next((commands.folder / "plot").glob("*.html")).read_text()
-    yield "plot", first_in(json.JSONDecoder().raw_decode(page.partition('"summary":')[2] or '""')[0], phrases)
+    yield "plot", gravest(facts_of(page))
     commands.text("test", "s.json", "--jobs", "1", "--junit", "junit.xml")
-    names = re.findall(r'name="harm\.([a-z-]+)"', (commands.folder / "junit.xml").read_text())
+    names = re.findall(r'name="(?:expected_)?harm\.([a-z-]+)"', (commands.folder / "junit.xml").read_text())
     yield "test", names[0] if names else None
     if run["light"] == "amber":
         shrunk = commands.tree("shrink", "s.json", "--out", "min.json", "--budget", "20ms", "--jobs", "1")

@@ -111,6 +111,11 @@ static const struct {
      "'clients': [{'read': {'every': '200ms', 'ask': 'any'}, 'at': 'n2'}], 'timeline': [" LED
      ", {'at': '3s', 'do': 'crash', 'node': 'n2'}]",
      "clients-unserved", "", 0},
+    {"a slow client's waits do not add up",
+     "'duration': '15s', " ETCD LAN
+     "'clients': [{'propose': {'every': '200ms'}}], 'timeline': [" LED
+     ", {'at': '3s', 'do': 'disk-slow', 'node': 'all', 'fsync': '400ms'}]",
+     "", "", 0},
     {"a follower that gets no entries is behind",
      "'duration': '15s', " ETCD LAN
      "'clients': [{'propose': {'every': '200ms'}}], 'timeline': [" LED

@@ -32,6 +32,7 @@ static const struct flag flags[] = {
      take_setting, offsetof(struct explain_flags, settings)},
     FLAG_BACKEND(struct explain_flags, settings),
     FLAG_MAX_EVENTS(struct explain_flags, settings),
+    FLAG_STRICT(struct explain_flags, settings),
     {"seeds", "N", "check advice on this many other seeds (20; fewer if runs are long)", take_count,
      offsetof(struct explain_flags, options.seeds)},
     {"jobs", "N", "workers (one for each processor)", take_count,

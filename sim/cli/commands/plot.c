@@ -20,6 +20,7 @@ static const struct flag flags[] = {
      offsetof(struct plot_flags, settings)},
     FLAG_BACKEND(struct plot_flags, settings),
     FLAG_MAX_EVENTS(struct plot_flags, settings),
+    FLAG_STRICT(struct plot_flags, settings),
     {"out", "DIR", "write the files there (reports/out)", take_text,
      offsetof(struct plot_flags, folder)},
     {0},

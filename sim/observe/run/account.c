@@ -24,8 +24,20 @@ bool account_bounds(enum harm_id id, const struct expectation *expectation,
            lists(harm->counts_in, expectation);
 }
 
-uint64_t account_largest_bound_ns(const struct scenario *scenario, enum harm_id id)
+/* A phase of an episode may have ended although the episode has not. */
+static bool may_grow(const struct run *run, const struct expectation *expectation)
 {
+    struct metric_ref ref;
+    const char *statistic;
+    bool known = expectation_resolve(expectation, &ref, &statistic);
+    must(known);
+    return ref.metric->kind == METRIC_RUN ||
+           measure_samples(run->measures, &ref, expectation->window).unended > 0;
+}
+
+uint64_t account_largest_bound_ns(const struct run *run, enum harm_id id)
+{
+    const struct scenario *scenario = run->scenario;
     const struct expectations *const lists[] = {&scenario->expect, &scenario->sweep_expect};
     double largest_ms = 0;
     for (size_t list = 0; list < countof(lists); list++)
@@ -33,7 +45,7 @@ uint64_t account_largest_bound_ns(const struct scenario *scenario, enum harm_id 
             const struct expectation *expectation = &lists[list]->items[i];
             for (uint32_t b = 0; b < expectation->bound_count; b++)
                 if (account_bounds(id, expectation, &expectation->bounds[b]) &&
-                    expectation->bounds[b].number > largest_ms)
+                    expectation->bounds[b].number > largest_ms && may_grow(run, expectation))
                     largest_ms = expectation->bounds[b].number;
         }
     return largest_ms < (double)(NS_MAX / NS_PER_MS) ? (uint64_t)(largest_ms * NS_PER_MS) : NS_MAX;

@@ -16,7 +16,7 @@ bool account_bounds(enum harm_id id, const struct expectation *expectation,
                     const struct bound *bound);
 /* The same for any expectation of the scenario or of its sweep: the largest such bound in ns, or 0.
  */
-uint64_t account_largest_bound_ns(const struct scenario *scenario, enum harm_id id);
+uint64_t account_largest_bound_ns(const struct run *run, enum harm_id id);
 
 /* The harms that the scenario does not expect: they fail a strict run. */
 static inline uint32_t account_unexpected(const struct account *account)

@@ -5,7 +5,6 @@
 #include "sim/observe/run/steps.h"
 
 struct question {
-    uint32_t unusual;  /* open states that are more than a request in flight */
     uint32_t bounded;  /* open states that an expectation bounds */
     uint64_t limit_ns; /* up to when to wait for an answer */
 };
@@ -32,6 +31,7 @@ static bool awaits_any(const struct run *run, const struct question *question, u
     return false;
 }
 
+/* The open states that are more than a request in flight. */
 static uint32_t unusual(const struct account *account)
 {
     uint32_t states = 0;
@@ -48,11 +48,11 @@ static struct question question_of(const struct run *run)
 {
     const struct cluster_state *cluster = run->cluster;
     const struct fault_query running = {.running = true};
-    struct question question = {.unusual = unusual(&run->account)};
+    struct question question = {0};
     uint64_t from_ns = cluster->now_ns, wait_ns = liveness_longest_ns(run->scenario);
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         uint64_t bound_ns =
-            harms_have(run->account.open, id) ? account_largest_bound_ns(run->scenario, id) : 0;
+            harms_have(run->account.open, id) ? account_largest_bound_ns(run, id) : 0;
         question.bounded |= bound_ns ? 1U << id : 0;
         wait_ns = max_u64(wait_ns, max_u64(bound_ns, run->account.signs[id].limit_ns) + NS_PER_S);
     }
@@ -63,9 +63,14 @@ static struct question question_of(const struct run *run)
     return question;
 }
 
-/* Notes which of the states that were open at the run's end still are. One that was more than a
- * request in flight and comes back has not ended. */
-static void look(struct run *run, const struct question *question, const struct harm_view *view)
+static bool may_come_back(const struct account *account, enum harm_id id)
+{
+    return harms_have(account->open_at_end, id) && account->signs[id].ordinary_ns == 0;
+}
+
+/* Notes which of the states that were open at the run's end still are. A leader that is lost again
+ * at once has not ended its outage; but a client's next wait is another one. */
+static void look(struct run *run, const struct harm_view *view)
 {
     struct account *account = &run->account;
     uint64_t after_ns = account->ran_on_ns = view->cluster->now_ns - run->simulated_ns;
@@ -73,7 +78,7 @@ static void look(struct run *run, const struct question *question, const struct 
     for (uint32_t left = account->open_at_end; left; left &= left - 1) {
         enum harm_id id = harms_gravest(left);
         struct harm_sign sign = harm_look(id, view);
-        bool is_back = harms_have(question->unusual, id) && sign.length_ns >= sign.ordinary_ns;
+        bool is_back = may_come_back(account, id) && sign.ordinary_ns == 0;
         if (!sign.count || (sign.length_ns < after_ns && !is_back))
             continue;
         account->open |= 1U << id;
@@ -82,13 +87,13 @@ static void look(struct run *run, const struct question *question, const struct 
 }
 
 /* Those that are open, or ended less than an election timeout ago and so may come back. */
-static uint32_t unsettled(const struct account *account, const struct question *question,
-                          uint64_t timeout_ns)
+static uint32_t unsettled(const struct account *account, uint64_t timeout_ns)
 {
     uint32_t states = account->open;
-    for (uint32_t left = question->unusual; left; left &= left - 1)
-        if (account->lasted_on_ns[harms_gravest(left)] + timeout_ns > account->ran_on_ns)
-            states |= 1U << harms_gravest(left);
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        if (may_come_back(account, id) &&
+            account->lasted_on_ns[id] + timeout_ns > account->ran_on_ns)
+            states |= 1U << id;
     return states;
 }
 
@@ -115,9 +120,8 @@ static void run_on(struct run *run, const struct question *question)
         goes_on = run_until(sequel, at_ns);
         if (sequel->cluster->now_ns <= run->simulated_ns)
             return; /* out of events before the run's own end */
-        look(run, question, &view);
-        goes_on = goes_on &&
-                  awaits_any(run, question, unsettled(account, question, view.timeout_ns)) &&
+        look(run, &view);
+        goes_on = goes_on && awaits_any(run, question, unsettled(account, view.timeout_ns)) &&
                   at_ns < limit_now_ns(run, question);
     }
 }
@@ -143,8 +147,10 @@ bool sequel_run(struct run *run)
     if (!account->open || run->end != RUN_DURATION || !run->may_run_on ||
         harms_have(account->expected, HARM_no_leader))
         return false;
+    if (!unusual(account))
+        return false;
     const struct question question = question_of(run);
-    if (!awaits_any(run, &question, question.unusual))
+    if (!awaits_any(run, &question, unusual(account)))
         return false;
     struct run_options options = run->sequel_options;
     options.run_on_ns = SEQUEL_MAX_NS;
