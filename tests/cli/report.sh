@@ -5,7 +5,7 @@ plan=scenarios/leader-crash.json
 report() { "$program" report "$@" >"$folder/out" 2>"$folder/err"; }
 has() { grep -qF -- "$2" "$folder/$1/index.html"; } # folder, words
 lacks() { ! has "$@"; }
-charts() { (cd "$folder/$1" && echo *.svg); }
+charts() { (cd "$folder/$1" && echo *.png); }
 # What a browser would stumble over, or fetch: false, and it is named.
 sound()
 {
@@ -53,7 +53,7 @@ holds "a scenario becomes a page" report $plan --seeds 1..600 --jobs 1 --out "$f
 holds "whose path is all that programs read" test "$(cat "$folder/out")" = "$folder/one/index.html"
 holds "while people read the verdict" grep -q '^Passed. All 600 runs were safe' "$folder/err"
 holds "with a file of each chart that has something to show" test \
-    "$(charts one)" = "distribution.svg phases.svg tail.svg timeline.svg"
+    "$(charts one)" = "distribution.png phases.png tail.png timeline.png"
 holds "which a browser can read without a network" sound one
 holds "the runs with the longest outages are drawn, and linked" linked one
 holds "it begins with the verdict" has one "All 600 runs were safe"

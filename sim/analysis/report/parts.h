@@ -3,8 +3,9 @@
 #define SIM_ANALYSIS_REPORT_PARTS_H
 
 #include "sim/analysis/report/chart.h"
-#include "sim/analysis/report/html.h"
 #include "sim/analysis/report/study.h"
+#include "sim/base/html.h"
+#include "sim/show/gnuplot/web.h"
 
 struct picture {
     const struct chart *chart;
@@ -44,7 +45,7 @@ void run_pages_close(struct run_pages *pages);
 /* "seed 7", as a link if that run has a page. */
 void add_seed(const struct leaf *leaf, uint64_t seed, struct doc *doc);
 
-/* Parts of the template, each by its name there. */
+/* Parts of the page; report.c has their order. */
 void part_verdict(const struct leaf *leaf, struct doc *doc);
 void part_lead(const struct leaf *leaf, struct doc *doc);
 void part_answer(const struct leaf *leaf, struct doc *doc);

@@ -46,16 +46,8 @@ void pictures_close(struct pictures *pictures)
 
 static void add_figure(const struct leaf *leaf, const struct picture *picture, struct doc *doc)
 {
-    struct text path = {0};
-    text_add(&path, "%s/%s.svg", leaf->study->folder, picture->chart->name);
-    char *svg = file_text(text_of(&path));
-    doc_print(doc, "<figure class=\"%s\">\n", picture->chart->draw ? "wide" : "diagram");
-    if (svg)
-        html_svg(doc_text(doc), svg, picture->chart->name, text_of(&picture->words));
-    html_element(doc_text(doc), "figcaption", picture->chart->caption);
-    doc_print(doc, "\n</figure>\n");
-    free(svg);
-    text_close(&path);
+    web_figure(doc, &(struct web_figure){leaf->study->folder, picture->chart->name,
+                                         text_of(&picture->words), picture->chart->caption});
 }
 
 void add_pictures(const struct leaf *leaf, enum chart_place place, struct doc *doc)

@@ -1,75 +1,38 @@
 #include "sim/analysis/report/report.h"
 
-#include <string.h>
-
 #include "sim/analysis/report/parts.h"
-#include "sim/base/file.h"
-
-/* From reports/, by scripts/embed. */
-extern const char report_template[], report_style[];
-
-static void part_name(const struct leaf *leaf, struct doc *doc)
-{
-    html_words(doc_text(doc), leaf->study->own.scenario.name);
-}
-
-static void part_description(const struct leaf *leaf, struct doc *doc)
-{
-    html_words(doc_text(doc), leaf->study->own.scenario.description);
-}
-
-static void part_style(const struct leaf *leaf, struct doc *doc)
-{
-    (void)leaf;
-    doc_print(doc, "%s", report_style);
-}
 
 static const struct part {
-    const char *name; /* {{name}} in the template */
     void (*add)(const struct leaf *leaf, struct doc *doc);
+    const char *id, *title; /* of the section that it begins; NULL: it begins none */
 } parts[] = {
-    {"name", part_name},         {"description", part_description},
-    {"style", part_style},       {"verdict", part_verdict},
-    {"lead", part_lead},         {"answer", part_answer},
-    {"plan", part_plan},         {"expected", part_expected},
-    {"failures", part_failures}, {"times", part_times},
-    {"compared", part_compared}, {"charts", part_charts},
-    {"terms", part_terms},       {"worst", part_worst},
-    {"again", part_again},
+    {.add = part_verdict},
+    {.add = part_lead},
+    {.add = part_answer},
+    {part_expected, "expected", "Expectations"},
+    {.add = part_failures},
+    {part_times, "times", "How long it took"},
+    {.add = part_compared},
+    {.add = part_charts},
+    {part_terms, "terms", "Failed terms, unplanned elections"},
+    {part_worst, "worst", "The worst runs"},
+    {part_plan, "plan", "The scenario"},
+    {part_again, "again", "How to make this page again"},
 };
-
-static const struct part *find_part(const char *name, size_t size)
-{
-    for (size_t i = 0; i < countof(parts); i++)
-        if (strlen(parts[i].name) == size && memcmp(parts[i].name, name, size) == 0)
-            return &parts[i];
-    return NULL;
-}
-
-static void fill_template(const struct leaf *leaf, struct doc *doc)
-{
-    const char *at = report_template;
-    for (const char *mark; (mark = strstr(at, "{{")); at = strstr(mark, "}}") + 2) {
-        const struct part *part = find_part(mark + 2, strcspn(mark + 2, "}"));
-        must(part != NULL);
-        text_bytes(doc_text(doc), at, (size_t)(mark - at));
-        part->add(leaf, doc);
-    }
-    doc_print(doc, "%s", at);
-}
 
 static bool write_page(const struct leaf *leaf, struct error *error)
 {
+    const struct scenario *scenario = &leaf->study->own.scenario;
     struct text path = {0};
-    struct file_out file = {0};
-    text_add(&path, "%s/index.html", leaf->study->folder);
-    bool ok = file_out_open(&file, text_of(&path), error);
-    if (ok) {
-        struct doc doc = {.format = DOC_HTML};
-        fill_template(leaf, &doc);
-        doc_write(&doc, file.stream);
-        ok = file_out_keep(&file, error);
+    struct doc doc = {.format = DOC_HTML};
+    for (size_t i = 0; i < countof(parts); i++) {
+        if (parts[i].id)
+            web_section(&doc, parts[i].id, parts[i].title);
+        parts[i].add(leaf, &doc);
     }
+    text_add(&path, "%s/index.html", leaf->study->folder);
+    struct web_page page = {text_of(&path), "report", scenario->name, scenario->description, false};
+    bool ok = web_write(&page, &doc, error);
     text_close(&path);
     return ok;
 }

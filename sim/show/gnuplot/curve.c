@@ -43,6 +43,24 @@ void series_distribution(struct series *series, const struct drawn_samples *samp
     }
 }
 
+void series_percentiles(struct series *series, const struct drawn_samples *samples)
+{
+    enum { PARTS = 1000, PERCENT = 10 };
+    size_t drawn = 0;
+    if (samples->count > 0)
+        series_row(series, (double[]){samples->items[0], 0}, 2);
+    for (uint64_t share = PERCENT; drawn < samples->count;
+         share += share < PARTS - PERCENT ? PERCENT : 1) {
+        size_t rank = (size_t)quantile_rank(samples->all, share, PARTS);
+        rank = rank < samples->count ? rank : samples->count;
+        if (rank > drawn)
+            series_row(
+                series,
+                (double[]){samples->items[rank - 1], 100 * (double)rank / (double)samples->all}, 2);
+        drawn = rank;
+    }
+}
+
 double tail_place(double share)
 {
     must(share < 1);
@@ -51,10 +69,10 @@ double tail_place(double share)
 
 void tail_axis(struct axis *axis)
 {
+    axis->label = "percentile (%, log scale)";
     axis->from = 0;
     axis->to = 4;
-    text_add(&axis->ticks, "'0' 0, '0.5' %.4f, '0.9' 1, '0.99' 2, '0.999' 3, '0.9999' 4",
-             tail_place(.5));
+    text_add(&axis->ticks, "'0' 0, '50' %.4f, '90' 1, '99' 2, '99.9' 3, '99.99' 4", tail_place(.5));
 }
 
 /* Of which the quantiles are drawn: shares in parts of 10,000, evenly on the axis. */

@@ -2,31 +2,42 @@
 
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 
-/* Pixels of the SVG. Title, note and key stand above the diagram, where they cover nothing, and so
- * does what the y axis counts: nobody has to turn the head. */
+/* Pixels of the SVG. Title, note, key and marks stand above the panel, where they cover nothing,
+ * and so does the name of the y axis: nobody has to turn the head. */
 enum {
     WIDTH = 560,
-    LEFT = 66,
-    RIGHT = 538,
-    TITLE = 20,
-    NOTE = 43,
-    HEAD = 62,
-    KEY_ROW = 20,
-    Y_LABEL = 34,
-    PANEL = 260,
-    FOOT = 56,
-    TITLE_COLUMNS = 58,
-    NOTE_COLUMNS = 76,
-    NAME_COLUMNS = 68,
+    NARROW_WIDTH = 360,
+    MARGIN = 4,
+    LEFT = 58,
+    RIGHT = 22,
+    ROW = 19,
+    PANEL = 210,
+    FOOT = 52,
+    SWATCH = 20,
+    SPACE = 14,
+    TITLE_POINTS = 12,
+    POINTS = 10,
+    TEXT_COLUMNS = 120,
     PNG_SCALE = 2,
-    WHOLE_TICKS = 15,
+    X_TICK = 64, /* the least distance between ticks */
+    Y_TICK = 34,
 };
+#define GREY "#555555"
 
 static const char *const colours[] = {
     [BLUE] = "#0072b2",   [VERMILION] = "#d55e00", [GREEN] = "#009e73", [PURPLE] = "#cc79a7",
     [ORANGE] = "#e69f00", [SKY] = "#56b4e9",       [BLACK] = "#000000"};
 _Static_assert(countof(colours) == COLOURS, "every colour has its number");
+
+/* One layout of a diagram. It is written twice: first without `out`, to find its height. */
+struct layout {
+    const struct diagram *diagram;
+    uint32_t width, height;
+    uint32_t y; /* the middle of the next row of words, from the top */
+    FILE *out;
+};
 
 /* ---- series ---- */
 
@@ -36,15 +47,33 @@ struct series *diagram_add(struct diagram *diagram, enum series_kind kind, enum 
     diagram->series =
         make_room(diagram->series, &diagram->room, diagram->count + 1, sizeof *diagram->series);
     struct series *series = &diagram->series[diagram->count++];
-    *series = (struct series){kind, colour, name ? copy_text(name) : NULL, {0}};
+    *series = (struct series){kind, colour, name ? copy_text(name) : NULL, {0}, 0};
     return series;
 }
 
 void series_row(struct series *series, const double *numbers, size_t count)
 {
     for (size_t i = 0; i < count; i++)
-        text_add(&series->data, "%s%.7g", i ? " " : "", numbers[i]);
+        text_add(&series->data, "%s%.10g", i ? " " : "", numbers[i]);
     text_add(&series->data, "\n");
+}
+
+void diagram_mark(struct diagram *diagram, const double point[2], enum colour colour,
+                  const char *words)
+{
+    struct series *series = diagram_add(diagram, SERIES_MARK, colour, words);
+    series->at = point[0];
+    series_row(series, point, 2);
+}
+
+struct short_text short_ms(double ms)
+{
+    struct short_text text;
+    bool seconds = ms >= 999.5;
+    double number = seconds ? ms / 1000 : ms;
+    snprintf(text.text, sizeof text.text, "%.30s %s",
+             short_number(number, number < 10 ? 2 : number < 100).text, seconds ? "s" : "ms");
+    return text;
 }
 
 void diagram_close(struct diagram *diagram)
@@ -70,10 +99,14 @@ static void write_data(const void *of, FILE *out)
                                           [SERIES_AREA] = "x, y",
                                           [SERIES_POINTS] = "x, y, low, high",
                                           [SERIES_BOXES] = "from x, to x, from y, to y",
-                                          [SERIES_WORDS] = "x, y, words"};
-    const struct diagram *diagram = of;
-    fprintf(out, "# %s\n# x: %s; y: %s\n", text_of(&diagram->title), diagram->x.label,
-            diagram->y.label);
+                                          [SERIES_WORDS] = "x, y, words",
+                                          [SERIES_TRACE] = "x, y",
+                                          [SERIES_DOTS] = "x, y",
+                                          [SERIES_RINGS] = "x, y",
+                                          [SERIES_MARK] = "x, y"};
+    const struct diagram *diagram = ((const struct layout *)of)->diagram;
+    fprintf(out, "# %s\n# x: %s%s; y: %s%s\n", text_of(&diagram->title), diagram->x.label,
+            diagram->x.time ? " (ms)" : "", diagram->y.label, diagram->y.time ? " (ms)" : "");
     for (size_t i = 0; i < diagram->count; i++) {
         const struct series *series = &diagram->series[i];
         fprintf(out, "%s# ", i ? "\n\n" : "");
@@ -82,37 +115,7 @@ static void write_data(const void *of, FILE *out)
     }
 }
 
-/* ---- script ---- */
-
-static uint32_t top_of(const struct diagram *diagram)
-{
-    uint32_t rows = 0;
-    for (size_t i = 0; i < diagram->count; i++)
-        rows += diagram->series[i].name != NULL;
-    return HEAD + rows * KEY_ROW + Y_LABEL;
-}
-
-static uint32_t height_of(const struct diagram *diagram)
-{
-    return top_of(diagram) + PANEL + FOOT;
-}
-
-/* gnuplot counts from the bottom of the page, which is 1 high. */
-static double above(const struct diagram *diagram, uint32_t y)
-{
-    return 1 - (double)y / height_of(diagram);
-}
-
-static void write_label(const struct diagram *diagram, const char *words, uint32_t y, FILE *out)
-{
-    struct text clipped = {0}, quoted = {0};
-    draw_clipped(words, y == TITLE ? TITLE_COLUMNS : NOTE_COLUMNS, &clipped);
-    draw_quoted(text_of(&clipped), &quoted);
-    fprintf(out, "set label %s at screen 0.02, screen %.4f left font '%s\n", text_of(&quoted),
-            above(diagram, y), y == TITLE ? ",13'" : ",10' tc rgb '#555555'");
-    text_close(&clipped);
-    text_close(&quoted);
-}
+/* ---- axes ---- */
 
 double tick_step(double length)
 {
@@ -121,11 +124,9 @@ double tick_step(double length)
     return power * (digit >= 5 ? 5 : digit >= 2 ? 2 : 1);
 }
 
-/* Long times in ms are numbers that nobody reads. */
 static bool in_seconds(const struct axis *axis)
 {
-    enum { LONG_MS = 100000 };
-    return axis->time && axis->to >= LONG_MS;
+    return axis->time && axis->to > 1000;
 }
 
 static struct text label_of(const struct axis *axis)
@@ -135,110 +136,321 @@ static struct text label_of(const struct axis *axis)
     return label;
 }
 
-static void write_ticks(const struct axis *axis, FILE *out)
+static void add_tick(const struct axis *axis, double at, struct text *ticks)
 {
-    if (axis->whole && axis->to - axis->from < WHOLE_TICKS)
-        fputs(" 1", out);
-    if (axis->ticks.count)
-        fprintf(out, " (%s)", text_of(&axis->ticks));
-    if (!in_seconds(axis))
-        return;
-    double step = 2 * tick_step(axis->to - axis->from);
-    const char *join = " (";
-    for (double at = ceil(axis->from / step) * step; at <= axis->to; at += step, join = ", ")
-        fprintf(out, "%s'%.7g' %.7g", join, at / 1000, at);
-    fputc(')', out);
+    double shown = in_seconds(axis) ? at / 1000 : at;
+    text_add(ticks, "%s'", ticks->count ? ", " : "");
+    if (axis->whole)
+        text_add(ticks, "%s", short_count((uint64_t)shown).text);
+    else
+        text_add(ticks, "%.7g", shown);
+    text_add(ticks, "' %.10g", at);
 }
 
-static void write_axis(const struct axis *axis, const char *name, FILE *out)
+/* Powers of ten, and 2 and 5 times each if there is room. */
+static void add_log_ticks(const struct axis *axis, double most, struct text *ticks)
 {
+    static const double digits[] = {1, 2, 5};
+    double decades = log10(axis->to / axis->from);
+    size_t used = decades * 3 <= most + 1 ? countof(digits) : 1;
+    for (int power = (int)floor(log10(axis->from)); pow(10, power) <= axis->to; power++)
+        for (size_t i = 0; i < used; i++)
+            add_tick(axis, digits[i] * pow(10, power), ticks);
+}
+
+/* At most `most` steps of 1, 2 or 5 times a power of ten. */
+static void add_ticks(const struct axis *axis, double most, struct text *ticks)
+{
+    double least = (axis->to - axis->from) / most, power = pow(10, floor(log10(least)));
+    double digit = least / power;
+    double step = power * (digit > 5 ? 10 : digit > 2 ? 5 : digit > 1 ? 2 : 1);
+    step = axis->whole ? fmax(step, 1) : step;
+    for (int i = 0; i <= (int)most + 1; i++)
+        add_tick(axis, (ceil(axis->from / step) + i) * step + 0.0, ticks);
+}
+
+static void write_axis(const struct axis *axis, const char *name, double most_ticks, FILE *out)
+{
+    struct text ticks = {0};
     if (axis->log)
         fprintf(out, "set logscale %s\nset format %s '%%g'\n", name, name);
     if (axis->from < axis->to)
-        fprintf(out, "set %srange [%.7g:%.7g]\n", name, axis->from, axis->to);
-    fprintf(out, "set %stics nomirror out scale 0.6 font ',10'", name);
-    write_ticks(axis, out);
+        fprintf(out, "set %srange [%.10g:%.10g]\n", name, axis->from, axis->to);
+    if (axis->ticks.count)
+        text_add(&ticks, "%s", text_of(&axis->ticks));
+    else if (axis->from < axis->to)
+        (axis->log ? add_log_ticks : add_ticks)(axis, most_ticks, &ticks);
+    fprintf(out, "set %stics nomirror out scale 0.5 font ',%d'", name, POINTS);
+    if (ticks.count)
+        fprintf(out, " (%s)", text_of(&ticks));
     fputc('\n', out);
+    text_close(&ticks);
 }
+
+/* ---- words above the panel ---- */
+
+struct panel diagram_panel(bool narrow)
+{
+    return (struct panel){LEFT, (narrow ? NARROW_WIDTH : WIDTH) - LEFT - RIGHT, FOOT, PANEL};
+}
+
+/* About the width in DejaVu Sans, which is wider than the fonts that replace it. */
+static double width_of(const char *words, size_t size, int points)
+{
+    double ems = 0;
+    for (size_t i = 0; i < size; i++)
+        ems += strchr(" ijlftr.,:;'()[]", words[i]) ? .37 : strchr("mwMW%=", words[i]) ? .95 : .64;
+    return ems * points * 4 / 3;
+}
+
+/* gnuplot counts from the bottom left of the page, which is 1 wide and 1 high. */
+static struct short_text place(const struct layout *layout, double x, double y)
+{
+    struct short_text text;
+    snprintf(text.text, sizeof text.text, "screen %.4f, screen %.4f", x / layout->width,
+             1 - y / layout->height);
+    return text;
+}
+
+struct words {
+    const char *text, *colour;
+    int points;
+};
+
+static void put(const struct layout *layout, double x, struct words words)
+{
+    struct text quoted = {0};
+    draw_quoted(words.text, &quoted);
+    if (layout->out)
+        fprintf(layout->out, "set label %s at %s left font ',%d' tc rgb '%s'\n", text_of(&quoted),
+                place(layout, x, layout->y).text, words.points, words.colour);
+    text_close(&quoted);
+}
+
+/* How many bytes fit into the width: whole words if any does, and always a character. */
+static size_t line_size(struct words words, double width)
+{
+    size_t size = 0, blank = 0;
+    for (; words.text[size]; size++) {
+        bool begins = ((unsigned char)words.text[size] & 0xc0) != 0x80;
+        blank = words.text[size] == ' ' ? size : blank;
+        if (size && begins && width_of(words.text, size + 1, words.points) > width)
+            return blank ? blank : size;
+    }
+    return size;
+}
+
+/* From `x` on, in as many rows as the words need. */
+static void put_rows(struct layout *layout, double x, struct words words)
+{
+    struct text all = {0}, line = {0};
+    draw_clipped(words.text, TEXT_COLUMNS, &all);
+    for (words.text = text_of(&all); *words.text; layout->y += ROW) {
+        size_t size = line_size(words, layout->width - MARGIN - x);
+        text_clear(&line);
+        text_bytes(&line, words.text, size);
+        put(layout, x, (struct words){text_of(&line), words.colour, words.points});
+        words.text += size + (words.text[size] == ' ');
+    }
+    text_close(&line);
+    text_close(&all);
+}
+
+static void put_swatch(const struct layout *layout, double x, const struct series *series)
+{
+    const char *colour = colours[series->colour];
+    bool faint = series->kind == SERIES_AREA || series->kind == SERIES_TRACE;
+    bool area = series->kind == SERIES_AREA || series->kind == SERIES_BOXES;
+    double half = area ? 5 : 1.3;
+    if (!layout->out)
+        return;
+    if (series->kind == SERIES_DOTS || series->kind == SERIES_RINGS)
+        fprintf(layout->out, "set label '' at %s point %s lc rgb '%s'\n",
+                place(layout, x + SWATCH / 2.0, layout->y).text,
+                series->kind == SERIES_DOTS ? "pt 7 ps 0.6" : "pt 6 ps 1.1 lw 1.5", colour);
+    else
+        fprintf(layout->out,
+                "set object rectangle from %s to %s front fc rgb '%s' fs transparent solid %s "
+                "noborder\n",
+                place(layout, x, layout->y - half).text,
+                place(layout, x + SWATCH - 5, layout->y + half).text, colour, faint ? "0.3" : "1");
+}
+
+/* The names of the series follow each other as words do. */
+static void put_key(struct layout *layout)
+{
+    double x = MARGIN;
+    uint32_t end = layout->y;
+    for (size_t i = 0; i < layout->diagram->count; i++) {
+        const struct series *series = &layout->diagram->series[i];
+        if (!series->name || !*series->name || series->kind == SERIES_MARK)
+            continue;
+        double width = SWATCH + width_of(series->name, strlen(series->name), POINTS);
+        if (x + width > layout->width - MARGIN) {
+            x = MARGIN;
+            layout->y = end;
+        }
+        uint32_t row = layout->y;
+        put_swatch(layout, x, series);
+        put_rows(layout, x + SWATCH, (struct words){series->name, "#000000", POINTS});
+        end = layout->y;
+        layout->y = row;
+        x += width + SPACE;
+    }
+    layout->y = end;
+}
+
+static double mark_width(const struct series *series)
+{
+    return series->kind == SERIES_MARK
+               ? width_of(series->name, strlen(series->name), POINTS) + SPACE / 2.0
+               : 0;
+}
+
+static double column_of(const struct layout *layout, double x)
+{
+    const struct axis *axis = &layout->diagram->x;
+    double share = axis->log ? log(fmax(x, axis->from) / axis->from) / log(axis->to / axis->from)
+                             : (x - axis->from) / (axis->to - axis->from);
+    return LEFT + share * (layout->width - LEFT - RIGHT);
+}
+
+/* A row of marks, each as near to its rule as its neighbours allow, and joined to it by a line.
+ * Returns the first series that did not fit. */
+static size_t put_marks(struct layout *layout, size_t first)
+{
+    const struct diagram *diagram = layout->diagram;
+    double rest = 0, free_from = MARGIN, room = layout->width - MARGIN;
+    size_t end = first;
+    for (; end < diagram->count && (rest <= 0 || rest + mark_width(&diagram->series[end]) <= room);
+         end++)
+        rest += mark_width(&diagram->series[end]);
+    uint32_t rows = rest > 0;
+    for (size_t i = first; i < end; i++) {
+        const struct series *mark = &diagram->series[i];
+        if (mark->kind != SERIES_MARK)
+            continue;
+        double width = mark_width(mark), rule = column_of(layout, mark->at);
+        double x = fmax(free_from, fmin(rule - width / 2, layout->width - rest));
+        put(layout, x, (struct words){mark->name, colours[mark->colour], POINTS});
+        if (layout->out)
+            fprintf(layout->out, "set arrow from %s to %s nohead lw 0.8 lc rgb '" GREY "'\n",
+                    place(layout, fmax(x + SPACE, fmin(rule, x + width - 2 * SPACE)),
+                          layout->y + ROW / 2.0)
+                        .text,
+                    place(layout, rule, layout->height - FOOT - PANEL).text);
+        free_from = x + width;
+        rest -= width;
+    }
+    layout->y += rows * (ROW + MARGIN);
+    return end;
+}
+
+static void put_head(struct layout *layout)
+{
+    const struct diagram *diagram = layout->diagram;
+    struct text y = label_of(&diagram->y);
+    layout->y = ROW
+    / 2 + MARGIN;
+    put_rows(layout, MARGIN, (struct words){text_of(&diagram->title), "#000000", TITLE_POINTS});
+    layout->y += 2;
+    put_rows(layout, MARGIN, (struct words){text_of(&diagram->note), GREY, POINTS});
+    put_key(layout);
+    layout->y += MARGIN;
+    put_rows(layout, MARGIN, (struct words){text_of(&y), GREY, POINTS});
+    for (size_t next = 0; next < diagram->count;)
+        next = put_marks(layout, next);
+    text_close(&y);
+}
+
+/* ---- script ---- */
 
 static void write_series(const struct series *series, size_t index, FILE *out)
 {
-    /* Each ends in what the colour is for. */
+    /* Each ends in what the colour is for. A dot is a short round line: a quarter of the bytes that
+     * a point takes in SVG. */
     static const char *const how[] = {
-        [SERIES_LINE] = "using 1:2 with lines lw 2.5 lc",
-        [SERIES_STEPS] = "using 1:2 with steps lw 2.5 lc",
-        [SERIES_AREA] = "using 1:2 with filledcurves closed fs transparent solid 0.2 noborder lc",
-        [SERIES_POINTS] = "using 1:2:3:4 with yerrorlines pt 7 ps 0.7 lw 1.5 lc",
-        [SERIES_BOXES] = "using 1:3:1:2:3:4 with boxxyerror fs solid 0.9 noborder lc",
-        [SERIES_WORDS] = "using 1:2:3 with labels left offset 0.6,0.4 font ',10' tc"};
-    struct text name = {0}, clipped = {0};
-    if (series->name) {
-        draw_clipped(series->name, NAME_COLUMNS, &clipped);
-        draw_quoted(text_of(&clipped), &name);
-    }
-    fprintf(out, "%sdata index %zu %s rgb '%s' %s%s", index ? ", \\\n     " : "plot ", index,
-            how[series->kind], colours[series->colour], series->name ? "title " : "notitle",
-            text_of(&name));
-    text_close(&name);
-    text_close(&clipped);
-}
-
-static void write_labels(const struct diagram *diagram, FILE *out)
-{
-    struct text x = label_of(&diagram->x), y = label_of(&diagram->y), quoted = {0};
-    draw_quoted(text_of(&x), &quoted);
-    fprintf(out, "set xlabel %s offset 0,0.4 font ',10' tc rgb '#555555'\n", text_of(&quoted));
-    write_label(diagram, text_of(&y), top_of(diagram) - Y_LABEL / 2 - 2, out);
-    text_close(&x);
-    text_close(&y);
-    text_close(&quoted);
+        [SERIES_LINE] = "using 1:2 with lines lw 2.5 lc rgb '#",
+        [SERIES_STEPS] = "using 1:2 with steps lw 2.5 lc rgb '#",
+        [SERIES_AREA] =
+            "using 1:2 with filledcurves closed fs transparent solid 0.15 noborder lc rgb '#",
+        [SERIES_POINTS] = "using 1:2:3:4 with yerrorlines pt 7 ps 0.7 lw 1.5 lc rgb '#",
+        [SERIES_BOXES] = "using 1:3:1:2:3:4 with boxxyerror fs solid 0.9 noborder lc rgb '#",
+        [SERIES_WORDS] = "using 1:2:3 with labels left offset 0.3,0 font ',10' tc rgb '#",
+        [SERIES_TRACE] = "using 1:2 with steps lw 1.5 lc rgb '#b8",
+        [SERIES_DOTS] = "using 1:2:(dot):(0) with vectors nohead lw 3 lc rgb '#50",
+        [SERIES_RINGS] = "using 1:2 with points pt 6 ps 1.1 lw 1.5 lc rgb '#",
+        [SERIES_MARK] = "using 1:2 with points pt 7 ps 0.8 lc rgb '#"};
+    fprintf(out, "%sdata index %zu %s%s'", index ? ", \\\n     " : "plot ", index,
+            how[series->kind], colours[series->colour] + 1);
 }
 
 static void write_script(const void *of, FILE *out)
 {
-    const struct diagram *diagram = of;
-    fputs("set encoding utf8\nset border 3 lc rgb '#555555'\nset grid lc rgb '#dddddd' lt 1 lw 1\n"
-          "unset label\n",
+    struct layout layout = *(const struct layout *)of;
+    const struct diagram *diagram = layout.diagram;
+    struct text x = label_of(&diagram->x), quoted = {0};
+    double width = layout.width, height = layout.height;
+    layout.out = out;
+    fputs("set encoding utf8\nset border 3 lc rgb '" GREY "'\nset grid lc rgb '#e4e4e4' lt 1 lw 1\n"
+          "unset label\nunset arrow\nunset object\nunset key\n",
           out);
     fprintf(out,
             "set lmargin at screen %.4f\nset rmargin at screen %.4f\nset tmargin at screen "
-            "%.4f\nset bmargin at screen %.4f\n",
-            (double)LEFT / WIDTH, (double)RIGHT / WIDTH, above(diagram, top_of(diagram)),
-            above(diagram, top_of(diagram) + PANEL));
-    fprintf(out,
-            "set key at screen 0.02, screen %.4f top left Left reverse vertical samplen 2 "
-            "spacing 1.15 font ',10'\n",
-            above(diagram, HEAD - 6));
-    write_label(diagram, text_of(&diagram->title), TITLE, out);
-    write_label(diagram, text_of(&diagram->note), NOTE, out);
-    write_labels(diagram, out);
-    write_axis(&diagram->x, "x", out);
-    write_axis(&diagram->y, "y", out);
+            "%.4f\nset bmargin at screen %.4f\ndot = %.4g\n",
+            LEFT / width, 1 - RIGHT / width, (FOOT + PANEL) / height, FOOT / height,
+            (diagram->x.to - diagram->x.from) / 2000);
+    put_head(&layout);
+    draw_quoted(text_of(&x), &quoted);
+    fprintf(out, "set label %s at %s center font ',%d' tc rgb '" GREY "'\n", text_of(&quoted),
+            place(&layout, (width + LEFT - RIGHT) / 2, height - ROW / 2.0 - 2).text, POINTS);
+    write_axis(&diagram->x, "x", (width - LEFT - RIGHT) / X_TICK + 1, out);
+    write_axis(&diagram->y, "y", (double)PANEL / Y_TICK, out);
+    for (size_t i = 0; i < diagram->count; i++)
+        if (diagram->series[i].kind == SERIES_MARK)
+            fprintf(out,
+                    "set arrow from first %.10g, graph 0 to first %.10g, graph 1 nohead dt (3,8) "
+                    "lw 0.8 lc rgb '" GREY "'\n",
+                    diagram->series[i].at, diagram->series[i].at);
     for (size_t i = 0; i < diagram->count; i++)
         write_series(&diagram->series[i], i, out);
     fputc('\n', out);
+    text_close(&x);
+    text_close(&quoted);
 }
 
 static const char *title_of(const void *of, size_t part)
 {
-    const struct diagram *diagram = of;
+    const struct diagram *diagram = ((const struct layout *)of)->diagram;
     if (!part)
         return text_of(&diagram->title);
     return part <= diagram->count ? diagram->series[part - 1].name : NULL;
+}
+
+static struct layout layout_of(const struct diagram *diagram, uint32_t width)
+{
+    struct layout layout = {.diagram = diagram, .width = width};
+    put_head(&layout);
+    layout.height = layout.y + PANEL + FOOT;
+    return layout;
 }
 
 enum drawn diagram_draw(const struct diagram *diagram, const char *folder, const char *name,
                         struct error *error)
 {
     must(diagram->count > 0);
+    struct layout wide = layout_of(diagram, WIDTH), narrow = layout_of(diagram, NARROW_WIDTH);
     return draw(&(struct drawing){.folder = folder,
                                   .name = name,
-                                  .of = diagram,
+                                  .of = &wide,
                                   .data = write_data,
                                   .script = write_script,
                                   .title = title_of,
-                                  .width = WIDTH,
-                                  .height = height_of(diagram),
-                                  .png_scale = PNG_SCALE},
+                                  .width = wide.width,
+                                  .height = wide.height,
+                                  .png_scale = PNG_SCALE,
+                                  .narrow = &narrow,
+                                  .narrow_width = narrow.width,
+                                  .narrow_height = narrow.height},
                 error);
 }

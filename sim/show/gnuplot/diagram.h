@@ -13,6 +13,10 @@ enum series_kind {
     SERIES_POINTS, /* x, y, low, high: points with their intervals, joined by a thin line */
     SERIES_BOXES,  /* from x, to x, from y, to y */
     SERIES_WORDS,  /* x, y, words beside that place */
+    SERIES_TRACE,  /* x, y: faint steps, one of many */
+    SERIES_DOTS,   /* x, y: a scatter; the x axis must have a range */
+    SERIES_RINGS,  /* x, y: a few points that stand out */
+    SERIES_MARK,   /* x, y: one point on a dashed rule; see diagram_mark */
 };
 
 /* Colours of Okabe and Ito, told apart by most eyes. */
@@ -23,11 +27,12 @@ struct series {
     enum colour colour;
     char *name; /* in the key; NULL: it has no place there */
     struct text data;
+    double at; /* the x of a mark */
 };
 
 struct axis {
     const char *label; /* what it counts; with its unit, unless that is */
-    bool time;         /* in ms: shown in s when it is long */
+    bool time;         /* in ms: shown in s if `to` is above a second */
     bool log, whole;   /* whole: it counts */
     double from, to;   /* both 0: as far as the data go */
     struct text ticks; /* "'0.9' 1, '0.99' 2": where gnuplot's own would not do; or none */
@@ -48,7 +53,21 @@ struct series *diagram_add(struct diagram *diagram, enum series_kind kind, enum 
                            const char *name);
 /* Adds a row of the data: `count` numbers. */
 void series_row(struct series *series, const double *numbers, size_t count);
-/* Draws it into the folder, as NAME.svg and so on. */
+/* Marks a point with a rule, and names it above the panel, where no label covers data: "p50 1.09
+ * s". The x axis must have a range. Add marks from left to right. */
+void diagram_mark(struct diagram *diagram, const double point[2], enum colour colour,
+                  const char *words);
+/* "1.09 s", "326 ms": three digits, for labels and tiles. */
+struct short_text short_ms(double ms);
+
+/* Where the panel is, in pixels of the SVG; `foot` is the room below it. */
+struct panel {
+    uint32_t left, width, foot, height;
+};
+struct panel diagram_panel(bool narrow);
+
+/* Draws it into the folder, as NAME.svg and so on. Title, note and key wrap to fit; keep the names
+ * of series short, so that the key takes a line or two. */
 enum drawn diagram_draw(const struct diagram *diagram, const char *folder, const char *name,
                         struct error *error);
 void diagram_close(struct diagram *diagram);
@@ -69,10 +88,14 @@ void axis_fit(struct axis *axis, const struct drawn_samples *samples, double sha
 void series_distribution(struct series *series, const struct drawn_samples *samples,
                          const struct axis *x);
 
+/* Adds the percentiles, and the slowest samples up to the longest, for SERIES_LINE: x and the
+ * percentage of samples that are at or below it. A smoother curve than the steps above. */
+void series_percentiles(struct series *series, const struct drawn_samples *samples);
+
 /* Where a share stands on an axis of which each unit has nine tenths of what is left: 0, .9, .99
  * .. are 0, 1, 2 .. */
 double tail_place(double share);
-/* Makes it such an axis, up to .9999. */
+/* Makes it such an axis, up to .9999, with its label and ticks in percent. */
 void tail_axis(struct axis *axis);
 /* Adds the quantiles as a line over such an axis, with their distribution-free 95 % band: only as
  * far as the samples bound them. */

@@ -48,6 +48,17 @@ void draw_clipped(const char *words, size_t width, struct text *text)
 
 /* ---- files ---- */
 
+#define LOOK "noenhanced rounded font 'DejaVu Sans,12'"
+
+/* The fontscale makes up for a point being larger than a pixel. */
+static void write_svg(uint32_t width, uint32_t height, const char *ending, FILE *out)
+{
+    fprintf(out,
+            "\nunset output\nset terminal svg size %u,%u " LOOK
+            " dynamic fontscale 1.25 background '#ffffff'\nset output name.'.%s'\n",
+            width, height, ending);
+}
+
 static void write_script(const struct drawing *drawing, FILE *out)
 {
     struct text name = {0};
@@ -58,19 +69,19 @@ static void write_script(const struct drawing *drawing, FILE *out)
         "reset\nname = %s\ndata = name.'.dat'\n",
         text_of(&name));
     text_close(&name);
-    for (int png = 0; png < 2; png++) {
-        uint32_t scale = png ? drawing->png_scale : 1;
-        fprintf(out, "\nset terminal %s size %u,%u noenhanced font 'DejaVu Sans,12' ",
-                png ? "pngcairo" : "svg", drawing->width * scale, drawing->height * scale);
-        /* A point is larger than a pixel. */
-        if (png)
-            fprintf(out, "fontscale %u linewidth %u pointscale %u\n", scale, scale, scale);
-        else
-            fputs("dynamic fontscale 1.25 background '#ffffff'\n", out);
-        fprintf(out, "set output name.'.%s'\n", png ? "png" : "svg");
-        drawing->script(drawing->of, out);
-        fputs("unset output\n", out);
+    write_svg(drawing->width, drawing->height, "svg", out);
+    drawing->script(drawing->of, out);
+    if (drawing->narrow) {
+        write_svg(drawing->narrow_width, drawing->narrow_height, "narrow.svg", out);
+        drawing->script(drawing->narrow, out);
     }
+    uint32_t scale = drawing->png_scale;
+    fprintf(out,
+            "\nunset output\nset terminal pngcairo size %u,%u " LOOK
+            " fontscale %u linewidth %u pointscale %u\nset output name.'.png'\n",
+            drawing->width * scale, drawing->height * scale, scale, scale, scale);
+    drawing->script(drawing->of, out);
+    fputs("unset output\n", out);
 }
 
 static bool write_part(const struct drawing *drawing, bool script, struct error *error)
@@ -92,7 +103,7 @@ static bool write_part(const struct drawing *drawing, bool script, struct error 
 
 void draw_forget(const char *folder, const char *name)
 {
-    static const char *const endings[] = {"dat", "gp", "svg", "png"};
+    static const char *const endings[] = {"dat", "gp", "svg", "narrow.svg", "png"};
     for (size_t i = 0; i < countof(endings); i++) {
         struct text path = {0};
         text_add(&path, "%s/%s.%s", folder, name, endings[i]);
@@ -137,11 +148,11 @@ static void add_titles(const struct drawing *drawing, const char *svg, struct te
     text_add(named, "%s", svg);
 }
 
-static bool name_parts(const struct drawing *drawing, struct error *error)
+static bool name_parts(const struct drawing *drawing, const char *ending, struct error *error)
 {
     struct text path = {0}, named = {0};
     struct file_out file = {0};
-    text_add(&path, "%s/%s.svg", drawing->folder, drawing->name);
+    text_add(&path, "%s/%s.%s", drawing->folder, drawing->name, ending);
     char *svg = file_text(text_of(&path));
     bool ok = !svg || file_out_open(&file, text_of(&path), error);
     if (svg && ok) {
@@ -174,7 +185,9 @@ enum drawn draw(const struct drawing *drawing, struct error *error)
                drawing->name, status);
     if (status == NO_GNUPLOT)
         return DRAWN_NO_PICTURES;
-    return status == 0 && name_parts(drawing, error) ? DRAWN : DRAWN_FAILED;
+    bool ok = status == 0 && name_parts(drawing, "svg", error) &&
+              name_parts(drawing, "narrow.svg", error);
+    return ok ? DRAWN : DRAWN_FAILED;
 }
 
 void draw_advice(const char *folder, const char *script, struct text *text)

@@ -20,6 +20,9 @@ struct drawing {
     const char *(*title)(const void *of, size_t part);
     uint32_t width, height; /* of the SVG, in pixels */
     uint32_t png_scale;     /* the PNG is so many times as large */
+    /* The same laid out for phones, as NAME.narrow.svg; NULL: there is no such layout. */
+    const void *narrow;
+    uint32_t narrow_width, narrow_height;
 };
 
 enum drawn {

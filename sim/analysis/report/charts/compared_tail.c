@@ -9,7 +9,6 @@ static void fill(const struct study *study, struct diagram *diagram)
     text_add(&diagram->title, "Compared: the slowest cases");
     chart_note(study, diagram);
     diagram->x = (struct axis){.label = "time without a working leader", .time = true};
-    diagram->y.label = "share that took at most this long";
     curves_draw_tail(&curves, diagram);
     curves_close(&curves);
 }

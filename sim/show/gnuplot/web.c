@@ -1,0 +1,154 @@
+#include "sim/show/gnuplot/web.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/file.h"
+#include "sim/base/html.h"
+
+/* From reports/, by scripts/embed. */
+extern const char report_template[], report_style[], report_script[], report_script_hash[];
+
+/* ---- the page ---- */
+
+static bool is_mark(const char *at, const char *mark)
+{
+    return strncmp(at, mark, strlen(mark)) == 0;
+}
+
+static void fill_mark(const struct web_page *page, const char *at, const char *body,
+                      struct text *html)
+{
+    if (is_mark(at, "{{name}}"))
+        html_words(html, page->name);
+    else if (is_mark(at, "{{kind}}"))
+        html_words(html, page->kind);
+    else if (is_mark(at, "{{description}}"))
+        html_words(html, page->description);
+    else if (is_mark(at, "{{style}}"))
+        text_add(html, "%s", report_style);
+    else if (is_mark(at, "{{hash}}"))
+        text_add(html, "%s", report_script_hash);
+    else if (is_mark(at, "{{body}}"))
+        text_add(html, "%s", body);
+    else if (is_mark(at, "{{script}}") && page->script)
+        text_add(html, "<script>%s</script>", report_script);
+}
+
+bool web_write(const struct web_page *page, struct doc *body, struct error *error)
+{
+    struct text html = {0};
+    struct file_out file = {0};
+    char *inner = doc_take(body);
+    const char *at = report_template;
+    for (const char *mark; (mark = strstr(at, "{{")); at = strstr(mark, "}}") + 2) {
+        text_bytes(&html, at, (size_t)(mark - at));
+        fill_mark(page, mark, inner, &html);
+    }
+    bool ok = file_out_open(&file, page->path, error);
+    if (ok) {
+        fprintf(file.stream, "%s%s", text_of(&html), at);
+        ok = file_out_keep(&file, error);
+    }
+    free(inner);
+    text_close(&html);
+    return ok;
+}
+
+/* ---- its parts ---- */
+
+void web_verdict(struct doc *doc, enum light light, const char *word, const char *rest)
+{
+    static const char *const classes[] = {
+        [LIGHT_GREEN] = "held", [LIGHT_AMBER] = "warned", [LIGHT_RED] = "missed"};
+    doc_print(doc, "<p class=\"verdict %s\">", classes[light]);
+    html_element(doc_text(doc), "strong", word);
+    doc_print(doc, " ");
+    html_element(doc_text(doc), "span", rest);
+    doc_print(doc, "</p>\n");
+}
+
+void web_section(struct doc *doc, const char *id, const char *title)
+{
+    doc_print(doc, "<h2 id=\"%s\">", id);
+    html_words(doc_text(doc), title);
+    doc_print(doc, "</h2>\n");
+}
+
+void web_tile(struct doc *doc, const struct web_tile *tile)
+{
+    struct text *html = doc_text(doc);
+    text_add(html, "<section class=\"tile\">");
+    html_element(html, "h2", tile->title);
+    text_add(html, "<dl>");
+    for (size_t i = 0; i < countof(tile->numbers) && tile->numbers[i].value; i++) {
+        text_add(html, "<div>");
+        html_element(html, "dt", tile->numbers[i].label);
+        html_element(html, "dd", tile->numbers[i].value);
+        text_add(html, "</div>");
+    }
+    text_add(html, "</dl>");
+    html_element(html, "p", tile->note);
+    text_add(html, "</section>\n");
+}
+
+/* ---- charts ---- */
+
+/* Within a tag, an id follows any of these. */
+static size_t before_id(const char *at)
+{
+    static const char *const marks[] = {" id='", " id=\"", "href='#", "url(#"};
+    for (size_t i = 0; i < countof(marks); i++)
+        if (strncmp(at, marks[i], strlen(marks[i])) == 0)
+            return strlen(marks[i]);
+    return 0;
+}
+
+/* Ids get the prefix, so that a page may have several pictures. gnuplot's own title is left out:
+ * browsers would show it beside the pointer. */
+static void add_svg(struct text *html, const char *svg, const char *prefix, const char *alt)
+{
+    const char *head = strstr(svg, "<svg"), *body = head ? strstr(head, "<g ") : NULL;
+    bool tag = false;
+    if (!body)
+        return;
+    text_bytes(html, head, (size_t)(strchr(head, '>') - head));
+    text_add(html, " role=\"img\" aria-label=\"");
+    html_words(html, alt);
+    text_add(html, "\">\n");
+    for (const char *at = body; *at;) {
+        size_t size = tag ? before_id(at) : 0;
+        tag = *at == '<' || (tag && *at != '>');
+        text_bytes(html, at, size ? size : 1);
+        at += size ? size : 1;
+        if (size)
+            text_add(html, "%s-", prefix);
+    }
+}
+
+static char *read_svg(const struct web_figure *figure, const char *ending)
+{
+    struct text path = {0};
+    text_add(&path, "%s/%s.%s", figure->folder, figure->name, ending);
+    char *svg = file_text(text_of(&path));
+    text_close(&path);
+    return svg;
+}
+
+void web_figure(struct doc *doc, const struct web_figure *figure)
+{
+    char *layouts[] = {read_svg(figure, "svg"), read_svg(figure, "narrow.svg")};
+    struct text *html = doc_text(doc);
+    if (layouts[0]) {
+        text_add(html, "<figure class=\"%s\">\n", layouts[1] ? "diagram" : "wide");
+        for (size_t i = 0; i < countof(layouts) && layouts[i]; i++) {
+            struct short_text prefix; /* its place in the page: a name may be a user's text */
+            snprintf(prefix.text, sizeof prefix.text, "c%zx", html->count);
+            add_svg(html, layouts[i], prefix.text, figure->alt);
+        }
+        html_element(html, "figcaption", figure->caption);
+        text_add(html, "\n</figure>\n");
+    }
+    free(layouts[0]);
+    free(layouts[1]);
+}
