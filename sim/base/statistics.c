@@ -104,6 +104,34 @@ void statistics_sort(double *items, size_t count)
     free(digits);
 }
 
+/* Hoare's FIND. After too many bad pivots it sorts the rest, so no order takes quadratic time. */
+double statistics_select(double *items, size_t count, size_t rank)
+{
+    enum { ROUNDS_MAX = 64 };
+    must(rank >= 1 && rank <= count);
+    ptrdiff_t low = 0, high = (ptrdiff_t)count - 1, wanted = (ptrdiff_t)rank - 1;
+    for (int round = 0; low < high && round < ROUNDS_MAX; round++) {
+        double pivot = items[wanted];
+        ptrdiff_t left = low, right = high;
+        while (left <= right) {
+            while (items[left] < pivot)
+                left++;
+            while (pivot < items[right])
+                right--;
+            if (left > right)
+                break;
+            double moved = items[left];
+            items[left++] = items[right];
+            items[right--] = moved;
+        }
+        low = right < wanted ? left : low;
+        high = wanted < left ? right : high;
+    }
+    if (low < high)
+        statistics_sort(items + low, (size_t)(high - low + 1));
+    return items[wanted];
+}
+
 uint64_t quantile_rank(uint64_t count, uint64_t share, uint64_t of)
 {
     return (count * share + of - 1) / of;

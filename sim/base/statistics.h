@@ -19,6 +19,9 @@ struct confidence {
 
 /* Ascending; 1,000,000 in some 15 ms. */
 void statistics_sort(double *items, size_t count);
+/* The item of that rank, from 1, in ascending order. Reorders the items, and is faster than
+ * sorting them. */
+double statistics_select(double *items, size_t count, size_t rank);
 
 /* Which of `count` ascending samples, from 1, is the quantile share / of: the least that has at
  * least that share of all at or below it. 0 when there are none. */

@@ -7,11 +7,13 @@
 static const struct {
     const char *raft, *kafka;
 } phrases[] = {
+    {"Term churn", "Term churn"}, /* the name of a result */
     {"a term", "an epoch"},
     {"A term", "An epoch"},
     {"term", "epoch"},
     {"terms", "epochs"},
-    {"Term", "Epoch"}, {"TERMS", "EPOCHS"},
+    {"Term", "Epoch"},
+    {"TERMS", "EPOCHS"},
     {"Terms", "Epochs"},
     {"heartbeats late or lost", "fetches late or lost"},
 };

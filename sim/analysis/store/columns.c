@@ -17,20 +17,6 @@ static bool is_kept(const struct metric *metric, const struct family *family,
            metric_is_measured(metric, scenario);
 }
 
-static uint32_t states_that_add_to(const struct metric *metric)
-{
-    uint32_t states = 0;
-    if (metric->kind != METRIC_RUN || metric->unit != UNIT_MS)
-        return 0;
-    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
-        const struct harm *harm = harm_at(id);
-        if (harm->kind == HARM_STATE &&
-            (harm_lists(harm->counts_in, metric->name) || strcmp(harm->metric, metric->name) == 0))
-            states |= 1U << id;
-    }
-    return states;
-}
-
 static uint32_t find_columns(struct column *columns, enum metric_kind kind,
                              const struct scenario *scenario)
 {
@@ -39,7 +25,7 @@ static uint32_t find_columns(struct column *columns, enum metric_kind kind,
         struct metric_ref ref = metric_ref_at(i);
         if (ref.metric->kind == kind && is_kept(ref.metric, family_at(ref.family), scenario))
             columns[count++] =
-                (struct column){ref.metric->name, ref, states_that_add_to(ref.metric)};
+                (struct column){ref.metric->name, ref, harms_that_lengthen(ref.metric)};
     }
     return count;
 }
@@ -202,17 +188,6 @@ static uint32_t pack_asked(const struct columns *columns, struct run *run, struc
     return packed;
 }
 
-static uint32_t open_states(const struct account *account)
-{
-    uint32_t states = 0;
-    for (uint32_t left = account->open_at_end; left; left &= left - 1) {
-        const struct harm_sign *sign = &account->signs[harms_gravest(left)];
-        if (sign->length_ns > 0 && sign->length_ns >= sign->ordinary_ns)
-            states |= 1U << harms_gravest(left);
-    }
-    return states;
-}
-
 static const char *detail_of(const struct run *run)
 {
     switch (run->verdict) {
@@ -259,7 +234,7 @@ void columns_pack(const struct columns *columns, struct run *run, struct bytes *
                             .harms_known = true,
                             .harms = run->account.harms,
                             .expected = run->account.expected,
-                            .open = open_states(&run->account),
+                            .open = account_open_states(&run->account),
                             .values = columns->values,
                             .rule = run->verdict == VERDICT_SAFETY ? judge->rule : "",
                             .later = text_of(&later),

@@ -2,8 +2,9 @@
 #ifndef SIM_ANALYSIS_SWEEP_PARTS_H
 #define SIM_ANALYSIS_SWEEP_PARTS_H
 
-#include "sim/analysis/sweep/spool.h"
+#include "sim/analysis/store/results.h"
 #include "sim/analysis/sweep/sweep.h"
+#include "sim/base/spool.h"
 
 /* The values of a metric in the order of their arrival; NaN: there is none. */
 struct pool {
@@ -62,6 +63,7 @@ struct totals {
         uint32_t outage, terms;                     /* of episodes */
         uint32_t partition_total;
     } at; /* the columns of these metrics */
+    struct packed_results results;
     struct spool_file file;
     struct unpacking unpacking;
 };

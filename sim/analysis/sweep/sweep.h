@@ -8,6 +8,7 @@
 #include "sim/analysis/store/store.h"
 #include "sim/base/statistics.h"
 #include "sim/show/light.h"
+#include "sim/show/results.h"
 
 /* Which seeds: every `shards`-th of first..last, beginning with first + shard. */
 struct seed_range {
@@ -118,6 +119,7 @@ struct sweep {
     uint64_t harms_unknown; /* runs of an older store: they may have more harms than are counted */
     uint64_t hash;          /* of all runs, whatever their order */
     double simulated_ms;
+    struct results results;
     uint64_t unplanned;
     uint64_t partition_outages; /* runs in which a partition had no working leader */
     struct new_leaders new_leaders;

@@ -36,6 +36,7 @@ struct totals *totals_new(const struct columns *columns, const struct seed_range
     totals->at.outage = pools_find(&pools[METRIC_EPISODE], "outage_ms");
     totals->at.terms = pools_find(&pools[METRIC_EPISODE], "terms");
     totals->at.partition_total = pools_find(&pools[METRIC_PARTITION], "total_ms");
+    packed_results_open(&totals->results, columns);
     return totals;
 }
 
@@ -166,6 +167,7 @@ static void add_episode(struct totals *totals, const struct result *run, uint32_
     size_t scope = number == 0 ? SCOPE_FIRST : SCOPE_OF_CAUSE + episode.cause;
     struct pool *row = &pools->items[scope * pools->count];
     bool open = episode.outcome == OUTCOME_OPEN;
+    packed_results_episode(&totals->results, &episode);
     for (uint32_t i = 0; i < pools->count; i++)
         if (open)
             row[i].unended++;
@@ -229,6 +231,7 @@ static void add_partition(struct totals *totals)
     struct episode_result episode = unpack_partition(&totals->unpacking);
     struct pool *row = &pools->items[(size_t)(SCOPE_OF_CAUSE + episode.cause) * pools->count];
     bool open = episode.outcome == PARTITION_OPEN;
+    packed_results_partition(&totals->results, &episode);
     for (uint32_t i = 0; i < pools->count; i++)
         if (open || !isnan(episode.values[i]))
             add_or_unended(totals, &row[i], episode.values[i]);
@@ -256,6 +259,7 @@ void totals_add(struct totals *totals, const struct bytes *packed)
     if (run.verdict == VERDICT_DIED)
         return;
     add_run(totals, &run);
+    packed_results_head(&totals->results, &run);
     if (run.later[0])
         add_later_rules(&totals->sweep, &run);
     double longest_ms = run.values[totals->at.longest];
@@ -267,6 +271,7 @@ void totals_add(struct totals *totals, const struct bytes *packed)
         rank(&totals->worst, longest_ms, worst);
     for (uint32_t i = 0; i < run.partition_count; i++)
         add_partition(totals);
+    results_end_run(totals->results.tally);
     for (uint32_t i = 0; i < run.asked_count; i++)
         add_asked(totals, &run);
     unpack_end(&totals->unpacking);
@@ -386,6 +391,7 @@ void totals_finish(struct totals *totals, struct sweep *sweep)
 {
     const struct ranking *worst = choose_worst(totals);
     *sweep = totals->sweep;
+    sweep->results = packed_results_finish(&totals->results);
     sweep->simulated_ms = (double)totals->whole_ms + value_ms(totals->rest_ns).number;
     memcpy(sweep->worst, worst->items, sizeof sweep->worst);
     sweep->worst_count = worst->count;

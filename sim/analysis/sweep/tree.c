@@ -125,6 +125,7 @@ cJSON *sweep_tree(const struct sweep_report *report)
         if (verdict < VERDICT_DIED || sweep->verdicts[verdict] > 0)
             tree_add_count(verdicts, store_verdict(verdict), sweep->verdicts[verdict]);
     add_harms(object, report);
+    tree_add_results(object, &sweep->results);
     cJSON *list = cJSON_AddArrayToObject(object, "expectations");
     for (uint32_t i = 0; i < report->finding_count; i++)
         cJSON_AddItemToArray(list, tree_of_finding(&report->findings[i]));

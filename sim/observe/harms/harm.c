@@ -136,3 +136,17 @@ void harm_leaderless_text(const struct harm_view *view, struct text *text)
                  episodes[count - 1].outcome == OUTCOME_OPEN ? "at least " : "",
                  harm_time(without_ns).text, harm_time(all_ns).text);
 }
+
+uint32_t harms_that_lengthen(const struct metric *metric)
+{
+    uint32_t states = 0;
+    if (metric->kind != METRIC_RUN || metric->unit != UNIT_MS)
+        return 0;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+        const struct harm *harm = harm_at(id);
+        if (harm->kind == HARM_STATE &&
+            (harm_lists(harm->counts_in, metric->name) || strcmp(harm->metric, metric->name) == 0))
+            states |= 1U << id;
+    }
+    return states;
+}

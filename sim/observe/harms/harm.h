@@ -94,6 +94,8 @@ static inline enum harm_id harms_gravest(uint32_t harms)
 
 /* All that follow from one of these. */
 uint32_t harms_implied(uint32_t harms);
+/* The states during which this time of a whole run grows; none for any other metric. */
+uint32_t harms_that_lengthen(const struct metric *metric);
 /* Their names, with blanks between, as files keep a set; and back. Unknown names are skipped. */
 void harms_write(uint32_t harms, struct text *text);
 uint32_t harms_read(const char *names);

@@ -194,3 +194,14 @@ uint32_t account_text(const struct run *run, struct text *text)
     }
     return told;
 }
+
+uint32_t account_open_states(const struct account *account)
+{
+    uint32_t states = 0;
+    for (uint32_t left = account->open_at_end; left; left &= left - 1) {
+        const struct harm_sign *sign = &account->signs[harms_gravest(left)];
+        if (sign->length_ns > 0 && sign->length_ns >= sign->ordinary_ns)
+            states |= 1U << harms_gravest(left);
+    }
+    return states;
+}

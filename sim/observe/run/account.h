@@ -24,6 +24,9 @@ static inline uint32_t account_unexpected(const struct account *account)
     return account->harms & ~account->expected;
 }
 
+/* The states that lasted at the run's duration, other than a request in flight. */
+uint32_t account_open_states(const struct account *account);
+
 /* Adds the phrase of one harm that the run has. */
 void account_harm_text(const struct run *run, enum harm_id id, struct text *text);
 /* Adds those of all, the gravest first, without those that follow from a graver one. Returns the

@@ -7,6 +7,7 @@
 
 #include "sim/base/text.h"
 #include "sim/observe/run/run.h"
+#include "sim/show/results.h"
 
 /* Up to 6 decimals, null when it is not known or not finite. The caller owns it. */
 cJSON *tree_of_value(struct value value);
@@ -29,6 +30,8 @@ cJSON *tree_of_finding(const struct finding *finding);
 cJSON *tree_of_harm(enum harm_id id, bool expected);
 /* "light", "harms" and, if the run went on after its duration, "ran_on_ms". */
 void tree_add_harms(cJSON *object, const struct run *run);
+/* Adds "results": convergence, term churn and failover. */
+void tree_add_results(cJSON *parent, const struct results *results);
 /* Makes a scenario expect these harms, and no others. */
 void tree_expect_harms(cJSON *plan, uint32_t harms);
 

@@ -6,6 +6,7 @@
 #include "sim/show/json/tree.h"
 #include "sim/show/output.h"
 #include "sim/show/system.h"
+#include "sim/show/tally.h"
 #include "sim/show/transport.h"
 
 static const char *name_of(const struct scenario *scenario, uint32_t node)
@@ -193,6 +194,8 @@ static void write_json(const struct report *report, FILE *out)
     add_head(object, run);
     if (report->live)
         tree_add_live(object, run, report->live);
+    struct results results = results_of_run(run);
+    tree_add_results(object, &results);
     add_network(object, run->scenario);
     add_system(object, run->scenario);
     add_violations(object, run);

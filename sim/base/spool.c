@@ -1,4 +1,4 @@
-#include "sim/analysis/sweep/spool.h"
+#include "sim/base/spool.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* Lists of numbers that grow without taking memory: full blocks go to a temporary file. */
-#ifndef SIM_ANALYSIS_SWEEP_SPOOL_H
-#define SIM_ANALYSIS_SWEEP_SPOOL_H
+#ifndef SIM_BASE_SPOOL_H
+#define SIM_BASE_SPOOL_H
 
 #include <stdio.h>
 

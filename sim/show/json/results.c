@@ -1,0 +1,74 @@
+#include "sim/show/json/tree.h"
+
+static void add_time(cJSON *object, const char *name, struct result_time time)
+{
+    struct text key = {0};
+    text_add(&key, "%s_ms", name);
+    tree_add_value(object, text_of(&key), (struct value){time.known, time.ms});
+    text_clear(&key);
+    text_add(&key, "%s_at_least", name);
+    if (time.at_least)
+        cJSON_AddTrueToObject(object, text_of(&key));
+    text_close(&key);
+}
+
+static void add_times(cJSON *object, const struct result_times *times)
+{
+    tree_add_count(object, "count", times->count);
+    add_time(object, "p50", times->p50);
+    add_time(object, "p99", times->p99);
+    add_time(object, "longest", times->longest);
+}
+
+static void add_count(cJSON *parent, const char *name, struct result_count count, uint64_t runs)
+{
+    cJSON *object = cJSON_AddObjectToObject(parent, name);
+    tree_add_count(object, "total", count.total);
+    tree_add_value(object, "mean",
+                   (struct value){runs > 0, runs ? (double)count.total / (double)runs : 0});
+    tree_add_count(object, "max", count.most);
+    tree_add_value(object, "max_seed", (struct value){runs > 0, (double)count.seed});
+}
+
+/* Adds "convergence", "term_churn" and "failover", with what both kinds of leaders have. */
+static void add_leaders(cJSON *parent, const struct leader_results *leaders, uint64_t runs)
+{
+    cJSON *object = cJSON_AddObjectToObject(parent, "convergence");
+    add_times(object, &leaders->convergence);
+    tree_add_count(object, "not_converged", leaders->unconverged);
+    object = cJSON_AddObjectToObject(parent, "term_churn");
+    add_count(object, "elections", leaders->elections, runs);
+    add_count(object, "leader_changes", leaders->changes, runs);
+    cJSON *causes = cJSON_AddArrayToObject(cJSON_AddObjectToObject(parent, "failover"), "causes");
+    for (uint32_t i = 0; i < leaders->cause_count; i++) {
+        object = cJSON_CreateObject();
+        tree_add_text(object, "cause", leaders->failover[i].name);
+        add_times(object, &leaders->failover[i].times);
+        tree_add_count(object, "not_ended", leaders->failover[i].times.unended);
+        cJSON_AddItemToArray(causes, object);
+    }
+}
+
+void tree_add_results(cJSON *parent, const struct results *results)
+{
+    uint64_t won = results->raft.elections.total;
+    cJSON *all = cJSON_AddObjectToObject(parent, "results");
+    add_leaders(all, &results->raft, results->runs);
+    cJSON *object = cJSON_GetObjectItemCaseSensitive(all, "convergence");
+    cJSON_AddBoolToObject(object, "followers_seen", !results->followers_unseen);
+    tree_add_count(object, "won_in_first_term", results->first_term);
+    tree_add_value(object, "first_term_share",
+                   (struct value){won > 0, won ? (double)results->first_term / (double)won : 0});
+    object = cJSON_GetObjectItemCaseSensitive(all, "term_churn");
+    add_count(object, "terms", results->terms, results->runs);
+    add_count(object, "failed_terms", results->failed_terms, results->runs);
+    tree_add_value(object, "terms_per_minute", results->terms_per_minute);
+    object = cJSON_GetObjectItemCaseSensitive(all, "failover");
+    tree_add_value(object, "leaderless_share", results->leaderless_share);
+    object = cJSON_AddObjectToObject(object, "client_wait");
+    add_times(object, &results->waits);
+    tree_add_count(object, "not_ended", results->waits.unended);
+    if (results->topics)
+        add_leaders(cJSON_AddObjectToObject(all, "partitions"), &results->partitions,
+                    results->runs);
+}

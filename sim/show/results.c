@@ -1,0 +1,376 @@
+#include "sim/show/results.h"
+
+#include <stdio.h>
+
+#include "sim/show/epochs.h"
+
+enum { LABEL_COLUMN = 13, LINES_MAX = 8 };
+
+const char *result_name(enum result_kind kind)
+{
+    static const char *const names[RESULT_KINDS] = {"Convergence", "Term churn", "Failover"};
+    return names[kind];
+}
+
+/* ---- figures ---- */
+
+struct short_text result_time_text(struct result_time time)
+{
+    struct short_text text = {"-"};
+    bool seconds = time.ms >= 999.5;
+    double number = seconds ? time.ms / 1000 : time.ms;
+    int decimals = number < 10 ? 2 : number < 100 ? 1 : 0;
+    if (time.known)
+        snprintf(text.text, sizeof text.text, "%s%.24s %s", time.at_least ? "at least " : "",
+                 short_number(number, decimals).text, seconds ? "s" : "ms");
+    return text;
+}
+
+/* A mean or a rate: "0.04", "2.1", "1,204". */
+static struct short_text mean_text(double mean)
+{
+    if (mean >= 100)
+        return short_count((uint64_t)(mean + 0.5));
+    if (mean > 0 && mean < 0.005)
+        return (struct short_text){"<0.01"};
+    return short_number(mean, mean < 1 ? 2 : 1);
+}
+
+/* Rounding never turns "nearly all" into 100, nor "a few" into 0. */
+static struct short_text percent_text(double share)
+{
+    if (share > 0.999 && share < 1)
+        return (struct short_text){">99.9"};
+    return share < 0.1 ? mean_text(100 * share) : short_number(100 * share, share > 0.99);
+}
+
+/* "2 terms", or of many runs their mean: "2.1 terms". */
+static void add_mean(const struct results *results, struct result_count count, const char *noun,
+                     struct text *text)
+{
+    text_add(text, "%s %s%s", mean_text((double)count.total / (double)results->runs).text, noun,
+             count.total == results->runs ? "" : "s");
+}
+
+static void add_p99_and_longest(const struct result_times *times, struct text *text)
+{
+    if (times->p99.known)
+        text_add(text, "p99 %s, ", result_time_text(times->p99).text);
+    text_add(text, "longest %s", result_time_text(times->longest).text);
+}
+
+/* "p50 1.13 s, p99 2.4 s, longest 3.1 s (n = 1,000)"; of one sample, "1.51 s". */
+static void add_times(const struct result_times *times, struct text *text)
+{
+    if (times->count == 1) {
+        text_add(text, "%s", result_time_text(times->longest).text);
+        return;
+    }
+    text_add(text, "p50 %s, ", result_time_text(times->p50).text);
+    add_p99_and_longest(times, text);
+    text_add(text, " (n = %s", short_count(times->count).text);
+    if (times->unended)
+        text_add(text, ", %s not ended", short_count(times->unended).text);
+    text_add(text, ")");
+}
+
+/* ---- the lines of each result ---- */
+
+struct lines {
+    struct text items[LINES_MAX];
+    size_t count;
+};
+
+static struct text *add_line(struct lines *lines, const char *beginning)
+{
+    must(lines->count < LINES_MAX);
+    text_add(&lines->items[lines->count], "%s", beginning);
+    return &lines->items[lines->count++];
+}
+
+/* With topics, each line says which leaders it is about. */
+static const char *subject(const struct results *results, const struct leader_results *leaders)
+{
+    if (leaders == &results->partitions)
+        return "partitions: ";
+    return !results->topics ? "" : results->controller ? "controller: " : "Raft: ";
+}
+
+static bool has_convergence(const struct leader_results *leaders)
+{
+    return leaders->convergence.count + leaders->unconverged > 0;
+}
+
+static void add_convergence(const struct leader_results *leaders, struct text *text)
+{
+    struct result_times times = leaders->convergence;
+    times.p99.known = false;
+    if (times.count)
+        add_times(&times, text);
+    if (leaders->unconverged)
+        text_add(text, "%s%s did not converge", times.count ? "; " : "",
+                 short_count(leaders->unconverged).text);
+}
+
+static void add_first_term(const struct results *results, struct text *text)
+{
+    uint64_t won = results->raft.elections.total;
+    if (results->runs == 1)
+        text_add(text, "%s of %s election%s", short_count(results->first_term).text,
+                 short_count(won).text, won == 1 ? "" : "s");
+    else
+        text_add(text, "%s %% of elections",
+                 percent_text((double)results->first_term / (double)won).text);
+    text_add(text, " won in the first term");
+}
+
+static void convergence_lines(const struct results *results, struct lines *lines)
+{
+    const struct leader_results *partitions = &results->partitions, *raft = &results->raft;
+    if (has_convergence(partitions))
+        add_convergence(partitions, add_line(lines, subject(results, partitions)));
+    struct text *text = add_line(lines, subject(results, raft));
+    add_convergence(raft, text);
+    if (results->followers_unseen && raft->convergence.count)
+        text_add(text, ", to the first commit");
+    if (raft->elections.total)
+        add_first_term(results, add_line(lines, ""));
+}
+
+static void add_partition_churn(const struct results *results, struct text *text)
+{
+    struct result_count changes = results->partitions.changes;
+    add_mean(results, changes, "leader change", text);
+    if (results->runs > 1)
+        text_add(text, " a run");
+    if (changes.most * results->runs > changes.total)
+        text_add(text, ", at most %s", short_count(changes.most).text);
+    uint64_t again = results->partitions.elections.total - changes.total;
+    if (again) {
+        text_add(text, "; ");
+        add_mean(results, (struct result_count){.total = again}, "re-election", text);
+    }
+}
+
+static void add_changes_and_failures(const struct results *results, struct text *text)
+{
+    add_mean(results, results->raft.changes, "leader change", text);
+    text_add(text, ", ");
+    add_mean(results, results->failed_terms, "term", text);
+    text_add(text, " elected nobody");
+}
+
+static void churn_lines(const struct results *results, struct lines *lines)
+{
+    if (results->topics)
+        add_partition_churn(results, add_line(lines, subject(results, &results->partitions)));
+    struct text *text = add_line(lines, subject(results, &results->raft));
+    add_mean(results, results->terms, "term", text);
+    if (results->runs > 1)
+        text_add(text, " a run");
+    if (results->terms_per_minute.known && !results->topics)
+        text_add(text, " (%s a minute)", mean_text(results->terms_per_minute.number).text);
+    text_add(text, ", ");
+    add_changes_and_failures(results, text);
+    if (results->terms.most * results->runs > results->terms.total)
+        text_add(text, "; worst run: %s terms (seed %llu)", short_count(results->terms.most).text,
+                 (unsigned long long)results->terms.seed);
+}
+
+/* The first `most` causes get a line each, and the others share one. */
+static void cause_lines(const struct results *results, const struct leader_results *leaders,
+                        uint32_t most, struct lines *lines)
+{
+    uint32_t named = leaders->cause_count <= most + 1 ? leaders->cause_count : most;
+    struct result_times others = {0};
+    for (uint32_t i = 0; i < leaders->cause_count; i++) {
+        const struct result_cause *cause = &leaders->failover[i];
+        if (i < named) {
+            struct text *text = add_line(lines, subject(results, leaders));
+            text_add(text, "%s%s ", cause->name, results->topics ? "," : ":");
+            add_times(&cause->times, text);
+            continue;
+        }
+        others.count += cause->times.count;
+        others.unended += cause->times.unended;
+        if (cause->times.longest.ms > others.longest.ms)
+            others.longest = cause->times.longest;
+    }
+    others.longest = (struct result_time){true, others.unended > 0, others.longest.ms};
+    if (others.count)
+        text_add(add_line(lines, subject(results, leaders)), "%u other causes: longest %s (n = %s)",
+                 leaders->cause_count - named, result_time_text(others.longest).text,
+                 short_count(others.count).text);
+}
+
+static void add_waits(const struct results *results, struct text *text)
+{
+    text_add(text, "%s waited ", results->topics ? "producers" : "clients");
+    if (results->waits.count == 1) {
+        text_add(text, "%s%s", results->waits.longest.at_least ? "" : "up to ",
+                 result_time_text(results->waits.longest).text);
+        return;
+    }
+    text_add(text, "p50 %s, ", result_time_text(results->waits.p50).text);
+    add_p99_and_longest(&results->waits, text);
+}
+
+static const char *why_no_failover(const struct results *results)
+{
+    return results->raft.elections.total ? "no leader was lost" : "no leader was elected";
+}
+
+static void failover_lines(const struct results *results, struct lines *lines)
+{
+    const struct leader_results *first = results->topics ? &results->partitions : &results->raft;
+    cause_lines(results, first, results->topics ? 1 : 2, lines);
+    if (!first->cause_count)
+        text_add(add_line(lines, subject(results, first)), "none, %s", why_no_failover(results));
+    struct text *text = NULL;
+    if (results->waits.count)
+        add_waits(results, text = add_line(lines, ""));
+    if (results->topics)
+        cause_lines(results, &results->raft, 1, lines);
+    else if (results->leaderless_share.known && results->leaderless_share.number > 0)
+        text_add(text ? text : add_line(lines, ""), "%sno leader for %s %% of the time",
+                 text ? "; " : "", percent_text(results->leaderless_share.number).text);
+}
+
+/* The caller closes each line. */
+static struct lines lines_of(const struct results *results, enum result_kind kind)
+{
+    static void (*const writers[RESULT_KINDS])(const struct results *, struct lines *) = {
+        convergence_lines, churn_lines, failover_lines};
+    struct lines lines = {.count = 0};
+    if (results->runs)
+        writers[kind](results, &lines);
+    for (size_t i = 0; results->epochs && i < lines.count; i++)
+        say_epochs(&lines.items[i]);
+    return lines;
+}
+
+void results_text(const struct results *results, enum result_kind kind, struct text *text)
+{
+    struct lines lines = lines_of(results, kind);
+    for (size_t i = 0; i < lines.count; i++) {
+        text_add(text, "%s%s", i ? "; " : "", text_of(&lines.items[i]));
+        text_close(&lines.items[i]);
+    }
+}
+
+void results_lines(const struct results *results, struct doc *doc)
+{
+    for (enum result_kind kind = 0; results->runs && kind < RESULT_KINDS; kind++) {
+        if (doc->format != DOC_TEXT) {
+            struct text *text = doc_paragraph(doc, "", 0);
+            text_add(text, "%s: ", result_name(kind));
+            results_text(results, kind, text);
+            continue;
+        }
+        struct lines lines = lines_of(results, kind);
+        for (size_t i = 0; i < lines.count; i++) {
+            text_add(doc_paragraph(doc, i ? "" : result_name(kind), LABEL_COLUMN), "%s",
+                     text_of(&lines.items[i]));
+            text_close(&lines.items[i]);
+        }
+    }
+}
+
+/* ---- tiles ---- */
+
+const struct result_cause *results_main_failover(const struct results *results)
+{
+    if (results->partitions.cause_count)
+        return results->partitions.failover;
+    return results->raft.cause_count ? results->raft.failover : NULL;
+}
+
+static const struct leader_results *main_convergence(const struct results *results)
+{
+    return has_convergence(&results->partitions) ? &results->partitions : &results->raft;
+}
+
+struct short_text results_figure(const struct results *results, enum result_kind kind)
+{
+    const struct result_cause *cause = results_main_failover(results);
+    const struct result_times *converged = &main_convergence(results)->convergence;
+    if (!results->runs)
+        return (struct short_text){"-"};
+    if (kind == RESULT_CONVERGENCE)
+        return converged->count ? result_time_text(converged->p50) : (struct short_text){"never"};
+    if (kind == RESULT_FAILOVER)
+        return cause ? result_time_text(cause->times.p50) : (struct short_text){"none"};
+    struct short_text figure;
+    struct text text = {0};
+    if (results->topics)
+        add_mean(results, results->partitions.changes, "leader change", &text);
+    else
+        add_mean(results, results->terms, results->epochs ? "epoch" : "term", &text);
+    snprintf(figure.text, sizeof figure.text, "%s", text_of(&text));
+    text_close(&text);
+    return figure;
+}
+
+static void convergence_caption(const struct results *results, struct text *text)
+{
+    const struct leader_results *leaders = main_convergence(results);
+    const struct result_times *times = &leaders->convergence;
+    text_add(text, "%s", subject(results, leaders));
+    if (times->count)
+        text_add(text, "p50 of %s; longest %s", short_count(times->count).text,
+                 result_time_text(times->longest).text);
+    if (leaders->unconverged)
+        text_add(text, "%s%s did not converge", times->count ? "; " : "",
+                 short_count(leaders->unconverged).text);
+    if (!results->raft.elections.total)
+        return;
+    text_add(text, "; %s", leaders == &results->raft ? "" : subject(results, &results->raft));
+    add_first_term(results, text);
+}
+
+static void churn_caption(const struct results *results, struct text *text)
+{
+    text_add(text, "%s%s", results->topics ? "of partitions, " : "",
+             results->runs > 1 ? "a run" : "in the run");
+    if (results->topics) {
+        text_add(text, "; %s", subject(results, &results->raft));
+        add_mean(results, results->terms, "term", text);
+    }
+    if (results->terms_per_minute.known)
+        text_add(text, " (%s a minute)", mean_text(results->terms_per_minute.number).text);
+    text_add(text, results->topics ? ", " : "; ");
+    add_changes_and_failures(results, text);
+    if (results->terms.most * results->runs > results->terms.total)
+        text_add(text, "; worst run: %s terms", short_count(results->terms.most).text);
+}
+
+static void failover_caption(const struct results *results, struct text *text)
+{
+    const struct result_cause *cause = results_main_failover(results);
+    if (cause) {
+        bool of_partitions = cause == results->partitions.failover;
+        text_add(text, "%sp50 of %s (%s); ",
+                 subject(results, of_partitions ? &results->partitions : &results->raft),
+                 short_count(cause->times.count).text, cause->name);
+        add_p99_and_longest(&cause->times, text);
+    } else {
+        text_add(text, "%s", why_no_failover(results));
+    }
+    if (results->waits.count)
+        text_add(text, "; %s waited %s%s", results->topics ? "producers" : "clients",
+                 results->waits.longest.at_least ? "" : "up to ",
+                 result_time_text(results->waits.longest).text);
+}
+
+void results_caption(const struct results *results, enum result_kind kind, struct text *text)
+{
+    static void (*const writers[RESULT_KINDS])(const struct results *, struct text *) = {
+        convergence_caption, churn_caption, failover_caption};
+    struct text caption = {0};
+    if (results->runs)
+        writers[kind](results, &caption);
+    if (results->epochs)
+        say_epochs(&caption);
+    text_add(text, "%s", results->runs ? text_of(&caption) : "no runs");
+    text_close(&caption);
+}

@@ -1,0 +1,84 @@
+/* The three results that follow every verdict: convergence, term churn and failover, of one run or
+ * of many. docs/measures.md defines them; tally.h calculates them. */
+#ifndef SIM_SHOW_RESULTS_H
+#define SIM_SHOW_RESULTS_H
+
+#include "sim/observe/measure/partition_episode.h"
+#include "sim/show/document.h"
+
+enum result_kind { RESULT_CONVERGENCE, RESULT_CHURN, RESULT_FAILOVER, RESULT_KINDS };
+
+/* A time in ms. `at_least`: it had not ended when its run did. */
+struct result_time {
+    bool known, at_least;
+    double ms;
+};
+
+/* With fewer samples, p99 would be the longest under another name. */
+enum { RESULT_P99_SAMPLES = 100 };
+
+struct result_times {
+    uint64_t count, unended; /* the count includes the unended */
+    struct result_time p50, p99, longest;
+};
+
+struct result_cause {
+    const char *name; /* "crash", as in failover[crash] and partition[crash] */
+    bool planned;     /* a healthy leader was moved on purpose */
+    struct result_times times;
+};
+
+enum {
+    RESULT_CAUSES_MAX =
+        (int)CAUSE_COUNT > (int)PARTITION_CAUSE_COUNT ? CAUSE_COUNT : PARTITION_CAUSE_COUNT
+};
+
+/* Counts of all runs together, and the most in one run. */
+struct result_count {
+    uint64_t total, most;
+    uint64_t seed; /* the least seed that has the most */
+};
+
+/* The results of one kind of leader: that of the Raft group, or those of all partitions. */
+struct leader_results {
+    struct result_times convergence; /* of those that converged */
+    uint64_t unconverged;
+    struct result_count elections;                   /* won; of partitions: after their first */
+    struct result_count changes;                     /* elections that another node won */
+    struct result_cause failover[RESULT_CAUSES_MAX]; /* faults first, then the commonest first */
+    uint32_t cause_count;
+};
+
+/* A plain value: it owns no memory. {0} has no runs. */
+struct results {
+    uint64_t runs;
+    bool topics;     /* `partitions` has results, which come first */
+    bool controller; /* the Raft leader is called so */
+    bool epochs;     /* terms are called so */
+    /* The runs cannot show when followers learn of a leader: convergence ends when it works. */
+    bool followers_unseen;
+    struct leader_results raft, partitions;
+    uint64_t first_term; /* those of raft.elections that took one term */
+    struct result_count terms, failed_terms;
+    /* Known only if every run lasted its whole duration, of at least a minute. */
+    struct value terms_per_minute, leaderless_share;
+    struct result_times waits; /* the longest wait of a client or producer, one a run */
+};
+
+/* "Convergence", "Term churn", "Failover" */
+const char *result_name(enum result_kind kind);
+/* Three digits, in seconds from one second on: "182 ms", "1.51 s", "at least 30 s"; or "-". */
+struct short_text result_time_text(struct result_time time);
+/* The failovers that stand first: with topics, those of partitions if there are any. NULL: none. */
+const struct result_cause *results_main_failover(const struct results *results);
+
+/* All three, each under its name; nothing without runs. */
+void results_lines(const struct results *results, struct doc *doc);
+/* Adds all that results_lines says of one of them, as one line without the name. */
+void results_text(const struct results *results, enum result_kind kind, struct text *text);
+/* For a tile: the figure ("1.13 s", "2.1 terms"), and the line below it, which says what the
+ * figure is ("p50 of 1,000 (crash); p99 2.4 s, longest 3.1 s"). */
+struct short_text results_figure(const struct results *results, enum result_kind kind);
+void results_caption(const struct results *results, enum result_kind kind, struct text *text);
+
+#endif

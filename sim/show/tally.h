@@ -1,0 +1,48 @@
+/* Adds runs up to their three results. The order of the runs changes no result, and their times
+ * wait in a temporary file. sim/analysis/store/results.h adds packed runs. */
+#ifndef SIM_SHOW_TALLY_H
+#define SIM_SHOW_TALLY_H
+
+#include "sim/observe/run/run.h"
+#include "sim/show/results.h"
+
+struct results_tally;
+
+/* The scenario is a loan until results_finish. */
+struct results_tally *results_tally_new(const struct scenario *scenario);
+/* Adds a finished run. */
+void results_add_run(struct results_tally *tally, const struct run *run);
+/* Frees the tally. */
+struct results results_finish(struct results_tally *tally);
+/* The results of one finished run. */
+struct results results_of_run(const struct run *run);
+
+/* ---- a run in parts: begin it, add its episodes in their order, end it ---- */
+
+/* The metric that says how long clients waited. */
+const char *results_wait_metric(const struct scenario *scenario);
+
+/* Values of the metrics with these names; NaN: null. */
+struct tallied_run {
+    uint64_t seed, simulated_ns;
+    double terms, failed_terms, outage_total_ms, wait_ms;
+    bool still_waits;
+    bool followers_unseen; /* announce_ms is not measured */
+    bool brokers_unseen;   /* nor is publish_ms */
+};
+
+struct tallied_episode {
+    uint64_t begin_ns;
+    uint32_t cause, outcome; /* of a partition: enum partition_cause, enum partition_outcome */
+    bool changed;            /* another node leads than before */
+    double outage_ms;        /* of a partition: total_ms */
+    double known_ms;         /* from its beginning until all followers or brokers know the leader */
+    double terms;
+};
+
+void results_begin_run(struct results_tally *tally, const struct tallied_run *run);
+void results_add_episode(struct results_tally *tally, const struct tallied_episode *episode);
+void results_add_partition(struct results_tally *tally, const struct tallied_episode *episode);
+void results_end_run(struct results_tally *tally);
+
+#endif
