@@ -58,6 +58,10 @@ quiet     = $(if $(V),,@echo "  $@";)
 
 # SCENARIO is a file of scenarios/ or any path.
 scenario := $(firstword $(wildcard scenarios/$(SCENARIO) scenarios/*/$(SCENARIO)) $(SCENARIO))
+# Runs a command whose first line is the path of a page, and names that page last. Other paths are left out.
+to_open   = said=$$($(1)); status=$$?; page=$$(printf '%s\n' "$$said" | head -n 1); \
+            printf '%s\n' "$$said" | grep -v -e '^reports/out/' -e '^$$'; \
+            [ -z "$$page" ] || echo "Open $$page in a browser."; exit $$status
 # `make setup sim`: nothing else begins before setup has ended, whatever -j says.
 setup    := $(filter setup,$(MAKECMDGOALS))
 goals    := $(filter-out setup,$(MAKECMDGOALS))
@@ -96,9 +100,9 @@ sim: $(BUILD)/raftsim ## run SCENARIO=split-vote.json [SEED=7]
 	@$< run $(scenario) $(SEED:%=--seed %) || \
 	    { status=$$?; echo "raftsim: exit status $$status" >&2; exit $$status; }
 plot: $(BUILD)/raftsim ## draw the run of SCENARIO=split-vote.json [SEED=7] into reports/out/
-	@$< plot $(scenario) $(SEED:%=--seed %)
+	@$(call to_open,$< plot $(scenario) $(SEED:%=--seed %))
 report: $(BUILD)/raftsim ## a sweep as a page: SCENARIO=split-vote.json [SEEDS=1..10000]
-	@$< report $(scenario) $(SEEDS:%=--seeds %)
+	@$(call to_open,$< report $(scenario) $(SEEDS:%=--seeds %))
 figures: $(BUILD)/raftsim ## how far off are published elections? [ONLY=kafka]
 	@scripts/figures $< reports/out/figures $(ONLY)
 servers: ## get etcd, Nomad and Kafka for `make reality`, into build/servers

@@ -5,7 +5,7 @@ for (const box of document.querySelectorAll('.scatter')) {
   const figure = box.querySelector('figure'), cursor = box.querySelector('.cursor');
   const status = box.querySelector('[role=status]'), command = box.querySelector('code');
   const {panels, x, y, log, runs: rows} = JSON.parse(box.dataset.chart);
-  const pages = new Map([...box.querySelectorAll('a[data-seed]')].map(link => [link.dataset.seed, link]));
+  const pages = new Map([...box.querySelectorAll('a')].map(link => [link.textContent.split(' ')[1], link]));
   const share = (value, [from, to]) => (value - from) / (to - from);
   const scale = log ? Math.log : value => value;
   /* Seeds are strings: they may be too large for a number. The longest run comes first. */

@@ -14,7 +14,7 @@ import html.parser, sys
 class Page(html.parser.HTMLParser):
     def __init__(self):
         super().__init__()
-        self.open, self.ids, self.wrong = [], set(), []
+        self.open, self.ids, self.wrong, self.scripts = [], set(), [], 0
     def handle_starttag(self, tag, attributes):
         if tag not in ("meta", "path", "circle", "use", "rect", "polygon"):
             self.open.append(tag)
@@ -27,7 +27,8 @@ class Page(html.parser.HTMLParser):
                 self.wrong.append(f"{tag} {key}")
             if key == "id":
                 self.ids.add(value)
-        if tag in ("script", "img", "link"):
+        self.scripts += tag == "script"
+        if tag in ("img", "link") or self.scripts > 1:
             self.wrong.append(tag)
     def handle_endtag(self, tag):
         if tag in ("path", "circle", "use", "rect", "polygon"):
@@ -53,7 +54,7 @@ holds "a scenario becomes a page" report $plan --seeds 1..600 --jobs 1 --out "$f
 holds "whose path is all that programs read" test "$(cat "$folder/out")" = "$folder/one/index.html"
 holds "while people read the verdict" grep -q '^Passed. All 600 runs were safe' "$folder/err"
 holds "with a file of each chart that has something to show" test \
-    "$(charts one)" = "distribution.png phases.png tail.png timeline.png"
+    "$(charts one)" = "distribution.png failed-terms.png histogram.png phases.png runs.png terms.png timeline.png"
 holds "which a browser can read without a network" sound one
 holds "the runs with the longest outages are drawn, and linked" linked one
 holds "it begins with the verdict" has one "All 600 runs were safe"
@@ -84,12 +85,38 @@ holds "runs that all took the same time share a bar" test "$(grep -c '^[0-9.]* [
 "$program" sweep $plan --seeds 1..600 --set cluster.raft.pre_vote=false --store "$folder/plain.db" >/dev/null
 report $plan --seeds 1..600 --with "$folder/plain.db" --out "$folder/one"
 holds "another store is drawn beside it" test -s "$folder/one/compared.svg"
-holds "with what it sets otherwise" has one "plain (cluster.raft.pre_vote=false): n = 600"
+holds "with the settings that differ" has one '"words">cluster.raft.pre_vote=false</td>'
 report $plan --seeds 1..600 --out "$folder/one"
 holds "and leaves nothing when it is gone" test ! -e "$folder/one/compared.dat"
 
 report scenarios/kraft-broker-crash.json --seeds 1..60 --out "$folder/brokers"
-holds "partitions have their curve" test -s "$folder/brokers/recovery.svg"
+holds "brokers have their chart" test -s "$folder/brokers/brokers.svg"
+
+# The data files are written without gnuplot too, which saves its time.
+charted() # scenario, runs, flag ...: the data of each chart agree with the sweep's JSON
+{
+    local out=$folder/charted-$1-$2
+    PATH=/nowhere report "scenarios/$1.json" --runs "${@:2}" --out "$out"
+    "$program" sweep "scenarios/$1.json" --runs "${@:2}" --format json >"$out.json"
+    python3 tests/cli/lib/report_charts.py "$out.json" "$out"
+}
+holds "the charts of crashes show the sweep's quantiles and counts" charted leader-crash 400 --set cluster.raft.pre_vote=false
+holds "so do those of a churning cluster" charted half-link 5
+holds "those of partitions" charted kraft-zone-lost 6
+holds "those of a cold start" charted cold-start 120
+holds "and those of failovers that do not all end" charted leader-crash 120 --set duration=6200ms \
+    --set 'timeline=[{"at": "5s", "do": "crash", "node": "leader"}]' --set 'expect={}' --set 'sweep={}'
+
+cat >"$folder/many.json" <<'PLAN'
+{"name": "many", "duration": "1200ms", "cluster": {"nodes": 3, "raft": {"preset": "paper"}},
+ "timeline": [{"at": "600ms", "do": "crash", "node": "leader"}]}
+PLAN
+report "$folder/many.json" --runs 10000 --out "$folder/many"
+holds "the page of 10,000 seeds is below 3 MB" test "$(wc -c <"$folder/many/index.html")" -lt 3000000
+holds "with a dot for each" test "$(grep -c '^[0-9]' "$folder/many/runs.dat")" -gt 10000
+holds "and its policy allows no request" has many "content=\"default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-"
+PATH=/nowhere report "$folder/many.json" --runs 10001 --out "$folder/many"
+holds "a larger sweep leaves out the dots that others cover, and says so" grep -q "lie under other dots" "$folder/many/runs.gp"
 
 cat >"$folder/odd.json" <<'PLAN'
 {"name": "</title><script>alert(1)</script> \"odd\" 'one' `x` @y &amp; {{verdict}}",
@@ -98,7 +125,7 @@ cat >"$folder/odd.json" <<'PLAN'
  "expect": {"failover.total_ms.max": "<= 200ms", "term.last": "== 1"}, "sweep": {"expect": {"failover.total_ms.p50": "<= 1ms"}}}
 PLAN
 expect "what is missed is the exit status" 1 "$program" report "$folder/odd.json" --seeds 1..40 --out "$folder/odd"
-holds "and comes first" has odd "1 expectation of all runs together was missed. Of 40 runs"
+holds "and comes first" has odd "1 check of the whole sweep failed. Of 40 runs"
 holds "a failure has the command that replays it" has odd "run odd.json --seed"
 holds "and all that was missed, with what was wanted and what came" \
     grep -qE '<td class="missed">MISSED</td><td>term.last</td><td>== 1</td><td>[2-9]</td>' "$folder/odd/index.html"
@@ -107,7 +134,7 @@ holds "they are shown" has odd "&lt;img src=x onerror=alert(1)&gt;"
 
 holds "without gnuplot it is no failure" env PATH=/nowhere "$BASH" -c '
     "$0" report "$1/one/runs.db" --out "$1/bare" >"$1/out" 2>"$1/err"' "$program" "$folder"
-holds "data and scripts are left" test -s "$folder/bare/tail.dat" -a -s "$folder/bare/tail.gp"
+holds "data and scripts are left" test -s "$folder/bare/distribution.dat" -a -s "$folder/bare/distribution.gp"
 holds "and the page says what is missing" has bare "gnuplot is not installed"
 holds "as does the command" complained "apt-get install gnuplot"
 
@@ -122,7 +149,7 @@ refused "one without an outage to compare" "cold.db: has no failover.total_ms" \
 "$program" sweep scenarios/leader-isolated.json --seeds 1..20 --store "$folder/isolated.db" >/dev/null
 expect "outages of another cause" 1 "$program" report "$folder/plain.db" --with "$folder/isolated.db" --out "$folder/causes"
 holds "are compared with all of this one" has causes "Compared: all outages"
-holds "and each curve says whose it is" grep -q '<title>isolated (' "$folder/causes/compared.svg"
+holds "and each curve says whose it is" grep -q '<title>isolated<' "$folder/causes/compared.svg"
 refused "changes to runs that are made" "--set is for scenarios" report "$folder/plain.db" --set seed=2
 if command -v sqlite3 >/dev/null; then
     sqlite3 "$folder/cold.db" "PRAGMA user_version = 9"

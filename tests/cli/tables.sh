@@ -39,7 +39,7 @@ holds "and says in both that a mark needs 99 %" \
     [ "$(grep -l 'at 99 %' "$folder/out" "$folder/summary.md" | wc -l)" -eq 2 ]
 
 page=$folder/leader-crash/index.html
-holds "a report's plot of failover times comes before any heading or table" \
-    [ "$(grep -oE -m 1 '<h2|<table|aria-label="How long the cluster' "$page")" = 'aria-label="How long the cluster' ]
+holds "a report's curve of failover times comes before any section or table" \
+    [ "$(grep -oE -m 1 '<h2 id|<table|aria-label="Failover time' "$page")" = 'aria-label="Failover time' ]
 holds "and the scenario's settings come last, folded" \
     [ "$(grep -oE '<details[^>]*>|<table|<figure' "$page" | tail -n 2 | tr -d '\n')" = '<details class="settings"><table' ]

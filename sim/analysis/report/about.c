@@ -16,6 +16,7 @@ void part_plan(const struct leaf *leaf, struct doc *doc)
 {
     static const struct doc_column columns[] = {{.title = "key"}, {.title = "value"}, {0}};
     settings_words(&leaf->study->own.scenario, doc_paragraph(doc, "", 0));
+    until_caveat(&leaf->study->own.scenario, doc_paragraph(doc, "", 0));
     protocol_caveat(&leaf->study->own.scenario, doc_paragraph(doc, "", 0));
     transport_caveat(&leaf->study->own.scenario, "--set", doc_paragraph(doc, "", 0));
     doc_print(doc,

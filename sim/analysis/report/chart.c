@@ -4,6 +4,10 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "sim/base/statistics.h"
+
+enum { NAME_COLUMNS = 36 };
+
 #define ROW(name) &chart_##name,
 static const struct chart *const charts[] = {
 #include "sim/analysis/report/charts.def"
@@ -23,82 +27,99 @@ const struct chart *chart_at(size_t index)
 
 void chart_note(const struct study *study, struct diagram *diagram)
 {
-    enum { NAME_COLUMNS = 36 };
     draw_clipped(study->own.scenario.name, NAME_COLUMNS, &diagram->note);
     text_add(&diagram->note, ", seeds %" PRIu64 "..%" PRIu64, study->own.range.first,
              study->own.range.last);
 }
 
+struct axis time_axis(const char *label, double least, double usual, double most)
+{
+    enum { SQUEEZED = 12 };
+    struct axis axis = {.label = label, .time = true};
+    if (least > 0 && most > usual * SQUEEZED) {
+        axis.log = true;
+        axis.from = least / 1.3;
+        axis.to = most * 1.3;
+        return axis;
+    }
+    double margin = most > 0 ? fmax(most - least, most / 10) / 25 : 1;
+    axis.from = least < most / 5 ? 0 : least - margin;
+    axis.to = most + margin;
+    return axis;
+}
+
+/* Faults that overlap, or are closer than one can see, are one band. They are in order. */
+void chart_faults(const struct study *study, struct diagram *diagram)
+{
+    enum { GRAINS = 250 };
+    const struct run *run = study->worst;
+    const struct span *spans;
+    size_t count = strip_spans(study->strip, &spans);
+    double grain = diagram->x.to / GRAINS, top = diagram->y.to;
+    struct series *bands = count ? diagram_add(diagram, SERIES_AREA, ORANGE, "fault") : NULL;
+    for (size_t i = 0; i < count;) {
+        double from = value_ms(spans[i].begin_ns).number, to = from + grain;
+        for (; i < count && value_ms(spans[i].begin_ns).number <= to; i++)
+            if (run->cluster->deeds[spans[i].number].action->ends_by)
+                to = fmax(to, value_ms(min_u64(spans[i].end_ns, run->simulated_ns)).number);
+        const double corners[][2] = {{from, 0}, {from, top}, {to, top}, {to, 0}};
+        for (size_t k = 0; k < countof(corners); k++)
+            series_row(bands, corners[k], 2);
+    }
+}
+
+/* ---- latency ---- */
+
+struct drawn_samples failover_samples(const struct study *study, const char *cause, bool partitions)
+{
+    struct text metric = {0};
+    text_add(&metric, partitions ? "partition[%s].total_ms" : "failover[%s].outage_ms", cause);
+    struct drawn_samples samples = source_samples(&study->own, text_of(&metric));
+    text_close(&metric);
+    return samples;
+}
+
+double sample_at(const struct drawn_samples *samples, uint64_t percent)
+{
+    uint64_t rank = quantile_rank(samples->all, percent, 100);
+    return rank <= samples->count ? samples->items[rank - 1] : (double)NAN;
+}
+
+struct latency chart_latency(const struct study *study)
+{
+    const struct results *results = &study->sweep.results;
+    const struct result_cause *cause = results_main_failover(results);
+    bool partitions = cause == results->partitions.failover;
+    struct latency latency = {.title = "First election", .name = {"cold start"}};
+    if (cause) {
+        latency.title = partitions            ? "Partition failover"
+                        : results->controller ? "Controller failover"
+                                              : "Failover time";
+        snprintf(latency.name.text, sizeof latency.name.text, "%s: %s",
+                 partitions ? "partitions" : "cause", cause->name);
+    }
+    latency.samples = cause ? failover_samples(study, cause->name, partitions)
+                            : source_samples(&study->own, "startup.total_ms");
+    const double *items = latency.samples.items;
+    size_t count = latency.samples.count;
+    if (count)
+        latency.axis = time_axis("time without a working leader", items[0], items[count / 2],
+                                 items[count - 1]);
+    return latency;
+}
+
 /* ---- curves ---- */
 
-void curves_add(struct curves *curves, const struct source *source, const char *metric,
-                const char *words)
+void curves_open(struct curves *curves, const struct study *study)
 {
-    enum { FEWEST = 10 };
-    if (curves->count == CURVES_MAX)
-        return;
-    struct drawn_samples samples = source_samples(source, metric);
-    if (samples.count < FEWEST) {
-        free(samples.items);
-        return;
-    }
-    curves->samples[curves->count] = samples;
-    text_add(&curves->names[curves->count++], "%s: n = %s", words, short_count(samples.all).text);
-}
-
-void curves_add_groups(struct curves *curves, const struct study *study, bool partitions)
-{
-    for (uint32_t i = 0; i < study->group_count; i++) {
-        const struct group *group = &study->groups[i];
-        struct text metric = {0}, words = {0};
-        if (group->partitions != partitions || !group->loss)
+    *curves = (struct curves){.count = 0};
+    for (uint32_t i = 0; study->compared.text[0] && i <= study->other_count; i++) {
+        const struct source *source = i ? &study->others[i - 1] : &study->own;
+        struct drawn_samples samples = source_samples(source, study->compared.text);
+        if (!samples.count)
             continue;
-        text_add(&metric, "%s.total_ms", group->name);
-        text_add(&words, "%s%s", partitions ? "a leader, " : "", group->words);
-        curves_add(curves, &study->own, text_of(&metric), text_of(&words));
-        text_close(&words);
-        text_close(&metric);
-    }
-}
-
-void curves_add_sources(struct curves *curves, const struct study *study)
-{
-    const char *metric = study->compared.text;
-    struct text words = {0};
-    if (!metric[0])
-        return;
-    curves_add(curves, &study->own, metric, text_of(&study->own.name));
-    for (uint32_t i = 0; i < study->other_count; i++) {
-        const struct source *other = &study->others[i];
-        text_clear(&words);
-        text_add(&words, "%s (", text_of(&other->name));
-        plan_difference(&study->own.scenario, &other->scenario, &words);
-        text_add(&words, ")");
-        curves_add(curves, other, metric, text_of(&words));
-    }
-    text_close(&words);
-}
-
-void curves_draw(const struct curves *curves, struct diagram *diagram)
-{
-    for (uint32_t i = 0; i < curves->count; i++)
-        axis_fit(&diagram->x, &curves->samples[i], .995);
-    diagram->y.to = 1;
-    for (uint32_t i = 0; i < curves->count; i++)
-        series_distribution(
-            diagram_add(diagram, SERIES_STEPS, (enum colour)i, text_of(&curves->names[i])),
-            &curves->samples[i], &diagram->x);
-}
-
-void curves_draw_tail(const struct curves *curves, struct diagram *diagram)
-{
-    enum { FEWEST = 100, MOST = 4 }; /* bands of more cannot be told apart */
-    tail_axis(&diagram->y);
-    for (uint32_t i = 0; i < curves->count && i < MOST; i++) {
-        if (curves->samples[i].all < FEWEST)
-            continue;
-        axis_fit(&diagram->x, &curves->samples[i], 1);
-        diagram_add_tail(diagram, &curves->samples[i], (enum colour)i, text_of(&curves->names[i]));
+        draw_clipped(text_of(&source->name), NAME_COLUMNS, &curves->names[curves->count]);
+        curves->samples[curves->count++] = samples;
     }
 }
 

@@ -1,13 +1,22 @@
-/* The table of a report's charts: one file in sim/charts/ and one row of
- * sim/analysis/report/charts.def each. */
+/* The table of a report's charts: one file in charts/ and one row of charts.def each. */
 #ifndef SIM_ANALYSIS_REPORT_CHART_H
 #define SIM_ANALYSIS_REPORT_CHART_H
 
 #include "sim/analysis/report/study.h"
 
+enum chart_place {
+    PLACE_LEAD,
+    PLACE_TIMES,
+    PLACE_COMPARED,
+    PLACE_TERMS,
+    PLACE_SCATTER,
+    PLACE_WORST
+};
+
 struct chart {
     const char *name;    /* of its files */
     const char *caption; /* how to read it: one or two sentences */
+    enum chart_place place;
     /* Fills the diagram; adds no series where the study has nothing to show. */
     void (*fill)(const struct study *study, struct diagram *diagram);
     /* Instead of that, for what is no diagram: draws it, and says in `words` what it shows. */
@@ -25,25 +34,48 @@ const struct chart *chart_at(size_t index);
 
 /* Adds "leader-crash, seeds 1..10000" to the diagram's note. */
 void chart_note(const struct study *study, struct diagram *diagram);
+/* An axis that holds all times from `least` to `most` ms. It is logarithmic if the longest would
+ * squeeze the usual ones into a corner. */
+struct axis time_axis(const char *label, double least, double usual, double most);
+/* Shades the times in which the worst run had a fault, over the whole y axis. */
+void chart_faults(const struct study *study, struct diagram *diagram);
 
-/* Distributions that are drawn together. */
-enum { CURVES_MAX = OTHERS_MAX + 1 };
+/* The times that the report is about: those of the Failover tile, or without any the cold start. */
+struct latency {
+    struct drawn_samples samples; /* the caller frees the items */
+    const char *title;
+    struct short_text name; /* in a key: "cause: crash" */
+    struct axis axis;
+};
+struct latency chart_latency(const struct study *study);
+/* All failovers of one cause, as sim/show/results.h counts them. */
+struct drawn_samples failover_samples(const struct study *study, const char *cause,
+                                      bool partitions);
+/* The sample at that percentile; NaN if it has not ended. */
+double sample_at(const struct drawn_samples *samples, uint64_t percent);
+
+/* The main group of the study, and that of each store it is compared with. */
 struct curves {
-    struct drawn_samples samples[CURVES_MAX];
-    struct text names[CURVES_MAX]; /* with their number of samples */
+    struct drawn_samples samples[OTHERS_MAX + 1];
+    struct text names[OTHERS_MAX + 1];
     uint32_t count;
 };
-/* Adds all samples of the metric, if there are some: "words: n = 10,000". */
-void curves_add(struct curves *curves, const struct source *source, const char *metric,
-                const char *words);
-/* Adds a curve for each of what took leaders away, of the cluster or of partitions. */
-void curves_add_groups(struct curves *curves, const struct study *study, bool partitions);
-/* Adds the main group of the study, and that of each store it is compared with. */
-void curves_add_sources(struct curves *curves, const struct study *study);
-/* Draws the shares that are at or below each x. */
-void curves_draw(const struct curves *curves, struct diagram *diagram);
-/* Draws the quantiles over a tail axis, with their intervals; of the first few. */
-void curves_draw_tail(const struct curves *curves, struct diagram *diagram);
+void curves_open(struct curves *curves, const struct study *study);
 void curves_close(struct curves *curves);
+
+/* ---- scatter.c: a dot for each run ---- */
+
+struct scatter {
+    struct dot {
+        uint64_t seed;
+        double ms;
+        bool failed, kept; /* kept: it has a picture */
+    } * dots;
+    size_t count, room;
+    uint64_t hidden; /* runs of a large sweep that are left out, because a dot covers them */
+    struct axis x, y;
+};
+/* The caller frees the dots. */
+struct scatter scatter_read(const struct study *study);
 
 #endif

@@ -42,10 +42,12 @@ void part_compared(const struct leaf *leaf, struct doc *doc)
     static const struct doc_column columns[] = {
         {.title = "ms"},        {"n", .right = true},
         {"p50", .right = true}, {"p90", .right = true},
-        {"p99", .right = true}, {.title = "what it sets otherwise"},
+        {"p99", .right = true}, {.title = "settings that differ"},
         {.title = "harms"},     {0}};
+    web_section(doc, "compared", "Compared with other runs");
     text_add(doc_table(doc, columns), "Compared: %s", study->compared_words);
     add_source(study, &study->own, doc);
     for (uint32_t i = 0; i < study->other_count; i++)
         add_source(study, &study->others[i], doc);
+    add_pictures(leaf, PLACE_COMPARED, doc);
 }

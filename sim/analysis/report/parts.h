@@ -17,12 +17,11 @@ struct pictures {
 };
 
 /* Pages of single runs, in runs/ beside the report. */
-enum { RUN_PAGES_MAX = HARM_COUNT + 10 };
 struct run_pages {
     struct run_page {
         uint64_t seed;
         struct text name; /* of its file */
-    } items[RUN_PAGES_MAX];
+    } items[KEPT_MAX];
     uint32_t count;
 };
 
@@ -35,11 +34,11 @@ struct leaf {
 
 enum drawn pictures_draw(struct pictures *pictures, const struct study *study, struct error *error);
 void pictures_close(struct pictures *pictures);
-/* The first two charts lead the page, and those of one run stand beside its seed. */
-enum chart_place { PLACE_LEAD, PLACE_TIMES, PLACE_WORST };
+/* The charts of that place, one after the other; or side by side. */
+void add_figures(const struct leaf *leaf, enum chart_place place, struct doc *doc);
 void add_pictures(const struct leaf *leaf, enum chart_place place, struct doc *doc);
 
-/* Draws a run of each harm and of each kind of failure, and those with the longest outages. */
+/* Draws the runs that the study keeps. */
 bool run_pages_write(struct run_pages *pages, const struct study *study, struct error *error);
 void run_pages_close(struct run_pages *pages);
 /* "seed 7", as a link if that run has a page. */
@@ -48,15 +47,15 @@ void add_seed(const struct leaf *leaf, uint64_t seed, struct doc *doc);
 /* Parts of the page; report.c has their order. */
 void part_verdict(const struct leaf *leaf, struct doc *doc);
 void part_lead(const struct leaf *leaf, struct doc *doc);
-void part_answer(const struct leaf *leaf, struct doc *doc);
+void part_harms(const struct leaf *leaf, struct doc *doc);
+void part_tiles(const struct leaf *leaf, struct doc *doc);
 void part_plan(const struct leaf *leaf, struct doc *doc);
 void part_expected(const struct leaf *leaf, struct doc *doc);
 void part_times(const struct leaf *leaf, struct doc *doc);
 void part_compared(const struct leaf *leaf, struct doc *doc);
-void part_charts(const struct leaf *leaf, struct doc *doc);
 void part_terms(const struct leaf *leaf, struct doc *doc);
 void part_failures(const struct leaf *leaf, struct doc *doc);
-void part_worst(const struct leaf *leaf, struct doc *doc);
+void part_runs(const struct leaf *leaf, struct doc *doc);
 void part_again(const struct leaf *leaf, struct doc *doc);
 
 #endif

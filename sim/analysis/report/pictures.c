@@ -14,6 +14,9 @@ static enum drawn draw_one(const struct study *study, struct picture *picture, s
     chart->fill(study, &diagram);
     if (diagram.count > 0) {
         text_add(&picture->words, "%s: %s", text_of(&diagram.title), text_of(&diagram.note));
+        for (size_t i = 0; i < diagram.count; i++)
+            if (diagram.series[i].kind == SERIES_MARK)
+                text_add(&picture->words, ", %s", diagram.series[i].name);
         drawn = diagram_draw(&diagram, study->folder, chart->name, error);
     } else {
         draw_forget(study->folder, chart->name);
@@ -44,23 +47,22 @@ void pictures_close(struct pictures *pictures)
     free(pictures->items);
 }
 
-static void add_figure(const struct leaf *leaf, const struct picture *picture, struct doc *doc)
+void add_figures(const struct leaf *leaf, enum chart_place place, struct doc *doc)
 {
-    web_figure(doc, &(struct web_figure){leaf->study->folder, picture->chart->name,
-                                         text_of(&picture->words), picture->chart->caption});
+    for (size_t i = 0; i < chart_count() && leaf->pictures->drawn; i++) {
+        const struct picture *picture = &leaf->pictures->items[i];
+        if (picture->words.count && picture->chart->place == place)
+            web_figure(doc,
+                       &(struct web_figure){leaf->study->folder, picture->chart->name,
+                                            text_of(&picture->words), picture->chart->caption});
+    }
 }
 
 void add_pictures(const struct leaf *leaf, enum chart_place place, struct doc *doc)
 {
     doc_print(doc, "<div class=\"figures\">\n");
-    for (size_t i = 0, shown = 0; i < chart_count() && leaf->pictures->drawn; i++) {
-        const struct picture *picture = &leaf->pictures->items[i];
-        if (!picture->words.count)
-            continue;
-        if (place == (picture->chart->draw ? PLACE_WORST : shown++ < 2 ? PLACE_LEAD : PLACE_TIMES))
-            add_figure(leaf, picture, doc);
-    }
-    doc_print(doc, "</div>");
+    add_figures(leaf, place, doc);
+    doc_print(doc, "</div>\n");
 }
 
 void part_lead(const struct leaf *leaf, struct doc *doc)
@@ -68,12 +70,7 @@ void part_lead(const struct leaf *leaf, struct doc *doc)
     if (leaf->pictures->drawn)
         add_pictures(leaf, PLACE_LEAD, doc);
     else
-        doc_print(doc, "<p class=\"missed\">The pictures are missing: gnuplot is not installed "
-                       "where this page was made. Their data and scripts lie beside it. Once it is "
-                       "there, the command at the end of this page makes it whole.</p>");
-}
-
-void part_charts(const struct leaf *leaf, struct doc *doc)
-{
-    add_pictures(leaf, PLACE_TIMES, doc);
+        doc_print(doc,
+                  "<p class=\"missed\">The charts are missing: gnuplot is not installed. Install "
+                  "it, and run the command at the end of this page.</p>");
 }

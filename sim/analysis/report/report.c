@@ -7,15 +7,15 @@ static const struct part {
     const char *id, *title; /* of the section that it begins; NULL: it begins none */
 } parts[] = {
     {.add = part_verdict},
+    {.add = part_tiles},
     {.add = part_lead},
-    {.add = part_answer},
-    {part_expected, "expected", "Expectations"},
+    {.add = part_harms},
     {.add = part_failures},
-    {part_times, "times", "How long it took"},
+    {part_expected, "expected", "Checks"},
+    {part_times, "times", "Failover in detail"},
     {.add = part_compared},
-    {.add = part_charts},
-    {part_terms, "terms", "Failed terms, unplanned elections"},
-    {part_worst, "worst", "The worst runs"},
+    {part_terms, "terms", "Term churn in detail"},
+    {part_runs, "worst", "Single runs"},
     {part_plan, "plan", "The scenario"},
     {part_again, "again", "How to make this page again"},
 };
@@ -31,7 +31,7 @@ static bool write_page(const struct leaf *leaf, struct error *error)
         parts[i].add(leaf, &doc);
     }
     text_add(&path, "%s/index.html", leaf->study->folder);
-    struct web_page page = {text_of(&path), "report", scenario->name, scenario->description, false};
+    struct web_page page = {text_of(&path), "report", scenario->name, scenario->description, true};
     bool ok = web_write(&page, &doc, error);
     text_close(&path);
     return ok;
@@ -50,6 +50,9 @@ enum drawn report_write(const struct study *study, struct error *error)
 {
     struct pictures pictures;
     struct run_pages runs = {.count = 0};
+    /* Reports of earlier versions left these charts. */
+    draw_forget(study->folder, "tail");
+    draw_forget(study->folder, "recovery");
     enum drawn drawn = pictures_draw(&pictures, study, error);
     if (drawn != DRAWN_FAILED && (!run_pages_write(&runs, study, error) ||
                                   !write_page(&(struct leaf){study, &pictures, &runs}, error)))

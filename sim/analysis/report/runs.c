@@ -1,5 +1,6 @@
-/* Pages of the runs that a reader of the report will want to see. */
+/* Single runs in a report: the pictures of those that are kept, and the scatter of all. */
 #include <inttypes.h>
+#include <stdlib.h>
 
 #include "sim/analysis/explain/page/picture/run.h"
 #include "sim/analysis/report/parts.h"
@@ -13,37 +14,22 @@ static const struct run_page *find_page(const struct run_pages *pages, uint64_t 
     return NULL;
 }
 
-static bool write_run(struct run_pages *pages, const struct study *study, uint64_t seed,
-                      struct error *error)
-{
-    if (pages->count == RUN_PAGES_MAX || find_page(pages, seed))
-        return true;
-    struct run_page *page = &pages->items[pages->count++];
-    struct text folder = {0};
-    text_add(&folder, "%s/runs", study->folder);
-    struct picture_plan plan = {.scenario = &study->own.scenario,
-                                .seed = seed,
-                                .program = study->report.program,
-                                .settings = study->report.settings,
-                                .folder = text_of(&folder)};
-    page->seed = seed;
-    bool ok = directories_make(plan.folder, error) && picture_write(&plan, &page->name, error);
-    text_close(&folder);
-    return ok;
-}
-
 bool run_pages_write(struct run_pages *pages, const struct study *study, struct error *error)
 {
-    const struct sweep *sweep = &study->sweep;
-    bool ok = true;
-    for (enum harm_id id = 0; id < HARM_COUNT && ok; id++)
-        if (sweep->news[id].runs)
-            ok = write_run(pages, study, sweep->news[id].seed, error);
-    for (size_t i = 0; i < sweep->group_count && ok; i++)
-        if (sweep->groups[i].verdict != VERDICT_DIED) /* raftsim would crash again */
-            ok = write_run(pages, study, sweep->groups[i].seed, error);
-    for (uint32_t i = 0; i < sweep->worst_count && ok; i++)
-        ok = write_run(pages, study, sweep->worst[i].seed, error);
+    struct text folder = {0};
+    text_add(&folder, "%s/runs", study->folder);
+    bool ok = directories_make(text_of(&folder), error);
+    while (ok && pages->count < study->kept_count) {
+        struct run_page *page = &pages->items[pages->count];
+        page->seed = study->kept[pages->count++];
+        struct picture_plan plan = {.scenario = &study->own.scenario,
+                                    .seed = page->seed,
+                                    .program = study->report.program,
+                                    .settings = study->report.settings,
+                                    .folder = text_of(&folder)};
+        ok = picture_write(&plan, &page->name, error);
+    }
+    text_close(&folder);
     return ok;
 }
 
@@ -60,4 +46,60 @@ void add_seed(const struct leaf *leaf, uint64_t seed, struct doc *doc)
         doc_print(doc, "<a href=\"runs/%s\">seed %" PRIu64 "</a>", text_of(&page->name), seed);
     else
         doc_print(doc, "seed %" PRIu64, seed);
+}
+
+/* ---- the scatter ---- */
+
+/* What reports/page.js needs to find a dot, as JSON. */
+static void add_chart(const struct scatter *scatter, struct text *html)
+{
+    text_add(html, "{\"panels\":[");
+    for (int narrow = 0; narrow < 2; narrow++) {
+        struct panel panel = diagram_panel(narrow);
+        text_add(html, "%s[%u,%u,%u,%u]", narrow ? "," : "", panel.left, panel.width, panel.foot,
+                 panel.height);
+    }
+    text_add(html, "],\"x\":[%.17g,%.17g],\"y\":[%.7g,%.7g],\"log\":%d,\"runs\":[", scatter->x.from,
+             scatter->x.to, scatter->y.from, scatter->y.to, scatter->y.log);
+    for (size_t i = 0; i < scatter->count; i++)
+        text_add(html, "%s[\"%" PRIu64 "\",%.7g]", i ? "," : "", scatter->dots[i].seed,
+                 scatter->dots[i].ms);
+    text_add(html, "]}");
+}
+
+static void add_chooser(const struct leaf *leaf, const struct scatter *scatter, struct doc *doc)
+{
+    doc_print(doc, "<div class=\"scatter\" data-chart='");
+    add_chart(scatter, doc_text(doc));
+    doc_print(doc, "'>\n");
+    add_figures(leaf, PLACE_SCATTER, doc);
+    doc_print(doc, "<div class=\"cursor\" hidden></div>\n<div>\n"
+                   "<p role=\"status\">This command draws any seed:</p>\n");
+    sweep_seed_command(&leaf->study->report, "plot", leaf->study->worst->seed,
+                       doc_command(doc, "", 0));
+}
+
+void part_runs(const struct leaf *leaf, struct doc *doc)
+{
+    const struct study *study = leaf->study;
+    struct scatter scatter = scatter_read(study);
+    bool drawn = leaf->pictures->drawn && scatter.count;
+    if (drawn)
+        add_chooser(leaf, &scatter, doc);
+    doc_print(doc, "<h3>Runs with a picture</h3>\n<ul>\n");
+    for (uint32_t i = 0; i < study->kept_count; i++) {
+        doc_print(doc, "<li>");
+        add_seed(leaf, study->kept[i], doc);
+        for (uint32_t k = 0; k < study->sweep.worst_count; k++)
+            if (study->sweep.worst[k].seed == study->kept[i]) {
+                doc_print(doc, ": ");
+                sweep_worst_text(&study->sweep.worst[k], doc_text(doc));
+            }
+        doc_print(doc, "</li>\n");
+    }
+    doc_print(doc, "</ul>\n<p>This command explains the worst run:</p>\n");
+    sweep_seed_command(&study->report, "explain", study->worst->seed, doc_command(doc, "", 0));
+    doc_print(doc, "%s", drawn ? "</div>\n</div>\n" : "");
+    add_pictures(leaf, PLACE_WORST, doc);
+    free(scatter.dots);
 }

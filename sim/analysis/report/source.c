@@ -112,6 +112,8 @@ struct drawn_samples source_samples(const struct source *source, const char *met
     text_add(&columns, "\"%s\", %s", ref.metric->name,
              ref.metric->kind == METRIC_RUN ? "0" : "outcome = 'open'");
     source_question(source, &ref, text_of(&columns), &sql);
+    if (ref.metric->kind == METRIC_PARTITION) /* a leader that never stopped had no failover */
+        text_add(&sql, " AND outcome <> 'kept'");
     sqlite3_stmt *row = store_prepare(source->store, "%s", text_of(&sql));
     while (store_step(source->store, row)) {
         bool none = sqlite3_column_type(row, 0) == SQLITE_NULL;

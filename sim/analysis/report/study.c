@@ -144,7 +144,7 @@ static uint64_t slowest_start(const struct study *study)
     return seed;
 }
 
-uint64_t study_worst_seed(const struct study *study)
+static uint64_t worst_seed(const struct study *study)
 {
     const struct sweep *sweep = &study->sweep;
     const struct failure_group *gravest = NULL;
@@ -158,8 +158,44 @@ uint64_t study_worst_seed(const struct study *study)
     return sweep->worst_count ? sweep->worst[0].seed : slowest_start(study);
 }
 
+bool study_keeps(const struct study *study, uint64_t seed)
+{
+    for (uint32_t i = 0; i < study->kept_count; i++)
+        if (study->kept[i] == seed)
+            return true;
+    return false;
+}
+
+static void keep(struct study *study, uint64_t seed)
+{
+    if (study->kept_count < KEPT_MAX && !study_keeps(study, seed))
+        study->kept[study->kept_count++] = seed;
+}
+
+void study_choose_runs(struct study *study)
+{
+    const struct sweep *sweep = &study->sweep;
+    study->worst = run_new();
+    study->strip = strip_new();
+    run_execute(study->worst, &study->own.scenario, worst_seed(study),
+                &(struct run_options){.subscribe = strip_open, .context = study->strip});
+    keep(study, study->worst->seed);
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        if (sweep->news[id].runs)
+            keep(study, sweep->news[id].seed);
+    for (size_t i = 0; i < sweep->group_count; i++)
+        if (sweep->groups[i].verdict != VERDICT_DIED) /* raftsim would crash again */
+            keep(study, sweep->groups[i].seed);
+    for (uint32_t i = 0; i < sweep->worst_count; i++)
+        keep(study, sweep->worst[i].seed);
+}
+
 void study_close(struct study *study)
 {
+    if (study->worst) {
+        strip_free(study->strip);
+        run_free(study->worst);
+    }
     if (study->sweep.scenario)
         sweep_close(&study->sweep);
     free(study->findings);

@@ -3,6 +3,7 @@
 #define SIM_ANALYSIS_REPORT_STUDY_H
 
 #include "sim/analysis/sweep/page.h"
+#include "sim/observe/timeline/strip.h"
 #include "sim/show/gnuplot/diagram.h"
 
 /* A store with the plan of its runs. It must not be moved while it is open. */
@@ -47,7 +48,7 @@ struct group {
 };
 enum { GROUPS_MAX = (int)CAUSE_COUNT + PARTITION_CAUSE_COUNT };
 
-enum { OTHERS_MAX = 5 };
+enum { OTHERS_MAX = 5, KEPT_MAX = HARM_COUNT + 10 };
 
 struct study {
     struct source own;
@@ -60,6 +61,10 @@ struct study {
     uint32_t group_count;
     struct short_text compared; /* the metric that `others` are compared by; "": none */
     const char *compared_words; /* "after a crash" */
+    struct run *worst;          /* the least seed of the gravest failure, else the longest outage */
+    struct strip *strip;        /* of that run */
+    uint64_t kept[KEPT_MAX];    /* the seeds that get a picture */
+    uint32_t kept_count;
     const char *folder;
     const char *again; /* "--seeds 1..100 --with b.db": what the command had besides */
 };
@@ -78,9 +83,10 @@ const struct group *study_main_group(const struct study *study);
 /* Chooses what the others are compared by: outages of the main group, or all if some store has none
  * of that cause. False: a store has no outages at all. */
 bool study_compare(struct study *study, struct error *error);
-/* The run that a person looks at first: the least seed of the gravest failure, else the one that
- * was longest without a leader. */
-uint64_t study_worst_seed(const struct study *study);
+/* Runs the worst seed again, and chooses the runs that get a picture: one with each harm, one of
+ * each kind of failure, and those with the longest outages. The sweep must have runs. */
+void study_choose_runs(struct study *study);
+bool study_keeps(const struct study *study, uint64_t seed);
 
 /* ---- plan.c ---- */
 

@@ -4,65 +4,30 @@
 
 #include "sim/analysis/report/parts.h"
 
-/* ---- the answer: a few numbers that a person came for ---- */
+/* ---- the three results ---- */
 
-static void add_number(struct doc *doc, struct estimate ms, const char *words)
+void part_tiles(const struct leaf *leaf, struct doc *doc)
 {
-    enum { LONG_MS = 100000 };
-    if (!ms.at.known)
-        return;
-    bool seconds = ms.at.number >= LONG_MS;
-    double unit = seconds ? 1000 : 1;
-    doc_print(doc, "<div><dt>%s</dt><dd>%s%s %s", words, ms.at_least ? "at least " : "",
-              sweep_number(ms.at.number / unit).text, seconds ? "s" : "ms");
-    if (ms.bounded)
-        doc_print(doc, "<small>%s to %s</small>", sweep_number(ms.low / unit).text,
-                  isfinite(ms.high) ? sweep_number(ms.high / unit).text : "never");
-    doc_print(doc, "</dd></div>\n");
+    const struct results *results = &leaf->study->sweep.results;
+    doc_print(doc, "<div class=\"tiles\">\n");
+    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
+        struct short_text figure = results_figure(results, kind);
+        struct text caption = {0};
+        results_caption(results, kind, &caption);
+        web_tile(doc,
+                 &(struct web_tile){result_name(kind), {{figure.text, ""}}, text_of(&caption)});
+        text_close(&caption);
+    }
+    doc_print(doc, "</div>\n");
 }
 
-static void add_answer(const struct group *group, struct doc *doc)
+/* All that the terminal says of a result. */
+static void add_result(const struct study *study, enum result_kind kind, struct doc *doc)
 {
-    if (!group || group->total->count == 0)
-        return;
-    const struct summary *total = group->total;
-    doc_print(doc, "<h2 class=\"answer\">%s ", group->what);
-    html_words(doc_text(doc), group->words);
-    doc_print(doc, " <span>n = %s</span></h2>\n<dl class=\"answer\">\n",
-              short_count(group->count).text);
-    add_number(doc, sweep_quantile(total, 0), "half were over by then (p50)");
-    add_number(doc, sweep_quantile(total, 2), "99 % were over by then (p99)");
-    add_number(doc, sweep_max(total), "the longest");
-    if (total->unended)
-        doc_print(doc, "<div><dt>were not over when their run ended</dt><dd>%s</dd></div>\n",
-                  short_count(total->unended).text);
-    doc_print(doc, "</dl>");
-}
-
-/* A metric with one value a run, unless it was 0 in all. */
-static void add_longest(const struct study *study, const char *metric, const char *title,
-                        struct doc *doc)
-{
-    const struct summary *summary = sweep_find(&study->sweep, metric);
-    if (!summary || !summary->max.known || summary->max.number <= 0)
-        return;
-    doc_print(doc, "<h2 class=\"answer\">%s <span>n = %s</span></h2>\n<dl class=\"answer\">\n",
-              title, short_count(summary->count).text);
-    add_number(doc, sweep_quantile(summary, 0), "half of the runs (p50)");
-    add_number(doc, sweep_quantile(summary, 2), "99 % of the runs (p99)");
-    add_number(doc, sweep_max(summary), "the longest");
-    doc_print(doc, "</dl>");
-}
-
-void part_answer(const struct leaf *leaf, struct doc *doc)
-{
-    const struct study *study = leaf->study;
-    add_answer(study_group(study, true), doc);
-    if (!study_group(study, true))
-        add_longest(study, "partition.longest_outage_ms",
-                    "The longest time in which a partition could not acknowledge", doc);
-    add_longest(study, "produce.stall_ms", "Until the producer gets on: its longest wait", doc);
-    add_answer(study_group(study, false), doc);
+    struct text *text = doc_paragraph(doc, "", 0);
+    text_add(text, "%s: ", result_name(kind));
+    results_text(&study->sweep.results, kind, text);
+    text_add(text, ".");
 }
 
 /* ---- phases and quantiles ---- */
@@ -89,25 +54,26 @@ static void add_sentence(const struct group *group, struct doc *doc)
     doc_print(doc, "<p>%s ", group->what);
     html_words(doc_text(doc), group->words);
     if (total->count == 0)
-        doc_print(doc, ": none of %s was over when its run ended.</p>\n",
+        doc_print(doc, ": none of %s had ended when its run did.</p>\n",
                   short_count(group->count).text);
     else
-        doc_print(doc, ": n = %s, from %s ms on.</p>\n", short_count(group->count).text,
-                  sweep_number(total->min.number).text);
+        doc_print(doc, ": n = %s, the shortest %s.</p>\n", short_count(group->count).text,
+                  short_ms(total->min.number).text);
 }
 
 void part_times(const struct leaf *leaf, struct doc *doc)
 {
     const struct study *study = leaf->study;
-    doc_print(doc, "<p>In ms. Below each number stands its 95 %% interval, whatever the "
-                   "distribution. If a run ends before a leader is elected, that outage counts as "
-                   "longer than all "
-                   "others.</p>\n<div class=\"tables\">\n");
+    add_result(study, RESULT_FAILOVER, doc);
+    add_result(study, RESULT_CONVERGENCE, doc);
+    doc_print(doc,
+              "<p>The tables are in ms, with the 95 %% confidence interval below each figure. An "
+              "outage that has not ended counts as longer than all others.</p>\n"
+              "<div class=\"figures\">\n<div class=\"tables\">\n");
     for (uint32_t i = 0; i < study->group_count; i++)
         if (has_table(study, &study->groups[i]))
             add_table(study, &study->groups[i], doc);
     sweep_watched_table(&study->sweep, doc);
-    doc_print(doc, "</div>\n");
     for (uint32_t i = 0; i < study->group_count; i++)
         if (!has_table(study, &study->groups[i]))
             add_sentence(&study->groups[i], doc);
@@ -115,6 +81,9 @@ void part_times(const struct leaf *leaf, struct doc *doc)
         doc_print(
             doc, "<p>Partitions of one run lose their leaders together, so their quantiles have no "
                  "intervals.</p>\n");
+    doc_print(doc, "</div>\n<div class=\"beside\">\n");
+    add_figures(leaf, PLACE_TIMES, doc);
+    doc_print(doc, "</div>\n</div>\n");
 }
 
 /* ---- terms ---- */
@@ -154,12 +123,14 @@ void part_terms(const struct leaf *leaf, struct doc *doc)
                                                 {"most terms", .right = true},
                                                 {0}};
     const struct study *study = leaf->study;
+    add_result(study, RESULT_CHURN, doc);
+    add_pictures(leaf, PLACE_TERMS, doc);
     doc_table(doc, columns);
     for (uint32_t i = 0; i < study->group_count; i++)
         if (!study->groups[i].partitions)
             add_terms(study, &study->groups[i], doc);
     struct text *text = doc_paragraph(doc, "", 0);
-    text_add(text, "Why terms elected no leader, over all runs: ");
+    text_add(text, "Terms that elected nobody, in all runs: ");
     sweep_failed_terms_text(&study->sweep, text);
     text_add(text, ".");
     text = doc_paragraph(doc, "", 0);

@@ -7,7 +7,7 @@
 #include "sim/show/terminal/page.h"
 #include "sim/show/transport.h"
 
-/* "12 broke safety, 3 missed an expectation": runs, the gravest first. */
+/* "12 broke safety, 3 failed a check": runs, the gravest first. */
 static void add_failures(const struct study *study, struct text *text)
 {
     static const struct {
@@ -17,7 +17,7 @@ static void add_failures(const struct study *study, struct text *text)
                  {VERDICT_NONDETERMINISTIC, "gave two different runs"},
                  {VERDICT_SAFETY, "broke safety"},
                  {VERDICT_LIVENESS, "elected no leader although a healthy quorum was connected"},
-                 {VERDICT_EXPECTATION, "missed an expectation"},
+                 {VERDICT_EXPECTATION, "failed a check"},
                  {VERDICT_UNDECIDED, "could not be decided"}};
     for (size_t i = 0; i < countof(kinds); i++) {
         uint64_t runs = study->sweep.verdicts[kinds[i].verdict];
@@ -35,8 +35,7 @@ static int status_of(const struct study *study)
 static void add_unmet(uint32_t count, const char *what, struct text *words)
 {
     if (count)
-        text_add(words, " %u expectation%s of all runs together %s %s.", count,
-                 count == 1 ? "" : "s", count == 1 ? "was" : "were", what);
+        text_add(words, " %u check%s of the whole sweep %s.", count, count == 1 ? "" : "s", what);
 }
 
 /* How the runs met their expectations. Only a green sweep is called safe and live. */
@@ -47,15 +46,14 @@ static void add_expectations(const struct study *study, enum light light, struct
     struct short_text runs = short_count(sweep->runs);
     struct text failures = {0};
     add_failures(study, &failures);
-    add_unmet(unmet.missed, "missed", words);
-    add_unmet(unmet.in_doubt, "not judged", words);
+    add_unmet(unmet.missed, "failed", words);
+    add_unmet(unmet.in_doubt, "could not be judged", words);
     if (failures.count)
         text_add(words, " Of %s runs %s.", runs.text, text_of(&failures));
     else if (light != LIGHT_GREEN)
-        text_add(words, " All %s runs met every expectation%s.", runs.text,
-                 light == LIGHT_RED ? " of a single run" : "");
+        text_add(words, " All %s runs passed their checks.", runs.text);
     else
-        text_add(words, " All %s runs were safe%s and met every expectation.", runs.text,
+        text_add(words, " All %s runs were safe%s and passed their checks.", runs.text,
                  sweep->live < sweep->runs ? "" : ", elected a leader when they could,");
     text_close(&failures);
 }
@@ -93,18 +91,9 @@ static enum light add_headline(const struct study *study, struct text *words)
     return whole ? light : LIGHT_RED;
 }
 
-static void add_outages(const struct sweep *sweep, struct text *words)
-{
-    text_add(words, "%sOutages: ", words->count ? " " : "");
-    sweep_outages_text(sweep, words);
-    text_add(words, ".");
-    until_caveat(sweep->scenario, words);
-}
-
 void report_verdict(const struct study *study, struct text *words)
 {
     add_headline(study, words);
-    add_outages(&study->sweep, words);
 }
 
 /* The store has only the harm's name; the run itself has its size. A run of an older store may be
@@ -129,12 +118,13 @@ static void add_harm(const struct leaf *leaf, enum harm_id id, struct run *run, 
     text_close(&words);
 }
 
-static void add_harms(const struct leaf *leaf, struct doc *doc)
+void part_harms(const struct leaf *leaf, struct doc *doc)
 {
     const struct sweep *sweep = &leaf->study->sweep;
     if (!sweep_harms(sweep))
         return;
     struct run *run = run_new();
+    web_section(doc, "harms", "Harms");
     doc_print(doc, "<ul class=\"harms\">\n");
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
         if (sweep->news[id].runs)
@@ -145,17 +135,12 @@ static void add_harms(const struct leaf *leaf, struct doc *doc)
 
 void part_verdict(const struct leaf *leaf, struct doc *doc)
 {
-    static const char *const classes[] = {
-        [LIGHT_GREEN] = "held", [LIGHT_AMBER] = "warned", [LIGHT_RED] = "missed"};
     struct text words = {0};
     enum light light = add_headline(leaf->study, &words);
-    size_t first = strcspn(text_of(&words), " ");
-    doc_print(doc, "<p class=\"verdict %s\"><strong>%.*s</strong> <span>", classes[light],
-              (int)first, text_of(&words));
-    html_words(doc_text(doc), text_of(&words) + first + 1);
-    doc_print(doc, "</span></p>\n");
-    add_harms(leaf, doc);
-    add_outages(&leaf->study->sweep, doc_paragraph(doc, "", 0));
+    char *blank = strchr(words.data, ' ');
+    must(blank != NULL);
+    *blank = '\0';
+    web_verdict(doc, light, words.data, blank + 1);
     text_close(&words);
 }
 
@@ -165,7 +150,7 @@ void part_expected(const struct leaf *leaf, struct doc *doc)
 {
     const struct study *study = leaf->study;
     const struct sweep *sweep = &study->sweep;
-    doc_print(doc, "<p>%s of %s runs met every expectation of a single run.</p>\n",
+    doc_print(doc, "<p>%s of %s runs passed their checks.</p>\n",
               short_count(sweep->verdicts[VERDICT_PASS]).text, short_count(sweep->runs).text);
     sweep_expected(&study->report, doc);
 }
@@ -179,7 +164,7 @@ static void add_missed(const struct study *study, uint64_t seed, struct doc *doc
         {.title = ""}, {.title = "what"}, {.title = "wanted"}, {.title = "got"}, {0}};
     struct run *run = run_new();
     run_execute(run, &study->own.scenario, seed, NULL);
-    text_add(doc_table(doc, columns), "Missed with seed %" PRIu64, seed);
+    text_add(doc_table(doc, columns), "Failed with seed %" PRIu64, seed);
     for (uint32_t i = 0; i < run->finding_count; i++)
         if (!run->findings[i].held)
             finding_cells(&run->findings[i], doc);
@@ -192,7 +177,7 @@ static void add_failure(const struct leaf *leaf, const struct failure_group *gro
                                             "Two different runs of one seed",
                                         [VERDICT_SAFETY] = "Safety broken",
                                         [VERDICT_LIVENESS] = "No leader",
-                                        [VERDICT_EXPECTATION] = "Expectation missed",
+                                        [VERDICT_EXPECTATION] = "A check failed",
                                         [VERDICT_UNDECIDED] = "Undecided",
                                         [VERDICT_DIED] = "A fault of raftsim itself"};
     struct text words = {0};
@@ -226,34 +211,13 @@ void part_failures(const struct leaf *leaf, struct doc *doc)
     const struct sweep *sweep = &leaf->study->sweep;
     if (sweep->group_count == 0)
         return;
-    doc_print(doc, "<section id=\"failures\">\n"
-                   "<h2>What failed</h2>\n"
-                   "<p>Runs that failed in the same way are listed once, with the lowest seed that "
-                   "shows it. Each command works as printed.</p>\n");
+    doc_print(doc,
+              "<section id=\"failures\">\n"
+              "<h2>What failed</h2>\n"
+              "<p>Runs that failed in the same way are listed once, by their lowest seed.</p>\n");
     for (size_t i = 0; i < sweep->group_count; i++)
         add_failure(leaf, &sweep->groups[i], doc);
     for (size_t i = 0; i < sweep->later_count; i++)
         add_later_rule(leaf, &sweep->later[i], doc);
     doc_print(doc, "</section>");
-}
-
-/* ---- the worst ---- */
-
-void part_worst(const struct leaf *leaf, struct doc *doc)
-{
-    const struct sweep *sweep = &leaf->study->sweep;
-    if (sweep->worst_count > 0)
-        doc_print(doc, "<p>Those with the longest outages:</p>\n<ul>\n");
-    for (uint32_t i = 0; i < sweep->worst_count; i++) {
-        doc_print(doc, "<li>");
-        add_seed(leaf, sweep->worst[i].seed, doc);
-        doc_print(doc, ": ");
-        sweep_worst_text(&sweep->worst[i], doc_text(doc));
-        doc_print(doc, "</li>\n");
-    }
-    if (sweep->worst_count > 0)
-        doc_print(doc, "</ul>\n");
-    sweep_seed_command(&leaf->study->report, "explain", study_worst_seed(leaf->study),
-                       doc_command(doc, "", 0));
-    add_pictures(leaf, PLACE_WORST, doc);
 }

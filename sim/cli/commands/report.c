@@ -212,12 +212,13 @@ static void print_verdict(const struct study *study)
 {
     struct doc doc = {.columns = COLUMNS_USUAL};
     report_verdict(study, doc_paragraph(&doc, "", 0));
+    results_lines(&study->sweep.results, &doc);
     sweep_harm_commands(&study->report, &doc);
     for (uint32_t i = 0; i < study->report.finding_count; i++) {
         const struct finding *finding = &study->findings[i];
         if (!finding->held)
             doc_print(&doc, "  %s  %s  wanted %s  got %s\n",
-                      finding->in_doubt ? "not judged" : "missed", finding->expectation->text,
+                      finding->in_doubt ? "not judged" : "failed", finding->expectation->text,
                       finding->bound ? finding->bound->text : finding->expectation->word,
                       finding->got_text);
     }
@@ -249,6 +250,7 @@ static int write_report(struct request *request, struct error *error)
     }
     if (!check_runs(study, error) || !study_compare(study, error))
         return STATUS_USAGE;
+    study_choose_runs(study);
     enum drawn drawn = report_write(study, error);
     if (drawn == DRAWN_FAILED)
         return STATUS_OUTPUT;

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/show/results.h"
+
 /* Pixels of the SVG. Title, note, key and marks stand above the panel, where they cover nothing,
  * and so does the name of the y axis: nobody has to turn the head. */
 enum {
@@ -13,7 +15,7 @@ enum {
     LEFT = 58,
     RIGHT = 22,
     ROW = 19,
-    PANEL = 210,
+    PANEL = 230,
     FOOT = 52,
     SWATCH = 20,
     SPACE = 14,
@@ -21,7 +23,8 @@ enum {
     POINTS = 10,
     TEXT_COLUMNS = 120,
     PNG_SCALE = 2,
-    X_TICK = 64, /* the least distance between ticks */
+    CROWD_BYTES = 16000, /* the data of about a thousand dots: more are drawn smaller */
+    X_TICK = 48,         /* the least distance between ticks */
     Y_TICK = 34,
 };
 #define GREY "#555555"
@@ -68,12 +71,7 @@ void diagram_mark(struct diagram *diagram, const double point[2], enum colour co
 
 struct short_text short_ms(double ms)
 {
-    struct short_text text;
-    bool seconds = ms >= 999.5;
-    double number = seconds ? ms / 1000 : ms;
-    snprintf(text.text, sizeof text.text, "%.30s %s",
-             short_number(number, number < 10 ? 2 : number < 100).text, seconds ? "s" : "ms");
-    return text;
+    return result_time_text((struct result_time){.known = true, .ms = ms});
 }
 
 void diagram_close(struct diagram *diagram)
@@ -124,6 +122,12 @@ double tick_step(double length)
     return power * (digit >= 5 ? 5 : digit >= 2 ? 2 : 1);
 }
 
+double axis_share(const struct axis *axis, double value)
+{
+    return axis->log ? log(fmax(value, axis->from) / axis->from) / log(axis->to / axis->from)
+                     : (value - axis->from) / (axis->to - axis->from);
+}
+
 static bool in_seconds(const struct axis *axis)
 {
     return axis->time && axis->to > 1000;
@@ -132,13 +136,17 @@ static bool in_seconds(const struct axis *axis)
 static struct text label_of(const struct axis *axis)
 {
     struct text label = {0};
-    text_add(&label, "%s%s", axis->label, !axis->time ? "" : in_seconds(axis) ? " (s)" : " (ms)");
+    text_add(&label, "%s", axis->label);
+    if (axis->time)
+        text_add(&label, " (%s%s)", in_seconds(axis) ? "s" : "ms", axis->log ? ", log scale" : "");
     return label;
 }
 
 static void add_tick(const struct axis *axis, double at, struct text *ticks)
 {
     double shown = in_seconds(axis) ? at / 1000 : at;
+    if (at < axis->from || at > axis->to || (axis->whole && (at < 0 || at >= 0x1p63)))
+        return;
     text_add(ticks, "%s'", ticks->count ? ", " : "");
     if (axis->whole)
         text_add(ticks, "%s", short_count((uint64_t)shown).text);
@@ -180,7 +188,8 @@ static void write_axis(const struct axis *axis, const char *name, double most_ti
         text_add(&ticks, "%s", text_of(&axis->ticks));
     else if (axis->from < axis->to)
         (axis->log ? add_log_ticks : add_ticks)(axis, most_ticks, &ticks);
-    fprintf(out, "set %stics nomirror out scale 0.5 font ',%d'", name, POINTS);
+    fprintf(out, "set grid %s%stics\nset %stics nomirror out scale %s font ',%d'",
+            axis->lanes ? "no" : "", name, name, axis->lanes ? "0" : "0.5", POINTS);
     if (ticks.count)
         fprintf(out, " (%s)", text_of(&ticks));
     fputc('\n', out);
@@ -307,14 +316,6 @@ static double mark_width(const struct series *series)
                : 0;
 }
 
-static double column_of(const struct layout *layout, double x)
-{
-    const struct axis *axis = &layout->diagram->x;
-    double share = axis->log ? log(fmax(x, axis->from) / axis->from) / log(axis->to / axis->from)
-                             : (x - axis->from) / (axis->to - axis->from);
-    return LEFT + share * (layout->width - LEFT - RIGHT);
-}
-
 /* A row of marks, each as near to its rule as its neighbours allow, and joined to it by a line.
  * Returns the first series that did not fit. */
 static size_t put_marks(struct layout *layout, size_t first)
@@ -330,7 +331,8 @@ static size_t put_marks(struct layout *layout, size_t first)
         const struct series *mark = &diagram->series[i];
         if (mark->kind != SERIES_MARK)
             continue;
-        double width = mark_width(mark), rule = column_of(layout, mark->at);
+        double width = mark_width(mark),
+               rule = LEFT + axis_share(&diagram->x, mark->at) * (layout->width - LEFT - RIGHT);
         double x = fmax(free_from, fmin(rule - width / 2, layout->width - rest));
         put(layout, x, (struct words){mark->name, colours[mark->colour], POINTS});
         if (layout->out)
@@ -378,11 +380,19 @@ static void write_series(const struct series *series, size_t index, FILE *out)
         [SERIES_BOXES] = "using 1:3:1:2:3:4 with boxxyerror fs solid 0.9 noborder lc rgb '#",
         [SERIES_WORDS] = "using 1:2:3 with labels left offset 0.3,0 font ',10' tc rgb '#",
         [SERIES_TRACE] = "using 1:2 with steps lw 1.5 lc rgb '#b8",
-        [SERIES_DOTS] = "using 1:2:(dot):(0) with vectors nohead lw 3 lc rgb '#50",
+        [SERIES_DOTS] = "using 1:2:(dot):(0) with vectors nohead lw dot_size lc rgb '#50",
         [SERIES_RINGS] = "using 1:2 with points pt 6 ps 1.1 lw 1.5 lc rgb '#",
         [SERIES_MARK] = "using 1:2 with points pt 7 ps 0.8 lc rgb '#"};
     fprintf(out, "%sdata index %zu %s%s'", index ? ", \\\n     " : "plot ", index,
             how[series->kind], colours[series->colour] + 1);
+}
+
+static bool is_crowded(const struct diagram *diagram)
+{
+    size_t bytes = 0;
+    for (size_t i = 0; i < diagram->count; i++)
+        bytes += diagram->series[i].data.count;
+    return bytes > CROWD_BYTES;
 }
 
 static void write_script(const void *of, FILE *out)
@@ -400,16 +410,18 @@ static void write_script(const void *of, FILE *out)
             "%.4f\nset bmargin at screen %.4f\ndot = %.4g\n",
             LEFT / width, 1 - RIGHT / width, (FOOT + PANEL) / height, FOOT / height,
             (diagram->x.to - diagram->x.from) / 2000);
+    fprintf(out, "dot_size = %d\n", is_crowded(diagram) ? 3 : 6);
     put_head(&layout);
     draw_quoted(text_of(&x), &quoted);
     fprintf(out, "set label %s at %s center font ',%d' tc rgb '" GREY "'\n", text_of(&quoted),
             place(&layout, (width + LEFT - RIGHT) / 2, height - ROW / 2.0 - 2).text, POINTS);
-    write_axis(&diagram->x, "x", (width - LEFT - RIGHT) / X_TICK + 1, out);
+    double digits = diagram->x.whole ? log10(fmax(diagram->x.to, 1)) : 0;
+    write_axis(&diagram->x, "x", (width - LEFT - RIGHT) / fmax(X_TICK, SPACE * digits), out);
     write_axis(&diagram->y, "y", (double)PANEL / Y_TICK, out);
     for (size_t i = 0; i < diagram->count; i++)
         if (diagram->series[i].kind == SERIES_MARK)
             fprintf(out,
-                    "set arrow from first %.10g, graph 0 to first %.10g, graph 1 nohead dt (3,8) "
+                    "set arrow from first %.10g, graph 0 to first %.10g, graph 1 nohead "
                     "lw 0.8 lc rgb '" GREY "'\n",
                     diagram->series[i].at, diagram->series[i].at);
     for (size_t i = 0; i < diagram->count; i++)

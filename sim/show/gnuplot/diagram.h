@@ -16,7 +16,7 @@ enum series_kind {
     SERIES_TRACE,  /* x, y: faint steps, one of many */
     SERIES_DOTS,   /* x, y: a scatter; the x axis must have a range */
     SERIES_RINGS,  /* x, y: a few points that stand out */
-    SERIES_MARK,   /* x, y: one point on a dashed rule; see diagram_mark */
+    SERIES_MARK,   /* x, y: one point on a vertical rule; see diagram_mark */
 };
 
 /* Colours of Okabe and Ito, told apart by most eyes. */
@@ -34,9 +34,13 @@ struct axis {
     const char *label; /* what it counts; with its unit, unless that is */
     bool time;         /* in ms: shown in s if `to` is above a second */
     bool log, whole;   /* whole: it counts */
+    bool lanes;        /* its ticks name rows: it has no grid */
     double from, to;   /* both 0: as far as the data go */
     struct text ticks; /* "'0.9' 1, '0.99' 2": where gnuplot's own would not do; or none */
 };
+
+/* Where the value lies: 0 at `from`, 1 at `to`. */
+double axis_share(const struct axis *axis, double value);
 
 /* 1, 2 or 5 times a power of ten, so that some ten to twenty of them are the length. */
 double tick_step(double length);

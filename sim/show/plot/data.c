@@ -185,6 +185,7 @@ void plot_open(struct plot *plot, const struct report *report)
     *plot = (struct plot){.report = report};
     choose_lanes(plot);
     read_gauges(plot);
+    plot->led = led_read(report->run, report->strip, LED_LANES_MAX);
     for (size_t i = 0; i < count;)
         i += add_fault(plot, spans + i, count - i);
     if (place_faults(plot, true))
@@ -199,6 +200,7 @@ void plot_close(struct plot *plot)
         text_close(&plot->faults[i].label);
     free(plot->faults);
     free(plot->readings);
+    led_close(&plot->led);
     text_close(&plot->summary);
 }
 
@@ -247,6 +249,18 @@ static void partition_data(const struct plot *plot, FILE *out)
         for (uint32_t gauge = 0; gauge < ISR_GAUGE_COUNT; gauge++)
             fprintf(out, " %" PRIu32, last->counts[gauge]);
         fputc('\n', out);
+    }
+}
+
+static void led_data(const struct plot *plot, FILE *out)
+{
+    if (!plot->led.count)
+        fputs("0 0 0 0 0\n", out);
+    for (size_t i = 0; i < plot->led.count; i++) {
+        const struct led_stretch *stretch = &plot->led.stretches[i];
+        fprintf(out, "%.9f %.9f %u %u %d\n", plot_seconds(stretch->from_ns),
+                plot_seconds(stretch->to_ns), stretch->lane, stretch->partitions,
+                stretch->labelled);
     }
 }
 
@@ -299,6 +313,8 @@ void plot_data(const struct plot *plot, FILE *out)
         fprintf(out, ", %s", isr_gauge_words(gauge));
     fputc('\n', out);
     partition_data(plot, out);
+    fputs("\n\n# partitions led: from s, to s, lane from the top, partitions, 1: labelled\n", out);
+    led_data(plot, out);
     if (!plot->fault_count)
         return;
     fputs("\n\n# times with a fault: from s, to s\n", out);

@@ -3,6 +3,7 @@
 #define SIM_SHOW_PLOT_DATA_H
 
 #include "sim/show/output.h"
+#include "sim/show/plot/led.h"
 
 /* At most this many nodes have a lane; those with the most changes. */
 enum { PLOT_LANES_MAX = 12 };
@@ -26,21 +27,29 @@ struct plot {
     struct isr_reading *readings; /* how many partitions lacked a leader or replicas, and when */
     size_t reading_count;
     uint32_t most[ISR_GAUGE_COUNT]; /* at one time; 0: the gauge is not drawn */
+    struct led led;
 };
 
 /* Chooses the nodes to be shown, and where the faults stand. `report` is a loan until
  * plot_close. */
 void plot_open(struct plot *plot, const struct report *report);
 void plot_close(struct plot *plot);
-/* The data: a block for each look, then terms, partitions, and bands, bars and labels of the
- * faults. */
+/* The data: a block for each look, then terms, partitions, their leaders, and bands, bars and
+ * labels of the faults. */
 void plot_data(const struct plot *plot, FILE *out);
 
 /* The time axis, in pixels of the PNG, and the width of a letter in labels. */
 enum { PLOT_LEFT = 110, PLOT_RIGHT = 980, PLOT_LETTER = 7 };
 
 /* Blocks of the data, counted by gnuplot from 0: the looks, then these. */
-enum { BLOCK_TERMS = LOOK_COUNT, BLOCK_PARTITIONS, BLOCK_BANDS, BLOCK_BARS, BLOCK_LABELS };
+enum {
+    BLOCK_TERMS = LOOK_COUNT,
+    BLOCK_PARTITIONS,
+    BLOCK_LED,
+    BLOCK_BANDS,
+    BLOCK_BARS,
+    BLOCK_LABELS
+};
 
 /* How a stretch of a lane is drawn. */
 struct look_style {

@@ -16,7 +16,10 @@ enum {
     ROW = 22,
     LANE = 40,
     GAP = 12,
-    GAUGE = 44,
+    HEADING = 22, /* above a panel of partitions */
+    GAUGE = HEADING + 38,
+    LED_LANE = 22,
+    BROKERS_LANE = 22, /* in place of LANE, where partitions need the room */
     TERMS = 90,
     AXIS = 64,
     LEGEND_ROW = 26,
@@ -40,7 +43,8 @@ struct sheet {
     const struct plot *plot;
     FILE *out;
     struct text foot; /* the command that draws this run again */
-    uint32_t faults, gauges, lanes, terms, legend, end;
+    uint32_t faults, gauges, led, lanes, terms, legend, end;
+    uint32_t lane; /* the height of one */
 };
 
 /* ---- places and words ---- */
@@ -209,7 +213,7 @@ static void lanes(const struct sheet *sheet)
     put(sheet, MARGIN - 4, (sheet->lanes + sheet->terms - GAP) / 2, text_of(&caption),
         "center rotate font ',10'");
     for (uint32_t i = 0; i < plot->lane_count; i++)
-        put(sheet, PLOT_LEFT - 8, sheet->lanes + i * LANE + LANE / 2,
+        put(sheet, PLOT_LEFT - 8, sheet->lanes + i * sheet->lane + sheet->lane / 2,
             short_name(scenario->nodes[plot->lanes[i]].name, NAME_COLUMNS).text,
             "right font ',11'");
     text_add(&top, "%u.5", plot->lane_count);
@@ -241,17 +245,18 @@ static void gauges(const struct sheet *sheet)
                                                          [GAUGE_UNDER_REPLICATED] = "#e69f00"};
     uint32_t y = sheet->gauges;
     if (sheet->lanes > y)
-        put(sheet, MARGIN - 4, (y + sheet->lanes - GAP) / 2, "partitions",
+        put(sheet, MARGIN - 4, (y + sheet->lanes - GAP) / 2, "partitions (count)",
             "center rotate font ',10'");
     for (enum isr_gauge gauge = 0; gauge < ISR_GAUGE_COUNT; gauge++) {
         uint32_t most = sheet->plot->most[gauge];
         struct text top = {0};
         if (!most)
             continue;
-        begin_panel(sheet, y, y + GAUGE - GAP);
-        put(sheet, PLOT_LEFT + 6, y + 2, isr_gauge_words(gauge), "left front font ',10'");
-        text_add(&top, "%.2f", most * 1.6);
-        fprintf(sheet->out, "set yrange [0:%s]\nset ytics (0, %" PRIu32 ") nomirror font ',10'\n",
+        begin_panel(sheet, y + HEADING, y + GAUGE - GAP / 2);
+        put(sheet, PLOT_LEFT, y + HEADING / 2, isr_gauge_words(gauge), "left front font ',10'");
+        text_add(&top, "%.2f", most * 1.1);
+        fprintf(sheet->out,
+                "set yrange [0:%s]\nset ytics (0, %" PRIu32 ") nomirror out font ',10'\n",
                 text_of(&top), most);
         begin_plot(sheet, "0", text_of(&top));
         fprintf(sheet->out,
@@ -260,6 +265,36 @@ static void gauges(const struct sheet *sheet)
         y += GAUGE;
         text_close(&top);
     }
+}
+
+/* A lane for each broker, whose bar is as high as the number of partitions that it leads. */
+static void brokers(const struct sheet *sheet)
+{
+    const struct led *led = &sheet->plot->led;
+    const struct scenario *scenario = sheet->plot->report->run->scenario;
+    uint32_t top = sheet->led + HEADING;
+    struct text words = {0};
+    if (!led->count)
+        return;
+    begin_panel(sheet, top, top + led->lane_count * LED_LANE);
+    text_add(&words, "led by each broker");
+    if (led->omitted)
+        text_add(&words, " (without %u steadier ones)", led->omitted);
+    put(sheet, PLOT_LEFT, sheet->led + HEADING / 2, text_of(&words), "left font ',10'");
+    for (uint32_t i = 0; i < led->lane_count; i++)
+        put(sheet, PLOT_LEFT - 8, top + i * LED_LANE + LED_LANE / 2,
+            short_name(scenario->nodes[led->brokers[i]].name, NAME_COLUMNS).text,
+            "right font ',11'");
+    text_clear(&words);
+    text_add(&words, "%u", led->lane_count);
+    fprintf(sheet->out, "set yrange [%u:0]\nunset ytics\n", led->lane_count);
+    begin_plot(sheet, "0", text_of(&words));
+    fprintf(sheet->out,
+            "data index %d using 1:3:1:2:($3+1):($3+1-0.85*$4/%u) with boxxyerror lc rgb '#8fd3bf' "
+            "fs solid noborder, \\\n     data index %d using 1:($3+0.55):($5>0?strcol(4):'') "
+            "with labels left offset 0.3,0 font ',10'\nunset label\n",
+            BLOCK_LED, led->most, BLOCK_LED);
+    text_close(&words);
 }
 
 static uint64_t highest_term(const struct plot *plot)
@@ -285,7 +320,9 @@ static void terms(const struct sheet *sheet)
     uint64_t highest = highest_term(sheet->plot);
     struct text top = {0};
     begin_panel(sheet, sheet->terms, sheet->terms + TERMS);
-    put(sheet, MARGIN - 4, sheet->terms + TERMS / 2, "highest term", "center rotate font ',10'");
+    put(sheet, MARGIN - 4, sheet->terms + TERMS / 2,
+        scenario_is_kraft(sheet->plot->report->run->scenario) ? "highest epoch" : "highest term",
+        "center rotate font ',10'");
     text_add(&top, "%.3f", (double)(highest ? highest : 1) * 1.12);
     fprintf(sheet->out,
             "set yrange [0:%s]\nset ytics 0,%" PRIu64 " nomirror out scale 0.6 font ',10'\n"
@@ -391,7 +428,11 @@ static void arrange(struct sheet *sheet)
     sheet->gauges = sheet->lanes = sheet->faults + (rows ? rows * ROW + 4 : 0);
     for (uint32_t gauge = 0; gauge < ISR_GAUGE_COUNT; gauge++)
         sheet->lanes += sheet->plot->most[gauge] ? GAUGE : 0;
-    sheet->terms = sheet->lanes + sheet->plot->lane_count * LANE + GAP;
+    sheet->led = sheet->lanes;
+    sheet->lane = sheet->plot->led.count && sheet->plot->lane_count > 5 ? BROKERS_LANE : LANE;
+    if (sheet->plot->led.count)
+        sheet->lanes += HEADING + sheet->plot->led.lane_count * LED_LANE + 2 * GAP;
+    sheet->terms = sheet->lanes + sheet->plot->lane_count * sheet->lane + GAP;
     sheet->legend = sheet->terms + TERMS + AXIS;
     sheet->end = sheet->legend + legend(sheet, false) * LEGEND_ROW + GAP +
                  foot_rows(sheet) * FOOT_ROW + FOOT_ROW;
@@ -413,6 +454,7 @@ static void write_script(const void *of, FILE *out)
           "set grid xtics lc rgb '#dddddd' lt 1\n",
           out);
     gauges(sheet);
+    brokers(sheet);
     lanes(sheet);
     legend(sheet, true);
     foot(sheet);

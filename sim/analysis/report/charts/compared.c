@@ -1,22 +1,34 @@
+/* The latency curve beside those of the stores given with --with. */
+#include <math.h>
+
 #include "sim/analysis/report/chart.h"
 
 static void fill(const struct study *study, struct diagram *diagram)
 {
-    struct curves curves = {.count = 0};
-    curves_add_sources(&curves, study);
-    text_add(&diagram->title, "Compared");
-    if (study->compared.text[0])
-        text_add(&diagram->title, ": %s", study->compared_words);
-    chart_note(study, diagram);
-    diagram->x = (struct axis){.label = "time without a working leader", .time = true};
-    diagram->y.label = "share that took at most this long";
-    curves_draw(&curves, diagram);
+    struct curves curves;
+    double least = INFINITY, usual = INFINITY, most = 0;
+    curves_open(&curves, study);
+    for (uint32_t i = 0; i < curves.count; i++) {
+        const struct drawn_samples *samples = &curves.samples[i];
+        least = fmin(least, samples->items[0]);
+        usual = fmin(usual, samples->items[samples->count / 2]);
+        most = fmax(most, samples->items[samples->count - 1]);
+        series_percentiles(
+            diagram_add(diagram, SERIES_LINE, (enum colour)i, text_of(&curves.names[i])), samples);
+    }
+    if (curves.count) {
+        text_add(&diagram->title, "Compared: %s", study->compared_words);
+        chart_note(study, diagram);
+        diagram->x = time_axis("time without a working leader", least, usual, most);
+        diagram->y = (struct axis){.label = "share ended by then (%)", .to = 103};
+    }
     curves_close(&curves);
 }
 
 const struct chart chart_compared = {
     .name = "compared",
-    .caption = "At any height, the curve farther to the left is the faster one. In brackets stands "
-               "what the other scenario sets differently.",
+    .caption = "At any height, the curve farther to the left is the faster one. The table above "
+               "lists the settings that differ.",
+    .place = PLACE_COMPARED,
     .fill = fill,
 };

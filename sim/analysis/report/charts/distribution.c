@@ -1,20 +1,100 @@
+/* The latency curve: the share of failovers that had ended after any time. */
+#include <math.h>
+#include <stdlib.h>
+
 #include "sim/analysis/report/chart.h"
+#include "sim/show/tally.h"
+
+struct curve {
+    const char *name;
+    struct drawn_samples samples;
+};
+enum { OTHERS = 2 };
+
+/* What stands beside the main curve: the clients' wait, and the next cause or the controller. */
+static uint32_t find_others(const struct study *study, struct curve *others)
+{
+    const struct results *results = &study->sweep.results;
+    const struct leader_results *raft = &results->raft;
+    uint32_t count = 0;
+    if (!results_main_failover(results))
+        return 0;
+    if (results->waits.count && !results->waits.unended)
+        others[count++] =
+            (struct curve){results->topics ? "producer wait" : "client wait",
+                           source_samples(&study->own, results_wait_metric(&study->own.scenario))};
+    if (results->partitions.cause_count && raft->cause_count)
+        others[count++] = (struct curve){results->controller ? "controller" : "Raft leader",
+                                         failover_samples(study, raft->failover[0].name, false)};
+    else if (raft->cause_count > 1 && !raft->failover[1].planned)
+        others[count++] = (struct curve){raft->failover[1].name,
+                                         failover_samples(study, raft->failover[1].name, false)};
+    return count;
+}
+
+static void add_mark(struct diagram *diagram, const char *name, double ms, double percent)
+{
+    struct text words = {0};
+    if (isnan(ms))
+        return;
+    text_add(&words, "%s %s", name, short_ms(ms).text);
+    diagram_mark(diagram, (double[]){ms, percent}, BLUE, text_of(&words));
+    text_close(&words);
+}
+
+static void add_marks(struct diagram *diagram, const struct drawn_samples *samples)
+{
+    if (samples->all > 1)
+        add_mark(diagram, "p50", sample_at(samples, 50), 50);
+    if (samples->all >= RESULT_P99_SAMPLES)
+        add_mark(diagram, "p99", sample_at(samples, 99), 99);
+    add_mark(diagram, "longest", sample_at(samples, 100), 100);
+}
+
+static void add_curves(const struct study *study, const struct latency *latency,
+                       struct diagram *diagram)
+{
+    static const enum colour colours[OTHERS] = {VERMILION, GREEN};
+    const struct drawn_samples *samples = &latency->samples;
+    struct curve others[OTHERS];
+    uint32_t count = find_others(study, others);
+    double least = samples->items[0], most = samples->items[samples->count - 1];
+    series_percentiles(diagram_add(diagram, SERIES_LINE, BLUE, latency->name.text), samples);
+    for (uint32_t i = 0; i < count; i++) {
+        const struct drawn_samples *other = &others[i].samples;
+        if (other->count) {
+            least = fmin(least, other->items[0]);
+            most = fmax(most, other->items[other->count - 1]);
+            series_percentiles(diagram_add(diagram, SERIES_LINE, colours[i], others[i].name),
+                               other);
+        }
+        free(other->items);
+    }
+    diagram->x = time_axis(count ? "duration" : latency->axis.label, least,
+                           samples->items[samples->count / 2], most);
+}
 
 static void fill(const struct study *study, struct diagram *diagram)
 {
-    struct curves curves = {.count = 0};
-    curves_add_groups(&curves, study, false);
-    text_add(&diagram->title, "How long the cluster was without a leader");
+    struct latency latency = chart_latency(study);
+    const struct drawn_samples *samples = &latency.samples;
+    if (!samples->count)
+        return;
+    text_add(&diagram->title, "%s: percentiles", latency.title);
     chart_note(study, diagram);
-    diagram->x = (struct axis){.label = "time without a working leader", .time = true};
-    diagram->y.label = "share that took at most this long";
-    curves_draw(&curves, diagram);
-    curves_close(&curves);
+    text_add(&diagram->note, ", n = %s", short_count(samples->all).text);
+    if (samples->count < samples->all)
+        text_add(&diagram->note, ", %s not ended", short_count(samples->all - samples->count).text);
+    diagram->y = (struct axis){.label = "share ended by then (%)", .to = 103};
+    add_curves(study, &latency, diagram);
+    add_marks(diagram, samples);
+    free(samples->items);
 }
 
 const struct chart chart_distribution = {
     .name = "distribution",
-    .caption = "The curve shows the share of outages that were over by then: the steeper, the more "
-               "predictable. The next chart shows the slowest ones.",
+    .caption = "The steeper the curve, the more predictable the time. The marks belong to the blue "
+               "curve; a wait is the longest of each run.",
+    .place = PLACE_LEAD,
     .fill = fill,
 };

@@ -5,17 +5,15 @@
 #include "sim/analysis/report/chart.h"
 #include "sim/base/statistics.h"
 
-enum { BARS_MAX = 13, FEWEST = 10, WHOLE = 1000 };
+enum { BARS_MAX = 7, FEWEST = 10, WHOLE = 1000 };
 
 static const struct {
     const char *column, *name;
     enum colour colour;
 } phases[PHASE_COUNT] = {
-    {"no_quorum_ms", "no quorum: too few voters ran and were connected", PURPLE},
-    {"detect_ms", "detect: to the first campaign", SKY},
-    {"prevote_ms", "prevote: to the first candidate for real votes", ORANGE},
-    {"vote_ms", "vote: to the election of a leader, failed terms included", VERMILION},
-    {"commit_ms", "commit: to its first commit", GREEN},
+    {"no_quorum_ms", "no quorum", PURPLE}, {"detect_ms", "detect", SKY},
+    {"prevote_ms", "pre-vote", ORANGE},    {"vote_ms", "vote", VERMILION},
+    {"commit_ms", "commit", GREEN},
 };
 
 /* Those whose total is above `from` and at most `to`: these stand for parts of 1,000. */
@@ -29,8 +27,7 @@ struct bar {
 /* Of less than FEWEST cases none has a bar of its own, and equal ones share theirs. */
 static uint32_t find_bars(const struct drawn_samples *totals, struct bar *bars)
 {
-    static const uint32_t ends[BARS_MAX] = {100, 200, 300, 400, 500, 600,  700,
-                                            800, 900, 950, 990, 999, WHOLE};
+    static const uint32_t ends[BARS_MAX] = {250, 500, 750, 900, 990, 999, WHOLE};
     uint32_t count = 0, from = 0;
     uint64_t below = 0;
     for (size_t i = 0; i < BARS_MAX; i++) {
@@ -74,7 +71,7 @@ static void add_up(const struct study *study, const struct group *group, struct 
 static void draw_bars(struct diagram *diagram, const struct bar *bars, uint32_t count)
 {
     enum { NARROW = 20 };
-    for (int phase = PHASE_COUNT - 1; phase >= 0; phase--) {
+    for (int phase = 0; phase < PHASE_COUNT; phase++) {
         double sum = 0;
         for (uint32_t i = 0; i < count; i++)
             sum += bars[i].sums[phase];
@@ -109,10 +106,10 @@ static void fill(const struct study *study, struct diagram *diagram)
     struct drawn_samples totals = source_samples(&study->own, text_of(&metric));
     uint32_t count = find_bars(&totals, bars);
     add_up(study, group, bars);
-    text_add(&diagram->title, "Where the time went %s", group->words);
+    text_add(&diagram->title, "Where the time went");
     chart_note(study, diagram);
-    text_add(&diagram->note, ", n = %s", short_count(totals.count).text);
-    diagram->x.label = "percentile of the time without a leader: the quickest on the left";
+    text_add(&diagram->note, ", %s", group->words);
+    diagram->x.label = "percentile of the total time (%)";
     diagram->y = (struct axis){.label = "mean time", .time = true};
     draw_bars(diagram, bars, count);
     free(totals.items);
@@ -121,8 +118,8 @@ static void fill(const struct study *study, struct diagram *diagram)
 
 const struct chart chart_phases = {
     .name = "phases",
-    .caption =
-        "Each bar is a share of the outages, and its height their mean. The phase that grows to "
-        "the right makes the slow ones slow.",
+    .caption = "Detect lasts until the first campaign, and vote includes failed terms. The phase "
+               "that grows to the right makes the slow cases slow.",
+    .place = PLACE_TIMES,
     .fill = fill,
 };

@@ -1,90 +1,82 @@
-/* How often one term was not enough. */
-#include <stdlib.h>
+/* The highest term over time, in many runs at once. A store has no such history, so the first seeds
+ * run again. */
+#include <inttypes.h>
+#include <math.h>
 
 #include "sim/analysis/report/chart.h"
-#include "sim/base/statistics.h"
 
-/* When none took more, the table says it all. */
-enum { FEWEST = 3, SERIES_MOST = 4 };
+/* A count of events bounds the work: a limit of time would make the page differ between machines.
+ */
+enum { RUNS_MAX = 40, EVENTS_MAX = 2000000, GRAINS = 300 };
 
-/* How many cases took so many terms. */
-struct terms {
-    uint32_t terms;
-    uint64_t count;
-};
-struct tally_of_terms {
-    struct terms *items;
-    size_t count, room;
-    uint64_t all;
-};
-
-static struct tally_of_terms read_terms(const struct study *study, const struct group *group)
+/* Of terms that begin closer together than one can see, only the last has a row. */
+static void add_run(struct diagram *diagram, struct series *series, const struct run *run,
+                    const struct strip *strip)
 {
-    struct tally_of_terms tally = {.count = 0};
-    struct text sql = {0};
-    group_question(study, group, "terms, count(*)", &sql);
-    text_add(&sql, " AND outcome = 'elected' GROUP BY terms ORDER BY terms");
-    sqlite3_stmt *row = store_prepare(study->own.store, "%s", text_of(&sql));
-    while (store_step(study->own.store, row)) {
-        struct terms terms = {(uint32_t)sqlite3_column_int64(row, 0),
-                              (uint64_t)sqlite3_column_int64(row, 1)};
-        tally.items = make_room(tally.items, &tally.room, tally.count + 1, sizeof *tally.items);
-        tally.items[tally.count++] = terms;
-        tally.all += terms.count;
+    const struct term_change *terms;
+    size_t count = strip_terms(strip, &terms);
+    uint64_t grain_ns = run->simulated_ns / GRAINS + 1;
+    double end = value_ms(run->simulated_ns).number;
+    double last = count ? (double)terms[count - 1].term : 0;
+    series_row(series, (double[]){0, 0}, 2);
+    for (size_t i = 0; i < count; i++)
+        if (i + 1 == count || terms[i + 1].at_ns / grain_ns > terms[i].at_ns / grain_ns)
+            series_row(series, (double[]){value_ms(terms[i].at_ns).number, (double)terms[i].term},
+                       2);
+    series_row(series, (double[]){end, last}, 2);
+    diagram->x.to = fmax(diagram->x.to, end);
+    diagram->y.to = fmax(diagram->y.to, last * 1.05);
+}
+
+static uint32_t add_first_runs(const struct study *study, struct diagram *diagram)
+{
+    const struct source *own = &study->own;
+    struct run *run = run_new();
+    struct strip *strip = strip_new();
+    uint32_t count = 0;
+    sqlite3_stmt *row =
+        store_prepare(own->store,
+                      "SELECT seed FROM run WHERE seed BETWEEN %" PRIu64 " AND %" PRIu64
+                      " AND verdict <> 'died' ORDER BY seed LIMIT %d",
+                      own->range.first, own->range.last, RUNS_MAX);
+    for (uint64_t events = study->worst->events; events < EVENTS_MAX && store_step(own->store, row);
+         events += run->events) {
+        run_execute(run, &own->scenario, (uint64_t)sqlite3_column_int64(row, 0),
+                    &(struct run_options){.subscribe = strip_open, .context = strip});
+        add_run(diagram, diagram_add(diagram, SERIES_TRACE, BLUE, count++ ? NULL : "one run"), run,
+                strip);
     }
     sqlite3_finalize(row);
-    text_close(&sql);
-    return tally;
-}
-
-static uint64_t count_above(const struct tally_of_terms *tally, uint32_t terms)
-{
-    uint64_t count = 0;
-    for (size_t i = 0; i < tally->count; i++)
-        count += tally->items[i].terms > terms ? tally->items[i].count : 0;
+    strip_free(strip);
+    run_free(run);
     return count;
-}
-
-/* Points lie a little beside each other, so that no interval covers another. */
-static void add_points(struct diagram *diagram, const struct tally_of_terms *tally,
-                       const struct group *group)
-{
-    struct text name = {0};
-    double aside = (double)diagram->count / 15;
-    text_add(&name, "%s: n = %s", group->words, short_count(tally->all).text);
-    struct series *series =
-        diagram_add(diagram, SERIES_POINTS, (enum colour)diagram->count, text_of(&name));
-    uint64_t above;
-    for (uint32_t terms = 1; (above = count_above(tally, terms)) > 0; terms += 1 + terms / 10) {
-        struct confidence share = rate_interval(above, tally->all);
-        series_row(series,
-                   (double[]){terms + aside, 100 * (double)above / (double)tally->all,
-                              100 * share.low, 100 * share.high},
-                   4);
-        if (diagram->x.to < terms + 0.5)
-            diagram->x.to = terms + 0.5;
-    }
-    text_close(&name);
 }
 
 static void fill(const struct study *study, struct diagram *diagram)
 {
-    text_add(&diagram->title, "Elections that took more than one term");
+    bool epochs = study->sweep.results.epochs;
+    struct text name = {0};
+    diagram->x = (struct axis){.label = "simulated time", .time = true, .to = 1};
+    diagram->y = (struct axis){.label = epochs ? "highest epoch (number)" : "highest term (number)",
+                               .whole = true,
+                               .to = 2.1};
+    uint32_t count = add_first_runs(study, diagram);
+    text_add(&name, "worst run, seed %" PRIu64, study->worst->seed);
+    add_run(diagram, diagram_add(diagram, SERIES_STEPS, VERMILION, text_of(&name)), study->worst,
+            study->strip);
+    chart_faults(study, diagram);
+    text_add(&diagram->title, "%s over time", epochs ? "Epoch" : "Term");
     chart_note(study, diagram);
-    diagram->x = (struct axis){.label = "more terms than", .from = 0.5, .whole = true};
-    diagram->y = (struct axis){.label = "share of elections (%)", .log = true};
-    for (uint32_t i = 0; i < study->group_count && !study->groups[i].partitions; i++) {
-        struct tally_of_terms tally = read_terms(study, &study->groups[i]);
-        if (count_above(&tally, FEWEST) > 0 && diagram->count < SERIES_MOST)
-            add_points(diagram, &tally, &study->groups[i]);
-        free(tally.items);
-    }
+    if (count && count < study->sweep.runs)
+        text_add(&diagram->note, ": the first %u", count);
+    text_close(&name);
 }
 
 const struct chart chart_terms = {
     .name = "terms",
-    .caption = "Each further term means that an earlier one elected no leader. Bars are 95 % "
-               "intervals; the "
-               "scale is logarithmic.",
+    .caption =
+        "Each step is an election. A flat line is a stable cluster and a staircase is churn; "
+        "darker lines are several runs. The worst run's faults are shaded.",
+    .place = PLACE_TERMS,
     .fill = fill,
 };

@@ -1,0 +1,59 @@
+/* How many partitions each broker led during the worst run: a lane for each. */
+#include <inttypes.h>
+
+#include "sim/analysis/report/chart.h"
+#include "sim/show/plot/led.h"
+
+enum { NAME_COLUMNS = 5, LANES_MAX = 10 };
+
+static void add_lanes(const struct study *study, const struct led *led, struct diagram *diagram)
+{
+    struct series *boxes = diagram_add(diagram, SERIES_BOXES, SKY, "leads partitions");
+    struct text counts = {0};
+    for (size_t i = 0; i < led->count; i++) {
+        const struct led_stretch *stretch = &led->stretches[i];
+        double from = value_ms(stretch->from_ns).number,
+               bottom = led->lane_count - stretch->lane - 1;
+        series_row(boxes,
+                   (double[]){from, value_ms(stretch->to_ns).number, bottom,
+                              bottom + .85 * stretch->partitions / led->most},
+                   4);
+        if (stretch->labelled)
+            text_add(&counts, "%.10g %.2f \"%u\"\n", from, bottom + .45, stretch->partitions);
+    }
+    if (counts.count)
+        diagram_add(diagram, SERIES_WORDS, BLACK, NULL)->data = counts;
+    for (uint32_t i = 0; i < led->lane_count; i++) {
+        text_add(&diagram->y.ticks, "%s", i ? ", " : "");
+        draw_quoted(short_name(study->own.scenario.nodes[led->brokers[i]].name, NAME_COLUMNS).text,
+                    &diagram->y.ticks);
+        text_add(&diagram->y.ticks, " %.2f", led->lane_count - i - .55);
+    }
+}
+
+static void fill(const struct study *study, struct diagram *diagram)
+{
+    struct led led = led_read(study->worst, study->strip, LANES_MAX);
+    if (led.count) {
+        text_add(&diagram->title, "Which broker leads how many partitions");
+        text_add(&diagram->note, "the worst run, seed %" PRIu64, study->worst->seed);
+        if (led.omitted)
+            text_add(&diagram->note, "; without %u steadier brokers", led.omitted);
+        diagram->x = (struct axis){.label = "simulated time",
+                                   .time = true,
+                                   .to = value_ms(study->worst->simulated_ns).number};
+        diagram->y = (struct axis){
+            .label = "partitions led by each broker (count)", .lanes = true, .to = led.lane_count};
+        chart_faults(study, diagram);
+        add_lanes(study, &led, diagram);
+    }
+    led_close(&led);
+}
+
+const struct chart chart_brokers = {
+    .name = "brokers",
+    .caption = "The height of a bar is the number of partitions that the broker leads. A broker "
+               "that comes back leads none until leadership is moved to it.",
+    .place = PLACE_TIMES,
+    .fill = fill,
+};

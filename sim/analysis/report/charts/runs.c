@@ -1,0 +1,48 @@
+/* A dot for each run. reports/page.js lets the reader choose one. */
+#include <stdlib.h>
+
+#include "sim/analysis/report/chart.h"
+
+static const struct layer {
+    enum series_kind kind;
+    enum colour colour;
+    const char *name;
+    bool failed;
+} layers[] = {{SERIES_DOTS, BLUE, "passed", false},
+              {SERIES_DOTS, VERMILION, "did not pass", true},
+              {SERIES_RINGS, BLACK, "has a picture", false}};
+
+static void add_layer(struct diagram *diagram, const struct scatter *scatter,
+                      const struct layer *layer)
+{
+    struct series *series = NULL;
+    for (size_t i = 0; i < scatter->count; i++) {
+        const struct dot *dot = &scatter->dots[i];
+        if (layer->kind == SERIES_RINGS ? !dot->kept : dot->failed != layer->failed)
+            continue;
+        series = series ? series : diagram_add(diagram, layer->kind, layer->colour, layer->name);
+        series_row(series, (double[]){(double)dot->seed, dot->ms}, 2);
+    }
+}
+
+static void fill(const struct study *study, struct diagram *diagram)
+{
+    struct scatter scatter = scatter_read(study);
+    text_add(&diagram->title, "Every run");
+    chart_note(study, diagram);
+    if (scatter.hidden)
+        text_add(&diagram->note, "; %s lie under other dots", short_count(scatter.hidden).text);
+    diagram->x = scatter.x;
+    diagram->y = scatter.y;
+    for (size_t i = 0; i < countof(layers); i++)
+        add_layer(diagram, &scatter, &layers[i]);
+    free(scatter.dots);
+}
+
+const struct chart chart_runs = {
+    .name = "runs",
+    .caption = "Click a ring to open the picture of that run, or a dot to copy the command that "
+               "draws it. The arrow keys go from the longest run to the shortest; Enter clicks.",
+    .place = PLACE_SCATTER,
+    .fill = fill,
+};

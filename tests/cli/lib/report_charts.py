@@ -1,0 +1,141 @@
+"""Compares the data files of a report's charts with the JSON of the same sweep.
+
+usage: report_charts.py JSON FOLDER"""
+
+import json
+import math
+import pathlib
+import re
+import shlex
+import sys
+
+REASONS = {
+    "split vote": "split_votes",
+    "voters still in lease": "terms.failed.lease",
+    "log older": "terms.failed.log",
+    "too few answered in time": "terms.failed.unreachable",
+    "overtaken by a higher term": "terms.failed.overtaken",
+    "candidate stopped": "terms.failed.stopped",
+    "priority lower": "terms.failed.priority",
+}
+
+
+def read(chart):
+    """[(name, rows)]; a cell is a number or words."""
+    blocks = (folder / f"{chart}.dat").read_text().split("\n\n\n")
+    cell = lambda text: float(text) if re.fullmatch(r"[-+.e\d]+", text) else text
+    return [
+        (
+            re.findall(r'^# "(.*)": ', block, re.M)[-1],
+            [[cell(text) for text in shlex.split(line)] for line in block.splitlines() if line and line[0] != "#"],
+        )
+        for block in blocks
+    ]
+
+
+def same(drawn, wanted):
+    assert math.isclose(drawn, wanted, rel_tol=1e-6), (drawn, wanted)
+
+
+def total(metric):
+    return round(metrics[metric]["mean"] * metrics[metric]["count"])
+
+
+def main_times():
+    """The name of the curve, and its times as the JSON has them."""
+    causes = results.get("partitions", results)["failover"]["causes"]
+    if causes:
+        return f"{'partitions' if 'partitions' in results else 'cause'}: {causes[0]['cause']}", causes[0]
+    start = metrics["startup.total_ms"]
+    times = {f"{name}_ms": start[key] for name, key in (("p50", "p50"), ("p99", "p99"), ("longest", "max"))}
+    return "cold start", {"count": start["count"], "not_ended": 0, **times}
+
+
+def check_curve(rows, times):
+    assert rows == sorted(rows)
+    same(rows[-1][1], 100 * (times["count"] - times["not_ended"]) / times["count"])
+    for name, percent in ("p50", 50), ("p99", 99), ("longest", 100):
+        if times[f"{name}_ms"] is not None and not times.get(f"{name}_at_least"):
+            same(next(x for x, y in rows if y >= percent - 1e-6), times[f"{name}_ms"])
+
+
+def distribution():
+    series, (cause, times) = dict(read("distribution")), main_times()
+    check_curve(series.pop(cause), times)
+    for name in "p50", "p99", "longest":
+        marks = [(label, rows[0][0]) for label, rows in series.items() if label.startswith(f"{name} ")]
+        assert len(marks) == (times[f"{name}_ms"] is not None and not times.get(f"{name}_at_least")), (name, marks)
+        for label, at in marks:
+            same(at, times[f"{name}_ms"])
+            number, unit = label.split()[1:]
+            assert math.isclose(float(number) * {"ms": 1, "s": 1000}[unit], at, rel_tol=0.006), label
+    if "partitions" in results:
+        check_curve(series["producer wait"], results["failover"]["client_wait"])
+    if "controller" in series:
+        check_curve(series["controller"], results["failover"]["causes"][0])
+
+
+def histogram():
+    cause, times = main_times()
+    bins = dict(read("histogram"))[cause]
+    assert sum(row[3] for row in bins) == times["count"] - times["not_ended"]
+    if not times.get("p50_at_least"):
+        below = sum(row[3] for row in bins if row[1] <= times["p50_ms"])
+        up_to = sum(row[3] for row in bins if row[0] <= times["p50_ms"])
+        assert below < math.ceil(times["count"] / 2) <= up_to, (below, up_to)
+
+
+def failed_terms():
+    wanted = {reason: total(metric) for reason, metric in REASONS.items()}
+    assert sum(wanted.values()) == results["term_churn"]["failed_terms"]["total"]
+    assert (folder / "failed-terms.dat").exists() == any(wanted.values())
+    if any(wanted.values()):
+        (_, bars), (_, labels) = read("failed-terms")
+        assert sorted(row[2] for row in labels) == sorted(f"{reason}: {count:,}" for reason, count in wanted.items())
+        assert [row[1] for row in bars] == sorted(filter(None, wanted.values()), reverse=True)
+
+
+def runs():
+    series = dict(read("runs"))
+    dots = series.get("passed", []) + series.get("did not pass", [])
+    assert sorted(seed for seed, _ in dots) == list(range(1, sweep["runs"] + 1))
+    assert len(series.get("passed", [])) == sweep["verdicts"]["pass"]
+    name = "outage.longest_ms" if sweep["outages"]["count"] else "startup.total_ms"
+    wanted = metrics["produce.stall_ms" if "partitions" in results else name]
+    same(max(ms for _, ms in dots), wanted["max"])
+    same(sum(ms for _, ms in dots) / len(dots), wanted["mean"])
+    pictures = sorted(int(re.search(r"seed(\d+)", path.name)[1]) for path in (folder / "runs").iterdir())
+    assert [seed for seed, _ in series["has a picture"]] == pictures
+
+
+def terms():
+    last = [rows[-1][1] for name, rows in read("terms") if name in ("one run", "")]
+    wanted = metrics["term.last"]
+    assert len(last) == min(sweep["runs"], 40) and wanted["min"] <= min(last) <= max(last) <= wanted["max"], last
+    assert len(last) < sweep["runs"] or sum(last) == total("term.last")
+
+
+def phases():
+    """The bars, weighted by their shares, add up to the mean of each phase."""
+    if main_times()[1]["count"] != 400:  # whose bars hold exactly their shares
+        return
+    for name, rows in read("phases"):
+        mean = sum(share * (row[3] - row[2]) for share, row in zip([0.25, 0.25, 0.25, 0.15, 0.1], rows, strict=True))
+        same(mean, metrics[f"failover[crash].{name.replace('-', '')}_ms"]["mean"])
+
+
+def brokers():
+    """kraft-zone-lost has six partitions: all have a leader at the end, and two lose theirs on the way."""
+    assert (folder / "brokers.dat").exists() == ("partitions" in results)
+    if "partitions" in results:
+        boxes = dict(read("brokers"))["leads partitions"]
+        unit = min(top - bottom for _, _, bottom, top in boxes)
+        led = lambda ms: round(sum(top - bottom for start, end, bottom, top in boxes if start <= ms < end) / unit)
+        lost = main_times()[1]["count"] // sweep["runs"]
+        assert [led(11000), led(15000), led(69000)] == [6, 6 - lost, 6]
+
+
+sweep, folder = json.load(open(sys.argv[1])), pathlib.Path(sys.argv[2])
+metrics, results = sweep["metrics"], sweep["results"]
+for check in distribution, histogram, failed_terms, runs, terms, phases, brokers:
+    check()

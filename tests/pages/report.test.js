@@ -1,0 +1,170 @@
+/* Reports as a browser shows them: on a desktop and on a phone, light and dark.
+ * SHOTS=FOLDER keeps a screenshot of each. */
+import assert from 'node:assert/strict';
+import {spawnSync} from 'node:child_process';
+import {mkdtempSync, readFileSync, rmSync, statSync, writeFileSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {after, before, test} from 'node:test';
+import {pathToFileURL} from 'node:url';
+import {chromium} from 'playwright-core';
+
+const {RAFTSIM, CHROMIUM, SHOTS} = process.env, top = new URL('../..', import.meta.url);
+const scenarios = {'leader-crash': 10000, 'half-link': 100, 'cloudflare-2020': 100, 'kraft-broker-crash': 50,
+  'kraft-zone-lost': 50};
+let browser, folder;
+
+before(async () => {
+  folder = mkdtempSync(join(tmpdir(), 'raftsim-reports-'));
+  browser = await chromium.launch({executablePath: CHROMIUM});
+});
+after(async () => {
+  await browser?.close();
+  rmSync(folder, {recursive: true});
+});
+
+/* The path that the command prints first. */
+function raftsim(...words) {
+  const {stdout, stderr, status} = spawnSync(RAFTSIM, words, {cwd: top, encoding: 'utf8'});
+  assert.ok(status <= 1 && stdout.includes('.html\n'), stderr);
+  return stdout.split('\n')[0];
+}
+
+const made = {};
+const report = name => made[name] ??=
+  raftsim('report', `scenarios/${name}.json`, '--runs', `${scenarios[name]}`, '--out', join(folder, name));
+
+/* `wrong`: errors, dialogs, and requests for anything but pages of the report. */
+async function open(path, width = 1200, colorScheme = 'light') {
+  const page = await browser.newPage({viewport: {width, height: 800}, colorScheme,
+    permissions: ['clipboard-read', 'clipboard-write']});
+  page.wrong = [];
+  page.on('console', message => page.wrong.push(message.text()));
+  page.on('pageerror', error => page.wrong.push(error.message));
+  page.on('dialog', dialog => page.wrong.push(`dialog: ${dialog.message()}`) && dialog.dismiss());
+  page.on('request', request => /^file:.*\.(html|svg)$/.test(request.url()) || page.wrong.push(request.url()));
+  await page.goto(pathToFileURL(path).href);
+  return page;
+}
+
+/* In the browser: labels that overlap, leave their chart or are too small, and whatever sticks out. */
+function flaws() {
+  const found = [], SLACK = 1.5, LEAST_PIXELS = 11;
+  for (const svg of document.querySelectorAll('svg')) {
+    const frame = svg.getBoundingClientRect();
+    const labels = [...svg.querySelectorAll('text')].filter(text => frame.width && text.textContent.trim())
+      .map(text => ({words: text.textContent.trim(), box: text.getBoundingClientRect(),
+        pixels: parseFloat(getComputedStyle(text).fontSize) * Math.hypot(text.getScreenCTM().a, text.getScreenCTM().b)}));
+    labels.forEach(({words, box, pixels}, index) => {
+      if (pixels < LEAST_PIXELS) found.push(`"${words}" has ${pixels} px`);
+      if (box.left < frame.left - SLACK || box.right > frame.right + SLACK || box.top < frame.top - SLACK ||
+          box.bottom > frame.bottom + SLACK) found.push(`"${words}" leaves its chart`);
+      for (const {words: other, box: near} of labels.slice(0, index))
+        if (Math.min(box.right, near.right) > Math.max(box.left, near.left) &&
+            Math.min(box.bottom, near.bottom) - Math.max(box.top, near.top) > SLACK)
+          found.push(`"${words}" overlaps "${other}"`);
+    });
+  }
+  for (const details of document.querySelectorAll('details')) details.open = true;
+  for (const element of document.querySelectorAll('body :not(svg, svg *)'))
+    if (element.getBoundingClientRect().right > innerWidth + SLACK ||
+        (element.clientWidth && element.scrollWidth > element.clientWidth + SLACK))
+      found.push(`<${element.localName}> sticks out: ${element.textContent.trim().slice(0, 50)}`);
+  return found;
+}
+
+for (const name of Object.keys(scenarios)) {
+  for (const width of [1200, 390])
+    for (const scheme of ['light', 'dark'])
+      test(`${name} at ${width} px, ${scheme}: no label overlaps or is too small, and nothing sticks out`, async () => {
+        const page = await open(report(name), width, scheme);
+        if (SHOTS) await page.screenshot({path: join(SHOTS, `${name}-${width}-${scheme}.png`), fullPage: true});
+        assert.ok(await page.locator('svg:visible').count() >= 4);
+        assert.deepEqual([...await page.evaluate(flaws), ...page.wrong], []);
+        await page.close();
+      });
+
+  test(`the first screen of ${name} has the verdict, the three results and the marked curve`, async () => {
+    const page = await open(report(name)), curve = page.locator('svg:visible').first();
+    assert.deepEqual(await page.locator('.tile h2').allTextContents(), ['Convergence', 'Term churn', 'Failover']);
+    for (const part of [page.locator('.verdict'), page.locator('.tiles'), curve]) {
+      const {y, height} = await part.boundingBox();
+      assert.ok(y + height <= 800, `it ends at ${y + height} px`);
+    }
+    const median = await page.locator('.tile dd').last().textContent(), words = await curve.textContent();
+    assert.ok(words.includes(`p50 ${median}`) && words.includes('longest '), words);
+    await page.close();
+  });
+
+  test(`no label of the plot of ${name} overlaps another`, async () => {
+    const drawn = raftsim('plot', `scenarios/${name}.json`, '--out', join(folder, 'plots'));
+    const page = await open(drawn.replace(/html$/, 'svg'));
+    await page.setViewportSize({width: 1200, height: 1600}); // an SVG shrinks to fit
+    assert.deepEqual(await page.evaluate(flaws), []);
+    await page.close();
+  });
+}
+
+test('the measurement finds labels that overlap, and a table that is too wide', async () => {
+  const page = await open(report('half-link'), 390);
+  await page.evaluate(() => {
+    const label = document.querySelector('svg + svg text');
+    label.after(label.cloneNode(true));
+    document.querySelector('table').style.minWidth = '500px';
+  });
+  assert.match((await page.evaluate(flaws)).join('\n'), /overlaps[^]*sticks out/);
+  await page.close();
+});
+
+test('the report of 10,000 seeds is below 3 MB and has a dot for each', async () => {
+  const path = report('leader-crash'), page = await open(path);
+  assert.ok(statSync(path).size < 3e6, `${statSync(path).size} bytes`);
+  assert.equal(await page.locator('.scatter').evaluate(box => JSON.parse(box.dataset.chart).runs.length), 10000);
+  await page.close();
+});
+
+const clipboard = page => page.evaluate(() => navigator.clipboard.readText());
+
+for (const width of [1200, 390])
+  test(`at ${width} px a click on a ring that gnuplot drew opens the picture of that run`, async () => {
+    const page = await open(report('leader-crash'), width), svg = page.locator('.scatter svg:visible');
+    await svg.scrollIntoViewIfNeeded();
+    const ring = await svg.locator('g:has(> title:text-is("has a picture")) use').first().boundingBox();
+    const [x, y] = [ring.x + ring.width / 2, ring.y + ring.height / 2];
+    await page.mouse.move(x, y);
+    const cursor = await page.locator('.cursor').boundingBox();
+    assert.ok(Math.hypot(cursor.x + cursor.width / 2 - x, cursor.y + cursor.height / 2 - y) < 2);
+    const [, seed] = /^Seed (\d+)/.exec(await page.getByRole('status').textContent());
+    await page.mouse.click(x, y);
+    await page.waitForURL(new RegExp(`runs/leader-crash-seed${seed}.html`));
+    await page.locator('canvas#picture').waitFor();
+    await page.close();
+  });
+
+test('a click on another dot copies the command that draws it', async () => {
+  const page = await open(report('leader-crash'));
+  await page.locator('.scatter svg:visible').click();
+  await page.getByText('Copied the command').waitFor();
+  const [, seed] = /seed (\d+)/.exec(await page.getByRole('status').textContent());
+  assert.equal(await clipboard(page), `raftsim plot scenarios/leader-crash.json --seed ${seed}`);
+  await page.close();
+});
+
+test("the keyboard does both, and a user's words stay words", async () => {
+  const odd = `</script><img src=x onerror=alert(1)> '"$& {{body}}`, file = join(folder, `<b>'$&.json`);
+  const scenario = JSON.parse(readFileSync(new URL('scenarios/leader-crash.json', top)));
+  writeFileSync(file, JSON.stringify({...scenario, name: odd}));
+  const page = await open(raftsim('report', file, '--runs', '30', '--set', `description=${odd}`, '--out', join(folder, 'odd')));
+  assert.equal(await page.locator('h1').textContent(), odd);
+  await page.locator('.scatter figure').focus();
+  await page.keyboard.press('End');
+  await page.keyboard.press('Enter');
+  await page.getByText('Copied the command').waitFor();
+  const words = spawnSync('sh', ['-c', `printf '%s\\n' ${await clipboard(page)}`], {encoding: 'utf8'}).stdout.split('\n');
+  assert.deepEqual(words.slice(1, 5), ['plot', `<b>'$&.json`, '--set', `description=${odd}`]);
+  assert.deepEqual(page.wrong, []);
+  await page.keyboard.press('Home');
+  await page.keyboard.press('Enter');
+  await page.locator('canvas#picture').waitFor();
+  await page.close();
+});
