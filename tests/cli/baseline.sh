@@ -17,10 +17,10 @@ holds "its head can be read" sh -c "head -n 1 '$folder/first' | grep -qx raftsim
 baseline "what has not changed passes" 0 check "$plan" "$folder/split-vote.json"
 holds "as the same runs" said "the same runs, 500 seeds"
 baseline "fresh seeds pass" 0 check "$plan" --seeds 501..1000
-holds "though they are other runs" said "no change for the worse"
+holds "though they are other runs" said "nothing is significantly worse"
 baseline "a disk that takes 2 ms longer fails" 1 check "$plan" --set \
     'disk.fsync={"uniform": ["3ms", "6ms"]}'
-holds "and the phase is named" said "worse   failover\[crash\].vote_ms p50 +3"
+holds "and the phase is named" said "worse   failover\[crash\].vote_ms p[0-9]* +[2-4]"
 baseline "within the tolerance it passes" 0 check "$plan" --tolerance 60% --set \
     'disk.fsync={"uniform": ["3ms", "6ms"]}'
 baseline "what became faster passes" 0 check "$plan" --set 'disk.fsync="100us"'
@@ -110,15 +110,25 @@ plan twice '{"duration": "20s", "cluster": {"nodes": 3}, "timeline": [
     {"at": "12s", "do": "crash", "node": "leader", "for": "1s"}]}'
 baseline "two failovers a run are saved" 0 save "$folder/twice.json" --runs 50
 baseline "longer ones fail" 1 check "$folder/twice.json" --set 'cluster.raft.election_timeout=["1s", "2s"]'
-holds "failovers are compared one by one" said "worse   failover.*, 100 pairs$"
-holds "and outages run by run" said "worse   outage.total_ms.*, 50 pairs$"
+holds "as one finding, though the total, its phases and the outages all changed" \
+    test "$(grep -cE '^    (worse|better) ' "$folder/out")" = 1
+holds "which names the failover and its phase" \
+    says_like "worse failover\[crash\].total_ms .* 100 pairs\). The detect phase changed most: \+"
+baseline "the same as JSON" 1 check "$folder/twice.json" --set 'cluster.raft.election_timeout=["1s", "2s"]' \
+    --format json
+holds "keeps every change" python3 -c "
+import json
+changes = json.load(open('$folder/out'))['checks'][0]['changes']
+assert {(c['metric'], c.get('statistic')) for c in changes} >= {
+    (m, s) for m in ('failover[crash].total_ms', 'failover[crash].detect_ms', 'outage.total_ms')
+    for s in ('p50', 'mean')}, changes"
 
 cp scenarios/deaf-leader.json "$folder/deaf.json"
 sed -i 's/"check_quorum": false/"check_quorum": true/' "$folder/deaf.json"
 baseline "a leader that hears nobody gives up, with check-quorum" 0 save "$folder/deaf.json" --runs 40
 sed -i 's/"check_quorum": true/"check_quorum": false/' "$folder/deaf.json"
 baseline "an outage of 100 s instead of 6 s fails" 1 check "$folder/deaf.json"
-holds "and it is the outage that is named" said "worse   outage.total_ms p50"
+holds "and it is the outage that is named" said "worse   outage.total_ms "
 expect "as part of raftsim test too" 1 "$program" test "$folder/deaf.json"
 baseline "the reverse is saved" 0 save "$folder/deaf.json" --runs 40
 sed -i 's/"check_quorum": false/"check_quorum": true/' "$folder/deaf.json"

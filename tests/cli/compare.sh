@@ -20,7 +20,7 @@ slower=(--format json --set 'disk.fsync={"uniform": ["1.334ms", "4.334ms"]}')
 if at_full_speed; then
     compare "a millisecond is found" 0 --seeds 1..10000 "${slower[@]}"
     holds "the change of the median is 1 ms" json "0.8 <= c['changes']['p50']['change'] <= 1.2"
-    holds "by pairs it is sure" json "0 < c['changes']['p50']['low'] and c['changes']['p50']['high'] < 2"
+    holds "by pairs it is significant" json "0 < c['changes']['p50']['low'] and c['changes']['p50']['high'] < 2"
     holds "without pairs it would not be" \
         json "c['changes']['p50']['unpaired_low'] < 0 < c['changes']['p50']['unpaired_high']"
 fi
@@ -110,7 +110,7 @@ plan quiet '{"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "etcd
     "timeline": [{"at": "1ms", "do": "campaign", "node": "n2"}]}'
 plan=$folder/quiet.json
 compare "pre-vote delays the first election by a round trip" 0 --runs 30 --set cluster.raft.pre_vote=true
-holds "which is no verdict" says "THE SAME: no sure change is above 100 ms"
+holds "which is no verdict" says "THE SAME: no significant change is above 100 ms"
 compare "unless that metric is asked for" 0 --runs 30 --set cluster.raft.pre_vote=true --metric startup.total_ms
 holds "then it is" says "B IS WORSE"
 compare "a follower that is cut off" 0 --runs 30 --set cluster.raft.pre_vote=true \
@@ -125,6 +125,52 @@ holds "is counted, whatever the metric" says "Under B, 30 of 30 runs end without
 
 plan=scenarios/leader-crash.json
 compare "a timeout that is a tick longer" 0 --runs 30 --set cluster.raft.election_ticks=11 --tolerance 30%
-holds "is within a tolerance of 30 %" says "THE SAME: no sure change is above the tolerance of 30 %"
+holds "is within a tolerance of 30 %" says "THE SAME: no significant change is above the tolerance of 30 %"
 compare "one that is twice as long" 0 --runs 30 --set cluster.raft.election_ticks=20 --tolerance 30%
 holds "is not" says "B IS WORSE"
+
+# ---- the three results ----
+
+# B's longer timeout makes compare measure its outages by A's; its results must still be sweep's.
+same_as_sweep() # scenario, B's change
+{
+    local three='^(Convergence|Term churn|Failover) '
+    "$program" compare "$1" --set "$2" --runs 3 --jobs 1 | head -n 12 >"$folder/head"
+    grep -qE '^[A-Z][A-Z ]+:' <(head -n 1 "$folder/head") && fits "$folder/head" &&
+        [ "$(grep -cE "$three" "$folder/head")" -eq 3 ] || { cat "$folder/head"; return 1; }
+    "$program" compare "$1" --set "$2" --runs 3 --jobs 1 --format json >"$folder/both"
+    "$program" sweep "$1" --runs 3 --jobs 1 --format json >"$folder/A"
+    "$program" sweep "$1" --set "$2" --runs 3 --jobs 1 --format json >"$folder/B"
+    python3 -c "
+import json
+read = lambda name: json.load(open('$folder/' + name))['results']
+assert read('both') == {'A': read('A'), 'B': read('B')} and read('A') != read('B')"
+}
+for name in leader-crash half-link cloudflare-2020 kraft-broker-crash kraft-zone-lost; do
+    holds "$name: 12 lines hold the verdict and the three results, which are those of sweep" \
+        same_as_sweep "$(find scenarios -name "$name.json")" 'disk.fsync="9ms"'
+done
+holds "also where a longer timeout hides an outage" \
+    same_as_sweep scenarios/stalled-disk-leader.json cluster.raft.election_ticks=60
+compare "a summary is written" 0 --runs 30 --set cluster.raft.election_ticks=20 --summary "$folder/comment.md"
+holds "with the verdict, the three results and then the sides" test \
+    "$(grep -oE '^(\*\*B IS WORSE|\| (Convergence|Term churn|Failover)|- \*\*A)' "$folder/comment.md" | tr -d '\n')" = \
+    '**B IS WORSE| Convergence| Term churn| Failover- **A'
+
+# ---- CSV ----
+
+csv=(--runs 5 --set cluster.raft.election_ticks=20 --both 'name="=1+1, \"x\""')
+"$program" compare "$plan" "${csv[@]}" --format json >"$folder/both"
+compare "runs are written as CSV" 0 "${csv[@]}" --format csv
+holds "a row for each, with the values behind the JSON, and a formula as text" python3 -c "
+import csv, json
+rows = list(csv.DictReader(open('$folder/out', newline='')))
+mean = json.load(open('$folder/both'))['comparisons'][0]['changes']['mean']
+assert [(r['seed'], r['side']) for r in rows] == [(str(seed), side) for seed in range(1, 6) for side in 'AB']
+assert all(r['verdict'] == 'pass' and r['harms'] == '' and r['scenario'] == '\'=1+1, \"x\"' for r in rows), rows
+for side in 'ab':
+    times = [float(r['failover[crash].total_ms.max']) for r in rows if r['side'] == side.upper()]
+    assert abs(sum(times) / 5 - mean[side]) < 1e-3"
+expect "runs that broke safety are too" 3 "$program" compare "$folder/unsafe.json" --runs 1 --set seed=2 --format csv
+holds "with their verdict and harm" said '^A,[^,]*,,1,safety[a-z_-]*,safety'
+compare "another format is refused" 2 --set seed=2 --format xml

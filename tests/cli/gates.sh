@@ -113,7 +113,7 @@ gate "a harm that the scenario expects is compared too" 1 power "${lose[@]}" --b
     --metric term.last --summary "$folder/comment.md"
 holds "  whatever the metric, and comes first" opens_with "^B IS WORSE: acknowledged data lost (expected)"
 holds "  also in the summary" opens_with "B IS WORSE: acknowledged data lost" "$folder/comment.md"
-tells "  with the expectation that B misses" "expectations missed (produce.lost) in 20 of 20 runs, under A in none"
+tells "  with the expectation that B misses" "checks failed (produce.lost) in 20 of 20 runs, under A in none"
 holds "  within 80 columns" fits
 gate "a harm of both sides passes" 0 power --both "${lose[1]}"
 holds "  but is named" opens_with "^BOTH SIDES HAVE HARM: acknowledged data lost"
@@ -129,7 +129,7 @@ plan calm "{\"duration\": \"12s\", $etcd, \"sweep\": {\"seeds\": \"1..30\"}, \"c
     {\"every\": \"100ms\", \"one_at_a_time\": true}}], \"timeline\": [{\"at\": \"5s\", \"do\": \"transfer\", \"to\": \"follower\"}]}"
 gate "a missed expectation alone is worse" 1 calm --both 'expect={"command.acked": ">= 60"}' \
     --set network.latency=40ms --tolerance 90%
-holds "  and is named" opens_with "^B IS WORSE: expectations missed (command.acked)"
+holds "  and is named" opens_with "^B IS WORSE: checks failed (command.acked)"
 
 expect "a cure of the failure that a scenario expects" 0 "$program" compare scenarios/deaf-leader.json --runs 100 \
     --set cluster.raft.check_quorum=true
@@ -204,4 +204,4 @@ holds "  and does not recommend those" json "any(c['flaw'] == 'harm' for c in pa
     [c['timeout_ms'] >= 300 and not c['adds_harms'] for c in page['candidates'] if c['recommended']] == [True]"
 expect "tune takes a scenario that loses its quorum" 0 "$program" tune "$folder/calm.json" --runs 100 --budget 100ms \
     --set 'timeline=[{"at": "5s", "do": "crash", "node": ["n1", "n2"]}]'
-tells "  and names that" "HARM The scenario as it is has a harm: no working leader at the end"
+tells "  and names that" "HARM With its current timeouts the scenario has a harm: no working leader at the end"

@@ -173,7 +173,7 @@ expect "a failover that never happened misses its expectation" 1 "$program" swee
 holds "with a reason instead of null" said "MISSED.*<= 3s  *no failover happened"
 expect "a matrix of two metrics" 0 "$program" compare "$plan" --runs 20 \
     --matrix cluster.raft.pre_vote=false,true --metric failover.total_ms --metric availability
-holds "shows A in the unit of each" said "as it is  *0\\.[0-9]\\{5\\}"
+holds "shows A in the unit of each" said "unchanged  *0\\.[0-9]\\{5\\}"
 
 lost() { echo "timeline=[{\"at\": \"3s\", \"do\": \"crash\", \"node\": \"all\", \"for\": \"$1\"},
     {\"at\": \"9s\", \"do\": \"crash\", \"node\": \"all\"}]"; }
@@ -205,7 +205,7 @@ if command -v sqlite3 >/dev/null; then
     "$program" sweep "$plan" --runs 40 --store "$folder/older.db" --format json |
         python3 -c "import json, sys; print(json.load(sys.stdin)['outages'])" >"$folder/derived"
     holds "an older store tells its outages from its episodes" cmp "$folder/counted" "$folder/derived"
-    holds "and stays as it is" cmp "$folder/before.db" "$folder/older.db"
+    holds "and stays unchanged" cmp "$folder/before.db" "$folder/older.db"
     sqlite3 "$folder/shared.db" "UPDATE sweep SET tables = '0'"
     expect "a shard that an older store has is read" 0 "$program" sweep "$plan" --runs 40 --shard 1/4 \
         --store "$folder/shared.db"

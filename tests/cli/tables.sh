@@ -31,7 +31,7 @@ holds "outages of partitions have no intervals" [ "$(sweep_total | wc -w)" -eq 4
 # With these seeds the median is worse at 95 % but not at 99 %.
 expect "a comparison" 0 "$program" compare scenarios/leader-crash.json --runs 200 \
     --set cluster.raft.pre_vote=false --summary "$folder/summary.md"
-marks() { tr -d '|' <"$1" | awk '$1 ~ /^(p[0-9]+|mean)$/ { print $1, /worse/, /better/ }' | xargs; }
+marks() { tr -d '|' <"$1" | awk '$1 ~ /^(p[0-9]+|mean)$/ && $2 ~ /^[0-9]/ { print $1, /worse/, /better/ }' | xargs; }
 holds "marks the same rows in the terminal and in Markdown" \
     [ "$(marks "$folder/out")" = "$(marks "$folder/summary.md")" ]
 holds "leaves a change unmarked that only its 95 % interval shows" said '^  p50 .*\[[0-9.]*, [0-9.]*\]$'

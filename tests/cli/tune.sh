@@ -15,7 +15,8 @@ sys.exit(not ($1))"
 }
 
 tune "etcd's timeouts are tuned to a local network" 0 $plan "${quick[@]}"
-holds "the recommendation comes first" said "^RECOMMENDED: election timeout 150-285 ms, heartbeat 15 ms"
+holds "the recommendation comes first" sh -c "
+    head -n 1 '$folder/out' | grep -q '^RECOMMENDED: election timeout 150-285 ms, heartbeat 15 ms'"
 holds "as flags" said "--set cluster.raft.tick=15ms --set cluster.raft.election_ticks=10"
 holds "as JSON" said '"tick": "15ms", "election_ticks": 10, "heartbeat_ticks": 1'
 holds "and as etcd has it" said "heartbeat-interval = 15 ms, election-timeout = 150 ms"
@@ -27,7 +28,7 @@ fi
 
 tune "after three crashes" 0 $plan --seeds 1..3 --budget 100ms
 holds "nothing is said of a hundred" sh -c "
-    grep -q 'Failovers after 3 crashes' '$folder/out' && ! grep -q 'Of 100 failovers' '$folder/out'"
+    grep -q 'Longest of 3' '$folder/out' && ! grep -q 'Failover p99' '$folder/out'"
 tune "timeouts of many seconds" 0 $plan --seeds 1..500 --budget 100ms --set cluster.raft.tick=1s
 holds "keep to their columns" python3 -c "
 lines = open('$folder/out').read().split('\n')

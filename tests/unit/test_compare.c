@@ -265,7 +265,7 @@ static const struct {
      {.a = {3000}, .b = {1000}},
      2,
      WORTH_MIXED,
-     "MIXED: p99 falls by 2000 ms"},
+     "MIXED: p99 falls by 2 s"},
     {"half change either way",
      {.a = {500}, .b = {700}},
      {.a = {700}, .b = {500}},

@@ -2,8 +2,8 @@
  * harms, missed expectations and values of the metrics that are gated. A check runs the same seeds
  * of the scenario as it is now.
  *
- * A check fails only on a change for the worse that is both sure and larger than is tolerated, and
- * only if the scenario causes it. To know that, it also runs the saved scenario: if neither its
+ * A check fails only on a change for the worse that is both significant and above the tolerance,
+ * and only if the scenario causes it. To know that, it also runs the saved scenario: if neither its
  * runs nor its values are the saved ones, the model has changed, and the check is undecided. */
 #ifndef SIM_ANALYSIS_BASELINE_BASELINE_H
 #define SIM_ANALYSIS_BASELINE_BASELINE_H
@@ -71,7 +71,12 @@ void baseline_close(struct baseline *baseline);
 
 /* ---- judge.c ---- */
 
-/* A change that is sure. */
+/* What a change is about; the changes of one subject are printed as one finding. */
+enum subject { SUBJECT_HARMS, SUBJECT_PARTITIONS, SUBJECT_ELECTIONS, SUBJECT_OTHER, SUBJECTS };
+/* How much of its subject a metric measures. */
+enum extent { EXTENT_WHOLE, EXTENT_PHASE, EXTENT_RATE };
+
+/* A significant change. */
 struct alarm {
     const char *metric, *statistic; /* loans of runs */
     double a, b, share;             /* share: change / a; infinite when a is 0 */
@@ -79,8 +84,12 @@ struct alarm {
     uint64_t pairs;                 /* that were compared */
     bool worse;
     bool neutral;      /* neither worse nor better */
-    bool of_harm;      /* `metric` is the name of a row of `harms` */
     bool of_elections; /* it is a time of elections, or a rate */
+    bool in_ms;
+    enum subject subject; /* of HARMS, `metric` is the name of a row of `harms` */
+    enum extent extent;
+    const char *phase; /* of a sum of phases: the one that moved most in its direction; or NULL */
+    double phase_ms;   /* the mean change of that phase */
 };
 
 struct judgement {
@@ -93,6 +102,9 @@ struct judgement {
 };
 
 /* ---- check.c ---- */
+
+/* The sides of a check. */
+enum { SAVED_VALUES, NOW, SAVED_AGAIN };
 
 struct baseline_check {
     /* Given by the caller. */
@@ -119,7 +131,8 @@ bool baseline_exists(const char *scenario);
 bool baseline_check_open(struct baseline_check *check, struct error *error);
 /* All runs are over: judges them. */
 void baseline_check_judge(struct baseline_check *check, double tolerance);
-/* Harms, settings that were not judged, and changes that are sure; indented by 4. */
+/* Harms, settings that were not judged, and a finding for each subject that changed; indented by
+ * 4. In findings.c. */
 void baseline_write_changes(const struct baseline_check *check, struct doc *doc);
 void baseline_check_close(struct baseline_check *check);
 

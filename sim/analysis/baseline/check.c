@@ -1,4 +1,3 @@
-#include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -6,8 +5,6 @@
 
 #include "sim/analysis/baseline/baseline.h"
 #include "sim/base/json.h"
-
-enum { SAVED_VALUES, NOW, SAVED_AGAIN };
 
 bool baseline_exists(const char *scenario)
 {
@@ -217,78 +214,4 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
         check->why = doubt_of(check);
     if (check->why)
         check->verdict = VERDICT_UNDECIDED;
-}
-
-/* ---- in words ---- */
-
-static void add_share(struct text *text, const struct alarm *alarm)
-{
-    if (isinf(alarm->share) || isinf(alarm->bounds.high))
-        text_add(text, "%s -> %s", short_number(alarm->a, 1).text, short_number(alarm->b, 1).text);
-    else if (!alarm->statistic)
-        text_add(text, "%.2f %% -> %.2f %%", 100 * alarm->a, 100 * alarm->b);
-    else
-        text_add(text, "%+.1f %% [%.1f, %.1f], %s -> %s", 100 * alarm->share,
-                 floor(1000 * alarm->bounds.low) / 10, ceil(1000 * alarm->bounds.high) / 10,
-                 short_number(alarm->a, 1).text, short_number(alarm->b, 1).text);
-}
-
-/* The changes of one worth: harms first, the gravest first. SAME: the harms that remain. */
-static void write_changes(const struct judgement *judgement, enum worth worth, struct doc *doc)
-{
-    const struct harm_comparison *harms = &judgement->harms;
-    char label[16];
-    snprintf(label, sizeof label, "    %s", worth == WORTH_SAME ? "harm" : worth_name(worth));
-    for (uint32_t row = 0; row < HARM_ROWS; row++) {
-        const struct harm_change *change = &harms->rows[row];
-        if (change->worth != worth || (worth == WORTH_SAME && !change->runs[1]))
-            continue;
-        struct text *text = doc_paragraph(doc, label, 12);
-        harm_change_text(harms, row, "in the baseline", text);
-        if (change->runs[1] || change->against[1])
-            text_add(text, "; see seed %" PRIu64, change->seed);
-    }
-    for (uint32_t i = 0; i < judgement->alarm_count; i++) {
-        const struct alarm *alarm = &judgement->alarms[i];
-        if (alarm->of_harm || worth != (alarm->neutral ? WORTH_DIFFERS
-                                        : alarm->worse ? WORTH_WORSE
-                                                       : WORTH_BETTER))
-            continue;
-        struct text *text = doc_text(doc);
-        text_add(text, "%-11s %s %s ", label, alarm->metric,
-                 alarm->statistic ? alarm->statistic : "");
-        add_share(text, alarm);
-        text_add(text, ", %s pairs\n", short_count(alarm->pairs).text);
-    }
-}
-
-static void write_lacks(const struct baseline_check *check, struct doc *doc)
-{
-    uint32_t lacks = check->runs->sides[SAVED_VALUES].lacks;
-    if (!lacks)
-        return;
-    struct text *text = doc_paragraph(doc, "    note", 12);
-    text_add(text, "the baseline lacks ");
-    if (check->baseline.row_count == 0)
-        text_add(text, "the harms and missed expectations of its runs");
-    for (const char *gap = ""; check->baseline.row_count && lacks; lacks &= lacks - 1, gap = ", ")
-        text_add(text, "%s%s", gap, harm_row_name((uint32_t)__builtin_ctz(lacks)));
-    text_add(text, check->model_changed ? ", and this raftsim cannot repeat those runs"
-                                        : "; the saved scenario was run again to get them");
-}
-
-void baseline_write_changes(const struct baseline_check *check, struct doc *doc)
-{
-    static const enum worth order[] = {WORTH_WORSE, WORTH_UNSURE, WORTH_SAME, WORTH_BETTER,
-                                       WORTH_DIFFERS};
-    const struct judgement *judgement = &check->judgement;
-    if (check->model_changed && judgement->alarm_count > 0)
-        doc_print(doc,
-                  check->runs->side_count > SAVED_AGAIN
-                      ? "    the saved scenario against this one, both in this raftsim:\n"
-                      : "    the same scenario in the raftsim that saved it, against this one:\n");
-    unexercised_text(&judgement->unexercised, doc_paragraph(doc, "    unsure", 12));
-    for (size_t i = 0; i < countof(order); i++)
-        write_changes(judgement, order[i], doc);
-    write_lacks(check, doc);
 }

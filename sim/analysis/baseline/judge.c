@@ -46,23 +46,56 @@ static bool has_changed(const struct comparison *c, int row, double tolerance)
     return way == (values[1] > values[0] ? 1 : -1);
 }
 
+/* A metric that the user added with --metric is usually a subject of its own. */
+static enum subject subject_of(const struct comparison *c, enum extent *extent)
+{
+    const struct asked_metric *asked = &c->runs->metrics[c->metric];
+    *extent = EXTENT_WHOLE;
+    for (uint32_t i = 0; c->has_terms && i < PHASE_COUNT; i++)
+        if (c->phases[i] == c->metric)
+            *extent = EXTENT_PHASE;
+    if (c->has_phases || *extent == EXTENT_PHASE || c->metric == c->outages)
+        return SUBJECT_ELECTIONS;
+    bool waits = asked->ref.metric->kind == METRIC_PARTITION ||
+                 strcmp(asked->name, "partition.unavailable_ms") == 0 ||
+                 strcmp(asked->name, "produce.stall_ms") == 0;
+    return waits ? SUBJECT_PARTITIONS : SUBJECT_OTHER;
+}
+
+static void find_phase(struct alarm *alarm, const struct comparison *c)
+{
+    double way = alarm->b > alarm->a ? 1 : -1;
+    for (enum phase phase = 0; c->has_phases && c->all.pairs && phase < PHASE_COUNT; phase++) {
+        double mean_ms = c->all.phases[phase] / (double)c->all.pairs;
+        if (way * mean_ms > way * alarm->phase_ms) {
+            alarm->phase = phase_words(phase);
+            alarm->phase_ms = mean_ms;
+        }
+    }
+}
+
 static void add_change(struct judgement *judgement, const struct comparison *c, int row)
 {
+    const struct asked_metric *asked = &c->runs->metrics[c->metric];
     const struct change *change = &c->changes[row];
     double a = fabs(change->a.number);
     enum worth worth = worth_of_move(c, change->gap.number > 0);
     struct confidence none = {-INFINITY, INFINITY};
     struct confidence share = {fmax(change->paired.low / a, -1), change->paired.high / a};
-    add_alarm(judgement, &(struct alarm){.metric = c->runs->metrics[c->metric].name,
-                                         .statistic = change->name,
-                                         .a = change->a.number,
-                                         .b = change->b.number,
-                                         .share = change->gap.number / a,
-                                         .bounds = change->bounded ? share : none,
-                                         .pairs = c->pairs,
-                                         .worse = worth == WORTH_WORSE,
-                                         .neutral = worth == WORTH_DIFFERS,
-                                         .of_elections = c->has_terms});
+    struct alarm alarm = {.metric = asked->name,
+                          .statistic = change->name,
+                          .a = change->a.number,
+                          .b = change->b.number,
+                          .share = change->gap.number / a,
+                          .bounds = change->bounded ? share : none,
+                          .pairs = c->pairs,
+                          .worse = worth == WORTH_WORSE,
+                          .neutral = worth == WORTH_DIFFERS,
+                          .of_elections = c->has_terms,
+                          .in_ms = asked->ref.metric->unit == UNIT_MS};
+    alarm.subject = subject_of(c, &alarm.extent);
+    find_phase(&alarm, c);
+    add_alarm(judgement, &alarm);
 }
 
 /* Intervals take long to draw: only what has changed gets them. */
@@ -111,7 +144,9 @@ static void judge_rates(struct judgement *judgement, const struct comparison *c,
                                                  .share = b / a - 1,
                                                  .pairs = c->pairs,
                                                  .worse = way > 0,
-                                                 .of_elections = true});
+                                                 .of_elections = true,
+                                                 .subject = SUBJECT_ELECTIONS,
+                                                 .extent = EXTENT_RATE});
     }
 }
 
@@ -165,7 +200,7 @@ static void judge_harms(struct judgement *judgement)
                                                  .share = b / a - 1,
                                                  .pairs = harms->seeds,
                                                  .worse = change->worth == WORTH_WORSE,
-                                                 .of_harm = true});
+                                                 .subject = SUBJECT_HARMS});
     }
 }
 

@@ -93,6 +93,7 @@ uint64_t run_fingerprint(const struct run *run, const struct columns *columns)
 /* What a worker sends after the columns of a run. */
 struct judged {
     uint64_t fingerprint;
+    uint64_t again_size; /* of the columns of a second run, without the yardstick; 0: none */
     uint32_t verdict;
     bool absent;
     struct run_account account;
@@ -156,18 +157,23 @@ static bool has_shorter_timeouts(const struct scenario *yardstick, const struct 
                          longest_timeout_ns(yardstick) < longest_timeout_ns(scenario));
 }
 
-/* A yardstick with the same timeouts but shorter delays only finds a stall sooner, so a run that
- * passes without harm would do so without it. */
-static bool may_be_judged_harder(const struct run *run)
+/* A yardstick with the same timeouts but shorter delays finds a stall sooner. */
+static bool has_less_patience(const struct run *run)
 {
     const struct stall_watch *stall = &health_of(run->cluster)->stall;
     uint64_t own_ns = min_u64(run->cluster->shortest_timeout_ns + stall->usual_ns,
                               longest_timeout_ns(run->scenario));
-    return stall->patience_ns < own_ns && (run->account.harms || run->verdict != VERDICT_PASS);
+    return stall->patience_ns < own_ns;
 }
 
-/* Metrics are measured with the yardstick. Verdict and harms must be those of `raftsim run`, so
- * where the yardstick may change them, the seed runs a second time without it. */
+/* A run that passes without harm under such a yardstick would do so without it. */
+static bool has_trouble(const struct run *run)
+{
+    return run->account.harms || run->verdict != VERDICT_PASS;
+}
+
+/* Metrics are measured with the yardstick. Verdict, harms and results must be those of
+ * `raftsim run`, so where the yardstick may change them, the seed runs a second time without it. */
 static void run_side(const struct runs *runs, const struct side *side, struct run *run,
                      uint64_t seed, struct bytes *result)
 {
@@ -181,8 +187,13 @@ static void run_side(const struct runs *runs, const struct side *side, struct ru
     if (!runs->metrics_only) {
         judged.fingerprint = run_fingerprint(run, &side->columns);
         measure_harms(runs, side, run, &judged.account);
-        if (shorter || may_be_judged_harder(run))
+        if (shorter || (has_less_patience(run) && (runs->with_results || has_trouble(run)))) {
+            size_t before = result->size;
             run_execute(run, side->plan, seed, NULL);
+            if (runs->with_results)
+                columns_pack(&side->columns, run, result);
+            judged.again_size = result->size - before;
+        }
     }
     take_verdict(run, &judged);
     bytes_add(result, &judged, sizeof judged);
@@ -305,8 +316,13 @@ static void take_side(struct runs *runs, struct side *side, uint64_t job,
 {
     struct judged judged;
     must(packed->size >= sizeof judged);
-    const struct bytes columns = {.data = packed->data, .size = packed->size - sizeof judged};
-    memcpy(&judged, packed->data + columns.size, sizeof judged);
+    size_t size = packed->size - sizeof judged;
+    memcpy(&judged, packed->data + size, sizeof judged);
+    must(judged.again_size < size);
+    const struct bytes columns = {.data = packed->data, .size = size - (size_t)judged.again_size};
+    const struct bytes again = {.data = packed->data + columns.size, .size = size - columns.size};
+    if (runs->with_results)
+        packed_results_add(&side->tally, again.size ? &again : &columns);
     unpack_begin(&runs->unpacking, &side->columns, &columns);
     struct result head = unpack_head(&runs->unpacking);
     side->facts[job] = (struct run_facts){.done = true,
@@ -382,8 +398,12 @@ void runs_execute(struct runs *runs, uint32_t jobs, const char *what)
 {
     runs_prepare(runs);
     runs->jobs = jobs;
+    for (uint32_t i = 0; runs->with_results && i < runs->side_count; i++)
+        packed_results_open(&runs->sides[i].tally, &runs->sides[i].columns);
     batch_run(&(struct batch){what, runs->last - runs->first + 1, jobs, runs, .work = work,
                               .take = take, .lost = lose});
+    for (uint32_t i = 0; runs->with_results && i < runs->side_count; i++)
+        runs->sides[i].results = packed_results_finish(&runs->sides[i].tally);
 }
 
 void runs_close(struct runs *runs)

@@ -6,7 +6,7 @@
 #define SIM_ANALYSIS_BATCH_RUNS_H
 
 #include "sim/analysis/batch/batch.h"
-#include "sim/analysis/store/columns.h"
+#include "sim/analysis/store/results.h"
 
 enum { METRICS_MAX = 128 };
 
@@ -79,8 +79,10 @@ struct side {
     double *largest;         /* [columns.run_count]: of all its runs; at least 0 */
     uint32_t *counted_in;    /* [columns.run_count]: the harms that add to each */
     uint32_t lacks; /* of a given side: harms that it has no record of; bit HARM_COUNT: `missed` */
-    uint64_t broken_seed; /* the least with the verdict SAFETY, if `rule` is not empty */
-    char rule[64];        /* that it broke */
+    uint64_t broken_seed;        /* the least with the verdict SAFETY, if `rule` is not empty */
+    char rule[64];               /* that it broke */
+    struct packed_results tally; /* while runs_execute runs */
+    struct results results;      /* after it, `with_results` */
 };
 
 struct runs {
@@ -94,6 +96,9 @@ struct runs {
      * timeout hides none. The first side's scenario, unless the caller sets another. */
     const struct scenario *yardstick;
     bool metrics_only; /* nobody reads verdicts or harms, so no run goes on after its duration */
+    /* runs_execute adds up the three results of each side. They are those of `raftsim sweep`, so
+     * they are measured without the yardstick. */
+    bool with_results;
     uint32_t side_count, metric_count, table_count;
     struct side sides[SIDES_MAX];
     struct asked_metric metrics[METRICS_MAX];

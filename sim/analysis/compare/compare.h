@@ -5,7 +5,7 @@
 
 #include "sim/analysis/batch/runs.h"
 #include "sim/analysis/compare/bootstrap.h"
-#include "sim/base/text.h"
+#include "sim/show/document.h"
 
 /* What a change is worth. UNSAFE: B breaks safety, though no more often than A. UNSURE: the runs
  * cannot tell. DIFFERS: a metric changed of which neither more nor less is worse. */
@@ -136,6 +136,8 @@ bool compare_outages(struct comparison *outages, const struct comparison *compar
 struct short_text metric_number(const struct metric *metric, double number);
 /* "[-21.1, -14.7]", rounded outwards. */
 struct short_text metric_bounds(const struct metric *metric, struct confidence bounds);
+/* The same after the cell of a change: in the next cell, or in HTML below it, to fit a phone. */
+void metric_interval(const struct metric *metric, struct confidence bounds, struct doc *doc);
 /* What its metric is called where a reader may not know raftsim: a comment, an axis. */
 const char *plain_name(const struct comparison *comparison);
 /* "B IS BETTER: p99 falls by 806 ms ...": the verdict and what moved. */

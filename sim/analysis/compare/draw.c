@@ -23,7 +23,7 @@ static struct drawn_samples samples_of(const struct sample *sample)
 }
 
 /* What B changes, or the whole of what A is. */
-static void add_name(const struct compare_report *report, uint32_t side, struct text *text)
+void add_side_name(const struct compare_report *report, uint32_t side, struct text *text)
 {
     const struct variant *variant = &report->variants[side];
     struct text words = {0};
@@ -34,7 +34,7 @@ static void add_name(const struct compare_report *report, uint32_t side, struct 
     if (!words.count)
         text_add(&words, "%s",
                  side && strcmp(variant->file, report->variants[0].file) != 0 ? variant->file
-                                                                              : "as it is");
+                                                                              : "unchanged");
     text_add(text, "%s: ", side_name(report, side).text);
     draw_clipped(text_of(&words), NAME_COLUMNS, text);
     text_close(&words);
@@ -45,12 +45,11 @@ static void draw_sides(const struct compare_report *report, struct diagram *diag
     const struct comparison *c = &report->comparisons[0];
     tail_axis(&diagram->y);
     bool time = c->runs->metrics[c->metric].ref.metric->unit == UNIT_MS;
-    diagram->y.label = time ? "share that took at most this long" : "share with at most this value";
     diagram->x = (struct axis){.label = plain_name(c), .time = time};
     for (uint32_t side = 0; side < 2; side++) {
         struct drawn_samples samples = samples_of(&c->samples[side]);
         struct text name = {0};
-        add_name(report, side, &name);
+        add_side_name(report, side, &name);
         if (samples.count) {
             axis_fit(&diagram->x, &samples, 1);
             diagram_add_tail(diagram, &samples, side ? VERMILION : BLUE, text_of(&name));
@@ -58,6 +57,55 @@ static void draw_sides(const struct compare_report *report, struct diagram *diag
         text_close(&name);
         free(samples.items);
     }
+}
+
+static const struct sample *sample_of(const struct compare_report *report, uint32_t side)
+{
+    return &report->comparisons[(size_t)(side ? side - 1 : 0) * report->metric_count]
+                .samples[side > 0];
+}
+
+/* The p99 of A and of B, from left to right; their p50 if there are too few samples for a p99. */
+static void add_marks(const struct comparison *c, struct diagram *diagram)
+{
+    bool tail =
+        c->samples[0].count >= RESULT_P99_SAMPLES && c->samples[1].count >= RESULT_P99_SAMPLES;
+    const struct change *change = &c->changes[tail ? CHANGE_P99 : CHANGE_P50];
+    for (int i = 0; i < 2; i++) {
+        bool is_b = (change->b.number < change->a.number) == (i == 0);
+        struct value value = is_b ? change->b : change->a;
+        struct text words = {0};
+        if (!value.known || !isfinite(value.number))
+            continue;
+        text_add(&words, "%s %s %s", is_b ? "B" : "A", change->name,
+                 (diagram->x.time ? short_ms(value.number) : short_number(value.number, 3)).text);
+        diagram_mark(diagram, (double[]){value.number, tail ? 99 : 50}, is_b ? VERMILION : BLUE,
+                     text_of(&words));
+        text_close(&words);
+    }
+}
+
+/* Nothing if the sides are more than there are colours. */
+static void draw_curves(const struct compare_report *report, struct diagram *diagram)
+{
+    const struct comparison *c = &report->comparisons[0];
+    uint32_t sides = report->runs->side_count;
+    diagram->x = (struct axis){.label = plain_name(c),
+                               .time = c->runs->metrics[c->metric].ref.metric->unit == UNIT_MS};
+    diagram->y = (struct axis){.label = "percentile (%)", .to = 100};
+    for (uint32_t side = 0; side < sides && sides <= COLOURS; side++) {
+        struct drawn_samples samples = samples_of(sample_of(report, side));
+        struct text name = {0};
+        add_side_name(report, side, &name);
+        axis_fit(&diagram->x, &samples, 1);
+        if (samples.count)
+            series_percentiles(diagram_add(diagram, SERIES_LINE, (enum colour)side, text_of(&name)),
+                               &samples);
+        text_close(&name);
+        free(samples.items);
+    }
+    if (diagram->count && !report->axis_count)
+        add_marks(c, diagram);
 }
 
 /* ---- a matrix ---- */
@@ -110,7 +158,8 @@ static void draw_matrix(const struct compare_report *report, struct diagram *dia
 {
     const struct comparison *c = &report->comparisons[0];
     diagram->x = (struct axis){.label = report->axes[0]};
-    diagram->y = (struct axis){.label = plain_name(c), .time = true};
+    diagram->y = (struct axis){.label = plain_name(c),
+                               .time = c->runs->metrics[c->metric].ref.metric->unit == UNIT_MS};
     bool measured;
     for (uint32_t side = 1; side < report->runs->side_count; side++) {
         double x = place_of(report, side, &measured);
@@ -131,23 +180,47 @@ static void draw_matrix(const struct compare_report *report, struct diagram *dia
     }
 }
 
-enum drawn compare_draw(const void *of, const char *folder, const char *name, struct error *error)
+static struct diagram open_diagram(const struct compare_report *report, const char *what)
 {
-    const struct compare_report *report = of;
     struct diagram diagram = {0};
-    text_add(&diagram.title, "%s%s", compare_is_unsafe(report->runs) ? "SAFETY BROKEN: " : "",
-             report->variants[0].scenario.name);
+    text_add(&diagram.title, "%s%s: %s", compare_is_unsafe(report->runs) ? "SAFETY BROKEN: " : "",
+             report->variants[0].scenario.name, what);
     text_add(&diagram.note, "seeds %" PRIu64 "..%" PRIu64, report->runs->first, report->runs->last);
-    if (report->axis_count)
-        draw_matrix(report, &diagram);
+    return diagram;
+}
+
+/* An empty diagram leaves no files, not even those of an earlier run. */
+static enum drawn close_diagram(struct diagram *diagram, const char *folder, const char *name,
+                                struct error *error)
+{
+    enum drawn drawn = DRAWN;
+    if (diagram->count)
+        drawn = diagram_draw(diagram, folder, name, error);
     else
-        draw_sides(report, &diagram);
-    enum drawn drawn = DRAWN_FAILED;
-    if (diagram.count)
-        drawn = diagram_draw(&diagram, folder, name, error);
-    else
-        refuse(error, "no run has a value of %s, so there is nothing to draw",
-               report->runs->metrics[report->comparisons[0].metric].name);
-    diagram_close(&diagram);
+        draw_forget(folder, name);
+    diagram_close(diagram);
     return drawn;
+}
+
+enum drawn compare_draw(const struct compare_report *report, const char *folder, const char *name,
+                        struct error *error)
+{
+    struct diagram curves = open_diagram(report, "distribution");
+    struct diagram quantiles = open_diagram(report, report->axis_count ? "by setting" : "tail");
+    struct text curves_name = {0};
+    text_add(&curves_name, "%s" CURVES_SUFFIX, name);
+    draw_curves(report, &curves);
+    if (report->axis_count)
+        draw_matrix(report, &quantiles);
+    else
+        draw_sides(report, &quantiles);
+    bool empty = !quantiles.count;
+    enum drawn first = close_diagram(&curves, folder, text_of(&curves_name), error);
+    enum drawn second = close_diagram(&quantiles, folder, name, error);
+    text_close(&curves_name);
+    if (!empty)
+        return first > second ? first : second;
+    refuse(error, "no run has a value of %s, so there is nothing to draw",
+           report->runs->metrics[report->comparisons[0].metric].name);
+    return DRAWN_FAILED;
 }

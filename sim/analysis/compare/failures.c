@@ -50,8 +50,7 @@ void compare_failures(const struct compare_report *report, struct doc *doc)
     } kinds[] = {
         {VERDICT_SAFETY, "SAFETY BROKEN"},
         {VERDICT_LIVENESS, "NO LEADER although a healthy quorum was connected:"},
-        {VERDICT_UNDECIDED,
-         "UNDECIDED (nobody led, a limit was reached, or an action hit nothing):"},
+        {VERDICT_UNDECIDED, "UNDECIDED (no leader, a limit was reached, or a fault hit nothing):"},
     };
     const struct runs *runs = report->runs;
     for (size_t i = 0; i < countof(kinds); i++) {
@@ -69,6 +68,11 @@ void compare_failures(const struct compare_report *report, struct doc *doc)
         text_add(doc_paragraph(doc, "", 0),
                  "raftsim crashed on %s of the seeds, first on seed %" PRIu64 " (%s)",
                  short_count(runs->lost).text, runs->lost_seed, runs->lost_why);
+    uint64_t all = runs->last - runs->first + 1;
+    if (runs->done < all)
+        text_add(doc_paragraph(doc, "", 0), "INCOMPLETE: %s of %s seeds%s",
+                 short_count(runs->done).text, short_count(all).text,
+                 runs->done + runs->lost < all ? ", interrupted" : "");
 }
 
 bool compare_is_unsafe(const struct runs *runs)

@@ -31,6 +31,16 @@ enum worth compare_verdict(const struct compare_report *report)
     return verdict;
 }
 
+enum light compare_light(const struct compare_report *report)
+{
+    bool passed = worth_rank(compare_verdict(report)) >= worth_rank(WORTH_BETTER), harmed = false;
+    for (uint32_t side = 0; side < report->runs->side_count; side++) {
+        passed = passed && runs_verdict(report->runs, side) == VERDICT_PASS;
+        harmed = harmed || (side > 0 && harms_remain(&report->variants[side].harms));
+    }
+    return light_of(passed, harmed);
+}
+
 /* A harm that B has comes before all good news, even if A has it too. */
 static int rank_of(const struct compare_report *report, const struct compare_finding *finding)
 {

@@ -233,7 +233,7 @@ const char *harm_row_name(uint32_t row)
 
 const char *harm_row_title(uint32_t row)
 {
-    return row == ROW_MISSED ? "expectations missed" : harm_at(row)->title;
+    return row == ROW_MISSED ? "checks failed" : harm_at(row)->title;
 }
 
 bool harms_remain(const struct harm_comparison *comparison)

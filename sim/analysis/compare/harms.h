@@ -37,7 +37,7 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
 
 /* "data-lost", or "expectations" */
 const char *harm_row_name(uint32_t row);
-/* "acknowledged data lost", or "expectations missed" */
+/* "acknowledged data lost", or "checks failed" */
 const char *harm_row_title(uint32_t row);
 /* Does B have a harm, or miss an expectation, in any run? */
 bool harms_remain(const struct harm_comparison *comparison);

@@ -220,14 +220,8 @@ static void add_harm_row(cJSON *list, const struct compare_report *report, uint3
 
 static void add_verdict(cJSON *object, const struct compare_report *report)
 {
-    enum worth verdict = compare_verdict(report);
-    bool passed = worth_rank(verdict) >= worth_rank(WORTH_BETTER), harmed = false;
-    for (uint32_t side = 0; side < report->runs->side_count; side++) {
-        passed = passed && runs_verdict(report->runs, side) == VERDICT_PASS;
-        harmed = harmed || (side > 0 && harms_remain(&report->variants[side].harms));
-    }
-    cJSON_AddStringToObject(object, "verdict", worth_name(verdict));
-    cJSON_AddStringToObject(object, "light", light_name(light_of(passed, harmed)));
+    cJSON_AddStringToObject(object, "verdict", worth_name(compare_verdict(report)));
+    cJSON_AddStringToObject(object, "light", light_name(compare_light(report)));
     cJSON *harms = cJSON_AddArrayToObject(object, "harms");
     for (uint32_t row = 0; row < HARM_COUNT; row++)
         add_harm_row(harms, report, row);
@@ -235,6 +229,19 @@ static void add_verdict(cJSON *object, const struct compare_report *report)
     for (uint32_t side = 1; side < report->runs->side_count; side++)
         unexercised_add_json(object, &report->variants[side].unexercised,
                              side_name(report, side).text);
+}
+
+/* "results": {"A": ..., "B": ...}, each as `sweep` has it. */
+static void add_results(cJSON *object, const struct compare_report *report)
+{
+    cJSON *all = cJSON_AddObjectToObject(object, "results");
+    for (uint32_t side = 0; side < report->runs->side_count; side++) {
+        cJSON *holder = cJSON_CreateObject();
+        tree_add_results(holder, &report->runs->sides[side].results);
+        cJSON_AddItemToObject(all, side_name(report, side).text,
+                              cJSON_DetachItemFromObjectCaseSensitive(holder, "results"));
+        cJSON_Delete(holder);
+    }
 }
 
 void compare_json(const struct compare_report *report, FILE *out)
@@ -246,6 +253,7 @@ void compare_json(const struct compare_report *report, FILE *out)
     cJSON_AddStringToObject(object, "scenario", report->variants[0].scenario.given_name);
     add_verdict(object, report);
     cJSON_AddItemToObject(object, "failures", tree_of_failures(report));
+    add_results(object, report);
     tree_add_number(object, "tolerance", report->comparisons[0].tolerance.share);
     text_add(&seeds, "%" PRIu64 "..%" PRIu64, runs->first, runs->last);
     cJSON_AddStringToObject(object, "seeds", text_of(&seeds));

@@ -38,14 +38,21 @@ static void add_comparison(const struct compare_report *report, const struct com
     text_close(&words);
 }
 
+static void add_bold(const char *words, struct doc *doc)
+{
+    doc_print(doc, "\n**");
+    markdown_cell(doc_text(doc), words);
+    doc_print(doc, "**\n");
+}
+
+/* `is_headline`: its sentence stands at the top already. */
 static void add_finding(const struct compare_report *report, const struct compare_finding *finding,
-                        struct doc *doc)
+                        bool is_headline, struct doc *doc)
 {
     struct text words = {0};
     finding_sentence(report, finding, &words);
-    doc_print(doc, "\n**");
-    markdown_cell(doc_text(doc), text_of(&words));
-    doc_print(doc, "**\n");
+    if (!is_headline)
+        add_bold(text_of(&words), doc);
     text_clear(&words);
     if (finding->kind == FOUND_METRIC)
         add_comparison(report, finding->comparison, doc);
@@ -72,7 +79,7 @@ static void add_findings(const struct compare_report *report, struct doc *doc)
             doc_print(doc, "\n### B is setting %s\n", side_name(report, side).text);
         for (uint32_t i = first; i < findings.count; i++)
             if (findings.items[i].side == side)
-                add_finding(report, &findings.items[i], doc);
+                add_finding(report, &findings.items[i], i == 0 && !report->axis_count, doc);
     }
     free(findings.items);
 }
@@ -81,10 +88,15 @@ void compare_markdown(const struct compare_report *report, FILE *out)
 {
     const struct runs *runs = report->runs;
     struct doc doc = {.format = DOC_MARKDOWN};
+    struct text headline = {0};
     doc_print(&doc, "## raftsim: %s", compare_is_unsafe(runs) ? "SAFETY BROKEN in " : "");
     markdown_cell(doc_text(&doc), report->variants[0].scenario.name);
     doc_print(&doc, "\n");
     compare_failures(report, &doc);
+    compare_headline(report, &headline);
+    add_bold(text_of(&headline), &doc);
+    text_close(&headline);
+    compare_results(report, &doc);
     doc_print(&doc, "\n");
     for (uint32_t side = 0; side < runs->side_count; side++)
         add_side(report, side, doc_text(&doc));

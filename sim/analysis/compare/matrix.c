@@ -4,11 +4,14 @@
 
 enum { NUMBER_WIDTH = 5, FIGURES_WIDTH = 26, WORTH_WIDTH = 7 };
 
+#define UNCHANGED "unchanged"
+
 /* The table of one metric. */
 struct grid {
-    int slow;     /* the row of changes beside the median */
-    int bounds;   /* columns that the widest interval takes */
-    bool settled; /* settings stand beside the figures, else on a line of their own before them */
+    int slow;   /* the row of changes beside the median */
+    int bounds; /* columns that the widest interval takes */
+    /* Settings have columns. Else they stand on a line before the figures, or in the first cell. */
+    bool settled;
 };
 
 /* "pre_vote" of "cluster.raft.pre_vote" */
@@ -21,6 +24,7 @@ static const char *last_key(const char *path)
 static size_t axis_width(const struct compare_report *report, uint32_t axis)
 {
     size_t width = text_width(last_key(report->axes[axis]));
+    width = axis == 0 && width < strlen(UNCHANGED) ? strlen(UNCHANGED) : width;
     for (uint32_t side = 1; side < report->runs->side_count; side++) {
         size_t here = text_width(report->variants[side].values[axis]);
         width = here > width ? here : width;
@@ -67,6 +71,13 @@ static struct grid table_of(const struct compare_report *report, uint32_t metric
     return table;
 }
 
+static void add_values(const struct compare_report *report, const struct variant *variant,
+                       struct text *text)
+{
+    for (uint32_t axis = 0; axis < report->axis_count; axis++)
+        text_add(text, "%s=%s ", last_key(report->axes[axis]), variant->values[axis]);
+}
+
 static void print_side(const struct compare_report *report, const struct comparison *c,
                        const struct grid *table, struct doc *doc)
 {
@@ -76,17 +87,23 @@ static void print_side(const struct compare_report *report, const struct compari
         doc_row(doc, name.text);
         for (uint32_t axis = 0; axis < report->axis_count; axis++)
             doc_cell(doc, variant->values[axis]);
+    } else if (doc->format == DOC_HTML) {
+        struct text *words = doc_row(doc, name.text);
+        text_add(words, ": ");
+        add_values(report, variant, words);
     } else {
         doc_print(doc, "%3s", name.text);
-        struct text *words = doc_paragraph(doc, "", NUMBER_WIDTH);
-        for (uint32_t axis = 0; axis < report->axis_count; axis++)
-            text_add(words, "%s=%s ", last_key(report->axes[axis]), variant->values[axis]);
+        add_values(report, variant, doc_paragraph(doc, "", NUMBER_WIDTH));
         doc_row(doc, "");
     }
     doc_cell(doc, compare_number(c, c->changes[CHANGE_P50].b).text);
     doc_cell(doc, compare_number(c, c->changes[table->slow].b).text);
     doc_cell(doc, compare_number(c, c->changes[table->slow].gap).text);
-    doc_cell(doc, bounds_of(c, table->slow).text);
+    if (c->changes[table->slow].bounded)
+        metric_interval(c->runs->metrics[c->metric].ref.metric, c->changes[table->slow].paired,
+                        doc);
+    else if (doc->format != DOC_HTML)
+        doc_cell(doc, "");
     enum worth worth = worth_worst(c->verdict, variant->harms.verdict);
     if (variant->unexercised.count)
         worth = worth_worst(worth, WORTH_UNSURE);
@@ -109,12 +126,13 @@ static void print_head(const struct compare_report *report, uint32_t metric,
     *next++ = (struct doc_column){"p50", .at = at + 8, .right = true};
     *next++ = (struct doc_column){slow->name, .at = at + 16, .right = true};
     *next++ = (struct doc_column){gap, .at = at + FIGURES_WIDTH, .right = true};
-    *next++ = (struct doc_column){"95 %", .at = at + FIGURES_WIDTH + 2};
-    *next = (struct doc_column){"in all", .at = at + FIGURES_WIDTH + 3 + table->bounds};
+    if (doc->format != DOC_HTML)
+        *next++ = (struct doc_column){"95 %", .at = at + FIGURES_WIDTH + 2};
+    *next = (struct doc_column){"verdict", .at = at + FIGURES_WIDTH + 3 + table->bounds};
     text_add(doc_table(doc, columns), "%s", first->runs->metrics[first->metric].name);
     doc_row(doc, "A");
     for (uint32_t axis = 0; axis < axes; axis++)
-        doc_cell(doc, axis ? "" : "as it is");
+        doc_cell(doc, axis ? "" : UNCHANGED);
     doc_cell(doc, compare_number(first, first->changes[CHANGE_P50].a).text);
     doc_cell(doc, compare_number(first, slow->a).text);
 }
@@ -126,9 +144,9 @@ static void print_rates_of(const struct compare_report *report, struct doc *doc)
         for (int i = RATE_RISING; i < RATES; i++) {
             const struct rate *rate = &c->rates[i];
             if (rate->hits[1] > 0)
-                doc_print(doc, "  %s: %s in %s of %s runs (A: %s)\n", side_name(report, side).text,
-                          rate->name, short_count(rate->hits[1]).text,
-                          short_count(rate->count[1]).text, short_count(rate->hits[0]).text);
+                text_add(doc_paragraph(doc, "", 2), "%s: %s in %s of %s runs (A: %s)",
+                         side_name(report, side).text, rate->name, short_count(rate->hits[1]).text,
+                         short_count(rate->count[1]).text, short_count(rate->hits[0]).text);
         }
     }
 }

@@ -59,11 +59,17 @@ void compare_caveat(const struct compare_report *report, struct text *text)
     text_close(&transport);
 }
 
-static void print_sides(const struct compare_report *report, struct doc *doc)
+void compare_settings(const struct compare_report *report, struct doc *doc)
 {
     const struct comparison *first = &report->comparisons[0];
-    for (uint32_t i = 0; i < (report->axis_count ? 1 : report->runs->side_count); i++)
-        add_side(doc_paragraph(doc, side_name(report, i).text, 3), report, i);
+    for (uint32_t i = 0; i < (report->axis_count ? 1 : report->runs->side_count); i++) {
+        struct text words = {0};
+        add_side(&words, report, i);
+        text_add(doc_paragraph(doc, side_name(report, i).text, 3), "%s%s%s",
+                 doc->format == DOC_TEXT ? "" : side_name(report, i).text,
+                 doc->format == DOC_TEXT ? "" : ": ", text_of(&words));
+        text_close(&words);
+    }
     text_add(doc_paragraph(doc, "", 0),
              "%s seeds, each under %s with the same faults, timeouts and delays",
              short_count(first->seeds).text,
@@ -86,19 +92,20 @@ static void print_change(const struct comparison *c, const struct change *change
     if ((change == &c->changes[CHANGE_P999] && !change->bounded) ||
         !(change->gap.known || change->a.known || change->b.known))
         return;
-    doc_row(doc, change->name);
+    doc_row(doc, of_seeds ? "median paired difference" : change->name);
     doc_cell(doc, of_seeds ? "" : compare_number(c, change->a).text);
     doc_cell(doc, of_seeds ? "" : compare_number(c, change->b).text);
     text_add(doc_cell(doc, change->gap.known && change->gap.number > 0 ? "+" : ""), "%s",
              compare_number(c, change->gap).text);
     if (change->bounded) {
-        doc_cell(doc, metric_bounds(metric, change->paired).text);
+        metric_interval(metric, change->paired, doc);
         bool unsafe =
             c->rates[RATE_BROKEN].hits[1] > 0; /* such a run ends early: it is not faster */
         doc_cell(doc, unsafe || change->sure == WORTH_SAME ? "" : worth_name(change->sure));
     } else {
         doc_cell(doc, c->unended[0] + c->unended[1] ? "unended, or too few" : "too few");
-        doc_cell(doc, doc_is_narrow(doc) ? "too few" : "");
+        if (doc->format != DOC_HTML)
+            doc_cell(doc, doc_is_narrow(doc) ? "too few" : "");
     }
 }
 
@@ -107,11 +114,11 @@ static void print_apart(const struct comparison *c, struct doc *doc)
 {
     const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
     const struct change *change = &c->changes[CHANGE_P50];
-    if (!change->bounded || doc_is_narrow(doc))
+    if (!change->bounded || doc_is_narrow(doc) || doc->format != DOC_TEXT)
         return;
     double paired = change->paired.high - change->paired.low;
     double apart = change->apart.high - change->apart.low;
-    doc_print(doc, "  %-49s  %s", "p50, without pairing the seeds",
+    doc_print(doc, "  %-49s  %s", "p50 if the seeds were not paired",
               metric_bounds(metric, change->apart).text);
     /* Where every seed moves alike, the paired interval is only rounding. */
     if (apart > paired && apart < 1000 * paired)
@@ -122,12 +129,12 @@ static void print_apart(const struct comparison *c, struct doc *doc)
 static void print_counts(const struct comparison *c, struct doc *doc)
 {
     if (c->samples[0].count != c->samples[1].count || c->unpaired)
-        text_add(doc_paragraph(doc, "", 2), "%s values under A, %s under B, %s without a partner",
+        text_add(doc_paragraph(doc, "", 2), "%s values under A, %s under B, %s unpaired",
                  short_count(c->samples[0].count).text, short_count(c->samples[1].count).text,
                  short_count(c->unpaired).text);
     if (c->unended[0] + c->unended[1])
         text_add(doc_paragraph(doc, "", 2),
-                 "%s under A and %s under B did not end: they count above every quantile",
+                 "%s under A and %s under B had not ended: they count as slower than all others",
                  short_count(c->unended[0]).text, short_count(c->unended[1]).text);
 }
 
@@ -138,10 +145,15 @@ void compare_table(const struct comparison *c, const char *title, struct doc *do
                                          {"A", .at = 33, .right = true, .breaks = true},
                                          {"B", .at = 42, .right = true},
                                          {"B - A", .at = 51, .right = true},
-                                         {"95 %", .at = 53, .narrow = DOC_HIDDEN},
+                                         {"95 % interval", .at = 53, .narrow = DOC_HIDDEN},
                                          {"at 99 %", .at = 73, .narrow = 53},
                                          {0}};
-    doc_table(doc, columns);
+    const struct doc_column html[] = {{"", .at = 0}, columns[1], columns[2],
+                                      columns[3],    columns[5], {0}};
+    if (doc->format == DOC_HTML)
+        text_add(doc_table(doc, html), "Change of %s, with its 95 %% interval", title);
+    else
+        doc_table(doc, columns);
     for (int row = 0; row < CHANGES; row++)
         print_change(c, &c->changes[row], doc);
     /* Where each run has one failover, and only that, it would say the mean again. */
@@ -155,7 +167,7 @@ static void print_moved(const struct comparison *c, struct doc *doc)
     double pairs = (double)c->all.pairs;
     if (!c->has_phases || c->all.pairs == 0)
         return;
-    text_add(text, "Of %s pairs that ended under both the mean moved by %+.1f:",
+    text_add(text, "Mean change by phase, of %s pairs that ended on both sides: %+.1f ms =",
              short_count(c->all.pairs).text, c->all.sum / pairs);
     for (enum phase phase = 0; phase < PHASE_COUNT; phase++)
         if (phase != PHASE_NO_QUORUM || c->all.phases[phase] != 0)
@@ -171,7 +183,7 @@ static void add_reason(struct text *text, const struct comparison *c, const stru
         if (movers->phases[phase] * movers->sum > movers->phases[most] * movers->sum)
             most = phase;
     if (c->has_phases && movers->phases[most] / movers->sum >= 0.5)
-        text_add(text, ", most of it in %s", phase_words(most));
+        text_add(text, ", mostly in the %s phase", phase_words(most));
     double terms = c->has_terms ? movers->terms / (double)movers->pairs : 0;
     if (fabs(terms) >= 0.1)
         text_add(text, "; %s term%s %s", short_number(fabs(terms), 1).text,
@@ -222,16 +234,18 @@ static void rate_cell(const struct rate *rate, int which, struct doc *doc)
                  percent(ceil(rate->bounds[which].high * 10000)).text);
 }
 
-static void print_rates(const struct comparison *c, struct doc *doc)
+/* Only the first rate depends on the metric: the others are printed once, `with_runs`. */
+static void print_rates(const struct comparison *c, bool with_runs, struct doc *doc)
 {
     static const struct doc_column columns[] = {{"", .at = 2},
                                                 {"A", .at = 27},
                                                 {"B", .at = 50, .narrow = 42},
                                                 {"", .at = 74, .narrow = 52},
                                                 {0}};
-    doc_print(doc, "\n");
+    if (with_runs || c->has_terms)
+        doc_print(doc, "\n");
     doc_table(doc, columns);
-    for (int i = c->has_terms ? 0 : 1; i < RATES; i++) {
+    for (int i = c->has_terms ? 0 : 1; i < (with_runs ? RATES : 1); i++) {
         const struct rate *rate = &c->rates[i];
         if (rate->count[0] == 0 || rate->count[1] == 0)
             continue;
@@ -284,14 +298,12 @@ static void print_extremes(const struct compare_report *report, const struct com
     const struct extreme *both[] = {&c->fell, &c->rose};
     if (most->seed == UINT64_MAX)
         return;
-    doc_print(doc, "\nmost changed");
+    doc_print(doc, "\n");
     for (int i = 0; i < 2; i++)
         if (both[i]->seed != UINT64_MAX)
-            doc_print(doc, "%s  seed %" PRIu64 "  %s -> %s",
-                      i && doc_is_narrow(doc) ? "\n            " : "", both[i]->seed,
-                      metric_number(metric, both[i]->a).text,
-                      metric_number(metric, both[i]->b).text);
-    doc_print(doc, "\n");
+            text_add(doc_paragraph(doc, "", 0), "Largest %s: seed %" PRIu64 ", from %s to %s",
+                     i ? "rise" : "fall", both[i]->seed, metric_number(metric, both[i]->a).text,
+                     metric_number(metric, both[i]->b).text);
     for (int which = 0; which < 2; which++)
         add_seed_command(report, c->sides[which], most->seed,
                          doc_command(doc, which ? "  under B" : "  under A", 11));
@@ -334,8 +346,7 @@ void untested_text(const struct scenario *scenario, struct text *text)
     text_close(&files);
 }
 
-/* What limits the verdict. */
-static void print_limits(const struct compare_report *report, struct doc *doc)
+void compare_limits(const struct compare_report *report, struct doc *doc)
 {
     struct text *text = doc_paragraph(doc, "\n", 0);
     const char *lacks = ignored_settings(&report->variants[1].scenario, 1);
@@ -345,21 +356,23 @@ static void print_limits(const struct compare_report *report, struct doc *doc)
 }
 
 static void print_comparison(const struct compare_report *report, const struct comparison *c,
-                             struct doc *doc)
+                             bool is_first, struct doc *doc)
 {
-    compare_sentence(c, doc_paragraph(doc, "\n", 0));
-    print_movers(c, &c->gained, 0, doc);
-    print_movers(c, &c->lost, c->gained.pairs, doc);
     doc_print(doc, "\n");
     compare_table(c, c->runs->metrics[c->metric].name, doc);
     print_apart(c, doc);
     print_counts(c, doc);
     print_moved(c, doc);
-    print_rates(c, doc);
-    if (!c->until_failover) {
-        doc_row(doc, "unplanned, a day");
+    if (!c->has_phases && c->gained.pairs + c->lost.pairs)
+        doc_print(doc, "\n");
+    print_movers(c, &c->gained, 0, doc);
+    print_movers(c, &c->lost, c->gained.pairs, doc);
+    print_rates(c, is_first, doc);
+    if (is_first && !c->until_failover) {
+        doc_row(doc, "unplanned elections/day");
         doc_cell(doc, daily_text(c, 0).text);
         doc_cell(doc, daily_text(c, 1).text);
+        doc_cell(doc, "");
     }
     print_extremes(report, c, doc);
 }
@@ -377,49 +390,75 @@ static bool is_told(const struct compare_report *report, const struct compare_fi
     return at < findings->count && finding->comparison->verdict == WORTH_WORSE;
 }
 
-static void print_finding(const struct compare_report *report,
-                          const struct compare_finding *finding, struct doc *doc)
+static enum paint paint_of(const struct compare_report *report,
+                           const struct compare_finding *finding)
 {
-    if (finding->kind == FOUND_METRIC && !report->axis_count) {
-        print_comparison(report, finding->comparison, doc);
-        return;
-    }
     const struct harm_comparison *harms = &report->variants[finding->side].harms;
-    struct text *text = doc_paragraph(doc, "\n", 0);
+    if (finding->kind == FOUND_METRIC)
+        return PAINT_NONE;
+    if (finding->kind == FOUND_UNEXERCISED || harms->verdict == WORTH_WORSE ||
+        harms->verdict == WORTH_UNSURE)
+        return PAINT_BAD;
+    return harms_remain(harms) ? PAINT_WARN : PAINT_NONE;
+}
+
+static void add_sentence(const struct compare_report *report, const struct compare_finding *finding,
+                         struct text *text)
+{
     if (report->axis_count)
         text_add(text, "With setting %s as B, ", side_name(report, finding->side).text);
     finding_sentence(report, finding, text);
-    if (finding->kind == FOUND_METRIC)
-        return;
-    if (finding->kind == FOUND_UNEXERCISED || harms->verdict == WORTH_WORSE ||
-        harms->verdict == WORTH_UNSURE)
-        doc_paint(doc, PAINT_BAD);
-    else if (harms_remain(harms))
-        doc_paint(doc, PAINT_WARN);
-    if (finding->kind == FOUND_UNEXERCISED || report->axis_count)
-        return;
-    add_harm_command(report, finding->side, doc_command(doc, "  under B", 11));
+}
+
+static void print_harms(const struct compare_report *report, const struct compare_finding *finding,
+                        struct doc *doc)
+{
     doc_print(doc, "\n");
     compare_harms_table(report, finding->side, doc);
+    add_harm_command(report, finding->side, doc_command(doc, "  under B", 11));
+}
+
+enum paint compare_headline(const struct compare_report *report, struct text *text)
+{
+    struct compare_findings findings = findings_in_order(report);
+    must(findings.count > 0);
+    enum paint paint = paint_of(report, findings.items);
+    const struct comparison *about = findings.items[0].comparison;
+    add_sentence(report, findings.items, text);
+    if (about && report->metric_count > 1)
+        text_add(text, " Metric: %s.", about->runs->metrics[about->metric].name);
+    free(findings.items);
+    return paint;
+}
+
+void compare_details(const struct compare_report *report, struct doc *doc)
+{
+    struct compare_findings findings = findings_in_order(report);
+    for (uint32_t i = 0, metrics = 0; i < findings.count; i++) {
+        const struct compare_finding *finding = &findings.items[i];
+        if (i > 0 && is_told(report, &findings, i)) {
+            add_sentence(report, finding, doc_paragraph(doc, "\n", 0));
+            doc_paint(doc, paint_of(report, finding));
+        }
+        if (!report->axis_count && finding->kind == FOUND_METRIC)
+            print_comparison(report, finding->comparison, metrics++ == 0, doc);
+        if (!report->axis_count && finding->kind == FOUND_HARMS)
+            print_harms(report, finding, doc);
+    }
+    free(findings.items);
+    if (report->axis_count)
+        compare_matrix(report, doc);
 }
 
 void compare_page(const struct compare_report *report, FILE *out)
 {
     struct doc doc = doc_terminal();
-    struct compare_findings findings = findings_in_order(report);
-    const struct runs *runs = report->runs;
-    uint64_t all = runs->last - runs->first + 1;
     compare_failures(report, &doc);
-    if (runs->done < all)
-        doc_print(&doc, "INCOMPLETE: %s of %s seeds%s\n", short_count(runs->done).text,
-                  short_count(all).text, runs->done + runs->lost < all ? ", interrupted" : "");
-    print_sides(report, &doc);
-    for (uint32_t i = 0; i < findings.count; i++)
-        if (is_told(report, &findings, i))
-            print_finding(report, &findings.items[i], &doc);
-    free(findings.items);
-    if (report->axis_count)
-        compare_matrix(report, &doc);
-    print_limits(report, &doc);
+    doc_paint(&doc, compare_headline(report, doc_paragraph(&doc, "", 0)));
+    compare_results(report, &doc);
+    doc_print(&doc, "\n");
+    compare_settings(report, &doc);
+    compare_details(report, &doc);
+    compare_limits(report, &doc);
     doc_write(&doc, out);
 }

@@ -8,6 +8,7 @@
 #include "sim/analysis/compare/harms.h"
 #include "sim/show/document.h"
 #include "sim/show/gnuplot/draw.h"
+#include "sim/show/light.h"
 
 enum { AXES_MAX = 4, CHANGES_MAX = 64 };
 
@@ -70,6 +71,7 @@ void compare_judge(struct compare_report *report, double tolerance);
 /* The worst of all that was found of a side; of all sides. */
 enum worth side_verdict(const struct compare_report *report, uint32_t side);
 enum worth compare_verdict(const struct compare_report *report);
+enum light compare_light(const struct compare_report *report);
 
 struct compare_finding {
     enum { FOUND_HARMS, FOUND_UNEXERCISED, FOUND_METRIC } kind;
@@ -92,20 +94,47 @@ void compare_harms_table(const struct compare_report *report, uint32_t side, str
 /* Adds the command that explains a run of this side with its leading harm. False: there is none. */
 bool add_harm_command(const struct compare_report *report, uint32_t side, struct text *text);
 
+/* ---- page.c: the parts that the terminal and the HTML page share ---- */
+
+/* Adds the sentence of the worst finding, and returns its colour. */
+enum paint compare_headline(const struct compare_report *report, struct text *text);
+/* What A and B are, and the seeds. */
+void compare_settings(const struct compare_report *report, struct doc *doc);
+/* The tables behind the headline, then the other findings with theirs. */
+void compare_details(const struct compare_report *report, struct doc *doc);
+/* What the runs did not test. */
+void compare_limits(const struct compare_report *report, struct doc *doc);
+
 /* ---- the formats ---- */
 
 void compare_page(const struct compare_report *report, FILE *out);
 void compare_json(const struct compare_report *report, FILE *out);
 /* The same in short, as a comment on a pull request. */
 void compare_markdown(const struct compare_report *report, FILE *out);
-/* Draws the first metric into the folder, as NAME.svg and so on: the curves of A and B, or over the
- * values of a matrix's first axis.
- * `report`: a struct compare_report. */
-enum drawn compare_draw(const void *report, const char *folder, const char *name,
+/* Before the runs: asks for the metrics that only the CSV has. */
+void compare_csv_ask(struct runs *runs);
+/* A row for each run. */
+void compare_csv(const struct compare_report *report, FILE *out);
+/* Convergence, term churn and failover of all sides, in results.c: a part of every page. */
+void compare_results(const struct compare_report *report, struct doc *doc);
+#define CURVES_SUFFIX "-curves"
+/* Draws the first metric into the folder. NAME.svg has the tails of A and B, or the quantiles over
+ * the values of a matrix's first axis; NAME-curves.svg has the whole curves of up to 7 sides. */
+enum drawn compare_draw(const struct compare_report *report, const char *folder, const char *name,
                         struct error *error);
+/* Adds "B: cluster.raft.pre_vote=false", as in the key of a chart. */
+void add_side_name(const struct compare_report *report, uint32_t side, struct text *text);
+/* The charts, and index.html, which is written even if there is nothing to draw.
+ * `report`: a struct compare_report. */
+enum drawn compare_web(const void *report, const char *folder, const char *name,
+                       struct error *error);
+/* A page's banner from "VERDICT: the rest". */
+void web_sentence(struct doc *doc, enum light light, const char *sentence);
+/* Prints which file of the folder to open. */
+void print_page_path(const char *folder);
 /* The table of a matrix, in matrix.c: a part of the page. */
 void compare_matrix(const struct compare_report *report, struct doc *doc);
-/* The table of one comparison: its quantiles under A and B, and which changes are sure. */
+/* The table of one comparison: its quantiles under A and B, and which changes are significant. */
 void compare_table(const struct comparison *c, const char *title, struct doc *doc);
 /* A value of the compared metric, or "-". */
 struct short_text compare_number(const struct comparison *c, struct value value);

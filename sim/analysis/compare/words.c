@@ -4,6 +4,7 @@
 
 #include "sim/analysis/compare/compare.h"
 #include "sim/base/paths.h"
+#include "sim/show/gnuplot/diagram.h"
 
 static int decimals_of(const struct metric *metric, double number)
 {
@@ -36,25 +37,40 @@ struct short_text metric_number(const struct metric *metric, double number)
     return fixed(number, decimals_of(metric, number));
 }
 
-struct short_text metric_bounds(const struct metric *metric, struct confidence bounds)
+static void round_outwards(const struct metric *metric, struct confidence bounds,
+                           struct short_text ends[2])
 {
-    struct short_text text;
     int decimals = decimals_of(metric, fmax(fabs(bounds.low), fabs(bounds.high)));
     double scale = 1;
     for (int i = 0; i < decimals; i++)
         scale *= 10;
-    struct short_text low = fixed(floor(bounds.low * scale) / scale, decimals);
-    struct short_text high = fixed(ceil(bounds.high * scale) / scale, decimals);
-    snprintf(text.text, sizeof text.text, "[%.18s, %.18s]", low.text, high.text);
+    ends[0] = fixed(floor(bounds.low * scale) / scale, decimals);
+    ends[1] = fixed(ceil(bounds.high * scale) / scale, decimals);
+}
+
+struct short_text metric_bounds(const struct metric *metric, struct confidence bounds)
+{
+    struct short_text text, ends[2];
+    round_outwards(metric, bounds, ends);
+    snprintf(text.text, sizeof text.text, "[%.18s, %.18s]", ends[0].text, ends[1].text);
     return text;
 }
 
-/* "806 ms", "5.8 ms", "0.25": an amount in a sentence. */
+void metric_interval(const struct metric *metric, struct confidence bounds, struct doc *doc)
+{
+    struct short_text ends[2];
+    round_outwards(metric, bounds, ends);
+    if (doc->format == DOC_HTML)
+        doc_interval(doc, ends[0].text, ends[1].text);
+    else
+        doc_cell(doc, metric_bounds(metric, bounds).text);
+}
+
+/* "806 ms", "1.2 s", "0.25": an amount in a sentence. */
 static void add_amount(struct text *text, const struct metric *metric, double amount)
 {
-    int decimals = metric->unit != UNIT_MS ? 4 : amount < 100 ? 1 : 0;
-    text_add(text, "%s%s", short_number(amount, decimals).text,
-             metric->unit == UNIT_MS ? " ms" : "");
+    text_add(text, "%s",
+             (metric->unit == UNIT_MS ? short_ms(amount) : short_number(amount, 4)).text);
 }
 
 static const struct metric *metric_of(const struct comparison *c)
@@ -120,8 +136,8 @@ static void add_seeds(struct text *text, const struct comparison *c, bool alone)
     if (change->judged == WORTH_SAME || change->gap.number == 0 ||
         (!alone && change->judged == c->verdict))
         return;
-    text_add(text, "%sthe usual seed %s ", alone ? "" : ", though ",
-             change->gap.number < 0 ? "falls by" : "rises by");
+    text_add(text, "%sthe median paired difference is %s", alone ? "" : ", though ",
+             change->gap.number < 0 ? "-" : "+");
     add_amount(text, metric_of(c), fabs(change->gap.number));
 }
 
@@ -161,7 +177,7 @@ static bool is_tolerated(const struct comparison *c)
 static void add_tolerance(struct text *text, const struct comparison *c)
 {
     const struct tolerance *tolerance = &c->tolerance;
-    text_add(text, "no sure change is above ");
+    text_add(text, "no significant change is above ");
     if (tolerance->share > 0)
         text_add(text, "the tolerance of %s %%%s", short_number(100 * tolerance->share, 2).text,
                  tolerance->cold_start_ms > 0 ? " and above " : "");
@@ -169,6 +185,13 @@ static void add_tolerance(struct text *text, const struct comparison *c)
         add_amount(text, metric_of(c), tolerance->cold_start_ms);
         text_add(text, ", a tenth of the election timeout");
     }
+}
+
+static bool is_identical(const struct comparison *c)
+{
+    const struct side *sides = c->runs->sides;
+    return c->seeds && !c->runs->metrics_only && sides[c->sides[0]].plan &&
+           runs_are_identical(c->runs, c->sides[0], c->sides[1]);
 }
 
 /* How large a change could be that was not seen. */
@@ -180,42 +203,34 @@ static void add_same(struct text *text, const struct comparison *c)
         add_tolerance(text, c);
         return;
     }
+    if (is_identical(c)) {
+        text_add(text, "A and B give identical runs");
+        return;
+    }
     if (c->pairs && !c->unpaired && c->fell.seed == UINT64_MAX && c->rose.seed == UINT64_MAX) {
         text_add(text, "every seed gives the same value under A and B");
         return;
     }
-    text_add(text, "no change is sure");
+    text_add(text, "the difference is not significant");
     for (size_t i = 0; i < countof(rows); i++) {
         const struct change *change = &c->changes[rows[i]];
         if (!change->bounded)
             continue;
         double most = fmax(fabs(change->paired.low), fabs(change->paired.high));
-        text_add(text, "%s%s by at most ", named++ ? ", " : "; if any, ",
+        text_add(text, "%s%s differs by at most ", named++ ? ", " : "; ",
                  rows[i] == CHANGE_P50 ? "the median" : change->name);
         add_amount(text, metric_of(c), most);
     }
     if (!named)
-        text_add(text, "; there are too few seeds for more");
-}
-
-static struct short_text seconds(double ms)
-{
-    return short_duration((uint64_t)(ms * 1e3 + 0.5) * (NS_PER_MS / 1000));
-}
-
-static double three_digits(double ms)
-{
-    double unit = ms >= 100000 ? 1000 : ms >= 1000 ? 10 : 0.1;
-    return floor(ms / unit + 0.5) * unit;
+        text_add(text, "; too few seeds to bound it");
 }
 
 static void add_outages(struct text *text, const struct comparison *c)
 {
     double a = c->outage.a.number, b = c->outage.b.number;
-    text_add(text, "a run is without a working leader for %s %s, ",
-             seconds(three_digits(fabs(b - a))).text, b < a ? "less" : "more");
-    text_add(text, "%s instead of ", seconds(three_digits(b)).text);
-    text_add(text, "%s", seconds(three_digits(a)).text);
+    text_add(text, "a run is without a working leader for %s %s, %s instead of %s",
+             short_ms(fabs(b - a)).text, b < a ? "less" : "more", short_ms(b).text,
+             short_ms(a).text);
 }
 
 /* What became better, or worse: times first, then rates. Returns how many things that is. */

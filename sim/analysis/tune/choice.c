@@ -18,6 +18,18 @@ double unplanned_a_day(const struct candidate *candidate)
     return fmax(seen, candidate->calculated);
 }
 
+double unplanned_bound(const struct candidate *candidate)
+{
+    must(candidate->unplanned == 0);
+    return count_below(0) / candidate->days;
+}
+
+bool is_calculated(const struct candidate *candidate, const struct demands *demands)
+{
+    return candidate->calculated > demands->a_day &&
+           (double)candidate->unplanned <= demands->a_day * candidate->days;
+}
+
 static enum flaw flaw_of(const struct candidate *candidate, const struct demands *demands)
 {
     if (candidate->adds || candidate->undecides)

@@ -1,12 +1,14 @@
-/* The curve as pictures. */
+/* Failover time and unplanned elections over the election timeout, as two charts. */
 #include <math.h>
 
 #include "sim/analysis/tune/report.h"
 #include "sim/show/gnuplot/diagram.h"
 
+/* As in the table and the JSON. */
 static double timeout_ms(const struct candidate *candidate)
 {
-    return (double)least_timeout_ns(&candidate->timers) / (double)NS_PER_MS;
+    const struct raft_options *timers = &candidate->timers;
+    return (double)(timers->election_min * timer_unit_ns(timers)) / (double)NS_PER_MS;
 }
 
 /* What more than its share of the crashes never reached has no place. */
@@ -54,10 +56,11 @@ static void add_mark(struct diagram *diagram, const struct candidate *one, enum 
 static void open_axis(struct axis *axis, const struct tune *tune)
 {
     static const double steps[] = {1, 2, 5};
-    *axis = (struct axis){.label = "least election timeout, ms",
-                          .from = timeout_ms(&tune->candidates[0]) / 1.1,
-                          .to = timeout_ms(&tune->candidates[tune->count - 1]) * 1.1,
-                          .log = true};
+    *axis = (struct axis){.label = "minimum election timeout (ms)", .from = INFINITY, .log = true};
+    for (uint32_t i = 0; i < tune->count; i++) {
+        axis->from = fmin(axis->from, timeout_ms(&tune->candidates[i]) / 1.1);
+        axis->to = fmax(axis->to, timeout_ms(&tune->candidates[i]) * 1.1);
+    }
     for (double unit = 0.01; unit < axis->to; unit *= 10)
         for (size_t i = 0; i < countof(steps); i++)
             if (unit * steps[i] >= axis->from && unit * steps[i] <= axis->to)
@@ -76,20 +79,22 @@ static enum drawn draw_failover(const struct tune *tune, const char *folder, con
                                 struct error *error)
 {
     struct diagram diagram;
-    open_diagram(&diagram, tune, "failover after a crash of the leader", "failover, ms");
+    open_diagram(&diagram, tune, "failover after a leader crash", "failover (ms)");
     text_add(&diagram.note, "%s crashes under each setting; bars: 95 %% intervals",
              short_count(tune->last - tune->first + 1).text);
     add_p50(&diagram, tune);
     add_p99(&diagram, tune);
     for (uint32_t i = 0; i < tune->count; i++)
         if (tune->candidates[i].present && i != tune->chosen)
-            add_mark(&diagram, &tune->candidates[i], BLACK, "p99 of the present setting");
-    add_mark(&diagram, &tune->candidates[tune->chosen], GREEN, "p99 of the setting recommended");
+            add_mark(&diagram, &tune->candidates[i], BLACK, "p99 now");
+    add_mark(&diagram, &tune->candidates[tune->chosen], GREEN, "p99 of the best setting");
     enum drawn drawn = DRAWN_FAILED;
-    if (diagram.count)
+    if (diagram.count) {
         drawn = diagram_draw(&diagram, folder, name, error);
-    else
-        refuse(error, "no failover came to an end, so there is no curve to draw");
+    } else {
+        draw_forget(folder, name);
+        refuse(error, "no failover ended, so there is no curve to draw");
+    }
     diagram_close(&diagram);
     return drawn;
 }
@@ -97,14 +102,18 @@ static enum drawn draw_failover(const struct tune *tune, const char *folder, con
 static void add_seen(struct diagram *diagram, const struct tune *tune)
 {
     struct series *series = NULL;
+    const char *name = "measured";
     for (uint32_t i = 0; i < tune->count; i++) {
         const struct candidate *one = &tune->candidates[i];
         struct confidence bounds = count_interval(one->unplanned);
         double days = one->days;
-        if (one->unplanned == 0)
+        if (one->unplanned == 0) {
+            series = NULL; /* no line passes over a setting that had none */
             continue;
+        }
         if (!series)
-            series = diagram_add(diagram, SERIES_POINTS, VERMILION, "seen");
+            series = diagram_add(diagram, SERIES_POINTS, VERMILION, name);
+        name = NULL;
         series_row(series,
                    (double[]){timeout_ms(one), (double)one->unplanned / days, bounds.low / days,
                               bounds.high / days},
@@ -112,37 +121,80 @@ static void add_seen(struct diagram *diagram, const struct tune *tune)
     }
 }
 
-/* Bounds are no curve: each depends on how long was looked. So each is a series. */
-static void add_bounds(struct diagram *diagram, const struct tune *tune)
+/* Zero elections were measured, so the point stands on the axis's zero. Only its whisker shows the
+ * upper bound, which says how long the setting was simulated and not how steady it is. */
+static void add_unseen(struct diagram *diagram, const struct tune *tune, double zero)
 {
-    const char *name = "none seen: fewer than this";
+    const char *name = "none seen; whisker: upper bound";
     for (uint32_t i = 0; i < tune->count; i++) {
         const struct candidate *one = &tune->candidates[i];
-        double below = count_below(0) / one->days;
         if (one->unplanned)
             continue;
         series_row(diagram_add(diagram, SERIES_POINTS, SKY, name),
-                   (double[]){timeout_ms(one), below, below, below}, 4);
+                   (double[]){timeout_ms(one), zero, zero, unplanned_bound(one)}, 4);
         name = NULL;
     }
+}
+
+/* Only where the calculation rules a setting out. */
+static void add_calculated(struct diagram *diagram, const struct tune *tune)
+{
+    const char *name = "calculated, with a safety margin";
+    for (uint32_t i = 0; i < tune->count; i++) {
+        const struct candidate *one = &tune->candidates[i];
+        double rate = one->calculated;
+        if (!is_calculated(one, &tune->demands))
+            continue;
+        series_row(diagram_add(diagram, SERIES_POINTS, PURPLE, name),
+                   (double[]){timeout_ms(one), rate, rate, rate}, 4);
+        name = NULL;
+    }
+}
+
+/* A logarithmic axis has no zero: the tick below its lowest power of ten stands for it, and is
+ * returned. */
+static double open_rates(struct axis *axis, const struct tune *tune)
+{
+    enum { TICKS_MAX = 7 };
+    double least = tune->demands.a_day, most = least;
+    for (uint32_t i = 0; i < tune->count; i++) {
+        const struct candidate *one = &tune->candidates[i];
+        struct confidence bounds = count_interval(one->unplanned);
+        least = fmin(least, one->unplanned ? bounds.low / one->days : unplanned_bound(one));
+        most = fmax(most, fmax(bounds.high / one->days, one->calculated));
+    }
+    int low = (int)floor(log10(least)), high = (int)ceil(log10(most));
+    int step = 1 + (high - low) / TICKS_MAX;
+    double zero = pow(10, low - step);
+    axis->from = zero / pow(2, step);
+    axis->to = pow(10, high);
+    text_add(&axis->ticks, "'0' %g", zero);
+    for (int power = low; power <= high; power += step)
+        text_add(&axis->ticks, ", '%g' %g", pow(10, power), pow(10, power));
+    return zero;
 }
 
 static enum drawn draw_unplanned(const struct tune *tune, const char *folder, const char *name,
                                  struct error *error)
 {
     struct diagram diagram;
-    open_diagram(&diagram, tune, "working leaders replaced", "unplanned elections a day");
-    text_add(&diagram.note, "no crashes; bars: 95 %% intervals");
+    open_diagram(&diagram, tune, "healthy leaders replaced", "unplanned elections per day");
+    text_add(&diagram.note, "runs without a crash; whiskers: 95 %% confidence");
+    double zero = open_rates(&diagram.y, tune);
+    struct series *limit = diagram_add(&diagram, SERIES_LINE, GREEN, "limit (--spurious)");
+    series_row(limit, (double[]){diagram.x.from, tune->demands.a_day}, 2);
+    series_row(limit, (double[]){diagram.x.to, tune->demands.a_day}, 2);
     add_seen(&diagram, tune);
-    add_bounds(&diagram, tune);
+    add_unseen(&diagram, tune, zero);
+    add_calculated(&diagram, tune);
     enum drawn drawn = diagram_draw(&diagram, folder, name, error);
     diagram_close(&diagram);
     return drawn;
 }
 
-enum drawn tune_draw(const void *of, const char *folder, const char *prefix, struct error *error)
+enum drawn tune_draw(const struct tune_report *report, const char *folder, const char *prefix,
+                     struct error *error)
 {
-    const struct tune_report *report = of;
     struct text name = {0};
     text_add(&name, "%s-failover", prefix);
     enum drawn drawn = draw_failover(report->tune, folder, text_of(&name), error);

@@ -64,6 +64,8 @@ static cJSON *tree_of_candidate(const struct tune *tune, const struct candidate 
     tree_add_number(unplanned, "days", days);
     tree_add_number(unplanned, "a_day", (double)candidate->unplanned / days);
     add_bounds(unplanned, (struct confidence){bounds.low / days, bounds.high / days});
+    tree_add_number(unplanned, "below_a_day",
+                    candidate->unplanned ? (double)NAN : unplanned_bound(candidate));
     tree_add_number(unplanned, "calculated_a_day", candidate->calculated);
     tree_add_ms(object, "stall_outlasted_ms", candidate->patience_ns);
     return object;
@@ -90,13 +92,24 @@ static void add_recommended(cJSON *object, const struct tune *tune)
 }
 
 /* Of the scenario as it is. */
-static void add_harms(cJSON *object, const struct tune *tune)
+static uint32_t harms_of(const struct tune *tune)
 {
-    bool passed = !tune->broken && !tune->lost && tune->candidates[tune->chosen].flaw == FLAW_NONE;
     uint32_t harms = 0;
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
         harms |= tune->harms[id].runs[1] ? 1U << id : 0;
-    cJSON_AddStringToObject(object, "light", light_name(light_of(passed, harms)));
+    return harms;
+}
+
+enum light tune_light(const struct tune *tune)
+{
+    bool passed = !tune->broken && !tune->lost && tune->candidates[tune->chosen].flaw == FLAW_NONE;
+    return light_of(passed, harms_of(tune));
+}
+
+static void add_harms(cJSON *object, const struct tune *tune)
+{
+    uint32_t harms = harms_of(tune);
+    cJSON_AddStringToObject(object, "light", light_name(tune_light(tune)));
     cJSON *list = cJSON_AddArrayToObject(object, "harms");
     for (; harms; harms &= harms - 1) {
         const struct harm_change *harm = &tune->harms[harms_gravest(harms)];

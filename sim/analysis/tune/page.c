@@ -1,36 +1,52 @@
+#include <limits.h>
 #include <math.h>
 
 #include "sim/analysis/sweep/page.h"
 #include "sim/analysis/tune/report.h"
 #include "sim/scenario/system_settings.h"
+#include "sim/show/gnuplot/diagram.h"
 #include "sim/show/terminal/page.h"
 #include "sim/show/transport.h"
 
 /* Where the columns of the table begin. */
 enum { LABEL = 13, BEAT = 16, P50 = 22 };
 
-/* ---- the recommendation ---- */
-
-static void print_options(const struct tune_report *report, const struct raft_options *timers,
+/* Settings to copy, under their label. HTML has no labels: there it is a sentence. */
+static void print_setting(const char *label, const char *sentence, struct text *setting,
                           struct doc *doc)
 {
-    const struct scenario *scenario = report->tune->scenario;
+    bool html = doc->format == DOC_HTML, flags = text_of(setting)[0] == ' ';
+    if (html && setting->count)
+        text_add(doc_paragraph(doc, "", 0), "%s", sentence);
+    text_add((html || flags ? doc_command : doc_paragraph)(doc, label, LABEL), "%s",
+             text_of(setting) + flags);
+    text_close(setting);
+}
+
+/* ---- the recommendation ---- */
+
+void tune_options(const struct tune *tune, struct doc *doc)
+{
+    const struct scenario *scenario = tune->scenario;
+    const struct raft_options *timers = &tune->candidates[tune->chosen].timers;
+    if (tune->candidates[tune->chosen].present)
+        return;
     struct option_text options[TIMER_OPTIONS_MAX];
     uint32_t count = timer_options(timers, options);
-    struct text flags = {0};
-    add_timer_flags(&flags, timers);
-    text_add(doc_command(doc, "  options", LABEL), "%s", text_of(&flags) + 1);
-    text_close(&flags);
-    struct text *json = doc_paragraph(doc, "  \"raft\"", LABEL);
+    struct text setting = {0};
+    add_timer_flags(&setting, timers);
+    print_setting("  options", "As flags of raftsim:", &setting, doc);
     for (uint32_t i = 0; i < count; i++)
-        text_add(json, "%s\"%s\": %s", i ? ", " : "", options[i].key, options[i].value.text);
+        text_add(&setting, "%s\"%s\": %s", i ? ", " : "", options[i].key, options[i].value.text);
+    print_setting("  \"raft\"", "In the scenario's \"raft\":", &setting, doc);
     char label[64];
     snprintf(label, sizeof label, "  %s",
              short_name(scenario->preset ? scenario->preset : "", 9).text);
-    system_add_settings(scenario->preset, NULL, timers, doc_paragraph(doc, label, LABEL));
+    system_add_settings(scenario->preset, NULL, timers, &setting);
+    print_setting(label, "In the system's own settings:", &setting, doc);
 }
 
-static const struct candidate *present_of(const struct tune *tune)
+const struct candidate *present_of(const struct tune *tune)
 {
     for (uint32_t i = 0; i < tune->count; i++)
         if (tune->candidates[i].present)
@@ -38,30 +54,27 @@ static const struct candidate *present_of(const struct tune *tune)
     return NULL;
 }
 
-/* " Of 100 failovers 99 take up to 1083 ms", where the sample says so much; else what was seen. */
+/* " Failover p99: 1.08 s", if there are enough crashes for a p99; else what was seen. */
 static void add_p99(const struct candidate *chosen, const struct candidate *now, struct text *text)
 {
     enum { HUNDRED = 100 }; /* of fewer p99 is the longest */
     if (!chosen->p99.at.known)
         return;
     if (chosen->p99.bounded)
-        text_add(text, " Of 100 failovers 99 take up to");
+        text_add(text, " Failover p99:");
     else
-        text_add(text, " %s after %s crash%s took up to",
-                 chosen->crashes < HUNDRED ? "Failovers" : "99 % of the failovers",
-                 short_count(chosen->crashes).text, chosen->crashes == 1 ? "" : "es");
-    text_add(text, " %s ms", sweep_number(chosen->p99.at.number).text);
+        text_add(text, " %s of %s failover%s:", chosen->crashes < HUNDRED ? "Longest" : "p99",
+                 short_count(chosen->crashes).text, chosen->crashes == 1 ? "" : "s");
+    text_add(text, " %s", short_ms(chosen->p99.at.number).text);
     if (now && !chosen->present && now->p99.at.known)
-        text_add(text, ", instead of %s ms", sweep_number(now->p99.at.number).text);
+        text_add(text, " instead of %s", short_ms(now->p99.at.number).text);
     text_add(text, ".");
 }
 
-static void print_advice(const struct tune_report *report, struct doc *doc)
+void add_advice(const struct tune *tune, struct text *text)
 {
-    const struct tune *tune = report->tune;
     const struct candidate *chosen = &tune->candidates[tune->chosen], *now = present_of(tune);
     const struct raft_options *timers = &chosen->timers;
-    struct text *text = doc_paragraph(doc, "\n", 0);
     bool kraft = scenario_is_kraft(tune->scenario);
     text_add(text, "%s: %s timeout %s, %s %s", advice_word(tune), kraft ? "fetch" : "election",
              timeout_words(timers).text, kraft ? "an idle record every" : "heartbeat",
@@ -78,8 +91,6 @@ static void print_advice(const struct tune_report *report, struct doc *doc)
         text_add(text, " ");
         add_flaw(tune, now, text);
     }
-    if (!chosen->present)
-        print_options(report, timers, doc);
 }
 
 /* ---- the curve ---- */
@@ -105,23 +116,25 @@ static void add_none_in(struct text *text, double days)
 }
 
 /* "9.3 [4.3, 17.7]", without the interval where that is too wide for the page. */
-static void add_unplanned(struct text *text, const struct candidate *candidate, double allowed,
-                          int room)
+static void add_unplanned(struct text *text, const struct candidate *candidate,
+                          const struct demands *demands, int room)
 {
     struct confidence bounds = count_interval(candidate->unplanned);
     double days = candidate->days;
     struct text interval = {0};
-    if (candidate->unplanned) {
+    if (is_calculated(candidate, demands)) {
+        double rate = candidate->calculated;
+        text_add(text, "~ %s", short_number(rate, rate < 10 ? 2 : 0).text);
+        text_add(&interval, " (%s seen)", short_count(candidate->unplanned).text);
+    } else if (candidate->unplanned) {
         text_add(text, "%s", sweep_number((double)candidate->unplanned / days).text);
         text_add(&interval, " [%s, ", sweep_number(bounds.low / days).text);
         text_add(&interval, "%s]", sweep_number(bounds.high / days).text);
-        if ((int)(text->count + interval.count) <= room)
-            text_add(text, "%s", text_of(&interval));
-    } else if (candidate->calculated > allowed) {
-        text_add(text, "~ %s", short_number(candidate->calculated, 2).text);
     } else {
         add_none_in(text, days); /* settings are not simulated for equally long */
     }
+    if ((int)(text->count + interval.count) <= room)
+        text_add(text, "%s", text_of(&interval));
     text_close(&interval);
 }
 
@@ -154,8 +167,9 @@ static int widen(int least, const struct estimate *estimate)
     return width > least ? width : least;
 }
 
-/* Wide estimates move the columns after them. A narrow page has no intervals. */
-static void print_table(const struct tune *tune, struct doc *doc)
+/* Wide estimates move the columns after them. A narrow page has no intervals. Returns the room
+ * of the last column. */
+static int open_text_table(const struct tune *tune, struct doc *doc)
 {
     bool narrow = doc_is_narrow(doc);
     int p50 = narrow ? 11 : 18, p99 = narrow ? 12 : 19;
@@ -175,84 +189,142 @@ static void print_table(const struct tune *tune, struct doc *doc)
     doc_print(doc, "\n    election    beat, %-*ssplit unplanned\n", p50 + p99 - 5,
               "failover after a crash ");
     doc_table(doc, columns);
+    return (int)doc->columns - unplanned;
+}
+
+/* HTML has one line of titles, and room for all. */
+static int open_html_table(struct doc *doc)
+{
+    static const struct doc_column columns[] = {{"timeout (ms)", .at = 0},
+                                                {"heart\u00adbeat (ms)", .right = true},
+                                                {"failover p50 (ms)", .right = true},
+                                                {"failover p99 (ms)", .right = true},
+                                                {"split votes (%)", .right = true},
+                                                {"unplanned a day", .right = true},
+                                                {0}};
+    doc_table(doc, columns);
+    return INT_MAX;
+}
+
+static void estimate_cell(const struct estimate *estimate, struct doc *doc)
+{
+    bool below = doc->format == DOC_HTML && estimate->bounded;
+    add_estimate(doc_cell(doc, ""), estimate, below || doc_is_narrow(doc));
+    if (below)
+        doc_interval(doc, sweep_number(estimate->low).text,
+                     isfinite(estimate->high) ? sweep_number(estimate->high).text : "never");
+}
+
+static void print_table(const struct tune *tune, struct doc *doc)
+{
+    int room = doc->format == DOC_TEXT ? open_text_table(tune, doc) : open_html_table(doc);
     for (uint32_t i = 0; i < tune->count; i++) {
         const struct candidate *one = &tune->candidates[i];
         const struct raft_options *timers = &one->timers;
-        add_marks(doc_row(doc, ""), tune, i);
-        struct text *range = doc_cell(doc, sweep_number(ms_of(timers, timers->election_min)).text);
+        struct text *range = doc_row(doc, "");
+        add_marks(range, tune, i);
+        doc_paint(doc, i == tune->chosen ? PAINT_TITLE : PAINT_NONE);
+        if (doc->format == DOC_TEXT)
+            range = doc_cell(doc, "");
+        else
+            text_add(range, " ");
+        text_add(range, "%s", sweep_number(ms_of(timers, timers->election_min)).text);
         if (timers->election_max > timers->election_min)
             text_add(range, "-%s", sweep_number(ms_of(timers, timers->election_max)).text);
         doc_cell(doc, short_number(ms_of(timers, timers->heartbeat), 2).text);
-        add_estimate(doc_cell(doc, ""), &one->p50, narrow);
-        add_estimate(doc_cell(doc, ""), &one->p99, narrow);
+        estimate_cell(&one->p50, doc);
+        estimate_cell(&one->p99, doc);
         doc_cell(doc, split_percent(one).text);
-        add_unplanned(doc_cell(doc, ""), one, tune->demands.a_day, (int)doc->columns - unplanned);
+        add_unplanned(doc_cell(doc, ""), one, &tune->demands, room);
     }
 }
 
-/* Of the marks that are there. */
+static struct text *legend_line(struct doc *doc, const char *mark)
+{
+    struct text *text = doc_paragraph(doc, "", 4);
+    text_add(text, "%s%s ", mark, doc->format == DOC_TEXT ? "" : ":");
+    return text;
+}
+
+/* Only the marks that the table has. */
 static void print_legend(const struct tune *tune, struct doc *doc)
 {
-    uint32_t flaws[FLAW_NONE + 1] = {0}, dominated = 0;
+    uint32_t flaws[FLAW_NONE + 1] = {0}, dominated = 0, calculated = 0;
     for (uint32_t i = 0; i < tune->count; i++) {
         flaws[tune->candidates[i].flaw]++;
         dominated += tune->candidates[i].dominated;
+        calculated += is_calculated(&tune->candidates[i], &tune->demands);
     }
-    doc_print(doc, tune->candidates[tune->chosen].present ? "    > now, and best\n"
-                                                          : "    > best   * now\n");
+    text_add(legend_line(doc, ">"), "%s",
+             tune->candidates[tune->chosen].present ? "best, and in use now"
+                                                    : "best, * in use now");
     if (flaws[FLAW_HARM])
-        doc_print(doc, "    h adds a harm to the whole scenario, or leaves it undecided\n");
+        text_add(legend_line(doc, "h"),
+                 "adds a harm to the whole scenario, or leaves it undecided");
     if (flaws[FLAW_REFUSED])
-        doc_print(doc, "    r %s would not start\n", tune->scenario->preset);
+        text_add(legend_line(doc, "r"), "%s would not start", tune->scenario->preset);
     if (flaws[FLAW_UNENDED])
-        doc_print(doc, "    n often no leader within %d timeouts\n", CRASH_TIMEOUTS);
+        text_add(legend_line(doc, "n"), "often no leader within %d timeouts", CRASH_TIMEOUTS);
     if (flaws[FLAW_UNPLANNED])
-        text_add(doc_paragraph(doc, "    u", 6),
-                 "replaces working leaders more often than --spurious allows");
+        text_add(legend_line(doc, "u"), "more unplanned elections than --spurious allows");
     if (flaws[FLAW_STALL])
-        doc_print(doc, "    s replaces a leader that stands still for %s\n",
-                  short_duration(tune->demands.stall_ns).text);
+        text_add(legend_line(doc, "s"), "replaces a leader that pauses for %s",
+                 short_duration(tune->demands.stall_ns).text);
     if (dominated)
-        doc_print(doc, "    d a longer timeout is no slower\n");
-    doc_print(doc, "\n");
+        text_add(legend_line(doc, "d"), "a longer timeout is no slower");
+    if (calculated)
+        text_add(legend_line(doc, "~"), "calculated from latency and loss, with a safety margin");
 }
 
-static void print_trouble(const struct tune *tune, struct doc *doc)
+void tune_table(const struct tune *tune, struct doc *doc)
+{
+    print_table(tune, doc);
+    print_legend(tune, doc);
+}
+
+void add_trouble(const struct tune *tune, struct text *text)
 {
     if (tune->broken)
-        doc_print(doc, "\nSAFETY BROKEN in %s runs: raftsim sweep looks for the reason.\n",
-                  short_count(tune->broken).text);
+        text_add(text, "SAFETY BROKEN in %s runs: raftsim sweep finds the reason.",
+                 short_count(tune->broken).text);
     if (tune->lost)
-        doc_print(doc, "\nraftsim crashed on %s runs.\n", short_count(tune->lost).text);
-    add_harm(tune, doc_paragraph(doc, "\nHARM", LABEL));
-    doc_paint(doc, PAINT_WARN);
+        text_add(text, "%sraftsim crashed on %s runs.", tune->broken ? " " : "",
+                 short_count(tune->lost).text);
 }
 
-static void print_too_good(const struct tune *tune, struct doc *doc)
+void tune_warnings(const struct tune *tune, struct doc *doc)
 {
+    add_harm(tune, doc_paragraph(doc, "\nHARM", LABEL));
+    doc_paint(doc, PAINT_WARN);
     struct text *words = doc_paragraph(doc, "\nTOO GOOD", LABEL);
     add_too_good(tune, words);
     if (words->count)
         add_jitter_flag(tune, doc_command(doc, "  add some", LABEL));
 }
 
+void tune_scenario_words(const struct tune *tune, struct doc *doc)
+{
+    struct text *head = doc_paragraph(doc, "\n", 0);
+    text_add(head, "%s: ", tune->scenario->name);
+    settings_words(tune->scenario, head);
+    protocol_caveat(tune->scenario, doc_paragraph(doc, "", 0));
+    transport_caveat(tune->scenario, "--set", doc_paragraph(doc, "", 0));
+}
+
 void tune_page(const struct tune_report *report, FILE *out)
 {
     struct doc doc = doc_terminal();
     const struct tune *tune = report->tune;
-    struct text *head = doc_paragraph(&doc, "", 0);
-    text_add(head, "%s: ", tune->scenario->name);
-    settings_words(tune->scenario, head);
-    protocol_caveat(tune->scenario, doc_paragraph(&doc, "", 0));
-    transport_caveat(tune->scenario, "--set", doc_paragraph(&doc, "", 0));
-    print_trouble(tune, &doc);
-    print_advice(report, &doc);
-    print_too_good(tune, &doc);
-    print_table(tune, &doc);
-    print_legend(tune, &doc);
+    add_trouble(tune, doc_paragraph(&doc, "", 0));
+    add_advice(tune, doc_paragraph(&doc, tune->broken || tune->lost ? "\n" : "", 0));
+    tune_options(tune, &doc);
+    tune_warnings(tune, &doc);
+    tune_scenario_words(tune, &doc);
+    tune_table(tune, &doc);
+    doc_print(&doc, "\n");
     add_why_not_shorter(tune, doc_paragraph(&doc, "NOT SHORTER", LABEL));
     add_why_not_longer(tune, doc_paragraph(&doc, "NOT LONGER", LABEL));
-    add_basis(tune, doc_paragraph(&doc, "RESTS ON", LABEL));
+    add_basis(tune, doc_paragraph(&doc, "BASED ON", LABEL));
     add_again(report, doc_command(&doc, "again", LABEL));
     add_check(report, doc_command(&doc, "check", LABEL));
     doc_write(&doc, out);

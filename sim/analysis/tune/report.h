@@ -6,6 +6,7 @@
 
 #include "sim/analysis/tune/tune.h"
 #include "sim/show/gnuplot/draw.h"
+#include "sim/show/light.h"
 
 struct tune_report {
     const struct tune *tune;
@@ -17,10 +18,30 @@ struct tune_report {
 void tune_page(const struct tune_report *report, FILE *out);
 /* "raftsim-tune/1". The caller owns it. */
 cJSON *tune_tree(const struct tune_report *report);
-/* Draws two pictures into the folder, PREFIX-failover and PREFIX-unplanned.
- * `report`: a struct tune_report. */
-enum drawn tune_draw(const void *report, const char *folder, const char *prefix,
+enum light tune_light(const struct tune *tune);
+/* Draws two charts into the folder, PREFIX-failover and PREFIX-unplanned. */
+enum drawn tune_draw(const struct tune_report *report, const char *folder, const char *prefix,
                      struct error *error);
+/* The same, and index.html, which is written even if there is nothing to draw.
+ * `report`: a struct tune_report. */
+enum drawn tune_web(const void *report, const char *folder, const char *prefix,
+                    struct error *error);
+
+/* ---- page.c: the parts that the terminal and the HTML page share ---- */
+
+/* The scenario's own timers, or NULL. */
+const struct candidate *present_of(const struct tune *tune);
+/* Adds the runs that broke safety or crashed raftsim, if any. */
+void add_trouble(const struct tune *tune, struct text *text);
+/* Adds "RECOMMENDED: election timeout ..." */
+void add_advice(const struct tune *tune, struct text *text);
+/* How to set the recommended timers; nothing if they are in use. */
+void tune_options(const struct tune *tune, struct doc *doc);
+/* The scenario's own harm, and why the figures may be too good. */
+void tune_warnings(const struct tune *tune, struct doc *doc);
+void tune_scenario_words(const struct tune *tune, struct doc *doc);
+/* A row for each setting, and the legend. */
+void tune_table(const struct tune *tune, struct doc *doc);
 
 /* ---- words.c ---- */
 

@@ -65,6 +65,10 @@ struct demands {
 uint64_t least_timeout_ns(const struct raft_options *timers);
 /* Unplanned elections a day: what the runs say, or the calculation if that is more. */
 double unplanned_a_day(const struct candidate *candidate);
+/* If the runs had none: the rate a day that they rule out with 95 % confidence. */
+double unplanned_bound(const struct candidate *candidate);
+/* Does the calculation alone, and not the runs, put it above what is allowed? */
+bool is_calculated(const struct candidate *candidate, const struct demands *demands);
 /* Judges all and returns the position of the one to recommend.
  *
  * Of those that meet the demands the least p99 counts. All whose p99 is less than a quarter above

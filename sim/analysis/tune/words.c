@@ -9,6 +9,7 @@
 #include "sim/base/quantity.h"
 #include "sim/scenario/settings.h"
 #include "sim/scenario/system_settings.h"
+#include "sim/show/gnuplot/diagram.h"
 
 struct short_text timeout_words(const struct raft_options *timers)
 {
@@ -54,26 +55,27 @@ static void add_cause(const struct tune *tune, const struct candidate *candidate
 {
     const struct link_class *links = &tune->scenario->classes[0];
     if (stalls_by_plan(tune))
-        text_add(text, "the file has hosts stand still for up to %s",
+        text_add(text, "the scenario pauses hosts for up to %s",
                  short_duration(tune->demands.stall_ns).text);
     else if (scenario_is_kraft(tune->scenario))
         text_add(text, "fetches are %s",
-                 links->loss ? "lost, or answered too late for it" : "answered too late for it");
+                 links->loss ? "lost, or answered too late" : "answered too late");
     else if (candidate->calculated > tune->demands.a_day && links->loss)
-        text_add(
-            text, "%s %% of the %s", short_number(probability_number(links->loss) * 100, 3).text,
-            tune->scenario->tcp ? "packets are lost, and heartbeats wait until TCP resends them"
-                                : "messages are lost, so heartbeats fail in a row");
+        text_add(text, "%s %% of the %s",
+                 short_number(probability_number(links->loss) * 100, 3).text,
+                 tune->scenario->tcp
+                     ? "packets are lost, and heartbeats wait until TCP resends them"
+                     : "messages are lost, so followers miss several heartbeats in a row");
     else
-        text_add(text, "heartbeats come too late for it");
+        text_add(text, "heartbeats arrive too late");
 }
 
 static void add_stall(const struct tune *tune, struct text *text)
 {
-    text_add(text, "a leader that stands still for %s is replaced: ",
+    text_add(text, "a leader that pauses for %s is replaced: ",
              short_duration(tune->demands.stall_ns).text);
     if (stalls_by_plan(tune))
-        text_add(text, "so long do hosts in this file");
+        text_add(text, "hosts pause that long in this scenario");
     else
         text_add(text, "garbage collection or a busy host is enough (--stall)");
 }
@@ -90,12 +92,14 @@ void add_flaw(const struct tune *tune, const struct candidate *one, struct text 
     } else if (one->flaw == FLAW_REFUSED) {
         text_add(text, "%s would not start", tune->scenario->preset);
     } else if (one->flaw == FLAW_UNENDED) {
-        text_add(text, "no leader for %d timeouts after some crashes", CRASH_TIMEOUTS);
+        text_add(text, "some crashes leave no leader for %d timeouts", CRASH_TIMEOUTS);
     } else if (one->flaw == FLAW_STALL) {
         add_stall(tune, text);
     } else {
-        double a_day = unplanned_a_day(one);
-        text_add(text, "there are %s unplanned elections a day: ",
+        bool calculated = is_calculated(one, &tune->demands);
+        double a_day = calculated ? one->calculated : (double)one->unplanned / one->days;
+        text_add(text, "%s %s unplanned elections a day: ",
+                 calculated ? "a cautious calculation gives" : "the runs had",
                  (a_day < 1 ? short_number(a_day, 3) : sweep_rate(a_day)).text);
         add_cause(tune, one, text);
     }
@@ -111,8 +115,8 @@ void add_harm(const struct tune *tune, struct text *text)
         return;
     const struct harm_change *harm = &tune->harms[id];
     text_add(text,
-             "The scenario as it is has %s harm: %s in %s of %s runs, first with seed %" PRIu64
-             ". The advice is not meant to cure that: see raftsim explain.",
+             "With its current timeouts the scenario has %s harm: %s in %s of %s runs, first with "
+             "seed %" PRIu64 ". This advice does not address it: see raftsim explain.",
              harm->unexpected ? "a" : "an expected", harm_at(id)->title,
              short_count(harm->runs[1]).text, short_count(tune->whole_runs).text, harm->seed);
 }
@@ -120,7 +124,7 @@ void add_harm(const struct tune *tune, struct text *text)
 void add_why_not_shorter(const struct tune *tune, struct text *text)
 {
     const struct candidate *chosen = chosen_of(tune), *shortest = tune->candidates, *flawed = NULL;
-    bool between = false;
+    const struct candidate *between = NULL;
     if (!system_has_timeouts(tune->scenario->preset)) {
         text_add(text, "The users of %s cannot change its timeouts.", tune->scenario->preset);
         return;
@@ -132,29 +136,31 @@ void add_why_not_shorter(const struct tune *tune, struct text *text)
     for (const struct candidate *one = shortest; one < chosen; one++) {
         if (one->present || least_timeout_ns(&one->timers) >= least_timeout_ns(&chosen->timers))
             continue;
-        between = one->flaw == FLAW_NONE;
+        between = one->flaw == FLAW_NONE ? one : NULL;
         if (one->flaw != FLAW_NONE)
             flawed = one;
     }
     if (flawed)
         add_flaw(tune, flawed, text);
     if (between)
-        text_add(text, "%s less than a quarter faster, with less margin. ",
-                 flawed ? " What lies between is" : "Shorter ones are");
+        text_add(text, "%s%s gains under 25 %% and has less margin. ", flawed ? " " : "",
+                 timeout_words(&between->timers).text);
     else if (flawed)
         text_add(text, " ");
     while (!shortest->crashes && shortest < chosen)
         shortest++;
     if (scenario_is_kraft(tune->scenario)) {
-        text_add(text, "Votes split whatever the fetch timeout, for it is not random: %s %% at %s.",
+        text_add(text,
+                 "The fetch timeout is not randomised, so votes split at any value: %s %% at %s.",
                  split_percent(shortest).text, timeout_words(&shortest->timers).text);
         return;
     }
-    text_add(text,
-             "Short timeouts also split votes, for a vote takes %s here (a round trip to a quorum "
-             "and a write): %s %% at %s.",
-             short_duration(answer_ns(tune->scenario)).text, split_percent(shortest).text,
-             timeout_words(&shortest->timers).text);
+    text_add(
+        text,
+        "Short timeouts also split votes, because a vote takes %s here (a round trip to a quorum "
+        "and a write): %s %% at %s.",
+        short_duration(answer_ns(tune->scenario)).text, split_percent(shortest).text,
+        timeout_words(&shortest->timers).text);
 }
 
 void add_why_not_longer(const struct tune *tune, struct text *text)
@@ -165,10 +171,10 @@ void add_why_not_longer(const struct tune *tune, struct text *text)
         if (other->present)
             one = other;
     if (one < end && one->p99.at.known && chosen->p99.at.known)
-        text_add(text, "At %s%s p99 is %s ms, %s times as long: ", timeout_words(&one->timers).text,
-                 one->present ? " (now)" : "", sweep_number(one->p99.at.number).text,
+        text_add(text, "At %s%s p99 is %s, %s times as long: ", timeout_words(&one->timers).text,
+                 one->present ? " (now)" : "", short_ms(one->p99.at.number).text,
                  short_number(one->p99.at.number / chosen->p99.at.number, 1).text);
-    text_add(text, "%s followers wait that long before anyone asks for votes.",
+    text_add(text, "%s followers wait out the timeout before one starts an election.",
              one < end && one->p99.at.known ? "all" : "All");
 }
 
@@ -185,7 +191,7 @@ static bool add_left_out(const struct tune *tune, struct text *text)
             *(item->action->traits & ACTION_BACKGROUND ? &stays : &goes) += 1;
     }
     if (stays)
-        text_add(text, " What its chaos does to nodes, links and disks happens there too.");
+        text_add(text, " The slowdowns of its `chaos` are included.");
     if (timeline || goes)
         text_add(text, " Left out: its %s%s%s, except to check for new harms.",
                  timeline ? "timeline" : "", timeline && goes ? ", and " : "",
@@ -215,7 +221,7 @@ void add_too_good(const struct tune *tune, struct text *text)
             text,
             "These figures cannot show that a timeout suits the real cluster. " INVENTED_DELAYS);
     else if (raft_set_count(&tune->scenario->members.voters) > 1 && !has_jitter(tune->scenario))
-        text_add(text, "The file's network has no jitter: no heartbeat is ever late, so short "
+        text_add(text, "The scenario's network has no jitter: no heartbeat is ever late, so short "
                        "timeouts look safer than they are.");
 }
 
@@ -231,19 +237,19 @@ void add_jitter_flag(const struct tune *tune, struct text *text)
 void add_basis(const struct tune *tune, struct text *text)
 {
     const struct candidate *chosen = chosen_of(tune);
-    double below = count_below(0) / chosen->days;
+    double below = chosen->unplanned ? 0 : unplanned_bound(chosen);
     text_add(text,
-             "The file's network and disks: %s crashes of the leader under each setting, with the "
-             "same seeds, and %s days without any under the best.",
+             "The scenario's network and disks: %s leader crashes for each setting, with the same "
+             "seeds, and %s simulated days without a crash for the best one.",
              short_count(tune->last - tune->first + 1).text, short_number(chosen->days, 2).text);
     bool stays = add_left_out(tune, text);
-    if (chosen->flaw == FLAW_NONE && chosen->unplanned == 0 && below > tune->demands.a_day)
+    if (chosen->flaw == FLAW_NONE && below > tune->demands.a_day)
         text_add(text,
-                 " No working leader was replaced in that time, which only shows that it happens "
-                 "less than %s times a day; that it is less than %s is calculated from latency and "
+                 " Those days had no unplanned election, which bounds the rate at %s a day (95 %% "
+                 "confidence). That it is below the limit of %s is calculated from latency and "
                  "loss%s.",
                  sweep_number(below).text, short_number(tune->demands.a_day, 3).text,
-                 stays ? ", which know nothing of that chaos" : "");
+                 stays ? ", without those slowdowns" : "");
 }
 
 void add_again(const struct tune_report *report, struct text *text)

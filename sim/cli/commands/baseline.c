@@ -204,7 +204,7 @@ static void print_check(const struct job *job, const struct baseline_check *chec
     else if (judgement->same_runs)
         printf("%s %s  the same runs, %s seeds\n", ok, name, short_count(check->runs->done).text);
     else
-        printf("%s %s  no change for the worse above %s %% is sure, %s pairs\n", ok, name,
+        printf("%s %s  nothing is significantly worse by over %s %%, %s pairs\n", ok, name,
                short_number(100 * job->given->tolerance, 2).text,
                short_count(judgement->pairs).text);
     struct doc doc = doc_terminal();

@@ -27,7 +27,7 @@ struct compare_flags {
         char *items[2]; /* "cluster.raft.settings=FILE" */
     } deployed;
     const char *with, *summary, *folder;
-    bool json;
+    void (*format)(const struct compare_report *report, FILE *out);
     double tolerance;
     uint64_t jobs;
 };
@@ -62,6 +62,20 @@ static bool take_deployed(void *field, const char *argument, struct error *error
     return true;
 }
 
+static bool take_format(void *field, const char *argument, struct error *error)
+{
+    static const struct {
+        const char *name;
+        void (*write)(const struct compare_report *report, FILE *out);
+    } formats[] = {{"text", compare_page}, {"json", compare_json}, {"csv", compare_csv}};
+    for (size_t i = 0; i < countof(formats); i++)
+        if (strcmp(argument, formats[i].name) == 0) {
+            memcpy(field, &formats[i].write, sizeof formats[i].write);
+            return true;
+        }
+    return refuse(error, "expected text, json or csv, got '%.60s'", argument);
+}
+
 static const struct flag flags[] = {
     {"set", "PATH=VALUE", "what B changes, such as cluster.raft.pre_vote=true", take_setting,
      offsetof(struct compare_flags, settings)},
@@ -93,10 +107,10 @@ static const struct flag flags[] = {
      offsetof(struct compare_flags, jobs)},
     {"summary", "FILE", "also write a summary in Markdown there, for a pull request", take_text,
      offsetof(struct compare_flags, summary)},
-    {"out", "DIR", "draw it there with gnuplot, as SVG and PNG", take_text,
+    {"out", "DIR", "write a page there, index.html, and its charts as SVG and PNG", take_text,
      offsetof(struct compare_flags, folder)},
-    {"format", "NAME", "text (the default) or json", take_json,
-     offsetof(struct compare_flags, json)},
+    {"format", "NAME", "text (the default), json, or csv with a row for each run", take_format,
+     offsetof(struct compare_flags, format)},
     {0},
 };
 
@@ -104,7 +118,7 @@ static const struct usage usage = {
     .command = "compare",
     .operands = "FILE",
     .help = "Runs the same seeds under two or more settings and prints what changed, by how much, "
-            "and how sure that is.",
+            "and whether that is significant.",
     .examples = "example: raftsim compare scenarios/leader-crash.json \\\n"
                 "             --set cluster.raft.pre_vote=false --seeds 1..10000\n"
                 "         raftsim compare scenarios/leader-crash.json --seeds 1..2000 \\\n"
@@ -143,8 +157,8 @@ static bool read_axis(struct axis *axis, const char *text, struct error *error)
     do {
         size_t size = value_size(value);
         if (size == 0 || axis->count == SIDES_MAX)
-            return refuse(error, "--matrix %.200s: expected 1 to %d values apart by commas", text,
-                          SIDES_MAX);
+            return refuse(error, "--matrix %.200s: expected 1 to %d values separated by commas",
+                          text, SIDES_MAX);
         char *setting = axis->settings[axis->count++] = allocate(head + size + 2, 1);
         memcpy(setting, text, head + 1);
         memcpy(setting + head + 1, value, size);
@@ -362,11 +376,14 @@ static bool write_summary(const struct compare_report *report, const char *path)
     return ok;
 }
 
-static bool draw_into(const struct compare_report *report, const char *folder)
+static bool draw_into(const struct compare_report *report, const struct compare_flags *given)
 {
-    return draw_wanted(&(struct drawing_wanted){"compare", folder,
-                                                report->variants[0].scenario.given_name,
-                                                "-compared", report, compare_draw});
+    bool drawn = draw_wanted(&(struct drawing_wanted){"compare", given->folder,
+                                                      report->variants[0].scenario.given_name,
+                                                      "-compared", report, compare_web});
+    if (drawn && given->format == compare_page)
+        print_page_path(given->folder);
+    return drawn;
 }
 
 /* Returns the exit status. */
@@ -383,12 +400,9 @@ static int print_result(const struct request *request, struct compare_report *re
         compare_sides(&report->comparisons[i], report->runs, chosen->metrics[i % chosen->count],
                       1 + i / chosen->count, tolerance);
     compare_judge(report, tolerance.share);
-    if (request->given->json)
-        compare_json(report, stdout);
-    else
-        compare_page(report, stdout);
+    request->given->format(report, stdout);
     bool written = !request->given->summary || write_summary(report, request->given->summary);
-    written = (!request->given->folder || draw_into(report, request->given->folder)) && written;
+    written = (!request->given->folder || draw_into(report, request->given)) && written;
     int status = status_with_files(status_of(request, report), written);
     for (uint32_t i = 0; i < count; i++)
         compare_close(&report->comparisons[i]);
@@ -415,7 +429,10 @@ static int compare(const char *program, const struct request *request, struct va
     runs_open(runs, seeds.first, seeds.last);
     for (uint32_t side = 0; side < request->sides; side++)
         runs_add_side(runs, &variants[side].scenario);
+    runs->with_results = true;
     struct chosen chosen = ask(runs, request);
+    if (given->format == compare_csv)
+        compare_csv_ask(runs);
     runs_execute(runs, (uint32_t)given->jobs, "seeds");
     if (!given->metrics.settings.count)
         drop_idle(runs, &chosen);
@@ -429,7 +446,7 @@ static int compare(const char *program, const struct request *request, struct va
 
 static int command(int argc, char **argv)
 {
-    struct compare_flags given = {.jobs = 0};
+    struct compare_flags given = {.format = compare_page};
     struct request request = {.given = &given};
     struct error error;
     int operands, status = STATUS_USAGE;

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "sim/analysis/compare/report.h"
 #include "sim/analysis/tune/report.h"
 #include "sim/base/file.h"
 #include "sim/base/interrupt.h"
@@ -36,11 +37,11 @@ static const struct flag flags[] = {
     {"seeds", "A..B", "crashes under each setting (1..2000, or fewer where runs are long)",
      take_seeds, AT(seeds)},
     FLAG_RUNS(struct tune_flags, seeds),
-    {"budget", "TIME",
-     "how much is simulated: what two processors do in about so long (10s), or somewhat more",
+    {"budget", "TIME", "simulate about as much as two processors do in this time (10s)",
      take_duration, AT(budget_ns)},
     {"jobs", "N", "workers (one for each processor)", take_count, AT(jobs)},
-    {"out", "DIR", "draws the curve there with gnuplot, as SVG and PNG", take_text, AT(folder)},
+    {"out", "DIR", "write a page there, index.html, and its charts as SVG and PNG", take_text,
+     AT(folder)},
     {"set", "PATH=VALUE", "changes a key of the scenario", take_setting, AT(settings)},
     FLAG_BACKEND(struct tune_flags, settings),
     FLAG_MAX_EVENTS(struct tune_flags, settings),
@@ -53,14 +54,11 @@ static const struct usage usage = {
     .operands = "FILE",
     .help =
         "Recommends an election timeout and a heartbeat for the network and the disks of a "
-        "scenario, and shows what it rests on: failover time and unplanned elections under "
-        "timeouts from very short to beyond the present one. Of those that replace a working "
-        "leader no more often than --spurious and --stall allow, the lowest p99 counts; all within "
-        "a "
-        "quarter of it are as good, and of these the longest has the most margin. The present "
-        "setting is kept if it is one of them. The scenario's timeline is left out, and its chaos "
-        "but for what slows nodes, links and disks; but no setting is recommended that adds a harm "
-        "to the whole scenario.",
+        "scenario. It measures failover time and unplanned elections for timeouts from very short "
+        "to beyond the current one. Of the settings that meet --spurious and --stall, those within "
+        "25 % of the best p99 tie: the current one wins if it is among them, otherwise the longest "
+        "timeout. The measurements leave out the timeline, and keep only the slowdowns of chaos; "
+        "but a setting that adds a harm to the whole scenario is never recommended.",
     .examples = "example: raftsim tune scenarios/wan-five-regions.json\n"
                 "         raftsim tune mine.json --stall 1s --spurious 24h --budget 60s\n"
                 "\nexit status: 0 recommended, 1 no timeout meets the demands, 2 wrong input,\n"
@@ -108,7 +106,9 @@ static int print_result(const struct tune_report *report, const struct tune_flag
     }
     bool drawn = !given->folder || draw_wanted(&(struct drawing_wanted){
                                        "tune", given->folder, report->tune->scenario->given_name,
-                                       "-tune", report, tune_draw});
+                                       "-tune", report, tune_web});
+    if (given->folder && drawn && !given->json)
+        print_page_path(given->folder);
     return status_with_files(status_of(report->tune), drawn);
 }
 

@@ -1,0 +1,89 @@
+/* A row for each run. The sides of one seed follow each other. */
+#include "sim/base/csv.h"
+
+#include <math.h>
+
+#include "sim/analysis/compare/report.h"
+
+void compare_csv_ask(struct runs *runs)
+{
+    static const char *const metrics[] = {"terms.begun", "terms.failed", "outage.longest_ms"};
+    for (size_t i = 0; i < countof(metrics); i++)
+        runs_ask(runs, metrics[i]);
+}
+
+static bool is_of_episodes(const struct asked_metric *metric)
+{
+    return metric->ref.metric->kind != METRIC_RUN;
+}
+
+/* A run may have several episodes: their metrics are written as the largest, after one count. */
+static bool has_count(const struct asked_metric *metric)
+{
+    return is_of_episodes(metric) && metric->column == 0;
+}
+
+static void write_head(const struct runs *runs, struct csv *csv)
+{
+    static const char *const names[] = {"side", "scenario", "settings", "seed", "verdict", "harms"};
+    struct text name = {0};
+    for (size_t i = 0; i < countof(names); i++)
+        csv_text(csv, names[i]);
+    for (const struct asked_metric *metric = runs->metrics;
+         metric < runs->metrics + runs->metric_count; metric++) {
+        text_clear(&name);
+        text_add(&name, "%s.count", metric->name);
+        if (has_count(metric))
+            csv_text(csv, text_of(&name));
+        text_clear(&name);
+        text_add(&name, "%s%s", metric->name, is_of_episodes(metric) ? ".max" : "");
+        csv_text(csv, text_of(&name));
+    }
+    csv_end_row(csv);
+    text_close(&name);
+}
+
+static void write_metrics(const struct runs *runs, uint32_t side, uint64_t seed, struct csv *csv)
+{
+    for (uint32_t metric = 0; metric < runs->metric_count; metric++) {
+        uint32_t rows = runs_rows(runs, side, metric, seed);
+        double largest = NAN;
+        for (uint32_t row = 0; row < rows; row++)
+            largest = fmax(largest, runs_value(runs, side, metric, seed, row));
+        if (has_count(&runs->metrics[metric]))
+            csv_count(csv, rows);
+        csv_number(csv, largest);
+    }
+}
+
+static void write_run(const struct compare_report *report, uint32_t side, uint64_t seed,
+                      struct csv *csv)
+{
+    const struct variant *variant = &report->variants[side];
+    const struct run_facts *facts = &report->runs->sides[side].facts[seed - report->runs->first];
+    struct text words = {0};
+    csv_text(csv, side_name(report, side).text);
+    csv_text(csv, variant->scenario.given_name);
+    for (uint32_t i = 0; i < variant->settings.count; i++)
+        text_add(&words, "%s%s", i ? " " : "", variant->items[i]);
+    csv_text(csv, text_of(&words));
+    csv_count(csv, seed);
+    csv_text(csv, verdict_name((enum verdict)facts->verdict));
+    text_clear(&words);
+    harms_write(facts->account.harms, &words);
+    csv_text(csv, text_of(&words));
+    write_metrics(report->runs, side, seed, csv);
+    csv_end_row(csv);
+    text_close(&words);
+}
+
+void compare_csv(const struct compare_report *report, FILE *out)
+{
+    const struct runs *runs = report->runs;
+    struct csv csv = {.out = out};
+    write_head(runs, &csv);
+    for (uint64_t job = 0; job <= runs->last - runs->first; job++)
+        for (uint32_t side = 0; side < runs->side_count && runs_has(runs, runs->first + job);
+             side++)
+            write_run(report, side, runs->first + job, &csv);
+}

@@ -1,0 +1,191 @@
+/* Convergence, term churn and failover of the sides, beside each other. */
+#include <string.h>
+
+#include "sim/analysis/compare/report.h"
+
+/* ---- A beside B: a row for each figure ---- */
+
+struct beside {
+    struct doc *doc;
+    const struct results *sides[2];
+    const char *name; /* of the result, until its first row has shown it */
+};
+
+static struct text *begin_row(struct beside *table, const char *what)
+{
+    doc_row(table->doc, table->name);
+    table->name = "";
+    return doc_cell(table->doc, what);
+}
+
+static void add_time(struct result_time time, struct text *text)
+{
+    const char *least = time.known && time.at_least ? ">=" : "";
+    time.at_least = false;
+    text_add(text, "%s%s%s", text->count ? ", " : "", least, result_time_text(time).text);
+}
+
+/* NULL: that side has no such times. */
+static void times_cell(const struct result_times *times, struct doc *doc)
+{
+    struct text *text = doc_cell(doc, times && times->count ? "" : "none");
+    if (!text->count) {
+        add_time(times->p50, text);
+        add_time(times->p99, text);
+        add_time(times->longest, text);
+    }
+}
+
+static struct short_text per_run(const struct results *results, struct result_count count)
+{
+    double mean = (double)count.total / (double)results->runs;
+    return mean > 0 && mean < .005 ? (struct short_text){"<0.01"}
+                                   : short_number(mean, mean < 10 ? 2 : 1);
+}
+
+static const struct leader_results *leaders_of(const struct beside *table, int side,
+                                               bool partitions)
+{
+    return partitions ? &table->sides[side]->partitions : &table->sides[side]->raft;
+}
+
+static bool has_topics(const struct beside *table)
+{
+    return table->sides[0]->topics || table->sides[1]->topics;
+}
+
+/* With topics, each row says which leaders it is about. */
+static const char *subject_of(const struct beside *table, bool partitions)
+{
+    return partitions ? "partitions" : table->sides[0]->controller ? "controller" : "Raft";
+}
+
+static void convergence_rows(struct beside *table, bool partitions)
+{
+    const struct leader_results *sides[2] = {leaders_of(table, 0, partitions),
+                                             leaders_of(table, 1, partitions)};
+    begin_row(table, has_topics(table) ? subject_of(table, partitions) : "all follow a leader");
+    for (int side = 0; side < 2; side++)
+        times_cell(&sides[side]->convergence, table->doc);
+    if (sides[0]->unconverged + sides[1]->unconverged == 0)
+        return;
+    begin_row(table, "did not converge");
+    for (int side = 0; side < 2; side++)
+        doc_cell(table->doc, short_count(sides[side]->unconverged).text);
+}
+
+static void first_term_row(struct beside *table)
+{
+    begin_row(table, table->sides[0]->epochs ? "won in first epoch" : "won in first term");
+    for (int side = 0; side < 2; side++) {
+        uint64_t won = table->sides[side]->raft.elections.total;
+        uint64_t first = table->sides[side]->first_term;
+        double percent = won ? 100 * (double)first / (double)won : 0;
+        struct text *text = doc_cell(table->doc, won ? "" : "none");
+        if (won)
+            text_add(text, "%s %%",
+                     percent > 99.9 && first < won ? ">99.9" : short_number(percent, 1).text);
+    }
+}
+
+static void churn_rows(struct beside *table)
+{
+    bool topics = has_topics(table);
+    begin_row(table, table->sides[0]->epochs ? "epochs a run" : "terms a run");
+    for (int side = 0; side < 2; side++) {
+        const struct results *results = table->sides[side];
+        text_add(doc_cell(table->doc, per_run(results, results->terms).text), " (%s failed)",
+                 per_run(results, results->failed_terms).text);
+    }
+    begin_row(table, "leader changes a run");
+    for (int side = 0; side < 2; side++)
+        text_add(doc_cell(table->doc, ""), "%s%s",
+                 per_run(table->sides[side], leaders_of(table, side, topics)->changes).text,
+                 topics ? " of partitions" : "");
+}
+
+static const struct result_times *times_of(const struct leader_results *leaders, const char *cause)
+{
+    for (uint32_t i = 0; i < leaders->cause_count; i++)
+        if (strcmp(leaders->failover[i].name, cause) == 0)
+            return &leaders->failover[i].times;
+    return NULL;
+}
+
+/* A row for each cause of A, then for those that only B has. */
+static void failover_rows(struct beside *table, bool partitions)
+{
+    const struct leader_results *sides[2] = {leaders_of(table, 0, partitions),
+                                             leaders_of(table, 1, partitions)};
+    for (int owner = 0; owner < 2; owner++)
+        for (uint32_t i = 0; i < sides[owner]->cause_count; i++) {
+            const char *cause = sides[owner]->failover[i].name;
+            if (owner == 1 && times_of(sides[0], cause))
+                continue;
+            struct text *what = begin_row(table, "");
+            if (has_topics(table))
+                text_add(what, "%s, ", subject_of(table, partitions));
+            text_add(what, "%s", cause);
+            for (int side = 0; side < 2; side++)
+                times_cell(times_of(sides[side], cause), table->doc);
+        }
+}
+
+static void print_beside(const struct runs *runs, struct doc *doc)
+{
+    static const struct doc_column columns[] = {{"", .at = 0},
+                                                {"times: p50, p99, max", .at = 12},
+                                                {"A", .at = 34},
+                                                {"B", .at = 58, .breaks = true},
+                                                {0}};
+    struct beside table = {doc, {&runs->sides[0].results, &runs->sides[1].results}, ""};
+    doc_table(doc, columns);
+    table.name = result_name(RESULT_CONVERGENCE);
+    if (has_topics(&table))
+        convergence_rows(&table, true);
+    convergence_rows(&table, false);
+    first_term_row(&table);
+    table.name = result_name(RESULT_CHURN);
+    churn_rows(&table);
+    table.name = result_name(RESULT_FAILOVER);
+    failover_rows(&table, true);
+    failover_rows(&table, false);
+    if (*table.name) {
+        begin_row(&table, "no leader was lost");
+        times_cell(NULL, doc);
+        times_cell(NULL, doc);
+    }
+    if (table.sides[0]->waits.count + table.sides[1]->waits.count == 0)
+        return;
+    begin_row(&table, has_topics(&table) ? "producers waited" : "clients waited");
+    for (int side = 0; side < 2; side++)
+        times_cell(&table.sides[side]->waits, doc);
+}
+
+/* ---- a matrix, or a narrow terminal: a row for each side ---- */
+
+static void print_below(const struct compare_report *report, struct doc *doc)
+{
+    static const struct doc_column columns[] = {{"", .at = 3, .right = true},
+                                                {"Convergence p50", .at = 5},
+                                                {"Term churn a run", .at = 22},
+                                                {"Failover p50", .at = 44},
+                                                {0}};
+    doc_table(doc, columns);
+    for (uint32_t side = 0; side < report->runs->side_count; side++) {
+        doc_row(doc, side_name(report, side).text);
+        for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
+            doc_cell(doc, results_figure(&report->runs->sides[side].results, kind).text);
+    }
+}
+
+void compare_results(const struct compare_report *report, struct doc *doc)
+{
+    must(report->runs->with_results);
+    if (!report->runs->done)
+        return;
+    if (report->axis_count || doc_is_narrow(doc))
+        print_below(report, doc);
+    else
+        print_beside(report->runs, doc);
+}

@@ -1,0 +1,123 @@
+/* The comparison as a page for browsers, with the terminal's tables. */
+#include "sim/show/gnuplot/web.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/compare/report.h"
+
+static void add_verdict(const struct compare_report *report, struct doc *doc)
+{
+    struct text sentence = {0};
+    if (compare_is_unsafe(report->runs))
+        text_add(&sentence, "SAFETY BROKEN: see the runs below. ");
+    compare_headline(report, &sentence);
+    web_sentence(doc, compare_light(report), text_of(&sentence));
+    text_close(&sentence);
+    compare_failures(report, doc);
+}
+
+/* A, and the side that the verdict is about. */
+static void add_tiles(const struct compare_report *report, struct doc *doc)
+{
+    struct compare_findings findings = findings_in_order(report);
+    const uint32_t sides[2] = {0, findings.items[0].side};
+    free(findings.items);
+    doc_print(doc, "<div class=\"tiles\">\n");
+    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
+        struct short_text figures[2], names[2];
+        struct text note = {0};
+        struct web_tile tile = {.title = result_name(kind)};
+        for (int i = 0; i < 2; i++) {
+            const struct results *results = &report->runs->sides[sides[i]].results;
+            figures[i] = results_figure(results, kind);
+            snprintf(names[i].text, sizeof names[i].text, "%s%.9s",
+                     i && report->axis_count ? "setting " : "", side_name(report, sides[i]).text);
+            tile.numbers[i] = (struct web_number){figures[i].text, names[i].text};
+            text_add(&note, "%s%s: ", i ? " " : "", names[i].text);
+            if (kind == RESULT_CHURN) /* its caption continues the figure */
+                text_add(&note, "%s ", figures[i].text);
+            results_caption(results, kind, &note);
+            text_add(&note, ".");
+        }
+        tile.note = text_of(&note);
+        web_tile(doc, &tile);
+        text_close(&note);
+    }
+    doc_print(doc, "</div>\n");
+}
+
+static void add_figures(const struct compare_report *report, const char *folder, const char *name,
+                        struct doc *doc)
+{
+    const char *metric = plain_name(&report->comparisons[0]);
+    struct text curves = {0};
+    text_add(&curves, "%s" CURVES_SUFFIX, name);
+    doc_print(doc, "<div class=\"figures\">\n");
+    web_figure(doc, &(struct web_figure){folder, text_of(&curves), metric,
+                                         "All samples of each side, up to the largest."});
+    web_figure(doc, &(struct web_figure){
+                        folder, name, metric,
+                        report->axis_count
+                            ? "The median and p99 of each setting."
+                            : "The tail: the axis is logarithmic (p90, p99, p99.9). Bands are 95 % "
+                              "intervals; a curve ends where the runs no longer bound it."});
+    doc_print(doc, "</div>\n");
+    text_close(&curves);
+}
+
+static bool write_page(const struct compare_report *report, const char *folder, const char *name,
+                       struct error *error)
+{
+    const struct scenario *scenario = &report->variants[0].scenario;
+    struct doc doc = {.format = DOC_HTML};
+    struct text path = {0}, sides = {0};
+    add_verdict(report, &doc);
+    add_tiles(report, &doc);
+    add_figures(report, folder, name, &doc);
+    web_section(&doc, "results", "Convergence, term churn and failover");
+    compare_results(report, &doc);
+    web_section(&doc, "changes", "What changed");
+    compare_details(report, &doc);
+    web_section(&doc, "sides", "What was compared");
+    compare_settings(report, &doc);
+    compare_limits(report, &doc);
+    for (uint32_t side = 0; !report->axis_count && side < 2; side++) {
+        add_side_name(report, side, &sides);
+        text_add(&sides, "%s", side ? "" : "; ");
+    }
+    text_add(&path, "%s/index.html", folder);
+    bool ok = web_write(
+        &(struct web_page){.path = text_of(&path),
+                           .kind = "compare",
+                           .name = scenario->name,
+                           .description = sides.count ? text_of(&sides) : scenario->description},
+        &doc, error);
+    text_close(&path);
+    text_close(&sides);
+    return ok;
+}
+
+enum drawn compare_web(const void *report, const char *folder, const char *name,
+                       struct error *error)
+{
+    enum drawn drawn = compare_draw(report, folder, name, error);
+    return write_page(report, folder, name, error) ? drawn : DRAWN_FAILED;
+}
+
+void web_sentence(struct doc *doc, enum light light, const char *sentence)
+{
+    const char *colon = strstr(sentence, ": ");
+    struct text word = {0};
+    text_bytes(&word, sentence, colon ? (size_t)(colon + 1 - sentence) : 0);
+    web_verdict(doc, light, text_of(&word), colon ? colon + 2 : sentence);
+    text_close(&word);
+}
+
+void print_page_path(const char *folder)
+{
+    struct text path = {0};
+    text_escape(&path, folder);
+    printf("\nOpen %s/index.html\n", text_of(&path));
+    text_close(&path);
+}

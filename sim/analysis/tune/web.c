@@ -1,0 +1,113 @@
+/* The recommendation as a page for browsers, with the terminal's table. */
+#include "sim/show/gnuplot/web.h"
+
+#include "sim/analysis/compare/report.h"
+#include "sim/analysis/tune/report.h"
+#include "sim/show/gnuplot/diagram.h"
+
+static struct short_text timeout_figure(const struct candidate *one)
+{
+    return timeout_words(&one->timers);
+}
+
+static struct short_text failover_figure(const struct candidate *one)
+{
+    return one->p99.at.known ? short_ms(one->p99.at.number) : (struct short_text){"never"};
+}
+
+static struct short_text unplanned_figure(const struct candidate *one)
+{
+    double a_day = (double)one->unplanned / one->days;
+    return one->unplanned ? short_number(a_day, a_day < 10 ? 2 : 0)
+                          : (struct short_text){"none seen"};
+}
+
+static const struct {
+    const char *title, *note;
+    struct short_text (*figure)(const struct candidate *one);
+} tiles[] = {
+    {"Election timeout", "A node draws its timeout from this range.", timeout_figure},
+    {"Failover p99", "From the leader's crash to the next leader's first commit.", failover_figure},
+    {"Unplanned elections a day", "As measured in runs without a crash.", unplanned_figure},
+};
+
+/* The best setting beside the one in use. */
+static void add_tiles(const struct tune *tune, struct doc *doc)
+{
+    const struct candidate *best = &tune->candidates[tune->chosen], *now = present_of(tune);
+    doc_print(doc, "<div class=\"tiles\">\n");
+    for (size_t i = 0; i < countof(tiles); i++) {
+        struct short_text figures[2] = {tiles[i].figure(best), tiles[i].figure(now ? now : best)};
+        struct web_tile tile = {.title = tiles[i].title, .note = tiles[i].note};
+        tile.numbers[0] =
+            (struct web_number){figures[0].text, now == best ? "now, and best" : "best"};
+        if (now && now != best)
+            tile.numbers[1] = (struct web_number){figures[1].text, "now"};
+        web_tile(doc, &tile);
+    }
+    doc_print(doc, "</div>\n");
+}
+
+static void add_figures(const char *folder, const char *prefix, struct doc *doc)
+{
+    static const struct web_figure figures[] = {
+        {.name = "failover",
+         .alt = "Failover time over the election timeout",
+         .caption = "Failover grows with the timeout. Very short timeouts split votes instead."},
+        {.name = "unplanned",
+         .alt = "Unplanned elections a day over the election timeout",
+         .caption = "Where none was seen, the whisker shows only how long that setting was "
+                    "simulated: a shorter whisker is not a steadier cluster."}};
+    doc_print(doc, "<div class=\"figures\">\n");
+    for (size_t i = 0; i < countof(figures); i++) {
+        struct text name = {0};
+        text_add(&name, "%s-%s", prefix, figures[i].name);
+        web_figure(
+            doc, &(struct web_figure){folder, text_of(&name), figures[i].alt, figures[i].caption});
+        text_close(&name);
+    }
+    doc_print(doc, "</div>\n");
+}
+
+static bool write_page(const struct tune_report *report, const char *folder, const char *prefix,
+                       struct error *error)
+{
+    const struct tune *tune = report->tune;
+    struct doc doc = {.format = DOC_HTML};
+    struct text words = {0};
+    add_trouble(tune, &words);
+    text_add(&words, "%s", words.count ? " " : "");
+    add_advice(tune, &words);
+    web_sentence(&doc, tune_light(tune), text_of(&words));
+    add_tiles(tune, &doc);
+    tune_warnings(tune, &doc);
+    add_figures(folder, prefix, &doc);
+    if (!tune->candidates[tune->chosen].present)
+        web_section(&doc, "options", "How to set it");
+    tune_options(tune, &doc);
+    web_section(&doc, "settings", "The settings that were tried");
+    tune_table(tune, &doc);
+    web_section(&doc, "why", "Why not shorter or longer");
+    add_why_not_shorter(tune, doc_paragraph(&doc, "", 0));
+    add_why_not_longer(tune, doc_paragraph(&doc, "", 0));
+    web_section(&doc, "basis", "What was simulated");
+    tune_scenario_words(tune, &doc);
+    add_basis(tune, doc_paragraph(&doc, "", 0));
+    add_again(report, doc_command(&doc, "", 0));
+    add_check(report, doc_command(&doc, "", 0));
+    text_clear(&words);
+    text_add(&words, "%s/index.html", folder);
+    bool ok = web_write(&(struct web_page){.path = text_of(&words),
+                                           .kind = "tune",
+                                           .name = tune->scenario->name,
+                                           .description = tune->scenario->description},
+                        &doc, error);
+    text_close(&words);
+    return ok;
+}
+
+enum drawn tune_web(const void *report, const char *folder, const char *prefix, struct error *error)
+{
+    enum drawn drawn = tune_draw(report, folder, prefix, error);
+    return write_page(report, folder, prefix, error) ? drawn : DRAWN_FAILED;
+}

@@ -1,0 +1,90 @@
+"""Compares the data file of a chart of `tune` or `compare` with the JSON of the same command.
+
+usage: charted.py CHART JSON DATA    CHART: failover, unplanned, curves, tails or matrix"""
+
+import json
+import math
+import re
+import sys
+
+
+def read_series(path):
+    """{name: rows}. Points without a name belong to the series before them; bands are left out."""
+    series, last = {}, None
+    for block in open(path).read().split("\n\n\n"):
+        name, columns = re.findall(r'^# "(.*)": (.*)$', block, re.M)[-1]
+        rows = [line.split() for line in block.splitlines() if line and line[0] != "#"]
+        last = name or last
+        if name or "high" in columns:
+            series.setdefault(last, []).extend([float(cell) for cell in row] for row in rows)
+    return series
+
+
+def assert_rows(drawn, wanted):
+    assert len(drawn) == len(wanted), (drawn, wanted)
+    for one, other in zip(drawn, wanted):
+        assert all(math.isclose(a, b, rel_tol=1e-4, abs_tol=1e-6) for a, b in zip(one, other)), (one, other)
+
+
+def failover(page, series):
+    def rows(candidates, quantile):
+        estimates = [(c["timeout_ms"], c["failover_ms"][quantile]) for c in candidates]
+        return [[x, e["at"], e["low"] or e["at"], e["high"] or e["at"]] for x, e in estimates if e["at"]]
+
+    tried = [c for c in page["candidates"] if not c["present"]]
+    now = [c for c in page["candidates"] if c["present"] and not c["recommended"]]
+    assert_rows(series.pop("p50"), rows(tried, "p50"))
+    assert_rows(series.pop("p99"), rows(tried, "p99"))
+    assert_rows(series.pop("p99 now", []), rows(now, "p99"))
+    assert_rows(series.pop("p99 of the best setting"), rows([c for c in page["candidates"] if c["recommended"]], "p99"))
+    assert not series, series
+
+
+def unplanned(page, series):
+    rates = [(c["timeout_ms"], c["unplanned"]) for c in page["candidates"]]
+    limit = page["allowed_a_day"]
+    assert_rows([row[1:] for row in series.pop("limit (--spurious)")], [[limit], [limit]])
+    measured = series.pop("measured", [])
+    assert_rows(measured, [[x, u["a_day"], u["low"], u["high"]] for x, u in rates if u["count"]])
+    unseen = series.pop("none seen; whisker: upper bound")
+    zero = unseen[0][1]
+    assert zero < min([limit] + [row[2] for row in measured] + [row[3] for row in unseen])
+    assert_rows(unseen, [[x, zero, zero, u["below_a_day"]] for x, u in rates if not u["count"]])
+    assert_rows(
+        series.pop("calculated, with a safety margin", []),
+        [[x, u["calculated_a_day"]] for x, u in rates if u["a_day"] <= limit < u["calculated_a_day"]],
+    )
+    assert not series, series
+
+
+def tails(page, series):
+    """A curve passes through each quantile of its side, between its two nearest points."""
+    changes = page["comparisons"][0]["changes"]
+    for side in "ab":
+        (rows,) = [rows for name, rows in series.items() if name.startswith(side.upper() + ": ")]
+        for quantile, place in ("p50", math.log10(2)), ("p90", 1):
+            before = max(x for x, y in rows if y < place - 0.01)
+            after = min(x for x, y in rows if y > place + 0.01)
+            assert before <= changes[quantile][side] <= after < 1.2 * before, (side, quantile, before, after)
+
+
+def curves(page, series):
+    changes = page["comparisons"][0]["changes"]
+    for side in "ab":
+        (rows,) = [rows for name, rows in series.items() if name.startswith(side.upper() + ": ")]
+        (mark,) = [rows for name, rows in series.items() if name.startswith(side.upper() + " p99 ")]
+        wanted = [[changes[f"p{percent}"][side], percent] for percent in (50, 90, 99)]
+        assert_rows([row for row in rows if row[1] in (50, 90, 99)], wanted)
+        assert_rows(mark, wanted[-1:])
+        assert_rows(rows[-1:], [[page["results"][side.upper()]["failover"]["causes"][0]["longest_ms"], 100]])
+
+
+def matrix(page, series):
+    values = [float(side["settings"][-1].split("=")[1]) for side in page["sides"][1:]]
+    for name, quantile in ("median", "p50"), ("p99", "p99"):
+        assert_rows(series.pop(name), [[x, c["changes"][quantile]["b"]] for x, c in zip(values, page["comparisons"])])
+    assert not series, series
+
+
+chart, page, data = sys.argv[1:]
+globals()[chart](json.load(open(page)), read_series(data))

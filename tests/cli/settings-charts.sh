@@ -1,0 +1,36 @@
+# What `tune` and `compare` write with --out: each chart shows what the JSON says.
+. tests/cli/lib/claims.sh
+plan=scenarios/leader-crash.json
+page_has() # folder, words ...
+{
+    local words
+    for words in "${@:2}"; do
+        grep -qF -- "$words" "$folder/$1/index.html" || { echo "no $words"; return 1; }
+    done
+}
+charted() { python3 tests/cli/lib/charted.py "$1" "$folder/out" "$folder/$2.dat"; } # chart, file
+
+expect "a network that loses packets is tuned" 0 "$program" tune $plan --runs 50 --budget 100ms \
+    --set network.transport=tcp --set network.loss=0.02 --format json --out "$folder/tune"
+holds "the chart of failovers has the quantiles of the JSON" charted failover tune/leader-crash-tune-failover
+holds "that of unplanned elections has its rates; where none was seen, zero and a bound" \
+    charted unplanned tune/leader-crash-tune-unplanned
+holds "and has a measured, a calculated and an unseen rate to show that" \
+    test "$(grep -cE '^# "(measured|calculated|none seen)' "$folder/tune/leader-crash-tune-unplanned.dat")" = 3
+holds "the page has the recommendation, both charts and the table" page_has tune \
+    'election timeout' 'p99 of the best setting' 'whisker: upper bound' 'split votes (%)'
+
+expect "two settings are compared" 0 "$program" compare $plan --runs 200 --set cluster.raft.election_ticks=20 \
+    --format json --out "$folder/two"
+holds "each curve passes through the quantiles of its side" charted curves two/leader-crash-compared-curves
+holds "and so does its tail" charted tails two/leader-crash-compared
+holds "the page has the verdict, three tiles, both charts and the tables" page_has two \
+    '<strong>B IS WORSE:' '>Convergence</h2>' '>Term churn</h2>' '>Failover</h2>' 'A p99 ' 'log scale' 'failover[crash].total_ms'
+expect "a matrix is compared" 0 "$program" compare $plan --runs 20 --matrix cluster.raft.election_ticks=5,20 \
+    --format json --out "$folder/matrix"
+holds "its chart has the quantiles of each setting" charted matrix matrix/leader-crash-compared
+
+expect "a name with markup is compared" 0 "$program" compare $plan --runs 2 --both 'name="<i>x"' \
+    --matrix 'description="<i>y","z"' --out "$folder/marked"
+holds "and stays text on the page" sh -c "! grep -F '<i>' '$folder/marked/index.html'"
+holds "the last line names the one file to open" test "$(tail -n 1 "$folder/out")" = "Open $folder/marked/index.html"
