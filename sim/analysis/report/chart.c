@@ -110,6 +110,17 @@ struct latency chart_latency(const struct study *study)
 
 /* ---- curves ---- */
 
+/* With the settings that differ, if the key has room for them. */
+static void add_name(const struct study *study, const struct source *source, struct text *name)
+{
+    struct text difference = {0};
+    draw_clipped(text_of(&source->name), NAME_COLUMNS, name);
+    plan_difference(&study->own.scenario, &source->scenario, &difference);
+    if (source != &study->own && study->other_count == 1 && difference.count <= NAME_COLUMNS)
+        text_add(name, " (%s)", text_of(&difference));
+    text_close(&difference);
+}
+
 void curves_open(struct curves *curves, const struct study *study)
 {
     *curves = (struct curves){.count = 0};
@@ -118,7 +129,7 @@ void curves_open(struct curves *curves, const struct study *study)
         struct drawn_samples samples = source_samples(source, study->compared.text);
         if (!samples.count)
             continue;
-        draw_clipped(text_of(&source->name), NAME_COLUMNS, &curves->names[curves->count]);
+        add_name(study, source, &curves->names[curves->count]);
         curves->samples[curves->count++] = samples;
     }
 }

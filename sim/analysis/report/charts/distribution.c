@@ -56,10 +56,11 @@ static void add_curves(const struct study *study, const struct latency *latency,
 {
     static const enum colour colours[OTHERS] = {VERMILION, GREEN};
     const struct drawn_samples *samples = &latency->samples;
-    struct curve others[OTHERS];
+    struct curve others[OTHERS] = {{0}};
     uint32_t count = find_others(study, others);
     double least = samples->items[0], most = samples->items[samples->count - 1];
     series_percentiles(diagram_add(diagram, SERIES_LINE, BLUE, latency->name.text), samples);
+    must(count <= OTHERS);
     for (uint32_t i = 0; i < count; i++) {
         const struct drawn_samples *other = &others[i].samples;
         if (other->count) {
