@@ -244,16 +244,15 @@ static void gauges(const struct sheet *sheet)
                                                          [GAUGE_UNDER_MIN_ISR] = "#cc79a7",
                                                          [GAUGE_UNDER_REPLICATED] = "#e69f00"};
     uint32_t y = sheet->gauges;
-    if (sheet->lanes > y)
-        put(sheet, MARGIN - 4, (y + sheet->lanes - GAP) / 2, "partitions (count)",
-            "center rotate font ',10'");
     for (enum isr_gauge gauge = 0; gauge < ISR_GAUGE_COUNT; gauge++) {
         uint32_t most = sheet->plot->most[gauge];
         struct text top = {0};
         if (!most)
             continue;
         begin_panel(sheet, y + HEADING, y + GAUGE - GAP / 2);
-        put(sheet, PLOT_LEFT, y + HEADING / 2, isr_gauge_words(gauge), "left front font ',10'");
+        text_add(&top, "%s (partitions)", isr_gauge_words(gauge));
+        put(sheet, PLOT_LEFT, y + HEADING / 2, text_of(&top), "left front font ',10'");
+        text_clear(&top);
         text_add(&top, "%.2f", most * 1.1);
         fprintf(sheet->out,
                 "set yrange [0:%s]\nset ytics (0, %" PRIu32 ") nomirror out font ',10'\n",
@@ -277,9 +276,9 @@ static void brokers(const struct sheet *sheet)
     if (!led->count)
         return;
     begin_panel(sheet, top, top + led->lane_count * LED_LANE);
-    text_add(&words, "led by each broker");
+    text_add(&words, "led by each broker (partitions)");
     if (led->omitted)
-        text_add(&words, " (without %u steadier ones)", led->omitted);
+        text_add(&words, ", without %u steadier brokers", led->omitted);
     put(sheet, PLOT_LEFT, sheet->led + HEADING / 2, text_of(&words), "left font ',10'");
     for (uint32_t i = 0; i < led->lane_count; i++)
         put(sheet, PLOT_LEFT - 8, top + i * LED_LANE + LED_LANE / 2,
@@ -311,7 +310,7 @@ static uint64_t term_step(uint64_t term)
     static const uint64_t digits[] = {1, 2, 5};
     for (uint64_t power = 1;; power *= 10)
         for (size_t i = 0; i < countof(digits); i++)
-            if (digits[i] * power >= term / NUMBERS)
+            if (digits[i] * power > (term ? term - 1 : 0) / NUMBERS)
                 return digits[i] * power;
 }
 
