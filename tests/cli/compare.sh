@@ -37,6 +37,9 @@ holds "and that is the verdict" json "c['verdict'] == 'same' and c['changes']['p
 holds "both sides gave the same runs" \
     json "page['sides'][0]['trace_hash'] == page['sides'][1]['trace_hash']"
 
+compare "the same in the terminal" 0 --set cluster.raft.pre_vote=true --seeds 1..20
+holds "says that the runs are identical" said "^THE SAME: A and B give identical runs"
+
 compare "shares that both end in a half" 0 --seeds 8001..10000 --set cluster.raft.pre_vote=false
 holds "add up to 100 %" python3 -c "
 import re
@@ -136,8 +139,10 @@ same_as_sweep() # scenario, B's change
 {
     local three='^(Convergence|Term churn|Failover) '
     "$program" compare "$1" --set "$2" --runs 3 --jobs 1 | head -n 12 >"$folder/head"
-    grep -qE '^[A-Z][A-Z ]+:' <(head -n 1 "$folder/head") && fits "$folder/head" &&
-        [ "$(grep -cE "$three" "$folder/head")" -eq 3 ] || { cat "$folder/head"; return 1; }
+    cat "$folder/head"
+    head -n 1 "$folder/head" | grep -qE '^[A-Z][A-Z ]+:' || return 1
+    fits "$folder/head" || return 1
+    [ "$(grep -cE "$three" "$folder/head")" -eq 3 ] || return 1
     "$program" compare "$1" --set "$2" --runs 3 --jobs 1 --format json >"$folder/both"
     "$program" sweep "$1" --runs 3 --jobs 1 --format json >"$folder/A"
     "$program" sweep "$1" --set "$2" --runs 3 --jobs 1 --format json >"$folder/B"

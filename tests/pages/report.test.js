@@ -105,6 +105,32 @@ for (const name of Object.keys(scenarios)) {
   });
 }
 
+/* `compare` and `tune` print their page last. */
+const settings = {
+  compare: ['compare', 'scenarios/leader-crash.json', '--set', 'cluster.raft.pre_vote=false', '--runs', '500'],
+  'compare of Kafka': ['compare', 'scenarios/kraft-zone-lost.json', '--set', 'disk.fsync="9ms"', '--runs', '20'],
+  'compare of a matrix': ['compare', 'scenarios/leader-crash.json', '--matrix', 'cluster.raft.election_ticks=5,20',
+    '--runs', '100'],
+  tune: ['tune', 'scenarios/leader-crash.json', '--set', 'network.transport=tcp', '--set', 'network.loss=0.02',
+    '--runs', '100', '--budget', '100ms']};
+
+function settingsPage(name) {
+  const {stdout, stderr} = spawnSync(RAFTSIM, [...settings[name], '--out', join(folder, name)], {cwd: top, encoding: 'utf8'});
+  assert.match(stdout, /\nOpen .*\.html\n$/, stderr);
+  return /\nOpen (.*)\n$/.exec(stdout)[1];
+}
+
+for (const name of Object.keys(settings))
+  for (const width of [1200, 390])
+    for (const scheme of ['light', 'dark'])
+      test(`${name} at ${width} px, ${scheme}: no label overlaps or is too small, and nothing sticks out`, async () => {
+        const page = await open(made[name] ??= settingsPage(name), width, scheme);
+        if (SHOTS) await page.screenshot({path: join(SHOTS, `${name}-${width}-${scheme}.png`), fullPage: true});
+        assert.deepEqual([await page.locator('.tile').count(), await page.locator('svg:visible').count()], [3, 2]);
+        assert.deepEqual([...await page.evaluate(flaws), ...page.wrong], []);
+        await page.close();
+      });
+
 test('the measurement finds labels that overlap, and a table that is too wide', async () => {
   const page = await open(report('half-link'), 390);
   await page.evaluate(() => {

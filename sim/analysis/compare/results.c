@@ -28,12 +28,14 @@ static void add_time(struct result_time time, struct text *text)
 /* NULL: that side has no such times. */
 static void times_cell(const struct result_times *times, struct doc *doc)
 {
-    struct text *text = doc_cell(doc, times && times->count ? "" : "none");
-    if (!text->count) {
-        add_time(times->p50, text);
-        add_time(times->p99, text);
-        add_time(times->longest, text);
+    if (!times || !times->count) {
+        doc_cell(doc, "none");
+        return;
     }
+    struct text *text = doc_cell(doc, "");
+    add_time(times->p50, text);
+    add_time(times->p99, text);
+    add_time(times->longest, text);
 }
 
 static struct short_text per_run(const struct results *results, struct result_count count)

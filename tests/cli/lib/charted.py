@@ -10,7 +10,8 @@ import sys
 
 def read_series(path):
     """{name: rows}. Points without a name belong to the series before them; bands are left out."""
-    series, last = {}, None
+    series: dict[str, list[list[float]]] = {}
+    last = ""
     for block in open(path).read().split("\n\n\n"):
         name, columns = re.findall(r'^# "(.*)": (.*)$', block, re.M)[-1]
         rows = [line.split() for line in block.splitlines() if line and line[0] != "#"]
