@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/analysis/batch/batch.h"
+#include "sim/analysis/sweep/page.h"
 #include "sim/backends/backend.h"
 #include "sim/backends/library.h"
 #include "sim/base/quantity.h"
@@ -212,6 +213,18 @@ bool take_json(void *field, const char *argument, struct error *error)
     *(bool *)field = strcmp(argument, "json") == 0;
     return strcmp(argument, "json") == 0 || strcmp(argument, "text") == 0 ||
            refuse(error, "expected text or json, got '%.60s'", argument);
+}
+
+bool take_sweep_format(void *field, const char *argument, struct error *error)
+{
+    static const char *const names[] = {
+        [SWEEP_TEXT] = "text", [SWEEP_JSON] = "json", [SWEEP_CSV] = "csv"};
+    for (size_t i = 0; i < countof(names); i++)
+        if (strcmp(argument, names[i]) == 0) {
+            *(enum sweep_format *)field = (enum sweep_format)i;
+            return true;
+        }
+    return refuse(error, "expected text, json or csv, got '%.60s'", argument);
 }
 
 bool take_count(void *field, const char *argument, struct error *error)

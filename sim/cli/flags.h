@@ -112,12 +112,13 @@ struct scenario_command {
  * wrong was printed on stderr. */
 int scenario_command(const struct scenario_command *command, int argc, char **argv);
 
-bool take_switch(void *field, const char *argument, struct error *error); /* bool */
-bool take_text(void *field, const char *argument, struct error *error);   /* const char * */
-bool take_json(void *field, const char *argument, struct error *error);   /* bool: text or json */
-bool take_seed(void *field, const char *argument, struct error *error);   /* struct seed_flag */
-bool take_seeds(void *field, const char *argument, struct error *error);  /* struct seeds_flag */
-bool take_runs(void *field, const char *argument, struct error *error);   /* struct seeds_flag */
+bool take_switch(void *field, const char *argument, struct error *error);       /* bool */
+bool take_text(void *field, const char *argument, struct error *error);         /* const char * */
+bool take_sweep_format(void *field, const char *argument, struct error *error); /* its enum */
+bool take_json(void *field, const char *argument, struct error *error);  /* bool: text or json */
+bool take_seed(void *field, const char *argument, struct error *error);  /* struct seed_flag */
+bool take_seeds(void *field, const char *argument, struct error *error); /* struct seeds_flag */
+bool take_runs(void *field, const char *argument, struct error *error);  /* struct seeds_flag */
 bool take_count(void *field, const char *argument,
                 struct error *error); /* uint64_t, 1 .. 2^53 - 1 */
 bool take_duration(void *field, const char *argument, struct error *error);  /* uint64_t ns, > 0 */

@@ -206,6 +206,7 @@ static bool override_node(struct reader *reader, const cJSON *value,
     if (changes->count && !bind_applied(reader, value, changes, &options))
         return false;
     keep_options(node, &options);
+    node->overridden |= changes->count > 0;
     for (const struct field *field = override_fields; field->name; field++) {
         const cJSON *own = json_member(value, field->name);
         if (own && !bind_value(reader, field, own, node))

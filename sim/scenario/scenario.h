@@ -23,6 +23,7 @@ struct node_plan {
     char *name;
     struct raft_backend backend; /* whose raft it runs */
     struct raft_options options;
+    bool overridden; /* cluster.overrides gives it raft options of its own */
     bool tick_phase_given;
     uint64_t tick_phase_ns; /* else drawn from [0, tick) */
     struct host_options host;

@@ -81,7 +81,7 @@ static const char *result_of(const struct campaign_row *row)
         [FAILURE_ANOTHER] = "another won",
     };
     if (row->won)
-        return row->prevote ? "goes on" : "LEADS";
+        return row->prevote ? "pre-vote won" : "LEADS";
     return row->unsure ? row->unsure : words[row->failure];
 }
 
@@ -96,7 +96,7 @@ void campaigns_begin(const struct campaign_table *table, int voters)
         {"candidate", .at = candidate_column(table)},
         {"why it campaigned", .at = why, .narrow = DOC_HIDDEN},
         {"votes", .at = votes},
-        {"result", .at = 69, .narrow = votes + CAMPAIGN_VOTES_WIDTH + 1},
+        {"result", .at = 68, .narrow = votes + CAMPAIGN_VOTES_WIDTH + 1},
         {0}};
     doc_heading(doc, "TERMS");
     struct text *needed = doc_paragraph(doc, "", (size_t)votes);

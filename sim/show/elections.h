@@ -32,7 +32,7 @@ struct campaign_row {
     enum failure failure;
     const char *unsure; /* replaces the failure where that is not known; or NULL */
 };
-enum { CAMPAIGN_VOTES_WIDTH = 13 };
+enum { CAMPAIGN_VOTES_WIDTH = 12 };
 
 /* Campaigns that a node repeats in vain become one row. Callers set the first three fields. */
 struct campaign_table {

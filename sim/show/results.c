@@ -1,6 +1,8 @@
 #include "sim/show/results.h"
 
+#include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "sim/show/epochs.h"
 
@@ -60,7 +62,7 @@ static void add_p99_and_longest(const struct result_times *times, struct text *t
 }
 
 /* "p50 1.13 s, p99 2.4 s, longest 3.1 s (n = 1,000)"; of one sample, "1.51 s". */
-static void add_times(const struct result_times *times, struct text *text)
+static void add_times(const struct result_times *times, const char *note, struct text *text)
 {
     if (times->count == 1) {
         text_add(text, "%s", result_time_text(times->longest).text);
@@ -71,7 +73,7 @@ static void add_times(const struct result_times *times, struct text *text)
     text_add(text, " (n = %s", short_count(times->count).text);
     if (times->unended)
         text_add(text, ", %s not ended", short_count(times->unended).text);
-    text_add(text, ")");
+    text_add(text, "%s)", note);
 }
 
 /* ---- the lines of each result ---- */
@@ -101,12 +103,13 @@ static bool has_convergence(const struct leader_results *leaders)
     return leaders->convergence.count + leaders->unconverged > 0;
 }
 
-static void add_convergence(const struct leader_results *leaders, struct text *text)
+static void add_convergence(const struct leader_results *leaders, const char *note,
+                            struct text *text)
 {
     struct result_times times = leaders->convergence;
     times.p99.known = false;
     if (times.count)
-        add_times(&times, text);
+        add_times(&times, note, text);
     if (leaders->unconverged)
         text_add(text, "%s%s did not converge", times.count ? "; " : "",
                  short_count(leaders->unconverged).text);
@@ -128,9 +131,9 @@ static void convergence_lines(const struct results *results, struct lines *lines
 {
     const struct leader_results *partitions = &results->partitions, *raft = &results->raft;
     if (has_convergence(partitions))
-        add_convergence(partitions, add_line(lines, subject(results, partitions)));
+        add_convergence(partitions, "", add_line(lines, subject(results, partitions)));
     struct text *text = add_line(lines, subject(results, raft));
-    add_convergence(raft, text);
+    add_convergence(raft, results->topics ? "" : ", cold starts included", text);
     if (results->followers_unseen && raft->convergence.count)
         text_add(text, ", to the first commit");
     if (raft->elections.total)
@@ -152,12 +155,14 @@ static void add_partition_churn(const struct results *results, struct text *text
     }
 }
 
-static void add_changes_and_failures(const struct results *results, struct text *text)
+/* Follows the number of terms. */
+static void add_failures_and_changes(const struct results *results, struct text *text)
 {
+    if (results->terms_per_minute.known && !results->topics)
+        text_add(text, " (%s a minute)", mean_text(results->terms_per_minute.number).text);
+    text_add(text, ", %s elected nobody; ",
+             mean_text((double)results->failed_terms.total / (double)results->runs).text);
     add_mean(results, results->raft.changes, "leader change", text);
-    text_add(text, ", ");
-    add_mean(results, results->failed_terms, "term", text);
-    text_add(text, " elected nobody");
 }
 
 static void churn_lines(const struct results *results, struct lines *lines)
@@ -168,13 +173,9 @@ static void churn_lines(const struct results *results, struct lines *lines)
     add_mean(results, results->terms, "term", text);
     if (results->runs > 1)
         text_add(text, " a run");
-    if (results->terms_per_minute.known && !results->topics)
-        text_add(text, " (%s a minute)", mean_text(results->terms_per_minute.number).text);
-    text_add(text, ", ");
-    add_changes_and_failures(results, text);
+    add_failures_and_changes(results, text);
     if (results->terms.most * results->runs > results->terms.total)
-        text_add(text, "; worst run: %s terms (seed %llu)", short_count(results->terms.most).text,
-                 (unsigned long long)results->terms.seed);
+        text_add(text, "; worst run: %s terms (seed %" PRIu64 ")", short_count(results->terms.most).text, results->terms.seed);
 }
 
 /* The first `most` causes get a line each, and the others share one. */
@@ -188,7 +189,7 @@ static void cause_lines(const struct results *results, const struct leader_resul
         if (i < named) {
             struct text *text = add_line(lines, subject(results, leaders));
             text_add(text, "%s%s ", cause->name, results->topics ? "," : ":");
-            add_times(&cause->times, text);
+            add_times(&cause->times, "", text);
             continue;
         }
         others.count += cause->times.count;
@@ -211,8 +212,8 @@ static void add_waits(const struct results *results, struct text *text)
                  result_time_text(results->waits.longest).text);
         return;
     }
-    text_add(text, "p50 %s, ", result_time_text(results->waits.p50).text);
-    add_p99_and_longest(&results->waits, text);
+    text_add(text, "p50 %s, longest %s", result_time_text(results->waits.p50).text,
+             result_time_text(results->waits.longest).text);
 }
 
 static const char *why_no_failover(const struct results *results)
@@ -232,7 +233,7 @@ static void failover_lines(const struct results *results, struct lines *lines)
     if (results->topics)
         cause_lines(results, &results->raft, 1, lines);
     else if (results->leaderless_share.known && results->leaderless_share.number > 0)
-        text_add(text ? text : add_line(lines, ""), "%sno leader for %s %% of the time",
+        text_add(text ? text : add_line(lines, ""), "%sno leader %s %% of the time",
                  text ? "; " : "", percent_text(results->leaderless_share.number).text);
 }
 
@@ -258,6 +259,20 @@ void results_text(const struct results *results, enum result_kind kind, struct t
     }
 }
 
+/* A line that is too wide breaks after a semicolon, so that a number stays beside its noun. */
+static void print_line(const char *label, const char *line, struct doc *doc)
+{
+    size_t room = doc->columns > LABEL_COLUMN ? doc->columns - LABEL_COLUMN : 0;
+    for (; *line; label = "") {
+        size_t size = strlen(line);
+        if (size > room)
+            for (size_t at = 0; at < room; at++)
+                size = line[at] == ';' ? at + 1 : size;
+        text_bytes(doc_paragraph(doc, label, LABEL_COLUMN), line, size);
+        line += size + (line[size] == ' ');
+    }
+}
+
 void results_lines(const struct results *results, struct doc *doc)
 {
     for (enum result_kind kind = 0; results->runs && kind < RESULT_KINDS; kind++) {
@@ -269,8 +284,7 @@ void results_lines(const struct results *results, struct doc *doc)
         }
         struct lines lines = lines_of(results, kind);
         for (size_t i = 0; i < lines.count; i++) {
-            text_add(doc_paragraph(doc, i ? "" : result_name(kind), LABEL_COLUMN), "%s",
-                     text_of(&lines.items[i]));
+            print_line(i ? "" : result_name(kind), text_of(&lines.items[i]), doc);
             text_close(&lines.items[i]);
         }
     }
@@ -336,10 +350,7 @@ static void churn_caption(const struct results *results, struct text *text)
         text_add(text, "; %s", subject(results, &results->raft));
         add_mean(results, results->terms, "term", text);
     }
-    if (results->terms_per_minute.known)
-        text_add(text, " (%s a minute)", mean_text(results->terms_per_minute.number).text);
-    text_add(text, results->topics ? ", " : "; ");
-    add_changes_and_failures(results, text);
+    add_failures_and_changes(results, text);
     if (results->terms.most * results->runs > results->terms.total)
         text_add(text, "; worst run: %s terms", short_count(results->terms.most).text);
 }

@@ -3,6 +3,7 @@
 #define SIM_ANALYSIS_SUITE_CASES_H
 
 #include "sim/analysis/store/store.h"
+#include "sim/show/results.h"
 
 /* What came of a scenario, the gravest first: id, name, exit status, what JUnit calls it. An error
  * is no verdict of the scenario's. */
@@ -81,9 +82,9 @@ struct suite_case {
     /* Sets, without the harms that only follow from a graver one. */
     uint32_t harms, unexpected;
     struct suite_harm harm[HARM_COUNT];
-    char *outages;    /* of the sweep, or else of the own seed: a phrase, or NULL */
-    uint64_t work_ns; /* of all its runs */
-    uint64_t weight;  /* what a run of it may cost, for estimates */
+    char *results[RESULT_KINDS]; /* in words, of the sweep or else of the own seed; or NULL */
+    uint64_t work_ns;            /* of all its runs */
+    uint64_t weight;             /* what a run of it may cost, for estimates */
     bool over;
 };
 

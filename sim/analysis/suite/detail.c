@@ -105,7 +105,7 @@ static void write_slowest(const struct page *page, const struct finding *finding
             add_phase(text, phase_words(phase), phase_begins_ns(episode, phase),
                       phase_begins_ns(episode, phase + 1));
     if (episode->outcome == OUTCOME_OPEN)
-        text_add(text, " and no end");
+        text_add(text, ", not ended");
 }
 
 static void write_all_missed(const struct page *page)
@@ -169,7 +169,7 @@ static void add_roles(const struct page *page, struct text *text)
         page_set(page, &candidates, 30, text);
     }
     if (raft_set_count(&stopped)) {
-        text_add(text, ", down or held ");
+        text_add(text, ", down or blocked ");
         page_set(page, &stopped, 30, text);
     }
 }

@@ -92,7 +92,7 @@ void suite_write_change(const struct suite *suite, const struct report *report, 
     bool written = fclose(stream) == 0;
     must(written);
     doc_print(doc,
-              "    Every expectation holds, but this is not the run that was accepted:\n"
+              "    All checks passed, but this is not the run that was accepted:\n"
               "    trace %016" PRIx64 ", and not that of %s\n",
               report->run->trace_hash, path);
     if (accepted)

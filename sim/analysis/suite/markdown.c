@@ -8,7 +8,9 @@
 #include "sim/show/document.h"
 
 /* CI pages take 1 MiB a step. */
-enum { DETAILS_SIZE_MAX = 900 << 10 };
+enum { DETAILS_SIZE_MAX = 900 << 10, RESULTS_SIZE_MAX = 300 << 10 };
+/* The results of more scenarios would push the details of failures off the screen. */
+enum { UNFOLDED_MAX = 12 };
 
 static void add_row(const struct suite *suite, const struct suite_case *one, struct doc *doc)
 {
@@ -29,7 +31,7 @@ static void add_table(const struct suite *suite, enum suite_kind first, enum sui
                                                 {.title = "exit"},
                                                 {.title = "seeds"},
                                                 {.title = "harms"},
-                                                {"again", .code = true},
+                                                {"replay", .code = true},
                                                 {0}};
     uint32_t *order = suite_gravest_first(suite);
     doc_table(doc, columns);
@@ -77,23 +79,36 @@ static void add_all_details(const struct suite *suite, struct text *text)
 }
 
 /* Also of what passed: a scenario may expect an outage, or not say how long it may last. */
-static void add_outages(const struct suite *suite, struct doc *doc)
+static void add_results(const struct suite *suite, struct doc *doc)
 {
-    static const struct doc_column columns[] = {{.title = "scenario"}, {.title = "outages"}, {0}};
-    bool any = false;
+    const struct doc_column columns[] = {{.title = "scenario"},
+                                         {.title = result_name(RESULT_CONVERGENCE)},
+                                         {.title = result_name(RESULT_CHURN)},
+                                         {.title = result_name(RESULT_FAILOVER)},
+                                         {0}};
+    bool folded = suite->count > UNFOLDED_MAX;
+    uint32_t *order = suite_gravest_first(suite), left_out = 0;
+    if (folded)
+        doc_print(doc, "\n<details><summary>Convergence, Term churn and Failover</summary>\n");
+    size_t size_max = doc_text(doc)->count + RESULTS_SIZE_MAX;
     doc_table(doc, columns);
     for (uint32_t i = 0; i < suite->count; i++) {
-        const struct suite_case *one = &suite->cases[i];
-        if (!one->over || !one->outages)
+        const struct suite_case *one = &suite->cases[order[i]];
+        if (!one->over || !one->results[0])
             continue;
-        if (!any)
-            doc_print(doc, "\n<details><summary>Outages</summary>\n");
-        any = true;
+        if (doc->text.count >= size_max) {
+            left_out++;
+            continue;
+        }
         doc_row(doc, suite_name(one));
-        doc_cell(doc, one->outages);
+        for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
+            doc_cell(doc, one->results[kind]);
     }
-    if (any)
+    if (left_out)
+        doc_print(doc, "\nThe page has no room for the results of %u more.\n", left_out);
+    if (folded)
         doc_print(doc, "\n</details>\n");
+    free(order);
 }
 
 static void add_title(const struct suite *suite, struct doc *doc)
@@ -129,9 +144,9 @@ void suite_markdown(const struct suite *suite, const struct suite_end *end, FILE
     doc_print(&doc, "\n%s runs in %s s, raftsim %s.", short_count(suite->ended).text,
               short_number(end->elapsed_s, 1).text, RAFTSIM_VERSION);
     if (not_run)
-        doc_print(&doc, " It was ended early: %u scenarios were not run to their end.", not_run);
+        doc_print(&doc, " Stopped early: %u scenarios were not run to their end.", not_run);
     if (suite_count(suite, SUITE_SKIPPED))
-        doc_print(&doc, " Skipped, for the library lacks what they need: %u.",
+        doc_print(&doc, " Skipped, because the library lacks what they need: %u.",
                   suite_count(suite, SUITE_SKIPPED));
     for (uint32_t i = 0; i < suite->count; i++)
         baselines += suite->cases[i].has_baseline;
@@ -139,8 +154,8 @@ void suite_markdown(const struct suite *suite, const struct suite_end *end, FILE
         doc_print(&doc, " Baselines checked: %u.", baselines);
     doc_print(&doc, "\n");
     add_table(suite, SUITE_REFUSED, SUITE_AMBER, &doc);
+    add_results(suite, &doc);
     add_expected(suite, &doc);
-    add_outages(suite, &doc);
     add_all_details(suite, doc_text(&doc));
     doc_write(&doc, out);
 }

@@ -7,13 +7,13 @@
 #include "sim/show/document.h"
 #include "sim/show/output.h"
 
-/* What a worker says of a run; the key, the detail, the outages, a phrase for each of `harms` and
- * what was measured follow. */
+/* What a worker says of a run; the key, the detail, the three results of the own seed, a phrase
+ * for each of `harms` and what was measured follow. */
 struct suite_result {
     enum suite_kind kind;
     bool own;   /* it was of the scenario's own seed */
     bool loses; /* committed data */
-    uint32_t key_size, detail_size, outages_size, line;
+    uint32_t key_size, detail_size, line;
     uint32_t harms, unexpected; /* of the own seed, as in struct suite_case */
     uint64_t work_ns;
 };

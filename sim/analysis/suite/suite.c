@@ -90,9 +90,10 @@ static void take(void *context, uint64_t job, const struct bytes *result)
     at += head.key_size;
     const char *detail = head.detail_size ? (const char *)result->data + at : NULL;
     at += head.detail_size;
-    if (head.outages_size)
-        one->outages = copy_text((const char *)result->data + at);
-    at += head.outages_size;
+    for (enum result_kind kind = 0; head.own && kind < RESULT_KINDS; kind++) {
+        one->results[kind] = copy_text((const char *)result->data + at);
+        at += strlen(one->results[kind]) + 1;
+    }
     for (uint32_t left = head.harms; left; left &= left - 1) {
         const char *words = (const char *)result->data + at;
         suite_set_harm(one, harms_gravest(left), words, one->scenario.seed);
@@ -227,7 +228,8 @@ static void close_case(struct suite_case *one)
         free(one->harm[id].words);
     free(one->failures);
     free(one->refusal);
-    free(one->outages);
+    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
+        free(one->results[kind]);
     suite_baseline_close(one);
     scenario_close(&one->scenario);
 }

@@ -96,7 +96,7 @@ static const char *to_blame(enum bound_op op)
     case BOUND_NULL:
         break;
     }
-    return "not so";
+    return "failing";
 }
 
 static uint64_t write_blame(const struct missed *missed)
@@ -131,7 +131,7 @@ static void write_means(const struct missed *missed, const struct part *parts)
         store_prepare(store, "SELECT %s FROM %s", text_of(&means), text_of(&missed->from));
     bool any = store_step(store, row);
     uint32_t shown = 0;
-    doc_print(missed->doc, " Their mean, against all, ms:\n       ");
+    doc_print(missed->doc, " Their mean in ms (and that of all runs):\n       ");
     for (int i = 0; any && parts[i].name; i++) {
         bool missing = strcmp(parts[i].column, "no_quorum_ms") == 0 &&
                        !(sqlite3_column_double(row, 2 * i + 1) > 0);
@@ -248,15 +248,14 @@ static const struct expectation *write_all(const struct missed *common,
 }
 
 /* Those of the sweep say more than those of the own seed. */
-static void keep_outages(struct suite_case *one, const struct sweep *sweep)
+static void keep_results(struct suite_case *one, const struct sweep *sweep)
 {
-    struct text text = {0};
-    free(one->outages);
-    one->outages = NULL;
-    if (sweep_outages(sweep).count == 0 && sweep->partition_outages == 0)
-        return;
-    sweep_outages_text(sweep, &text);
-    one->outages = text.data;
+    for (enum result_kind kind = 0; sweep->results.runs && kind < RESULT_KINDS; kind++) {
+        struct text text = {0};
+        results_text(&sweep->results, kind, &text);
+        free(one->results[kind]);
+        one->results[kind] = text.data;
+    }
 }
 
 /* The own seed's words stay only if the scenario expects a harm in the sweep but not there. */
@@ -321,7 +320,7 @@ static bool judge(const struct suite *suite, struct suite_case *one)
     bool read = store_save(one->store) && sweep_read(&sweep, &one->columns, one->store, &range);
     if (read) {
         uint32_t count = sweep_findings(&sweep, findings);
-        keep_outages(one, &sweep);
+        keep_results(one, &sweep);
         keep_harms(one, &sweep);
         add_unjudged(suite, one, &sweep);
         for (uint32_t i = 0; i < count; i++)

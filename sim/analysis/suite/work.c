@@ -7,6 +7,7 @@
 #include "sim/analysis/suite/parts.h"
 #include "sim/base/stopwatch.h"
 #include "sim/observe/judge/evidence.h"
+#include "sim/show/tally.h"
 #include "sim/show/terminal/page.h"
 
 /* The failures that this worker has put into words: of runs that fail alike, the lowest seed. */
@@ -135,17 +136,26 @@ static enum suite_kind try_own(struct worker_state *state, const struct suite_ca
 }
 
 static void pack(struct bytes *result, const struct suite_result *head, const char *key,
-                 const char *detail, const char *outages)
+                 const char *detail)
 {
     struct suite_result fixed = *head;
     fixed.key_size = (uint32_t)strlen(key) + 1;
     fixed.detail_size = detail ? (uint32_t)strlen(detail) + 1 : 0;
-    fixed.outages_size = *outages ? (uint32_t)strlen(outages) + 1 : 0;
     bytes_add(result, &fixed, sizeof fixed);
     bytes_add(result, key, fixed.key_size);
     if (detail)
         bytes_add(result, detail, fixed.detail_size);
-    bytes_add(result, outages, fixed.outages_size);
+}
+
+static void pack_results(const struct run *run, struct bytes *result)
+{
+    struct results results = results_of_run(run);
+    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
+        struct text words = {0};
+        results_text(&results, kind, &words);
+        bytes_add(result, text_of(&words), words.count + 1);
+        text_close(&words);
+    }
 }
 
 static void pack_harms(const struct run *run, uint32_t harms, struct bytes *result)
@@ -167,7 +177,7 @@ static void work_baseline(struct worker_state *state, const struct suite_case *o
     uint64_t began_ns = wall_ns();
     runs_work(one->baseline->runs, state->worlds, number, &values);
     head.work_ns = wall_ns() - began_ns;
-    pack(result, &head, "", NULL, "");
+    pack(result, &head, "", NULL);
     bytes_add(result, values.data, values.size);
     free(values.data);
 }
@@ -183,7 +193,6 @@ void suite_work(const struct suite *suite, void *worker, uint64_t job, struct by
     struct run_options options = {.subscribe = watch, .context = state};
     struct report report = suite_report(suite, run, state->evidence);
     struct suite_result head = {.own = job == one->first_job};
-    struct text outages = {0};
     uint64_t began_ns = wall_ns();
     char *detail = NULL;
     if (job >= suite_baseline_job(one)) {
@@ -193,7 +202,6 @@ void suite_work(const struct suite *suite, void *worker, uint64_t job, struct by
     now.seed = suite_seed_of(one, job);
     if (head.own) {
         head.kind = try_own(state, one, &report);
-        run_outages_text(run, &outages);
         head.harms = run->account.harms & ~harms_implied(run->account.harms);
         head.unexpected = head.harms & account_unexpected(&run->account);
     } else {
@@ -210,10 +218,11 @@ void suite_work(const struct suite *suite, void *worker, uint64_t job, struct by
             run_execute(run, &one->scenario, now.seed, &options);
         detail = words_for(suite, &report, head.kind);
     }
-    pack(result, &head, now.key, detail, text_of(&outages));
+    pack(result, &head, now.key, detail);
+    if (head.own)
+        pack_results(run, result);
     pack_harms(run, head.harms, result);
     if (!head.own)
         columns_pack(&one->columns, run, result);
     free(detail);
-    text_close(&outages);
 }

@@ -52,7 +52,7 @@ static void raft_text(const struct sweep *sweep, struct text *text)
         add_length(text, ", p99", outages.p99);
     }
     add_length(text, outages.open ? ", longest at least" : ", longest", outages.longest);
-    if (outages.share.known)
+    if (sweep->results.leaderless_share.known)
         text_add(text, "; no working leader for %s %% of the time",
                  short_number(100 * outages.share.number, outages.share.number < 0.1 ? 2 : 0).text);
 }
@@ -146,21 +146,11 @@ static const struct line {
 
 void sweep_outages_lines(const struct sweep *sweep, struct doc *doc)
 {
-    enum { COLUMN = 10, TOPICS_COLUMN = 12 };
-    sweep_lost_text(sweep, doc_paragraph(doc, "LOST", TOPICS_COLUMN));
-    snapshots_text(sweep,
-                   doc_paragraph(doc, "SNAPSHOTS",
-                                 sweep->scenario->layout.partition_count ? TOPICS_COLUMN : COLUMN));
-    if (!sweep->scenario->layout.partition_count) {
-        raft_text(sweep, doc_paragraph(doc, "OUTAGES", COLUMN));
-        return;
-    }
-    for (size_t i = 0; i < countof(partition_lines); i++)
-        partition_lines[i].add(sweep, doc_paragraph(doc, partition_lines[i].label, TOPICS_COLUMN));
-    bool controller = sweep->scenario->elector->controller;
-    struct text *text = doc_paragraph(doc, controller ? "CONTROLLER" : "RAFT", TOPICS_COLUMN);
-    text_add(text, "outages: ");
-    raft_text(sweep, text);
+    enum { COLUMN = 11 };
+    sweep_lost_text(sweep, doc_paragraph(doc, "LOST", COLUMN));
+    snapshots_text(sweep, doc_paragraph(doc, "SNAPSHOTS", COLUMN));
+    if (sweep->partition_outages)
+        partitions_text(sweep, doc_paragraph(doc, "OUTAGES", COLUMN));
 }
 
 void sweep_outages_text(const struct sweep *sweep, struct text *text)

@@ -40,19 +40,23 @@ static void print_incomplete(const struct sweep_report *report, struct doc *doc)
     text_close(&text);
 }
 
-static void print_head(const struct sweep *sweep, struct doc *doc)
+static void print_title(const struct sweep *sweep, struct doc *doc)
 {
-    const struct scenario *scenario = sweep->scenario;
-    struct text *text = doc_paragraph(doc, "", 0);
-    text_add(text, "%s%s%s", scenario->name, scenario->description[0] ? ": " : "",
-             scenario->description);
-    text = doc_paragraph(doc, "", 0);
-    settings_words(scenario, text);
-    text_add(text, "; seeds %" PRIu64 "..%" PRIu64, sweep->range.first, sweep->range.last);
+    struct text *text = scenario_title(sweep->scenario, doc);
+    text_add(text, ", seeds %" PRIu64 "..%" PRIu64, sweep->range.first, sweep->range.last);
     if (sweep->range.shards > 1)
         text_add(text, ", shard %" PRIu64 " of %" PRIu64, sweep->range.shard + 1,
                  sweep->range.shards);
-    text_add(text, "; times in ms, [..] = 95 %% interval");
+}
+
+static void print_settings(const struct sweep *sweep, struct doc *doc)
+{
+    const struct scenario *scenario = sweep->scenario;
+    doc_print(doc, "\n");
+    text_add(doc_paragraph(doc, "", 0), "%s", scenario->description);
+    struct text *text = doc_paragraph(doc, "", 0);
+    settings_words(scenario, text);
+    text_add(text, "; tables in ms, [..] = 95 %% interval");
     until_caveat(scenario, doc_paragraph(doc, "", 0));
     protocol_caveat(scenario, doc_paragraph(doc, "", 0));
     transport_caveat(scenario, "--set", doc_paragraph(doc, "", 0));
@@ -106,11 +110,11 @@ static void add_failure(const struct sweep_report *report, int status, struct te
         sweep_runs_text(sweep, sweep->verdicts[verdict], text);
     const char *gap = sweep->verdicts[verdict] ? "; " : ": ";
     if (unmet.missed)
-        text_add(text, "%s%u expectation%s of all runs together missed", gap, unmet.missed,
+        text_add(text, "%s%u check%s over all runs failed", gap, unmet.missed,
                  unmet.missed == 1 ? "" : "s");
     if (unmet.in_doubt)
-        text_add(text, "%s%u expectation%s of all runs together could not be judged",
-                 unmet.missed ? "; " : gap, unmet.in_doubt, unmet.in_doubt == 1 ? "" : "s");
+        text_add(text, "%s%u check%s over all runs could not be judged", unmet.missed ? "; " : gap,
+                 unmet.in_doubt, unmet.in_doubt == 1 ? "" : "s");
 }
 
 static void print_headline(const struct sweep_report *report, struct doc *doc)
@@ -120,7 +124,7 @@ static void print_headline(const struct sweep_report *report, struct doc *doc)
     enum light light = sweep_light(sweep, status);
     struct text harms = {0};
     sweep_harms_text(sweep, &harms);
-    struct text *text = doc_paragraph(doc, "\n", 0);
+    struct text *text = doc_paragraph(doc, "", 0);
     if (light == LIGHT_GREEN) {
         text_add(text, "PASS, and no run has a harm");
     } else if (light == LIGHT_AMBER) {
@@ -131,13 +135,12 @@ static void print_headline(const struct sweep_report *report, struct doc *doc)
             text_add(text, ". Harms: %s", text_of(&harms));
     }
     doc_paint(doc, light_paint(light));
-    sweep_harm_commands(report, doc);
     text_close(&harms);
 }
 
 static void print_counts(const struct sweep *sweep, struct doc *doc)
 {
-    doc_print(doc, "\n%s run%s   %s safe   %s live   %s undecided   %s missed\n",
+    doc_print(doc, "\n%s run%s   %s safe   %s live   %s undecided   %s failed\n",
               short_count(sweep->runs).text, sweep->runs == 1 ? "" : "s",
               short_count(sweep->runs - sweep->unsafe - sweep->verdicts[VERDICT_DIED]).text,
               short_count(sweep->live).text, short_count(sweep->verdicts[VERDICT_UNDECIDED]).text,
@@ -186,7 +189,7 @@ void sweep_failed_terms_text(const struct sweep *sweep, struct text *text)
                      short_count(count).text);
     }
     if (text->count == begin)
-        text_add(text, "none did");
+        text_add(text, "no term failed");
 }
 
 /* Also when none was seen: that is what a long quiet sweep is for. */
@@ -215,7 +218,7 @@ void sweep_expected(const struct sweep_report *report, struct doc *doc)
 {
     if (report->finding_count == 0)
         return;
-    static const struct doc_column columns[] = {{"EXPECTED of all runs", .at = 2, .heading = true},
+    static const struct doc_column columns[] = {{"CHECKS over all runs", .at = 2, .heading = true},
                                                 {"", .at = 10},
                                                 {"wanted", .at = 46, .narrow = 40, .breaks = true},
                                                 {"got", .at = 61},
@@ -314,10 +317,15 @@ static void print_page(const struct sweep_report *report, struct doc *doc)
 {
     const struct sweep *sweep = report->sweep;
     print_incomplete(report, doc);
-    print_head(sweep, doc);
+    print_title(sweep, doc);
     print_headline(report, doc);
+    if (sweep->results.runs)
+        doc_print(doc, "\n");
+    results_lines(&sweep->results, doc);
     print_counts(sweep, doc);
+    sweep_harm_commands(report, doc);
     sweep_outages_lines(sweep, doc);
+    print_settings(sweep, doc);
     sweep_tables(sweep, doc);
     doc_print(doc, "\n");
     print_terms_per_failover(sweep, doc);
@@ -330,14 +338,25 @@ static void print_page(const struct sweep_report *report, struct doc *doc)
     print_foot(report, doc);
 }
 
-int sweep_print(const struct sweep *sweep, struct sweep_report report, bool json)
+/* Rows cannot say that some are missing, so stderr does. */
+static void print_csv(const struct sweep_report *report)
+{
+    struct doc doc = doc_terminal();
+    print_incomplete(report, &doc);
+    doc_write(&doc, stderr);
+    sweep_csv(report->columns, report->store, &report->sweep->range, stdout);
+}
+
+int sweep_print(const struct sweep *sweep, struct sweep_report report, enum sweep_format format)
 {
     size_t expectations = sweep->scenario->sweep_expect.count;
     struct finding *findings = allocate(expectations * 4 + 1, sizeof *findings);
     report.sweep = sweep;
     report.findings = findings;
     report.finding_count = sweep_findings(sweep, findings);
-    if (json) {
+    if (format == SWEEP_CSV) {
+        print_csv(&report);
+    } else if (format == SWEEP_JSON) {
         cJSON *tree = sweep_tree(&report);
         tree_print(tree, stdout);
         cJSON_Delete(tree);

@@ -17,6 +17,9 @@ struct sweep_report {
     double elapsed_s;
     uint64_t made;     /* runs made in that time; the others were there */
     const char *ended; /* why some runs were not made: "interrupted"; or NULL */
+    /* Only for CSV: where the runs are. */
+    const struct columns *columns;
+    struct store *store;
 };
 
 /* "raftsim-sweep/1". The caller owns it. */
@@ -42,16 +45,20 @@ void sweep_incomplete_text(const struct sweep *sweep, struct text *text);
 void sweep_worst_text(const struct worst *worst, struct text *text);
 /* Terms of all runs that elected nobody, for that reason. */
 uint64_t sweep_failed_terms(const struct sweep *sweep, enum failure failure);
-/* "split vote 12, lease 3", or "none did". */
+/* "split vote 12, lease 3", or "no term failed". */
 void sweep_failed_terms_text(const struct sweep *sweep, struct text *text);
 /* The table of what was expected of all runs together, the missed first. */
 void sweep_expected(const struct sweep_report *report, struct doc *doc);
 /* Elections that nothing called for, as a rate with its interval. */
 void sweep_unplanned(const struct sweep *sweep, struct text *text);
 
-/* Prints the sweep as text or JSON, and returns the exit status. Fills in the sweep and the
- * findings of the report. */
-int sweep_print(const struct sweep *sweep, struct sweep_report report, bool json);
+enum sweep_format { SWEEP_TEXT, SWEEP_JSON, SWEEP_CSV };
+/* Prints the sweep, and returns the exit status. Fills in the sweep and the findings of the report.
+ */
+int sweep_print(const struct sweep *sweep, struct sweep_report report, enum sweep_format format);
+/* A row for each stored run of the range. If the store fails, store_close says so. */
+void sweep_csv(const struct columns *columns, struct store *store, const struct seed_range *range,
+               FILE *out);
 
 /* ---- tables.c: parts of the page ---- */
 
@@ -83,8 +90,8 @@ struct outages {
     struct value share;                /* of the simulated time */
 };
 struct outages sweep_outages(const struct sweep *sweep);
-/* The first lines of a sweep: with topics the lost records, the outages of partitions, their
- * failovers and the waits of producers; then the outages of the Raft leader. */
+/* What the three results do not say: lost records, snapshots, and the times in which partitions
+ * could not acknowledge, also under a leader. */
 void sweep_outages_lines(const struct sweep *sweep, struct doc *doc);
 /* Adds "7,960 acknowledged records, at most 240 in a run", if any were lost. */
 void sweep_lost_text(const struct sweep *sweep, struct text *text);

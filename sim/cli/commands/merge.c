@@ -8,14 +8,15 @@
 struct merge_flags {
     const char *store;
     struct settings_flag backends;
-    bool json;
+    enum sweep_format format;
 };
 
 static const struct flag flags[] = {
-    {"store", "F.db", "store the whole in this SQLite file", take_text,
+    {"store", "F.db", "store all runs in this SQLite file", take_text,
      offsetof(struct merge_flags, store)},
     FLAG_BACKEND(struct merge_flags, backends),
-    {"format", "NAME", "text (the default) or json", take_json, offsetof(struct merge_flags, json)},
+    {"format", "NAME", "text (the default), json, or csv: a row for each run", take_sweep_format,
+     offsetof(struct merge_flags, format)},
     {0},
 };
 
@@ -23,7 +24,7 @@ static const struct usage usage = {
     .command = "merge",
     .operands = "PART.db...",
     .help = "Joins the stores of a sweep's shards, wherever they were made, and prints the result "
-            "of the whole: byte for byte that of one sweep, except for the time taken.",
+            "of all runs: byte for byte that of one sweep, except for the time taken.",
     .examples = "example: raftsim sweep FILE --shard 1/2 --store 1.db\n"
                 "         raftsim sweep FILE --shard 2/2 --store 2.db\n"
                 "         raftsim merge 1.db 2.db --store all.db\n",
@@ -86,11 +87,14 @@ static void print_missing(const struct merge *merge, uint64_t runs)
                 short_count(all - runs).text, short_count(all).text);
 }
 
-static int print_result(const struct merge *merge, const struct sweep *sweep)
+static int print_result(const struct merge *merge, const struct sweep *sweep, struct store *store)
 {
-    struct sweep_report report = {
-        .program = merge->program, .file = merge->plan.file, .settings = &merge->plan.settings};
-    int status = sweep_print(sweep, report, merge->given->json);
+    struct sweep_report report = {.program = merge->program,
+                                  .file = merge->plan.file,
+                                  .settings = &merge->plan.settings,
+                                  .columns = &merge->columns,
+                                  .store = store};
+    int status = sweep_print(sweep, report, merge->given->format);
     print_missing(merge, sweep->runs);
     return status;
 }
@@ -106,7 +110,7 @@ static int join_into_store(struct merge *merge, struct error *error)
         return end == STORE_FAILED ? STATUS_OUTPUT : STATUS_USAGE;
     int status = absorb_all(merge, store, error);
     if (status == STATUS_HELD && sweep_read(&sweep, &merge->columns, store, &merge->range))
-        status = print_result(merge, &sweep);
+        status = print_result(merge, &sweep, store);
     sweep_close(&sweep);
     return store_close(store, error) ? status : STATUS_OUTPUT;
 }
@@ -116,7 +120,7 @@ static int join_in_place(const struct merge *merge, struct error *error)
     struct sweep sweep;
     struct shards shards = {merge->parts, merge->count, merge->range};
     enum join_end end = sweep_join(&sweep, &merge->columns, &shards, error);
-    int status = end == JOINED          ? print_result(merge, &sweep)
+    int status = end == JOINED          ? print_result(merge, &sweep, NULL)
                  : end == JOIN_TWO_RUNS ? verdict_status(VERDICT_NONDETERMINISTIC)
                                         : STATUS_USAGE;
     sweep_close(&sweep);
@@ -126,7 +130,9 @@ static int join_in_place(const struct merge *merge, struct error *error)
 static int join(struct merge *merge, struct error *error)
 {
     columns_open(&merge->columns, &merge->scenario);
-    int status = merge->given->store ? join_into_store(merge, error) : join_in_place(merge, error);
+    /* A store, if only a temporary one, sorts the rows of CSV. */
+    bool stored = merge->given->store || merge->given->format == SWEEP_CSV;
+    int status = stored ? join_into_store(merge, error) : join_in_place(merge, error);
     columns_close(&merge->columns);
     return status;
 }

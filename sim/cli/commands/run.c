@@ -41,7 +41,8 @@ static const struct flag flags[] = {
 static const struct usage usage = {
     .command = "run",
     .operands = "FILE",
-    .help = "Runs a scenario once and prints its elections, their phases and the verdict.",
+    .help = "Runs a scenario once and prints the verdict, convergence, term churn, failover "
+            "times and each election.",
     .examples = "exit status: 0 passed, 1 expectation missed, 2 an error in the input,\n"
                 "  3 safety broken,  4 no leader elected although a healthy quorum was connected,\n"
                 "  5 the same seed gave two runs, 6 undecided, 70 raftsim itself failed,\n"

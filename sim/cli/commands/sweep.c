@@ -17,7 +17,7 @@ struct sweep_flags {
     } shard;
     struct settings_flag settings;
     const char *store;
-    bool json;
+    enum sweep_format format;
     uint64_t jobs, budget_ns;
 };
 
@@ -59,15 +59,17 @@ static const struct flag flags[] = {
     FLAG_UNTIL_FAILOVER(struct sweep_flags, settings),
     FLAG_BACKEND(struct sweep_flags, settings),
     FLAG_MAX_EVENTS(struct sweep_flags, settings),
-    {"format", "NAME", "text (the default) or json", take_json, offsetof(struct sweep_flags, json)},
+    {"format", "NAME", "text (the default), json, or csv: a row for each run", take_sweep_format,
+     offsetof(struct sweep_flags, format)},
     {0},
 };
 
 static const struct usage usage = {
     .command = "sweep",
     .operands = "FILE",
-    .help = "Runs a scenario with many seeds and prints distributions, failures and verdicts. With "
-            "--store, the same command continues an interrupted sweep.",
+    .help = "Runs a scenario with many seeds and prints the verdict, convergence, term churn, "
+            "failover times and failures. With --store, the same command continues an interrupted "
+            "sweep.",
     .examples = "example: raftsim sweep scenarios/leader-crash.json --seeds 1..10000\n"
                 "         raftsim sweep FILE --seeds 1..1000000 --store runs.db\n"
                 "         sqlite3 runs.db 'SELECT seed, total_ms FROM episode LIMIT 5'\n",
@@ -93,7 +95,9 @@ static int run_and_print(const char *program, struct sweep_plan *plan,
     struct sweep sweep;
     struct sweep_report report = {.program = program,
                                   .file = plan->columns->scenario->file,
-                                  .settings = &given->settings.settings};
+                                  .settings = &given->settings.settings,
+                                  .columns = plan->columns,
+                                  .store = plan->store};
     double since_s = wall_s();
     interrupt_watch();
     plan->totals = totals_new(plan->columns, &plan->range);
@@ -102,7 +106,7 @@ static int run_and_print(const char *program, struct sweep_plan *plan,
     report.made = plan->made;
     report.ended = interrupt_signal() ? "interrupted" : "the time of --budget was over";
     totals_finish(plan->totals, &sweep);
-    int status = ran ? sweep_print(&sweep, report, given->json) : STATUS_OUTPUT;
+    int status = ran ? sweep_print(&sweep, report, given->format) : STATUS_OUTPUT;
     sweep_close(&sweep);
     return ran && interrupt_signal() ? STATUS_SIGNAL + interrupt_signal() : status;
 }
@@ -134,8 +138,10 @@ static int sweep_scenario(const char *program, const struct scenario *scenario,
     if (!sweep_can_run(&plan.range, error))
         return STATUS_USAGE;
     columns_open(&columns, scenario);
-    int status = given->store ? run_with_store(program, &plan, given, error)
-                              : run_and_print(program, &plan, given);
+    /* Runs end in any order: a store, if only a temporary one, sorts the rows of CSV. */
+    int status = given->store || given->format == SWEEP_CSV
+                     ? run_with_store(program, &plan, given, error)
+                     : run_and_print(program, &plan, given);
     columns_close(&columns);
     return status;
 }

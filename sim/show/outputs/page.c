@@ -47,11 +47,12 @@ static void write_page(const struct report *report, FILE *out)
     page.zoom = most_telling(page.episodes, page.episode_count);
     page.name_width = widest_name(page.scenario);
     choose_shown(&page);
-    page_settings(&page);
-    page_live(&page);
+    page_title(&page);
     page_verdict(&page);
     page_lateness(&page);
     page_violation(&page);
+    page_settings(&page);
+    page_live(&page);
     page_partitions(&page);
     bool partitions_drawn = page_partition_picture(&page);
     page_elections(&page);
@@ -69,6 +70,6 @@ static void write_page(const struct report *report, FILE *out)
 
 const struct output output_page = {
     .name = "text",
-    .help = "a page for people: verdict, elections, partitions, a picture, what was expected",
+    .help = "a page for people: verdict, results, elections, partitions, a picture, checks",
     .write = write_page,
 };

@@ -4,7 +4,7 @@
 
 struct text *finding_cells(const struct finding *finding, struct doc *doc)
 {
-    doc_row(doc, finding->held ? "held" : finding->unchecked ? "?" : "MISSED");
+    doc_row(doc, finding->held ? "passed" : finding->unchecked ? "?" : "FAILED");
     doc_paint(doc, finding->held ? PAINT_GOOD : finding->unchecked ? PAINT_WARN : PAINT_BAD);
     doc_cell(doc, finding->expectation->text);
     doc_cell(doc, finding->bound ? finding->bound->text : finding->expectation->word);
@@ -25,15 +25,15 @@ static void finding_row(const struct page *page, const struct finding *finding)
         text_add(got, " (%zu rules)", rules);
 }
 
-/* What was missed stands first: it is what the reader looks for. */
+/* Failed checks stand first: the reader looks for them. */
 void page_expected(const struct page *page)
 {
     const struct run *run = page->report->run;
     if (!run->finding_count)
         return;
-    const struct doc_column columns[] = {{"EXPECTED", .at = 2, .heading = true},
-                                         {"", .at = run->missed_count ? 10 : 8},
-                                         {"wanted", .at = 39, .breaks = true},
+    const struct doc_column columns[] = {{"CHECKS", .at = 2, .heading = true},
+                                         {"", .at = 10},
+                                         {"wanted", .at = 41, .narrow = 39, .breaks = true},
                                          {"got", .at = 56, .breaks = true},
                                          {0}};
     doc_print(page->doc, "\n");

@@ -47,6 +47,8 @@ bool deed_is_lasting(const struct deed *deed);
 size_t deeds_join(const struct cluster_state *cluster, const struct span *spans, size_t count,
                   struct deed *joined);
 
+/* Opens the first line of a page: "leader-crash: 5 nodes, preset etcd-3.5". */
+struct text *scenario_title(const struct scenario *scenario, struct doc *doc);
 /* "5 nodes, preset etcd-3.5 (tick 100 ms, ..), one-way 1-5 ms, .." */
 void settings_words(const struct scenario *scenario, struct text *text);
 
@@ -59,14 +61,16 @@ const char *verdict_headline(const struct run *run);
 enum light run_light(const struct run *run);
 /* What joins the headline of an amber run to its harms: ", but "; of any other run: "". */
 const char *verdict_joint(const struct run *run);
-/* "no working leader for 420 ms of 4 s, safety held, liveness held, .." */
+/* "no working leader for 420 ms of 4 s; safe, live, 4 of 4 checks passed" */
 void verdict_text(const struct run *run, struct text *text);
 
-/* A row of four cells: held or missed, what, wanted, got. Returns the last. */
+/* A row of four cells: passed or failed, what, wanted, got. Returns the last. */
 struct text *finding_cells(const struct finding *finding, struct doc *doc);
 
-void page_settings(const struct page *page);
+void page_title(const struct page *page);
+/* The verdict, and the three results. */
 void page_verdict(const struct page *page);
+void page_settings(const struct page *page);
 void page_violation(const struct page *page);
 void page_elections(const struct page *page);
 void page_terms(const struct page *page);

@@ -298,12 +298,12 @@ static void notes_rows(const struct partitions_page *table)
                   "  detect: until the broker's session ends (broker.session.timeout.ms, %s)\n",
                   short_duration(scenario->elector_options.timeout_ns).text);
     doc_print(table->page->doc,
-              "  TOTAL: from the fault until a broker leads; acked: until a producer gets on\n");
+              "  TOTAL: from the fault until a broker leads; acked: until a record is acked\n");
 }
 
 /* ---- clients ---- */
 
-/* "99 % acknowledged within 8.11 s; longest time without any 9.26 s" */
+/* "99 % acknowledged within 8.11 s; longest stall 9.26 s" */
 static void add_waits(const struct page *page, struct text *text)
 {
     struct value p99 = metric(page, "produce.latency_p99_ms");
@@ -311,7 +311,7 @@ static void add_waits(const struct page *page, struct text *text)
     if (!p99.known)
         return;
     text_add(text, "99 %% acknowledged within %s", about(p99.number * (double)NS_PER_MS).text);
-    text_add(text, "; longest time without any %s", about(stall.number * (double)NS_PER_MS).text);
+    text_add(text, "; longest stall %s", about(stall.number * (double)NS_PER_MS).text);
 }
 
 static void produce_row(const struct page *page)

@@ -121,26 +121,44 @@ static void add_backends(struct text *text, const struct scenario *scenario)
     }
 }
 
+/* A node that has the cluster's settings; the first if all nodes are overridden. */
+static const struct node_plan *usual_node(const struct scenario *scenario)
+{
+    for (uint32_t node = 1; node <= scenario->node_count; node++)
+        if (!scenario->nodes[node].overridden)
+            return &scenario->nodes[node];
+    return &scenario->nodes[1];
+}
+
 static void add_raft(struct text *text, const struct scenario *scenario)
 {
-    const struct raft_options *options = &scenario->nodes[1].options;
+    const struct node_plan *usual = usual_node(scenario), *other = NULL;
+    const struct raft_options *options = &usual->options;
     uint32_t others = 0;
-    for (uint32_t node = 2; node <= scenario->node_count; node++)
-        others += !same_options(options, &scenario->nodes[node].options) ||
-                  scenario->nodes[node].host.faults != scenario->nodes[1].host.faults;
+    for (uint32_t id = 1; id <= scenario->node_count; id++) {
+        const struct node_plan *node = &scenario->nodes[id];
+        if (same_options(options, &node->options) && node->host.faults == usual->host.faults)
+            continue;
+        other = node;
+        others++;
+    }
     if (scenario->preset)
         text_add(text, ", preset %s (", scenario->preset);
     else
         text_add(text, ", raft (");
+    if (others && usual->overridden)
+        text_add(text, "on %s: ", usual->name);
     (scenario_is_kraft(scenario) ? add_kraft_timers : add_timers)(text, options);
     text_add(text, "%s%s", options->pre_vote ? ", pre-vote" : "",
              options->check_quorum ? ", check-quorum" : "");
     if (options->quorum_timeout)
         text_add(text, ", quorum timeout %s",
                  rounded(options->quorum_timeout * timer_unit_ns(options)).text);
-    add_host(text, scenario->nodes[1].host.faults);
-    if (others)
-        text_add(text, "; other settings on %u node%s", others, others == 1 ? "" : "s");
+    add_host(text, usual->host.faults);
+    if (others == 1)
+        text_add(text, "; other settings on %s", other->name);
+    else if (others)
+        text_add(text, "; other settings on %u nodes", others);
     text_add(text, ")");
     add_backends(text, scenario);
 }
@@ -192,15 +210,28 @@ void settings_words(const struct scenario *scenario, struct text *text)
         text_add(text, ", settings from %s", scenario->deployed);
 }
 
+struct text *scenario_title(const struct scenario *scenario, struct doc *doc)
+{
+    struct text *text = doc_paragraph(doc, "", 0);
+    text_add(text, "%s: %u node%s", scenario->name, scenario->node_count,
+             scenario->node_count == 1 ? "" : "s");
+    if (scenario->preset)
+        text_add(text, ", preset %s", scenario->preset);
+    return text;
+}
+
+void page_title(const struct page *page)
+{
+    text_add(scenario_title(page->scenario, page->doc), "%s, seed %" PRIu64,
+             page->report->live ? ", live" : "", page->report->run->seed);
+}
+
 void page_settings(const struct page *page)
 {
     const struct scenario *scenario = page->scenario;
-    struct text *text = doc_paragraph(page->doc, "", 0);
-    text_add(text, "%s%s%s", scenario->name, scenario->description[0] ? ": " : "",
-             scenario->description);
-    text = doc_paragraph(page->doc, "", 0);
-    settings_words(scenario, text);
-    text_add(text, ", seed %" PRIu64, page->report->run->seed);
+    doc_print(page->doc, "\n");
+    text_add(doc_paragraph(page->doc, "", 0), "%s", scenario->description);
+    settings_words(scenario, doc_paragraph(page->doc, "", 0));
     protocol_caveat(scenario, doc_paragraph(page->doc, "", 0));
     transport_caveat(scenario, "--set", doc_paragraph(page->doc, "", 0));
 }

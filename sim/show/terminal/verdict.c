@@ -5,6 +5,7 @@
 #include "sim/observe/measure/catch_up.h"
 #include "sim/observe/measure/partition_outage.h"
 #include "sim/observe/measure/produce_waits.h"
+#include "sim/show/tally.h"
 #include "sim/show/terminal/page.h"
 
 /* No rule is broken: the library that is tested cannot go on. */
@@ -26,18 +27,6 @@ const char *verdict_headline(const struct run *run)
     };
     return run->verdict == VERDICT_SAFETY && library_failed(run) ? "LIBRARY FAILED"
                                                                  : words[run->verdict];
-}
-
-static void add_expectations(const struct run *run, struct text *text)
-{
-    uint32_t held = 0;
-    for (uint32_t i = 0; i < run->finding_count; i++)
-        held += run->findings[i].held;
-    if (run->finding_count)
-        text_add(text, ", %u of %u expectation%s held", held, run->finding_count,
-                 run->finding_count == 1 ? "" : "s");
-    else
-        text_add(text, ", nothing else expected");
 }
 
 /* "orders/4 without a leader for 7.95 s", of the worst loss. */
@@ -102,16 +91,34 @@ void run_outages_text(const struct run *run, struct text *text)
     text_close(&leaderless);
 }
 
-void verdict_text(const struct run *run, struct text *text)
+/* "safe, live, 4 of 4 checks passed", after what the text has. */
+static void add_checks(const struct run *run, struct text *text)
 {
     size_t rules = invariants_judging(run->scenario), checked = invariants_checking(run->cluster);
+    bool broken = run->cluster->stream->judge.broken;
+    uint32_t passed = 0;
+    text_add(text, "%s", text->count ? "; " : "");
+    if (!broken && checked < rules)
+        text_add(text, "safe by the %zu of %zu rules that could be checked, ", checked, rules);
+    else if (!broken || library_failed(run))
+        text_add(text, "safe, ");
+    if (run->liveness_holds)
+        text_add(text, "live");
+    else
+        text_add(text, "liveness %s", run_liveness(run).text);
+    for (uint32_t i = 0; i < run->finding_count; i++)
+        passed += run->findings[i].held;
+    if (run->finding_count)
+        text_add(text, ", %u of %u check%s passed", passed, run->finding_count,
+                 run->finding_count == 1 ? "" : "s");
+    else
+        text_add(text, ", no other checks");
+}
+
+void verdict_text(const struct run *run, struct text *text)
+{
     run_outages_text(run, text);
-    if (!run->cluster->stream->judge.broken || library_failed(run))
-        text_add(text, "%ssafety held", text->count ? ", " : "");
-    if (checked < rules && !run->cluster->stream->judge.broken)
-        text_add(text, " in the %zu of %zu rules that could be checked", checked, rules);
-    text_add(text, ", liveness %s", run->liveness_holds ? "held" : run_liveness(run).text);
-    add_expectations(run, text);
+    add_checks(run, text);
 }
 
 enum light run_light(const struct run *run)
@@ -124,23 +131,42 @@ const char *verdict_joint(const struct run *run)
     return run_light(run) != LIGHT_AMBER ? "" : amber_words(account_unexpected(&run->account));
 }
 
+/* The harms of an amber run are part of its headline, and have its colour. */
+static void print_headline(const struct page *page)
+{
+    const struct run *run = page->report->run;
+    bool amber = run_light(run) == LIGHT_AMBER;
+    struct text words = {0};
+    account_text(run, &words);
+    add_checks(run, &words);
+    if (page->report->verified && run->verdict != VERDICT_NONDETERMINISTIC)
+        text_add(&words, ", two runs were identical");
+    if (amber) {
+        text_add(doc_paragraph(page->doc, "", 0), "%s%s%s", verdict_headline(run),
+                 verdict_joint(run), text_of(&words));
+        doc_paint(page->doc, PAINT_WARN);
+    } else {
+        doc_print(page->doc, "%s%s%s", doc_colour(page->doc, light_paint(run_light(run))),
+                  verdict_headline(run), doc_colour(page->doc, PAINT_NONE));
+        text_add(doc_paragraph(page->doc, "   ", 0), "%s", text_of(&words));
+    }
+    text_close(&words);
+}
+
 void page_verdict(const struct page *page)
 {
     const struct run *run = page->report->run;
-    doc_print(page->doc, "\n%s%s%s", doc_colour(page->doc, light_paint(run_light(run))),
-              verdict_headline(run), doc_colour(page->doc, PAINT_NONE));
-    struct text *text =
-        doc_paragraph(page->doc, *verdict_joint(run) ? verdict_joint(run) : "   ", 0);
-    verdict_text(run, text);
-    if (page->report->verified && run->verdict != VERDICT_NONDETERMINISTIC)
-        text_add(text, ", run twice alike");
+    struct results results = results_of_run(run);
+    print_headline(page);
     bool explained = run->verdict == VERDICT_UNDECIDED || run->verdict == VERDICT_NONDETERMINISTIC;
     if (explained)
         text_add(doc_paragraph(page->doc, "", 4), "%s", run->why);
+    doc_print(page->doc, "\n");
+    results_lines(&results, page->doc);
     if (run->account.ran_on_ns && !run->account.open &&
         !(run->account.open_at_end & run->account.harms))
-        text_add(doc_paragraph(page->doc, "", 4),
-                 "The run's end cut an election or a wait short. It went on for %s, and the "
+        text_add(doc_paragraph(page->doc, "\n", 0),
+                 "The run ended during an election or a wait. raftsim simulated %s more, and the "
                  "cluster recovered.",
                  harm_time(run->account.ran_on_ns).text);
 }

@@ -1,0 +1,112 @@
+/* A sweep as CSV: a row for each run, in the order of seeds. */
+#include "sim/base/csv.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+#include "sim/analysis/sweep/page.h"
+
+struct writing {
+    struct csv csv;
+    const struct columns *columns;
+    struct unpacking unpacking;
+    double *largest; /* [column of episodes], in the open row; NaN: none, infinity: not ended */
+};
+
+static void add_titles(struct csv *csv, const char *prefix, const struct column *columns,
+                       uint32_t count, const char *suffix)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        struct text title = {0};
+        text_add(&title, "%s%s%s", prefix, columns[i].name, suffix);
+        csv_text(csv, text_of(&title));
+        text_close(&title);
+    }
+}
+
+/* The metrics have the names that `expect` takes. */
+static void write_titles(struct csv *csv, const struct columns *columns)
+{
+    static const char *const fixed[] = {"seed",        "verdict", "harms",  "unexpected_harms",
+                                        "not_ended",   "rule",    "detail", "scenario",
+                                        "simulated_ms"};
+    for (size_t i = 0; i < countof(fixed); i++)
+        csv_text(csv, fixed[i]);
+    add_titles(csv, "", columns->run, columns->run_count, "");
+    add_titles(csv, "startup.", columns->episode, columns->episode_count, "");
+    add_titles(csv, "failover.", columns->episode, columns->episode_count, ".max");
+    add_titles(csv, "partition.", columns->partition, columns->partition_count, ".max");
+    csv_end_row(csv);
+}
+
+/* A run of an older store may have more harms than its columns show. */
+static void add_harms(struct csv *csv, uint32_t harms, bool complete)
+{
+    struct text names = {0};
+    harms_write(harms, &names);
+    if (!complete)
+        text_add(&names, "%sunknown", names.count ? " " : "");
+    csv_text(csv, text_of(&names));
+    text_close(&names);
+}
+
+/* Reads so many episodes, and adds the largest value of each metric. */
+static void add_largest(struct writing *writing, enum metric_kind kind, uint32_t episodes)
+{
+    bool raft = kind == METRIC_EPISODE;
+    uint32_t count = raft ? writing->columns->episode_count : writing->columns->partition_count;
+    for (uint32_t i = 0; i < count; i++)
+        writing->largest[i] = NAN;
+    for (uint32_t number = 0; number < episodes; number++) {
+        struct episode_result episode =
+            raft ? unpack_episode(&writing->unpacking) : unpack_partition(&writing->unpacking);
+        bool open = episode.outcome == (raft ? (uint32_t)OUTCOME_OPEN : (uint32_t)PARTITION_OPEN);
+        if (!raft && episode.cause == PARTITION_LOST_START)
+            continue;
+        for (uint32_t i = 0; i < count; i++) {
+            bool unended = open && isnan(episode.values[i]);
+            writing->largest[i] =
+                fmax(writing->largest[i], unended ? (double)INFINITY : episode.values[i]);
+        }
+    }
+    for (uint32_t i = 0; i < count; i++)
+        csv_number(&writing->csv, writing->largest[i]);
+}
+
+static void write_row(void *context, const struct bytes *packed)
+{
+    struct writing *writing = context;
+    struct csv *csv = &writing->csv;
+    unpack_begin(&writing->unpacking, writing->columns, packed);
+    struct result run = unpack_head(&writing->unpacking);
+    bool died = run.verdict == VERDICT_DIED;
+    uint32_t startups = run.episode_count > 0;
+    csv_count(csv, run.seed);
+    csv_text(csv, store_verdict(run.verdict));
+    add_harms(csv, run.harms, run.harms_known && !died);
+    add_harms(csv, run.harms & ~run.expected, run.harms_known && !died);
+    add_harms(csv, run.open, true);
+    csv_text(csv, run.rule);
+    csv_text(csv, run.detail);
+    csv_text(csv, writing->columns->scenario->given_name);
+    csv_number(csv, died ? (double)NAN : value_ms(run.simulated_ns).number);
+    for (uint32_t i = 0; i < writing->columns->run_count; i++)
+        csv_number(csv, died ? (double)NAN : run.values[i]);
+    add_largest(writing, METRIC_EPISODE, died ? 0 : startups);
+    add_largest(writing, METRIC_EPISODE, died ? 0 : run.episode_count - startups);
+    add_largest(writing, METRIC_PARTITION, died ? 0 : run.partition_count);
+    csv_end_row(csv);
+}
+
+void sweep_csv(const struct columns *columns, struct store *store, const struct seed_range *range,
+               FILE *out)
+{
+    struct writing writing = {
+        .csv = {out}, .columns = columns, .largest = allocate(metric_count(), sizeof(double))};
+    struct text where = {0};
+    write_titles(&writing.csv, columns);
+    store_each_run(store, range_where(range, &where), write_row, &writing);
+    text_close(&where);
+    unpack_close(&writing.unpacking);
+    free(writing.largest);
+}

@@ -1,0 +1,241 @@
+"""The three results, calculated from traces alone: results.py PROGRAM SCENARIO SEEDS
+
+Follows docs/measures.md, for scenarios whose faults are crashes, cuts and transfers. It reads what
+nodes did, and no record that raftsim derives from that, such as `serving` or `effective`. Prints a
+claim for the JSON and one for the first 12 lines, of `run` with seed 1 and of a sweep of all seeds."""
+import collections
+import json
+import os
+import subprocess
+import sys
+
+READ = {"started", "crashed", "term", "campaign", "became_leader", "follows", "committed",
+        "transferring", "action_begin", "action_end", "proposed", "applied", "partition_changed",
+        "partition_led", "partition_left", "produced", "acked", "end"}
+Election = collections.namedtuple("Election", "cause failover converged changed first_term")
+
+
+def raftsim(*words):
+    return subprocess.run([program, *words], capture_output=True, text=True, check=True,
+                          env={**os.environ, "COLUMNS": "80"}).stdout
+
+
+def trace(seed):
+    lines = raftsim("run", file, "--seed", str(seed), "--format", "trace").splitlines()
+    return [json.loads(line) for line in lines if line.split('"', 6)[5] in READ]
+
+
+def cut_links(item):
+    ends = [item[key] if isinstance(item[key], list) else [item[key]] for key in ("from", "to")]
+    links = {(a, b) for a in ends[0] for b in ends[1]}
+    return links | {(b, a) for a, b in links} if item.get("both") else links
+
+
+def raft_elections(records):
+    voters = scenario["cluster"].get("controllers") or {r["node"] for r in records if r["record"] == "started"}
+    running, cut, terms, follows = set(), set(), collections.Counter(), {}
+    leader, term = None, 0  # the last leader that worked
+    lost = (0, "start")  # None while it works
+    won, open_elections, done = {}, {}, []
+    for r in records:
+        kind, node, now = r["record"], r["node"], r["at_ns"]
+        if kind == "started":
+            running.add(node)
+            follows[node] = None
+        elif kind == "crashed":
+            running.discard(node)
+        elif kind in ("action_begin", "action_end") and scenario["timeline"][r["item"]]["do"] == "cut":
+            cut ^= cut_links(scenario["timeline"][r["item"]])
+        elif kind == "term":
+            terms[node] = r["term"]
+        elif kind == "follows":
+            follows[node] = r["leader"]
+        elif kind == "became_leader":
+            won[node] = r
+            open_elections[node, r["term"]] = {}
+        elif kind == "committed" and node in won and won[node]["term"] == r["term"] and r["index"] >= won[node]["index"]:
+            if r["term"] > term:
+                open_elections[node, r["term"]].update(
+                    lost=lost, works=now, changed=leader not in (None, node), first_term=r["term"] == term + 1)
+                leader, term, lost = node, r["term"], None
+        if not lost:
+            quorum = [v for v in voters if v in running and terms[v] <= term and not {(leader, v), (v, leader)} & cut]
+            if leader not in running:
+                lost = (now, "crash")
+            elif kind == "transferring" and node == leader and r["to"]:
+                lost = (now, "transfer")
+            elif terms[leader] > term or 2 * len(quorum) <= len(voters):
+                lost = (now, "unplanned")
+        for (winner, its_term), e in list(open_elections.items()):
+            if all(terms[v] == its_term and follows[v] == winner for v in voters if v in running and (winner, v) not in cut):
+                e.setdefault("followed", now)
+            if "followed" in e and "works" in e:
+                since, cause = e["lost"]
+                done.append(Election(cause, e["works"] - since, now - since, e["changed"], e["first_term"]))
+                del open_elections[winner, its_term]
+    assert not lost and not any("works" in e for e in open_elections.values()), "an election has not converged"
+    return done
+
+
+def partition_elections(records):
+    running, applied, lost, open_elections, done = set(), {}, {}, {}, []
+    for r in records:
+        kind, node, now, partition = r["record"], r["node"], r["at_ns"], r.get("partition")
+        if kind == "started":
+            running.add(node)
+        elif kind == "crashed":
+            running.discard(node)
+        elif kind == "applied":
+            applied[node] = r["index"]
+        elif kind == "partition_left":
+            assert node not in running, "a running broker has left a partition"
+            lost[partition] = r
+        elif kind == "partition_changed" and partition in lost:
+            open_elections.setdefault(partition, {"index": applied[node]})
+        elif kind == "partition_led" and partition in lost:
+            open_elections[partition].update(led=now, leader=node)
+        for partition, e in list(open_elections.items()):
+            if "led" in e and all(applied[n] >= e["index"] for n in running):
+                left = lost.pop(partition)
+                done.append(Election("crash", e["led"] - left["at_ns"], now - left["at_ns"], e["leader"] != left["node"], None))
+                del open_elections[partition]
+    assert not lost, "a partition has not converged"
+    return done
+
+
+def producer_wait(records):
+    waiting, since, longest = collections.Counter(), {}, 0
+    for r in records:
+        if r["record"] == "produced":
+            if not waiting[r["partition"]]:
+                since[r["partition"]] = r["at_ns"]
+            waiting[r["partition"]] += 1
+        elif r["record"] == "acked":
+            longest = max(longest, r["at_ns"] - since[r["partition"]])
+            waiting[r["partition"]] -= 1
+            since[r["partition"]] = r["at_ns"]
+    return longest
+
+
+def client_wait(records):
+    """There is one client, so every entry is its command, except a new leader's empty one."""
+    since, longest, committed, empty = None, None, 0, set()
+    for r in records:
+        if r["record"] == "proposed" and since is None:
+            since = r["at_ns"]
+        elif r["record"] == "became_leader":
+            empty = {i for i in empty if i < r["index"]} | {r["index"]}
+        elif r["record"] == "committed" and r["index"] > committed:
+            if since is not None and set(range(committed + 1, r["index"] + 1)) - empty:
+                longest, since = max(longest or 0, r["at_ns"] - since), None
+            committed = r["index"]
+    return longest
+
+
+def measure(seed):
+    records = trace(seed)
+    begun = {r["term"] for r in records if r["record"] == "campaign" and not r["prevote"]}
+    return {"raft": raft_elections(records), "partitions": partition_elections(records) if topics else [],
+            "terms": len(begun), "failed": len(begun - {r["term"] for r in records if r["record"] == "became_leader"}),
+            "wait": producer_wait(records) if topics else client_wait(records), "ns": records[-1]["at_ns"]}
+
+
+def times(ns):
+    ms = sorted(n / 1e6 for n in ns)
+    return {"count": len(ms), "p50_ms": ms[(len(ms) - 1) // 2] if ms else None, "longest_ms": ms[-1] if ms else None}
+
+
+def count(each_run):
+    return {"total": sum(each_run), "mean": sum(each_run) / len(each_run), "max": max(each_run),
+            "max_seed": each_run.index(max(each_run)) + 1}
+
+
+def of_leaders(runs, which):
+    elections = [e for run in runs for e in run[which]]
+    causes = {e.cause for e in elections} - {"start"}
+    return {"convergence": {**times(e.converged for e in elections), "not_converged": 0},
+            "term_churn": {"elections": count([len(run[which]) for run in runs]),
+                           "leader_changes": count([sum(e.changed for e in run[which]) for run in runs])},
+            "failover": {"causes": {c: times(e.failover for e in elections if e.cause == c) for c in causes}}}
+
+
+def results(runs):
+    found = of_leaders(runs, "raft")
+    all_ns, long_enough = sum(run["ns"] for run in runs), runs[0]["ns"] >= 60e9
+    elections = [e for run in runs for e in run["raft"]]
+    found["convergence"]["won_in_first_term"] = sum(e.first_term for e in elections)
+    found["term_churn"].update(terms=count([run["terms"] for run in runs]), failed_terms=count([run["failed"] for run in runs]),
+                               terms_per_minute=sum(run["terms"] for run in runs) * 60e9 / all_ns if long_enough else None)
+    found["failover"].update(
+        client_wait=times(run["wait"] for run in runs if run["wait"] is not None),
+        leaderless_share=sum(e.failover for e in elections if e.cause != "start") / all_ns if long_enough else None)
+    return {**found, "partitions": of_leaders(runs, "partitions")} if topics else found
+
+
+def differences(wanted, got, path="results"):
+    if path.endswith(".causes"):
+        got = {one["cause"]: one for one in got}
+        if set(got) != set(wanted):
+            return [f"{path}: {sorted(got)}, but the traces give {sorted(wanted)}"]
+    if isinstance(wanted, dict):
+        return [line for key in wanted for line in differences(wanted[key], got[key], f"{path}.{key}")]
+    same = wanted == got or None not in (wanted, got) and abs(wanted - got) < 1e-5
+    return [] if same else [f"{path}: {got}, but the traces give {wanted}"]
+
+
+def time_words(ms):
+    return f"{ms / 1000:.3g} s" if ms >= 999.5 else f"{ms:.3g} ms"
+
+
+def times_words(t):
+    if t["count"] == 1:
+        return time_words(t["longest_ms"])
+    return f"p50 {time_words(t['p50_ms'])}, longest {time_words(t['longest_ms'])} (n = {t['count']}"
+
+
+def mean_words(number):
+    return f"{round(number + 1e-9, 2 if number < 1 else 1):g}"
+
+
+def phrases(found, runs):
+    """What the first lines must say."""
+    term, raft = ("epoch", "controller: ") if topics else ("term", "")
+    churn, wait = found["term_churn"], found["failover"]["client_wait"]
+    first, won = found["convergence"]["won_in_first_term"], churn["elections"]["total"]
+    lead = found.get("partitions", found)
+    yield "PASS"
+    yield f"Convergence {'partitions: ' * topics}{times_words(lead['convergence'])}"
+    yield raft + times_words(found["convergence"])
+    share = 100 * first / won
+    yield f"{first} of {won} election" if runs == 1 else f"{mean_words(share) if share < 10 else round(share)} % of elections"
+    yield f"Term churn {'partitions: ' * topics}" + mean_words((lead["term_churn"]["leader_changes"] if topics else churn["terms"])["mean"])
+    yield f"{raft}{mean_words(churn['terms']['mean'])} {term}"
+    yield f", {mean_words(churn['failed_terms']['mean'])} elected nobody; {mean_words(churn['leader_changes']['mean'])} leader change"
+    if churn["terms"]["max"] > churn["terms"]["mean"]:
+        yield f"worst run: {churn['terms']['max']} {term}s (seed {churn['terms']['max_seed']})"
+    yield "Failover " + "partitions: " * topics
+    for subject, leaders in [(raft, found)] + [("partitions: ", lead)] * topics:
+        for cause, t in leaders["failover"]["causes"].items():
+            yield f"{subject}{cause}{',' if topics else ':'} {times_words(t)}"
+    if wait["count"]:
+        yield "waited " + (f"up to {time_words(wait['longest_ms'])}" if runs == 1 else times_words(wait).split(" (")[0])
+
+
+def claim(name, wrong):
+    print(f"{'not ok' if wrong else 'ok'} {scenario['name']}: {name}", *wrong, sep="\n    ")
+
+
+program, file, seeds = sys.argv[1], sys.argv[2], int(sys.argv[3])
+with open(file, encoding="utf-8") as text:
+    scenario = json.load(text)
+topics = "topics" in scenario
+measured = [measure(seed) for seed in range(1, seeds + 1)]
+for command, some in ((["run", file, "--seed", "1"], measured[:1]), (["sweep", file, "--runs", str(seeds)], measured)):
+    calculated = results(some)
+    claim(f"the results in the JSON of {command[0]} are those of the traces",
+          differences(calculated, json.loads(raftsim(*command, "--format", "json"))["results"]))
+    head = raftsim(*command).splitlines()[:12]
+    said = " ".join(" ".join(head).split())
+    missing = [f"no '{words}'" for words in phrases(calculated, len(some)) if words not in said]
+    missing += [f"too wide: {line}" for line in head if len(line) > 80]
+    claim(f"the first 12 lines of {command[0]} have the verdict and those results", missing and missing + head)
