@@ -43,7 +43,7 @@ reads "HCL with a comment of several lines" consul "election 1-2 s" \
     '/* performance {\n  raft_multiplier = 7\n} */\nperformance {\n  raft_multiplier = 1\n}\n'
 reads "lines that end as on Windows" etcd-3.5 "tick 100 ms, election 30-59 ticks" \
     'election-timeout: 3000\r\nmax-snapshots: 10\r\ninitial-cluster-state: new\r\n'
-holds "the page names what is not used" grep -qF 'not used: max-snapshots (line 2), seed' "$folder/page"
+holds "the page names what is not used" grep -qE 'not used: max-snapshots \(line 2\) +ELECTIONS' "$folder/page"
 
 wrong "a setting that stands there twice" "deployed:2: election-timeout is 2000 here, and 1000 in line 1" \
     etcd-3.5 'election-timeout: 1000\nelection-timeout: 2000\n'

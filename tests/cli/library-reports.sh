@@ -76,7 +76,7 @@ plan early '{"duration": "20s", "cluster": {"nodes": 3}, "timeline": [{"at": "1s
 library refusing "$deaf
 s/node->start.check_quorum && !body->transfer && //"
 "$program" run "$folder/early.json" --backend "$folder/librefusing.so" >"$folder/out"
-holds "a leader works although a node that it refuses campaigns in higher terms" says 'liveness held'
+holds "a leader works although a node that it refuses campaigns in higher terms" says 'safe, live,'
 library deposing "$deaf"
 for seed in 1 2 3 4 5 6 7 8; do
     "$program" run "$folder/early.json" --seed $seed --backend "$folder/libdeposing.so" --set expected_harms=no-leader

@@ -81,8 +81,8 @@ plan silent '{"duration": "70s", "network": {"latency": "1ms"}, "elector": {"rul
 silent() { "$program" "$@" "$folder/silent.json" | tr -s '\n ' ' ' >"$folder/out"; } # the page as one line
 session='\([789]\|10\)[.0-9]* s' timeout='3[01][.0-9]* s'
 silent run
-holds "the verdict has the time to a new leader, and the producer's wait" \
-    said "t/0 without a leader for $session, the producer waited $timeout"
+holds "the results have the time to a new leader, and the producer's wait" \
+    said "Failover partitions: isolate, $session producers waited up to $timeout"
 holds "partitions come before the controller's elections" said 'PARTITIONS.*LEADER AND ISR.*ELECTIONS'
 holds "the picture marks the leader that is cut off" said 'b1 LL*!!*l'
 silent explain
@@ -91,8 +91,8 @@ silent explain --set 'timeline=[{"at": "20s", "do": "cut", "from": "b1", "to": "
 holds "one that only the controller cannot reach leads until it is replaced" \
     said "20.000 s to [^:]*: a new leader after $session.*went on as leader until"
 silent sweep --seeds 1..10 --jobs 1 --store "$folder/silent.db"
-holds "a sweep begins with the outages of partitions, the failover and the producer's wait" said \
-    "OUTAGES a partition could not acknowledge in 10 of 10 runs.* NEW LEADER median $session.* PRODUCER median $timeout"
+holds "a sweep begins with the failover of partitions, the producer's wait and the outages" said \
+    "Failover partitions: isolate, p50 $session.* producers waited p50 $timeout.* OUTAGES a partition could not acknowledge in 10 of 10 runs"
 holds "and names the runs in which they were worst" said 'WORST seed [0-9]* 3[0-9]* ms without an acknowledgement'
 silent sweep --seeds 1..10 --jobs 1 --store "$folder/silent.db" --format json
 holds "programs get them beside the outages of the controller" python3 -c "
@@ -104,9 +104,9 @@ assert 7000 < sweep['partition_outages']['median_ms'] < 11000, sweep"
 holds "so does a report" grep -qz '<h2>Failover</h2>.*partitions: p50 of .*producers waited.*Failover in detail' \
     "$folder/report/index.html"
 silent sweep --seeds 1..3 --jobs 1 --set 'timeline=[{"at": "20s", "do": "crash", "node": "b2"}]'
-holds "a dead follower is an outage, but no failover" eval 'said "in 3 of 3 runs" && ! said "NEW LEADER"'
+holds "a dead follower is an outage, but no failover" eval 'said "in 3 of 3 runs" && said "Failover partitions: none"'
 silent sweep --seeds 1..3 --jobs 1 --set 'timeline=[{"at": "20s", "do": "pause", "node": "b1", "for": "2s"}]'
-holds "nor has a leader that comes back been replaced" eval 'said "median 2 s" && ! said "NEW LEADER"'
+holds "nor has a leader that comes back been replaced" eval 'said "median 2 s" && said "partitions: 0 leader changes"'
 silent compare --seeds 1..20 --jobs 1 --set elector.timeout=5s
 holds "compare begins with the failover of partitions" said 'partition\[isolate\].total_ms.*produce.stall_ms'
 "$program" baseline save "$folder/silent.json" --seeds 1..30 --jobs 1 >"$folder/out"
@@ -119,7 +119,7 @@ for words in kraft kraft-3.9 "kraft --brokers 2 --nodes 1" "kraft --brokers 6 --
     "$program" new --preset "${flags[@]}" >"$folder/new.json"
     expect "new --preset $words passes" 0 "$program" run "$folder/new.json"
     holds "  and shows how long a broker's crash stops a partition" \
-        eval 'said "^PASS  *orders/0 without a leader for" && said broker.session.timeout.ms && fits'
+        eval 'said "^Failover  *partitions: crash, .*[0-9] s" && said broker.session.timeout.ms && fits'
 done
 refused "only Kafka has brokers" "only Kafka has brokers" new --preset etcd --brokers 3
 refused "one broker has no failover" "expected 2 to 100" new --preset kraft --brokers 1
@@ -133,7 +133,7 @@ apart() # command, timeline: on four brokers and three controllers; the page is 
 }
 never_said() { test -s "$folder/out" && ! said "$1"; }
 apart run '{"at": "20s", "do": "disk-stall", "node": "n2", "for": "100s"}'
-holds "the verdict names a partition that acknowledges nothing" said 'PASS, but t/[0-3] without a leader for 100 s, t/[0-3] without an ack'
+holds "the verdict names a partition that acknowledges nothing" said 'PASS, but t/[0-3] without a leader for 100 s.* producers waited up to 1[0-9][0-9] s'
 holds "a broker whose disk hangs is not paused" never_said 'pause'
 apart run '{"at": "80s", "do": "crash", "node": "all", "power": true, "for": "20s"}'
 holds "the verdict names lost records" said 'PASS, but [0-9,]* acknowledged records lost'

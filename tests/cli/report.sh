@@ -128,7 +128,7 @@ expect "what is missed is the exit status" 1 "$program" report "$folder/odd.json
 holds "and comes first" has odd "1 check of the whole sweep failed. Of 40 runs"
 holds "a failure has the command that replays it" has odd "run odd.json --seed"
 holds "and all that was missed, with what was wanted and what came" \
-    grep -qE '<td class="missed">MISSED</td><td>term.last</td><td>== 1</td><td>[2-9]</td>' "$folder/odd/index.html"
+    grep -qE '<td class="missed">FAILED</td><td>term.last</td><td>== 1</td><td>[2-9]</td>' "$folder/odd/index.html"
 holds "no words of a plan are obeyed" sound odd
 holds "they are shown" has odd "&lt;img src=x onerror=alert(1)&gt;"
 

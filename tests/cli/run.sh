@@ -95,7 +95,7 @@ expect "a node without voters only starts" 4 "$program" run "$folder/still.json"
 holds "that is one event" said "   1 event, "
 expect "a run in which nobody was elected is undecided" 6 "$program" run "$folder/unnamed.json"
 holds "liveness that is not required is neither missed nor held" said "?  *liveness  *holds  *could not be judged"
-holds "a plan without a description has its name alone" said "^unnamed$"
+holds "a plan without a description is named after its file" said "^unnamed: [0-9]* nodes"
 holds "a picture that reaches the run's end has no room beside it" grep -qE '^ +0 .* 10 s$' "$folder/out"
 expect "late answers are not called lost ones" 6 "$program" run "$folder/unnamed.json" --format golden
 holds "but late" grep -q 'too few answered in time' "$folder/out"

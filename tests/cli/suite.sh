@@ -129,10 +129,10 @@ plan lost/own "{\"duration\": \"9s\", $crash}"
 plan lost/for-ever "{\"duration\": \"9s\", \"cluster\": {\"nodes\": 3},
   \"timeline\": [{\"at\": \"3s\", \"do\": \"crash\", \"node\": \"all\"}]}"
 expect "what loses its leader may pass" 0 "$program" test lost --summary lost.md
-holds "but the summary tells the outages of its sweep" \
-    grep -q '^| sweep | 40, median .* of the time |$' lost.md
-holds "or of its own seed" grep -q '^| own | no working leader for .* of 9 s |$' lost.md
-holds "also one without an end" grep -q '^| for-ever | no working leader for the last 6' lost.md
+holds "but the summary tells the failovers of its sweep" \
+    grep -q '^| sweep | .* | crash[^|]* p50 [^|]*n = 40[^|]* |$' lost.md
+holds "or of its own seed" grep -q '^| own | .* | crash[^|]* [0-9.]* m\?s |$' lost.md
+holds "also one without an end" grep -q '^| for-ever | .*1 did not converge.* | crash[^|]* at least 6 s |$' lost.md
 
 # ---- harms ----
 

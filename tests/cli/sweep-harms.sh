@@ -12,8 +12,8 @@ plan lost '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-
     "network": {"latency": "1ms"}, "timeline": [{"at": "5s", "do": "crash", "node": ["n1", "n2"]}]}'
 expect "a sweep without a quorum passes if nothing is expected" 0 sweep lost --runs 4
 tells "but its headline names the harm, and no run is live" \
-    "PASS, but no working leader at the end in all 4 runs no-leader" "--seed 1 4 runs 4 safe 0 live" \
-    "Liveness was judged in 0 of 4 runs"
+    "PASS, but no working leader at the end in all 4 runs Convergence" "4 runs 4 safe 0 live" \
+    "Liveness was judged in 0 of 4 runs" "no-leader $program run" "--seed 1"
 holds "a harm that follows from a graver one is not printed" sh -c "! grep -q 'long time' '$folder/out'"
 expect "the same as JSON" 0 sweep lost --seeds 3..6 --format json
 holds "is amber, and has all harms, the gravest first" json \
@@ -53,7 +53,7 @@ plan power '{"duration": "50s", "cluster": {"nodes": 6, "controllers": 3, "raft"
     "clients": [{"produce": {"topic": "orders", "every": "100ms", "acks": "all"}}],
     "timeline": [{"at": "20s", "do": "crash", "node": ["n1", "n2", "n3"], "power": true, "for": "5s"}]}'
 expect "a power failure with flushed records" 0 sweep power --runs 3 --set 'topics[0].flush_each_record=true'
-tells "is green" "PASS, and no run has a harm 3 runs 3 safe 3 live"
+tells "is green" "PASS, and no run has a harm" "3 runs 3 safe 3 live"
 expect "without flushes" 0 sweep power --runs 3 --store "$folder/power.db"
 tells "the loss comes first, and no run is live" "PASS, but acknowledged data lost in all 3 runs" "3 safe 0 live"
 holds "the records are counted" said "^LOST  *[0-9,]* acknowledged records, at most [0-9]* in a run"
@@ -88,8 +88,8 @@ stall() # bound, flag ...
         --set 'timeline=[{"at": "20s", "do": "isolate", "node": "n1"}]'
 }
 expect "a stall that goes on beyond its bound misses it" 1 stall "<= 25s" --store "$folder/stall.db"
-holds "with its whole length" said "MISSED  *produce.stall_ms.max  *<= 25s  *300[0-9.]* ms"
-holds "while the summary has a lower bound" says_like "longest at least 2[12][.0-9]* s \(worst of a run\)"
+holds "with its whole length" said "FAILED  *produce.stall_ms.max  *<= 25s  *300[0-9.]* ms"
+holds "while the summary has a lower bound" says_like "producers waited p50 [^,]*, longest at least 2[12][.0-9]* s"
 holds "and the table too" said "^  no ack for .* >=2[12][0-9]*$"
 expect "its store misses the bound too" 1 "$program" merge "$folder/stall.db" --format json
 holds "and marks the maximum at the duration" json \

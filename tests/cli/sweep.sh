@@ -127,8 +127,8 @@ timeout 2 "$program" sweep "$plan" --seeds 1..10000000 >"$folder/out" 2>"$folder
 holds "a sweep that timeout(1) ends reports the runs that it made" said "^INCOMPLETE"
 holds "and calls none of them a crash" sh -c "! grep -q DIED '$folder/out'"
 expect "a transfer that is aborted in the instant in which it began" 0 "$program" sweep \
-    scenarios/random-faults-etcd.json --seeds 5216..5216 --set 'sweep.expect={}'
-holds "interrupts nothing, and is no outage" said "^OUTAGES   8, median"
+    scenarios/random-faults-etcd.json --seeds 5216..5216 --set 'sweep.expect={}' --format json
+holds "interrupts nothing, and is no outage" python3 -c "import json; assert json.load(open('$folder/out'))['outages']['count'] == 8"
 for shard in 0/3 4/3 1 a/b 1/0; do
     expect "shard $shard is none" 2 "$program" sweep "$plan" --shard $shard
 done
@@ -170,7 +170,7 @@ done
 holds "a shard that shares a store reports its own runs" said "^10 runs "
 expect "a failover that never happened misses its expectation" 1 "$program" sweep "$plan" --runs 3 \
     --set 'timeline=[]' --set 'expect={}' --set 'sweep.expect={"failover.total_ms.max": "<= 3s"}'
-holds "with a reason instead of null" said "MISSED.*<= 3s  *no failover happened"
+holds "with a reason instead of null" said "FAILED.*<= 3s  *no failover happened"
 expect "a matrix of two metrics" 0 "$program" compare "$plan" --runs 20 \
     --matrix cluster.raft.pre_vote=false,true --metric failover.total_ms --metric availability
 holds "shows A in the unit of each" said "unchanged  *0\\.[0-9]\\{5\\}"

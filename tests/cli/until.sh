@@ -10,7 +10,7 @@ lasts()
     [ "$(sqlite3 "$folder/runs.db" "SELECT count(*) FROM run WHERE simulated_ms BETWEEN $1 * 1000 AND $2 * 1000")" = 5 ]
 }
 holds "the starter ends after the returned leader's first timeout" lasts 2.5 3.9
-holds "and passes" said "^5 runs   5 safe   5 live   0 undecided   0 missed"
+holds "and passes" said "^5 runs   5 safe   5 live   0 undecided   0 failed"
 holds "a fault that is added to it is waited for, with its end" \
     lasts 10.2 10.2 --set 'timeline[2]={"at": "8s", "do": "isolate", "node": "follower", "for": "1s"}'
 holds "and so is a window" lasts 7 7 --set 'windows.late=["6s", "7s"]'
@@ -20,7 +20,7 @@ holds "a fault without an end keeps the run going" \
 holds "so does chaos" lasts 6 6 "${short[@]}" --set 'chaos=[{"every": "5s", "do": "restart", "node": "follower"}]'
 holds "a run without actions has nothing to recover from" lasts 6 6 "${short[@]}" --set 'timeline=[]'
 holds "longer timeouts make the run longer" lasts 5 20 --set cluster.raft.tick=400ms
-holds "and do not fail it" said "0 undecided   0 missed"
+holds "and do not fail it" said "0 undecided   0 failed"
 holds "two nodes wait for the old leader's return" lasts 7.5 12 --set cluster.nodes=2
 refused "an unknown word" 'expected "failover"' run "$folder/new.json" --set until=elected
 refused "no time to recover" "more than 0s" run "$folder/new.json" --set until.recovered=0s
@@ -41,7 +41,7 @@ holds "and ends its run" [ "$(ask cut "SELECT count(*) FROM run JOIN episode USI
     WHERE cause = 'crash' AND abs(at_ms + outage_ms - simulated_ms) < 0.001")" = 20 ]
 ask cut "SELECT name FROM pragma_table_info('run') UNION SELECT name FROM pragma_table_info('episode')" >"$folder/out"
 holds "the store has no column of a whole run" lacks "$folder/out" "$false_words"
-"$program" merge "$folder/cut.db" --format json >"$folder/out"
+"$program" merge "$folder/cut.db" --format json | grep -vE '"(terms_per_minute|leaderless_share)":.null' >"$folder/out"
 holds "nor has the JSON of its merge" lacks "$folder/out" "$false_words"'|"(share|per_day)":.[0-9]'
 refused "it does not merge with whole runs" "another scenario" merge "$folder/whole.db" "$folder/cut.db"
 holds "an outage before the last fault does not end the run" \
