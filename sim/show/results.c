@@ -175,7 +175,8 @@ static void churn_lines(const struct results *results, struct lines *lines)
         text_add(text, " a run");
     add_failures_and_changes(results, text);
     if (results->terms.most * results->runs > results->terms.total)
-        text_add(text, "; worst run: %s terms (seed %" PRIu64 ")", short_count(results->terms.most).text, results->terms.seed);
+        text_add(text, "; worst run: %s terms (seed %" PRIu64 ")",
+                 short_count(results->terms.most).text, results->terms.seed);
 }
 
 /* The first `most` causes get a line each, and the others share one. */
@@ -218,7 +219,7 @@ static void add_waits(const struct results *results, struct text *text)
 
 static const char *why_no_failover(const struct results *results)
 {
-    return results->raft.elections.total ? "no leader was lost" : "no leader was elected";
+    return results->raft.elections.total ? "no leader was replaced" : "no leader was elected";
 }
 
 static void failover_lines(const struct results *results, struct lines *lines)

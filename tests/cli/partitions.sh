@@ -133,7 +133,7 @@ apart() # command, timeline: on four brokers and three controllers; the page is 
 }
 never_said() { test -s "$folder/out" && ! said "$1"; }
 apart run '{"at": "20s", "do": "disk-stall", "node": "n2", "for": "100s"}'
-holds "the verdict names a partition that acknowledges nothing" said 'PASS, but t/[0-3] without a leader for 100 s.* producers waited up to 1[0-9][0-9] s'
+holds "the verdict names a partition that acknowledges nothing" said 'PASS, but t/[0-3] without a leader for 100 s.* producers waited up to 99[.0-9]* s'
 holds "a broker whose disk hangs is not paused" never_said 'pause'
 apart run '{"at": "80s", "do": "crash", "node": "all", "power": true, "for": "20s"}'
 holds "the verdict names lost records" said 'PASS, but [0-9,]* acknowledged records lost'

@@ -173,6 +173,21 @@ START_TEST(any_numbers_are_sorted_as_qsort_sorts_them)
 END_TEST
 
 /* Uniform samples: how often the interval misses what it is of. */
+START_TEST(the_selected_item_is_that_of_the_sorted_ones)
+{
+    enum { COUNT_MAX = 60 };
+    for (uint64_t trial = 0; trial < 3000; trial++) {
+        double items[COUNT_MAX], sorted[COUNT_MAX];
+        size_t count = 1 + trial % COUNT_MAX, rank = 1 + chance_mix(trial) % count;
+        uint64_t kinds = 1 + trial % 97; /* few kinds make ties */
+        for (size_t i = 0; i < count; i++)
+            items[i] = sorted[i] = (double)(chance_mix(trial * COUNT_MAX + i) % kinds);
+        statistics_sort(sorted, count);
+        ck_assert_double_eq(statistics_select(items, count, rank), sorted[rank - 1]);
+    }
+}
+END_TEST
+
 START_TEST(an_interval_of_a_quantile_holds_it_in_95_of_100_samples)
 {
     enum { SETS = 2000, COUNT = 400 };
@@ -205,6 +220,7 @@ Suite *suite_statistics(void)
     tcase_add_test(each, a_count_has_garwoods_interval_also_when_nothing_was_seen);
     tcase_add_test(each, students_t_is_that_of_the_tables);
     tcase_add_test(each, any_numbers_are_sorted_as_qsort_sorts_them);
+    tcase_add_test(each, the_selected_item_is_that_of_the_sorted_ones);
     tcase_add_test(each, an_interval_of_a_quantile_holds_it_in_95_of_100_samples);
     suite_add_tcase(suite, each);
     return suite;

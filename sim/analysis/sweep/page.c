@@ -140,11 +140,22 @@ static void print_headline(const struct sweep_report *report, struct doc *doc)
 
 static void print_counts(const struct sweep *sweep, struct doc *doc)
 {
-    doc_print(doc, "\n%s run%s   %s safe   %s live   %s undecided   %s failed\n",
-              short_count(sweep->runs).text, sweep->runs == 1 ? "" : "s",
-              short_count(sweep->runs - sweep->unsafe - sweep->verdicts[VERDICT_DIED]).text,
-              short_count(sweep->live).text, short_count(sweep->verdicts[VERDICT_UNDECIDED]).text,
-              short_count(sweep->verdicts[VERDICT_EXPECTATION]).text);
+    const struct {
+        uint64_t runs;
+        const char *words;
+    } counts[] = {{sweep->runs, sweep->runs == 1 ? "run" : "runs"},
+                  {sweep->runs - sweep->unsafe - sweep->verdicts[VERDICT_DIED], "safe"},
+                  {sweep->live, "live"},
+                  {sweep->verdicts[VERDICT_UNDECIDED], "undecided"},
+                  {sweep->verdicts[VERDICT_EXPECTATION], "failed a check"}};
+    doc_print(doc, "\n");
+    for (size_t i = 0; i < countof(counts); i++) {
+        struct text item = {0};
+        text_add(&item, "%s %s", short_count(counts[i].runs).text, counts[i].words);
+        doc_item(doc, 0, i ? 3 : 0, text_of(&item));
+        text_close(&item);
+    }
+    doc_print(doc, "\n");
     sweep_judged_text(sweep, doc_paragraph(doc, "", 0));
 }
 

@@ -50,6 +50,8 @@ static void write_page(const struct report *report, FILE *out)
     page_title(&page);
     page_verdict(&page);
     page_lateness(&page);
+    if (report->run->cluster->stream->judge.broken)
+        doc_print(&doc, "\n");
     page_violation(&page);
     page_settings(&page);
     page_live(&page);

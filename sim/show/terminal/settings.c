@@ -222,8 +222,9 @@ struct text *scenario_title(const struct scenario *scenario, struct doc *doc)
 
 void page_title(const struct page *page)
 {
-    text_add(scenario_title(page->scenario, page->doc), "%s, seed %" PRIu64,
-             page->report->live ? ", live" : "", page->report->run->seed);
+    text_add(scenario_title(page->scenario, page->doc), "%s, seed %" PRIu64 ", %s",
+             page->report->live ? ", live" : "", page->report->run->seed,
+             harm_time(page->report->run->simulated_ns).text);
 }
 
 void page_settings(const struct page *page)
