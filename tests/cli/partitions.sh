@@ -106,7 +106,7 @@ holds "so does a report" grep -qz '<h2>Failover</h2>.*partitions: p50 of .*produ
 silent sweep --seeds 1..3 --jobs 1 --set 'timeline=[{"at": "20s", "do": "crash", "node": "b2"}]'
 holds "a dead follower is an outage, but no failover" eval 'said "in 3 of 3 runs" && said "Failover partitions: none"'
 silent sweep --seeds 1..3 --jobs 1 --set 'timeline=[{"at": "20s", "do": "pause", "node": "b1", "for": "2s"}]'
-holds "nor has a leader that comes back been replaced" eval 'said "median 2 s" && said "partitions: 0 leader changes"'
+holds "nor has a leader that comes back been replaced" eval 'said "of a run: p50 2 s" && said "partitions: 0 leader changes"'
 silent compare --seeds 1..20 --jobs 1 --set elector.timeout=5s
 holds "compare begins with the failover of partitions" said 'partition\[isolate\].total_ms.*produce.stall_ms'
 "$program" baseline save "$folder/silent.json" --seeds 1..30 --jobs 1 >"$folder/out"

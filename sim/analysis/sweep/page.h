@@ -82,21 +82,11 @@ struct short_text sweep_number(double number);
 /* The same of a rate, in groups of digits: it may be of any size. */
 struct short_text sweep_rate(double number);
 
-/* All outages of all runs; a run in which no leader ever worked is one that has not ended. */
-struct outages {
-    bool known; /* else the store is of a version that did not keep them */
-    uint64_t count, open;
-    struct value median, p99, longest; /* in ms; not known: above what has ended */
-    struct value share;                /* of the simulated time */
-};
-struct outages sweep_outages(const struct sweep *sweep);
 /* What the three results do not say: lost records, snapshots, and the times in which partitions
  * could not acknowledge, also under a leader. */
 void sweep_outages_lines(const struct sweep *sweep, struct doc *doc);
 /* Adds "7,960 acknowledged records, at most 240 in a run", if any were lost. */
 void sweep_lost_text(const struct sweep *sweep, struct text *text);
-/* The outages as sentences: "1,204, median 1.31 s, .." */
-void sweep_outages_text(const struct sweep *sweep, struct text *text);
 void sweep_outages_tree(const struct sweep *sweep, cJSON *object);
 
 #endif

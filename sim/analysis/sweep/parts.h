@@ -56,13 +56,11 @@ struct totals {
     struct cut_short *cut_short;              /* [column of runs] */
     struct asked_pools *asked;                /* [position in sweep.expect] */
     struct pool terms;                        /* of each failover that elected a leader */
-    struct pool new_leaders[PARTITION_CAUSE_COUNT];
     struct ranking worst, worst_partitions;
     struct {
         uint32_t longest, partition_longest, stall; /* of runs */
         uint32_t outage, terms;                     /* of episodes */
-        uint32_t partition_total;
-    } at; /* the columns of these metrics */
+    } at;                                           /* the columns of these metrics */
     struct packed_results results;
     struct spool_file file;
     struct unpacking unpacking;

@@ -139,19 +139,6 @@ static void count_terms(struct summarising *work)
     }
 }
 
-static void find_new_leaders(struct summarising *work)
-{
-    const struct pool *pools = work->totals->new_leaders;
-    uint64_t counts[PARTITION_CAUSE_COUNT];
-    for (size_t cause = 0; cause < countof(counts); cause++)
-        counts[cause] = spool_count(&pools[cause].values) + pools[cause].unended;
-    enum partition_cause usual = partition_usual_cause(counts);
-    struct samples samples = samples_of(work, &pools[usual]);
-    work->sweep->new_leaders =
-        (struct new_leaders){usual, counts[usual], sample_statistic(&samples, "p50"),
-                             sample_statistic(&samples, "p99"), sample_statistic(&samples, "max")};
-}
-
 void sweep_summarise(struct sweep *sweep, const struct totals *totals)
 {
     struct summarising work = {.sweep = sweep, .totals = totals};
@@ -162,6 +149,5 @@ void sweep_summarise(struct sweep *sweep, const struct totals *totals)
             metric_names(summarise, &work);
     }
     count_terms(&work);
-    find_new_leaders(&work);
     free(work.items);
 }

@@ -78,14 +78,6 @@ struct worst {
 };
 enum { WORST_MAX = 2 };
 
-/* Episodes of the usual cause that gave a partition another leader, or never ended. Quantiles of a
- * crash and a planned move together would describe neither. */
-struct new_leaders {
-    enum partition_cause cause;
-    uint64_t count;
-    struct value median, p99, longest; /* in ms; not known: above what has ended */
-};
-
 /* How many failovers took how many terms, the fewest terms first. */
 enum { TERMS_SHOWN = 5 };
 struct terms_taken {
@@ -122,7 +114,6 @@ struct sweep {
     struct results results;
     uint64_t unplanned;
     uint64_t partition_outages; /* runs in which a partition had no working leader */
-    struct new_leaders new_leaders;
     struct terms_taken terms;
     struct summary *summaries; /* in the order of the table of metrics */
     size_t summary_count, summary_room;

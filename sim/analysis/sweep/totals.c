@@ -35,7 +35,6 @@ struct totals *totals_new(const struct columns *columns, const struct seed_range
     totals->at.stall = pools_find(&pools[METRIC_RUN], "produce.stall_ms");
     totals->at.outage = pools_find(&pools[METRIC_EPISODE], "outage_ms");
     totals->at.terms = pools_find(&pools[METRIC_EPISODE], "terms");
-    totals->at.partition_total = pools_find(&pools[METRIC_PARTITION], "total_ms");
     packed_results_open(&totals->results, columns);
     return totals;
 }
@@ -235,9 +234,6 @@ static void add_partition(struct totals *totals)
     for (uint32_t i = 0; i < pools->count; i++)
         if (open || !isnan(episode.values[i]))
             add_or_unended(totals, &row[i], episode.values[i]);
-    if ((open || episode.outcome == PARTITION_ELECTED) && episode.cause != PARTITION_LOST_START)
-        add_or_unended(totals, &totals->new_leaders[episode.cause],
-                       episode.values[totals->at.partition_total]);
 }
 
 static void add_asked(struct totals *totals, const struct result *run)
@@ -377,8 +373,6 @@ static void free_totals(struct totals *totals)
     for (uint32_t i = 0; i < totals->columns->scenario->sweep_expect.count; i++)
         for (enum asked_kind kind = 0; kind < ASKED_KINDS; kind++)
             spool_close(&totals->asked[i].kinds[kind].values);
-    for (size_t i = 0; i < countof(totals->new_leaders); i++)
-        spool_close(&totals->new_leaders[i].values);
     spool_close(&totals->terms.values);
     spool_file_close(&totals->file);
     unpack_close(&totals->unpacking);
