@@ -79,6 +79,13 @@ static void add_chooser(const struct leaf *leaf, const struct scatter *scatter, 
                        doc_command(doc, "", 0));
 }
 
+static void add_worst(const struct worst *worst, struct doc *doc)
+{
+    doc_print(doc, ": %s without %s",
+              result_time_text((struct result_time){true, worst->open, worst->ms}).text,
+              worst->of_partition ? "an acknowledgement" : "a working leader");
+}
+
 void part_runs(const struct leaf *leaf, struct doc *doc)
 {
     const struct study *study = leaf->study;
@@ -91,10 +98,8 @@ void part_runs(const struct leaf *leaf, struct doc *doc)
         doc_print(doc, "<li>");
         add_seed(leaf, study->kept[i], doc);
         for (uint32_t k = 0; k < study->sweep.worst_count; k++)
-            if (study->sweep.worst[k].seed == study->kept[i]) {
-                doc_print(doc, ": ");
-                sweep_worst_text(&study->sweep.worst[k], doc_text(doc));
-            }
+            if (study->sweep.worst[k].seed == study->kept[i])
+                add_worst(&study->sweep.worst[k], doc);
         doc_print(doc, "</li>\n");
     }
     doc_print(doc, "</ul>\n<p>This command explains the worst run:</p>\n");

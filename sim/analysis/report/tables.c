@@ -1,6 +1,7 @@
 /* Quantiles, rates and counts, each with its interval. */
 #include <inttypes.h>
 #include <math.h>
+#include <stdlib.h>
 
 #include "sim/analysis/report/parts.h"
 
@@ -28,6 +29,17 @@ static void add_result(const struct study *study, enum result_kind kind, struct 
     text_add(text, "%s: ", result_name(kind));
     results_text(&study->sweep.results, kind, text);
     text_add(text, ".");
+}
+
+/* Lost records, snapshots and outages of partitions. Only text keeps the labels of these lines. */
+static void add_outage_lines(const struct study *study, struct doc *doc)
+{
+    struct doc lines = {.columns = COLUMNS_USUAL};
+    sweep_outages_lines(&study->sweep, &lines);
+    char *text = doc_take(&lines);
+    if (*text)
+        html_element(doc_text(doc), "pre", text);
+    free(text);
 }
 
 /* ---- phases and quantiles ---- */
@@ -66,6 +78,7 @@ void part_times(const struct leaf *leaf, struct doc *doc)
     const struct study *study = leaf->study;
     add_result(study, RESULT_FAILOVER, doc);
     add_result(study, RESULT_CONVERGENCE, doc);
+    add_outage_lines(study, doc);
     doc_print(doc,
               "<p>The tables are in ms, with the 95 %% confidence interval below each figure. An "
               "outage that has not ended counts as longer than all others.</p>\n"
