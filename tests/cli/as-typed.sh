@@ -70,9 +70,9 @@ fi
 # The smallest scenario, and one that says more.
 printf '{"cluster": {"nodes": 3}}' >"$folder/small.json"
 expect "the smallest scenario passes" 0 "$program" run "$folder/small.json"
-holds "and runs for 30 s" said "^PASS .* of 30 s"
+holds "and runs for 30 s" said "^small: .*, seed 1, 30 s$"
 expect "also with a change" 0 "$program" run "$folder/small.json" --set cluster.raft.preset=etcd-3.5
-holds "whose duration is the same" said "^PASS .* of 30 s"
+holds "whose duration is the same" said "^small: .*, seed 1, 30 s$"
 printf '{"cluster": {"nodes": 1}, "until": {"record": "became_leader"}}' >"$folder/until.json"
 expect "what says more runs until its own end" 0 "$program" run "$folder/until.json"
 
