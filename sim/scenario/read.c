@@ -175,7 +175,7 @@ static void expect_no_harm(struct reader *reader, const cJSON *key)
     struct expectation *strict = &expect->items[expect->count++];
     *strict = (struct expectation){.text = copy_text(STRICT_KEY),
                                    .metric = copy_text(STRICT_KEY),
-                                   .word = copy_text("no other harm")};
+                                   .word = copy_text("no unexpected harm")};
     json_place(reader->json, key, false, &strict->place);
 }
 

@@ -146,10 +146,29 @@ static const struct {
      "'duration': '10s', " ETCD LAN "'timeline': [{'when': {'record': 'became_leader', 'count': "
      "5}, 'do': 'crash', 'node': 'leader'}]",
      "fault-not-fired", "", 6},
-    {"a run that its until ends does not go on",
+    {"a run that its until ends in an election does not go on",
+     "'duration': '10s', " ETCD LAN
+     "'until': {'record': 'crashed'}, 'timeline': [{'at': '5s', 'do': 'crash', 'node': 'leader'}], "
+     "'expect': {'liveness': 'holds'}",
+     "", "", 0},
+    {"one that it ends without a quorum is undecided",
      "'duration': '10s', " ETCD LAN
      "'until': {'record': 'crashed'}, 'timeline': [{'at': '5s', 'do': 'crash', 'node': 'all'}], "
      "'expect': {'liveness': 'holds'}",
+     "no-leader", "", 6},
+    {"many short outages are a long time without a leader",
+     "'duration': '60s', " ETCD LAN "'chaos': [{'every': '2200ms', 'until': '57s', 'do': 'crash', "
+                                    "'node': 'leader', 'for': '200ms'}]",
+     "long-outage", "", 0},
+    {"entries that a node skips are never applied",
+     "'duration': '10s', 'cluster': {'nodes': 3, 'raft': {'preset': 'raft-rs-0.7', "
+     "'discard_light_ready': true}}, " LAN "'disk': {'fsync': {'uniform': ['1ms', '40ms']}}, "
+                                           "'clients': [{'propose': {'every': '100ms'}}]",
+     "followers-behind", "", 0},
+    {"one failed request of a client that seldom writes is no harm",
+     "'duration': '41s', " ETCD LAN
+     "'clients': [{'propose': {'every': '14s', 'ask': 'any'}, 'at': 'n2'}], 'timeline': [" LED
+     ", {'at': '27s', 'do': 'crash', 'node': 'n2', 'for': '2s'}]",
      "", "", 0},
 };
 

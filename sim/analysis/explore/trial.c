@@ -112,13 +112,21 @@ static bool only_broken_nodes_lag(const struct cluster_state *cluster, const str
            sign->count <= raft_set_count(&broken);
 }
 
+/* The majority that a schedule heals is one of the first members, and they may have changed. */
+static bool heals_no_quorum(const struct cluster_state *cluster)
+{
+    const struct deed *heal = fault_find(cluster, (struct fault_query){.effects = EFFECT(HEALS)});
+    return heal && cluster->members_from && !members_quorum(&cluster->members, &heal->hit);
+}
+
 /* What a schedule causes on purpose is no finding: long outages and churn during its faults, the
- * lag of nodes that it does not heal, and the wait of clients that stop before they can try again.
- */
+ * lag of nodes that it does not heal, the wait of clients that stop before they can try again, and
+ * whatever lasts because it heals no quorum. */
 static bool is_by_design(const struct cluster_state *cluster, enum harm_id id,
                          const struct harm_sign *sign)
 {
     return harm_at(id)->kind == HARM_EXCESS ||
+           (harm_at(id)->kind == HARM_STATE && heals_no_quorum(cluster)) ||
            (id == HARM_clients_unserved && !any_client_goes_on(cluster->scenario)) ||
            (id == HARM_followers_behind && only_broken_nodes_lag(cluster, sign));
 }

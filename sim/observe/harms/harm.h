@@ -38,6 +38,7 @@ struct harm_sign {
     /* Of a state: */
     uint64_t ordinary_ns; /* up to this length it is a request in flight, and no sign of anything */
     uint64_t limit_ns;    /* beyond this length it is a harm even if it ends later */
+    bool stuck;           /* the cluster cannot end it by itself */
 };
 
 /* Which expectations admit a harm, if they hold. Each member lists metrics, with blanks between; a

@@ -19,12 +19,14 @@ struct followers {
     struct raft_set waiting;   /* those of them that lack round_index */
     uint32_t waiting_count;    /* 0: no round is open */
     uint64_t round_index, round_ns;
-    uint64_t highest;      /* index that any node has applied */
-    uint64_t highest_ns;   /* when that last grew */
-    uint64_t members_from; /* of the members that `connected` was made from */
-    uint64_t longest_ns;   /* of the rounds that have ended since the last fault */
-    uint64_t fault_ns;     /* when a fault last began or ended */
-    bool led;              /* there has been a leader since the last fault */
+    uint64_t highest;        /* index that any node has applied */
+    uint64_t highest_ns;     /* when that last grew */
+    struct raft_set skipped; /* nodes whose running process threw committed entries away */
+    uint64_t skipped_ns;     /* when the first of them did */
+    uint64_t members_from;   /* of the members that `connected` was made from */
+    uint64_t longest_ns;     /* of the rounds that have ended since the last fault */
+    uint64_t fault_ns;       /* when a fault last began or ended */
+    bool led;                /* there has been a leader since the last fault */
 };
 
 static void open(void *state, const struct cluster_state *cluster)
@@ -100,9 +102,25 @@ static void on_applied(struct followers *followers, const struct cluster_state *
         begin_round(followers, cluster);
 }
 
+/* A new process applies its log again. */
+static void note_skipping(struct followers *followers, const struct record *record)
+{
+    if (record->kind == RECORD_CRASHED) {
+        raft_set_remove(&followers->skipped, record->node);
+        return;
+    }
+    if (!raft_set_next(&followers->skipped, 0))
+        followers->skipped_ns = record->at_ns;
+    raft_set_add(&followers->skipped, record->node);
+}
+
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct followers *followers = state;
+    if (record->kind == RECORD_APPLY_DISCARDED || record->kind == RECORD_CRASHED)
+        note_skipping(followers, record);
+    if (record->kind == RECORD_APPLY_DISCARDED)
+        return;
     if (record->kind == RECORD_APPLIED)
         on_applied(followers, cluster, record);
     else if (record->kind == RECORD_EFFECTIVE && cluster->now_ns > followers->fault_ns)
@@ -119,11 +137,14 @@ struct lag followers_lag(const struct measures *measures, const struct cluster_s
     uint32_t leader = health_of(cluster)->serving;
     if (!leader || !cluster_knows(cluster, KNOWS_LOGS))
         return (struct lag){0};
+    if (raft_set_next(&followers->skipped, 0))
+        return (struct lag){raft_set_count(&followers->skipped),
+                            raft_set_next(&followers->skipped, 0), followers->skipped_ns, true};
     if (followers->waiting_count)
         return (struct lag){followers->waiting_count, raft_set_next(&followers->waiting, 0),
-                            followers->round_ns};
+                            followers->round_ns, false};
     if (cluster->nodes[leader]->view->commit > followers->highest)
-        return (struct lag){raft_set_count(&followers->connected), 0, followers->highest_ns};
+        return (struct lag){raft_set_count(&followers->connected), 0, followers->highest_ns, false};
     return (struct lag){0};
 }
 
@@ -151,8 +172,8 @@ static void close(void *state)
 const struct family family_followers = {
     .metrics = metrics,
     .count = ROWS,
-    .kinds = KINDS(RECORD_APPLIED, RECORD_EFFECTIVE, RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED,
-                   RECORD_RESUMED, RECORD_LINKS, RECORD_ACTION_END),
+    .kinds = KINDS(RECORD_APPLIED, RECORD_APPLY_DISCARDED, RECORD_EFFECTIVE, RECORD_STARTED,
+                   RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED, RECORD_LINKS, RECORD_ACTION_END),
     .needs = KNOWS_LOGS,
     .state_size = sizeof(struct followers),
     .open = open,

@@ -18,6 +18,7 @@ struct lag {
     uint32_t count; /* 0: none */
     uint32_t node;  /* the first; 0: no node at all has applied what the leader has committed */
     uint64_t since_ns;
+    bool skipped; /* they threw entries away, and so never will */
 };
 
 struct lag followers_lag(const struct measures *measures, const struct cluster_state *cluster);

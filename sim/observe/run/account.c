@@ -146,13 +146,14 @@ void account_open(struct run *run)
 }
 
 /* A state that lasted at the run's end is a harm if it is long. If it is not known how long it is,
- * only a run that its own "until" has ended gets the benefit of the doubt. */
+ * only a run that its own "until" has ended gets the benefit of the doubt, and only if the cluster
+ * could end it. */
 static bool state_is_harm(const struct run *run, enum harm_id id)
 {
     const struct account *account = &run->account;
     const struct harm_sign *sign = &account->signs[id];
     uint64_t length_ns = sign->length_ns + account->lasted_on_ns[id];
-    bool in_doubt = harms_have(account->open, id) && run->end != RUN_UNTIL;
+    bool in_doubt = harms_have(account->open, id) && (run->end != RUN_UNTIL || sign->stuck);
     return length_ns > sign->limit_ns || (in_doubt && length_ns >= sign->ordinary_ns);
 }
 

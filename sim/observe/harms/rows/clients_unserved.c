@@ -26,6 +26,13 @@ static void find_partitions(const struct harm_view *view, struct harm_sign *sign
             note_longest(sign, view->cluster->now_ns - partitions[i].since_ns, OF_PARTITION | i);
 }
 
+/* One request that fails is no harm, however long the client takes to send the next. */
+static uint64_t pause_ns(const struct client_plan *client)
+{
+    return min_u64(
+        max_u64(distribution_high(&client->every), distribution_high(&client->read.every)), NS_MAX);
+}
+
 static struct harm_sign find(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
@@ -46,6 +53,8 @@ static struct harm_sign find(const struct harm_view *view)
     if (any_never_served) /* nothing shows yet that its requests ever succeed */
         sign.ordinary_ns = 0;
     find_partitions(view, &sign);
+    if (sign.subject && !(sign.subject & OF_PARTITION))
+        sign.limit_ns += pause_ns(&cluster->scenario->clients[sign.subject - 1]);
     sign.count = max_u64(sign.count, sign.subject != 0);
     return sign;
 }

@@ -24,6 +24,11 @@ static struct harm_sign find(const struct harm_view *view)
                                   .subject = catch_up->node};
     if (!lag.count)
         return (struct harm_sign){0};
+    if (lag.skipped)
+        return (struct harm_sign){.count = lag.count,
+                                  .length_ns = cluster->now_ns - lag.since_ns,
+                                  .subject = lag.node,
+                                  .stuck = true};
     return (struct harm_sign){.count = lag.count,
                               .length_ns = cluster->now_ns - lag.since_ns,
                               .subject = lag.node,
@@ -35,6 +40,13 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
 {
     if (open_catch_up(view)) {
         catch_up_text(view->cluster, open_catch_up(view), text);
+        return;
+    }
+    if (sign->stuck) {
+        text_add(text, "%s skipped committed entries instead of applying them",
+                 node_name(view->cluster, sign->subject));
+        if (sign->count > 1)
+            text_add(text, ", and so did %s more", short_count(sign->count - 1).text);
         return;
     }
     if (!sign->subject)
@@ -57,7 +69,7 @@ const struct harm harm_followers_behind = {
     .needs_for_all = KNOWS_LOGS, /* without them, only a snapshot that is not restored shows */
     .counts_in = "followers.lag_ms snapshots.catch_up_ms snapshots.delivery_ms",
     .admitted_by = {.zero = "entries.applied",
-                    .high = "followers.* snapshots.behind snapshots.catch_up_ms"},
+                    .high = "followers.* entries.discarded snapshots.behind snapshots.catch_up_ms"},
     .find = find,
     .text = say,
 };

@@ -2,6 +2,10 @@
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
+/* Short outages are a harm together if they take a third of the run, and more than so many ordinary
+ * failovers could. */
+enum { MANY_OUTAGES = 3 };
+
 /* An outage that has not ended is long after one election timeout already. */
 static void find_of_leader(const struct harm_view *view, struct harm_sign *sign)
 {
@@ -16,6 +20,11 @@ static void find_of_leader(const struct harm_view *view, struct harm_sign *sign)
         sign->count++;
         sign->length_ns = max_u64(sign->length_ns, length_ns);
     }
+    if (sign->count || count <= MANY_OUTAGES)
+        return;
+    uint64_t all_ns = harm_leaderless_ns(view);
+    if (all_ns > MANY_OUTAGES * harm_failover_ns(view, false) && all_ns > view->cluster->now_ns / 3)
+        *sign = (struct harm_sign){.count = count, .length_ns = all_ns};
 }
 
 /* The subject is 1 + the partition, if a partition had the longest outage. */
@@ -56,8 +65,8 @@ const struct harm harm_long_outage = {
     .name = "long-outage",
     .title = "long time without a leader",
     .help =
-        "an outage took more than 3 of the longest election timeout, or more than 1 and had not "
-        "ended; that of a partition, a broker's session more",
+        "an outage took more than 3 election timeouts, or had not ended after 1; or many outages "
+        "took a third of the run. A partition is allowed a broker's session timeout more",
     .metric = "outage.longest_ms",
     .kind = HARM_EXCESS,
     .counts_in = TIMES,

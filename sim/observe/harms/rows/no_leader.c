@@ -1,5 +1,13 @@
 #include "sim/observe/harms/harm.h"
 
+static bool has_quorum(const struct cluster_state *cluster)
+{
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        if (node_runs(cluster, id) && is_voter(cluster, id) && health_has_quorum(cluster, id))
+            return true;
+    return false;
+}
+
 static struct harm_sign find(const struct harm_view *view)
 {
     const struct episode *episodes;
@@ -9,7 +17,8 @@ static struct harm_sign find(const struct harm_view *view)
     must(count > 0);
     return (struct harm_sign){.count = 1,
                               .length_ns = view->cluster->now_ns - episodes[count - 1].begin_ns,
-                              .limit_ns = harm_failover_ns(view, false)};
+                              .limit_ns = harm_failover_ns(view, false),
+                              .stuck = !has_quorum(view->cluster)};
 }
 
 static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
@@ -17,6 +26,8 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
     uint64_t all_ns = view->cluster->now_ns;
     if (sign->length_ns == all_ns) {
         harm_leaderless_text(view, text);
+    } else if (sign->length_ns == 0) {
+        text_add(text, "no working %s at the end", harm_office(view));
     } else if (harm_leaderless_ns(view) > sign->length_ns + sign->limit_ns) {
         harm_leaderless_text(view, text); /* earlier outages are news too */
         text_add(text, ", and none for the last %s", harm_time(sign->length_ns).text);

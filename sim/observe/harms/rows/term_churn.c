@@ -49,8 +49,8 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
 const struct harm harm_term_churn = {
     .name = "term-churn",
     .title = "term churn",
-    .help = "10 terms began within 30 of the longest election timeout, besides the one that the "
-            "start and each fault of the leader needs",
+    .help = "10 terms began within 30 election timeouts. The first term after the start, and the "
+            "first after each fault of the leader, do not count",
     .metric = "terms.begun",
     .kind = HARM_EXCESS,
     .counts_in = "terms.begun term.last",
