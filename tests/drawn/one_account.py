@@ -127,7 +127,8 @@ def main(program, folder, first, last):
     generator = Generator(program)
     listed = json.loads(subprocess.check_output([program, "list", "harms", "--format", "json"]))
     titles = {harm["title"]: harm["name"] for harm in listed}
-    kinds, failures = Counter(), 0
+    kinds: Counter = Counter()
+    failures = 0
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         for result in pool.map(lambda seed: check(program, Path(folder, str(seed)).resolve(), generator.draw(seed), titles),
                                range(int(first), int(last) + 1)):

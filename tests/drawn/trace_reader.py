@@ -8,8 +8,10 @@ MANY = 20  # requests of which not one succeeded
 
 def broken_ends(trace, partitions):
     """Sentences on what is wrong at the end; none if the cluster works."""
-    up, leaders, working, led = set(), set(), set(), {}
-    calls, answers, served = {}, Counter(), set()
+    up, working, served, calls = set(), set(), set(), {}
+    leaders: set = set()
+    led: dict = {}  # the brokers that lead each partition
+    answers: Counter = Counter()
     for record in map(json.loads, trace.splitlines()):
         kind, node = record["record"], record["node"]
         if kind in ("started", "resumed"):

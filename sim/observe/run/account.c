@@ -48,7 +48,7 @@ uint64_t account_largest_bound_ns(const struct run *run, enum harm_id id)
                     expectation->bounds[b].number > largest_ms && may_grow(run, expectation))
                     largest_ms = expectation->bounds[b].number;
         }
-    return largest_ms < (double)(NS_MAX / NS_PER_MS) ? (uint64_t)(largest_ms * NS_PER_MS) : NS_MAX;
+    return largest_ms * NS_PER_MS < (double)NS_MAX ? (uint64_t)(largest_ms * NS_PER_MS) : NS_MAX;
 }
 
 /* How much the harm adds to the metric of a finding. */
@@ -60,8 +60,10 @@ static double share_of(const struct harm_sign *sign, const struct bound *bound)
 static bool word_admits(const char *word, const struct expectation *expectation)
 {
     size_t key = strlen(expectation->metric);
-    return word && strncmp(word, expectation->metric, key) == 0 && word[key] == '=' &&
-           strncmp(word + key + 1, expectation->word, strlen(word + key + 1)) == 0;
+    if (!word || strncmp(word, expectation->metric, key) != 0 || word[key] != '=')
+        return false;
+    const char *value = &word[key + 1];
+    return strncmp(value, expectation->word, strlen(value)) == 0;
 }
 
 /* Does the finding, which holds, demand the harm? */
