@@ -22,6 +22,12 @@
 #define BROKER_DIES_LATE                                                                           \
     "'duration': '20s', " KAFKA PRODUCER                                                           \
     "'timeline': [{'at': '18s', 'do': 'crash', 'node': 'partition-leader:t/0'}]"
+#define CHURN                                                                                      \
+    "'duration': '30s', 'cluster': {'nodes': 3, 'raft': {'preset': 'etcd-3.5', 'pre_vote': "       \
+    "false}}, " LAN "'timeline': [" LED ", {'at': '3s', 'do': 'isolate', 'node': 'n3'}]"
+#define ALL_DOWN_LATE                                                                              \
+    "'duration': '10s', " ETCD LAN                                                                 \
+    "'chaos': [{'every': '9900ms', 'do': 'crash', 'node': 'all', 'for': '20s'}]"
 #define REMOVED_LEADER                                                                             \
     "'cluster': {'nodes': 3, 'raft': {'preset': 'raft-rs-0.7'}}, 'timeline': [{'at': '6s', 'do': " \
     "'remove-node', 'node': 'leader'}]"
@@ -53,6 +59,26 @@ static const struct {
     {"a bound that holds without the harm admits nothing",
      QUORUM_LOST ", 'strict': true, 'expect': {'leaderless_ms': '>= 1ms', 'availability': '> 0.1'}",
      "no-leader long-outage", "", 1},
+    {"expecting an outage is not expecting to end in it",
+     QUORUM_LOST ", 'expect': {'liveness': 'holds', 'outage.count': '>= 1'}",
+     "no-leader long-outage", "", 6},
+    {"nor is a lower bound that an ordinary failover meets",
+     QUORUM_LOST ", 'strict': true, 'expect': {'outage.longest_ms': '>= 1s'}",
+     "no-leader long-outage", "", 1},
+    {"one beyond that is",
+     QUORUM_LOST ", 'strict': true, 'expect': {'outage.longest_ms': '>= 10s'}",
+     "no-leader long-outage", "no-leader long-outage", 0},
+    {"so is any on the outage at the end",
+     QUORUM_LOST ", 'strict': true, 'expect': {'outage.open_ms': '> 0ms'}", "no-leader long-outage",
+     "no-leader long-outage", 0},
+    {"a range says that the outage ends",
+     QUORUM_LOST ", 'expect': {'outage.longest_ms': ['>= 10s', '<= 20s']}", "no-leader long-outage",
+     "", 1},
+    {"a bound on another outage does not allow one that went on after the end",
+     ALL_DOWN_LATE ", 'strict': true, 'expect': {'startup.total_ms': '<= 5s'}", "no-leader", "", 1},
+    {"a bound that has measured all of it does",
+     ALL_DOWN_LATE ", 'strict': true, 'expect': {'outage.longest_ms': '<= 30s'}", "no-leader",
+     "no-leader", 0},
     {"a time that never ends misses its bound",
      QUORUM_LOST ", 'expect': {'outage.longest_ms': '<= 10min'}", "no-leader long-outage", "", 1},
     {"a bound beyond the limit is undecided",
@@ -130,10 +156,11 @@ static const struct {
      "'strict': true, 'expect': {'outage.longest_ms': '<= 20s'}, 'timeline': [{'at': '5s', 'do': "
      "'crash', 'node': 'all', 'for': '10s'}]",
      "long-outage", "long-outage", 0},
-    {"a node that campaigns in vain churns terms",
-     "'duration': '30s', 'cluster': {'nodes': 3, 'raft': {'preset': 'etcd-3.5', 'pre_vote': "
-     "false}}, " LAN "'timeline': [" LED ", {'at': '3s', 'do': 'isolate', 'node': 'n3'}]",
-     "term-churn", "", 0},
+    {"a node that campaigns in vain churns terms", CHURN, "term-churn", "", 0},
+    {"expecting a leader does not allow that",
+     CHURN ", 'strict': true, 'expect': {'leaders.count': '>= 1'}", "term-churn", "", 1},
+    {"expecting many terms does", CHURN ", 'strict': true, 'expect': {'terms.begun': '>= 10'}",
+     "term-churn", "term-churn", 0},
     {"one term for each crash is no churn",
      "'duration': '60s', " ETCD LAN
      "'chaos': [{'every': '4s', 'until': '55s', 'do': 'crash', 'node': 'leader', 'for': '500ms'}]",
@@ -158,12 +185,12 @@ static const struct {
      "no-leader", "", 6},
     {"many short outages are a long time without a leader",
      "'duration': '60s', " ETCD LAN "'chaos': [{'every': '2200ms', 'until': '57s', 'do': 'crash', "
-                                    "'node': 'leader', 'for': '200ms'}]",
+     "'node': 'leader', 'for': '200ms'}]",
      "long-outage", "", 0},
     {"entries that a node skips are never applied",
      "'duration': '10s', 'cluster': {'nodes': 3, 'raft': {'preset': 'raft-rs-0.7', "
      "'discard_light_ready': true}}, " LAN "'disk': {'fsync': {'uniform': ['1ms', '40ms']}}, "
-                                           "'clients': [{'propose': {'every': '100ms'}}]",
+     "'clients': [{'propose': {'every': '100ms'}}]",
      "followers-behind", "", 0},
     {"one failed request of a client that seldom writes is no harm",
      "'duration': '41s', " ETCD LAN

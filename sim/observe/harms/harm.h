@@ -35,9 +35,11 @@ struct harm_sign {
     uint64_t count;     /* of rules, records, partitions, clients, terms ..; 0: nothing was found */
     uint64_t length_ns; /* of a time: how long it has lasted */
     uint32_t subject;   /* the row's own: the node, partition or client to name */
+    /* Of a state or an excess: */
+    uint64_t limit_ns;    /* beyond this length it is a harm even if it ends later */
+    uint64_t limit_count; /* the least count that is a harm, if a smaller one is normal */
     /* Of a state: */
     uint64_t ordinary_ns; /* up to this length it is a request in flight, and no sign of anything */
-    uint64_t limit_ns;    /* beyond this length it is a harm even if it ends later */
     bool stuck;           /* the cluster cannot end it by itself */
 };
 
@@ -48,7 +50,7 @@ struct admissions {
     const char *zero; /* the bound allows only 0 */
     const char *null; /* "== null" */
     const char *low;  /* a share with an upper bound below 1 */
-    const char *high; /* a lower bound that the run would miss without the harm */
+    const char *high; /* a lower bound beyond the limit, which the run meets only with the harm */
 };
 
 struct harm {

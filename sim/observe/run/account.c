@@ -66,6 +66,22 @@ static bool word_admits(const char *word, const struct expectation *expectation)
     return strncmp(value, expectation->word, strlen(value)) == 0;
 }
 
+/* A lower bound that a healthy cluster meets too, such as "leaders.count": ">= 1", asks for no
+ * harm. Nor does a range ask for a state at the end: it says that the state ends. */
+static bool asks_for_more_than_usual(enum harm_id id, const struct harm_sign *sign,
+                                     const struct finding *finding)
+{
+    const struct harm *harm = harm_at(id);
+    const struct expectation *expectation = finding->expectation;
+    if (harm->kind == HARM_STATE && strcmp(harm->metric, expectation->text) == 0)
+        return true;
+    for (uint32_t i = 0; i < expectation->bound_count; i++)
+        if (account_bounds(id, expectation, &expectation->bounds[i]))
+            return false;
+    return finding->bound->number >=
+           (finding->bound->time ? value_ms(sign->limit_ns).number : (double)sign->limit_count);
+}
+
 /* Does the finding, which holds, demand the harm? */
 static bool demands(const struct run *run, enum harm_id id, const struct finding *finding)
 {
@@ -88,17 +104,20 @@ static bool demands(const struct run *run, enum harm_id id, const struct finding
         return true;
     double without = finding->got.number - share_of(&run->account.signs[id], bound);
     return lists(by->high, expectation) && !is_upper(bound) &&
-           !bound_holds(bound, value_of(without > 0 ? without : 0));
+           !bound_holds(bound, value_of(without > 0 ? without : 0)) &&
+           asks_for_more_than_usual(id, &run->account.signs[id], finding);
 }
 
 /* Has the finding, which holds, seen all of the harm and found it small enough? */
 static bool tolerates(const struct run *run, enum harm_id id, const struct finding *finding)
 {
     const double rounding_ms = 1e-3;
+    struct harm_sign whole = run->account.signs[id];
+    whole.length_ns += run->account.lasted_on_ns[id];
     return finding->bound && is_upper(finding->bound) && !finding->at_least &&
            !harms_have(run->account.open, id) &&
            lists(harm_at(id)->counts_in, finding->expectation) &&
-           finding->got.number + rounding_ms >= share_of(&run->account.signs[id], finding->bound);
+           finding->got.number + rounding_ms >= share_of(&whole, finding->bound);
 }
 
 static uint32_t named_harms(const struct scenario *scenario)

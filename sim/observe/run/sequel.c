@@ -50,9 +50,9 @@ static struct question question_of(const struct run *run)
     const struct fault_query running = {.running = true};
     struct question question = {0};
     uint64_t from_ns = cluster->now_ns, wait_ns = liveness_longest_ns(run->scenario);
-    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
-        uint64_t bound_ns =
-            harms_have(run->account.open, id) ? account_largest_bound_ns(run, id) : 0;
+    for (uint32_t left = run->account.open; left; left &= left - 1) {
+        enum harm_id id = harms_gravest(left);
+        uint64_t bound_ns = account_largest_bound_ns(run, id);
         question.bounded |= bound_ns ? 1U << id : 0;
         wait_ns = max_u64(wait_ns, max_u64(bound_ns, run->account.signs[id].limit_ns) + NS_PER_S);
     }

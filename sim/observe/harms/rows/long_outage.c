@@ -44,6 +44,7 @@ static struct harm_sign find(const struct harm_view *view)
             sign.subject = 1 + gaps[i].partition;
         }
     }
+    sign.limit_ns = harm_failover_ns(view, sign.subject != 0);
     return sign;
 }
 

@@ -46,11 +46,12 @@ const struct harm harm_no_leader = {
     .implies = HARM_BIT(clients_unserved) | HARM_BIT(followers_behind) | HARM_BIT(long_outage),
     .counts_in = "startup.* failover* outage.total_ms outage.longest_ms leaderless_ms "
                  "commit_gap_ms",
-    .admitted_by = {.word = "liveness=absent",
-                    .zero = "leaders.count entries.committed",
-                    .null = "startup.* failover*",
-                    .low = "availability",
-                    .high = "outage.* leaderless_ms commit_gap_ms"},
+    .admitted_by =
+        {.word = "liveness=absent",
+         .zero = "leaders.count entries.committed",
+         .null = "startup.* failover*",
+         .low = "availability",
+         .high = "outage.open_ms outage.total_ms outage.longest_ms leaderless_ms commit_gap_ms"},
     .find = find,
     .text = say,
 };

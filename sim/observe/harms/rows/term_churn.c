@@ -30,7 +30,7 @@ static struct harm_sign find(const struct harm_view *view)
         churns |= needless >= TERMS_LIMIT && terms[i].at_ns - recent_ns[needless % TERMS_LIMIT] <=
                                                  WITHIN_TIMEOUTS * view->timeout_ns;
     }
-    return (struct harm_sign){.count = churns ? needless : 0};
+    return (struct harm_sign){.count = churns ? needless : 0, .limit_count = TERMS_LIMIT};
 }
 
 static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
