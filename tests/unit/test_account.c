@@ -111,6 +111,12 @@ static const struct {
      ", {'at': '2s', 'do': 'isolate', 'node': 'n3', 'for': '3s'}, {'at': '4s', 'do': 'crash', "
      "'node': ['n1', 'n2']}]",
      "data-lost no-leader clients-unserved long-outage", "", 0},
+    {"also if a limit stops the run while it goes on",
+     "'duration': '10s', 'max_events': 3000, " ETCD LAN
+     "'clients': [{'propose': {'every': '100ms'}}], 'timeline': [" LED
+     ", {'at': '2s', 'do': 'isolate', 'node': 'n3', 'for': '3s'}, {'at': '4s', 'do': 'crash', "
+     "'node': ['n1', 'n2']}]",
+     "data-lost no-leader clients-unserved long-outage", "", 0},
     {"so are records that a power failure takes",
      "'duration': '50s', " KAFKA PRODUCER "'timeline': [{'at': '20s', 'do': 'crash', 'node': "
      "['n1', 'n2', 'n3'], 'power': true, 'for': '1s'}]",

@@ -7,8 +7,11 @@
  * a heal may still come. */
 static struct raft_set gone_for_good(const struct cluster_state *cluster)
 {
+    const struct scenario *scenario = cluster->scenario;
     struct raft_set gone = {{0}};
-    for (uint32_t id = 1; cluster->now_ns >= cluster->end_ns && id <= cluster->node_count; id++) {
+    bool is_over = cluster->now_ns >= cluster->end_ns ||
+                   (scenario->duration_given && cluster->now_ns >= scenario->duration_ns);
+    for (uint32_t id = 1; is_over && id <= cluster->node_count; id++) {
         const struct fault_query down = {
             .running = true, .node = id, .effects = EFFECT(KEEPS_DOWN) | EFFECT(FAILS_WRITES)};
         if (cluster->nodes[id]->running)
