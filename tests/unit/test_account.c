@@ -153,6 +153,17 @@ static const struct {
      "'clients': [{'propose': {'every': '200ms'}}], 'timeline': [" LED
      ", {'at': '3s', 'do': 'drop', 'to': 'n3', 'kinds': ['append']}]",
      "followers-behind", "", 0},
+    {"also where other faults come and go up to the end",
+     "'duration': '15s', " ETCD LAN
+     "'clients': [{'propose': {'every': '200ms'}}], 'timeline': [" LED
+     ", {'at': '3s', 'do': 'drop', 'to': 'n3', 'kinds': ['append']}], "
+     "'chaos': [{'every': '1s', 'do': 'delay', 'add': '1ms', 'for': '100ms'}]",
+     "followers-behind", "", 0},
+    {"but not if its own fault ends just before the end",
+     "'duration': '15s', " ETCD LAN
+     "'clients': [{'propose': {'every': '200ms'}}], 'timeline': [" LED
+     ", {'at': '3s', 'do': 'drop', 'to': 'n3', 'kinds': ['append'], 'for': '11999ms'}]",
+     "", "", 0},
     {"an outage of many timeouts is long",
      "'duration': '30s', " ETCD LAN
      "'timeline': [{'at': '5s', 'do': 'crash', 'node': 'all', 'for': '10s'}]",

@@ -19,6 +19,7 @@ struct followers {
     struct raft_set waiting;   /* those of them that lack round_index */
     uint32_t waiting_count;    /* 0: no round is open */
     uint64_t round_index, round_ns;
+    uint64_t first_round_ns; /* when the first of the rounds began that faults have cut short */
     uint64_t highest;        /* index that any node has applied */
     uint64_t highest_ns;     /* when that last grew */
     struct raft_set skipped; /* nodes whose running process threw committed entries away */
@@ -41,7 +42,7 @@ static void begin_round(struct followers *followers, const struct cluster_state 
 {
     const struct raft_set *connected = &followers->connected;
     followers->round_index = followers->highest;
-    followers->round_ns = cluster->now_ns;
+    followers->round_ns = followers->first_round_ns = cluster->now_ns;
     for (uint32_t id = raft_set_next(connected, 0); id; id = raft_set_next(connected, id))
         if (cluster->nodes[id]->applied < followers->highest) {
             raft_set_add(&followers->waiting, id);
@@ -72,6 +73,8 @@ static void follow(struct followers *followers, const struct cluster_state *clus
 static void restart(struct followers *followers, const struct cluster_state *cluster)
 {
     uint32_t leader = health_of(cluster)->effective;
+    uint32_t lagging = raft_set_next(&followers->waiting, 0);
+    uint64_t first_round_ns = followers->first_round_ns;
     bool measured = followers->led;
     followers->members_from = cluster->members_from;
     followers->fault_ns = cluster->now_ns;
@@ -82,6 +85,8 @@ static void restart(struct followers *followers, const struct cluster_state *clu
     followers->longest_ns = 0;
     followers->led = false;
     follow(followers, cluster, leader);
+    if (lagging && raft_set_has(&followers->waiting, lagging))
+        followers->first_round_ns = first_round_ns;
 }
 
 static void on_applied(struct followers *followers, const struct cluster_state *cluster,
@@ -138,13 +143,18 @@ struct lag followers_lag(const struct measures *measures, const struct cluster_s
     if (!leader || !cluster_knows(cluster, KNOWS_LOGS))
         return (struct lag){0};
     if (raft_set_next(&followers->skipped, 0))
-        return (struct lag){raft_set_count(&followers->skipped),
-                            raft_set_next(&followers->skipped, 0), followers->skipped_ns, true};
+        return (struct lag){.count = raft_set_count(&followers->skipped),
+                            .node = raft_set_next(&followers->skipped, 0),
+                            .since_ns = followers->skipped_ns,
+                            .skipped = true};
     if (followers->waiting_count)
-        return (struct lag){followers->waiting_count, raft_set_next(&followers->waiting, 0),
-                            followers->round_ns, false};
+        return (struct lag){.count = followers->waiting_count,
+                            .node = raft_set_next(&followers->waiting, 0),
+                            .since_ns = followers->round_ns,
+                            .before_ns = followers->round_ns - followers->first_round_ns};
     if (cluster->nodes[leader]->view->commit > followers->highest)
-        return (struct lag){raft_set_count(&followers->connected), 0, followers->highest_ns, false};
+        return (struct lag){.count = raft_set_count(&followers->connected),
+                            .since_ns = followers->highest_ns};
     return (struct lag){0};
 }
 

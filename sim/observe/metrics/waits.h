@@ -15,10 +15,11 @@ bool client_was_served(const struct measures *measures, uint32_t client);
 
 /* Members that are connected to the leader and have not applied what they should have. */
 struct lag {
-    uint32_t count; /* 0: none */
-    uint32_t node;  /* the first; 0: no node at all has applied what the leader has committed */
-    uint64_t since_ns;
-    bool skipped; /* they threw entries away, and so never will */
+    uint32_t count;     /* 0: none */
+    uint32_t node;      /* the first; 0: no node at all has applied what the leader has committed */
+    uint64_t since_ns;  /* at the earliest, when a fault last began or ended */
+    uint64_t before_ns; /* how long they had lagged by then */
+    bool skipped;       /* they threw entries away, and so never will */
 };
 
 struct lag followers_lag(const struct measures *measures, const struct cluster_state *cluster);

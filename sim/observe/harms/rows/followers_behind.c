@@ -12,7 +12,8 @@ static const struct catch_up *open_catch_up(const struct harm_view *view)
     return NULL;
 }
 
-/* A follower that needs snapshots is behind however briefly it has been. */
+/* A follower that needs snapshots is behind however briefly it has been. A lag counts from the last
+ * fault, which may have ended its cause; but one that was already long then is always followed. */
 static struct harm_sign find(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
@@ -32,7 +33,8 @@ static struct harm_sign find(const struct harm_view *view)
     return (struct harm_sign){.count = lag.count,
                               .length_ns = cluster->now_ns - lag.since_ns,
                               .subject = lag.node,
-                              .ordinary_ns = view->timeout_ns,
+                              .ordinary_ns =
+                                  lag.before_ns > view->timeout_ns ? 0 : view->timeout_ns,
                               .limit_ns = harm_failover_ns(view, false)};
 }
 
