@@ -138,7 +138,17 @@ static const struct {
      "'clients': [{'propose': {'every': '200ms', 'ask': 'any'}, 'at': 'n2'}], 'timeline': [" LED
      ", {'at': '3s', 'do': 'crash', 'node': 'n2'}]",
      "clients-unserved", "", 0},
-    {"nor is one that only reads",
+    {"nor is one that stops sending just before the end",
+     "'duration': '15s', " ETCD LAN "'clients': [{'propose': {'every': '200ms', 'ask': 'any', "
+                                    "'until': '14s'}, 'at': 'n2'}], 'timeline': [" LED
+     ", {'at': '3s', 'do': 'crash', 'node': 'n2'}]",
+     "clients-unserved", "", 0},
+    {"unless the node has come back since",
+     "'duration': '15s', " ETCD LAN "'clients': [{'propose': {'every': '200ms', 'ask': 'any', "
+                                    "'until': '12s'}, 'at': 'n2'}], 'timeline': [" LED
+     ", {'at': '3s', 'do': 'crash', 'node': 'n2', 'for': '10s'}]",
+     "", "", 0},
+    {"a client that only reads is not served there either",
      "'duration': '15s', " ETCD LAN
      "'clients': [{'read': {'every': '200ms', 'ask': 'any'}, 'at': 'n2'}], 'timeline': [" LED
      ", {'at': '3s', 'do': 'crash', 'node': 'n2'}]",

@@ -55,10 +55,17 @@ static void stranded_text(const struct explain *explain, enum harm_id id, struct
     faults_text(explain, down, text);
 }
 
+static uint64_t waits_since_ns(const struct explain *explain, uint32_t client)
+{
+    const struct harm_view view = harm_view_of(explain->cluster, explain->run->measures);
+    return client_waits_since_ns(view.measures, view.cluster, client,
+                                 harm_failover_ns(&view, view.cluster->brokers));
+}
+
 static void client_text(const struct explain *explain, uint32_t client, struct text *text)
 {
     const struct client_plan *plan = &explain->page.scenario->clients[client - 1];
-    uint64_t since_ns = client_waits_since_ns(explain->run->measures, explain->cluster, client);
+    uint64_t since_ns = waits_since_ns(explain, client);
     uint32_t running = 0;
     uint64_t until_ns = client_stops_ns(plan);
     text_add(text, "Client %u has had no success since it sent at %s", client,
@@ -81,7 +88,7 @@ static void clients_text(const struct explain *explain, enum harm_id id, struct 
     uint32_t longest = 0;
     uint64_t first_ns = NS_MAX;
     for (uint32_t client = 1; client <= explain->page.scenario->client_count; client++) {
-        uint64_t since_ns = client_waits_since_ns(explain->run->measures, explain->cluster, client);
+        uint64_t since_ns = waits_since_ns(explain, client);
         longest = since_ns < first_ns ? client : longest;
         first_ns = min_u64(first_ns, since_ns);
     }

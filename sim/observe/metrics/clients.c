@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "sim/cluster/brokers/state.h"
+#include "sim/cluster/faults.h"
 #include "sim/observe/judge/witness.h"
 #include "sim/observe/measure/metric.h"
 #include "sim/observe/metrics/waits.h"
@@ -22,6 +23,7 @@ struct patient {
     /* For harms, by enum call_kind: since when it has asked in vain; NS_MAX: it has not. These
      * also count reads, and commands that never reached a node. */
     uint64_t asking_ns[2];
+    uint64_t asked_ns[2]; /* when it last asked */
     bool served;
 };
 
@@ -60,6 +62,7 @@ static void on_asked(struct clients *clients, uint32_t client, enum call_kind ki
 {
     uint64_t *asking_ns = &clients->items[client].asking_ns[kind];
     *asking_ns = min_u64(*asking_ns, at_ns);
+    clients->items[client].asked_ns[kind] = at_ns;
 }
 
 static void on_sent(struct clients *clients, uint32_t client, uint64_t at_ns)
@@ -173,8 +176,22 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         on_committed(clients, cluster, record);
 }
 
+/* Did it ask in vain for longer than that, after the last beginning or end of a fault? */
+static bool kept_failing(const struct patient *patient, size_t kind,
+                         const struct cluster_state *cluster, uint64_t long_ns)
+{
+    uint64_t from_ns = patient->asking_ns[kind];
+    if (from_ns == NS_MAX)
+        return false;
+    for (uint32_t i = 0; i < cluster->deed_count; i++) {
+        const struct deed *deed = &cluster->deeds[i];
+        from_ns = max_u64(from_ns, deed->running ? deed->began_ns : fault_end_ns(deed));
+    }
+    return patient->asked_ns[kind] > from_ns + long_ns;
+}
+
 uint64_t client_waits_since_ns(const struct measures *measures, const struct cluster_state *cluster,
-                               uint32_t client)
+                               uint32_t client, uint64_t long_ns)
 {
     const struct clients *clients = measures_state(measures, &family_clients);
     const struct patient *patient = &clients->items[client];
@@ -183,7 +200,8 @@ uint64_t client_waits_since_ns(const struct measures *measures, const struct clu
         [CALL_COMMAND] = plan->until_ns, [CALL_READ] = plan->read.until_ns};
     uint64_t since_ns = NS_MAX;
     for (size_t kind = 0; kind < countof(until_ns); kind++)
-        if (!patient->served || until_ns[kind] == 0 || until_ns[kind] >= cluster->now_ns)
+        if (!patient->served || until_ns[kind] == 0 || until_ns[kind] >= cluster->now_ns ||
+            kept_failing(patient, kind, cluster, long_ns))
             since_ns = min_u64(since_ns, patient->asking_ns[kind]);
     return since_ns;
 }

@@ -5,9 +5,11 @@
 #include "sim/observe/measure/measure.h"
 
 /* Since when all commands, or all reads, of the client (from 1) have failed or wait; NS_MAX: its
- * last ones succeeded, or it has stopped sending and was served before. */
+ * last ones succeeded, or it has stopped sending and was served before. A client that stopped still
+ * waits if its requests had failed for more than `long_ns` under the faults that are in effect now.
+ */
 uint64_t client_waits_since_ns(const struct measures *measures, const struct cluster_state *cluster,
-                               uint32_t client);
+                               uint32_t client, uint64_t long_ns);
 /* When the client stops sending commands, records and reads; NS_MAX: never. */
 uint64_t client_stops_ns(const struct client_plan *plan);
 /* Has anything that it sent ever succeeded? */

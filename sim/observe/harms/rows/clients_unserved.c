@@ -43,7 +43,8 @@ static struct harm_sign find(const struct harm_view *view)
     sign.ordinary_ns = max_u64(IN_FLIGHT_NS, 2 * health_of(cluster)->stall.usual_ns);
     sign.limit_ns = max_u64(sign.ordinary_ns, harm_failover_ns(view, cluster->brokers));
     for (uint32_t client = 1; client <= cluster->scenario->client_count; client++) {
-        uint64_t since_ns = client_waits_since_ns(view->measures, cluster, client);
+        uint64_t since_ns = client_waits_since_ns(view->measures, cluster, client,
+                                                  harm_failover_ns(view, cluster->brokers));
         if (since_ns == NS_MAX)
             continue;
         sign.count += cluster->now_ns - since_ns >= sign.ordinary_ns;
@@ -73,7 +74,11 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
     else
         text_add(text, "client %u", sign->subject);
     uint64_t stops_ns = client_stops_ns(&scenario->clients[sign->subject - 1]);
-    if (client_was_served(view->measures, sign->subject))
+    bool served = client_was_served(view->measures, sign->subject);
+    if (served && stops_ns < view->cluster->now_ns)
+        text_add(text, " was not served from %s until it stopped sending at %s",
+                 harm_time(view->cluster->now_ns - sign->length_ns).text, harm_time(stops_ns).text);
+    else if (served)
         text_add(text, " was not served for the last %s", length.text);
     else if (stops_ns < view->cluster->now_ns)
         text_add(text, " was never served, and stopped sending at %s", harm_time(stops_ns).text);
