@@ -133,6 +133,12 @@ static const struct {
      "'timeline': [{'at': '15s', 'do': 'cut', 'from': 'partition-leader:t/0', 'to': ['n1', 'n2', "
      "'n3'], 'both': true}]",
      "partitions-down clients-unserved long-outage", "", 0},
+    {"a partition below its minimum in sync is broken without a producer too",
+     "'duration': '40s', " KAFKA "'timeline': [{'at': '5s', 'do': 'crash', 'node': ['n1', 'n2']}]",
+     "clients-unserved", "", 0},
+    {"but not while it only waits for one dead follower",
+     "'duration': '20s', " KAFKA "'timeline': [{'at': '18s', 'do': 'crash', 'node': 'n1'}]", "", "",
+     0},
     {"a client beside a dead node is not served",
      "'duration': '15s', " ETCD LAN
      "'clients': [{'propose': {'every': '200ms', 'ask': 'any'}, 'at': 'n2'}], 'timeline': [" LED
@@ -140,12 +146,12 @@ static const struct {
      "clients-unserved", "", 0},
     {"nor is one that stops sending just before the end",
      "'duration': '15s', " ETCD LAN "'clients': [{'propose': {'every': '200ms', 'ask': 'any', "
-                                    "'until': '14s'}, 'at': 'n2'}], 'timeline': [" LED
+     "'until': '14s'}, 'at': 'n2'}], 'timeline': [" LED
      ", {'at': '3s', 'do': 'crash', 'node': 'n2'}]",
      "clients-unserved", "", 0},
     {"unless the node has come back since",
      "'duration': '15s', " ETCD LAN "'clients': [{'propose': {'every': '200ms', 'ask': 'any', "
-                                    "'until': '12s'}, 'at': 'n2'}], 'timeline': [" LED
+     "'until': '12s'}, 'at': 'n2'}], 'timeline': [" LED
      ", {'at': '3s', 'do': 'crash', 'node': 'n2', 'for': '10s'}]",
      "", "", 0},
     {"a client that only reads is not served there either",

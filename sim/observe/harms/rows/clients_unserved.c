@@ -1,5 +1,6 @@
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/judge/promise.h"
+#include "sim/observe/measure/partition_episode.h"
 #include "sim/observe/measure/produce_waits.h"
 #include "sim/observe/metrics/waits.h"
 
@@ -15,6 +16,30 @@ static void note_longest(struct harm_sign *sign, uint64_t length_ns, uint32_t su
         return;
     sign->length_ns = length_ns;
     sign->subject = subject;
+}
+
+static bool has_producer(const struct cluster_state *cluster, uint32_t partition)
+{
+    const struct scenario *scenario = cluster->scenario;
+    for (uint32_t i = 0; i < scenario->client_count; i++) {
+        const struct client_plan *client = &scenario->clients[i];
+        if (client->kind == CLIENT_PRODUCES && client->until_ns >= cluster->now_ns &&
+            client->topic == scenario->layout.topic_of[partition])
+            return true;
+    }
+    return false;
+}
+
+/* Where no producer shows it, a leader that waits for followers could not acknowledge a record. */
+static void find_idle_partitions(const struct harm_view *view, struct harm_sign *sign)
+{
+    const struct partition_gap *gaps;
+    size_t count = measures_partition_gaps(view->measures, &gaps);
+    for (size_t i = 0; i < count; i++)
+        if (gaps[i].waits && gaps[i].to_ns == NS_MAX &&
+            !has_producer(view->cluster, gaps[i].partition))
+            note_longest(sign, view->cluster->now_ns - gaps[i].from_ns,
+                         OF_PARTITION | gaps[i].partition);
 }
 
 static void find_partitions(const struct harm_view *view, struct harm_sign *sign)
@@ -38,7 +63,7 @@ static struct harm_sign find(const struct harm_view *view)
     const struct cluster_state *cluster = view->cluster;
     struct harm_sign sign = {0};
     bool any_never_served = false;
-    if (!cluster->scenario->client_count)
+    if (!cluster->scenario->client_count && !cluster->brokers)
         return sign;
     sign.ordinary_ns = max_u64(IN_FLIGHT_NS, 2 * health_of(cluster)->stall.usual_ns);
     sign.limit_ns = max_u64(sign.ordinary_ns, harm_failover_ns(view, cluster->brokers));
@@ -54,6 +79,7 @@ static struct harm_sign find(const struct harm_view *view)
     if (any_never_served) /* nothing shows yet that its requests ever succeed */
         sign.ordinary_ns = 0;
     find_partitions(view, &sign);
+    find_idle_partitions(view, &sign);
     if (sign.subject && !(sign.subject & OF_PARTITION))
         sign.limit_ns += pause_ns(&cluster->scenario->clients[sign.subject - 1]);
     sign.count = max_u64(sign.count, sign.subject != 0);
@@ -65,8 +91,10 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
     const struct scenario *scenario = view->cluster->scenario;
     struct short_text length = harm_time(sign->length_ns);
     if (sign->subject & OF_PARTITION) {
-        text_add(text, "%s acknowledged no record for the last %s",
-                 partition_name(scenario, sign->subject & ~OF_PARTITION).text, length.text);
+        uint32_t partition = sign->subject & ~OF_PARTITION;
+        text_add(text, "%s %s no record for the last %s", partition_name(scenario, partition).text,
+                 has_producer(view->cluster, partition) ? "acknowledged" : "could acknowledge",
+                 length.text);
         return;
     }
     if (scenario->client_count == 1)
@@ -92,7 +120,7 @@ const struct harm harm_clients_unserved = {
     .name = "clients-unserved",
     .title = "clients not served",
     .help = "the run ends with a client whose commands or reads all fail, or with a partition that "
-            "acknowledges no record",
+            "can acknowledge no record",
     .metric = "clients.unserved",
     .kind = HARM_STATE,
     .counts_in = "client.outage_ms produce.stall_ms commit_gap_ms partition.longest_outage_ms "
