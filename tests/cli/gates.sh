@@ -115,6 +115,13 @@ holds "  whatever the metric, and comes first" opens_with "^B IS WORSE: acknowle
 holds "  also in the summary" opens_with "B IS WORSE: acknowledged data lost" "$folder/comment.md"
 tells "  with the expectation that B misses" "expectations missed (produce.lost) in 20 of 20 runs, under A in none"
 holds "  within 80 columns" fits
+never='{"when": {"record": "became_leader", "count": 9}, "do": "crash", "node": "leader"}'
+plan untested "{\"duration\": \"14s\", $kafka, $producer, \"sweep\": {\"seeds\": \"1..20\"}, \"timeline\": [$never], \"chaos\":
+    [{\"every\": \"5s\", \"until\": \"6s\", \"do\": \"crash\", \"node\": [\"n1\", \"n2\", \"n3\"], \"power\": true, \"for\": \"1s\"}]}"
+gate "whole runs of A that are undecided do not excuse lost records" 1 untested "${lose[@]}" --set 'timeline=[]'
+gate "runs of A that stop early cannot" 6 power --both max_events=200 --set max_events=1000000 --both "${lose[1]}" --both 'expect={}'
+holds "  and the page says why" opens_with "^CANNOT TELL: acknowledged data lost"
+tells "  in these words" "A's runs stopped too early to compare with"
 gate "a harm of both sides passes" 0 power --both "${lose[1]}"
 holds "  but is named" opens_with "^BOTH SIDES HAVE HARM: acknowledged data lost"
 expect "a matrix names the setting with the harm" 0 "$program" compare "$folder/power.json" \

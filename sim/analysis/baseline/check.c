@@ -179,11 +179,14 @@ static bool names_samples(const struct baseline *baseline)
 /* Why a check that found nothing worse still does not pass; NULL: it does. */
 static const char *doubt_of(struct baseline_check *check)
 {
-    if (check->judgement.harms.verdict == WORTH_UNSURE)
-        return "cannot tell: too few runs have the new harm; save more seeds";
+    const struct harm_comparison *harms = &check->judgement.harms;
+    if (harms->verdict == WORTH_UNSURE)
+        return harms->rows[harms_leading_row(harms)].unseen
+                   ? "cannot tell: the saved runs stop too early to compare with"
+                   : "cannot tell: too few runs have the new harm; save more seeds";
     if (check->runs->side_count <= SAVED_AGAIN)
         return NULL;
-    const struct harm_change *undecided = &check->judgement.harms.undecided;
+    const struct harm_change *undecided = &harms->undecided;
     if (undecided->worth == WORTH_UNSURE || undecided->against[1] == check->runs->done)
         return "more runs are undecided than in the baseline";
     check->judgement.unexercised = unexercised_find(check->runs, SAVED_AGAIN, NOW);

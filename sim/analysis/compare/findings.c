@@ -110,7 +110,9 @@ static void add_harms(const struct harm_comparison *harms, struct text *text)
     text_add(text, "%s: ", harms_headline(harms, row));
     harm_change_text(harms, row, "under A", text);
     if (harms->verdict == WORTH_UNSURE)
-        text_add(text, ". That is too few to rule out chance: run more seeds");
+        text_add(text, harms->rows[row].unseen
+                           ? ". A's runs stopped too early to compare with"
+                           : ". That is too few to rule out chance: run more seeds");
     uint32_t gravest = harms_gravest(harms->harms[1] & ~(1U << row));
     if (gravest != HARM_COUNT && (gravest < row || harms->verdict == WORTH_BETTER)) {
         text_add(text, ". B has ");

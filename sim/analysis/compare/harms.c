@@ -23,6 +23,7 @@ struct pair {
     const struct scenario *scenarios[2]; /* NULL: a saved side, which has no amounts */
     const struct run_account *accounts[2];
     bool undecided[2];
+    bool stopped_early[2]; /* undecided, and before its duration */
     double tolerance;
     bool same_timeouts;
     /* For each expectation of B, the bit of the same one in A's `missed`; 0: A lacks it. */
@@ -105,17 +106,18 @@ static void count_seed(struct harm_comparison *comparison, const struct pair *pa
     const struct run_account *first = pair->accounts[0];
     const struct run_account *second = pair->accounts[1];
     bool excused[NEITHER + 1] = {false};
-    /* An undecided run may lack a harm only because it stopped early. */
-    int stopped = pair->undecided[0] == pair->undecided[1] ? NEITHER : pair->undecided[1];
-    count_row(&comparison->undecided, pair->undecided, stopped, seed);
-    if (stopped != NEITHER)
-        excused[!stopped] = true;
+    int undecided = pair->undecided[0] == pair->undecided[1] ? NEITHER : pair->undecided[1];
+    count_row(&comparison->undecided, pair->undecided, undecided, seed);
     for (uint32_t left = (first->harms | second->harms) & known; left; left &= left - 1) {
         enum harm_id id = harms_gravest(left);
         const bool has[2] = {harms_have(first->harms, id), harms_have(second->harms, id)};
         int worse = has[0] && has[1] ? worse_of_both(pair, id) : worse_of_one(pair, id, has[1]);
         if (excused[worse])
             worse = NEITHER;
+        if (worse != NEITHER && undecided == !worse && pair->stopped_early[undecided]) {
+            comparison->rows[id].unseen += worse == 1; /* that run might have had the harm too */
+            worse = NEITHER;
+        }
         if (worse != NEITHER && has[worse] &&
             (!has[!worse] || exceeds(pair->accounts[worse]->amounts[id].metric,
                                      pair->accounts[!worse]->amounts[id].metric, 1)))
@@ -123,6 +125,8 @@ static void count_seed(struct harm_comparison *comparison, const struct pair *pa
         count_row(&comparison->rows[id], has, worse, seed);
         comparison->rows[id].unexpected += harms_have(second->harms & ~second->expected, id);
     }
+    if (undecided != NEITHER)
+        excused[!undecided] = true;
     comparison->harms[0] |= first->harms & known;
     comparison->harms[1] |= second->harms & known;
     if (known >> ROW_MISSED & 1)
@@ -189,6 +193,24 @@ static enum worth worth_of(const struct harm_change *change, uint32_t row, bool 
     return is_new || coin_leans(against[0], against[1], TAIL_DOUBT) ? WORTH_UNSURE : WORTH_SAME;
 }
 
+static bool stopped_early(const struct side *side, uint64_t job)
+{
+    const struct run_facts *facts = &side->facts[job];
+    return facts->verdict == VERDICT_UNDECIDED &&
+           (!side->plan->duration_given || facts->simulated_ns < side->plan->duration_ns);
+}
+
+/* The answer is unsure if it would be bad with the seeds that could not be compared. */
+static enum worth worth_with_unseen(const struct harm_change *change, uint32_t row, bool same_seeds)
+{
+    struct harm_change at_worst = *change;
+    at_worst.against[1] += change->unseen;
+    enum worth worth = worth_of(change, row, same_seeds);
+    bool may_be_worse =
+        worth_rank(worth_of(&at_worst, row, same_seeds)) <= worth_rank(WORTH_UNSURE);
+    return may_be_worse ? worth_worst(worth, WORTH_UNSURE) : worth;
+}
+
 struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, uint32_t after,
                                      double tolerance)
 {
@@ -209,12 +231,14 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
         pair.accounts[1] = &second->facts[job].account;
         pair.undecided[0] = first->facts[job].verdict == VERDICT_UNDECIDED;
         pair.undecided[1] = second->facts[job].verdict == VERDICT_UNDECIDED;
+        pair.stopped_early[0] = stopped_early(first, job);
+        pair.stopped_early[1] = stopped_early(second, job);
         count_seed(&comparison, &pair, ~first->lacks, runs->first + second->shift + job);
         comparison.seeds++;
     }
     for (uint32_t row = 0; row < HARM_ROWS; row++) {
         struct harm_change *change = &comparison.rows[row];
-        change->worth = worth_of(change, row, first->shift == second->shift);
+        change->worth = worth_with_unseen(change, row, first->shift == second->shift);
         comparison.verdict = worth_worst(comparison.verdict, change->worth);
     }
     if (first->plan &&

@@ -12,6 +12,7 @@ _Static_assert(HARM_ROWS < 32, "a set of rows is one word");
 struct harm_change {
     uint64_t runs[2];    /* of A and of B that have it */
     uint64_t against[2]; /* seeds in which that side is the worse one */
+    uint64_t unseen;     /* seeds in which B is worse, but A stopped too early to compare with */
     uint64_t unexpected; /* runs of B in which its scenario does not expect it */
     /* One to look at: the first that counts against B, else the first in which B has it. */
     uint64_t seed;
