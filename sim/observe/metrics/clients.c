@@ -176,7 +176,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         on_committed(clients, cluster, record);
 }
 
-/* Did it ask in vain for longer than that, after the last beginning or end of a fault? */
+/* Did it ask in vain for longer than that, after the last beginning or end of a fault and the time
+ * that connections need to recover? */
 static bool kept_failing(const struct patient *patient, size_t kind,
                          const struct cluster_state *cluster, uint64_t long_ns)
 {
@@ -187,7 +188,7 @@ static bool kept_failing(const struct patient *patient, size_t kind,
         const struct deed *deed = &cluster->deeds[i];
         from_ns = max_u64(from_ns, deed->running ? deed->began_ns : fault_end_ns(deed));
     }
-    return patient->asked_ns[kind] > from_ns + long_ns;
+    return patient->asked_ns[kind] > from_ns + cluster->scenario->connections.recovery_ns + long_ns;
 }
 
 uint64_t client_waits_since_ns(const struct measures *measures, const struct cluster_state *cluster,
