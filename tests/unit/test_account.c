@@ -198,6 +198,13 @@ static const struct {
      "'duration': '60s', " ETCD LAN
      "'chaos': [{'every': '4s', 'until': '55s', 'do': 'crash', 'node': 'leader', 'for': '500ms'}]",
      "", "", 0},
+    {"a run that breaks the rule that it is to break needs no leader",
+     "'duration': '1s', 'cluster': {'nodes': 3, 'raft': {'persist_after_send': true}}, " LAN
+     "'disk': {'fsync': '20ms'}, 'timeline': [{'at': '0s', 'do': 'drop', 'kinds': "
+     "['vote_reply']}], "
+     "'continue_after': ['durable-before-claimed'], 'expect': {'safety': "
+     "'broken:durable-before-claimed'}",
+     "safety no-leader long-outage", "safety", 0},
     {"a fault that never fires is amber",
      "'duration': '10s', " ETCD LAN "'timeline': [" LED
      ", {'when': {'record': 'became_leader', 'count': 5}, 'do': 'crash', 'node': 'leader'}]",

@@ -283,7 +283,8 @@ static bool is_expected(const struct run *run, const char *metric)
 
 /* ---- no leader in the whole run ---- */
 
-/* Such a run shows nothing of elections, unless its scenario says that there is none. */
+/* Such a run shows nothing of elections, unless its scenario says that there is none, or was
+ * written to break a rule. */
 static bool nobody_led(struct run *run)
 {
     const struct term_begun *terms;
@@ -292,7 +293,7 @@ static bool nobody_led(struct run *run)
     for (uint32_t i = 0; i < count; i++)
         if (terms[i].leader)
             return false;
-    if (harms_have(run->account.expected, HARM_no_leader))
+    if (run->account.expected & (HARM_BIT(safety) | HARM_BIT(no_leader)))
         return false;
     if (run->liveness_holds && run->account.ran_on_ns) {
         snprintf(run->why, sizeof run->why,
