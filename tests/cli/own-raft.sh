@@ -109,6 +109,12 @@ library wrong "$(on_vote 'if (node->state.term > 1) _exit(0);')"
 expect "so is each run of a sweep in which it does so" 3 "$program" sweep scenarios/leader-crash.json --runs 20 \
     --backend "$folder/libwrong.so" --format json
 holds "  whoever ran it" said '"runs":.*20'
+plan late '{"duration": "2s", "cluster": {"nodes": 3}, "network": {"latency": "1ms"}, "timeline": [{"at": "1999ms", "do": "crash", "node": "leader"}]}'
+expect "if it does so only when a run goes on, the run is undecided" 6 env "ASAN_OPTIONS=$given_up" "$program" run \
+    "$folder/late.json" --backend "$folder/libwrong.so"
+tells "  and says so" "when the run went on after its end"
+expect "  and so are the runs of a sweep" 6 env "ASAN_OPTIONS=$given_up" "$program" sweep "$folder/late.json" --runs 3 --jobs 1 \
+    --backend "$folder/libwrong.so"
 library wrong 's/^static void reset_timer/__attribute__((constructor)) static void begin(void) { _exit(0); }\n&/'
 refused "a library that ends the process when it is loaded is refused" 'called _exit() while it was loaded' run \
     scenarios/leader-crash.json --backend "$folder/libwrong.so"
