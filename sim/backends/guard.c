@@ -46,6 +46,7 @@ struct guard {
     pid_t process;              /* whose clock runs */
     pid_t root;                 /* it rehearses all its runs, a worker the first */
     pid_t rehearsed;            /* the last process that did */
+    bool rehearses;             /* the latest run was rehearsed */
     bool copy, careful;         /* this is a copy; it looks around after each call */
     struct report *shared;      /* with a copy, while there is one */
     struct report report;       /* the last copy's */
@@ -309,13 +310,15 @@ const char *guard_try(struct guard *guard, void (*act)(void *context), void *con
     return try_copy(guard, call_once, &(struct attempt){guard, act, context});
 }
 
-void guard_rehearse(void (*run)(void *context), void *context)
+void guard_rehearse(void (*run)(void *context), void *context, bool goes_on)
 {
     struct guard *guard = guard_now();
     if (!guard || guard->copy)
         return;
+    guard->rehearses = guard->root == getpid() || guard->rehearsed != getpid() ||
+                       (guard->rehearses && (goes_on || guard->deadly));
     guard->deadly = 0;
-    if (guard->rehearsed == getpid() && guard->root != getpid())
+    if (!guard->rehearses)
         return;
     guard->rehearsed = getpid();
     const char *ended = try_copy(guard, run, context);
