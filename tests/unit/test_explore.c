@@ -196,7 +196,10 @@ START_TEST(ending_a_run_early_neither_hides_nor_invents_a_harm)
         memcpy(&trial, result.data, sizeof trial);
         swarm_read("swarm", schedule, &scenario);
         run_execute(whole, &scenario, scenario.seed, NULL);
-        if (trial.end <= EXPLORE_HARMED) {
+        /* A schedule that changes the members may heal no quorum, which is no finding. */
+        bool by_design =
+            whole->cluster->members_from && harms_have(whole->account.harms, HARM_no_leader);
+        if (trial.end <= EXPLORE_HARMED && !by_design) {
             ck_assert_msg((trial.harms & compared) == (whole->account.harms & compared),
                           "schedule %d: %x, but %x in the whole run", (int)seed, trial.harms,
                           whole->account.harms);

@@ -112,11 +112,13 @@ static bool only_broken_nodes_lag(const struct cluster_state *cluster, const str
            sign->count <= raft_set_count(&broken);
 }
 
-/* The majority that a schedule heals is one of the first members, and they may have changed. */
+/* The majority that a schedule heals is one of the first members, and they may have changed. A
+ * leader that works shows that a quorum is well all the same. */
 static bool heals_no_quorum(const struct cluster_state *cluster)
 {
     const struct deed *heal = fault_find(cluster, (struct fault_query){.effects = EFFECT(HEALS)});
-    return heal && cluster->members_from && !members_quorum(&cluster->members, &heal->hit);
+    return heal && !health_of(cluster)->serving && cluster->members_from &&
+           !members_quorum(&cluster->members, &heal->hit);
 }
 
 /* What a schedule causes on purpose is no finding: long outages and churn during its faults, the
