@@ -22,6 +22,12 @@
 #define BROKER_DIES_LATE                                                                           \
     "'duration': '20s', " KAFKA PRODUCER                                                           \
     "'timeline': [{'at': '18s', 'do': 'crash', 'node': 'partition-leader:t/0'}]"
+#define CHURN                                                                                      \
+    "'duration': '30s', 'cluster': {'nodes': 3, 'raft': {'preset': 'etcd-3.5', 'pre_vote': "       \
+    "false}}, " LAN "'timeline': [" LED ", {'at': '3s', 'do': 'isolate', 'node': 'n3'}]"
+#define ALL_DOWN_LATE                                                                              \
+    "'duration': '10s', " ETCD LAN                                                                 \
+    "'chaos': [{'every': '9900ms', 'do': 'crash', 'node': 'all', 'for': '20s'}]"
 #define REMOVED_LEADER                                                                             \
     "'cluster': {'nodes': 3, 'raft': {'preset': 'raft-rs-0.7'}}, 'timeline': [{'at': '6s', 'do': " \
     "'remove-node', 'node': 'leader'}]"
@@ -53,6 +59,26 @@ static const struct {
     {"a bound that holds without the harm admits nothing",
      QUORUM_LOST ", 'strict': true, 'expect': {'leaderless_ms': '>= 1ms', 'availability': '> 0.1'}",
      "no-leader long-outage", "", 1},
+    {"expecting an outage is not expecting to end in it",
+     QUORUM_LOST ", 'expect': {'liveness': 'holds', 'outage.count': '>= 1'}",
+     "no-leader long-outage", "", 6},
+    {"nor is a lower bound that an ordinary failover meets",
+     QUORUM_LOST ", 'strict': true, 'expect': {'outage.longest_ms': '>= 1s'}",
+     "no-leader long-outage", "", 1},
+    {"one beyond that is",
+     QUORUM_LOST ", 'strict': true, 'expect': {'outage.longest_ms': '>= 10s'}",
+     "no-leader long-outage", "no-leader long-outage", 0},
+    {"so is any on the outage at the end",
+     QUORUM_LOST ", 'strict': true, 'expect': {'outage.open_ms': '> 0ms'}", "no-leader long-outage",
+     "no-leader long-outage", 0},
+    {"a range says that the outage ends",
+     QUORUM_LOST ", 'expect': {'outage.longest_ms': ['>= 10s', '<= 20s']}", "no-leader long-outage",
+     "", 1},
+    {"a bound on another outage does not allow one that went on after the end",
+     ALL_DOWN_LATE ", 'strict': true, 'expect': {'startup.total_ms': '<= 5s'}", "no-leader", "", 1},
+    {"a bound that has measured all of it does",
+     ALL_DOWN_LATE ", 'strict': true, 'expect': {'outage.longest_ms': '<= 30s'}", "no-leader",
+     "no-leader", 0},
     {"a time that never ends misses its bound",
      QUORUM_LOST ", 'expect': {'outage.longest_ms': '<= 10min'}", "no-leader long-outage", "", 1},
     {"a bound beyond the limit is undecided",
@@ -85,6 +111,12 @@ static const struct {
      ", {'at': '2s', 'do': 'isolate', 'node': 'n3', 'for': '3s'}, {'at': '4s', 'do': 'crash', "
      "'node': ['n1', 'n2']}]",
      "data-lost no-leader clients-unserved long-outage", "", 0},
+    {"also if a limit stops the run while it goes on",
+     "'duration': '10s', 'max_events': 3000, " ETCD LAN
+     "'clients': [{'propose': {'every': '100ms'}}], 'timeline': [" LED
+     ", {'at': '2s', 'do': 'isolate', 'node': 'n3', 'for': '3s'}, {'at': '4s', 'do': 'crash', "
+     "'node': ['n1', 'n2']}]",
+     "data-lost no-leader clients-unserved long-outage", "", 0},
     {"so are records that a power failure takes",
      "'duration': '50s', " KAFKA PRODUCER "'timeline': [{'at': '20s', 'do': 'crash', 'node': "
      "['n1', 'n2', 'n3'], 'power': true, 'for': '1s'}]",
@@ -101,12 +133,28 @@ static const struct {
      "'timeline': [{'at': '15s', 'do': 'cut', 'from': 'partition-leader:t/0', 'to': ['n1', 'n2', "
      "'n3'], 'both': true}]",
      "partitions-down clients-unserved long-outage", "", 0},
+    {"a partition below its minimum in sync is broken without a producer too",
+     "'duration': '40s', " KAFKA "'timeline': [{'at': '5s', 'do': 'crash', 'node': ['n1', 'n2']}]",
+     "clients-unserved", "", 0},
+    {"but not while it only waits for one dead follower",
+     "'duration': '20s', " KAFKA "'timeline': [{'at': '18s', 'do': 'crash', 'node': 'n1'}]", "", "",
+     0},
     {"a client beside a dead node is not served",
      "'duration': '15s', " ETCD LAN
      "'clients': [{'propose': {'every': '200ms', 'ask': 'any'}, 'at': 'n2'}], 'timeline': [" LED
      ", {'at': '3s', 'do': 'crash', 'node': 'n2'}]",
      "clients-unserved", "", 0},
-    {"nor is one that only reads",
+    {"nor is one that stops sending just before the end",
+     "'duration': '15s', " ETCD LAN "'clients': [{'propose': {'every': '200ms', 'ask': 'any', "
+     "'until': '14s'}, 'at': 'n2'}], 'timeline': [" LED
+     ", {'at': '3s', 'do': 'crash', 'node': 'n2'}]",
+     "clients-unserved", "", 0},
+    {"unless the node has come back since",
+     "'duration': '15s', " ETCD LAN "'clients': [{'propose': {'every': '200ms', 'ask': 'any', "
+     "'until': '12s'}, 'at': 'n2'}], 'timeline': [" LED
+     ", {'at': '3s', 'do': 'crash', 'node': 'n2', 'for': '10s'}]",
+     "", "", 0},
+    {"a client that only reads is not served there either",
      "'duration': '15s', " ETCD LAN
      "'clients': [{'read': {'every': '200ms', 'ask': 'any'}, 'at': 'n2'}], 'timeline': [" LED
      ", {'at': '3s', 'do': 'crash', 'node': 'n2'}]",
@@ -121,6 +169,17 @@ static const struct {
      "'clients': [{'propose': {'every': '200ms'}}], 'timeline': [" LED
      ", {'at': '3s', 'do': 'drop', 'to': 'n3', 'kinds': ['append']}]",
      "followers-behind", "", 0},
+    {"also where other faults come and go up to the end",
+     "'duration': '15s', " ETCD LAN
+     "'clients': [{'propose': {'every': '200ms'}}], 'timeline': [" LED
+     ", {'at': '3s', 'do': 'drop', 'to': 'n3', 'kinds': ['append']}], "
+     "'chaos': [{'every': '1s', 'do': 'delay', 'add': '1ms', 'for': '100ms'}]",
+     "followers-behind", "", 0},
+    {"but not if its own fault ends just before the end",
+     "'duration': '15s', " ETCD LAN
+     "'clients': [{'propose': {'every': '200ms'}}], 'timeline': [" LED
+     ", {'at': '3s', 'do': 'drop', 'to': 'n3', 'kinds': ['append'], 'for': '11999ms'}]",
+     "", "", 0},
     {"an outage of many timeouts is long",
      "'duration': '30s', " ETCD LAN
      "'timeline': [{'at': '5s', 'do': 'crash', 'node': 'all', 'for': '10s'}]",
@@ -130,14 +189,22 @@ static const struct {
      "'strict': true, 'expect': {'outage.longest_ms': '<= 20s'}, 'timeline': [{'at': '5s', 'do': "
      "'crash', 'node': 'all', 'for': '10s'}]",
      "long-outage", "long-outage", 0},
-    {"a node that campaigns in vain churns terms",
-     "'duration': '30s', 'cluster': {'nodes': 3, 'raft': {'preset': 'etcd-3.5', 'pre_vote': "
-     "false}}, " LAN "'timeline': [" LED ", {'at': '3s', 'do': 'isolate', 'node': 'n3'}]",
-     "term-churn", "", 0},
+    {"a node that campaigns in vain churns terms", CHURN, "term-churn", "", 0},
+    {"expecting a leader does not allow that",
+     CHURN ", 'strict': true, 'expect': {'leaders.count': '>= 1'}", "term-churn", "", 1},
+    {"expecting many terms does", CHURN ", 'strict': true, 'expect': {'terms.begun': '>= 10'}",
+     "term-churn", "term-churn", 0},
     {"one term for each crash is no churn",
      "'duration': '60s', " ETCD LAN
      "'chaos': [{'every': '4s', 'until': '55s', 'do': 'crash', 'node': 'leader', 'for': '500ms'}]",
      "", "", 0},
+    {"a run that breaks the rule that it is to break needs no leader",
+     "'duration': '1s', 'cluster': {'nodes': 3, 'raft': {'persist_after_send': true}}, " LAN
+     "'disk': {'fsync': '20ms'}, 'timeline': [{'at': '0s', 'do': 'drop', 'kinds': "
+     "['vote_reply']}], "
+     "'continue_after': ['durable-before-claimed'], 'expect': {'safety': "
+     "'broken:durable-before-claimed'}",
+     "safety no-leader long-outage", "safety", 0},
     {"a fault that never fires is amber",
      "'duration': '10s', " ETCD LAN "'timeline': [" LED
      ", {'when': {'record': 'became_leader', 'count': 5}, 'do': 'crash', 'node': 'leader'}]",
@@ -146,10 +213,29 @@ static const struct {
      "'duration': '10s', " ETCD LAN "'timeline': [{'when': {'record': 'became_leader', 'count': "
      "5}, 'do': 'crash', 'node': 'leader'}]",
      "fault-not-fired", "", 6},
-    {"a run that its until ends does not go on",
+    {"a run that its until ends in an election does not go on",
+     "'duration': '10s', " ETCD LAN
+     "'until': {'record': 'crashed'}, 'timeline': [{'at': '5s', 'do': 'crash', 'node': 'leader'}], "
+     "'expect': {'liveness': 'holds'}",
+     "", "", 0},
+    {"one that it ends without a quorum is undecided",
      "'duration': '10s', " ETCD LAN
      "'until': {'record': 'crashed'}, 'timeline': [{'at': '5s', 'do': 'crash', 'node': 'all'}], "
      "'expect': {'liveness': 'holds'}",
+     "no-leader", "", 6},
+    {"many short outages are a long time without a leader",
+     "'duration': '60s', " ETCD LAN "'chaos': [{'every': '2200ms', 'until': '57s', 'do': 'crash', "
+     "'node': 'leader', 'for': '200ms'}]",
+     "long-outage", "", 0},
+    {"entries that a node skips are never applied",
+     "'duration': '10s', 'cluster': {'nodes': 3, 'raft': {'preset': 'raft-rs-0.7', "
+     "'discard_light_ready': true}}, " LAN "'disk': {'fsync': {'uniform': ['1ms', '40ms']}}, "
+     "'clients': [{'propose': {'every': '100ms'}}]",
+     "followers-behind", "", 0},
+    {"one failed request of a client that seldom writes is no harm",
+     "'duration': '41s', " ETCD LAN
+     "'clients': [{'propose': {'every': '14s', 'ask': 'any'}, 'at': 'n2'}], 'timeline': [" LED
+     ", {'at': '27s', 'do': 'crash', 'node': 'n2', 'for': '2s'}]",
      "", "", 0},
 };
 

@@ -5,9 +5,11 @@
 #include "sim/observe/measure/measure.h"
 
 /* Since when all commands, or all reads, of the client (from 1) have failed or wait; NS_MAX: its
- * last ones succeeded, or it has stopped sending and was served before. */
+ * last ones succeeded, or it has stopped sending and was served before. A client that stopped still
+ * waits if its requests had failed for more than `long_ns` under the faults that are in effect now.
+ */
 uint64_t client_waits_since_ns(const struct measures *measures, const struct cluster_state *cluster,
-                               uint32_t client);
+                               uint32_t client, uint64_t long_ns);
 /* When the client stops sending commands, records and reads; NS_MAX: never. */
 uint64_t client_stops_ns(const struct client_plan *plan);
 /* Has anything that it sent ever succeeded? */
@@ -15,9 +17,11 @@ bool client_was_served(const struct measures *measures, uint32_t client);
 
 /* Members that are connected to the leader and have not applied what they should have. */
 struct lag {
-    uint32_t count; /* 0: none */
-    uint32_t node;  /* the first; 0: no node at all has applied what the leader has committed */
-    uint64_t since_ns;
+    uint32_t count;     /* 0: none */
+    uint32_t node;      /* the first; 0: no node at all has applied what the leader has committed */
+    uint64_t since_ns;  /* at the earliest, when a fault last began or ended */
+    uint64_t before_ns; /* how long they had lagged by then */
+    bool skipped;       /* they threw entries away, and so never will */
 };
 
 struct lag followers_lag(const struct measures *measures, const struct cluster_state *cluster);

@@ -48,7 +48,7 @@ uint64_t account_largest_bound_ns(const struct run *run, enum harm_id id)
                     expectation->bounds[b].number > largest_ms && may_grow(run, expectation))
                     largest_ms = expectation->bounds[b].number;
         }
-    return largest_ms < (double)(NS_MAX / NS_PER_MS) ? (uint64_t)(largest_ms * NS_PER_MS) : NS_MAX;
+    return largest_ms * NS_PER_MS < (double)NS_MAX ? (uint64_t)(largest_ms * NS_PER_MS) : NS_MAX;
 }
 
 /* How much the harm adds to the metric of a finding. */
@@ -60,8 +60,26 @@ static double share_of(const struct harm_sign *sign, const struct bound *bound)
 static bool word_admits(const char *word, const struct expectation *expectation)
 {
     size_t key = strlen(expectation->metric);
-    return word && strncmp(word, expectation->metric, key) == 0 && word[key] == '=' &&
-           strncmp(word + key + 1, expectation->word, strlen(word + key + 1)) == 0;
+    if (!word || strncmp(word, expectation->metric, key) != 0 || word[key] != '=')
+        return false;
+    const char *value = &word[key + 1];
+    return strncmp(value, expectation->word, strlen(value)) == 0;
+}
+
+/* A lower bound that a healthy cluster meets too, such as "leaders.count": ">= 1", asks for no
+ * harm. Nor does a range ask for a state at the end: it says that the state ends. */
+static bool asks_for_more_than_usual(enum harm_id id, const struct harm_sign *sign,
+                                     const struct finding *finding)
+{
+    const struct harm *harm = harm_at(id);
+    const struct expectation *expectation = finding->expectation;
+    if (harm->kind == HARM_STATE && strcmp(harm->metric, expectation->text) == 0)
+        return true;
+    for (uint32_t i = 0; i < expectation->bound_count; i++)
+        if (account_bounds(id, expectation, &expectation->bounds[i]))
+            return false;
+    return finding->bound->number >=
+           (finding->bound->time ? value_ms(sign->limit_ns).number : (double)sign->limit_count);
 }
 
 /* Does the finding, which holds, demand the harm? */
@@ -86,17 +104,20 @@ static bool demands(const struct run *run, enum harm_id id, const struct finding
         return true;
     double without = finding->got.number - share_of(&run->account.signs[id], bound);
     return lists(by->high, expectation) && !is_upper(bound) &&
-           !bound_holds(bound, value_of(without > 0 ? without : 0));
+           !bound_holds(bound, value_of(without > 0 ? without : 0)) &&
+           asks_for_more_than_usual(id, &run->account.signs[id], finding);
 }
 
 /* Has the finding, which holds, seen all of the harm and found it small enough? */
 static bool tolerates(const struct run *run, enum harm_id id, const struct finding *finding)
 {
     const double rounding_ms = 1e-3;
+    struct harm_sign whole = run->account.signs[id];
+    whole.length_ns += run->account.lasted_on_ns[id];
     return finding->bound && is_upper(finding->bound) && !finding->at_least &&
            !harms_have(run->account.open, id) &&
            lists(harm_at(id)->counts_in, finding->expectation) &&
-           finding->got.number + rounding_ms >= share_of(&run->account.signs[id], finding->bound);
+           finding->got.number + rounding_ms >= share_of(&whole, finding->bound);
 }
 
 static uint32_t named_harms(const struct scenario *scenario)
@@ -146,13 +167,14 @@ void account_open(struct run *run)
 }
 
 /* A state that lasted at the run's end is a harm if it is long. If it is not known how long it is,
- * only a run that its own "until" has ended gets the benefit of the doubt. */
+ * only a run that its own "until" has ended gets the benefit of the doubt, and only if the cluster
+ * could end it. */
 static bool state_is_harm(const struct run *run, enum harm_id id)
 {
     const struct account *account = &run->account;
     const struct harm_sign *sign = &account->signs[id];
     uint64_t length_ns = sign->length_ns + account->lasted_on_ns[id];
-    bool in_doubt = harms_have(account->open, id) && run->end != RUN_UNTIL;
+    bool in_doubt = harms_have(account->open, id) && (run->end != RUN_UNTIL || sign->stuck);
     return length_ns > sign->limit_ns || (in_doubt && length_ns >= sign->ordinary_ns);
 }
 

@@ -12,7 +12,8 @@ static const struct catch_up *open_catch_up(const struct harm_view *view)
     return NULL;
 }
 
-/* A follower that needs snapshots is behind however briefly it has been. */
+/* A follower that needs snapshots is behind however briefly it has been. A lag counts from the last
+ * fault, which may have ended its cause; but one that was already long then is always followed. */
 static struct harm_sign find(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
@@ -24,10 +25,16 @@ static struct harm_sign find(const struct harm_view *view)
                                   .subject = catch_up->node};
     if (!lag.count)
         return (struct harm_sign){0};
+    if (lag.skipped)
+        return (struct harm_sign){.count = lag.count,
+                                  .length_ns = cluster->now_ns - lag.since_ns,
+                                  .subject = lag.node,
+                                  .stuck = true};
     return (struct harm_sign){.count = lag.count,
                               .length_ns = cluster->now_ns - lag.since_ns,
                               .subject = lag.node,
-                              .ordinary_ns = view->timeout_ns,
+                              .ordinary_ns =
+                                  lag.before_ns > view->timeout_ns ? 0 : view->timeout_ns,
                               .limit_ns = harm_failover_ns(view, false)};
 }
 
@@ -35,6 +42,13 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
 {
     if (open_catch_up(view)) {
         catch_up_text(view->cluster, open_catch_up(view), text);
+        return;
+    }
+    if (sign->stuck) {
+        text_add(text, "%s skipped committed entries instead of applying them",
+                 node_name(view->cluster, sign->subject));
+        if (sign->count > 1)
+            text_add(text, ", and so did %s more", short_count(sign->count - 1).text);
         return;
     }
     if (!sign->subject)
@@ -57,7 +71,7 @@ const struct harm harm_followers_behind = {
     .needs_for_all = KNOWS_LOGS, /* without them, only a snapshot that is not restored shows */
     .counts_in = "followers.lag_ms snapshots.catch_up_ms snapshots.delivery_ms",
     .admitted_by = {.zero = "entries.applied",
-                    .high = "followers.* snapshots.behind snapshots.catch_up_ms"},
+                    .high = "followers.* entries.discarded snapshots.behind snapshots.catch_up_ms"},
     .find = find,
     .text = say,
 };
