@@ -256,6 +256,15 @@ struct short_text short_count(uint64_t number)
     return result;
 }
 
+struct short_text short_counted(uint64_t number, const char *noun)
+{
+    struct short_text result;
+    must(strlen(noun) <= 10);
+    snprintf(result.text, sizeof result.text, "%.26s %.10s%s", short_count(number).text, noun,
+             number == 1 ? "" : "s");
+    return result;
+}
+
 static void drop_zeros(char *text)
 {
     size_t count = strlen(text);

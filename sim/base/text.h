@@ -47,6 +47,8 @@ struct short_text {
 
 /* 1234567 -> "1,234,567" */
 struct short_text short_count(uint64_t number);
+/* "1 run", "1,000 runs" */
+struct short_text short_counted(uint64_t number, const char *noun);
 /* A duration in the largest unit that keeps it exact enough: "150 ms", "1.5 s", "250 us", "2 h". */
 struct short_text short_duration(uint64_t ns);
 /* Simulated time in seconds, to the millisecond: "2.140 s". */

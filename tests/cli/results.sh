@@ -74,3 +74,11 @@ for first in = + - @ '\t' '\r'; do
     holds "a name that begins with $first stays text" rows "rows[0]['scenario'] == chr(39) + '${first}1,\"a\"'"
 done
 refused "an unknown format" "expected text, json or csv" sweep "$crash" --format tsv
+
+# ---- sentences that must not mislead ----
+
+singular() { never "\b1 (runs|seeds|pairs)\b"; }
+"$program" compare "$crash" --set cluster.raft.pre_vote=false --runs 1 >"$folder/out"
+holds "compare counts one seed in the singular" singular
+"$program" report "$folder/dead.json" --runs 1 --strict --out "$folder/one" >"$folder/out" 2>&1
+holds "and so does a report" singular

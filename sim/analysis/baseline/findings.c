@@ -77,7 +77,7 @@ static void add_change(const struct alarm *alarm, struct text *text)
             text_add(text, "95 %% interval: %+.1f to %+.1f %%; ",
                      floor(1000 * alarm->bounds.low) / 10, ceil(1000 * alarm->bounds.high) / 10);
     }
-    text_add(text, "%s pairs).", short_count(alarm->pairs).text);
+    text_add(text, "%s).", short_counted(alarm->pairs, "pair").text);
 }
 
 static void add_regression(const struct regression *found, struct text *text)

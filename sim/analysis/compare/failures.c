@@ -32,7 +32,7 @@ static uint32_t add_sides(const struct compare_report *report, enum verdict verd
         text_add(text, "%s under %s in %s", shown == UINT32_MAX ? words : ",",
                  side_name(report, side).text, short_count(failure.runs).text);
         if (shown == UINT32_MAX)
-            text_add(text, " of %s runs", short_count(runs->done).text);
+            text_add(text, " of %s", short_counted(runs->done, "run").text);
         if (verdict == VERDICT_SAFETY)
             text_add(text, " (%s)",
                      runs->sides[side].rule[0] ? runs->sides[side].rule : "as expected");
@@ -70,8 +70,8 @@ void compare_failures(const struct compare_report *report, struct doc *doc)
                  short_count(runs->lost).text, runs->lost_seed, runs->lost_why);
     uint64_t all = runs->last - runs->first + 1;
     if (runs->done < all)
-        text_add(doc_paragraph(doc, "", 0), "INCOMPLETE: %s of %s seeds%s",
-                 short_count(runs->done).text, short_count(all).text,
+        text_add(doc_paragraph(doc, "", 0), "INCOMPLETE: %s of %s%s", short_count(runs->done).text,
+                 short_counted(all, "seed").text,
                  runs->done + runs->lost < all ? ", interrupted" : "");
 }
 

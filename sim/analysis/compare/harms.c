@@ -306,8 +306,9 @@ void harm_change_text(const struct harm_comparison *comparison, uint32_t row, co
         add_missed(comparison, text);
     else if (change->runs[1] && !change->unexpected)
         text_add(text, " (expected)");
-    text_add(text, " in %s of %s runs, %s in %s", count_or_none(change->runs[1]).text,
-             short_count(comparison->seeds).text, before, count_or_none(change->runs[0]).text);
+    text_add(text, " in %s of %s, %s in %s", count_or_none(change->runs[1]).text,
+             short_counted(comparison->seeds, "run").text, before,
+             count_or_none(change->runs[0]).text);
     if (change->worth == WORTH_SAME ||
         change->runs[worse] >= change->runs[!worse] + change->against[worse] / 2 + 1)
         return;

@@ -100,8 +100,9 @@ void compare_markdown(const struct compare_report *report, FILE *out)
     doc_print(&doc, "\n");
     for (uint32_t side = 0; side < runs->side_count; side++)
         add_side(report, side, doc_text(&doc));
-    doc_print(&doc, "\n%s of %s seeds, each with the same faults, timeouts and delays.\n",
-              short_count(runs->done).text, short_count(runs->last - runs->first + 1).text);
+    doc_print(&doc, "\n%s of %s, each with the same faults, timeouts and delays.\n",
+              short_count(runs->done).text,
+              short_counted(runs->last - runs->first + 1, "seed").text);
     add_findings(report, &doc);
     compare_caveat(report, doc_paragraph(&doc, "", 0));
     untested_text(&report->variants[0].scenario, doc_paragraph(&doc, "", 0));

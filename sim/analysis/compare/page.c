@@ -71,8 +71,8 @@ void compare_settings(const struct compare_report *report, struct doc *doc)
         text_close(&words);
     }
     text_add(doc_paragraph(doc, "", 0),
-             "%s seeds, each under %s with the same faults, timeouts and delays",
-             short_count(first->seeds).text,
+             "%s, each under %s with the same faults, timeouts and delays",
+             short_counted(first->seeds, "seed").text,
              report->axis_count ? "every setting" : "A and under B");
     compare_caveat(report, doc_paragraph(doc, "", 0));
 }
@@ -167,8 +167,8 @@ static void print_moved(const struct comparison *c, struct doc *doc)
     double pairs = (double)c->all.pairs;
     if (!c->has_phases || c->all.pairs == 0)
         return;
-    text_add(text, "Mean change by phase, of %s pairs that ended on both sides: %+.1f ms =",
-             short_count(c->all.pairs).text, c->all.sum / pairs);
+    text_add(text, "Mean change by phase, of %s that ended on both sides: %+.1f ms =",
+             short_counted(c->all.pairs, "pair").text, c->all.sum / pairs);
     for (enum phase phase = 0; phase < PHASE_COUNT; phase++)
         if (phase != PHASE_NO_QUORUM || c->all.phases[phase] != 0)
             text_add(text, " %s %+.1f%s", phase_words(phase), c->all.phases[phase] / pairs,

@@ -109,8 +109,8 @@ static void print_found(const struct explore_report *report, struct doc *doc)
     if (failures > SHOWN_MAX)
         doc_print(doc, "  and %zu more causes: --format json has them all\n", failures - SHOWN_MAX);
     doc_print(doc, "Liveness could be judged in %s of %s schedule%s.\n",
-              counts->liveness_judged ? short_count(counts->liveness_judged).text : "none",
-              short_count(counts->schedules).text, counts->schedules == 1 ? "" : "s");
+              short_count(counts->liveness_judged).text, short_count(counts->schedules).text,
+              counts->schedules == 1 ? "" : "s");
 }
 
 /* A name with its count, on a new line if this one is full. */

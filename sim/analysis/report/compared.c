@@ -13,7 +13,7 @@ static void add_source(const struct study *study, const struct source *source, s
         sweep_read(&other, &source->columns, source->store, &source->range);
     struct text *name = doc_row(doc, text_of(&source->name));
     if (sweep->unsafe)
-        text_add(name, ": SAFETY BROKEN in %s runs", short_count(sweep->unsafe).text);
+        text_add(name, ": SAFETY BROKEN in %s", short_counted(sweep->unsafe, "run").text);
     doc_cell(doc, short_count(samples.all).text);
     struct samples all = {.count = (uint32_t)samples.count,
                           .unended = (uint32_t)(samples.all - samples.count),

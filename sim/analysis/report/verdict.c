@@ -43,17 +43,19 @@ static void add_expectations(const struct study *study, enum light light, struct
 {
     const struct sweep *sweep = &study->sweep;
     struct unmet unmet = sweep_unmet(&study->report);
-    struct short_text runs = short_count(sweep->runs);
+    struct short_text runs = short_counted(sweep->runs, "run");
     struct text failures = {0};
     add_failures(study, &failures);
     add_unmet(unmet.missed, "failed", words);
     add_unmet(unmet.in_doubt, "could not be judged", words);
     if (failures.count)
-        text_add(words, " Of %s runs %s.", runs.text, text_of(&failures));
+        text_add(words, " Of %s %s.", runs.text, text_of(&failures));
+    else if (sweep->runs == 1)
+        text_add(words, " The one run passed its checks.");
     else if (light != LIGHT_GREEN)
-        text_add(words, " All %s runs passed their checks.", runs.text);
+        text_add(words, " All %s passed their checks.", runs.text);
     else
-        text_add(words, " All %s runs were safe%s and passed their checks.", runs.text,
+        text_add(words, " All %s were safe%s and passed their checks.", runs.text,
                  sweep->live < sweep->runs ? "" : ", elected a leader when they could,");
     text_close(&failures);
 }
@@ -150,8 +152,9 @@ void part_expected(const struct leaf *leaf, struct doc *doc)
 {
     const struct study *study = leaf->study;
     const struct sweep *sweep = &study->sweep;
-    doc_print(doc, "<p>%s of %s runs passed their checks.</p>\n",
-              short_count(sweep->verdicts[VERDICT_PASS]).text, short_count(sweep->runs).text);
+    doc_print(doc, "<p>%s of %s passed their checks.</p>\n",
+              short_count(sweep->verdicts[VERDICT_PASS]).text,
+              short_counted(sweep->runs, "run").text);
     sweep_expected(&study->report, doc);
 }
 

@@ -141,7 +141,7 @@ void suite_markdown(const struct suite *suite, const struct suite_end *end, FILE
     uint32_t not_run = suite_count(suite, SUITE_NOT_RUN);
     uint32_t baselines = 0;
     add_title(suite, &doc);
-    doc_print(&doc, "\n%s runs in %s s, raftsim %s.", short_count(suite->ended).text,
+    doc_print(&doc, "\n%s in %s s, raftsim %s.", short_counted(suite->ended, "run").text,
               short_number(end->elapsed_s, 1).text, RAFTSIM_VERSION);
     if (not_run)
         doc_print(&doc, " Stopped early: %u scenarios were not run to their end.", not_run);

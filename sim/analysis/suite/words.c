@@ -81,14 +81,14 @@ static void add_seeds(const struct suite_case *one, const struct suite_failure *
                       struct text *text)
 {
     if (failure->source == SUITE_OF_BASELINE && failure->runs > 0)
-        text_add(text, "%s pairs", short_count(failure->runs).text);
+        text_add(text, "%s", short_counted(failure->runs, "pair").text);
     else if (failure->source == SUITE_OF_BASELINE)
         text_add(text, "baseline");
     else if (failure->source == SUITE_OF_SWEEP)
-        text_add(text, "%s seeds", short_count(one->seeds).text);
+        text_add(text, "%s", short_counted(one->seeds, "seed").text);
     else if (failure->runs > 0)
-        text_add(text, "%s of %s seeds", short_count(failure->runs).text,
-                 short_count(one->seeds).text);
+        text_add(text, "%s of %s", short_count(failure->runs).text,
+                 short_counted(one->seeds, "seed").text);
     else
         text_add(text, "seed %" PRIu64, failure->seed);
 }
@@ -102,7 +102,7 @@ void suite_seeds(const struct suite_case *one, struct text *text)
         return;
     }
     if (one->seeds > 0)
-        text_add(text, "%s seeds", short_count(one->seeds).text);
+        text_add(text, "%s", short_counted(one->seeds, "seed").text);
     else
         text_add(text, "seed %" PRIu64, one->scenario.seed);
     text_add(text, "%s", one->has_baseline ? ", baseline" : "");

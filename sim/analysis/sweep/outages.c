@@ -61,9 +61,8 @@ void sweep_lost_text(const struct sweep *sweep, struct text *text)
 
 static void partitions_text(const struct sweep *sweep, struct text *text)
 {
-    text_add(text,
-             "a partition could not acknowledge in %s of %s runs; the longest time of a run: ",
-             short_count(sweep->partition_outages).text, short_count(sweep->runs).text);
+    text_add(text, "a partition could not acknowledge in %s of %s; the longest time of a run: ",
+             short_count(sweep->partition_outages).text, short_counted(sweep->runs, "run").text);
     add_spread(text, sweep_find(sweep, "partition.longest_outage_ms"));
 }
 

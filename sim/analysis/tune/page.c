@@ -285,11 +285,11 @@ void tune_table(const struct tune *tune, struct doc *doc)
 void add_trouble(const struct tune *tune, struct text *text)
 {
     if (tune->broken)
-        text_add(text, "SAFETY BROKEN in %s runs: raftsim sweep finds the reason.",
-                 short_count(tune->broken).text);
+        text_add(text, "SAFETY BROKEN in %s: raftsim sweep finds the reason.",
+                 short_counted(tune->broken, "run").text);
     if (tune->lost)
-        text_add(text, "%sraftsim crashed on %s runs.", tune->broken ? " " : "",
-                 short_count(tune->lost).text);
+        text_add(text, "%sraftsim crashed on %s.", tune->broken ? " " : "",
+                 short_counted(tune->lost, "run").text);
 }
 
 void tune_warnings(const struct tune *tune, struct doc *doc)

@@ -143,8 +143,9 @@ static void print_saved(const struct job *job, const struct runs *runs, const ch
         printf("saved %s: seeds %s, %s\n", text_of(&shown), text_of(&seeds), metric);
         for (uint32_t row = 0; row < HARM_ROWS; row++)
             if (harms.rows[row].runs[1])
-                printf("    harm    %s in %s of %s runs\n", harm_row_title(row),
-                       short_count(harms.rows[row].runs[1]).text, short_count(harms.seeds).text);
+                printf("    harm    %s in %s of %s\n", harm_row_title(row),
+                       short_count(harms.rows[row].runs[1]).text,
+                       short_counted(harms.seeds, "run").text);
     }
     text_close(&seeds);
     text_close(&shown);
@@ -202,11 +203,12 @@ static void print_check(const struct job *job, const struct baseline_check *chec
     else if (judgement->worse_count > 0)
         printf("not ok  %s  WORSE than the baseline\n", name);
     else if (judgement->same_runs)
-        printf("%s %s  the same runs, %s seeds\n", ok, name, short_count(check->runs->done).text);
+        printf("%s %s  the same runs, %s\n", ok, name,
+               short_counted(check->runs->done, "seed").text);
     else
-        printf("%s %s  nothing is significantly worse by over %s %%, %s pairs\n", ok, name,
+        printf("%s %s  nothing is significantly worse by over %s %%, %s\n", ok, name,
                short_number(100 * job->given->tolerance, 2).text,
-               short_count(judgement->pairs).text);
+               short_counted(judgement->pairs, "pair").text);
     struct doc doc = doc_terminal();
     if (!is_broken(check->verdict))
         baseline_write_changes(check, &doc);
