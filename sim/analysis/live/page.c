@@ -137,12 +137,12 @@ static void add_table(const struct live_study *study, struct doc *doc)
 
 static void add_runs(const struct live_study *study, struct text *text)
 {
-    static const char *const words[VERDICT_COUNT] = {
-        [VERDICT_SAFETY] = "broke safety",
-        [VERDICT_LIVENESS] = "elected no leader although they could",
-        [VERDICT_EXPECTATION] = "missed an expectation",
-        [VERDICT_UNDECIDED] = "stayed undecided",
-        [VERDICT_PASS] = "passed"};
+    static const char *const words[VERDICT_COUNT] = {[VERDICT_SAFETY] = "broke safety",
+                                                     [VERDICT_LIVENESS] =
+                                                         "elected no leader although they could",
+                                                     [VERDICT_EXPECTATION] = "failed a check",
+                                                     [VERDICT_UNDECIDED] = "stayed undecided",
+                                                     [VERDICT_PASS] = "passed"};
     const char *gap = "Of the real runs, ";
     for (enum verdict verdict = VERDICT_PASS; verdict >= VERDICT_SAFETY; verdict--)
         if (study->verdicts[verdict]) {

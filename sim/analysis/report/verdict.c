@@ -19,12 +19,17 @@ static void add_failures(const struct study *study, struct text *text)
                  {VERDICT_LIVENESS, "elected no leader although a healthy quorum was connected"},
                  {VERDICT_EXPECTATION, "failed a check"},
                  {VERDICT_UNDECIDED, "could not be decided"}};
+    uint64_t harmed = sweep_failed_by_harm(&study->sweep);
     for (size_t i = 0; i < countof(kinds); i++) {
-        uint64_t runs = study->sweep.verdicts[kinds[i].verdict];
+        uint64_t runs = study->sweep.verdicts[kinds[i].verdict] -
+                        (kinds[i].verdict == VERDICT_EXPECTATION ? harmed : 0);
         if (runs > 0)
             text_add(text, "%s%s %s", text->count ? ", " : "", short_count(runs).text,
                      kinds[i].words);
     }
+    if (harmed)
+        text_add(text, "%s%s had an unexpected harm", text->count ? ", " : "",
+                 short_count(harmed).text);
 }
 
 static int status_of(const struct study *study)

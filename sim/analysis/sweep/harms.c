@@ -18,6 +18,15 @@ uint32_t sweep_unexpected_harms(const struct sweep *sweep)
     return harms;
 }
 
+uint64_t sweep_failed_by_harm(const struct sweep *sweep)
+{
+    uint64_t runs = 0;
+    for (size_t i = 0; i < sweep->group_count; i++)
+        if (sweep->groups[i].verdict == VERDICT_EXPECTATION && sweep->groups[i].harm < HARM_COUNT)
+            runs += sweep->groups[i].runs;
+    return runs;
+}
+
 enum light sweep_light(const struct sweep *sweep, int status)
 {
     return light_of(status == verdict_status(VERDICT_PASS),

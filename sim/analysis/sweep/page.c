@@ -140,16 +140,21 @@ static void print_headline(const struct sweep_report *report, struct doc *doc)
 
 static void print_counts(const struct sweep *sweep, struct doc *doc)
 {
+    uint64_t harmed = sweep_failed_by_harm(sweep);
     const struct {
         uint64_t runs;
         const char *words;
-    } counts[] = {{sweep->runs, sweep->runs == 1 ? "run" : "runs"},
-                  {sweep->runs - sweep->unsafe - sweep->verdicts[VERDICT_DIED], "safe"},
-                  {sweep->live, "live"},
-                  {sweep->verdicts[VERDICT_UNDECIDED], "undecided"},
-                  {sweep->verdicts[VERDICT_EXPECTATION], "failed a check"}};
+        bool if_any;
+    } counts[] = {{sweep->runs, sweep->runs == 1 ? "run" : "runs", false},
+                  {sweep->runs - sweep->unsafe - sweep->verdicts[VERDICT_DIED], "safe", false},
+                  {sweep->live, "live", false},
+                  {sweep->verdicts[VERDICT_UNDECIDED], "undecided", false},
+                  {sweep->verdicts[VERDICT_EXPECTATION] - harmed, "failed a check", false},
+                  {harmed, "had an unexpected harm", true}};
     doc_print(doc, "\n");
     for (size_t i = 0; i < countof(counts); i++) {
+        if (counts[i].if_any && !counts[i].runs)
+            continue;
         struct text item = {0};
         text_add(&item, "%s %s", short_count(counts[i].runs).text, counts[i].words);
         doc_item(doc, 0, i ? 3 : 0, text_of(&item));

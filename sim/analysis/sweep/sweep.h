@@ -144,6 +144,8 @@ int sweep_status(const struct sweep *sweep, const struct finding *findings, uint
 /* The harms that any run has, and those that any run has without expecting them. */
 uint32_t sweep_harms(const struct sweep *sweep);
 uint32_t sweep_unexpected_harms(const struct sweep *sweep);
+/* Strict runs that failed for an unexpected harm. */
+uint64_t sweep_failed_by_harm(const struct sweep *sweep);
 /* The colour of a sweep with that exit status. Without runs, or with unknown harms, it is amber. */
 enum light sweep_light(const struct sweep *sweep, int status);
 /* What follows "PASS" in amber, before sweep_harms_text: ", but " or ", but it fails as ..". */

@@ -96,6 +96,7 @@ static void add_checks(const struct run *run, struct text *text)
 {
     size_t rules = invariants_judging(run->scenario), checked = invariants_checking(run->cluster);
     bool broken = run->cluster->stream->judge.broken;
+    const struct finding *strict = NULL;
     uint32_t passed = 0;
     text_add(text, "%s", text->count ? "; " : "");
     if (!broken && checked < rules)
@@ -106,12 +107,20 @@ static void add_checks(const struct run *run, struct text *text)
         text_add(text, "live");
     else
         text_add(text, "liveness %s", run_liveness(run).text);
-    for (uint32_t i = 0; i < run->finding_count; i++)
+    for (uint32_t i = 0; i < run->finding_count; i++) {
         passed += run->findings[i].held;
-    if (run->finding_count)
-        text_add(text, ", %u of %u check%s passed", passed, run->finding_count,
-                 run->finding_count == 1 ? "" : "s");
-    else
+        if (expectation_is_strict(run->findings[i].expectation))
+            strict = &run->findings[i];
+    }
+    /* Who asked for a strict run wrote no check, so its failure is told and not counted. */
+    bool told = strict && (!strict->held || run->finding_count == 1);
+    uint32_t checks = run->finding_count - told;
+    if (checks)
+        text_add(text, ", %u of %s passed", passed, short_counted(checks, "check").text);
+    if (told)
+        text_add(text,
+                 strict->held ? ", no unexpected harm" : "; an unexpected harm fails a strict run");
+    else if (!checks)
         text_add(text, ", no other checks");
 }
 
