@@ -148,6 +148,7 @@ static void print_counts(const struct sweep *sweep, struct doc *doc)
     } counts[] = {{sweep->runs, sweep->runs == 1 ? "run" : "runs", false},
                   {sweep->runs - sweep->unsafe - sweep->verdicts[VERDICT_DIED], "safe", false},
                   {sweep->live, "live", false},
+                  {sweep->harms[HARM_data_lost].runs, "lost data", true},
                   {sweep->verdicts[VERDICT_UNDECIDED], "undecided", false},
                   {sweep->verdicts[VERDICT_EXPECTATION] - harmed, "failed a check", false},
                   {harmed, "had an unexpected harm", true}};

@@ -199,13 +199,13 @@ static void count_harms(struct harm_runs *counts, uint32_t harms, const struct r
     }
 }
 
-/* A cluster is not live if it ends in a broken state, or has lost data. */
+/* A cluster is not live if it ends in a broken state. */
 static bool has_lasting_harm(uint32_t harms)
 {
     for (uint32_t left = harms; left; left &= left - 1)
         if (harm_at(harms_gravest(left))->kind == HARM_STATE)
             return true;
-    return harms_have(harms, HARM_data_lost);
+    return false;
 }
 
 static void add_harms(struct sweep *sweep, const struct result *run)
