@@ -88,3 +88,9 @@ tells "as a sweep does" "0 failed a check 2 had an unexpected harm"
 "$program" run "$folder/dead.json" --strict >"$folder/out"
 tells "and a run" "an unexpected harm fails a strict run"
 holds "which counts no check that its file lacks" never "of 1 check"
+plan late '{"duration": "5s", "cluster": {"nodes": 3}, "timeline": [{"at": "4.99s", "do": "crash", "node": "leader"}]}'
+"$program" sweep "$folder/late.json" --runs 3 >"$folder/out"
+tells "a green sweep explains its failovers that had not ended" "PASS, and no run has a harm" "3 not ended" \
+    "3 runs ended during an election or a wait" "the cluster recovered"
+"$program" sweep "$folder/dead.json" --runs 3 >"$folder/out"
+holds "a cluster that stays down has not recovered" never recovered

@@ -215,6 +215,8 @@ static void add_harms(struct sweep *sweep, const struct result *run)
     sweep->live += !run->absent && run->verdict != VERDICT_UNDECIDED &&
                    (run->judged || result_met_until(run, sweep->scenario)) &&
                    !has_lasting_harm(run->harms);
+    sweep->recovered_late += run->open && run->harms_known && !has_lasting_harm(run->harms) &&
+                             !run->absent && run->simulated_ns >= sweep->scenario->duration_ns;
     if (!run->harms)
         return;
     count_harms(sweep->harms, run->harms, run);
