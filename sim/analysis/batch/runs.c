@@ -128,6 +128,7 @@ static void take_verdict(const struct run *run, struct judged *judged)
     judged->absent = run->liveness_absent;
     judged->account.harms = account->harms;
     judged->account.expected = account->expected;
+    judged->account.open = account_open_states(account);
     for (uint32_t left = account->open_at_end; left; left &= left - 1) {
         enum harm_id id = harms_gravest(left);
         uint64_t length_ns = account->signs[id].length_ns + account->lasted_on_ns[id];

@@ -273,6 +273,19 @@ static void add_what(struct text *text, const struct comparison *c)
     }
 }
 
+/* Runs of a side in which the metric is a time that was still growing at their end. */
+static uint64_t count_unended(const struct comparison *c, int which)
+{
+    const struct runs *runs = c->runs;
+    uint32_t states = harms_that_lengthen(metric_of(c));
+    uint64_t count = 0;
+    for (uint64_t job = 0; metric_of(c)->kind == METRIC_RUN && job <= runs->last - runs->first;
+         job++)
+        count += runs_has(runs, runs->first + job) &&
+                 runs->sides[c->sides[which]].facts[job].account.open & states;
+    return count;
+}
+
 /* What a reader of the verdict alone would get wrong. */
 static void add_notes(struct text *text, const struct comparison *c)
 {
@@ -281,6 +294,12 @@ static void add_notes(struct text *text, const struct comparison *c)
         text_add(text, " Under B, %s of %s runs end without a leader, under A %s.",
                  hits_of(unended, 1).text, short_count(unended->count[1]).text,
                  hits_of(unended, 0).text);
+    uint64_t open[2] = {count_unended(c, 0), count_unended(c, 1)};
+    if (open[0] + open[1])
+        text_add(
+            text,
+            " The time had not ended in %s under B and %s under A: those values are lower bounds.",
+            short_counted(open[1], "run").text, short_count(open[0]).text);
     if (c->tolerance.cold_start_ms > 0 && c->outage.name && c->outage.a.number == 0 &&
         c->outage.b.number == 0)
         text_add(text, " No leader is lost under A or B: the times are of the first election.");
