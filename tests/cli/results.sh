@@ -97,3 +97,4 @@ holds "a cluster that stays down has not recovered" never recovered
 "$program" compare "$folder/late.json" --set 'timeline[0].at=2s' --set 'timeline[0].node=all' --runs 3 \
     --both 'clients=[{"propose": {"every": "100ms"}}]' --both duration=8s --metric client.outage_ms >"$folder/out"
 tells "compare marks a wait that had not ended" "not ended in 3 runs under B and 0 under A: those values are lower bounds"
+holds "and names the runs that end without a leader so" said "^  ended without a leader  *0  *100"

@@ -64,7 +64,7 @@ static struct short_text amount_of(const struct alarm *alarm, double amount)
 /* "p99 +47.6 %, from 1.69 s to 2.5 s (95 % interval: +27.8 to +56.0 %; 1,000 pairs)." */
 static void add_change(const struct alarm *alarm, struct text *text)
 {
-    text_add(text, "%s", alarm->metric);
+    text_add(text, "%s", rate_title(alarm->metric));
     if (!alarm->statistic) {
         text_add(text, ": from %.2f %% to %.2f %% (", 100 * alarm->a, 100 * alarm->b);
     } else {

@@ -1,5 +1,6 @@
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/analysis/compare/compare.h"
 
@@ -143,11 +144,18 @@ bool rate_is_tolerated(const struct comparison *c, int row, double tolerance)
     return (row == RATE_TERMS || row == RATE_RISING) && !(fabs(b - a) > tolerance);
 }
 
+static const char UNENDED_NAME[] = "never elected";
+
+const char *rate_title(const char *name)
+{
+    return strcmp(name, UNENDED_NAME) == 0 ? "ended without a leader" : name;
+}
+
 void compare_rates(struct comparison *c)
 {
     static const char *const names[RATES] = {"took more than one term", "terms kept rising",
                                              "deposed a working leader", "safety broken",
-                                             "never elected"};
+                                             UNENDED_NAME};
     for (int i = 0; i < RATES; i++) {
         struct rate *rate = &c->rates[i];
         rate->name = names[i];

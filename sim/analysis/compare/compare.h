@@ -152,4 +152,7 @@ double compare_cold_start_ms(const struct scenario *plan);
 /* The default metric of partitions: "partition[crash].total_ms". False: none changed its leader. */
 bool compare_partition_failover(const struct scenario *plan, uint64_t seed, struct text *name);
 
+/* What pages call the rate that has this name in JSON. */
+const char *rate_title(const char *name);
+
 #endif

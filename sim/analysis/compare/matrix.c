@@ -145,8 +145,8 @@ static void print_rates_of(const struct compare_report *report, struct doc *doc)
             const struct rate *rate = &c->rates[i];
             if (rate->hits[1] > 0)
                 text_add(doc_paragraph(doc, "", 2), "%s: %s in %s of %s (A: %s)",
-                         side_name(report, side).text, rate->name, short_count(rate->hits[1]).text,
-                         short_counted(rate->count[1], "run").text,
+                         side_name(report, side).text, rate_title(rate->name),
+                         short_count(rate->hits[1]).text, short_counted(rate->count[1], "run").text,
                          short_count(rate->hits[0]).text);
         }
     }

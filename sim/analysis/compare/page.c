@@ -249,7 +249,7 @@ static void print_rates(const struct comparison *c, bool with_runs, struct doc *
         const struct rate *rate = &c->rates[i];
         if (rate->count[0] == 0 || rate->count[1] == 0)
             continue;
-        doc_row(doc, rate->name);
+        doc_row(doc, rate_title(rate->name));
         rate_cell(rate, 0, doc);
         rate_cell(rate, 1, doc);
         doc_cell(doc, rate->sure == WORTH_SAME ? "" : worth_name(rate->sure));
