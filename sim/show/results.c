@@ -260,15 +260,20 @@ void results_text(const struct results *results, enum result_kind kind, struct t
     }
 }
 
-/* A line that is too wide breaks after a semicolon, so that a number stays beside its noun. */
+/* A line that is too wide breaks after a semicolon or before "(n = ..)", so that a number stays
+ * beside its noun. */
 static void print_line(const char *label, const char *line, struct doc *doc)
 {
     size_t room = doc->columns > LABEL_COLUMN ? doc->columns - LABEL_COLUMN : 0;
     for (; *line; label = "") {
         size_t size = strlen(line);
+        const char *count = strstr(line, " (n = ");
         if (size > room)
             for (size_t at = 0; at < room; at++)
                 size = line[at] == ';' ? at + 1 : size;
+        if (size > room && count && (size_t)(count - line) <= room &&
+            (size_t)(strchr(count, ')') - line) >= room)
+            size = (size_t)(count - line);
         text_bytes(doc_paragraph(doc, label, LABEL_COLUMN), line, size);
         line += size + (line[size] == ' ');
     }

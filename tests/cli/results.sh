@@ -98,3 +98,5 @@ holds "a cluster that stays down has not recovered" never recovered
     --both 'clients=[{"propose": {"every": "100ms"}}]' --both duration=8s --metric client.outage_ms >"$folder/out"
 tells "compare marks a wait that had not ended" "not ended in 3 runs under B and 0 under A: those values are lower bounds"
 holds "and names the runs that end without a leader so" said "^  ended without a leader  *0  *100"
+"$program" sweep "$folder/late.json" --runs 100 >"$folder/out"
+holds "a wide result keeps its count on one line" said "(n = 100, 100 not ended)"
