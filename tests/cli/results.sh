@@ -94,7 +94,7 @@ tells "a green sweep explains its failovers that had not ended" "PASS, and no ru
     "3 runs ended during an election or a wait" "the cluster recovered"
 "$program" sweep "$folder/dead.json" --runs 3 >"$folder/out"
 holds "a cluster that stays down has not recovered" never recovered
-"$program" compare "$folder/late.json" --set 'timeline[0].at=2s' --set 'timeline[0].node=all' --runs 3 \
+"$program" compare "$folder/late.json" --set 'timeline[0].at=2s' --set 'timeline[0].node=["n1", "n2"]' --runs 3 \
     --both 'clients=[{"propose": {"every": "100ms"}}]' --both duration=8s --metric client.outage_ms >"$folder/out"
 tells "compare marks a wait that had not ended" "not ended in 3 runs under B and 0 under A: those values are lower bounds"
 holds "and names the runs that end without a leader so" said "^  ended without a leader  *0  *100"
