@@ -337,7 +337,8 @@ static void convergence_caption(const struct results *results, struct text *text
     const struct result_times *times = &leaders->convergence;
     text_add(text, "%s", subject(results, leaders));
     if (times->count)
-        text_add(text, "p50 of %s; longest %s", short_count(times->count).text,
+        text_add(text, "p50 of %s%s; longest %s", short_count(times->count).text,
+                 leaders == &results->raft ? ", cold starts included" : "",
                  result_time_text(times->longest).text);
     if (leaders->unconverged)
         text_add(text, "%s%s did not converge", times->count ? "; " : "",
