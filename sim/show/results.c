@@ -62,7 +62,7 @@ static void add_p99_and_longest(const struct result_times *times, struct text *t
 }
 
 /* "p50 1.13 s, p99 2.4 s, longest 3.1 s (n = 1,000)"; of one sample, "1.51 s". */
-static void add_times(const struct result_times *times, const char *note, struct text *text)
+static void add_times(const struct result_times *times, struct text *text)
 {
     if (times->count == 1) {
         text_add(text, "%s", result_time_text(times->longest).text);
@@ -73,7 +73,7 @@ static void add_times(const struct result_times *times, const char *note, struct
     text_add(text, " (n = %s", short_count(times->count).text);
     if (times->unended)
         text_add(text, ", %s not ended", short_count(times->unended).text);
-    text_add(text, "%s)", note);
+    text_add(text, ")");
 }
 
 /* ---- the lines of each result ---- */
@@ -103,13 +103,12 @@ static bool has_convergence(const struct leader_results *leaders)
     return leaders->convergence.count + leaders->unconverged > 0;
 }
 
-static void add_convergence(const struct leader_results *leaders, const char *note,
-                            struct text *text)
+static void add_convergence(const struct leader_results *leaders, struct text *text)
 {
     struct result_times times = leaders->convergence;
     times.p99.known = false;
     if (times.count)
-        add_times(&times, note, text);
+        add_times(&times, text);
     if (leaders->unconverged)
         text_add(text, "%s%s did not converge", times.count ? "; " : "",
                  short_count(leaders->unconverged).text);
@@ -131,13 +130,19 @@ static void convergence_lines(const struct results *results, struct lines *lines
 {
     const struct leader_results *partitions = &results->partitions, *raft = &results->raft;
     if (has_convergence(partitions))
-        add_convergence(partitions, "", add_line(lines, subject(results, partitions)));
+        add_convergence(partitions, add_line(lines, subject(results, partitions)));
     struct text *text = add_line(lines, subject(results, raft));
-    add_convergence(raft, results->topics ? "" : ", cold starts included", text);
+    text_add(text, "%s", results->only_cold_starts ? "cold start: " : "");
+    add_convergence(raft, text);
     if (results->followers_unseen && raft->convergence.count)
         text_add(text, ", to the first commit");
-    if (raft->elections.total)
-        add_first_term(results, add_line(lines, ""));
+    if (!raft->elections.total)
+        return;
+    text = add_line(lines, "");
+    if (results->cold_starts.count && !results->only_cold_starts)
+        text_add(text, "cold start %s%s; ", results->runs > 1 ? "p50 " : "",
+                 result_time_text(results->cold_starts.p50).text);
+    add_first_term(results, text);
 }
 
 static void add_partition_churn(const struct results *results, struct text *text)
@@ -190,7 +195,7 @@ static void cause_lines(const struct results *results, const struct leader_resul
         if (i < named) {
             struct text *text = add_line(lines, subject(results, leaders));
             text_add(text, "%s%s ", cause->name, results->topics ? "," : ":");
-            add_times(&cause->times, "", text);
+            add_times(&cause->times, text);
             continue;
         }
         others.count += cause->times.count;
@@ -338,7 +343,7 @@ static void convergence_caption(const struct results *results, struct text *text
     text_add(text, "%s", subject(results, leaders));
     if (times->count)
         text_add(text, "p50 of %s%s; longest %s", short_count(times->count).text,
-                 leaders == &results->raft ? ", cold starts included" : "",
+                 leaders == &results->raft && results->only_cold_starts ? " (cold start)" : "",
                  result_time_text(times->longest).text);
     if (leaders->unconverged)
         text_add(text, "%s%s did not converge", times->count ? "; " : "",

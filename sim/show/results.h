@@ -58,6 +58,10 @@ struct results {
     /* The runs cannot show when followers learn of a leader: convergence ends when it works. */
     bool followers_unseen;
     struct leader_results raft, partitions;
+    /* Cold starts and failovers take unlike times, and a median of both would describe neither. So
+     * raft.convergence is of the elections after a lost leader, or else the same as cold_starts. */
+    struct result_times cold_starts;
+    bool only_cold_starts;
     uint64_t first_term; /* those of raft.elections that took one term */
     struct result_count terms, failed_terms;
     /* Known only if every run lasted its whole duration, of at least a minute. */

@@ -25,7 +25,7 @@ struct results_tally {
     const struct scenario *scenario;
     struct results results; /* the counts */
     struct leaders raft, partitions;
-    struct times waits;
+    struct times cold_starts, waits;
     struct spool_file file;
     struct tallied_run run; /* the open one */
     bool has_until;
@@ -33,6 +33,7 @@ struct results_tally {
     uint64_t outage_ms, outage_rest_ns; /* sums of integers do not depend on the order */
     /* The last election of the open run, if not all followers had learnt of it; else NaN. */
     double unannounced_ms;
+    bool cold; /* the last election was the cold start's */
 };
 
 struct results_tally *results_tally_new(const struct scenario *scenario)
@@ -105,6 +106,11 @@ static void add_failover(struct results_tally *tally, struct leaders *leaders,
     leaders->unconverged += open;
 }
 
+static struct times *convergence_of(struct results_tally *tally, struct leaders *leaders)
+{
+    return leaders == &tally->raft && tally->cold ? &tally->cold_starts : &leaders->convergence;
+}
+
 /* False: not all learnt of the new leader. */
 static bool add_election(struct results_tally *tally, struct leaders *leaders,
                          const struct tallied_episode *episode, bool unseen)
@@ -115,8 +121,8 @@ static bool add_election(struct results_tally *tally, struct leaders *leaders,
     leaders->changes += episode->changed;
     leaders->unconverged += !converged;
     if (converged)
-        add_time(tally, &leaders->convergence, later ? episode->known_ms : episode->outage_ms,
-                 false);
+        add_time(tally, convergence_of(tally, leaders),
+                 later ? episode->known_ms : episode->outage_ms, false);
     return converged;
 }
 
@@ -124,7 +130,8 @@ void results_add_episode(struct results_tally *tally, const struct tallied_episo
 {
     bool open = episode->outcome == OUTCOME_OPEN;
     tally->unannounced_ms = NAN;
-    if (episode->cause == CAUSE_START)
+    tally->cold = episode->cause == CAUSE_START;
+    if (tally->cold)
         tally->raft.unconverged += open;
     else
         add_failover(tally, &tally->raft, episode, open);
@@ -164,7 +171,7 @@ void results_end_run(struct results_tally *tally)
         (!tally->scenario->duration_given ||
          tally->run.simulated_ns < tally->scenario->duration_ns)) {
         tally->raft.unconverged--;
-        add_time(tally, &tally->raft.convergence, tally->unannounced_ms, false);
+        add_time(tally, convergence_of(tally, &tally->raft), tally->unannounced_ms, false);
     }
     count_elections(tally, &tally->raft, &tally->results.raft);
     if (tally->results.topics)
@@ -311,12 +318,28 @@ static void finish_leaders(struct results_tally *tally, struct leaders *leaders,
     qsort(results->failover, results->cause_count, sizeof *results->failover, by_importance);
 }
 
+/* A client that does not wait for answers is seen only when its command reaches a running node. So
+ * a wait far below the longest outage is only a lower bound. */
+static void doubt_waits(const struct scenario *scenario, struct results *results)
+{
+    for (uint32_t i = 0; !scenario->any_calls && !results->topics && i < results->raft.cause_count;
+         i++)
+        if (2 * results->waits.longest.ms < results->raft.failover[i].times.longest.ms)
+            results->waits.p50.at_least = results->waits.longest.at_least =
+                results->waits.count > 0;
+}
+
 struct results results_finish(struct results_tally *tally)
 {
     struct results results = tally->results;
     finish_leaders(tally, &tally->raft, &results.raft);
     finish_leaders(tally, &tally->partitions, &results.partitions);
+    results.cold_starts = finish_times(tally, &tally->cold_starts);
+    results.only_cold_starts = !results.raft.convergence.count && results.cold_starts.count;
+    if (results.only_cold_starts)
+        results.raft.convergence = results.cold_starts;
     results.waits = finish_times(tally, &tally->waits);
+    doubt_waits(tally->scenario, &results);
     if (tally->whole_runs && results.runs) {
         double all_ms = value_ms(tally->scenario->duration_ns).number * (double)results.runs;
         double outage_ms = (double)tally->outage_ms + value_ms(tally->outage_rest_ns).number;

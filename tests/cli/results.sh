@@ -44,6 +44,11 @@ holds "so is the wait of a producer" said "producers waited at least 1[67]"
 "$program" run scenarios/split-vote.json >"$folder/out"
 tells "the settings are the cluster's, not those of an override" "(election 150-300 ms, heartbeat 50 ms; other settings on n1)"
 
+plan away '{"duration": "8s", "cluster": {"nodes": 3}, "clients": [{"propose": {"every": "100ms"}}],
+  "timeline": [{"at": "2s", "do": "crash", "node": "all", "for": "4s"}]}'
+"$program" run "$folder/away.json" >"$folder/out"
+tells "a wait that was not seen while all nodes were down is a lower bound" "clients waited at least"
+
 # ---- CSV ----
 
 rows() { python3 -c "import csv, sys; rows = list(csv.DictReader(open('$folder/out', newline=''), strict=True)); sys.exit(not ($1))"; }
@@ -82,7 +87,7 @@ singular() { never "\b1 (runs|seeds|pairs)\b"; }
 holds "compare counts one seed in the singular" singular
 "$program" report "$folder/dead.json" --runs 1 --strict --out "$folder/one" >"$folder/out" 2>&1
 holds "and so does a report" singular
-holds "whose tile says what convergence counts" grep -q "p50 of 1, cold starts included" "$folder/one/index.html"
+holds "whose tile says what convergence counts" grep -q "p50 of 1 (cold start)" "$folder/one/index.html"
 tells "which calls the failure of a strict run a harm" "1 had an unexpected harm"
 "$program" sweep "$folder/dead.json" --runs 2 --strict >"$folder/out"
 tells "as a sweep does" "0 failed a check 2 had an unexpected harm"

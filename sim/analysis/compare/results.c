@@ -66,9 +66,14 @@ static void convergence_rows(struct beside *table, bool partitions)
 {
     const struct leader_results *sides[2] = {leaders_of(table, 0, partitions),
                                              leaders_of(table, 1, partitions)};
-    begin_row(table, has_topics(table) ? subject_of(table, partitions) : "all follow a leader");
-    for (int side = 0; side < 2; side++)
-        times_cell(&sides[side]->convergence, table->doc);
+    bool both_cold = table->sides[0]->only_cold_starts && table->sides[1]->only_cold_starts;
+    begin_row(table, has_topics(table) ? subject_of(table, partitions)
+                     : both_cold       ? "cold start"
+                                       : "after a lost leader");
+    for (int side = 0; side < 2; side++) {
+        bool unlike = !partitions && !both_cold && table->sides[side]->only_cold_starts;
+        times_cell(unlike ? &(struct result_times){0} : &sides[side]->convergence, table->doc);
+    }
     if (sides[0]->unconverged + sides[1]->unconverged == 0)
         return;
     begin_row(table, "did not converge");

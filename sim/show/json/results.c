@@ -55,6 +55,7 @@ void tree_add_results(cJSON *parent, const struct results *results)
     cJSON *all = cJSON_AddObjectToObject(parent, "results");
     add_leaders(all, &results->raft, results->runs);
     cJSON *object = cJSON_GetObjectItemCaseSensitive(all, "convergence");
+    add_times(cJSON_AddObjectToObject(object, "cold_start"), &results->cold_starts);
     cJSON_AddBoolToObject(object, "followers_seen", !results->followers_unseen);
     tree_add_count(object, "won_in_first_term", results->first_term);
     tree_add_value(object, "first_term_share",

@@ -153,7 +153,7 @@ def count(each_run):
 def of_leaders(runs, which):
     elections = [e for run in runs for e in run[which]]
     causes = {e.cause for e in elections} - {"start"}
-    return {"convergence": {**times(e.converged for e in elections), "not_converged": 0},
+    return {"convergence": {**times(e.converged for e in elections if e.cause != "start" or not causes), "not_converged": 0},
             "term_churn": {"elections": count([len(run[which]) for run in runs]),
                            "leader_changes": count([sum(e.changed for e in run[which]) for run in runs])},
             "failover": {"causes": {c: times(e.failover for e in elections if e.cause == c) for c in causes}}}
@@ -163,6 +163,7 @@ def results(runs):
     found = of_leaders(runs, "raft")
     all_ns, long_enough = sum(run["ns"] for run in runs), runs[0]["ns"] >= 60e9
     elections = [e for run in runs for e in run["raft"]]
+    found["convergence"]["cold_start"] = times(e.converged for e in elections if e.cause == "start")
     found["convergence"]["won_in_first_term"] = sum(e.first_term for e in elections)
     found["term_churn"].update(terms=count([run["terms"] for run in runs]), failed_terms=count([run["failed"] for run in runs]),
                                terms_per_minute=sum(run["terms"] for run in runs) * 60e9 / all_ns if long_enough else None)
@@ -205,7 +206,7 @@ def phrases(found, runs):
     lead = found.get("partitions", found)
     yield "PASS"
     yield f"Convergence {'partitions: ' * topics}{times_words(lead['convergence'])}"
-    yield raft + times_words(found["convergence"])
+    yield raft + "cold start: " * (not found["failover"]["causes"]) + times_words(found["convergence"])
     share = 100 * first / won
     yield f"{first} of {won} election" if runs == 1 else f"{mean_words(share) if share < 10 else round(share)} % of elections"
     yield f"Term churn {'partitions: ' * topics}" + mean_words((lead["term_churn"]["leader_changes"] if topics else churn["terms"])["mean"])
