@@ -104,7 +104,7 @@ def runs():
     wanted = metrics["produce.stall_ms" if "partitions" in results else name]
     same(max(ms for _, ms in dots), wanted["max"])
     same(sum(ms for _, ms in dots) / len(dots), wanted["mean"])
-    pictures = sorted(int(re.search(r"seed(\d+)", path.name)[1]) for path in (folder / "runs").iterdir())
+    pictures = sorted(int(re.findall(r"seed(\d+)", path.name)[0]) for path in (folder / "runs").iterdir())
     assert [seed for seed, _ in series["has a picture"]] == pictures
 
 

@@ -33,10 +33,14 @@ def cut_links(item):
 
 def raft_elections(records):
     voters = scenario["cluster"].get("controllers") or {r["node"] for r in records if r["record"] == "started"}
-    running, cut, terms, follows = set(), set(), collections.Counter(), {}
+    running = set()
+    cut: set = set()
+    terms: dict = collections.Counter()
+    follows: dict = {}
     leader, term = None, 0  # the last leader that worked
-    lost = (0, "start")  # None while it works
-    won, open_elections, done = {}, {}, []
+    lost: tuple | None = (0, "start")  # None while it works
+    won, done = {}, []
+    open_elections: dict = {}
     for r in records:
         kind, node, now = r["record"], r["node"], r["at_ns"]
         if kind == "started":
@@ -78,7 +82,8 @@ def raft_elections(records):
 
 
 def partition_elections(records):
-    running, applied, lost, open_elections, done = set(), {}, {}, {}, []
+    running, applied, lost, done = set(), {}, {}, []
+    open_elections: dict = {}
     for r in records:
         kind, node, now, partition = r["record"], r["node"], r["at_ns"], r.get("partition")
         if kind == "started":
@@ -104,7 +109,8 @@ def partition_elections(records):
 
 
 def producer_wait(records):
-    waiting, since, longest = collections.Counter(), {}, 0
+    waiting: dict = collections.Counter()
+    since, longest = {}, 0
     for r in records:
         if r["record"] == "produced":
             if not waiting[r["partition"]]:
@@ -119,7 +125,8 @@ def producer_wait(records):
 
 def client_wait(records):
     """There is one client, so every entry is its command, except a new leader's empty one."""
-    since, longest, committed, empty = None, None, 0, set()
+    since, longest, committed = None, None, 0
+    empty: set = set()
     for r in records:
         if r["record"] == "proposed" and since is None:
             since = r["at_ns"]
