@@ -32,3 +32,11 @@ plan gap '{"duration": "10s", "cluster": {"nodes": 3}, "network": {"latency": "2
     {"at": "4s", "do": "delay", "kinds": ["replicate"], "add": "2s", "for": "1s"},
     {"at": "5s", "do": "produce-stop", "topic": "t", "for": "3s"}, {"at": "5.1s", "do": "elect", "topic": "t", "partition": 0}]}'
 expect "a leader under Chronik's rules replicates a log that has a gap" 3 "$program" run "$folder/gap.json"
+plan lease '{"cluster": {"nodes": 3, "voters": 1, "raft": {"preset": "openshift-slower", "read": "lease"}},
+  "topics": [{"name": "t1", "partitions": 1}], "elector": {"rules": "chronik-2.2.3"},
+  "clients": [{"produce": {"topic": "t1", "every": {"exponential": "791.663ms"}}},
+    {"produce": {"topic": "t1", "every": {"uniform": ["823.436ms", "2650.627ms"]}, "acks": "1"}},
+    {"produce": {"topic": "t1", "every": {"uniform": ["651.636ms", "1929.289ms"]}}}]}'
+expect "a lost record is explained while lease reads are on and Raft has no leader" 0 \
+    "$program" explain "$folder/lease.json"
+tells "and the explanation names the rule" "read-never-lost" "1 acknowledged record was lost"

@@ -286,12 +286,15 @@ static void read_text(const struct explain *explain, struct text *text)
     uint32_t node = raft_set_next(&cluster->stream->judge.nodes, 0),
              leader = cluster_leader(cluster);
     enum raft_read_way way = node ? cluster->nodes[node]->options.read : RAFT_READ_INDEX;
-    if (strncmp(cluster->stream->judge.rule, "read", 4) != 0 || way == RAFT_READ_INDEX)
+    const char *rule = cluster->stream->judge.rule;
+    /* "read-never-lost" is about the records of a partition, which no Raft read returns. */
+    if (strncmp(rule, "read", 4) != 0 || strcmp(rule, "read-never-lost") == 0 ||
+        way == RAFT_READ_INDEX)
         return;
     if (way == RAFT_READ_LOCAL)
         text_add(text, "%s answered from what it had applied, and asked no other node. ",
                  name_of(explain, node));
-    else if (leader != node)
+    else if (leader && leader != node)
         text_add(text,
                  "%s answered by its lease as the leader of term %" PRIu64
                  ", though %s had led term %" PRIu64 " since %s. ",
