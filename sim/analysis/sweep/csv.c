@@ -101,8 +101,9 @@ static void write_row(void *context, const struct bytes *packed)
 void sweep_csv(const struct columns *columns, struct store *store, const struct seed_range *range,
                FILE *out)
 {
-    struct writing writing = {
-        .csv = {out}, .columns = columns, .largest = allocate(metric_count(), sizeof(double))};
+    struct writing writing = {.csv = {.out = out},
+                              .columns = columns,
+                              .largest = allocate(metric_count(), sizeof(double))};
     struct text where = {0};
     write_titles(&writing.csv, columns);
     store_each_run(store, range_where(range, &where), write_row, &writing);
