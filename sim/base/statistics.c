@@ -80,6 +80,24 @@ static void scatter(const double *from, double *to, size_t count, size_t *places
     }
 }
 
+/* Many metrics count terms or votes, and such small whole numbers need only one pass. False: there
+ * is another number; the items are as they were, and `counts` is all 0 again. */
+static bool sort_counts(double *items, size_t count, size_t *counts)
+{
+    for (size_t i = 0; i < count; i++) {
+        /* A negative number, also -0, has greater bits than the limit. */
+        if (load(&items[i]) >= load(&(double){DIGIT_VALUES}) || items[i] > (int)items[i]) {
+            memset(counts, 0, DIGIT_VALUES * sizeof *counts);
+            return false;
+        }
+        counts[(int)items[i]]++;
+    }
+    for (size_t value = 0, at = 0; at < count; value++)
+        for (size_t end = at + counts[value]; at < end; at++)
+            items[at] = (int)value;
+    return true;
+}
+
 void statistics_sort(double *items, size_t count)
 {
     if (count <= FEW) {
@@ -87,6 +105,10 @@ void statistics_sort(double *items, size_t count)
         return;
     }
     size_t(*digits)[DIGIT_VALUES] = allocate(DIGITS, sizeof *digits);
+    if (sort_counts(items, count, digits[0])) {
+        free(digits);
+        return;
+    }
     double *room = allocate(count, sizeof *room);
     double *from = items, *to = room;
     count_digits(items, count, digits);

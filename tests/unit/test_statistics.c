@@ -172,6 +172,22 @@ START_TEST(any_numbers_are_sorted_as_qsort_sorts_them)
 }
 END_TEST
 
+START_TEST(small_whole_numbers_are_sorted_with_any_other_number_among_them)
+{
+    enum { COUNT = 300 };
+    static const double others[] = {0, 2047, 2048, 0.5, -0.0, -1, 1e300, INFINITY};
+    for (size_t i = 0; i < countof(others); i++) {
+        double items[COUNT], wanted[COUNT];
+        for (size_t at = 0; at < COUNT; at++)
+            items[at] = wanted[at] = at == COUNT - 2 ? others[i] : (double)(chance_mix(at) % 9);
+        statistics_sort(items, COUNT);
+        qsort(wanted, COUNT, sizeof *wanted, ascending);
+        for (size_t at = 0; at < COUNT; at++)
+            ck_assert(items[at] == wanted[at]);
+    }
+}
+END_TEST
+
 /* Uniform samples: how often the interval misses what it is of. */
 START_TEST(the_selected_item_is_that_of_the_sorted_ones)
 {
@@ -220,6 +236,7 @@ Suite *suite_statistics(void)
     tcase_add_test(each, a_count_has_garwoods_interval_also_when_nothing_was_seen);
     tcase_add_test(each, students_t_is_that_of_the_tables);
     tcase_add_test(each, any_numbers_are_sorted_as_qsort_sorts_them);
+    tcase_add_test(each, small_whole_numbers_are_sorted_with_any_other_number_among_them);
     tcase_add_test(each, the_selected_item_is_that_of_the_sorted_ones);
     tcase_add_test(each, an_interval_of_a_quantile_holds_it_in_95_of_100_samples);
     suite_add_tcase(suite, each);

@@ -221,7 +221,7 @@ void columns_pack(const struct columns *columns, struct run *run, struct bytes *
     for (uint32_t i = 0; i < stream->damage_count; i++)
         text_add(&later, "%s%s", i ? " " : "", stream->damage[i].rule);
     for (uint32_t c = 0; c < columns->run_count; c++)
-        columns->values[c] = number_of(measure_value(run->measures, &columns->run[c].ref, 0));
+        columns->values[c] = number_of(measure_whole_run(run->measures, &columns->run[c].ref));
     struct result result = {.seed = run->seed,
                             .trace_hash = run->trace_hash,
                             .events = run->events,

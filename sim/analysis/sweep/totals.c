@@ -143,8 +143,9 @@ static void add_run(struct totals *totals, const struct result *run)
     sweep->hash += chance_mix(run->trace_hash ^ chance_mix(run->seed));
     totals->whole_ms += run->simulated_ns / NS_PER_MS;
     totals->rest_ns += run->simulated_ns % NS_PER_MS;
-    for (uint32_t i = 0; i < pools->count; i++)
-        spool_add(&pools->items[i].values, &totals->file, run->values[i]);
+    const double *value = run->values;
+    for (struct pool *pool = pools->items, *end = pool + pools->count; pool < end; pool++)
+        spool_add(&pool->values, &totals->file, *value++);
     if (run->open)
         add_cut_short(totals, run);
     if (totals->at.partition_longest < pools->count &&

@@ -281,19 +281,32 @@ bool measure_is_seen(const struct measures *measures, const struct metric_ref *r
                              (of_start ? KNOWS_START : 0));
 }
 
-struct value measure_value(struct measures *measures, const struct metric_ref *ref, uint32_t window)
+static inline struct value run_value(struct measures *measures, const struct metric_ref *ref,
+                                     const struct period *period)
 {
     const struct family *family = family_at(ref->family);
+    if (!family_takes_part(family, measures) || !measure_is_seen(measures, ref))
+        return (struct value){0};
+    return family->value(measures->states[ref->family], measures, ref->row, period);
+}
+
+struct value measure_value(struct measures *measures, const struct metric_ref *ref, uint32_t window)
+{
     struct period period = period_of(measures, window);
     if (ref->metric->kind != METRIC_RUN) {
         struct samples samples = measure_samples(measures, ref, window);
         return sample_statistic(&samples, NULL);
     }
     /* A window that the run did not reach has no value, not even 0. */
-    if (!family_takes_part(family, measures) || !measure_is_seen(measures, ref) ||
-        (window > 0 && period.from_ns >= measures->end_ns))
+    if (window > 0 && period.from_ns >= measures->end_ns)
         return (struct value){0};
-    return family->value(measures->states[ref->family], measures, ref->row, &period);
+    return run_value(measures, ref, &period);
+}
+
+struct value measure_whole_run(struct measures *measures, const struct metric_ref *ref)
+{
+    struct period period = period_of(measures, 0);
+    return run_value(measures, ref, &period);
 }
 
 static int ascending(const void *a, const void *b)

@@ -226,6 +226,9 @@ bool measure_is_seen(const struct measures *measures, const struct metric_ref *r
  * windows in which it began; a metric with one value a run has one sample, or none. */
 struct value measure_value(struct measures *measures, const struct metric_ref *ref,
                            uint32_t window);
+/* The same for a metric of the kind METRIC_RUN and no window, in fewer instructions: a sweep asks
+ * it for every metric of every run. */
+struct value measure_whole_run(struct measures *measures, const struct metric_ref *ref);
 struct samples measure_samples(struct measures *measures, const struct metric_ref *ref,
                                uint32_t window);
 /* "min", "max", "mean", "p1" .. "p999", "count", "first", "last" of samples; NULL: max. A quantile
