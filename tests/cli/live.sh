@@ -35,8 +35,8 @@ impossible() # name, sentence, keys, flags ...
 refused "a limit on events, which real processes would ignore" "only the simulated runs" \
     live leader-crash --max-events 20
 impossible "an action that cannot be done is refused with its line" \
-    'impossible.json:3:27: $.timeline[0].do: live cannot do "disk-stall"' \
-    '"timeline": [{"at": "1s", "do": "disk-stall", "node": "n1", "for": "1s"}]'
+    'impossible.json:3:27: $.timeline[0].do: live cannot do "disk-full"' \
+    '"timeline": [{"at": "1s", "do": "disk-full", "node": "n1", "for": "1s"}]'
 impossible "so is one of chaos" '$.chaos[0].do: live cannot do "duplicate"' \
     '"timeline": [{"at": "1s", "do": "heal"}], "chaos": [{"every": "1s", "do": "duplicate", "for": "1s"}]'
 impossible "a loss of single kinds of message is refused" '$.timeline[0].kinds: a real link' \
@@ -45,8 +45,6 @@ impossible "reads are refused" '$.clients[0].read: live clients only write' '"cl
 impossible "topics need Kafka" "builtin has no topics" '"topics": [{"name": "t", "partitions": 1}]'
 impossible "a server cannot be told to campaign" 'cannot do "campaign" to etcd' \
     '"timeline": [{"at": "1s", "do": "campaign", "node": "n1"}]' "${etcd[@]}" "etcd=$folder/idle"
-impossible "a server's slow disk is refused" '$.disk.fsync: live cannot slow' '"disk": {"fsync": "200ms"}' \
-    "${etcd[@]}" "etcd=$folder/idle"
 impossible "a preset of another system is refused at its line" 'impossible.json:1:54: $.cluster.raft.preset' \
     '"seed": 1' --server "etcd=$folder/idle"
 impossible "options that a server comes back with are checked too" '$.timeline[0].set.check_quorum' \

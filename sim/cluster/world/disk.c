@@ -384,6 +384,8 @@ void disk_changed(struct world *world, uint32_t id)
 {
     struct node *node = &world->nodes[id];
     struct disk *disk = &node->state.disk;
+    if (world->processes) /* their driver looks at the deeds itself */
+        return;
     if (disk->lies > 0 && disk->count > 0) {
         lie_of_pending(world, node);
     } else if (disk->overdue && disk->stalls == 0) {
@@ -524,6 +526,16 @@ void disk_synced(struct world *world, struct node *node, uint64_t ticket)
         disk_told(disk);
         emit_write(world, node, RECORD_DURABLE, &write);
     }
+}
+
+uint64_t disk_waits(struct world *world, struct node *node, uint64_t since_ns)
+{
+    uint64_t hangs_ns = since_ns == NS_MAX ? NS_MAX : since_ns + world->state.shortest_timeout_ns;
+    bool hung = hangs_ns <= world->state.now_ns;
+    if (hung && !node->state.disk.hung)
+        node->state.disk.began_ns = since_ns;
+    say_hung(world, node, hung);
+    return hung ? NS_MAX : hangs_ns;
 }
 
 void disk_found(struct disk *disk, const struct raft_write *file)

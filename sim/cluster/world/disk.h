@@ -45,5 +45,8 @@ void disk_share(struct disk *disk, struct raft_ledger *ledger, uint64_t index);
 void disk_requested(struct world *world, struct node *node, const struct raft_write *write);
 void disk_synced(struct world *world, struct node *node, uint64_t ticket);
 void disk_found(struct disk *disk, const struct raft_write *file);
+/* Its oldest sync has waited since then; NS_MAX: none waits. Returns when that one will count as
+ * hung, or NS_MAX. */
+uint64_t disk_waits(struct world *world, struct node *node, uint64_t since_ns);
 
 #endif

@@ -311,6 +311,14 @@ void node_wipe(struct world *world, uint32_t id)
         world->broker_hooks->wipe(world, id);
 }
 
+/* A real process waits by itself, so the world has not held it. */
+static bool waits_for_disk(const struct world *world, const struct node *node)
+{
+    return world->processes
+               ? sync_blocks_of(world->state.scenario, &node->state.host) != SYNC_BLOCKS_WRITES
+               : node->state.disk.holds_node || node->state.blocked;
+}
+
 /* Since when a write or a step has held the node; NS_MAX: neither does. */
 static uint64_t hung_since_ns(const struct world *world, const struct node *node)
 {
@@ -318,8 +326,8 @@ static uint64_t hung_since_ns(const struct world *world, const struct node *node
         world->state.now_ns < node->state.step_until_ns &&
         world->state.now_ns >= node->state.step_from_ns + world->state.shortest_timeout_ns;
     uint64_t since_ns = by_step ? node->state.step_from_ns : NS_MAX;
-    if ((node->state.disk.holds_node || node->state.blocked) && node->state.disk.hung &&
-        node->state.disk.began_ns < since_ns)
+    if (node->state.disk.hung && node->state.disk.began_ns < since_ns &&
+        waits_for_disk(world, node))
         since_ns = node->state.disk.began_ns;
     return since_ns;
 }

@@ -5,9 +5,11 @@
 #include <string.h>
 
 #include "sim/base/quantity.h"
+#include "sim/live/driver/parts.h"
 #include "sim/live/servers/possible.h"
 
-/* A server's files are in memory. Syncs of up to this share of an election timeout are left out. */
+/* Where the kernel cannot hold syncs, those of up to this share of an election timeout are left
+ * out. */
 enum { NEGLIGIBLE_SYNC = 20 };
 
 struct check {
@@ -93,16 +95,46 @@ static bool accepts_node(const struct check *check, uint32_t id)
            accepts_options(check, &options, NULL);
 }
 
+static bool can_hold_syncs(const struct check *check, const cJSON *from, const char *path)
+{
+    struct error why, whole;
+    if (lab_can_hold_syncs(&why))
+        return true;
+    refuse(&whole, "live cannot slow a disk here: %s", why.text);
+    return refuse_key(check, from, path, whole.text);
+}
+
+/* What waits for a sync is a property of the program: `blocks` may only say the same. */
+static bool accepts_blocks(const struct check *check, const cJSON *value, const char *path)
+{
+    const struct scenario *scenario = check->scenario;
+    const char *given = cJSON_GetStringValue(value ? json_member(value, "blocks") : NULL);
+    for (uint32_t id = 1; given && id <= scenario->node_count; id++) {
+        const char *own =
+            sync_blocks_names[check->builtin
+                                  ? sync_blocks_of(scenario, &scenario->nodes[id].host)
+                                  : server_options(check->plan->server).host.sync_blocks];
+        struct error why;
+        if (strcmp(given, own) == 0)
+            continue;
+        refuse(&why, "a sync of %s blocks \"%s\", not \"%s\": use --set %s.blocks=null",
+               check->builtin ? scenario->nodes[id].name : check->name, own, given, path);
+        return refuse_key(check, value, "blocks", why.text);
+    }
+    return true;
+}
+
 static bool accepts_disk(const struct check *check)
 {
     const struct scenario *scenario = check->scenario;
     const struct raft_options *options = &scenario->nodes[1].options;
+    const cJSON *root = check->tree->root;
     uint64_t timeout_ns = options->election_min * timer_unit_ns(options);
-    return check->builtin || check->plan->data ||
-           distribution_high(&scenario->fsync) <= timeout_ns / NEGLIGIBLE_SYNC ||
-           refuse_key(check, check->tree->root, "disk.fsync",
-                      "live cannot slow a server's disk: remove it, or put the server's files on "
-                      "such a disk with --data DIR");
+    if (!disks_are_held(check->plan, scenario))
+        return true;
+    return accepts_blocks(check, json_member(root, "disk"), "disk") &&
+           (distribution_high(&scenario->fsync) <= timeout_ns / NEGLIGIBLE_SYNC ||
+            can_hold_syncs(check, root, "disk.fsync"));
 }
 
 static bool accepts_cluster(const struct check *check)
@@ -186,6 +218,44 @@ static bool accepts_changes(const struct check *check, const struct item *item, 
     return true;
 }
 
+/* "timeline[2]" */
+static struct short_text path_of_item(const struct check *check, const struct item *item)
+{
+    int index = (int)(item - check->scenario->items);
+    int before = cJSON_GetArraySize(json_member(check->tree->root, "timeline"));
+    struct short_text path;
+    snprintf(path.text, sizeof path.text, "%s[%d]", index < before ? "timeline" : "chaos",
+             index < before ? index : index - before);
+    return path;
+}
+
+static bool may_hit_broker(const struct scenario *scenario, const struct item *item)
+{
+    const struct field *node = field_find(item->action->fields, "node");
+    const struct targets *targets = (const void *)((const char *)item->params + node->offset);
+    for (uint32_t i = 0; scenario->layout.partition_count > 0 && i < targets->count; i++) {
+        const struct target *target = &targets->items[i];
+        const struct raft_set *hit = target->kind == TARGET_NODES    ? &target->nodes
+                                     : target->kind == TARGET_LEADER ? &scenario->members.voters
+                                                                     : &scenario->brokers;
+        for (uint32_t id = raft_set_next(hit, 0); id; id = raft_set_next(hit, id))
+            if (raft_set_has(&scenario->brokers, id))
+                return true;
+    }
+    return false;
+}
+
+static bool accepts_disk_fault(const struct check *check, const struct item *item,
+                               const cJSON *value)
+{
+    if (may_hit_broker(check->scenario, item))
+        return refuse_key(check, value, "node",
+                          "live holds syncs, and a broker does not sync its partitions: name a "
+                          "controller that is no broker, or use `raftsim run`");
+    return accepts_blocks(check, value, path_of_item(check, item).text) &&
+           can_hold_syncs(check, value, "do");
+}
+
 static bool accepts_item(const struct check *check, const struct item *item, const cJSON *value)
 {
     const struct action *action = item->action;
@@ -199,6 +269,8 @@ static bool accepts_item(const struct check *check, const struct item *item, con
             check, value, "power",
             "live cannot take a broker's page cache away: remove it, or use `raftsim run`");
     return (!action->link_effect || accepts_links(check, item, value)) &&
+           (!action_does(action, EFFECTS_DELAYING_WRITES) ||
+            accepts_disk_fault(check, item, value)) &&
            accepts_changes(check, item, value);
 }
 
@@ -270,8 +342,9 @@ uint32_t live_changes(const struct live_plan *plan, const struct scenario *scena
                         "network.connections.like=plain");
     count += add_change(changes, builtin && !scenario->connections.given,
                         "network.connections.dial_ahead=true");
-    count += add_change(changes, !builtin && !plan->data && distribution_high(&scenario->fsync) > 0,
-                        "disk.fsync=0s");
+    count += add_change(
+        changes, disks_are_held(plan, scenario) && !lab_can_hold_syncs(&(struct error){.text = ""}),
+        "disk.fsync=0s");
     for (uint32_t i = 0; i < scenario->client_count; i++) {
         const struct client_plan *client = &scenario->clients[i];
         char change[80];

@@ -76,12 +76,14 @@ static struct cluster_state *open_run(void *self, const struct scenario *scenari
                                             .data = live->plan.data,
                                             .host_count = live->host_count,
                                             .delays = has_delays(scenario),
+                                            .holds_syncs = disks_are_held(&live->plan, scenario),
                                             .buffer_bytes = scenario->buffer_bytes},
                          &live->facts.failure);
     live->deployment = (struct deployment){.server = server,
                                            .scenario = scenario,
                                            .lab = live->lab,
                                            .seed = seed,
+                                           .holds_syncs = disks_are_held(&live->plan, scenario),
                                            .state = allocate(1, server->system->state_size),
                                            .tell = server_tells,
                                            .context = live};
@@ -145,6 +147,7 @@ static enum run_end step(void *self)
 {
     struct live *live = self;
     struct cluster_state *cluster = &live->world->state;
+    uint64_t disks_ns = disks_follow(live);
     uint64_t next_ns = min_u64(queue_next_ns(&live->world->queue), cluster->end_ns);
     if (live->world->stream.stopped || (!live->zero_ns && next_ns == 0))
         return step_world(live);
@@ -152,8 +155,8 @@ static enum run_end step(void *self)
         warm_up(live);
         return RUN_GOES_ON;
     }
-    uint64_t until_ns =
-        min_u64(processes_follow(live), live->zero_ns + min_u64(next_ns, clients_probe(live)));
+    uint64_t due_ns = min_u64(next_ns, min_u64(disks_ns, clients_probe(live)));
+    uint64_t until_ns = min_u64(processes_follow(live), live->zero_ns + due_ns);
     struct lab_event event = lab_wait(live->lab, until_ns);
     if (event.kind == LAB_TIME && until_ns == live->zero_ns + next_ns)
         return step_world(live);
@@ -196,6 +199,7 @@ void live_free(struct live *live)
     for (uint32_t host = 1; host <= live->host_count; host++) {
         text_close(&live->processes[host].line);
         free(live->mirrors[host].log);
+        free(live->disks[host].items);
     }
     text_close(&live->facts.last_lines);
     free(live->facts.incidents);

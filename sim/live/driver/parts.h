@@ -22,6 +22,14 @@ struct short_text process_name(const struct live *live, uint32_t host);
 /* Gives all links the delays and faults that the world has for them. */
 void links_follow(struct live *live);
 
+/* ---- disks.c ---- */
+
+/* Do the nodes' syncs have to wait for the driver in this scenario? */
+bool disks_are_held(const struct live_plan *plan, const struct scenario *scenario);
+void disks_take(struct live *live, const struct lab_event *event);
+/* Releases the syncs that are due. Returns when to be called again, in the run's time. */
+uint64_t disks_follow(struct live *live);
+
 /* ---- clients.c ---- */
 
 /* hooks.propose */

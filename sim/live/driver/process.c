@@ -224,6 +224,8 @@ void processes_take(struct live *live, const struct lab_event *event)
 {
     if (event->kind == LAB_OUTPUT) {
         process_printed(live, event);
+    } else if (event->kind == LAB_SYNC) {
+        disks_take(live, event);
     } else if (event->kind == LAB_EXIT) {
         process_exited(live, event);
     } else if (event->kind == LAB_INTERRUPT) {

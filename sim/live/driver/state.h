@@ -39,6 +39,18 @@ struct mirror {
     bool takes_over;         /* a leader has asked it to */
 };
 
+struct held_sync {
+    uint64_t sync; /* as the lab names it */
+    uint64_t began_ns, due_ns;
+};
+
+/* The syncs of a node that wait, oldest first. */
+struct held_syncs {
+    struct held_sync *items;
+    size_t count, room;
+    uint64_t syncs; /* that it has begun, in all its processes */
+};
+
 /* A write to a server. */
 struct write {
     uint64_t command; /* 0: a probe */
@@ -61,6 +73,7 @@ struct live {
     uint64_t latest_ns;          /* the most that an action was late */
     struct process processes[LAB_HOSTS_MAX + 1];
     struct mirror mirrors[LAB_HOSTS_MAX + 1];
+    struct held_syncs disks[LAB_HOSTS_MAX + 1];
     struct write *writes; /* [id - 1] */
     size_t write_count, write_room;
 };

@@ -13,6 +13,7 @@ struct lab_plan {
     const char *data;      /* folder on a real disk for the hosts' files; NULL: in memory */
     uint32_t host_count;   /* hosts are 1 .. host_count */
     bool delays;           /* some link will have a delay or a limited bandwidth */
+    bool holds_syncs;      /* each fsync and fdatasync waits for lab_release_sync */
     uint64_t buffer_bytes; /* that may queue for the bandwidth of a link; more are dropped */
 };
 
@@ -38,12 +39,13 @@ struct lab_process {
     void *context;
 };
 
-enum lab_event_kind { LAB_TIME, LAB_OUTPUT, LAB_EXIT, LAB_INTERRUPT };
+enum lab_event_kind { LAB_TIME, LAB_OUTPUT, LAB_SYNC, LAB_EXIT, LAB_INTERRUPT };
 
 struct lab_event {
     uint64_t at_ns;    /* by wall_ns; of output: when it was written, not when it was read */
     const void *bytes; /* one write, 8-byte aligned; good until the next event */
     size_t size;       /* a write of more than LAB_MESSAGE_MAX comes in pieces */
+    uint64_t sync;     /* LAB_SYNC: the one that waits */
     enum lab_event_kind kind;
     uint32_t host;
     int status; /* LAB_EXIT: as waitpid gives it */

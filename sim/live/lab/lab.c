@@ -30,11 +30,13 @@ struct short_text lab_address(uint32_t host)
 #include "sim/live/lab/process.h"
 #include "sim/live/lab/relay.h"
 #include "sim/live/lab/sleeper.h"
+#include "sim/live/lab/syncs.h"
 #include "sim/live/lab/timing.h"
 
 /* Arrays are indexed by host. */
 struct lab {
     uint32_t host_count;
+    bool holds_syncs;
     int networks[LAB_HOSTS_MAX + 1];
     struct text folders[LAB_HOSTS_MAX + 1];
     struct process processes[LAB_HOSTS_MAX + 1];
@@ -78,6 +80,7 @@ struct lab *lab_open(const struct lab_plan *plan, struct error *error)
     interrupt_watch();
     struct lab *lab = allocate(1, sizeof *lab);
     lab->host_count = plan->host_count;
+    lab->holds_syncs = plan->holds_syncs;
     for (uint32_t host = 1; host <= lab->host_count; host++)
         lab->networks[host] = -1;
     lab->timer = alarm_open();
@@ -143,8 +146,9 @@ bool lab_start(struct lab *lab, uint32_t host, const struct lab_process *process
                struct error *error)
 {
     const char *folder = lab_folder(lab, host);
-    return process_start(process_of(lab, host), process,
-                         (struct process_place){host, lab->networks[host], folder}, error);
+    return process_start(
+        process_of(lab, host), process,
+        (struct process_place){host, lab->networks[host], folder, lab->holds_syncs}, error);
 }
 
 void lab_signal(struct lab *lab, uint32_t host, int signal)
@@ -159,27 +163,42 @@ bool lab_send(struct lab *lab, uint32_t host, const void *bytes, size_t size)
     return process->open && send(process->socket, bytes, size, MSG_DONTWAIT | MSG_NOSIGNAL) >= 0;
 }
 
-/* Fills sockets[1 .. host_count] with those whose next event is not known. */
+bool lab_can_hold_syncs(struct error *error)
+{
+    return syncs_can_be_intercepted(error);
+}
+
+void lab_release_sync(struct lab *lab, uint32_t host, uint64_t sync)
+{
+    const struct process *process = process_of(lab, host);
+    if (process->open)
+        syncs_release(process->syncs, sync);
+}
+
+/* Fills sockets[1 .. host_count] with those whose next event is not known, and as many after them
+ * with their listeners for syncs. */
 static void list_sockets(const struct lab *lab, struct pollfd *sockets)
 {
     for (uint32_t host = 1; host <= lab->host_count; host++) {
         const struct process *process = &lab->processes[host];
         bool wanted = process->open && !process->has_next;
         sockets[host] = (struct pollfd){.fd = wanted ? process->socket : -1, .events = POLLIN};
+        sockets[lab->host_count + host] =
+            (struct pollfd){.fd = wanted ? process->syncs : -1, .events = POLLIN};
     }
 }
 
 /* Looks at every socket. Returns the host with the earliest event, or 0. */
 static uint32_t read_events(struct lab *lab)
 {
-    struct pollfd sockets[LAB_HOSTS_MAX + 1];
+    struct pollfd sockets[2 * LAB_HOSTS_MAX + 1];
     list_sockets(lab, sockets);
-    while (poll(sockets + 1, lab->host_count, 0) < 0 && errno == EINTR)
+    while (poll(sockets + 1, 2 * (nfds_t)lab->host_count, 0) < 0 && errno == EINTR)
         continue;
     uint32_t first = 0;
     for (uint32_t host = 1; host <= lab->host_count; host++) {
         struct process *process = &lab->processes[host];
-        if (sockets[host].revents)
+        if (sockets[host].revents || sockets[lab->host_count + host].revents)
             process_read(process, &lab->offset_ns);
         if (process->has_next && (!first || process->next.at_ns < lab->processes[first].next.at_ns))
             first = host;
@@ -189,7 +208,7 @@ static uint32_t read_events(struct lab *lab)
 
 static void sleep_until(const struct lab *lab, uint64_t until_ns)
 {
-    struct pollfd awaited[LAB_HOSTS_MAX + 1] = {{.fd = lab->timer, .events = POLLIN}};
+    struct pollfd awaited[2 * LAB_HOSTS_MAX + 1] = {{.fd = lab->timer, .events = POLLIN}};
     list_sockets(lab, awaited);
     alarm_set(lab->timer, until_ns);
     /* A signal between the test and the sleep must end the sleep too. */
@@ -197,7 +216,7 @@ static void sleep_until(const struct lab *lab, uint64_t until_ns)
     sigfillset(&all);
     sigprocmask(SIG_BLOCK, &all, &before);
     if (!interrupt_signal())
-        ppoll(awaited, lab->host_count + 1, NULL, &before);
+        ppoll(awaited, 2 * (nfds_t)lab->host_count + 1, NULL, &before);
     sigprocmask(SIG_SETMASK, &before, NULL);
 }
 

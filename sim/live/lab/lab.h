@@ -32,6 +32,11 @@ void lab_signal(struct lab *lab, uint32_t host, int signal);
 /* Writes to its standard input. Never blocks; false: it is gone, or far behind. */
 bool lab_send(struct lab *lab, uint32_t host, const void *bytes, size_t size);
 
+/* Does this machine allow `holds_syncs`? If not, `error` says why. */
+bool lab_can_hold_syncs(struct error *error);
+/* Lets a sync of the host's present process begin. */
+void lab_release_sync(struct lab *lab, uint32_t host, uint64_t sync);
+
 /* The next event in the order of time; LAB_TIME once `until_ns` has come and all output so far was
  * returned. The exit of a process follows all its output. */
 struct lab_event lab_wait(struct lab *lab, uint64_t until_ns);

@@ -18,6 +18,7 @@
 #include "sim/base/stopwatch.h"
 #include "sim/base/system.h"
 #include "sim/live/lab/isolate.h"
+#include "sim/live/lab/syncs.h"
 #include "sim/live/lab/timing.h"
 
 /* The keeper's descriptors beside the standard ones. */
@@ -25,15 +26,44 @@ enum { REPORT = 3, NETWORK };
 /* The size of a socket's buffer, which no write can exceed. net.core.wmem_max may allow less. */
 enum { WRITE_MAX = 2 << 20 };
 
-static void report(int number)
+/* `descriptor` goes with the number, unless it is -1. */
+static void report(int number, int descriptor)
 {
-    if (write(REPORT, &number, sizeof number) < 0)
+    _Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof descriptor)] = "";
+    struct msghdr message = {.msg_iov = &(struct iovec){&number, sizeof number}, .msg_iovlen = 1};
+    if (descriptor >= 0) {
+        struct cmsghdr header = {.cmsg_len = CMSG_LEN(sizeof descriptor),
+                                 .cmsg_level = SOL_SOCKET,
+                                 .cmsg_type = SCM_RIGHTS};
+        memcpy(control, &header, sizeof header);
+        memcpy(control + CMSG_LEN(0), &descriptor, sizeof descriptor);
+        message.msg_control = control;
+        message.msg_controllen = sizeof control;
+    }
+    if (sendmsg(REPORT, &message, 0) < 0)
         _exit(MUST_STATUS);
+}
+
+/* Waits for the first report. Returns its errno. */
+static int await_start(struct process *process)
+{
+    int failure = ECHILD;
+    _Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof process->syncs)];
+    struct msghdr message = {.msg_iov = &(struct iovec){&failure, sizeof failure},
+                             .msg_iovlen = 1,
+                             .msg_control = control,
+                             .msg_controllen = sizeof control};
+    ssize_t size;
+    while ((size = recvmsg(process->report, &message, MSG_CMSG_CLOEXEC)) < 0 && errno == EINTR)
+        continue;
+    if (size > 0 && CMSG_FIRSTHDR(&message))
+        memcpy(&process->syncs, control + CMSG_LEN(0), sizeof process->syncs);
+    return message.msg_flags & MSG_CTRUNC ? EMFILE : failure;
 }
 
 static _Noreturn void fail_to_start(void)
 {
-    report(errno);
+    report(errno, -1);
     _exit(127);
 }
 
@@ -71,16 +101,19 @@ static _Noreturn void keep(const struct lab_process *what, struct process_place 
     if (setns(NETWORK, CLONE_NEWNET) || close(NETWORK) || chdir(place.folder) ||
         fcntl(REPORT, F_SETFD, FD_CLOEXEC) || pipe2(started, O_CLOEXEC))
         fail_to_start();
+    int syncs = place.holds_syncs ? syncs_intercept() : -1;
+    if (place.holds_syncs && syncs < 0)
+        fail_to_start();
     pid_t child = fork();
     if (child < 0)
         fail_to_start();
     if (child == 0)
         run(what, place, started[1]);
     close(started[1]);
-    report(read(started[0], &failure, sizeof failure) < 0 ? errno : failure);
+    report(read(started[0], &failure, sizeof failure) < 0 ? errno : failure, syncs);
     for (pid_t ended = 0; ended != child && ended >= 0;) /* orphans end here too */
         ended = wait(&status);
-    report(status);
+    report(status, -1);
     _exit(0);
 }
 
@@ -99,7 +132,7 @@ bool process_start(struct process *process, const struct lab_process *what,
     int ends[2], reports[2];
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends))
         return refuse(error, "cannot start a process: %s", strerror(errno));
-    if (pipe2(reports, O_CLOEXEC)) {
+    if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, reports)) {
         close(ends[0]);
         close(ends[1]);
         return refuse(error, "cannot start a process: %s", strerror(errno));
@@ -119,10 +152,9 @@ bool process_start(struct process *process, const struct lab_process *what,
                                 .open = true,
                                 .socket = ends[0],
                                 .report = reports[0],
+                                .syncs = -1,
                                 .buffer = allocate(WRITE_MAX, 1)};
-    int failure = ECHILD;
-    while (read(process->report, &failure, sizeof failure) < 0 && errno == EINTR)
-        continue;
+    int failure = await_start(process);
     if (!failure) {
         fcntl(process->report, F_SETFL, O_NONBLOCK);
         return true;
@@ -154,6 +186,14 @@ static struct lab_event exit_event(const struct process *process)
     return event;
 }
 
+static void read_sync(struct process *process)
+{
+    uint64_t sync;
+    process->has_next = process->syncs >= 0 && syncs_receive(process->syncs, &sync);
+    if (process->has_next)
+        process->next = (struct lab_event){.kind = LAB_SYNC, .at_ns = wall_ns(), .sync = sync};
+}
+
 void process_read(struct process *process, uint64_t *offset_ns)
 {
     while (!process->has_next) {
@@ -166,8 +206,10 @@ void process_read(struct process *process, uint64_t *offset_ns)
         ssize_t size = recvmsg(process->socket, &message, MSG_DONTWAIT);
         if (size < 0 && errno == ECONNRESET)
             continue; /* it ended with unread input; its output is still to come */
-        if (size < 0)
+        if (size < 0) {
+            read_sync(process);
             return;
+        }
         struct cmsghdr *stamped = CMSG_FIRSTHDR(&message);
         if (stamped) { /* an empty write has a stamp, the end of the output has none */
             memcpy(&stamp, CMSG_DATA(stamped), sizeof stamp);
@@ -186,6 +228,8 @@ static void close_descriptors(struct process *process)
 {
     close(process->socket);
     close(process->report);
+    if (process->syncs >= 0)
+        close(process->syncs);
     process->open = false;
 }
 

@@ -12,6 +12,7 @@ struct process_place {
     uint32_t host;
     int network; /* descriptor of the namespace */
     const char *folder;
+    bool holds_syncs;
 };
 
 /* {0} has not been started. */
@@ -19,7 +20,8 @@ struct process {
     pid_t keeper;  /* not 0 until it is reaped */
     bool open;     /* from the start until the exit is taken */
     int socket;    /* its standard input, output and error */
-    int report;    /* pipe: the errno of its start, then its exit status */
+    int report;    /* socket: the errno of its start with `syncs`, then its exit status */
+    int syncs;     /* the listener of syncs.h, or -1 */
     bool has_next; /* `next` is read and not yet taken */
     struct lab_event next;
     char *buffer;

@@ -59,6 +59,16 @@ bool lab_send(struct lab *lab, uint32_t host, const void *bytes, size_t size)
     return false;
 }
 
+bool lab_can_hold_syncs(struct error *error)
+{
+    return refuse_system(error);
+}
+
+void lab_release_sync(struct lab *lab, uint32_t host, uint64_t sync)
+{
+    (void)lab, (void)host, (void)sync;
+}
+
 struct lab_event lab_wait(struct lab *lab, uint64_t until_ns)
 {
     (void)lab;

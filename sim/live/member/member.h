@@ -20,8 +20,9 @@ struct member_plan {
     uint64_t seed;
     uint64_t origin_ns; /* by wall_ns, in the past: given tick phases count from here */
     uint32_t id;
-    uint32_t start; /* how often this node was started before */
-    int listener;   /* a TCP socket that is bound to its address */
+    uint32_t start;      /* how often this node was started before */
+    int listener;        /* a TCP socket that is bound to its address */
+    bool syncs_are_held; /* from outside; otherwise it stretches each to disk.fsync */
 };
 
 /* False: `error` says what to install, and the functions below must not be called. */

@@ -108,6 +108,7 @@ static bool start_member(struct deployment *deployment, uint32_t id,
                                .seed = deployment->seed,
                                .origin_ns = cluster->origin_ns,
                                .id = id,
+                               .syncs_are_held = deployment->holds_syncs,
                                .start = cluster->starts[id]++};
     return lab_start(deployment->lab, id,
                      &(struct lab_process){.function = run_member, .context = &plan}, error);

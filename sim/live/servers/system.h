@@ -20,7 +20,8 @@ struct deployment {
     const struct scenario *scenario;
     struct lab *lab;
     uint64_t seed;
-    void *state; /* the system's own: state_size bytes, zeroed */
+    bool holds_syncs; /* the driver gives each sync its time */
+    void *state;      /* the system's own: state_size bytes, zeroed */
     /* Takes what a line says of `record.node`. `term` 0: the line has none. Kinds:
      * STARTED: its Raft runs. BECAME_*: also each further campaign in the same role; `term` is its
      * own. FOLLOWS, VOTED, REFUSED, STEPPED_DOWN, TRANSFERRING. DELIVERED: a vote_reply,

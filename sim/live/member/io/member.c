@@ -231,7 +231,7 @@ static uint64_t draw_sync_ns(const struct member *member)
     const struct member_plan *plan = member->plan;
     uint64_t number = ((uint64_t)plan->start << 32) + member->durable;
     uint64_t bits = chance_draw(rng_key(plan->seed, RNG_DISK, plan->id, 0), number);
-    return distribution_sample(&plan->scenario->fsync, bits);
+    return plan->syncs_are_held ? 0 : distribution_sample(&plan->scenario->fsync, bits);
 }
 
 /* Ends the handling of each event. */

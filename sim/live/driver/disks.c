@@ -1,0 +1,94 @@
+/* The syncs of real nodes, which wait as long as `disk.fsync` and the running actions want. As in
+ * the simulation, a sync keeps the time that it drew when it began, and none ends in a stall. */
+#include "sim/base/rng.h"
+#include "sim/cluster/world/disk.h"
+#include "sim/cluster/world/plan.h"
+#include "sim/live/driver/parts.h"
+
+/* With --data a server has the times of that disk. */
+static bool adds_fsync(const struct live_plan *plan)
+{
+    return !plan->data || server_reports_steps(plan->server);
+}
+
+static bool has_disk_faults(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->item_count; i++)
+        if (action_does(scenario->items[i].action, EFFECTS_DELAYING_WRITES))
+            return true;
+    return false;
+}
+
+/* Built-in nodes can wait for `disk.fsync` by themselves, on any kernel. */
+bool disks_are_held(const struct live_plan *plan, const struct scenario *scenario)
+{
+    return has_disk_faults(scenario) || (!server_reports_steps(plan->server) && !plan->data &&
+                                         distribution_high(&scenario->fsync) > 0);
+}
+
+static uint64_t draw_sync_ns(struct live *live, uint32_t id)
+{
+    struct world *world = live->world;
+    uint64_t number = live->disks[id].syncs++;
+    uint64_t bits = chance_draw(rng_key(world->seed, RNG_DISK, id, 0), number);
+    uint64_t usual_ns =
+        adds_fsync(&live->plan) ? distribution_sample(&world->state.scenario->fsync, bits) : 0;
+    return plan_write_ns(world, id, number, usual_ns);
+}
+
+/* No sync waits in the warm-up, where the clock stands, nor while a built-in node reads its file,
+ * which a simulated node does without the disk too. */
+void disks_take(struct live *live, const struct lab_event *event)
+{
+    struct held_syncs *disk = &live->disks[event->host];
+    const struct process *process = &live->processes[event->host];
+    uint64_t now_ns = live->world->state.now_ns;
+    if (process->killed)
+        return;
+    if (!live->zero_ns || event->host > live->world->state.node_count ||
+        (process->phase == PROCESS_STARTS && server_reports_steps(live->plan.server))) {
+        lab_release_sync(live->lab, event->host, event->sync);
+        return;
+    }
+    disk->items = make_room(disk->items, &disk->room, disk->count + 1, sizeof *disk->items);
+    disk->items[disk->count++] =
+        (struct held_sync){.sync = event->sync,
+                           .began_ns = now_ns,
+                           .due_ns = now_ns + draw_sync_ns(live, event->host)};
+}
+
+/* Returns when the next one is due. Those that stay keep their order. */
+static uint64_t release_due(struct live *live, uint32_t id)
+{
+    struct held_syncs *disk = &live->disks[id];
+    uint64_t next_ns = NS_MAX;
+    size_t kept = 0;
+    for (size_t i = 0; i < disk->count; i++) {
+        if (disk->items[i].due_ns <= live->world->state.now_ns) {
+            lab_release_sync(live->lab, id, disk->items[i].sync);
+        } else {
+            next_ns = min_u64(next_ns, disk->items[i].due_ns);
+            disk->items[kept++] = disk->items[i];
+        }
+    }
+    disk->count = kept;
+    return next_ns;
+}
+
+uint64_t disks_follow(struct live *live)
+{
+    struct world *world = live->world;
+    uint64_t next_ns = NS_MAX;
+    for (uint32_t id = 1; id <= world->state.node_count; id++) {
+        struct held_syncs *disk = &live->disks[id];
+        struct node *node = &world->nodes[id];
+        if (live->processes[id].killed || live->processes[id].phase == PROCESS_NONE)
+            disk->count = 0;
+        if (node->state.disk.stalls == 0)
+            next_ns = min_u64(next_ns, release_due(live, id));
+        bool waits = disk->count > 0 && node->state.running;
+        next_ns =
+            min_u64(next_ns, disk_waits(world, node, waits ? disk->items[0].began_ns : NS_MAX));
+    }
+    return next_ns;
+}
