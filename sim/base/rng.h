@@ -11,24 +11,25 @@
 
 /* Each purpose has draws of its own. Values are part of the format: append, never renumber. */
 enum rng_purpose {
-    RNG_ELECTION = 1,   /* node */
-    RNG_LATENCY = 2,    /* from << 8 | kind, to */
-    RNG_LOSS = 3,       /* from << 8 | kind, to */
-    RNG_DISK = 4,       /* node */
-    RNG_STEP_TIME = 5,  /* node */
-    RNG_TICK_PHASE = 6, /* node */
-    RNG_PLAN = 7,       /* id of the item of the plan */
-    RNG_ACTION = 8,     /* id of the item of the plan */
-    RNG_CLIENT = 9,     /* number of the client */
-    RNG_DUPLICATE = 10, /* from << 8 | kind, to */
-    RNG_REORDER = 11,   /* from << 8 | kind, to */
-    RNG_BEAT = 12,      /* node */
-    RNG_PRODUCE = 13,   /* number of the client */
-    RNG_CALL = 14,      /* number of the client, enum call_kind */
-    RNG_MOVE = 15,      /* explain: which trial, which item of the scenario or client is moved */
-    RNG_STARTUP = 16,   /* node */
-    RNG_CACHE = 17,     /* node, partition */
-    RNG_CHANNEL = 18,   /* from << 8 | channel, to */
+    RNG_ELECTION = 1,     /* node */
+    RNG_LATENCY = 2,      /* from << 8 | kind, to */
+    RNG_LOSS = 3,         /* from << 8 | kind, to */
+    RNG_DISK = 4,         /* node */
+    RNG_STEP_TIME = 5,    /* node */
+    RNG_TICK_PHASE = 6,   /* node */
+    RNG_PLAN = 7,         /* id of the item of the plan */
+    RNG_ACTION = 8,       /* id of the item of the plan */
+    RNG_CLIENT = 9,       /* number of the client */
+    RNG_DUPLICATE = 10,   /* from << 8 | kind, to */
+    RNG_REORDER = 11,     /* from << 8 | kind, to */
+    RNG_BEAT = 12,        /* node */
+    RNG_PRODUCE = 13,     /* number of the client */
+    RNG_CALL = 14,        /* number of the client, enum call_kind */
+    RNG_MOVE = 15,        /* explain: which trial, which item of the scenario or client is moved */
+    RNG_STARTUP = 16,     /* node */
+    RNG_CACHE = 17,       /* node, partition */
+    RNG_CHANNEL = 18,     /* from << 8 | channel, to */
+    RNG_START_ORDER = 19, /* live: node */
 };
 
 /* All streams of a purpose. */

@@ -151,7 +151,7 @@ holds "but that is not green" words "AGREES, but no working leader at the end in
 fake_etcd broken 'echo "no space left"; exit 3'
 scenario brief '"until": {"record": "became_leader", "count": 2}'
 expect "a server that does not start is an error" 2 "$program" live "$folder/brief.json" "${etcd[@]}" "etcd=$folder/broken"
-holds "its status and last lines are shown" eval 'complained "n1 exited with status 3" && complained "no space left"'
+holds "its status and last lines are shown" eval 'complained " exited with status 3" && complained "no space left"'
 
 # shellcheck disable=SC2016 # the script expands it
 fake_etcd leads 'log "a$id became candidate at term 2"; log "a$id became leader at term 2"; exec sleep 600'

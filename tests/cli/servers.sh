@@ -15,7 +15,7 @@ micromamba_does() {
 
 servers
 holds "missing tools are no failure" [ $? -eq 0 ]
-holds "each server without its tool is skipped aloud" [ "$(grep -c SKIPPED "$folder/err")" -eq 5 ]
+holds "each server without its tool is skipped aloud" [ "$(grep -c SKIPPED "$folder/err")" -eq 6 ]
 servers nomad consul
 holds "an unknown name is a usage error" [ $? -eq 2 ]
 

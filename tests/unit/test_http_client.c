@@ -86,7 +86,7 @@ static struct mock mock_open(uint64_t timeout_ns, bool base64, bool listens)
     ck_assert(!listens || listen(listener, 16) == 0);
     ck_assert(socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == 0);
     struct http_client client = {
-        .write = {"POST", "/put", "<", ">", base64, ntohs(address.sin_port)},
+        .write = {"POST", "/put", NULL, "<", ">", base64, ntohs(address.sin_port)},
         .address = loopback,
         .timeout_ns = timeout_ns,
         .node_count = 3,

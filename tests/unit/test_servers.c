@@ -1,4 +1,5 @@
-/* etcd and Nomad without the real programs: finding them, their settings, and their log lines. */
+/* etcd, Nomad and Vault without the real programs: finding them, their settings, and their log
+ * lines. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -56,6 +57,7 @@ START_TEST(a_server_has_the_preset_of_the_version_that_it_prints)
         {"etcd", "[ $1 = --version ] && echo 'etcd Version: 3.4.23'", "3.4.23", "etcd-3.4"},
         {"etcd", "echo warning >&2; echo 'etcd Version: 3.7.0-rc.1'", "3.7.0-rc.1", "etcd-3.7"},
         {"nomad", "[ $1 = version ] && echo 'Nomad v1.8.4 (22ab32e)'", "1.8.4", "nomad-1.8"},
+        {"vault", "echo 'Vault v1.21.4, built 2025-12-26'", "1.21.4", "vault"},
         {"nomad", "echo 'Nomad v1.11.3+ent'", "1.11.3+ent", "nomad"},
     };
     for (size_t i = 0; i < countof(rows); i++) {
@@ -79,6 +81,7 @@ START_TEST(a_program_that_is_not_a_known_version_of_the_server_is_refused)
         const char *name, *script, *why;
     } rows[] = {
         {"etcd", "echo 'etcd Version: 3.3.27'", "is etcd 3.3.27: use a version that"},
+        {"vault", "echo 'Vault v1.17.6'", "is Vault 1.17.6: use 1.18 or later"},
         {"nomad", "echo 'Nomad v0.12.0'", "is Nomad 0.12.0: use 1.3 or later"},
         {"nomad", "echo 'Consul v1.20.0'", "did not print \"Nomad v\" and a number"},
         {"etcd", "echo 'etcd Version: 3'", "did not print"},
@@ -194,7 +197,10 @@ static struct run *run_of(const char *preset, const char *cluster, const char *m
     text_close(&text);
     const struct node_plan *node = &run->scenario.nodes[1];
     run->options = (struct node_options){.raft = node->options, .host = node->host};
-    run->server = (struct server){preset[0] == 'e' ? &system_etcd : &system_nomad, "", "1.2.3", ""};
+    run->server = (struct server){preset[0] == 'e'   ? &system_etcd
+                                  : preset[0] == 'v' ? &system_vault
+                                                     : &system_nomad,
+                                  "", "1.2.3", ""};
     snprintf(run->server.preset, sizeof run->server.preset, "%s", preset);
     run->deployment = (struct deployment){.server = &run->server,
                                           .scenario = &run->scenario,
@@ -236,6 +242,10 @@ static const char *refused_key(struct run *run)
     "'preset': 'nomad', 'election_timeout': ['3s', '6s'], 'candidate_timeout': ['3s', '6s'], "     \
     "'quorum_timeout': '1500ms'"
 
+#define VAULT_TIMES_1                                                                              \
+    "'preset': 'vault', 'election_timeout': ['1s', '2s'], 'candidate_timeout': ['1s', '2s'], "     \
+    "'quorum_timeout': '500ms'"
+
 START_TEST(a_server_accepts_only_the_options_that_it_can_be_set_to)
 {
     static const struct {
@@ -263,6 +273,10 @@ START_TEST(a_server_accepts_only_the_options_that_it_can_be_set_to)
         {"nomad", "'preset': 'nomad', 'election_timeout': ['1500ms', '3s']", "election_timeout"},
         {"nomad", "'preset': 'nomad', 'election_timeout': ['11s', '22s']", "election_timeout"},
         {"nomad-1.8", "'preset': 'nomad'", "pre_vote"},
+        {"vault", "'preset': 'vault'", ""},
+        {"vault", VAULT_TIMES_1, ""},
+        {"vault", VAULT_TIMES_1 ", 'heartbeat': '15ms'", "heartbeat"},
+        {"vault", "'preset': 'vault', 'election_timeout': ['1s', '2s']", "candidate_timeout"},
     };
     for (size_t i = 0; i < countof(rows); i++) {
         const char *key = refused_key(run_with(rows[i].preset, rows[i].raft));
@@ -522,6 +536,69 @@ START_TEST(the_lines_of_a_nomad_candidate_also_tell_of_its_voters)
 }
 END_TEST
 
+static void assert_vault_lines(struct run *run, const struct line *lines)
+{
+    assert_lines(run, "2026-12-26T16:08:12.700Z [INFO]  storage.raft: ", "", lines);
+}
+
+#define UNSEALED(n)                                                                                \
+    {n, "using larger timeouts for raft at startup: initial_election_timeout=3s", ""},             \
+    {                                                                                              \
+        n, "initial configuration: index=1 servers=[]", "n" #n " started; "                        \
+    }
+#define SETTLED(n)                                                                                 \
+    {                                                                                              \
+        n, "reloaded raft config to set lower timeouts: config=x", ""                              \
+    }
+#define MEMBERS(third)                                                                             \
+    {                                                                                              \
+        1,                                                                                         \
+            "updating configuration: servers=\"[{Suffrage:Voter ID:a} {Suffrage:Voter ID:b} "      \
+            "{Suffrage:" third " ID:c}]\"",                                                        \
+            ""                                                                                     \
+    }
+
+START_TEST(vault_is_warm_once_all_servers_vote_and_have_their_usual_timeouts)
+{
+    struct run *run = run_with("vault", VAULT_TIMES_1);
+    assert_vault_lines(run, (const struct line[]){{1, "initial configuration: index=1 servers=[]",
+                                                   ""}, /* the Raft that only initialises */
+                                                  {1, "election won: term=2 tally=1", ""},
+                                                  UNSEALED(1),
+                                                  UNSEALED(2),
+                                                  UNSEALED(3),
+                                                  SETTLED(1),
+                                                  SETTLED(2),
+                                                  MEMBERS("Voter"),
+                                                  {0, NULL, NULL}});
+    ck_assert(!system_vault.is_warm(&run->deployment));
+    assert_vault_lines(run,
+                       (const struct line[]){SETTLED(3), MEMBERS("Nonvoter"), {0, NULL, NULL}});
+    ck_assert(!system_vault.is_warm(&run->deployment));
+    assert_vault_lines(run, (const struct line[]){MEMBERS("Voter"), {0, NULL, NULL}});
+    ck_assert(system_vault.is_warm(&run->deployment));
+    run_free(run);
+}
+END_TEST
+
+START_TEST(the_successor_of_vault_is_the_follower_that_campaigns_before_its_timer_ends)
+{
+    struct run *run = run_with("vault", VAULT_TIMES_1);
+    assert_vault_lines(run, (const struct line[]){
+                                UNSEALED(1),
+                                UNSEALED(2),
+                                UNSEALED(3),
+                                {1, "election won: term=3 tally=2", "n1 became_leader 3; "},
+                                {1, "starting leadership transfer: id=<nil> address=<nil>", ""},
+                                {3, "heartbeat timeout reached, starting election", "n3 follows; "},
+                                {3, CAMPAIGN(3, 4), "n3 became_precandidate 3; "},
+                                {2, CAMPAIGN(2, 4),
+                                 "n1 transferring n2; n2 timeout_now n1; n2 became_candidate 4; "},
+                                {0, NULL, NULL}});
+    run_free(run);
+}
+END_TEST
+
 START_TEST(a_request_that_failed_is_no_refusal_of_nomad)
 {
     const struct line lines[] = {
@@ -574,6 +651,9 @@ Suite *suite_servers(void)
     tcase_add_test(tests, the_lines_of_etcd_tell_an_election_and_a_transfer);
     tcase_add_test(tests, a_refusal_of_etcd_has_its_reason_and_the_term_of_the_campaign);
     tcase_add_test(tests, the_lines_of_a_nomad_candidate_also_tell_of_its_voters);
+    tcase_add_test(tests, vault_is_warm_once_all_servers_vote_and_have_their_usual_timeouts);
+    tcase_add_test(tests,
+                   the_successor_of_vault_is_the_follower_that_campaigns_before_its_timer_ends);
     tcase_add_test(tests, a_request_that_failed_is_no_refusal_of_nomad);
     tcase_add_test(tests, a_split_vote_of_nomad_is_told_only_if_the_candidate_is_certain);
     suite_add_tcase(suite, tests);

@@ -25,8 +25,9 @@ struct live_flags {
 };
 
 static const struct flag flags[] = {
-    {"server", "NAME[=PATH]", "etcd, nomad or kafka, from PATH or the given one (default: builtin)",
-     take_text, offsetof(struct live_flags, server)},
+    {"server", "NAME[=PATH]",
+     "etcd, nomad, vault or kafka, from PATH or the given one (default: builtin)", take_text,
+     offsetof(struct live_flags, server)},
     {"runs", "N", "run it N times, and hold the result against the simulation", take_count,
      offsetof(struct live_flags, runs)},
     {"jobs", "N",
@@ -249,6 +250,6 @@ static int command(int argc, char **argv)
 
 const struct command command_live = {
     .name = "live",
-    .help = "run a scenario on real processes: built-in, etcd, Nomad or Kafka",
+    .help = "run a scenario on real processes: built-in, etcd, Nomad, Vault, Kafka",
     .run = command,
 };

@@ -107,17 +107,19 @@ static void begin_run(void *self)
 static void warm_up(struct live *live)
 {
     uint32_t awaited = processes_awaited(live);
-    if (!awaited) {
+    const struct system *system = live->plan.server->system;
+    if (!awaited && (!system->is_warm || system->is_warm(&live->deployment))) {
         live->zero_ns = wall_ns();
         live->facts.warm_up_ns = live->zero_ns - live->opened_ns;
         lab_lateness(live->lab);
         return;
     }
-    uint64_t limit_ns = live->plan.server->system->start_ns;
+    uint64_t limit_ns = system->start_ns;
     if (wall_ns() > live->opened_ns + limit_ns) {
-        refuse(&live->facts.failure, "%s was not ready within %s", process_name(live, awaited).text,
+        refuse(&live->facts.failure, "%s was not ready within %s",
+               awaited ? process_name(live, awaited).text : "the cluster",
                short_duration(limit_ns).text);
-        live_fail(live, awaited);
+        live_fail(live, awaited ? awaited : 1);
         return;
     }
     uint64_t until_ns = min_u64(processes_follow(live), live->opened_ns + limit_ns + 1);

@@ -9,7 +9,7 @@
 /* Starts, stops and continues processes as the world wants. Returns when it wants to be called
  * again, by wall_ns; NS_MAX: only after a change. */
 uint64_t processes_follow(struct live *live);
-/* A host that is still to start; 0: none. */
+/* Of the hosts that are still to start, the one whose turn is first; 0: none. */
 uint32_t processes_awaited(const struct live *live);
 void process_kill(void *live, uint32_t id);
 /* Takes the output or the exit of a process, or Ctrl-C. */

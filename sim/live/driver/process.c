@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/wait.h>
 
+#include "sim/base/rng.h"
 #include "sim/base/stopwatch.h"
 #include "sim/cluster/world/node.h"
 #include "sim/live/driver/parts.h"
@@ -34,12 +35,20 @@ static bool is_to_start(const struct live *live, uint32_t host)
                                : live->processes[host].phase != PROCESS_RUNS;
 }
 
+/* The node that starts first leads first more often than the others, so the seed decides which. */
+static uint64_t turn_of(const struct live *live, uint32_t host)
+{
+    uint64_t key = rng_key(live->world->seed, RNG_START_ORDER, host, 0);
+    return is_node(live, host) ? chance_draw(key, 0) : UINT64_MAX;
+}
+
 uint32_t processes_awaited(const struct live *live)
 {
+    uint32_t first = 0;
     for (uint32_t host = 1; host <= live->host_count; host++)
-        if (is_to_start(live, host))
-            return host;
-    return 0;
+        if (is_to_start(live, host) && (!first || turn_of(live, host) < turn_of(live, first)))
+            first = host;
+    return first;
 }
 
 static bool launch_node(struct live *live, const struct node *node)

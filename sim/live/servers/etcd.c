@@ -112,7 +112,7 @@ static bool start_member(struct deployment *deployment, uint32_t id,
         arguments_add(&flags, "--snapshot-count=%" PRIu64, options->host.snapshot.every);
     if (options->host.snapshot.keep != usual.keep)
         arguments_add(&flags, "--snapshot-catchup-entries=%" PRIu64, options->host.snapshot.keep);
-    bool started = logged_start(deployment, id, flags.items, error);
+    bool started = logged_start(deployment, id, (struct lab_process){.argv = flags.items}, error);
     arguments_close(&flags);
     return started;
 }

@@ -95,9 +95,10 @@ static void make_request(const struct http_client *client, struct connection *co
         add_value(&body, write->base64, bytes);
         text_add(&body, "%s", write->after);
     }
-    text_add(&connection->request, "%s %s HTTP/1.1\r\nHost: %s:%u\r\nContent-Length: %zu\r\n\r\n%s",
-             write->method, write->path, client->address(connection->node).text,
-             (unsigned)write->port, body.count, text_of(&body));
+    text_add(&connection->request,
+             "%s %s HTTP/1.1\r\nHost: %s:%u\r\n%sContent-Length: %zu\r\n\r\n%s", write->method,
+             write->path, client->address(connection->node).text, (unsigned)write->port,
+             write->headers ? write->headers : "", body.count, text_of(&body));
     connection->sent = 0;
     text_close(&body);
 }
@@ -209,9 +210,11 @@ static void take_head(const struct pool *pool, struct connection *connection, si
     }
     size_t body_count = connection->head.count - (size_t)(end + 4 - head);
     *end = '\0';
-    const char *length = header(head, "Content-Length:"), *wish = header(head, "Connection:");
+    bool empty = starts_with(head, "HTTP/1.1 204 ");
+    const char *length = empty ? "0" : header(head, "Content-Length:"),
+               *wish = header(head, "Connection:");
     bool keep = length && !(wish && !strncasecmp(wish, "close", 5));
-    answer(pool, starts_with(head, "HTTP/1.1 200 ") ? "ok" : "unknown", connection->id);
+    answer(pool, empty || starts_with(head, "HTTP/1.1 200 ") ? "ok" : "unknown", connection->id);
     if (!keep) {
         hang_up(connection);
         return;

@@ -8,9 +8,10 @@
 /* A write beyond these limits is refused. */
 enum { HTTP_WRITES_MAX = 512, HTTP_VALUE_MAX = 1 << 20 };
 
-/* A request that writes one value. Only the status 200 is a success. */
+/* A request that writes one value. Only the statuses 200 and 204 are a success. */
 struct http_write {
     const char *method, *path;
+    const char *headers;        /* further ones, each with its line end; or NULL */
     const char *before, *after; /* the body around the value; NULL: there is no body */
     bool base64;                /* of the value */
     uint16_t port;

@@ -11,7 +11,7 @@ struct logged_member *logged_member(const struct deployment *deployment, uint32_
     return &logged->members[id];
 }
 
-bool logged_start(struct deployment *deployment, uint32_t id, char *const *argv,
+bool logged_start(struct deployment *deployment, uint32_t id, struct lab_process process,
                   struct error *error)
 {
     /* Many members share few processors, where Go's idle threads would spin against each other. */
@@ -19,8 +19,8 @@ bool logged_start(struct deployment *deployment, uint32_t id, char *const *argv,
     char *environment[] = {one_thread, NULL};
     struct logged_member *member = logged_member(deployment, id);
     *member = (struct logged_member){.name = member->name, .won_term = member->won_term};
-    return lab_start(deployment->lab, id,
-                     &(struct lab_process){.argv = argv, .environment = environment}, error);
+    process.environment = environment;
+    return lab_start(deployment->lab, id, &process, error);
 }
 
 struct reading {

@@ -18,8 +18,10 @@ struct logged_member {
     uint32_t vote;          /* for this node */
     uint32_t unreached;     /* bit `id - 1`: its latest campaign could not reach that node */
     enum raft_role role;
-    bool prevote; /* its latest campaign is a pre-vote */
-    bool started; /* its present process has told STARTED */
+    bool prevote;    /* its latest campaign is a pre-vote */
+    bool hands_over; /* it has begun a transfer, and its successor is not known yet */
+    bool timed_out;  /* its timer has ended, and its campaign is still to be logged */
+    bool started;    /* its present process has told STARTED */
 };
 
 struct logged {
@@ -29,8 +31,8 @@ struct logged {
 
 struct logged_member *logged_member(const struct deployment *deployment, uint32_t id);
 
-/* Forgets what only held for the member's last process, and starts `argv`, a Go program. */
-bool logged_start(struct deployment *deployment, uint32_t id, char *const *argv,
+/* Forgets what only held for the member's last process, and starts a Go program. */
+bool logged_start(struct deployment *deployment, uint32_t id, struct lab_process process,
                   struct error *error);
 
 /* Calls `take` for each text of the format that the line has at its first known place. */

@@ -11,6 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "sim/base/file.h"
 #include "sim/base/stopwatch.h"
 #include "sim/base/system.h"
 
@@ -188,4 +189,22 @@ bool program_version(char *path, const char *argument, const char *label, struct
     return ran && (version->text[0] ||
                    refuse(error, "%s %s did not print \"%s\" and a number: give another program",
                           path, argument, label));
+}
+
+bool version_is_before(const struct version *version, uint32_t major, uint32_t minor)
+{
+    return version->major < major || (version->major == major && version->minor < minor);
+}
+
+bool program_write_file(const char *folder, const char *name, const char *content,
+                        struct error *error)
+{
+    struct text path = {0};
+    struct file_out file = {0};
+    text_add(&path, "%s/%s", folder, name);
+    bool opened = directories_make(folder, error) && file_out_open(&file, text_of(&path), error);
+    text_close(&path);
+    if (opened)
+        fputs(content, file.stream);
+    return opened && file_out_keep(&file, error);
 }

@@ -36,5 +36,10 @@ struct version version_after(const char *text, const char *label);
 /* Runs `path argument` and reads the version after `label`. */
 bool program_version(char *path, const char *argument, const char *label, struct version *version,
                      struct error *error);
+bool version_is_before(const struct version *version, uint32_t major, uint32_t minor);
+
+/* Writes a file that a program reads, such as its settings. Makes the folder if need be. */
+bool program_write_file(const char *folder, const char *name, const char *content,
+                        struct error *error);
 
 #endif

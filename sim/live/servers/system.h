@@ -60,6 +60,9 @@ struct system {
     /* One line that the member printed, without its end. NULL, like start_client: members report
      * their steps and take orders (sim/live/member/report.h). */
     void (*read)(struct deployment *deployment, uint32_t id, const char *line);
+    /* All processes have started. Is the cluster as one that has long been running? The warm-up
+     * lasts until it is. NULL: always. */
+    bool (*is_warm)(const struct deployment *deployment);
     void (*close)(struct deployment *deployment); /* frees what `state` owns; may be NULL */
 };
 

@@ -101,6 +101,7 @@ static const struct log_text live_texts[] = {
     {"raft: vote granted: from={peer} term={term}", FACT_GRANT, NULL, false},
     {"pre-vote granted: from={peer} term={term}", FACT_GRANT, NULL, true},
     {"pre-vote denied: from={peer} term={term}", FACT_REFUSAL, NULL, true},
+    {"raft: starting leadership transfer", FACT_TRANSFER, NULL, false},
     {"election won: term={term}", FACT_LEADER, NULL, false},
     {"duplicate requestVote for same term: term={term}", FACT_REJECTED, NULL, false},
     {"received a requestVote with a newer term", FACT_FOLLOWER, NULL, false},
