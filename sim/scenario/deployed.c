@@ -94,9 +94,6 @@ static void want_settings(struct deployment *deployment)
                              system_setting_is_switch(i), setting_at(i)->section,
                              setting_at(i)->key},
              (struct row){.name = name, .position = i});
-        /* Else a file that switches it off would compare as unchanged. */
-        if (setting_at(i)->on_by_default)
-            deployment->values[i] = (struct system_value){GIVEN, 1};
     }
     cJSON *topics = json_member(deployment->json->root, "topics");
     if (!topics)

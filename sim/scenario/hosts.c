@@ -307,8 +307,8 @@ static bool read_client(struct reader *reader, const cJSON *value, struct client
         !produces && (client->placed || client->one_at_a_time || client->timeout_given);
     reader->scenario->any_calls |= reads || client->listens;
     if (client->listens && !client->timeout_given)
-        client->timeout_ns +=
-            request_limit_ns(&reader->scenario->nodes[1].host, &reader->scenario->nodes[1].options);
+        client->timeout_ns = client_timeout_ns(&reader->scenario->nodes[1].host,
+                                               &reader->scenario->nodes[1].options);
     return check_client(reader, value, client);
 }
 

@@ -92,6 +92,14 @@ static inline uint64_t request_limit_ns(const struct host_options *host,
                             : 0;
 }
 
+/* How long a client waits for an answer unless the scenario says so: 1 s beyond the node's limit.
+ */
+static inline uint64_t client_timeout_ns(const struct host_options *host,
+                                         const struct raft_options *options)
+{
+    return NS_PER_S + request_limit_ns(host, options);
+}
+
 /* Which raft options of a node differ from what it was given; made by scenario reading. */
 struct option_changes {
     uint32_t count;

@@ -41,7 +41,6 @@ static const struct preset_host hosts[] = {
  * Smaller differences belong in the preset's `approximation`. */
 static const struct gap {
     const char *systems, *sentence;
-    uint32_t closed_by; /* enum gap_option; 0: no option simulates it */
 } gaps[] = {
 #define GAP(...) {.systems = __VA_ARGS__},
 #include "sim/scenario/systems/systems.def"
@@ -126,10 +125,10 @@ const struct preset_host *preset_host_next(const char *preset, const struct pres
     return NULL;
 }
 
-const char *preset_gap(const char *preset, uint32_t options)
+const char *preset_gap(const char *preset)
 {
     const struct gap *gap = preset_row_in(gaps, preset, INHERITS_BEHAVIOUR);
-    return gap && !(gap->closed_by & options) ? gap->sentence : NULL;
+    return gap ? gap->sentence : NULL;
 }
 
 uint32_t preset_least_round_trips(const char *preset)

@@ -37,11 +37,8 @@ size_t preset_alias_count(void);
 const struct preset_alias *preset_alias_at(size_t index);
 /* The preset's host option after `previous`, or the first for NULL; NULL: there are no more. */
 const struct preset_host *preset_host_next(const char *preset, const struct preset_host *previous);
-/* Options that simulate what a preset leaves out, a bit each. */
-enum gap_option { GAP_REMOVE_DEAD_AFTER = 1 << 0 };
-/* A sentence on what the preset, with these options, leaves out although it decides real outages;
- * NULL: none. */
-const char *preset_gap(const char *preset, uint32_t options);
+/* A sentence on what the preset leaves out although it decides real outages; NULL: none. */
+const char *preset_gap(const char *preset);
 /* The system's documentation asks for an election timeout of at least so many round trips; 0: it
  * sets no such floor. `preset` may be NULL. */
 uint32_t preset_least_round_trips(const char *preset);

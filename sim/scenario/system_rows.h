@@ -69,8 +69,7 @@ struct setting {
     /* In the system's own file, where they differ from its other settings: */
     const char *section; /* "": at the top */
     const char *key;
-    bool on_by_default; /* a switch that the system has on, and its preset off */
-    bool seconds;       /* a time without a unit counts seconds */
+    bool seconds; /* a time without a unit counts seconds */
 };
 
 /* ---- whose rows (system_rows.c) ---- */

@@ -78,10 +78,7 @@ static void add_sentence(struct text *text, size_t before, const char *sentence)
 void system_caveat(const struct scenario *scenario, struct text *text)
 {
     size_t before = text->count;
-    uint32_t options = 0;
-    for (uint32_t id = 1; id <= scenario->node_count; id++)
-        options |= scenario->nodes[id].host.dead_after_ns ? GAP_REMOVE_DEAD_AFTER : 0;
-    const char *gap = scenario->preset ? preset_gap(scenario->preset, options) : NULL;
+    const char *gap = scenario->preset ? preset_gap(scenario->preset) : NULL;
     start_caveat(scenario, text);
     if (gap)
         add_sentence(text, before, gap);

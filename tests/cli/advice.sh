@@ -93,7 +93,8 @@ incident etcd-3.5 5 '{"at": "20s", "do": "stop", "node": ["n2", "n3", "n4"]}'
 holds "servers that are retired leave first" advised 1 "remove each from the cluster first"
 incident consul 5 '{"at": "15s", "do": "stop", "node": "n3"}, {"at": "18s", "do": "stop", "node": "n2"}, {"at": "21s", "do": "stop", "node": "n4"}'
 holds "by a setting, where the system has one" says "(consul: leave_on_terminate = true)"
-incident consul 4 '{"at": "9s", "do": "crash", "node": "n4"}, {"at": "40s", "do": "crash", "node": "n3"}'
+incident consul 4 '{"at": "9s", "do": "crash", "node": "n4"}, {"at": "40s", "do": "crash", "node": "n3"}' \
+    --set cluster.raft.remove_dead_after=0s
 holds "the clean-up of dead servers is a setting too" advised 2 "(consul: cleanup_dead_servers = true)"
 "$program" explain large-transfer --seeds 3 >"$folder/out"
 holds "heartbeats that wait behind data get more bandwidth" advised 1 "more bandwidth"
@@ -110,7 +111,7 @@ holds "spikes that are too rare for the long run are still not called fine" eval
 incident tikv 3 '{"at": "25s", "do": "disk-stall", "node": "leader"}' --set 'clients=[]'
 holds "a hung disk that no client shows is found with one that writes" advised 1 "faster, sound disks" '"propose"'
 incident consul-1.19 3 '{"at": "9s", "do": "stop", "node": "n2", "for": "40s"}, {"at": "40s", "do": "crash", "node": "n1"}' \
-    --set cluster.raft.remove_dead_after=5s --set duration=90s
+    --set duration=90s
 holds "a voter that autopilot removed calls for a least number of voters" advised 1 "min_quorum = 3"
 incident consul 6 '{"at": "30s", "do": "crash", "node": ["n1", "n2", "n3"], "power": true}' --set cluster.voters=3 --seeds 10
 holds "where no single change cures, a pair does" advised 1 "Make voters of the servers" "retire servers one at a time"

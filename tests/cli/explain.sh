@@ -410,19 +410,18 @@ holds "and the first lines of run have the wait" says "the client was not served
 expect "it runs without the fault" 0 "$program" run "$folder/hung.json" --set 'timeline=[]'
 holds "a wait for the first leader is not such a wait" says "PASS safe, live"
 
-plan pruned '{"duration": "80s", "cluster": {"nodes": 3, "raft": {"preset": "consul-1.19", "remove_dead_after": "5s"}},
+plan pruned '{"duration": "80s", "cluster": {"nodes": 3, "raft": {"preset": "consul-1.19"}},
  "network": {"transport": "tcp", "latency": "200us"},
  "timeline": [{"at": "30s", "do": "stop", "node": "follower"}, {"at": "50s", "do": "stop", "node": "leader"}]}'
 explain "$folder/pruned.json" --seeds 1
 tells "a removal by autopilot says who removed whom and why" \
     "n2 has had no vote since 35.500 s: autopilot on the leader n3 removed it as dead, after 5.000 s"
-holds "what the scenario sets is not said to be missing" test -z "$(grep Autopilot "$folder/out")"
 expect "it runs" 0 "$program" run "$folder/pruned.json"
 tells "run says so too" "n2 was removed as dead by the leader's autopilot"
 explain "$folder/pruned.json" --seeds 1 --set cluster.raft.stop_leaves=true --set 'timeline[1].do=crash'
 tells "a node that left by itself was not removed as dead" "it left the cluster by itself when it got SIGTERM"
 explain "$folder/pruned.json" --seeds 1 --set 'timeline[0].do=remove-node' --set cluster.raft.remove_dead_after=0s
-tells "an operator's removal is the operator's" "an operator removed it, with remove-node n2" "Autopilot removes dead"
+tells "an operator's removal is the operator's" "an operator removed it, with remove-node n2"
 explain "$folder/pruned.json" --seeds 1 --set cluster.nodes=5 --set cluster.voters=3 \
     --set 'timeline=[{"at": "30s", "do": "crash", "node": ["n1", "n2"]}]'
 tells "servers that run and never joined are named" "n4 and n5 ran too, but are not members"

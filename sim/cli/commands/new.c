@@ -11,6 +11,8 @@
 #include "sim/scenario/system_settings.h"
 
 enum { NODES_MAX = RAFT_VOTERS_MAX, ZONES_MAX = 26, BROKERS_MAX = 100 };
+/* Between two writes of the client, unless metrics say how often the real log was synced. */
+#define EVERY_NS (100 * NS_PER_MS)
 
 struct new_flags {
     const struct preset *preset;
@@ -202,6 +204,14 @@ static void add_disk(struct text *text, const struct new_flags *given)
     text_add(text, "},\n");
 }
 
+/* With a timeout the client waits for its answers, as a real one does, and as that of `live`. */
+static void add_client(struct text *text, const struct node_options *options, uint64_t every_ns)
+{
+    text_add(text, "  \"clients\": [{\"propose\": {\"every\": \"%s\"}, \"timeout\": \"%s\"}],\n",
+             duration_write(every_ns).text,
+             duration_write(client_timeout_ns(&options->host, &options->raft)).text);
+}
+
 /* The run is as short as its question allows. The leader crashes soon after it first works, and
  * returns once its successor works: the third "serving" record, as the second tells of the loss.
  * The run goes on for the old leader's first timeout, after which it could disturb the new one.
@@ -210,7 +220,6 @@ static void add_disk(struct text *text, const struct new_flags *given)
 static void add_plan(struct text *text, const struct timing *timing)
 {
     uint64_t crash_ns = 3 * timing->heartbeat_ns;
-    text_add(text, "  \"clients\": [{\"propose\": {\"every\": \"100ms\"}}],\n");
     text_add(
         text,
         "  \"timeline\": [\n"
@@ -251,7 +260,7 @@ static struct long_run long_run_of(const struct new_flags *given, const struct t
     enum { HEARTBEAT_EVENTS = 2, WRITE_EVENTS = 5 }; /* for each node */
     const uint64_t minute_ns = 60 * NS_PER_S;
     const struct leader_changes *changes = &given->changes;
-    uint64_t every_ns = 100 * NS_PER_MS, wanted_ns = 60 * minute_ns;
+    uint64_t every_ns = EVERY_NS, wanted_ns = 60 * minute_ns;
     if (changes->over_ns && changes->syncs)
         every_ns = round_near(max_u64(changes->over_ns / changes->syncs, NS_PER_MS), 2);
     if (changes->over_ns)
@@ -271,8 +280,6 @@ static struct long_run long_run_of(const struct new_flags *given, const struct t
 static void add_long_plan(struct text *text, const struct leader_changes *changes,
                           const struct long_run *run)
 {
-    text_add(text, "  \"clients\": [{\"propose\": {\"every\": \"%s\"}}],\n",
-             duration_write(run->every_ns).text);
     text_add(text, "  \"measured\": {\"leader_changes\": %" PRIu64, changes->count);
     if (changes->over_ns)
         text_add(text, ", \"over\": \"%s\"", duration_write(changes->over_ns).text);
@@ -364,7 +371,7 @@ static void add_scenario(struct text *text, const struct new_flags *given)
     text_add(text, "{\n  \"name\": \"%s\",\n", given->name);
     struct kafka_timing kafka = kafka_timing_of(&timing, given->rtt_ns);
     uint64_t end_ns = given->brokers ? kafka.end_ns : whole_seconds(15 * timing.slowest_ns);
-    struct long_run run = {0};
+    struct long_run run = {.every_ns = EVERY_NS};
     if (given->changes.count) {
         run = long_run_of(given, &timing);
         end_ns = run.end_ns;
@@ -382,6 +389,8 @@ static void add_scenario(struct text *text, const struct new_flags *given)
     add_raft(text, given);
     add_network(text, given);
     add_disk(text, given);
+    if (!given->brokers)
+        add_client(text, &given->setup.options, run.every_ns);
     if (given->brokers)
         add_kafka_plan(text, given, &kafka);
     else if (given->changes.count)

@@ -345,13 +345,16 @@ uint32_t live_changes(const struct live_plan *plan, const struct scenario *scena
     count += add_change(
         changes, disks_are_held(plan, scenario) && !lab_can_hold_syncs(&(struct error){.text = ""}),
         "disk.fsync=0s");
+    uint64_t dead_ns = first->host.dead_after_ns;
+    count += add_change(changes,
+                        dead_ns && dead_ns == preset_dead_after_ns(scenario) &&
+                            (!scenario->duration_given || scenario->duration_ns > dead_ns),
+                        "cluster.raft.remove_dead_after=0s");
     for (uint32_t i = 0; i < scenario->client_count; i++) {
         const struct client_plan *client = &scenario->clients[i];
         char change[80];
-        snprintf(
-            change, sizeof change, "clients[%u].timeout=%s", i,
-            duration_write(client->timeout_ns + request_limit_ns(&first->host, &first->options))
-                .text);
+        snprintf(change, sizeof change, "clients[%u].timeout=%s", i,
+                 duration_write(client_timeout_ns(&first->host, &first->options)).text);
         count += add_change(changes, client->kind == CLIENT_PROPOSES && !client->listens, change);
     }
     return count;

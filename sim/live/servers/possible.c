@@ -9,6 +9,11 @@ struct node_options server_options(const struct server *server)
     return preset_options(preset);
 }
 
+uint64_t preset_dead_after_ns(const struct scenario *scenario)
+{
+    return scenario->preset ? preset_options(preset_find(scenario->preset)).host.dead_after_ns : 0;
+}
+
 struct node_options options_asked(const struct server *server, const struct scenario *scenario,
                                   struct node_options options)
 {
@@ -25,6 +30,10 @@ struct node_options options_asked(const struct server *server, const struct scen
         snapshot->keep = own.keep;
     if (snapshot->interval_ns == preset.interval_ns)
         snapshot->interval_ns = own.interval_ns;
+    /* No live server removes dead members: live_changes turns a preset's removal off. */
+    if (!options.host.dead_after_ns || options.host.dead_after_ns == preset_dead_after_ns(scenario))
+        options.host.dead_after_ns =
+            *server->preset ? server_options(server).host.dead_after_ns : 0;
     return options;
 }
 

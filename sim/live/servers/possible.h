@@ -19,5 +19,7 @@ const char *option_that_differs(const struct node_options *a, const struct node_
  * change, as words. Returns false. */
 bool refuse_impossible(const struct server *server, const char *key, const char *settable,
                        struct error *error);
+/* When the scenario's preset removes a dead member by default; 0: never. */
+uint64_t preset_dead_after_ns(const struct scenario *scenario);
 
 #endif
