@@ -70,7 +70,7 @@ END
 explain "$folder/drawn.json"
 tells "a fault with a random target may hit another node in the runs compared" "Run 5 voters instead of 3"
 cat >"$folder/replaced.json" <<'END'
-{"duration": "300s", "cluster": {"nodes": 6, "voters": 3, "raft": {"preset": "consul"},
+{"duration": "300s", "cluster": {"nodes": 6, "voters": 3, "raft": {"preset": "consul", "remove_dead_after": "0s"},
    "overrides": {"n4": {"start": "never"}, "n5": {"start": "never"}, "n6": {"start": "never"}}},
  "clients": [{"propose": {"every": "100ms"}}], "timeline": [
   {"at": "20s", "do": "add-node", "node": "n4"}, {"at": "30s", "do": "crash", "node": "n1"},

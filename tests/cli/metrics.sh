@@ -90,7 +90,8 @@ page $'Date: Tue, 14 Nov 2023 22:30:00 GMT\r' "$changes 13" "$started" | starter
 holds "the time runs from the process's start to the header Date" measured 12 1000s
 holds "  the run has no faults, and is long enough for 30 changes" has \
     "not {'timeline', 'until'} & set(s) and 'loss' not in s['network'] and s['duration'] == '2460s'"
-holds "  its client writes as often as the log was synced" has "s['clients'] == [{'propose': {'every': '1s'}}]"
+holds "  its client writes as often as the log was synced" has "s['clients'][0]['propose'] == {'every': '1s'}"
+holds "  and waits as that of live does: 1 s more than etcd's 7 s" has "s['clients'][0]['timeout'] == '8s'"
 page "$changes 13 1700007200000" "$started" | starter
 holds "a timestamp gives the time" measured 12 7200s
 page "$changes 13" "$started" "go_memstats_last_gc_time_seconds 1.7000036e+09" | starter
