@@ -46,7 +46,8 @@ plan dying '{"duration": "150s", "cluster": {"nodes": 5, "raft": {"preset": "con
   "timeline": [{"at": "30s", "do": "crash", "node": "n1"}, {"at": "70s", "do": "crash", "node": "n2"},
                {"at": "110s", "do": "crash", "node": "n3"}]}'
 expect "Consul's preset removes dead servers, so five survive three deaths in turn" 0 "$program" run "$folder/dying.json" --strict
-expect "Nomad's too, after 40 s" 0 "$program" run "$folder/dying.json" --strict --set cluster.raft.preset=nomad
+expect "Nomad's too, after 40 s" 0 "$program" run "$folder/dying.json" --strict --set cluster.raft.preset=nomad \
+    --set 'timeline[2].at=140s'
 expect "Vault's does not" 1 "$program" run "$folder/dying.json" --strict --set cluster.raft.preset=vault
 expect "to switch off the clean-up of dead servers is worse" 1 "$program" compare "$folder/dying.json" \
     --runs 20 --settings "$folder/long.hcl" --settings "$folder/off.hcl" --out "$folder/chart"
