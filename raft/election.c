@@ -175,6 +175,8 @@ bool election_in_lease(struct core *core, const struct raft_message *request)
         options->check_quorum || options->sticky || (paper && request->kind == RAFT_MSG_PREVOTE);
     if (!bound || request->transfer || core->view.lead == RAFT_NONE)
         return false;
+    if (options->votes_for_own_leader && request->from == core->view.lead)
+        return false;
     if (core->view.role != RAFT_LEADER && timer_elapsed(core) >= lease(core))
         return false;
     note(core, RAFT_NOTE_REFUSED_LEASE, request);

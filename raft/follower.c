@@ -122,7 +122,10 @@ void follower_on_heartbeat(struct core *core, const struct raft_message *heartbe
     }
     if (heartbeat->commit > core->view.commit)
         core_commit(core, heartbeat->commit);
-    core_send_plain(core, RAFT_MSG_HEARTBEAT_REPLY, heartbeat->from)->index = heartbeat->index;
+    struct raft_message *reply = core_send_plain(core, RAFT_MSG_HEARTBEAT_REPLY, heartbeat->from);
+    reply->index = heartbeat->index;
+    if (core->options.separate_heartbeats) /* it claims no entries, so it waits for none */
+        reply->wait = core->unmarked;
 }
 
 /* etcd: a follower told that its leader is gone may vote within its lease; the next heartbeat

@@ -107,11 +107,29 @@ static void append_as_heartbeat(struct core *core, struct peer *peer)
         write_append(core, peer, 0);
 }
 
+/* hashicorp/raft sends each follower a heartbeat every 10 to 20 % of the timeout. It changes
+ * nothing while appends are answered, so here only a follower that has been silent for so long gets
+ * one. */
+static void send_separate_heartbeat(struct core *core, struct peer *peer)
+{
+    uint64_t now = core->timer.now, last = peer->heard > peer->beaten ? peer->heard : peer->beaten;
+    if (now - last < core->options.election_base / 10)
+        return;
+    peer->beaten = now;
+    struct raft_message *heartbeat = core_send_plain(core, RAFT_MSG_HEARTBEAT, peer->id);
+    heartbeat->index = read_round(core);
+    heartbeat->wait = core->unmarked;
+}
+
 static void append_heartbeats(struct core *core)
 {
-    for (struct peer *peer = core->peers, *end = peer + core->peer_count; peer < end; peer++)
-        if (peer->id != core->id)
-            append_as_heartbeat(core, peer);
+    for (struct peer *peer = core->peers, *end = peer + core->peer_count; peer < end; peer++) {
+        if (peer->id == core->id)
+            continue;
+        append_as_heartbeat(core, peer);
+        if (core->options.separate_heartbeats)
+            send_separate_heartbeat(core, peer);
+    }
 }
 
 /* A heartbeat of the libraries looks at no log, so it must not commit beyond what is known to
@@ -250,7 +268,7 @@ static void on_rejection(struct core *core, struct peer *peer, const struct raft
 static void mark_active(struct core *core, struct peer *peer)
 {
     peer->active = true;
-    if (core->options.quorum_timeout)
+    if (core->options.quorum_timeout || core->options.separate_heartbeats)
         peer->heard = timer_now(core);
 }
 
@@ -287,9 +305,11 @@ void leader_on_heartbeat_reply(struct core *core, struct peer *peer,
                                const struct raft_message *reply)
 {
     mark_active(core, peer);
-    peer->paused = false;
     if (reply->index > peer->round)
         read_on_round(core, peer, reply->index);
+    if (core->options.flavor == RAFT_PAPER && core->options.separate_heartbeats)
+        return; /* its appends go their own way */
+    peer->paused = false;
     bool probed = peer->state == PROGRESS_PROBE;
     if (core->options.flavor == RAFT_RAFT_RS) {
         probed = false;

@@ -277,6 +277,8 @@ struct raft_options {
                                whatever check_quorum says */
     bool refuse_until_timeout; /* with check_quorum or sticky: refuses votes until its own election
                                   timeout has run out, not only within election_base */
+    bool votes_for_own_leader; /* that refusal spares the leader itself, if it campaigns again */
+    bool separate_heartbeats;  /* paper: heartbeats beside the appends, answered without a write */
     int64_t priority;          /* raft-rs */
     uint64_t inflight_max;     /* appends unacknowledged to one follower; 0: no limit */
     uint64_t entries_max;      /* entries in one append; 0: no limit */

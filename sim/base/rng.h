@@ -30,6 +30,8 @@ enum rng_purpose {
     RNG_CACHE = 17,       /* node, partition */
     RNG_CHANNEL = 18,     /* from << 8 | channel, to */
     RNG_START_ORDER = 19, /* live: node */
+    RNG_DIAL_ORDER = 20,  /* node, peer */
+    RNG_HOLD = 21,        /* number of the command and its client */
 };
 
 /* All streams of a purpose. */

@@ -148,13 +148,15 @@ static bool same_protocol(const struct raft_options *a, const struct raft_option
            SAME(async_storage) && SAME(self_vote_durable) && SAME(leader_writes_first) &&
            SAME(candidates_refuse) && SAME(pre_vote_ignores_log) && SAME(step_down_on_removal) &&
            SAME(unchecked_changes) && SAME(read) && SAME(sticky) && SAME(refuse_until_timeout) &&
-           SAME(priority) && SAME(inflight_max) && SAME(entries_max);
+           SAME(votes_for_own_leader) && SAME(separate_heartbeats) && SAME(priority) &&
+           SAME(inflight_max) && SAME(entries_max);
 }
 
 static bool same_host(const struct host_options *a, const struct host_options *b)
 {
     return SAME(faults) && SAME(sync_blocks) && SAME(monotonic) && SAME(skip_first_ticks) &&
-           SAME(hands_over) && SAME(leaves) && SAME(stays_out) && SAME(min_voters) &&
+           SAME(hands_over) && SAME(hands_to_oldest) && SAME(closes_clients) && SAME(boltdb) &&
+           SAME(takeover_ns) && SAME(leaves) && SAME(stays_out) && SAME(min_voters) &&
            SAME(dead_after_ns) && SAME(exits) && SAME(exit_ns) && SAME(refuses) &&
            SAME(request_ns) && SAME(retry_min_ns) && SAME(retry_max_ns) && SAME(restore_blocks) &&
            memcmp(&a->snapshot, &b->snapshot, sizeof a->snapshot) == 0;

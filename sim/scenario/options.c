@@ -129,6 +129,8 @@ static const char *const reads[] = {[RAFT_READ_INDEX] = "index",
                                     [RAFT_READ_LOCAL + 1] = NULL};
 static const char *const missed_ticks[] = {"skip", "burst", NULL};
 static const char *const timer_clocks[] = {"wall", "monotonic", NULL};
+static const char *const successors[] = {"longest-log", "longest-connected", NULL};
+static const char *const log_stores[] = {"wal", "boltdb", NULL};
 static const char *const followers[] = {"forward", "refuse", NULL};
 const char *const sync_blocks_names[] = {[SYNC_BLOCKS_WRITES] = "writes",
                                          [SYNC_BLOCKS_LOOP] = "loop",
@@ -238,6 +240,10 @@ static const struct option options_table[] = {
            "with check_quorum or sticky: voters that hear a leader refuse others until their own "
            "election timeout ends, not only for the least one (hashicorp/raft, dqlite, Kafka 4)",
            .exercise = &rejoining),
+    SWITCH("votes_for_own_leader", MEMBER(raft.votes_for_own_leader),
+           "voters that refuse others do not refuse their own leader when it campaigns again "
+           "(hashicorp/raft)",
+           .exercise = &leader_cut_off),
     SWITCH(
         "candidates_refuse", MEMBER(raft.candidates_refuse),
         "a candidate gives no vote to the newer term that makes it a follower (a common mistake)",
@@ -266,6 +272,14 @@ static const struct option options_table[] = {
            .exercise = &slow_disk),
     SWITCH("leader_writes_first", MEMBER(raft.leader_writes_first),
            "a leader writes its entries before it sends them, not meanwhile",
+           .exercise = &slow_disk),
+    SWITCH("separate_heartbeats", MEMBER(raft.separate_heartbeats),
+           "flavor paper: a leader sends heartbeats beside its appends, and a follower answers "
+           "them while it writes entries (hashicorp/raft)",
+           .exercise = &slow_disk),
+    CHOICE("log_store", log_stores, MEMBER(host.boltdb),
+           "\"wal\": a write takes one sync; \"boltdb\": entries take two, a new term two and a "
+           "vote four; default: wal",
            .exercise = &slow_disk),
     LIMIT("max_inflight", INFLIGHT_MAX, MEMBER(raft.inflight_max),
           "appends unacknowledged to one follower; 0: no limit", .exercise = &backlog),
@@ -302,6 +316,13 @@ static const struct option options_table[] = {
     SWITCH("stop_hands_over", MEMBER(host.hands_over),
            "on SIGTERM a leader transfers its leadership before it exits (etcd)",
            .exercise = &stopping),
+    CHOICE("hand_over_to", successors, MEMBER(host.hands_to_oldest),
+           "the voter that stop_hands_over chooses: \"longest-log\", or \"longest-connected\", "
+           "even if it has been silent for up to 5 s (etcd); default: longest-log",
+           .exercise = &stopping),
+    SWITCH("stop_refuses_clients", MEMBER(host.closes_clients),
+           "on SIGTERM a node closes its port for clients before it hands over (etcd)",
+           .exercise = &stopping),
     SWITCH("stop_leaves", MEMBER(host.leaves),
            "on SIGTERM a node leaves the cluster, and waits up to 5 s for its removal before it "
            "exits (Consul's and Nomad's leave_on_terminate)",
@@ -333,6 +354,10 @@ static const struct option options_table[] = {
         "election timeouts; without a leader the command waits for one (etcd); default: no limit, "
         "but without a leader it is refused at once",
         .exercise = &asking),
+    VALUE("new_leader_waits", FIELD_DURATION, WAY_ANY, MEMBER(host.takeover_ns),
+          "after its first commit a new leader holds commands until it has heard from every "
+          "member, but at most this long (Nomad); default: 0s, it holds none",
+          .exercise = &asking),
     ROW_OF(WAY_ANY, APPLY(apply_snapshot), .name = "snapshot", .kind = FIELD_SPECIAL,
            .schema = "snapshot",
            .help = "log compaction: {\"every\": entries, \"keep\": entries, \"size\": bytes, "

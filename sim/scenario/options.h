@@ -54,6 +54,8 @@ struct host_options {
     bool monotonic;         /* its timers follow a clock that nobody sets */
     bool skip_first_ticks;  /* etcd: most of the first election timeout after a start */
     bool hands_over;        /* a leader that gets SIGTERM hands its leadership over first */
+    bool hands_to_oldest;   /* to the voter connected longest, not that with the longest log */
+    bool closes_clients;    /* a node that gets SIGTERM refuses new commands and reads at once */
     bool leaves;            /* a node that gets SIGTERM has itself removed before it exits */
     bool stays_out;         /* after it left or was removed as dead, it is not added again */
     uint32_t min_voters;    /* a leader keeps so many voters, even dead ones */
@@ -66,7 +68,9 @@ struct host_options {
     uint64_t retry_min_ns, retry_max_ns; /* a leader's wait before it contacts a peer again that it
                                             could not reach; doubles each time. 0: none */
     struct snapshot_options snapshot;
-    bool restore_blocks; /* a follower acknowledges a snapshot only when it has restored it */
+    bool boltdb;          /* it stores term, vote and log in BoltDB, not in one write-ahead log */
+    uint64_t takeover_ns; /* a new leader waits so long for all members; 0: for none */
+    bool restore_blocks;  /* a follower acknowledges a snapshot only when it has restored it */
 };
 
 /* All that the options of one node say. {0} with nothing applied has no timers yet. */

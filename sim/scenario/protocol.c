@@ -28,6 +28,8 @@ static const char *lacked_option(const struct raft_options *raft, const struct h
         {"\"sticky\"", raft->sticky},
         {"choice of \"refuse_until_timeout\"",
          raft->refuse_until_timeout != (raft->protocol > RAFT_KRAFT_3_9)},
+        {"\"votes_for_own_leader\"", raft->votes_for_own_leader},
+        {"\"separate_heartbeats\"", raft->separate_heartbeats},
         {"\"candidates_refuse\"", raft->candidates_refuse},
         {"\"pre_vote_ignores_log\"", raft->pre_vote_ignores_log},
         {"\"unchecked_changes\"", raft->unchecked_changes},

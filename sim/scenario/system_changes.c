@@ -18,6 +18,8 @@ static bool differ_elsewhere(const struct raft_options *a, const struct raft_opt
     return a->sticky != b->sticky || a->self_vote_durable != b->self_vote_durable ||
            a->leader_writes_first != b->leader_writes_first ||
            a->candidates_refuse != b->candidates_refuse ||
+           a->votes_for_own_leader != b->votes_for_own_leader ||
+           a->separate_heartbeats != b->separate_heartbeats ||
            a->pre_vote_ignores_log != b->pre_vote_ignores_log ||
            a->step_down_on_removal != b->step_down_on_removal ||
            a->unchecked_changes != b->unchecked_changes || a->backoff != b->backoff ||

@@ -405,9 +405,9 @@ static void arrive(struct world *world, struct event *event)
         node_keep(node, event);
         return;
     }
-    if (!node->state.running)
+    if (!node_takes_clients(node))
         call_turned_away(world, node, event->number);
-    if (!node->state.running || node_defers(world, node, event))
+    if (!node_takes_clients(node) || node_defers(world, node, event))
         return;
     struct call *call = call_at(&world->state, event->number);
     client_carried(world, call->client,

@@ -7,6 +7,7 @@
 #include "sim/cluster/world/call.h"
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/node.h"
+#include "sim/cluster/world/takeover.h"
 
 /* An event has one number: of the command, with that of its client above. */
 enum { CLIENT_SHIFT = 48 };
@@ -178,11 +179,13 @@ static void arrive(struct world *world, struct event *event)
         node_keep(node, event);
         return;
     }
-    if (!node_runs(&world->state, node->state.id))
+    bool open = node_takes_clients(node);
+    if (!open || !node_runs(&world->state, node->state.id))
         learn(world, number, RAFT_NONE);
-    if (!node->state.running && world->state.calls)
+    if (!open && world->state.calls)
         call_turned_away(world, node, command);
-    if (!node->state.running || node_defers(world, node, event))
+    if (!open || node_defers(world, node, event) ||
+        (node->state.host.takeover_ns && takeover_holds(world, node, event)))
         return;
     if (number > 0)
         client_carried(

@@ -11,6 +11,8 @@
 
 /* Draws of a crash are apart from those of writes, which count up from 0. */
 #define CRASH_DRAWS (UINT64_C(1) << 40)
+/* So are those of a write's second and later syncs. */
+#define FURTHER_SYNCS (UINT64_C(1) << 44)
 
 /* Brings `durable` up to date after a change of the log. */
 static void describe_log(struct disk *disk)
@@ -234,6 +236,32 @@ void disk_hangs(struct world *world, const struct event *event)
         say_hung(world, node, true);
 }
 
+/* hashicorp/raft commits to BoltDB once for a new term, twice for a vote, once to cut its log and
+ * once to extend it. Each commit syncs its pages, and then the page that points to them. */
+static uint64_t boltdb_syncs(const struct disk *disk, size_t first)
+{
+    const struct raft_write *last = &at(disk, disk->count - 1)->write;
+    bool term = last->term != disk->durable.term, cuts = false, extends = false;
+    bool vote = last->vote && (term || last->vote != disk->durable.vote);
+    for (size_t i = first; i < disk->count; i++) {
+        const struct raft_write *write = &at(disk, i)->write;
+        cuts |= write->from != 0 && write->from <= disk->log.last;
+        extends |= write->entry_count > 0;
+    }
+    return 2 * max_u64(term + 2U * vote + cuts + extends, 1);
+}
+
+/* How long the writes from `first` on take together. */
+static uint64_t batch_ns(struct world *world, const struct node *node, size_t first)
+{
+    const struct disk *disk = &node->state.disk;
+    uint64_t number = at(disk, first)->number, sum_ns = sync_ns(world, node, number);
+    if (node->state.host.boltdb)
+        for (uint64_t i = boltdb_syncs(disk, first) - 1; i > 0; i--)
+            sum_ns = add_ns(sum_ns, sync_ns(world, node, number + i * FURTHER_SYNCS));
+    return sum_ns;
+}
+
 /* One sync makes durable all writes issued before it began (group commit). */
 static void begin_sync(struct world *world, struct node *node)
 {
@@ -246,7 +274,7 @@ static void begin_sync(struct world *world, struct node *node)
     if (disk->batch == 0)
         return;
     disk->began_ns = world->state.now_ns;
-    disk->due_ns = world->state.now_ns + sync_ns(world, node, at(disk, first)->number);
+    disk->due_ns = world->state.now_ns + batch_ns(world, node, first);
     queue_push(
         &world->queue, disk->due_ns,
         (struct event){.kind = EVENT_DURABLE, .node = node->state.id, .number = ++disk->sync});

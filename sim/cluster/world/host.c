@@ -6,6 +6,8 @@
 #include "sim/cluster/world/disk.h"
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/node.h"
+#include "sim/cluster/world/successor.h"
+#include "sim/cluster/world/takeover.h"
 
 /* Chronik 2.2.7: ten tries at a peer that does not answer, after 50 ms doubling to 1 s each. */
 #define TRIES_NS (6550 * NS_PER_MS)
@@ -138,22 +140,13 @@ static void look_later(struct world *world, const struct node *node, uint8_t loo
                               .number = node->state.incarnation});
 }
 
-/* rafthttp dials a peer that does not answer every 100 ms, from its own start on. */
-#define DIAL_NS (100 * NS_PER_MS)
-
-static bool is_connected(const struct world *world, uint32_t id, uint32_t peer)
-{
-    uint64_t from_ns = world->nodes[id].started_ns, to_ns = world->nodes[peer].started_ns;
-    uint64_t dials = to_ns > from_ns ? (to_ns - from_ns + DIAL_NS - 1) / DIAL_NS : 0;
-    return id != peer && world->nodes[peer].state.running && link_up(&world->state, id, peer) &&
-           link_up(&world->state, peer, id) && world->state.now_ns >= from_ns + dials * DIAL_NS;
-}
-
 void host_started(struct world *world, struct node *node)
 {
     const struct raft_members *members = node->state.view->members;
     if (node->state.host.leaves || node->state.host.dead_after_ns || node->seat.managed)
         autopilot_start(world);
+    if (node->state.host.takeover_ns)
+        takeover_start(world, node);
     if (!node->state.host.skip_first_ticks)
         return;
     if (raft_set_count(&members->voters) + raft_set_count(&members->learners) == 1)
@@ -171,7 +164,7 @@ void host_look(struct world *world, struct event *event)
     for (uint32_t peer = 1; peer <= world->state.node_count; peer++)
         connected += (raft_set_has(&node->state.view->members->voters, peer) ||
                       raft_set_has(&node->state.view->members->learners, peer)) &&
-                     is_connected(world, node->state.id, peer);
+                     peer_is_connected(world, node->state.id, peer);
     if (connected >= 2 && node->state.holds == 0)
         skip_ticks(world, node, 2);
     else if (event->input + 1 < LOOKS)
@@ -179,18 +172,6 @@ void host_look(struct world *world, struct event *event)
 }
 
 /* ---- a graceful stop ---- */
-
-/* A connected voter, of those with the longest log the first. */
-static uint32_t successor(const struct world *world, const struct node *node)
-{
-    uint32_t best = RAFT_NONE;
-    for (uint32_t id = 1; id <= world->state.node_count; id++)
-        if (raft_set_has(&node->state.view->members->voters, id) &&
-            is_connected(world, node->state.id, id) &&
-            (!best || world->nodes[id].state.view->last > world->nodes[best].state.view->last))
-            best = id;
-    return best;
-}
 
 static void look_again(struct world *world, const struct node *node)
 {
@@ -209,7 +190,7 @@ static bool hands_over(struct world *world, struct node *node)
     if (node->state.hands_over)
         return node->state.role == RAFT_LEADER || node->lead == RAFT_NONE;
     uint32_t to = node->state.host.hands_over && node->state.role == RAFT_LEADER
-                      ? successor(world, node)
+                      ? successor_of(world, node)
                       : RAFT_NONE;
     if (!to)
         return false;

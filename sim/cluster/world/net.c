@@ -300,12 +300,14 @@ static bool is_dropped(struct world *world, const struct raft_message *label, ui
     return fate.copies == 0;
 }
 
-__attribute__((noinline)) static void send_over_tcp(struct world *world,
-                                                    const struct raft_message *label,
-                                                    const void *body, uint64_t number)
+__attribute__((noinline)) static void
+send_over_tcp(struct world *world, const struct raft_message *label, const void *body)
 {
+    if (label->kind == RAFT_MSG_HEARTBEAT && transport_has_heartbeat(world, label))
+        return;
+    uint64_t number = count_sent(world, link_of(world, label), label->kind), dial_ns = 0;
+    emit_message(world, RECORD_SENT, label, ++world->message_ids);
     struct packet *message = take_packet(world, label, body);
-    uint64_t dial_ns = 0;
     message->id = world->message_ids;
     const struct link_class *class = class_of(world, link_of(world, label));
     bool calm = transport_is_calm(world, label, &dial_ns);
@@ -342,15 +344,15 @@ void net_send(struct world *world, const struct raft_message *label, const void 
         net_never_sent(world, label, LOSS_BACKOFF);
         return;
     }
+    if (world->state.tcp) {
+        send_over_tcp(world, label, body);
+        return;
+    }
     size_t link = link_of(world, label);
     const struct link_class *class = class_of(world, link);
     uint64_t number = count_sent(world, link, label->kind);
     uint64_t id = ++world->message_ids;
     emit_message(world, RECORD_SENT, label, id);
-    if (world->state.tcp) {
-        send_over_tcp(world, label, body, number);
-        return;
-    }
     if (world->state.cuts[link] > 0 || world->state.sender_count > 0 || world->any_bandwidth ||
         class->duplicate || is_lost_by_chance(world, class, label, number)) {
         send_through_faults(world, label, body, number);

@@ -456,8 +456,8 @@ static uint64_t send_waiting(struct world *world, struct route *route, uint32_t 
     return NS_MAX;
 }
 
-/* hashicorp/raft sends heartbeats beside its appends. They change nothing while appends flow, so
- * the core does not send them, and neither does a calm route. */
+/* hashicorp/raft sends heartbeats beside its appends. They change nothing while appends are
+ * answered, so a calm route carries only those that the core sends to a silent follower. */
 static uint64_t keep_beating(struct world *world, struct route *route, uint32_t index)
 {
     struct awake *awake = route->awake;
@@ -483,6 +483,15 @@ static uint64_t keep_beating(struct world *world, struct route *route, uint32_t 
                                     .term = node->state.term},
              "");
     return NS_MAX;
+}
+
+bool route_has_heartbeat(const struct world *world, const struct route *route)
+{
+    uint32_t index = world->state.scenario->connections.channel_of[RAFT_MSG_HEARTBEAT];
+    const struct channel *channel = &route->awake->channels[index];
+    return rule_of(world, index)->beat_ns > 0 &&
+           (channel->beat_ns > 0 || channel->waiting.count > 0 ||
+            !may_call(world, route->awake, index));
 }
 
 /* ---- calm and awake ---- */

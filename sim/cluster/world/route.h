@@ -42,6 +42,7 @@ void route_free_spares(struct world *world);
 
 /* All of the following are for routes that are awake. */
 
+bool route_has_heartbeat(const struct world *world, const struct route *route);
 /* Takes a request or a reply. */
 void route_send(struct world *world, struct route *route, struct packet *message);
 void route_receive(struct world *world, struct route *route, const struct packet *packet);

@@ -84,6 +84,15 @@ bool transport_is_calm(struct world *world, const struct raft_message *label, ui
     return takes_calmly(world, route_for(world, label), label, dial_ns);
 }
 
+bool transport_has_heartbeat(const struct world *world, const struct raft_message *label)
+{
+    const struct route *route = route_for(world, label);
+    const struct raft_options *options = &world->nodes[label->from].state.options;
+    bool separate =
+        options->separate_heartbeats && options->flavor == RAFT_PAPER && !label->body_size;
+    return separate && route->awake && route_has_heartbeat(world, route);
+}
+
 static void hand_over(struct world *world, struct route *route, struct packet *message, bool lost)
 {
     route_wake(world, route);

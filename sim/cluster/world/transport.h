@@ -11,6 +11,8 @@ void transport_free(struct world *world);
 
 /* Returns true if the message's route is calm: the caller then sends it in order, *dial_ns late. */
 bool transport_is_calm(struct world *world, const struct raft_message *label, uint64_t *dial_ns);
+/* Is it one of `separate_heartbeats`, whose route has one of its own planned or under way? */
+bool transport_has_heartbeat(const struct world *world, const struct raft_message *label);
 /* Takes a message whose route is not calm, or whose first packet is `lost`: that wakes it. */
 void transport_send(struct world *world, struct packet *message, bool lost);
 /* `takes_ns`: its latency on a calm route. */

@@ -118,7 +118,7 @@ void world_open(struct world *world, const struct scenario *scenario, uint64_t s
     world->state.members_from = 0;
     world->autopilot = (struct autopilot){0};
     world->state.ledger = &world->ledger;
-    world->any_snapshots = false;
+    world->any_snapshots = world->any_takeover = false;
     ledger_clear(&world->ledger);
     stream_open(&world->stream);
     net_open(world);

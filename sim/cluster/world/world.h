@@ -71,6 +71,12 @@ struct snapshots {
     uint64_t held_ns;  /* until then it keeps its log for the follower that got the last one */
 };
 
+/* See sim/cluster/world/takeover.h. */
+struct takeover {
+    bool committed;    /* the leader has committed an entry of its term */
+    uint64_t ready_ns; /* it takes commands from then on */
+};
+
 struct node {
     struct node_state state;
     /* As last seen, so that a change becomes a record. */
@@ -110,7 +116,14 @@ struct node {
     uint64_t releases; /* the last of them goes through the inbox */
     struct seat seat;
     struct snapshots snapshots;
+    struct takeover takeover;
 };
+
+/* Is its port for clients open? */
+static inline bool node_takes_clients(const struct node *node)
+{
+    return node->state.running && !(node->stops > 0 && node->state.host.closes_clients);
+}
 
 struct client {
     uint64_t key, ticks;
@@ -184,6 +197,7 @@ struct world {
     struct autopilot autopilot;
     struct raft_ledger ledger;
     bool any_snapshots; /* some node has stored one */
+    bool any_takeover;  /* a node with `new_leader_waits` has started */
 };
 
 /* ---- life of a run ---- */

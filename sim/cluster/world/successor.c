@@ -1,0 +1,83 @@
+#include "sim/cluster/world/successor.h"
+
+#include "sim/cluster/faults.h"
+
+/* rafthttp dials a peer that does not answer every 100 ms, from its own start on. It gives a stream
+ * up when it has read nothing for 5 s (ConnReadTimeout). */
+#define DIAL_NS (100 * NS_PER_MS)
+#define READ_TIMEOUT_NS (5 * NS_PER_S)
+
+static uint64_t dialed_ns(const struct world *world, uint32_t id, uint32_t peer)
+{
+    uint64_t from_ns = world->nodes[id].started_ns, to_ns = world->nodes[peer].started_ns;
+    uint64_t dials = to_ns > from_ns ? (to_ns - from_ns + DIAL_NS - 1) / DIAL_NS : 0;
+    return from_ns + dials * DIAL_NS;
+}
+
+bool peer_is_connected(const struct world *world, uint32_t id, uint32_t peer)
+{
+    return id != peer && world->nodes[peer].state.running && link_up(&world->state, id, peer) &&
+           link_up(&world->state, peer, id) && world->state.now_ns >= dialed_ns(world, id, peer);
+}
+
+static bool silences(const struct deed *deed, uint32_t peer)
+{
+    if (deed->action->effects & (EFFECT(PAUSES) | EFFECT(KEEPS_DOWN)))
+        return raft_set_has(&deed->hit, peer);
+    return deed->action->effects & (EFFECT(CUTS_LINKS) | EFFECT(PARTITIONS));
+}
+
+/* etcd's ActiveSince: since when the node has held the peer to be connected; NS_MAX: it does not.
+ * It notices at once that a process has ended, but a silence only after the read timeout. */
+static uint64_t active_since_ns(const struct world *world, uint32_t id, uint32_t peer)
+{
+    const struct cluster_state *cluster = &world->state;
+    const struct fault_query query = {.node = peer, .from = id, .to = peer, .both = true};
+    uint64_t since_ns = max_u64(world->nodes[id].started_ns, world->nodes[peer].started_ns);
+    if (!world->nodes[peer].state.running && world->nodes[peer].unpowered == 0)
+        return NS_MAX;
+    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &query, deed));) {
+        if (!silences(deed, peer) || !fault_bears_on_link(cluster, deed, query))
+            continue;
+        uint64_t end_ns = fault_end_for_ns(cluster, deed, &query);
+        if (deed->resets || min_u64(end_ns, cluster->now_ns) - deed->began_ns >= READ_TIMEOUT_NS)
+            since_ns = max_u64(since_ns, end_ns);
+    }
+    return since_ns <= cluster->now_ns ? since_ns : NS_MAX;
+}
+
+/* Of peers that were there at the same time, chance decides whose connection opened first. */
+static uint32_t connected_longest(const struct world *world, const struct node *node)
+{
+    const struct raft_set *voters = &node->state.view->members->voters;
+    uint32_t id = node->state.id, best = RAFT_NONE;
+    uint64_t best_ns = NS_MAX;
+    for (uint32_t peer = raft_set_next(voters, 0); peer; peer = raft_set_next(voters, peer)) {
+        uint64_t since_ns = peer == id ? NS_MAX : active_since_ns(world, id, peer);
+        uint64_t bits = chance_draw(rng_key(world->seed, RNG_DIAL_ORDER, id, peer), since_ns);
+        since_ns = add_ns(since_ns, chance_between(bits, 0, DIAL_NS));
+        if (since_ns < best_ns) {
+            best = peer;
+            best_ns = since_ns;
+        }
+    }
+    return best;
+}
+
+/* Of the connected voters with the longest log, the first. */
+static uint32_t longest_log(const struct world *world, const struct node *node)
+{
+    uint32_t best = RAFT_NONE;
+    for (uint32_t id = 1; id <= world->state.node_count; id++)
+        if (raft_set_has(&node->state.view->members->voters, id) &&
+            peer_is_connected(world, node->state.id, id) &&
+            (!best || world->nodes[id].state.view->last > world->nodes[best].state.view->last))
+            best = id;
+    return best;
+}
+
+uint32_t successor_of(const struct world *world, const struct node *node)
+{
+    return node->state.host.hands_to_oldest ? connected_longest(world, node)
+                                            : longest_log(world, node);
+}

@@ -1,0 +1,79 @@
+# What etcd and the programs on hashicorp/raft do around Raft. Each rule is shown with its preset,
+# and again with its option switched off.
+. tests/cli/lib/claims.sh
+
+cluster() # name, preset, nodes, timeline
+{
+    plan "$1" '{"duration": "19s", "cluster": {"nodes": '"$3"', "raft": {"preset": "'"$2"'"}},
+        "network": {"latency": "1ms"}, "disk": {"fsync": "0s"},
+        "clients": [{"propose": {"every": "100ms", "from": "5s", "ask": "any"}, "timeout": "1s"}],
+        "timeline": ['"$4"']}'
+}
+mean_within() # metric, least, most, scenario, flags ...: over 60 seeds
+{
+    "$program" sweep "$folder/$4.json" --runs 60 --jobs 1 --format csv "${@:5}" | python3 -c '
+import csv, statistics, sys
+metric, least, most = sys.argv[1:]
+mean = statistics.fmean(float(row[metric]) for row in csv.DictReader(sys.stdin))
+print("the mean is", mean)
+sys.exit(not float(least) <= mean <= float(most))' "$1" "$2" "$3"
+}
+option() { echo "--set=cluster.raft.$1"; }
+
+cluster slow nomad 3 '{"at": "6s", "do": "disk-slow", "node": "all", "fsync": "600ms", "for": "8s"}'
+cluster blackout nomad 3 '{"at": "6s", "do": "cut", "for": "700ms"}'
+cluster killed nomad 3 '{"at": "6s", "do": "crash", "node": "leader"}'
+cluster hung etcd-3.6 5 '{"at": "6s", "do": "pause", "node": "follower"},
+    {"at": "7s", "do": "stop", "node": "leader"}'
+cluster returned etcd-3.6 3 '{"at": "4s", "do": "transfer", "to": "n1"},
+    {"at": "6s", "do": "crash", "node": "n2", "for": "2s"}, {"at": "10s", "do": "stop", "node": "n1"}'
+
+for transport in messages tcp; do
+    over=--set=network.transport=$transport
+    holds "slow disks of followers depose no hashicorp leader, over $transport" \
+        mean_within leaders.count 1 1 slow "$over"
+    holds "a hashicorp leader that stepped down gets its followers' votes at once, over $transport" \
+        mean_within outage.total_ms 1700 2200 blackout "$over"
+    holds "etcd hands over to a member that hangs in about one run of four, over $transport" \
+        mean_within transfers.aborted 0.1 0.4 hung "$over"
+done
+holds "followers that answer only after their write lose the leader" \
+    mean_within leaders.count 1.9 9 slow "$(option separate_heartbeats=false)"
+holds "voters that refuse their own leader make it wait for their timeouts" \
+    mean_within outage.total_ms 2400 3300 blackout "$over" "$(option votes_for_own_leader=false)"
+holds "a leader that chooses the longest log passes the hung member over" \
+    mean_within transfers.aborted 0 0 hung "$(option hand_over_to=longest-log)"
+holds "etcd knows after 5 s of silence that a member hangs" \
+    mean_within transfers.aborted 0 0 hung --set 'timeline[1].at=11500ms'
+
+successors() # flags ...: who leads at the end, in 20 seeds
+{
+    for seed in {1..20}; do
+        "$program" run "$folder/returned.json" --seed "$seed" --trace "$folder/trace" "$@" >/dev/null
+        grep became_leader "$folder/trace" | tail -n 1 | grep -o '"node": *"n[0-9]"' | grep -o 'n[0-9]'
+    done | sort -u | paste -s -d ' '
+}
+holds "etcd does not hand over to the member that has just restarted" test "$(successors)" = n3
+holds "  nor to one that was cut off for 5 s" test "$(successors --set \
+    'timeline[1]={"at": "4500ms", "do": "isolate", "node": "n3", "for": "5s"}')" = n2
+holds "  but a shorter cut closes no connection" test "$(successors --set \
+    'timeline[1]={"at": "5s", "do": "isolate", "node": "n3", "for": "500ms"}')" = "n2 n3"
+
+alone=(--set 'timeline[0].for=0s' --set 'clients[0].propose.ask=leader')
+holds "etcd refuses a client's command while it hands over" \
+    mean_within command.refused 1 3 hung "${alone[@]}" --set 'timeline[1].at=7050ms'
+
+one=(--set 'timeline=[]' --set disk.fsync=10ms --set 'clients[0].propose.ask=leader')
+holds "BoltDB syncs an entry twice, at the leader and then at a follower" \
+    mean_within command.latency_ms 43 45 slow "${one[@]}"
+holds "  a write-ahead log once" \
+    mean_within command.latency_ms 23 25 slow "${one[@]}" "$(option log_store=wal)"
+holds "BoltDB syncs a term and its vote six times, at the candidate and then at a voter" \
+    mean_within startup.vote_ms 122 122 slow "${one[@]}" \
+    --set 'timeline=[{"at": "100ms", "do": "campaign", "node": "n1"}]'
+
+holds "a new Nomad leader holds commands for 1 s while a server is missing" \
+    mean_within client.outage_ms 2900 3300 killed
+holds "  which other programs on hashicorp/raft do not" \
+    mean_within client.outage_ms 1900 2300 killed "$(option preset=rqlite)"
+holds "  nor Nomad when all servers answer" mean_within client.outage_ms 1700 2250 blackout
