@@ -56,6 +56,7 @@ const struct action action_add_node = {
     .ends_by = "the change being made",
     .effects = EFFECT(ADDS_MEMBER),
     .inputs = 1u << RAFT_CONFIGURE,
+    .traits = ACTION_LIVE,
     .fields = fields,
     .params_size = sizeof(struct add),
     .begin = begin,

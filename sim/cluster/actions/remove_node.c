@@ -39,6 +39,7 @@ const struct action action_remove_node = {
     .effects = EFFECT(REMOVES_MEMBER),
     .inputs = 1u << RAFT_CONFIGURE,
     .cause = CAUSE_REMOVAL,
+    .traits = ACTION_LIVE,
     .fields = fields,
     .params_size = sizeof(struct removal),
     .begin = begin,

@@ -88,6 +88,7 @@ const struct action action_replace_node = {
     .effects = EFFECT(ADDS_MEMBER) | EFFECT(REMOVES_MEMBER),
     .inputs = 1u << RAFT_CONFIGURE | 1u << ABILITY_JOINT_CHANGES,
     .cause = CAUSE_REMOVAL,
+    .traits = ACTION_LIVE,
     .fields = fields,
     .params_size = sizeof(struct replacement),
     .begin = begin,

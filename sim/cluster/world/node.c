@@ -74,11 +74,11 @@ static void emit_election(struct world *world, struct node *node)
 static void agree(struct world *world, struct node *node)
 {
     const struct raft_view *view = node->state.view;
-    if (view->configured > view->commit)
+    if (view->configured > view->commit && !world->processes) /* servers tell applied changes */
         return;
     bool was_member = node->member;
     node->member = members_have(view->members, node->state.id);
-    if (was_member && !node->member)
+    if (was_member && !node->member && !world->processes)
         host_removed(world, node);
     /* The members of a snapshot were agreed on before it was made. */
     if (view->configured <= world->state.members_from || view->configured < view->first)

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/backends/ability.h"
 #include "sim/base/quantity.h"
 #include "sim/live/driver/parts.h"
 #include "sim/live/servers/possible.h"
@@ -83,7 +84,12 @@ static bool accepts_node(const struct check *check, uint32_t id)
     const struct scenario *scenario = check->scenario;
     const struct node_plan *node = &scenario->nodes[id];
     struct node_options options = node_options_of(node);
-    bool has_role = raft_set_has(&scenario->members.voters, id) ||
+    bool can_join = check->plan->server->system->inputs & 1u << RAFT_CONFIGURE;
+    if (can_join && raft_set_has(&scenario->members.learners, id))
+        return refuse_key(check, check->tree->root, "cluster.learners",
+                          "a new cluster has only voters: add a learner with \"add-node\" and "
+                          "\"as\": \"learner\"");
+    bool has_role = can_join || raft_set_has(&scenario->members.voters, id) ||
                     (scenario->layout.partition_count > 0 && raft_set_has(&scenario->brokers, id));
     return refuse_unless(check, !node->backend.build, "backend", "run a library of your own") &&
            refuse_unless(check, !node->drift_ppm && !node->clock_offset_ns, "clock",
@@ -259,10 +265,11 @@ static bool accepts_disk_fault(const struct check *check, const struct item *ite
 static bool accepts_item(const struct check *check, const struct item *item, const cJSON *value)
 {
     const struct action *action = item->action;
+    uint32_t inputs = action->inputs & ~(1u << ABILITY_JOINT_CHANGES); /* made in two steps */
     char why[160];
     snprintf(why, sizeof why, "live cannot do \"%s\" to %s: remove it, or use `raftsim run`",
              action->name, action->traits & ACTION_LIVE ? check->name : "real processes");
-    if (!(action->traits & ACTION_LIVE) || (action->inputs && !check->builtin))
+    if (!(action->traits & ACTION_LIVE) || (inputs & ~check->plan->server->system->inputs))
         return refuse_key(check, value, "do", why);
     if (check->scenario->layout.partition_count > 0 && cJSON_IsTrue(json_member(value, "power")))
         return refuse_key(

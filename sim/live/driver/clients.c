@@ -108,6 +108,12 @@ void clients_take_line(struct live *live, uint32_t client, const char *line)
         [CALL_OK] = "ok ", [CALL_REFUSED] = "refused ", [CALL_UNKNOWN] = "unknown "};
     if (strcmp(line, "ready") == 0)
         live_host_started(live, live->world->state.node_count + client);
+    if (starts_with(line, "denied ")) {
+        char *why;
+        uint64_t id = strtoull(line + strlen("denied "), &why, 10);
+        if (id >= 1 && id <= live->world->state.node_count && *why)
+            members_denied(live, (uint32_t)id, why + 1);
+    }
     for (enum call_outcome outcome = CALL_OK; outcome <= CALL_UNKNOWN; outcome++) {
         if (!starts_with(line, words[outcome]))
             continue;

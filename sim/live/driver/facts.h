@@ -4,13 +4,14 @@
 
 #include "sim/live/servers/system.h"
 
-/* A member that exited although nobody told it to, or a dial that a peer refused. */
+/* A member that exited although nobody told it to or that refused an operator, or a dial that a
+ * peer refused. */
 struct live_incident {
     uint64_t at_ns; /* the first of `count` */
     uint32_t count;
-    uint32_t node, peer; /* peer 0: the node exited */
+    uint32_t node, peer; /* peer 0: `words` say what the node did */
     uint8_t refusal;     /* enum disconnect */
-    char words[240];     /* of an exit: its status and its last line, escaped */
+    char words[240];     /* escaped; of an exit, its status and its last line */
 };
 
 struct live_facts {

@@ -149,7 +149,8 @@ static enum run_end step(void *self)
 {
     struct live *live = self;
     struct cluster_state *cluster = &live->world->state;
-    uint64_t disks_ns = disks_follow(live);
+    uint64_t again_ns = members_follow(live);
+    again_ns = min_u64(again_ns, disks_follow(live));
     uint64_t next_ns = min_u64(queue_next_ns(&live->world->queue), cluster->end_ns);
     if (live->world->stream.stopped || (!live->zero_ns && next_ns == 0))
         return step_world(live);
@@ -157,7 +158,7 @@ static enum run_end step(void *self)
         warm_up(live);
         return RUN_GOES_ON;
     }
-    uint64_t due_ns = min_u64(next_ns, min_u64(disks_ns, clients_probe(live)));
+    uint64_t due_ns = min_u64(next_ns, min_u64(again_ns, clients_probe(live)));
     uint64_t until_ns = min_u64(processes_follow(live), live->zero_ns + due_ns);
     struct lab_event event = lab_wait(live->lab, until_ns);
     if (event.kind == LAB_TIME && until_ns == live->zero_ns + next_ns)

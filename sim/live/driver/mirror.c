@@ -27,7 +27,8 @@ static void *open_mirror(void *memory, const struct raft_config *config,
 {
     struct live *live = config->context;
     (void)memory, (void)durable;
-    live->mirrors[config->id].view.members = config->members;
+    if (!live->mirrors[config->id].view.configured)
+        live->mirrors[config->id].view.members = config->members;
     return &live->mirrors[config->id];
 }
 
@@ -35,9 +36,14 @@ static void *open_mirror(void *memory, const struct raft_config *config,
 static void step(void *self, const struct raft_input *input, struct raft_output *output)
 {
     struct mirror *mirror = self;
+    const struct system *system = mirror->live->plan.server->system;
     for (uint32_t i = 0; input->kind == RAFT_RECEIVE && i < mirror->note_count; i++)
         raft_output_note(output, mirror->notes[i]);
-    if (input->kind != RAFT_RECEIVE && input->kind != RAFT_START)
+    if (input->kind == RAFT_RECEIVE || input->kind == RAFT_START)
+        return;
+    if (system->operate)
+        system->operate(&mirror->live->deployment, mirror->id, input);
+    else
         mirror_order(mirror->live, mirror->id,
                      (struct member_order){.kind = MEMBER_INPUT,
                                            .input = (uint8_t)input->kind,

@@ -47,6 +47,19 @@ void server_tells(void *live, struct record record);
 /* The leader has committed in its term, as far as `index`. */
 void server_commits(struct mirror *leader, uint64_t index);
 
+/* ---- members.c ---- */
+
+/* The node is no member of a cluster whose members can change. */
+bool members_exclude(const struct live *live, uint32_t id);
+/* Its process cannot start yet, because it has to be added first. */
+bool members_hold_back(const struct live *live, uint32_t id);
+/* The server's RECORD_MEMBERS. */
+void members_take(struct mirror *mirror, const struct record *record);
+/* Starts the nodes that were added. Returns when to be called again, in the run's time. */
+uint64_t members_follow(struct live *live);
+/* The node has refused a request of the operator. */
+void members_denied(struct live *live, uint32_t id, const char *why);
+
 /* ---- mirror.c ---- */
 
 struct raft_backend mirror_backend(struct live *live);

@@ -31,7 +31,7 @@ struct short_text process_name(const struct live *live, uint32_t host)
 
 static bool is_to_start(const struct live *live, uint32_t host)
 {
-    return is_node(live, host) ? live->world->nodes[host].starting
+    return is_node(live, host) ? live->world->nodes[host].starting && !members_hold_back(live, host)
                                : live->processes[host].phase != PROCESS_RUNS;
 }
 
@@ -225,8 +225,12 @@ static void process_exited(struct live *live, const struct lab_event *event)
     clients_disconnect(live, host);
     if (process->terminated)
         finish_stop(live, &live->world->nodes[host]);
-    else
+    else if (!members_exclude(live, host))
         note_exit(live, event);
+    else if (live->world->nodes[host].state.running)
+        node_exit(live->world, host);
+    else
+        node_panic(live->world, host, CRASH_EXITED);
 }
 
 void processes_take(struct live *live, const struct lab_event *event)

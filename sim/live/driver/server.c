@@ -19,7 +19,10 @@ static void start(struct mirror *mirror, uint64_t term)
         return;
     if (term == 0 && !live->world->nodes[mirror->id].state.disk.wiped)
         term = mirror->view.term;
-    mirror->view = (struct raft_view){.term = term, .first = 1};
+    mirror->view = (struct raft_view){.term = term,
+                                      .first = 1,
+                                      .members = mirror->view.members,
+                                      .configured = mirror->view.configured};
     mirror->probe_ns = 0;
     mirror->takes_over = false;
     live_host_started(live, mirror->id);
@@ -130,6 +133,8 @@ void server_tells(void *self, struct record record)
         return;
     else if (record.kind >= RECORD_PARTITION_DECIDED && record.kind <= RECORD_PARTITION_LEFT)
         partitions_take(live, record);
+    else if (record.kind == RECORD_MEMBERS)
+        members_take(mirror, &record);
     else if (record.kind == RECORD_BECAME_FOLLOWER)
         follow(mirror, &record);
     else if (record.kind == RECORD_BECAME_PRECANDIDATE || record.kind == RECORD_BECAME_CANDIDATE)

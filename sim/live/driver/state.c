@@ -26,15 +26,20 @@ struct live_incident *live_incident(struct live *live, uint32_t node, uint32_t p
             incident->count++;
             return incident;
         }
+    return live_add_incident(
+        live, &(struct live_incident){.node = node, .peer = peer, .refusal = refusal});
+}
+
+struct live_incident *live_add_incident(struct live *live, const struct live_incident *incident)
+{
+    struct live_facts *facts = &live->facts;
     facts->incidents = make_room(facts->incidents, &facts->incident_room, facts->incident_count + 1,
                                  sizeof *facts->incidents);
-    incident = &facts->incidents[facts->incident_count++];
-    *incident = (struct live_incident){.at_ns = live->world->state.now_ns,
-                                       .count = 1,
-                                       .node = node,
-                                       .peer = peer,
-                                       .refusal = refusal};
-    return incident;
+    struct live_incident *added = &facts->incidents[facts->incident_count++];
+    *added = *incident;
+    added->at_ns = live->world->state.now_ns;
+    added->count = 1;
+    return added;
 }
 
 void live_host_started(struct live *live, uint32_t id)

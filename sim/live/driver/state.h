@@ -21,6 +21,9 @@ struct process {
     uint64_t line_count;
 };
 
+/* A node that was added to a running cluster is started anew, until its Raft runs. */
+enum joining { JOIN_NONE, JOIN_ADDED, JOIN_STARTS };
+
 /* A node's Raft as far as its process has told it. The world takes it for a backend. */
 struct mirror {
     struct live *live;
@@ -34,9 +37,12 @@ struct mirror {
     uint64_t rewritten_from; /* least index that differs from the log of `view`; 0: none */
     uint64_t untouched;      /* its file must still hold what was durable up to this index */
     /* Of a server. Its log is not seen, so `view` counts the writes that were sent to it. */
-    uint64_t committed_term; /* the last in which it committed as the leader */
-    uint64_t probe_ns;       /* when to write to it, to see whether it commits; 0: not */
-    bool takes_over;         /* a leader has asked it to */
+    uint64_t committed_term;     /* the last in which it committed as the leader */
+    uint64_t probe_ns;           /* when to write to it, to see whether it commits; 0: not */
+    bool takes_over;             /* a leader has asked it to */
+    struct raft_members members; /* of `view`, once it has applied a change */
+    enum joining joining;
+    uint64_t join_again_ns;
 };
 
 struct held_sync {
@@ -83,6 +89,8 @@ void live_fail(struct live *live, uint32_t host);
 /* The incident of this node, peer and refusal, counted once more. */
 struct live_incident *live_incident(struct live *live, uint32_t node, uint32_t peer,
                                     uint8_t refusal);
+/* Adds one that happens now for the first time. */
+struct live_incident *live_add_incident(struct live *live, const struct live_incident *incident);
 /* The node's Raft runs, or the client is ready. */
 void live_host_started(struct live *live, uint32_t id);
 /* Sends "write ID TARGET BYTES" to a client's process. False: it did not take the line. */

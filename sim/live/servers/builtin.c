@@ -127,6 +127,7 @@ const struct system system_builtin = {
     .start_ns = 10 * NS_PER_S,
     .shows_grants = true,
     .shows_commits = true,
+    .inputs = 1u << RAFT_CAMPAIGN | 1u << RAFT_SET_TIMEOUT | 1u << RAFT_TRANSFER,
     .find = find,
     .accepts = accepts,
     .start_member = start_member,

@@ -4,14 +4,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "raft/membership.h"
+#include "sim/live/servers/etcd_members.h"
 #include "sim/live/servers/http_client.h"
-#include "sim/live/servers/logged.h"
 #include "sim/live/servers/possible.h"
 #include "sim/live/servers/program.h"
 #include "sim/scenario/system_settings.h"
-
-enum { CLIENT_PORT = 2379, PEER_PORT = 2380 };
-/* etcd refuses to start beyond these (server/embed/config.go). */
 
 static bool find(struct server *server, const char *path, struct error *error)
 {
@@ -74,23 +72,24 @@ static bool accepts(const struct server *server, const struct scenario *scenario
     return accepts_timers(options, key, error) && http_client_accepts(scenario, key, error);
 }
 
-static void add_addresses(struct arguments *flags, const struct raft_set *voters, uint32_t id)
+static void add_addresses(struct arguments *flags, const struct raft_members *members, uint32_t id)
 {
     struct short_text own = lab_address(id);
     struct text all = {0};
-    for (uint32_t peer = raft_set_next(voters, 0); peer; peer = raft_set_next(voters, peer))
-        text_add(&all, "%sn%" PRIu32 "=http://%s:%d", all.count ? "," : "", peer,
-                 lab_address(peer).text, PEER_PORT);
+    for (uint32_t peer = 1; peer <= LAB_HOSTS_MAX; peer++)
+        if (members_have(members, peer))
+            text_add(&all, "%sn%" PRIu32 "=http://%s:%d", all.count ? "," : "", peer,
+                     lab_address(peer).text, ETCD_PEER_PORT);
     arguments_add(flags, "--initial-cluster=%s", text_of(&all));
-    arguments_add(flags, "--listen-peer-urls=http://%s:%d", own.text, PEER_PORT);
-    arguments_add(flags, "--initial-advertise-peer-urls=http://%s:%d", own.text, PEER_PORT);
-    arguments_add(flags, "--listen-client-urls=http://%s:%d", own.text, CLIENT_PORT);
-    arguments_add(flags, "--advertise-client-urls=http://%s:%d", own.text, CLIENT_PORT);
+    arguments_add(flags, "--listen-peer-urls=http://%s:%d", own.text, ETCD_PEER_PORT);
+    arguments_add(flags, "--initial-advertise-peer-urls=http://%s:%d", own.text, ETCD_PEER_PORT);
+    arguments_add(flags, "--listen-client-urls=http://%s:%d", own.text, ETCD_CLIENT_PORT);
+    arguments_add(flags, "--advertise-client-urls=http://%s:%d", own.text, ETCD_CLIENT_PORT);
     text_close(&all);
 }
 
-/* Every start has the same flags. So a wiped member exits if a peer remembers it, as it does under
- * an init system: etcd wants it removed and added again. */
+/* Every start of a member has the same flags. So a wiped member exits if a peer remembers it, as it
+ * does under an init system: etcd wants it removed and added again. */
 static bool start_member(struct deployment *deployment, uint32_t id,
                          const struct node_options *options, struct error *error)
 {
@@ -101,7 +100,10 @@ static bool start_member(struct deployment *deployment, uint32_t id,
     arguments_add(&flags, "--data-dir=data");
     arguments_add(&flags, "--logger=zap");
     arguments_add(&flags, "--log-outputs=stderr");
-    add_addresses(&flags, &deployment->scenario->members.voters, id);
+    bool joined = etcd_has_joined(deployment, id);
+    add_addresses(&flags, joined ? etcd_members(deployment) : &deployment->scenario->members, id);
+    if (joined)
+        arguments_add(&flags, "--initial-cluster-state=existing");
     arguments_add(&flags, "--heartbeat-interval=%" PRIu64, tick_ms);
     arguments_add(&flags, "--election-timeout=%" PRIu64, tick_ms * options->raft.election_base);
     arguments_add(&flags, "--pre-vote=%s", options->raft.pre_vote ? "true" : "false");
@@ -125,7 +127,7 @@ static bool start_client(struct deployment *deployment, uint32_t number, struct 
         .before = "{\"key\":\"aw==\",\"value\":\"",
         .after = "\"}",
         .base64 = true,
-        .port = CLIENT_PORT,
+        .port = ETCD_CLIENT_PORT,
     };
     return http_client_start(deployment, number, &put, error);
 }
@@ -223,46 +225,44 @@ static const struct {
      "\"incoming-leader-snapshot-index\":", RECORD_SNAPSHOT_RESTORED},
 };
 
-/* The number after a key; 0: the line has no such key. */
-static uint64_t number_after(const char *line, const char *key, int base)
-{
-    const char *at = strstr(line, key);
-    return at ? strtoull(at + strlen(key), NULL, base) : 0;
-}
-
 static void read_snapshot(struct deployment *deployment, uint32_t id, const char *line)
 {
     for (size_t i = 0; i < countof(snapshot_lines); i++) {
         if (!strstr(line, snapshot_lines[i].message))
             continue;
-        uint32_t peer = node_named(deployment, number_after(line, "\"remote-peer-id\":\"", 16));
+        uint32_t peer =
+            node_named(deployment, etcd_number_after(line, "\"remote-peer-id\":\"", 16));
         if (peer || snapshot_lines[i].record == RECORD_SNAPSHOT_RESTORED)
-            logged_tell(deployment,
-                        (struct record){.kind = (uint8_t)snapshot_lines[i].record,
-                                        .node = id,
-                                        .peer = peer,
-                                        .index = number_after(line, snapshot_lines[i].index, 10),
-                                        .value = number_after(line, "\"bytes\":", 10)});
+            logged_tell(
+                deployment,
+                (struct record){.kind = (uint8_t)snapshot_lines[i].record,
+                                .node = id,
+                                .peer = peer,
+                                .index = etcd_number_after(line, snapshot_lines[i].index, 10),
+                                .value = etcd_number_after(line, "\"bytes\":", 10)});
     }
 }
 
 static void read_line(struct deployment *deployment, uint32_t id, const char *line)
 {
     read_snapshot(deployment, id, line);
+    etcd_members_read(deployment, id, line);
     logged_read(deployment, id, line, &(struct log_reader){&log_etcd, take});
 }
 
 const struct system system_etcd = {
     .name = "etcd",
     .help = "etcd 3.4 to 3.7; PATH is the program or its folder",
-    .state_size = sizeof(struct logged),
+    .state_size = sizeof(struct etcd_cluster),
     .start_ns = 30 * NS_PER_S,
     .shows_grants = true,
     .shows_snapshots = true,
+    .inputs = 1u << RAFT_TRANSFER | 1u << RAFT_CONFIGURE,
     .find = find,
     .accepts = accepts,
     .start_member = start_member,
     .start_client = start_client,
     .read = read_line,
-    .close = logged_close,
+    .operate = etcd_operate,
+    .close = etcd_close,
 };

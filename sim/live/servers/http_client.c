@@ -18,7 +18,7 @@
 #include "sim/base/paths.h"
 #include "sim/base/stopwatch.h"
 
-enum { HEAD_MAX = 4096, ORDER_MAX = 128, IDLE_MAX = 8, WAIT_MAX_MS = 1000 };
+enum { HEAD_MAX = 4096, ORDER_MAX = 256, IDLE_MAX = 8, WAIT_MAX_MS = 1000 };
 
 #define PROBE_TIMEOUT_NS (2 * NS_PER_S)
 
@@ -32,6 +32,7 @@ struct connection {
     uint32_t node;
     uint64_t id, until_ns; /* of its write */
     struct text request, head;
+    char path[64];   /* of an operator's request; "": it is a write */
     size_t sent;     /* of the request */
     uint64_t unread; /* of the response's body */
 };
@@ -85,13 +86,13 @@ static void add_value(struct text *body, bool base64, uint64_t bytes)
         text_bytes(body, "==", (3 - bytes % 3) % 3);
 }
 
-static void make_request(const struct http_client *client, struct connection *connection,
-                         uint64_t bytes)
+static void make_request(const struct http_client *client, const struct http_write *write,
+                         struct connection *connection, uint64_t bytes)
 {
-    const struct http_write *write = &client->write;
     struct text body = {0};
-    if (write->before) {
+    if (write->before)
         text_add(&body, "%s", write->before);
+    if (write->after) {
         add_value(&body, write->base64, bytes);
         text_add(&body, "%s", write->after);
     }
@@ -152,7 +153,8 @@ static struct connection *connection_to(struct pool *pool, uint32_t node)
     return spare && dial(pool->client, spare, node) ? spare : NULL;
 }
 
-static void begin_write(struct pool *pool, uint64_t id, uint64_t node, uint64_t bytes)
+static void begin_write(struct pool *pool, const struct http_write *write, uint64_t id,
+                        uint64_t node, uint64_t bytes)
 {
     bool possible = node >= 1 && node <= pool->client->node_count && bytes <= HTTP_VALUE_MAX;
     struct connection *connection = possible ? connection_to(pool, (uint32_t)node) : NULL;
@@ -162,7 +164,9 @@ static void begin_write(struct pool *pool, uint64_t id, uint64_t node, uint64_t 
     }
     connection->id = id;
     connection->until_ns = wall_ns() + pool->client->timeout_ns;
-    make_request(pool->client, connection, bytes);
+    snprintf(connection->path, sizeof connection->path, "%s",
+             write == &pool->client->write ? "" : write->path);
+    make_request(pool->client, write, connection, bytes);
     connection->phase = SENDING;
 }
 
@@ -198,6 +202,17 @@ static void skip_body(const struct pool *pool, struct connection *connection, si
         hang_up(connection);
 }
 
+/* The reason is the "message" of the body, if that came with the head; otherwise the status. */
+static void tell_denial(const struct pool *pool, const struct connection *connection,
+                        const char *head, const char *body)
+{
+    static const char key[] = "\"message\":";
+    const char *message = strstr(body, key);
+    const char *why = message ? message + strlen(key) + strspn(message + strlen(key), " \"") : head;
+    dprintf(pool->output, "denied %" PRIu32 " %s: %.*s\n", connection->node, connection->path,
+            (int)strcspn(why, "\"\r\n"), why);
+}
+
 /* The status decides the write. The connection is kept only if the body's length is known. */
 static void take_head(const struct pool *pool, struct connection *connection, size_t count)
 {
@@ -215,6 +230,8 @@ static void take_head(const struct pool *pool, struct connection *connection, si
                *wish = header(head, "Connection:");
     bool keep = length && !(wish && !strncasecmp(wish, "close", 5));
     answer(pool, empty || starts_with(head, "HTTP/1.1 200 ") ? "ok" : "unknown", connection->id);
+    if (*connection->path && !starts_with(head, "HTTP/1.1 2"))
+        tell_denial(pool, connection, head, end + 4);
     if (!keep) {
         hang_up(connection);
         return;
@@ -251,13 +268,29 @@ static bool take_number(const char **at, uint64_t *number)
     return errno == 0;
 }
 
-static void take_order(struct pool *pool, const char *line)
+/* "post NODE PATH BODY". Its answer has the id 0, which no write has. */
+static bool take_post(struct pool *pool, char *line)
+{
+    uint64_t node;
+    struct http_write post = {.method = "POST", .port = pool->client->write.port};
+    const char *at = starts_with(line, "post") ? line + strlen("post") : "";
+    char *gap = take_number(&at, &node) && *at == ' ' ? strchr(at + 1, ' ') : NULL;
+    if (!gap)
+        return false;
+    *gap = '\0';
+    post.path = at + 1;
+    post.before = gap + 1;
+    begin_write(pool, &post, 0, node, 0);
+    return true;
+}
+
+static void take_order(struct pool *pool, char *line)
 {
     uint64_t id, node, bytes;
     const char *at = starts_with(line, "write") ? line + strlen("write") : "";
     if (take_number(&at, &id) && take_number(&at, &node) && take_number(&at, &bytes) && !*at)
-        begin_write(pool, id, node, bytes);
-    else
+        begin_write(pool, &pool->client->write, id, node, bytes);
+    else if (!take_post(pool, line))
         dprintf(pool->output, "ignored a line that is not \"write ID NODE BYTES\"\n");
 }
 
@@ -360,6 +393,17 @@ bool http_client_start(struct deployment *deployment, uint32_t number,
     };
     struct lab_process process = {.function = run_in_lab, .context = &client};
     return lab_start(deployment->lab, scenario->node_count + number, &process, error);
+}
+
+void http_client_post(struct deployment *deployment, uint32_t node, const char *path,
+                      const char *body)
+{
+    const struct scenario *scenario = deployment->scenario;
+    char order[ORDER_MAX];
+    int size = snprintf(order, sizeof order, "post %" PRIu32 " %s %s\n", node, path, body);
+    must(size < ORDER_MAX);
+    lab_send(deployment->lab, scenario->node_count + scenario->client_count + 1, order,
+             (size_t)size);
 }
 
 bool http_client_accepts(const struct scenario *scenario, const char **key, struct error *error)

@@ -30,6 +30,9 @@ int http_client_run(const struct http_client *client, int input, int output);
 /* For `start_client` and `accepts` of a system. */
 bool http_client_start(struct deployment *deployment, uint32_t number,
                        const struct http_write *write, struct error *error);
+/* Has raftsim's own client send a request of an operator. `path` has no spaces. */
+void http_client_post(struct deployment *deployment, uint32_t node, const char *path,
+                      const char *body);
 bool http_client_accepts(const struct scenario *scenario, const char **key, struct error *error);
 
 #endif

@@ -26,6 +26,8 @@ struct deployment {
      * STARTED: its Raft runs. BECAME_*: also each further campaign in the same role; `term` is its
      * own. FOLLOWS, VOTED, REFUSED, STEPPED_DOWN, TRANSFERRING. DELIVERED: a vote_reply,
      * prevote_reply or timeout_now. COMMITTED: a leader committed in its term; index 0: unknown.
+     * MEMBERS: it applied the cluster's `index`-th change; `value` has bit `id - 1` for each voter,
+     * and LAB_HOSTS_MAX bits higher for each learner.
      * With topics: BROKER_FENCED, BROKER_UNFENCED, PARTITION_DECIDED, PARTITION_CHANGED,
      * PARTITION_LED and PARTITION_LEFT, with the fields that the simulator gives them, except that
      * `value` of PARTITION_CHANGED is the ISR: bit `id - 1` for each broker. */
@@ -36,7 +38,8 @@ struct deployment {
 /* A client reads lines from its standard input and answers each on its standard output, in any
  * order: "write ID TARGET BYTES" with "ok ID", "refused ID" (surely not applied) or "unknown ID".
  * TARGET is a node, or for a producer a partition as the scenario counts them. It first prints
- * "ready". Other lines are its log. */
+ * "ready", and "denied NODE WHY" if a node refuses a request of `operate`. Other lines are its log.
+ */
 struct system {
     const char *name, *help;
     size_t state_size;
@@ -45,6 +48,7 @@ struct system {
     bool shows_grants;    /* a candidate logs each answer to its requests for votes */
     bool shows_snapshots; /* those that a leader sends, and those that a follower restores */
     bool shows_commits;   /* otherwise a write to each new leader shows when it commits */
+    uint32_t inputs;      /* of actions, that its members can be given: see struct action */
     /* Fills in path, version and preset. `path` is the user's, or NULL. */
     bool (*find)(struct server *server, const char *path, struct error *error);
     /* Can this version be set up like this? If not, `*key` is the option of cluster.raft, or the
@@ -63,6 +67,9 @@ struct system {
     /* All processes have started. Is the cluster as one that has long been running? The warm-up
      * lasts until it is. NULL: always. */
     bool (*is_warm)(const struct deployment *deployment);
+    /* Asks a member for a transfer, or for the change of members in a RAFT_PROPOSE, as an operator
+     * would. NULL: members take orders, or no inputs at all. */
+    void (*operate)(struct deployment *deployment, uint32_t id, const struct raft_input *input);
     void (*close)(struct deployment *deployment); /* frees what `state` owns; may be NULL */
 };
 

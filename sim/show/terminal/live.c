@@ -35,6 +35,14 @@ void unchecked_harms_words(uint32_t harms, struct text *text)
     text_add(text, "%s", harms ? "." : "");
 }
 
+static bool replaces_members(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->item_count; i++)
+        if ((scenario->items[i].action->effects & EFFECTS_ON_MEMBERS) == EFFECTS_ON_MEMBERS)
+            return true;
+    return false;
+}
+
 void page_live(const struct page *page)
 {
     const struct live_facts *facts = page->report->live;
@@ -53,6 +61,9 @@ void page_live(const struct page *page)
         (cluster->brokers || !page->scenario->client_count))
         text_add(text, " A leader that stalls but keeps its office is not seen%s.",
                  facts->server->system->has_topics ? "" : ": add a client");
+    if (replaces_members(page->scenario))
+        text_add(text,
+                 " A member is replaced in two changes: it is removed, then another is added.");
     unchecked_harms_words(harms_not_checked(cluster), text);
 }
 

@@ -1,0 +1,95 @@
+/* Changes of a server's members, and what its operator does around them: a node is first added, and
+ * then started with an empty folder. */
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/cluster/world/members.h"
+#include "sim/cluster/world/node.h"
+#include "sim/live/driver/parts.h"
+
+/* A new member exits if it reaches no peer that knows of it. An init system starts it again. */
+#define JOIN_AGAIN_NS NS_PER_S
+
+bool members_exclude(const struct live *live, uint32_t id)
+{
+    return live->plan.server->system->operate && !members_have(&live->world->state.members, id);
+}
+
+bool members_hold_back(const struct live *live, uint32_t id)
+{
+    const struct node_state *node = &live->world->nodes[id].state;
+    return live->mirrors[id].joining == JOIN_ADDED ||
+           (members_exclude(live, id) && (node->incarnation == 0 || node->disk.wiped));
+}
+
+void members_take(struct mirror *mirror, const struct record *record)
+{
+    struct live *live = mirror->live;
+    const struct raft_members before = live->world->state.members;
+    if (record->index <= mirror->view.configured)
+        return;
+    mirror->members = (struct raft_members){.auto_leave = false};
+    for (uint32_t id = 1; id <= live->world->state.node_count; id++) {
+        if (record->value >> (id - 1) & 1)
+            raft_set_add(&mirror->members.voters, id);
+        if (record->value >> (id - 1 + LAB_HOSTS_MAX) & 1)
+            raft_set_add(&mirror->members.learners, id);
+    }
+    mirror->view.members = &mirror->members;
+    mirror->view.configured = record->index;
+    mirror_tell(mirror, NULL, 0);
+    for (uint32_t id = 1; id <= live->world->state.node_count; id++)
+        if (!members_have(&before, id) && members_have(&live->world->state.members, id))
+            live->mirrors[id].joining = JOIN_ADDED;
+}
+
+/* A node that an action keeps down stays down until that ends. */
+static void start_anew(struct live *live, uint32_t id)
+{
+    struct world *world = live->world;
+    struct mirror *mirror = &live->mirrors[id];
+    members_start(world, id);
+    node_take_down(world, id);
+    node_wipe(world, id);
+    mirror->joining = JOIN_STARTS;
+    mirror->join_again_ns = world->state.now_ns + JOIN_AGAIN_NS;
+    mirror->members = world->state.members;
+    mirror->view.members = &mirror->members;
+    mirror->view.configured = world->state.members_from;
+    node_let_up(world, id);
+}
+
+uint64_t members_follow(struct live *live)
+{
+    uint64_t again_ns = NS_MAX;
+    for (uint32_t id = 1; id <= live->world->state.node_count; id++) {
+        struct mirror *mirror = &live->mirrors[id];
+        const struct node *node = &live->world->nodes[id];
+        if (mirror->joining == JOIN_STARTS && (node->state.running || members_exclude(live, id)))
+            mirror->joining = JOIN_NONE;
+        bool failed = mirror->joining == JOIN_STARTS && node->panicked;
+        if (mirror->joining == JOIN_ADDED ||
+            (failed && mirror->join_again_ns <= live->world->state.now_ns))
+            start_anew(live, id);
+        else if (failed)
+            again_ns = min_u64(again_ns, mirror->join_again_ns);
+    }
+    return again_ns;
+}
+
+void members_denied(struct live *live, uint32_t id, const char *why)
+{
+    struct live_facts *facts = &live->facts;
+    struct live_incident denial = {.node = id, .refusal = DISCONNECT_REFUSED};
+    struct text words = {0};
+    text_add(&words, "refused ");
+    text_escape(&words, why);
+    snprintf(denial.words, sizeof denial.words, "%s", text_of(&words));
+    text_close(&words);
+    for (size_t i = 0; i < facts->incident_count; i++)
+        if (facts->incidents[i].node == id && !strcmp(facts->incidents[i].words, denial.words)) {
+            facts->incidents[i].count++;
+            return;
+        }
+    live_add_incident(live, &denial);
+}

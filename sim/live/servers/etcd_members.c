@@ -1,0 +1,226 @@
+#include "sim/live/servers/etcd_members.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "raft/membership.h"
+#include "sim/live/servers/http_client.h"
+
+struct etcd_seat {
+    uint64_t name;
+    uint32_t node; /* 0: not known yet */
+    bool learned;  /* it was added as a learner */
+    /* The numbers of its changes; 0: not yet. A founding member was never added. */
+    size_t added, promoted, removed;
+};
+
+uint64_t etcd_number_after(const char *line, const char *key, int base)
+{
+    const char *at = strstr(line, key);
+    return at ? strtoull(at + strlen(key), NULL, base) : 0;
+}
+
+/* ---- what has changed ---- */
+
+const struct raft_members *etcd_members(const struct deployment *deployment)
+{
+    const struct etcd_cluster *cluster = deployment->state;
+    return cluster->change_count ? &cluster->history[cluster->change_count - 1]
+                                 : &deployment->scenario->members;
+}
+
+/* Adds the seat if it is new. */
+static struct etcd_seat *seat_named(struct etcd_cluster *cluster, uint64_t name)
+{
+    for (size_t i = 0; i < cluster->seat_count; i++)
+        if (cluster->seats[i].name == name)
+            return &cluster->seats[i];
+    cluster->seats = make_room(cluster->seats, &cluster->seat_room, cluster->seat_count + 1,
+                               sizeof *cluster->seats);
+    cluster->seats[cluster->seat_count] = (struct etcd_seat){.name = name};
+    return &cluster->seats[cluster->seat_count++];
+}
+
+/* Its latest, or NULL. */
+static const struct etcd_seat *seat_of(const struct etcd_cluster *cluster, uint32_t id)
+{
+    for (size_t i = cluster->seat_count; i-- > 0;)
+        if (cluster->seats[i].node == id)
+            return &cluster->seats[i];
+    return NULL;
+}
+
+bool etcd_has_joined(const struct deployment *deployment, uint32_t id)
+{
+    const struct etcd_seat *seat = seat_of(deployment->state, id);
+    return seat && seat->added;
+}
+
+/* Returns the number of the change. */
+static size_t add_change(struct deployment *deployment, struct raft_step step)
+{
+    struct etcd_cluster *cluster = deployment->state;
+    struct raft_members members = *etcd_members(deployment);
+    members_simple(&members, &step, 1, &(struct raft_set){{0}});
+    cluster->history = make_room(cluster->history, &cluster->change_room, cluster->change_count + 1,
+                                 sizeof *cluster->history);
+    cluster->history[cluster->change_count++] = members;
+    return cluster->change_count;
+}
+
+static void tell_change(struct deployment *deployment, uint32_t id, size_t number)
+{
+    const struct etcd_cluster *cluster = deployment->state;
+    if (number == 0)
+        return;
+    const struct raft_members *members = &cluster->history[number - 1];
+    uint64_t bits = 0;
+    for (uint32_t node = 1; node <= deployment->scenario->node_count; node++)
+        bits |= (uint64_t)raft_set_has(&members->voters, node) << (node - 1) |
+                (uint64_t)raft_set_has(&members->learners, node) << (node - 1 + LAB_HOSTS_MAX);
+    logged_tell(
+        deployment,
+        (struct record){.kind = RECORD_MEMBERS, .node = id, .index = number, .value = bits});
+}
+
+/* ---- lines ---- */
+
+static struct short_text peer_url(uint32_t id)
+{
+    struct short_text url;
+    snprintf(url.text, sizeof url.text, "\"http://%.15s:%d\"", lab_address(id).text,
+             ETCD_PEER_PORT);
+    return url;
+}
+
+static size_t read_addition(struct deployment *deployment, const char *line, uint64_t name)
+{
+    struct etcd_seat *seat = seat_named(deployment->state, name);
+    for (uint32_t id = 1; !seat->node && id <= deployment->scenario->node_count; id++) {
+        if (!strstr(line, peer_url(id).text))
+            continue;
+        seat->node = id;
+        if (!members_have(etcd_members(deployment), id))
+            seat->added = add_change(
+                deployment,
+                (struct raft_step){seat->learned ? RAFT_ADD_LEARNER : RAFT_ADD_VOTER, id});
+    }
+    return seat->added;
+}
+
+static size_t read_removal(struct deployment *deployment, uint64_t name)
+{
+    struct etcd_seat *seat = seat_named(deployment->state, name);
+    if (seat->node && !seat->removed)
+        seat->removed = add_change(deployment, (struct raft_step){RAFT_REMOVE, seat->node});
+    return seat->removed;
+}
+
+/* The next seat of a list such as "(12 34)"; NULL at its end. */
+static struct etcd_seat *next_seat(struct etcd_cluster *cluster, const char **list)
+{
+    char *end = NULL;
+    uint64_t name = *list && **list != ')' && **list ? strtoull(*list + 1, &end, 10) : 0;
+    *list = end;
+    return name ? seat_named(cluster, name) : NULL;
+}
+
+/* The raft library logs this before the server logs the change. In 3.4 only this line tells who is
+ * a learner, and who was promoted. */
+static size_t read_configuration(struct deployment *deployment, const char *line)
+{
+    const char *voters = strchr(line, '('), *learners = strstr(line, "learners=(");
+    size_t latest = 0;
+    learners = learners ? strchr(learners, '(') : NULL;
+    for (struct etcd_seat *seat; (seat = next_seat(deployment->state, &learners));)
+        seat->learned = true;
+    for (struct etcd_seat *seat; (seat = next_seat(deployment->state, &voters));) {
+        if (seat->learned && seat->node && !seat->promoted)
+            seat->promoted = add_change(deployment, (struct raft_step){RAFT_ADD_VOTER, seat->node});
+        latest = max_u64(latest, seat->promoted);
+    }
+    return latest;
+}
+
+void etcd_members_read(struct deployment *deployment, uint32_t id, const char *line)
+{
+    const struct etcd_cluster *cluster = deployment->state;
+    const char *configuration = strstr(line, " switched to configuration voters=(");
+    uint64_t added = etcd_number_after(line, "\"added-peer-id\":\"", 16);
+    uint64_t removed = etcd_number_after(line, "\"removed-remote-peer-id\":\"", 16);
+    if (configuration)
+        tell_change(deployment, id, read_configuration(deployment, configuration));
+    else if (added)
+        tell_change(deployment, id, read_addition(deployment, line, added));
+    else if (removed && strstr(line, "\"msg\":\"removed member\""))
+        tell_change(deployment, id, read_removal(deployment, removed));
+    else if (strstr(line, "\"msg\":\"applied snapshot\"")) /* it skips the lines of its changes */
+        tell_change(deployment, id, cluster->change_count);
+}
+
+/* ---- requests ---- */
+
+static uint64_t name_of(const struct deployment *deployment, uint32_t id)
+{
+    const struct etcd_seat *seat = seat_of(deployment->state, id);
+    return seat ? seat->name : logged_member(deployment, id)->name;
+}
+
+/* etcd's API changes one member at a time. Of a replacement the removal comes first, as its
+ * operations guide wants. NULL: all steps are done. */
+static const struct raft_step *next_step(const struct raft_members *members,
+                                         const struct raft_change *change)
+{
+    const struct raft_step *addition = NULL;
+    for (const struct raft_step *step = change->steps; step < change->steps + change->count;
+         step++) {
+        if (step->kind == RAFT_REMOVE && members_have(members, step->node))
+            return step;
+        if (step->kind != RAFT_REMOVE && !addition)
+            addition = step;
+    }
+    return addition;
+}
+
+static void ask_for_change(struct deployment *deployment, uint32_t id, uint64_t change_id)
+{
+    const struct raft_members *members = etcd_members(deployment);
+    const struct raft_change change = raft_change_of(change_id);
+    const struct raft_step *step = next_step(members, &change);
+    char body[120];
+    if (!step)
+        return;
+    const char *path = "/v3/cluster/member/add";
+    if (step->kind == RAFT_REMOVE)
+        path = "/v3/cluster/member/remove";
+    else if (step->kind == RAFT_ADD_VOTER && raft_set_has(&members->learners, step->node))
+        path = "/v3/cluster/member/promote";
+    if (strstr(path, "/add"))
+        snprintf(body, sizeof body, "{\"peerURLs\":[%s],\"isLearner\":%s}",
+                 peer_url(step->node).text, step->kind == RAFT_ADD_LEARNER ? "true" : "false");
+    else
+        snprintf(body, sizeof body, "{\"ID\":\"%" PRIu64 "\"}", name_of(deployment, step->node));
+    http_client_post(deployment, id, path, body);
+}
+
+void etcd_operate(struct deployment *deployment, uint32_t id, const struct raft_input *input)
+{
+    char body[60];
+    if (input->kind == RAFT_PROPOSE && raft_is_change(input->value)) {
+        ask_for_change(deployment, id, input->value);
+    } else if (input->kind == RAFT_TRANSFER) {
+        snprintf(body, sizeof body, "{\"targetID\":\"%" PRIu64 "\"}",
+                 name_of(deployment, input->node));
+        http_client_post(deployment, id, "/v3/maintenance/transfer-leadership", body);
+    }
+}
+
+void etcd_close(struct deployment *deployment)
+{
+    struct etcd_cluster *cluster = deployment->state;
+    free(cluster->seats);
+    free(cluster->history);
+    logged_close(deployment);
+}
