@@ -109,6 +109,8 @@ servers: ## get etcd, Nomad, Vault and Kafka for `make reality`, into build/serv
 	@scripts/servers $(SERVERS)
 reality: $(BUILD)/raftsim ## real servers against the simulation: [CASES="etcd-3.6-kill"]
 	@scripts/reality $< $(SERVERS) $(CASES)
+live-shipped: $(BUILD)/raftsim ## run all shipped scenarios on a real etcd: [ETCD=PROGRAM]
+	@scripts/live-shipped $< $(or $(ETCD),$(SERVERS)/etcd-3.6/etcd)
 starts: $(BUILD)/raftsim ## real etcd and Nomad start exactly when raftsim says so
 	@scripts/starts $< $(SERVERS)
 histories: $(BUILD)/raftsim ## score diagnose on new logs of real clusters: [SEED=1000]

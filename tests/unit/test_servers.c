@@ -310,8 +310,7 @@ static struct node_options options_with(const struct field *field, uint64_t valu
 /* A new option must be compared, or be added here. */
 START_TEST(every_option_that_matters_to_a_live_run_is_compared)
 {
-    const char *idle = "tick_phase timer_clock exit_on_removal step_down_on_removal "
-                       "unchecked_changes min_voters rejoin restore_blocks";
+    const char *idle = "tick_phase timer_clock min_voters rejoin restore_blocks";
     for (size_t i = 0; i < option_count(); i++) {
         struct node_options a = options_with(option_at(i), 0), b = options_with(option_at(i), 1);
         char name[64], list[256];

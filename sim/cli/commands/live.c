@@ -203,12 +203,6 @@ static bool check_flags(const struct live_flags *given, struct error *error)
 static bool prepare(struct prepared *prepared, const struct scenario *scenario, struct error *error)
 {
     const struct settings *own = &prepared->given->settings.settings;
-    struct json tree;
-    bool ok = scenario_tree(&tree, scenario->file, own, NULL, error) &&
-              live_accepts(&prepared->plan, scenario, &tree, error);
-    json_close(&tree);
-    if (!ok)
-        return false;
     uint32_t count = own->count + live_changes(&prepared->plan, scenario, &prepared->added);
     const char *next = text_of(&prepared->added);
     prepared->items = allocate(count + 1u, sizeof *prepared->items);
@@ -227,15 +221,19 @@ static int work(const char *program, const struct scenario *scenario, const void
                                 .program = program,
                                 .plan = {.server = &prepared.server, .data = given->data}};
     struct error error;
+    struct text refusal = {0};
     int status = STATUS_USAGE;
     if (!check_flags(given, &error) ||
         !server_find(&prepared.server, given->server ? given->server : system_builtin.name, &error))
         return complain(error.text, STATUS_USAGE);
-    if (prepare(&prepared, scenario, &error))
+    if (!live_accepts(&prepared.plan, scenario->file, &given->settings.settings, &refusal))
+        fprintf(stderr, "%s\n", text_of(&refusal));
+    else if (prepare(&prepared, scenario, &error))
         status = given->runs ? run_many(&prepared) : run_once(&prepared);
     else
         fprintf(stderr, "%s\n", error.text);
     scenario_close(&prepared.scenario);
+    text_close(&refusal);
     text_close(&prepared.added);
     free(prepared.items);
     return status;

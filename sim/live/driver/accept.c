@@ -2,12 +2,15 @@
 
 #include <cjson/cJSON.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/backends/ability.h"
 #include "sim/base/quantity.h"
+#include "sim/live/driver/fit.h"
 #include "sim/live/driver/parts.h"
 #include "sim/live/servers/possible.h"
+#include "sim/scenario/settings.h"
 
 /* Where the kernel cannot hold syncs, those of up to this share of an election timeout are left
  * out. */
@@ -20,6 +23,7 @@ struct check {
     const char *name; /* of the system */
     bool builtin;
     struct error *error;
+    struct text *fit; /* gets the changes that would remove a refusal, if there are any */
 };
 
 /* The first key of that name in a value, at any depth; or NULL. */
@@ -72,6 +76,7 @@ static bool accepts_options(const struct check *check, const struct node_options
     const struct node_options asked = options_asked(server, check->scenario, *options);
     if (server->system->accepts(server, check->scenario, &asked, &key, &why))
         return true;
+    fit_option(server, root, key, check->fit);
     if (where)
         return refuse_key(check, where, key, why.text);
     if (strchr(key, '.') || find_key(root, key))
@@ -123,8 +128,9 @@ static bool accepts_blocks(const struct check *check, const cJSON *value, const 
         struct error why;
         if (strcmp(given, own) == 0)
             continue;
-        refuse(&why, "a sync of %s blocks \"%s\", not \"%s\": use --set %s.blocks=null",
-               check->builtin ? scenario->nodes[id].name : check->name, own, given, path);
+        fit_add(check->fit, path, "blocks", "null");
+        refuse(&why, "a sync of %s blocks \"%s\", not \"%s\"",
+               check->builtin ? scenario->nodes[id].name : check->name, own, given);
         return refuse_key(check, value, "blocks", why.text);
     }
     return true;
@@ -266,9 +272,12 @@ static bool accepts_item(const struct check *check, const struct item *item, con
 {
     const struct action *action = item->action;
     uint32_t inputs = action->inputs & ~(1u << ABILITY_JOINT_CHANGES); /* made in two steps */
-    char why[160];
-    snprintf(why, sizeof why, "live cannot do \"%s\" to %s: remove it, or use `raftsim run`",
-             action->name, action->traits & ACTION_LIVE ? check->name : "real processes");
+    bool transfers =
+        inputs & 1u << RAFT_CAMPAIGN && check->plan->server->system->inputs & 1u << RAFT_TRANSFER;
+    char why[200];
+    snprintf(why, sizeof why, "live cannot do \"%s\" to %s: %s, or use `raftsim run`", action->name,
+             action->traits & ACTION_LIVE ? check->name : "real processes",
+             transfers ? "choose a leader with \"transfer\"" : "remove it");
     if (!(action->traits & ACTION_LIVE) || (inputs & ~check->plan->server->system->inputs))
         return refuse_key(check, value, "do", why);
     if (check->scenario->layout.partition_count > 0 && cJSON_IsTrue(json_member(value, "power")))
@@ -309,12 +318,12 @@ static const cJSON *value_of_item(const struct check *check, uint32_t index)
                : cJSON_GetArrayItem(json_member(check->tree->root, "chaos"), (int)index - before);
 }
 
-bool live_accepts(const struct live_plan *plan, const struct scenario *scenario,
-                  const struct json *tree, struct error *error)
+static bool accepts(const struct live_plan *plan, const struct scenario *scenario,
+                    const struct json *tree, struct text *fit, struct error *error)
 {
     const struct check check = {
-        plan, scenario, tree, plan->server->system->name, server_reports_steps(plan->server),
-        error};
+        plan,  scenario, tree, plan->server->system->name, server_reports_steps(plan->server),
+        error, fit};
     bool ok =
         accepts_cluster(&check) && accepts_condition(&check, &scenario->until, tree->root, "until");
     for (uint32_t id = 1; ok && id <= scenario->node_count; id++)
@@ -328,6 +337,71 @@ bool live_accepts(const struct live_plan *plan, const struct scenario *scenario,
              accepts_condition(&check, &scenario->items[i].when, value, "when");
     }
     return ok;
+}
+
+/* ---- changes that would fit ---- */
+
+/* The user's changes and then those of `fit`, as a list that the caller frees. */
+static const char **list_changes(const struct settings *own, const struct text *fit,
+                                 uint32_t *count)
+{
+    const char **items = allocate(own->count + fit->count + 1, sizeof *items);
+    for (*count = 0; *count < own->count; ++*count)
+        items[*count] = own->items[*count];
+    for (size_t at = 0; at < fit->count; at += strlen(fit->data + at) + 1)
+        items[(*count)++] = fit->data + at;
+    return items;
+}
+
+enum trial { TRIAL_ACCEPTED, TRIAL_FITTED, TRIAL_REFUSED, TRIAL_INVALID };
+
+/* Reads the file with the changes so far, and adds those that the first refusal asks for. */
+static enum trial try_changes(const struct live_plan *plan, const char *file,
+                              const struct settings *own, struct text *fit, struct error *error)
+{
+    uint32_t count;
+    const char **items = list_changes(own, fit, &count);
+    const struct settings settings = {count, items};
+    struct scenario scenario = {0};
+    struct json tree = {0};
+    struct text more = {0};
+    enum trial trial = TRIAL_INVALID;
+    if (scenario_read(&scenario, file, &settings, error) &&
+        scenario_tree(&tree, file, &settings, NULL, error))
+        trial = accepts(plan, &scenario, &tree, &more, error) ? TRIAL_ACCEPTED
+                : more.count                                  ? TRIAL_FITTED
+                                                              : TRIAL_REFUSED;
+    json_close(&tree);
+    scenario_close(&scenario);
+    free(items);
+    text_bytes(fit, text_of(&more), more.count);
+    text_close(&more);
+    return trial;
+}
+
+/* Changes are advised only after the scenario was accepted with them. If something else stands in
+ * the way that no change removes, that is the refusal. */
+bool live_accepts(const struct live_plan *plan, const char *file, const struct settings *settings,
+                  struct text *refusal)
+{
+    struct text fit = {0};
+    struct error first, later;
+    const enum trial at_first = try_changes(plan, file, settings, &fit, &first);
+    enum trial trial = at_first;
+    for (size_t round = 0; trial == TRIAL_FITTED && round < option_count(); round++)
+        trial = try_changes(plan, file, settings, &fit, &later);
+    if (at_first != TRIAL_ACCEPTED)
+        text_add(refusal, "%s",
+                 at_first == TRIAL_FITTED && trial == TRIAL_REFUSED ? later.text : first.text);
+    if (at_first == TRIAL_FITTED && trial == TRIAL_ACCEPTED) {
+        uint32_t count;
+        const char **items = list_changes(&(struct settings){.count = 0}, &fit, &count);
+        text_add(refusal, ". It would run with");
+        settings_add_flags(&(struct settings){count, items}, refusal);
+        free(items);
+    }
+    text_close(&fit);
+    return at_first == TRIAL_ACCEPTED;
 }
 
 /* ---- what real processes are like ---- */

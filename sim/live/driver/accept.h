@@ -2,12 +2,12 @@
 #ifndef SIM_LIVE_DRIVER_ACCEPT_H
 #define SIM_LIVE_DRIVER_ACCEPT_H
 
-#include "sim/base/json.h"
 #include "sim/live/driver/live.h"
 
-/* False: `error` points at what cannot be done in `tree`, from which the scenario was read. */
-bool live_accepts(const struct live_plan *plan, const struct scenario *scenario,
-                  const struct json *tree, struct error *error);
+/* Of the scenario in `file` with these changes. False: `refusal` points at what cannot be done, and
+ * names the --set flags with which all could, if there are such. */
+bool live_accepts(const struct live_plan *plan, const char *file, const struct settings *settings,
+                  struct text *refusal);
 
 /* Adds the changes, PATH=VALUE and a zero byte each, that make the scenario say what real processes
  * are like in any case: they talk TCP, and their clients wait for answers. The live run and the

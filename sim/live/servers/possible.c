@@ -14,6 +14,53 @@ uint64_t preset_dead_after_ns(const struct scenario *scenario)
     return scenario->preset ? preset_options(preset_find(scenario->preset)).host.dead_after_ns : 0;
 }
 
+static bool has_effect(const struct scenario *scenario, uint64_t effects)
+{
+    for (uint32_t i = 0; i < scenario->item_count; i++)
+        if (action_does(scenario->items[i].action, effects))
+            return true;
+    return false;
+}
+
+static bool has_reads(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->client_count; i++)
+        if (scenario->clients[i].read.given)
+            return true;
+    return false;
+}
+
+/* Gives `own` values to the options that nothing in the scenario can make use of. */
+static void drop_idle_options(const struct scenario *scenario, const struct node_options *own,
+                              struct node_options *options)
+{
+#define DROP(member) (options->member = own->member)
+    bool syncs_wait =
+        distribution_high(&scenario->fsync) > 0 || has_effect(scenario, EFFECTS_DELAYING_WRITES);
+    if (!has_reads(scenario))
+        DROP(raft.read), DROP(raft.read_lease_ns);
+    if (!options->raft.pre_vote)
+        DROP(raft.pre_vote_ignores_log);
+    if (!syncs_wait)
+        DROP(raft.async_storage), DROP(raft.self_vote_durable), DROP(raft.leader_writes_first);
+    if (!syncs_wait || scenario->fsync_blocks_given)
+        DROP(host.sync_blocks);
+    if (!syncs_wait && !has_effect(scenario, EFFECT(PAUSES)))
+        DROP(burst);
+    if (!has_effect(scenario, EFFECT(SHUTS_DOWN)))
+        DROP(host.hands_over), DROP(host.leaves);
+    if (!has_effect(scenario, EFFECT(REMOVES_MEMBER) | EFFECT(ADDS_MEMBER)))
+        DROP(raft.step_down_on_removal), DROP(raft.unchecked_changes), DROP(host.exits),
+            DROP(host.exit_ns);
+    if (scenario->client_count == 0)
+        DROP(host.refuses), DROP(host.request_ns);
+    if (scenario->node_count > 1)
+        return;
+    DROP(raft.check_quorum), DROP(raft.sticky), DROP(raft.refuse_until_timeout);
+    DROP(raft.candidates_refuse), DROP(raft.inflight_max), DROP(raft.entries_max);
+#undef DROP
+}
+
 struct node_options options_asked(const struct server *server, const struct scenario *scenario,
                                   struct node_options options)
 {
@@ -22,8 +69,11 @@ struct node_options options_asked(const struct server *server, const struct scen
         options.raft.entries_max = 0;
     if (scenario->preset)
         preset = preset_options(preset_find(scenario->preset)).host.snapshot;
-    if (*server->preset)
-        own = server_options(server).host.snapshot;
+    if (*server->preset) {
+        const struct node_options usual = server_options(server);
+        own = usual.host.snapshot;
+        drop_idle_options(scenario, &usual, &options);
+    }
     if (snapshot->every == preset.every)
         snapshot->every = own.every;
     if (snapshot->keep == preset.keep)
@@ -70,6 +120,9 @@ const char *option_that_differs(const struct node_options *a, const struct node_
         {"stop_refuses_clients", DIFFERS(host.closes_clients)},
         {"new_leader_waits", DIFFERS(host.takeover_ns)},
         {"priority", DIFFERS(raft.priority)},
+        {"step_down_on_removal", DIFFERS(raft.step_down_on_removal)},
+        {"unchecked_changes", DIFFERS(raft.unchecked_changes)},
+        {"exit_on_removal", DIFFERS(host.exits) || DIFFERS(host.exit_ns)},
         {"read", DIFFERS(raft.read)},
         {"read_lease", DIFFERS(raft.read_lease_ns)},
         {"async_storage", DIFFERS(raft.async_storage)},
@@ -102,7 +155,6 @@ const char *option_that_differs(const struct node_options *a, const struct node_
 bool refuse_impossible(const struct server *server, const char *key, const char *settable,
                        struct error *error)
 {
-    return refuse(error,
-                  "%s %s cannot be set to this \"%s\": use \"preset\": \"%s\" and change only %s",
+    return refuse(error, "%s %s cannot be set to this \"%s\": of preset %s it can change only %s",
                   server->system->name, server->version, key, server->preset, settable);
 }

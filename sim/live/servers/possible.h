@@ -7,15 +7,16 @@
 /* The options of the server's preset, which must exist. */
 struct node_options server_options(const struct server *server);
 /* The options without what the scenario's author did not ask for: a server limits its appends and
- * compacts its log as its own version does. */
+ * compacts its log as its own version does. An option that cannot matter in the scenario, such as
+ * `read` without a client that reads, gets the server's value. */
 struct node_options options_asked(const struct server *server, const struct scenario *scenario,
                                   struct node_options options);
 
 /* The key of the first option in which the two differ, or NULL. Options without effect in a live
- * run do not count: the phase of ticks, the kind of clock, and rules for changes of members. */
+ * run do not count: the phase of ticks, the kind of clock, and the limits of autopilot. */
 const char *option_that_differs(const struct node_options *a, const struct node_options *b);
 
-/* Refuses the option `key`, and advises the preset. `settable`: the options that this server can
+/* Refuses the option `key`, and names the preset. `settable`: the options that this server can
  * change, as words. Returns false. */
 bool refuse_impossible(const struct server *server, const char *key, const char *settable,
                        struct error *error);
