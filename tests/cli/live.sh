@@ -1,27 +1,10 @@
 # raftsim live, on the built-in core and on a script that logs as etcd does. No claim is about time:
 # runs end when what they wait for has happened.
 . tests/cli/lib/claims.sh
+. tests/cli/lib/live.sh
 
 json() { python3 -c "import json; r = json.load(open('$folder/out')); assert $1, r"; }
 words() { tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; }
-scenario() # name, keys beside those of a cluster of three
-{
-    plan "$1" "{\"duration\": \"60s\", \"cluster\": {\"nodes\": 3, \"raft\": {\"preset\": \"paper\"}},
-\"network\": {\"transport\": \"tcp\"},
-$2}"
-}
-fake_etcd() # name, what the member with the id $id does once its Raft runs
-{
-    cat >"$folder/$1" <<SCRIPT
-#!/bin/sh
-[ "\$1" != --version ] || exec echo 'etcd Version: 3.6.18'
-id=\${1#--name=n}
-log() { printf '{"level":"info","ts":"2026-01-01T00:00:00.000Z","logger":"raft","msg":"%s"}\n' "\$1"; }
-log "newRaft a\$id [peers: [], term: 0, commit: 0, applied: 0, lastindex: 0, lastterm: 0]"
-$2
-SCRIPT
-    chmod +x "$folder/$1"
-}
 etcd=(--set cluster.raft.preset=etcd-3.6 --server)
 
 # ---- refusals, before anything starts ----
@@ -52,6 +35,10 @@ impossible "options that a server comes back with are checked too" '$.timeline[0
     "${etcd[@]}" "etcd=$folder/idle"
 impossible "a record that a server does not log cannot be waited for" 'does not show every "durable"' \
     '"until": {"record": "durable"}' "${etcd[@]}" "etcd=$folder/idle"
+impossible "etcd cannot begin with learners" 'a new cluster has only voters' '"seed": 1' \
+    --set cluster.voters=2 --set cluster.learners=1 "${etcd[@]}" "etcd=$folder/idle"
+impossible "built-in nodes do not change their members" 'cannot do "remove-node" to builtin' \
+    '"timeline": [{"at": "1s", "do": "remove-node", "node": "n1"}]'
 refused "an unknown server gets the nearest name" "etcd" live leader-crash --server etdc
 refused "a chart needs several runs" "--out needs --runs" live leader-crash --out "$folder/chart"
 

@@ -178,6 +178,9 @@ static void note_record(void *told, struct record record)
         text_add(told, " n%" PRIu32, record.peer);
     if (record.term)
         text_add(told, " %" PRIu64, record.term);
+    if (record.kind == RECORD_MEMBERS)
+        text_add(told, " #%" PRIu64 " voters %" PRIx64 " learners %" PRIx64, record.index,
+                 record.value & UINT32_MAX, record.value >> LAB_HOSTS_MAX);
     if (record.kind == RECORD_REFUSED)
         text_add(told, " (%s%s)", record.prevote ? "pre-vote: " : "", record_detail_name(&record));
     text_add(told, "%s; ", record.reject ? " no" : "");
@@ -456,6 +459,34 @@ START_TEST(the_lines_of_etcd_tell_an_election_and_a_transfer)
 }
 END_TEST
 
+#define ADDED(name, node)                                                                          \
+    "{\"msg\":\"added member\",\"added-peer-id\":\"" #name                                         \
+    "\",\"added-peer-peer-urls\":[\"http://10.77.0." #node ":2380\"]}"
+#define REMOVED(name) "{\"msg\":\"removed member\",\"removed-remote-peer-id\":\"" #name "\"}"
+#define SWITCHED(lists) "a1 switched to configuration voters=" lists
+
+/* The raft library prints ids in decimal: a1 is 161, and b3 is 179. */
+START_TEST(each_change_of_the_members_of_etcd_counts_once_whoever_repeats_it)
+{
+    assert_etcd_lines((const struct line[]){
+        {1, SWITCHED("(161)"), ""},
+        {1, ADDED(a1, 1), ""},
+        {1, ADDED(a3, 3), ""},
+        {1, REMOVED(a3), "n1 members #1 voters 3 learners 0; "},
+        {1, SWITCHED("(161 162) learners=(179)"), ""},
+        {1, ADDED(b3, 3), "n1 members #2 voters 3 learners 4; "},
+        {2, ADDED(a3, 3), ""},
+        {2, REMOVED(a3), "n2 members #1 voters 3 learners 0; "},
+        {1, SWITCHED("(161 162 179)"), "n1 members #3 voters 7 learners 0; "},
+        {2, SWITCHED("(161 162) learners=(179)"), ""},
+        {2, ADDED(b3, 3), "n2 members #2 voters 3 learners 4; "},
+        {2, SWITCHED("(161 162 179)"), "n2 members #3 voters 7 learners 0; "},
+        {2, SWITCHED("(161 x"), ""},
+        {0, NULL, NULL},
+    });
+}
+END_TEST
+
 START_TEST(a_refusal_of_etcd_has_its_reason_and_the_term_of_the_campaign)
 {
     assert_etcd_lines((const struct line[]){
@@ -648,6 +679,7 @@ Suite *suite_servers(void)
     tcase_add_test(tests, etcd_starts_with_the_timers_of_its_node);
     tcase_add_test(tests, nomad_starts_with_the_multiplier_of_its_node_and_a_fixed_id);
     tcase_add_test(tests, the_lines_of_etcd_tell_an_election_and_a_transfer);
+    tcase_add_test(tests, each_change_of_the_members_of_etcd_counts_once_whoever_repeats_it);
     tcase_add_test(tests, a_refusal_of_etcd_has_its_reason_and_the_term_of_the_campaign);
     tcase_add_test(tests, the_lines_of_a_nomad_candidate_also_tell_of_its_voters);
     tcase_add_test(tests, vault_is_warm_once_all_servers_vote_and_have_their_usual_timeouts);

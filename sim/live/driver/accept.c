@@ -299,7 +299,7 @@ static bool accepts_condition(const struct check *check, const struct condition 
         RECORD_BECAME_LEADER, RECORD_CAMPAIGN, RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED,
         RECORD_RESUMED, RECORD_LINKS, RECORD_ACTION_BEGIN, RECORD_ACTION_END, RECORD_EFFECTIVE,
         RECORD_SERVING, RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_PARTITION_LEFT,
-        RECORD_BROKER_FENCED, RECORD_BROKER_UNFENCED);
+        RECORD_BROKER_FENCED, RECORD_BROKER_UNFENCED, RECORD_MEMBERS, RECORD_DISK_HUNG);
     char why[160];
     if (!condition->given || check->builtin || kinds_have(told, (uint8_t)condition->kind))
         return true;
@@ -379,6 +379,16 @@ static enum trial try_changes(const struct live_plan *plan, const char *file,
     return trial;
 }
 
+static enum trial try_until_settled(const struct live_plan *plan, const char *file,
+                                    const struct settings *own, struct text *fit,
+                                    struct error *error)
+{
+    enum trial trial = TRIAL_FITTED;
+    for (size_t round = 0; trial == TRIAL_FITTED && round < option_count(); round++)
+        trial = try_changes(plan, file, own, fit, error);
+    return trial;
+}
+
 /* Changes are advised only after the scenario was accepted with them. If something else stands in
  * the way that no change removes, that is the refusal. */
 bool live_accepts(const struct live_plan *plan, const char *file, const struct settings *settings,
@@ -388,8 +398,15 @@ bool live_accepts(const struct live_plan *plan, const char *file, const struct s
     struct error first, later;
     const enum trial at_first = try_changes(plan, file, settings, &fit, &first);
     enum trial trial = at_first;
-    for (size_t round = 0; trial == TRIAL_FITTED && round < option_count(); round++)
-        trial = try_changes(plan, file, settings, &fit, &later);
+    if (at_first == TRIAL_FITTED)
+        trial = try_until_settled(plan, file, settings, &fit, &later);
+    /* Some options are valid only beside others that had to go. */
+    if (at_first == TRIAL_FITTED && trial != TRIAL_ACCEPTED && *plan->server->preset) {
+        text_clear(&fit);
+        fit_add(&fit, "cluster.raft", "", "null");
+        fit_add(&fit, "cluster.raft", "preset", plan->server->preset);
+        trial = try_until_settled(plan, file, settings, &fit, &later);
+    }
     if (at_first != TRIAL_ACCEPTED)
         text_add(refusal, "%s",
                  at_first == TRIAL_FITTED && trial == TRIAL_REFUSED ? later.text : first.text);

@@ -155,6 +155,6 @@ const char *option_that_differs(const struct node_options *a, const struct node_
 bool refuse_impossible(const struct server *server, const char *key, const char *settable,
                        struct error *error)
 {
-    return refuse(error, "%s %s cannot be set to this \"%s\": of preset %s it can change only %s",
+    return refuse(error, "%s %s cannot be set to this \"%s\": beside preset %s, it takes only %s",
                   server->system->name, server->version, key, server->preset, settable);
 }

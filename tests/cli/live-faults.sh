@@ -1,0 +1,101 @@
+# What raftsim live can do to a server: its options, its disk and its members. The server is a script
+# that logs as etcd does, or the etcd in PATH. Times are only claimed as lower bounds.
+. tests/cli/lib/claims.sh
+. tests/cli/lib/live.sh
+
+# ---- options ----
+
+fake_etcd broken 'exit 3'
+broken=(--server "etcd=$folder/broken")
+options() # keys of cluster.raft, other keys
+{
+    plan options "{\"duration\": \"9s\", \"cluster\": {\"nodes\": 3, \"raft\": {$1}}, ${2:-\"seed\": 1}}"
+}
+gets_to_start() # flags ...
+{
+    "$program" live "$folder/options.json" "${broken[@]}" "$@" 2>&1 | tee /dev/stderr | grep -q '^raftsim live: '
+}
+fitted() # name, the flags that are advised
+{
+    refused "$1" "It would run with $2" live "$folder/options.json" "${broken[@]}"
+    holds "and those flags are accepted" eval "gets_to_start $(sed 's/.*It would run with//' "$folder/err")"
+}
+stop='"timeline": [{"at": "1s", "do": "stop", "node": "n1"}]'
+stall='"timeline": [{"at": "1s", "do": "disk-stall", "node": "n1", "for": "1s"}]'
+etcd='"preset": "etcd-3.6"'
+
+options "$etcd"', "read": "lease", "stop_hands_over": false, "async_storage": true, "exit_on_removal": "1h"'
+holds "options that nothing in the scenario can use are accepted" gets_to_start
+options "$etcd"', "stop_hands_over": false' "$stop"
+fitted "a switch that matters is named with its other value" "--set cluster.raft.stop_hands_over=true"
+options "$etcd"', "sync_blocks": "node"' "$stall"
+fitted "what waits for a sync matters once a disk is slow" "--set cluster.raft.sync_blocks=null"
+options "$etcd"', "exit_on_removal": "1h"' '"timeline": [{"at": "1s", "do": "remove-node", "node": "n1"}]'
+fitted "what a removed member does matters once one is removed" "--set cluster.raft.exit_on_removal=null"
+options "$etcd" "${stall/\"for\"/\"blocks\": \"node\", \"for\"}"
+fitted "a fault cannot choose what waits for a sync" "--set 'timeline[0].blocks=null'"
+options '"preset": "paper", "election_timeout": ["1s", "2s"], "heartbeat": "100ms"'
+fitted "all changes are named at once" "--set cluster.raft.preset=etcd-3.6 --set cluster.raft.election_timeout=null"
+options "$etcd" '"timeline": [{"at": "1s", "do": "restart", "node": "n1", "set": {"check_quorum": false}}]'
+fitted "so are those of an item" "--set 'timeline[0].set=null'"
+options '"preset": "raft-rs-0.7", "priority": 2'
+fitted "options that need their preset go with it" "--set cluster.raft=null --set cluster.raft.preset=etcd-3.6"
+options '"preset": "paper"' '"timeline": [{"at": "1s", "do": "campaign", "node": "n1"}]'
+refused "what no change removes is refused first" 'cannot do "campaign" to etcd: choose a leader with "transfer"' \
+    live "$folder/options.json" "${broken[@]}"
+
+# ---- disks ----
+
+scenario stalls '"clients": [{"propose": {"every": "20ms"}}], "disk": {"fsync": "1ms"}, "timeline": [
+{"when": {"record": "serving"}, "do": "disk-stall", "node": "all", "for": "1s"}],
+"until": {"record": "disk_hung", "count": 2}'
+if ! "$program" live "$folder/stalls.json" --keep "$folder/stalled" >"$folder/out" 2>"$folder/err" &&
+    grep -qE 'namespace|libuv|kernel|seccomp|headers' "$folder/err"; then
+    echo "skipped: live faults: $(cat "$folder/err")"
+    exit 0
+fi
+holds "the syncs of built-in nodes hang in a stall" grep -q '"disk_hung"' "$folder/stalled/trace.jsonl"
+
+# Each process logs a term when a sync of its own has ended.
+# shellcheck disable=SC2016 # the script expands it
+fake_etcd syncs 'sleep 0.3; touch file; sync file; log "a$id became follower at term 7"; exec sleep 600'
+synced() # name, the least time of n1's sync in ms, keys
+{
+    scenario synced "\"until\": {\"record\": \"term\", \"node\": \"n1\"}, $3"
+    "$program" live "$folder/synced.json" --set cluster.raft.preset=etcd-3.6 --server "etcd=$folder/syncs" \
+        --keep "$folder/synced" "${@:4}" >"$folder/out" 2>"$folder/err"
+    holds "$1" python3 -c "
+import json
+records = [json.loads(line) for line in open('$folder/synced/trace.jsonl')]
+ends = [r['at_ns'] / 1e6 for r in records if r['record'] == 'term' and r['node'] == 'n1']
+assert ends and $2 <= ends[0] < 30000, ends"
+}
+# Syncs before time 0 do not wait, so n1 starts again after it.
+again='{"at": "1ms", "do": "restart", "node": "n1"}'
+fault() { echo "{\"at\": \"$1\", \"do\": \"$2\", \"node\": \"n1\", \"for\": \"$3\"${4:+, $4}}"; }
+synced "a server's sync takes disk.fsync" 700 "\"disk\": {\"fsync\": \"400ms\"}, \"timeline\": [$again]"
+synced "but not on the disk of --data" 0 "\"disk\": {\"fsync\": \"50s\"}, \"timeline\": [$again]" --data "$folder/disk"
+synced "a stall holds it until its end" 800 "\"timeline\": [$(fault 0s disk-stall 800ms), $again]"
+synced "also one that begins during the sync" 1000 \
+    "\"disk\": {\"fsync\": \"400ms\"}, \"timeline\": [$(fault 500ms disk-stall 500ms), $again]"
+synced "a pause neither ends nor repeats the wait" 800 \
+    "\"timeline\": [$(fault 0s disk-stall 800ms), $again, $(fault 500ms pause 100ms)]"
+synced "a kill ends the wait, and the next process syncs" 800 \
+    "\"timeline\": [$(fault 0s disk-slow 600ms '"fsync": "50s"'), $again, $(fault 500ms crash 100ms)]"
+
+# ---- members ----
+
+if ! command -v etcd >/dev/null; then
+    echo "skipped: changes of members: no etcd in PATH"
+    exit 0
+fi
+plan members '{"duration": "60s", "cluster": {"nodes": 3, "voters": 2, "raft": {"tick": "20ms"}}, "timeline": [
+{"when": {"record": "serving"}, "do": "transfer", "to": "follower"},
+{"when": {"record": "serving", "count": 3}, "do": "add-node", "node": "n3", "as": "learner"},
+{"when": {"record": "members", "node": "n3"}, "do": "add-node", "node": "n3"},
+{"when": {"record": "members", "count": 6}, "do": "remove-node", "node": "n3"}],
+"until": {"record": "crashed"}, "expect": {"members.changed": "== 3"}}'
+expect "a real etcd adds a learner, promotes it and removes it" 0 "$program" live "$folder/members.json" \
+    --server etcd --set "cluster.raft.preset=etcd-$(etcd --version | grep -om1 '[0-9]*\.[0-9]*' | head -n 1)"
+tells "its page shows each change" "transfer n" "n3 joined, without a vote" "n3 votes now" "n3 was removed"
+holds "the exit of a removed member is no incident" eval '! said "exited with"'
