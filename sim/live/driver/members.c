@@ -55,7 +55,7 @@ static void start_anew(struct live *live, uint32_t id)
     mirror->join_again_ns = world->state.now_ns + JOIN_AGAIN_NS;
     mirror->members = world->state.members;
     mirror->view.members = &mirror->members;
-    mirror->view.configured = world->state.members_from;
+    mirror->view.configured = world->state.members_from - 1; /* it is still to apply that change */
     node_let_up(world, id);
 }
 

@@ -27,7 +27,7 @@ static void *open_mirror(void *memory, const struct raft_config *config,
 {
     struct live *live = config->context;
     (void)memory, (void)durable;
-    if (!live->mirrors[config->id].view.configured)
+    if (live->mirrors[config->id].view.members != &live->mirrors[config->id].members)
         live->mirrors[config->id].view.members = config->members;
     return &live->mirrors[config->id];
 }

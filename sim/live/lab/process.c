@@ -99,7 +99,8 @@ static _Noreturn void keep(const struct lab_process *what, struct process_place 
 {
     int started[2], failure = 0, status = 0;
     if (setns(NETWORK, CLONE_NEWNET) || close(NETWORK) || chdir(place.folder) ||
-        fcntl(REPORT, F_SETFD, FD_CLOEXEC) || pipe2(started, O_CLOEXEC))
+        fcntl(REPORT, F_SETFD, FD_CLOEXEC) ||
+        socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, started))
         fail_to_start();
     int syncs = place.holds_syncs ? syncs_intercept() : -1;
     if (place.holds_syncs && syncs < 0)
