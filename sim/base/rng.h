@@ -32,6 +32,7 @@ enum rng_purpose {
     RNG_START_ORDER = 19, /* live: node */
     RNG_DIAL_ORDER = 20,  /* node, peer */
     RNG_HOLD = 21,        /* number of the command and its client */
+    RNG_UPTIME = 22,      /* node */
 };
 
 /* All streams of a purpose. */

@@ -78,7 +78,7 @@ static struct channel_rule with_settings(const struct scenario *scenario, struct
     rule.retry_max_ns += rule.retry_max_percent * percent_ns;
     rule.beat_ns = node->backend.build ? 0 : rule.beat_percent * percent_ns; /* a library's job */
     if (node->host.retry_max_ns && rule.mode != CHANNEL_STREAM &&
-        rule.requests & RAFT_MSG_BIT(APPEND)) {
+        rule.requests & (RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(HEARTBEAT))) {
         rule.retry_min_ns = node->host.retry_min_ns;
         rule.retry_max_ns = node->host.retry_max_ns;
     }
@@ -92,7 +92,6 @@ static void add_channel(struct connections *connections, struct channel_rule rul
     connections->replies |= rule.replies;
     connections->streams |= (uint8_t)((rule.mode == CHANNEL_STREAM) << connections->count);
     connections->beating |= (uint8_t)((rule.beat_ns > 0) << connections->count);
-    connections->pooled |= (uint8_t)(rule.pooled << connections->count);
     connections->channels[connections->count++] = rule;
 }
 
@@ -140,6 +139,11 @@ void connections_complete(struct scenario *scenario)
         for (uint32_t kind = 0; kind < RAFT_MSG_KINDS; kind++)
             if ((connections->channels[i].requests | connections->channels[i].replies) >> kind & 1)
                 connections->channel_of[kind] = (uint8_t)i;
+    connections->may_wait = RAFT_MSG_BIT(SNAPSHOT);
+    for (uint32_t kind = 0; kind < RAFT_MSG_KINDS; kind++)
+        if (scenario->command_bytes_max ||
+            connections->channels[connections->channel_of[kind]].mode == CHANNEL_CALLS)
+            connections->may_wait |= UINT64_C(1) << kind;
     if (scenario->command_bytes_max)
         limit_appends(scenario);
 }

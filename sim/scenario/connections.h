@@ -71,8 +71,9 @@ struct connections {
     uint32_t count;
     struct channel_rule channels[CHANNELS_MAX];
     uint8_t channel_of[RAFT_MSG_KINDS];
-    uint64_t replies; /* kinds that go back on the connection of their request */
-    uint8_t streams, beating, kept_open, pooled; /* channels, a bit each */
+    uint64_t replies;  /* kinds that go back on the connection of their request */
+    uint64_t may_wait; /* kinds that an idle connection may not send at once: calls, large ones */
+    uint8_t streams, beating, kept_open; /* channels, a bit each */
     uint64_t recovery_ns; /* Raft's messages flow again at most this long after a fault */
 };
 

@@ -80,9 +80,9 @@ START_TEST(a_dial_repeats_each_second_then_backs_off_and_gives_up)
 {
     struct pair pair = {.loss_percent = {100}};
     tcp_dial(&pair.ends[0], 0);
-    run_to(&pair, 132000);
+    run_to(&pair, 136000);
     ck_assert_str_eq(text_of(&pair.sent_ms),
-                     "0 1000 2000 3000 4000 5000 7000 11000 19000 35000 67000 ");
+                     "0 1024 2048 3072 4096 5120 7136 11264 19456 35584 69632 ");
     ck_assert_int_eq(pair.ends[0].state, TCP_CLOSED);
     close_pair(&pair);
 }
@@ -95,10 +95,10 @@ START_TEST(the_timeout_doubles_whether_the_packet_or_its_acknowledgement_is_lost
     pair.loss_percent[_i] = 100;
     tcp_write(&pair.ends[0], 64);
     run_to(&pair, 7000);
-    ck_assert_str_eq(text_of(&pair.sent_ms), "0 204 408 816 1632 3264 6528 ");
+    ck_assert_str_eq(text_of(&pair.sent_ms), "0 208 416 832 1664 3328 6656 ");
     run_to(&pair, 900000);
     ck_assert_int_eq(pair.ends[0].state, TCP_OPEN);
-    run_to(&pair, 940000);
+    run_to(&pair, 990000);
     ck_assert_int_eq(pair.ends[0].state, TCP_CLOSED);
     close_pair(&pair);
 }
@@ -116,7 +116,7 @@ START_TEST(without_acknowledgements_nothing_new_leaves_after_the_first_timeout)
     pair.loss_percent[1] = 0;
     run_to(&pair, 3000);
     ck_assert_uint_eq(pair.ends[1].received, 3);
-    run_to(&pair, 3100);
+    run_to(&pair, 3200);
     ck_assert_uint_eq(pair.ends[1].received, 20);
     close_pair(&pair);
 }
@@ -147,7 +147,7 @@ START_TEST(an_end_that_replies_delays_its_acknowledgements)
     }
     run_to(&pair, 41);
     ck_assert_uint_eq(pair.ends[0].acked, 10);
-    run_to(&pair, 43);
+    run_to(&pair, 45);
     ck_assert_uint_eq(pair.ends[0].acked, 20);
     close_pair(&pair);
 }

@@ -109,7 +109,7 @@ END_TEST
 START_TEST(a_cut_delays_messages_until_the_next_retransmission)
 {
     struct seen seen = run(LIKE("plain"), CUT("'for': '4s'"));
-    assert_near(seen.silence_ms, 6330);
+    assert_near(seen.silence_ms, 6490);
     ck_assert_uint_eq(seen.lost, 0);
     ck_assert_uint_eq(seen.stall.detail, STALL_PACKET);
     ck_assert_uint_eq(seen.stall.index, 5);
@@ -120,7 +120,7 @@ START_TEST(a_cut_of_the_way_back_stops_messages_too)
 {
     struct seen seen =
         run(LIKE("plain"), "{'at': '2s', 'do': 'cut', 'from': 'n2', 'to': 'n1', 'for': '4s'}");
-    assert_near(seen.silence_ms, 6130);
+    assert_near(seen.silence_ms, 6290);
     ck_assert_uint_eq(seen.stall.detail, STALL_ACK);
 }
 END_TEST
@@ -158,7 +158,7 @@ END_TEST
 START_TEST(etcd_without_its_read_timeout_waits_for_the_next_retransmission)
 {
     ck_assert_uint_lt(run(LIKE("etcd"), CUT("'for': '14s'")).silence_ms, 18200);
-    assert_near(run(LIKE("etcd-no-timeout"), CUT("'for': '14s'")).silence_ms, 25910);
+    assert_near(run(LIKE("etcd-no-timeout"), CUT("'for': '14s'")).silence_ms, 26460);
 }
 END_TEST
 
@@ -178,7 +178,7 @@ START_TEST(a_killed_process_resets_its_connections_and_a_machine_without_power_i
     assert_near(killed.silence_ms, 4050);
     struct seen dark =
         run(LIKE("plain"), "{'at': '2s', 'do': 'crash', 'node': 'n2', 'for': '4s', 'power': true}");
-    assert_near(dark.disconnect.at_ns / NS_PER_MS, 8330);
+    assert_near(dark.disconnect.at_ns / NS_PER_MS, 8490);
     ck_assert_uint_eq(dark.disconnect.detail, DISCONNECT_RESET);
 }
 END_TEST

@@ -305,17 +305,17 @@ send_over_tcp(struct world *world, const struct raft_message *label, const void 
 {
     if (label->kind == RAFT_MSG_HEARTBEAT && transport_has_heartbeat(world, label))
         return;
-    uint64_t number = count_sent(world, link_of(world, label), label->kind), dial_ns = 0;
+    uint64_t number = count_sent(world, link_of(world, label), label->kind);
     emit_message(world, RECORD_SENT, label, ++world->message_ids);
     struct packet *message = take_packet(world, label, body);
     message->id = world->message_ids;
     const struct link_class *class = class_of(world, link_of(world, label));
-    bool calm = transport_is_calm(world, label, &dial_ns);
+    bool calm = transport_is_calm(world, label);
     bool lost = calm && is_lost_by_chance(world, class, label, number);
     if (calm && !lost) {
         message->connection = 0;
         message->exits = world->nodes[label->to].exits;
-        launch(world, message, dial_ns + latency_ns(world, class, label, number), false);
+        launch(world, message, latency_ns(world, class, label, number), false);
     } else if (is_dropped(world, label, number)) {
         net_lose(world, message, LOSS_PLAN);
     } else {

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/cluster/world/bandwidth.h"
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/node.h"
 
@@ -44,6 +45,7 @@ struct awake {
     struct socket *sockets;           /* the last used first */
     struct socket *handling;          /* the receiver is handling a request of this one now */
     uint64_t timer_ns;                /* of the EVENT_ROUTE that counts; NS_MAX: none */
+    uint64_t calmed_ns;               /* when the route last became calm */
     struct channel channels[CHANNELS_MAX];
 };
 
@@ -101,8 +103,11 @@ static struct socket *socket_new(struct world *world, struct route *route, uint3
     socket->connection.id = (uint64_t)route->number << 32 | ++route->dials;
     socket->connection.near = awake->client ? &awake->client->near : NULL;
     socket->connection.dialer = dialer_of(world, channel);
-    socket->connection.ends[SENDER].node = awake->nodes[SENDER];
-    socket->connection.ends[RECEIVER].node = awake->nodes[RECEIVER];
+    for (enum end_name name = SENDER; name <= RECEIVER; name++) {
+        socket->connection.ends[name].node = awake->nodes[name];
+        tcp_of(socket, name)->uptime_ns =
+            rng_key(world->seed, RNG_UPTIME, awake->nodes[name], 0) >> 16;
+    }
     socket->channel = channel;
     socket->since_ns = world->state.now_ns;
     socket->next = awake->sockets;
@@ -456,6 +461,13 @@ static uint64_t send_waiting(struct world *world, struct route *route, uint32_t 
     return NS_MAX;
 }
 
+static uint64_t beat_after(const struct world *world, const struct route *route, uint32_t index,
+                           uint64_t from_ns)
+{
+    uint64_t beat_ns = rule_of(world, index)->beat_ns;
+    return from_ns + chance_between(draw(world, route, index, from_ns), beat_ns, 2 * beat_ns);
+}
+
 /* hashicorp/raft sends heartbeats beside its appends. They change nothing while appends are
  * answered, so a calm route carries only those that the core sends to a silent follower. */
 static uint64_t keep_beating(struct world *world, struct route *route, uint32_t index)
@@ -463,15 +475,13 @@ static uint64_t keep_beating(struct world *world, struct route *route, uint32_t 
     struct awake *awake = route->awake;
     struct channel *channel = &awake->channels[index];
     const struct node *node = &world->nodes[awake->nodes[SENDER]];
-    uint64_t beat_ns = rule_of(world, index)->beat_ns;
     if (!leads_in(world, awake, channel->term) || node->state.holds > 0 || node->state.blocked ||
         !members_have(node->state.view->members, awake->nodes[RECEIVER]) ||
         channel->waiting.count > 0 || !may_call(world, awake, index))
         return NS_MAX;
     if (channel->beat_ns == 0)
         channel->beat_ns =
-            max_u64(world->state.now_ns, channel->retry_ns) +
-            chance_between(draw(world, route, index, world->state.now_ns), beat_ns, 2 * beat_ns);
+            beat_after(world, route, index, max_u64(world->state.now_ns, channel->retry_ns));
     if (world->state.now_ns < channel->beat_ns)
         return channel->beat_ns;
     channel->beat_ns = 0;
@@ -517,28 +527,47 @@ static bool is_healthy(const struct world *world, const struct route *route)
            !is_too_slow(world, from, to);
 }
 
-/* Makes the connection that a channel had while its route was calm. */
-static void inherit(struct world *world, struct route *route, uint32_t index)
+/* Makes a connection that was only assumed to be open. */
+static void establish(struct world *world, struct route *route, uint32_t index, uint64_t rtt_ns)
 {
-    struct awake *awake = route->awake;
-    struct channel *channel = &awake->channels[index];
-    const struct channel_rule *rule = rule_of(world, index);
-    struct socket *socket = channel->answering = socket_new(world, route, index);
+    struct socket *socket = socket_new(world, route, index);
     socket->opened = true;
-    for (enum end_name name = SENDER; name <= RECEIVER; name++) {
-        uint32_t from = awake->nodes[name], to = awake->nodes[!name];
-        tcp_establish(tcp_of(socket, name), round_trip_ns(world->state.scenario, from, to));
-        socket->connection.ends[name].arrives_ns =
-            awake->client ? route->arrives_ns[name]
-                          : world->link_last_ns[from * world->state.stride + to];
+    tcp_establish(tcp_of(socket, SENDER), rtt_ns);
+    tcp_establish(tcp_of(socket, RECEIVER), rtt_ns);
+    route->awake->channels[index].answering = socket;
+    if (rule_of(world, index)->mode == CHANNEL_STREAM) {
+        route->awake->channels[index].writing = socket;
+        socket->attached = true;
     }
-    if (rule->mode != CHANNEL_STREAM)
-        return;
-    channel->writing = socket;
-    channel->beat_ns = keepalive_ns(world, route, index);
-    socket->attached = true;
-    uint64_t beat_before_ns = channel->beat_ns - min_u64(channel->beat_ns, rule->keepalive_ns);
-    socket->since_ns = max_u64(route->used_ns[index], beat_before_ns);
+}
+
+/* Brings a connection up to date with what it carried while its route was calm. */
+static void catch_up(struct world *world, struct route *route, uint32_t index, uint64_t rtt_ns)
+{
+    const struct channel_rule *rule = rule_of(world, index);
+    struct awake *awake = route->awake;
+    struct socket *socket = free_socket(world, awake, index);
+    uint64_t keepalives =
+        rule->keepalive_ns ? (world->state.now_ns - awake->calmed_ns) / rule->keepalive_ns : 0;
+    tcp_skip_round_trips(tcp_of(socket, SENDER), route->carried[index][SENDER] + keepalives,
+                         rtt_ns);
+    tcp_skip_round_trips(tcp_of(socket, RECEIVER), route->carried[index][RECEIVER], rtt_ns);
+    if (route->carried[index][SENDER] > 0)
+        awake->channels[index].answering = socket;
+}
+
+/* Keep-alives and heartbeats go on as if those of the calm time had been sent. */
+static void resume_beats(struct world *world, struct route *route, uint32_t index, uint64_t rtt_ns)
+{
+    const struct channel_rule *rule = rule_of(world, index);
+    struct channel *channel = &route->awake->channels[index];
+    if (channel->writing) {
+        channel->beat_ns = keepalive_ns(world, route, index);
+        uint64_t before_ns = channel->beat_ns - min_u64(channel->beat_ns, rule->keepalive_ns);
+        channel->writing->since_ns = max_u64(route->used_ns[index], before_ns);
+    }
+    while (rule->beat_ns && channel->beat_ns && channel->beat_ns < world->state.now_ns)
+        channel->beat_ns = beat_after(world, route, index, channel->beat_ns + rtt_ns);
 }
 
 void route_wake(struct world *world, struct route *route)
@@ -546,16 +575,51 @@ void route_wake(struct world *world, struct route *route)
     if (route->awake)
         return;
     route->number = (uint32_t)(route - world->routes);
-    route->calm = false;
-    struct awake *awake = route->awake = allocate(1, sizeof *awake);
+    struct awake *awake = route->awake = route->asleep ? route->asleep : allocate(1, sizeof *awake);
+    route->asleep = NULL;
+    route->calm = route->calling = false;
     awake->client = client_of(world, route);
     awake->nodes[SENDER] = awake->client ? RAFT_NONE : route->number / world->state.stride;
     awake->nodes[RECEIVER] = route->number % world->state.stride;
     awake->timer_ns = NS_MAX;
-    for (uint32_t i = 0; i < CHANNELS_MAX; i++)
-        if (route->open >> i & 1)
-            inherit(world, route, i);
+    uint64_t rtt_ns =
+        round_trip_ns(world->state.scenario, awake->nodes[SENDER], awake->nodes[RECEIVER]);
+    for (uint32_t open = route->open; open; open &= open - 1) {
+        uint32_t i = (uint32_t)__builtin_ctz(open);
+        if (route->assumed >> i & 1)
+            establish(world, route, i, rtt_ns);
+        else
+            catch_up(world, route, i, rtt_ns);
+        resume_beats(world, route, i, rtt_ns);
+    }
+    /* No packet may overtake a message that left while the route was calm. */
+    for (struct socket *socket = awake->sockets; socket; socket = socket->next)
+        for (enum end_name name = SENDER; name <= RECEIVER; name++) {
+            size_t link = (size_t)awake->nodes[name] * world->state.stride + awake->nodes[!name];
+            socket->connection.ends[name].arrives_ns =
+                awake->client ? route->arrives_ns[name] : world->link_last_ns[link];
+        }
     route_poke(world, route);
+}
+
+bool route_takes_calmly(const struct world *world, struct route *route, uint32_t channel,
+                        const struct raft_message *label)
+{
+    const struct channel_rule *rule = rule_of(world, channel);
+    const struct awake *asleep = route->asleep;
+    if (rule->mode == CHANNEL_CALLS && route->calling)
+        return false;
+    if (rule->of_leader && (!asleep || asleep->channels[channel].term != label->term))
+        return false;
+    uint64_t bytes = message_bytes(world, label);
+    if (bytes > TCP_PAYLOAD_MAX) {
+        struct socket *socket = asleep ? free_socket(world, asleep, channel) : NULL;
+        uint64_t window = socket ? tcp_of(socket, SENDER)->window : TCP_WINDOW_FIRST;
+        if (bytes > window * TCP_PAYLOAD_MAX)
+            return false;
+    }
+    route->calling |= rule->mode == CHANNEL_CALLS;
+    return true;
 }
 
 void route_review(struct world *world, struct route *route)
@@ -563,16 +627,18 @@ void route_review(struct world *world, struct route *route)
     if (route->awake)
         return;
     route->number = (uint32_t)(route - world->routes);
-    route->calm = is_healthy(world, route);
-    if (!route->calm)
+    if (!is_healthy(world, route)) {
         route_wake(world, route);
-    else if (!client_of(world, route))
-        route->open |= world->state.scenario->connections.kept_open;
+    } else if (!route->calm) {
+        route->calm = true;
+        if (!client_of(world, route))
+            route->open = route->assumed = world->state.scenario->connections.kept_open;
+    }
 }
 
 void route_clear(struct world *world, struct route *route)
 {
-    struct awake *awake = route->awake;
+    struct awake *awake = route->awake ? route->awake : route->asleep;
     if (!awake)
         return;
     while (awake->sockets)
@@ -580,12 +646,33 @@ void route_clear(struct world *world, struct route *route)
     for (uint32_t i = 0; i < CHANNELS_MAX; i++)
         free_all(world, &awake->channels[i].waiting);
     free(awake);
-    route->awake = NULL;
+    route->awake = route->asleep = NULL;
 }
 
-static bool is_idle(const struct connection_end *end)
+/* Has all arrived that one end wrote, and is no loss being repaired? */
+static bool is_idle(struct socket *socket, enum end_name name)
 {
-    return end->tcp.state == TCP_OPEN && end->tcp.timeouts == 0 && end->messages.count == 0;
+    const struct tcp *tcp = tcp_of(socket, name);
+    return tcp->state == TCP_OPEN && tcp->timeouts == 0 && !tcp_is_recovering(tcp) &&
+           tcp->written == tcp_of(socket, !name)->received;
+}
+
+/* Would the channel's next message leave at once, and change nothing but the bytes sent? */
+static bool is_open(const struct world *world, const struct awake *awake, uint32_t index)
+{
+    const struct channel_rule *rule = rule_of(world, index);
+    const struct socket *socket = free_socket(world, awake, index);
+    return socket && (rule->mode == CHANNEL_STREAM || awake->channels[index].failures == 0) &&
+           (!rule->pipelined || socket->pipelines);
+}
+
+/* A calm route sends no heartbeats of its own, so the core's appends must be more frequent. */
+static bool needs_beats(const struct world *world, const struct awake *awake, uint32_t index)
+{
+    const struct raft_options *options = &world->nodes[awake->nodes[SENDER]].state.options;
+    uint64_t beat_ns = rule_of(world, index)->beat_ns;
+    return beat_ns && !awake->client && leads_in(world, awake, awake->channels[index].term) &&
+           (options->heartbeat * timer_unit_ns(options) > beat_ns || !is_open(world, awake, index));
 }
 
 /* The usual reason why a route stays awake, and the quickest to see. */
@@ -595,32 +682,45 @@ static bool both_ends_run(const struct world *world, const struct awake *awake)
                              world->nodes[awake->nodes[RECEIVER]].state.running);
 }
 
-static void try_to_calm(struct world *world, struct route *route)
+static bool may_calm(const struct world *world, const struct route *route)
 {
     const struct awake *awake = route->awake;
     if (!both_ends_run(world, awake))
-        return;
-    uint8_t open = awake->client ? 0 : world->state.scenario->connections.kept_open;
-    for (const struct socket *socket = awake->sockets; socket; socket = socket->next) {
-        const struct connection_end *ends = socket->connection.ends;
-        if (socket->calling || !is_idle(&ends[SENDER]) || !is_idle(&ends[RECEIVER]))
-            return;
-        open |= (uint8_t)(1U << socket->channel);
-    }
+        return false;
+    for (struct socket *socket = awake->sockets; socket; socket = socket->next)
+        if (socket->calling || !is_idle(socket, SENDER) || !is_idle(socket, RECEIVER))
+            return false;
     for (uint32_t i = 0; i < CHANNELS_MAX; i++) {
         const struct channel *channel = &awake->channels[i];
         bool streams = !awake->client && rule_of(world, i)->mode == CHANNEL_STREAM;
-        if (channel->waiting.count > 0 ||
+        if (channel->waiting.count > 0 || needs_beats(world, awake, i) ||
             (streams ? !channel->writing : channel->retry_ns > world->state.now_ns))
-            return;
+            return false;
     }
-    if (!is_healthy(world, route))
-        return;
-    for (uint32_t i = 0; i < CHANNELS_MAX; i++)
-        emit_change(world, route->awake, i, DISCONNECT_NONE);
-    route_clear(world, route);
+    return is_healthy(world, route);
+}
+
+static void calm_down(struct world *world, struct route *route)
+{
+    struct awake *awake = route->awake;
+    route->open = route->assumed = 0;
+    for (uint32_t i = 0; i < CHANNELS_MAX; i++) {
+        emit_change(world, awake, i, DISCONNECT_NONE);
+        route->open |= (uint8_t)(is_open(world, awake, i) << i);
+        if (!awake->client && world->state.scenario->connections.dial_ahead &&
+            world->state.scenario->connections.kept_open >> i & 1 && !free_socket(world, awake, i))
+            route->assumed |= (uint8_t)(1U << i);
+    }
+    for (struct socket *socket = awake->sockets; socket; socket = socket->next) {
+        tcp_skip_acknowledgements(tcp_of(socket, SENDER));
+        tcp_skip_acknowledgements(tcp_of(socket, RECEIVER));
+    }
+    memset(route->carried, 0, sizeof route->carried);
+    awake->calmed_ns = world->state.now_ns;
+    route->open |= route->assumed;
+    route->asleep = awake;
+    route->awake = NULL;
     route->calm = true;
-    route->open = open;
 }
 
 /* Most channels have nothing waiting and no timers of their own. */
@@ -663,8 +763,9 @@ static void service(struct world *world, struct route *route)
         next_ns = min_u64(next_ns, expires_ns(world, awake, socket));
         next_ns = min_u64(next_ns, gone_ns(awake, socket));
     }
-    try_to_calm(world, route);
-    if (route->awake)
+    if (may_calm(world, route))
+        calm_down(world, route);
+    else
         arm(world, route, next_ns);
 }
 

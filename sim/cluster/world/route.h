@@ -1,10 +1,10 @@
 /* What a program does with its connections to one peer: it dials, queues, times out and dials
  * again, by the rules of its channels (sim/scenario/connections.h).
  *
- * While nothing is wrong with a route it is *calm*: messages only have to
- * keep their order, and no connection is simulated. A fault or a lost packet wakes it: the
- * connections that it had are made, open and idle. It becomes calm again once the fault is over and
- * all has arrived. */
+ * While nothing is wrong with a route and its connections are idle, it is *calm*: messages only
+ * have to keep their order, and no packet is simulated. This is a fast path, and must change no
+ * result. So it takes only a message that an open connection would send at once. Any other message
+ * wakes the route, as a fault or a lost packet does, with the connections that it had. */
 #ifndef SIM_CLUSTER_WORLD_ROUTE_H
 #define SIM_CLUSTER_WORLD_ROUTE_H
 
@@ -13,12 +13,16 @@
 /* Carries the requests of one node or client to one node, and their replies. {0} is unused. */
 struct route {
     bool calm;
-    uint8_t open;                   /* while calm: channels that have a connection, a bit each */
-    uint32_t number;                /* its position in world->routes */
-    uint32_t dials;                 /* connections made so far */
-    uint64_t used_ns[CHANNELS_MAX]; /* while calm: the last request of each channel */
-    uint64_t arrives_ns[2];         /* while calm: the last message of a client, and to it */
-    struct awake *awake;            /* NULL: calm or unused */
+    bool calling;    /* while calm: a call has not been answered */
+    uint8_t open;    /* while calm: channels that have an idle connection, a bit each; */
+    uint8_t assumed; /* those of them whose socket is made only when the route wakes */
+    uint32_t number; /* its position in world->routes */
+    uint32_t dials;  /* connections made so far */
+    uint32_t carried[CHANNELS_MAX][2]; /* while calm: messages that each end has sent */
+    uint64_t used_ns[CHANNELS_MAX];    /* while calm: the last message of each channel */
+    uint64_t arrives_ns[2];            /* while calm: the last message of a client, and to it */
+    struct awake *awake;               /* NULL: calm or unused */
+    struct awake *asleep;              /* while calm: what it had when it was last awake, or NULL */
 };
 
 /* Rows of world->routes: nodes by their ids, then clients. */
@@ -35,6 +39,10 @@ static inline struct route *route_of_connection(const struct world *world, uint6
 /* An unused or calm route becomes calm if it is healthy, else awake. */
 void route_review(struct world *world, struct route *route);
 void route_wake(struct world *world, struct route *route);
+/* For a calm route: would this open channel send the request at once, and in one flight? If so, a
+ * call is under way from now on. */
+bool route_takes_calmly(const struct world *world, struct route *route, uint32_t channel,
+                        const struct raft_message *label);
 /* Frees its connections and messages without a record. */
 void route_clear(struct world *world, struct route *route);
 /* Frees the sockets that are kept for later connections. */

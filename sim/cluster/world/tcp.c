@@ -14,7 +14,6 @@ enum {
     SYN_LINEAR = 4,                           /* tcp_syn_linear_timeouts */
     SYN_RETRIES = 6,                          /* tcp_syn_retries */
     RETRIES = 15,                             /* tcp_retries2 */
-    WINDOW_FIRST = 10,                        /* TCP_INIT_CWND */
     WINDOW_MAX = (4 << 20) / TCP_PAYLOAD_MAX, /* tcp_wmem */
 };
 
@@ -22,7 +21,8 @@ static void begin(struct tcp *tcp, enum tcp_state state)
 {
     must(tcp->state == TCP_CLOSED);
     *tcp = (struct tcp){.state = state,
-                        .window = WINDOW_FIRST,
+                        .uptime_ns = tcp->uptime_ns,
+                        .window = TCP_WINDOW_FIRST,
                         .threshold = WINDOW_MAX,
                         .margin_ns = RTO_MIN_NS,
                         .timeout_ns = NS_MAX,
@@ -79,6 +79,19 @@ static uint64_t whole_jiffies(uint64_t ns)
     return (ns + JIFFY_NS - 1) / JIFFY_NS * JIFFY_NS;
 }
 
+/* When a timer fires that is set now. Each level of Linux's timer wheel has 64 slots, eight times
+ * as wide as those of the level below, and a timer fires when its slot has passed (calc_wheel_index
+ * in kernel/time/timer.c): up to 4 ms late, from 252 ms on up to 32 ms, from 2 s on up to 256 ms.
+ */
+static uint64_t timer_ns(const struct tcp *tcp, uint64_t now_ns, uint64_t wait_ns)
+{
+    uint64_t slot_ns = JIFFY_NS;
+    wait_ns = whole_jiffies(wait_ns);
+    while (wait_ns >= 63 * slot_ns)
+        slot_ns *= 8;
+    return now_ns + wait_ns + slot_ns - (tcp->uptime_ns + now_ns + wait_ns) % slot_ns;
+}
+
 static uint64_t rto_ns(const struct tcp *tcp)
 {
     uint64_t first_ns = min_u64(whole_jiffies(tcp->rtt_ns + tcp->margin_ns), RTO_MAX_NS);
@@ -87,27 +100,44 @@ static uint64_t rto_ns(const struct tcp *tcp)
 
 static void restart_timeout(struct tcp *tcp, uint64_t now_ns)
 {
-    tcp->timeout_ns = tcp->acked < tcp->sent ? now_ns + rto_ns(tcp) : NS_MAX;
+    tcp->timeout_ns = tcp->acked < tcp->sent ? timer_ns(tcp, now_ns, rto_ns(tcp)) : NS_MAX;
     tcp->probe_ns = NS_MAX;
 }
 
-static bool is_recovering(const struct tcp *tcp)
+/* What is left of the timeout, counted from the oldest packet (tcp_rto_delta_us). */
+static uint64_t rto_left_ns(const struct tcp *tcp, uint64_t now_ns)
 {
-    return tcp->acked < tcp->recover;
+    return max_u64(tcp->segments[tcp->first].sent_ns + rto_ns(tcp), now_ns) - now_ns;
 }
 
-/* RFC 8985, section 7.2. The acknowledgement of a single packet may be a delayed one. Only one
- * probe is out at a time, and the timeout now counts from the oldest packet. */
-static void schedule_probe(struct tcp *tcp, uint64_t now_ns)
+/* RFC 8985, section 7.2 (tcp_schedule_loss_probe). The acknowledgement of a single packet may be a
+ * delayed one. The probe takes the place of the timeout, for they share one timer. */
+static void schedule_probe(struct tcp *tcp, uint64_t now_ns, bool advanced)
 {
     size_t out = tcp->end - tcp->first;
-    uint64_t wait_ns = whole_jiffies(2 * tcp->rtt_ns + (out == 1 ? RTO_MIN_NS : PROBE_MIN_NS));
-    if (out == 0 || is_recovering(tcp))
+    uint64_t wait_ns = 2 * tcp->rtt_ns + (out == 1 ? RTO_MIN_NS : PROBE_MIN_NS);
+    if (out == 0 || tcp_is_recovering(tcp))
         return;
-    uint64_t due_ns = tcp->segments[tcp->first].sent_ns + rto_ns(tcp);
-    tcp->timeout_ns = due_ns > now_ns ? due_ns : now_ns + wait_ns;
-    if (tcp->acked >= tcp->probe_end)
-        tcp->probe_ns = min_u64(now_ns + wait_ns, tcp->timeout_ns);
+    uint64_t left_ns = advanced ? rto_ns(tcp) : rto_left_ns(tcp, now_ns);
+    tcp->probe_ns = timer_ns(tcp, now_ns, left_ns ? min_u64(wait_ns, left_ns) : wait_ns);
+    tcp->timeout_ns = NS_MAX;
+}
+
+void tcp_skip_round_trips(struct tcp *tcp, uint64_t count, uint64_t rtt_ns)
+{
+    enum { REMEMBERED = 48 }; /* an older one has less than 0.2 % of its weight left */
+    for (uint64_t i = 0; i < min_u64(count, REMEMBERED); i++) {
+        tcp->margin_end = 0;
+        measure_rtt(tcp, rtt_ns);
+    }
+}
+
+void tcp_skip_acknowledgements(struct tcp *tcp)
+{
+    tcp->acked = tcp->sent;
+    tcp->first = tcp->end;
+    memset(tcp->counts, 0, sizeof tcp->counts);
+    tcp->timeout_ns = tcp->probe_ns = tcp->ack_ns = NS_MAX;
 }
 
 /* ---- losses and the window ---- */
@@ -122,12 +152,11 @@ static void mark(struct tcp *tcp, struct tcp_segment *segment, unsigned state)
 /* CUBIC keeps seven tenths of the window (RFC 9438), once for all losses of one flight. */
 static void begin_recovery(struct tcp *tcp)
 {
-    if (is_recovering(tcp))
+    if (tcp_is_recovering(tcp))
         return;
     tcp->window = tcp->threshold = (uint32_t)max_u64(tcp->window * 7 / 10, 2);
     tcp->credit = 0;
     tcp->recover = tcp->sent;
-    tcp->probe_ns = NS_MAX;
     tcp->send_now = tcp->fast_recovery = true;
 }
 
@@ -137,11 +166,11 @@ static void adjust_window(struct tcp *tcp, uint32_t packets, bool advances)
 {
     if (tcp->fast_recovery) {
         uint32_t allowed = tcp->counts[SEGMENT_IN_FLIGHT] + packets + advances;
-        tcp->fast_recovery = is_recovering(tcp);
+        tcp->fast_recovery = tcp_is_recovering(tcp);
         tcp->window = tcp->fast_recovery && allowed < tcp->threshold ? allowed : tcp->threshold;
     } else if (tcp->window_was_full && tcp->window < tcp->threshold) {
         tcp->window = (uint32_t)min_u64(tcp->window + packets, tcp->threshold);
-    } else if (tcp->window_was_full && !is_recovering(tcp) && tcp->window < WINDOW_MAX) {
+    } else if (tcp->window_was_full && !tcp_is_recovering(tcp) && tcp->window < WINDOW_MAX) {
         tcp->credit += packets;
         if (tcp->credit >= tcp->window)
             tcp->credit -= tcp->window++;
@@ -176,9 +205,15 @@ static void on_timeout(struct tcp *tcp, uint64_t now_ns)
     restart_timeout(tcp, now_ns);
 }
 
-/* RFC 8985, section 7.3: new data if there is any, else the last packet again. */
+/* RFC 8985, section 7.3 (tcp_send_loss_probe): new data if there is any, else the last packet
+ * again. While a probe is out or a loss is repaired, the timer only becomes the timeout again. */
 static void on_probe(struct tcp *tcp, uint64_t now_ns)
 {
+    if (tcp->acked < tcp->probe_end || tcp_is_recovering(tcp)) {
+        tcp->timeout_ns = timer_ns(tcp, now_ns, max_u64(rto_left_ns(tcp, now_ns), 1));
+        tcp->probe_ns = NS_MAX;
+        return;
+    }
     restart_timeout(tcp, now_ns);
     if (tcp->sent == tcp->written)
         mark(tcp, &tcp->segments[tcp->end - 1], SEGMENT_LOST);
@@ -228,7 +263,7 @@ static void receive_ack(struct tcp *tcp, uint64_t now_ns, const struct tcp_packe
         adjust_window(tcp, packets, advances);
     if (advances) {
         restart_timeout(tcp, now_ns);
-        schedule_probe(tcp, now_ns);
+        schedule_probe(tcp, now_ns, true);
     }
 }
 
@@ -261,7 +296,8 @@ static void receive_data(struct tcp *tcp, uint64_t now_ns, const struct tcp_pack
         tcp->echo_ns = max_u64(tcp->echo_ns, packet->sent_ns);
     store(tcp, packet->data);
     tcp->reply_by_ns = now_ns + ACK_DELAY_NS;
-    tcp->ack_ns = expected && tcp->replies && tcp->ack_ns == NS_MAX ? tcp->reply_by_ns : now_ns;
+    bool delays = expected && tcp->replies && tcp->ack_ns == NS_MAX;
+    tcp->ack_ns = delays ? timer_ns(tcp, now_ns, ACK_DELAY_NS) : now_ns;
 }
 
 static void end_handshake(struct tcp *tcp, uint64_t rtt_ns)
@@ -320,7 +356,7 @@ static bool output_handshake(struct tcp *tcp, uint64_t now_ns, struct tcp_packet
         return false;
     }
     tcp->timeouts++;
-    tcp->timeout_ns = now_ns + (SYN_TIMEOUT_NS << doublings);
+    tcp->timeout_ns = timer_ns(tcp, now_ns, SYN_TIMEOUT_NS << doublings);
     *packet = (struct tcp_packet){.kind = tcp->state == TCP_DIALING ? TCP_SYN : TCP_SYN_ACK,
                                   .sent_ns = now_ns,
                                   .echo_ns = tcp->echo_ns};
@@ -359,7 +395,7 @@ static struct tcp_segment *send_new(struct tcp *tcp, uint64_t now_ns)
     tcp->segments = make_room(tcp->segments, &tcp->room, tcp->end + 1, sizeof *tcp->segments);
     struct tcp_segment *segment = &tcp->segments[tcp->end++];
     *segment = (struct tcp_segment){
-        .data = {tcp->sent, min_u64(tcp->written, tcp->sent + TCP_PAYLOAD_MAX)}};
+        .data = {tcp->sent, min_u64(tcp->written, tcp->sent + TCP_PAYLOAD_MAX)}, .sent_ns = now_ns};
     tcp->counts[SEGMENT_IN_FLIGHT]++;
     tcp->sent = segment->data.to;
     tcp->replies |= now_ns < tcp->reply_by_ns;
@@ -368,7 +404,7 @@ static struct tcp_segment *send_new(struct tcp *tcp, uint64_t now_ns)
         restart_timeout(tcp, now_ns);
     }
     if (!tcp->send_now)
-        schedule_probe(tcp, now_ns);
+        schedule_probe(tcp, now_ns, false);
     return segment;
 }
 

@@ -11,6 +11,7 @@
 
 /* Of an Ethernet packet of 1500 bytes, with timestamps. */
 enum { TCP_PAYLOAD_MAX = 1448, TCP_HEADER_BYTES = 52, TCP_SACKS_MAX = 3 };
+enum { TCP_WINDOW_FIRST = 10 }; /* TCP_INIT_CWND */
 
 /* Bytes of the stream: [from, to). */
 struct tcp_range {
@@ -40,6 +41,7 @@ struct tcp_segment {
 /* {0} is closed. */
 struct tcp {
     enum tcp_state state;
+    uint64_t uptime_ns; /* of its machine at time 0, which sets the phase of its timers */
 
     /* Sending: acked <= sent <= written. */
     uint64_t acked, sent, written;
@@ -60,7 +62,7 @@ struct tcp {
     uint64_t margin_ns;            /* the timeout is the round trip and this */
     uint64_t margin_end;           /* it may fall again once `acked` has passed this */
     uint32_t timeouts;             /* since the last measured round trip */
-    uint64_t timeout_ns, probe_ns; /* deadlines; NS_MAX: none */
+    uint64_t timeout_ns, probe_ns; /* deadlines, one at a time; NS_MAX: none */
 
     /* Receiving. */
     uint64_t received;       /* in order: the program can read up to here */
@@ -79,6 +81,17 @@ void tcp_listen(struct tcp *tcp);
 void tcp_establish(struct tcp *tcp, uint64_t rtt_ns);
 /* Drops what was not acknowledged and frees its memory. `received` stays. */
 void tcp_close(struct tcp *tcp);
+
+/* For a connection whose packets are not simulated for a while. All that it sent has arrived, and
+ * counts as acknowledged from now on; */
+void tcp_skip_acknowledgements(struct tcp *tcp);
+/* and later: it has sent so many packets meanwhile, and each was acknowledged after this time. */
+void tcp_skip_round_trips(struct tcp *tcp, uint64_t count, uint64_t rtt_ns);
+
+static inline bool tcp_is_recovering(const struct tcp *tcp)
+{
+    return tcp->acked < tcp->recover;
+}
 
 /* Bytes may be written before the handshake has ended. */
 static inline void tcp_write(struct tcp *tcp, uint64_t bytes)

@@ -59,29 +59,24 @@ static struct route *route_for(const struct world *world, const struct raft_mess
                                   : route_of(world, label->from, label->to);
 }
 
-/* The first request of a channel waits for the handshake, unless the pool has a connection. */
-static bool takes_calmly(struct world *world, struct route *route, const struct raft_message *label,
-                         uint64_t *dial_ns)
+bool transport_is_calm(struct world *world, const struct raft_message *label)
 {
     const struct connections *connections = &world->state.scenario->connections;
+    struct route *route = route_for(world, label);
     uint32_t channel = connections->channel_of[label->kind];
     if (!route->calm)
         route_review(world, route);
-    if (!route->calm)
+    if (!route->calm || !(route->open >> channel & 1))
+        return false;
+    bool reply = is_reply(world, label);
+    if (reply)
+        route->calling = false;
+    else if (connections->may_wait >> label->kind & 1 &&
+             !route_takes_calmly(world, route, channel, label))
         return false;
     route->used_ns[channel] = world->state.now_ns;
-    if (route->open >> channel & 1)
-        return true;
-    if (!is_reply(world, label) &&
-        !(connections->channels[channel].pooled && route->open & connections->pooled))
-        *dial_ns = round_trip_ns(world->state.scenario, label->from, label->to);
-    route->open |= (uint8_t)(1U << channel);
+    route->carried[channel][reply]++;
     return true;
-}
-
-bool transport_is_calm(struct world *world, const struct raft_message *label, uint64_t *dial_ns)
-{
-    return takes_calmly(world, route_for(world, label), label, dial_ns);
 }
 
 bool transport_has_heartbeat(const struct world *world, const struct raft_message *label)
@@ -114,9 +109,19 @@ void transport_send_client(struct world *world, const struct client_message *mes
     struct raft_message label = message->label;
     uint32_t node = label.to ? label.to : label.from;
     struct route *route = route_of(world, world->state.node_count + message->client, node);
-    uint64_t *arrives_ns = &route->arrives_ns[label.to ? SENDER : RECEIVER], dial_ns = 0;
-    if (takes_calmly(world, route, &label, &dial_ns)) {
-        *arrives_ns = max_u64(*arrives_ns, world->state.now_ns + dial_ns + takes_ns);
+    enum end_name from = label.to ? SENDER : RECEIVER;
+    uint32_t channel = world->state.scenario->connections.channel_of[label.kind];
+    if (!route->calm)
+        route_review(world, route);
+    if (route->calm) {
+        /* The first request waits for the handshake, which a node that is down refuses. */
+        if (from == SENDER && !(route->open >> channel & 1) && net_listens(world, node)) {
+            takes_ns += round_trip_ns(world->state.scenario, label.from, label.to);
+            route->open = route->assumed = (uint8_t)(1U << channel);
+        }
+        uint64_t *arrives_ns = &route->arrives_ns[from];
+        route->carried[channel][from]++;
+        *arrives_ns = max_u64(*arrives_ns, world->state.now_ns + takes_ns);
         queue_push(&world->queue, *arrives_ns, message->arrives);
         return;
     }

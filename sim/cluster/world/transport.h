@@ -9,11 +9,11 @@
 void transport_open(struct world *world);
 void transport_free(struct world *world);
 
-/* Returns true if the message's route is calm: the caller then sends it in order, *dial_ns late. */
-bool transport_is_calm(struct world *world, const struct raft_message *label, uint64_t *dial_ns);
+/* Returns true if the message's route is calm and stays so: the caller then sends it in order. */
+bool transport_is_calm(struct world *world, const struct raft_message *label);
 /* Is it one of `separate_heartbeats`, whose route has one of its own planned or under way? */
 bool transport_has_heartbeat(const struct world *world, const struct raft_message *label);
-/* Takes a message whose route is not calm, or whose first packet is `lost`: that wakes it. */
+/* Takes a message whose route is not calm for it, or whose first packet is `lost`, and wakes it. */
 void transport_send(struct world *world, struct packet *message, bool lost);
 /* `takes_ns`: its latency on a calm route. */
 void transport_send_client(struct world *world, const struct client_message *message,
