@@ -10,6 +10,9 @@
 /* Of what is no message: the request for a stream, a keep-alive, an empty answer. */
 enum { NOTICE_BYTES = 40 };
 
+/* A route stays awake so long after a retransmission: only simulated packets let a window grow. */
+#define REGROW_NS NS_PER_S
+
 /* A connection, and what the program uses it for. */
 struct socket {
     struct socket *next;
@@ -541,19 +544,37 @@ static void establish(struct world *world, struct route *route, uint32_t index, 
     }
 }
 
-/* Brings a connection up to date with what it carried while its route was calm. */
+/* Brings TCP up to date with what a connection carried while its route was calm. */
 static void catch_up(struct world *world, struct route *route, uint32_t index, uint64_t rtt_ns)
 {
     const struct channel_rule *rule = rule_of(world, index);
+    const struct traffic *sent = route->traffic[index];
     struct awake *awake = route->awake;
     struct socket *socket = free_socket(world, awake, index);
-    uint64_t keepalives =
-        rule->keepalive_ns ? (world->state.now_ns - awake->calmed_ns) / rule->keepalive_ns : 0;
-    tcp_skip_round_trips(tcp_of(socket, SENDER), route->carried[index][SENDER] + keepalives,
-                         rtt_ns);
-    tcp_skip_round_trips(tcp_of(socket, RECEIVER), route->carried[index][RECEIVER], rtt_ns);
-    if (route->carried[index][SENDER] > 0)
+    uint64_t now_ns = world->state.now_ns, way_ns = rtt_ns / 2;
+    uint64_t keepalives = rule->keepalive_ns ? (now_ns - awake->calmed_ns) / rule->keepalive_ns : 0;
+    if (sent[SENDER].count > 0)
         awake->channels[index].answering = socket;
+    for (enum end_name name = SENDER; name <= RECEIVER; name++) {
+        struct tcp *tcp = tcp_of(socket, name), *peer = tcp_of(socket, !name);
+        if (sent[!name].count > 0 && sent[name].count > 0)
+            peer->replies = sent[!name].gap_ns < way_ns + TCP_ACK_DELAY_NS;
+        bool with_reply = peer->replies && sent[!name].count > 0;
+        tcp_skip_round_trips(tcp, sent[name].count + (name == SENDER ? keepalives : 0),
+                             with_reply ? sent[!name].gap_ns + way_ns : rtt_ns);
+    }
+    /* A fault that begins now still meets the acknowledgement of the last message. */
+    for (enum end_name name = SENDER; name <= RECEIVER; name++) {
+        struct tcp *tcp = tcp_of(socket, name), *peer = tcp_of(socket, !name);
+        uint64_t arrives_ns = sent[name].last_ns + way_ns;
+        struct tcp_packet packet;
+        if (sent[name].count == 0 || sent[!name].last_ns >= arrives_ns ||
+            now_ns >= arrives_ns + (peer->replies ? TCP_ACK_DELAY_NS : 0))
+            continue;
+        tcp_write(tcp, NOTICE_BYTES);
+        if (tcp_output(tcp, sent[name].last_ns, &packet))
+            tcp_receive(peer, arrives_ns, &packet);
+    }
 }
 
 /* Keep-alives and heartbeats go on as if those of the calm time had been sent. */
@@ -564,7 +585,7 @@ static void resume_beats(struct world *world, struct route *route, uint32_t inde
     if (channel->writing) {
         channel->beat_ns = keepalive_ns(world, route, index);
         uint64_t before_ns = channel->beat_ns - min_u64(channel->beat_ns, rule->keepalive_ns);
-        channel->writing->since_ns = max_u64(route->used_ns[index], before_ns);
+        channel->writing->since_ns = max_u64(route->traffic[index][SENDER].last_ns, before_ns);
     }
     while (rule->beat_ns && channel->beat_ns && channel->beat_ns < world->state.now_ns)
         channel->beat_ns = beat_after(world, route, index, channel->beat_ns + rtt_ns);
@@ -588,8 +609,7 @@ void route_wake(struct world *world, struct route *route)
         uint32_t i = (uint32_t)__builtin_ctz(open);
         if (route->assumed >> i & 1)
             establish(world, route, i, rtt_ns);
-        else
-            catch_up(world, route, i, rtt_ns);
+        catch_up(world, route, i, rtt_ns);
         resume_beats(world, route, i, rtt_ns);
     }
     /* No packet may overtake a message that left while the route was calm. */
@@ -649,11 +669,12 @@ void route_clear(struct world *world, struct route *route)
     route->awake = route->asleep = NULL;
 }
 
-/* Has all arrived that one end wrote, and is no loss being repaired? */
-static bool is_idle(struct socket *socket, enum end_name name)
+/* Has all arrived that one end wrote, and has its window had time to grow again since a loss? */
+static bool is_idle(const struct world *world, struct socket *socket, enum end_name name)
 {
     const struct tcp *tcp = tcp_of(socket, name);
     return tcp->state == TCP_OPEN && tcp->timeouts == 0 && !tcp_is_recovering(tcp) &&
+           (!tcp->resent_ns || world->state.now_ns >= tcp->resent_ns + REGROW_NS) &&
            tcp->written == tcp_of(socket, !name)->received;
 }
 
@@ -688,7 +709,7 @@ static bool may_calm(const struct world *world, const struct route *route)
     if (!both_ends_run(world, awake))
         return false;
     for (struct socket *socket = awake->sockets; socket; socket = socket->next)
-        if (socket->calling || !is_idle(socket, SENDER) || !is_idle(socket, RECEIVER))
+        if (socket->calling || !is_idle(world, socket, SENDER) || !is_idle(world, socket, RECEIVER))
             return false;
     for (uint32_t i = 0; i < CHANNELS_MAX; i++) {
         const struct channel *channel = &awake->channels[i];
@@ -715,7 +736,7 @@ static void calm_down(struct world *world, struct route *route)
         tcp_skip_acknowledgements(tcp_of(socket, SENDER));
         tcp_skip_acknowledgements(tcp_of(socket, RECEIVER));
     }
-    memset(route->carried, 0, sizeof route->carried);
+    memset(route->traffic, 0, sizeof route->traffic);
     awake->calmed_ns = world->state.now_ns;
     route->open |= route->assumed;
     route->asleep = awake;

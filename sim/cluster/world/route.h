@@ -10,6 +10,12 @@
 
 #include "sim/cluster/world/connection.h"
 
+/* What one end of a channel has sent while its route was calm. */
+struct traffic {
+    uint64_t count, last_ns;
+    uint64_t gap_ns; /* from the other end's message before the last one, to that one */
+};
+
 /* Carries the requests of one node or client to one node, and their replies. {0} is unused. */
 struct route {
     bool calm;
@@ -18,11 +24,10 @@ struct route {
     uint8_t assumed; /* those of them whose socket is made only when the route wakes */
     uint32_t number; /* its position in world->routes */
     uint32_t dials;  /* connections made so far */
-    uint32_t carried[CHANNELS_MAX][2]; /* while calm: messages that each end has sent */
-    uint64_t used_ns[CHANNELS_MAX];    /* while calm: the last message of each channel */
-    uint64_t arrives_ns[2];            /* while calm: the last message of a client, and to it */
-    struct awake *awake;               /* NULL: calm or unused */
-    struct awake *asleep;              /* while calm: what it had when it was last awake, or NULL */
+    struct traffic traffic[CHANNELS_MAX][2]; /* while calm: by channel and end */
+    uint64_t arrives_ns[2]; /* while calm: the last message of a client, and to it */
+    struct awake *awake;    /* NULL: calm or unused */
+    struct awake *asleep;   /* while calm: what it had when it was last awake, or NULL */
 };
 
 /* Rows of world->routes: nodes by their ids, then clients. */
@@ -34,6 +39,13 @@ static inline struct route *route_of(const struct world *world, uint32_t row, ui
 static inline struct route *route_of_connection(const struct world *world, uint64_t id)
 {
     return &world->routes[id >> 32];
+}
+
+static inline void route_carry(struct route *route, uint32_t channel, enum end_name from,
+                               uint64_t now_ns)
+{
+    struct traffic *ends = route->traffic[channel];
+    ends[from] = (struct traffic){ends[from].count + 1, now_ns, now_ns - ends[!from].last_ns};
 }
 
 /* An unused or calm route becomes calm if it is healthy, else awake. */

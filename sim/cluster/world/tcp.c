@@ -4,12 +4,11 @@
 #include <string.h>
 
 /* Linux's defaults, by their names in include/net/tcp.h and in sysctl net.ipv4. */
-#define RTO_MIN_NS (200 * NS_PER_MS)  /* tcp_rto_min_us */
-#define RTO_MAX_NS (120 * NS_PER_S)   /* TCP_RTO_MAX */
-#define SYN_TIMEOUT_NS NS_PER_S       /* TCP_TIMEOUT_INIT */
-#define PROBE_MIN_NS (2 * NS_PER_MS)  /* TCP_TIMEOUT_MIN_US */
-#define ACK_DELAY_NS (40 * NS_PER_MS) /* TCP_DELACK_MIN */
-#define JIFFY_NS (4 * NS_PER_MS)      /* CONFIG_HZ = 250: timeouts are rounded up to it */
+#define RTO_MIN_NS (200 * NS_PER_MS) /* tcp_rto_min_us */
+#define RTO_MAX_NS (120 * NS_PER_S)  /* TCP_RTO_MAX */
+#define SYN_TIMEOUT_NS NS_PER_S      /* TCP_TIMEOUT_INIT */
+#define PROBE_MIN_NS (2 * NS_PER_MS) /* TCP_TIMEOUT_MIN_US */
+#define JIFFY_NS (4 * NS_PER_MS)     /* CONFIG_HZ = 250: timeouts are rounded up to it */
 enum {
     SYN_LINEAR = 4,                           /* tcp_syn_linear_timeouts */
     SYN_RETRIES = 6,                          /* tcp_syn_retries */
@@ -126,6 +125,8 @@ static void schedule_probe(struct tcp *tcp, uint64_t now_ns, bool advanced)
 void tcp_skip_round_trips(struct tcp *tcp, uint64_t count, uint64_t rtt_ns)
 {
     enum { REMEMBERED = 48 }; /* an older one has less than 0.2 % of its weight left */
+    if (tcp->rtt_ns == rtt_ns && tcp->deviation_ns == 0)
+        return;
     for (uint64_t i = 0; i < min_u64(count, REMEMBERED); i++) {
         tcp->margin_end = 0;
         measure_rtt(tcp, rtt_ns);
@@ -295,9 +296,9 @@ static void receive_data(struct tcp *tcp, uint64_t now_ns, const struct tcp_pack
     if (packet->data.from <= tcp->received && tcp->received <= packet->data.to)
         tcp->echo_ns = max_u64(tcp->echo_ns, packet->sent_ns);
     store(tcp, packet->data);
-    tcp->reply_by_ns = now_ns + ACK_DELAY_NS;
+    tcp->reply_by_ns = now_ns + TCP_ACK_DELAY_NS;
     bool delays = expected && tcp->replies && tcp->ack_ns == NS_MAX;
-    tcp->ack_ns = delays ? timer_ns(tcp, now_ns, ACK_DELAY_NS) : now_ns;
+    tcp->ack_ns = delays ? timer_ns(tcp, now_ns, TCP_ACK_DELAY_NS) : now_ns;
 }
 
 static void end_handshake(struct tcp *tcp, uint64_t rtt_ns)
@@ -379,6 +380,7 @@ static struct tcp_segment *resend(struct tcp *tcp, uint64_t now_ns)
     }
     mark(tcp, segment, SEGMENT_IN_FLIGHT);
     segment->resent = true;
+    tcp->resent_ns = now_ns;
     if (at == tcp->first)
         restart_timeout(tcp, now_ns);
     return segment;

@@ -11,7 +11,8 @@
 
 /* Of an Ethernet packet of 1500 bytes, with timestamps. */
 enum { TCP_PAYLOAD_MAX = 1448, TCP_HEADER_BYTES = 52, TCP_SACKS_MAX = 3 };
-enum { TCP_WINDOW_FIRST = 10 }; /* TCP_INIT_CWND */
+enum { TCP_WINDOW_FIRST = 10 };           /* TCP_INIT_CWND */
+#define TCP_ACK_DELAY_NS (40 * NS_PER_MS) /* TCP_DELACK_MIN */
 
 /* Bytes of the stream: [from, to). */
 struct tcp_range {
@@ -48,6 +49,7 @@ struct tcp {
     struct tcp_segment *segments; /* [first, end) hold the bytes from acked to sent */
     size_t first, end, room;
     uint64_t transmissions;
+    uint64_t resent_ns; /* the last retransmission; 0: none */
     uint32_t counts[SEGMENT_STATES];
     uint32_t window, threshold; /* congestion window and end of slow start, in packets */
     uint32_t credit;            /* packets acknowledged since the window last grew */

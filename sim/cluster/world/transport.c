@@ -74,8 +74,7 @@ bool transport_is_calm(struct world *world, const struct raft_message *label)
     else if (connections->may_wait >> label->kind & 1 &&
              !route_takes_calmly(world, route, channel, label))
         return false;
-    route->used_ns[channel] = world->state.now_ns;
-    route->carried[channel][reply]++;
+    route_carry(route, channel, reply ? RECEIVER : SENDER, world->state.now_ns);
     return true;
 }
 
@@ -120,7 +119,7 @@ void transport_send_client(struct world *world, const struct client_message *mes
             route->open = route->assumed = (uint8_t)(1U << channel);
         }
         uint64_t *arrives_ns = &route->arrives_ns[from];
-        route->carried[channel][from]++;
+        route_carry(route, channel, from, world->state.now_ns);
         *arrives_ns = max_u64(*arrives_ns, world->state.now_ns + takes_ns);
         queue_push(&world->queue, *arrives_ns, message->arrives);
         return;
