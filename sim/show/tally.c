@@ -124,7 +124,7 @@ static bool add_election(struct results_tally *tally, struct leaders *leaders,
     leaders->elections++;
     leaders->changes += episode->changed;
     leaders->unconverged += !converged;
-    if (converged)
+    if (converged && !(leaders == &tally->raft && tally->cold && tally->run.start_unseen))
         add_time(tally, convergence_of(tally, leaders),
                  later ? episode->known_ms : episode->outage_ms, false);
     return converged;
@@ -218,7 +218,8 @@ static struct tallied_run facts_of(const struct run *run)
             is_seen(run, &wait) ? number_of(measure_value(run->measures, &wait, 0)) : (double)NAN,
         .still_waits = harms_that_lengthen(wait.metric) & account_open_states(&run->account),
         .followers_unseen = !is_seen(run, &announce),
-        .brokers_unseen = !is_seen(run, &publish)};
+        .brokers_unseen = !is_seen(run, &publish),
+        .start_unseen = !cluster_knows(run->cluster, KNOWS_START)};
 }
 
 void results_add_run(struct results_tally *tally, const struct run *run)

@@ -29,6 +29,7 @@ struct tallied_run {
     bool still_waits;
     bool followers_unseen; /* announce_ms is not measured */
     bool brokers_unseen;   /* nor is publish_ms */
+    bool start_unseen;     /* nor is how long the first election took */
 };
 
 struct tallied_episode {

@@ -18,7 +18,7 @@ static struct figure_samples spread(size_t count, double from, double width)
 
 static struct distance distance_of(struct figure_samples a, struct figure_samples b, double slack)
 {
-    struct distance distance = figure_distance(&a, &b, slack);
+    struct distance distance = figure_distance(&a, &b, (struct tolerance){.slack = slack});
     free(a.items);
     free(b.items);
     return distance;
@@ -56,6 +56,37 @@ START_TEST(outages_that_never_ended_are_longer_than_any_other)
         real.items[i] = INFINITY;
     ck_assert(isinf(figure_quantile(&real, 90).value));
     ck_assert(distance_of(real, spread(1000, 0, 1000), 20).differs);
+}
+END_TEST
+
+/* The last `count` are `value`. */
+static struct figure_samples with_last(struct figure_samples samples, size_t count, double value)
+{
+    for (size_t i = samples.count - count; i < samples.count; i++)
+        samples.items[i] = value;
+    return samples;
+}
+
+START_TEST(a_few_samples_far_out_differ_although_ks_is_below_its_limit)
+{
+    struct distance rare =
+        distance_of(with_last(spread(24, 4, 5), 5, 1100), spread(1000, 4, 5), 20);
+    ck_assert(rare.ks < rare.critical && rare.differs && rare.large);
+    ck_assert(rare.tail.from == 1100 && rare.tail.real == 5 && rare.tail.simulated == 0);
+    ck_assert(distance_of(with_last(spread(20, 4, 5), 2, INFINITY), spread(1000, 4, 5), 20).large);
+    ck_assert(!distance_of(with_last(spread(20, 4, 5), 1, 1100), spread(1000, 4, 5), 20).differs);
+    ck_assert(!distance_of(with_last(spread(24, 4, 5), 5, 25), spread(1000, 4, 5), 20).differs);
+}
+END_TEST
+
+START_TEST(counts_differ_whichever_side_has_the_elections)
+{
+    ck_assert(distance_of(with_last(spread(20, 0, 0), 6, 1), with_last(spread(1000, 0, 0), 1, 1), 0)
+                  .large);
+    ck_assert(distance_of(spread(20, 0, 0), with_last(spread(1000, 0, 0), 330, 1), 0).large);
+    ck_assert(
+        !distance_of(with_last(spread(20, 0, 0), 2, 1), with_last(spread(1000, 0, 0), 50, 1), 0)
+             .differs);
 }
 END_TEST
 
@@ -160,6 +191,169 @@ START_TEST(partitions_that_lose_one_broker_give_one_sample)
 }
 END_TEST
 
+/* Real failovers of 1,000 to 1,020 ms, stretched by a factor. Returns the reason. */
+static struct text judge_stretched(size_t runs, double factor, bool slight)
+{
+    struct stage stage;
+    struct text reason = {0};
+    stage_open(&stage, "'duration': '1s', 'cluster': {'nodes': 3, 'raft': {'preset': 'etcd-3.6'}}");
+    struct server server = {.system = &system_etcd};
+    struct live_study study = {.plan.server = &server, .scenario = &stage.scenario, .done = runs};
+    size_t at = figure_named("failover.elected_ms");
+    study.real[at] = spread(runs, 1000 * factor, 20 * factor);
+    study.simulated[at] = spread(1000, 1000, 20);
+    live_study_judge(&study);
+    live_study_reason(&study, &reason);
+    ck_assert_int_eq(study.agreement, AGREEMENT_DIFFERS);
+    ck_assert_int_eq(study.slight, slight);
+    live_study_close(&study);
+    stage_close(&stage);
+    return reason;
+}
+
+START_TEST(a_difference_has_its_size_and_is_slight_only_with_enough_samples)
+{
+    static const struct {
+        size_t runs;
+        double factor;
+        bool slight;
+        const char *words;
+    } rows[] = {
+        {30, 1.04, true, ": 4 % more; no figure differs by 10 % or more"},
+        {10, 1.04, false, ": 4 % more"},
+        {30, 1.5, false, "the median is 1,515 ms, simulated 1,010 ms: 50 % more"},
+        {30, 0.5, false, ": 50 % less"},
+        {30, 3.2, false, ": 3.2 times as much"},
+    };
+    for (size_t i = 0; i < countof(rows); i++) {
+        struct text reason = judge_stretched(rows[i].runs, rows[i].factor, rows[i].slight);
+        ck_assert_msg(strstr(text_of(&reason), rows[i].words), "%s", text_of(&reason));
+        text_close(&reason);
+    }
+}
+END_TEST
+
+/* ---- simulated runs in place of real ones ---- */
+
+static void add_runs(struct stage *stage, uint64_t first_seed, uint64_t count,
+                     struct figure_samples *samples)
+{
+    for (uint64_t seed = first_seed; seed < first_seed + count; seed++) {
+        struct bytes packed = {0};
+        run_execute(stage->run, &stage->scenario, seed,
+                    &(struct run_options){.stops_at_duration = true});
+        figures_pack(stage->run, &packed);
+        figures_unpack(packed.data, samples);
+        free(packed.data);
+    }
+}
+
+#define ETCD "'duration': '9s', 'cluster': {'nodes': 3, 'raft': {'preset': 'etcd-3.6'}}, "
+#define WRITER(from)                                                                               \
+    "'clients': [{'propose': {'every': '200ms', 'from': '" from "'}, 'timeout': '1s'}], "
+#define CRASH "{'at': {'uniform': ['3s', '4s']}, 'do': 'crash', 'node': 'leader'}"
+
+/* Of STUDIES studies with 20 runs of `real` each, how many differ from `simulated`. In the first
+ * `rare_runs` runs of each, `rare` takes its place. */
+enum { STUDIES = 100 };
+static uint32_t count_alarms(const char *simulated, const char *real, const char *rare,
+                             uint64_t rare_runs)
+{
+    const char *plans[] = {simulated, real, rare};
+    struct stage stages[countof(plans)];
+    struct server server = {.system = &system_etcd};
+    struct live_study study = {.plan.server = &server, .scenario = &stages[0].scenario, .done = 20};
+    uint32_t alarms = 0;
+    for (size_t i = 0; i < countof(plans); i++)
+        stage_open(&stages[i], plans[i]);
+    add_runs(&stages[0], 1, 1000, study.simulated);
+    for (uint64_t first = 1001; first < 1001 + STUDIES * study.done; first += study.done) {
+        for (size_t i = 0; i < FIGURES; i++)
+            study.real[i].count = 0;
+        add_runs(&stages[2], first, rare_runs, study.real);
+        add_runs(&stages[1], first + rare_runs, study.done - rare_runs, study.real);
+        live_study_judge(&study);
+        alarms += study.agreement == AGREEMENT_DIFFERS;
+    }
+    live_study_close(&study);
+    for (size_t i = 0; i < countof(plans); i++)
+        stage_close(&stages[i]);
+    return alarms;
+}
+
+START_TEST(twenty_runs_seldom_differ_by_chance_and_nearly_always_for_a_reason)
+{
+    static const char *const crash = ETCD WRITER("2s") "'timeline': [" CRASH "]";
+    static const char *const lossy =
+        ETCD WRITER("2s") "'timeline': [{'at': '2s', 'do': 'loss', 'probability': 0.3}, " CRASH "]";
+    static const char *const calm = ETCD WRITER("2s") "'timeline': []";
+    static const char *const slower =
+        "'duration': '9s', 'cluster': {'nodes': 3, 'raft': {'preset': 'etcd-3.6', 'tick': "
+        "'130ms'}}, " WRITER("2s") "'timeline': [" CRASH "]";
+    const struct {
+        const char *simulated, *real, *rare;
+        uint64_t rare_runs;
+        uint32_t least, most;
+    } rows[] = {
+        {crash, crash, crash, 0, 0, 5},
+        {lossy, lossy, lossy, 0, 0, 5},
+        {crash, slower, slower, 0, 90, STUDIES},
+        {calm, calm, crash, 2, 90, STUDIES},
+    };
+    uint32_t alarms =
+        count_alarms(rows[_i].simulated, rows[_i].real, rows[_i].rare, rows[_i].rare_runs);
+    ck_assert_uint_ge(alarms, rows[_i].least);
+    ck_assert_uint_le(alarms, rows[_i].most);
+}
+END_TEST
+
+START_TEST(the_wait_for_the_first_leader_does_not_hide_a_shorter_one)
+{
+    struct stage stage;
+    struct live_study study = {.scenario = &stage.scenario};
+    stage_open(
+        &stage,
+        "'duration': '30s', 'cluster': {'nodes': 3, 'raft': {'preset': 'vault'}}, " WRITER(
+            "0s") "'timeline': [{'at': '20s', 'do': 'pause', 'node': 'leader', 'for': '700ms'}]");
+    add_runs(&stage, 1, 1, study.real);
+    ck_assert_double_gt(run_metric(stage.run, "client.outage_ms"), 4000);
+    ck_assert_double_eq_tol(study.real[figure_named("client.outage_ms")].items[0], 700, 250);
+    live_study_close(&study);
+    stage_close(&stage);
+}
+END_TEST
+
+#define SPIKE "'timeline': [{'at': '3s', 'do': 'delay', 'add': '3s', 'for': '2s'}]"
+
+START_TEST(outages_are_not_compared_if_the_server_would_not_show_their_beginning)
+{
+    const struct {
+        const char *plan;
+        const struct system *system;
+        bool compared;
+    } rows[] = {
+        {ETCD SPIKE, &system_etcd, false},
+        {ETCD WRITER("7s") SPIKE, &system_etcd, false},
+        {ETCD WRITER("2s") SPIKE, &system_etcd, true},
+        {ETCD SPIKE, &system_builtin, true},
+        {ETCD "'timeline': [" CRASH "]", &system_etcd, true},
+    };
+    struct stage stage;
+    struct server server = {.system = rows[_i].system};
+    struct live_study study = {.plan.server = &server, .scenario = &stage.scenario, .done = 20};
+    stage_open(&stage, rows[_i].plan);
+    add_runs(&stage, 1, 20, study.simulated);
+    add_runs(&stage, 1, 20, study.real);
+    live_study_judge(&study);
+    ck_assert_int_eq(live_study_has(&study, figure_named("outage.total_ms")), rows[_i].compared);
+    ck_assert_int_eq(live_study_has(&study, figure_named("elected_after_fault_ms")),
+                     !rows[_i].compared);
+    ck_assert(live_study_has(&study, figure_named("elections")));
+    live_study_close(&study);
+    stage_close(&stage);
+}
+END_TEST
+
 Suite *suite_live_figures(void)
 {
     Suite *suite = suite_create("live_figures");
@@ -172,6 +366,15 @@ Suite *suite_live_figures(void)
                         (int)countof(verdicts));
     tcase_add_test(tests, a_run_gives_one_sample_a_failover_and_counts_no_cold_start);
     tcase_add_test(tests, partitions_that_lose_one_broker_give_one_sample);
+    tcase_add_test(tests, a_few_samples_far_out_differ_although_ks_is_below_its_limit);
+    tcase_add_test(tests, counts_differ_whichever_side_has_the_elections);
+    tcase_add_test(tests, a_difference_has_its_size_and_is_slight_only_with_enough_samples);
+    tcase_add_loop_test(tests, twenty_runs_seldom_differ_by_chance_and_nearly_always_for_a_reason,
+                        0, 4);
+    tcase_add_test(tests, the_wait_for_the_first_leader_does_not_hide_a_shorter_one);
+    tcase_add_loop_test(
+        tests, outages_are_not_compared_if_the_server_would_not_show_their_beginning, 0, 5);
+    tcase_set_timeout(tests, 60); /* runs by the thousand, on a busy machine */
     suite_add_tcase(suite, tests);
     return suite;
 }

@@ -4,7 +4,17 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/cluster/faults.h"
 #include "sim/observe/measure/partition_episode.h"
+#include "sim/observe/metrics/waits.h"
+
+/* ---- samples: for each figure a count, and so many numbers ---- */
+
+static void pack_numbers(const double *numbers, uint64_t count, struct bytes *packed)
+{
+    bytes_add(packed, &count, sizeof count);
+    bytes_add(packed, numbers, (size_t)count * sizeof *numbers);
+}
 
 /* The cold start of a real cluster is not timed, so terms count once a leader has worked. */
 static uint64_t count_terms(const struct run *run, bool only_won)
@@ -20,42 +30,97 @@ static uint64_t count_terms(const struct run *run, bool only_won)
     return count;
 }
 
-static uint64_t elections(const struct run *run)
+static void pack_elections(const struct run *run, struct bytes *packed)
 {
-    return count_terms(run, true);
+    pack_numbers(&(double){(double)count_terms(run, true)}, 1, packed);
 }
 
-static uint64_t terms(const struct run *run)
+static void pack_terms(const struct run *run, struct bytes *packed)
 {
-    return count_terms(run, false);
+    pack_numbers(&(double){(double)count_terms(run, false)}, 1, packed);
+}
+
+/* So do waits: one for the first leader would differ, or hide a shorter one that does. */
+static void pack_longest_wait(const struct run *run, struct bytes *packed)
+{
+    const struct episode *start;
+    measures_episodes(run->measures, &start);
+    struct value wait = {0};
+    if (run->scenario->client_count > 0)
+        wait = clients_longest_wait(run->measures, run->scenario->client_count,
+                                    start->outcome == OUTCOME_OPEN ? 0 : start->end_ns);
+    pack_numbers(&wait.number, wait.known, packed);
+}
+
+/* From each action to the first leader that was elected after it, and before the next one. */
+static void pack_since_fault(const struct run *run, struct bytes *packed)
+{
+    const struct episode *episodes;
+    const struct deed *last = NULL;
+    uint32_t all = measures_episodes(run->measures, &episodes), count = 0;
+    double *times = allocate(all, sizeof *times);
+    for (uint32_t i = 1; i < all; i++) {
+        if (episodes[i].outcome != OUTCOME_ELECTED)
+            continue;
+        const struct deed *deed = fault_find(
+            run->cluster, (struct fault_query){.during = timespan_until(episodes[i].elected_ns)});
+        if (deed && deed != last)
+            times[count++] = value_ms(episodes[i].elected_ns - deed->began_ns).number;
+        last = deed;
+    }
+    pack_numbers(times, count, packed);
+    free(times);
+}
+
+/* A server shows a stall only by a write that waits, so some client must write often enough. */
+static bool is_written_to(const struct run *run, uint64_t at_ns)
+{
+    uint64_t soon_ns = min_u64(run->cluster->shortest_timeout_ns, NS_PER_S) / 4;
+    for (uint32_t i = 0; i < run->scenario->client_count; i++) {
+        const struct client_plan *client = &run->scenario->clients[i];
+        if (client->kind == CLIENT_PROPOSES && distribution_median(&client->every) <= soon_ns &&
+            client->from_ns <= at_ns + soon_ns && at_ns < client_stops_ns(client))
+            return true;
+    }
+    return false;
+}
+
+static void pack_unseen_stalls(const struct run *run, struct bytes *packed)
+{
+    const struct episode *episodes;
+    bool any = false;
+    for (uint32_t i = 0, all = measures_episodes(run->measures, &episodes); i < all; i++)
+        any |= episodes[i].awaited != AWAITED_NOTHING && !is_written_to(run, episodes[i].begin_ns);
+    pack_numbers(&(double){any}, 1, packed);
 }
 
 const struct figure *figure_at(size_t index)
 {
     static const struct figure figures[] = {
-        {"failover.elected_ms", "until elected", FIGURE_WHOLE, false, NULL},
-        {"failover.detect_ms", "detect", FIGURE_PHASE, false, NULL},
-        {"failover.prevote_ms", "prevote", FIGURE_PHASE, false, NULL},
-        {"failover.vote_ms", "vote", FIGURE_PHASE, false, NULL},
-        {"failover.commit_ms", "then commit", FIGURE_TIME, true, NULL},
-        {"failover.split_votes", "split votes", FIGURE_COUNT, false, NULL},
-        {"partition.total_ms", "new partition leader", FIGURE_WHOLE, false, NULL},
-        {"partition.detect_ms", "detect", FIGURE_PHASE, false, NULL},
-        {"partition.elect_ms", "elect", FIGURE_PHASE, false, NULL},
-        {"elections", "elections a run", FIGURE_COUNT, false, elections},
-        {"terms", "terms a run", FIGURE_COUNT, false, terms},
-        {"outage.total_ms", "outages of a run", FIGURE_TIME, false, NULL},
-        {"client.outage_ms", "client's longest wait", FIGURE_TIME, false, NULL},
-        {"produce.stall_ms", "producer's stall", FIGURE_TIME, false, NULL},
-        {"snapshots.delivery_ms", "snapshot restored", FIGURE_TIME, false, NULL},
-        {"snapshots.sent", "snapshots a run", FIGURE_COUNT, false, NULL},
+        {"elected_after_fault_ms", "elected after a fault", FIGURE_WHOLE, USE_FROM_FAULT,
+         pack_since_fault},
+        {"failover.elected_ms", "until elected", FIGURE_WHOLE, USE_FROM_LOSS, NULL},
+        {"failover.detect_ms", "detect", FIGURE_PHASE, USE_FROM_LOSS, NULL},
+        {"failover.prevote_ms", "prevote", FIGURE_PHASE, USE_FROM_LOSS, NULL},
+        {"failover.vote_ms", "vote", FIGURE_PHASE, USE_FROM_LOSS, NULL},
+        {"failover.commit_ms", "then commit", FIGURE_TIME, USE_BY_COMMIT, NULL},
+        {"failover.split_votes", "split votes", FIGURE_COUNT, USE_ALWAYS, NULL},
+        {"partition.total_ms", "new partition leader", FIGURE_WHOLE, USE_ALWAYS, NULL},
+        {"partition.detect_ms", "detect", FIGURE_PHASE, USE_ALWAYS, NULL},
+        {"partition.elect_ms", "elect", FIGURE_PHASE, USE_ALWAYS, NULL},
+        {"elections", "elections a run", FIGURE_COUNT, USE_ALWAYS, pack_elections},
+        {"terms", "terms a run", FIGURE_COUNT, USE_ALWAYS, pack_terms},
+        {"outage.total_ms", "outages of a run", FIGURE_TIME, USE_FROM_LOSS, NULL},
+        {"client.outage_ms", "client's longest wait", FIGURE_TIME, USE_ALWAYS, pack_longest_wait},
+        {"produce.stall_ms", "producer's stall", FIGURE_TIME, USE_ALWAYS, NULL},
+        {"snapshots.delivery_ms", "snapshot restored", FIGURE_TIME, USE_ALWAYS, NULL},
+        {"snapshots.sent", "snapshots a run", FIGURE_COUNT, USE_ALWAYS, NULL},
+        {"unseen_stalls", "unseen stalls", FIGURE_COUNT, USE_NEVER, pack_unseen_stalls},
     };
     _Static_assert(countof(figures) == FIGURES, "FIGURES counts the rows");
     must(index < FIGURES);
     return &figures[index];
 }
-
-/* ---- samples: for each figure a count, and so many numbers ---- */
 
 static void pack_samples(const struct figure *figure, struct samples samples, struct bytes *packed)
 {
@@ -107,12 +172,10 @@ void figures_pack(const struct run *run, struct bytes *packed)
 {
     for (size_t i = 0; i < FIGURES; i++) {
         const struct figure *figure = figure_at(i);
-        if (!figure->count) {
+        if (figure->pack)
+            figure->pack(run, packed);
+        else
             pack_metric(run, figure, packed);
-            continue;
-        }
-        bytes_add(packed, &(uint64_t){1}, sizeof(uint64_t));
-        bytes_add(packed, &(double){(double)figure->count(run)}, sizeof(double));
     }
 }
 
@@ -153,27 +216,4 @@ struct figure_value figure_mean(const struct figure_samples *samples)
     double half = student_t(samples->count - 1) * sqrt(squares / (count - 1) / count);
     mean.interval = (struct confidence){fmax(mean.value - half, 0), mean.value + half};
     return mean;
-}
-
-/* How far the curve of `a` rises above that of `b`, if `b` is moved to the left by the slack. */
-static double lead_of(const struct figure_samples *a, const struct figure_samples *b, double slack)
-{
-    double most = 0;
-    for (size_t i = 0, below = 0; i < a->count; i++) {
-        while (below < b->count && b->items[below] <= a->items[i] + slack)
-            below++;
-        most = fmax(most, (double)(i + 1) / (double)a->count - (double)below / (double)b->count);
-    }
-    return most;
-}
-
-struct distance figure_distance(const struct figure_samples *a, const struct figure_samples *b,
-                                double slack)
-{
-    const double one_percent = 1.6276; /* sqrt(-ln(0.01 / 2) / 2) */
-    double critical = one_percent * sqrt(1 / (double)a->count + 1 / (double)b->count);
-    return (struct distance){.ks = fmax(lead_of(a, b, 0), lead_of(b, a, 0)),
-                             .critical = critical,
-                             .differs =
-                                 fmax(lead_of(a, b, slack), lead_of(b, a, slack)) > critical};
 }

@@ -1,4 +1,4 @@
-/* The figures by which real runs are held against simulated ones, and whether they agree. */
+/* The figures by which real runs are held against simulated ones. */
 #ifndef SIM_ANALYSIS_LIVE_FIGURES_H
 #define SIM_ANALYSIS_LIVE_FIGURES_H
 
@@ -9,15 +9,26 @@
 /* A WHOLE is followed by its phases. */
 enum figure_kind { FIGURE_WHOLE, FIGURE_PHASE, FIGURE_TIME, FIGURE_COUNT };
 
-struct figure {
-    const char *name;  /* that of a metric, unless it has `count` */
-    const char *words; /* on the page */
-    enum figure_kind kind;
-    bool by_commit; /* it ends with a leader's first commit, which few servers log */
-    uint64_t (*count)(const struct run *run);
+/* When real and simulated runs measure the same. */
+enum figure_use {
+    USE_ALWAYS,
+    USE_BY_COMMIT,  /* it ends with a leader's first commit, which few servers log */
+    USE_FROM_LOSS,  /* it begins with the outage, which an unseen stall would put too late */
+    USE_FROM_FAULT, /* it stands in for those */
+    USE_NEVER,
 };
 
-enum { FIGURES = 16 };
+struct figure {
+    const char *name;  /* that of a metric, unless it has `pack` */
+    const char *words; /* on the page */
+    enum figure_kind kind;
+    enum figure_use use;
+    void (*pack)(const struct run *run, struct bytes *packed);
+};
+
+/* FIGURE_UNSEEN_STALLS: 1 if the run had an outage that began with a stall which a server's log and
+ * the scenario's clients would not show, or else 0. */
+enum { FIGURES = 18, FIGURE_UNSEEN_STALLS = FIGURES - 1 };
 const struct figure *figure_at(size_t index);
 
 /* INFINITY: an outage that did not end. {0} is empty. */
@@ -39,14 +50,5 @@ struct figure_value {
 /* Of ascending samples, at least one. */
 struct figure_value figure_quantile(const struct figure_samples *samples, uint64_t percent);
 struct figure_value figure_mean(const struct figure_samples *samples);
-
-/* Two samples by the test of Kolmogorov and Smirnov. */
-struct distance {
-    double ks, critical; /* at the level of 1 % */
-    bool differs;        /* above that even if either curve is moved by the slack */
-};
-/* Both ascending, neither empty. */
-struct distance figure_distance(const struct figure_samples *a, const struct figure_samples *b,
-                                double slack);
 
 #endif

@@ -1,3 +1,5 @@
+#include <inttypes.h>
+
 #include "sim/analysis/live/page.h"
 #include "sim/show/json/tree.h"
 
@@ -19,6 +21,32 @@ static cJSON *add_side(cJSON *object, const char *name, const struct figure_samp
     return side;
 }
 
+static const char *size_name(bool differs, bool large)
+{
+    return !differs ? NULL : large ? "large" : "slight";
+}
+
+static void add_difference(cJSON *object, const struct distance *distance)
+{
+    char statistic[24] = "mean";
+    if (distance->percent)
+        snprintf(statistic, sizeof statistic, "p%" PRIu64, distance->percent);
+    tree_add_text(object, "size", size_name(distance->differs, distance->large));
+    cJSON *difference = cJSON_AddObjectToObject(object, "difference");
+    tree_add_text(difference, "statistic", statistic);
+    tree_add_number(difference, "real", distance->real);
+    tree_add_number(difference, "simulated", distance->simulated);
+    tree_add_number(difference, "share", distance->share);
+    if (!distance->tail.found) {
+        cJSON_AddNullToObject(object, "tail");
+        return;
+    }
+    cJSON *tail = cJSON_AddObjectToObject(object, "tail");
+    tree_add_number(tail, "from", distance->tail.from);
+    tree_add_count(tail, "real", distance->tail.real);
+    tree_add_count(tail, "simulated", distance->tail.simulated);
+}
+
 static cJSON *tree_of_figure(const struct live_study *study, size_t at)
 {
     const struct figure_samples *real = &study->real[at];
@@ -26,6 +54,7 @@ static cJSON *tree_of_figure(const struct live_study *study, size_t at)
     tree_add_number(object, "ks", study->distances[at].ks);
     tree_add_number(object, "ks_limit", study->distances[at].critical);
     cJSON_AddBoolToObject(object, "differs", study->distances[at].differs);
+    add_difference(object, &study->distances[at]);
     cJSON *list = cJSON_AddArrayToObject(add_side(object, "real", real), "samples");
     for (size_t i = 0; i < real->count; i++)
         cJSON_AddItemToArray(
@@ -65,6 +94,10 @@ void live_study_json(const struct live_study *study, FILE *out)
     tree_add_text(object, "why", text_of(&reason));
     tree_add_text(object, "differs_in",
                   study->agreement == AGREEMENT_DIFFERS ? figure_at(study->culprit)->name : NULL);
+    tree_add_text(object, "size", size_name(study->agreement == AGREEMENT_DIFFERS, !study->slight));
+    cJSON_AddBoolToObject(object, "outages_compared", study->unseen_stalls == 0);
+    tree_add_live_changes(object, &study->plan.changes);
+    tree_add_results(object, &study->results);
     tree_add_number(object, "slack_ms", study->slack_ms);
     add_runs(object, study);
     cJSON *figures = cJSON_AddObjectToObject(object, "figures");

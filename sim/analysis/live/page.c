@@ -22,28 +22,64 @@ static struct figure_value value_at(const struct figure *figure,
 
 /* ---- the verdict ---- */
 
+/* ": 4 % more", ": 2.3 times as much"; nothing beside 0 or an outage that did not end. */
+static void add_size(const struct figure *figure, const struct distance *distance,
+                     struct text *text)
+{
+    double share = distance->share, percent = 100 * fabs(share);
+    struct short_text number = short_number(percent, percent < 1);
+    if (isinf(share))
+        return;
+    if (figure->kind == FIGURE_PHASE)
+        text_add(text, ": %s %% of the whole", number.text);
+    else if (share >= 1)
+        text_add(text, ": %s times as much", short_number(share + 1, share < 9).text);
+    else
+        text_add(text, ": %s %% %s", number.text, share < 0 ? "less" : "more");
+}
+
+static void add_statistic(const struct figure *figure, const struct distance *distance,
+                          struct text *text)
+{
+    const char *unit = figure->kind == FIGURE_COUNT ? "" : " ms";
+    if (distance->percent == 0 || distance->percent == 50)
+        text_add(text, distance->percent ? "the median" : "the mean");
+    else
+        text_add(text, "the p%" PRIu64, distance->percent);
+    text_add(text, " is %s%s, simulated %s%s", number_text(figure, distance->real).text,
+             isinf(distance->real) ? "" : unit, number_text(figure, distance->simulated).text,
+             isinf(distance->simulated) ? "" : unit);
+    add_size(figure, distance, text);
+}
+
+static void add_tail(const struct live_study *study, size_t at, struct text *text)
+{
+    const struct figure *figure = figure_at(at);
+    const struct distance *distance = &study->distances[at];
+    text_add(text, "%s of %s real samples ", short_count(distance->tail.real).text,
+             short_count(study->real[at].count).text);
+    if (isinf(distance->tail.from))
+        text_add(text, "did not end");
+    else
+        text_add(text, "%s %s%s or more", distance->tail.real == 1 ? "is" : "are",
+                 number_text(figure, distance->tail.from).text,
+                 figure->kind == FIGURE_COUNT ? "" : " ms");
+    text_add(text, ", but %s of %s simulated ones", short_count(distance->tail.simulated).text,
+             short_count(study->simulated[at].count).text);
+}
+
 static void add_difference(const struct live_study *study, struct text *text)
 {
-    size_t at = study->culprit;
-    const struct figure *figure = figure_at(at);
-    const char *unit = figure->kind == FIGURE_COUNT ? "" : " ms";
-    uint64_t percent = 50;
-    for (uint64_t other = 10; other < 100; other += 80) { /* the medians may well agree */
-        double off = value_at(figure, &study->real[at], percent).value -
-                     value_at(figure, &study->simulated[at], percent).value;
-        if (figure->kind != FIGURE_COUNT && fabs(off) <= study->slack_ms)
-            percent = other;
-    }
-    text_add(text, "in %s\"%s\": the ", figure->kind == FIGURE_PHASE ? "the phase " : "",
+    const struct figure *figure = figure_at(study->culprit);
+    const struct distance *distance = &study->distances[study->culprit];
+    text_add(text, "in %s\"%s\": ", figure->kind == FIGURE_PHASE ? "the phase " : "",
              figure->words);
-    if (figure->kind == FIGURE_COUNT || percent == 50)
-        text_add(text, figure->kind == FIGURE_COUNT ? "mean" : "median");
+    if (distance->tail.found && (!distance->shifted || fabs(distance->share) < SLIGHT_SHARE))
+        add_tail(study, study->culprit, text);
     else
-        text_add(text, "p%" PRIu64, percent);
-    text_add(text, " is %s%s, simulated %s%s",
-             number_text(figure, value_at(figure, &study->real[at], percent).value).text, unit,
-             number_text(figure, value_at(figure, &study->simulated[at], percent).value).text,
-             unit);
+        add_statistic(figure, distance, text);
+    if (study->slight)
+        text_add(text, "; no figure differs by %.0f %% or more", 100 * SLIGHT_SHARE);
 }
 
 void live_study_reason(const struct live_study *study, struct text *text)
@@ -98,8 +134,11 @@ static void add_row(const struct live_study *study, size_t at, struct doc *doc)
     add_value(doc, figure, value_at(figure, &study->simulated[at], 50));
     text_add(doc_cell(doc, ""), "%.2f", distance->ks);
     text_add(doc_cell(doc, ""), "%.2f", fmin(distance->critical, 1));
-    doc_cell(doc, distance->differs ? "differs" : distance->ks > distance->critical ? "near" : "");
-    doc_paint(doc, distance->differs ? PAINT_BAD : PAINT_NONE);
+    doc_cell(doc, distance->large                     ? "differs"
+                  : distance->differs                 ? "slight"
+                  : distance->ks > distance->critical ? "near"
+                                                      : "");
+    doc_paint(doc, distance->large ? PAINT_BAD : PAINT_NONE);
     if (figure->kind != FIGURE_WHOLE)
         return;
     doc_row(doc, "  its p90");
@@ -131,8 +170,9 @@ static void add_table(const struct live_study *study, struct doc *doc)
         doc_paragraph(doc, "", 0),
         "Times are medians in ms and counts are means, with 95 %% intervals. KS is how far the two "
         "distributions are apart; chance exceeds the limit once in 100 times. Near: above "
-        "the limit, but within %s ms.",
-        short_number(study->slack_ms, 1).text);
+        "the limit, but within %s ms. Slight: by less than %.0f %%. A figure also differs below "
+        "the limit if a few samples lie far out.",
+        short_number(study->slack_ms, 1).text, 100 * SLIGHT_SHARE);
 }
 
 static void add_runs(const struct live_study *study, struct text *text)
@@ -160,20 +200,28 @@ static void add_runs(const struct live_study *study, struct text *text)
                  short_count(study->spoiled).text);
     text_add(text, ".");
     unchecked_harms_words(study->unchecked_harms, text);
+    live_changes_words(&study->plan.changes, text);
 }
 
 /* Real and simulated clusters may well agree in being broken. */
 static void add_verdict(const struct live_study *study, struct doc *doc)
 {
     enum light light = sweep_light(&study->all, agreement_status(study->agreement));
-    doc_print(doc, "\n%s%s%s", doc_colour(doc, light_paint(light)),
-              agreement_headline(study->agreement), doc_colour(doc, PAINT_NONE));
+    doc_print(doc, "\n%s%s%s%s", doc_colour(doc, light_paint(light)),
+              agreement_headline(study->agreement), study->slight ? " SLIGHTLY" : "",
+              doc_colour(doc, PAINT_NONE));
     if (light == LIGHT_AMBER)
         sweep_harms_text(&study->all, doc_paragraph(doc, sweep_amber_words(&study->all), 0));
     live_study_reason(
         study, doc_paragraph(doc, light == LIGHT_AMBER ? "" : "   ", light == LIGHT_AMBER ? 4 : 0));
     if (light == LIGHT_RED && study->agreement != AGREEMENT_HARM)
         sweep_harms_text(&study->all, doc_paragraph(doc, "harms of the real runs: ", 0));
+    if (study->unseen_stalls > 0)
+        text_add(doc_paragraph(doc, "", 0),
+                 "Outages and failovers are not compared: in %.0f %% of the simulated runs the "
+                 "leader first stalls, which the log of %s does not show%s.",
+                 100 * study->unseen_stalls, study->plan.server->system->name,
+                 study->plan.server->system->has_topics ? "" : ". Add a client that writes often");
 }
 
 void live_study_page(const struct live_study *study, struct doc *doc)
@@ -187,6 +235,9 @@ void live_study_page(const struct live_study *study, struct doc *doc)
     text_add(text, " beside %s simulated ones", short_count(study->simulated_runs).text);
     settings_words(study->scenario, doc_paragraph(doc, "", 0));
     add_verdict(study, doc);
+    if (study->results.runs > 0)
+        doc_print(doc, "\n");
+    results_lines(&study->results, doc);
     add_table(study, doc);
     add_runs(study, doc_paragraph(doc, "", 0));
 }

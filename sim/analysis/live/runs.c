@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "sim/analysis/live/study.h"
+#include "sim/analysis/store/results.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/stopwatch.h"
 #include "sim/base/system.h"
@@ -39,6 +40,7 @@ struct child {
 struct pool {
     struct live_study *study;
     struct totals *totals;
+    struct packed_results results; /* of the runs that are not spoiled */
     struct child *children;
     struct pollfd *polled;
     uint32_t count, limit;
@@ -145,7 +147,8 @@ static void take_run(struct pool *pool, const struct run_summary *outcome, unsig
     struct live_study *study = pool->study;
     struct lateness *worst = &study->lateness;
     bool none_counts = study->spoiled == study->done;
-    totals_add(pool->totals, &(struct bytes){.data = row, .size = outcome->row_size});
+    const struct bytes packed = {.data = row, .size = outcome->row_size};
+    totals_add(pool->totals, &packed);
     study->unchecked_harms |= outcome->unchecked_harms;
     study->done++;
     study->verdicts[outcome->verdict]++;
@@ -159,6 +162,7 @@ static void take_run(struct pool *pool, const struct run_summary *outcome, unsig
         study->spoiled++;
         pool->limit -= pool->limit > 1;
     } else {
+        packed_results_add(&pool->results, &packed);
         figures_unpack(row + outcome->row_size, study->real);
     }
 }
@@ -224,6 +228,8 @@ enum live_end live_study_run_real(struct live_study *study)
                         .children = allocate(study->jobs, sizeof *pool.children),
                         .polled = allocate(study->jobs, sizeof *pool.polled),
                         .limit = study->jobs};
+    packed_results_open(&pool.results, &study->columns);
+    pool.results.of_servers = !server_reports_steps(study->plan.server);
     while (pool.count > 0 || (pool.end == LIVE_RAN && pool.begun < study->runs)) {
         if (interrupt_signal())
             stop_all(&pool, LIVE_INTERRUPTED);
@@ -234,6 +240,8 @@ enum live_end live_study_run_real(struct live_study *study)
     }
     progress_end(&progress);
     totals_finish(pool.totals, &study->all);
+    study->results = packed_results_finish(&pool.results);
+    study->results.rates.given = false; /* they are about a simulation */
     free(pool.children);
     free(pool.polled);
     return pool.end;

@@ -10,6 +10,8 @@ enum { SIMULATED_RUNS_MIN = 1000 };
 /* Real processes need time for a step, which the simulation leaves out. A fiftieth of the election
  * timeout covers that, and is too little to matter to anybody. */
 enum { SLACK_OF_TIMEOUT = 50 };
+/* Unseen stalls in fewer runs move no distribution by as much as the tests could find. */
+#define STALLS_MATTER 0.02
 
 #define X(id, name, headline, status) {name, headline, status},
 static const struct {
@@ -61,24 +63,40 @@ enum live_end live_study_run(struct live_study *study)
     return live_study_run_real(study);
 }
 
-bool live_study_has(const struct live_study *study, size_t figure)
+static bool is_comparable(const struct live_study *study, enum figure_use use)
 {
-    const struct figure_samples *real = &study->real[figure],
-                                *simulated = &study->simulated[figure];
-    if (!real->count || !simulated->count ||
-        (figure_at(figure)->by_commit && !study->plan.server->system->shows_commits))
+    return use == USE_ALWAYS ||
+           (use == USE_BY_COMMIT && study->plan.server->system->shows_commits) ||
+           use == (study->unseen_stalls > 0 ? USE_FROM_FAULT : USE_FROM_LOSS);
+}
+
+bool live_study_has(const struct live_study *study, size_t at)
+{
+    const struct figure *figure = figure_at(at);
+    const struct figure_samples *real = &study->real[at], *simulated = &study->simulated[at];
+    if (!real->count || !simulated->count || !is_comparable(study, figure->use))
         return false;
-    return figure_at(figure)->count || real->items[real->count - 1] > 0 ||
+    return (figure->pack && figure->kind == FIGURE_COUNT) || real->items[real->count - 1] > 0 ||
            simulated->items[simulated->count - 1] > 0;
 }
 
-/* Of the phases that differ, the one whose mean is farthest off; without any, the whole. */
+static double unseen_stalls(const struct live_study *study)
+{
+    const struct figure_samples *runs = &study->simulated[FIGURE_UNSEEN_STALLS];
+    double share =
+        runs->count && !server_reports_steps(study->plan.server) ? figure_mean(runs).value : 0;
+    return share >= STALLS_MATTER ? share : 0;
+}
+
+/* Of the phases that differ, and are as large, the one whose mean is farthest off; without any, the
+ * whole. */
 static size_t blame_phase(const struct live_study *study, size_t whole)
 {
     size_t culprit = whole;
     double most = 0;
     for (size_t i = whole + 1; i < FIGURES && figure_at(i)->kind == FIGURE_PHASE; i++) {
-        if (!study->distances[i].differs)
+        if (!study->distances[i].differs ||
+            (study->distances[whole].large && !study->distances[i].large))
             continue;
         double off =
             fabs(figure_mean(&study->real[i]).value - figure_mean(&study->simulated[i]).value);
@@ -107,19 +125,34 @@ uint64_t live_study_samples(const struct live_study *study)
     return fewest == UINT64_MAX ? study->done - study->spoiled : fewest;
 }
 
+static struct tolerance tolerance_of(const struct live_study *study, size_t at)
+{
+    size_t whole = at;
+    while (figure_at(whole)->kind == FIGURE_PHASE)
+        whole--;
+    bool counts = figure_at(at)->kind == FIGURE_COUNT;
+    double median = whole < at && study->simulated[whole].count
+                        ? figure_quantile(&study->simulated[whole], 50).value
+                        : 0;
+    return (struct tolerance){.slack = counts ? 0 : study->slack_ms,
+                              .whole = isfinite(median) ? median : 0,
+                              .counts = counts};
+}
+
 void live_study_judge(struct live_study *study)
 {
     size_t first = FIGURES;
     study->slack_ms = slack_ms(study->scenario);
+    study->unseen_stalls = unseen_stalls(study);
     for (size_t i = 0; i < FIGURES; i++) {
         statistics_sort(study->real[i].items, study->real[i].count);
         statistics_sort(study->simulated[i].items, study->simulated[i].count);
         if (!live_study_has(study, i))
             continue;
-        study->distances[i] =
-            figure_distance(&study->real[i], &study->simulated[i],
-                            figure_at(i)->kind == FIGURE_COUNT ? 0 : study->slack_ms);
-        if (study->distances[i].differs && first == FIGURES)
+        struct distance *distance = &study->distances[i];
+        *distance = figure_distance(&study->real[i], &study->simulated[i], tolerance_of(study, i));
+        if (distance->differs &&
+            (first == FIGURES || (distance->large && !study->distances[first].large)))
             first = i;
     }
     if (first < FIGURES)
@@ -132,6 +165,8 @@ void live_study_judge(struct live_study *study)
                        : first < FIGURES                  ? AGREEMENT_DIFFERS
                        : too_few                          ? AGREEMENT_TOO_FEW
                                                           : AGREEMENT_AGREES;
+    study->slight =
+        study->agreement == AGREEMENT_DIFFERS && !too_few && !study->distances[first].large;
 }
 
 void live_study_close(struct live_study *study)

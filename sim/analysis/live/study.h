@@ -2,7 +2,7 @@
 #ifndef SIM_ANALYSIS_LIVE_STUDY_H
 #define SIM_ANALYSIS_LIVE_STUDY_H
 
-#include "sim/analysis/live/figures.h"
+#include "sim/analysis/live/distance.h"
 #include "sim/analysis/live/trial.h"
 #include "sim/analysis/sweep/sweep.h"
 
@@ -33,6 +33,7 @@ struct live_study {
     uint64_t done, spoiled, verdicts[VERDICT_COUNT];
     struct columns columns;
     struct sweep all;         /* for their harms, also those of the spoiled ones */
+    struct results results;   /* of those that are not spoiled */
     uint32_t unchecked_harms; /* that these processes could hide */
     uint32_t most_at_once;
     struct lateness lateness; /* the worst of those that are not spoiled, or of all if all are */
@@ -43,7 +44,11 @@ struct live_study {
     /* Set by study_judge. */
     struct distance distances[FIGURES];
     double slack_ms; /* times that are closer count as equal */
+    /* The share of simulated runs with a stall that this server would not show, if that is enough
+     * to keep outages from being compared; or 0. */
+    double unseen_stalls;
     enum agreement agreement;
+    bool slight;    /* DIFFERS: no difference is large, and the samples are enough to tell */
     size_t culprit; /* DIFFERS: the figure that says most about it */
 };
 

@@ -46,7 +46,10 @@ void packed_results_head(struct packed_results *results, const struct result *ru
                               .wait_ms = has_wait ? run->values[results->at.wait] : (double)NAN,
                               .still_waits =
                                   has_wait && columns->run[results->at.wait].grows_in & run->open,
-                              .followers_unseen = results->at.announce == columns->episode_count});
+                              .followers_unseen = results->of_servers ||
+                                                  results->at.announce == columns->episode_count,
+                              .brokers_unseen = results->of_servers,
+                              .start_unseen = results->of_servers});
 }
 
 void packed_results_episode(struct packed_results *results, const struct episode_result *episode)

@@ -12,7 +12,8 @@ struct packed_results {
         uint32_t terms, failed_terms, outage_total, wait; /* of runs */
         uint32_t outage, elected, announce, episode_terms;
         uint32_t total, detect, elect, publish; /* of partitions */
-    } at; /* the columns of these metrics; their count if there is none */
+    } at;            /* the columns of these metrics; their count if there is none */
+    bool of_servers; /* the runs are of real servers, whose logs show less; set after opening */
     struct unpacking unpacking;
 };
 

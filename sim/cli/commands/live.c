@@ -211,6 +211,7 @@ static bool prepare(struct prepared *prepared, const struct scenario *scenario, 
         next += i < own->count ? 0 : strlen(next) + 1;
     }
     prepared->settings = (struct settings){count, prepared->items};
+    prepared->plan.changes = (struct settings){count - own->count, prepared->items + own->count};
     return variant_read(&prepared->scenario, scenario->file, NULL, &prepared->settings, error);
 }
 

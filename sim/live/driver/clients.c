@@ -27,8 +27,11 @@ static bool write_to_server(struct live *live, uint32_t id, uint32_t client, uin
     view->last += id == leader && command;
     live->writes =
         make_room(live->writes, &live->write_room, live->write_count + 1, sizeof *live->writes);
-    live->writes[live->write_count++] = (struct write){
-        .command = command, .leader = leader, .term = view->term, .index = view->last};
+    live->writes[live->write_count++] = (struct write){.command = command,
+                                                       .leader = leader,
+                                                       .term = view->term,
+                                                       .index = view->last,
+                                                       .sent_ns = live->world->state.now_ns};
     return live_send_write(live, client, live->write_count, id);
 }
 
@@ -94,6 +97,8 @@ static void take_answer(struct live *live, struct write write, enum call_outcome
     struct mirror *leader = &live->mirrors[write.leader];
     bool same =
         write.leader && write.leader == latest_leader(live) && leader->view.term == write.term;
+    if (same && outcome == CALL_OK && write.sent_ns > leader->transfer_ns)
+        leader->view.transferee = RAFT_NONE; /* a leader that transfers takes no writes */
     if (same && outcome == CALL_OK)
         server_commits(leader, write.index);
     else if (same && !write.command && leader->committed_term != write.term)

@@ -16,7 +16,8 @@ struct live_incident {
 
 struct live_facts {
     const struct server *server;
-    uint64_t warm_up_ns; /* from the first process to time 0 */
+    struct settings changes; /* those of the plan */
+    uint64_t warm_up_ns;     /* from the first process to time 0 */
     /* How late a sleeping process was woken, or an action was carried out. */
     struct lateness lateness;
     bool spoiled; /* so late that the times of elections cannot be trusted */

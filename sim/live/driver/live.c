@@ -14,6 +14,7 @@ struct live *live_new(const struct live_plan *plan)
     struct live *live = allocate(1, sizeof *live);
     live->plan = *plan;
     live->facts.server = plan->server;
+    live->facts.changes = plan->changes;
     live->hooks = (struct processes){live, process_kill, clients_propose};
     live->broker_hooks = partitions_hooks();
     live->world = world_new(&live->broker_hooks);
@@ -151,6 +152,7 @@ static enum run_end step(void *self)
     struct cluster_state *cluster = &live->world->state;
     uint64_t again_ns = members_follow(live);
     again_ns = min_u64(again_ns, disks_follow(live));
+    again_ns = min_u64(again_ns, servers_end_transfers(live));
     uint64_t next_ns = min_u64(queue_next_ns(&live->world->queue), cluster->end_ns);
     if (live->world->stream.stopped || (!live->zero_ns && next_ns == 0))
         return step_world(live);

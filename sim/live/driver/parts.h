@@ -44,6 +44,9 @@ uint64_t clients_probe(struct live *live);
 
 /* deployment.tell */
 void server_tells(void *live, struct record record);
+/* A leader gives up a transfer after an election timeout, and etcd does not log that.
+ * Returns when to be called again, in the run's time. */
+uint64_t servers_end_transfers(struct live *live);
 /* The leader has committed in its term, as far as `index`. */
 void server_commits(struct mirror *leader, uint64_t index);
 

@@ -6,7 +6,8 @@
 
 struct live_plan {
     const struct server *server;
-    const char *data; /* see struct lab_plan */
+    const char *data;        /* see struct lab_plan */
+    struct settings changes; /* that live made to the scenario; see live_changes */
     /* Gets each line that a node prints; or NULL. */
     void (*line)(void *context, uint32_t id, const char *line);
     void *context;

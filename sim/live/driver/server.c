@@ -85,6 +85,27 @@ void server_commits(struct mirror *leader, uint64_t index)
     mirror_tell(leader, NULL, 0);
 }
 
+uint64_t servers_end_transfers(struct live *live)
+{
+    const struct cluster_state *cluster = &live->world->state;
+    uint64_t next_ns = NS_MAX;
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        struct mirror *mirror = &live->mirrors[id];
+        const struct raft_options *options = &cluster->nodes[id]->options;
+        if (!mirror->view.transferee || !cluster->nodes[id]->running ||
+            server_reports_steps(live->plan.server))
+            continue;
+        uint64_t end_ns = mirror->transfer_ns + options->election_min * timer_unit_ns(options);
+        if (end_ns > cluster->now_ns) {
+            next_ns = min_u64(next_ns, end_ns);
+            continue;
+        }
+        mirror->view.transferee = RAFT_NONE;
+        mirror_tell(mirror, NULL, 0);
+    }
+    return next_ns;
+}
+
 /* Records that say nothing of the node's role. */
 static void take_other(struct mirror *mirror, struct record record)
 {
@@ -115,6 +136,7 @@ static void take_other(struct mirror *mirror, struct record record)
         follow(mirror, &record);
     } else if (record.kind == RECORD_TRANSFERRING && leads) {
         view->transferee = record.peer;
+        mirror->transfer_ns = mirror->live->world->state.now_ns;
         mirror_tell(mirror, NULL, 0);
     } else if (record.kind == RECORD_COMMITTED && leads) {
         server_commits(mirror, 0);

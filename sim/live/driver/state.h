@@ -39,6 +39,7 @@ struct mirror {
     /* Of a server. Its log is not seen, so `view` counts the writes that were sent to it. */
     uint64_t committed_term;     /* the last in which it committed as the leader */
     uint64_t probe_ns;           /* when to write to it, to see whether it commits; 0: not */
+    uint64_t transfer_ns;        /* when its latest transfer began */
     bool takes_over;             /* a leader has asked it to */
     struct raft_members members; /* of `view`, once it has applied a change */
     enum joining joining;
@@ -62,7 +63,8 @@ struct write {
     uint64_t command; /* 0: a probe */
     uint64_t term;    /* of the leader when it was sent */
     uint64_t index;   /* what the acknowledgement shows that leader to have committed */
-    uint32_t leader;  /* 0: there was none */
+    uint64_t sent_ns;
+    uint32_t leader; /* 0: there was none */
 };
 
 struct live {

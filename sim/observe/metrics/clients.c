@@ -25,6 +25,7 @@ struct patient {
     uint64_t asking_ns[2];
     uint64_t asked_ns[2]; /* when it last asked */
     bool served;
+    uint64_t first_from_ns, first_to_ns; /* its wait before any success, if that was notable */
 };
 
 struct clients {
@@ -35,6 +36,7 @@ struct clients {
     uint64_t committed;   /* highest index committed by anyone */
     uint64_t *longest_ns; /* [0] of the run, [1 + window] */
     size_t longest_room;
+    uint64_t later_ns;         /* the longest wait that was not its client's first */
     uint64_t notable_ns;       /* a wait up to this is neither the longest nor a long one */
     struct client_wait *waits; /* the long ones */
     size_t wait_count, wait_room;
@@ -56,7 +58,7 @@ static void open(void *state, const struct cluster_state *cluster)
     for (uint32_t i = 0; i <= scenario->window_count; i++)
         clients->longest_ns[i] = 0;
     clients->any = clients->ended = false;
-    clients->notable_ns = clients->wait_count = 0;
+    clients->notable_ns = clients->later_ns = clients->wait_count = 0;
     clients->committed = 0;
     packed_clear(&clients->owners);
 }
@@ -111,7 +113,13 @@ static void end_waiting(struct clients *clients, const struct cluster_state *clu
     if (to_ns - from_ns > clients->notable_ns) {
         keep_longest(&clients->longest_ns[0], from_ns, to_ns);
         keep_long(clients, client, CALL_COMMAND, from_ns, to_ns);
-        clients->notable_ns = min_u64(clients->longest_ns[0], LONG_WAIT_NS);
+        if (patient->served) {
+            keep_longest(&clients->later_ns, from_ns, to_ns);
+        } else {
+            patient->first_from_ns = from_ns;
+            patient->first_to_ns = to_ns;
+        }
+        clients->notable_ns = min_u64(clients->later_ns, LONG_WAIT_NS);
     }
     for (uint32_t i = 0; i < scenario->window_count; i++) {
         const struct window *window = &scenario->windows[i];
@@ -127,9 +135,9 @@ static void on_served(struct clients *clients, const struct cluster_state *clust
     if (kind == CALL_READ)
         keep_long(clients, client, kind, clients->items[client].asking_ns[kind], cluster->now_ns);
     clients->items[client].asking_ns[kind] = NS_MAX;
-    clients->items[client].served = true;
     if (kind == CALL_COMMAND)
         end_waiting(clients, cluster, client, cluster->now_ns);
+    clients->items[client].served = true;
 }
 
 /* A client waits for its last command no longer than until it gives up. */
@@ -240,6 +248,16 @@ bool client_was_served(const struct measures *measures, uint32_t client)
 {
     const struct clients *clients = measures_state(measures, &family_clients);
     return clients->items[client].served;
+}
+
+struct value clients_longest_wait(const struct measures *measures, uint32_t count, uint64_t from_ns)
+{
+    const struct clients *clients = measures_state(measures, &family_clients);
+    uint64_t longest_ns = clients->later_ns;
+    for (uint32_t client = 1; client <= count; client++)
+        keep_longest(&longest_ns, max_u64(clients->items[client].first_from_ns, from_ns),
+                     clients->items[client].first_to_ns);
+    return clients->any ? value_ms(longest_ns) : (struct value){0};
 }
 
 size_t clients_long_waits(const struct measures *measures, const struct client_wait **waits)

@@ -15,6 +15,11 @@ uint64_t client_stops_ns(const struct client_plan *plan);
 /* Has anything that it sent ever succeeded? */
 bool client_was_served(const struct measures *measures, uint32_t client);
 
+/* client.outage_ms of these first `count` clients, except that a wait for a client's first success
+ * counts only from `from_ns` on. */
+struct value clients_longest_wait(const struct measures *measures, uint32_t count,
+                                  uint64_t from_ns);
+
 /* From a request of a client until the next success of that kind. */
 struct client_wait {
     uint64_t from_ns, to_ns;

@@ -16,6 +16,13 @@ void tree_add_unchecked_harms(cJSON *object, uint32_t harms)
         cJSON_AddItemToArray(list, cJSON_CreateString(harm_at(harms_gravest(harms))->name));
 }
 
+void tree_add_live_changes(cJSON *object, const struct settings *changes)
+{
+    cJSON *list = cJSON_AddArrayToObject(object, "changed");
+    for (uint32_t i = 0; i < changes->count; i++)
+        cJSON_AddItemToArray(list, cJSON_CreateString(changes->items[i]));
+}
+
 static cJSON *tree_of_incident(const struct cluster_state *cluster,
                                const struct live_incident *incident)
 {
@@ -33,6 +40,7 @@ void tree_add_live(cJSON *object, const struct run *run, const struct live_facts
 {
     cJSON *live = cJSON_AddObjectToObject(object, "live");
     cJSON_AddItemToObject(live, "server", tree_of_server(facts->server));
+    tree_add_live_changes(live, &facts->changes);
     tree_add_ms(live, "warm_up_ms", facts->warm_up_ns);
     tree_add_ms(live, "late_p99_ms", facts->lateness.p99_ns);
     tree_add_ms(live, "late_max_ms", facts->lateness.max_ns);

@@ -50,6 +50,8 @@ struct server;
 cJSON *tree_of_server(const struct server *server);
 /* "harms_not_checked": their names. */
 void tree_add_unchecked_harms(cJSON *object, uint32_t harms);
+/* Adds "changed": the changes that live made to the scenario. */
+void tree_add_live_changes(cJSON *object, const struct settings *changes);
 /* Adds "live": what ran, what was not checked, how late the machine was. */
 void tree_add_live(cJSON *object, const struct run *run, const struct live_facts *facts);
 

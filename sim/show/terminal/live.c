@@ -43,6 +43,14 @@ static bool replaces_members(const struct scenario *scenario)
     return false;
 }
 
+void live_changes_words(const struct settings *changes, struct text *text)
+{
+    for (uint32_t i = 0; i < changes->count; i++)
+        text_add(text, "%s%s", i ? ", " : " To fit real processes, live changed the scenario: ",
+                 changes->items[i]);
+    text_add(text, "%s", changes->count ? "." : "");
+}
+
 void page_live(const struct page *page)
 {
     const struct live_facts *facts = page->report->live;
@@ -65,6 +73,7 @@ void page_live(const struct page *page)
         text_add(text,
                  " A member is replaced in two changes: it is removed, then another is added.");
     unchecked_harms_words(harms_not_checked(cluster), text);
+    live_changes_words(&facts->changes, text);
 }
 
 void page_lateness(const struct page *page)

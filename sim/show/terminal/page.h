@@ -91,6 +91,8 @@ void server_words(const struct server *server, struct text *text);
 void lateness_words(const struct lateness *lateness, struct text *text);
 /* Adds " These harms are not checked ..", or nothing for an empty set of harms. */
 void unchecked_harms_words(uint32_t harms, struct text *text);
+/* Adds a space and a sentence that names each change; nothing if there is none. */
+void live_changes_words(const struct settings *changes, struct text *text);
 /* Of a live run; nothing of a simulated one. */
 void page_live(const struct page *page);
 void page_lateness(const struct page *page);

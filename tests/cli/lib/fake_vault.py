@@ -1,0 +1,86 @@
+#!/usr/bin/env python3
+"""Stands in for Vault in a live run: its API for init, join, unseal and writes, and a few lines."""
+
+import json
+import os
+import re
+import socket
+import sys
+import urllib.request
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+
+if sys.argv[1] == "version":
+    print("Vault v1.21.4")
+    sys.exit(0)
+ADDRESS = re.findall(r'address = "([0-9.]+):', Path("vault.hcl").read_text())[0]
+voters = [ADDRESS]
+
+
+def log(words: str) -> None:
+    os.write(1, f"2026-01-01T00:00:00.000Z [INFO]  storage.raft: {words}\n".encode())
+
+
+def remember(how: str) -> None:
+    Path("data").write_text(how)
+    log(how)
+
+
+def is_founder() -> bool:
+    return os.path.exists("data") and Path("data").read_text() == "initialised"
+
+
+def unseal() -> None:
+    log("using larger timeouts for raft at startup")
+    log("initial configuration: index=1 servers=[]")
+    log("reloaded raft config to set lower timeouts")
+    if is_founder():
+        log("election won: term=3 tally=1")
+
+
+class Api(BaseHTTPRequestHandler):
+    def answer(self, status: int, body: object = None) -> None:
+        version = self.request_version
+        text = "" if status == 204 else json.dumps(body, separators=(",", ":"))
+        self.wfile.write(f"{version} {status} X\r\nConnection: close\r\n\r\n{text}".encode())
+
+    def do_GET(self) -> None:
+        if self.path.startswith("/challenge"):
+            if not is_founder():
+                self.answer(503)
+                return
+            voters.append(self.client_address[0])
+            log("updating configuration: " + "{Suffrage:Voter ID:x}" * len(set(voters)))
+        self.answer(200, {"initialized": os.path.exists("data")})
+
+    def do_PUT(self) -> None:
+        body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        if self.path == "/v1/sys/init":
+            remember("initialised")
+            self.answer(200, {"keys": ["the-key"], "root_token": "the-token"})
+        elif self.path == "/v1/sys/storage/raft/join":
+            self.join(body["leader_api_addr"])
+        elif self.path == "/v1/sys/unseal" and body["key"] == "the-key":
+            unseal()
+            self.answer(200)
+        else:
+            self.answer(204 if self.headers["X-Vault-Token"] == "the-token" else 403)
+
+    def join(self, peer: str) -> None:
+        try:
+            urllib.request.urlopen(peer + "/challenge", timeout=20).close()
+        except OSError:
+            self.answer(500)
+            return
+        remember("joined")
+        self.answer(200)
+
+
+class Server(ThreadingHTTPServer):
+    def server_bind(self) -> None:
+        """Binds without the look-up of its own name, for which a lab has no resolver."""
+        self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        self.socket.bind(self.server_address)
+
+
+Server((ADDRESS, 8200), Api).serve_forever()

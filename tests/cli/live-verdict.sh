@@ -1,0 +1,104 @@
+# What live concludes from stand-ins for Vault and etcd, and what it says of its own changes.
+. tests/cli/lib/claims.sh
+
+json() { python3 -c "import json; r = json.load(open('$folder/out')); assert $1, r"; }
+words() { tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; }
+scenario() # name, preset, further keys
+{
+    plan "$1" "{\"duration\": \"60s\", \"cluster\": {\"nodes\": 3, \"raft\": {\"preset\": \"$2\"}},
+\"disk\": {\"fsync\": \"0s\"}, $3}"
+}
+fake_etcd() # name, what the member with the id $id does once its Raft runs
+{
+    cat >"$folder/$1" <<SCRIPT
+#!/bin/sh
+[ "\$1" != --version ] || exec echo 'etcd Version: 3.6.18'
+id=\${1#--name=n}
+log() { printf '{"level":"info","ts":"2026-01-01T00:00:00.000Z","logger":"raft","msg":"%s"}\n' "\$1"; }
+echo "\$id" >>"\$0.order"
+log "newRaft a\$id [peers: [], term: 0, commit: 0, applied: 0, lastindex: 0, lastterm: 0]"
+$2
+SCRIPT
+    chmod +x "$folder/$1"
+}
+
+fake_etcd idle 'exec sleep 600'
+scenario brief etcd-3.6 '"clients": [{"propose": {"every": "1s"}}], "until": {"record": "started", "count": 3}'
+brief=("$program" live "$folder/brief.json" --server "etcd=$folder/idle" --set cluster.raft.tick_phase=0s)
+if ! "${brief[@]}" >"$folder/out" 2>"$folder/err" && grep -qE 'namespace|kernel' "$folder/err"; then
+    echo "skipped: live runs: $(cat "$folder/err")"
+    exit 0
+fi
+
+# ---- what live changed ----
+
+holds "a run names what live changed" \
+    words "To fit real processes, live changed the scenario: network.transport=tcp, clients[0].timeout="
+"${brief[@]}" --runs 1 --out "$folder/chart" >"$folder/out"
+holds "so do several" words "live changed the scenario: network.transport=tcp, clients[0].timeout="
+"${brief[@]}" --format json >"$folder/out"
+holds "the JSON has them, but not the user's own" \
+    json "[c.split('=')[0] for c in r['live']['changed']] == ['network.transport', 'clients[0].timeout']"
+
+# ---- the order of starts ----
+
+first_of() # seed
+{
+    rm -f "$folder/idle.order"
+    "${brief[@]}" --seed "$1" >/dev/null
+    head -n 1 "$folder/idle.order"
+}
+holds "each node starts first for some seed" \
+    [ "$(for seed in $(seq 10); do first_of "$seed"; done | sort -u | wc -l)" -eq 3 ]
+
+# ---- stalls that a server does not show ----
+
+scenario spike etcd-3.6 '"timeline": [{"at": "300ms", "do": "delay", "add": "300ms", "for": "200ms"}]'
+spike=("$program" live "$folder/spike.json" --server "etcd=$folder/idle" --runs 1 --out "$folder/chart"
+    --set duration=600ms --set cluster.raft.tick=10ms)
+"${spike[@]}" >"$folder/out"
+holds "outages that begin with an unseen stall are not compared" \
+    eval 'words "Outages and failovers are not compared: in" &&
+          words "of the simulated runs the leader first stalls, which the log of etcd does not show. Add a client that writes often"'
+holds "the page fits 80 columns" fits
+"${spike[@]}" --format json >"$folder/out"
+holds "nor in JSON" json "r['outages_compared'] is False and 'outage.total_ms' not in r['figures']"
+
+# ---- a transfer that is given up without a line ----
+
+cat >"$folder/acknowledges.py" <<'PYTHON'
+import socket
+server = socket.create_server(("", 2379))
+while True:
+    with server.accept()[0] as client:
+        client.recv(65536)
+        client.sendall(b"HTTP/1.1 200 OK\r\n\r\n")
+PYTHON
+# shellcheck disable=SC2016 # the script expands it
+fake_etcd transfers '[ "$id" = 1 ] || exec sleep 600
+trap "log \"a1 [term 2] starts to transfer leadership to a2\"" TERM
+log "a1 became candidate at term 2"; log "a1 became leader at term 2"
+(trap "" TERM; exec python3 "$(dirname "$0")/acknowledges.py") &
+while :; do wait; done'
+scenario transfer etcd-3.6 '"timeline": [{"when": {"record": "serving"}, "after": "1ms", "do": "stop", "node": "n1"}],
+"until": {"record": "serving", "count": 3}'
+transfer=("$program" live "$folder/transfer.json" --server "etcd=$folder/transfers" --format json
+    --set cluster.raft.tick_phase=0s)
+"${transfer[@]}" --set cluster.raft.tick=10ms >"$folder/out"
+holds "a transfer ends after an election timeout" \
+    json "r['episodes'][1]['outcome'] == 'resumed' and abs(r['metrics']['outage.total_ms'] - 100) < 1"
+"${transfer[@]}" --set cluster.raft.tick=4s --set 'clients=[{"propose": {"every": "20ms"}}]' >"$folder/out"
+holds "or with the first write that is acknowledged" \
+    json "r['episodes'][-1]['outcome'] == 'resumed' and r['metrics']['outage.total_ms'] < 40000"
+
+# ---- Vault ----
+
+scenario vault vault '"clients": [{"propose": {"every": "20ms"}}],
+"timeline": [{"when": {"record": "serving"}, "after": "100ms", "do": "restart", "node": "follower"}],
+"until": {"record": "started", "count": 4}'
+expect "Vault is unsealed again after a restart" 0 "$program" live "$folder/vault.json" \
+    --server "vault=$PWD/tests/cli/lib/fake_vault.py" --keep "$folder/kept" --format json
+holds "one server was initialised, and two joined it once" \
+    [ "$(sed -n 's/.*: \(initialised\|joined\)$/\1/p' "$folder"/kept/n?.log | sort | xargs)" = "initialised joined joined" ]
+holds "writes carry its token" json "r['episodes'][0]['outcome'] == 'elected'"
+holds "the kept logs hold neither key nor token" eval '! grep -rq "the-key\|the-token" "$folder/kept"'
