@@ -83,6 +83,18 @@ synced "a pause neither ends nor repeats the wait" 800 \
 synced "a kill ends the wait, and the next process syncs" 800 \
     "\"timeline\": [$(fault 0s disk-slow 600ms '"fsync": "50s"'), $again, $(fault 500ms crash 100ms)]"
 
+old_kernel=(python3 tests/cli/lib/without_seccomp.py)
+if "${old_kernel[@]}" true; then
+    expect "without seccomp a disk fault is refused" 2 "${old_kernel[@]}" "$program" live "$folder/stalls.json"
+    holds "with what the kernel lacks" complained 'timeline\[0\].do: live cannot slow a disk here: .*Linux 5.19'
+    scenario brief '"disk": {"fsync": "1ms"}, "until": {"record": "started", "count": 3}'
+    brief=("${old_kernel[@]}" "$program" live "$folder/brief.json" --set cluster.raft.preset=etcd-3.6)
+    expect "built-in nodes still have their disk.fsync" 0 "${brief[@]}" --set disk.fsync=200ms
+    expect "a server's long one is refused" 2 "${brief[@]}" --server "etcd=$folder/syncs" --set disk.fsync=200ms
+    expect "a short one is left out" 0 "${brief[@]}" --server "etcd=$folder/syncs"
+    tells "on both sides" "disk.fsync=0s"
+fi
+
 # ---- members ----
 
 if ! command -v etcd >/dev/null; then
