@@ -105,7 +105,7 @@ report: $(BUILD)/raftsim ## a sweep as a page: SCENARIO=split-vote.json [SEEDS=1
 	@$(call to_open,$< report $(scenario) $(SEEDS:%=--seeds %))
 figures: $(BUILD)/raftsim ## how far off are published elections? [ONLY=kafka]
 	@scripts/figures $< reports/out/figures $(ONLY)
-servers: ## get etcd, Nomad, Vault and Kafka for `make reality`, into build/servers
+servers: ## get etcd, Nomad, Vault and Kafka, into build/servers
 	@scripts/servers $(SERVERS)
 reality: $(BUILD)/raftsim ## real servers against the simulation: [CASES="etcd-3.6-kill"]
 	@scripts/reality $< $(SERVERS) $(CASES)
