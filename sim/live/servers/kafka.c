@@ -141,22 +141,10 @@ static bool accepts(const struct server *server, const struct scenario *scenario
 
 /* ---- a host's files ---- */
 
-static bool write_file(const char *folder, const char *name, const char *content,
-                       struct error *error)
-{
-    char path[PATH_SIZE];
-    struct file_out file = {0};
-    snprintf(path, sizeof path, "%s/%s", folder, name);
-    if (!file_out_open(&file, path, error))
-        return false;
-    fputs(content, file.stream);
-    return file_out_keep(&file, error);
-}
-
 /* Closes the text. */
 static bool write_text(const char *folder, const char *name, struct text *text, struct error *error)
 {
-    bool written = write_file(folder, name, text_of(text), error);
+    bool written = program_write_file(folder, name, text_of(text), error);
     text_close(text);
     return written;
 }
@@ -289,7 +277,7 @@ static bool start_client(struct deployment *deployment, uint32_t number, struct 
     kafka_client_settings(&text, scenario, plan);
     if (!write_text(folder, "client.properties", &text, error) ||
         !write_logging(deployment, folder, "ERROR", error) ||
-        !write_file(folder, "Client.java", kafka_client_source, error))
+        !program_write_file(folder, "Client.java", kafka_client_source, error))
         return false;
     if (!plan) {
         const char *elr = scenario->elector_options.elr ? "true" : "false";
