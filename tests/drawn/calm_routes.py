@@ -1,7 +1,7 @@
 """The fast path of calm routes changes no result: drawn scenarios over tcp give the same distributions
 when a bandwidth and a chance of duplicates, both too slight to matter, keep all routes awake.
 
-usage: calm_routes.py PROGRAM FOLDER FIRST_SEED LAST_SEED RUNS
+usage: calm_routes.py PROGRAM FOLDER FIRST_SEED LAST_SEED [RUNS]
 Prints each figure that differs, and then fails; the scenarios stay in FOLDER."""
 import csv
 import json
@@ -85,7 +85,8 @@ def differ(calm: list[float], awake: list[float]) -> bool:
 
 
 def main() -> None:
-    program, folder, first, last, runs = sys.argv[1:]
+    program, folder, first, last = sys.argv[1:5]
+    runs = sys.argv[5] if len(sys.argv) > 5 else "60"
     differences = 0
     for seed in range(int(first), int(last) + 1):
         file = Path(folder) / f"calm-{seed}.json"

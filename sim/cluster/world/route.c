@@ -627,7 +627,7 @@ bool route_takes_calmly(const struct world *world, struct route *route, uint32_t
 {
     const struct channel_rule *rule = rule_of(world, channel);
     const struct awake *asleep = route->asleep;
-    if (rule->mode == CHANNEL_CALLS && route->calling)
+    if (rule->mode == CHANNEL_CALLS && (route->calling || world->state.stepper_count > 0))
         return false;
     if (rule->of_leader && (!asleep || asleep->channels[channel].term != label->term))
         return false;
@@ -687,13 +687,17 @@ static bool is_open(const struct world *world, const struct awake *awake, uint32
            (!rule->pipelined || socket->pipelines);
 }
 
-/* A calm route sends no heartbeats of its own, so the core's appends must be more frequent. */
+/* A calm route sends no heartbeats of its own. That changes nothing only if the core's appends are
+ * more frequent, the heartbeats have a connection, and handling them keeps no node busy. */
 static bool needs_beats(const struct world *world, const struct awake *awake, uint32_t index)
 {
     const struct raft_options *options = &world->nodes[awake->nodes[SENDER]].state.options;
     uint64_t beat_ns = rule_of(world, index)->beat_ns;
-    return beat_ns && !awake->client && leads_in(world, awake, awake->channels[index].term) &&
-           (options->heartbeat * timer_unit_ns(options) > beat_ns || !is_open(world, awake, index));
+    if (!beat_ns || awake->client || !leads_in(world, awake, awake->channels[index].term))
+        return false;
+    return options->heartbeat * timer_unit_ns(options) > beat_ns || !is_open(world, awake, index) ||
+           world->state.stepper_count > 0 ||
+           distribution_high(&world->state.scenario->step_time) > beat_ns / 100;
 }
 
 /* The usual reason why a route stays awake, and the quickest to see. */

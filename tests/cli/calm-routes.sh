@@ -1,0 +1,48 @@
+# The fast path of tcp changes no result, and connections behave as those of real servers did.
+. tests/cli/lib/claims.sh
+
+if at_full_speed; then
+    holds "drawn scenarios give the same distributions on calm routes and on routes that stay awake" \
+        python3 -B tests/drawn/calm_routes.py "$program" "$folder" 1 16
+fi
+
+mean_within() # metric, least, most, scenario, flags ...: over 100 seeds
+{
+    "$program" sweep "$folder/$4.json" --runs 100 --jobs 1 --format csv "${@:5}" | python3 -c '
+import csv, statistics, sys
+metric, least, most = sys.argv[1:]
+mean = statistics.fmean(float(row[metric]) for row in csv.DictReader(sys.stdin))
+print("the mean is", mean)
+sys.exit(not float(least) <= mean <= float(most))' "$1" "$2" "$3"
+}
+
+# ---- flapping links: the bounds are the 99 % intervals of 20 and 35 real runs ----
+
+flapping() # name, preset, down, up, for, timeout of the client
+{
+    plan "$1" '{"duration": "17s", "cluster": {"nodes": 3, "raft": {"preset": "'"$2"'"}},
+        "network": {"transport": "tcp", "latency": {"uniform": ["500us", "2ms"]}}, "disk": {"fsync": "0s"},
+        "clients": [{"propose": {"every": "100ms", "from": "3s"}, "timeout": "'"$6"'"}],
+        "timeline": [{"at": {"uniform": ["4s", "4.5s"]}, "do": "flap", "from": "leader", "to": "others",
+                      "both": true, "down": "'"$3"'", "up": "'"$4"'", "for": "'"$5"'"}]}'
+}
+flapping nomad nomad 300ms 700ms 7s 1s
+holds "links that are down for 0.3 s each second sometimes depose Nomad's leader" \
+    mean_within leaders.count 1.05 1.65 nomad
+flapping etcd etcd-3.6 700ms 700ms 9s 8s
+holds "links that are down half of the time depose etcd's leader as often as a real one" \
+    mean_within leaders.count 1.17 1.6 etcd
+
+# ---- peer_backoff ----
+
+plan returns '{"duration": "80s",
+  "cluster": {"nodes": 3, "raft": {"preset": "vault", "pre_vote": false}},
+  "network": {"transport": "tcp", "latency": "1ms"}, "disk": {"fsync": "2ms"},
+  "timeline": [{"at": "20s", "do": "stop", "node": "follower", "for": {"uniform": ["15s", "45s"]}}]}'
+old='--set=cluster.raft.peer_backoff=["10ms", "10240ms"]'
+holds "a follower that returns hears a heartbeat before its timeout" mean_within leaders.disrupted 0 0 returns
+holds "but sometimes deposes the leader if heartbeats back off as appends do" \
+    mean_within leaders.disrupted 0.1 0.4 returns "$old"
+expect "that is explained" 0 "$program" explain "$folder/returns.json" --seed 2 "$old"
+tells "by the back-off" "was deposed although it was healthy" "in the back-off after a failed connection"
+holds "and the first advice is pre-vote" advised 1 "cluster.raft.pre_vote=true"
