@@ -307,7 +307,8 @@ static const struct option options_table[] = {
            .exercise = &restarting),
     VALUE("peer_backoff", FIELD_RANGE, WAY_ANY, APPLY(apply_peer_backoff),
           "[min, max]: how long a leader waits before it contacts a peer again that it could not "
-          "reach, twice as long each time (hashicorp/raft); default: not at all",
+          "reach, twice as long each time (hashicorp/raft before 1.3.10); default: as its "
+          "connections do, or not at all",
           .exercise = &rejoining),
     SWITCH("restore_blocks", MEMBER(host.restore_blocks),
            "a follower acknowledges a snapshot only when it has restored it, so it gets no entries "
