@@ -8,7 +8,8 @@ enum ability {
     ABILITY_PRE_VOTE,
     ABILITY_CHECK_QUORUM,
     ABILITY_SNAPSHOTS, /* it compacts its log by "every" and "keep" of the option "snapshot" */
-    ABILITY_DISORDER   /* it copes with messages that overtake each other or arrive twice */
+    ABILITY_DISORDER,  /* it copes with messages that overtake each other or arrive twice */
+    ABILITY_LATE_APPLY /* its host decides when committed entries are applied */
 };
 
 #endif

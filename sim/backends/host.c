@@ -805,7 +805,7 @@ static const struct {
 
 struct raft_backend host_backend(const struct raftsim_library *library)
 {
-    uint32_t lacks = 1u << RAFT_SET_TIMEOUT | 1u << RAFT_COMPACT;
+    uint32_t lacks = 1u << RAFT_SET_TIMEOUT | 1u << RAFT_COMPACT | 1u << ABILITY_LATE_APPLY;
     for (size_t i = 0; i < countof(abilities); i++)
         if (library->version >= abilities[i].since && !(library->takes >> abilities[i].library & 1))
             lacks |= 1u << abilities[i].backend;

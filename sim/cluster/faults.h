@@ -73,4 +73,11 @@ uint64_t fault_end_for_ns(const struct cluster_state *cluster, const struct deed
 /* When a heal first freed some of its nodes or links without ending it; NS_MAX: none did. */
 uint64_t fault_partly_healed_ns(const struct cluster_state *cluster, const struct deed *deed);
 
+/* Was the node's disk erased, and has it stored no entry since? Needs KNOWS_DISKS. */
+static inline bool has_lost_disk(const struct cluster_state *cluster, uint32_t node)
+{
+    return cluster->nodes[node]->disk.log.last == 0 &&
+           fault_find(cluster, (struct fault_query){.node = node, .effects = EFFECT(ERASES_DISK)});
+}
+
 #endif

@@ -59,6 +59,7 @@ struct node_state {
     struct raft_ledger *ledger; /* the cluster's */
     /* What keeps it from working. A real process shows none of this but its pauses. */
     uint32_t holds;        /* reasons to stand still: pauses, and a disk that blocks it */
+    uint32_t apply_stalls; /* reasons why its state machine stands still, while its Raft goes on */
     bool blocked;          /* its host's loop waits for the disk: no ticks, nothing is sent */
     struct packet *queued; /* what its host is about to send, in order */
     uint64_t busy_since_ns, busy_until_ns; /* of a slow node, without a break */
@@ -117,7 +118,8 @@ struct cluster_state {
     uint32_t deed_count;
     uint32_t *senders, *writers, *steppers; /* running deeds with on_send, on_write, on_step */
     uint32_t sender_count, writer_count, stepper_count;
-    uint32_t missed_item; /* 1 + the item that hit nothing and had to; 0: none */
+    uint64_t snapshot_sync_ns; /* the most that a snapshot has added to a sync of the log so far */
+    uint32_t missed_item;      /* 1 + the item that hit nothing and had to; 0: none */
     /* Clients. */
     uint64_t commands;       /* ids of proposals given out */
     struct calls *calls;     /* sim/cluster/calls.h; NULL: no client waits for answers */

@@ -177,10 +177,17 @@ static inline bool action_restarts(const struct action *action)
     return action->effects == EFFECT(KILLS);
 }
 
-/* Does it kill the process, and keep it down? */
+/* Does it kill the process, and keep it down with its disk intact? */
 static inline bool action_crashes(const struct action *action)
 {
-    return action_does(action, EFFECT(KILLS)) && action_does(action, EFFECT(KEEPS_DOWN));
+    return action_does(action, EFFECT(KILLS)) && action_does(action, EFFECT(KEEPS_DOWN)) &&
+           !action_does(action, EFFECT(ERASES_DISK));
+}
+
+/* Does it keep the node down, and leave it no disk to return with? */
+static inline bool action_destroys(const struct action *action)
+{
+    return action_does(action, EFFECT(KEEPS_DOWN)) && action_does(action, EFFECT(ERASES_DISK));
 }
 
 /* Not an instant, nor a request that waits to be carried out: a heal ends only these. */

@@ -48,6 +48,9 @@ const struct field snapshot_fields[] = {
     SNAPSHOT_KEY("hold", hold_ns, .kind = FIELD_DURATION,
                  .help = "a leader does not compact its log while it sends a snapshot, nor for so "
                          "long afterwards (etcd); default: 0s, it compacts all the same"),
+    SNAPSHOT_KEY("delays_syncs", sync_ns, .kind = FIELD_DURATION,
+                 .help = "time added to each sync of the log during make and restore, because both "
+                         "use one disk; default: 0s"),
     {0},
 };
 

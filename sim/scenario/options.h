@@ -40,10 +40,11 @@ struct snapshot_options {
     uint64_t keep;  /* entries up to a snapshot's index that stay in the log */
     uint64_t bytes;
     uint64_t make_ns, restore_ns;
+    uint64_t sync_ns;     /* added to each sync of the log while a snapshot is made or restored */
     uint64_t interval_ns; /* the least time from a node's start or snapshot to its next snapshot */
     uint64_t hold_ns; /* no compaction while a snapshot is sent, and so long after; 0: no pause */
 };
-enum { SNAPSHOT_KEYS = 7 };
+enum { SNAPSHOT_KEYS = 8 };
 /* The keys of "snapshot". A change of one has its position here as `high`. */
 extern const struct field snapshot_fields[SNAPSHOT_KEYS + 1];
 

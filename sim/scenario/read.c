@@ -172,6 +172,23 @@ static bool check_backends(struct reader *reader, const cJSON *cluster)
     return check_overrides(reader, json_member(cluster, "overrides"));
 }
 
+/* A command of a client that does not listen is served once it is committed. That would hide a
+ * state machine that stalls, so in such a scenario all clients wait for their answers. */
+static void listen_for_stalls(struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->item_count; i++)
+        scenario->stalls_apply |= action_does(scenario->items[i].action, EFFECT(STALLS_APPLY));
+    scenario->any_calls |= scenario->stalls_apply;
+    for (uint32_t i = 0; scenario->stalls_apply && i < scenario->client_count; i++) {
+        struct client_plan *client = &scenario->clients[i];
+        if (client->kind == CLIENT_PRODUCES || client->listens)
+            continue;
+        client->listens = true;
+        client->timeout_ns =
+            client_timeout_ns(&scenario->nodes[1].host, &scenario->nodes[1].options);
+    }
+}
+
 static void complete(struct scenario *scenario)
 {
     char *description = scenario->description;
@@ -184,6 +201,7 @@ static void complete(struct scenario *scenario)
         if (scenario->nodes[id].backend.build)
             scenario->digest =
                 chance_draw(scenario->digest ^ id, scenario->nodes[id].backend.build);
+    listen_for_stalls(scenario);
     if (!scenario->class_count)
         network_default(scenario);
     if (scenario->tcp)

@@ -12,6 +12,7 @@ const struct ending_words *ending_words(enum ending ending)
         [ENDING_STOP] = {"stop", "stop of", "stop", "was shut down", "is shut down"},
         [ENDING_RESTART] = {"restart", "restart of", "restart", "was restarted", "is restarted"},
         [ENDING_WIPE] = {"wipe", "wipe of", "wipe", "was wiped", "is wiped"},
+        [ENDING_DESTROY] = {"lost machine", "loss of", "destroy", "was destroyed", "is destroyed"},
         [ENDING_ADDRESS] = {"new address", "new address", "address",
                             "restarted under a new address", "restarts under a new address"},
         [ENDING_DISK] = {"full disk", "disk of", "disk", "stopped when a disk write failed",
@@ -28,6 +29,7 @@ static enum ending ending_of(const struct action *action, const void *params)
         return power && *((const bool *)params + power->offset) ? ENDING_POWER : ENDING_CRASH;
     return action_does(action, EFFECT(SHUTS_DOWN))        ? ENDING_STOP
            : action_does(action, EFFECT(FAILS_WRITES))    ? ENDING_DISK
+           : action_destroys(action)                      ? ENDING_DESTROY
            : action_does(action, EFFECT(ERASES_DISK))     ? ENDING_WIPE
            : action_does(action, EFFECT(CHANGES_ADDRESS)) ? ENDING_ADDRESS
            : action_restarts(action)                      ? ENDING_RESTART

@@ -12,6 +12,7 @@ enum ending {
     ENDING_STOP,
     ENDING_RESTART,
     ENDING_WIPE,
+    ENDING_DESTROY,
     ENDING_ADDRESS,
     ENDING_DISK,
     ENDING_EXIT, /* no action ended it: it panicked, or exited after its removal */

@@ -54,6 +54,10 @@ case_of() # harm: writes its scenario, and sets `change`, which causes the harm 
         change='topics[0].min_insync_replicas=3'
         body="\"duration\": \"10s\", $kafka, $producer,
             \"chaos\": [{$rarely, \"do\": \"crash\", \"node\": \"n2\", \"for\": \"1h\"}]" ;;
+    apply-stalled)
+        change='chaos[0].node=leader'
+        body="\"duration\": \"10s\", $etcd,
+            \"chaos\": [{$rarely, \"do\": \"apply-stall\", \"node\": \"follower\", \"for\": \"2s\"}]" ;;
     followers-behind)
         change='cluster.raft.snapshot={"every": 2, "keep": 0, "restore": "1h"}'
         body="\"duration\": \"10s\", $etcd, $proposer,

@@ -9,7 +9,7 @@ from draw import MS
 from facts import FROM_FOLLOWER, NEVER, Unknown
 
 CLAIMS = []
-TAKES_DOWN = ("crash", "stop", "disk-full", "new-address")
+TAKES_DOWN = ("crash", "stop", "disk-full", "new-address", "destroy")
 LEAVES_OFFICE = ("became_follower", "became_precandidate", "became_candidate")  # one step may do two changes
 
 
@@ -95,7 +95,7 @@ def led_since(page, node, since):
 
 
 ENDINGS = {"crashed": "crash", "lost power": "crash", "was shut down": "stop", "was restarted": "restart",
-           "was wiped": "wipe", "restarted under a new address": "new-address",
+           "was wiped": "wipe", "was destroyed": "destroy", "restarted under a new address": "new-address",
            "stopped when a disk write failed": "disk-full"}
 
 

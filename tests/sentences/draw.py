@@ -50,7 +50,7 @@ def draw_parameters(chance, names, kraft):
     partition = {"topic": "orders", "partition": 0}
     return {
         **dict.fromkeys(["stop", "pause", "isolate", "restart", "wipe", "disk-stall", "disk-full", "disk-lie",
-                         "disk-lose", "disk-tear", "new-address", "heartbeat-stop"], nodes),
+                         "disk-lose", "disk-tear", "new-address", "heartbeat-stop", "destroy", "apply-stall"], nodes),
         **dict.fromkeys(["cut", "hold", "duplicate", "reorder", "block-dial", "reset-connection"], links()),
         **dict.fromkeys(["campaign", "propose", "remove-node"], {"node": one}),
         "crash": {**nodes, "power": len(names) % 2 == 0},

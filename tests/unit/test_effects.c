@@ -20,6 +20,7 @@ static const struct {
     X(STAYS_DOWN, EFFECT(KEEPS_DOWN) | EFFECT(FAILS_WRITES))                                       \
     X(PAUSED, EFFECT(PAUSES))                                                                      \
     X(SLOW_STEPS, EFFECT(SLOWS_STEPS))                                                             \
+    X(STALLED_APPLY, EFFECT(STALLS_APPLY))                                                         \
     X(HUNG_WRITES, EFFECT(HANGS_WRITES))                                                           \
     X(SLOW_WRITES, EFFECT(SLOWS_WRITES))                                                           \
     X(FULL_DISK, EFFECT(FAILS_WRITES))                                                             \
@@ -75,6 +76,7 @@ static void see_beginning(const struct cluster_state *cluster, bool seen[SIGN_CO
     const struct action *action = deed->action;
     seen[SIGN_PAUSED] = node->holds > (node->disk.holds_node ? 1U : 0U);
     seen[SIGN_SLOW_STEPS] = action->on_step;
+    seen[SIGN_STALLED_APPLY] = node->apply_stalls > 0;
     seen[SIGN_HUNG_WRITES] = node->disk.stalls > 0;
     seen[SIGN_SLOW_WRITES] = action->on_write;
     seen[SIGN_FULL_DISK] = node->disk.full > 0;

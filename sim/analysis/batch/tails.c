@@ -49,6 +49,17 @@ static bool syncs_hold_heartbeats(const struct scenario *scenario)
     return false;
 }
 
+/* The most that a snapshot adds to a sync on any node. */
+static uint64_t snapshot_delay_ns(const struct scenario *scenario)
+{
+    uint64_t most_ns = 0;
+    for (uint32_t id = 1; id <= scenario->node_count; id++) {
+        const struct snapshot_options *own = &scenario->nodes[id].host.snapshot;
+        most_ns = max_u64(most_ns, min_u64(own->sync_ns, max_u64(own->make_ns, own->restore_ns)));
+    }
+    return most_ns;
+}
+
 /* Each kind of link counts once, by the first two nodes that have it. */
 static void weigh_links(struct tails *tails, const struct scenario *scenario)
 {
@@ -154,6 +165,9 @@ static bool has_long_tail(const struct scenario *scenario, const struct cut *cut
     weigh(&tails, (struct delay){&scenario->fsync, syncs, "sync", .source = "The disk"});
     weigh(&tails, (struct delay){&scenario->step_time, beats, "step", .source = "The step time"});
     weigh_links(&tails, scenario);
+    const struct distribution loaded = {.a = snapshot_delay_ns(scenario)};
+    if (syncs_hold_heartbeats(scenario)) /* as if one snapshot were made a day */
+        weigh(&tails, (struct delay){&loaded, 1, "sync during a snapshot", .source = "The disk"});
     for (uint32_t i = 0; i < scenario->item_count; i++)
         if (scenario->items[i].chaos || cut->was_ns)
             weigh_item(&tails, scenario, &scenario->items[i]);

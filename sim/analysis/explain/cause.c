@@ -271,7 +271,8 @@ void wiped_text(const struct explain *explain, uint32_t at, struct text *text)
         .effects = EFFECT(ERASES_DISK)};
     struct raft_set wiped = {{0}}, spared = explain->cluster->members.voters;
     for (const struct deed *deed = NULL; at && (deed = fault_next(explain->cluster, &query, deed));)
-        set_join(&wiped, &deed->hit);
+        if (!action_destroys(deed->action))
+            set_join(&wiped, &deed->hit);
     set_cut(&spared, &wiped);
     if (raft_set_count(&wiped) < 2)
         return;

@@ -2,6 +2,7 @@
 
 #include "sim/analysis/explain/partitions.h"
 #include "sim/analysis/explain/snapshots.h"
+#include "sim/cluster/sets.h"
 #include "sim/observe/metrics/waits.h"
 #include "sim/observe/run/account.h"
 
@@ -36,17 +37,26 @@ static void stranded_text(const struct explain *explain, enum harm_id id, struct
 {
     const struct fault_query down = {.running = true,
                                      .effects = EFFECT(KEEPS_DOWN) | EFFECT(FAILS_WRITES)};
-    struct raft_set gone = {{0}};
+    struct raft_set gone = {{0}}, erased = {{0}};
     if (harms_have(explain->run->account.from_sequel, id)) {
         text_add(text, "The data was lost only when the run went on after its end: set a longer "
                        "duration to see how.");
         return;
     }
     for (uint32_t node = 1; node <= explain->cluster->node_count; node++)
-        if (never_returns(explain, node))
+        if (has_lost_disk(explain->cluster, node))
+            raft_set_add(&erased, node);
+        else if (never_returns(explain, node))
             raft_set_add(&gone, node);
-    text_add(text, "Nothing in the scenario restarts ");
-    names_text(explain, &gone, text);
+    if (!set_empty(&erased)) {
+        names_text(explain, &erased, text);
+        text_add(text, " lost %s", raft_set_count(&erased) == 1 ? "its disk" : "their disks");
+    }
+    if (!set_empty(&gone)) {
+        text_add(text, "%s in the scenario restarts ",
+                 set_empty(&erased) ? "Nothing" : ", nothing");
+        names_text(explain, &gone, text);
+    }
     text_add(text, ", and no other node has that data. ");
     faults_text(explain, down, text);
 }
@@ -89,6 +99,8 @@ static bool wait_cause_text(const struct explain *explain, const struct client_w
         {EFFECT(HANGS_WRITES), "the disk of the leader ", " hung", true},
         {EFFECT(SLOWS_WRITES), "the disk of the leader ", " was slow", true},
         {EFFECT(SLOWS_STEPS), "the leader ", " was slow", true},
+        {EFFECT(STALLS_APPLY), "the state machine of the leader ", " stalled", true},
+        {EFFECT(STALLS_APPLY), "it reaches only ", ", where the state machine stalled", false},
     };
     const struct client_plan *plan = &explain->page.scenario->clients[wait->client - 1];
     struct raft_set leader = {{0}};
@@ -195,6 +207,22 @@ static void followers_text(const struct explain *explain, enum harm_id id, struc
     faults_during(explain, id, text);
 }
 
+static void stall_text(const struct explain *explain, enum harm_id id, struct text *text)
+{
+    const struct apply_stalls stalls = apply_stalls_of(explain->run->measures, explain->cluster);
+    const struct timespan during = timespan(stalls.from_ns, stalls.from_ns + stalls.length_ns - 1);
+    (void)id;
+    text_add(text,
+             "From %s to %s, %s applied no entry, although it led or held a client's request. "
+             "That stops no heartbeat, so no election timeout can end it.",
+             short_at(stalls.from_ns).text, short_at(stalls.from_ns + stalls.length_ns).text,
+             name_of(explain, stalls.node));
+    if (run_long_wait(explain->run)) /* its sentences name the faults */
+        return;
+    text_add(text, " ");
+    faults_text(explain, (struct fault_query){.during = during}, text);
+}
+
 static void churn_text(const struct explain *explain, enum harm_id id, struct text *text)
 {
     uint32_t most = 0, most_count = 0;
@@ -252,7 +280,7 @@ static void harm_gist(const struct explain *explain, enum harm_id id, struct tex
                                                struct text *) = {
         [HARM_data_lost] = stranded_text,         [HARM_clients_unserved] = clients_text,
         [HARM_followers_behind] = followers_text, [HARM_term_churn] = churn_text,
-        [HARM_fault_not_fired] = not_fired_text,
+        [HARM_fault_not_fired] = not_fired_text,  [HARM_apply_stalled] = stall_text,
     };
     (sentences[id] ? sentences[id] : faults_during)(explain, id, text);
 }

@@ -65,6 +65,20 @@ static bool all_run(const struct explain *explain, const struct raft_set *nodes)
     return true;
 }
 
+/* Takes the nodes that had no disk at that time out of `nodes`, and returns them. */
+static struct raft_set take_erased(const struct explain *explain, uint64_t at_ns,
+                                   struct raft_set *nodes)
+{
+    struct fault_query query = {.during = timespan_at(at_ns), .effects = EFFECT(ERASES_DISK)};
+    struct raft_set erased = {{0}};
+    while ((query.node = raft_set_next(nodes, query.node)))
+        if (fault_find(explain->cluster, query) || (!explain->cluster->nodes[query.node]->running &&
+                                                    has_lost_disk(explain->cluster, query.node)))
+            raft_set_add(&erased, query.node);
+    set_cut(nodes, &erased);
+    return erased;
+}
+
 /* Voters that are only cut off or paused still have their data, and may form a quorum again. */
 static bool are_too_few_up(const struct no_quorum *missing)
 {
@@ -78,11 +92,13 @@ static void add_absent(const struct explain *explain, const struct no_quorum *mi
     const struct scenario *scenario = explain->page.scenario;
     const char *system = scenario->nodes[1].backend.build ? NULL : scenario->preset;
     const char *dash = system ? strrchr(system, '-') : NULL;
-    const struct raft_set absent = absent_of(missing);
+    struct raft_set absent = absent_of(missing);
+    const struct raft_set erased = take_erased(explain, missing->from_ns, &absent);
     uint32_t count = raft_set_count(&absent);
     bool is_over = explain->page.episodes[explain->page.episode_count - 1].outcome != OUTCOME_OPEN;
-    struct text names = {0};
+    struct text names = {0}, erased_names = {0};
     names_text(explain, &absent, &names);
+    names_text(explain, &erased, &erased_names);
     const struct trouble trouble = {
         .system = system,
         .version = dash ? dash + 1 : "",
@@ -93,11 +109,14 @@ static void add_absent(const struct explain *explain, const struct no_quorum *mi
         .absence = !count_in(&absent, &missing->up)                ? ABSENT_DOWN
                    : count_in(&absent, &missing->running) == count ? ABSENT_CUT_OFF
                                                                    : ABSENT_MIXED,
-        .stays_away = !is_over || !all_run(explain, &absent),
+        .erased = text_of(&erased_names),
+        .erased_count = raft_set_count(&erased),
+        .stays_away = !is_over || !set_empty(&erased) || !all_run(explain, &absent),
         .majority = is_over                                   ? MAJORITY_UNKNOWN
                     : are_too_few_up(missing) && missing->hub ? MAJORITY_LOST
                                                               : MAJORITY_MISSING};
     ladder_add_trouble(ladder, &trouble);
+    text_close(&erased_names);
     text_close(&names);
 }
 
@@ -183,10 +202,15 @@ static struct offline offline_of(const struct explain *explain)
 static void add_partitions(const struct explain *explain, struct ladder *ladder)
 {
     const struct scenario *scenario = explain->page.scenario;
-    const struct offline offline = offline_of(explain);
+    struct offline offline = offline_of(explain);
     if (!offline.count)
         return;
-    struct text names = {0}, in_sync = {0}, others = {0};
+    struct text names = {0}, in_sync = {0}, others = {0}, erased_names = {0};
+    struct raft_set erased = take_erased(explain, explain->run->simulated_ns, &offline.eligible);
+    const struct raft_set erased_others =
+        take_erased(explain, explain->run->simulated_ns, &offline.others);
+    set_join(&erased, &erased_others);
+    names_text(explain, &erased, &erased_names);
     text_add(&names, "%s", partition_name(scenario, offline.first).text);
     if (offline.count > 1)
         text_add(&names, " and %s more", short_count(offline.count - 1).text);
@@ -197,6 +221,7 @@ static void add_partitions(const struct explain *explain, struct ladder *ladder)
     struct offline_partitions told = {.names = text_of(&names),
                                       .in_sync = text_of(&in_sync),
                                       .others = text_of(&others),
+                                      .erased = set_empty(&erased) ? NULL : text_of(&erased_names),
                                       .in_sync_count = raft_set_count(&offline.eligible),
                                       .other_count = raft_set_count(&offline.others),
                                       .in_sync_run = !set_empty(&in_sync_running),
@@ -214,6 +239,7 @@ static void add_partitions(const struct explain *explain, struct ladder *ladder)
     text_close(&names);
     text_close(&in_sync);
     text_close(&others);
+    text_close(&erased_names);
 }
 
 void recovery_ladder(const struct explain *explain, struct ladder *ladder)

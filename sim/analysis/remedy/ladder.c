@@ -50,7 +50,8 @@ static void add_sentence(struct text *text, const char *sentence)
 
 static void add_return(struct ladder *ladder, const struct trouble *trouble)
 {
-    uint32_t needed = trouble->voters / 2 + 1, present = trouble->voters - trouble->absent_count;
+    uint32_t needed = trouble->voters / 2 + 1,
+             present = trouble->voters - trouble->absent_count - trouble->erased_count;
     bool counts = trouble->voters && present < needed, is_cut = trouble->absence == ABSENT_CUT_OFF;
     bool is_down = trouble->absence == ABSENT_DOWN || trouble->absence == ABSENT_FAILED;
     struct text *text = ladder_add(ladder, is_cut ? RUNG_NETWORK : RUNG_START, "return");
@@ -66,6 +67,25 @@ static void add_return(struct ladder *ladder, const struct trouble *trouble)
         text_add(text, ": it is the only voter.");
     else
         text_add(text, ": a quorum is %u of the %u voters.", needed, trouble->voters);
+}
+
+/* Too few voters have data for a quorum, whichever of them return. */
+static bool is_beyond_return(const struct trouble *trouble)
+{
+    return trouble->erased_count && trouble->voters - trouble->erased_count <= trouble->voters / 2;
+}
+
+static void add_erased(struct ladder *ladder, const struct trouble *trouble)
+{
+    bool one = trouble->erased_count == 1;
+    struct text *text = ladder_add(ladder, RUNG_LOOK, "lost");
+    text_add(text, "%s lost %s. ", trouble->erased, one ? "its disk" : "their disks");
+    if (is_beyond_return(trouble))
+        text_add(text, "Too few voters have data for a quorum. ");
+    text_add(text,
+             "Do not start %s empty under the old %s: an empty voter can help to elect a leader "
+             "that lacks acknowledged writes.",
+             one ? "it" : "them", one ? "identity" : "identities");
 }
 
 static void add_start(struct ladder *ladder, const struct case_words *words)
@@ -203,7 +223,7 @@ static void add_members(struct ladder *ladder, const struct case_words *words)
     } else if (trouble->reason == REASON_STRANGER) {
         add_sentence(ladder_add(ladder, RUNG_MEMBERS, "compare"), says[HOW_LISTS]);
     }
-    if (!trouble->stays_away || trouble->voters == 1)
+    if (!trouble->stays_away || trouble->voters == 1 || is_beyond_return(trouble))
         return;
     struct text *text = ladder_add(ladder, RUNG_MEMBERS, "remove");
     const char *command = system_commands(trouble->system).remove;
@@ -236,8 +256,8 @@ static void add_force(struct ladder *ladder, const struct case_words *words)
 {
     const char *const *says = words->says;
     const struct trouble *trouble = words->trouble;
-    if (trouble->voters == 1 || trouble->damaged >= trouble->voters) {
-        if (!trouble->is_simulated)
+    if (trouble->voters == 1 || trouble->damaged + trouble->erased_count >= trouble->voters) {
+        if (!trouble->is_simulated || trouble->erased_count)
             add_restore(ladder, words);
         return;
     }
@@ -284,12 +304,15 @@ void ladder_add_trouble(struct ladder *ladder, const struct trouble *trouble)
     if (!trouble->is_simulated && !is_well && words.says[HOW_STATUS])
         text_add(ladder_add(ladder, RUNG_LOOK, "look"), "See who leads now: %s",
                  words.says[HOW_STATUS]);
-    add_start(ladder, &words);
-    if (trouble->absent_count)
+    if (trouble->erased_count)
+        add_erased(ladder, trouble);
+    else
+        add_start(ladder, &words);
+    if (trouble->absent_count && !is_beyond_return(trouble))
         add_return(ladder, trouble);
     add_network(ladder, &words);
     add_members(ladder, &words);
-    if (trouble->majority == MAJORITY_LOST)
+    if (trouble->majority == MAJORITY_LOST || is_beyond_return(trouble))
         add_force(ladder, &words);
     else if (trouble->majority == MAJORITY_MISSING || trouble->unsure)
         add_caution(ladder, &words);
@@ -300,7 +323,8 @@ void ladder_add_trouble(struct ladder *ladder, const struct trouble *trouble)
 static void add_unclean(struct ladder *ladder, const struct offline_partitions *offline)
 {
     struct text *text = ladder_add(ladder, RUNG_FORCE, "unclean");
-    text_add(text, "If that cannot be done, %s %s, which %s not in sync",
+    text_add(text, "%s %s %s, which %s not in sync",
+             offline->in_sync_count ? "If that cannot be done," : "Then",
              offline->others_run ? "use" : "start", offline->others,
              offline->other_count == 1 ? "was" : "were");
     if (offline->allows_unclean)
@@ -318,14 +342,19 @@ static void add_unclean(struct ladder *ladder, const struct offline_partitions *
 
 void ladder_add_partitions(struct ladder *ladder, const struct offline_partitions *offline)
 {
-    text_add(ladder_add(ladder, RUNG_START, "in sync"),
-             "For %s, first %s %s with %s: only a replica that was last in sync is elected "
-             "cleanly. %s",
-             offline->names, offline->in_sync_run ? "bring back" : "start", offline->in_sync,
-             offline->in_sync_count == 1 ? "its disk" : "their disks",
-             offline->lost_cache
-                 ? "This loses only the records that the power loss took from the page cache."
-                 : "This loses no record.");
+    if (offline->erased)
+        text_add(ladder_add(ladder, RUNG_LOOK, "lost"),
+                 "The records on %s are lost with the disk: a start brings none of them back.",
+                 offline->erased);
+    if (offline->in_sync_count)
+        text_add(ladder_add(ladder, RUNG_START, "in sync"),
+                 "For %s, first %s %s with %s: only a replica that was last in sync is elected "
+                 "cleanly. %s",
+                 offline->names, offline->in_sync_run ? "bring back" : "start", offline->in_sync,
+                 offline->in_sync_count == 1 ? "its disk" : "their disks",
+                 offline->lost_cache
+                     ? "This loses only the records that the power loss took from the page cache."
+                     : "This loses no record.");
     text_add(ladder_add(ladder, RUNG_FORCE, "check"),
              "Go on only if no replica that was in sync can return with its disk.");
     if (offline->other_count)

@@ -46,6 +46,9 @@ struct trouble {
     const char *absent;
     uint32_t absent_count;
     enum { ABSENT_DOWN, ABSENT_FAILED, ABSENT_CUT_OFF, ABSENT_MIXED } absence;
+    /* Voters that have lost their disks; they are not among the absent. */
+    const char *erased;
+    uint32_t erased_count;
     bool stays_away;    /* some voters may never come back */
     const char *unsure; /* why there are no steps for a lost majority, or NULL */
 };
@@ -56,6 +59,7 @@ struct offline_partitions {
     const char *names;
     const char *in_sync, *others; /* replicas that may lead, and that may not */
     uint32_t in_sync_count, other_count;
+    const char *erased; /* replicas that have lost their disks, and are in neither; or NULL */
     bool in_sync_run, others_run;
     bool lost_cache;     /* a replica in sync lost its page cache */
     bool allows_unclean; /* the topics do */

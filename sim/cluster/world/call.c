@@ -441,7 +441,7 @@ void call_reads(struct world *world, struct node *node)
         if (!owes(node, call))
             continue;
         call->index = read->index;
-        if (read->dropped || read->index <= node->state.applied)
+        if (read->dropped || (read->index <= node->state.applied && !node->state.apply_stalls))
             serve(world, node, read->id, read->dropped);
         else
             wait_for(&world->state.calls->machines[node->state.id], read->id);

@@ -8,6 +8,7 @@
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/node.h"
 #include "sim/cluster/world/plan.h"
+#include "sim/cluster/world/snapshot.h"
 
 /* Draws of a crash are apart from those of writes, which count up from 0. */
 #define CRASH_DRAWS (UINT64_C(1) << 40)
@@ -170,8 +171,10 @@ static uint64_t sync_ns(struct world *world, const struct node *node, uint64_t n
 {
     uint64_t bits = chance_draw(rng_key(world->seed, RNG_DISK, node->state.id, 0), number);
     uint64_t fsync_ns = distribution_sample(&world->state.scenario->fsync, bits);
-    return world->state.writer_count > 0 ? plan_write_ns(world, node->state.id, number, fsync_ns)
-                                         : fsync_ns;
+    if (!(world->state.writer_count | world->state.snapshot_sync_ns))
+        return fsync_ns;
+    return add_ns(plan_write_ns(world, node->state.id, number, fsync_ns),
+                  snapshots_sync_ns(world, node));
 }
 
 /* What waits for a write in progress: an action may say it, or the plan's disk, or the node's host.

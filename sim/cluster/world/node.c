@@ -388,13 +388,32 @@ static void apply(struct world *world, struct node *node, const struct follow *f
     node_apply(world, node, before, follow->discards);
 }
 
-/* What is committed while a snapshot is restored waits, and is applied with it. */
-static void await_restore(struct world *world, struct node *node, struct follow *follow)
+/* What is committed while the state machine stalls or restores a snapshot is applied afterwards. */
+static void await_machine(struct world *world, struct node *node, struct follow *follow)
 {
     node->apply_later =
         max_u64(node->apply_later, max_u64(follow->apply_to, node->snapshots.index));
-    follow->apply_to = snapshots_restore(world, node) ? node->apply_later : 0;
+    node->apply_waits = node->state.apply_stalls > 0 ||
+                        (node->snapshots.restoring && !snapshots_restore(world, node));
+    follow->apply_to = node->apply_waits ? 0 : node->apply_later;
     follow->discards = false;
+}
+
+void node_stall_apply(struct world *world, uint32_t id)
+{
+    world->nodes[id].state.apply_stalls++;
+    world->nodes[id].apply_waits = true;
+}
+
+void node_resume_apply(struct world *world, uint32_t id)
+{
+    struct node *node = &world->nodes[id];
+    must(node->state.apply_stalls > 0);
+    if (--node->state.apply_stalls > 0 || !node->state.running)
+        return;
+    node_persisted(world, node);
+    if (node->state.running && node->state.holds == 0 && world->state.calls)
+        call_apply(world, node, node->state.applied, node->state.applied); /* reads that waited */
 }
 
 static void send_waiting(struct world *world, struct node *node, struct pending *pending)
@@ -420,8 +439,8 @@ static bool next_input(struct world *world, struct node *node, struct follow *fo
     struct pending *pending;
     if (!node->state.running)
         return false;
-    if (node->snapshots.restoring)
-        await_restore(world, node, follow);
+    if (node->apply_waits)
+        await_machine(world, node, follow);
     if (follow->apply_to > node->state.applied) {
         apply(world, node, follow);
         *input = (struct raft_input){.kind = RAFT_APPLIED, .value = follow->apply_to};

@@ -96,8 +96,23 @@ void snapshots_start(const struct world *world, struct node *node)
     set_due(node);
 }
 
+static void load_disk(struct world *world, struct node *node, uint64_t takes_ns)
+{
+    node->snapshots.loads_until_ns = world->state.now_ns + takes_ns;
+    world->state.snapshot_sync_ns = max_u64(world->state.snapshot_sync_ns,
+                                            min_u64(node->state.host.snapshot.sync_ns, takes_ns));
+}
+
+uint64_t snapshots_sync_ns(const struct world *world, const struct node *node)
+{
+    uint64_t now_ns = world->state.now_ns;
+    return min_u64(node->state.host.snapshot.sync_ns,
+                   max_u64(node->snapshots.loads_until_ns, now_ns) - now_ns);
+}
+
 static void wake_after(struct world *world, struct node *node, uint64_t takes_ns)
 {
+    load_disk(world, node, takes_ns);
     node->snapshots.ready_ns = world->state.now_ns + takes_ns;
     if (takes_ns > 0)
         queue_push(&world->queue, node->snapshots.ready_ns,
@@ -146,13 +161,14 @@ bool snapshots_store(struct world *world, struct node *node, struct raft_input *
     return forgotten >= first;
 }
 
-bool snapshots_delay(struct world *world, const struct node *node, struct event *event)
+bool snapshots_delay(struct world *world, struct node *node, struct event *event)
 {
     const struct host_options *host = &node->state.host;
     if (!host->restore_blocks || !host->snapshot.restore_ns ||
         event->number == node->state.incarnation)
         return false;
     event->number = node->state.incarnation; /* a process that starts meanwhile begins again */
+    load_disk(world, node, host->snapshot.restore_ns);
     queue_push(&world->queue, world->state.now_ns + host->snapshot.restore_ns, *event);
     return true;
 }
@@ -163,6 +179,7 @@ void snapshots_receive(struct world *world, struct node *node, const struct raft
     struct snapshots *snapshots = &node->snapshots;
     snapshots->making = false;
     snapshots->restoring = write->ticket;
+    node->apply_waits = true;
     snapshots->index = write->snapshot->index;
     wake_after(world, node,
                node->state.host.restore_blocks ? 0 : node->state.host.snapshot.restore_ns);

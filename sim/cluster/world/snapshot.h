@@ -14,11 +14,14 @@ void snapshots_start(const struct world *world, struct node *node);
 void snapshots_applied(struct world *world, struct node *node);
 /* A leader's snapshot arrives. True: the node restores it before its Raft takes it
  * (restore_blocks), and the event comes again then. */
-bool snapshots_delay(struct world *world, const struct node *node, struct event *event);
+bool snapshots_delay(struct world *world, struct node *node, struct event *event);
 /* The node writes a leader's snapshot, and applies nothing until it is restored. */
 void snapshots_receive(struct world *world, struct node *node, const struct raft_write *write);
 /* Ends the restore if its time is over and the snapshot is durable. Returns whether it did. */
 bool snapshots_restore(struct world *world, struct node *node);
+/* What a snapshot that the node is making or restoring adds to a sync of its log that begins now.
+ */
+uint64_t snapshots_sync_ns(const struct world *world, const struct node *node);
 /* Stores the node's own snapshot if it is ready. True: `input` compacts the log. */
 bool snapshots_store(struct world *world, struct node *node, struct raft_input *input);
 

@@ -115,7 +115,7 @@ void world_open(struct world *world, const struct scenario *scenario, uint64_t s
     world->until_met = world->ended = false;
     world->state.missed_item = 0;
     world->state.members = scenario->members;
-    world->state.members_from = 0;
+    world->state.members_from = world->state.snapshot_sync_ns = 0;
     world->autopilot = (struct autopilot){0};
     world->state.ledger = &world->ledger;
     world->any_snapshots = world->any_takeover = false;

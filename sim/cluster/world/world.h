@@ -65,10 +65,11 @@ struct snapshots {
     uint64_t index;     /* of its latest snapshot, which may be under way; 0: none */
     uint64_t restoring; /* ticket of the write of a leader's snapshot that is not restored yet */
     bool making;
-    uint64_t ready_ns; /* when making or restoring has taken its time */
-    uint64_t begun_ns; /* when it began its latest snapshot, or started */
-    uint32_t sending;  /* its snapshots that are on their way to followers */
-    uint64_t held_ns;  /* until then it keeps its log for the follower that got the last one */
+    uint64_t ready_ns;       /* when making or restoring has taken its time */
+    uint64_t begun_ns;       /* when it began its latest snapshot, or started */
+    uint64_t loads_until_ns; /* making or restoring slows the syncs of its log until then */
+    uint32_t sending;        /* its snapshots that are on their way to followers */
+    uint64_t held_ns; /* until then it keeps its log for the follower that got the last one */
 };
 
 /* See sim/cluster/world/takeover.h. */
@@ -108,6 +109,7 @@ struct node {
                                 missed; modulo 2^64 */
     uint64_t blocked_own_ns; /* its own clock when its host's loop began to wait for the disk */
     uint64_t apply_later;    /* it applies up to here when its loop goes on */
+    bool apply_waits;        /* for a restore, or for the end of a stall */
     bool burst;
     struct packet **queued_end; /* of state.queued */
     uint64_t sender_free_ns;    /* shared_send_queue: when its sender is done with a peer */
@@ -249,6 +251,9 @@ void node_start_up(struct world *world, uint32_t id, const struct option_changes
 /* Counted: a held node keeps its memory; what arrives waits in its inbox. */
 void node_hold(struct world *world, uint32_t id);
 void node_release(struct world *world, uint32_t id);
+/* Counted: the node applies nothing and answers no read. Its Raft goes on. */
+void node_stall_apply(struct world *world, uint32_t id);
+void node_resume_apply(struct world *world, uint32_t id);
 /* The node is no longer slow, unless another action slows it: what waits for earlier steps happens
  * now. */
 void node_speed_up(struct world *world, uint32_t id);

@@ -140,7 +140,8 @@ const char *option_that_differs(const struct node_options *a, const struct node_
         {"followers", DIFFERS(host.refuses)},
         {"request_timeout", DIFFERS(host.request_ns)},
         {"snapshot", DIFFERS(host.snapshot.every) || DIFFERS(host.snapshot.keep) ||
-                         DIFFERS(host.snapshot.interval_ns) || DIFFERS(host.snapshot.hold_ns)},
+                         DIFFERS(host.snapshot.interval_ns) || DIFFERS(host.snapshot.hold_ns) ||
+                         DIFFERS(host.snapshot.sync_ns)},
     };
 #undef DIFFERS
     for (size_t i = 0; i < countof(options); i++)

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/cluster/brokers/state.h"
+#include "sim/cluster/faults.h"
 
 /* How many of the largest election timeouts nobody may serve while progress is owed. A term fails
  * by a split vote with some probability p; so many in a row must be out of the question. When
@@ -249,9 +250,10 @@ static struct timing measure(const struct cluster_state *cluster, const struct r
     struct timing timing = {.least_ns = NS_MAX, .spread_ns = NS_MAX};
     for (uint32_t id = raft_set_next(core, 0); id; id = raft_set_next(core, id))
         widen(&timing, &cluster->nodes[id]->options, scenario_is_kraft(cluster->scenario));
-    timing.trip_ns =
-        2 * longest_latency_ns(cluster, core) + distribution_high(&cluster->scenario->fsync) +
-        2 * distribution_high(&cluster->scenario->step_time) + queueing_ns(cluster, core);
+    timing.trip_ns = 2 * longest_latency_ns(cluster, core) +
+                     distribution_high(&cluster->scenario->fsync) +
+                     2 * distribution_high(&cluster->scenario->step_time) +
+                     queueing_ns(cluster, core) + cluster->snapshot_sync_ns;
     return timing;
 }
 
@@ -320,6 +322,16 @@ static uint64_t wait_with_loss_ns(const struct cluster_state *cluster, uint64_t 
 
 /* ---- owed? ---- */
 
+/* A node must not campaign while a committed membership change is unapplied. */
+static bool any_stalls(const struct cluster_state *cluster, const struct raft_set *core)
+{
+    for (uint32_t id = 0; (id = raft_set_next(core, id));)
+        if (fault_find(cluster, (struct fault_query){
+                                    .running = true, .node = id, .effects = EFFECT(STALLS_APPLY)}))
+            return true;
+    return false;
+}
+
 /* Why progress is not owed, or NULL: then within_ns says how long it may take. */
 static const char *objection(const struct cluster_state *cluster, uint64_t *within_ns)
 {
@@ -337,6 +349,8 @@ static const char *objection(const struct cluster_state *cluster, uint64_t *with
         return "no healthy quorum is connected";
     if (!is_quorum_to_all(cluster, &core))
         return "a change of members waits for voters that are down, disturbed or cut off";
+    if (cluster->scenario->stalls_apply && any_stalls(cluster, &core))
+        return "the state machine of a voter stalls";
     if (!all_linked(cluster, &core))
         return cluster->tcp || cluster->scenario->any_bandwidth
                    ? "links among the voters are down, lossy, slow or cannot be dialed"

@@ -1,4 +1,5 @@
-/* Who is waiting now, as the families clients.c and followers.c have followed it. */
+/* Who is waiting now, as the families clients.c, followers.c and apply_stalls.c have followed it.
+ */
 #ifndef SIM_OBSERVE_METRICS_WAITS_H
 #define SIM_OBSERVE_METRICS_WAITS_H
 
@@ -41,5 +42,16 @@ struct lag {
 };
 
 struct lag followers_lag(const struct measures *measures, const struct cluster_state *cluster);
+
+/* Times in which the state machine of a node stalled while the node led, or held a request. */
+struct apply_stalls {
+    uint32_t long_count; /* of more than LONG_WAIT_NS */
+    uint32_t node;       /* of the longest */
+    uint64_t from_ns, length_ns;
+};
+
+/* Only for a scenario that has `stalls_apply`. One that lasts counts up to now. */
+struct apply_stalls apply_stalls_of(const struct measures *measures,
+                                    const struct cluster_state *cluster);
 
 #endif

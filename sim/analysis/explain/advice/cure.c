@@ -156,8 +156,12 @@ static void describe(const struct scenario *was, const struct scenario *is, stru
     cure->softens |= cure->effort >= EFFORT_LONGER && cure->traits & TIMERS;
 }
 
-static bool may_cure(const struct cure *cure, const struct aim *aim)
+static bool may_cure(const struct cure *cure, const struct cures *cures)
 {
+    const struct aim *aim = cures->aim;
+    if (aim->harm >= HARM_clients_unserved &&
+        harms_have(cures->run->account.harms, HARM_apply_stalled))
+        return cure->traits & (MENDS | AVOIDS_STALLS);
     if (aim->harm == HARM_safety || aim->harm == HARM_data_lost)
         return cure->traits & (aim->harm == HARM_safety ? KEEPS_SAFE : KEEPS_DATA);
     return true;
@@ -167,7 +171,7 @@ static bool may_cure(const struct cure *cure, const struct aim *aim)
 static bool is_possible(const struct cures *cures, size_t kept, struct cure *cure)
 {
     struct scenario changed = {0};
-    bool ok = cure->variant.count > 0 && may_cure(cure, cures->aim);
+    bool ok = cure->variant.count > 0 && may_cure(cure, cures);
     for (size_t i = 0; ok && i < kept; i++)
         ok = !variant_equals(&cures->items[i].variant, &cure->variant);
     ok = ok && variant_scenario(&cure->variant, cures->scenario, &changed) &&

@@ -37,7 +37,9 @@ enum cure_trait {
     MOVES_LEADER = 1 << 2, /* it may cost a failover, on purpose */
     NEEDS_DELAYS = 1 << 3, /* it shortens a wait, which does well on any placeholder delays */
     MENDS = 1 << 4,        /* it takes faults away, rather than lets the cluster bear them */
-    TIMERS = 1 << 5        /* it changes when elections begin, so it may win one run by luck */
+    TIMERS = 1 << 5,       /* it changes when elections begin, so it may win one run by luck */
+    /* No timeout ends a stall of a state machine, so only these and MENDS are tried there: */
+    AVOIDS_STALLS = 1 << 6
 };
 
 /* What the forms of a cure share. Only the best form is advised. */

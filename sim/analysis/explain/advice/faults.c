@@ -7,7 +7,18 @@
 #define FAST_WRITE_NS (10 * NS_PER_MS)
 #define FAST_STEP_NS (NS_PER_MS / 10)
 
-enum part { DISKS, DISK_SPACE, HONEST_DISKS, CPU, CLOCKS, ADDRESSES, LINKS, DISTANCE, NO_PART };
+enum part {
+    DISKS,
+    DISK_SPACE,
+    HONEST_DISKS,
+    CPU,
+    STATE_MACHINES,
+    CLOCKS,
+    ADDRESSES,
+    LINKS,
+    DISTANCE,
+    NO_PART
+};
 
 static const struct cure_kind kinds[] = {
     [DISKS] = {EFFORT_DISKS, MENDS,
@@ -20,6 +31,10 @@ static const struct cure_kind kinds[] = {
     [CPU] = {EFFORT_MACHINES, MENDS,
              .does = "Give the servers enough CPU and memory: they must not stand still for "
                      "garbage collection or a snapshot of the machine"},
+    [STATE_MACHINES] = {EFFORT_MACHINES, MENDS,
+                        .does = "Keep the state machine from stalling: defragment a member only "
+                                "while it does not lead and no client uses it, and split large "
+                                "requests"},
     [CLOCKS] = {EFFORT_MACHINES, MENDS, .does = "Keep the clocks from jumping and drifting"},
     [ADDRESSES] = {EFFORT_NETWORK, MENDS,
                    .does = "Give servers addresses that stay, or tell their peers the new ones at "
@@ -37,6 +52,8 @@ static enum part part_of_item(const struct item *item)
     const struct action *action = item->action;
     if (action_does(action, EFFECT(DELAYS)) && !item->for_given)
         return DISTANCE;
+    if (action_does(action, EFFECT(STALLS_APPLY)))
+        return STATE_MACHINES;
     if (action_does(action, EFFECT(CHANGES_CLOCK)))
         return CLOCKS;
     if (action_does(action, EFFECT(CHANGES_ADDRESS)))
@@ -192,6 +209,11 @@ void cures_of_faults(struct cures *cures)
     mend_items(cures, DISK_SPACE);
     mend_items(cures, HONEST_DISKS);
     mend_machines(cures);
+    struct cure *cure = mend_items(cures, STATE_MACHINES);
+    if (cures->scenario->elector)
+        cure_say(cure, does,
+                 "Keep the state machine from stalling: brokers and controllers must "
+                 "apply each change of metadata at once");
     mend_items(cures, ADDRESSES);
     mend_network(cures);
 }

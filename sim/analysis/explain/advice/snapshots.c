@@ -16,6 +16,28 @@ static uint64_t entries_to_bridge(const struct run *run)
     return late ? round_near(2 * max_u64(late->written, late->outdated_by - late->index), 2) : 0;
 }
 
+static bool delays_syncs(const cJSON *options)
+{
+    return json_member(json_member(options, "snapshot"), "delays_syncs") != NULL;
+}
+
+static void add_own_disk(struct cures *cures)
+{
+    static const struct cure_kind apart = {
+        EFFORT_DISKS, MENDS,
+        "Give the Raft log a disk of its own: snapshots then no longer delay its syncs",
+        "snapshots that delay the syncs of the log", "a second disk in every server"};
+    const cJSON *cluster = json_member(cures->tree, "cluster");
+    const cJSON *overrides = json_member(cluster, "overrides");
+    struct cure *cure = cure_add(cures, &apart);
+    if (delays_syncs(json_member(cluster, "raft")))
+        cure_set(cure, "cluster.raft.snapshot.delays_syncs=0s");
+    for (const cJSON *own = overrides ? overrides->child : NULL; own; own = own->next)
+        if (delays_syncs(own))
+            cure_set(cure, "cluster.overrides%s.snapshot.delays_syncs=0s",
+                     path_key(own->string).text);
+}
+
 void cures_of_snapshots(struct cures *cures)
 {
     static const struct cure_kind keep = {
@@ -32,6 +54,7 @@ void cures_of_snapshots(struct cures *cures)
         "the size of the snapshots", "data must be deleted, or moved to another cluster"};
     const struct snapshot_options *snapshot = &usual_node(cures->scenario)->host.snapshot;
     uint64_t entries = entries_to_bridge(cures->run);
+    add_own_disk(cures);
     for (uint64_t more = entries; more && more <= 5 * entries; more *= 5)
         if (more > snapshot->keep)
             cure_set(cure_add(cures, &keep), "cluster.raft.snapshot.keep=%" PRIu64, more);

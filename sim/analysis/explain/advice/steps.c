@@ -390,9 +390,12 @@ static void add_rejoin(struct cures *cures)
         uint64_t lead_ns = min_u64(settling_ns(cures->scenario), deed->began_ns / 4);
         if (raft_set_count(&deed->hit) != 1 || !raft_set_has(&cures->scenario->members.voters, id))
             continue;
+        uint64_t back_ns = fault_end_ns(deed); /* a lost machine may be replaced much later */
+        if (back_ns == NS_MAX)
+            continue;
         pin(cures, cure, deed);
-        append_action(cures, cure, deed->began_ns - lead_ns, "remove-node", id);
-        append_action(cures, cure, deed->began_ns + lead_ns, "add-node", id);
+        append_action(cures, cure, back_ns - lead_ns, "remove-node", id);
+        append_action(cures, cure, back_ns + lead_ns, "add-node", id);
     }
 }
 
@@ -416,6 +419,32 @@ static void add_transfer_first(struct cures *cures)
                deed->item + 1 != episodes[i].item)
             continue;
         if (!deed || deed->began_ns < lead_ns || !raft_set_has(&deed->hit, episodes[i].lost))
+            continue;
+        pin(cures, cure, deed);
+        append(cures, cure, deed->began_ns - lead_ns, "\"do\": \"transfer\", \"to\": \"follower\"");
+    }
+}
+
+/* The leader hands over shortly before its state machine stalls. */
+static void add_transfer_before_stall(struct cures *cures)
+{
+    static const struct cure_kind before = {
+        EFFORT_STEP, MOVES_LEADER | AVOIDS_STALLS,
+        .does = "Transfer the leadership before planned work, such as a defragmentation, stalls "
+                "the leader: a follower may stall while no client uses it"};
+    const struct episode *episodes;
+    uint64_t lead_ns = min_u64(least_election_ns(cures->options), NS_PER_S);
+    uint32_t count = measures_episodes(cures->run->measures, &episodes), at = 0;
+    if (!commands_of(cures).hand_over && !system_is_free(cures->scenario->preset))
+        return;
+    struct cure *cure = cure_add(cures, &before);
+    say_command(cure, commands_of(cures).hand_over);
+    for (const struct deed *deed = NULL; (deed = next_deed(cures, EFFECT(STALLS_APPLY), deed));) {
+        const struct item *item = item_of(cures, deed);
+        while (at + 1 < count && episodes[at + 1].begin_ns <= deed->began_ns)
+            at++;
+        if (deed->began_ns < lead_ns || (item->planned_given && !item->planned) ||
+            raft_set_count(&deed->hit) != 1 || !raft_set_has(&deed->hit, episodes[at].leader))
             continue;
         pin(cures, cure, deed);
         append(cures, cure, deed->began_ns - lead_ns, "\"do\": \"transfer\", \"to\": \"follower\"");
@@ -465,9 +494,34 @@ static void add_restores(struct cures *cures)
             cure_set(cure, "cluster.overrides%s.start=0s", path_key(scenario->nodes[id].name).text);
     for (const struct deed *deed = NULL; (deed = next_deed(cures, EFFECT(KEEPS_DOWN), deed));) {
         uint64_t at_ns = noticed_ns(cures, deed->began_ns);
-        if (at_ns && at_ns < fault_end_ns(deed))
+        if (at_ns && at_ns < fault_end_ns(deed) && !action_destroys(deed->action))
             cure_set(cure, "%s.for=%s", path_of(cures, deed).text,
                      duration_write(round_up(at_ns - deed->began_ns, 2)).text);
+    }
+}
+
+/* A machine that is lost cannot be started. The empty one must be a new member. */
+static void add_replacements(struct cures *cures)
+{
+    static const struct cure_kind replaced = {
+        EFFORT_RESCUE, KEEPS_DATA,
+        .does = "Replace a lost machine before another one fails: remove its member, then add the "
+                "empty machine as a new one"};
+    uint64_t step_ns = least_election_ns(cures->options);
+    struct cure *cure = cure_add(cures, &replaced);
+    say_command(cure, commands_of(cures).remove);
+    for (const struct deed *deed = NULL; (deed = next_deed(cures, EFFECT(ERASES_DISK), deed));) {
+        uint64_t at_ns = noticed_ns(cures, deed->began_ns);
+        uint32_t id = raft_set_next(&deed->hit, 0);
+        if (!at_ns || at_ns >= fault_end_ns(deed) || raft_set_count(&deed->hit) != 1)
+            continue;
+        pin(cures, cure, deed);
+        cure_set(cure, "%s.for=%s", path_of(cures, deed).text,
+                 duration_write(round_up(at_ns + step_ns - deed->began_ns, 3)).text);
+        if (!raft_set_has(&cures->scenario->members.voters, id))
+            continue;
+        append_action(cures, cure, at_ns, "remove-node", id);
+        append_action(cures, cure, at_ns + 2 * step_ns, "add-node", id);
     }
 }
 
@@ -506,7 +560,9 @@ void cures_of_steps(struct cures *cures)
         add_hand_over(cures, true);
     add_in_turn(cures);
     add_transfer_first(cures);
+    add_transfer_before_stall(cures);
     add_other_transferee(cures);
     add_restores(cures);
+    add_replacements(cures);
     add_rescues(cures);
 }

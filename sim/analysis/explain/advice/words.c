@@ -84,6 +84,8 @@ static void score_text(const struct aim *aim, const struct score *score, struct 
         text_add(text, "%scaught up after %s", open ? "not " : "", amount.text);
     else if (aim->harm == HARM_followers_behind)
         text_add(text, "%s behind", short_counted(score->amount, "follower").text);
+    else if (aim->harm == HARM_apply_stalled)
+        text_add(text, "%s that clients wait for", short_counted(score->amount, "stall").text);
     else if (aim->gauge == GAUGE_LATENCY)
         text_add(text, "%s", amount.text);
     else if (aim->gauge != GAUGE_LEADERLESS && aim->harm != HARM_no_leader)

@@ -164,7 +164,8 @@ struct aim aim_of(const struct run *run)
         aim.gauge = GAUGE_CATCH_UP;
     else if (aim.harm == HARM_term_churn)
         aim.gauge = GAUGE_TERMS;
-    else if (aim.harm != HARM_COUNT && harm_at(aim.harm)->kind != HARM_EXCESS)
+    else if (aim.harm == HARM_apply_stalled ||
+             (aim.harm != HARM_COUNT && harm_at(aim.harm)->kind != HARM_EXCESS))
         aim.gauge = GAUGE_COUNT;
     else if (aim.harm == HARM_COUNT && aim.finding != UINT32_MAX)
         aim.gauge = GAUGE_LATENCY;

@@ -1,4 +1,5 @@
 #include "sim/cluster/faults.h"
+#include "sim/cluster/sets.h"
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/measure/partition_log.h"
@@ -21,6 +22,15 @@ static struct raft_set gone_for_good(const struct cluster_state *cluster)
                 raft_set_add(&gone, id);
     }
     return gone;
+}
+
+static struct raft_set without_disks(const struct cluster_state *cluster)
+{
+    struct raft_set nodes = {{0}};
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        if (has_lost_disk(cluster, id))
+            raft_set_add(&nodes, id);
+    return nodes;
 }
 
 /* Up to where the node's log is the committed one. */
@@ -52,19 +62,25 @@ static uint64_t stranded_entries(const struct cluster_state *cluster, const stru
 struct data {
     uint64_t lost, stranded; /* records */
     uint64_t entries;        /* of the Raft log, stranded */
+    bool erased;             /* none of the nodes that are gone has a disk left */
 };
 
 static struct data data_of(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
-    struct raft_set gone = gone_for_good(cluster);
+    struct raft_set gone = gone_for_good(cluster), erased = without_disks(cluster);
+    set_join(&gone, &erased);
     bool any_gone = raft_set_next(&gone, 0) != 0;
-    struct data data = {.entries = any_gone ? stranded_entries(cluster, &gone) : 0};
+    struct data data = {.entries = any_gone ? stranded_entries(cluster, &gone) : 0,
+                        .erased = any_gone && raft_set_count(&gone) == raft_set_count(&erased)};
     if (!cluster->brokers || !cluster_knows(cluster, KNOWS_REPLICAS))
         return data;
     const struct partition_logs *logs = measures_state(view->measures, &family_produce);
     data.lost = logs->tally.now[COUNT_LOST];
-    data.stranded = any_gone ? partition_logs_stranded(logs, cluster, &gone) : 0;
+    for (uint32_t id = 0; (id = raft_set_next(&erased, id));)
+        if (cluster->nodes[id]->running) /* its replicas are as the promises know them */
+            raft_set_remove(&gone, id);
+    data.stranded = raft_set_next(&gone, 0) ? partition_logs_stranded(logs, cluster, &gone) : 0;
     return data;
 }
 
@@ -83,6 +99,12 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
     if (data.lost)
         text_add(text, "%s acknowledged record%s lost", short_count(data.lost).text,
                  data.lost == 1 ? "" : "s");
+    if (data.erased && data.stranded + data.entries) {
+        uint64_t count = data.stranded + data.entries;
+        text_add(text, "%s%s acknowledged %s only on disks that are lost", data.lost ? ", " : "",
+                 short_count(count).text, count == 1 ? "write was" : "writes were");
+        return;
+    }
     if (data.stranded)
         text_add(text, "%s%s acknowledged record%s only on brokers that never return",
                  data.lost ? ", " : "", short_count(data.stranded).text,
@@ -97,7 +119,7 @@ const struct harm harm_data_lost = {
     .name = "data-lost",
     .title = "acknowledged data lost",
     .help = "a later leader lacks acknowledged records, or acknowledged data is only on nodes that "
-            "the scenario takes down for good",
+            "the scenario takes down for good, or was only on disks that are lost",
     .metric = "data.lost",
     .kind = HARM_EVENT,
     .needs = KNOWS_LOGS, /* no driver has topics and these, but lacks KNOWS_REPLICAS */

@@ -1,0 +1,38 @@
+#include "sim/backends/ability.h"
+#include "sim/cluster/actions/fields.h"
+
+struct apply_stall {
+    struct targets node;
+};
+
+static const struct field fields[] = {
+    NODE_FIELD(struct apply_stall),
+    {0},
+};
+
+static bool begin(struct world *world, struct deed *deed)
+{
+    const struct apply_stall *stall = deed->params;
+    if (!deed_aim(world, deed, &stall->node) || !deed_begin(world, deed, HARMS_NOBODY))
+        return false;
+    deed_each(world, deed, node_stall_apply);
+    return true;
+}
+
+static void end(struct world *world, struct deed *deed)
+{
+    deed_each(world, deed, node_resume_apply);
+}
+
+const struct action action_apply_stall = {
+    .name = "apply-stall",
+    .help = "the node applies no entry and answers no client, while heartbeats and commits go on",
+    .ends_by = "catching up",
+    .effects = EFFECT(STALLS_APPLY),
+    .inputs = 1u << ABILITY_LATE_APPLY,
+    .traits = ACTION_BACKGROUND,
+    .fields = fields,
+    .params_size = sizeof(struct apply_stall),
+    .begin = begin,
+    .end = end,
+};

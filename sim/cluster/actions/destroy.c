@@ -1,0 +1,51 @@
+#include "sim/cluster/actions/fields.h"
+
+struct destroy {
+    struct targets node;
+};
+
+static const struct field fields[] = {
+    NODE_FIELD(struct destroy),
+    {0},
+};
+
+/* A machine that is gone resets no connection. */
+static void lose_machine(struct world *world, uint32_t id)
+{
+    world->nodes[id].unpowered++;
+    node_take_down(world, id);
+    node_wipe(world, id);
+}
+
+static void replace_machine(struct world *world, uint32_t id)
+{
+    world->nodes[id].unpowered--;
+    node_let_up(world, id);
+}
+
+static bool begin(struct world *world, struct deed *deed)
+{
+    const struct destroy *destroy = deed->params;
+    if (!deed_aim(world, deed, &destroy->node) || !deed_begin(world, deed, STOPS_NODES))
+        return false;
+    deed_each(world, deed, lose_machine);
+    return true;
+}
+
+static void end(struct world *world, struct deed *deed)
+{
+    deed_each(world, deed, replace_machine);
+}
+
+const struct action action_destroy = {
+    .name = "destroy",
+    .help = "the node's machine is lost with its disk",
+    .ends_by = "an empty machine starting in its place",
+    .effects = EFFECT(KILLS) | EFFECT(KEEPS_DOWN) | EFFECT(ERASES_DISK),
+    .cause = CAUSE_CRASH,
+    .traits = ACTION_LIVE,
+    .fields = fields,
+    .params_size = sizeof(struct destroy),
+    .begin = begin,
+    .end = end,
+};

@@ -1,0 +1,33 @@
+#include "sim/observe/harms/harm.h"
+#include "sim/observe/metrics/waits.h"
+
+static struct harm_sign find(const struct harm_view *view)
+{
+    if (!view->cluster->scenario->stalls_apply)
+        return (struct harm_sign){0};
+    const struct apply_stalls stalls = apply_stalls_of(view->measures, view->cluster);
+    return (struct harm_sign){.count = stalls.long_count,
+                              .length_ns = stalls.long_count ? stalls.length_ns : 0,
+                              .subject = stalls.node,
+                              .limit_ns = LONG_WAIT_NS};
+}
+
+static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+{
+    text_add(text, "the state machine of %s stalled for %s",
+             node_name(view->cluster, sign->subject), harm_time(sign->length_ns).text);
+    if (sign->count > 1)
+        text_add(text, " (the longest of %s stalls)", short_count(sign->count).text);
+}
+
+const struct harm harm_apply_stalled = {
+    .name = "apply-stalled",
+    .title = "state machine stalled",
+    .help = "for more than 1 s a node applied nothing while it led, or held a client's request",
+    .metric = "apply.stall_ms",
+    .kind = HARM_EXCESS,
+    .counts_in = "apply.stall_ms",
+    .admitted_by = {.high = "apply.stall_ms"},
+    .find = find,
+    .text = say,
+};

@@ -1,0 +1,151 @@
+/* State machines that stall where clients need them. A follower that no client asks may stall
+ * without harm: that is how operators defragment etcd. */
+#include <stdlib.h>
+
+#include "sim/cluster/calls.h"
+#include "sim/cluster/faults.h"
+#include "sim/observe/judge/health.h"
+#include "sim/observe/measure/metric.h"
+#include "sim/observe/metrics/waits.h"
+
+enum row { STALL, ROWS };
+
+static const struct metric metrics[] = {
+    [STALL] = {"apply.stall_ms",
+               "longest time in which the state machine of a node stalled while that node led or "
+               "held a client's request; null without apply-stall",
+               UNIT_MS, METRIC_RUN, WORSE_HIGHER},
+};
+
+struct need {
+    uint64_t since_ns; /* NS_MAX: the node does not stall, or no client needs it */
+    bool asked;        /* it holds a request, which waits until the stall ends */
+};
+
+struct stalls {
+    const struct scenario *scenario; /* NULL: it stalls no state machine */
+    struct need *needs;              /* [node] */
+    size_t need_room;
+    uint64_t *longest_ns; /* [0] of the run, [1 + window] */
+    size_t longest_room;
+    struct apply_stalls ended;
+};
+
+static void count(struct apply_stalls *all, uint32_t node, uint64_t from_ns, uint64_t to_ns)
+{
+    all->long_count += to_ns - from_ns > LONG_WAIT_NS;
+    if (to_ns - from_ns > all->length_ns)
+        *all = (struct apply_stalls){all->long_count, node, from_ns, to_ns - from_ns};
+}
+
+static void end_need(struct stalls *stalls, uint32_t node, uint64_t now_ns)
+{
+    uint64_t since_ns = stalls->needs[node].since_ns;
+    stalls->needs[node] = (struct need){.since_ns = NS_MAX};
+    if (since_ns == NS_MAX)
+        return;
+    count(&stalls->ended, node, since_ns, now_ns);
+    stalls->longest_ns[0] = stalls->ended.length_ns;
+    for (uint32_t i = 0; i < stalls->scenario->window_count; i++) {
+        const struct window *window = &stalls->scenario->windows[i];
+        uint64_t from_ns = max_u64(since_ns, window->from_ns);
+        uint64_t to_ns = max_u64(min_u64(now_ns, window->to_ns), from_ns);
+        stalls->longest_ns[i + 1] = max_u64(stalls->longest_ns[i + 1], to_ns - from_ns);
+    }
+}
+
+static void review(struct stalls *stalls, const struct cluster_state *cluster, uint32_t node,
+                   bool asked)
+{
+    const struct fault_query stall = {
+        .running = true, .node = node, .effects = EFFECT(STALLS_APPLY)};
+    struct need *need = &stalls->needs[node];
+    need->asked |= asked;
+    if ((need->asked || health_of(cluster)->serving == node) && cluster->nodes[node]->running &&
+        fault_find(cluster, stall))
+        need->since_ns = min_u64(need->since_ns, cluster->now_ns);
+    else
+        end_need(stalls, node, cluster->now_ns);
+}
+
+/* A command counts once the node has taken it: a follower that refuses it holds nothing. */
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    if (record->kind == RECORD_PROPOSED || record->kind == RECORD_CALLED) {
+        uint32_t node = record->kind == RECORD_PROPOSED ? record->node : record->peer;
+        bool asks =
+            record->index && (record->kind == RECORD_PROPOSED || record->detail == CALL_READ);
+        if (asks && cluster->nodes[node]->apply_stalls)
+            review(state, cluster, node, true);
+        return;
+    }
+    for (uint32_t node = 1; node <= cluster->node_count; node++)
+        review(state, cluster, node, false);
+}
+
+static void open(void *state, const struct cluster_state *cluster)
+{
+    struct stalls *stalls = state;
+    const struct scenario *scenario = cluster->scenario;
+    stalls->scenario = scenario->stalls_apply ? scenario : NULL;
+    if (!stalls->scenario)
+        return;
+    stalls->needs = make_room(stalls->needs, &stalls->need_room, cluster->node_count + 1U,
+                              sizeof *stalls->needs);
+    stalls->longest_ns = make_room(stalls->longest_ns, &stalls->longest_room,
+                                   scenario->window_count + 1U, sizeof *stalls->longest_ns);
+    for (uint32_t node = 0; node <= cluster->node_count; node++)
+        stalls->needs[node] = (struct need){.since_ns = NS_MAX};
+    for (uint32_t i = 0; i <= scenario->window_count; i++)
+        stalls->longest_ns[i] = 0;
+    stalls->ended = (struct apply_stalls){0};
+    cluster_subscribe(cluster,
+                      KINDS(RECORD_PROPOSED, RECORD_CALLED, RECORD_SERVING, RECORD_CRASHED,
+                            RECORD_ACTION_BEGIN, RECORD_ACTION_END),
+                      (struct subscription){.observe = observe, .state = stalls});
+}
+
+static void finish(void *state, const struct cluster_state *cluster)
+{
+    struct stalls *stalls = state;
+    for (uint32_t node = 1; stalls->scenario && node <= cluster->node_count; node++)
+        end_need(stalls, node, cluster->now_ns);
+}
+
+struct apply_stalls apply_stalls_of(const struct measures *measures,
+                                    const struct cluster_state *cluster)
+{
+    const struct stalls *stalls = measures_state(measures, &family_apply_stalls);
+    struct apply_stalls all = stalls->ended;
+    for (uint32_t node = 1; node <= cluster->node_count; node++)
+        if (stalls->needs[node].since_ns != NS_MAX)
+            count(&all, node, stalls->needs[node].since_ns, cluster->now_ns);
+    return all;
+}
+
+static struct value value(const void *state, const struct measures *measures, uint32_t row,
+                          const struct period *period)
+{
+    const struct stalls *stalls = state;
+    (void)measures;
+    (void)row;
+    return stalls->scenario ? value_ms(stalls->longest_ns[period->window]) : (struct value){0};
+}
+
+static void close(void *state)
+{
+    struct stalls *stalls = state;
+    free(stalls->needs);
+    free(stalls->longest_ns);
+}
+
+const struct family family_apply_stalls = {
+    .metrics = metrics,
+    .count = ROWS,
+    .of_calls = true,
+    .state_size = sizeof(struct stalls),
+    .open = open,
+    .finish = finish,
+    .value = value,
+    .close = close,
+};

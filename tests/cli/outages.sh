@@ -1,0 +1,95 @@
+# What reports of outages tell: lost machines, state machines that stall, snapshots that load a disk.
+. tests/cli/lib/claims.sh
+
+lacks() { ! says "$@" >/dev/null; }
+explained() { "$program" explain "$@" --seeds 3 --jobs 1 >"$folder/out"; }
+measured() # claim, expression in m (the metrics) and harms, words of run ...
+{
+    "$program" run "${@:3}" --format json >"$folder/out"
+    holds "$1" python3 -c "import json; page = json.load(open('$folder/out')); m = page['metrics']
+harms = [harm['name'] for harm in page['harms']]
+assert $2, (harms, {key: m.get(key) for key in ('apply.stall_ms', 'client.outage_ms', 'data.lost', 'leaders.count')})"
+}
+incident() # timeline; a client writes every 100 ms
+{
+    plan incident '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
+ "network": {"transport": "tcp", "latency": "1ms"}, "clients": [{"propose": {"every": "100ms"}}],
+ "timeline": [{"at": "1ms", "do": "campaign", "node": "n1"},
+'"$1"']}'
+}
+file=$folder/incident.json
+
+# ---- lost machines ----
+
+explained scenarios/machines-destroyed.json
+tells "two of three machines are lost: only a forced cluster is left" "n1 and n2 lost their disks" \
+    "Too few voters have data for a quorum" "--force-new-cluster"
+holds "  no lost machine is to be started" eval 'lacks " again: a quorum" && lacks "Start or replace"'
+holds "  the first should have been replaced" advised 1 "Replace a lost machine" '"remove-node"' '"add-node"'
+incident '{"at": "10s", "do": "destroy", "node": "n2"}, {"at": "10s", "do": "crash", "node": "n3"}'
+explained "$file"
+tells "a machine that only crashed is started, not the lost one" "n2 lost its disk. Do not start it" "Start n3 again"
+incident '{"at": "10s", "do": "wipe", "node": ["n2", "n3"]}'
+explained "$file"
+holds "nor are wiped members that panicked" eval 'says "n2 and n3 lost their disks" && lacks " again: a quorum"'
+incident '{"at": "10s", "do": "destroy", "node": "n1"}'
+measured "one lost machine of three costs a failover and no data" "harms == [] and m['leaders.count'] == 2" "$file"
+incident '{"at": "5050ms", "do": "isolate", "node": "n3"}, {"at": "10050ms", "do": "destroy", "node": ["n1", "n2"], "for": "1h"}'
+measured "the 50 writes that the survivor missed are lost, although machines will return" \
+    "harms[0] == 'data-lost' and m['data.lost'] == 50" "$file"
+explained "$file"
+tells "  and explain says where they were" "50 acknowledged writes were only on disks that are lost" \
+    "n1 and n2 lost their disks, and no other node has that data"
+measured "  a crash as long loses none" "m['data.lost'] == 0" "$file" --set 'timeline[2].do=crash'
+incident '{"at": "10s", "do": "destroy", "node": "all"}'
+explained "$file"
+holds "without any disk only the backup is left" eval 'says "Go back to the latest snapshot" && lacks "--force-new-cluster"'
+plan brokers '{"duration": "45s", "cluster": {"nodes": ["b1", "b2", "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-3.9"}},
+ "topics": [{"name": "t", "partitions": 1, "replication_factor": 2, "min_insync_replicas": 1}], "elector": {"rules": "kraft"},
+ "clients": [{"produce": {"topic": "t", "every": "200ms"}}],
+ "timeline": [{"at": "5s", "do": "crash", "node": "b2"}, {"at": "25s", "do": "destroy", "node": "b1"}]}'
+explained "$folder/brokers.json"
+holds "the last replica in sync is not started once it is lost" \
+    eval 'says "The records on b1 are lost with the disk" "Then start b2, which was not in sync" && lacks "first start b1"'
+
+# ---- state machines that stall ----
+
+incident '{"at": "10s", "do": "apply-stall", "node": "all", "for": "5s"}'
+measured "while no node applies, no write is answered and no election begins" \
+    "harms == ['apply-stalled'] and m['apply.stall_ms'] == 5000 and 4900 < m['client.outage_ms'] < 5100 and m['term.last'] == 1" "$file"
+expect "  a strict run fails" 1 "$program" run "$file" --strict
+expect "  and a sweep" 1 "$program" sweep "$file" --runs 5 --strict
+expect "  which shrink keeps" 0 "$program" shrink "$file" --strict --out "$folder/small.json"
+holds "  with the stall" grep -q apply-stall "$folder/small.json"
+"$program" run "$file" --set 'clients=[{"read": {"every": "100ms"}, "timeout": "9s"}]' >"$folder/out"
+tells "reads wait too, although nothing is written" "the client could not read for 5 s"
+incident '{"at": "10s", "do": "apply-stall", "node": "n2", "for": "5s"}'
+measured "a follower that no client asks stalls without harm" "harms == [] and m['apply.stall_ms'] == 0" "$file"
+measured "  but not if a client asks each node in turn" "harms == ['apply-stalled'] and m['apply.stall_ms'] > 4600" \
+    "$file" --set 'clients[0].propose.ask=any'
+measured "a leader's stall is a harm without any client" "harms == ['apply-stalled']" "$file" \
+    --set 'timeline[1].node=n1' --set clients=null
+measured "  unless it is short" "harms == [] and m['apply.stall_ms'] == 900" "$file" \
+    --set 'timeline[1].node=n1' --set 'timeline[1].for=900ms'
+explained scenarios/leader-defragments.json
+tells "explain names the stall" "the state machine of n3 stalled for 20 s" "Cause: apply-stall n3" \
+    "From 10.000 s to 30.000 s, n3 applied no entry"
+holds "  and advises to move the leadership first" advised 1 "Transfer the leadership before planned work" "etcdctl move-leader"
+holds "  and no timeout" test -z "$(sed -n '/^WHAT WOULD/,/^again/p' "$folder/out" | grep -i timeout)"
+refused "live cannot stall a state machine" 'live cannot do "apply-stall"' live "$file"
+
+# ---- snapshots that load the log's disk ----
+
+snapshots=scenarios/snapshot-loads-disk.json
+measured "on a disk of its own the log costs no leader" "m['leaders.count'] == 1" $snapshots \
+    --set cluster.raft.snapshot.delays_syncs=0s --set expect=null
+measured "a sync is delayed at most until the snapshot is made" "m['leaders.count'] == 1 and 400 < m['client.outage_ms'] < 520" \
+    $snapshots --set cluster.raft.snapshot.make=500ms --set expect=null
+explained $snapshots
+tells "explain blames the snapshots" "Cause: snapshots that delay the syncs of the log"
+holds "  and advises another disk" advised 1 "Give the Raft log a disk of its own"
+incident '{"at": "2s", "do": "crash", "node": "n3", "for": "8s"}, {"at": "11s", "do": "crash", "node": "n2"}'
+restores=(--set 'cluster.raft.snapshot={"every": 20, "keep": 0, "restore": "5s"}')
+measured "a follower that restores a snapshot keeps the quorum" "m['client.outage_ms'] < 200" "$file" "${restores[@]}"
+measured "  but delays commits if that loads its disk" "m['client.outage_ms'] > 600" "$file" "${restores[@]}" \
+    --set cluster.raft.snapshot.delays_syncs=700ms
