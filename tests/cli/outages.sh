@@ -34,13 +34,14 @@ explained "$file"
 holds "nor are wiped members that panicked" eval 'says "n2 and n3 lost their disks" && lacks " again: a quorum"'
 incident '{"at": "10s", "do": "destroy", "node": "n1"}'
 measured "one lost machine of three costs a failover and no data" "harms == [] and m['leaders.count'] == 2" "$file"
-incident '{"at": "5050ms", "do": "isolate", "node": "n3"}, {"at": "10050ms", "do": "destroy", "node": ["n1", "n2"], "for": "1h"}'
-measured "the 50 writes that the survivor missed are lost, although machines will return" \
+incident '{"at": "5050ms", "do": "isolate", "node": "n3"}, {"at": "10050ms", "do": "destroy", "node": ["n1", "n2"]}'
+measured "the 50 writes that the survivor missed are lost" \
     "harms[0] == 'data-lost' and m['data.lost'] == 50" "$file"
 explained "$file"
 tells "  and explain says where they were" "50 acknowledged writes were only on disks that are lost" \
     "n1 and n2 lost their disks, and no other node has that data"
-measured "  a crash as long loses none" "m['data.lost'] == 0" "$file" --set 'timeline[2].do=crash'
+measured "  also if empty machines come at the end" "m['data.lost'] == 50" "$file" --set 'timeline[2].for=19900ms'
+measured "  a crash as long loses none" "m['data.lost'] == 0" "$file" --set 'timeline[2].for=19900ms' --set 'timeline[2].do=crash'
 incident '{"at": "10s", "do": "destroy", "node": "all"}'
 explained "$file"
 holds "without any disk only the backup is left" eval 'says "Go back to the latest snapshot" && lacks "--force-new-cluster"'

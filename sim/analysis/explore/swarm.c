@@ -88,7 +88,7 @@ static void weigh(const struct swarm *swarm, struct draw *draw, struct weights *
     must(count <= FAULTS_MAX);
     while (weights->sum == 0)
         for (size_t i = 0; i < count; i++) {
-            if (!swarm_fault_exists(draw->cluster, i))
+            if (!swarm_fault_exists(draw->cluster, swarm->hosts, i))
                 continue;
             uint64_t power = dice_between(&draw->dice, 0, 2 * WEIGHTS - 1);
             if (!swarm->base && swarm_fault_matters(draw->cluster, i))

@@ -37,8 +37,9 @@ struct draw {
 size_t swarm_fault_count(void);
 /* The name of its action. */
 const char *swarm_fault_name(size_t index);
-/* Does the cluster's transport have such a fault? */
-bool swarm_fault_exists(const struct scenario *cluster, size_t index);
+/* Does the cluster's transport have such a fault? Lost machines and state machines that stall exist
+ * only with `hosts`. A fault that does not exist takes no draw, and so changes no schedule. */
+bool swarm_fault_exists(const struct scenario *cluster, bool hosts, size_t index);
 /* May it be drawn for that cluster? hosts: also one that breaks what Raft relies on; own: a cluster
  * of the user's, which meets all faults. */
 bool swarm_fault_suits(const struct scenario *cluster, bool hosts, bool own, size_t index);

@@ -372,9 +372,12 @@ const char *swarm_fault_name(size_t index)
     return fault_at(index)->name;
 }
 
-bool swarm_fault_exists(const struct scenario *cluster, size_t index)
+bool swarm_fault_exists(const struct scenario *cluster, bool hosts, size_t index)
 {
-    return cluster->tcp || !(fault_at(index)->traits & ACTION_NEEDS_TCP);
+    const struct action *action = fault_at(index);
+    if (action_destroys(action) || action_does(action, EFFECT(STALLS_APPLY)))
+        return hosts;
+    return cluster->tcp || !(action->traits & ACTION_NEEDS_TCP);
 }
 
 bool swarm_fault_suits(const struct scenario *cluster, bool hosts, bool own, size_t index)

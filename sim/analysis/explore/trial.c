@@ -105,7 +105,8 @@ static bool only_broken_nodes_lag(const struct cluster_state *cluster, const str
     for (uint32_t id = 1; leader && id <= cluster->node_count; id++) {
         const struct fault_query query = {
             .running = true, .node = id, .from = leader, .to = id, .both = true};
-        if (id != leader && node_runs(cluster, id) && fault_find(cluster, query))
+        if ((id != leader || cluster->nodes[id]->apply_stalls) && node_runs(cluster, id) &&
+            fault_find(cluster, query))
             raft_set_add(&broken, id);
     }
     return sign->subject && raft_set_has(&broken, sign->subject) &&
@@ -158,11 +159,13 @@ static bool looks_unharmed(const struct run *run, uint64_t rest_ns)
     return true;
 }
 
-/* While a link flaps or loses packets, one request that was served says nothing of the next. */
+/* While a link flaps or loses packets, or a disk is about to hang, one request that was served says
+ * nothing of the next. */
 static bool clients_depend_on_luck(const struct cluster_state *cluster)
 {
     const struct fault_query by_chance = {.running = true,
-                                          .effects = EFFECT(FLAPS_LINKS) | EFFECT(LOSES_PACKETS)};
+                                          .effects = EFFECT(FLAPS_LINKS) | EFFECT(LOSES_PACKETS) |
+                                                     EFFECT(HANGS_WRITES)};
     return any_client_goes_on(cluster->scenario) && fault_find(cluster, by_chance);
 }
 
