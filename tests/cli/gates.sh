@@ -55,8 +55,9 @@ case_of() # harm: writes its scenario, and sets `change`, which causes the harm 
         body="\"duration\": \"10s\", $kafka, $producer,
             \"chaos\": [{$rarely, \"do\": \"crash\", \"node\": \"n2\", \"for\": \"1h\"}]" ;;
     apply-stalled)
-        change='chaos[0].node=leader'
-        body="\"duration\": \"10s\", $etcd,
+        change=cluster.raft.followers=forward
+        body="\"duration\": \"10s\", \"clients\": [{\"propose\": {\"every\": \"200ms\", \"ask\": \"any\"}}],
+            \"cluster\": {\"nodes\": 3, \"raft\": {\"preset\": \"etcd-3.5\", \"followers\": \"refuse\"}},
             \"chaos\": [{$rarely, \"do\": \"apply-stall\", \"node\": \"follower\", \"for\": \"2s\"}]" ;;
     followers-behind)
         change='cluster.raft.snapshot={"every": 2, "keep": 0, "restore": "1h"}'
