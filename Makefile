@@ -111,6 +111,8 @@ reality: $(BUILD)/raftsim ## real servers against the simulation: [CASES="etcd-3
 	@scripts/reality $< $(SERVERS) $(CASES)
 live-shipped: $(BUILD)/raftsim ## run all shipped scenarios on a real etcd: [ETCD=PROGRAM]
 	@scripts/live-shipped $< $(or $(ETCD),$(SERVERS)/etcd-3.6/etcd)
+situations: $(BUILD)/raftsim ## real servers in 20 drawn situations: [SEED=1]
+	@scripts/situations $< $(SERVERS) $(or $(SEED),1)
 starts: $(BUILD)/raftsim ## real etcd and Nomad start exactly when raftsim says so
 	@scripts/starts $< $(SERVERS)
 histories: $(BUILD)/raftsim ## score diagnose on new logs of real clusters: [SEED=1000]

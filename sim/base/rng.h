@@ -33,6 +33,7 @@ enum rng_purpose {
     RNG_DIAL_ORDER = 20,  /* node, peer */
     RNG_HOLD = 21,        /* number of the command and its client */
     RNG_UPTIME = 22,      /* node */
+    RNG_FIRST_TIMEOUT = 23, /* node, incarnation */
 };
 
 /* All streams of a purpose. */

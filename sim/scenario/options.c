@@ -305,6 +305,10 @@ static const struct option options_table[] = {
            "after a start, E - 2 ticks are skipped once two peers are connected, and E - 1 by a "
            "single member (etcd)",
            .exercise = &restarting),
+    LIMIT("restart_timeout_factor", 3, MEMBER(host.restart_factor),
+          "the first election timeout after a restart is the shorter of two draws, times this "
+          "(Vault: 3); default: as any other",
+          .exercise = &restarting),
     VALUE("peer_backoff", FIELD_RANGE, WAY_ANY, APPLY(apply_peer_backoff),
           "[min, max]: how long a leader waits before it contacts a peer again that it could not "
           "reach, twice as long each time (hashicorp/raft before 1.3.10); default: as its "

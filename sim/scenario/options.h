@@ -69,6 +69,7 @@ struct host_options {
     uint64_t retry_min_ns, retry_max_ns; /* a leader's wait before it contacts a peer again that it
                                             could not reach; doubles each time. 0: none */
     struct snapshot_options snapshot;
+    uint32_t restart_factor; /* its first election timeout after a restart is so much longer */
     bool boltdb;          /* it stores term, vote and log in BoltDB, not in one write-ahead log */
     uint64_t takeover_ns; /* a new leader waits so long for all members; 0: for none */
     bool restore_blocks;  /* a follower acknowledges a snapshot only when it has restored it */

@@ -77,3 +77,9 @@ holds "a new Nomad leader holds commands for 1 s while a server is missing" \
 holds "  which other programs on hashicorp/raft do not" \
     mean_within client.outage_ms 1900 2300 killed "$(option preset=rqlite)"
 holds "  nor Nomad when all servers answer" mean_within client.outage_ms 1700 2250 blackout
+
+cluster restarted vault 3 '{"at": "12s", "do": "restart", "node": "all"}'
+holds "after an unseal Vault waits three election timeouts or more" \
+    mean_within outage.total_ms 15000 19000 restarted --set duration=60s
+holds "  other programs on hashicorp/raft one" \
+    mean_within outage.total_ms 5000 7500 restarted --set duration=60s "$(option preset=consul)"

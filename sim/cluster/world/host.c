@@ -140,11 +140,27 @@ static void look_later(struct world *world, const struct node *node, uint8_t loo
                               .number = node->state.incarnation});
 }
 
+/* Vault triples its timeouts at an unseal. They are normal again, and its timer ends, after another
+ * draw from the longer range. A cluster's first start has a leader from the beginning. */
+static void lengthen_first_timeout(struct world *world, const struct node *node)
+{
+    const struct raft_options *options = &node->state.options;
+    uint64_t key = rng_key(world->seed, RNG_FIRST_TIMEOUT, node->state.id, node->state.incarnation);
+    uint64_t units =
+        min_u64(chance_between(chance_draw(key, 0), options->election_min, options->election_max),
+                chance_between(chance_draw(key, 1), options->election_min, options->election_max));
+    node_input(world, node->state.id,
+               (struct raft_input){.kind = RAFT_SET_TIMEOUT,
+                                   .value = units * node->state.host.restart_factor});
+}
+
 void host_started(struct world *world, struct node *node)
 {
     const struct raft_members *members = node->state.view->members;
     if (node->state.host.leaves || node->state.host.dead_after_ns || node->seat.managed)
         autopilot_start(world);
+    if (node->state.host.restart_factor > 1 && node->state.incarnation > 1 && !world->processes)
+        lengthen_first_timeout(world, node);
     if (node->state.host.takeover_ns)
         takeover_start(world, node);
     if (!node->state.host.skip_first_ticks)

@@ -430,16 +430,32 @@ static uint32_t add_change(struct text *changes, bool needed, const char *change
     return needed;
 }
 
+/* The program around a built-in node is not that of the preset's system. */
+static uint32_t add_builtin_changes(const struct scenario *scenario, struct text *changes)
+{
+    const struct host_options *host = &scenario->nodes[1].host;
+    bool stops = scenario_has_effect(scenario, EFFECT(SHUTS_DOWN));
+    uint32_t count =
+        add_change(changes, !scenario->connections.given, "network.connections.like=plain");
+    count +=
+        add_change(changes, !scenario->connections.given, "network.connections.dial_ahead=true");
+    count += add_change(changes, stops && host->hands_to_oldest,
+                        "cluster.raft.hand_over_to=longest-log");
+    count += add_change(changes, stops && host->closes_clients,
+                        "cluster.raft.stop_refuses_clients=false");
+    count += add_change(changes, host->boltdb, "cluster.raft.log_store=wal");
+    count += add_change(changes, host->takeover_ns > 0, "cluster.raft.new_leader_waits=0s");
+    return count +
+           add_change(changes, host->restart_factor > 1, "cluster.raft.restart_timeout_factor=0");
+}
+
 uint32_t live_changes(const struct live_plan *plan, const struct scenario *scenario,
                       struct text *changes)
 {
     const struct node_plan *first = &scenario->nodes[1];
-    bool builtin = server_reports_steps(plan->server);
     uint32_t count = add_change(changes, !scenario->tcp, "network.transport=tcp");
-    count += add_change(changes, builtin && !scenario->connections.given,
-                        "network.connections.like=plain");
-    count += add_change(changes, builtin && !scenario->connections.given,
-                        "network.connections.dial_ahead=true");
+    if (server_reports_steps(plan->server))
+        count += add_builtin_changes(scenario, changes);
     count += add_change(
         changes, disks_are_held(plan, scenario) && !lab_can_hold_syncs(&(struct error){.text = ""}),
         "disk.fsync=0s");

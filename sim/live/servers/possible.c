@@ -14,7 +14,7 @@ uint64_t preset_dead_after_ns(const struct scenario *scenario)
     return scenario->preset ? preset_options(preset_find(scenario->preset)).host.dead_after_ns : 0;
 }
 
-static bool has_effect(const struct scenario *scenario, uint64_t effects)
+bool scenario_has_effect(const struct scenario *scenario, uint64_t effects)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++)
         if (action_does(scenario->items[i].action, effects))
@@ -35,25 +35,30 @@ static void drop_idle_options(const struct scenario *scenario, const struct node
                               struct node_options *options)
 {
 #define DROP(member) (options->member = own->member)
-    bool syncs_wait =
-        distribution_high(&scenario->fsync) > 0 || has_effect(scenario, EFFECTS_DELAYING_WRITES);
+    bool syncs_wait = distribution_high(&scenario->fsync) > 0 ||
+                      scenario_has_effect(scenario, EFFECTS_DELAYING_WRITES);
     if (!has_reads(scenario))
         DROP(raft.read), DROP(raft.read_lease_ns);
     if (!options->raft.pre_vote)
         DROP(raft.pre_vote_ignores_log);
     if (!syncs_wait)
-        DROP(raft.async_storage), DROP(raft.self_vote_durable), DROP(raft.leader_writes_first);
+        DROP(raft.async_storage), DROP(raft.self_vote_durable), DROP(raft.leader_writes_first),
+            DROP(host.boltdb);
     if (!syncs_wait || scenario->fsync_blocks_given)
         DROP(host.sync_blocks);
-    if (!syncs_wait && !has_effect(scenario, EFFECT(PAUSES)))
+    if (!syncs_wait && !scenario_has_effect(scenario, EFFECT(PAUSES)))
         DROP(burst);
-    if (!has_effect(scenario, EFFECT(SHUTS_DOWN)))
+    if (!scenario_has_effect(scenario, EFFECT(SHUTS_DOWN)))
         DROP(host.hands_over), DROP(host.leaves);
-    if (!has_effect(scenario, EFFECT(REMOVES_MEMBER) | EFFECT(ADDS_MEMBER)))
+    if (!scenario_has_effect(scenario, EFFECT(SHUTS_DOWN)) || !options->host.hands_over)
+        DROP(host.hands_to_oldest), DROP(host.closes_clients);
+    if (!scenario_has_effect(scenario, EFFECT(KILLS) | EFFECT(SHUTS_DOWN)))
+        DROP(host.restart_factor);
+    if (!scenario_has_effect(scenario, EFFECT(REMOVES_MEMBER) | EFFECT(ADDS_MEMBER)))
         DROP(raft.step_down_on_removal), DROP(raft.unchecked_changes), DROP(host.exits),
             DROP(host.exit_ns);
     if (scenario->client_count == 0)
-        DROP(host.refuses), DROP(host.request_ns);
+        DROP(host.refuses), DROP(host.request_ns), DROP(host.takeover_ns);
     if (scenario->node_count > 1)
         return;
     DROP(raft.check_quorum), DROP(raft.sticky), DROP(raft.refuse_until_timeout);
@@ -115,6 +120,7 @@ const char *option_that_differs(const struct node_options *a, const struct node_
         {"candidates_refuse", DIFFERS(raft.candidates_refuse)},
         {"votes_for_own_leader", DIFFERS(raft.votes_for_own_leader)},
         {"separate_heartbeats", DIFFERS(raft.separate_heartbeats)},
+        {"restart_timeout_factor", DIFFERS(host.restart_factor)},
         {"log_store", DIFFERS(host.boltdb)},
         {"hand_over_to", DIFFERS(host.hands_to_oldest)},
         {"stop_refuses_clients", DIFFERS(host.closes_clients)},

@@ -23,4 +23,7 @@ bool refuse_impossible(const struct server *server, const char *key, const char 
 /* When the scenario's preset removes a dead member by default; 0: never. */
 uint64_t preset_dead_after_ns(const struct scenario *scenario);
 
+/* Has an action of the scenario one of these effects? */
+bool scenario_has_effect(const struct scenario *scenario, uint64_t effects);
+
 #endif
