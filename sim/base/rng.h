@@ -26,7 +26,7 @@ enum rng_purpose {
     RNG_PRODUCE = 13,     /* number of the client */
     RNG_CALL = 14,        /* number of the client, enum call_kind */
     RNG_MOVE = 15,        /* explain: which trial, which item of the scenario or client is moved */
-    RNG_STARTUP = 16,     /* node */
+    RNG_STARTUP = 16,     /* node, 1 for its shutdown */
     RNG_CACHE = 17,       /* node, partition */
     RNG_CHANNEL = 18,     /* from << 8 | channel, to */
     RNG_START_ORDER = 19, /* live: node */

@@ -217,6 +217,22 @@ static void add_hosts(cJSON *row, const char *preset)
         cJSON_Delete(lines);
 }
 
+/* "cluster.startup = ..." */
+static void add_times(cJSON *row, const char *preset)
+{
+    const struct preset_times *times = preset_times_of(preset);
+    const char *const values[][2] = {
+        {"step", times->step}, {"startup", times->startup}, {"shutdown", times->shutdown}};
+    struct text lines = {0};
+    for (size_t i = 0; i < countof(values); i++)
+        if (values[i][1])
+            text_add(&lines, "cluster.%s = %s\n", values[i][0], values[i][1]);
+    if (lines.count)
+        add_lines(row, "its_times", text_of(&lines));
+    add(row, "times_measured_on", times->measured);
+    text_close(&lines);
+}
+
 /* "election-timeout: etcd 3.5.33, embed/config.go" */
 static void add_checked(cJSON *row, const char *preset)
 {
@@ -242,6 +258,7 @@ static cJSON *preset_row(size_t index)
     cJSON_AddItemToObject(row, "settings", cJSON_Parse(preset->settings));
     add_lines(row, "its_own_options", preset->names);
     add_hosts(row, preset->name);
+    add_times(row, preset->name);
     add(row, "source", preset->source);
     add_checked(row, preset->name);
     add(row, "measured_against", preset->measured);

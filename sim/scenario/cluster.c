@@ -19,6 +19,9 @@ static bool read_log(struct reader *reader, const cJSON *value, void *member);
 #define PART(key, how, definition, text)                                                           \
     .name = key, .kind = FIELD_SPECIAL, .read = how, .schema = definition, .help = text
 
+static const char *const step_scopes[] = {
+    [STEPS_ALL] = "all", [STEPS_OF_ELECTIONS] = "elections", NULL};
+
 const struct field cluster_fields[] = {
     {PART("nodes", read_all, "nodes_plan", "how many (n1, n2, ...), or their names"),
      .required = true},
@@ -34,11 +37,27 @@ const struct field cluster_fields[] = {
     {.name = "step",
      .kind = FIELD_DISTRIBUTION,
      .offset = offsetof(struct scenario, step_time),
-     .help = "time that each step of a node takes; default: 0s"},
+     .help = "time that each step of a node takes; default: the preset's, or 0s"},
+    {.name = "step_in",
+     .kind = FIELD_CHOICE,
+     .offset = offsetof(struct scenario, step_in),
+     .choices = step_scopes,
+     .help = "which steps take that time; default: all, but elections for a preset's step"},
     {.name = "startup",
      .kind = FIELD_DISTRIBUTION,
      .offset = offsetof(struct scenario, startup),
-     .help = "time that a process takes to start; what reaches it meanwhile waits; default: 0s"},
+     .help = "time that a process takes to start; what reaches it meanwhile waits; default: the "
+             "preset's, or 0s"},
+    {.name = "warm_start",
+     .kind = FIELD_BOOL,
+     .offset = offsetof(struct scenario, warm_start),
+     .help = "at 0s the processes have finished starting; default: false, but true for a preset's "
+             "startup"},
+    {.name = "shutdown",
+     .kind = FIELD_DISTRIBUTION,
+     .offset = offsetof(struct scenario, shutdown),
+     .help = "time that a stopped process takes to exit once it has handed over; default: the "
+             "preset's, or 0s"},
     {PART("raft", read_raft, "raft", "raft options of all nodes; default: preset paper")},
     {PART("overrides", read_overrides, "overrides",
           "{node: raft options, start and backend} for some")},
@@ -301,12 +320,49 @@ static bool read_start(struct reader *reader, const cJSON *value, void *member)
         "\"never\", a duration such as \"2s\", or {\"at\": .., \"term\": .., \"log\": [..]}");
 }
 
+/* ---- how long processes take ---- */
+
+/* Returns whether the preset has supplied it. */
+static bool take_preset_time(struct reader *reader, const cJSON *given, const char *preset_value,
+                             struct distribution *time)
+{
+    if (given || !preset_value)
+        return false;
+    struct json json;
+    struct reader own = {&json, reader->scenario, reader->error};
+    bool bound = json_open(&json, "preset", preset_value, strlen(preset_value), reader->error) &&
+                 bind_distribution(&own, json.root, time);
+    must(bound);
+    json_close(&json);
+    return true;
+}
+
+static void complete_times(struct reader *reader, const cJSON *cluster)
+{
+    struct scenario *scenario = reader->scenario;
+    const struct preset_times *times = preset_times_of(scenario->preset);
+    if (take_preset_time(reader, json_member(cluster, "step"), times->step, &scenario->step_time) &&
+        !json_member(cluster, "step_in"))
+        scenario->step_in = STEPS_OF_ELECTIONS;
+    scenario->startup_of_preset = take_preset_time(reader, json_member(cluster, "startup"),
+                                                   times->startup, &scenario->startup);
+    scenario->warm_start |= scenario->startup_of_preset && !json_member(cluster, "warm_start");
+    take_preset_time(reader, json_member(cluster, "shutdown"), times->shutdown,
+                     &scenario->shutdown);
+    if (scenario->step_in != STEPS_OF_ELECTIONS)
+        return;
+    scenario->election_step = scenario->step_time;
+    scenario->step_time = (struct distribution){0};
+    scenario->has_election_step = distribution_high(&scenario->election_step) > 0;
+}
+
 bool read_cluster(struct reader *reader, const cJSON *value, void *member)
 {
     (void)member;
     struct scenario *scenario = reader->scenario;
     if (!bind_fields(reader, value, cluster_fields, scenario))
         return false;
+    complete_times(reader, value);
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (scenario->nodes[id].backend.lacks >> ABILITY_DISORDER & 1) {
             scenario->needs_tcp = scenario->nodes[id].backend.name;

@@ -26,8 +26,11 @@ struct channel_rule {
     bool of_leader;  /* starts anew in each term, and sends all that waits in one call */
     bool pipelined;  /* keeps its connection for the term; a second call may follow the first */
     bool of_session; /* times out after half a broker's session */
-    uint32_t calls;  /* at one time; 0: no limit */
-    uint32_t queue;  /* messages that may wait; 0: QUEUE_DEFAULT */
+    /* A new connection needs a second round trip before its first request, and the dialer closes
+     * one on which a request stays unanswered for `timeout_ns`. */
+    bool negotiates;
+    uint32_t calls; /* at one time; 0: no limit */
+    uint32_t queue; /* messages that may wait; 0: QUEUE_DEFAULT */
     uint64_t dial_ns, timeout_ns, keepalive_ns;
     uint64_t timeout_bytes; /* a call with a snapshot has `timeout_ns` for each so many; 0: once */
     uint64_t retry_min_ns, retry_max_ns; /* wait after a failure; doubles with each further one */

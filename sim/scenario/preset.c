@@ -37,6 +37,11 @@ static const struct preset_host hosts[] = {
 #include "sim/scenario/systems/systems.def"
 };
 
+static const struct preset_times times[] = {
+#define TIMES(...) {.systems = __VA_ARGS__},
+#include "sim/scenario/systems/systems.def"
+};
+
 /* What decides how long real outages last, but is not simulated. The pages of a run print it.
  * Smaller differences belong in the preset's `approximation`. */
 static const struct gap {
@@ -123,6 +128,15 @@ const struct preset_host *preset_host_next(const char *preset, const struct pres
              !has_own_host_row(preset, row->option)))
             return row;
     return NULL;
+}
+
+const struct preset_times *preset_times_of(const char *preset)
+{
+    static const struct preset_times none = {.systems = ""};
+    for (size_t i = 0; preset && i < countof(times); i++)
+        if (preset_is_of(times[i].systems, preset))
+            return &times[i];
+    return &none;
 }
 
 const char *preset_gap(const char *preset)

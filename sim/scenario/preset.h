@@ -26,6 +26,13 @@ struct preset_host {
     bool not_inherited;         /* the row holds only for the systems that it names */
 };
 
+/* Defaults of a scenario's `cluster`, as JSON; NULL: no time. They are never inherited. */
+struct preset_times {
+    const char *systems;
+    const char *step, *startup, *shutdown;
+    const char *measured; /* on what */
+};
+
 /* A name that moves on to the newest version. */
 struct preset_alias {
     const char *preset, *name;
@@ -37,6 +44,8 @@ size_t preset_alias_count(void);
 const struct preset_alias *preset_alias_at(size_t index);
 /* The preset's host option after `previous`, or the first for NULL; NULL: there are no more. */
 const struct preset_host *preset_host_next(const char *preset, const struct preset_host *previous);
+/* Never NULL; `preset` may be. */
+const struct preset_times *preset_times_of(const char *preset);
 /* A sentence on what the preset leaves out although it decides real outages; NULL: none. */
 const char *preset_gap(const char *preset);
 /* The system's documentation asks for an election timeout of at least so many round trips; 0: it

@@ -321,7 +321,9 @@ static void close_rest(struct scenario *scenario)
     free(scenario->windows);
     distribution_close(&scenario->fsync);
     distribution_close(&scenario->step_time);
+    distribution_close(&scenario->election_step);
     distribution_close(&scenario->startup);
+    distribution_close(&scenario->shutdown);
     expectations_close(&scenario->expect);
     expectations_close(&scenario->sweep_expect);
 }

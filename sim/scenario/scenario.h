@@ -44,6 +44,8 @@ struct zone {
 };
 
 /* What a link is like. Class 0 is the network's own; later ones override it for some links. */
+enum step_scope { STEPS_ALL, STEPS_OF_ELECTIONS };
+
 struct link_class {
     struct distribution latency; /* one way */
     uint64_t loss, duplicate;    /* shares of 2^64 */
@@ -205,8 +207,13 @@ struct scenario {
     struct metadata_layout layout;       /* of its partitions; partition_count 0: no topics */
     const struct elector_rules *elector; /* NULL: no topics */
     struct elector_options elector_options;
-    struct distribution step_time; /* what each step of a node costs; default 0 */
-    struct distribution startup;   /* of a process, until its raft runs; default 0 */
+    struct distribution step_time;     /* what each step of a node costs; default 0 */
+    struct distribution election_step; /* instead of that: what a message of an election costs */
+    struct distribution startup;       /* of a process, until its raft runs; default 0 */
+    struct distribution shutdown;      /* of a process that has handed over, until it is gone */
+    uint32_t step_in;                  /* enum step_scope, as the scenario gives it */
+    bool has_election_step, startup_of_preset;
+    bool warm_start; /* nodes that start at 0 need no `startup` */
     uint32_t client_count;
     struct client_plan *clients;
     bool any_reads;      /* some client reads: the answers of clients are judged */

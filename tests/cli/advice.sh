@@ -156,7 +156,7 @@ holds "no broker is added that survives only because the fault cannot name it" l
 "$program" explain kraft-zone-lost --seeds 3 --set invented_delays=true >"$folder/out"
 holds "the clients' timeout is advised on any network" advised 1 "request.timeout.ms = 5000"
 "$program" explain unclean-election --seeds 3 --format json >"$folder/out"
-holds "no timer is tried against lost data" lacks "timeout="
+holds "no timer of the servers is tried against lost data" eval 'lacks "_timeout=" && lacks "elector.timeout="'
 
 if at_full_speed; then
     holds "advice does not depend on names, order or spelling; on fresh seeds it lowers the harm and adds none" \

@@ -190,7 +190,7 @@ tells "a server that panicked is told from one that crashed" \
 cluster() # name, preset, nodes, timeline ...: clients write, disks take 1 to 4 ms, n1 leads at first
 {
     printf '{"duration": "60s", "network": {"rtt": "2ms"}, "disk": {"blocks": "node", "fsync": {"uniform": ["1ms", "4ms"]}},
- "cluster": {"nodes": %s, "raft": {"preset": "%s"}}, "clients": [{"propose": {"every": "100ms"}}],
+ "cluster": {"nodes": %s, "startup": "0s", "raft": {"preset": "%s"}}, "clients": [{"propose": {"every": "100ms"}}],
  "timeline": [{"at": "1ms", "do": "campaign", "node": "n1"},\n%s]}' "$3" "$2" "$4" >"$folder/$1.json"
 }
 cluster pair etcd-3.5 2 '{"at": "10s", "do": "crash", "node": "n2", "for": "10s"}'

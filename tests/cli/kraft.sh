@@ -35,7 +35,7 @@ passes() { "$program" run "$@" >"$folder/out" 2>"$folder/err"; }
 holds "a resigned leader whose timeout ends as a pre-vote arrives breaks no rule" \
     passes scenarios/random-kraft-4.0.json --seed 18197
 
-passes scenarios/kraft-rolling-restart.json
+passes scenarios/kraft-rolling-restart.json --set cluster.startup=0s
 holds "a rolling restart of brokers that start in no time has a caveat" says_like 'Brokers start in no time'
-passes scenarios/kraft-rolling-restart.json --set cluster.startup=2s
-holds "with a time to start it has none" lacks 'Brokers start in no time'
+passes scenarios/kraft-rolling-restart.json
+holds "with the preset's time to start it has none" lacks 'Brokers start in no time'

@@ -100,6 +100,11 @@ expect "a cut, a pause, SIGTERM and a kill of all break no rule" 0 "$program" li
     --format json --set 'cluster.raft.election_timeout=["400ms", "600ms"]'
 holds "each of them costs an election" json "r['metrics']['leaders.count'] >= 4"
 holds "commands are acknowledged in between" json "r['metrics']['command.acked'] > 0"
+holds "steps, starts and the stop are timed" \
+    json "all(r['live']['times'][key]['count'] > 0 for key in ('step', 'startup', 'shutdown'))"
+mapfile -t measured < <(python3 -c "import json
+for one in json.load(open('$folder/out'))['live']['times']['set']: print('--set=' + one)")
+expect "the simulation takes those times as flags" 0 "$program" run leader-crash "${measured[@]}" --set 'expect={}'
 
 # A planted fault: the file that a node synced is gone when it starts again.
 scenario forgets '"chaos": [{"every": "300ms", "do": "restart", "node": "all"}]'
@@ -113,6 +118,7 @@ holds "the page says what its file lacks" words "its file holds term 0"
 expect "too few runs give no verdict" 6 "$program" live "$folder/failover.json" --runs 2 --out "$folder/chart" \
     --set 'cluster.raft.election_timeout=["400ms", "600ms"]'
 holds "their page fits 80 columns" fits
+holds "it has the time of a start as a flag" words "--set cluster.warm_start=true"
 holds "both curves are in one chart" grep -q "simulated.*built-in core" <(tr -d '\n' <"$folder/chart/failover-live-builtin.svg")
 holds "it counts the runs on both sides" words "2 real runs of the built-in core over TCP and TLS beside 1,000"
 

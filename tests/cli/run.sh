@@ -103,7 +103,8 @@ expect "a node may start later" 0 "$program" run scenarios/add-node.json
 holds "until then the picture says so" sh -c "said() { grep -qF -- \"\$1\" '$folder/out'; }
     said '- not started' && said 'n4    ----------'"
 
-expect "an outage that began with the loss of the quorum" 0 "$program" run scenarios/majority-lost.json
+expect "an outage that began with the loss of the quorum" 0 "$program" run scenarios/majority-lost.json \
+    --set cluster.startup=0s
 holds "tells how long there was none" said "^  *10000.0 without a quorum$"
 expect "a long outage stands beside PASS" 0 "$program" run scenarios/deaf-leader.json
 holds "with its length" says "PASS, with expected harm: no working leader for 101 s of 130 s"

@@ -127,7 +127,7 @@ timeout 2 "$program" sweep "$plan" --seeds 1..10000000 >"$folder/out" 2>"$folder
 holds "a sweep that timeout(1) ends reports the runs that it made" said "^INCOMPLETE"
 holds "and calls none of them a crash" sh -c "! grep -q DIED '$folder/out'"
 expect "a transfer that is aborted in the instant in which it began" 0 "$program" sweep \
-    scenarios/random-faults-etcd.json --seeds 5216..5216 --set 'sweep.expect={}' --format json
+    scenarios/random-faults-etcd.json --seeds 5216..5216 --set cluster.startup=0s --set 'sweep.expect={}' --format json
 holds "interrupts nothing, and is no outage" python3 -c "import json; assert json.load(open('$folder/out'))['outages']['count'] == 8"
 for shard in 0/3 4/3 1 a/b 1/0; do
     expect "shard $shard is none" 2 "$program" sweep "$plan" --shard $shard

@@ -9,7 +9,7 @@ from draw import MS
 from facts import FROM_FOLLOWER, NEVER, Unknown
 
 CLAIMS = []
-TAKES_DOWN = ("crash", "stop", "disk-full", "new-address", "destroy")
+TAKES_DOWN = ("crash", "restart", "wipe", "stop", "disk-full", "new-address", "destroy")
 LEAVES_OFFICE = ("became_follower", "became_precandidate", "became_candidate")  # one step may do two changes
 
 

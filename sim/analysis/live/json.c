@@ -2,6 +2,7 @@
 
 #include "sim/analysis/live/page.h"
 #include "sim/show/json/tree.h"
+#include "sim/show/times.h"
 
 static void add_value(cJSON *object, const char *name, struct figure_value value)
 {
@@ -100,6 +101,7 @@ void live_study_json(const struct live_study *study, FILE *out)
     tree_add_results(object, &study->results);
     tree_add_number(object, "slack_ms", study->slack_ms);
     add_runs(object, study);
+    times_add_json(&study->times, object);
     cJSON *figures = cJSON_AddObjectToObject(object, "figures");
     for (size_t i = 0; i < FIGURES; i++)
         if (live_study_has(study, i))

@@ -4,6 +4,7 @@
 #include <math.h>
 
 #include "sim/show/terminal/page.h"
+#include "sim/show/times.h"
 
 static struct short_text number_text(const struct figure *figure, double number)
 {
@@ -240,4 +241,5 @@ void live_study_page(const struct live_study *study, struct doc *doc)
     results_lines(&study->results, doc);
     add_table(study, doc);
     add_runs(study, doc_paragraph(doc, "", 0));
+    times_print(&study->times, doc);
 }

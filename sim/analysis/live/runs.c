@@ -25,6 +25,7 @@ struct run_summary {
     enum verdict verdict;
     struct lateness lateness;
     bool spoiled;
+    struct process_times times;
     uint32_t unchecked_harms;
     size_t text_size; /* the trouble, or the rule that was broken */
     size_t row_size;
@@ -60,6 +61,7 @@ static void pack(const struct live_study *study, struct live_trial *trial, enum 
         const struct judge *judge = &trial->run->cluster->stream->judge;
         outcome.verdict = trial->run->verdict;
         outcome.lateness = trial->facts->lateness;
+        outcome.times = trial->facts->times;
         outcome.spoiled = trial->facts->spoiled;
         outcome.unchecked_harms = harms_not_checked(trial->run->cluster);
         columns_pack(&study->columns, trial->run, &row);
@@ -163,6 +165,7 @@ static void take_run(struct pool *pool, const struct run_summary *outcome, unsig
         pool->limit -= pool->limit > 1;
     } else {
         packed_results_add(&pool->results, &packed);
+        times_merge(&study->times, &outcome->times);
         figures_unpack(row + outcome->row_size, study->real);
     }
 }

@@ -36,9 +36,10 @@ struct live_study {
     struct results results;   /* of those that are not spoiled */
     uint32_t unchecked_harms; /* that these processes could hide */
     uint32_t most_at_once;
-    struct lateness lateness; /* the worst of those that are not spoiled, or of all if all are */
-    struct text unsafe;       /* "seed 7: RULE: DETAIL", of the first that broke a rule */
-    struct text trouble;      /* why they did not end with LIVE_RAN */
+    struct lateness lateness;   /* the worst of those that are not spoiled, or of all if all are */
+    struct text unsafe;         /* "seed 7: RULE: DETAIL", of the first that broke a rule */
+    struct text trouble;        /* why they did not end with LIVE_RAN */
+    struct process_times times; /* of those that are not spoiled */
     uint64_t simulated_runs;
     struct figure_samples real[FIGURES], simulated[FIGURES];
     /* Set by study_judge. */

@@ -171,6 +171,7 @@ static void broker_start(struct world *world, struct node *node)
     broker->role_term = 0;
     broker->busy_count = broker->decided_count = 0;
     broker->fetches_more = broker->stops = broker->closes = false;
+    broker->leaves_ns = 0;
     broker->deadline_own_ns = UINT64_MAX;
     broker_tell(world, node, (struct elector_input){.kind = ELECTOR_START});
     if (!holds_partitions(world, node))
@@ -223,6 +224,19 @@ static void broker_wipe(struct world *world, uint32_t id)
         replica_reset(broker_replica(&world->state, id, broker->held.items[i]));
 }
 
+/* Kafka lets a broker that led partitions go once the heartbeats of all brokers show that they know
+ * the new leaders. The broker asks again after 50 ms, which is too early, and then after each
+ * heartbeat interval (BrokerLifecycleManager, BrokerHeartbeatManager). */
+static uint64_t leave_wait_ns(struct world *world, const struct node *node)
+{
+    const struct brokers *brokers = world->state.brokers;
+    const struct partition_list *held = &broker_of(world, node->state.id)->held;
+    for (size_t i = 0; brokers->rules == &elector_kraft && i < held->count; i++)
+        if (broker_replica(&world->state, node->state.id, held->items[i])->leads)
+            return 50 * NS_PER_MS + brokers->options.heartbeat_ns;
+    return 0;
+}
+
 static bool broker_leaves(struct world *world, struct node *node)
 {
     struct broker *broker = broker_of(world, node->state.id);
@@ -231,7 +245,9 @@ static bool broker_leaves(struct world *world, struct node *node)
         self->epoch > 0 && !self->fenced && self->incarnation == node->state.incarnation;
     broker->closes = world->state.brokers->rules->liveness != ELECTOR_BY_HEARTBEAT || !takes_part;
     if (broker->closes)
-        return false;
+        return broker->stops && world->state.now_ns < broker->leaves_ns;
+    if (!broker->stops && node->state.backend.fetches)
+        broker->leaves_ns = world->state.now_ns + leave_wait_ns(world, node);
     broker->stops = true;
     broker_timer(world, node, BROKER_BEAT, world->state.now_ns, 0);
     return true;

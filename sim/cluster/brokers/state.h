@@ -146,11 +146,12 @@ struct broker {
     struct data_disk disk;
     uint64_t *decided; /* commands of its elector that Raft has not been given yet, oldest first */
     size_t decided_count, decided_room;
-    uint32_t silenced; /* deeds under way that stop its heartbeats */
-    bool stops;        /* told to stop: its heartbeats ask the controller to fence it */
-    bool closes;       /* the controller has fenced it: it closes its logs and exits */
-    bool clean;        /* its process before this one did so */
-    bool role_leads;   /* what its elector was last told */
+    uint32_t silenced;  /* deeds under way that stop its heartbeats */
+    bool stops;         /* told to stop: its heartbeats ask the controller to fence it */
+    uint64_t leaves_ns; /* it stops, and may not exit before */
+    bool closes;        /* the controller has fenced it: it closes its logs and exits */
+    bool clean;         /* its process before this one did so */
+    bool role_leads;    /* what its elector was last told */
     uint32_t role_leader;
     uint64_t role_term;
 };

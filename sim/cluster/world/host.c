@@ -192,6 +192,8 @@ void host_look(struct world *world, struct event *event)
 static void look_again(struct world *world, const struct node *node)
 {
     uint64_t beat_ns = node->state.options.heartbeat * timer_unit_ns(&node->state.options);
+    if (node->state.backend.fetches) /* Kafka goes on as soon as it may */
+        beat_ns = min_u64(beat_ns, 20 * NS_PER_MS);
     queue_push(&world->queue, world->state.now_ns + beat_ns,
                (struct event){
                    .kind = EVENT_STOP, .node = node->state.id, .number = node->state.incarnation});
@@ -253,7 +255,7 @@ void node_shut_down(struct world *world, uint32_t id)
     }
     node->stops_by_ns = world->state.now_ns + limit_ns;
     if (!node->state.running || !prepares_to_stop(world, node)) {
-        node_take_down(world, id);
+        node_close(world, id);
         return;
     }
     node->stops++;
@@ -270,12 +272,19 @@ void host_stopping(struct world *world, const struct event *event)
         return;
     }
     node->stops--; /* the others become reasons to be down with it */
-    node_take_down(world, node->state.id);
+    node_close(world, node->state.id);
 }
 
 void node_start_up(struct world *world, uint32_t id, const struct option_changes *changes)
 {
     struct node *node = &world->nodes[id];
+    /* A stop that takes time is not called off when the action ends: the process exits first. */
+    if (node->stops > 0 && !node->returns && !world->processes &&
+        (node->state.backend.fetches || distribution_high(&world->state.scenario->shutdown) > 0)) {
+        node->returns = true;
+        node->returns_with = changes;
+        return;
+    }
     if (node->stops > 0) {
         if (--node->stops > 0)
             return;

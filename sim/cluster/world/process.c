@@ -61,6 +61,17 @@ uint64_t node_tick_phase(const struct world *world, const struct node *node)
                           node->state.options.tick_ns - 1);
 }
 
+/* A real process first ticks a whole tick after it has started. That needs starts at different
+ * times, or nodes that restart together would tick together. A scenario without a warm start has
+ * always had drawn phases, and keeps its runs. */
+static bool ticks_from_start(const struct world *world, const struct node *node)
+{
+    const struct scenario *scenario = world->state.scenario;
+    return scenario->warm_start && node->state.incarnation > 0 && node->state.options.tick_ns > 0 &&
+           !scenario->nodes[node->state.id].tick_phase_given &&
+           distribution_high(&scenario->startup) > distribution_min(&scenario->startup);
+}
+
 static void see(struct node *node)
 {
     node->state.term = node->state.view->term;
@@ -82,7 +93,9 @@ static void start(struct world *world, struct node *node)
                                                        : START_FIRST;
     node->state.disk.wiped = false;
     clock_restart(world, node);
-    node->tick_phase_ns = node_tick_phase(world, node);
+    node->tick_phase_ns = ticks_from_start(world, node)
+                              ? clock_own(world, node) % node->state.options.tick_ns
+                              : node_tick_phase(world, node);
     node->state.raft =
         node->state.backend.open(node->state.raft,
                                  &(struct raft_config){
@@ -154,6 +167,13 @@ void node_refuses(struct world *world, uint32_t id, uint32_t dialer)
         node_disconnected(world, dialer, id);
 }
 
+/* Ends one reason to be down. */
+static void let_up_after(struct world *world, const struct node *node, uint64_t ns)
+{
+    queue_push(&world->queue, world->state.now_ns + ns,
+               (struct event){.kind = EVENT_START, .node = node->state.id});
+}
+
 static void stop(struct world *world, struct node *node, enum crash_how how)
 {
     node->state.running = node->state.leaves = node->awaits_start = false;
@@ -186,6 +206,11 @@ static void stop(struct world *world, struct node *node, enum crash_how how)
                                         lies ? CACHE_LOST : CACHE_LOSES_PART);
     if (world->state.calls)
         call_stop(world, node);
+    if (node->returns) {
+        node->returns = false;
+        node_change(world, node->state.id, node->returns_with);
+        let_up_after(world, node, 0);
+    }
 }
 
 /* What came meanwhile happens now, in its order, each as an event of its own. One at a time: the
@@ -211,12 +236,13 @@ static void start_process(struct world *world, struct node *node)
     if (world->processes) { /* its driver says when it has started */
         node->starting = true;
         node->processes++;
+        node->let_up_ns = world->state.now_ns;
         return;
     }
     uint64_t bits =
         chance_draw(rng_key(world->seed, RNG_STARTUP, node->state.id, 0), node->state.incarnation);
     uint64_t takes_ns = distribution_sample(&world->state.scenario->startup, bits);
-    if (takes_ns == 0) {
+    if (takes_ns == 0 || (world->state.now_ns == 0 && world->state.scenario->warm_start)) {
         start(world, node);
         return;
     }
@@ -241,6 +267,20 @@ void node_take_down(struct world *world, uint32_t id)
     if (node->starting)
         lose_inbox(world, node);
     node->starting = false;
+}
+
+/* Kafka and etcd have stopped their Raft and closed their ports by then. They still hold the lock
+ * on their files, which they close and sync. */
+void node_close(struct world *world, uint32_t id)
+{
+    struct node *node = &world->nodes[id];
+    uint64_t bits = chance_draw(rng_key(world->seed, RNG_STARTUP, id, 1), node->state.incarnation);
+    uint64_t takes_ns = distribution_sample(&world->state.scenario->shutdown, bits);
+    if (takes_ns > 0 && node->state.running) {
+        node->downs++;
+        let_up_after(world, node, takes_ns);
+    }
+    node_take_down(world, id);
 }
 
 void node_panic(struct world *world, uint32_t id, enum crash_how how)
@@ -403,6 +443,15 @@ bool node_take_up(struct world *world, struct event *event, struct moment moment
     return true;
 }
 
+/* The senders of requests that waited for the held node may have given up their connections. */
+static void hang_up_unanswered(struct world *world, struct node *node)
+{
+    uint64_t held_ns = clock_own(world, node) - node->held_own_ns;
+    for (size_t i = node->inbox_first; i < node->inbox_count; i++)
+        if (node->inbox[i].kind == EVENT_DELIVER)
+            transport_unanswered(world, &node->inbox[i].packet->label, held_ns);
+}
+
 void node_release(struct world *world, uint32_t id)
 {
     struct node *node = &world->nodes[id];
@@ -411,6 +460,8 @@ void node_release(struct world *world, uint32_t id)
     node_review_held(world, node);
     if (node->state.holds > 0 || !node->state.running)
         return;
+    if (world->route_count > 0)
+        hang_up_unanswered(world, node);
     clock_skip_ticks(world, node, node->held_own_ns);
     if (node->awaits_start)
         node_step(world, node, &(struct raft_input){.kind = RAFT_START});

@@ -118,11 +118,23 @@ static struct socket *socket_new(struct world *world, struct route *route, uint3
     return socket;
 }
 
+/* A round trip with a step at each end. It is spent before the handshake instead of after it, so
+ * the SYN's own way is added. */
+static uint64_t negotiation_ns(const struct scenario *scenario, const struct awake *awake)
+{
+    return round_trip_ns(scenario, awake->nodes[SENDER], awake->nodes[RECEIVER]) * 3 / 2 +
+           2 * distribution_median(scenario->has_election_step ? &scenario->election_step
+                                                               : &scenario->step_time);
+}
+
 static struct socket *dial(struct world *world, struct route *route, uint32_t channel)
 {
     struct socket *socket = socket_new(world, route, channel);
     tcp_dial(tcp_of(socket, socket->connection.dialer), world->state.now_ns);
     tcp_listen(tcp_of(socket, !socket->connection.dialer));
+    if (rule_of(world, channel)->negotiates)
+        socket->connection.ends[SENDER].arrives_ns =
+            world->state.now_ns + negotiation_ns(world->state.scenario, route->awake);
     return socket;
 }
 
@@ -959,6 +971,14 @@ void route_move(struct route *route, enum end_name name)
 {
     for (struct socket *socket = route->awake->sockets; socket; socket = socket->next)
         socket->connection.ends[name].moved = true;
+}
+
+void route_hang_up(struct world *world, struct route *route, uint32_t channel)
+{
+    struct socket *socket = free_socket(world, route->awake, channel);
+    if (socket && socket->opened)
+        discard(world, socket);
+    route_poke(world, route);
 }
 
 void route_reset(struct world *world, struct route *route, enum end_name name, uint64_t kinds)

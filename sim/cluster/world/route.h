@@ -83,4 +83,7 @@ void route_reset(struct world *world, struct route *route, enum end_name name, u
 /* The oldest message of these kinds that has not arrived, or NULL. */
 const struct packet *route_oldest(const struct route *route, uint64_t kinds);
 
+/* The sender closes the channel's connection, which is no failure. */
+void route_hang_up(struct world *world, struct route *route, uint32_t channel);
+
 #endif

@@ -212,6 +212,18 @@ void transport_move(struct world *world, uint32_t id)
     }
 }
 
+void transport_unanswered(struct world *world, const struct raft_message *label, uint64_t ns)
+{
+    const struct connections *connections = &world->state.scenario->connections;
+    uint32_t channel = connections->channel_of[label->kind];
+    const struct channel_rule *rule = &connections->channels[channel];
+    if (!rule->negotiates || ns < rule->timeout_ns || is_reply(world, label))
+        return;
+    struct route *route = route_for(world, label);
+    if (wake(world, route))
+        route_hang_up(world, route, channel);
+}
+
 void transport_reset(struct world *world, uint32_t from, uint32_t to, uint64_t kinds)
 {
     if (wake(world, route_of(world, from, to)))

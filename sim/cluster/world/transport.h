@@ -31,6 +31,8 @@ void transport_start(struct world *world, uint32_t id);
 void transport_stop(struct world *world, uint32_t id);
 /* The node, which is down, leaves its address: its old connections get no more resets. */
 void transport_move(struct world *world, uint32_t id);
+/* The message has waited so long at its receiver: see channel_rule.negotiates. */
+void transport_unanswered(struct world *world, const struct raft_message *label, uint64_t ns);
 /* Resets the connections that carry these kinds of message from one node to the other. */
 void transport_reset(struct world *world, uint32_t from, uint32_t to, uint64_t kinds);
 

@@ -12,6 +12,7 @@
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/node.h"
 #include "sim/cluster/world/plan.h"
+#include "sim/cluster/world/steps.h"
 #include "sim/cluster/world/transport.h"
 #include "sim/cluster/world/until.h"
 
@@ -121,6 +122,8 @@ void world_open(struct world *world, const struct scenario *scenario, uint64_t s
     world->any_snapshots = world->any_takeover = false;
     ledger_clear(&world->ledger);
     stream_open(&world->stream);
+    if (scenario->has_election_step && !world->processes)
+        steps_watch_elections(world);
     net_open(world);
     plan_open(world);
     clients_open(world);

@@ -83,17 +83,20 @@ struct node {
     /* As last seen, so that a change becomes a record. */
     uint64_t commit, configured;
     uint32_t vote, lead, transferee;
-    uint32_t downs;              /* reasons to be down: it starts when the last one ends */
-    bool added;                  /* whoever added it to the cluster has ended the first of them */
-    bool member;                 /* by the latest change that it knows to be committed */
-    bool exited;                 /* it was removed: the first of them, until it is added again */
-    bool panicked;               /* it ended itself: the first of them, until it is taken down */
-    bool led_on;                 /* that panic was a CRASH_LED_ON */
-    bool awaits_start;           /* started while it was held: it has not stepped yet */
-    uint64_t started_ns;         /* the last time */
-    bool starting;               /* its process is there, and its raft does not run yet */
-    uint32_t processes;          /* begun so far, if that takes time */
-    uint32_t stops;              /* reasons to be down as soon as it has handed over */
+    uint32_t downs;      /* reasons to be down: it starts when the last one ends */
+    bool added;          /* whoever added it to the cluster has ended the first of them */
+    bool member;         /* by the latest change that it knows to be committed */
+    bool exited;         /* it was removed: the first of them, until it is added again */
+    bool panicked;       /* it ended itself: the first of them, until it is taken down */
+    bool led_on;         /* that panic was a CRASH_LED_ON */
+    bool awaits_start;   /* started while it was held: it has not stepped yet */
+    uint64_t started_ns; /* the last time */
+    bool starting;       /* its process is there, and its raft does not run yet */
+    uint32_t processes;  /* begun so far, if that takes time */
+    uint32_t stops;      /* reasons to be down as soon as it has handed over */
+    bool returns;        /* one of them has ended, but its process exits first */
+    const struct option_changes *returns_with;
+    uint64_t let_up_ns;          /* when its last reason to be down ended */
     uint64_t stops_by_ns;        /* it stops then in any case */
     uint32_t exits;              /* processes that have ended; counted over TCP */
     uint32_t unpowered;          /* reasons why its machine has no power */
@@ -179,8 +182,9 @@ struct world {
     struct bandwidth bandwidth;
     uint64_t message_ids;
     uint64_t latency_base, loss_base, duplicate_base; /* rng_base of this run */
-    bool costly_steps;                                /* the plan gives each step a time */
-    struct packet *pool[32];                          /* free blocks by size class */
+    uint64_t costly_until_ns; /* with an election_step: when costly_steps ends */
+    bool costly_steps;        /* the plan gives each step a time */
+    struct packet *pool[32];  /* free blocks by size class */
     /* Plan. */
     uint32_t deed_room, active_room;
     uint32_t *item_turns;                 /* chaos: how often each item came up */
@@ -239,6 +243,8 @@ __attribute__((always_inline)) static inline void world_emit(struct world *world
 
 /* Counted: a node is down while anything keeps it down. First reason: a crash. */
 void node_take_down(struct world *world, uint32_t id);
+/* The same after SIGTERM: the next process cannot start before this one has exited. */
+void node_close(struct world *world, uint32_t id);
 /* Its process ends itself, and stays down until somebody restarts it. */
 void node_panic(struct world *world, uint32_t id, enum crash_how how);
 /* It was removed from the cluster, and exits until it is added again. */

@@ -443,6 +443,7 @@ static uint32_t add_builtin_changes(const struct scenario *scenario, struct text
                         "cluster.raft.hand_over_to=longest-log");
     count += add_change(changes, stops && host->closes_clients,
                         "cluster.raft.stop_refuses_clients=false");
+    count += add_change(changes, scenario->startup_of_preset, "cluster.startup=0s");
     count += add_change(changes, host->boltdb, "cluster.raft.log_store=wal");
     count += add_change(changes, host->takeover_ns > 0, "cluster.raft.new_leader_waits=0s");
     return count +
@@ -464,6 +465,8 @@ uint32_t live_changes(const struct live_plan *plan, const struct scenario *scena
                         dead_ns && dead_ns == preset_dead_after_ns(scenario) &&
                             (!scenario->duration_given || scenario->duration_ns > dead_ns),
                         "cluster.raft.remove_dead_after=0s");
+    count += add_change(changes, !scenario->warm_start && distribution_high(&scenario->startup) > 0,
+                        "cluster.warm_start=true");
     for (uint32_t i = 0; i < scenario->client_count; i++) {
         const struct client_plan *client = &scenario->clients[i];
         char change[80];

@@ -2,6 +2,7 @@
 #ifndef SIM_LIVE_DRIVER_FACTS_H
 #define SIM_LIVE_DRIVER_FACTS_H
 
+#include "sim/live/driver/times.h"
 #include "sim/live/servers/system.h"
 
 /* A member that exited although nobody told it to or that refused an operator, or a dial that a
@@ -21,6 +22,7 @@ struct live_facts {
     /* How late a sleeping process was woken, or an action was carried out. */
     struct lateness lateness;
     bool spoiled; /* so late that the times of elections cannot be trusted */
+    struct process_times times;
     struct live_incident *incidents;
     size_t incident_count, incident_room;
     /* The run could not go on; it has no result. */

@@ -17,6 +17,11 @@ void processes_take(struct live *live, const struct lab_event *event);
 /* "n1", "client 2" */
 struct short_text process_name(const struct live *live, uint32_t host);
 
+/* ---- measure.c ---- */
+
+/* Fills facts.times from the records of the run. */
+void measure_times(struct live *live);
+
 /* ---- links.c ---- */
 
 /* Gives all links the delays and faults that the world has for them. */

@@ -66,7 +66,8 @@ static void launch(struct live *live, uint32_t host)
     struct process *process = &live->processes[host];
     uint32_t nodes = live->world->state.node_count;
     text_clear(&process->line);
-    *process = (struct process){.phase = PROCESS_STARTS, .line = process->line};
+    *process =
+        (struct process){.phase = PROCESS_STARTS, .launched_ns = wall_ns(), .line = process->line};
     if (is_node(live, host) ? launch_node(live, &live->world->nodes[host])
                             : live->plan.server->system->start_client(
                                   &live->deployment, host - nodes, &live->facts.failure))
@@ -96,6 +97,7 @@ static void signal_node(struct live *live, uint32_t id)
     const struct node *node = &live->world->nodes[id];
     if (node->stops > 0 && !process->terminated) {
         process->terminated = true;
+        process->closes_ns = live->world->state.now_ns;
         lab_signal(live->lab, id, SIGTERM);
     }
     if (process->stopped != (node->state.holds > 0)) {

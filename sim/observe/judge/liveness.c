@@ -253,6 +253,7 @@ static struct timing measure(const struct cluster_state *cluster, const struct r
     timing.trip_ns = 2 * longest_latency_ns(cluster, core) +
                      distribution_high(&cluster->scenario->fsync) +
                      2 * distribution_high(&cluster->scenario->step_time) +
+                     2 * distribution_high(&cluster->scenario->election_step) +
                      queueing_ns(cluster, core) + cluster->snapshot_sync_ns;
     return timing;
 }

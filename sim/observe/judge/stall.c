@@ -24,7 +24,8 @@ static uint64_t commit_wait_ns(const struct scenario *scenario,
     uint64_t latency_ns = 0;
     for (uint32_t i = 0; i < scenario->class_count; i++)
         latency_ns = max_u64(latency_ns, quantile(&scenario->classes[i].latency));
-    uint64_t half_ns = latency_ns + quantile(&scenario->fsync) + quantile(&scenario->step_time);
+    uint64_t half_ns = latency_ns + quantile(&scenario->fsync) + quantile(&scenario->step_time) +
+                       quantile(&scenario->election_step);
     return 4 * min_u64(half_ns, NS_MAX / 8);
 }
 

@@ -1,5 +1,6 @@
 #include "sim/live/driver/facts.h"
 #include "sim/show/json/tree.h"
+#include "sim/show/times.h"
 
 cJSON *tree_of_server(const struct server *server)
 {
@@ -45,6 +46,7 @@ void tree_add_live(cJSON *object, const struct run *run, const struct live_facts
     tree_add_ms(live, "late_p99_ms", facts->lateness.p99_ns);
     tree_add_ms(live, "late_max_ms", facts->lateness.max_ns);
     cJSON_AddBoolToObject(live, "spoiled", facts->spoiled);
+    times_add_json(&facts->times, live);
     cJSON *list = cJSON_AddArrayToObject(live, "rules_not_checked");
     for (size_t i = 0; i < invariant_count(); i++)
         if (invariant_judges(invariant_at(i), run->scenario) &&

@@ -5,6 +5,7 @@
 #include "sim/live/driver/facts.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/terminal/page.h"
+#include "sim/show/times.h"
 
 static struct short_text about(uint64_t ns)
 {
@@ -136,6 +137,7 @@ void page_live_foot(const struct page *page)
 {
     const struct report *report = page->report;
     doc_print(page->doc, "\n");
+    times_print(&report->live->times, page->doc);
     struct text *text = doc_paragraph(page->doc, "", 0);
     text_add(text, "seed %" PRIu64 "; no two live runs are alike, and ", report->run->seed);
     lateness_words(&report->live->lateness, text);

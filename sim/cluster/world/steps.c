@@ -1,0 +1,34 @@
+#include "sim/cluster/world/steps.h"
+
+#define OF_ELECTIONS                                                                               \
+    (RAFT_MSG_BIT(PREVOTE) | RAFT_MSG_BIT(PREVOTE_REPLY) | RAFT_MSG_BIT(VOTE) |                    \
+     RAFT_MSG_BIT(VOTE_REPLY) | RAFT_MSG_BIT(TIMEOUT_NOW) | RAFT_MSG_BIT(BEGIN_EPOCH) |            \
+     RAFT_MSG_BIT(END_EPOCH))
+
+/* Steps are looked at for one election timeout from here on, so the rest of a run pays nothing. */
+static void observe_election(void *state, const struct cluster_state *cluster,
+                             const struct record *record)
+{
+    struct world *world = state;
+    (void)record;
+    world->costly_steps = true;
+    world->costly_until_ns = add_ns(cluster->now_ns, cluster->shortest_timeout_ns);
+}
+
+void steps_watch_elections(struct world *world)
+{
+    world->costly_until_ns = 0;
+    cluster_subscribe(&world->state, KINDS(RECORD_CAMPAIGN, RECORD_TRANSFERRING),
+                      (struct subscription){.observe = observe_election, .state = world});
+}
+
+uint64_t step_cost_ns(struct world *world, const struct event *event, uint64_t bits)
+{
+    const struct scenario *scenario = world->state.scenario;
+    if (!scenario->has_election_step)
+        return distribution_sample(&scenario->step_time, bits);
+    world->costly_steps = world->state.now_ns < world->costly_until_ns;
+    if (event->kind != EVENT_DELIVER || !(OF_ELECTIONS >> event->packet->label.kind & 1))
+        return 0;
+    return distribution_sample(&scenario->election_step, bits);
+}

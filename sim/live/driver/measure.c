@@ -1,0 +1,102 @@
+/* Measures how long real processes take to step, start and stop. */
+#include <stdlib.h>
+
+#include "sim/base/stopwatch.h"
+#include "sim/cluster/faults.h"
+#include "sim/cluster/world/net.h"
+#include "sim/live/driver/parts.h"
+
+/* A delay that varies by more would hide the time of a step. */
+#define JITTER_MAX_NS (2 * NS_PER_MS)
+
+/* ---- steps ---- */
+
+static bool is_steady(const struct world *world, uint32_t from, uint32_t to)
+{
+    const struct scenario *scenario = world->state.scenario;
+    const struct distribution *latency =
+        &scenario->classes[scenario->link_classes[from * (scenario->node_count + 1) + to]].latency;
+    return net_is_clean(world, from, to) &&
+           distribution_high(latency) - distribution_min(latency) <= JITTER_MAX_NS;
+}
+
+/* Has any fault that could have held up a vote been in effect since `from_ns`? A node that is down
+ * or paused throughout just does not vote. */
+static bool was_disturbed(const struct cluster_state *cluster, uint64_t from_ns)
+{
+    for (uint32_t i = 0; i < cluster->deed_count; i++) {
+        const struct deed *deed = &cluster->deeds[i];
+        uint64_t end_ns = fault_end_ns(deed);
+        bool silences = action_does(deed->action, EFFECTS_ENDING_PROCESS | EFFECT(PAUSES));
+        bool throughout = deed->began_ns <= from_ns && end_ns > cluster->now_ns;
+        if (end_ns >= from_ns && !(silences && throughout))
+            return true;
+    }
+    return false;
+}
+
+/* The round of votes that a leader has just won is a round trip and two steps: the voter's and its
+ * own. Syncs would be counted too, so rounds that waited for a disk give no sample. */
+static void time_votes(struct live *live, uint32_t id, uint64_t from_ns)
+{
+    const struct cluster_state *cluster = &live->world->state;
+    if (!from_ns || live->plan.data || distribution_high(&cluster->scenario->fsync) > 0 ||
+        was_disturbed(cluster, from_ns))
+        return;
+    uint64_t trips_ns[LAB_HOSTS_MAX];
+    uint32_t count = 0, needed = raft_set_count(&cluster->members.voters) / 2;
+    for (uint32_t peer = 0; (peer = raft_set_next(&cluster->members.voters, peer));) {
+        if (peer == id || !node_runs(cluster, peer))
+            continue;
+        if (!is_steady(live->world, id, peer) || !is_steady(live->world, peer, id))
+            return;
+        trips_ns[count++] = round_trip_ns(cluster->scenario, id, peer);
+    }
+    if (needed == 0 || count < needed)
+        return;
+    qsort(trips_ns, count, sizeof *trips_ns, compare_numbers);
+    uint64_t round_ns = cluster->now_ns - from_ns;
+    times_add(&live->facts.times, TIME_STEP,
+              (round_ns - min_u64(round_ns, trips_ns[needed - 1])) / 2);
+}
+
+/* ---- starts and stops ---- */
+
+static void time_start(struct live *live, uint32_t id)
+{
+    const struct node *node = &live->world->nodes[id];
+    if (node->state.incarnation > 1)
+        times_add(&live->facts.times, TIME_RESTART, live->world->state.now_ns - node->let_up_ns);
+    else
+        times_add(&live->facts.times, TIME_FIRST_START,
+                  wall_ns() - live->processes[id].launched_ns);
+}
+
+/* The simulation has rules of its own for how long a hand-over takes. It is over when the broker is
+ * fenced, and the node that led knows the next leader. */
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    struct live *live = state;
+    uint32_t id = record->kind == RECORD_BROKER_FENCED ? record->peer : record->node;
+    struct process *process = &live->processes[id];
+    if (record->kind == RECORD_BECAME_CANDIDATE) {
+        process->campaigned_ns = cluster->now_ns;
+    } else if (record->kind == RECORD_BECAME_LEADER) {
+        time_votes(live, id, process->campaigned_ns);
+    } else if (record->kind == RECORD_STARTED) {
+        time_start(live, id);
+    } else if (record->kind == RECORD_CRASHED) {
+        if (process->terminated && !process->killed && !process->stopped)
+            times_add(&live->facts.times, TIME_SHUTDOWN, cluster->now_ns - process->closes_ns);
+    } else {
+        process->closes_ns = cluster->now_ns;
+    }
+}
+
+void measure_times(struct live *live)
+{
+    cluster_subscribe(&live->world->state,
+                      KINDS(RECORD_BECAME_CANDIDATE, RECORD_BECAME_LEADER, RECORD_STARTED,
+                            RECORD_CRASHED, RECORD_BROKER_FENCED, RECORD_FOLLOWS),
+                      (struct subscription){.observe = observe, .state = live});
+}

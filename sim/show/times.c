@@ -1,0 +1,98 @@
+#include "sim/show/times.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/quantity.h"
+
+/* Fewer samples say nothing of the spread. */
+enum { SAMPLES_OF_SPREAD = 5 };
+/* Shorter times are below what the lines of a log can show. */
+#define LEAST_NS (10 * NS_PER_US)
+
+struct key {
+    const char *name, *words;
+    const char *beside; /* the setting that gives it the meaning with which it was measured */
+    enum process_time time, fallback;
+};
+
+static const struct key keys[] = {
+    {"step", "step of an election", "cluster.step_in=elections", TIME_STEP, TIME_STEP},
+    {"startup", "start", "cluster.warm_start=true", TIME_RESTART, TIME_FIRST_START},
+    {"shutdown", "exit after SIGTERM", NULL, TIME_SHUTDOWN, TIME_SHUTDOWN},
+};
+
+struct estimate {
+    uint32_t count;
+    uint64_t median_ns;
+    char setting[80]; /* "cluster.step=..." */
+};
+
+/* A lognormal distribution with the samples' median and quartiles, which one stall of the machine
+ * does not move. */
+static struct estimate estimate_of(const struct process_times *times, const struct key *key)
+{
+    const double quartiles_apart = 1.349, sigma_max = 1; /* in standard deviations */
+    struct time_samples samples = times->of[times->of[key->time].count ? key->time : key->fallback];
+    struct estimate estimate = {.count = samples.count};
+    if (samples.count == 0)
+        return estimate;
+    qsort(samples.ns, samples.count, sizeof *samples.ns, compare_numbers);
+    uint32_t last = samples.count - 1;
+    uint64_t median_ns = (samples.ns[last / 2] + samples.ns[samples.count / 2]) / 2;
+    estimate.median_ns = median_ns < LEAST_NS ? 0 : round_near(median_ns, 2);
+    double low = (double)max_u64(samples.ns[last / 4], LEAST_NS);
+    double high = (double)max_u64(samples.ns[last - last / 4], LEAST_NS);
+    double sigma = fmin(log(high / low) / quartiles_apart, sigma_max);
+    struct short_text median = duration_write(estimate.median_ns);
+    if (samples.count < SAMPLES_OF_SPREAD || !estimate.median_ns || sigma < 0.01)
+        snprintf(estimate.setting, sizeof estimate.setting, "cluster.%s=%.16s", key->name,
+                 median.text);
+    else
+        snprintf(estimate.setting, sizeof estimate.setting,
+                 "cluster.%s={\"lognormal\":[\"%.12s\",%.2f]}", key->name, median.text, sigma);
+    return estimate;
+}
+
+void times_print(const struct process_times *times, struct doc *doc)
+{
+    struct text words = {0}, flags = {0};
+    for (const struct key *key = keys; key < keys + countof(keys); key++) {
+        struct estimate estimate = estimate_of(times, key);
+        if (estimate.count == 0)
+            continue;
+        text_add(&words, "%s%s %s (n = %u)", words.count ? ", " : "", key->words,
+                 short_duration(estimate.median_ns).text, estimate.count);
+        text_add(&flags, "%s--set ", flags.count ? " " : "");
+        text_shell(&flags, estimate.setting);
+        if (key->beside)
+            text_add(&flags, " --set %s", key->beside);
+    }
+    if (words.count) {
+        text_add(doc_paragraph(doc, "", 0), "Median times of the processes on this machine: %s.",
+                 text_of(&words));
+        text_add(doc_command(doc, "as flags", 11), "%s", text_of(&flags));
+    }
+    text_close(&words);
+    text_close(&flags);
+}
+
+void times_add_json(const struct process_times *times, cJSON *object)
+{
+    cJSON *all = cJSON_AddObjectToObject(object, "times"), *set = cJSON_CreateArray();
+    for (const struct key *key = keys; key < keys + countof(keys); key++) {
+        struct estimate estimate = estimate_of(times, key);
+        if (estimate.count == 0) {
+            cJSON_AddNullToObject(all, key->name);
+            continue;
+        }
+        cJSON *one = cJSON_AddObjectToObject(all, key->name);
+        cJSON_AddNumberToObject(one, "count", estimate.count);
+        cJSON_AddNumberToObject(one, "p50_ms", (double)estimate.median_ns / (double)NS_PER_MS);
+        cJSON_AddItemToArray(set, cJSON_CreateString(estimate.setting));
+        if (key->beside)
+            cJSON_AddItemToArray(set, cJSON_CreateString(key->beside));
+    }
+    cJSON_AddItemToObject(all, "set", set);
+}

@@ -1,0 +1,47 @@
+# Processes take time to step, start and stop, by the scenario or by its preset.
+. tests/cli/lib/claims.sh
+
+plan bare '{"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "kraft-4.3"}},
+"network": {"latency": "1ms"}}'
+trace() { "$program" run "${scenario:-$folder/bare.json}" --format trace "$@" >"$folder/out" 2>"$folder/err"; }
+# The condition may use at(record, node): the times of those records in seconds.
+timed() # name, condition, flags ...
+{
+    trace "${@:3}"
+    holds "$1" python3 -c "import json
+records = [json.loads(line) for line in open('$folder/out')]
+def at(kind, node=None):
+    return [r['at_ns'] / 1e9 for r in records if r.get('record') == kind and node in (None, r.get('node'))]
+assert $2"
+}
+act() { printf 'timeline=[{"at": "10s", "do": "%s", "node": "%s", "for": "%s"}]' "$@"; }
+
+timed "a preset's start-up delays a restart, but not time 0" \
+    "at('started', 'n1')[0] == 0 and 12 < at('started', 'n1')[1] < 13" --set "$(act crash n1 1s)"
+timed "the scenario overrides it" "at('started', 'n1') == [0, 11]" --set "$(act crash n1 1s)" --set cluster.startup=0s
+timed "the scenario's own start-up delays the first start too" "at('started') == [2, 2, 2]" --set cluster.startup=2s
+timed "unless the start is warm" "at('started') == [0, 0, 0]" --set cluster.startup=2s --set cluster.warm_start=true
+timed "a preset without times starts at once" "at('started', 'n1') == [0, 11]" --set "$(act crash n1 1s)" \
+    --set cluster.raft.preset=paper
+
+stops=(--set cluster.startup=0s --set cluster.shutdown=3s)
+timed "the next process waits until the stopped one has exited" "at('crashed') == [10] and at('started')[3] == 13" \
+    --set "$(act stop follower 1s)" "${stops[@]}"
+timed "a longer stop hides that time" "at('started')[3] == 15" --set "$(act stop follower 5s)" "${stops[@]}"
+timed "a killed process needs no time to exit" "at('started')[3] == 11" --set "$(act crash follower 1s)" "${stops[@]}"
+timed "a stop that ends during the hand-over still restarts the leader" \
+    "len(at('crashed')) == 1 and abs(at('started')[3] - at('crashed')[0] - 3) < 1e-6" \
+    --set "$(act stop leader 1ms)" "${stops[@]}"
+scenario=live-kafka timed "a broker that leads partitions waits a heartbeat interval before it exits" \
+    "12 < at('crashed')[0] < 12.2" --set "$(act stop follower 1s)"
+
+steps=(--set cluster.step=50ms --set cluster.step_in=elections)
+timed "a round of votes takes a round trip and two steps" \
+    "0.1019 < at('became_leader')[0] - at('became_candidate')[-1] < 0.2021" "${steps[@]}"
+metric() { "$program" run live-kafka --set 'timeline=[]' --format json "${@:2}" |
+    python3 -c "import json, sys; m = json.load(sys.stdin)['metrics']; assert $1, m"; }
+holds "steps of elections do not slow a producer" metric "m['produce.stall_ms'] < 100" "${steps[@]}"
+
+# Real Kafka 4.3 splits about one vote in ten here; without the dial it would be seven.
+expect "a controller that must dial the former leader again seldom splits the vote" 0 "$program" sweep live-pauses \
+    --runs 20 --set cluster.raft.preset=kraft-4.3 --set 'sweep={"expect": {"failover.split_votes.mean": "< 0.3"}}'
