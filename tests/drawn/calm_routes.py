@@ -30,8 +30,8 @@ def fault(draw: random.Random, at_ms: int, scale: int) -> Json:
     def time(low_ms: int, high_ms: int) -> str:
         return f"{draw.randint(low_ms, high_ms) * scale}ms"
     node = draw.choice(["leader", "leader", "follower"])
-    links = {"from": node, "to": "others", "both": draw.random() < 0.7}
-    flap = {"do": "flap", **links, "down": time(100, 800), "up": time(300, 900), "for": time(3000, 4000)}
+    links: Json = {"from": node, "to": "others", "both": draw.random() < 0.7}
+    flap: Json = {"do": "flap", **links, "down": time(100, 800), "up": time(300, 900), "for": time(3000, 4000)}
     faults: list[Json] = [
         flap, flap, flap,
         {"do": "isolate", "node": node, "for": time(200, 1500)},
@@ -53,8 +53,8 @@ def scenario(seed: int) -> Json:
     draw = random.Random(seed)
     preset = PRESETS[seed % len(PRESETS)]
     scale = {"vault": 4, "kraft-4.3": 2}.get(preset, 1)
-    load = {"every": f"{draw.choice([40, 100, 400]) * scale}ms", "from": f"{3 * scale}s"}
-    place = {"at": "n1"} if draw.random() < 0.3 else {}
+    load: Json = {"every": f"{draw.choice([40, 100, 400]) * scale}ms", "from": f"{3 * scale}s"}
+    place: Json = {"at": "n1"} if draw.random() < 0.3 else {}
     clients = draw.choice([[], [{"propose": load}], [{"propose": load, "timeout": "1s", **place}],
                            [{"propose": load, "timeout": "3s", **place}, {"read": load, "timeout": "1s"}]])
     brokers: Json = {}

@@ -303,7 +303,8 @@ static bool is_dropped(struct world *world, const struct raft_message *label, ui
 __attribute__((noinline)) static void
 send_over_tcp(struct world *world, const struct raft_message *label, const void *body)
 {
-    if (label->kind == RAFT_MSG_HEARTBEAT && transport_has_heartbeat(world, label))
+    if (world->state.scenario->connections.beating && label->kind == RAFT_MSG_HEARTBEAT &&
+        transport_has_heartbeat(world, label))
         return;
     uint64_t number = count_sent(world, link_of(world, label), label->kind);
     emit_message(world, RECORD_SENT, label, ++world->message_ids);

@@ -10,7 +10,7 @@
 /* Of what is no message: the request for a stream, a keep-alive, an empty answer. */
 enum { NOTICE_BYTES = 40 };
 
-/* A route stays awake so long after a retransmission: only simulated packets let a window grow. */
+/* A route stays awake so long after a loss that left a small window: only packets make it grow. */
 #define REGROW_NS NS_PER_S
 
 /* A connection, and what the program uses it for. */
@@ -48,6 +48,7 @@ struct awake {
     struct socket *sockets;           /* the last used first */
     struct socket *handling;          /* the receiver is handling a request of this one now */
     uint64_t timer_ns;                /* of the EVENT_ROUTE that counts; NS_MAX: none */
+    uint64_t uptime_ns[2];            /* of the machines at time 0 */
     uint64_t calmed_ns;               /* when the route last became calm */
     struct channel channels[CHANNELS_MAX];
 };
@@ -108,8 +109,7 @@ static struct socket *socket_new(struct world *world, struct route *route, uint3
     socket->connection.dialer = dialer_of(world, channel);
     for (enum end_name name = SENDER; name <= RECEIVER; name++) {
         socket->connection.ends[name].node = awake->nodes[name];
-        tcp_of(socket, name)->uptime_ns =
-            rng_key(world->seed, RNG_UPTIME, awake->nodes[name], 0) >> 16;
+        tcp_of(socket, name)->uptime_ns = awake->uptime_ns[name];
     }
     socket->channel = channel;
     socket->since_ns = world->state.now_ns;
@@ -603,17 +603,25 @@ static void resume_beats(struct world *world, struct route *route, uint32_t inde
         channel->beat_ns = beat_after(world, route, index, channel->beat_ns + rtt_ns);
 }
 
+static struct awake *awake_new(const struct world *world, const struct route *route)
+{
+    struct awake *awake = allocate(1, sizeof *awake);
+    awake->client = client_of(world, route);
+    awake->nodes[SENDER] = awake->client ? RAFT_NONE : route->number / world->state.stride;
+    awake->nodes[RECEIVER] = route->number % world->state.stride;
+    for (enum end_name name = SENDER; name <= RECEIVER; name++)
+        awake->uptime_ns[name] = rng_key(world->seed, RNG_UPTIME, awake->nodes[name], 0) >> 16;
+    return awake;
+}
+
 void route_wake(struct world *world, struct route *route)
 {
     if (route->awake)
         return;
     route->number = (uint32_t)(route - world->routes);
-    struct awake *awake = route->awake = route->asleep ? route->asleep : allocate(1, sizeof *awake);
+    struct awake *awake = route->awake = route->asleep ? route->asleep : awake_new(world, route);
     route->asleep = NULL;
     route->calm = route->calling = false;
-    awake->client = client_of(world, route);
-    awake->nodes[SENDER] = awake->client ? RAFT_NONE : route->number / world->state.stride;
-    awake->nodes[RECEIVER] = route->number % world->state.stride;
     awake->timer_ns = NS_MAX;
     uint64_t rtt_ns =
         round_trip_ns(world->state.scenario, awake->nodes[SENDER], awake->nodes[RECEIVER]);
@@ -686,7 +694,8 @@ static bool is_idle(const struct world *world, struct socket *socket, enum end_n
 {
     const struct tcp *tcp = tcp_of(socket, name);
     return tcp->state == TCP_OPEN && tcp->timeouts == 0 && !tcp_is_recovering(tcp) &&
-           (!tcp->resent_ns || world->state.now_ns >= tcp->resent_ns + REGROW_NS) &&
+           (tcp->window > TCP_WINDOW_FIRST / 2 ||
+            world->state.now_ns >= tcp->resent_ns + REGROW_NS) &&
            tcp->written == tcp_of(socket, !name)->received;
 }
 
