@@ -671,6 +671,7 @@ void route_review(struct world *world, struct route *route)
         route_wake(world, route);
     } else if (!route->calm) {
         route->calm = true;
+        memset(route->traffic, 0, sizeof route->traffic);
         if (!client_of(world, route))
             route->open = route->assumed = world->state.scenario->connections.kept_open;
     }

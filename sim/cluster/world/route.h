@@ -19,15 +19,16 @@ struct traffic {
 /* Carries the requests of one node or client to one node, and their replies. {0} is unused. */
 struct route {
     bool calm;
-    bool calling;    /* while calm: a call has not been answered */
-    uint8_t open;    /* while calm: channels that have an idle connection, a bit each; */
-    uint8_t assumed; /* those of them whose socket is made only when the route wakes */
-    uint32_t number; /* its position in world->routes */
-    uint32_t dials;  /* connections made so far */
-    struct traffic traffic[CHANNELS_MAX][2]; /* while calm: by channel and end */
+    bool calling;           /* while calm: a call has not been answered */
+    uint8_t open;           /* while calm: channels that have an idle connection, a bit each; */
+    uint8_t assumed;        /* those of them whose socket is made only when the route wakes */
+    uint32_t number;        /* its position in world->routes */
+    uint32_t dials;         /* connections made so far */
     uint64_t arrives_ns[2]; /* while calm: the last message of a client, and to it */
     struct awake *awake;    /* NULL: calm or unused */
     struct awake *asleep;   /* while calm: what it had when it was last awake, or NULL */
+    /* While calm: by channel and end. The last member, for it is cleared only when needed. */
+    struct traffic traffic[CHANNELS_MAX][2];
 };
 
 /* Rows of world->routes: nodes by their ids, then clients. */

@@ -1,5 +1,6 @@
 #include "sim/cluster/world/transport.h"
 
+#include <stddef.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -34,7 +35,8 @@ void transport_open(struct world *world)
         (size_t)(world->state.stride + world->state.scenario->client_count) * world->state.stride;
     world->routes =
         make_room(world->routes, &world->route_room, world->route_count, sizeof *world->routes);
-    memset(world->routes, 0, world->route_count * sizeof *world->routes);
+    for (size_t i = 0; i < world->route_count; i++)
+        memset(&world->routes[i], 0, offsetof(struct route, traffic));
     cluster_subscribe(&world->state, KINDS(RECORD_ACTION_BEGIN, RECORD_LINKS),
                       (struct subscription){.observe = wake_disturbed, .state = world});
 }
