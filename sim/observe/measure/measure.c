@@ -159,6 +159,7 @@ void measures_open(struct measures *measures, const struct cluster_state *cluste
     cluster_subscribe(
         cluster, episodes_kinds,
         (struct subscription){.observe = episodes_observe, .state = &measures->episodes});
+#pragma GCC unroll 32
     for (size_t i = 0; i < family_count(); i++) {
         const struct family *family = family_at(i);
         if (!family_takes_part(family, measures))
@@ -178,6 +179,7 @@ void measures_finish(struct measures *measures, const struct cluster_state *clus
     must(measures->cluster == cluster);
     measures->end_ns = cluster->now_ns;
     measures_edge(measures);
+#pragma GCC unroll 32
     for (size_t i = 0; i < family_count(); i++)
         if (family_at(i)->finish && family_takes_part(family_at(i), measures))
             family_at(i)->finish(measures->states[i], cluster);
@@ -211,10 +213,12 @@ uint32_t measures_terms(const struct measures *measures, const struct term_begun
 
 const void *measures_state(const struct measures *measures, const struct family *family)
 {
-    size_t which = 0;
-    while (family_at(which) != family)
-        which++;
-    return measures->states[which];
+    /* Unrolled, the search folds to a constant in each caller. */
+#pragma GCC unroll 32
+    for (size_t i = 0; i < family_count(); i++)
+        if (family_at(i) == family)
+            return measures->states[i];
+    must(false);
 }
 
 uint32_t measures_partitions(const struct measures *measures,

@@ -1,5 +1,4 @@
 #include "sim/cluster/faults.h"
-#include "sim/cluster/sets.h"
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/measure/partition_log.h"
@@ -24,13 +23,16 @@ static struct raft_set gone_for_good(const struct cluster_state *cluster)
     return gone;
 }
 
-static struct raft_set without_disks(const struct cluster_state *cluster)
+/* Adds the nodes that have lost their disks. Returns how many they are. */
+static uint32_t add_erased(const struct cluster_state *cluster, struct raft_set *gone)
 {
-    struct raft_set nodes = {{0}};
+    uint32_t count = 0;
     for (uint32_t id = 1; id <= cluster->node_count; id++)
-        if (has_lost_disk(cluster, id))
-            raft_set_add(&nodes, id);
-    return nodes;
+        if (has_lost_disk(cluster, id)) {
+            raft_set_add(gone, id);
+            count++;
+        }
+    return count;
 }
 
 /* Up to where the node's log is the committed one. */
@@ -68,16 +70,16 @@ struct data {
 static struct data data_of(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
-    struct raft_set gone = gone_for_good(cluster), erased = without_disks(cluster);
-    set_join(&gone, &erased);
+    struct raft_set gone = gone_for_good(cluster);
+    uint32_t erased = add_erased(cluster, &gone);
     bool any_gone = raft_set_next(&gone, 0) != 0;
     struct data data = {.entries = any_gone ? stranded_entries(cluster, &gone) : 0,
-                        .erased = any_gone && raft_set_count(&gone) == raft_set_count(&erased)};
+                        .erased = erased && raft_set_count(&gone) == erased};
     if (!cluster->brokers || !cluster_knows(cluster, KNOWS_REPLICAS))
         return data;
     const struct partition_logs *logs = measures_state(view->measures, &family_produce);
     data.lost = logs->tally.now[COUNT_LOST];
-    for (uint32_t id = 0; (id = raft_set_next(&erased, id));)
+    for (uint32_t id = 0; erased && (id = raft_set_next(&gone, id));)
         if (cluster->nodes[id]->running) /* its replicas are as the promises know them */
             raft_set_remove(&gone, id);
     data.stranded = raft_set_next(&gone, 0) ? partition_logs_stranded(logs, cluster, &gone) : 0;
