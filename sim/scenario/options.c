@@ -85,10 +85,13 @@ static void set_fault(struct host_options *host, enum host_fault fault, bool on)
 HOST_FAULTS(X)
 #undef X
 
+/* The option stands for an old hashicorp/raft, and a Vault of that age has no longer first timeout.
+ */
 static void apply_peer_backoff(struct node_options *options, const struct option_change *change)
 {
     options->host.retry_min_ns = change->bits;
     options->host.retry_max_ns = change->high;
+    options->host.restart_factor = 0;
 }
 
 static void apply_rejoin(struct node_options *options, const struct option_change *change)
@@ -305,15 +308,15 @@ static const struct option options_table[] = {
            "after a start, E - 2 ticks are skipped once two peers are connected, and E - 1 by a "
            "single member (etcd)",
            .exercise = &restarting),
-    LIMIT("restart_timeout_factor", 3, MEMBER(host.restart_factor),
-          "the first election timeout after a restart is the shorter of two draws, times this "
-          "(Vault: 3); default: as any other",
-          .exercise = &restarting),
     VALUE("peer_backoff", FIELD_RANGE, WAY_ANY, APPLY(apply_peer_backoff),
           "[min, max]: how long a leader waits before it contacts a peer again that it could not "
           "reach, twice as long each time (hashicorp/raft before 1.3.10); default: as its "
           "connections do, or not at all",
           .exercise = &rejoining),
+    LIMIT("restart_timeout_factor", 3, MEMBER(host.restart_factor),
+          "the first election timeout after a restart is the shorter of two draws, times this "
+          "(Vault: 3); default, and beside peer_backoff: as any other",
+          .exercise = &restarting),
     SWITCH("restore_blocks", MEMBER(host.restore_blocks),
            "a follower acknowledges a snapshot only when it has restored it, so it gets no entries "
            "meanwhile (hashicorp/raft)",

@@ -36,7 +36,7 @@ holds "links that are down half of the time depose etcd's leader as often as a r
 # ---- peer_backoff, in an old Vault: no pre-vote, and no longer timeout after a restart ----
 
 plan returns '{"duration": "80s",
-  "cluster": {"nodes": 3, "raft": {"preset": "vault", "pre_vote": false, "restart_timeout_factor": 1}},
+  "cluster": {"nodes": 3, "raft": {"preset": "vault", "pre_vote": false}},
   "network": {"transport": "tcp", "latency": "1ms"}, "disk": {"fsync": "2ms"},
   "timeline": [{"at": "20s", "do": "stop", "node": "follower", "for": {"uniform": ["15s", "45s"]}}]}'
 old='--set=cluster.raft.peer_backoff=["10ms", "10240ms"]'

@@ -83,3 +83,10 @@ holds "after an unseal Vault waits three election timeouts or more" \
     mean_within outage.total_ms 15000 19000 restarted --set duration=60s
 holds "  other programs on hashicorp/raft one" \
     mean_within outage.total_ms 5000 7500 restarted --set duration=60s "$(option preset=consul)"
+
+cluster spike nomad 3 '{"at": "6s", "do": "delay", "from": "leader", "to": "others", "both": true,
+    "add": "350ms", "for": "3s"}'
+holds "a deposed hashicorp leader's last append delays its followers' campaigns" \
+    mean_within outage.total_ms 2700 3100 spike --set network.transport=tcp
+holds "  but it sends none without new entries" \
+    mean_within outage.total_ms 2200 2650 spike --set network.transport=tcp --set 'clients=[]'

@@ -169,8 +169,11 @@ static void emit_write(struct world *world, const struct node *node, enum record
 
 static uint64_t sync_ns(struct world *world, const struct node *node, uint64_t number)
 {
-    uint64_t bits = chance_draw(rng_key(world->seed, RNG_DISK, node->state.id, 0), number);
-    uint64_t fsync_ns = distribution_sample(&world->state.scenario->fsync, bits);
+    const struct distribution *fsync = &world->state.scenario->fsync;
+    uint64_t fsync_ns = fsync->a;
+    if (fsync->kind != DISTRIBUTION_CONSTANT)
+        fsync_ns = distribution_sample(
+            fsync, chance_draw(rng_key(world->seed, RNG_DISK, node->state.id, 0), number));
     if (!(world->state.writer_count | world->state.snapshot_sync_ns))
         return fsync_ns;
     return add_ns(plan_write_ns(world, node->state.id, number, fsync_ns),
@@ -254,11 +257,13 @@ static uint64_t boltdb_syncs(const struct disk *disk, size_t first)
     return 2 * max_u64(term + 2U * vote + cuts + extends, 1);
 }
 
-/* How long the writes from `first` on take together. */
-static uint64_t batch_ns(struct world *world, const struct node *node, size_t first)
+/* How long the writes from `first` on take together. `drawn_ns`: their first sync; 0: not drawn. */
+static uint64_t batch_ns(struct world *world, const struct node *node, size_t first,
+                         uint64_t drawn_ns)
 {
     const struct disk *disk = &node->state.disk;
-    uint64_t number = at(disk, first)->number, sum_ns = sync_ns(world, node, number);
+    uint64_t number = at(disk, first)->number;
+    uint64_t sum_ns = drawn_ns ? drawn_ns : sync_ns(world, node, number);
     if (node->state.host.boltdb)
         for (uint64_t i = boltdb_syncs(disk, first) - 1; i > 0; i--)
             sum_ns = add_ns(sum_ns, sync_ns(world, node, number + i * FURTHER_SYNCS));
@@ -266,7 +271,7 @@ static uint64_t batch_ns(struct world *world, const struct node *node, size_t fi
 }
 
 /* One sync makes durable all writes issued before it began (group commit). */
-static void begin_sync(struct world *world, struct node *node)
+static void begin_sync(struct world *world, struct node *node, uint64_t drawn_ns)
 {
     struct disk *disk = &node->state.disk;
     size_t first = 0;
@@ -277,7 +282,7 @@ static void begin_sync(struct world *world, struct node *node)
     if (disk->batch == 0)
         return;
     disk->began_ns = world->state.now_ns;
-    disk->due_ns = world->state.now_ns + batch_ns(world, node, first);
+    disk->due_ns = world->state.now_ns + batch_ns(world, node, first, drawn_ns);
     queue_push(
         &world->queue, disk->due_ns,
         (struct event){.kind = EVENT_DURABLE, .node = node->state.id, .number = ++disk->sync});
@@ -301,7 +306,7 @@ static void end_sync(struct world *world, struct node *node)
         node_persisted(world, node);
     }
     if (disk->batch == 0)
-        begin_sync(world, node);
+        begin_sync(world, node, 0);
     hold_node(world, node);
     say_hung(world, node, false);
     node_persisted(world, node);
@@ -357,7 +362,9 @@ bool disk_write(struct world *world, struct node *node, const struct raft_write 
         emit_write(world, node, RECORD_DURABLE, write);
         return true;
     }
-    if (disk->count == 0 && disk->stalls == 0 && sync_ns(world, node, number) == 0) {
+    bool idle = disk->count == 0 && disk->stalls == 0;
+    uint64_t drawn_ns = idle ? sync_ns(world, node, number) : 0;
+    if (idle && drawn_ns == 0) {
         make_durable(disk, write);
         disk->durable_ticket = write->ticket;
         emit_write(world, node, RECORD_DURABLE, write);
@@ -365,7 +372,7 @@ bool disk_write(struct world *world, struct node *node, const struct raft_write 
     }
     enqueue(disk, write, number);
     if (disk->batch == 0)
-        begin_sync(world, node);
+        begin_sync(world, node, drawn_ns);
     hold_node(world, node);
     return false;
 }

@@ -272,8 +272,8 @@ static void retire(struct world *world, struct awake *awake, struct socket *sock
 }
 
 /* When the dialer gives it up; NS_MAX: it waits for nothing. */
-static uint64_t expires_ns(const struct world *world, const struct awake *awake,
-                           const struct socket *socket)
+__attribute__((always_inline)) static inline uint64_t
+expires_ns(const struct world *world, const struct awake *awake, const struct socket *socket)
 {
     const struct channel_rule *rule = rule_of(world, socket->channel);
     const struct connection_end *ends = socket->connection.ends;
@@ -331,6 +331,30 @@ static void end_call(struct world *world, struct awake *awake, struct socket *so
         discard(world, socket);
 }
 
+/* A deposed leader whose pipeline is full sees the order to stop only when an answer comes. If new
+ * entries wait too, Go's select chooses either: half of the time it sends one more append, which
+ * its follower takes for a sign of life (replication.go, pipelineReplicate). */
+static void end_pipeline(struct world *world, struct awake *awake, struct socket *socket)
+{
+    struct channel *channel = &awake->channels[socket->channel];
+    bool was_full = socket->followed && !socket->retired && socket->term == channel->term;
+    if (was_full && socket->calling)
+        return;
+    bool has_entries = false;
+    for (const struct packet *append = channel->waiting.first; append; append = append->next)
+        has_entries |= append->label.entry_count > 0;
+    const struct route *route = route_of_connection(world, socket->connection.id);
+    if (!was_full || !has_entries || draw(world, route, socket->channel, world->state.now_ns) & 1) {
+        discard(world, socket);
+        return;
+    }
+    socket->calling = true;
+    socket->answer_end = 0;
+    socket->since_ns = world->state.now_ns;
+    while (channel->waiting.count > 0)
+        write_message(world, socket, SENDER, messages_pop(&channel->waiting));
+}
+
 /* The sender closes the stream that it had, and what waited there is lost. */
 static void attach(struct world *world, struct channel *channel, struct socket *socket)
 {
@@ -342,7 +366,8 @@ static void attach(struct world *world, struct channel *channel, struct socket *
 }
 
 /* Acts on what TCP and the time have done to it. */
-static void tend(struct world *world, struct awake *awake, struct socket *socket)
+__attribute__((always_inline)) static inline void tend(struct world *world, struct awake *awake,
+                                                       struct socket *socket)
 {
     const struct channel_rule *rule = rule_of(world, socket->channel);
     struct channel *channel = &awake->channels[socket->channel];
@@ -360,7 +385,7 @@ static void tend(struct world *world, struct awake *awake, struct socket *socket
     if (socket->calling && socket->answer_end && sender->received >= socket->answer_end)
         end_call(world, awake, socket);
     if (socket->pipelines && !leads_in(world, awake, socket->term))
-        discard(world, socket);
+        end_pipeline(world, awake, socket);
     if (expires_ns(world, awake, socket) <= world->state.now_ns)
         connection_close(world, connection, connection->dialer,
                          socket->opened ? DISCONNECT_TIMEOUT : DISCONNECT_DIAL_TIMEOUT);
