@@ -37,7 +37,7 @@ const struct field cluster_fields[] = {
     {.name = "step",
      .kind = FIELD_DISTRIBUTION,
      .offset = offsetof(struct scenario, step_time),
-     .help = "time that each step of a node takes; default: the preset's, or 0s"},
+     .help = "time that each step of a node takes; default: 0s, or over tcp the preset's"},
     {.name = "step_in",
      .kind = FIELD_CHOICE,
      .offset = offsetof(struct scenario, step_in),
@@ -337,11 +337,14 @@ static bool take_preset_time(struct reader *reader, const cJSON *given, const ch
     return true;
 }
 
-static void complete_times(struct reader *reader, const cJSON *cluster)
+/* A preset's step needs connections. Between real servers it is the dial that breaks ties, and
+ * steps without it would split far more votes than they do. */
+void complete_times(struct reader *reader, const cJSON *cluster)
 {
     struct scenario *scenario = reader->scenario;
     const struct preset_times *times = preset_times_of(scenario->preset);
-    if (take_preset_time(reader, json_member(cluster, "step"), times->step, &scenario->step_time) &&
+    if (take_preset_time(reader, json_member(cluster, "step"), scenario->tcp ? times->step : NULL,
+                         &scenario->step_time) &&
         !json_member(cluster, "step_in"))
         scenario->step_in = STEPS_OF_ELECTIONS;
     scenario->startup_of_preset = take_preset_time(reader, json_member(cluster, "startup"),
@@ -362,7 +365,6 @@ bool read_cluster(struct reader *reader, const cJSON *value, void *member)
     struct scenario *scenario = reader->scenario;
     if (!bind_fields(reader, value, cluster_fields, scenario))
         return false;
-    complete_times(reader, value);
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (scenario->nodes[id].backend.lacks >> ABILITY_DISORDER & 1) {
             scenario->needs_tcp = scenario->nodes[id].backend.name;

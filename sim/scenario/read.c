@@ -235,6 +235,7 @@ static bool bind_scenario(struct scenario *scenario, const struct json *json, st
         !check_backends(&reader, json_member(json->root, "cluster")) ||
         !choose_protocol(&reader, json_member(json->root, "cluster")))
         return false;
+    complete_times(&reader, json_member(json->root, "cluster"));
     if (scenario->strict)
         expect_no_harm(&reader, json_member(json->root, STRICT_KEY));
     complete(scenario);

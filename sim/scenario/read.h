@@ -44,6 +44,8 @@ bool read_expect(struct reader *reader, const cJSON *value, void *member);
 bool check_settings(const struct reader *reader, const cJSON *options, uint32_t id);
 /* Gives a backend to each node that has none, once all parts are read. */
 bool choose_protocol(const struct reader *reader, const cJSON *cluster);
+/* Gives `cluster` the times of its preset, once the network is known. */
+void complete_times(struct reader *reader, const cJSON *cluster);
 /* Who votes and who holds partitions, where "cluster" does not say it. */
 bool complete_members(struct reader *reader, const cJSON *cluster);
 /* What the network is like where the file says nothing of it. */

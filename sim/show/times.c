@@ -15,12 +15,13 @@ struct key {
     const char *name, *words;
     const char *beside; /* the setting that gives it the meaning with which it was measured */
     enum process_time time, fallback;
+    double averaged; /* a sample is the mean of so many, which narrows its spread */
 };
 
 static const struct key keys[] = {
-    {"step", "step of an election", "cluster.step_in=elections", TIME_STEP, TIME_STEP},
-    {"startup", "start", "cluster.warm_start=true", TIME_RESTART, TIME_FIRST_START},
-    {"shutdown", "exit after SIGTERM", NULL, TIME_SHUTDOWN, TIME_SHUTDOWN},
+    {"step", "step of an election", "cluster.step_in=elections", TIME_STEP, TIME_STEP, 2},
+    {"startup", "start", "cluster.warm_start=true", TIME_RESTART, TIME_FIRST_START, 1},
+    {"shutdown", "exit after SIGTERM", NULL, TIME_SHUTDOWN, TIME_SHUTDOWN, 1},
 };
 
 struct estimate {
@@ -44,7 +45,7 @@ static struct estimate estimate_of(const struct process_times *times, const stru
     estimate.median_ns = median_ns < LEAST_NS ? 0 : round_near(median_ns, 2);
     double low = (double)max_u64(samples.ns[last / 4], LEAST_NS);
     double high = (double)max_u64(samples.ns[last - last / 4], LEAST_NS);
-    double sigma = fmin(log(high / low) / quartiles_apart, sigma_max);
+    double sigma = fmin(log(high / low) / quartiles_apart * sqrt(key->averaged), sigma_max);
     struct short_text median = duration_write(estimate.median_ns);
     if (samples.count < SAMPLES_OF_SPREAD || !estimate.median_ns || sigma < 0.01)
         snprintf(estimate.setting, sizeof estimate.setting, "cluster.%s=%.16s", key->name,

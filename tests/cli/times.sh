@@ -42,6 +42,9 @@ metric() { "$program" run live-kafka --set 'timeline=[]' --format json "${@:2}" 
     python3 -c "import json, sys; m = json.load(sys.stdin)['metrics']; assert $1, m"; }
 holds "steps of elections do not slow a producer" metric "m['produce.stall_ms'] < 100" "${steps[@]}"
 
+timed "a preset's step needs connections" "at('became_leader')[0] - at('became_candidate')[-1] < 0.0021"
+timed "over tcp it holds" "at('became_leader')[0] - at('became_candidate')[-1] > 0.003" --set network.transport=tcp
+
 # Real Kafka 4.3 splits about one vote in ten here; without the dial it would be seven.
 expect "a controller that must dial the former leader again seldom splits the vote" 0 "$program" sweep live-pauses \
     --runs 20 --set cluster.raft.preset=kraft-4.3 --set 'sweep={"expect": {"failover.split_votes.mean": "< 0.3"}}'

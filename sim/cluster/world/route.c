@@ -120,11 +120,17 @@ static struct socket *socket_new(struct world *world, struct route *route, uint3
 
 /* A round trip with a step at each end. It is spent before the handshake instead of after it, so
  * the SYN's own way is added. */
-static uint64_t negotiation_ns(const struct scenario *scenario, const struct awake *awake)
+static uint64_t negotiation_ns(const struct world *world, const struct route *route,
+                               uint32_t channel)
 {
-    return round_trip_ns(scenario, awake->nodes[SENDER], awake->nodes[RECEIVER]) * 3 / 2 +
-           2 * distribution_median(scenario->has_election_step ? &scenario->election_step
-                                                               : &scenario->step_time);
+    const struct scenario *scenario = world->state.scenario;
+    const struct distribution *step =
+        scenario->has_election_step ? &scenario->election_step : &scenario->step_time;
+    const uint32_t *nodes = route->awake->nodes;
+    uint64_t key = draw(world, route, channel, world->state.now_ns);
+    return round_trip_ns(scenario, nodes[SENDER], nodes[RECEIVER]) * 3 / 2 +
+           distribution_sample(step, chance_draw(key, 0)) +
+           distribution_sample(step, chance_draw(key, 1));
 }
 
 static struct socket *dial(struct world *world, struct route *route, uint32_t channel)
@@ -134,7 +140,7 @@ static struct socket *dial(struct world *world, struct route *route, uint32_t ch
     tcp_listen(tcp_of(socket, !socket->connection.dialer));
     if (rule_of(world, channel)->negotiates)
         socket->connection.ends[SENDER].arrives_ns =
-            world->state.now_ns + negotiation_ns(world->state.scenario, route->awake);
+            world->state.now_ns + negotiation_ns(world, route, channel);
     return socket;
 }
 
