@@ -249,6 +249,6 @@ static int command(int argc, char **argv)
 
 const struct command command_live = {
     .name = "live",
-    .help = "run a scenario on real processes: built-in, etcd, Nomad, Vault, Kafka",
+    .help = "run a scenario for real: built-in, etcd, Nomad, Vault or Kafka",
     .run = command,
 };
