@@ -152,6 +152,13 @@ expect "two leaders in one term of a server break safety" 3 \
     "$program" live "$folder/brief.json" "${etcd[@]}" "etcd=$folder/leads"
 
 # shellcheck disable=SC2016
+fake_etcd retries '[ "$id" != 1 ] || { sleep 1; log "a1 became candidate at term 2"; sleep 2
+log "a1 became candidate at term 3"; log "a1 became leader at term 3"; }; exec sleep 600'
+scenario elects '"until": {"record": "became_leader"}'
+"$program" live "$folder/elects.json" --format json "${etcd[@]}" "etcd=$folder/retries" >"$folder/out" 2>"$folder/err"
+holds "a round of votes that failed is not part of a step" json "r['live']['times']['step']['p50_ms'] < 900"
+
+# shellcheck disable=SC2016
 fake_etcd exits '[ ! -e "$0.$id" ] || { log "a-long-word-$(printf %0200d 0)"; exit 1; }; touch "$0.$id"; exec sleep 600'
 scenario returns '"timeline": [{"at": "1ms", "do": "restart", "node": "n2"}], "until": {"record": "crashed", "count": 2}'
 expect "a server that exits later does not end the run" 0 \

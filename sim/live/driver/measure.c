@@ -79,7 +79,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     struct live *live = state;
     uint32_t id = record->kind == RECORD_BROKER_FENCED ? record->peer : record->node;
     struct process *process = &live->processes[id];
-    if (record->kind == RECORD_BECAME_CANDIDATE) {
+    if (record->kind == RECORD_CAMPAIGN) { /* the last one before a victory asks for votes */
         process->campaigned_ns = cluster->now_ns;
     } else if (record->kind == RECORD_BECAME_LEADER) {
         time_votes(live, id, process->campaigned_ns);
@@ -96,7 +96,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 void measure_times(struct live *live)
 {
     cluster_subscribe(&live->world->state,
-                      KINDS(RECORD_BECAME_CANDIDATE, RECORD_BECAME_LEADER, RECORD_STARTED,
-                            RECORD_CRASHED, RECORD_BROKER_FENCED, RECORD_FOLLOWS),
+                      KINDS(RECORD_CAMPAIGN, RECORD_BECAME_LEADER, RECORD_STARTED, RECORD_CRASHED,
+                            RECORD_BROKER_FENCED, RECORD_FOLLOWS),
                       (struct subscription){.observe = observe, .state = live});
 }
