@@ -63,7 +63,9 @@ static uint32_t ability_bit(uint32_t number)
 
 static const char *need_name(uint32_t need)
 {
-    return need == RAFTSIM_TCP ? "tcp" : NULL;
+    static const char *const needs[] = {
+        [RAFTSIM_TCP] = "tcp", [RAFTSIM_WAIT_FOR_DISK] = "wait_for_disk"};
+    return need < countof(needs) ? needs[need] : NULL;
 }
 
 const char *change_name(uint32_t kind)

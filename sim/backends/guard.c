@@ -6,6 +6,7 @@
 #include <pthread.h>
 #include <setjmp.h>
 #include <signal.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,9 +18,14 @@
 #include "sim/backends/surroundings.h"
 #include "sim/base/base.h"
 #include "sim/base/system.h"
+#include "sim/base/workers.h"
 
 /* A call lasts microseconds. Looks are a second apart, so this leaves a busy machine time. */
 enum { STACK_SIZE = 65536, LOOKS_MAX = 30 };
+
+/* A worker's first job must not end it. It may have two runs side by side, one that goes on after
+ * their end, and one for the evidence. */
+enum { FIRST_RUNS = 4 };
 
 enum { EXITED = -1, FORKED = -2 };
 
@@ -44,9 +50,10 @@ struct guard {
     volatile uint32_t calls;
     uint32_t seen, looks;       /* the call that the clock last saw, and how often */
     pid_t process;              /* whose clock runs */
-    pid_t root;                 /* it rehearses all its runs, a worker the first */
-    pid_t rehearsed;            /* the last process that did */
-    bool rehearses;             /* the latest run was rehearsed */
+    pid_t root;                 /* it rehearses all its runs, a worker the first ones */
+    uint32_t rehearsals;        /* of a worker; 0 in the root */
+    atomic_bool *any_ended;     /* a call has ended some process: all workers rehearse all runs */
+    bool unrehearsed;           /* the latest run */
     bool copy, careful;         /* this is a copy; it looks around after each call */
     struct report *shared;      /* with a copy, while there is one */
     struct report report;       /* the last copy's */
@@ -55,6 +62,8 @@ struct guard {
     struct kept *kept;
     struct sigaction before[countof(faults)];
     char words[80];
+    char last_output[400]; /* the last line that the copy wrote to stderr; or "" */
+    bool repeated;         /* such a line was written to the real stderr */
 };
 
 static struct guard *guard_now(void)
@@ -153,6 +162,9 @@ static struct guard *make(void)
     sigaction(SIGALRM, &action, NULL);
     must(atexit(on_exit_of_process) == 0 && pthread_atfork(on_fork, NULL, NULL) == 0);
     guard->root = getpid();
+    guard->any_ended = mmap(NULL, sizeof *guard->any_ended, PROT_READ | PROT_WRITE,
+                            MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    must(guard->any_ended != MAP_FAILED);
     return guard;
 }
 
@@ -258,17 +270,21 @@ static const char *tell_end(struct guard *guard, int status)
 }
 
 /* The last line is why: "mine.c:12: Assertion `x' failed." */
-static void repeat(FILE *last_words)
+static void keep_last_line(struct guard *guard, FILE *last_words)
 {
-    char line[400], next[sizeof line];
-    bool any = false;
+    char line[sizeof guard->last_output];
+    bool begins = true;
     rewind(last_words);
-    while (fgets(next, sizeof next, last_words)) {
-        memcpy(line, next, sizeof line);
-        any = true;
+    while (fgets(line, sizeof line, last_words)) {
+        size_t size = strcspn(line, "\n");
+        if (begins && size > 0)
+            snprintf(guard->last_output, sizeof line, "%.*s", (int)size, line);
+        begins = line[size] == '\n';
     }
-    if (any)
-        fputs(line, stderr);
+    if (guard->root != getpid() || guard->repeated || !guard->last_output[0])
+        return;
+    fprintf(stderr, "%s\n", guard->last_output); /* a verdict has room for only a part */
+    guard->repeated = true;
 }
 
 static const char *try_copy(struct guard *guard, void (*act)(void *context), void *context)
@@ -286,8 +302,9 @@ static const char *try_copy(struct guard *guard, void (*act)(void *context), voi
         ;
     guard->report = *guard->shared;
     munmap(guard->shared, sizeof *guard->shared);
-    if (last_words && guard->report.inside && guard->root == getpid())
-        repeat(last_words);
+    guard->last_output[0] = '\0';
+    if (last_words && guard->report.inside)
+        keep_last_line(guard, last_words);
     if (last_words)
         fclose(last_words);
     return copy < 0 || guard->report.finished ? NULL : tell_end(guard, status);
@@ -310,17 +327,16 @@ const char *guard_try(struct guard *guard, void (*act)(void *context), void *con
     return try_copy(guard, call_once, &(struct attempt){guard, act, context});
 }
 
-void guard_rehearse(void (*run)(void *context), void *context, bool goes_on)
+void guard_rehearse(void (*run)(void *context), void *context)
 {
     struct guard *guard = guard_now();
     if (!guard || guard->copy)
         return;
-    guard->rehearses = guard->root == getpid() || guard->rehearsed != getpid() ||
-                       (guard->rehearses && (goes_on || guard->deadly));
     guard->deadly = 0;
-    if (!guard->rehearses)
+    guard->unrehearsed = guard->rehearsals >= FIRST_RUNS && !*guard->any_ended;
+    if (guard->unrehearsed)
         return;
-    guard->rehearsed = getpid();
+    guard->rehearsals += guard->root != getpid() && guard->rehearsals < FIRST_RUNS;
     const char *ended = try_copy(guard, run, context);
     surroundings_take(&guard->around);
     if (ended && guard->report.changed) { /* at some call: which? */
@@ -328,16 +344,42 @@ void guard_rehearse(void (*run)(void *context), void *context, bool goes_on)
         ended = try_copy(guard, run, context);
         guard->careful = false;
     }
-    if (ended)
-        guard->deadly = guard->report.call;
+    if (!ended)
+        return;
+    guard->deadly = guard->report.call;
+    *guard->any_ended = true;
+}
+
+/* Ends a worker, so that a new one does its job with a rehearsal. */
+_Noreturn static void start_over(struct guard *guard)
+{
+    *guard->any_ended = true;
+    _exit(WORKER_AGAIN);
 }
 
 void guard_review(void)
 {
     struct guard *guard = guard_now();
-    if (guard && !guard->copy && guard->root != getpid() &&
-        surroundings_changed(&guard->around, guard->words, sizeof guard->words))
-        _exit(1);
+    if (!guard || guard->copy || guard->root == getpid() ||
+        !surroundings_changed(&guard->around, guard->words, sizeof guard->words))
+        return;
+    if (guard->unrehearsed)
+        start_over(guard);
+    _exit(1);
+}
+
+const char *guard_last_output(const struct guard *guard, uint64_t id)
+{
+    const char *line = id == guard->deadly ? guard->last_output : "";
+    /* The C library begins an assertion with the name of the program and the path of the file. */
+    const char *assertion = strstr(line, ": Assertion "), *begin = line;
+    for (const char *at = line; assertion && at < assertion; at++) {
+        if (*at == ':' && at[1] >= '0' && at[1] <= '9')
+            return begin;
+        if (*at == '/' || *at == ' ')
+            begin = at + 1;
+    }
+    return line;
 }
 
 /* ---- a call ---- */
@@ -357,8 +399,8 @@ const char *guard_call(struct guard *guard, uint64_t id, void (*call)(void *cont
             sigaddset(&all, faults[i]);
         sigaddset(&all, SIGALRM);
         sigprocmask(SIG_UNBLOCK, &all, NULL);
-        if (guard->root != getpid()) /* thousands of runs may end alike */
-            be_silent(NULL);
+        if (guard->unrehearsed) /* only a rehearsal keeps what the call printed */
+            start_over(guard);
         if (guard->why == EXITED) /* the handler that caught it is used up */
             must(atexit(on_exit_of_process) == 0);
         return tell(guard);

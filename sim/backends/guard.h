@@ -20,10 +20,11 @@ const char *guard_call(struct guard *guard, uint64_t id, void (*call)(void *cont
 
 /* Runs `run(context)`, a whole run with its guarded calls, in a copy of this process. If a call
  * ends the copy (_exit, SIGKILL) or closes, say, its stderr, guard_call will not make that call but
- * say so. A worker does this before its first run alone: when it dies in a later one, a new worker
- * does that job again. So that this job cannot end it too, it also rehearses the next run if that
- * repeats the first to go on after its end (`goes_on`), or if the last had such a call. */
-void guard_rehearse(void (*run)(void *context), void *context, bool goes_on);
+ * say so. A worker does this only before its first few runs: when it dies in a later one, a new
+ * worker does that job again. Once a call has ended any process, all runs are rehearsed. */
+void guard_rehearse(void (*run)(void *context), void *context);
+/* If that call ended the rehearsal: the last line that the run wrote to stderr. Else "". */
+const char *guard_last_output(const struct guard *guard, uint64_t id);
 /* Calls `act(context)` in a copy alone. Returns what ended that, or NULL. */
 const char *guard_try(struct guard *guard, void (*act)(void *context), void *context);
 /* After a run: ends a worker in which it changed more than its own memory, so that this job is done

@@ -12,12 +12,15 @@
 #include "sim/backends/log.h"
 #include "sim/backends/progress.h"
 #include "sim/base/base.h"
+#include "sim/base/text.h"
 
 enum {
     STEP_BYTES_MAX = 64 << 20,  /* what one step may send */
     STEP_ENTRIES_MAX = 1 << 20, /* what one call may append */
-    SAME_TIME_MAX = 100000      /* steps in a row at one instant: time would stand still */
+    SAME_TIME_MAX = 100000      /* steps of one kind at one instant: time would stand still */
 };
+
+_Static_assert((int)RAFT_COMPACT < (int)ABILITY_JOINT_CHANGES, "abilities follow the inputs");
 
 /* Kinds of messages and roles have the same numbers on both sides. */
 _Static_assert(RAFTSIM_TIMEOUT_NOW == (int)RAFT_MSG_TIMEOUT_NOW &&
@@ -28,6 +31,14 @@ _Static_assert(RAFTSIM_TIMEOUT_NOW == (int)RAFT_MSG_TIMEOUT_NOW &&
 /* A write of log entries that is not durable yet. */
 struct unstored {
     uint64_t ticket, from;
+};
+
+/* The steps of a node at one time of its clock. */
+struct instant {
+    uint64_t at_ns;
+    uint32_t steps, timeouts, writes, messages;
+    /* The message that most of them are, if there is one (Boyer and Moore's majority vote). */
+    uint32_t kind, from, lead;
 };
 
 /* One node. The simulator owns the disk and the library owns the protocol, so the log is known from
@@ -57,8 +68,7 @@ struct hosted {
     uint64_t wait_ns;    /* to that deadline, when it was set */
     uint64_t timeout_ns; /* of the view */
     uint64_t stream;     /* of the draws in this term */
-    uint64_t same_time_ns;
-    uint32_t same_times;
+    struct instant instant;
     bool failed;
     const struct raft_input *input;
     struct raft_output *output;
@@ -490,15 +500,44 @@ static void check_state(struct hosted *hosted)
              hosted->snapshot_index, state->applied);
 }
 
-/* A node that asks to be woken at once, again and again, would stop time. */
+static void count_message(struct instant *instant, const struct raft_message *message)
+{
+    instant->messages++;
+    if (instant->lead == 0) {
+        instant->kind = message->kind;
+        instant->from = message->from;
+    }
+    if (instant->kind == message->kind && instant->from == message->from)
+        instant->lead++;
+    else
+        instant->lead--;
+}
+
+/* Timers, writes and messages that cause each other without end would stop time. Requests are not
+ * counted: the scenario decides how many there are. */
 static void check_time(struct hosted *hosted)
 {
-    bool same = hosted->input->now_ns == hosted->same_time_ns;
-    hosted->same_times = same ? hosted->same_times + 1 : 0;
-    hosted->same_time_ns = hosted->input->now_ns;
-    if (hosted->same_times > SAME_TIME_MAX)
+    const struct raft_input *input = hosted->input;
+    struct instant *instant = &hosted->instant;
+    if (input->now_ns != instant->at_ns)
+        *instant = (struct instant){.at_ns = input->now_ns};
+    instant->steps++;
+    instant->timeouts += input->kind == RAFT_TIMEOUT;
+    instant->writes += input->kind == RAFT_PERSISTED && hosted->writes;
+    if (input->kind == RAFT_RECEIVE)
+        count_message(instant, input->message);
+    if (instant->timeouts > SAME_TIME_MAX)
         fail(hosted, "was called %d times at one instant: does it wake itself at once?",
              SAME_TIME_MAX);
+    else if (instant->writes > SAME_TIME_MAX)
+        fail(hosted, "wrote %d times at one instant: does each durable write cause another?",
+             SAME_TIME_MAX);
+    else if (instant->messages > SAME_TIME_MAX)
+        fail(hosted,
+             "was flooded with %d messages at one instant, such as %s from node %u: does each "
+             "reply cause new messages?",
+             SAME_TIME_MAX, raft_message_name((enum raft_message_kind)instant->kind),
+             instant->from);
 }
 
 static enum raft_note_kind reason_to_campaign(const struct hosted *hosted)
@@ -680,12 +719,30 @@ static void add_occasion(const struct raft_input *input, struct raft_output *out
                                             [RAFT_TRANSFER] = "when it had to transfer leadership",
                                             [RAFT_COMPACT] = NULL};
     size_t size = strlen(output->failure), room = sizeof output->failure - size;
+    if (size > 0 && output->failure[size - 1] == '?') /* it is about many steps */
+        return;
     if (input->kind == RAFT_RECEIVE)
         snprintf(output->failure + size, room, " when it received %s from node %u",
                  raft_message_name((enum raft_message_kind)input->message->kind),
                  input->message->from);
     else if (occasions[input->kind])
         snprintf(output->failure + size, room, " %s", occasions[input->kind]);
+}
+
+/* Adds the text of a failed assertion, as far as there is room. */
+static void add_last_output(const struct hosted *hosted, struct raft_output *output)
+{
+    const char *line = guard_last_output(hosted->guard, hosted->call);
+    struct text text = {0};
+    if (!*line)
+        return;
+    text_add(&text, "%s; its last output: ", output->failure);
+    text_escape(&text, line);
+    size_t size = min_u64(text.count, sizeof output->failure - 1);
+    while (size > 0 && (text.data[size] & 0xc0) == 0x80) /* within a character */
+        size--;
+    snprintf(output->failure, sizeof output->failure, "%.*s", (int)size, text.data);
+    text_close(&text);
 }
 
 static void step(void *self, const struct raft_input *input, struct raft_output *output)
@@ -697,7 +754,8 @@ static void step(void *self, const struct raft_input *input, struct raft_output 
     hosted->changed_from = hosted->view.changed_from = 0;
     hosted->view.progress_count = 0;
     if (!hosted->failed) {
-        hosted->call = input->chance_key + input->now_ns * (SAME_TIME_MAX + 3) + hosted->same_times;
+        uint32_t steps = input->now_ns == hosted->instant.at_ns ? hosted->instant.steps : 0;
+        hosted->call = chance_draw(input->chance_key + input->now_ns, steps);
         const char *ended = guard_call(hosted->guard, hosted->call, call_library, hosted);
         if (ended) {
             /* How the call ended matters more than what the node reported before. It was
@@ -712,6 +770,7 @@ static void step(void *self, const struct raft_input *input, struct raft_output 
     output->deadline_ns = hosted->deadline_ns;
     if (hosted->failed) {
         add_occasion(input, output);
+        add_last_output(hosted, output);
         output->end = RAFT_FAILED;
         return;
     }
@@ -809,10 +868,17 @@ struct raft_backend host_backend(const struct raftsim_library *library)
     for (size_t i = 0; i < countof(abilities); i++)
         if (library->version >= abilities[i].since && !(library->takes >> abilities[i].library & 1))
             lacks |= 1u << abilities[i].backend;
-    if (library->version < 3 || !(library->takes >> RAFTSIM_SNAPSHOTS & 1))
+    uint32_t takes = library->version >= 3 ? library->takes : 0;
+    if (!(takes >> RAFTSIM_SNAPSHOTS & 1))
         lacks |= 1u << ABILITY_SNAPSHOTS;
+    if (!(takes >> RAFTSIM_APPEND_LIMITS & 1))
+        lacks |= 1u << ABILITY_APPEND_LIMITS;
+    if (!(takes >> RAFTSIM_STEP_DOWN_ON_REMOVAL & 1))
+        lacks |= 1u << ABILITY_STEP_DOWN_ON_REMOVAL;
     if (library->version >= 3 && library->needs >> RAFTSIM_TCP & 1)
         lacks |= 1u << ABILITY_DISORDER;
+    if (library->version >= 4 && library->needs >> RAFTSIM_WAIT_FOR_DISK & 1)
+        lacks |= 1u << ABILITY_INPUT_WHILE_WRITING;
     return (struct raft_backend){
         .name = library->name,
         .help = "a library",

@@ -241,10 +241,10 @@ static void bury(struct crew *crew, struct worker *worker)
         snprintf(why, sizeof why, "signal %d", WTERMSIG(status));
     else
         snprintf(why, sizeof why, "exit status %d", WEXITSTATUS(status));
-    if (worker->count == 1 && worker->fresh && WIFEXITED(status) &&
-        WEXITSTATUS(status) == OUT_OF_MEMORY) {
+    int exited = WIFEXITED(status) ? WEXITSTATUS(status) : 0;
+    if (worker->count == 1 && worker->fresh && exited == OUT_OF_MEMORY) {
         crew->out_of_memory = true;
-    } else if (worker->count == 1 && worker->fresh) {
+    } else if (worker->count == 1 && worker->fresh && exited != WORKER_AGAIN) {
         crew->mourned = true;
         crew->plan->lost(crew->plan->context, worker->given[0], why);
         crew->ended++;

@@ -43,4 +43,7 @@ struct workers {
  * enough to end what was under way. */
 uint64_t workers_run(const struct workers *workers);
 
+/* The exit status of a worker whose job is not lost: a new worker does it, and will succeed. */
+enum { WORKER_AGAIN = 75 };
+
 #endif

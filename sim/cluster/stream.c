@@ -158,3 +158,8 @@ void cluster_break(const struct cluster_state *cluster, const char *rule, uint32
     vsnprintf(judge->detail, sizeof judge->detail, format, arguments);
     va_end(arguments);
 }
+
+const char *rule_headline(const char *rule)
+{
+    return strcmp(rule, LIBRARY_FAILED) == 0 ? "LIBRARY FAILED" : "SAFETY BROKEN";
+}

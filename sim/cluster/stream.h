@@ -10,6 +10,9 @@
  * it, the node's output says so. */
 #define LIBRARY_FAILED "library-failed"
 
+/* "SAFETY BROKEN", or "LIBRARY FAILED". */
+const char *rule_headline(const char *rule);
+
 /* In continue_after: every rule but those that show lost data. */
 #define UNTIL_LOSS "until-loss"
 

@@ -106,6 +106,27 @@ static void keep_options(struct node_plan *node, const struct node_options *opti
     node->host = options->host;
 }
 
+/* A library runs without these options, so the pages name them. */
+static void note_ignored(struct scenario *scenario, const cJSON *options,
+                         const struct raft_backend *library)
+{
+    static const struct {
+        const char *name;
+        enum ability ability;
+    } optional[] = {{"max_entries", ABILITY_APPEND_LIMITS},
+                    {"max_inflight", ABILITY_APPEND_LIMITS},
+                    {"step_down_on_removal", ABILITY_STEP_DOWN_ON_REMOVAL}};
+    for (size_t i = 0; i < option_count(); i++) {
+        const char *name = option_at(i)->name;
+        bool ignores = option_is_built_in_only(i);
+        for (size_t k = 0; k < countof(optional); k++)
+            if (strcmp(optional[k].name, name) == 0)
+                ignores = library->lacks >> optional[k].ability & 1;
+        if (ignores && json_member(options, name))
+            ignored_options_add(&scenario->ignored, i);
+    }
+}
+
 bool check_settings(const struct reader *reader, const cJSON *options, uint32_t id)
 {
     static const struct {
@@ -126,6 +147,7 @@ bool check_settings(const struct reader *reader, const cJSON *options, uint32_t 
     }
     if (!(backend->lacks >> RAFT_COMPACT & 1))
         return true;
+    note_ignored(reader->scenario, options, backend);
     /* The other keys describe the snapshots that raftsim makes; a library makes its own. */
     const cJSON *snapshot = json_member(options, "snapshot");
     for (const cJSON *key = snapshot ? snapshot->child : NULL; key; key = key->next)
@@ -370,5 +392,8 @@ bool read_cluster(struct reader *reader, const cJSON *value, void *member)
             scenario->needs_tcp = scenario->nodes[id].backend.name;
             scenario->tcp = scenario->any_fifo = true;
         }
+    for (uint32_t id = 1; id <= scenario->node_count; id++)
+        if (scenario->nodes[id].backend.lacks >> ABILITY_INPUT_WHILE_WRITING & 1)
+            scenario->nodes[id].host.sync_blocks = SYNC_BLOCKS_NODE;
     return complete_members(reader, value);
 }

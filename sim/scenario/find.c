@@ -132,6 +132,20 @@ static void add_neighbours(struct paths *known, const char *name)
     text_close(&folder);
 }
 
+/* A program that was copied away from its scenarios must say where it expects them. */
+static void add_missing_folders(const struct paths *places, struct text *text)
+{
+    struct paths found = {0};
+    for (size_t i = 0; i < places->count; i++)
+        add_scenarios(&found, places->items[i]);
+    for (size_t i = 0; found.count == 0 && i < places->count; i++) {
+        text_add(text, "%s", i == 0 ? ", and no scenarios in ./" : " or ");
+        text_escape(text, places->items[i]);
+        text_add(text, "scenarios");
+    }
+    paths_close(&found);
+}
+
 bool scenario_find(const char *name, char **path, struct error *error)
 {
     struct paths places = {0}, known = {0};
@@ -145,10 +159,14 @@ bool scenario_find(const char *name, char **path, struct error *error)
     for (size_t i = 0; i < places.count && !*path && name[0] != '/'; i++)
         *path = find_at(places.items[i], name, &known);
     const char *nearest = *path ? NULL : nearest_path(name, &known);
+    struct text looked = {0};
+    if (!*path && name[0] != '/')
+        add_missing_folders(&places, &looked);
     if (nearest)
         refuse(error, "cannot read %.200s: no such file; did you mean %.200s?", name, nearest);
     else if (!*path)
-        refuse(error, "cannot read %.300s: no such file", name);
+        refuse(error, "cannot read %.300s: no such file%s", name, text_of(&looked));
+    text_close(&looked);
     paths_close(&places);
     paths_close(&known);
     return *path != NULL;

@@ -396,6 +396,50 @@ const struct field *option_at(size_t index)
     return &options_table[index].field;
 }
 
+bool option_is_built_in_only(size_t index)
+{
+    static const size_t passed[] = {offsetof(struct raft_options, tick_ns),
+                                    offsetof(struct raft_options, election_min),
+                                    offsetof(struct raft_options, heartbeat),
+                                    offsetof(struct raft_options, pre_vote),
+                                    offsetof(struct raft_options, check_quorum),
+                                    offsetof(struct raft_options, entries_max),
+                                    offsetof(struct raft_options, inflight_max),
+                                    offsetof(struct raft_options, step_down_on_removal)};
+    _Static_assert(offsetof(struct node_options, raft) == 0, "the offsets of both are the same");
+    const struct option *option = &options_table[index];
+    if (option->target.apply)
+        return option->target.apply == apply_candidate_timeout ||
+               option->target.apply == apply_quorum_timeout ||
+               option->target.apply == apply_async_storage;
+    for (size_t i = 0; i < countof(passed); i++)
+        if (option->target.offset == passed[i])
+            return false;
+    return option->target.offset < sizeof(struct raft_options);
+}
+
+void ignored_options_add(struct ignored_options *ignored, size_t index)
+{
+    _Static_assert(countof(options_table) <= 8 * sizeof ignored->bits, "a bit for each option");
+    ignored->bits[index / 64] |= UINT64_C(1) << index % 64;
+}
+
+bool ignored_options_have(const struct ignored_options *ignored, size_t index)
+{
+    return ignored->bits[index / 64] >> index % 64 & 1;
+}
+
+void ignored_options_text(const struct ignored_options *ignored, const char *before,
+                          struct text *text)
+{
+    for (size_t i = 0; i < countof(options_table); i++) {
+        if (!ignored_options_have(ignored, i))
+            continue;
+        text_add(text, "%s%s", before, options_table[i].field.name);
+        before = ", ";
+    }
+}
+
 static const struct option *option_of(const struct option_change *change)
 {
     size_t row = 0;

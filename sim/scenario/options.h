@@ -121,6 +121,19 @@ struct option_changes {
 size_t option_count(void);
 const struct field *option_at(size_t index);
 
+/* Is it an option of the protocol that raftsim_node.h does not pass on to any library? */
+bool option_is_built_in_only(size_t index);
+
+/* Options that a scenario sets and its Raft library does not follow. {0}: none. */
+struct ignored_options {
+    uint64_t bits[2]; /* by index */
+};
+void ignored_options_add(struct ignored_options *ignored, size_t index);
+bool ignored_options_have(const struct ignored_options *ignored, size_t index);
+/* Adds their names after `before`, with commas between them; nothing if there are none. */
+void ignored_options_text(const struct ignored_options *ignored, const char *before,
+                          struct text *text);
+
 /* Applies changes to a node's options. Giving timers in the other way (ticks, or ranges of time)
  * drops all timers that were given in the first. */
 void options_apply(struct node_options *options, const struct option_changes *changes);

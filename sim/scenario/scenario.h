@@ -228,6 +228,7 @@ struct scenario {
     struct window *windows;
     struct expectations expect, sweep_expect;
     char unsupported[240]; /* of one that is refused: what its Raft library lacks, if that is why */
+    struct ignored_options ignored;
     struct given_names continue_after, expected_harms;
     bool strict; /* a harm that the scenario does not expect fails the run */
     bool seeds_given;

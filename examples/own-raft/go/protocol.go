@@ -33,6 +33,8 @@ const (
 
 	// TCP is a need: messages to a peer arrive in order and at most once.
 	TCP Name = "tcp"
+	// WaitForDisk is a need: after an answer that writes, the node's next call is Stored.
+	WaitForDisk Name = "wait_for_disk"
 )
 
 // Call is one input of a node. Times are those of the node's own clock.

@@ -358,6 +358,9 @@ void compare_limits(const struct compare_report *report, struct doc *doc)
     const char *lacks = ignored_settings(&report->variants[1].scenario, 1);
     if (*lacks)
         text_add(text, "The library of B runs without %s. ", lacks);
+    size_t before = text->count;
+    ignored_options_text(&report->variants[1].scenario.ignored, "The library of B ignores ", text);
+    text_add(text, "%s", text->count > before ? ". " : "");
     untested_text(&report->variants[0].scenario, text);
 }
 

@@ -11,7 +11,7 @@
 void suite_baseline_open(const struct suite *suite, struct suite_case *one)
 {
     struct error error;
-    if (suite->quick || !baseline_exists(one->scenario.file))
+    if (suite->quick || one->swarm || !baseline_exists(one->scenario.file))
         return;
     one->has_baseline = true;
     one->baseline = allocate(1, sizeof *one->baseline);

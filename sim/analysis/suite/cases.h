@@ -12,6 +12,7 @@
     X(FAULT, "fault of raftsim", 70, "error")                                                      \
     X(NONDETERMINISTIC, "two runs from one seed", 5, "error")                                      \
     X(SAFETY, "safety broken", 3, "failure")                                                       \
+    X(LIBRARY, "library failed", 3, "failure")                                                     \
     X(LIVENESS, "liveness absent", 4, "failure")                                                   \
     X(HARM, "unexpected harm", 1, "failure")                                                       \
     X(EXPECTATION, "expectation missed", 1, "failure")                                             \
@@ -67,6 +68,7 @@ struct suite_harm {
 
 struct suite_case {
     struct scenario scenario; /* of a refused one only `file` is good */
+    bool swarm;               /* each seed is a drawn scenario; `scenario` is the first */
     char *refusal;            /* why it is refused or skipped; NULL: it was read */
     enum suite_kind kind;
     uint64_t first_job, jobs, ended; /* the own seed, then the sweep's, then the baseline's */

@@ -190,14 +190,18 @@ static void write_undecided(const struct page *page)
 
 /* ---- the commands ---- */
 
-static void write_commands(const struct suite *suite, const struct page *page)
+static void write_commands(const struct suite *suite, const struct suite_case *one,
+                           const struct page *page)
 {
     enum verdict verdict = page->report->run->verdict;
-    if (verdict != VERDICT_SAFETY) { /* page_violation has said it */
-        struct text *again = page_command(page, "    again");
+    struct text *again = page_command(page, "    again");
+    if (one->swarm) {
+        suite_seed_command(suite, one, page->report->run->seed, again);
+    } else {
         report_replay(page->report, again);
         text_add(again, "%s", verdict == VERDICT_NONDETERMINISTIC ? " --verify" : "");
-    } else if (suite->can_shrink) {
+    }
+    if (verdict == VERDICT_SAFETY && suite->can_shrink) {
         struct text *small = page_command(page, "    small");
         const struct stream *stream = page->report->run->cluster->stream;
         const struct judge *loss = stream_find_loss(stream);
@@ -215,16 +219,19 @@ static void write_commands(const struct suite *suite, const struct page *page)
     text_add(why, " --seed %" PRIu64, lenient.run->seed);
 }
 
-void suite_write_failure(const struct suite *suite, const struct report *report, struct doc *doc)
+void suite_write_failure(const struct suite *suite, const struct suite_case *one,
+                         const struct report *report, struct doc *doc)
 {
     const struct run *run = report->run;
     const struct page page = {report, run->scenario, doc, .name_width = PAGE_NAME_WIDTH_MAX};
     const struct judge *loss = stream_find_loss(run->cluster->stream);
+    if (one->swarm)
+        text_add(doc_paragraph(doc, "", 4), "%s", run->scenario->description);
     switch (run->verdict) {
     case VERDICT_SAFETY:
         if (loss)
             text_add(doc_paragraph(doc, "", 4), "DATA LOST: %s", loss->detail);
-        page_violation(&page);
+        page_broken_rules(&page);
         break;
     case VERDICT_EXPECTATION:
         if (suite_strict_harm(run) < HARM_COUNT)
@@ -245,5 +252,5 @@ void suite_write_failure(const struct suite *suite, const struct report *report,
     case VERDICT_COUNT:
         break;
     }
-    write_commands(suite, &page);
+    write_commands(suite, one, &page);
 }

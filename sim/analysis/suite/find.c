@@ -2,9 +2,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "sim/analysis/batch/batch.h"
 #include "sim/analysis/suite/suite.h"
+#include "sim/analysis/suite/swarm.h"
 #include "sim/scenario/find.h"
 
 static bool is_there(const struct suite *suite, const char *path)
@@ -22,23 +24,53 @@ static uint64_t weigh(const struct scenario *scenario)
     return 1 + ms * scenario->node_count * (scenario->layout.partition_count ? 2 : 1);
 }
 
+static struct suite_case *add_case(struct suite *suite)
+{
+    suite->cases = make_room(suite->cases, &suite->room, suite->count + 1, sizeof *suite->cases);
+    struct suite_case *one = &suite->cases[suite->count++];
+    *one = (struct suite_case){.kind = SUITE_NOT_RUN};
+    return one;
+}
+
+static void set_aside(struct suite_case *one, const char *path, enum suite_kind kind,
+                      const char *why)
+{
+    one->refusal = copy_text(why);
+    one->kind = kind;
+    one->over = true;
+    scenario_close(&one->scenario);
+    one->scenario.file = copy_text(path);
+}
+
+static void add_swarm(struct suite *suite, bool may_skip)
+{
+    struct error error;
+    if (is_there(suite, SUITE_SWARM))
+        return;
+    struct suite_case *one = add_case(suite);
+    if (!suite_swarm_read(suite->settings, 1, &one->scenario, &error)) {
+        set_aside(one, SUITE_SWARM, may_skip ? SUITE_SKIPPED : SUITE_REFUSED, error.text);
+        return;
+    }
+    free(one->scenario.file);
+    one->scenario.file = copy_text(SUITE_SWARM);
+    one->swarm = true;
+    one->seeds = suite->quick ? 0 : suite->runs ? suite->runs : suite_swarm_size(&one->scenario);
+    one->weight = weigh(&one->scenario);
+}
+
 static void add_file(struct suite *suite, const char *path, bool may_skip)
 {
     enum { SEEDS_DEFAULT = 1000 };
     struct error error;
     if (is_there(suite, path))
         return;
-    suite->cases = make_room(suite->cases, &suite->room, suite->count + 1, sizeof *suite->cases);
-    struct suite_case *one = &suite->cases[suite->count++];
-    *one = (struct suite_case){.kind = SUITE_NOT_RUN};
+    struct suite_case *one = add_case(suite);
     struct scenario *scenario = &one->scenario;
     if (!variant_read(scenario, path, NULL, suite->settings, &error)) {
         bool skips = may_skip && scenario->unsupported[0];
-        one->refusal = copy_text(skips ? scenario->unsupported : error.text);
-        one->kind = skips ? SUITE_SKIPPED : SUITE_REFUSED;
-        one->over = true;
-        scenario_close(scenario);
-        scenario->file = copy_text(path);
+        set_aside(one, path, skips ? SUITE_SKIPPED : SUITE_REFUSED,
+                  skips ? scenario->unsupported : error.text);
         return;
     }
     if (suite->runs > 0) {
@@ -78,12 +110,29 @@ bool suite_files_add(struct paths *files, const char *name, struct error *error)
     return add_paths(files, name, &folder, error);
 }
 
+/* Is the file in the folder of the tests for libraries? */
+static bool is_library_test(const char *file)
+{
+    static const char folder[] = "scenarios/library/";
+    const char *at = strstr(file, folder);
+    return at && (at == file || at[-1] == '/');
+}
+
 bool suite_add(struct suite *suite, const char *path, struct error *error)
 {
     struct paths files = {0};
+    bool swarms = suite_swarm_library(suite->settings) != NULL;
+    if (swarms && strcmp(path, SUITE_SWARM) == 0 && access(path, F_OK) != 0) {
+        add_swarm(suite, false);
+        return true;
+    }
     bool folder, read = add_paths(&files, path, &folder, error);
-    for (size_t i = 0; read && i < files.count; i++)
+    for (size_t i = 0; read && i < files.count; i++) {
         add_file(suite, files.items[i], folder);
+        swarms = swarms && is_library_test(files.items[i]);
+    }
+    if (read && folder && swarms)
+        add_swarm(suite, true);
     paths_close(&files);
     return read;
 }

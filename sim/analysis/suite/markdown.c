@@ -117,7 +117,9 @@ static void add_title(const struct suite *suite, struct doc *doc)
     uint32_t expected = suite_count(suite, SUITE_AS_EXPECTED);
     bool any = false;
     doc_print(doc, "## raftsim: %s%u of %u scenarios %s",
-              suite_count(suite, SUITE_SAFETY) ? "SAFETY BROKEN; " : "",
+              suite_count(suite, SUITE_SAFETY)    ? "SAFETY BROKEN; "
+              : suite_count(suite, SUITE_LIBRARY) ? "LIBRARY FAILED; "
+                                                  : "",
               failed ? failed : suite_passed(suite), suite->count, failed ? "failed" : "passed");
     if (amber)
         doc_print(doc, failed ? ", and %u more %s a harm" : ", but %u %s a harm", amber,
@@ -148,6 +150,7 @@ void suite_markdown(const struct suite *suite, const struct suite_end *end, FILE
     if (suite_count(suite, SUITE_SKIPPED))
         doc_print(&doc, " Skipped, because the library lacks what they need: %u.",
                   suite_count(suite, SUITE_SKIPPED));
+    suite_ignored(suite, " ", doc_text(&doc));
     for (uint32_t i = 0; i < suite->count; i++)
         baselines += suite->cases[i].has_baseline;
     if (baselines)

@@ -127,6 +127,13 @@ static void print_losses(const struct suite *suite, FILE *out)
     doc_write(&doc, out);
 }
 
+static void print_ignored(const struct suite *suite, FILE *out)
+{
+    struct doc doc = doc_terminal();
+    suite_ignored(suite, "", doc_paragraph(&doc, "", 0));
+    doc_write(&doc, out);
+}
+
 /* Cases are listed in the order of their files, so the gravest harm may be far up. */
 static void print_harms(const struct suite *suite, FILE *out)
 {
@@ -164,6 +171,7 @@ void suite_page_end(const struct suite *suite, const struct suite_end *end, FILE
     print_harms(suite, out);
     print_kinds(suite, end, out);
     print_losses(suite, out);
+    print_ignored(suite, out);
     add_seconds(&text, (uint64_t)(end->elapsed_s * 1e9));
     text_add(&text, ", %s run%s", short_count(suite->ended).text, suite->ended == 1 ? "" : "s");
     if (slow && slow->work_ns > 0) {

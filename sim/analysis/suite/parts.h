@@ -44,7 +44,8 @@ enum harm_id suite_strict_harm(const struct run *run);
 /* The first expectation that the run has missed, or NULL. */
 const struct expectation *suite_first_missed(const struct run *run);
 /* Writes of a failed run what a person should know, as lines indented by 4. */
-void suite_write_failure(const struct suite *suite, const struct report *report, struct doc *doc);
+void suite_write_failure(const struct suite *suite, const struct suite_case *one,
+                         const struct report *report, struct doc *doc);
 /* Writes where the run parts from the accepted one, as far as its summary shows. */
 void suite_write_change(const struct suite *suite, const struct report *report, struct doc *doc);
 /* What an expectation wanted, and what it got, indented by 4. */
@@ -52,6 +53,9 @@ void suite_write_finding(const struct finding *finding, struct doc *doc);
 /* Adds "PROGRAM COMMAND FILE" and the changes made by --set. */
 void suite_command(const struct suite *suite, const struct suite_case *one, const char *command,
                    struct text *text);
+/* Adds the command that runs one seed. */
+void suite_seed_command(const struct suite *suite, const struct suite_case *one, uint64_t seed,
+                        struct text *text);
 /* Of a run at which a worker ended; the caller frees it. */
 char *suite_words_of_death(const struct suite *suite, const struct suite_case *one, uint64_t seed,
                            const char *why);

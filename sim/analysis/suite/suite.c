@@ -111,7 +111,7 @@ static void take(void *context, uint64_t job, const struct bytes *result)
     }
     if (job >= suite_baseline_job(one))
         runs_take(one->baseline->runs, job - suite_baseline_job(one), &rest);
-    else if (!head.own)
+    else if (!head.own && !one->swarm)
         suite_sweep_add(running->suite, one, &rest);
     count_run(running, one);
 }
@@ -184,7 +184,7 @@ static void prepare(struct suite *suite)
         one->first_job = suite->jobs;
         if (one->refusal)
             continue;
-        if (one->seeds > 0)
+        if (one->seeds > 0 && !one->swarm)
             columns_open(&one->columns, &one->scenario);
         suite_baseline_open(suite, one);
         one->jobs = 1 + one->seeds;
@@ -214,7 +214,7 @@ void suite_run(struct suite *suite, const struct suite_plan *plan)
         if (suite->cases[suite->shown].over)
             plan->show(plan->context, suite, suite->shown);
     for (uint32_t i = 0; i < suite->count; i++)
-        if (suite->cases[i].seeds > 0)
+        if (suite->cases[i].seeds > 0 && !suite->cases[i].swarm)
             close_sweep(&suite->cases[i]);
 }
 

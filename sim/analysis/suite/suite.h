@@ -25,7 +25,8 @@ struct suite_plan {
 bool suite_files_add(struct paths *files, const char *name, struct error *error);
 
 /* Adds the scenarios of a file or a folder. A scenario that is refused becomes a case as well;
- * one of a folder is skipped if it needs what the Raft library does not support. False: as
+ * one of a folder is skipped if it needs what the Raft library does not support. With --backend,
+ * "swarm" is a name too, and the folder of the tests for libraries includes it. False: as
  * suite_files_add. */
 bool suite_add(struct suite *suite, const char *path, struct error *error);
 /* Runs everything. Cases that were not over when it was interrupted are SUITE_NOT_RUN. */

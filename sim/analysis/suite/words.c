@@ -8,7 +8,8 @@
 #include "sim/analysis/suite/parts.h"
 #include "sim/scenario/settings.h"
 
-enum { FAILURES_SHOWN = 3 };
+/* `sweep` lists the other failures of a scenario, but not those of the swarm. */
+enum { FAILURES_SHOWN = 3, SWARM_FAILURES_SHOWN = 30 };
 
 void suite_command(const struct suite *suite, const struct suite_case *one, const char *command,
                    struct text *text)
@@ -23,12 +24,24 @@ void suite_command(const struct suite *suite, const struct suite_case *one, cons
         text_add(text, " --runs %" PRIu64, suite->runs);
 }
 
+void suite_seed_command(const struct suite *suite, const struct suite_case *one, uint64_t seed,
+                        struct text *text)
+{
+    if (one->swarm) {
+        text_shell(text, suite->program);
+        text_add(text, " test --schedule %" PRIu64, seed);
+        settings_add_flags(suite->settings, text);
+    } else {
+        suite_command(suite, one, "run", text);
+        text_add(text, " --seed %" PRIu64, seed);
+    }
+}
+
 struct text *suite_seed_line(const struct suite *suite, const struct suite_case *one, uint64_t seed,
                              const char *label, struct doc *doc)
 {
     struct text *text = suite_command_line(label, doc);
-    suite_command(suite, one, "run", text);
-    text_add(text, " --seed %" PRIu64, seed);
+    suite_seed_command(suite, one, seed, text);
     return text;
 }
 
@@ -36,10 +49,12 @@ void suite_replay(const struct suite *suite, const struct suite_case *one, struc
 {
     static const char *const commands[] = {"run", "sweep", "baseline check"};
     const struct suite_failure *failure = one->failure_count ? &one->failures[0] : NULL;
+    if (failure && failure->source == SUITE_OF_RUNS) {
+        suite_seed_command(suite, one, failure->seed, text);
+        return;
+    }
     suite_command(suite, one, commands[failure ? failure->source : SUITE_OF_RUNS], text);
-    if (failure && failure->source == SUITE_OF_RUNS)
-        text_add(text, " --seed %" PRIu64, failure->seed);
-    else if (!failure && one->harms)
+    if (!failure && one->harms)
         text_add(text, " --seed %" PRIu64,
                  one->harm[harms_gravest(one->unexpected ? one->unexpected : one->harms)].seed);
 }
@@ -61,9 +76,24 @@ void suite_harms(const struct suite_case *one, struct text *text)
         text_add(text, "%s%s", gap, one->harm[harms_gravest(left)].words);
 }
 
+void suite_ignored(const struct suite *suite, const char *before, struct text *text)
+{
+    struct ignored_options all = {.bits = {0}};
+    struct text names = {0};
+    for (uint32_t i = 0; i < suite->count; i++)
+        for (size_t option = 0; option < option_count(); option++)
+            if (ignored_options_have(&suite->cases[i].scenario.ignored, option))
+                ignored_options_add(&all, option);
+    ignored_options_text(&all, "", &names);
+    if (names.count > 0)
+        text_add(text, "%sNot tested, because the library ignores these options: %s.", before,
+                 text_of(&names));
+    text_close(&names);
+}
+
 const char *suite_name(const struct suite_case *one)
 {
-    return one->refusal ? one->scenario.file : one->scenario.name;
+    return one->refusal || one->swarm ? one->scenario.file : one->scenario.name;
 }
 
 const char *suite_key(const struct suite_case *one)
@@ -144,21 +174,21 @@ static void add_harms(const struct suite *suite, const struct suite_case *one, s
 
 void suite_detail(const struct suite *suite, const struct suite_case *one, struct text *text)
 {
-    uint32_t runs = 0;
+    uint32_t runs = 0, shown = one->swarm ? SWARM_FAILURES_SHOWN : FAILURES_SHOWN;
     if (one->harms)
         add_harms(suite, one, text);
     if (one->refusal)
         text_add(text, "    %s\n", one->refusal);
     for (uint32_t i = 0; i < one->failure_count; i++) {
         const struct suite_failure *failure = &one->failures[i];
-        if (failure->source == SUITE_OF_RUNS && runs++ >= FAILURES_SHOWN)
+        if (failure->source == SUITE_OF_RUNS && runs++ >= shown)
             continue;
         if (i > 0)
             add_heading(one, failure, text);
         text_add(text, "%s", failure->detail);
     }
-    if (runs > FAILURES_SHOWN)
-        text_add(text, "    and %u other ways to fail\n", runs - FAILURES_SHOWN);
+    if (runs > shown)
+        text_add(text, "    and %u other ways to fail\n", runs - shown);
 }
 
 char *suite_words_of_death(const struct suite *suite, const struct suite_case *one, uint64_t seed,

@@ -5,6 +5,7 @@
 
 #include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/suite/parts.h"
+#include "sim/analysis/suite/swarm.h"
 #include "sim/base/stopwatch.h"
 #include "sim/observe/judge/evidence.h"
 #include "sim/show/tally.h"
@@ -24,6 +25,7 @@ struct worker_state {
     struct run *worlds[SIDES_MAX]; /* for baselines */
     struct worded *worded;
     size_t worded_count, worded_room;
+    struct text key; /* of a failure of the library */
 };
 
 void *suite_worker_open(void)
@@ -41,6 +43,9 @@ static const struct judge *loss_of(const struct run *run)
 
 static enum suite_kind kind_of(const struct run *run)
 {
+    if (run->verdict == VERDICT_SAFETY &&
+        strcmp(run->cluster->stream->judge.rule, LIBRARY_FAILED) == 0)
+        return SUITE_LIBRARY;
     return suite_strict_harm(run) < HARM_COUNT ? SUITE_HARM : suite_kind_of(run->verdict);
 }
 
@@ -58,9 +63,26 @@ static const char *key_of_undecided(const struct run *run)
     return harms ? harm_at(harms_gravest(harms))->name : "";
 }
 
-/* What makes runs of one kind alike. */
-static const char *key_of(const struct run *run)
+/* What the library did, without the node's name, and with N for each number: two assertions are
+ * two failures, but one assertion at two indexes is not. */
+static const char *key_of_library(const char *detail, struct text *key)
 {
+    text_clear(key);
+    for (const char *at = detail + strcspn(detail, " "); *at;) {
+        size_t digits = strspn(at, "0123456789");
+        if (key->count > 0 || *at != ' ')
+            text_bytes(key, digits ? "N" : at, 1);
+        at += digits ? digits : 1;
+    }
+    return text_of(key);
+}
+
+/* What makes runs of one kind alike. */
+static const char *key_of(struct worker_state *state)
+{
+    const struct run *run = state->run;
+    if (kind_of(run) == SUITE_LIBRARY)
+        return key_of_library(run->cluster->stream->judge.detail, &state->key);
     switch (run->verdict) {
     case VERDICT_SAFETY:
         return (loss_of(run) ? loss_of(run) : &run->cluster->stream->judge)->rule;
@@ -110,10 +132,14 @@ static bool is_news(struct worker_state *state, const struct worded *now)
 }
 
 /* Lines for a person about the run that the report is of. */
-static char *words_for(const struct suite *suite, const struct report *report, enum suite_kind kind)
+static char *words_for(const struct suite *suite, const struct suite_case *one,
+                       const struct report *report, enum suite_kind kind)
 {
     struct doc doc = {.columns = COLUMNS_USUAL};
-    (kind == SUITE_CHANGED ? suite_write_change : suite_write_failure)(suite, report, &doc);
+    if (kind == SUITE_CHANGED)
+        suite_write_change(suite, report, &doc);
+    else
+        suite_write_failure(suite, one, report, &doc);
     return doc_take(&doc);
 }
 
@@ -125,13 +151,14 @@ static void watch(void *context, const struct cluster_state *cluster)
 
 /* The own seed runs twice, side by side, and is compared with the accepted run. */
 static enum suite_kind try_own(struct worker_state *state, const struct suite_case *one,
-                               const struct report *report)
+                               const struct scenario *scenario, const struct report *report)
 {
     struct run_options options = {.subscribe = watch, .context = state};
     uint64_t accepted;
-    run_verify(state->run, &one->scenario, one->scenario.seed, &options);
+    run_verify(state->run, scenario, scenario->seed, &options);
     enum suite_kind kind = kind_of(state->run);
-    bool changed = kind == SUITE_PASSED && golden_compare(report, &accepted) == GOLDEN_DIFFERS;
+    bool changed =
+        kind == SUITE_PASSED && !one->swarm && golden_compare(report, &accepted) == GOLDEN_DIFFERS;
     return changed ? SUITE_CHANGED : kind;
 }
 
@@ -184,9 +211,9 @@ static void work_baseline(struct worker_state *state, const struct suite_case *o
 
 /* A seed of the sweep runs again when it failed, for the records that show why. If only its
  * liveness could not be judged, the sweep as a whole decides. */
-void suite_work(const struct suite *suite, void *worker, uint64_t job, struct bytes *result)
+static void work_seed(const struct suite *suite, struct worker_state *state,
+                      const struct scenario *scenario, uint64_t job, struct bytes *result)
 {
-    struct worker_state *state = worker;
     struct run *run = state->run;
     struct worded now = {.number = suite_case_of(suite, job)};
     const struct suite_case *one = &suite->cases[now.number];
@@ -195,34 +222,60 @@ void suite_work(const struct suite *suite, void *worker, uint64_t job, struct by
     struct suite_result head = {.own = job == one->first_job};
     uint64_t began_ns = wall_ns();
     char *detail = NULL;
-    if (job >= suite_baseline_job(one)) {
-        work_baseline(state, one, job - suite_baseline_job(one), result);
-        return;
-    }
     now.seed = suite_seed_of(one, job);
     if (head.own) {
-        head.kind = try_own(state, one, &report);
-        head.harms = run->account.harms & ~harms_implied(run->account.harms);
+        head.kind = try_own(state, one, scenario, &report);
+        head.harms = one->swarm ? 0 : run->account.harms & ~harms_implied(run->account.harms);
         head.unexpected = head.harms & account_unexpected(&run->account);
     } else {
-        run_execute(run, &one->scenario, now.seed, NULL);
+        run_execute(run, scenario, now.seed, NULL);
         head.kind = run->only_unjudged ? SUITE_PASSED : kind_of(run);
     }
     head.work_ns = wall_ns() - began_ns;
     now.kind = head.kind;
-    now.key = key_of(run);
-    head.line = line_of(run);
+    now.key = key_of(state);
+    head.line = one->swarm ? 0 : line_of(run);
     head.loses = loss_of(run) != NULL;
     if (head.kind != SUITE_PASSED && (head.own || is_news(state, &now))) {
         if (!head.own)
-            run_execute(run, &one->scenario, now.seed, &options);
-        detail = words_for(suite, &report, head.kind);
+            run_execute(run, scenario, now.seed, &options);
+        detail = words_for(suite, one, &report, head.kind);
     }
     pack(result, &head, now.key, detail);
     if (head.own)
         pack_results(run, result);
     pack_harms(run, head.harms, result);
-    if (!head.own)
+    if (!head.own && !one->swarm)
         columns_pack(&one->columns, run, result);
     free(detail);
+}
+
+/* A change by --set may fit some drawn clusters and not others. */
+static void work_schedule(const struct suite *suite, struct worker_state *state, uint64_t job,
+                          struct bytes *result)
+{
+    const struct suite_case *one = &suite->cases[suite_case_of(suite, job)];
+    struct scenario scenario;
+    struct error error;
+    if (suite_swarm_read(suite->settings, suite_seed_of(one, job), &scenario, &error)) {
+        work_seed(suite, state, &scenario, job, result);
+    } else {
+        struct doc doc = {.columns = COLUMNS_USUAL};
+        text_add(doc_paragraph(&doc, "", 4), "%s", error.text);
+        char *detail = doc_take(&doc);
+        pack(result, &(struct suite_result){.kind = SUITE_REFUSED}, "", detail);
+        free(detail);
+    }
+    scenario_close(&scenario);
+}
+
+void suite_work(const struct suite *suite, void *worker, uint64_t job, struct bytes *result)
+{
+    const struct suite_case *one = &suite->cases[suite_case_of(suite, job)];
+    if (job >= suite_baseline_job(one))
+        work_baseline(worker, one, job - suite_baseline_job(one), result);
+    else if (one->swarm)
+        work_schedule(suite, worker, job, result);
+    else
+        work_seed(suite, worker, &one->scenario, job, result);
 }

@@ -106,6 +106,10 @@ static uint32_t find_bounds(const struct sweep *sweep, uint32_t number, struct f
         if (finding->held && answer->at_least && (bound->op == BOUND_LE || bound->op == BOUND_LT) &&
             !bound_holds(bound, answer->at_most))
             doubt(finding);
+        if (!finding->held && sweep->cut_off && !miss_is_final(expectation, bound, answer->got)) {
+            snprintf(finding->got_text, sizeof finding->got_text, "runs were cut off");
+            doubt(finding);
+        }
     }
     return expectation->bound_count;
 }

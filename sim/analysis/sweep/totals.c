@@ -212,6 +212,8 @@ static bool has_lasting_harm(uint32_t harms)
 static void add_harms(struct sweep *sweep, const struct result *run)
 {
     sweep->judged += run->judged;
+    sweep->cut_off += run->verdict == VERDICT_UNDECIDED && sweep->scenario->max_events &&
+                      run->simulated_ns < sweep->scenario->duration_ns;
     sweep->harms_unknown += !run->harms_known;
     sweep->live += !run->absent && run->verdict != VERDICT_UNDECIDED &&
                    (run->judged || result_met_until(run, sweep->scenario)) &&

@@ -8,6 +8,7 @@
 #include "sim/analysis/suite/junit.h"
 #include "sim/analysis/suite/page.h"
 #include "sim/analysis/suite/suite.h"
+#include "sim/analysis/suite/swarm.h"
 #include "sim/analysis/suite/words.h"
 #include "sim/base/file.h"
 #include "sim/base/interrupt.h"
@@ -23,7 +24,7 @@
 enum { WORKERS_MAX = 1024 };
 
 struct test_flags {
-    uint64_t jobs, runs;
+    uint64_t jobs, runs, schedule;
     bool quick;
     double tolerance;
     const char *junit, *summary;
@@ -38,6 +39,8 @@ static const struct flag flags[] = {
      offsetof(struct test_flags, runs)},
     {"quick", NULL, "run only each scenario's own seed: no sweeps, no baselines", take_switch,
      offsetof(struct test_flags, quick)},
+    {"schedule", "N", "with --backend: write schedule N of the swarm to swarm-N.json, and test it",
+     take_count, offsetof(struct test_flags, schedule)},
     FLAG_STRICT(struct test_flags, settings),
     {"tolerance", "SHARE", "accept changes from a baseline up to this share (5%)", take_tolerance,
      offsetof(struct test_flags, tolerance)},
@@ -61,7 +64,8 @@ static const struct usage usage = {
             "beside it (raftsim baseline save). Prints why each failed and how to replay it. "
             "A scenario that passes with a harm (raftsim list harms) is listed too. "
             "The folder library holds general tests of a Raft library; it is the default with "
-            "--backend if there is no scenarios/ here. Scenarios of a folder that need what the "
+            "--backend if there is no scenarios/ here. It includes the swarm: drawn clusters, "
+            "options, clients and faults. Scenarios of a folder that need what the "
             "library does not support are skipped, and lost data is listed first.",
     .examples = "example: raftsim test scenarios/ --strict --junit build/junit.xml\n"
                 "         raftsim test library --backend ./libmine.so\n"
@@ -229,6 +233,14 @@ static bool add_all(struct suite *suite, char **paths, int count, struct error *
            refuse(error, "every scenario would be skipped: %s", suite->cases[0].refusal);
 }
 
+static bool add_schedule(struct suite *suite, uint64_t seed, int operands, struct error *error)
+{
+    if (operands > 0)
+        return refuse(error, "expected --schedule or scenarios, got both");
+    return suite_swarm_write(suite->settings, seed, error) &&
+           suite_add(suite, suite_swarm_file(seed).text, error);
+}
+
 static int command(int argc, char **argv)
 {
     struct test_flags given = {.tolerance = BASELINE_TOLERANCE};
@@ -254,7 +266,8 @@ static int command(int argc, char **argv)
         refuse(&error, "--jobs: at most %d", WORKERS_MAX), fault(&error, 0);
     else if (given.quick && given.runs)
         refuse(&error, "expected --quick or --runs, got both"), fault(&error, 0);
-    else if (add_all(&suite, argv + operands, argc - operands, &error))
+    else if (given.schedule ? add_schedule(&suite, given.schedule, argc - operands, &error)
+                            : add_all(&suite, argv + operands, argc - operands, &error))
         status = run_suite(&session, &suite);
     else
         fault(&error, 0);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/backends/ability.h"
 #include "sim/cluster/world/broker_hooks.h"
 #include "sim/cluster/world/host.h"
 #include "sim/cluster/world/net.h"
@@ -80,6 +81,7 @@ void disk_open(struct world *world, struct node *node)
                           .room = kept.room,
                           .lied = kept.lied,
                           .lied_room = kept.lied_room};
+    disk->blocks = plan->backend.lacks >> ABILITY_INPUT_WHILE_WRITING & 1;
     disk_wipe(disk);
     disk->durable.term = plan->first_term;
     for (uint32_t i = 0; i < plan->first_count; i++) {

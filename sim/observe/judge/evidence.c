@@ -191,6 +191,8 @@ size_t evidence_find(const struct evidence *evidence, const struct judge *judge,
     uint64_t left[] = {evidence->rare.count, evidence->frequent.count};
     const struct record *record;
     size_t count = 0;
+    if (strcmp(judge->rule, LIBRARY_FAILED) == 0) /* a call failed, and left no record */
+        return 0;
     while ((record = latest(evidence, left)) != NULL)
         if (count ? contradicts(record, &found[0], rule, &judge->nodes)
                   : concerns(record, rule, &judge->nodes) && record->at_ns <= judge->at_ns)

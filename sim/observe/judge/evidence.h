@@ -16,7 +16,8 @@ void evidence_open(void *evidence, const struct cluster_state *cluster);
 void evidence_free(struct evidence *evidence);
 
 /* The records of the judged nodes that the broken rule looks at, oldest first: the one that broke
- * it and those of the same term before it, else those next to it. Returns how many. */
+ * it and those of the same term before it, else those next to it. Returns how many:
+ * none if the library failed. */
 size_t evidence_find(const struct evidence *evidence, const struct judge *judge,
                      struct record found[EVIDENCE_MAX]);
 

@@ -29,6 +29,23 @@ bool bound_holds(const struct bound *bound, struct value value)
     return false;
 }
 
+bool miss_is_final(const struct expectation *expectation, const struct bound *bound,
+                   struct value value)
+{
+    struct metric_ref ref;
+    const char *statistic;
+    if (!value.known || value.number < bound->number || bound->op == BOUND_NE ||
+        bound->op == BOUND_GT || !expectation_resolve(expectation, &ref, &statistic))
+        return false;
+    if (ref.metric->kind != METRIC_RUN)
+        return !statistic || strcmp(statistic, "max") == 0 || strcmp(statistic, "first") == 0 ||
+               strcmp(statistic, "count") == 0;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) /* these may count a state at the run's end */
+        if (strcmp(harm_at(id)->metric, ref.metric->name) == 0)
+            return false;
+    return ref.metric->unit == UNIT_COUNT;
+}
+
 static enum unit unit_of(const struct metric *metric, const char *statistic)
 {
     return statistic && strcmp(statistic, "count") == 0 ? UNIT_COUNT : metric->unit;

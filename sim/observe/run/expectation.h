@@ -15,6 +15,10 @@ bool expectation_resolve(const struct expectation *expectation, struct metric_re
                          const char **statistic);
 /* What did not happen (null) is missed, but for "== null". */
 bool bound_holds(const struct bound *bound, struct value value);
+/* The value of a run that was cut off misses the bound. Would it still, had the run gone on? Only
+ * if it is too high and can only grow. */
+bool miss_is_final(const struct expectation *expectation, const struct bound *bound,
+                   struct value value);
 /* "326.4 ms", "3", "0.998", "null". */
 void value_text(char *text, size_t size, const struct metric *metric, const char *statistic,
                 struct value value);

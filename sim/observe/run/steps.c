@@ -124,7 +124,7 @@ void run_prepare(struct run *run, const struct scenario *scenario, uint64_t seed
         if (options)
             rehearsal.options = *options;
         rehearsal.options.subscribe = NULL;
-        guard_rehearse(rehearse, &rehearsal, rehearsal.options.run_on_ns > 0);
+        guard_rehearse(rehearse, &rehearsal);
     }
     prepare(run, scenario, seed, options);
 }

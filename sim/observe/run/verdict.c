@@ -261,6 +261,24 @@ static void review(struct run *run, struct finding *finding)
     }
 }
 
+/* The run has not missed what it might have met, had a limit of events not stopped it. */
+static void review_cut_off(struct run *run, struct finding *finding)
+{
+    const struct cluster_state *cluster = run->cluster;
+    const struct expectation *expectation = finding->expectation;
+    if (finding->held || finding->unchecked || cluster->now_ns >= cluster->end_ns)
+        return;
+    if (!finding->bound && strcmp(expectation->word, "holds") == 0)
+        return;
+    uint32_t window = expectation->window;
+    if (window > 0 && run->scenario->windows[window - 1].to_ns <= cluster->now_ns)
+        return;
+    if (finding->bound && miss_is_final(expectation, finding->bound, finding->got))
+        return;
+    snprintf(finding->got_text, sizeof finding->got_text, "the run was cut off");
+    doubt(run, finding);
+}
+
 static void judge_strictly(const struct run *run, struct finding *finding)
 {
     uint32_t harms = account_unexpected(&run->account);
@@ -406,6 +424,8 @@ void verdict_find(struct run *run)
             judge_strictly(run, finding);
         else if (run->account.open_at_end)
             review(run, finding);
+        if (run->end == RUN_LIMIT)
+            review_cut_off(run, finding);
         run->missed_count += !finding->held && !finding->unchecked;
         doubts += finding->in_doubt;
     }

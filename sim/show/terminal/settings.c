@@ -114,11 +114,14 @@ static void add_backends(struct text *text, const struct scenario *scenario)
             text_add(text, ", library ");
             text_escape(text, backend->name);
             text_add(text, " (build %08" PRIx32 ")", (uint32_t)(backend->build >> 32));
+            if (backend->lacks >> ABILITY_INPUT_WHILE_WRITING & 1)
+                text_add(text, " that waits for its disk");
             if (*ignored_settings(scenario, node))
                 text_add(text, " WITHOUT %s", ignored_settings(scenario, node));
         }
         build = backend->build;
     }
+    ignored_options_text(&scenario->ignored, ", which IGNORES ", text);
 }
 
 /* A node that has the cluster's settings; the first if all nodes are overridden. */

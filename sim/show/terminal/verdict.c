@@ -20,14 +20,13 @@ const char *verdict_headline(const struct run *run)
 {
     static const char *const words[VERDICT_COUNT] = {
         [VERDICT_NONDETERMINISTIC] = "TWO RUNS FROM ONE SEED",
-        [VERDICT_SAFETY] = "SAFETY BROKEN",
         [VERDICT_LIVENESS] = "LIVENESS ABSENT",
         [VERDICT_EXPECTATION] = "EXPECTATION MISSED",
         [VERDICT_UNDECIDED] = "UNDECIDED",
         [VERDICT_PASS] = "PASS",
     };
-    return run->verdict == VERDICT_SAFETY && library_failed(run) ? "LIBRARY FAILED"
-                                                                 : words[run->verdict];
+    return run->verdict == VERDICT_SAFETY ? rule_headline(run->cluster->stream->judge.rule)
+                                          : words[run->verdict];
 }
 
 /* "orders/4 without a leader for 7.95 s", of the worst loss. */

@@ -25,14 +25,19 @@ static void rule_lines(const struct page *page, const char *head, const struct j
     text_add(doc_paragraph(page->doc, "", 4), "%s", judge->detail);
 }
 
-void page_violation(const struct page *page)
+void page_broken_rules(const struct page *page)
 {
     const struct cluster_state *cluster = page->report->run->cluster;
-    if (!cluster->stream->judge.broken)
-        return;
     rule_lines(page, "rule", &cluster->stream->judge);
     evidence_rows(page, &cluster->stream->judge);
     for (uint32_t i = 0; i < cluster->stream->damage_count; i++)
         rule_lines(page, "then rule", &cluster->stream->damage[i]);
+}
+
+void page_violation(const struct page *page)
+{
+    if (!page->report->run->cluster->stream->judge.broken)
+        return;
+    page_broken_rules(page);
     report_replay(page->report, page_command(page, "    again"));
 }

@@ -31,7 +31,8 @@ impl sys::Library {
             step: step::<N>,
             state: state::<N>,
             crash: crash::<N>,
-            needs: (N::NEEDS_TCP as u32) << sys::TCP,
+            needs: ((N::NEEDS_TCP as u32) << sys::TCP)
+                | ((N::WAITS_FOR_DISK as u32) << sys::WAIT_FOR_DISK),
         }
     }
 }

@@ -30,6 +30,9 @@ pub trait Node: Sized {
     /// The library relies on messages that arrive in order and at most once.
     const NEEDS_TCP: bool = false;
 
+    /// After a call that writes, the node gets no input until that write is durable.
+    const WAITS_FOR_DISK: bool = false;
+
     /// Starts the process from what its disk holds.
     fn open(host: &Host, start: Start) -> Self;
 

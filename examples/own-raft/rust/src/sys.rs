@@ -2,7 +2,7 @@
 
 use std::ffi::{c_char, c_void};
 
-pub const VERSION: u32 = 3;
+pub const VERSION: u32 = 4;
 
 pub const COMMAND: u32 = 0;
 pub const EMPTY: u32 = 1;
@@ -24,6 +24,7 @@ pub const CHANGE: u32 = 7;
 pub const JOINT_CHANGE: u32 = 8;
 
 pub const TCP: u32 = 0;
+pub const WAIT_FOR_DISK: u32 = 1;
 
 pub type Sim = *mut c_void;
 
@@ -180,6 +181,7 @@ mod tests {
             ("RAFTSIM_MEMBERS", MEMBERS as usize),
             ("RAFTSIM_REMOVE", REMOVE as usize),
             ("RAFTSIM_TCP", TCP as usize),
+            ("RAFTSIM_WAIT_FOR_DISK", WAIT_FOR_DISK as usize),
             ("RAFTSIM_JOINT_CHANGE", JOINT_CHANGE as usize),
             ("RAFTSIM_JOINT_CHANGE", Ability::JointChange as usize),
             ("RAFTSIM_APPEND_LIMITS", Ability::AppendLimits as usize),

@@ -1,0 +1,93 @@
+# Verdicts that are fair to a Raft library: its crashes and floods are named as such, it may wait for
+# its disk, and options that it ignores are reported.
+. tests/cli/lib/libraries.sh
+export ASAN_OPTIONS=${ASAN_OPTIONS-}:detect_leaks=0 # a node that crashed is not freed
+
+in_step() { printf 's/^    node->now_ns = input->now_ns;/& %s/' "$1"; }
+lacks() { ! grep -q -- "$1" "$folder/out"; }
+library minimal ''
+plan quiet '{"duration": "1s", "cluster": {"nodes": 3}}'
+
+# ---- a failed assertion ----
+
+library asserts "s/^#include <stdlib.h>/#include <assert.h>\\n&/
+$(in_step 'assert(node->state.term != 17);')"
+asserts=$folder/libasserts.so
+expect "test blames a crash on the library" 3 "$program" test storm-of-cuts --runs 30 --backend "$asserts"
+tells "  by name, with the assertion" 'LIBRARY FAILED' 'asserts.c:' 'node->state.term != 17'
+holds "  and marks no earlier record as the cause" lacks 'broken here'
+expect "so does a sweep" 3 "$program" sweep storm-of-cuts --runs 30 --jobs 2 --backend "$asserts"
+tells "  with the same words" 'LIBRARY FAILED in' 'node->state.term != 17'
+holds "  which are printed at most once for each worker" test "$(grep -c 'term != 17' "$folder/err")" -le 2
+library at-once "$(in_step 'abort();')"
+expect "a crash is explained" 0 "$program" explain "$folder/quiet.json" --backend "$folder/libat-once.so"
+tells "  as one of the library" 'LIBRARY FAILED at'
+plan late '{"duration": "2s", "cluster": {"nodes": 3}, "network": {"latency": "1ms"},
+ "timeline": [{"at": "1999ms", "do": "crash", "node": "leader"}]}'
+library later "$(in_step 'if (node->state.term > 1) _exit(0);')"
+expect "one after the end of a test is no fault of raftsim" 6 "$program" test "$folder/late.json" --backend \
+    "$folder/liblater.so"
+
+# ---- time stands still ----
+
+library echoes 's/^    answer_reads\(node\);$/& send_append(node, node->start.id % 3 + 1);/;/^static int take_read/,/^}/s/send_append.*//'
+expect "messages without end are a failure of the library" 3 "$program" run "$folder/quiet.json" \
+    --backend "$folder/libechoes.so" --set network.latency=0ms --set disk.fsync=0ms
+tells "  and are called a flood" 'was flooded with 100000 messages at one instant, such as append'
+library restless 's/node->now_ns \+ wait_ns/node->now_ns/'
+expect "so is a timer without end" 3 "$program" run "$folder/quiet.json" --set cluster.nodes=1 \
+    --backend "$folder/librestless.so"
+tells "  which is not" 'does it wake itself at once?'
+
+# ---- a limit of events ----
+
+expect "a run that is cut off before its window is undecided" 6 "$program" run storm-of-cuts --max-events 300
+tells "  and names the limit" 'the limit of 300 events was reached'
+expect "so is a test of it" 6 "$program" test storm-of-cuts --runs 2 --max-events 300 --strict \
+    --set 'sweep.expect={"availability.min@calm": ">= 99%"}'
+expect "a count that is too high already stays a miss" 1 "$program" run storm-of-cuts --max-events 300 \
+    --set 'expect={"leaders.count": "== 0"}'
+expect "so does a window that has ended" 1 "$program" run storm-of-cuts --max-events 300 \
+    --set 'windows.calm=["0s", "100ms"]'
+
+# ---- waiting for the disk ----
+
+waits="s/^    uint64_t now_ns, heard_leader_ns;/& int writes;/
+s/^ *node->host->(save|append|restore)\\(.*/& node->writes = 1;/
+$(in_step 'if (node->writes \&\& input->kind != RAFTSIM_STORED) node->host->fail(node->sim, "busy"); node->writes = 0;')"
+needs='s/^    \.crash = crash,/& .needs = 1 << RAFTSIM_WAIT_FOR_DISK,/'
+library busy "$waits"
+expect "a node gets inputs while it writes" 3 "$program" run storm-of-cuts --backend "$folder/libbusy.so"
+library waits "$waits
+$needs"
+expect "  unless its library waits for its disk" 0 "$program" run storm-of-cuts --backend "$folder/libwaits.so" \
+    --set disk.blocks=writes
+tells "  which the page says" 'that waits for its disk'
+expect "  whatever the faults and clients" 0 "$program" test swarm --runs 60 --backend "$folder/libwaits.so"
+sed 's/"name": "minimal.py"/&, "needs": ["wait_for_disk"]/' $example/minimal.py >"$folder/waits.py"
+chmod +x "$folder/waits.py"
+expect "a program may wait for its disk too" 0 "$program" run "$folder/quiet.json" --backend "$folder/waits.py"
+tells "  and the page says so" 'that waits for its disk'
+
+trace() { "$program" run storm-of-cuts --backend "$folder/lib$1.so" | grep -o 'trace [0-9a-f]*'; }
+for version in 2 3; do
+    library "v$version" "s/= RAFTSIM_NODE_VERSION/= $version/
+$needs"
+    holds "a library of header $version runs as before" test "$(trace "v$version")" = "$(trace minimal)"
+done
+
+# ---- ignored options ----
+
+expect "a library runs without options that it ignores" 0 "$program" run "$folder/quiet.json" \
+    --backend "$folder/libminimal.so" --set 'cluster.raft={"max_entries": 1, "sticky": true, "pre_vote": true}' \
+    --set cluster.overrides.n2.step_down_on_removal=false
+tells "  and the page names them" 'IGNORES sticky, step_down_on_removal, max_entries, one-way'
+"$program" run "$folder/quiet.json" --set cluster.raft.max_entries=1 >"$folder/out"
+holds "the built-in core ignores none" lacks IGNORES
+
+# ---- a program without its scenarios ----
+
+mkdir -p "$folder/far/bin"
+cp "$program" "$folder/far/bin/raftsim"
+expect "a copied program finds no tests" 2 env -C "$folder/far/bin" ./raftsim test library
+holds "  and says where it looked" complained 'far/share/raftsim/scenarios'

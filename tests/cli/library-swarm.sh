@@ -1,0 +1,40 @@
+# The swarm of `test library`: it raises no false alarm, finds bugs that need a certain cluster or
+# option, and each failure can be replayed.
+. tests/cli/lib/libraries.sh
+program=$(realpath "$program")
+
+swarm() { "$program" test swarm --backend "$folder/lib$1.so" --runs "${@:2}"; } # library, runs, flags
+inside() { (cd "$folder" && "$@"); }
+command_of() { sed -z 's/\\\n *//g' "$folder/page" | sed -n "s/^    $1  *//p" | head -n 1; } # label
+failures() { grep -v ' workers\?, \| runs, ' "$1"; }
+
+limits='s/^    size_t size = sizeof\(struct body\) \+ count/    if (node->start.max_entries \&\& count > node->start.max_entries)\n        count = node->start.max_entries;\n&/
+s/1 << RAFTSIM_SNAPSHOTS/& | 1 << RAFTSIM_APPEND_LIMITS/'
+library limited "$limits"
+expect "a sound library passes the swarm" 0 swarm limited 100
+expect "  also with a change that fits only some clusters" 0 swarm limited 10 --set cluster.nodes=3 --strict
+expect "a program is swarmed too" 0 "$program" test swarm --backend $example/minimal.py --runs 2
+refused "the swarm needs a library" "give --backend" test --schedule 1
+
+library alone 's/^    node->last = node->stored = node->base \+ start->entry_count;/    node->last = node->stored = node->base + (start->voter_count == 1 ? 0 : start->entry_count);/
+s/i < start->entry_count/i < node->last - node->base/'
+expect "a bug of clusters with one voter is found" 3 swarm alone 60 --jobs 1
+cp "$folder/out" "$folder/page"
+holds "  within 80 columns" fits <(grep -v "$folder\|$program" "$folder/page")
+swarm alone 60 --jobs 2 >"$folder/out"
+holds "  alike by any number of workers" diff <(failures "$folder/page") <(failures "$folder/out")
+expect "  its command replays it" 3 inside sh -c "$(command_of again)"
+holds "  to the same instant" said "$(grep -m 1 '^    rule ' "$folder/page")"
+expect "  and leaves a scenario to explain" 0 inside sh -c "$(command_of why)"
+
+# After a rejection it is sent entries that it has, as in most libraries.
+library eager "$limits
+s/before > node->last \\? node->last : before - 1/node->state.commit/
+s/commit_to\\(node, body->commit < stored .*/commit_to(node, body->commit < node->last ? body->commit : node->last);/"
+expect "a follower that commits beyond a limited append is found" 3 "$program" test storm-with-small-appends \
+    --runs 20 --backend "$folder/libeager.so"
+
+library patient '/^static int take_read/,/^}/s/broadcast_append\(node\);//'
+expect "a read that waits for the next heartbeat is found" 1 "$program" test reads-without-delay --quick \
+    --backend "$folder/libpatient.so"
+holds "  by its time" said 'read.latency_ms@calm'
