@@ -106,6 +106,19 @@ static inline uint64_t client_timeout_ns(const struct host_options *host,
     return NS_PER_S + request_limit_ns(host, options);
 }
 
+/* The syncs that one write of entries takes. */
+static inline uint64_t syncs_of_entries(const struct host_options *host)
+{
+    return host->boltdb ? 2 : 1;
+}
+
+/* The syncs that a bound on a round of votes must allow for. With BoltDB the candidate and then the
+ * voter sync a term and its vote six times each. */
+static inline uint64_t syncs_of_votes(const struct host_options *host)
+{
+    return host->boltdb ? 12 : 1;
+}
+
 /* Which raft options of a node differ from what it was given; made by scenario reading. */
 struct option_changes {
     uint32_t count;

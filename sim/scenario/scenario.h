@@ -43,9 +43,9 @@ struct zone {
     struct raft_set nodes;
 };
 
-/* What a link is like. Class 0 is the network's own; later ones override it for some links. */
 enum step_scope { STEPS_ALL, STEPS_OF_ELECTIONS };
 
+/* What a link is like. Class 0 is the network's own; later ones override it for some links. */
 struct link_class {
     struct distribution latency; /* one way */
     uint64_t loss, duplicate;    /* shares of 2^64 */

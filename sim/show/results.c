@@ -132,7 +132,10 @@ static void convergence_lines(const struct results *results, struct lines *lines
     if (has_convergence(partitions))
         add_convergence(partitions, add_line(lines, subject(results, partitions)));
     struct text *text = add_line(lines, subject(results, raft));
-    text_add(text, "%s", results->only_cold_starts ? "cold start: " : "");
+    if (raft->elections.total && !has_convergence(raft))
+        text_add(text, "not known: the cold start of real servers is not timed");
+    else if (results->only_cold_starts)
+        text_add(text, "cold start: ");
     add_convergence(raft, text);
     if (results->followers_unseen && raft->convergence.count)
         text_add(text, ", to the first commit");

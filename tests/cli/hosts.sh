@@ -90,3 +90,19 @@ holds "a deposed hashicorp leader's last append delays its followers' campaigns"
     mean_within outage.total_ms 2700 3100 spike --set network.transport=tcp
 holds "  but it sends none without new entries" \
     mean_within outage.total_ms 2200 2650 spike --set network.transport=tcp --set 'clients=[]'
+
+# ---- what run and explain say of these rules ----
+
+explained() { "$program" explain "$folder/$1.json" --seeds 1 --jobs 1 "${@:2}" >"$folder/out"; }
+idle=(--set 'timeline=[]' --set 'clients=[]')
+expect "no leader is required where BoltDB's syncs make a round of votes outlast the timeouts" 6 \
+    "$program" run "$folder/slow.json" "${idle[@]}" --set disk.fsync=200ms --set duration=200s
+tells "  but the run has the harm" "no working leader in all 200 s" "take as long as the timeouts"
+explained slow "${idle[@]}" --set disk.fsync=200ms
+tells "  and explain finds the timeouts too short for the disk" "it is too short for the round trips and disk writes"
+explained slow --set disk.fsync=2ms --set 'timeline[0].fsync=700ms'
+tells "a slow write to BoltDB is compared with two usual syncs" "took 1.400 s instead of 4.0 ms"
+explained killed "$(option new_leader_waits=4s)"
+tells "a client's wait is traced to the new leader's" "held commands while it waited for a missing server"
+explained restarted --set duration=60s
+tells "Vault's slow detection is traced to its first timeout" "after its restart was 3 times as long as usual"

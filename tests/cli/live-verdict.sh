@@ -1,29 +1,17 @@
 # What live concludes from stand-ins for Vault and etcd, and what it says of its own changes.
 . tests/cli/lib/claims.sh
+. tests/cli/lib/live.sh
 
 json() { python3 -c "import json; r = json.load(open('$folder/out')); assert $1, r"; }
 words() { tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; }
-scenario() # name, preset, further keys
+on_preset() # name, preset, further keys
 {
     plan "$1" "{\"duration\": \"60s\", \"cluster\": {\"nodes\": 3, \"raft\": {\"preset\": \"$2\"}},
 \"disk\": {\"fsync\": \"0s\"}, $3}"
 }
-fake_etcd() # name, what the member with the id $id does once its Raft runs
-{
-    cat >"$folder/$1" <<SCRIPT
-#!/bin/sh
-[ "\$1" != --version ] || exec echo 'etcd Version: 3.6.18'
-id=\${1#--name=n}
-log() { printf '{"level":"info","ts":"2026-01-01T00:00:00.000Z","logger":"raft","msg":"%s"}\n' "\$1"; }
-echo "\$id" >>"\$0.order"
-log "newRaft a\$id [peers: [], term: 0, commit: 0, applied: 0, lastindex: 0, lastterm: 0]"
-$2
-SCRIPT
-    chmod +x "$folder/$1"
-}
 
 fake_etcd idle 'exec sleep 600'
-scenario brief etcd-3.6 '"clients": [{"propose": {"every": "1s"}}], "until": {"record": "started", "count": 3}'
+on_preset brief etcd-3.6 '"clients": [{"propose": {"every": "1s"}}], "until": {"record": "started", "count": 3}'
 brief=("$program" live "$folder/brief.json" --server "etcd=$folder/idle" --set cluster.raft.tick_phase=0s)
 if ! "${brief[@]}" >"$folder/out" 2>"$folder/err" && grep -qE 'namespace|kernel' "$folder/err"; then
     echo "skipped: live runs: $(cat "$folder/err")"
@@ -51,9 +39,20 @@ first_of() # seed
 holds "each node starts first for some seed" \
     [ "$(for seed in $(seq 10); do first_of "$seed"; done | sort -u | wc -l)" -eq 3 ]
 
+# ---- a process that does not do what the scenario says ----
+
+# shellcheck disable=SC2016 # the script expands it
+fake_etcd quits '[ ! -e started ] || exit 3; touch started; exec sleep 600'
+on_preset quits etcd-3.6 '"timeline": [{"at": "200ms", "do": "crash", "node": "n1", "for": "1ms"}],
+"until": {"record": "crashed", "count": 2}'
+"$program" live "$folder/quits.json" --server "etcd=$folder/quits" --runs 1 --out "$folder/chart" \
+    --set cluster.raft.tick=4s >"$folder/out"
+holds "several runs tell of a process that exited by itself" \
+    words "In 1 of 1 real runs a process refused a request or exited by itself"
+
 # ---- stalls that a server does not show ----
 
-scenario spike etcd-3.6 '"timeline": [{"at": "300ms", "do": "delay", "add": "300ms", "for": "200ms"}]'
+on_preset spike etcd-3.6 '"timeline": [{"at": "300ms", "do": "delay", "add": "300ms", "for": "200ms"}]'
 spike=("$program" live "$folder/spike.json" --server "etcd=$folder/idle" --runs 1 --out "$folder/chart"
     --set duration=600ms --set cluster.raft.tick=10ms)
 "${spike[@]}" >"$folder/out"
@@ -80,20 +79,23 @@ trap "log \"a1 [term 2] starts to transfer leadership to a2\"" TERM
 log "a1 became candidate at term 2"; log "a1 became leader at term 2"
 (trap "" TERM; exec python3 "$(dirname "$0")/acknowledges.py") &
 while :; do wait; done'
-scenario transfer etcd-3.6 '"timeline": [{"when": {"record": "serving"}, "after": "1ms", "do": "stop", "node": "n1"}],
+on_preset transfer etcd-3.6 '"timeline": [{"when": {"record": "serving"}, "after": "1ms", "do": "stop", "node": "n1"}],
 "until": {"record": "serving", "count": 3}'
 transfer=("$program" live "$folder/transfer.json" --server "etcd=$folder/transfers" --format json
     --set cluster.raft.tick_phase=0s)
 "${transfer[@]}" --set cluster.raft.tick=10ms >"$folder/out"
 holds "a transfer ends after an election timeout" \
     json "r['episodes'][1]['outcome'] == 'resumed' and abs(r['metrics']['outage.total_ms'] - 100) < 1"
+"$program" live "$folder/transfer.json" --server "etcd=$folder/transfers" --set cluster.raft.tick=4s \
+    --set 'timeline=[]' --set until.count=1 --runs 1 --out "$folder/chart" >"$folder/out"
+holds "runs with only a cold start say that it is not timed" words "Convergence not known: the cold start"
 "${transfer[@]}" --set cluster.raft.tick=4s --set 'clients=[{"propose": {"every": "20ms"}}]' >"$folder/out"
 holds "or with the first write that is acknowledged" \
     json "r['episodes'][-1]['outcome'] == 'resumed' and r['metrics']['outage.total_ms'] < 40000"
 
 # ---- Vault ----
 
-scenario vault vault '"clients": [{"propose": {"every": "20ms"}}],
+on_preset vault vault '"clients": [{"propose": {"every": "20ms"}}],
 "timeline": [{"when": {"record": "serving"}, "after": "100ms", "do": "restart", "node": "follower"}],
 "until": {"record": "started", "count": 4}'
 expect "Vault is unsealed again after a restart" 0 "$program" live "$folder/vault.json" \

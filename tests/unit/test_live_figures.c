@@ -307,6 +307,28 @@ START_TEST(twenty_runs_seldom_differ_by_chance_and_nearly_always_for_a_reason)
 }
 END_TEST
 
+START_TEST(a_change_of_members_that_the_server_never_makes_differs)
+{
+    static const char *const made =
+        ETCD "'timeline': [{'at': '3s', 'do': 'remove-node', 'node': 'follower'}]";
+    static const char *const open = ETCD
+        "'timeline': [{'when': {'record': 'crashed'}, 'do': 'remove-node', 'node': 'follower'}]";
+    struct stage stages[2];
+    struct server server = {.system = &system_etcd};
+    struct live_study study = {.plan.server = &server, .scenario = &stages[0].scenario, .done = 20};
+    stage_open(&stages[0], made);
+    stage_open(&stages[1], open);
+    add_runs(&stages[0], 1, 40, study.simulated);
+    add_runs(&stages[1], 1, 20, study.real);
+    live_study_judge(&study);
+    ck_assert_int_eq(study.agreement, AGREEMENT_DIFFERS);
+    ck_assert_uint_eq(study.culprit, figure_named("changed_members"));
+    live_study_close(&study);
+    stage_close(&stages[0]);
+    stage_close(&stages[1]);
+}
+END_TEST
+
 START_TEST(the_wait_for_the_first_leader_does_not_hide_a_shorter_one)
 {
     struct stage stage;
@@ -371,6 +393,7 @@ Suite *suite_live_figures(void)
     tcase_add_test(tests, a_difference_has_its_size_and_is_slight_only_with_enough_samples);
     tcase_add_loop_test(tests, twenty_runs_seldom_differ_by_chance_and_nearly_always_for_a_reason,
                         0, 4);
+    tcase_add_test(tests, a_change_of_members_that_the_server_never_makes_differs);
     tcase_add_test(tests, the_wait_for_the_first_leader_does_not_hide_a_shorter_one);
     tcase_add_loop_test(
         tests, outages_are_not_compared_if_the_server_would_not_show_their_beginning, 0, 5);

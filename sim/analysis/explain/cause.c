@@ -63,7 +63,8 @@ static bool is_by(const struct deed *deed, uint64_t effects)
 static void write_text(const struct explain *explain, const struct episode *episode,
                        const struct lost_leader *former, struct text *text)
 {
-    uint64_t usual_ns = distribution_median(&explain->page.scenario->fsync);
+    uint64_t usual_ns = distribution_median(&explain->page.scenario->fsync) *
+                        syncs_of_entries(&explain->cluster->nodes[episode->lost]->host);
     const char *lost = name_of(explain, episode->lost);
     if (former->leads && raft_set_count(&former->hung) > 1) {
         text_add(text, "disk writes of ");

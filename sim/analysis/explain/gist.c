@@ -183,15 +183,21 @@ static void detection_text(const struct explain *explain, uint32_t at, const cha
     }
     const struct campaign_start *start = &explain->watch->starts[campaign];
     const char *timeout = timeout_name(start);
+    uint32_t node = explain->page.campaigns[campaign].node;
+    uint32_t factor = explain->cluster->nodes[node]->host.restart_factor;
     if (detect_ns <= start->high * start->unit_ns &&
         start->restart.at_ns <= episode->quorum_ns + detect_ns / 2)
         text_add(text, ": the %s.", timeout);
     else if (start->heard == episode->lost && start->heard_ns > episode->quorum_ns + detect_ns / 4)
         text_add(text, ": %s of %s arrived until %s.", leader_signs(explain),
                  name_of(explain, episode->lost), short_at(start->heard_ns).text);
+    else if (factor > 1 && start->drawn > start->high &&
+             !fault_find(explain->cluster,
+                         (struct fault_query){.node = node, .effects = EFFECT(SETS_TIMEOUT)}))
+        text_add(text, ": the first %s of %s after its restart was %u times as long as usual.",
+                 timeout, name_of(explain, node), factor);
     else if (timer_ran_as_drawn(explain, campaign))
-        text_add(text, ": the %s of %s began only at %s.", timeout,
-                 name_of(explain, explain->page.campaigns[campaign].node),
+        text_add(text, ": the %s of %s began only at %s.", timeout, name_of(explain, node),
                  short_at(start->restart.at_ns).text);
     else if (start->polled && start->blocked_to_ns <= start->restart.at_ns)
         text_add(text, ": followers look for a silent leader only once in each election timeout.");

@@ -63,13 +63,32 @@ static void stranded_text(const struct explain *explain, enum harm_id id, struct
 
 /* ---- clients that wait ---- */
 
-/* The leader that worked at that time, or else the next one; 0: none. */
-static uint32_t leader_at(const struct explain *explain, uint64_t at_ns)
+/* The last episode that had begun by then. Its leader worked at that time, or else next. */
+static const struct episode *episode_at(const struct explain *explain, uint64_t at_ns)
 {
     uint32_t at = explain->page.episode_count - 1;
     while (at > 0 && explain->page.episodes[at].begin_ns > at_ns)
         at--;
-    return explain->page.episodes[at].leader;
+    return &explain->page.episodes[at];
+}
+
+/* Did the leader that this episode elected hold commands (new_leader_waits) from then until after
+ * `at_ns`, because a voter was down, paused or cut off? */
+static bool held_commands(const struct explain *explain, const struct episode *episode,
+                          uint64_t at_ns)
+{
+    const struct raft_set *voters = &explain->cluster->members.voters;
+    struct fault_query missing = {.during = timespan_at(episode->end_ns),
+                                  .effects =
+                                      EFFECT(KEEPS_DOWN) | EFFECT(PAUSES) | EFFECT(PARTITIONS)};
+    uint64_t hold_ns = explain->cluster->nodes[episode->leader]->host.takeover_ns;
+    if (episode->outcome != OUTCOME_ELECTED || at_ns < episode->end_ns ||
+        at_ns >= episode->end_ns + hold_ns)
+        return false;
+    while ((missing.node = raft_set_next(voters, missing.node)))
+        if (missing.node != episode->leader && fault_find(explain->cluster, missing))
+            return true;
+    return false;
 }
 
 /* The fault of the node with one of these effects that lasted for most of the wait; NULL: none. */
@@ -104,7 +123,9 @@ static bool wait_cause_text(const struct explain *explain, const struct client_w
     };
     const struct client_plan *plan = &explain->page.scenario->clients[wait->client - 1];
     struct raft_set leader = {{0}};
-    uint32_t id = leader_at(explain, wait->from_ns + (wait->to_ns - wait->from_ns) / 2);
+    uint64_t middle_ns = wait->from_ns + (wait->to_ns - wait->from_ns) / 2;
+    const struct episode *episode = episode_at(explain, middle_ns);
+    uint32_t id = episode->leader;
     if (!id || plan->kind == CLIENT_PRODUCES)
         return false;
     raft_set_add(&leader, id);
@@ -120,7 +141,11 @@ static bool wait_cause_text(const struct explain *explain, const struct client_w
         text_add(text, "%s", causes[i].after);
         return true;
     }
-    return false;
+    if (wait->reads || !held_commands(explain, episode, middle_ns))
+        return false;
+    text_add(text, "%sthe new leader %s held commands while it waited for a missing server", joint,
+             name_of(explain, id));
+    return true;
 }
 
 void long_wait_headline(const struct explain *explain, const struct client_wait *wait,

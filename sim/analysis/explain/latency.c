@@ -115,8 +115,9 @@ void latency_text(const struct explain *explain, uint32_t at, struct text *text)
         text_add(text, "; %s is ", name_of(explain, best));
         way_text(&best_way, text);
     }
-    uint64_t fsync_ns = distribution_median(&scenario->fsync);
-    if (fsync_ns)
-        text_add(text, ". Each write takes %s more", length_text(fsync_ns).text);
+    uint64_t write_ns =
+        distribution_median(&scenario->fsync) * syncs_of_entries(&scenario->nodes[leader].host);
+    if (write_ns)
+        text_add(text, ". Each write takes %s more", length_text(write_ns).text);
     text_add(text, ".");
 }

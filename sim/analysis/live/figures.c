@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/cluster/faults.h"
+#include "sim/live/servers/possible.h"
 #include "sim/observe/measure/partition_episode.h"
 #include "sim/observe/metrics/waits.h"
 
@@ -50,6 +51,18 @@ static void pack_longest_wait(const struct run *run, struct bytes *packed)
         wait = clients_longest_wait(run->measures, run->scenario->client_count,
                                     start->outcome == OUTCOME_OPEN ? 0 : start->end_ns);
     pack_numbers(&wait.number, wait.known, packed);
+}
+
+/* The nodes that end with another part than they began with: voter, learner or none. A server may
+ * refuse a change that the simulation makes, and no election need show that. */
+static void pack_changed_members(const struct run *run, struct bytes *packed)
+{
+    const struct raft_members *first = &run->scenario->members, *last = &run->cluster->members;
+    double count = 0;
+    for (uint32_t id = 1; id <= run->scenario->node_count; id++)
+        count += raft_set_has(&first->voters, id) != raft_set_has(&last->voters, id) ||
+                 raft_set_has(&first->learners, id) != raft_set_has(&last->learners, id);
+    pack_numbers(&count, scenario_has_effect(run->scenario, EFFECTS_ON_MEMBERS), packed);
 }
 
 /* From each action to the first leader that was elected after it, and before the next one. */
@@ -110,6 +123,7 @@ const struct figure *figure_at(size_t index)
         {"partition.elect_ms", "elect", FIGURE_PHASE, USE_ALWAYS, NULL},
         {"elections", "elections a run", FIGURE_COUNT, USE_ALWAYS, pack_elections},
         {"terms", "terms a run", FIGURE_COUNT, USE_ALWAYS, pack_terms},
+        {"changed_members", "members changed", FIGURE_COUNT, USE_ALWAYS, pack_changed_members},
         {"outage.total_ms", "outages of a run", FIGURE_TIME, USE_FROM_LOSS, NULL},
         {"client.outage_ms", "client's longest wait", FIGURE_TIME, USE_ALWAYS, pack_longest_wait},
         {"produce.stall_ms", "producer's stall", FIGURE_TIME, USE_ALWAYS, NULL},

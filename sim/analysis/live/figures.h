@@ -28,7 +28,7 @@ struct figure {
 
 /* FIGURE_UNSEEN_STALLS: 1 if the run had an outage that began with a stall which a server's log and
  * the scenario's clients would not show, or else 0. */
-enum { FIGURES = 18, FIGURE_UNSEEN_STALLS = FIGURES - 1 };
+enum { FIGURES = 19, FIGURE_UNSEEN_STALLS = FIGURES - 1 };
 const struct figure *figure_at(size_t index);
 
 /* INFINITY: an outage that did not end. {0} is empty. */

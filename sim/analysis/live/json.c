@@ -70,6 +70,7 @@ static void add_runs(cJSON *object, const struct live_study *study)
     tree_add_count(runs, "asked", study->runs);
     tree_add_count(runs, "real", study->done);
     tree_add_count(runs, "spoiled", study->spoiled);
+    tree_add_count(runs, "with_incidents", study->incidents);
     tree_add_count(runs, "simulated", study->simulated_runs);
     tree_add_count(runs, "at_once", study->most_at_once);
     cJSON *verdicts = cJSON_AddObjectToObject(runs, "verdicts");

@@ -217,6 +217,12 @@ static void add_verdict(const struct live_study *study, struct doc *doc)
         study, doc_paragraph(doc, light == LIGHT_AMBER ? "" : "   ", light == LIGHT_AMBER ? 4 : 0));
     if (light == LIGHT_RED && study->agreement != AGREEMENT_HARM)
         sweep_harms_text(&study->all, doc_paragraph(doc, "harms of the real runs: ", 0));
+    if (study->incidents > 0)
+        text_add(doc_paragraph(doc, "", 0),
+                 "In %s of %s real runs a process refused a request or exited by itself, which the "
+                 "figures may not show. A single run with --seed %" PRIu64 " lists such events.",
+                 short_count(study->incidents).text, short_count(study->done).text,
+                 study->incident_seed);
     if (study->unseen_stalls > 0)
         text_add(doc_paragraph(doc, "", 0),
                  "Outages and failovers are not compared: in %.0f %% of the simulated runs the "

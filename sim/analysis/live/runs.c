@@ -25,6 +25,7 @@ struct run_summary {
     enum verdict verdict;
     struct lateness lateness;
     bool spoiled;
+    bool has_incident; /* a process refused a request of the operator, or exited by itself */
     struct process_times times;
     uint32_t unchecked_harms;
     size_t text_size; /* the trouble, or the rule that was broken */
@@ -63,6 +64,8 @@ static void pack(const struct live_study *study, struct live_trial *trial, enum 
         outcome.lateness = trial->facts->lateness;
         outcome.times = trial->facts->times;
         outcome.spoiled = trial->facts->spoiled;
+        for (size_t i = 0; i < trial->facts->incident_count; i++)
+            outcome.has_incident |= !trial->facts->incidents[i].peer;
         outcome.unchecked_harms = harms_not_checked(trial->run->cluster);
         columns_pack(&study->columns, trial->run, &row);
         if (outcome.verdict == VERDICT_SAFETY)
@@ -186,6 +189,8 @@ static void take(struct pool *pool, const struct child *child, int status)
     if (outcome.text_size && !said->count && outcome.end != LIVE_INTERRUPTED)
         text_add(said, "seed %" PRIu64 ": %.*s", child->seed, (int)outcome.text_size,
                  (const char *)text);
+    if (outcome.has_incident && (study->incidents++ == 0 || child->seed < study->incident_seed))
+        study->incident_seed = child->seed;
     if (outcome.end == LIVE_RAN)
         take_run(pool, &outcome, text + outcome.text_size);
     else

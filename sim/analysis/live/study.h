@@ -36,6 +36,9 @@ struct live_study {
     struct results results;   /* of those that are not spoiled */
     uint32_t unchecked_harms; /* that these processes could hide */
     uint32_t most_at_once;
+    /* Runs in which a process refused a request or exited by itself, and the least of their seeds.
+     */
+    uint64_t incidents, incident_seed;
     struct lateness lateness;   /* the worst of those that are not spoiled, or of all if all are */
     struct text unsafe;         /* "seed 7: RULE: DETAIL", of the first that broke a rule */
     struct text trouble;        /* why they did not end with LIVE_RAN */

@@ -80,12 +80,12 @@ static void add_erased(struct ladder *ladder, const struct trouble *trouble)
     bool one = trouble->erased_count == 1;
     struct text *text = ladder_add(ladder, RUNG_LOOK, "lost");
     text_add(text, "%s lost %s. ", trouble->erased, one ? "its disk" : "their disks");
-    if (is_beyond_return(trouble))
-        text_add(text, "Too few voters have data for a quorum. ");
     text_add(text,
              "Do not start %s empty under the old %s: an empty voter can help to elect a leader "
              "that lacks acknowledged writes.",
              one ? "it" : "them", one ? "identity" : "identities");
+    if (is_beyond_return(trouble))
+        text_add(text, " Too few voters have data for a quorum.");
 }
 
 static void add_start(struct ladder *ladder, const struct case_words *words)

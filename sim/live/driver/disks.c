@@ -4,6 +4,7 @@
 #include "sim/cluster/world/disk.h"
 #include "sim/cluster/world/plan.h"
 #include "sim/live/driver/parts.h"
+#include "sim/live/servers/possible.h"
 
 /* With --data a server has the times of that disk. */
 static bool adds_fsync(const struct live_plan *plan)
@@ -11,19 +12,12 @@ static bool adds_fsync(const struct live_plan *plan)
     return !plan->data || server_reports_steps(plan->server);
 }
 
-static bool has_disk_faults(const struct scenario *scenario)
-{
-    for (uint32_t i = 0; i < scenario->item_count; i++)
-        if (action_does(scenario->items[i].action, EFFECTS_DELAYING_WRITES))
-            return true;
-    return false;
-}
-
 /* Built-in nodes can wait for `disk.fsync` by themselves, on any kernel. */
 bool disks_are_held(const struct live_plan *plan, const struct scenario *scenario)
 {
-    return has_disk_faults(scenario) || (!server_reports_steps(plan->server) && !plan->data &&
-                                         distribution_high(&scenario->fsync) > 0);
+    return scenario_has_effect(scenario, EFFECTS_DELAYING_WRITES) ||
+           (!server_reports_steps(plan->server) && !plan->data &&
+            distribution_high(&scenario->fsync) > 0);
 }
 
 static uint64_t draw_sync_ns(struct live *live, uint32_t id)

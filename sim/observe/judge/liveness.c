@@ -248,13 +248,16 @@ static uint64_t queueing_ns(const struct cluster_state *cluster, const struct ra
 static struct timing measure(const struct cluster_state *cluster, const struct raft_set *core)
 {
     struct timing timing = {.least_ns = NS_MAX, .spread_ns = NS_MAX};
-    for (uint32_t id = raft_set_next(core, 0); id; id = raft_set_next(core, id))
+    uint64_t sync_ns = distribution_high(&cluster->scenario->fsync) + cluster->snapshot_sync_ns;
+    uint64_t syncs = 1;
+    for (uint32_t id = raft_set_next(core, 0); id; id = raft_set_next(core, id)) {
         widen(&timing, &cluster->nodes[id]->options, scenario_is_kraft(cluster->scenario));
-    timing.trip_ns = 2 * longest_latency_ns(cluster, core) +
-                     distribution_high(&cluster->scenario->fsync) +
-                     2 * distribution_high(&cluster->scenario->step_time) +
-                     2 * distribution_high(&cluster->scenario->election_step) +
-                     queueing_ns(cluster, core) + cluster->snapshot_sync_ns;
+        syncs = max_u64(syncs, syncs_of_votes(&cluster->nodes[id]->host));
+    }
+    timing.trip_ns =
+        2 * longest_latency_ns(cluster, core) + syncs * min_u64(sync_ns, NS_MAX / syncs) +
+        2 * distribution_high(&cluster->scenario->step_time) +
+        2 * distribution_high(&cluster->scenario->election_step) + queueing_ns(cluster, core);
     return timing;
 }
 

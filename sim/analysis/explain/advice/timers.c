@@ -88,7 +88,7 @@ static uint64_t longest_silence_ns(const struct cures *cures)
     return longest_ns;
 }
 
-/* A round trip on the slowest link, with the delays that never end, and a write. */
+/* A round trip on the slowest link, with the delays that never end, and the syncs of a vote. */
 static uint64_t broadcast_ns(const struct cures *cures)
 {
     const struct fault_query delays = {.effects = EFFECT(DELAYS), .running = true};
@@ -97,7 +97,9 @@ static uint64_t broadcast_ns(const struct cures *cures)
         link_ns = max_u64(link_ns, distribution_high(&cures->scenario->classes[i].latency));
     for (const struct deed *deed = NULL; (deed = fault_next(cures->run->cluster, &delays, deed));)
         added_ns = max_u64(added_ns, parameter_high_ns(deed, "add"));
-    return 2 * (link_ns + added_ns) + distribution_high(&cures->scenario->fsync);
+    uint64_t syncs = syncs_of_votes(&usual_node(cures->scenario)->host);
+    return 2 * (link_ns + added_ns) +
+           syncs * min_u64(distribution_high(&cures->scenario->fsync), NS_MAX / syncs);
 }
 
 /* Twice and five times as long; twice the broadcast time, which must be far below the election
