@@ -118,23 +118,6 @@ const char *store_partition_outcome(uint32_t outcome)
     return names[outcome];
 }
 
-static bool add_partition(struct store *store, uint64_t seed, uint32_t number)
-{
-    sqlite3_stmt *partition = store->partition;
-    struct episode_result result = unpack_partition(&store->unpacking);
-    sqlite3_bind_int64(partition, 1, (sqlite3_int64)seed);
-    sqlite3_bind_int64(partition, 2, number);
-    sqlite3_bind_int64(partition, 3, result.partition);
-    bind_text(partition, 4, partition_cause_name((enum partition_cause)result.cause));
-    bind_text(partition, 5, store_partition_outcome(result.outcome));
-    bind_number(partition, 6, ms_of(result.begin_ns));
-    sqlite3_bind_int64(partition, 7, result.lost);
-    sqlite3_bind_int64(partition, 8, result.leader);
-    bind_values(partition, STORE_PARTITION_FIXED + 1, result.values,
-                store->columns->partition_count);
-    return insert(store, partition);
-}
-
 const char *store_asked_kind(uint32_t kind)
 {
     static const char *const names[ASKED_KINDS] = {
@@ -166,8 +149,7 @@ bool store_add(struct store *store, const struct bytes *packed)
     bool ok = begin(store) && add_run(store, &result);
     for (uint32_t i = 0; i < result.episode_count; i++)
         ok = add_episode(store, result.seed, i) && ok;
-    for (uint32_t i = 0; i < result.partition_count; i++)
-        ok = add_partition(store, result.seed, i) && ok;
+    ok = block_add_all(store, &result) && ok;
     for (uint32_t i = 0; i < result.asked_count; i++)
         ok = add_asked(store, result.seed) && ok;
     unpack_end(&store->unpacking);

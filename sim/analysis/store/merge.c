@@ -104,11 +104,11 @@ static bool differ(struct store *store, uint64_t *seed)
  * ones. */
 static bool copy(struct store *store)
 {
-    static const char *const tables[] = {"episode", "partition_episode", "asked", "run"};
-    bool ok = store_do(store, "BEGIN");
+    static const char *const tables[] = {"episode", "asked", "run"};
+    const char *where = "WHERE NOT EXISTS (SELECT 1 FROM main.run m WHERE m.seed = p.seed)";
+    bool ok = store_do(store, "BEGIN") && block_copy(store, where);
     for (size_t i = 0; i < countof(tables) && ok; i++)
-        ok = store_copy_table(store, tables[i],
-                              "WHERE NOT EXISTS (SELECT 1 FROM main.run m WHERE m.seed = p.seed)");
+        ok = store_copy_table(store, tables[i], where);
     return ok && store_fill_columns(store) && store_do(store, "COMMIT");
 }
 

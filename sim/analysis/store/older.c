@@ -107,14 +107,14 @@ void store_derive_harms(const struct columns *columns, struct result *run)
 
 bool store_take_older(struct store *store, const char *path)
 {
-    static const char *const tables[] = {"run", "episode", "partition_episode", "asked"};
+    static const char *const tables[] = {"run", "episode", "asked"};
     char *attach = sqlite3_mprintf("ATTACH %Q AS part", path);
     must(attach != NULL);
     bool ok = store_do(store, "%s", attach) && store_do(store, "BEGIN");
     sqlite3_free(attach);
     for (size_t i = 0; i < countof(tables) && ok; i++)
         ok = store_copy_table(store, tables[i], "");
-    return ok && store_fill_columns(store) &&
+    return ok && block_copy(store, "") && store_fill_columns(store) &&
            store_do(store, "UPDATE main.sweep SET (first_seed, last_seed) = "
                            "(SELECT first_seed, last_seed FROM part.sweep);"
                            "COMMIT; DETACH part");

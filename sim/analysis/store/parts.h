@@ -8,7 +8,7 @@
 #include "sim/base/text.h"
 
 /* Columns of a table before those of metrics. */
-enum { STORE_RUN_FIXED = 14, STORE_EPISODE_FIXED = 8, STORE_PARTITION_FIXED = 8, STORE_ASKED = 4 };
+enum { STORE_RUN_FIXED = 14, STORE_EPISODE_FIXED = 8, STORE_ASKED = 4 };
 
 struct store {
     sqlite3 *handle;
@@ -33,6 +33,9 @@ const char *store_outcome(uint32_t outcome);
 const char *store_partition_outcome(uint32_t outcome);
 /* The same for enum asked_kind. */
 const char *store_asked_kind(uint32_t kind);
+/* Which of `count` names the text is; `unknown` if it is none. */
+uint32_t store_name_at(const char *text, const char *(*name)(uint32_t), uint32_t count,
+                       uint32_t unknown);
 
 /* Opens a connection that waits so long for another process's lock; path NULL: a temporary file.
  * The caller closes the handle, also after false. */
@@ -53,5 +56,17 @@ bool store_fill_columns(struct store *store);
 void store_derive_harms(const struct columns *columns, struct result *run);
 /* Fills an empty store with the results of another version's. */
 bool store_take_older(struct store *store, const char *path);
+
+/* ---- block.c: the episodes of partitions ---- */
+
+/* The table partition_block, and the view partition_episode. */
+void block_schema(struct text *sql, const struct columns *columns);
+uint32_t block_columns(const struct columns *columns);
+/* Adds the run's episodes, which are next in store->unpacking. */
+bool block_add_all(struct store *store, const struct result *run);
+/* Packs the episodes of a row of partition_block. Returns how many. */
+uint32_t block_read(const struct columns *columns, sqlite3_stmt *row, struct bytes *out);
+/* As store_copy_table, whether `part` has blocks or is older. */
+bool block_copy(struct store *store, const char *where);
 
 #endif

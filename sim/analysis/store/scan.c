@@ -64,9 +64,8 @@ static uint64_t ns_at(sqlite3_stmt *row, int column)
     return (uint64_t)fmin(fmax(ns, 0), (double)INT64_MAX);
 }
 
-/* Which of `count` names stands in the column; `unknown` if none does. */
-static uint32_t name_at(const char *text, const char *(*name)(uint32_t), uint32_t count,
-                        uint32_t unknown)
+uint32_t store_name_at(const char *text, const char *(*name)(uint32_t), uint32_t count,
+                       uint32_t unknown)
 {
     for (uint32_t i = 0; i < count; i++)
         if (strcmp(name(i), text) == 0)
@@ -79,38 +78,18 @@ static const char *episode_cause(uint32_t cause)
     return cause_name((enum cause)cause);
 }
 
-static const char *partition_cause(uint32_t cause)
-{
-    return partition_cause_name((enum partition_cause)cause);
-}
-
 /* Columns are numbered as in schema.c. */
 static void read_episode(struct scan *scan, sqlite3_stmt *row)
 {
     uint32_t count = scan->store->columns->episode_count;
     struct episode_result episode = {
-        .cause = name_at(store_text(row, 2), episode_cause, CAUSE_COUNT, 0),
-        .outcome = name_at(store_text(row, 3), store_outcome, STORE_OUTCOMES, OUTCOME_OPEN),
+        .cause = store_name_at(store_text(row, 2), episode_cause, CAUSE_COUNT, 0),
+        .outcome = store_name_at(store_text(row, 3), store_outcome, STORE_OUTCOMES, OUTCOME_OPEN),
         .begin_ns = ns_at(row, 4),
         .lost = (uint32_t)number_at(row, 5),
         .leader = (uint32_t)number_at(row, 6),
         .term = number_at(row, 7),
         .values = values_at(scan, row, STORE_EPISODE_FIXED, count)};
-    pack_episode(&episode, count, &scan->rows);
-}
-
-static void read_partition(struct scan *scan, sqlite3_stmt *row)
-{
-    uint32_t count = scan->store->columns->partition_count;
-    struct episode_result episode = {
-        .partition = (uint32_t)number_at(row, 2),
-        .cause = name_at(store_text(row, 3), partition_cause, PARTITION_CAUSE_COUNT, 0),
-        .outcome = name_at(store_text(row, 4), store_partition_outcome, STORE_PARTITION_OUTCOMES,
-                           PARTITION_OPEN),
-        .begin_ns = ns_at(row, 5),
-        .lost = (uint32_t)number_at(row, 6),
-        .leader = (uint32_t)number_at(row, 7),
-        .values = values_at(scan, row, STORE_PARTITION_FIXED, count)};
     pack_episode(&episode, count, &scan->rows);
 }
 
@@ -123,17 +102,15 @@ static void read_rows(struct scan *scan, struct result *run)
         run->episode_count++;
     }
     for (; columns->partition_count && is_at(scan, &scan->partition, run->seed);
-         advance(scan, &scan->partition)) {
-        read_partition(scan, scan->partition.row);
-        run->partition_count++;
-    }
+         advance(scan, &scan->partition))
+        run->partition_count += block_read(columns, scan->partition.row, &scan->rows);
     for (; is_at(scan, &scan->asked, run->seed); advance(scan, &scan->asked)) {
         sqlite3_stmt *row = scan->asked.row;
         if (number_at(row, 1) >= columns->scenario->sweep_expect.count)
             continue;
         struct asked_result asked = {
             (uint32_t)number_at(row, 1),
-            name_at(store_text(row, 3), store_asked_kind, ASKED_KINDS, ASKED_SAMPLE),
+            store_name_at(store_text(row, 3), store_asked_kind, ASKED_KINDS, ASKED_SAMPLE),
             value_at(row, 2)};
         bytes_add(&scan->rows, &asked, sizeof asked);
         run->asked_count++;
@@ -143,22 +120,22 @@ static void read_rows(struct scan *scan, struct result *run)
 static void read_run(struct scan *scan, sqlite3_stmt *row)
 {
     const struct columns *columns = scan->store->columns;
-    struct result run = {.seed = number_at(row, 0),
-                         .verdict =
-                             name_at(store_text(row, 1), store_verdict, VERDICT_DIED, VERDICT_DIED),
-                         .rule = store_text(row, 2),
-                         .detail = store_text(row, 3),
-                         .broken = !number_at(row, 4),
-                         .absent = !number_at(row, 5),
-                         .trace_hash = strtoull(store_text(row, 6), NULL, 16),
-                         .simulated_ns = ns_at(row, 7),
-                         .later = store_text(row, 8),
-                         .harms_known = sqlite3_column_type(row, 9) != SQLITE_NULL,
-                         .harms = harms_read(store_text(row, 9)),
-                         .expected = harms_read(store_text(row, 10)),
-                         .unjudged = number_at(row, 11),
-                         .judged = number_at(row, 12),
-                         .open = harms_read(store_text(row, 13))};
+    struct result run = {
+        .seed = number_at(row, 0),
+        .verdict = store_name_at(store_text(row, 1), store_verdict, VERDICT_DIED, VERDICT_DIED),
+        .rule = store_text(row, 2),
+        .detail = store_text(row, 3),
+        .broken = !number_at(row, 4),
+        .absent = !number_at(row, 5),
+        .trace_hash = strtoull(store_text(row, 6), NULL, 16),
+        .simulated_ns = ns_at(row, 7),
+        .later = store_text(row, 8),
+        .harms_known = sqlite3_column_type(row, 9) != SQLITE_NULL,
+        .harms = harms_read(store_text(row, 9)),
+        .expected = harms_read(store_text(row, 10)),
+        .unjudged = number_at(row, 11),
+        .judged = number_at(row, 12),
+        .open = harms_read(store_text(row, 13))};
     read_rows(scan, &run);
     run.values = values_at(scan, row, STORE_RUN_FIXED, columns->run_count);
     if (!run.harms_known && run.verdict != VERDICT_DIED)
@@ -174,7 +151,7 @@ bool store_each_run(struct store *store, const char *where,
     struct scan scan = {.store = store, .values = allocate(metric_count(), sizeof(double))};
     open_cursor(&scan, &scan.run, "run", where, "seed");
     open_cursor(&scan, &scan.episode, "episode", where, "seed, number");
-    open_cursor(&scan, &scan.partition, "partition_episode", where, "seed, number");
+    open_cursor(&scan, &scan.partition, "partition_block", where, "seed, first_number");
     open_cursor(&scan, &scan.asked, "asked", where, "seed");
     for (; scan.run.has_row && !store->failed; advance(&scan, &scan.run)) {
         read_run(&scan, scan.run.row);

@@ -39,16 +39,6 @@ static const char episode[] =
     "  lost INTEGER, leader INTEGER, -- nodes; 0: none\n"
     "  term INTEGER,\n";
 
-static const char partition[] =
-    "  PRIMARY KEY (seed, number)) WITHOUT ROWID;\n"
-    "-- One row for each time without a working leader of a partition.\n"
-    "CREATE TABLE partition_episode (\n"
-    "  seed INTEGER, number INTEGER,\n"
-    "  \"partition\" INTEGER, -- counted from 0 over all topics\n"
-    "  cause TEXT, outcome TEXT, -- elected, resumed, kept, open\n"
-    "  at_ms REAL,\n"
-    "  lost INTEGER, leader INTEGER, -- brokers; 0: none\n";
-
 static const char tail[] =
     "  PRIMARY KEY (seed, number)) WITHOUT ROWID;\n"
     "-- Samples for sweep.expect that no column has: of windows, and of runs that were cut short.\n"
@@ -72,7 +62,6 @@ void store_schema(struct text *sql, const struct columns *columns)
     add_columns(sql, columns->run, columns->run_count);
     text_add(sql, "%s", episode);
     add_columns(sql, columns->episode, columns->episode_count);
-    text_add(sql, "%s", partition);
-    add_columns(sql, columns->partition, columns->partition_count);
     text_add(sql, "%s", tail);
+    block_schema(sql, columns);
 }

@@ -159,8 +159,7 @@ static bool prepare_inserts(struct store *store)
     const struct columns *columns = store->columns;
     store->run = prepare_insert(store, "run", STORE_RUN_FIXED + columns->run_count);
     store->episode = prepare_insert(store, "episode", STORE_EPISODE_FIXED + columns->episode_count);
-    store->partition = prepare_insert(store, "partition_episode",
-                                      STORE_PARTITION_FIXED + columns->partition_count);
+    store->partition = prepare_insert(store, "partition_block", block_columns(columns));
     store->asked = prepare_insert(store, "asked", STORE_ASKED);
     return !store->failed;
 }

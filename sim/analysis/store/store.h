@@ -1,5 +1,6 @@
-/* The results of a sweep in an SQLite file: tables sweep, run, episode, partition_episode and asked
- * (store_schema says what each holds). What was saved outlives any end of the program.
+/* The results of a sweep in an SQLite file: tables sweep, run, episode and asked, and the view
+ * partition_episode (store_schema says what each holds). What was saved outlives any end of the
+ * program.
  *
  * Every function but store_open returns false once something failed; store_error says what. */
 #ifndef SIM_ANALYSIS_STORE_STORE_H

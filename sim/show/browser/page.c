@@ -107,7 +107,7 @@ static void add_packed(struct text *html, const struct text *bytes)
     uLongf size = compressBound(bytes->count);
     unsigned char *packed = allocate(size, 1);
     must(compress2(packed, &size, (const unsigned char *)text_of(bytes), bytes->count,
-                   Z_BEST_COMPRESSION) == Z_OK);
+                   Z_DEFAULT_COMPRESSION) == Z_OK);
     add_base64(html, packed, size);
     free(packed);
 }

@@ -1,0 +1,287 @@
+/* Episodes of partitions in blocks. A large cluster has thousands in each run, and neighbours have
+ * nearly the same times, so a block stores the least number of each field and, as decimal digits of
+ * one width, how far each episode is above it. The view partition_episode reads that in plain SQL.
+ */
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/store/parts.h"
+#include "sim/analysis/store/sql.h"
+
+/* With more episodes a row could outgrow its share of a page, and take a page of its own. */
+enum { BLOCK_MAX = 16, DIGITS_MAX = 19 };
+
+/* Columns of the table. Two for each field follow: its least number, and its digits. */
+enum { SEED, NUMBER, COUNT, CAUSE, OUTCOME, COLUMNS_FIXED };
+/* Fields of an episode. One for each metric follows. */
+enum { PARTITION, AT, LOST, LEADER, FIELDS_FIXED };
+
+static uint32_t field_count(const struct columns *columns)
+{
+    return FIELDS_FIXED + columns->partition_count;
+}
+
+uint32_t block_columns(const struct columns *columns)
+{
+    return COLUMNS_FIXED + 2 * field_count(columns);
+}
+
+/* ---- SQL ---- */
+
+struct block_field {
+    const char *name, *help;
+    bool is_time; /* stored in ns, shown in ms */
+};
+
+static struct block_field field_at(const struct columns *columns, uint32_t field)
+{
+    static const struct block_field fixed[FIELDS_FIXED] = {
+        [PARTITION] = {"partition", "counted from 0 over all topics", false},
+        [AT] = {"at_ms", "when it began", true},
+        [LOST] = {"lost", "the broker that led before; 0: none", false},
+        [LEADER] = {"leader", "the broker that led after; 0: none", false}};
+    if (field < FIELDS_FIXED)
+        return fixed[field];
+    const struct column *column = &columns->partition[field - FIELDS_FIXED];
+    must(column->ref.metric->unit == UNIT_MS);
+    return (struct block_field){column->name, column->ref.metric->help, true};
+}
+
+static void add_to_view(struct text *sql, struct block_field field, bool last)
+{
+    const char *name = field.name;
+    text_add(sql,
+             "  -- %s\n"
+             "  CAST((%s_least + substr(%s_above, 1 + place * length(%s_above) / episodes,\n"
+             "    length(%s_above) / episodes))%s) AS \"%s\"%s\n",
+             field.help, name, name, name, name, field.is_time ? " / 1e6 AS REAL" : " AS INTEGER",
+             name, last ? "" : ",");
+}
+
+/* CROSS JOIN keeps the rows in the order of seed and number, which sums of floats depend on. */
+static void add_view(struct text *sql, const struct columns *columns)
+{
+    text_add(sql, "CREATE VIEW partition_episode AS SELECT\n"
+                  "  -- One row for each time without a working leader of a partition.\n"
+                  "  seed, CAST(first_number + place AS INTEGER) AS number,\n");
+    for (uint32_t i = 0; i < field_count(columns); i++) {
+        if (i == AT)
+            text_add(sql, "  cause, outcome, -- elected, resumed, kept, open\n");
+        add_to_view(sql, field_at(columns, i), i + 1 == field_count(columns));
+    }
+    text_add(sql, "FROM partition_block CROSS JOIN block_place ON place < episodes;\n");
+}
+
+void block_schema(struct text *sql, const struct columns *columns)
+{
+    text_add(sql, "CREATE TABLE partition_block (\n"
+                  "  -- The rows of partition_episode, several in one. X_least is their least X,\n"
+                  "  -- a time in ns. X_above has equally many digits for each: its X - X_least.\n"
+                  "  seed INTEGER, first_number INTEGER, episodes INTEGER,\n"
+                  "  cause TEXT, outcome TEXT,\n");
+    for (uint32_t i = 0; i < field_count(columns); i++)
+        text_add(sql, "  %s_least INTEGER, %s_above TEXT DEFAULT '',\n", field_at(columns, i).name,
+                 field_at(columns, i).name);
+    text_add(sql, "  PRIMARY KEY (seed, first_number)) WITHOUT ROWID;\n"
+                  "CREATE TABLE block_place (place INTEGER PRIMARY KEY);\n"
+                  "INSERT INTO block_place VALUES (0)");
+    for (int place = 1; place < BLOCK_MAX; place++)
+        text_add(sql, ", (%d)", place);
+    text_add(sql, ";\n");
+    add_view(sql, columns);
+}
+
+static bool part_has(struct store *store, const char *table, const char *column)
+{
+    sqlite3_stmt *row = store_prepare(
+        store, "SELECT 1 FROM pragma_table_info('%s', 'part') WHERE name = '%s'", table, column);
+    bool has = store_step(store, row);
+    sqlite3_finalize(row);
+    return has;
+}
+
+/* Older stores have a table with a row for each episode: each becomes a block of one. */
+bool block_copy(struct store *store, const char *where)
+{
+    if (part_has(store, "partition_block", "seed"))
+        return store_copy_table(store, "partition_block", where);
+    struct text numbers = {0};
+    for (uint32_t i = 0; i < field_count(store->columns); i++) {
+        struct block_field field = field_at(store->columns, i);
+        if (part_has(store, "partition_episode", field.name))
+            text_add(&numbers, ", round(\"%s\"%s), ''", field.name, field.is_time ? " * 1e6" : "");
+        else
+            text_add(&numbers, ", NULL, ''");
+    }
+    bool ok = store_do(store,
+                       "INSERT INTO main.partition_block SELECT seed, number, 1, cause, outcome%s "
+                       "FROM part.partition_episode p %s",
+                       text_of(&numbers), where);
+    text_close(&numbers);
+    return ok;
+}
+
+/* ---- writing ---- */
+
+#define UNKNOWN UINT64_MAX
+
+/* Episodes in a row that agree in cause and outcome, and in which fields are unknown. */
+struct block {
+    uint32_t count, cause, outcome;
+    uint32_t fields;
+    uint64_t *numbers; /* [place * fields + field], with room for one episode more */
+    char *digits;      /* [field * BLOCK_MAX * DIGITS_MAX] */
+};
+
+/* Whole nanoseconds that give exactly these milliseconds again. Only beyond 2^51 ns may the rounded
+ * product miss them. */
+static uint64_t ns_of(double ms)
+{
+    if (isnan(ms))
+        return UNKNOWN;
+    double ns = rint(ms * (double)NS_PER_MS);
+    while (ns / (double)NS_PER_MS < ms)
+        ns = ceil(nextafter(ns, INFINITY));
+    while (ns / (double)NS_PER_MS > ms)
+        ns = floor(nextafter(ns, 0));
+    return (uint64_t)ns;
+}
+
+static void take_numbers(uint64_t *numbers, const struct episode_result *episode, uint32_t fields)
+{
+    numbers[PARTITION] = episode->partition;
+    numbers[AT] = episode->begin_ns;
+    numbers[LOST] = episode->lost;
+    numbers[LEADER] = episode->leader;
+    for (uint32_t i = FIELDS_FIXED; i < fields; i++)
+        numbers[i] = ns_of(episode->values[i - FIELDS_FIXED]);
+}
+
+static bool fits(const struct block *block, const struct episode_result *episode,
+                 const uint64_t *numbers)
+{
+    for (uint32_t i = FIELDS_FIXED; i < block->fields; i++)
+        if ((numbers[i] == UNKNOWN) != (block->numbers[i] == UNKNOWN))
+            return false;
+    return block->count < BLOCK_MAX && block->cause == episode->cause &&
+           block->outcome == episode->outcome;
+}
+
+static void bind_field(sqlite3_stmt *statement, const struct block *block, uint32_t field)
+{
+    const uint64_t *numbers = block->numbers + field;
+    char *digits = block->digits + (size_t)field * BLOCK_MAX * DIGITS_MAX;
+    uint64_t least = numbers[0], most = numbers[0];
+    size_t width = 0;
+    for (size_t place = 1; place < block->count; place++) {
+        least = min_u64(least, numbers[place * block->fields]);
+        most = max_u64(most, numbers[place * block->fields]);
+    }
+    for (uint64_t span = most - least; span > 0; span /= 10)
+        width++;
+    for (size_t place = 0; width > 0 && place < block->count; place++) {
+        uint64_t above = numbers[place * block->fields] - least;
+        for (size_t i = width; i > 0; i--, above /= 10)
+            digits[place * width + i - 1] = (char)('0' + above % 10);
+    }
+    int at = 1 + COLUMNS_FIXED + 2 * (int)field;
+    if (least == UNKNOWN)
+        sqlite3_bind_null(statement, at);
+    else
+        sqlite3_bind_int64(statement, at, (sqlite3_int64)least);
+    sqlite3_bind_text(statement, at + 1, digits, (int)(width * block->count), SQLITE_STATIC);
+}
+
+/* Inserts the block that ends before episode `end`, and empties it. */
+static void insert(struct store *store, struct block *block, uint64_t seed, uint32_t end)
+{
+    sqlite3_stmt *statement = store->partition;
+    sqlite3_bind_int64(statement, 1 + SEED, (sqlite3_int64)seed);
+    sqlite3_bind_int64(statement, 1 + NUMBER, end - block->count);
+    sqlite3_bind_int64(statement, 1 + COUNT, block->count);
+    sqlite3_bind_text(statement, 1 + CAUSE,
+                      partition_cause_name((enum partition_cause)block->cause), -1, SQLITE_STATIC);
+    sqlite3_bind_text(statement, 1 + OUTCOME, store_partition_outcome(block->outcome), -1,
+                      SQLITE_STATIC);
+    for (uint32_t field = 0; field < block->fields; field++)
+        bind_field(statement, block, field);
+    store_step(store, statement);
+    sqlite3_reset(statement);
+    block->count = 0;
+}
+
+bool block_add_all(struct store *store, const struct result *run)
+{
+    if (run->partition_count == 0)
+        return true;
+    uint32_t fields = field_count(store->columns);
+    struct block block = {.fields = fields,
+                          .numbers = allocate((size_t)fields * (BLOCK_MAX + 1), sizeof(uint64_t)),
+                          .digits = allocate((size_t)fields * BLOCK_MAX, DIGITS_MAX)};
+    for (uint32_t number = 0; number < run->partition_count; number++) {
+        struct episode_result episode = unpack_partition(&store->unpacking);
+        uint64_t *numbers = block.numbers + (size_t)block.count * fields;
+        take_numbers(numbers, &episode, fields);
+        if (block.count > 0 && !fits(&block, &episode, numbers)) {
+            insert(store, &block, run->seed, number);
+            memcpy(block.numbers, numbers, fields * sizeof *numbers);
+        }
+        block.cause = episode.cause;
+        block.outcome = episode.outcome;
+        block.count++;
+    }
+    insert(store, &block, run->seed, run->partition_count);
+    free(block.numbers);
+    free(block.digits);
+    return !store->failed;
+}
+
+/* ---- reading ---- */
+
+/* Anybody may have written the file: whatever a row holds gives some numbers. */
+static void read_field(sqlite3_stmt *row, uint32_t field, uint32_t count, uint64_t *numbers)
+{
+    int at = COLUMNS_FIXED + 2 * (int)field;
+    bool known = sqlite3_column_type(row, at) != SQLITE_NULL;
+    uint64_t least = (uint64_t)sqlite3_column_int64(row, at);
+    const char *digits = store_text(row, at + 1);
+    size_t width = strlen(digits) / count;
+    for (uint32_t place = 0; place < count; place++) {
+        uint64_t above = 0;
+        for (size_t i = 0; i < width; i++)
+            above = above * 10 + (uint64_t)(*digits++ - '0');
+        numbers[place] = known ? min_u64(least + above, INT64_MAX) : UNKNOWN;
+    }
+}
+
+static const char *cause_at(uint32_t cause)
+{
+    return partition_cause_name((enum partition_cause)cause);
+}
+
+uint32_t block_read(const struct columns *columns, sqlite3_stmt *row, struct bytes *out)
+{
+    uint32_t count = (uint32_t)min_u64((uint64_t)sqlite3_column_int64(row, COUNT), BLOCK_MAX);
+    uint64_t(*numbers)[BLOCK_MAX] = allocate(field_count(columns), sizeof *numbers);
+    struct episode_result episode = {
+        .cause = store_name_at(store_text(row, CAUSE), cause_at, PARTITION_CAUSE_COUNT, 0),
+        .outcome = store_name_at(store_text(row, OUTCOME), store_partition_outcome,
+                                 STORE_PARTITION_OUTCOMES, PARTITION_OPEN),
+        .values = columns->values};
+    for (uint32_t field = 0; count > 0 && field < field_count(columns); field++)
+        read_field(row, field, count, numbers[field]);
+    for (uint32_t place = 0; place < count; place++) {
+        episode.partition = (uint32_t)numbers[PARTITION][place];
+        episode.begin_ns = numbers[AT][place];
+        episode.lost = (uint32_t)numbers[LOST][place];
+        episode.leader = (uint32_t)numbers[LEADER][place];
+        for (uint32_t i = 0; i < columns->partition_count; i++) {
+            uint64_t ns = numbers[FIELDS_FIXED + i][place];
+            columns->values[i] = ns == UNKNOWN ? (double)NAN : value_ms(ns).number;
+        }
+        pack_episode(&episode, columns->partition_count, out);
+    }
+    free(numbers);
+    return count;
+}
