@@ -52,7 +52,8 @@ void controller_leave(struct controller *controller, struct metadata_command com
     const struct metadata *ahead = &controller->ahead;
     struct sweep sweep = {.controller = controller, .reason = command.reason};
     controller->live[command.broker] = false;
-    for (uint32_t i = 0; i < ahead->layout->partition_count; i++) {
+    bool any_assigned = controller->unassigned < ahead->layout->partition_count;
+    for (uint32_t i = 0; any_assigned && i < ahead->layout->partition_count; i++) {
         const struct metadata_partition *is = &ahead->partitions[i];
         uint16_t bit = metadata_bit(ahead->layout, i, command.broker);
         if (!is->assigned || !((is->isr | (lost ? is->elr : 0)) & bit))

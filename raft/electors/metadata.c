@@ -223,6 +223,25 @@ uint32_t metadata_apply(struct metadata *metadata, const struct metadata_command
     return apply_command(metadata, command, &(struct listener){changed, context});
 }
 
+bool metadata_repeat(struct metadata *metadata, const struct metadata_command *command,
+                     uint64_t index)
+{
+    const struct metadata_outcome *outcome = command->outcome;
+    if (!outcome || outcome->from != metadata->digest)
+        return false;
+    must(index > metadata->applied);
+    metadata->applied = index;
+    metadata->commands++;
+    if (command->kind != METADATA_CHANGE)
+        metadata->brokers[command->broker].fenced = command->kind == METADATA_FENCE;
+    struct metadata_partition *partitions = metadata->partitions;
+    for (const struct metadata_written *at = outcome->written, *end = at + outcome->count; at < end;
+         at++)
+        partitions[at->partition] = at->is;
+    metadata->digest = outcome->to;
+    return true;
+}
+
 uint16_t metadata_all(const struct metadata_layout *layout, uint32_t partition)
 {
     return (uint16_t)((1u << metadata_topic(layout, partition)->replication_factor) - 1);

@@ -118,7 +118,8 @@ struct metadata_command {
     uint16_t leader, isr;
     uint64_t incarnation;
     uint32_t change_count;
-    struct metadata_change *changes; /* owned by the command's owner */
+    struct metadata_change *changes;  /* owned by the command's owner */
+    struct metadata_outcome *outcome; /* the same, if it keeps one for metadata_repeat; or NULL */
 };
 
 struct metadata {
@@ -151,6 +152,24 @@ uint32_t metadata_apply(struct metadata *metadata, const struct metadata_command
                         void (*changed)(void *context, uint32_t partition,
                                         const struct metadata_partition *before),
                         void *context);
+
+/* A partition as a command left it. */
+struct metadata_written {
+    uint32_t partition;
+    struct metadata_partition is;
+};
+
+/* What a command with changes made of a state. */
+struct metadata_outcome {
+    uint64_t from, to; /* digests */
+    uint32_t count;
+    struct metadata_written written[];
+};
+
+/* As metadata_apply, but copies the outcome that the command had in an equal state. False: it has
+ * none, or that of another state, and nothing was done. */
+bool metadata_repeat(struct metadata *metadata, const struct metadata_command *command,
+                     uint64_t index);
 
 /* ---- of one partition ---- */
 
@@ -196,7 +215,10 @@ uint32_t metadata_first(const struct metadata_layout *layout, uint32_t partition
 
 static inline uint32_t metadata_count(uint16_t set)
 {
-    return (uint32_t)__builtin_popcount(set);
+    uint32_t count = 0; /* __builtin_popcount is a call on x86-64, and sets are small */
+    for (uint32_t left = set; left; left &= left - 1)
+        count++;
+    return count;
 }
 
 /* Its replicas without those that a reassignment still adds: they count as missing only once it is

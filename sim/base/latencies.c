@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include "sim/base/statistics.h"
+
 /* Latencies of one bucket agree in their highest 11 bits. */
 enum { FRACTION_BITS = 10, BUCKETS = (64 - FRACTION_BITS + 1) << FRACTION_BITS };
 
@@ -22,13 +24,13 @@ void latencies_add(struct latencies *latencies, uint64_t ns)
     if (latencies->count < LATENCIES_EXACT) {
         latencies->items = make_room(latencies->items, &latencies->room,
                                      (size_t)latencies->count + 1, sizeof *latencies->items);
-        latencies->items[latencies->count++] = ns;
+        latencies->items[latencies->count++] = (double)ns;
         return;
     }
     if (!latencies->buckets) {
         latencies->buckets = allocate(BUCKETS, sizeof *latencies->buckets);
         for (size_t i = 0; i < LATENCIES_EXACT; i++)
-            count_in_bucket(latencies->buckets, latencies->items[i]);
+            count_in_bucket(latencies->buckets, (uint64_t)latencies->items[i]);
         free(latencies->items);
         latencies->items = NULL;
         latencies->room = 0;
@@ -40,10 +42,9 @@ void latencies_add(struct latencies *latencies, uint64_t ns)
 uint64_t latencies_at(const struct latencies *latencies, uint64_t rank)
 {
     must(rank >= 1 && rank <= latencies->count);
-    if (!latencies->buckets) {
-        qsort(latencies->items, (size_t)latencies->count, sizeof(uint64_t), compare_numbers);
-        return latencies->items[rank - 1];
-    }
+    if (!latencies->buckets)
+        return (uint64_t)statistics_select(latencies->items, (size_t)latencies->count,
+                                           (size_t)rank);
     const struct latency_bucket *bucket = latencies->buckets;
     for (; rank > bucket->count; bucket++)
         rank -= bucket->count;

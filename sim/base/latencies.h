@@ -10,7 +10,7 @@ enum { LATENCIES_EXACT = 1000000 };
 /* {0} is empty. */
 struct latencies {
     uint64_t count;
-    uint64_t *items; /* each of them, while there are at most LATENCIES_EXACT */
+    double *items; /* each of them, while there are at most LATENCIES_EXACT */
     size_t room;
     struct latency_bucket *buckets; /* after that */
 };

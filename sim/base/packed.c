@@ -191,7 +191,7 @@ void *packed_old_row(const struct packed *array, const struct row_type *type, ui
 
 static void pack_older_half(struct packed *array, const struct row_type *type)
 {
-    const size_t half = PACKED_RECENT / 2;
+    const size_t half = array->room / 2;
     if (!array->pages) {
         array->pages = allocate(1, sizeof *array->pages);
         array->pages->open_max = OPEN_MIN;
@@ -202,7 +202,7 @@ static void pack_older_half(struct packed *array, const struct row_type *type)
     for (size_t row = 0; row < half; row += PACKED_PAGE)
         pages->items[pages->count++] =
             (struct page){.bytes = pack(type, array->recent + row * type->size)};
-    memmove(array->recent, array->recent + half * type->size, (array->room - half) * type->size);
+    memmove(array->recent, array->recent + half * type->size, half * type->size);
     array->first += half;
     if (pages->opened == 0 && pages->open_max > OPEN_MIN)
         close_pages(pages, type, pages->open_max /= 2);
@@ -211,7 +211,7 @@ static void pack_older_half(struct packed *array, const struct row_type *type)
 
 void packed_make_room(struct packed *array, const struct row_type *type)
 {
-    if (array->room >= PACKED_RECENT && !array->keeps_all) {
+    if (array->room >= PACKED_RECENT && array->room / 2 >= array->at_hand && !array->keeps_all) {
         pack_older_half(array, type);
         return;
     }

@@ -30,6 +30,7 @@ struct packed {
     unsigned char *recent; /* room for `room` rows */
     size_t room;
     struct packed_pages *pages; /* the rows before `first` */
+    uint32_t at_hand;           /* at least so many of the latest rows are not packed */
     bool keeps_all;             /* no row is ever erased or packed */
 };
 

@@ -28,6 +28,8 @@ static size_t phrase_at(const char *at)
 {
     size_t i = 0;
     for (; i < countof(phrases); i++) {
+        if (*at != phrases[i].raft[0])
+            continue;
         size_t size = strlen(phrases[i].raft);
         if (strncmp(at, phrases[i].raft, size) == 0 && ends_word(at + size))
             break;

@@ -1,5 +1,7 @@
 #include "raft/electors/elector.h"
 
+#include <stdlib.h>
+
 #include "raft/chance.h"
 #include "sim/base/base.h"
 #include "tests/unit/unit.h"
@@ -224,6 +226,30 @@ START_TEST(a_copy_is_equal_and_goes_its_own_way)
 }
 END_TEST
 
+START_TEST(an_outcome_is_repeated_only_in_the_state_that_it_came_from)
+{
+    struct metadata first = opened(), equal = opened(), other = opened();
+    struct metadata_change one = {.partition = 1, .leader = 2, .isr = 3};
+    struct metadata_command command = {
+        .kind = METADATA_FENCE, .broker = 1, .change_count = 1, .changes = &one};
+    ck_assert(!metadata_repeat(&equal, &command, 1));
+    apply(&first, command);
+    command.outcome = allocate(1, sizeof *command.outcome + sizeof(struct metadata_written));
+    *command.outcome = (struct metadata_outcome){.from = 0, .to = first.digest, .count = 1};
+    command.outcome->written[0] = (struct metadata_written){1, first.partitions[1]};
+    ck_assert(metadata_repeat(&equal, &command, 1));
+    ck_assert(equal.applied == 1 && equal.commands == 1 && equal.digest == first.digest);
+    ck_assert(equal.brokers[1].fenced && equal.partitions[1].leader == 2);
+    apply(&other, any_command(0));
+    ck_assert(!metadata_repeat(&other, &command, 2));
+    ck_assert(other.applied == 1 && !other.brokers[1].fenced && !other.partitions[1].assigned);
+    free(command.outcome);
+    metadata_close(&first);
+    metadata_close(&equal);
+    metadata_close(&other);
+}
+END_TEST
+
 START_TEST(one_opened_again_is_empty)
 {
     struct metadata metadata = opened();
@@ -270,6 +296,7 @@ Suite *suite_metadata(void)
     tcase_add_test(tests, equal_states_have_equal_digests_in_whatever_order_they_were_made);
     tcase_add_test(tests, states_that_differ_in_one_thing_have_other_digests);
     tcase_add_test(tests, a_copy_is_equal_and_goes_its_own_way);
+    tcase_add_test(tests, an_outcome_is_repeated_only_in_the_state_that_it_came_from);
     tcase_add_test(tests, one_opened_again_is_empty);
     tcase_add_test(tests, sets_are_bits_of_positions_among_the_replicas);
     tcase_add_test(tests, every_rule_set_is_found_by_its_name);

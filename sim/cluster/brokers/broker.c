@@ -9,6 +9,14 @@
 
 /* ---- a run's memory ---- */
 
+static void free_commands(struct brokers *brokers)
+{
+    for (size_t i = 0; i < brokers->command_count; i++) {
+        free(brokers->commands[i].changes);
+        free(brokers->commands[i].outcome);
+    }
+}
+
 static void free_brokers(struct world *world)
 {
     struct brokers *brokers = world->state.brokers;
@@ -31,8 +39,8 @@ static void free_brokers(struct world *world)
             free(brokers->replicas[i].leadership->waiting);
         free(brokers->replicas[i].leadership);
     }
-    for (size_t i = 0; i < brokers->command_count; i++)
-        free(brokers->commands[i].changes);
+    free_commands(brokers);
+    free(brokers->items[0].positions);
     elector_output_close(&brokers->output);
     free(brokers->message);
     free(brokers->parked.items);
@@ -49,6 +57,9 @@ static void free_brokers(struct world *world)
 static void list_held(struct brokers *brokers)
 {
     const struct metadata_layout *layout = brokers->layout;
+    uint8_t *positions = allocate(brokers->broker_room + 1u, layout->partition_count);
+    for (uint32_t id = 0; id <= brokers->broker_room; id++)
+        brokers->items[id].positions = positions + (size_t)id * layout->partition_count;
     for (uint32_t partition = 0; partition < layout->partition_count; partition++)
         for (uint32_t position = 0; position < layout->stride; position++) {
             uint32_t id = metadata_replica(layout, partition, position);
@@ -57,6 +68,7 @@ static void list_held(struct brokers *brokers)
             struct partition_list *held = &brokers->items[id].held;
             held->items = make_room(held->items, &held->room, held->count + 1, sizeof *held->items);
             held->items[held->count++] = partition;
+            brokers->items[id].positions[partition] = (uint8_t)(position + 1);
         }
 }
 
@@ -74,6 +86,7 @@ static struct brokers *new_brokers(const struct world *world)
         .broker_room = world->state.node_count,
         .replicas = allocate(replicas, sizeof *brokers->replicas),
         .replica_room = replicas,
+        .records = {.at_hand = records_at_hand(&scenario->layout)},
         .stopped = allocate(scenario->layout.partition_count, sizeof *brokers->stopped),
     };
     for (uint32_t id = 1; id <= world->state.node_count; id++) {
@@ -93,8 +106,7 @@ static void reset(struct world *world)
     struct brokers *brokers = world->state.brokers;
     for (size_t i = 0; i < brokers->replica_room; i++)
         replica_reset(&brokers->replicas[i]);
-    for (size_t i = 0; i < brokers->command_count; i++)
-        free(brokers->commands[i].changes);
+    free_commands(brokers);
     memset(brokers->stopped, 0, brokers->layout->partition_count * sizeof *brokers->stopped);
     packed_clear(&brokers->records);
     brokers->command_count = brokers->logged_count = 0;

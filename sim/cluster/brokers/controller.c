@@ -139,6 +139,7 @@ struct application {
     struct node *node;
     bool first; /* no node has applied this entry before */
     enum metadata_reason reason;
+    struct metadata_outcome *outcome; /* that is being written down; or NULL */
 };
 
 /* The leader of a partition learns of its new ISR from the answer, before the metadata log has
@@ -152,6 +153,13 @@ static void answer_ask(struct world *world, const struct node *node, uint32_t pa
         broker_label(node, now->leader, RAFT_MSG_ALTER_PARTITION_REPLY, sizeof body);
     label.term = now->leader_epoch;
     net_send(world, &label, &body);
+}
+
+static void touch(struct broker *broker, uint32_t partition)
+{
+    broker->touched = make_room(broker->touched, &broker->touched_room, broker->touched_count + 1,
+                                sizeof *broker->touched);
+    broker->touched[broker->touched_count++] = partition;
 }
 
 static void note_change(void *context, uint32_t partition, const struct metadata_partition *before)
@@ -173,12 +181,11 @@ static void note_change(void *context, uint32_t partition, const struct metadata
         (application->reason == METADATA_ISR_SHRINK || application->reason == METADATA_ISR_EXPAND ||
          application->reason == METADATA_ISR_KEPT))
         answer_ask(world, application->node, partition);
-    struct broker *broker = broker_of(world, id);
-    if (!metadata_bit(world->state.brokers->layout, partition, id))
-        return;
-    broker->touched = make_room(broker->touched, &broker->touched_room, broker->touched_count + 1,
-                                sizeof *broker->touched);
-    broker->touched[broker->touched_count++] = partition;
+    if (application->outcome)
+        application->outcome->written[application->outcome->count++] =
+            (struct metadata_written){partition, *now};
+    if (broker_of(world, id)->positions[partition])
+        touch(broker_of(world, id), partition);
 }
 
 static void say_fence(struct world *world, const struct node *node,
@@ -192,22 +199,21 @@ static void say_fence(struct world *world, const struct node *node,
                                           .peer = command->broker});
 }
 
-static const struct metadata_command *command_of(const struct brokers *brokers, uint64_t id)
+static struct metadata_command *command_of(const struct brokers *brokers, uint64_t id)
 {
     return is_metadata_command(id) ? &brokers->commands[id - COMMAND_FIRST] : NULL;
 }
 
-/* Returns true if another broker may join ISRs, as it might not before. */
-static bool apply_entry(struct world *world, struct node *node, struct logged_command entry,
-                        bool discarded)
+/* The first node to apply a command works out its changes and keeps the outcome for the others. */
+static void work_out(struct world *world, struct node *node, struct logged_command entry,
+                     struct metadata_command *command)
 {
     struct brokers *brokers = world->state.brokers;
-    uint64_t index = entry.index;
-    const struct metadata_command *command = discarded ? NULL : command_of(brokers, entry.id);
-    struct application application = {world, node, index > brokers->applied,
-                                      command ? command->reason : METADATA_INITIAL};
+    struct metadata *metadata = &broker_of(world, node->state.id)->metadata;
+    struct application application = {world, node, entry.index > brokers->applied,
+                                      command ? command->reason : METADATA_INITIAL, NULL};
     if (application.first)
-        brokers->applied = index;
+        brokers->applied = entry.index;
     if (application.first && is_metadata_command(entry.id)) {
         brokers->logged = make_room(brokers->logged, &brokers->logged_room,
                                     brokers->logged_count + 1, sizeof *brokers->logged);
@@ -215,8 +221,34 @@ static bool apply_entry(struct world *world, struct node *node, struct logged_co
     }
     if (command && application.first)
         say_fence(world, node, command);
-    metadata_apply(&broker_of(world, node->state.id)->metadata, command, index, note_change,
-                   &application);
+    if (command && command->change_count > 0 && !command->outcome) {
+        application.outcome = command->outcome = allocate(
+            1, sizeof *command->outcome + command->change_count * sizeof(struct metadata_written));
+        application.outcome->from = metadata->digest;
+    }
+    metadata_apply(metadata, command, entry.index, note_change, &application);
+    if (application.outcome)
+        application.outcome->to = metadata->digest;
+}
+
+/* Returns true if another broker may join ISRs, as it might not before. A leader does not copy an
+ * outcome, because it answers for each change. */
+static bool apply_entry(struct world *world, struct node *node, struct logged_command entry,
+                        bool discarded)
+{
+    const struct brokers *brokers = world->state.brokers;
+    struct broker *broker = broker_of(world, node->state.id);
+    struct metadata_command *command = discarded ? NULL : command_of(brokers, entry.id);
+    if (command && entry.index <= brokers->applied && node->state.role != RAFT_LEADER &&
+        metadata_repeat(&broker->metadata, command, entry.index)) {
+        const struct metadata_written *at = command->outcome->written;
+        const uint8_t *positions = broker->positions;
+        for (const struct metadata_written *end = at + command->outcome->count; at < end; at++)
+            if (positions[at->partition])
+                touch(broker, at->partition);
+    } else {
+        work_out(world, node, entry, command);
+    }
     return command && command->kind == METADATA_UNFENCE && command->broker != node->state.id;
 }
 
@@ -251,7 +283,8 @@ static void see_own_state(struct world *world, struct node *node)
 {
     const struct partition_list *held = &broker_of(world, node->state.id)->held;
     for (size_t i = 0; i < held->count; i++)
-        replica_follow_metadata(world, node, held->items[i]);
+        if (partition_known(world, node->state.id, held->items[i])->assigned)
+            replica_follow_metadata(world, node, held->items[i]);
 }
 
 /* What a broker does follows from the state at the end of what is applied at once: a broker that

@@ -63,6 +63,9 @@ bool data_disk_holds(struct world *world, struct node *node, uint32_t record,
                      const struct packet *packet)
 {
     struct data_disk *disk = &broker_of(world, node->state.id)->disk;
+    if (disk->count == 0 && node->state.disk.stalls == 0 && node->state.disk.full == 0 &&
+        write_ns(world, node, disk->writes) == 0)
+        return false;
     const struct replica *replica =
         packet ? NULL
                : broker_replica(&world->state, node->state.id,
@@ -73,9 +76,6 @@ bool data_disk_holds(struct world *world, struct node *node, uint32_t record,
         disk_fail(world, node);
         return true;
     }
-    if (disk->count == 0 && node->state.disk.stalls == 0 &&
-        write_ns(world, node, disk->writes) == 0)
-        return false;
     disk->items = make_room(disk->items, &disk->room, disk->count + 1, sizeof *disk->items);
     disk->items[disk->count++] = (struct held_write){
         packet ? packet_new(world, &packet->label, packet->body) : NULL, record};

@@ -137,7 +137,7 @@ void fetch_follow(struct world *world, struct node *node, uint32_t partition, bo
     struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     const struct metadata_partition *known = partition_known(world, node->state.id, partition);
     bool holds =
-        known->replicas & metadata_bit(world->state.brokers->layout, partition, node->state.id);
+        known->replicas & metadata_at(broker_position(&world->state, node->state.id, partition));
     uint16_t source = !holds || known->leader == node->state.id ? RAFT_NONE : known->leader;
     if (replica->source == source && !anew)
         return;
@@ -342,8 +342,8 @@ static void answer(struct world *world, struct node *node, uint32_t follower, ui
     struct fetch_session *session = session_of(world, node, follower);
     for (size_t i = 0; i < session->news.count; i++) {
         uint32_t partition = session->news.items[i];
-        uint16_t bit = metadata_bit(world->state.brokers->layout, partition, follower);
-        count += add_partition(world, node, session, partition, (uint32_t)__builtin_ctz(bit));
+        count += add_partition(world, node, session, partition,
+                               broker_position(&world->state, follower, partition));
     }
     session->news.count = 0;
     session->due = session->parked = false;
@@ -442,7 +442,7 @@ static bool reject(struct world *world, const struct node *node, uint32_t from,
                               .leader_epoch = asked->leader_epoch,
                               .kind = FETCHED_RECORDS};
     if (!replica->leads || replica->epoch != asked->leader_epoch ||
-        !(replicas & metadata_bit(world->state.brokers->layout, asked->partition, from))) {
+        !(replicas & metadata_at(broker_position(&world->state, from, asked->partition)))) {
         fetched.kind = FETCHED_NOT_LEADER;
     } else if (asked->end > 0) {
         fetched.offset = replica_epoch_end(replica, asked->last_epoch);
@@ -460,8 +460,7 @@ static void take_offset(struct world *world, struct node *node, uint32_t from,
                         const struct fetch_offset *asked)
 {
     const struct replica *replica = broker_replica(&world->state, node->state.id, asked->partition);
-    uint32_t position =
-        (uint32_t)__builtin_ctz(metadata_bit(world->state.brokers->layout, asked->partition, from));
+    uint32_t position = broker_position(&world->state, from, asked->partition);
     struct follower *follower = &replica->leadership->followers[position];
     update_fetch_state(follower, asked->end, world->state.now_ns, replica->end);
     if (asked->end < replica->end)

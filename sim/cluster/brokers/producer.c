@@ -304,7 +304,8 @@ bool backlogs_take_listed(struct world *world, struct producer *producer)
     bool news = false;
     for (uint32_t i = 0; i < producer->topic->count; i++) {
         news |= learn(&producer->backlogs[i], producer->backlogs[i].listed);
-        drain(world, producer, &producer->backlogs[i]);
+        if (producer->backlogs[i].oldest || producer->backlogs[i].request_count > 0)
+            drain(world, producer, &producer->backlogs[i]);
     }
     return news;
 }

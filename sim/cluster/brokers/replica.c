@@ -51,6 +51,8 @@ void replica_truncate(struct world *world, struct node *node, uint32_t partition
 uint64_t replica_epoch_end(const struct replica *replica, uint32_t epoch)
 {
     uint64_t low = 0, high = replica->end;
+    if (replica_epoch_before(replica, high) <= epoch)
+        return high;
     if (replica_epoch_before(replica, replica->log.first + (high > replica->log.first)) <= epoch)
         low = replica->log.first; /* most often no old page has to be unpacked */
     while (low < high) {
@@ -261,9 +263,8 @@ static void answer_waiting(struct world *world, struct node *node, uint32_t part
 static uint64_t least_end(const struct world *world, const struct node *node, uint32_t partition)
 {
     const struct replica *replica = broker_replica(&world->state, node->state.id, partition);
-    const struct metadata_layout *layout = world->state.brokers->layout;
     uint16_t isr = replica_maximal_isr(world, node, partition);
-    uint16_t own = metadata_bit(layout, partition, node->state.id);
+    uint16_t own = metadata_at(broker_position(&world->state, node->state.id, partition));
     uint64_t end = replica->end;
     for (uint16_t set =
              partition_known(world, node->state.id, partition)->replicas & (uint16_t)~own;
@@ -298,6 +299,8 @@ static uint64_t chronik_end(const struct world *world, const struct node *node, 
 void replica_advance(struct world *world, struct node *node, uint32_t partition)
 {
     struct replica *replica = broker_replica(&world->state, node->state.id, partition);
+    if (replica->end == 0)
+        return;
     uint64_t end;
     if (world->state.brokers->rules->epochs) {
         if (metadata_count(replica->leadership->isr) < least_in_sync(world, node, partition))

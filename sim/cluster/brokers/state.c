@@ -36,13 +36,6 @@ uint32_t produced_add(struct brokers *brokers, struct produced produced)
     return (uint32_t)brokers->records.count;
 }
 
-struct replica *broker_replica(const struct cluster_state *cluster, uint32_t broker,
-                               uint32_t partition)
-{
-    uint16_t bit = metadata_bit(cluster->brokers->layout, partition, broker);
-    return bit ? replica_at(cluster->brokers, partition, (uint32_t)__builtin_ctz(bit)) : NULL;
-}
-
 uint32_t partition_leader(const struct cluster_state *cluster, uint32_t partition)
 {
     const struct brokers *brokers = cluster->brokers;

@@ -130,6 +130,7 @@ struct data_disk {
 
 struct broker {
     struct partition_list held; /* partitions that it may ever replicate, ascending */
+    uint8_t *positions; /* [partition]: its position among the replicas, from 1; 0: it has none */
     struct metadata metadata;
     void *elector;
     uint64_t deadline_own_ns; /* of its elector, by the node's clock; UINT64_MAX: none */
@@ -248,7 +249,25 @@ uint32_t produced_add(struct brokers *brokers, struct produced produced);
 /* Who leads the partition now: the running broker that took it over last; 0: none. */
 uint32_t partition_leader(const struct cluster_state *cluster, uint32_t partition);
 /* The broker's copy, or NULL: it has none. */
-struct replica *broker_replica(const struct cluster_state *cluster, uint32_t broker,
-                               uint32_t partition);
+static inline struct replica *broker_replica(const struct cluster_state *cluster, uint32_t broker,
+                                             uint32_t partition)
+{
+    uint32_t position = cluster->brokers->items[broker].positions[partition];
+    return position ? replica_at(cluster->brokers, partition, position - 1) : NULL;
+}
+
+/* The position of a broker among the replicas of a partition that it may hold. */
+static inline uint32_t broker_position(const struct cluster_state *cluster, uint32_t broker,
+                                       uint32_t partition)
+{
+    return cluster->brokers->items[broker].positions[partition] - 1u;
+}
+
+/* How many of the latest records stay unpacked in an array with a row for each. The more partitions
+ * a failover stalls, the further back lie the records that are still in use. */
+static inline uint32_t records_at_hand(const struct metadata_layout *layout)
+{
+    return layout->partition_count;
+}
 
 #endif

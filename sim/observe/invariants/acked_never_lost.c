@@ -32,6 +32,7 @@ static void open(void *state, const struct cluster_state *cluster)
 {
     struct acked *acked = state;
     packed_clear(&acked->said);
+    acked->said.at_hand = records_at_hand(&cluster->scenario->layout);
     promise_book_open(&acked->book, cluster);
 }
 

@@ -53,7 +53,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     }
     for (size_t i = 0; i < broker->touched_count; i++) {
         uint32_t partition = broker->touched[i];
-        uint32_t position = (uint32_t)__builtin_ctz(metadata_bit(layout, partition, record->node));
+        uint32_t position = broker_position(cluster, record->node, partition);
         const struct metadata_partition *known = &broker->metadata.partitions[partition];
         compare(cluster, &history->items[(size_t)partition * (layout->stride + 1) + position],
                 record->node, partition,

@@ -63,9 +63,7 @@ static void observe_frequent(void *context, const struct cluster_state *cluster,
 static void observe_sent(void *context, const struct cluster_state *cluster,
                          const struct record *record)
 {
-    bool claims =
-        record->message == RAFT_MSG_VOTE_REPLY || raft_message_acknowledges(record->message);
-    if (claims && !record->reject)
+    if (!record->reject)
         observe_frequent(context, cluster, record);
 }
 
@@ -83,8 +81,12 @@ void evidence_open(void *context, const struct cluster_state *cluster)
                       (struct subscription){.observe = observe_rare, .state = evidence});
     cluster_subscribe(cluster, frequent_kinds,
                       (struct subscription){.observe = observe_frequent, .state = evidence});
-    cluster_subscribe(cluster, KINDS(RECORD_SENT),
-                      (struct subscription){.observe = observe_sent, .state = evidence});
+    uint64_t claims = RAFT_MSG_BIT(VOTE_REPLY);
+    for (enum raft_message_kind kind = 0; kind < RAFT_MSG_KINDS; kind++)
+        claims |= (uint64_t)raft_message_acknowledges((uint8_t)kind) << kind;
+    cluster_subscribe(
+        cluster, KINDS(RECORD_SENT),
+        (struct subscription){.observe = observe_sent, .state = evidence, .messages = claims});
 }
 
 void evidence_free(struct evidence *evidence)

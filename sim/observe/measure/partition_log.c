@@ -268,6 +268,7 @@ void partition_logs_open(void *state, const struct cluster_state *cluster)
     logs->partition_count = partitions;
     logs->loss_count = 0;
     packed_clear(&logs->offsets);
+    logs->offsets.at_hand = records_at_hand(&cluster->scenario->layout);
 }
 
 void partition_logs_close(void *state)

@@ -68,13 +68,16 @@ static uint32_t find_lagging(const struct cluster_state *cluster, uint64_t index
 void partition_publish_review(struct partition_episodes *episodes,
                               const struct cluster_state *cluster)
 {
+    uint64_t published = 0; /* every running broker has applied this index */
     while (episodes->queue_count > 0) {
         const struct unpublished *first = &episodes->queue[episodes->queue_first];
         if (lags(cluster, episodes->witness, first->index))
             return;
-        episodes->witness = find_lagging(cluster, first->index);
+        episodes->witness =
+            first->index > published ? find_lagging(cluster, first->index) : RAFT_NONE;
         if (episodes->witness)
             return;
+        published = first->index;
         episodes->items[first->episode].published_ns = cluster->now_ns;
         episodes->queue_first++;
         episodes->queue_count--;

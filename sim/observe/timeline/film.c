@@ -131,22 +131,23 @@ static bool shows(const struct excerpts *excerpts, uint64_t at_ns)
     return false;
 }
 
-static void keep_rest(struct film *film)
+/* Returns true if it removed a shot: the causes are then out of date. */
+static bool keep_rest(struct film *film)
 {
     size_t kept = 0;
     for (size_t i = 0; i < film->count; i++)
         if (!film->shots[i].dropped)
             film->shots[kept++] = film->shots[i];
+    bool removed = kept < film->count;
     film->count = kept;
-    film_causes(film);
+    return removed;
 }
 
-/* Traffic before `until` stays within the `most` longest outages. A message goes with its sending.
- */
+/* Traffic before `until` stays within the `most` longest outages. A message goes with its sending,
+ * so the causes must be up to date. */
 static void thin(struct film *film, uint32_t most, size_t until)
 {
     struct excerpts excerpts = find_excerpts(film, most);
-    film_causes(film);
     mark_votes(film);
     mark_changes(film);
     for (size_t i = 0; i < film->count; i++) {
@@ -158,7 +159,8 @@ static void thin(struct film *film, uint32_t most, size_t until)
             shot->dropped = i < until && (is(shot, routine_kinds) || is(shot, quiet_kinds)) &&
                             !(shot->flags & SHOT_ARROW) && !shows(&excerpts, shot->record.at_ns);
     }
-    keep_rest(film);
+    if (keep_rest(film))
+        film_causes(film);
 }
 
 /* ---- its life ---- */
@@ -205,6 +207,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     if (kinds_have(move_kinds, record->kind))
         note_move(film, cluster, record);
     if (film->count == film->full) {
+        film_causes(film);
         thin(film, EXCERPTS_MAX, film->count / 4 * 3); /* an outage may have begun in the rest */
         film->full = film->count * 2 > FULL ? film->count * 2 : FULL;
     }
@@ -235,6 +238,7 @@ void film_finish(struct film *film, const struct record *evidence, size_t count)
         shot->dropped = is(shot, quiet_kinds) && !(shot->flags & SHOT_EVIDENCE);
     }
     keep_rest(film);
+    film_causes(film);
     for (uint32_t most = EXCERPTS_MAX; film->count > PAGE_MAX && most; most /= 2)
         thin(film, most, film->count);
     mark_votes(film);
