@@ -513,6 +513,11 @@ static void count_message(struct instant *instant, const struct raft_message *me
         instant->lead--;
 }
 
+static bool stands_still(const struct instant *instant)
+{
+    return max_u64(instant->timeouts, max_u64(instant->writes, instant->messages)) > SAME_TIME_MAX;
+}
+
 /* Timers, writes and messages that cause each other without end would stop time. Requests are not
  * counted: the scenario decides how many there are. */
 static void check_time(struct hosted *hosted)
@@ -527,15 +532,15 @@ static void check_time(struct hosted *hosted)
     if (input->kind == RAFT_RECEIVE)
         count_message(instant, input->message);
     if (instant->timeouts > SAME_TIME_MAX)
-        fail(hosted, "was called %d times at one instant: does it wake itself at once?",
+        fail(hosted, "was called %d times at one instant (does it wake itself at once?)",
              SAME_TIME_MAX);
     else if (instant->writes > SAME_TIME_MAX)
-        fail(hosted, "wrote %d times at one instant: does each durable write cause another?",
+        fail(hosted, "wrote %d times at one instant (does each durable write cause another?)",
              SAME_TIME_MAX);
     else if (instant->messages > SAME_TIME_MAX)
         fail(hosted,
-             "was flooded with %d messages at one instant, such as %s from node %u: does each "
-             "reply cause new messages?",
+             "was flooded with %d messages at one instant, such as %s from node %u (does each "
+             "reply cause new messages?)",
              SAME_TIME_MAX, raft_message_name((enum raft_message_kind)instant->kind),
              instant->from);
 }
@@ -719,8 +724,6 @@ static void add_occasion(const struct raft_input *input, struct raft_output *out
                                             [RAFT_TRANSFER] = "when it had to transfer leadership",
                                             [RAFT_COMPACT] = NULL};
     size_t size = strlen(output->failure), room = sizeof output->failure - size;
-    if (size > 0 && output->failure[size - 1] == '?') /* it is about many steps */
-        return;
     if (input->kind == RAFT_RECEIVE)
         snprintf(output->failure + size, room, " when it received %s from node %u",
                  raft_message_name((enum raft_message_kind)input->message->kind),
@@ -736,8 +739,9 @@ static void add_last_output(const struct hosted *hosted, struct raft_output *out
     struct text text = {0};
     if (!*line)
         return;
-    text_add(&text, "%s; its last output: ", output->failure);
+    text_add(&text, "%s" HOST_LAST_OUTPUT "\"", output->failure);
     text_escape(&text, line);
+    text_add(&text, "\"");
     size_t size = min_u64(text.count, sizeof output->failure - 1);
     while (size > 0 && (text.data[size] & 0xc0) == 0x80) /* within a character */
         size--;
@@ -769,7 +773,8 @@ static void step(void *self, const struct raft_input *input, struct raft_output 
     }
     output->deadline_ns = hosted->deadline_ns;
     if (hosted->failed) {
-        add_occasion(input, output);
+        if (!stands_still(&hosted->instant))
+            add_occasion(input, output);
         add_last_output(hosted, output);
         output->end = RAFT_FAILED;
         return;

@@ -5,6 +5,9 @@
 #include "raft/raft.h"
 #include "sim/backends/raftsim_node.h"
 
+/* In the words of a failure, before the last line that the library printed. */
+#define HOST_LAST_OUTPUT "; its last output: "
+
 /* The library must outlive the backend. */
 struct raft_backend host_backend(const struct raftsim_library *library);
 

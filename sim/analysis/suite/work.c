@@ -6,6 +6,7 @@
 #include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/suite/parts.h"
 #include "sim/analysis/suite/swarm.h"
+#include "sim/backends/host.h"
 #include "sim/base/stopwatch.h"
 #include "sim/observe/judge/evidence.h"
 #include "sim/show/tally.h"
@@ -63,12 +64,13 @@ static const char *key_of_undecided(const struct run *run)
     return harms ? harm_at(harms_gravest(harms))->name : "";
 }
 
-/* What the library did, without the node's name, and with N for each number: two assertions are
+/* What the library printed last, or else what it did, with N for each number: two assertions are
  * two failures, but one assertion at two indexes is not. */
 static const char *key_of_library(const char *detail, struct text *key)
 {
+    const char *output = strstr(detail, HOST_LAST_OUTPUT);
     text_clear(key);
-    for (const char *at = detail + strcspn(detail, " "); *at;) {
+    for (const char *at = output ? output + 1 : detail + strcspn(detail, " "); *at;) {
         size_t digits = strspn(at, "0123456789");
         if (key->count > 0 || *at != ' ')
             text_bytes(key, digits ? "N" : at, 1);

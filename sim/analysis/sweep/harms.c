@@ -1,4 +1,6 @@
 /* The harms of all runs of a sweep: as a colour, in words and as JSON. */
+#include <string.h>
+
 #include "sim/analysis/sweep/sweep.h"
 #include "sim/show/json/tree.h"
 
@@ -54,12 +56,22 @@ void sweep_runs_text(const struct sweep *sweep, uint64_t runs, struct text *text
         text_add(text, " in %s of %s runs", short_count(runs).text, short_count(sweep->runs).text);
 }
 
+bool sweep_only_library_failed(const struct sweep *sweep)
+{
+    uint64_t runs = 0;
+    for (size_t i = 0; i < sweep->group_count; i++)
+        if (sweep->groups[i].rule && strcmp(sweep->groups[i].rule, LIBRARY_FAILED) == 0)
+            runs += sweep->groups[i].runs;
+    return runs > 0 && runs == sweep->unsafe;
+}
+
 /* If every harm is expected, a passing headline has said so; beside an unexpected one, each does.
  */
 void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *text)
 {
     const struct harm_runs *harm = &sweep->news[id];
-    text_add(text, "%s", harm_at(id)->title);
+    bool library = id == HARM_safety && sweep_only_library_failed(sweep);
+    text_add(text, "%s", library ? "the library failed" : harm_at(id)->title);
     sweep_runs_text(sweep, harm->runs, text);
     if (harm->unexpected == 0 && !all_are_expected(sweep))
         text_add(text, " (expected)");

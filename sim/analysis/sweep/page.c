@@ -105,9 +105,7 @@ static void add_failure(const struct sweep_report *report, int status, struct te
     while (verdict < VERDICT_DIED && verdict_status((enum verdict)verdict) != status)
         verdict++;
     must(verdict != VERDICT_PASS);
-    bool only_library = verdict == VERDICT_SAFETY;
-    for (size_t i = 0; only_library && i < sweep->group_count; i++)
-        only_library = !sweep->groups[i].rule || strcmp(sweep->groups[i].rule, LIBRARY_FAILED) == 0;
+    bool only_library = verdict == VERDICT_SAFETY && sweep_only_library_failed(sweep);
     text_add(text, "%s", only_library ? rule_headline(LIBRARY_FAILED) : words[verdict]);
     if (sweep->verdicts[verdict])
         sweep_runs_text(sweep, sweep->verdicts[verdict], text);
