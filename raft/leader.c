@@ -385,6 +385,8 @@ void leader_on_propose(struct core *core, uint64_t id)
     struct raft_message *propose =
         core_send(core, RAFT_MSG_PROPOSE, core->view.lead, sizeof(struct body_propose));
     propose->term = 0; /* of no term, so that a leader of a later term takes it too */
+    if (core->options.separate_heartbeats) /* hashicorp's programs forward beside Raft too */
+        propose->wait = 0;
     ((struct body_propose *)core_body(core, propose))->id = id;
     note_proposal(core, RAFT_NOTE_PROPOSAL_FORWARDED, id);
 }

@@ -28,6 +28,7 @@ struct disk {
     uint64_t writes;             /* issued ever */
     uint64_t batch;              /* writes of the sync in progress, from the oldest; 0: idle */
     uint64_t sync;               /* which sync is in progress: the number of its event */
+    uint8_t syncs_left;          /* that its batch takes after it */
     bool overdue;                /* its time has come, but the disk is stalled */
     uint64_t durable_ticket;     /* all writes up to it are (said to be) durable */
     uint32_t stalls, full, lies; /* deeds under way; they count, so that they may overlap */

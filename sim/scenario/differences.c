@@ -158,8 +158,9 @@ static bool same_host(const struct host_options *a, const struct host_options *b
            SAME(hands_over) && SAME(hands_to_oldest) && SAME(closes_clients) && SAME(boltdb) &&
            SAME(restart_factor) && SAME(takeover_ns) && SAME(leaves) && SAME(stays_out) &&
            SAME(min_voters) && SAME(dead_after_ns) && SAME(exits) && SAME(exit_ns) &&
-           SAME(refuses) && SAME(request_ns) && SAME(retry_min_ns) && SAME(retry_max_ns) &&
-           SAME(restore_blocks) && memcmp(&a->snapshot, &b->snapshot, sizeof a->snapshot) == 0;
+           SAME(refuses) && SAME(proxies) && SAME(awaits_proxied) && SAME(request_ns) &&
+           SAME(retry_min_ns) && SAME(retry_max_ns) && SAME(restore_blocks) &&
+           memcmp(&a->snapshot, &b->snapshot, sizeof a->snapshot) == 0;
 }
 
 static bool same_node(const struct node_plan *a, const struct node_plan *b)

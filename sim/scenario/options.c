@@ -94,6 +94,12 @@ static void apply_peer_backoff(struct node_options *options, const struct option
     options->host.restart_factor = 0;
 }
 
+static void apply_followers(struct node_options *options, const struct option_change *change)
+{
+    options->host.refuses = change->bits == 1;
+    options->host.proxies = change->bits == 2;
+}
+
 static void apply_rejoin(struct node_options *options, const struct option_change *change)
 {
     options->host.stays_out = !change->bits;
@@ -134,7 +140,7 @@ static const char *const missed_ticks[] = {"skip", "burst", NULL};
 static const char *const timer_clocks[] = {"wall", "monotonic", NULL};
 static const char *const successors[] = {"longest-log", "longest-connected", NULL};
 static const char *const log_stores[] = {"wal", "boltdb", NULL};
-static const char *const followers[] = {"forward", "refuse", NULL};
+static const char *const followers[] = {"forward", "refuse", "proxy", NULL};
 const char *const sync_blocks_names[] = {[SYNC_BLOCKS_WRITES] = "writes",
                                          [SYNC_BLOCKS_LOOP] = "loop",
                                          [SYNC_BLOCKS_NODE] = "node",
@@ -351,10 +357,10 @@ static const struct option options_table[] = {
           "default: it runs on",
           .exercise = &removal),
     CHOICE(
-        "followers", followers, MEMBER(host.refuses),
+        "followers", followers, APPLY(apply_followers),
         "what followers do with commands of clients that wait for answers (those with \"at\", "
         "\"timeout\" or \"one_at_a_time\"): \"forward\" them to the leader, or \"refuse\" them and "
-        "name it; default: forward",
+        "name it; \"proxy\" forwards them and passes the leader's answer on; default: forward",
         .exercise = &asking),
     VALUE(
         "request_timeout", FIELD_DURATION, WAY_ANY, MEMBER(host.request_ns),
@@ -366,6 +372,10 @@ static const struct option options_table[] = {
           "after its first commit a new leader holds commands until it has heard from every "
           "member, but at most this long (Nomad); default: 0s, it holds none",
           .exercise = &asking),
+    SWITCH("new_leader_drains", MEMBER(host.awaits_proxied),
+           "a follower forwards commands to a silent leader until there is another; if it wins, it "
+           "takes none until their clients have given up (Vault)",
+           .exercise = &asking),
     ROW_OF(WAY_ANY, APPLY(apply_snapshot), .name = "snapshot", .kind = FIELD_SPECIAL,
            .schema = "snapshot",
            .help = "log compaction: {\"every\": entries, \"keep\": entries, \"size\": bytes, "

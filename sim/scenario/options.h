@@ -63,7 +63,9 @@ struct host_options {
     uint64_t dead_after_ns; /* a leader removes members that are silent for so long; 0: never */
     bool exits;             /* a member that was removed exits, */
     uint64_t exit_ns;       /* this long after it applied that */
-    bool refuses;        /* a follower refuses commands and names the leader, not sends them on */
+    bool refuses; /* a follower refuses commands and names the leader, not sends them on */
+    bool proxies; /* a follower passes the leader's answer on, and does not wait to apply it */
+    bool awaits_proxied; /* a new leader waits for the commands that it sent to a silent one */
     uint64_t request_ns; /* answers a command that is not applied so long and two election timeouts
                             after it came; until then one that finds no leader waits. 0: never */
     uint64_t retry_min_ns, retry_max_ns; /* a leader's wait before it contacts a peer again that it

@@ -106,3 +106,21 @@ explained killed "$(option new_leader_waits=4s)"
 tells "a client's wait is traced to the new leader's" "held commands while it waited for a missing server"
 explained restarted --set duration=60s
 tells "Vault's slow detection is traced to its first timeout" "after its restart was 3 times as long as usual"
+holds "each sync of BoltDB is as slow as the disk is when it begins" \
+    mean_within outage.total_ms 4400 4500 slow --set \
+    'timeline=[{"at": "6050ms", "do": "disk-slow", "node": "leader", "fsync": "1480ms", "for": "4s"}]'
+holds "a Nomad follower passes the leader's answer on, and waits for no further append" \
+    mean_within command.latency_ms 5 6 slow --set 'timeline=[]'
+holds "  unlike one that answers when it has applied the command" \
+    mean_within command.latency_ms 20 70 slow --set 'timeline=[]' "$(option followers=forward)"
+holds "a new Nomad leader also waits 1 s for a member that has restarted" \
+    mean_within client.outage_ms 1700 2400 killed --set 'timeline=[{"at": "5s", "do": "restart", "node": "follower"},
+        {"at": "6s", "do": "restart", "node": "leader"}]'
+holds "  but not for the former leader, to which it has forwarded since" \
+    mean_within client.outage_ms 1200 1600 killed --set 'timeline[0].do=restart'
+cluster silent vault 3 '{"at": "14s", "do": "pause", "node": "leader"}'
+patient=(--set duration=60s --set 'clients[0].timeout=10s')
+holds "a new Vault leader waits until the clients of what it forwarded to a silent one give up" \
+    mean_within client.outage_ms 18000 22000 silent "${patient[@]}"
+holds "  but not if that one's process has ended" \
+    mean_within client.outage_ms 9000 12000 silent "${patient[@]}" --set 'timeline[0].do=crash'

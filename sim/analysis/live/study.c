@@ -2,6 +2,7 @@
 
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/analysis/batch/batch.h"
 #include "sim/base/interrupt.h"
@@ -125,6 +126,25 @@ uint64_t live_study_samples(const struct live_study *study)
     return fewest == UINT64_MAX ? study->done - study->spoiled : fewest;
 }
 
+/* A server that logs no commits ends each outage late: raftsim's write must reach the new leader,
+ * be committed behind its first entry, and be answered. */
+static double probe_slack_ms(const struct live_study *study, size_t at)
+{
+    const struct scenario *scenario = study->scenario;
+    if (study->plan.server->system->shows_commits ||
+        strcmp(figure_at(at)->name, "outage.total_ms") != 0)
+        return 0;
+    size_t elections = 0;
+    while (strcmp(figure_at(elections)->name, "elections") != 0)
+        elections++;
+    const struct raft_set *voters = &scenario->members.voters;
+    uint64_t probe_ns = 2 * (quorum_trip_ns(scenario, voters, raft_set_next(voters, 0)) +
+                             distribution_median(&scenario->fsync));
+    return study->real[elections].count
+               ? figure_mean(&study->real[elections]).value * value_ms(probe_ns).number
+               : 0;
+}
+
 static struct tolerance tolerance_of(const struct live_study *study, size_t at)
 {
     size_t whole = at;
@@ -134,7 +154,7 @@ static struct tolerance tolerance_of(const struct live_study *study, size_t at)
     double median = whole < at && study->simulated[whole].count
                         ? figure_quantile(&study->simulated[whole], 50).value
                         : 0;
-    return (struct tolerance){.slack = counts ? 0 : study->slack_ms,
+    return (struct tolerance){.slack = counts ? 0 : study->slack_ms + probe_slack_ms(study, at),
                               .whole = isfinite(median) ? median : 0,
                               .counts = counts};
 }

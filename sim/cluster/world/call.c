@@ -4,6 +4,7 @@
 
 #include "sim/cluster/world/broker_hooks.h"
 #include "sim/cluster/world/client.h"
+#include "sim/cluster/world/net.h"
 #include "sim/cluster/world/node.h"
 
 /* Draws of one call. */
@@ -267,20 +268,30 @@ static void answer(struct world *world, struct call *call, uint64_t id, enum cal
         (struct event){.kind = EVENT_CALL, .input = CALL_ENDS, .number = id});
 }
 
+static void serve_with(struct world *world, const struct node *node, uint64_t id, uint32_t prefix)
+{
+    struct call *call = call_at(&world->state, id);
+    call->hint = node->lead;
+    call->prefix = prefix;
+    emit_call(world, RECORD_SERVED, id,
+              (struct record){.node = node->state.id,
+                              .term = node->state.term,
+                              .index = prefix_length(&world->state.calls->prefixes, prefix),
+                              .detail = call->kind});
+    answer(world, call, id, CALL_OK);
+}
+
 static void serve(struct world *world, struct node *node, uint64_t id, bool refused)
 {
     struct call *call = call_at(&world->state, id);
     must(call->node == node->state.id);
+    if (!refused) {
+        serve_with(world, node, id, world->state.calls->machines[node->state.id].prefix);
+        return;
+    }
     call->hint = node->lead;
-    call->prefix = refused ? 0 : world->state.calls->machines[node->state.id].prefix;
-    if (!refused)
-        emit_call(
-            world, RECORD_SERVED, id,
-            (struct record){.node = node->state.id,
-                            .term = node->state.term,
-                            .index = prefix_length(&world->state.calls->prefixes, call->prefix),
-                            .detail = call->kind});
-    answer(world, call, id, refused ? CALL_REFUSED : CALL_OK);
+    call->prefix = 0;
+    answer(world, call, id, CALL_REFUSED);
 }
 
 /* Is it this node, as it now runs, that owes an answer? */
@@ -473,6 +484,28 @@ static uint32_t snapshot_prefix(const struct calls *calls, uint64_t index)
     return known ? *(const uint32_t *)packed_at(&calls->applied, &applied_type, known - 1) : 0;
 }
 
+/* "followers": "proxy". Over a link that a fault disturbs the follower answers only when it has
+ * applied the command itself, so that the answer is as late as the messages of Raft. */
+static void relay(struct world *world, const struct node *leader, uint64_t id)
+{
+    struct call *call = call_at(&world->state, id);
+    uint32_t from = leader->state.id, to = call->node;
+    if (!to || !owes(&world->nodes[to], call) || !net_is_undisturbed(world, from, to))
+        return;
+    call->prefix = world->state.calls->machines[from].prefix;
+    queue_push(&world->queue,
+               world->state.now_ns + round_trip_ns(world->state.scenario, from, to) / 2,
+               (struct event){.kind = EVENT_CALL, .input = CALL_RELAYED, .node = to, .number = id});
+}
+
+static void take_relayed(struct world *world, struct event *event)
+{
+    struct node *node = &world->nodes[event->node];
+    if (node->state.running && !node_defers(world, node, event) &&
+        owes(node, call_at(&world->state, event->number)))
+        serve_with(world, node, event->number, call_at(&world->state, event->number)->prefix);
+}
+
 /* Commands that reach a node in a snapshot are not answered: it cannot tell them apart. */
 void call_apply(struct world *world, struct node *node, uint64_t from, uint64_t to)
 {
@@ -488,8 +521,12 @@ void call_apply(struct world *world, struct node *node, uint64_t from, uint64_t 
             machine->prefix = prefix_extend(&calls->prefixes, machine->prefix, id);
         while (calls->applied.count < index)
             *(uint32_t *)packed_add(&calls->applied, &applied_type) = machine->prefix;
-        if (is_command && id <= world->state.commands && owes(node, call_at(&world->state, id)))
+        if (!is_command || id > world->state.commands)
+            continue;
+        if (owes(node, call_at(&world->state, id)))
             serve(world, node, id, false);
+        else if (node->state.host.proxies && node->state.role == RAFT_LEADER)
+            relay(world, node, id);
     }
     if (machine->count > 0)
         serve_waiting(world, node);
@@ -519,6 +556,9 @@ void call_event(struct world *world, struct event *event)
         break;
     case CALL_LED:
         hand_in(world, event);
+        break;
+    case CALL_RELAYED:
+        take_relayed(world, event);
         break;
     }
 }

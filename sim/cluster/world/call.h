@@ -17,6 +17,7 @@ enum call_event {
     CALL_LATE,    /* a look at what has not been answered in time; number: the client */
     CALL_OVERDUE, /* its node has worked on it for as long as it may */
     CALL_LED,     /* a node knows a leader for commands that wait for one; number: incarnation */
+    CALL_RELAYED, /* the leader's answer reaches the follower that has the command's client */
 };
 
 /* Forgets the last run; makes what the plan needs, or nothing. */

@@ -185,7 +185,7 @@ static void arrive(struct world *world, struct event *event)
     if (!open && world->state.calls)
         call_turned_away(world, node, command);
     if (!open || node_defers(world, node, event) ||
-        (node->state.host.takeover_ns && takeover_holds(world, node, event)))
+        (world->any_takeover && takeover_holds(world, node, event, command)))
         return;
     if (number > 0)
         client_carried(

@@ -259,20 +259,8 @@ static uint64_t boltdb_syncs(const struct disk *disk, size_t first)
     return 2 * max_u64(term + 2U * vote + cuts + extends, 1);
 }
 
-/* How long the writes from `first` on take together. `drawn_ns`: their first sync; 0: not drawn. */
-static uint64_t batch_ns(struct world *world, const struct node *node, size_t first,
-                         uint64_t drawn_ns)
-{
-    const struct disk *disk = &node->state.disk;
-    uint64_t number = at(disk, first)->number;
-    uint64_t sum_ns = drawn_ns ? drawn_ns : sync_ns(world, node, number);
-    if (node->state.host.boltdb)
-        for (uint64_t i = boltdb_syncs(disk, first) - 1; i > 0; i--)
-            sum_ns = add_ns(sum_ns, sync_ns(world, node, number + i * FURTHER_SYNCS));
-    return sum_ns;
-}
-
-/* One sync makes durable all writes issued before it began (group commit). */
+/* One sync makes durable all writes issued before it began (group commit). `drawn_ns`: its time; 0:
+ * not drawn yet. */
 static void begin_sync(struct world *world, struct node *node, uint64_t drawn_ns)
 {
     struct disk *disk = &node->state.disk;
@@ -284,16 +272,34 @@ static void begin_sync(struct world *world, struct node *node, uint64_t drawn_ns
     if (disk->batch == 0)
         return;
     disk->began_ns = world->state.now_ns;
-    disk->due_ns = world->state.now_ns + batch_ns(world, node, first, drawn_ns);
+    disk->syncs_left = node->state.host.boltdb ? (uint8_t)(boltdb_syncs(disk, first) - 1) : 0;
+    disk->due_ns =
+        world->state.now_ns + (drawn_ns ? drawn_ns : sync_ns(world, node, at(disk, first)->number));
     queue_push(
         &world->queue, disk->due_ns,
         (struct event){.kind = EVENT_DURABLE, .node = node->state.id, .number = ++disk->sync});
     watch_sync(world, node);
 }
 
+/* Each further sync of a batch takes as long as the disk does when it begins. */
+static void sync_again(struct world *world, struct node *node)
+{
+    struct disk *disk = &node->state.disk;
+    uint64_t number = disk->sync + disk->syncs_left-- * FURTHER_SYNCS;
+    disk->overdue = false;
+    disk->due_ns = world->state.now_ns + sync_ns(world, node, number);
+    queue_push(&world->queue, disk->due_ns,
+               (struct event){.kind = EVENT_DURABLE, .node = node->state.id, .number = disk->sync});
+    watch_sync(world, node);
+}
+
 static void end_sync(struct world *world, struct node *node)
 {
     struct disk *disk = &node->state.disk;
+    if (disk->syncs_left > 0) {
+        sync_again(world, node);
+        return;
+    }
     for (size_t i = 0; i < disk->count && disk->batch > 0; i++) {
         struct pending *pending = at(disk, i);
         if (pending->done)

@@ -161,7 +161,7 @@ void host_started(struct world *world, struct node *node)
         autopilot_start(world);
     if (node->state.host.restart_factor > 1 && node->state.incarnation > 1 && !world->processes)
         lengthen_first_timeout(world, node);
-    if (node->state.host.takeover_ns)
+    if (has_takeover(&node->state.host))
         takeover_start(world, node);
     if (!node->state.host.skip_first_ticks)
         return;

@@ -453,6 +453,11 @@ static bool only_delays(const struct world *world, const struct raft_message *la
            hindrance(world, label->from, label->to) == 0;
 }
 
+bool net_is_undisturbed(const struct world *world, uint32_t from, uint32_t to)
+{
+    return hindrance(world, from, to) == 0;
+}
+
 bool net_is_clean(const struct world *world, uint32_t from, uint32_t to)
 {
     return only_delays(world, &(struct raft_message){.from = from, .to = to}, RARE_LOSS) &&

@@ -46,6 +46,8 @@ void net_lose_client(struct world *world, const struct client_message *message,
  */
 bool net_packet(struct world *world, struct packet *packet, const struct raft_set *near,
                 struct fate *fate, uint64_t *last_ns);
+/* Is the link up, with no action at work on it? */
+bool net_is_undisturbed(const struct world *world, uint32_t from, uint32_t to);
 /* Does the link do nothing to packets but delay them by its latency, and lose one rarely? */
 bool net_is_clean(const struct world *world, uint32_t from, uint32_t to);
 /* The same for both ways between a client and a node, and without any loss. */

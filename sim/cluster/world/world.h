@@ -74,8 +74,11 @@ struct snapshots {
 
 /* See sim/cluster/world/takeover.h. */
 struct takeover {
-    bool committed;    /* the leader has committed an entry of its term */
-    uint64_t ready_ns; /* it takes commands from then on */
+    bool committed;                   /* the leader has committed an entry of its term */
+    uint64_t ready_ns;                /* it takes commands from then on */
+    uint64_t led_ns;                  /* its last commit as a leader */
+    uint32_t proxied_to, incarnation; /* the last leader to which it sent a command on */
+    uint64_t proxied_ns;              /* when the clients of all those commands have given up */
 };
 
 struct node {
@@ -203,7 +206,7 @@ struct world {
     struct autopilot autopilot;
     struct raft_ledger ledger;
     bool any_snapshots; /* some node has stored one */
-    bool any_takeover;  /* a node with `new_leader_waits` has started */
+    bool any_takeover;  /* a node that has_takeover has started */
 };
 
 /* ---- life of a run ---- */

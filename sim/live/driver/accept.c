@@ -444,6 +444,8 @@ static uint32_t add_builtin_changes(const struct scenario *scenario, struct text
     count += add_change(changes, stops && host->closes_clients,
                         "cluster.raft.stop_refuses_clients=false");
     count += add_change(changes, scenario->startup_of_preset, "cluster.startup=0s");
+    count += add_change(changes, host->proxies, "cluster.raft.followers=forward");
+    count += add_change(changes, host->awaits_proxied, "cluster.raft.new_leader_drains=false");
     count += add_change(changes, host->boltdb, "cluster.raft.log_store=wal");
     count += add_change(changes, host->takeover_ns > 0, "cluster.raft.new_leader_waits=0s");
     return count +

@@ -90,7 +90,7 @@ static void take_follower(struct deployment *deployment, uint32_t id, uint32_t l
     if (leader &&
         logged_member(deployment, leader)->won_term >= logged_member(deployment, id)->term)
         term = logged_member(deployment, leader)->won_term;
-    tell(deployment, RECORD_BECAME_FOLLOWER, id, 0, term);
+    tell(deployment, RECORD_BECAME_FOLLOWER, id, 0, 0);
     tell(deployment, RECORD_FOLLOWS, id, leader, term);
 }
 
@@ -157,12 +157,27 @@ static void take_answer(struct deployment *deployment, uint32_t id, uint32_t vot
     logged_answer(deployment, id, voter, fact);
 }
 
+/* A follower's term is known from its peers' lines, which may be read before an earlier one of its
+ * own. Only two lines of its own can prove that its term went back. */
+static bool is_overtaken(struct deployment *deployment, uint32_t id, const struct fact *fact)
+{
+    struct logged_member *member = logged_member(deployment, id);
+    if (!fact->term ||
+        (fact->kind != FACT_CAMPAIGN && fact->kind != FACT_CANDIDATE && fact->kind != FACT_ASKED))
+        return false;
+    uint64_t term = fact->term - (fact->kind == FACT_CAMPAIGN &&
+                                  server_options(deployment->server).raft.pre_vote);
+    bool overtaken = term < member->term && term >= member->own_term;
+    member->own_term = max_u64(member->own_term, term);
+    return overtaken;
+}
+
 static void take(struct deployment *deployment, uint32_t id, const struct match *match)
 {
     const struct fact *fact = &match->fact;
     struct logged_member *member = logged_member(deployment, id);
     uint32_t peer = node_named(deployment, match->peer);
-    if (*match->peer && !peer)
+    if ((*match->peer && !peer) || is_overtaken(deployment, id, fact))
         return;
     switch (fact->kind) {
     case FACT_START:

@@ -10,8 +10,9 @@
 #include "sim/logs/match.h"
 
 struct logged_member {
-    uint64_t name;          /* its id in the logs; 0: not seen yet */
-    uint64_t term;          /* the highest that its present process has shown */
+    uint64_t name;     /* its id in the logs; 0: not seen yet */
+    uint64_t term;     /* the highest that its present process has shown */
+    uint64_t own_term; /* the highest of its own campaigns; `term` may come from a peer's line */
     uint64_t campaign_term; /* that its latest campaign was for; 0: none yet */
     uint64_t won_term;      /* the latest that it has led in */
     uint64_t vote_term;     /* the latest in which it is known to have voted, */

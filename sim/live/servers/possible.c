@@ -58,7 +58,8 @@ static void drop_idle_options(const struct scenario *scenario, const struct node
         DROP(raft.step_down_on_removal), DROP(raft.unchecked_changes), DROP(host.exits),
             DROP(host.exit_ns);
     if (scenario->client_count == 0)
-        DROP(host.refuses), DROP(host.request_ns), DROP(host.takeover_ns);
+        DROP(host.refuses), DROP(host.request_ns), DROP(host.takeover_ns), DROP(host.proxies),
+            DROP(host.awaits_proxied);
     if (scenario->node_count > 1)
         return;
     DROP(raft.check_quorum), DROP(raft.sticky), DROP(raft.refuse_until_timeout);
@@ -143,7 +144,8 @@ const char *option_that_differs(const struct node_options *a, const struct node_
         {"stop_hands_over", DIFFERS(host.hands_over)},
         {"stop_leaves", DIFFERS(host.leaves)},
         {"remove_dead_after", DIFFERS(host.dead_after_ns)},
-        {"followers", DIFFERS(host.refuses)},
+        {"followers", DIFFERS(host.refuses) || DIFFERS(host.proxies)},
+        {"new_leader_drains", DIFFERS(host.awaits_proxied)},
         {"request_timeout", DIFFERS(host.request_ns)},
         {"snapshot", DIFFERS(host.snapshot.every) || DIFFERS(host.snapshot.keep) ||
                          DIFFERS(host.snapshot.interval_ns) || DIFFERS(host.snapshot.hold_ns) ||

@@ -159,6 +159,9 @@ static void read_line(struct deployment *deployment, uint32_t id, const char *li
         vault->voters = count_voters(line);
     if (vault->listens[id])
         hashicorp_read(deployment, id, line);
+    /* The lock is an entry of the log. A write would show the commit only after postUnseal. */
+    if (strstr(line, "acquired lock, enabling active operation"))
+        logged_tell(deployment, (struct record){.kind = RECORD_COMMITTED, .node = id});
 }
 
 /* Autopilot adds a server as a non-voter and promotes it later. And after an unseal, a server's
