@@ -96,9 +96,9 @@ holds "  but it sends none without new entries" \
 explained() { "$program" explain "$folder/$1.json" --seeds 1 --jobs 1 "${@:2}" >"$folder/out"; }
 idle=(--set 'timeline=[]' --set 'clients=[]')
 expect "no leader is required where BoltDB's syncs make a round of votes outlast the timeouts" 6 \
-    "$program" run "$folder/slow.json" "${idle[@]}" --set disk.fsync=200ms --set duration=200s
+    "$program" run "$folder/slow.json" "${idle[@]}" --set disk.fsync=300ms --set duration=200s
 tells "  but the run has the harm" "no working leader in all 200 s" "take as long as the timeouts"
-explained slow "${idle[@]}" --set disk.fsync=200ms
+explained slow "${idle[@]}" --set disk.fsync=300ms
 tells "  and explain finds the timeouts too short for the disk" "it is too short for the round trips and disk writes"
 explained slow --set disk.fsync=2ms --set 'timeline[0].fsync=700ms'
 tells "a slow write to BoltDB is compared with two usual syncs" "took 1.400 s instead of 4.0 ms"
@@ -124,3 +124,6 @@ holds "a new Vault leader waits until the clients of what it forwarded to a sile
     mean_within client.outage_ms 18000 22000 silent "${patient[@]}"
 holds "  but not if that one's process has ended" \
     mean_within client.outage_ms 9000 12000 silent "${patient[@]}" --set 'timeline[0].do=crash'
+holds "a candidate asks the servers before it as soon as its term is stored" \
+    mean_within startup.vote_ms 82 82 slow "${one[@]}" \
+    --set 'timeline=[{"at": "100ms", "do": "campaign", "node": "n3"}]'

@@ -281,10 +281,37 @@ static void begin_sync(struct world *world, struct node *node, uint64_t drawn_ns
     watch_sync(world, node);
 }
 
+/* hashicorp/raft stores its new term, asks the servers that precede it in the configuration, and
+ * only then stores its own vote, which takes four syncs (electSelf). */
+static void ask_earlier_servers(struct world *world, struct node *node)
+{
+    struct disk *disk = &node->state.disk;
+    if (!node->state.options.self_vote_durable || node->state.holds > 0 || node->state.blocked ||
+        node->state.host.faults)
+        return;
+    for (size_t i = 0; i < disk->count; i++) {
+        struct pending *pending = at(disk, i);
+        struct packet **link = &pending->waiting;
+        while (*link) {
+            struct packet *packet = *link;
+            if (packet->label.kind != RAFT_MSG_VOTE || packet->label.to > node->state.id) {
+                link = &packet->next;
+                continue;
+            }
+            *link = packet->next;
+            net_send(world, &packet->label, packet->body);
+            packet_free(world, packet);
+        }
+        pending->waiting_end = link;
+    }
+}
+
 /* Each further sync of a batch takes as long as the disk does when it begins. */
 static void sync_again(struct world *world, struct node *node)
 {
     struct disk *disk = &node->state.disk;
+    if (disk->syncs_left == 4)
+        ask_earlier_servers(world, node);
     uint64_t number = disk->sync + disk->syncs_left-- * FURTHER_SYNCS;
     disk->overdue = false;
     disk->due_ns = world->state.now_ns + sync_ns(world, node, number);

@@ -24,7 +24,7 @@ static bool write_to_server(struct live *live, uint32_t id, uint32_t client, uin
 {
     uint32_t leader = latest_leader(live);
     struct raft_view *view = &live->mirrors[leader].view;
-    view->last += id == leader && command;
+    view->last += id == leader && command && !live->mirrors[leader].sets_up;
     live->writes =
         make_room(live->writes, &live->write_room, live->write_count + 1, sizeof *live->writes);
     live->writes[live->write_count++] = (struct write){.command = command,
@@ -99,6 +99,7 @@ static void take_answer(struct live *live, struct write write, enum call_outcome
         write.leader && write.leader == latest_leader(live) && leader->view.term == write.term;
     if (same && outcome == CALL_OK && write.sent_ns > leader->transfer_ns)
         leader->view.transferee = RAFT_NONE; /* a leader that transfers takes no writes */
+    leader->sets_up &= !(same && outcome == CALL_OK);
     if (same && outcome == CALL_OK)
         server_commits(leader, write.index);
     else if (same && !write.command && leader->committed_term != write.term)

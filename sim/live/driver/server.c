@@ -57,6 +57,7 @@ static void lead(struct mirror *mirror, uint64_t term)
     mirror->view.role = RAFT_LEADER;
     mirror->view.lead = mirror->view.vote = mirror->id;
     mirror->view.last = mirror->view.commit;
+    mirror->sets_up = false;
     if (!live->plan.server->system->shows_commits)
         mirror->probe_ns = max_u64(live->world->state.now_ns, 1);
     mirror_tell(mirror, NULL, 0);
@@ -139,7 +140,9 @@ static void take_other(struct mirror *mirror, struct record record)
         mirror->transfer_ns = mirror->live->world->state.now_ns;
         mirror_tell(mirror, NULL, 0);
     } else if (record.kind == RECORD_COMMITTED && leads) {
-        server_commits(mirror, 0);
+        mirror->sets_up = !mirror->live->plan.server->system->shows_commits &&
+                          mirror->committed_term != view->term;
+        server_commits(mirror, mirror->sets_up ? view->last : 0);
     }
 }
 

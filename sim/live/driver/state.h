@@ -40,10 +40,11 @@ struct mirror {
     uint64_t rewritten_from; /* least index that differs from the log of `view`; 0: none */
     uint64_t untouched;      /* its file must still hold what was durable up to this index */
     /* Of a server. Its log is not seen, so `view` counts the writes that were sent to it. */
-    uint64_t committed_term;     /* the last in which it committed as the leader */
-    uint64_t probe_ns;           /* when to write to it, to see whether it commits; 0: not */
-    uint64_t transfer_ns;        /* when its latest transfer began */
-    bool takes_over;             /* a leader has asked it to */
+    uint64_t committed_term; /* the last in which it committed as the leader */
+    uint64_t probe_ns;       /* when to write to it, to see whether it commits; 0: not */
+    uint64_t transfer_ns;    /* when its latest transfer began */
+    bool sets_up;    /* a leader that has committed, and has acknowledged no write yet (Vault) */
+    bool takes_over; /* a leader has asked it to */
     struct raft_members members; /* of `view`, once it has applied a change */
     enum joining joining;
     uint64_t join_again_ns;
