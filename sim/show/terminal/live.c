@@ -65,7 +65,7 @@ void page_live(const struct page *page)
     text_add(text,
              cluster_knows(cluster, KNOWS_START) ? "." : "; the first election had begun by then.");
     if (!facts->server->system->shows_commits)
-        text_add(text, " A new leader works once it has acknowledged a write.");
+        text_add(text, " A new leader works once it has committed a write.");
     if (!cluster_knows(cluster, KNOWS_MESSAGES) &&
         (cluster->brokers || !page->scenario->client_count))
         text_add(text, " A leader that stalls but keeps its office is not seen%s.",
