@@ -24,7 +24,8 @@ static struct map_slot *seek(const struct map *map, uint64_t a, uint64_t b)
     return &map->slots[at];
 }
 
-static void grow(struct map *map)
+/* Not inlined, which keeps map_put short. */
+__attribute__((noinline)) static void grow(struct map *map)
 {
     struct map old = *map;
     map->room = old.room ? old.room * 2 : MAP_ROOM_MIN;

@@ -70,7 +70,7 @@ expect "real nodes elect a leader, and another when it is killed" 0 \
     "$program" live "$folder/failover.json" --format json --keep "$folder/kept"
 holds "a second run at the same time does so too" wait $beside
 holds "its page fits 80 columns" fits "$folder/beside"
-holds "and says how many rules were checked" grep -q "(15 of 16 rules)" "$folder/beside"
+holds "and says how many rules were checked" grep -q "(19 of 20 rules)" "$folder/beside"
 holds "the JSON is that of run" json "r['schema'] == 'raftsim-run/1' and r['episodes'][1]['cause'] == 'crash'"
 holds "what only a simulation has is null" json "r['trace_hash'] is None and r['metrics']['events'] is None"
 holds "messages are counted" json "r['metrics']['messages.vote.delivered'] >= 2"

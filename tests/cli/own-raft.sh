@@ -50,7 +50,7 @@ endless=$! # spins for the 30 s that a call may take, on processor time that the
 finds "a vote is not saved" durable-before-claimed 's/^    node->host->save\(.*//'
 finds "a node votes twice" one-vote-per-term 's/free_to_vote = .*/free_to_vote = 1;/'
 finds "a candidate wins without a quorum" election-safety 's/agree > voters \/ 2/agree > 1/'
-finds "a shorter log gets a vote" leader-completeness 's/ && free_to_vote && up_to_date/ \&\& free_to_vote/'
+finds "a shorter log gets a vote" vote-up-to-date 's/ && free_to_vote && up_to_date/ \&\& free_to_vote/'
 finds "an append is acknowledged before it is stored" durable-before-claimed 's/reply.after_append = 1;//'
 finds "an entry is committed without a quorum" committed-on-quorum 's/!has_quorum\(node, node->match, index\)/0/'
 finds "conflicting entries are kept" log-matching 's/at\(node, before \+ same \+ 1\)->term == .*\)/1)/'
@@ -70,7 +70,7 @@ finds "a second change of members follows before the first is committed" one-cha
     's/node->changed_at > node->state.commit \|\| node->members.joint \|\|/0 ||/' scenarios/random-members-paper.json
 finds "a joint configuration counts only its new voters" elected-by-quorum \
     's/(members->joint) = count > 1/\1 = 0/' scenarios/random-members.json
-finds "a snapshot removes entries that follow it" durable-before-claimed 's/\(index <= node->last && at/(0 \&\& at/'
+finds "a snapshot removes entries that follow it" cut-only-at-conflict 's/\(index <= node->last && at/(0 \&\& at/'
 
 library bug 's/agree > voters/agree >= voters/'
 expect "a run continues after a rule that the scenario names" 3 "$program" run scenarios/random-faults-etcd.json \

@@ -103,7 +103,7 @@ static void watch_timer(struct watch *watch, const struct cluster_state *cluster
     struct watched_node *node = &watch->nodes[record->node];
     if (record->kind == RECORD_STARTED) {
         restart(watch, record, RESTART_STARTED);
-    } else if (record->kind == RECORD_VOTED && record->peer != record->node) {
+    } else if (record->kind == RECORD_VOTED && record->peer && record->peer != record->node) {
         restart(watch, record, RESTART_VOTED);
     } else if (record->kind == RECORD_FOLLOWS && record->peer && record->peer != record->node &&
                scenario_is_kraft(cluster->scenario)) {

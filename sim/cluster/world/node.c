@@ -61,7 +61,7 @@ static void emit_election(struct world *world, struct node *node)
     }
     if (view->vote != node->vote || new_term) {
         node->vote = view->vote;
-        if (node->vote)
+        if (node->vote || !new_term) /* no vote within the term: it was taken back */
             world_emit(world, (struct record){.kind = RECORD_VOTED,
                                               .node = node->state.id,
                                               .term = node->state.term,

@@ -16,7 +16,7 @@ const struct invariant invariant_next_above_match = {
     .name = "next-above-match",
     .help = "a follower's next index is above its match index, where a library shows them",
     .source = "Raft paper, figure 2; etcd/raft, tracker.Progress: 0 <= Match < Next",
-    .of_progress = true,
+    .of_libraries = true,
     .needs = KNOWS_LOGS,
     .kinds = KINDS(RECORD_NEXT_INDEX),
     .observe = observe,

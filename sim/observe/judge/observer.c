@@ -23,14 +23,14 @@ bool invariant_judges(const struct invariant *invariant, const struct scenario *
 {
     return (!invariant->of_topics || (scenario && scenario->layout.partition_count > 0)) &&
            (!invariant->of_reads || (scenario && scenario->any_reads)) &&
-           (!invariant->of_progress || (scenario && scenario->nodes[1].backend.build));
+           (!invariant->of_libraries || (scenario && scenario->nodes[1].backend.build));
 }
 
 size_t invariants_judging(const struct scenario *scenario)
 {
     size_t count = 0;
     for (size_t i = 0; i < countof(invariants); i++)
-        count += !invariants[i]->of_progress && invariant_judges(invariants[i], scenario);
+        count += !invariants[i]->of_libraries && invariant_judges(invariants[i], scenario);
     return count;
 }
 
@@ -44,7 +44,7 @@ size_t invariants_checking(const struct cluster_state *cluster)
 {
     size_t count = 0;
     for (size_t i = 0; i < countof(invariants); i++)
-        count += !invariants[i]->of_progress && invariant_checks(invariants[i], cluster);
+        count += !invariants[i]->of_libraries && invariant_checks(invariants[i], cluster);
     return count;
 }
 

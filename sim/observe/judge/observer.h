@@ -11,9 +11,9 @@ struct invariant {
     const char *source; /* where the rule is stated: "Raft paper, figure 3" */
     bool of_topics;     /* a plan without topics is not judged by it, and pays nothing for it */
     bool of_reads;      /* the same of a plan in which no client reads */
-    /* The same of a plan without a library. A library need not show next and match indexes, so such
-     * a rule is never counted as checked. */
-    bool of_progress;
+    /* The same of a plan without a library. A library need not show what such a rule judges, as its
+     * next and match indexes, so the rule is never counted as checked. */
+    bool of_libraries;
     uint32_t needs; /* enum knowledge: a driver that lacks any of it leaves the rule unchecked */
     const uint8_t *kinds; /* records that it wants to see */
     uint64_t messages;    /* and of which messages, a bit each; 0: of all */

@@ -41,8 +41,11 @@ void run_free(struct run *run)
     free(run);
 }
 
+/* Unrolled, so that the compiler knows each rule's conditions and records: a short run spends
+ * 2 % of its instructions here otherwise. */
 static void subscribe_invariants(struct run *run)
 {
+#pragma GCC unroll 64
     for (size_t i = 0; i < invariant_count(); i++) {
         const struct invariant *invariant = invariant_at(i);
         if (!invariant_checks(invariant, run->cluster))

@@ -1,0 +1,41 @@
+#include "sim/observe/judge/chain.h"
+#include "sim/observe/judge/observer.h"
+
+/* The step's write is not issued yet, so the disk still shows the entry that was removed. One that
+ * was not durable yet is not judged: no acknowledgement of it can have left. Not inlined, so that a
+ * log that grows pays for none of this. */
+__attribute__((noinline)) static void on_shorter(const struct cluster_state *cluster,
+                                                 const struct record *record)
+{
+    const struct node_state *node = cluster->nodes[record->node];
+    const struct node_state *leader = cluster->nodes[node->view->lead];
+    uint64_t removed = record->value + 1;
+    if (!node->view->lead || leader->role != RAFT_LEADER || leader->term != node->term ||
+        removed > leader->view->last)
+        return;
+    uint64_t term = node_entry(leader, removed).term;
+    if (disk_holds(cluster, record->node, removed, term))
+        cluster_break(cluster, invariant_cut_only_at_conflict.name, record->node, leader->id,
+                      "%s removed entry %llu of term %llu from its log; %s, its leader in term "
+                      "%llu, has the same entry",
+                      node_name(cluster, record->node), (unsigned long long)removed,
+                      (unsigned long long)term, node_name(cluster, leader->id),
+                      (unsigned long long)node->term);
+}
+
+/* Only the result counts: a library may write the same entries again. */
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    (void)state;
+    if (record->value < chains_of(cluster)->logs[record->node].last_before)
+        on_shorter(cluster, record);
+}
+
+const struct invariant invariant_cut_only_at_conflict = {
+    .name = "cut-only-at-conflict",
+    .help = "a follower removes no stored entry that its leader has too",
+    .source = "Raft paper, figure 2: AppendEntries, step 3; figure 13, step 6",
+    .needs = KNOWS_LOGS | KNOWS_DISKS,
+    .kinds = KINDS(RECORD_LOG),
+    .observe = observe,
+};

@@ -1,0 +1,43 @@
+#include "sim/observe/judge/health.h"
+#include "sim/observe/judge/observer.h"
+
+/* A node that is a quorum by itself may step down and be elected again within one step. Not
+ * inlined, so that the other records do not pay for the set. */
+__attribute__((noinline)) static void on_leading_on(const struct cluster_state *cluster,
+                                                    const struct record *record)
+{
+    struct raft_set itself = {{0}};
+    raft_set_add(&itself, record->node);
+    if (!members_quorum(cluster->nodes[record->node]->view->members, &itself))
+        cluster_break(cluster, invariant_higher_term_adopted.name, record->node, 0,
+                      "%s, leader of term %llu, entered term %llu and did not step down",
+                      node_name(cluster, record->node), (unsigned long long)record->value,
+                      (unsigned long long)record->term);
+}
+
+/* A node may ignore a message of a higher term, as it does within a lease or from a stranger, so
+ * only what it acts on is judged. In term 0 a library may write the entries that it begins with. */
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    (void)state;
+    const struct node_state *node = cluster->nodes[record->node];
+    if (record->kind == RECORD_TERM) {
+        if (node->role == RAFT_LEADER && node->view->role == RAFT_LEADER)
+            on_leading_on(cluster, record);
+    } else if (record->term > node->term && node->term > 0) {
+        cluster_break(cluster, invariant_higher_term_adopted.name, record->node, 0,
+                      "%s took entry %llu of term %llu into its log, and stayed in term %llu",
+                      node_name(cluster, record->node), (unsigned long long)record->value,
+                      (unsigned long long)record->term, (unsigned long long)node->term);
+    }
+}
+
+const struct invariant invariant_higher_term_adopted = {
+    .name = "higher-term-adopted",
+    .help = "a node enters the term of the entries that it takes, and a leader steps down in a "
+            "higher term",
+    .source = "Raft paper, figure 2: rules for all servers",
+    .needs = KNOWS_LOGS,
+    .kinds = KINDS(RECORD_TERM, RECORD_LOG),
+    .observe = observe,
+};

@@ -1,0 +1,67 @@
+#include "sim/observe/judge/observer.h"
+
+struct voter {
+    uint64_t term; /* of its last durable write that had a vote */
+    uint32_t vote; /* in that write; 0: there was none */
+    bool shows;    /* its state has shown a vote: a library may leave that field 0 */
+};
+
+struct voters {
+    struct voter of[RAFT_NODES_MAX + 1];
+};
+
+/* A node starts from what its disk holds: a vote that the disk lost is not the node's mistake. */
+static void on_start(struct voter *voter, const struct cluster_state *cluster,
+                     const struct record *record)
+{
+    const struct node_state *node = cluster->nodes[record->node];
+    *voter = (struct voter){.term = node->disk.durable.term,
+                            .vote = node->disk.durable.vote,
+                            .shows = voter->shows && record->detail != START_FIRST};
+    if (voter->vote && !node->view->vote && record->term == voter->term)
+        cluster_break(cluster, invariant_vote_never_back.name, record->node, 0,
+                      "%s started in term %llu without a vote; its disk holds one for %s",
+                      node_name(cluster, record->node), (unsigned long long)record->term,
+                      node_name(cluster, voter->vote));
+}
+
+static void on_no_vote(const struct voter *voter, const struct cluster_state *cluster,
+                       const struct record *record)
+{
+    if (record->kind == RECORD_VOTED && voter->shows)
+        cluster_break(cluster, invariant_vote_never_back.name, record->node, 0,
+                      "%s had voted in term %llu, and now has no vote in that term",
+                      node_name(cluster, record->node), (unsigned long long)record->term);
+    else if (record->kind == RECORD_DURABLE && voter->vote && record->term == voter->term)
+        cluster_break(cluster, invariant_vote_never_back.name, record->node, 0,
+                      "%s stored term %llu without a vote, over its vote for %s in that term",
+                      node_name(cluster, record->node), (unsigned long long)record->term,
+                      node_name(cluster, voter->vote));
+}
+
+/* A vote that changes to another candidate is left to one-vote-per-term: some libraries store the
+ * leader that they follow as their vote. */
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    struct voter *voter = &((struct voters *)state)->of[record->node];
+    if (record->kind == RECORD_STARTED) {
+        on_start(voter, cluster, record);
+    } else if (!record->peer) {
+        on_no_vote(voter, cluster, record);
+    } else if (record->kind == RECORD_VOTED) {
+        voter->shows = true;
+    } else {
+        voter->term = record->term;
+        voter->vote = record->peer;
+    }
+}
+
+const struct invariant invariant_vote_never_back = {
+    .name = "vote-never-back",
+    .help = "a node keeps its vote until the term ends, in memory and on disk",
+    .source = "Raft paper, figure 2: votedFor is persistent state",
+    .needs = KNOWS_DISKS,
+    .kinds = KINDS(RECORD_VOTED, RECORD_DURABLE, RECORD_STARTED),
+    .state_size = sizeof(struct voters),
+    .observe = observe,
+};

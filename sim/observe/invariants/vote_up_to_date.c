@@ -1,0 +1,86 @@
+#include <string.h>
+
+#include "sim/observe/judge/observer.h"
+
+/* The last entry of a log. */
+struct log_end {
+    uint64_t term, index;
+};
+
+/* A node's campaign in the highest term, and its log then. */
+struct candidacy {
+    uint64_t term;
+    struct log_end log;
+};
+
+struct candidacies {
+    struct candidacy of[RAFT_NODES_MAX + 1];
+};
+
+static void open(void *state, const struct cluster_state *cluster)
+{
+    struct candidacies *candidacies = state;
+    memset(candidacies->of, 0, (cluster->node_count + 1) * sizeof *candidacies->of);
+}
+
+static struct log_end end_of(const struct node_state *node)
+{
+    uint64_t last = node->view->last;
+    return (struct log_end){node->backend.entry(node->raft, last).term, last};
+}
+
+static bool is_older(struct log_end a, struct log_end b)
+{
+    return a.term != b.term ? a.term < b.term : a.index < b.index;
+}
+
+/* After a crash a node may campaign in the same term again, with a shorter log. A request of either
+ * campaign may arrive, so the newer log counts. */
+static void on_campaign(struct candidacy *candidacy, const struct node_state *node, uint64_t term)
+{
+    struct log_end log = end_of(node);
+    if (term > candidacy->term || (term == candidacy->term && is_older(candidacy->log, log)))
+        *candidacy = (struct candidacy){term, log};
+}
+
+/* The rule compares the logs themselves, so it also finds a candidate that overstates its own. It
+ * allows for libraries that compare only the durable part of the voter's log, that write the
+ * candidate's entries late, or that store the leader as their vote. */
+static void on_vote(const struct candidacy *candidacy, const struct cluster_state *cluster,
+                    const struct record *record)
+{
+    const struct node_state *voter = cluster->nodes[record->node];
+    struct log_end own = end_of(voter);
+    if (!is_older(candidacy->log, own) || voter->view->lead == record->peer)
+        return;
+    struct log_end stored = {log_last_term(&voter->disk.log), voter->disk.log.last};
+    if (!is_older(candidacy->log, stored) || !is_older(end_of(cluster->nodes[record->peer]), own))
+        return;
+    cluster_break(cluster, invariant_vote_up_to_date.name, record->node, record->peer,
+                  "%s voted in term %llu for %s, whose log ended with entry %llu of term %llu; its "
+                  "own ends with entry %llu of term %llu",
+                  node_name(cluster, record->node), (unsigned long long)record->term,
+                  node_name(cluster, record->peer), (unsigned long long)candidacy->log.index,
+                  (unsigned long long)candidacy->log.term, (unsigned long long)own.index,
+                  (unsigned long long)own.term);
+}
+
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    struct candidacy *candidacy = &((struct candidacies *)state)->of[record->peer];
+    if (record->peer == record->node)
+        on_campaign(candidacy, cluster->nodes[record->node], record->term);
+    else if (candidacy->term == record->term && record->term > 0)
+        on_vote(candidacy, cluster, record);
+}
+
+const struct invariant invariant_vote_up_to_date = {
+    .name = "vote-up-to-date",
+    .help = "a node votes only for a candidate whose log is at least as up to date as its own",
+    .source = "Raft paper, section 5.4.1",
+    .needs = KNOWS_LOGS | KNOWS_DISKS,
+    .kinds = KINDS(RECORD_VOTED),
+    .state_size = sizeof(struct candidacies),
+    .open = open,
+    .observe = observe,
+};

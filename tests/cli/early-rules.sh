@@ -1,0 +1,51 @@
+# The rules that find a bug at the step that makes it: each is broken by a library with that bug, and
+# by none that only differs from the paper.
+. tests/cli/lib/libraries.sh
+
+passes() # what the library does, sed script
+{
+    library other "$2"
+    expect "a library may $1" 0 "$program" sweep tests/mutants/storm.json --runs 6 --backend "$folder/libother.so" \
+        --set duration=10s
+}
+
+# ---- votes ----
+
+finds "a snapshot of the leader clears the vote" vote-never-back 's/^        node->host->restore.*/& node->state.vote = 0;/'
+expect "  and the failure is explained" 0 "$program" explain tests/mutants/storm.json --backend "$folder/libbug.so"
+finds "a node starts without its vote" vote-never-back 's/^    node->state.vote = start->vote;//'
+finds "a follower stores its term again, without the vote" vote-never-back \
+    's/^    node->state.leader = leader;/& if (leader) node->host->save(node->sim, term, 0);/'
+passes "leave the vote out of its state" 's/^    \*state = .*/& state->vote = 0;/'
+passes "store its leader as its vote" \
+    's/^    node->state.leader = leader;/& if (!node->state.vote) save(node, term, leader);/'
+
+finds "a candidate claims its own term for its log" vote-up-to-date \
+    's/\{.log_term = at\(node, node->last\)->term/{.log_term = node->state.term + 1/'
+
+# ---- terms ----
+
+finds "a leader stays one in a higher term" higher-term-adopted \
+    's/^    if \(message->term > node->state.term\)$/& if (node->state.role == RAFTSIM_LEADER) save(node, message->term, 0); else/'
+
+# ---- logs and commits ----
+
+finds "a late append cuts the entries after it" cut-only-at-conflict \
+    's/^    if \(same < message->entry_count\)$/    if (before + same >= node->state.commit)/'
+passes "write entries again that it has" \
+    's/^    if \(same < message->entry_count\)$/    if (before >= node->state.commit \&\& before + same == node->last \&\& same < message->entry_count) same = 0;\n&/'
+
+finds "a follower commits before it has checked the previous entry" commit-only-matched \
+    's/^    if \(before > node->last \|\| at.*/    commit_to(node, body->commit < node->last ? body->commit : node->last);\n&/'
+
+# n3 starts late, with the right entries. Its leader sends them again, one at a time.
+one_by_one='s/^    size_t size = sizeof\(struct body\) \+ count .*/    count = count > 0;\n&/
+s/^        node->next\[id\] = node->last \+ 1;/        node->next[id] = 1;/'
+plan lucky '{"duration": "3s", "cluster": {"nodes": 3, "overrides": {"n1": {"start": {"log": [1, 1, 1]}},
+  "n2": {"start": {"log": [1, 1, 1]}}, "n3": {"start": {"at": "2s", "log": [1, 1, 1]}}}},
+ "timeline": [{"at": "1ms", "do": "campaign", "node": "n1"}]}'
+library other "$one_by_one"
+expect "a follower may commit entries that an append repeats" 0 "$program" run "$folder/lucky.json" \
+    --backend "$folder/libother.so"
+finds "  but none after them, even if they are right" commit-only-matched "$one_by_one
+s/body->commit < stored \\? body->commit : stored/body->commit < node->last ? body->commit : node->last/" "$folder/lucky.json"
