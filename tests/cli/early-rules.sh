@@ -41,7 +41,8 @@ finds "a follower commits before it has checked the previous entry" commit-only-
 # n3 starts late, with the right entries. Its leader sends them again, one at a time.
 one_by_one='s/^    size_t size = sizeof\(struct body\) \+ count .*/    count = count > 0;\n&/
 s/^        node->next\[id\] = node->last \+ 1;/        node->next[id] = 1;/'
-plan lucky '{"duration": "3s", "cluster": {"nodes": 3, "overrides": {"n1": {"start": {"log": [1, 1, 1]}},
+plan lucky '{"duration": "3s", "disk": {"fsync": "2ms"},
+ "cluster": {"nodes": 3, "overrides": {"n1": {"start": {"log": [1, 1, 1]}},
   "n2": {"start": {"log": [1, 1, 1]}}, "n3": {"start": {"at": "2s", "log": [1, 1, 1]}}}},
  "timeline": [{"at": "1ms", "do": "campaign", "node": "n1"}]}'
 library other "$one_by_one"

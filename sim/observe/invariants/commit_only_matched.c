@@ -1,18 +1,21 @@
 /* A follower that commits beyond what it has compared with its leader's log is right by luck, until
  * it has other entries there. This rule finds the lucky case, and state-machine-safety the other.
  *
- * Only a commit in the step that receives and answers an append is judged. A heartbeat or a vote
- * may prove a commit by fields that raftsim does not see, and a library may report one late. */
+ * Only a commit in the step that receives an append is judged, when the reply to that append says
+ * how far it matched. A heartbeat or a vote may prove a commit by fields that raftsim does not see,
+ * and a library may report one late. */
 #include <string.h>
 
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/judge/observer.h"
 
 struct follower {
-    uint64_t term;    /* the highest that it was seen in */
-    uint64_t matched; /* in that term, it has compared its log at most up to here */
-    uint64_t event;   /* in which it last received an append of that term */
-    uint64_t commit;  /* what it committed in that event, if the reply must cover it; else 0 */
+    uint64_t term;       /* the highest that it was seen in */
+    uint64_t matched;    /* in that term, it has compared its log at most up to here */
+    uint64_t unanswered; /* appends of that term */
+    uint64_t event;      /* in which it received the only one of them; else 0 */
+    uint64_t commit; /* what it committed in that event, if the next reply must cover it; else 0 */
+    uint32_t leader; /* sent that append */
 };
 
 struct followers {
@@ -31,8 +34,9 @@ static void on_request(struct follower *follower, const struct cluster_state *cl
     bool append = record->message == RAFT_MSG_APPEND;
     if (!append || record->index <= cluster->nodes[record->node]->view->last)
         follower->matched = max_u64(follower->matched, record->index);
-    follower->event = append ? cluster->popped : 0;
-    follower->commit = 0;
+    follower->unanswered += append;
+    follower->event = append && follower->unanswered == 1 ? cluster->popped : 0;
+    follower->leader = record->peer;
 }
 
 /* An entry of the leader's term proves the whole log before it. What was committed in an earlier
@@ -41,8 +45,8 @@ static void on_commit(struct follower *follower, const struct cluster_state *clu
                       const struct record *record)
 {
     const struct node_state *node = cluster->nodes[record->node];
-    if (record->index > follower->matched && node->role == RAFT_FOLLOWER &&
-        node_entry(node, node->view->last).term < record->term &&
+    if (follower->event == cluster->popped && record->index > follower->matched &&
+        node->role == RAFT_FOLLOWER && node_entry(node, node->view->last).term < record->term &&
         committed_at(cluster, record->index).by_term >= record->term)
         follower->commit = record->index;
 }
@@ -50,9 +54,12 @@ static void on_commit(struct follower *follower, const struct cluster_state *clu
 static void on_reply(struct follower *follower, const struct cluster_state *cluster,
                      const struct record *record)
 {
+    if (record->peer != follower->leader)
+        return;
+    follower->unanswered -= follower->unanswered > 0;
     if (!record->reject)
         follower->matched = max_u64(follower->matched, record->index);
-    if (follower->event == cluster->popped && follower->commit > follower->matched)
+    if (follower->commit > follower->matched)
         cluster_break(cluster, invariant_commit_only_matched.name, record->node, record->peer,
                       "%s committed entry %llu in term %llu; the appends of %s have matched its "
                       "log at most up to %llu",
@@ -66,6 +73,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     struct follower *follower = &((struct followers *)state)->of[record->node];
     uint64_t term = record->kind == RECORD_LOG ? cluster->nodes[record->node]->term : record->term;
     bool reply = record->message == RAFT_MSG_APPEND_REPLY;
+    if (record->kind == RECORD_DELIVERED || record->kind == RECORD_CRASHED)
+        follower->commit = 0; /* the next reply may answer another request */
     if (term > follower->term)
         *follower = (struct follower){.term = term};
     if (term < follower->term)
@@ -86,7 +95,7 @@ const struct invariant invariant_commit_only_matched = {
     .source = "Raft paper, figure 2: AppendEntries, step 5",
     .of_libraries = true,
     .needs = KNOWS_MESSAGES | KNOWS_LOGS | KNOWS_EVENTS,
-    .kinds = KINDS(RECORD_DELIVERED, RECORD_LOG, RECORD_COMMITTED, RECORD_SENT),
+    .kinds = KINDS(RECORD_DELIVERED, RECORD_LOG, RECORD_COMMITTED, RECORD_SENT, RECORD_CRASHED),
     .messages = RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(SNAPSHOT) | RAFT_MSG_BIT(APPEND_REPLY),
     .state_size = sizeof(struct followers),
     .open = open,
