@@ -2,8 +2,6 @@
 
 #include <stdlib.h>
 
-#include "raft/chance.h"
-
 /* Neighbours in `a` stand side by side: terms and indexes come in order. */
 enum { MAP_ROOM_MIN = 64, NEIGHBOURS = 8 };
 
@@ -17,7 +15,8 @@ static bool in_use(const struct map *map, const struct map_slot *slot)
 static struct map_slot *seek(const struct map *map, uint64_t a, uint64_t b)
 {
     size_t mask = map->room - 1;
-    uint64_t block = chance_mix(a / NEIGHBOURS * UINT64_C(0x9e3779b97f4a7c15) + b);
+    const uint64_t golden = UINT64_C(0x9e3779b97f4a7c15), key = a / NEIGHBOURS * golden + b;
+    uint64_t block = (key ^ key >> 32) * golden >> 32;
     size_t at = (size_t)(block * NEIGHBOURS + a % NEIGHBOURS) & mask;
     while (in_use(map, &map->slots[at]) && (map->slots[at].a != a || map->slots[at].b != b))
         at = (at + 1) & mask;

@@ -10,9 +10,10 @@ struct voters {
     struct voter of[RAFT_NODES_MAX + 1];
 };
 
-/* A node starts from what its disk holds: a vote that the disk lost is not the node's mistake. */
-static void on_start(struct voter *voter, const struct cluster_state *cluster,
-                     const struct record *record)
+/* A node starts from what its disk holds: a vote that the disk lost is not the node's mistake. Not
+ * inlined, nor is the next, so that each write pays only for a few comparisons. */
+__attribute__((noinline)) static void
+on_start(struct voter *voter, const struct cluster_state *cluster, const struct record *record)
 {
     const struct node_state *node = cluster->nodes[record->node];
     *voter = (struct voter){.term = node->disk.durable.term,
@@ -25,8 +26,9 @@ static void on_start(struct voter *voter, const struct cluster_state *cluster,
                       node_name(cluster, voter->vote));
 }
 
-static void on_no_vote(const struct voter *voter, const struct cluster_state *cluster,
-                       const struct record *record)
+__attribute__((noinline)) static void on_no_vote(const struct voter *voter,
+                                                 const struct cluster_state *cluster,
+                                                 const struct record *record)
 {
     if (record->kind == RECORD_VOTED && voter->shows)
         cluster_break(cluster, invariant_vote_never_back.name, record->node, 0,

@@ -41,9 +41,9 @@ void run_free(struct run *run)
     free(run);
 }
 
-/* Unrolled, so that the compiler knows each rule's conditions and records: a short run spends
- * 2 % of its instructions here otherwise. */
-static void subscribe_invariants(struct run *run)
+/* Unrolled and inlined, so that the compiler knows each rule's conditions and records: a short run
+ * spends 3 % of its instructions here otherwise. */
+__attribute__((flatten)) static void subscribe_invariants(struct run *run)
 {
 #pragma GCC unroll 64
     for (size_t i = 0; i < invariant_count(); i++) {
