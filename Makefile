@@ -183,6 +183,9 @@ packages: $(BUILD)/raftsim ## install package, archive and clone in a bare Debia
 	@tests/packages/run $< $(ROOT)
 same-arch: ## one trace hash on i686, aarch64 and s390x; not in check
 	@scripts/same-arch
+coverage: $(product) ## branches of raft/ that random runs miss: [SCHEDULES=10000]
+	@scripts/coverage $(BUILD)/coverage $(or $(SCHEDULES),10000) $(CFLAGS) $(LDFLAGS) \
+	    $(filter-out $(BUILD)/raft/%,$^) $(LDLIBS) $(libs)
 fuzz: ## fuzz input: [FUZZ_SECONDS=60] [TESTS="frame wal"]; not in check
 	@scripts/fuzz $(TESTS)
 format: ## put every C file in the one format

@@ -50,6 +50,27 @@ holds "in 80 columns" fits
 expect "so can pairs of them" 0 \
     "$program" explore scenarios/leader-crash.json --pairs --seeds 1..200
 expect "a budget ends it" 0 "$program" explore --swarm --budget 300ms
+tells "and the page says so" "The budget of 300 ms ended the search"
+fitted=$(tr '\n' ' ' <"$folder/out" | sed -nE 's/.*--seeds +(1\.\.[0-9]+) +repeats.*/\1/p')
+sed '/schedules\/s$/,$d' "$folder/out" >"$folder/timed"
+expect "the schedules that fitted can be run again" 0 "$program" explore --swarm --seeds "$fitted"
+holds "with the same result" diff "$folder/timed" <(sed '/schedules\/s$/,$d' "$folder/out")
+"$program" explore --swarm --hosts --seeds 1..150 --format json >"$folder/half" 2>"$folder/err"
+holds "what the later half added is what a search of half the length lacks" python3 -c "
+import json, sys
+whole, half = (json.load(open('$folder/' + name)) for name in ('one', 'half'))
+later = whole['later_half']
+sys.exit(later['schedules'] != 150 or whole['budget_spent'] or not later['findings'] or
+         later['states'] != whole['coverage']['states'] - half['coverage']['states'])"
+expect "the swarm can be held to one core" 0 "$program" explore --swarm --set cluster.backend=kraft --runs 100
+holds "which is the only one that runs" says_like "message vote [0-9]+ .*metadata_fetch"
+tells "a search says what more time would find" "MORE TIME The last 50 schedules added" \
+    "A failure that is rarer than 1 in 33 schedules may have been missed"
+holds "in 80 columns too" fits
+expect "a short search" 0 "$program" explore --swarm --runs 5
+tells "cannot tell" "Too few schedules to tell"
+refused "the swarm takes no other change" "takes only cluster.backend" explore --swarm --set cluster.nodes=3
+refused "nor an unknown backend" "unknown backend 'rift'" explore --swarm --set cluster.backend=rift
 expect "a plan is not needed to swarm" 2 "$program" explore "$hole" --swarm
 expect "one is needed to be systematic" 2 "$program" explore --systematic
 expect "a schedule that is none exits 2" 2 "$program" explore --swarm --schedule 1+x

@@ -5,6 +5,7 @@
 #include "sim/analysis/explore/explore.h"
 #include "sim/analysis/explore/swarm_draw.h"
 #include "sim/base/json.h"
+#include "sim/scenario/read.h"
 #include "tests/unit/rig.h"
 #include "tests/unit/stage.h"
 #include "tests/unit/unit.h"
@@ -66,45 +67,122 @@ START_TEST(every_kind_of_fault_is_drawn_that_suits_the_cluster)
     for (size_t i = 0; i < swarm_fault_count(); i++) {
         const char *name = swarm_fault_name(i);
         snprintf(word, sizeof word, "\"do\":\"%s\"", name);
-        ck_assert_msg(strcmp(name, "heartbeat-stop") == 0 || any_has(&anything, word, 2000),
-                      "no schedule has %s", name);
+        ck_assert_msg(any_has(&anything, word, 4000), "no schedule has %s", name);
     }
 }
 END_TEST
+
+/* The first schedules of a swarm, in one text. */
+static struct text texts_of(const struct swarm *swarm, uint64_t seeds)
+{
+    struct text all = {0};
+    for (uint64_t seed = 0; seed < seeds; seed++) {
+        char *text = text_at(swarm, seed);
+        text_add(&all, "%s", text);
+        free(text);
+    }
+    return all;
+}
+
+static bool has_pair(const struct text *all, const char *key, const char *value)
+{
+    char pair[96];
+    snprintf(pair, sizeof pair, "\"%s\":%s", key, value);
+    return strstr(text_of(all), pair) != NULL;
+}
 
 START_TEST(what_raft_relies_on_is_broken_only_when_asked_for)
 {
-    static const char *const words[] = {"disk-lie", "wipe", "persist_after_send", "no_loop"};
-    struct swarm honest = {.file = "swarm"};
-    for (size_t i = 0; i < countof(words); i++) {
-        ck_assert(!any_has(&honest, words[i], 500));
-        ck_assert(any_has(&anything, words[i], 2000));
+    struct text honest = texts_of(&(struct swarm){.file = "swarm"}, 500);
+    struct text hosts = texts_of(&anything, 1000);
+    for (size_t i = 0; i < swarm_hazard_count(); i++) {
+        const struct hazard *hazard = swarm_hazard_at(i);
+        cJSON *value = swarm_hazard_value(hazard);
+        char *text = json_text(value);
+        ck_assert_msg(!has_pair(&honest, hazard->option, text), "%s is drawn, but %s",
+                      hazard->option, hazard->why);
+        ck_assert_msg(has_pair(&hosts, hazard->option, text), "%s is never drawn", hazard->option);
+        free(text);
+        cJSON_Delete(value);
     }
+    ck_assert(!has_pair(&honest, "do", "\"disk-lie") && !has_pair(&honest, "do", "\"wipe"));
+    text_close(&honest);
+    text_close(&hosts);
 }
 END_TEST
 
-START_TEST(clusters_have_spare_nodes_and_clients_that_read_in_each_way)
+static void assert_drawn(const struct text *all, const struct field *field)
 {
-    static const char *const words[] = {"\"voters\":", "\"read\":\"lease\"", "\"read\":\"local\"",
-                                        "\"read\":{\"every\":", "\"record\":\"members\""};
-    for (size_t i = 0; i < countof(words); i++)
-        ck_assert_msg(any_has(&anything, words[i], 1000), "no schedule has %s", words[i]);
+    char word[48];
+    ck_assert_msg(has_pair(all, field->name, ""), "%s is never drawn", field->name);
+    for (size_t i = 0; field->kind == FIELD_CHOICE && field->choices[i]; i++) {
+        snprintf(word, sizeof word, "\"%s\"", field->choices[i]);
+        ck_assert_msg(has_pair(all, field->name, word), "%s is never %s", field->name, word);
+    }
+    if (field->kind == FIELD_BOOL)
+        ck_assert_msg(has_pair(all, field->name, "true") && has_pair(all, field->name, "false"),
+                      "%s is not drawn both ways", field->name);
+}
+
+/* A hazard says why it is left out, and the test above draws it. */
+START_TEST(every_option_and_key_of_a_client_is_drawn_with_each_choice_and_so_is_every_size)
+{
+    const struct field *tables[] = {snapshot_fields, client_fields, propose_fields, read_fields};
+    struct text all = texts_of(&(struct swarm){.file = "swarm"}, 3000);
+    for (size_t i = 0; i < option_count(); i++)
+        if (!swarm_hazard_find(option_at(i)->name))
+            assert_drawn(&all, option_at(i));
+    for (size_t i = 0; i < countof(tables); i++)
+        for (const struct field *field = tables[i]; field->name; field++)
+            assert_drawn(&all, field);
+    for (char size[] = "1,"; size[0] <= '9'; size[0]++)
+        ck_assert_msg(has_pair(&all, "nodes", size), "no cluster has %c nodes", size[0]);
+    ck_assert(has_pair(&all, "record", "\"members\""));
+    text_close(&all);
 }
 END_TEST
 
-START_TEST(no_fault_is_drawn_that_breaks_a_read_lease)
+START_TEST(kraft_stays_kraft_under_all_faults_and_meets_snapshots_with_changes_of_voters)
+{
+    static const char text[] = "{\"cluster\": {\"nodes\": 4, \"raft\": {\"preset\": \"kraft\"}}}";
+    struct json base;
+    struct error error;
+    ck_assert(json_open(&base, "base", text, sizeof text - 1, &error));
+    const struct swarm swarms[] = {{.file = "swarm", .backend = "kraft"},
+                                   {.file = "swarm", .base = base.root, .hosts = true}};
+    uint32_t both = 0;
+    for (uint64_t seed = 0; seed < 400; seed++) {
+        struct scenario scenario;
+        cJSON *schedule = swarm_draw(&swarms[seed % 2], seed);
+        swarm_read("swarm", schedule, &scenario);
+        ck_assert_msg(scenario_is_kraft(&scenario), "schedule %d", (int)seed);
+        both += strstr(scenario.text, "\"snapshot\"") && strstr(scenario.text, "add-node");
+        scenario_close(&scenario);
+        cJSON_Delete(schedule);
+    }
+    ck_assert_uint_ge(both, 5);
+    json_close(&base);
+}
+END_TEST
+
+START_TEST(no_fault_is_drawn_that_breaks_a_lease_on_which_a_client_relies)
 {
     static const char *const words[] = {"crash", "restart", "clock-jump", "campaign"};
     struct swarm honest = {.file = "swarm"};
     char word[48];
+    uint32_t leases = 0;
     for (uint64_t seed = 1; seed <= 500; seed++) {
         char *text = text_at(&honest, seed);
-        for (size_t i = 0; i < countof(words) && strstr(text, "\"read_lease\""); i++) {
+        bool relies = strstr(text, "\"read_lease\"") && strstr(text, "\"read\":{") &&
+                      !strstr(text, "\"eventual\"") && strstr(text, "\"read\":\"lease\"");
+        leases += relies;
+        for (size_t i = 0; i < countof(words) && relies; i++) {
             snprintf(word, sizeof word, "\"do\":\"%s\"", words[i]);
             ck_assert_msg(!strstr(text, word), "schedule %d has %s", (int)seed, word);
         }
         free(text);
     }
+    ck_assert_uint_ge(leases, 10);
 }
 END_TEST
 
@@ -215,6 +293,33 @@ START_TEST(ending_a_run_early_neither_hides_nor_invents_a_harm)
     testbed_close(bed);
     free(nothing);
     json_close(&base);
+}
+END_TEST
+
+START_TEST(a_schedule_over_tcp_ends_once_its_connections_have_recovered)
+{
+    struct scenario scenario;
+    struct trial trial;
+    struct bytes result = {0};
+    struct json json;
+    struct error error;
+    rig_read(&scenario, "'duration': '200s', 'network': {'transport': 'tcp'},"
+                        " 'cluster': {'nodes': 3, 'raft': {'preset': 'etcd-3.6'}}, 'timeline': ["
+                        " {'at': '5s', 'do': 'isolate', 'node': 'follower', 'for': '10ms'}]");
+    ck_assert(json_open(&json, "base", scenario.text, strlen(scenario.text), &error));
+    struct coverage *nothing = allocate(1, sizeof *nothing);
+    struct testbed *bed = testbed_open("swarm", nothing, 0);
+    testbed_try(bed, json.root, &result);
+    memcpy(&trial, result.data, sizeof trial);
+    uint64_t earliest_ns = 5 * NS_PER_S + 3 * swarm_timeout_ns(&scenario);
+    ck_assert_int_eq(trial.end, EXPLORE_HELD);
+    ck_assert_uint_ge(trial.simulated_ns, earliest_ns);
+    ck_assert_uint_lt(trial.simulated_ns, earliest_ns + scenario.connections.recovery_ns / 2);
+    free(result.data);
+    testbed_close(bed);
+    free(nothing);
+    json_close(&json);
+    scenario_close(&scenario);
 }
 END_TEST
 
@@ -351,12 +456,16 @@ Suite *suite_explore(void)
     tcase_add_test(tests, every_schedule_is_a_plan_that_reads_and_so_is_what_is_made_of_it);
     tcase_add_test(tests, every_kind_of_fault_is_drawn_that_suits_the_cluster);
     tcase_add_test(tests, what_raft_relies_on_is_broken_only_when_asked_for);
-    tcase_add_test(tests, clusters_have_spare_nodes_and_clients_that_read_in_each_way);
-    tcase_add_test(tests, no_fault_is_drawn_that_breaks_a_read_lease);
+    tcase_add_test(tests,
+                   every_option_and_key_of_a_client_is_drawn_with_each_choice_and_so_is_every_size);
+    tcase_add_test(tests,
+                   kraft_stays_kraft_under_all_faults_and_meets_snapshots_with_changes_of_voters);
+    tcase_add_test(tests, no_fault_is_drawn_that_breaks_a_lease_on_which_a_client_relies);
     tcase_add_test(tests, the_cluster_of_a_plan_stays_and_what_happens_in_it_goes);
     tcase_add_test(tests, a_state_is_new_once);
     tcase_add_test(tests, a_schedule_that_reaches_the_limit_of_events_is_told_as_it_is);
     tcase_add_test(tests, ending_a_run_early_neither_hides_nor_invents_a_harm);
+    tcase_add_test(tests, a_schedule_over_tcp_ends_once_its_connections_have_recovered);
     tcase_add_test(tests, what_is_found_does_not_depend_on_the_number_of_workers);
     tcase_add_test(tests, no_cause_contains_another_of_the_same_rule);
     tcase_add_test(tests, a_leadership_that_a_crash_undid_need_not_match);

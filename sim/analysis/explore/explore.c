@@ -140,9 +140,8 @@ static void show(struct discovery *one, const struct trial *trial, const char *t
 }
 
 /* Those that need more than the trial are the same trouble: they go, and are counted with it. */
-static uint64_t absorb(struct explore *explore, const struct trial *trial)
+static void absorb(struct explore *explore, const struct trial *trial, struct discovery *into)
 {
-    uint64_t schedules = 0;
     size_t kept = 0;
     for (size_t i = 0; i < explore->found_count; i++) {
         struct discovery *one = &explore->found[i];
@@ -150,22 +149,24 @@ static uint64_t absorb(struct explore *explore, const struct trial *trial)
             explore->found[kept++] = *one;
             continue;
         }
-        schedules += one->schedules;
+        into->schedules += one->schedules;
+        into->first_at = min_u64(into->first_at, one->first_at);
         free(one->name);
         free(one->text);
     }
     explore->found_count = kept;
-    return schedules;
 }
 
 static void add_discovery(struct explore *explore, const struct trial *trial, const char *text,
                           char *name)
 {
-    uint64_t schedules = 1 + absorb(explore, trial);
+    struct discovery added = {
+        .end = trial->end, .schedules = 1, .first_at = explore->counts.schedules};
+    absorb(explore, trial, &added);
     explore->found = make_room(explore->found, &explore->found_room, explore->found_count + 1,
                                sizeof *explore->found);
     struct discovery *one = &explore->found[explore->found_count++];
-    *one = (struct discovery){.end = trial->end, .schedules = schedules};
+    *one = added;
     memcpy(one->rule, trial->rule, sizeof one->rule);
     show(one, trial, text, name);
 }
@@ -197,6 +198,8 @@ static void count_harms(struct explore *explore, const struct trial *trial, cons
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         struct harmed *harmed = &explore->harmed[id];
         explore->counts.by_harm[id] += harms_have(trial->harms, id);
+        if (harms_have(told, id) && harmed->schedules == 0)
+            harmed->first_at = explore->counts.schedules;
         if (harms_have(told, id) && (harmed->schedules++ == 0 || trial->faults < harmed->faults)) {
             free(harmed->name);
             harmed->name = copy_text(name);
@@ -227,7 +230,11 @@ static bool take_states(struct explore *explore, const struct trial *trial,
     for (uint32_t i = 0; i < trial->fresh_count; i++) {
         uint32_t state;
         memcpy(&state, data + i * sizeof state, sizeof state);
-        any |= coverage_add(&explore->coverage, state);
+        if (!coverage_add(&explore->coverage, state))
+            continue;
+        any = true;
+        if (state < COVERAGE_STATES)
+            explore->reached_at[state] = explore->counts.schedules;
     }
     return any;
 }
@@ -416,6 +423,7 @@ static void discover_harm(struct explore *explore, enum harm_id id)
     }
     add_discovery(explore, &trial, text, copy_text(harmed->name));
     explore->found[explore->found_count - 1].schedules = harmed->schedules;
+    explore->found[explore->found_count - 1].first_at = harmed->first_at;
     free(text);
     cJSON_Delete(schedule);
     testbed_close(bed);
@@ -431,6 +439,17 @@ bool explore_run(struct explore *explore, struct error *error)
         if (explore->harmed[id].schedules)
             discover_harm(explore, id);
     return true;
+}
+
+struct outlook explore_outlook(const struct explore *explore)
+{
+    uint64_t half = explore->counts.schedules / 2;
+    struct outlook outlook = {.schedules = explore->counts.schedules - half};
+    for (size_t i = 0; i < COVERAGE_STATES; i++)
+        outlook.states += explore->reached_at[i] > half;
+    for (size_t i = 0; i < explore->found_count; i++)
+        outlook.findings += explore->found[i].first_at > half;
+    return outlook;
 }
 
 int explore_status(const struct explore *explore)

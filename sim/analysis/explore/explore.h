@@ -27,6 +27,7 @@ struct discovery {
     char *name;         /* of the first such schedule */
     char *text;         /* its plan, without what it does not need, expecting what happens */
     uint64_t schedules; /* in which it happened */
+    uint64_t first_at;  /* schedules that were counted when it first happened */
     uint32_t faults;
 };
 
@@ -49,7 +50,7 @@ struct explore_counts {
 /* The schedules that passed with one harm. Such schedules may be frequent and are long, so only
  * one is reduced, after the search: the first of those with the fewest faults. */
 struct harmed {
-    uint64_t schedules;
+    uint64_t schedules, first_at;
     char *name;
     uint32_t faults;
 };
@@ -73,6 +74,7 @@ struct explore {
     struct explore_counts counts;
     struct harmed harmed[HARM_COUNT];
     struct coverage coverage;
+    uint64_t reached_at[COVERAGE_STATES]; /* as a discovery's first_at; 0: never */
     uint64_t done; /* schedules, those of the round under way included: for progress */
     struct kept *corpus;
     size_t corpus_count, corpus_room;
@@ -86,6 +88,12 @@ struct explore *explore_new(void);
 /* False: `error` says why there is nothing to explore (`name` is none). */
 bool explore_run(struct explore *explore, struct error *error);
 void explore_free(struct explore *explore);
+
+/* What the later half of a search added: a hint of what a longer search would add. */
+struct outlook {
+    uint64_t schedules, states, findings;
+};
+struct outlook explore_outlook(const struct explore *explore);
 /* The exit status, but for signals. */
 int explore_status(const struct explore *explore);
 

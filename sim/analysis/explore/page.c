@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/base/quantity.h"
 #include "sim/show/document.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/light.h"
@@ -160,6 +161,41 @@ static void print_work(const struct explore_report *report, struct doc *doc)
         doc_print(doc, "interrupted: this is about what was done until then\n");
 }
 
+/* The time is not repeatable, but the schedules that fitted into it are. */
+static void print_budget(const struct explore_report *report, struct doc *doc)
+{
+    const struct explore *explore = report->explore;
+    struct text *words = doc_paragraph(doc, "", 0);
+    text_add(words, "The budget of %s ended the search; --budget sets another.",
+             short_duration(report->spent_budget_ns).text);
+    if (explore->counts.schedules)
+        text_add(words, " --seeds %" PRIu64 "..%" PRIu64 " repeats it.", explore->first,
+                 explore->first + explore->counts.schedules - 1);
+}
+
+/* Only schedules that were drawn anew are independent trials. If a failure has a chance of 3 in n,
+ * n trials all miss it with a chance of 5 % at most. */
+static void print_outlook(const struct explore *explore, struct doc *doc)
+{
+    enum { SCHEDULES_MIN = 100 };
+    const struct outlook later = explore_outlook(explore);
+    uint64_t independent = explore->counts.schedules - explore->counts.changed;
+    struct text *words = doc_paragraph(doc, "\nMORE TIME", INDENT);
+    if (explore->counts.schedules < SCHEDULES_MIN) {
+        text_add(words, "Too few schedules to tell what a longer search would find.");
+        return;
+    }
+    text_add(words, "The last %s schedules added %s state%s and %s finding%s. ",
+             short_count(later.schedules).text, short_count(later.states).text,
+             later.states == 1 ? "" : "s", short_count(later.findings).text,
+             later.findings == 1 ? "" : "s");
+    text_add(words, "%s ",
+             later.states || later.findings ? "A search twice as long may add about as many again."
+                                            : "A search twice as long will probably add few.");
+    text_add(words, "A failure that is rarer than 1 in %s schedules may have been missed.",
+             short_count(round_down(independent / 3, 2)).text);
+}
+
 void explore_page(const struct explore_report *report, FILE *out)
 {
     struct doc doc = doc_terminal();
@@ -170,7 +206,11 @@ void explore_page(const struct explore_report *report, FILE *out)
     print_found(report, &doc);
     if (!report->explore->name) { /* else one schedule is shown again */
         print_coverage(report->explore, &doc);
+        if (report->explore->mode == EXPLORE_DRAWN)
+            print_outlook(report->explore, &doc);
         print_work(report, &doc);
+        if (report->spent_budget_ns)
+            print_budget(report, &doc);
     }
     doc_write(&doc, out);
 }
@@ -241,6 +281,15 @@ static cJSON *tree_of_coverage(const struct coverage *coverage)
     return object;
 }
 
+static void add_outlook(const struct explore *explore, cJSON *parent)
+{
+    const struct outlook later = explore_outlook(explore);
+    cJSON *object = cJSON_AddObjectToObject(parent, "later_half");
+    tree_add_count(object, "schedules", later.schedules);
+    tree_add_count(object, "states", later.states);
+    tree_add_count(object, "findings", later.findings);
+}
+
 void explore_json(const struct explore_report *report, FILE *out)
 {
     const struct explore *explore = report->explore;
@@ -262,6 +311,8 @@ void explore_json(const struct explore_report *report, FILE *out)
         if (explore->found[i].end != EXPLORE_HARMED)
             cJSON_AddItemToArray(list, tree_of_failure(report, i));
     cJSON_AddItemToObject(object, "coverage", tree_of_coverage(&explore->coverage));
+    add_outlook(explore, object);
+    cJSON_AddBoolToObject(object, "budget_spent", report->spent_budget_ns > 0);
     tree_add_value(object, "elapsed_s", (struct value){true, report->elapsed_s});
     tree_print(object, out);
     cJSON_Delete(object);

@@ -16,7 +16,8 @@ struct explore_report {
     const char *folder;   /* where files were written, or NULL */
     char **paths;         /* of them, one for each discovery; NULL without a folder */
     double elapsed_s;
-    int signal; /* that ended it, or 0 */
+    uint64_t spent_budget_ns; /* the budget, if it ended the search; else 0 */
+    int signal;               /* that ended it, or 0 */
     int status;
 };
 

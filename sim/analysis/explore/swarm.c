@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/analysis/explore/swarm_draw.h"
+#include "sim/backends/ability.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
 #include "sim/cluster/world/deed.h"
@@ -151,13 +152,13 @@ static void draw_core(struct draw *draw, struct raft_set *core)
     }
 }
 
-static void add_heal(struct draw *draw, cJSON *timeline)
+static void add_heal(struct draw *draw, cJSON *timeline, bool all)
 {
     struct raft_set core;
     cJSON *item = cJSON_CreateObject();
     put_time(item, "at", draw->span_ns);
     cJSON_AddStringToObject(item, "do", "heal");
-    if (!dice_once_in(&draw->dice, 6)) {
+    if (!all && !dice_once_in(&draw->dice, 6)) {
         cJSON *names = cJSON_AddArrayToObject(item, "node");
         draw_core(draw, &core);
         for (uint32_t id = raft_set_next(&core, 0); id; id = raft_set_next(&core, id))
@@ -171,9 +172,12 @@ static void add_heal(struct draw *draw, cJSON *timeline)
 
 static bool has_both(const struct scenario *cluster)
 {
-    for (uint32_t id = 1; id <= cluster->node_count; id++)
-        if (!cluster->nodes[id].options.pre_vote || !cluster->nodes[id].options.check_quorum)
+    const uint32_t both = 1U << ABILITY_PRE_VOTE | 1U << ABILITY_CHECK_QUORUM;
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        const struct node_plan *node = &cluster->nodes[id];
+        if (!node->options.pre_vote || !node->options.check_quorum || node->backend.lacks & both)
             return false;
+    }
     return true;
 }
 
@@ -193,7 +197,7 @@ static void end_clients(cJSON *plan, uint64_t until_ns)
 {
     cJSON *clients = json_member(plan, "clients");
     for (cJSON *client = clients ? clients->child : NULL; client; client = client->next)
-        put_time(client->child, "until", until_ns); /* propose or read */
+        cJSON_ReplaceItemInObjectCaseSensitive(client->child, "until", time_value(until_ns));
 }
 
 static void add_schedule(const struct swarm *swarm, cJSON *plan, const struct scenario *cluster,
@@ -201,13 +205,12 @@ static void add_schedule(const struct swarm *swarm, cJSON *plan, const struct sc
 {
     struct draw draw;
     draw_open(&draw, cluster, chance_draw(seed, 2));
-    if (swarm->hosts && dice_once_in(&draw.dice, 2))
-        swarm_hosts_draw(&draw.dice, plan, cluster);
     tree_add_count(plan, "seed", seed);
     put_time(plan, "duration", draw.span_ns + liveness_longest_ns(cluster) + 8 * draw.timeout_ns);
     cJSON *timeline = cJSON_AddArrayToObject(plan, "timeline");
     add_faults(swarm, &draw, timeline);
-    add_heal(&draw, timeline);
+    /* A drawn partition may have all its replicas outside a quorum. */
+    add_heal(&draw, timeline, !swarm->base && cluster->layout.partition_count > 0);
     if (!swarm->base)
         end_clients(plan, draw.span_ns + 2 * draw.timeout_ns);
     add_expectations(swarm, cluster, plan);
@@ -215,13 +218,18 @@ static void add_schedule(const struct swarm *swarm, cJSON *plan, const struct sc
 
 cJSON *swarm_draw(const struct swarm *swarm, uint64_t seed)
 {
-    struct dice dice = {chance_draw(seed, 1), 0};
-    struct scenario cluster;
-    cJSON *plan = swarm->base ? cJSON_Duplicate(swarm->base, true) : swarm_cluster_draw(&dice);
-    swarm_read(swarm->file, plan, &cluster);
-    add_schedule(swarm, plan, &cluster, seed);
-    scenario_close(&cluster);
-    return plan;
+    struct draft draft = {.dice = {chance_draw(seed, 1), 0}, .file = swarm->file};
+    if (swarm->base) {
+        draft.plan = cJSON_Duplicate(swarm->base, true);
+        swarm_read(swarm->file, draft.plan, &draft.cluster);
+    } else {
+        swarm_cluster_draw(&draft, swarm->backend);
+    }
+    if (swarm->hosts && dice_once_in(&draft.dice, 2))
+        swarm_hosts_draw(&draft, swarm->base != NULL);
+    add_schedule(swarm, draft.plan, &draft.cluster, seed);
+    scenario_close(&draft.cluster);
+    return draft.plan;
 }
 
 /* ---- changes ---- */

@@ -13,7 +13,10 @@
 struct swarm {
     const char *file;  /* a loan: what messages call a schedule, and where samples are found */
     const cJSON *base; /* a loan: the cluster; NULL: drawn too */
-    bool hosts;        /* also hosts and disks that do not keep what they promise */
+    bool hosts;        /* also hosts, disks and options that break what Raft relies on */
+    /* Of drawn clusters, as backend_find knows it: they get only options, clients and faults that
+     * it takes. NULL: either built-in core. A loan. */
+    const char *backend;
 };
 
 /* The schedule of that seed. The caller owns it, as of the others. */

@@ -1,246 +1,358 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/analysis/explore/swarm.h"
 #include "sim/analysis/explore/swarm_draw.h"
+#include "sim/backends/backend.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
-#include "sim/scenario/bind.h"
 #include "sim/scenario/preset.h"
+#include "sim/scenario/read.h"
 #include "sim/show/json/tree.h"
 
-/* ---- raft ---- */
-
-/* Pre-vote alone is a known hole: who wants it falls into it with a plan of theirs. */
-static void put_extensions(struct dice *dice, cJSON *raft)
+static cJSON *cluster_of(const struct draft *draft)
 {
-    uint64_t which = dice_between(dice, 0, 5);
-    if (which < 2)
-        return;
-    cJSON_AddBoolToObject(raft, "pre_vote", which > 3);
-    cJSON_AddBoolToObject(raft, "check_quorum", which > 2);
+    return json_member(draft->plan, "cluster");
 }
 
-/* A removed leader that leads on is another known hole (etcd issue 11038). */
-static void put_rest(struct dice *dice, cJSON *raft, const struct raft_options *options)
+static cJSON *raft_of(const struct draft *draft)
 {
-    static const char *const when[] = {"at-once", "durable"};
+    return json_member(cluster_of(draft), "raft");
+}
+
+/* All nodes of a drawn cluster have the same options. Valid until the next offer. */
+static const struct raft_options *options_of(const struct draft *draft)
+{
+    return &draft->cluster.nodes[1].options;
+}
+
+static uint64_t least_timeout_ns(const struct draft *draft)
+{
+    return options_of(draft)->election_min * timer_unit_ns(options_of(draft));
+}
+
+static bool once_in(struct draft *draft, uint64_t times)
+{
+    return dice_once_in(&draft->dice, times);
+}
+
+static uint64_t between(struct draft *draft, uint64_t low, uint64_t high)
+{
+    return dice_between(&draft->dice, low, high);
+}
+
+static bool offer_option(struct draft *draft, const char *name, cJSON *value)
+{
+    return draft_offer(draft, raft_of(draft), name, value);
+}
+
+/* ---- backend, preset and members ---- */
+
+static const char *any_preset(struct draft *draft, bool kraft)
+{
+    const char *name;
+    do
+        name = preset_at((size_t)between(draft, 0, preset_count() - 1))->name;
+    while (kraft && !preset_is_of(raft_kraft.name, name));
+    return name;
+}
+
+/* Spare nodes are those that add-node and replace-node can bring in. */
+static void put_members(struct draft *draft, cJSON *cluster, bool may_change)
+{
+    static const uint8_t sizes[] = {1, 1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3,
+                                    3, 3, 4, 4, 5, 5, 5, 5, 6, 7, 8, 9};
+    uint64_t size = sizes[between(draft, 0, countof(sizes) - 1)];
+    uint64_t spares = may_change && once_in(draft, 3) ? between(draft, 1, 2) : 0;
+    tree_add_count(cluster, "nodes", size + spares);
+    if (spares)
+        tree_add_count(cluster, "voters", size);
+    else if (may_change && size > 1 && once_in(draft, 5))
+        tree_add_count(cluster, "learners", between(draft, 1, size - 1));
+}
+
+/* The backend is named, so that the reader refuses what it lacks and does not run another. */
+static void begin_cluster(struct draft *draft, const char *name)
+{
+    if (!name)
+        name = once_in(draft, 5) ? raft_kraft.name : raft_core.name;
+    const struct raft_backend *backend = backend_find(name);
+    must(backend != NULL);
+    draft->plan = cJSON_CreateObject();
+    cJSON *cluster = cJSON_AddObjectToObject(draft->plan, "cluster");
+    put_members(draft, cluster, !(backend->lacks >> RAFT_CONFIGURE & 1));
+    cJSON_AddStringToObject(cluster, "backend", name);
+    cJSON *raft = cJSON_AddObjectToObject(cluster, "raft");
+    cJSON_AddStringToObject(raft, "preset", any_preset(draft, backend->fetches));
     cJSON_AddTrueToObject(raft, "step_down_on_removal");
-    if (dice_once_in(dice, 8))
-        cJSON_AddBoolToObject(raft, "sticky", true);
-    if (dice_once_in(dice, 5))
-        cJSON_AddBoolToObject(raft, "async_storage", dice_once_in(dice, 2));
-    if (dice_once_in(dice, 5))
-        cJSON_AddStringToObject(raft, "self_vote", when[dice_between(dice, 0, 1)]);
-    if (dice_once_in(dice, 6))
-        tree_add_count(raft, "max_inflight", dice_between(dice, 1, 3));
-    if (dice_once_in(dice, 6))
-        tree_add_count(raft, "max_entries", dice_between(dice, 1, 2));
-    if (options->tick_ns && dice_once_in(dice, 4))
-        cJSON_AddStringToObject(raft, "missed_ticks", dice_once_in(dice, 2) ? "burst" : "skip");
-    /* Elections that are over at once meet few faults. */
-    if (options->tick_ns && !dice_once_in(dice, 4))
-        cJSON_AddFalseToObject(raft, "skip_first_ticks");
-    if (dice_once_in(dice, 4))
-        cJSON_AddBoolToObject(raft, "stop_hands_over", dice_once_in(dice, 2));
-    if (dice_once_in(dice, 8)) {
-        static const char *const range[] = {"10ms", "10240ms"};
-        cJSON_AddItemToObject(raft, "peer_backoff", cJSON_CreateStringArray(range, 2));
+    swarm_read(draft->file, draft->plan, &draft->cluster);
+}
+
+/* ---- raft options ---- */
+
+/* Settings that find bugs more often than the others, and so get more than their share. */
+static void put_favourites(struct draft *draft)
+{
+    uint64_t extensions = between(draft, 0, 5);
+    if (extensions >= 2) {
+        offer_option(draft, "check_quorum", cJSON_CreateBool(extensions > 2));
+        offer_option(draft, "pre_vote", cJSON_CreateBool(extensions > 3));
     }
+    if (once_in(draft, 6))
+        offer_option(draft, "max_inflight", count_value(between(draft, 1, 3)));
+    if (once_in(draft, 4))
+        offer_option(draft, "max_entries", count_value(between(draft, 1, 2)));
+    /* Elections that are over at once meet few faults. */
+    if (draft->cluster.nodes[1].host.skip_first_ticks && !once_in(draft, 4))
+        offer_option(draft, "skip_first_ticks", cJSON_CreateFalse());
+}
+
+/* Most clusters are near a real system's preset, and some are far from all. */
+static void put_options(struct draft *draft)
+{
+    static const uint64_t rarities[] = {64, 32, 12, 4};
+    uint64_t rarity = rarities[between(draft, 0, countof(rarities) - 1)];
+    put_favourites(draft);
+    for (size_t i = 0; i < option_count(); i++)
+        if (once_in(draft, rarity))
+            draft_field(draft, raft_of(draft), option_at(i), least_timeout_ns(draft));
+}
+
+/* The longest latency and write. A round trip and a write then take at most 3/4 of what liveness
+ * allows, and a leader hears from its quorum in time. */
+static uint64_t slow_of(const struct draft *draft)
+{
+    const struct raft_options *options = options_of(draft);
+    const uint64_t bounds[] = {options->election_max - options->election_min,
+                               options->candidate_max - options->candidate_min,
+                               options->candidate_min, options->quorum_timeout};
+    uint64_t least = options->election_base;
+    for (size_t i = 0; i < countof(bounds); i++)
+        least = bounds[i] ? min_u64(least, bounds[i]) : least;
+    return max_u64(least * timer_unit_ns(options) / 4, 1000);
 }
 
 /* Short intervals, so that even the few entries of a schedule are compacted. Making and restoring
  * a snapshot take long enough for faults to hit them. */
-static void put_snapshots(struct dice *dice, cJSON *raft, uint64_t slow_ns)
+static void put_snapshots(struct draft *draft)
 {
     static const uint8_t intervals[] = {1, 2, 10, 100};
-    cJSON *snapshot = cJSON_AddObjectToObject(raft, "snapshot");
-    uint64_t every = intervals[dice_between(dice, 0, countof(intervals) - 1)];
+    const struct snapshot_options preset = draft->cluster.nodes[1].host.snapshot;
+    cJSON *snapshot = cJSON_CreateObject();
+    uint64_t every = intervals[between(draft, 0, countof(intervals) - 1)];
     tree_add_count(snapshot, "every", every);
-    tree_add_count(snapshot, "keep", dice_once_in(dice, 2) ? 0 : dice_between(dice, 1, every));
-    put_time(snapshot, "interval", 0);
-    put_time(snapshot, "hold", dice_once_in(dice, 4) ? slow_ns : 0);
-    if (dice_once_in(dice, 2))
-        put_time(snapshot, "make", slow_ns >> dice_between(dice, 0, 4));
-    if (dice_once_in(dice, 2))
-        put_time(snapshot, "restore", slow_ns >> dice_between(dice, 0, 4));
-}
-
-/* ---- the cluster ---- */
-
-static uint64_t node_number(struct dice *dice)
-{
-    static const uint8_t counts[] = {1, 2, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 6, 7};
-    return counts[dice_between(dice, 0, countof(counts) - 1)];
-}
-
-static void put_starts(struct dice *dice, cJSON *cluster, uint64_t nodes, uint64_t timeout_ns)
-{
-    char name[24];
-    cJSON *overrides = cJSON_AddObjectToObject(cluster, "overrides");
-    for (uint64_t id = 1; id <= nodes; id++) {
-        if (dice_once_in(dice, 2))
-            continue;
-        snprintf(name, sizeof name, "n%u", (unsigned)id);
-        put_time(cJSON_AddObjectToObject(overrides, name), "start",
-                 dice_between(dice, 1, 2 * timeout_ns));
-    }
-}
-
-static void put_network(struct dice *dice, cJSON *plan, uint64_t slow_ns)
-{
-    cJSON *network = cJSON_AddObjectToObject(plan, "network");
-    uint64_t high_ns = slow_ns >> dice_between(dice, 0, 6);
-    put_range(network, "latency", high_ns / dice_between(dice, 1, 10), high_ns);
-    if (dice_once_in(dice, 3))
-        cJSON_AddStringToObject(network, "order", "fifo");
-    if (dice_once_in(dice, 10))
-        put_share(network, "duplicate", 10);
-    if (dice_once_in(dice, 2))
+    tree_add_count(snapshot, "keep", once_in(draft, 2) ? 0 : between(draft, 1, every));
+    if (!offer_option(draft, "snapshot", snapshot))
         return;
-    cJSON *disk = cJSON_AddObjectToObject(plan, "disk");
-    high_ns = slow_ns >> dice_between(dice, 0, 6);
-    put_range(disk, "fsync", high_ns / 4, high_ns);
-    cJSON_AddStringToObject(disk, "blocks", sync_blocks_names[dice_between(dice, 0, 2)]);
+    /* KRaft fetches a snapshot in chunks of 1 MiB. Over TCP so many packets would take too long. */
+    if (scenario_is_kraft(&draft->cluster) && !draft->cluster.tcp && once_in(draft, 2))
+        draft_offer(draft, snapshot, "size", cJSON_CreateString("3MiB"));
+    draft_fields(draft, snapshot, snapshot_fields, slow_of(draft) / 4);
+    if (preset.interval_ns && !json_member(snapshot, "interval"))
+        draft_offer(draft, snapshot, "interval", time_value(0));
+    if (preset.hold_ns && !json_member(snapshot, "hold"))
+        draft_offer(draft, snapshot, "hold", time_value(0));
+}
+
+/* ---- around the nodes ---- */
+
+static void put_starts(struct draft *draft)
+{
+    cJSON *overrides = cJSON_AddObjectToObject(cluster_of(draft), "overrides");
+    for (uint32_t id = 1; id <= draft->cluster.node_count; id++)
+        if (once_in(draft, 2))
+            put_time(cJSON_AddObjectToObject(overrides, draft->cluster.nodes[id].name), "start",
+                     between(draft, 1, 2 * swarm_timeout_ns(&draft->cluster)));
 }
 
 /* Mostly the connections of the preset's system, sometimes those of another. */
-static void put_tcp(struct dice *dice, cJSON *network)
+static void put_tcp(struct draft *draft, cJSON *network)
 {
-    cJSON_AddStringToObject(network, "transport", "tcp");
-    if (!dice_once_in(dice, 3))
+    draft_offer(draft, network, "transport", cJSON_CreateString("tcp"));
+    if (!once_in(draft, 3))
         return;
-    size_t style = (size_t)dice_between(dice, 0, connection_style_count() - 1);
-    cJSON_AddStringToObject(cJSON_AddObjectToObject(network, "connections"), "like",
-                            connection_style_at(style)->name);
+    size_t style = (size_t)between(draft, 0, connection_style_count() - 1);
+    cJSON *connections = cJSON_CreateObject();
+    cJSON_AddStringToObject(connections, "like", connection_style_at(style)->name);
+    draft_offer(draft, network, "connections", connections);
 }
 
-static void put_clients(struct dice *dice, cJSON *plan, uint64_t timeout_ns)
+static void put_network(struct draft *draft)
 {
-    static const uint64_t every[] = {1, 2, 4, 16};
-    if (dice_once_in(dice, 5))
-        return;
-    cJSON *client = cJSON_CreateObject();
-    put_time(cJSON_AddObjectToObject(client, "propose"), "every",
-             timeout_ns * 2 / every[dice_between(dice, 0, countof(every) - 1)]);
-    cJSON_AddItemToArray(cJSON_AddArrayToObject(plan, "clients"), client);
-}
-
-/* Nodes that add-node and replace-node can bring in. */
-static void put_spares(struct dice *dice, cJSON *cluster, uint64_t nodes)
-{
-    tree_add_count(cluster, "voters", nodes);
-    cJSON_DeleteItemFromObjectCaseSensitive(cluster, "nodes");
-    tree_add_count(cluster, "nodes", nodes + dice_between(dice, 1, 2));
-}
-
-/* Below the least election timeout, for voters count whole ticks when they refuse candidates. A
- * node that skips ticks after a start may win an election while the lease still runs. */
-static void put_lease(cJSON *raft, const struct raft_options *options)
-{
-    static const char *const keys[] = {"check_quorum", "skip_first_ticks"};
-    for (size_t i = 0; i < countof(keys); i++)
-        cJSON_DeleteItemFromObjectCaseSensitive(raft, keys[i]);
-    cJSON_AddTrueToObject(raft, "check_quorum");
-    if (options->tick_ns)
-        cJSON_AddFalseToObject(raft, "skip_first_ticks");
-    cJSON_AddStringToObject(raft, "read", "lease");
-    put_time(raft, "read_lease", options->election_base * timer_unit_ns(options) * 3 / 4);
-}
-
-/* Clients that read, each way that is safe: local reads only for clients that accept old answers.
- */
-static void put_reads(struct dice *dice, cJSON *plan, const struct raft_options *options)
-{
-    uint64_t way = dice_between(dice, 0, 5);
-    uint64_t timeout_ns = options->election_max * timer_unit_ns(options);
-    cJSON *raft = json_member(json_member(plan, "cluster"), "raft");
-    cJSON *clients = json_member(plan, "clients"), *client = cJSON_CreateObject();
-    cJSON *read = cJSON_AddObjectToObject(client, "read");
-    put_time(read, "every", timeout_ns / ((uint64_t)2 << dice_between(dice, 0, 3)));
-    if (dice_once_in(dice, 2))
-        cJSON_AddStringToObject(read, "ask", "any");
-    if (way == 0) {
-        cJSON_AddStringToObject(raft, "read", "local");
-        cJSON_AddStringToObject(read, "consistency", "eventual");
-    } else if (way <= 2) {
-        put_lease(raft, options);
-    }
-    cJSON_AddItemToArray(clients, client);
-}
-
-/* A round trip and a write take at most 6 of 8 parts of what liveness asks for, and a leader hears
- * from its quorum in time. */
-static uint64_t slow_of(const struct raft_options *options, uint64_t unit_ns)
-{
-    uint64_t spread_ns = (options->election_max - options->election_min) * unit_ns;
-    uint64_t least = options->election_min;
-    if (options->quorum_timeout && options->quorum_timeout < least)
-        least = options->quorum_timeout;
-    uint64_t least_ns = least * unit_ns;
-    uint64_t slow_ns = (spread_ns && spread_ns < least_ns ? spread_ns : least_ns) / 4;
-    return slow_ns > 1000 ? slow_ns : 1000;
-}
-
-cJSON *swarm_cluster_draw(struct dice *dice)
-{
-    const struct preset *preset = preset_at((size_t)dice_between(dice, 0, preset_count() - 1));
-    struct node_options options = preset_options(preset);
-    uint64_t unit_ns = timer_unit_ns(&options.raft);
-    uint64_t timeout_ns = options.raft.election_max * unit_ns, nodes = node_number(dice);
-    cJSON *plan = cJSON_CreateObject(), *cluster = cJSON_AddObjectToObject(plan, "cluster");
-    tree_add_count(cluster, "nodes", nodes);
-    if (nodes > 1 && dice_once_in(dice, 6))
-        tree_add_count(cluster, "learners", dice_between(dice, 1, nodes - 1));
-    cJSON *raft = cJSON_AddObjectToObject(cluster, "raft");
-    cJSON_AddStringToObject(raft, "preset", preset->name);
-    put_extensions(dice, raft);
-    put_rest(dice, raft, &options.raft);
-    if (dice_once_in(dice, 6))
-        put_starts(dice, cluster, nodes, timeout_ns);
-    if (dice_once_in(dice, 6))
-        put_range(cluster, "startup", 0, timeout_ns / dice_between(dice, 1, 20));
-    put_network(dice, plan, slow_of(&options.raft, unit_ns));
-    put_clients(dice, plan, timeout_ns);
-    if (!json_member(cluster, "learners") && dice_once_in(dice, 4))
-        put_spares(dice, cluster, nodes);
-    if (json_member(plan, "clients") && dice_once_in(dice, 4))
-        put_reads(dice, plan, &options.raft);
+    cJSON *network = cJSON_AddObjectToObject(draft->plan, "network");
+    uint64_t high_ns = slow_of(draft) >> between(draft, 0, 6);
+    put_range(network, "latency", high_ns / between(draft, 1, 10), high_ns);
+    if (once_in(draft, 3))
+        cJSON_AddStringToObject(network, "order", "fifo");
+    if (once_in(draft, 10))
+        put_share(network, "duplicate", 10);
     /* The smaller share: messages that are lost and reordered one by one test safety harder. */
-    if (dice_once_in(dice, 5))
-        put_tcp(dice, json_member(plan, "network"));
-    if (dice_once_in(dice, 3))
-        put_snapshots(dice, raft, slow_of(&options.raft, unit_ns));
-    return plan;
+    if (once_in(draft, 5))
+        put_tcp(draft, network);
+}
+
+static void put_disk(struct draft *draft)
+{
+    cJSON *disk = cJSON_AddObjectToObject(draft->plan, "disk");
+    uint64_t high_ns = slow_of(draft) >> between(draft, 0, 6);
+    put_range(disk, "fsync", high_ns / 4, high_ns);
+    if (!json_member(raft_of(draft), "sync_blocks"))
+        cJSON_AddStringToObject(disk, "blocks", sync_blocks_names[between(draft, 0, 2)]);
+}
+
+/* ---- clients ---- */
+
+/* Adds a client, and returns what it does; NULL: the backend does not serve such a client. Takes
+ * `work`. Its start and end are set so that they are not drawn: the schedule replaces "until". */
+static cJSON *add_client(struct draft *draft, const char *kind, cJSON *work, uint64_t every_ns)
+{
+    const cJSON *before = json_member(draft->plan, "clients");
+    cJSON *clients = before ? cJSON_Duplicate(before, true) : cJSON_CreateArray();
+    cJSON *client = cJSON_CreateObject();
+    put_time(work, "every", every_ns);
+    put_time(work, "from", 0);
+    put_time(work, "until", NS_MAX);
+    cJSON_AddItemToObject(client, kind, work);
+    cJSON_AddItemToArray(clients, client);
+    if (!draft_offer(draft, draft->plan, "clients", clients))
+        return NULL;
+    draft_fields(draft, client, client_fields, swarm_timeout_ns(&draft->cluster));
+    return work;
+}
+
+static void put_proposer(struct draft *draft)
+{
+    static const uint64_t rates[] = {1, 2, 4, 16};
+    uint64_t timeout_ns = swarm_timeout_ns(&draft->cluster);
+    uint64_t every_ns = timeout_ns * 2 / rates[between(draft, 0, countof(rates) - 1)];
+    cJSON *propose = add_client(draft, "propose", cJSON_CreateObject(), every_ns);
+    if (propose)
+        draft_fields(draft, propose, propose_fields, timeout_ns);
+}
+
+/* A safe lease ends before the least election timeout, for voters count whole ticks when they
+ * refuse candidates. A node that skips ticks after a start may win while the lease still runs. */
+static bool put_lease(struct draft *draft)
+{
+    const struct raft_options options = *options_of(draft);
+    uint64_t lease_ns = (options.election_base - options.grain) * timer_unit_ns(&options) * 3 / 4;
+    return lease_ns > 0 && offer_option(draft, "check_quorum", cJSON_CreateTrue()) &&
+           offer_option(draft, "skip_first_ticks", cJSON_CreateFalse()) &&
+           offer_option(draft, "read", cJSON_CreateString("lease")) &&
+           offer_option(draft, "read_lease", time_value(lease_ns));
+}
+
+/* Local reads and unsafe leases return old values by design, so their client accepts those. */
+static void put_reader(struct draft *draft)
+{
+    uint64_t way = between(draft, 0, 5);
+    uint64_t timeout_ns = swarm_timeout_ns(&draft->cluster);
+    if (way == 0)
+        offer_option(draft, "read", cJSON_CreateString("local"));
+    bool safe_lease = (way == 1 || way == 2) && put_lease(draft);
+    cJSON *read = cJSON_CreateObject();
+    if (options_of(draft)->read != RAFT_READ_INDEX && !safe_lease)
+        cJSON_AddStringToObject(read, "consistency", "eventual");
+    if (once_in(draft, 3))
+        cJSON_AddStringToObject(read, "ask", "any");
+    read = add_client(draft, "read", read, timeout_ns >> between(draft, 1, 4));
+    if (read)
+        draft_fields(draft, read, read_fields, timeout_ns);
+}
+
+/* Only electors with leader epochs keep acknowledged records. Their timers follow the election
+ * timeout, so that sessions end within the faults of a schedule. */
+static cJSON *any_elector(struct draft *draft, uint64_t timeout_ns)
+{
+    const struct elector_rules *rules;
+    do
+        rules = elector_at((size_t)between(draft, 0, elector_count() - 1));
+    while (!rules->epochs);
+    cJSON *elector = cJSON_CreateObject();
+    cJSON_AddStringToObject(elector, "rules", rules->name);
+    put_time(elector, "timeout", timeout_ns);
+    put_time(elector, "heartbeat", timeout_ns / 4);
+    put_time(elector, "replica_lag", timeout_ns << between(draft, 0, 2));
+    put_time(elector, "retry", timeout_ns / 8);
+    put_time(elector, "rebalance", once_in(draft, 2) ? 2 * timeout_ns : 0);
+    cJSON_AddBoolToObject(elector, "elr", once_in(draft, 2));
+    return elector;
+}
+
+static void put_producer(struct draft *draft)
+{
+    uint64_t timeout_ns = swarm_timeout_ns(&draft->cluster);
+    uint64_t replicas = between(draft, 1, min_u64(draft->cluster.node_count, 4));
+    cJSON *topic = cJSON_CreateObject();
+    cJSON_AddStringToObject(topic, "name", "t");
+    tree_add_count(topic, "partitions", between(draft, 1, 3));
+    tree_add_count(topic, "replication_factor", replicas);
+    tree_add_count(topic, "min_insync_replicas", between(draft, 1, replicas));
+    cJSON_AddBoolToObject(topic, "flush_each_record", once_in(draft, 2));
+    cJSON *topics = cJSON_CreateArray();
+    cJSON_AddItemToArray(topics, topic);
+    if (!draft_offer(draft, draft->plan, "topics", topics))
+        return;
+    draft_offer(draft, draft->plan, "elector", any_elector(draft, timeout_ns));
+    cJSON *produce = cJSON_CreateObject();
+    cJSON_AddStringToObject(produce, "topic", "t");
+    put_time(produce, "timeout", timeout_ns);
+    put_time(produce, "give_up", 4 * timeout_ns);
+    add_client(draft, "produce", produce, timeout_ns >> between(draft, 0, 3));
+}
+
+/* ---- the whole ---- */
+
+void swarm_cluster_draw(struct draft *draft, const char *backend)
+{
+    begin_cluster(draft, backend);
+    put_options(draft);
+    if (once_in(draft, 6))
+        put_starts(draft);
+    if (once_in(draft, 6))
+        put_range(cluster_of(draft), "startup", 0,
+                  swarm_timeout_ns(&draft->cluster) / between(draft, 1, 20));
+    put_network(draft);
+    if (once_in(draft, 2))
+        put_disk(draft);
+    if (once_in(draft, 3))
+        put_snapshots(draft);
+    if (!once_in(draft, 5))
+        put_proposer(draft);
+    if (once_in(draft, 4))
+        put_reader(draft);
+    /* Brokers test the electors, which are no part of a user's library. */
+    if (once_in(draft, 10) && !draft->cluster.nodes[1].backend.build)
+        put_producer(draft);
+    scenario_close(&draft->cluster); /* not every key above was an offer */
+    swarm_read(draft->file, draft->plan, &draft->cluster);
 }
 
 /* ---- hosts ---- */
 
-static const char *any_host_fault(struct dice *dice, const struct raft_options *options)
+static bool offer_hazard(struct draft *draft, const struct hazard *hazard)
 {
-    enum host_fault which = (enum host_fault)dice_between(dice, 0, HOST_FAULT_COUNT - 1);
-    if (which == HOST_OUTPUT_AT_TICKS && !options->tick_ns)
-        which = HOST_PERSIST_AFTER_SEND;
-    return host_fault_key(which);
-}
-
-static cJSON *object_in(cJSON *object, const char *name)
-{
-    cJSON *member = json_member(object, name);
-    return member ? member : cJSON_AddObjectToObject(object, name);
-}
-
-void swarm_hosts_draw(struct dice *dice, cJSON *plan, const struct scenario *cluster)
-{
-    cJSON *overrides = object_in(json_member(plan, "cluster"), "overrides");
-    const char *key = any_host_fault(dice, &cluster->nodes[1].options);
-    bool everywhere = dice_once_in(dice, 3);
-    uint64_t one = dice_between(dice, 1, cluster->node_count);
-    for (uint32_t id = 1; id <= cluster->node_count; id++) {
-        cJSON *node;
+    const cJSON *before = json_member(cluster_of(draft), "overrides");
+    cJSON *overrides = before ? cJSON_Duplicate(before, true) : cJSON_CreateObject();
+    bool everywhere = once_in(draft, 3);
+    uint64_t one = between(draft, 1, draft->cluster.node_count);
+    for (uint32_t id = 1; id <= draft->cluster.node_count; id++) {
+        const char *name = draft->cluster.nodes[id].name;
         if (!everywhere && id != one)
             continue;
-        node = object_in(overrides, cluster->nodes[id].name);
-        cJSON_DeleteItemFromObjectCaseSensitive(node, key);
-        cJSON_AddBoolToObject(node, key, true);
+        cJSON *node = json_member(overrides, name);
+        node = node ? node : cJSON_AddObjectToObject(overrides, name);
+        cJSON_DeleteItemFromObjectCaseSensitive(node, hazard->option);
+        cJSON_AddItemToObject(node, hazard->option, swarm_hazard_value(hazard));
     }
+    return draft_offer(draft, cluster_of(draft), "overrides", overrides);
+}
+
+void swarm_hosts_draw(struct draft *draft, bool own)
+{
+    enum { TRIES = 4 };
+    size_t count = own ? HOST_FAULT_COUNT : swarm_hazard_count();
+    for (int i = 0; i < TRIES; i++)
+        if (offer_hazard(draft, swarm_hazard_at((size_t)between(draft, 0, count - 1))))
+            return;
 }

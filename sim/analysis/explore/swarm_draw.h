@@ -53,12 +53,51 @@ void draw_begin(struct draw *draw, cJSON *item);
 /* How long it lasts: sets "for", or leaves it to last, if its action ends at all. */
 void draw_length(struct draw *draw, cJSON *item, const char *action);
 
+/* ---- drafts of clusters (sim/analysis/explore/swarm_draft.c) ---- */
+
+/* A plan that is being drawn. Its owner deletes the plan and closes the cluster. */
+struct draft {
+    struct dice dice;
+    const char *file;
+    cJSON *plan;
+    struct scenario cluster; /* what the plan read as when an offer was last accepted */
+};
+
+/* Sets a key of an object of the plan, unless the reader would refuse the plan, the nodes would run
+ * another core, or their timers could not keep a leader. Takes the value. */
+bool draft_offer(struct draft *draft, cJSON *object, const char *key, cJSON *value);
+/* Offers an edge value for the field, unless the object has it or it is a hazard. Times are drawn
+ * from 0 to four times `scale_ns`. */
+void draft_field(struct draft *draft, cJSON *object, const struct field *field, uint64_t scale_ns);
+/* The same for a quarter of the rows of a table. */
+void draft_fields(struct draft *draft, cJSON *object, const struct field *fields,
+                  uint64_t scale_ns);
+
+/* A raft option with a value that breaks safety or liveness by design; drawn only with `hosts`. */
+struct hazard {
+    const char *option;
+    enum field_kind kind;
+    uint64_t value;
+    const char *why;
+};
+
+/* The first HOST_FAULT_COUNT are the faults of hosts. */
+size_t swarm_hazard_count(void);
+const struct hazard *swarm_hazard_at(size_t index);
+/* NULL: every value of that option is safe. */
+const struct hazard *swarm_hazard_find(const char *option);
+
+/* JSON values, which the caller owns. Times have three digits. */
+cJSON *swarm_hazard_value(const struct hazard *hazard);
+cJSON *count_value(uint64_t count);
+cJSON *time_value(uint64_t ns);
+
 /* ---- clusters (sim/analysis/explore/swarm_cluster.c) ---- */
 
-/* Cluster, network, disks and clients. */
-cJSON *swarm_cluster_draw(struct dice *dice);
-/* Some hosts do wrong: changes the plan's cluster. */
-void swarm_hosts_draw(struct dice *dice, cJSON *plan, const struct scenario *cluster);
+/* Fills an empty draft with cluster, network, disks and clients. backend NULL: a built-in one. */
+void swarm_cluster_draw(struct draft *draft, const char *backend);
+/* Gives some nodes a hazard. own: the cluster is the user's, whose options stay. */
+void swarm_hosts_draw(struct draft *draft, bool own);
 
 /* ---- texts ---- */
 

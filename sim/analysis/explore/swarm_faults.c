@@ -3,26 +3,22 @@
 #include <string.h>
 
 #include "sim/analysis/explore/swarm_draw.h"
+#include "sim/backends/ability.h"
 #include "sim/base/quantity.h"
 #include "sim/show/json/tree.h"
 
 /* ---- texts ---- */
 
-static uint64_t rounded(uint64_t ns)
-{
-    return round_down(ns, 3);
-}
-
 void put_time(cJSON *object, const char *name, uint64_t ns)
 {
-    cJSON_AddStringToObject(object, name, duration_write(rounded(ns)).text);
+    cJSON_AddItemToObject(object, name, time_value(ns));
 }
 
 void put_range(cJSON *object, const char *name, uint64_t low_ns, uint64_t high_ns)
 {
     cJSON *list = cJSON_AddArrayToObject(cJSON_AddObjectToObject(object, name), "uniform");
-    cJSON_AddItemToArray(list, cJSON_CreateString(duration_write(rounded(low_ns)).text));
-    cJSON_AddItemToArray(list, cJSON_CreateString(duration_write(rounded(high_ns)).text));
+    cJSON_AddItemToArray(list, time_value(low_ns));
+    cJSON_AddItemToArray(list, time_value(high_ns));
 }
 
 void put_share(cJSON *object, const char *name, uint64_t percent)
@@ -160,11 +156,17 @@ static void fill_reorder(struct draw *draw, cJSON *item)
 
 static void fill_drop(struct draw *draw, cJSON *item)
 {
-    static const char *const kinds[] = {"append", "append_reply", "heartbeat", "heartbeat_reply",
-                                        "vote",   "vote_reply",   "prevote",   "prevote_reply"};
+    enum { KINDS_DROPPED = 8 };
+    static const char *const pushed[KINDS_DROPPED] = {
+        "append", "append_reply", "heartbeat", "heartbeat_reply",
+        "vote",   "vote_reply",   "prevote",   "prevote_reply"};
+    static const char *const fetched[KINDS_DROPPED] = {
+        "metadata_fetch", "metadata_fetch_reply", "begin_epoch", "end_epoch",
+        "vote",           "vote_reply",           "prevote",     "prevote_reply"};
+    const char *const *kinds = scenario_is_kraft(draw->cluster) ? fetched : pushed;
     cJSON *list = cJSON_AddArrayToObject(item, "kinds");
-    uint64_t first = dice_between(&draw->dice, 0, countof(kinds) - 1);
-    uint64_t second = dice_between(&draw->dice, 0, countof(kinds) - 1);
+    uint64_t first = dice_between(&draw->dice, 0, KINDS_DROPPED - 1);
+    uint64_t second = dice_between(&draw->dice, 0, KINDS_DROPPED - 1);
     cJSON_AddItemToArray(list, cJSON_CreateString(kinds[first]));
     if (second != first)
         cJSON_AddItemToArray(list, cJSON_CreateString(kinds[second]));
@@ -210,7 +212,7 @@ static void fill_slow(struct draw *draw, cJSON *item)
 static void fill_jump(struct draw *draw, cJSON *item)
 {
     char text[48];
-    uint64_t by_ns = rounded(dice_between(&draw->dice, 1, draw->timeout_ns * 3 / 2));
+    uint64_t by_ns = round_down(dice_between(&draw->dice, 1, draw->timeout_ns * 3 / 2), 3);
     snprintf(text, sizeof text, "%s%s", dice_once_in(&draw->dice, 2) ? "-" : "",
              duration_write(by_ns).text);
     fill_node(draw, item);
@@ -380,6 +382,16 @@ bool swarm_fault_exists(const struct scenario *cluster, bool hosts, size_t index
     return cluster->tcp || !(action->traits & ACTION_NEEDS_TCP);
 }
 
+/* Does a client rely on reads by a lease? */
+static bool trusts_lease(const struct scenario *cluster)
+{
+    for (uint32_t i = 0; i < cluster->client_count; i++)
+        if (cluster->clients[i].read.given &&
+            cluster->clients[i].read.consistency != CONSISTENCY_EVENTUAL)
+            return cluster->nodes[1].options.read == RAFT_READ_LEASE;
+    return false;
+}
+
 bool swarm_fault_suits(const struct scenario *cluster, bool hosts, bool own, size_t index)
 {
     const uint64_t break_raft = EFFECT(FAKES_DURABILITY) | EFFECT(ERASES_DISK);
@@ -388,12 +400,15 @@ bool swarm_fault_suits(const struct scenario *cluster, bool hosts, bool own, siz
     const uint64_t break_lease = EFFECTS_ENDING_PROCESS | EFFECT(CHANGES_CLOCK) |
                                  EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT);
     const struct action *action = fault_at(index);
-    bool by_lease = cluster->nodes[1].options.read == RAFT_READ_LEASE;
-    if (!hosts && action_does(action, break_raft | (by_lease && !own ? break_lease : 0)))
+    if (!hosts &&
+        action_does(action, break_raft | (!own && trusts_lease(cluster) ? break_lease : 0)))
         return false;
     for (uint32_t id = 1; id <= cluster->node_count; id++)
         if (cluster->nodes[id].backend.lacks & action->inputs)
             return false;
+    /* The ordinary core would run in KRaft's place. */
+    if (scenario_is_kraft(cluster) && action->inputs >> ABILITY_JOINT_CHANGES & 1)
+        return false;
     /* raft-rs lets whoever is told to campaign do so, a removed node too: a known hole. */
     if (action_does(action, EFFECT(FORCES_CAMPAIGN)) &&
         cluster->nodes[1].options.flavor == RAFT_RAFT_RS)

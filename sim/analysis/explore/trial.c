@@ -3,11 +3,13 @@
 #include <string.h>
 
 #include "sim/analysis/explore/swarm.h"
+#include "sim/analysis/explore/swarm_draw.h"
 #include "sim/analysis/explore/trial.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
 #include "sim/base/text.h"
 #include "sim/cluster/faults.h"
+#include "sim/cluster/world/transport.h"
 #include "sim/observe/judge/health.h"
 #include "sim/observe/metrics/waits.h"
 #include "sim/observe/run/account.h"
@@ -52,16 +54,47 @@ static uint64_t calm_from_ns(const struct scenario *scenario)
 
 enum { SETTLED_TIMEOUTS = 3 };
 
+/* The calm follows the last fault. Over TCP it begins only when stalled connections have recovered:
+ * until then old messages may arrive, and a node may return with a higher term. */
+struct calm {
+    uint64_t from_ns;   /* as far as is known */
+    uint64_t latest_ns; /* by then every connection has recovered */
+    uint64_t look_ns;   /* when the connections are checked next */
+    bool recovering;    /* at the last check */
+};
+
+/* Brokers notice a fault only when a session ends or a replica has lagged for long enough. */
+static struct calm calm_of(const struct scenario *scenario)
+{
+    const struct elector_options *elector = &scenario->elector_options;
+    uint64_t over_ns = calm_from_ns(scenario), recovery_ns = scenario->connections.recovery_ns;
+    uint64_t notice_ns = scenario->elector ? max_u64(elector->timeout_ns, elector->lag_ns) : 0;
+    return (struct calm){.from_ns = over_ns + min_u64(notice_ns, recovery_ns),
+                         .latest_ns = over_ns + recovery_ns,
+                         .look_ns = recovery_ns ? over_ns : NS_MAX};
+}
+
+static void check_connections(struct calm *calm, const struct run *run, uint64_t rest_ns)
+{
+    enum { CHECKS_A_REST = 16 };
+    uint64_t now_ns = run->cluster->now_ns;
+    if (calm->recovering)
+        calm->from_ns = max_u64(calm->from_ns, min_u64(now_ns, calm->latest_ns));
+    calm->recovering = now_ns < calm->latest_ns && transport_recovers(run->world);
+    calm->look_ns = now_ns < calm->latest_ns ? now_ns + rest_ns / CHECKS_A_REST : NS_MAX;
+}
+
 /* Runs until a leader has served for a few timeouts in the calm, or liveness is absent; false: the
- * run is over. Over TCP the calm begins only when stalled connections have recovered: until then
- * old messages may arrive, and a node may return with a higher term. */
-static bool run_until_settled(struct run *run, uint64_t calm_ns, uint64_t rest_ns)
+ * run is over. */
+static bool run_until_settled(struct run *run, struct calm *calm, uint64_t rest_ns)
 {
     while (run_step(run)) {
         const struct health *health = health_of(run->cluster);
+        if (run->cluster->now_ns >= calm->look_ns)
+            check_connections(calm, run, rest_ns);
         if (run->liveness.absent ||
-            (health->serving &&
-             run->cluster->now_ns >= max_u64(calm_ns, health->serving_since_ns) + rest_ns))
+            (health->serving && !calm->recovering &&
+             run->cluster->now_ns >= max_u64(calm->from_ns, health->serving_since_ns) + rest_ns))
             return true;
     }
     return false;
@@ -176,15 +209,15 @@ static uint32_t run_as_needed(struct testbed *bed, const struct scenario *scenar
 {
     struct run *run = bed->run;
     uint64_t rest_ns = SETTLED_TIMEOUTS * swarm_timeout_ns(scenario);
-    uint64_t calm_ns = calm_from_ns(scenario) + scenario->connections.recovery_ns;
-    bool goes_on = run_until_settled(run, calm_ns, rest_ns);
+    struct calm calm = calm_of(scenario);
+    bool goes_on = run_until_settled(run, &calm, rest_ns);
     uint32_t fresh_count = bed->watch.fresh_count;
     uint64_t look_ns = 0;
-    for (; goes_on; goes_on = run_until_settled(run, calm_ns, rest_ns)) {
+    for (; goes_on; goes_on = run_until_settled(run, &calm, rest_ns)) {
         uint64_t now_ns = run->cluster->now_ns;
         if (run->liveness.absent || now_ns < look_ns)
             continue;
-        uint64_t served_ns = max_u64(calm_ns, health_of(run->cluster)->serving_since_ns);
+        uint64_t served_ns = max_u64(calm.from_ns, health_of(run->cluster)->serving_since_ns);
         look_ns = all_tried_ns(scenario, served_ns) + rest_ns;
         if (now_ns >= look_ns && !clients_depend_on_luck(run->cluster) &&
             looks_unharmed(run, rest_ns))
@@ -329,15 +362,17 @@ static uint32_t count_of(const cJSON *schedule, const char *action)
     return count;
 }
 
-static bool has_host_fault(const cJSON *schedule, const char *key)
+static bool has_hazard(const cJSON *schedule, const struct hazard *hazard)
 {
+    bool has = false;
+    cJSON *value = swarm_hazard_value(hazard);
     const cJSON *node;
     cJSON_ArrayForEach(node, list_of(schedule, LIST_OVERRIDES))
     {
-        if (cJSON_IsTrue(json_member(node, key)))
-            return true;
+        has = has || cJSON_Compare(json_member(node, hazard->option), value, true);
     }
-    return false;
+    cJSON_Delete(value);
+    return has;
 }
 
 static void add_cause(struct text *text, const char *name)
@@ -345,7 +380,7 @@ static void add_cause(struct text *text, const char *name)
     text_add(text, "%s%s", text->count ? ", " : "", name);
 }
 
-/* Actions in the table's order, each once, and what hosts do wrong. */
+/* Actions in the table's order, each once, then what hosts do wrong and unsafe options. */
 static void name_cause(const cJSON *schedule, struct trial *trial)
 {
     struct text text = {0};
@@ -357,11 +392,11 @@ static void name_cause(const cJSON *schedule, struct trial *trial)
         trial->faults += count;
         trial->needs |= UINT64_C(1) << i;
     }
-    must(action_count() + HOST_FAULT_COUNT <= 64);
-    for (enum host_fault fault = 0; fault < HOST_FAULT_COUNT; fault++)
-        if (has_host_fault(schedule, host_fault_key(fault))) {
-            add_cause(&text, host_fault_key(fault));
-            trial->needs |= UINT64_C(1) << (action_count() + fault);
+    must(action_count() + swarm_hazard_count() <= 64);
+    for (size_t i = 0; i < swarm_hazard_count(); i++)
+        if (has_hazard(schedule, swarm_hazard_at(i))) {
+            add_cause(&text, swarm_hazard_at(i)->option);
+            trial->needs |= UINT64_C(1) << (action_count() + i);
         }
     snprintf(trial->cause, sizeof trial->cause, "%s", text.count ? text_of(&text) : "no fault");
     text_close(&text);

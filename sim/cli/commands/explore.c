@@ -6,6 +6,7 @@
 
 #include "sim/analysis/explore/page.h"
 #include "sim/analysis/explore/steps.h"
+#include "sim/backends/backend.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/quantity.h"
 #include "sim/base/stopwatch.h"
@@ -15,7 +16,7 @@
 #include "sim/scenario/find.h"
 #include "sim/scenario/settings.h"
 
-enum { DRAWN_DEFAULT = 10000, PAIRS_DEFAULT = 100000, JOBS_MAX = 256 };
+enum { DRAWN_DEFAULT = 10000, PAIRS_DEFAULT = 100000, BUDGET_DEFAULT_S = 30, JOBS_MAX = 256 };
 
 struct explore_flags {
     bool swarm, systematic, pairs, hosts, strict;
@@ -29,18 +30,19 @@ struct explore_flags {
 #define AT(member) offsetof(struct explore_flags, member)
 
 static const struct flag flags[] = {
-    {"swarm", NULL, "draw the clusters too: size, preset, options, network and disks", take_switch,
-     AT(swarm)},
+    {"swarm", NULL, "draw the clusters too: size, core, options, clients, network and disks",
+     take_switch, AT(swarm)},
     {"systematic", NULL, "try every single fault at every step of an election of FILE", take_switch,
      AT(systematic)},
     {"pairs", NULL, "try two such faults, drawn at random", take_switch, AT(pairs)},
     {"hosts", NULL,
-     "also use hosts and disks that break what Raft relies on: disk-lie, wipe, persist_after_send "
-     "...",
+     "also use hosts, disks and options that break what Raft relies on: disk-lie, wipe, "
+     "persist_after_send ...",
      take_switch, AT(hosts)},
     {"strict", NULL, "fail if a harm outlasts the repair and FILE does not expect it", take_switch,
      AT(strict)},
-    {"seeds", "A..B", "which schedules (1..10000; --systematic: all; --pairs: 1..100000)",
+    {"seeds", "A..B",
+     "which schedules (1..10000 or --pairs 1..100000, for at most 30s; --systematic: all)",
      take_seeds, AT(seeds)},
     {"runs", "N", "how many: schedules 1 to N", take_runs, AT(seeds)},
     {"budget", "TIME", "search for this long, such as 5m, unless --seeds end before", take_duration,
@@ -49,7 +51,8 @@ static const struct flag flags[] = {
      AT(schedule)},
     {"jobs", "N", "workers (one for each processor)", take_count, AT(jobs)},
     {"out", "DIR", "write a scenario there for each failure and harm", take_text, AT(folder)},
-    {"set", "PATH=VALUE", "change a key of FILE", take_setting, AT(settings)},
+    {"set", "PATH=VALUE", "change a key of FILE; with --swarm only cluster.backend", take_setting,
+     AT(settings)},
     FLAG_BACKEND(struct explore_flags, settings),
     FLAG_MAX_EVENTS(struct explore_flags, settings),
     {"format", "NAME", "text (the default) or json", take_json, AT(json)},
@@ -80,7 +83,7 @@ struct watch {
     const struct explore *explore;
     uint64_t budget_ns;
     double since_s, shown_s;
-    bool terminal;
+    bool terminal, spent;
 };
 
 static void show_progress(const struct watch *watch, double passed_s)
@@ -104,8 +107,8 @@ static enum workers_stop tick(void *context)
         watch->shown_s = now_s;
         show_progress(watch, now_s - watch->since_s);
     }
-    bool over = watch->budget_ns && (now_s - watch->since_s) * 1e9 >= (double)watch->budget_ns;
-    return over ? WORKERS_ENOUGH : WORKERS_GO_ON;
+    watch->spent = watch->budget_ns && (now_s - watch->since_s) * 1e9 >= (double)watch->budget_ns;
+    return watch->spent ? WORKERS_ENOUGH : WORKERS_GO_ON;
 }
 
 /* ---- what is searched ---- */
@@ -128,8 +131,6 @@ static bool check_flags(const struct explore_flags *given, const char *file, str
     if (!file && (given->systematic || given->pairs))
         return refuse(error, "%s needs FILE: the scenario whose election is searched",
                       given->systematic ? "--systematic" : "--pairs");
-    if (!file && given->settings.settings.count > (given->settings.max_events > 0))
-        return refuse(error, "expected FILE beside --set");
     if ((given->systematic || given->pairs) && given->hosts)
         return refuse(error, "expected --hosts beside drawn schedules only");
     return given->jobs <= JOBS_MAX || refuse(error, "expected at most %d jobs", JOBS_MAX);
@@ -144,6 +145,34 @@ static bool read_plan(const char *file, const struct settings *settings, struct 
               json_open(json, file, scenario.text, strlen(scenario.text), error);
     scenario_close(&scenario);
     return ok;
+}
+
+/* Drawn clusters take one change: the backend, by --backend or --set. Its name is a loan from
+ * `json`; NULL: none is given. */
+static bool read_backend(const struct settings_flag *flag, struct json *json, const char **name,
+                         struct error *error)
+{
+    static const char empty[] = "{\"cluster\": {}}";
+    if (flag->settings.count == (flag->max_events > 0))
+        return true;
+    if (!json_open(json, "--swarm", empty, sizeof empty - 1, error) ||
+        !settings_apply(json, &flag->settings, error))
+        return false;
+    const cJSON *cluster = json_member(json->root, "cluster");
+    *name = cJSON_GetStringValue(json_member(cluster, "backend"));
+    if (!*name || cJSON_GetArraySize(cluster) > 1 ||
+        cJSON_GetArraySize(json->root) > 1 + (flag->max_events > 0))
+        return refuse(error, "expected FILE beside --set: --swarm takes only cluster.backend");
+    return backend_find(*name) ||
+           refuse(error, "unknown backend '%.60s'; `raftsim list backends` names them", *name);
+}
+
+/* A search that was given neither schedules nor a time ends when a person expects it to. A
+ * systematic one promises every single fault, so it has no such limit. */
+static uint64_t budget_of(const struct explore_flags *given)
+{
+    bool limited = given->budget_ns || given->seeds.given || given->systematic;
+    return limited ? given->budget_ns : BUDGET_DEFAULT_S * NS_PER_S;
 }
 
 static void limit(struct explore *explore, const struct explore_flags *given)
@@ -197,7 +226,7 @@ static int explore_and_print(struct explore *explore, const struct explore_flags
 {
     struct error error;
     struct watch watch = {.explore = explore,
-                          .budget_ns = given->budget_ns,
+                          .budget_ns = budget_of(given),
                           .since_s = wall_s(),
                           .terminal = terminal_rewrites()};
     explore->tick = tick;
@@ -213,6 +242,8 @@ static int explore_and_print(struct explore *explore, const struct explore_flags
     }
     report->elapsed_s = wall_s() - watch.since_s;
     report->signal = interrupt_signal();
+    if (watch.spent && explore->counts.schedules <= explore->last - explore->first)
+        report->spent_budget_ns = watch.budget_ns;
     return print_result(report, given);
 }
 
@@ -224,7 +255,9 @@ static int search(struct explore *explore, const struct explore_flags *given,
     struct text words = {0}, backends = {0};
     cJSON *base = plan ? swarm_base(plan) : NULL;
     int status = STATUS_USAGE;
-    explore->swarm = (struct swarm){report->file ? report->file : "swarm", base, given->hosts};
+    explore->swarm.file = report->file ? report->file : "swarm";
+    explore->swarm.base = base;
+    explore->swarm.hosts = given->hosts;
     if (explore->mode != EXPLORE_DRAWN) {
         explore->steps = steps_open(report->file, plan, given->pairs, &error);
         if (explore->steps)
@@ -272,8 +305,9 @@ static int command(int argc, char **argv)
     explore->jobs = (uint32_t)given.jobs;
     explore->max_events = given.settings.max_events;
     if (check_flags(&given, file, &error) &&
-        (!file || read_plan(file, &given.settings.settings, &json, &error)))
-        status = search(explore, &given, json.root, &report);
+        (file ? read_plan(file, &given.settings.settings, &json, &error)
+              : read_backend(&given.settings, &json, &explore->swarm.backend, &error)))
+        status = search(explore, &given, file ? json.root : NULL, &report);
     else
         fprintf(stderr, "%s\n", error.text);
     json_close(&json);

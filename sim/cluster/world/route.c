@@ -693,6 +693,11 @@ bool route_takes_calmly(const struct world *world, struct route *route, uint32_t
     return true;
 }
 
+bool route_recovers(const struct world *world, const struct route *route)
+{
+    return route->awake && is_healthy(world, route);
+}
+
 void route_review(struct world *world, struct route *route)
 {
     if (route->awake)

@@ -51,6 +51,8 @@ static inline void route_carry(struct route *route, uint32_t channel, enum end_n
 
 /* An unused or calm route becomes calm if it is healthy, else awake. */
 void route_review(struct world *world, struct route *route);
+/* Is it still awake, although no fault is left on it? */
+bool route_recovers(const struct world *world, const struct route *route);
 void route_wake(struct world *world, struct route *route);
 /* For a calm route: would this open channel send the request at once, and in one flight? If so, a
  * call is under way from now on. */

@@ -168,6 +168,14 @@ const struct packet *transport_oldest(const struct world *world, uint32_t from, 
     return !request || (reply && reply->sent_ns < request->sent_ns) ? reply : request;
 }
 
+bool transport_recovers(const struct world *world)
+{
+    bool any = false;
+    for (size_t i = 0; i < world->route_count && !any; i++)
+        any = route_recovers(world, &world->routes[i]);
+    return any;
+}
+
 /* ---- processes and faults ---- */
 
 /* Streams are dialed before any message is sent. A peer that never ran is left out until it does.

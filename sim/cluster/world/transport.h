@@ -36,6 +36,9 @@ void transport_unanswered(struct world *world, const struct raft_message *label,
 /* Resets the connections that carry these kinds of message from one node to the other. */
 void transport_reset(struct world *world, uint32_t from, uint32_t to, uint64_t kinds);
 
+/* Are the connections of some route still recovering from a fault that has ended? */
+bool transport_recovers(const struct world *world);
+
 /* The oldest message of these kinds that one node has sent to the other and that waits in a
  * connection or for one; NULL: none. A loan until the next event. See stall_record. */
 const struct packet *transport_oldest(const struct world *world, uint32_t from, uint32_t to,

@@ -1,0 +1,203 @@
+/* A cluster is drawn key by key. The reader of scenarios decides whether a value fits the backend
+ * and the keys before it, so no rule about options is repeated here. */
+#include <string.h>
+
+#include "sim/analysis/explore/swarm_draw.h"
+#include "sim/base/json.h"
+#include "sim/base/quantity.h"
+#include "sim/show/json/tree.h"
+
+/* ---- settings that are unsafe by design ---- */
+
+static const struct hazard hazards[] = {
+#define X(id, key, help) {key, FIELD_BOOL, true, help},
+    HOST_FAULTS(X)
+#undef X
+    /* Options that the built-in core has because a real system has them. */
+    {"unchecked_changes", FIELD_BOOL, true,
+     "two changes of members at once can make disjoint quorums"},
+    {"step_down_on_removal", FIELD_BOOL, false,
+     "a removed leader blocks elections (etcd issue 11038)"},
+    {"priority", FIELD_INTEGER, 1,
+     "a voter that cannot win may refuse the only candidate that can"},
+};
+
+size_t swarm_hazard_count(void)
+{
+    return countof(hazards);
+}
+
+const struct hazard *swarm_hazard_at(size_t index)
+{
+    must(index < countof(hazards));
+    return &hazards[index];
+}
+
+const struct hazard *swarm_hazard_find(const char *option)
+{
+    for (size_t i = 0; i < countof(hazards); i++)
+        if (strcmp(hazards[i].option, option) == 0)
+            return &hazards[i];
+    return NULL;
+}
+
+cJSON *swarm_hazard_value(const struct hazard *hazard)
+{
+    return hazard->kind == FIELD_BOOL ? cJSON_CreateBool(hazard->value != 0)
+                                      : count_value(hazard->value);
+}
+
+/* ---- timers ---- */
+
+static bool same_timers(const struct raft_options *a, const struct raft_options *b)
+{
+    return a->tick_ns == b->tick_ns && a->heartbeat == b->heartbeat && a->grain == b->grain &&
+           a->election_base == b->election_base && a->election_min == b->election_min &&
+           a->election_max == b->election_max && a->candidate_min == b->candidate_min &&
+           a->candidate_max == b->candidate_max && a->backoff == b->backoff &&
+           a->quorum_timeout == b->quorum_timeout;
+}
+
+/* A range needs at least four values, and a quarter of its start as its width. */
+static bool breaks_ties(uint64_t low, uint64_t high, uint64_t grain)
+{
+    return (high - low) * 4 >= low && (high - low) / max_u64(grain, 1) >= 3;
+}
+
+/* Other timers are valid too, but they cannot keep a leader or break a tie, or they fill the run
+ * with heartbeats. KRaft's fetch timeout is fixed, and must outlast a fetch that waits. */
+static bool timers_work(const struct raft_options *options, bool kraft)
+{
+    enum { HEARTBEATS_MAX = 100 };
+    uint64_t least = options->election_base;
+    if (options->quorum_timeout)
+        least = min_u64(least, options->quorum_timeout);
+    if (options->candidate_max &&
+        (options->candidate_min * 4 < options->election_min ||
+         !breaks_ties(options->candidate_min, options->candidate_max, options->grain)))
+        return false;
+    return least >= 2 * options->heartbeat &&
+           least * timer_unit_ns(options) >= (kraft ? NS_PER_S : 20 * NS_PER_MS) &&
+           raft_longest_timeout(options) <= HEARTBEATS_MAX * options->heartbeat &&
+           (kraft || breaks_ties(options->election_min, options->election_max, options->grain));
+}
+
+/* ---- offers ---- */
+
+static bool is_acceptable(const struct scenario *next, const struct scenario *before)
+{
+    const struct raft_options *options = &next->nodes[1].options;
+    return scenario_is_kraft(next) == scenario_is_kraft(before) &&
+           (same_timers(options, &before->nodes[1].options) ||
+            timers_work(options, scenario_is_kraft(next)));
+}
+
+bool draft_offer(struct draft *draft, cJSON *object, const char *key, cJSON *value)
+{
+    struct scenario next;
+    struct error error;
+    cJSON *before = cJSON_DetachItemFromObjectCaseSensitive(object, key);
+    cJSON_AddItemToObject(object, key, value);
+    if (scenario_build(&next, draft->file, draft->plan, &error) &&
+        is_acceptable(&next, &draft->cluster)) {
+        scenario_close(&draft->cluster);
+        draft->cluster = next;
+        cJSON_Delete(before);
+        return true;
+    }
+    scenario_close(&next);
+    cJSON_DeleteItemFromObjectCaseSensitive(object, key);
+    if (before)
+        cJSON_AddItemToObject(object, key, before);
+    return false;
+}
+
+/* ---- values, by the kind of their field ---- */
+
+cJSON *count_value(uint64_t count)
+{
+    return tree_of_value((struct value){true, (double)count});
+}
+
+cJSON *time_value(uint64_t ns)
+{
+    return cJSON_CreateString(duration_write(round_down(ns, 3)).text);
+}
+
+static cJSON *edge_count(struct dice *dice, const struct field *field)
+{
+    enum { LARGE = 1000000 };
+    uint64_t high = field->high ? field->high : LARGE;
+    const uint64_t edges[] = {field->low, field->low + 1, 2, 4, 12, 30, high};
+    return count_value(min_u64(edges[dice_between(dice, 0, countof(edges) - 1)], high));
+}
+
+static uint64_t edge_ns(struct dice *dice, uint64_t scale_ns)
+{
+    static const uint64_t sixteenths[] = {0, 1, 4, 8, 16, 32, 64};
+    return scale_ns * sixteenths[dice_between(dice, 0, countof(sixteenths) - 1)] / 16;
+}
+
+static cJSON *edge_range(struct dice *dice, uint64_t scale_ns)
+{
+    uint64_t one_ns = edge_ns(dice, scale_ns);
+    uint64_t other_ns = edge_ns(dice, scale_ns);
+    cJSON *range = cJSON_CreateArray();
+    cJSON_AddItemToArray(range, time_value(min_u64(one_ns, other_ns)));
+    cJSON_AddItemToArray(range, time_value(max_u64(one_ns, other_ns)));
+    return range;
+}
+
+static cJSON *any_word(struct dice *dice, const char *const *words)
+{
+    size_t count = 0;
+    while (words[count])
+        count++;
+    return cJSON_CreateString(words[dice_between(dice, 0, count - 1)]);
+}
+
+/* NULL: no value of that schema is known here. */
+static cJSON *any_special(struct draft *draft, const char *schema)
+{
+    static const char *const sizes[] = {"1B", "1kB", "20kB", NULL};
+    static const char *const phases[] = {"random", "0s", NULL};
+    if (strcmp(schema, "size") == 0)
+        return any_word(&draft->dice, sizes);
+    if (strcmp(schema, "tick_phase") == 0)
+        return any_word(&draft->dice, phases);
+    if (strcmp(schema, "node") != 0)
+        return NULL;
+    uint64_t id = dice_between(&draft->dice, 1, draft->cluster.node_count);
+    return cJSON_CreateString(draft->cluster.nodes[id].name);
+}
+
+static cJSON *any_value(struct draft *draft, const struct field *field, uint64_t scale_ns)
+{
+    if (field->kind == FIELD_BOOL)
+        return cJSON_CreateBool(dice_once_in(&draft->dice, 2));
+    if (field->kind == FIELD_CHOICE)
+        return any_word(&draft->dice, field->choices);
+    if (field->kind == FIELD_COUNT || field->kind == FIELD_INTEGER)
+        return edge_count(&draft->dice, field);
+    if (field->kind == FIELD_DURATION)
+        return time_value(edge_ns(&draft->dice, scale_ns));
+    if (field->kind == FIELD_RANGE)
+        return edge_range(&draft->dice, scale_ns);
+    return field->kind == FIELD_SPECIAL ? any_special(draft, field->schema) : NULL;
+}
+
+void draft_field(struct draft *draft, cJSON *object, const struct field *field, uint64_t scale_ns)
+{
+    if (json_member(object, field->name) || swarm_hazard_find(field->name))
+        return;
+    cJSON *value = any_value(draft, field, scale_ns);
+    if (value)
+        draft_offer(draft, object, field->name, value);
+}
+
+void draft_fields(struct draft *draft, cJSON *object, const struct field *fields, uint64_t scale_ns)
+{
+    for (const struct field *field = fields; field->name; field++)
+        if (dice_once_in(&draft->dice, 4))
+            draft_field(draft, object, field, scale_ns);
+}
