@@ -113,6 +113,14 @@ static void limit_appends(struct scenario *scenario)
             scenario->nodes[id].options.entries_max = entries;
 }
 
+/* KRaft's followers ask for a snapshot, so its two kinds travel as a fetch and its reply do. */
+static uint64_t with_fetched_snapshots(uint64_t kinds)
+{
+    kinds &= ~(RAFT_MSG_BIT(SNAPSHOT) | RAFT_MSG_BIT(SNAPSHOT_REPLY));
+    return kinds | (kinds & RAFT_MSG_BIT(METADATA_FETCH) ? RAFT_MSG_BIT(SNAPSHOT_REPLY) : 0) |
+           (kinds & RAFT_MSG_BIT(METADATA_FETCH_REPLY) ? RAFT_MSG_BIT(SNAPSHOT) : 0);
+}
+
 void connections_complete(struct scenario *scenario)
 {
     struct connections *connections = &scenario->connections;
@@ -128,6 +136,10 @@ void connections_complete(struct scenario *scenario)
     }
     for (const struct channel_rule *row = connections->style->channels; row->name; row++) {
         struct channel_rule rule = with_settings(scenario, *row);
+        if (scenario_is_kraft(scenario)) {
+            rule.requests = with_fetched_snapshots(rule.requests);
+            rule.replies = with_fetched_snapshots(rule.replies);
+        }
         connections->recovery_ns =
             max_u64(connections->recovery_ns,
                     rule.dial_ns + rule.timeout_ns + max_u64(rule.retry_min_ns, rule.retry_max_ns));

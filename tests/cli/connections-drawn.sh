@@ -55,3 +55,14 @@ expect "none suits one of 15 %" 1 tune --set network.loss=0.15 --format json
 holds "where the runs show unplanned elections, and no more than are calculated" in_file "$folder/out" "
     (lambda seen: seen and all(u['a_day'] <= u['calculated_a_day'] for u in seen))(
     [c['unplanned'] for c in it['candidates'] if c['unplanned']['a_day'] * c['unplanned']['days'] >= 5])"
+
+# ---- found by the swarm ----
+
+plan fetched '{"duration": "30s", "network": {"transport": "tcp"}, "strict": true, "expect": {"liveness": "holds"},
+ "cluster": {"nodes": 3, "raft": {"preset": "kraft-4.0", "snapshot": {"every": 2, "keep": 0, "interval": "0s"}}},
+ "timeline": [{"at": "100ms", "do": "crash", "node": "n1", "for": "10s"}, {"at": "15s", "do": "crash", "node": "n2"}],
+ "clients": [{"propose": {"every": "500ms"}}], "expected_harms": ["long-outage", "term-churn"]}'
+for core in kraft raft; do
+    expect "a snapshot crosses Kafka's connections under the core $core" 0 \
+        "$program" sweep "$folder/fetched.json" --runs 5 --set cluster.backend=$core
+done
