@@ -66,3 +66,11 @@ for core in kraft raft; do
     expect "a snapshot crosses Kafka's connections under the core $core" 0 \
         "$program" sweep "$folder/fetched.json" --runs 5 --set cluster.backend=$core
 done
+plan far '{"duration": "1000s", "cluster": {"nodes": 3, "raft": {"preset": "swarm"}},
+ "network": {"latency": "2s", "transport": "tcp", "connections": {"like": "kafka"}}}'
+expect "connections that time out before any answer" 0 "$program" run "$folder/far.json"
+tells "require no leader" "not required: a round trip takes as long as the timeouts of the connections"
+plan bolt '{"duration": "200s", "cluster": {"nodes": 2, "raft": {"preset": "kraft-4.0", "log_store": "boltdb"}},
+ "network": {"latency": "200ms"}, "disk": {"fsync": "300ms", "blocks": "node"}}'
+expect "votes whose six syncs outlast the timeout" 0 "$program" run "$folder/bolt.json"
+tells "require none either" "not required: a round trip and a write take as long"

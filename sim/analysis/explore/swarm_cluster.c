@@ -119,7 +119,7 @@ static void put_options(struct draft *draft)
 }
 
 /* The longest latency and write. A round trip and a write then take at most 3/4 of what liveness
- * allows, and a leader hears from its quorum in time. */
+ * allows, and a leader hears from its quorum in time. Connections have timeouts of their own. */
 static uint64_t slow_of(const struct draft *draft)
 {
     const struct raft_options *options = options_of(draft);
@@ -129,7 +129,8 @@ static uint64_t slow_of(const struct draft *draft)
     uint64_t least = options->election_base;
     for (size_t i = 0; i < countof(bounds); i++)
         least = bounds[i] ? min_u64(least, bounds[i]) : least;
-    return max_u64(least * timer_unit_ns(options) / 4, 1000);
+    uint64_t slow_ns = max_u64(least * timer_unit_ns(options) / 4, 1000);
+    return draft->cluster.tcp ? min_u64(slow_ns, 200 * NS_PER_MS) : slow_ns;
 }
 
 /* Short intervals, so that even the few entries of a schedule are compacted. Making and restoring
@@ -180,21 +181,22 @@ static void put_tcp(struct draft *draft, cJSON *network)
 static void put_network(struct draft *draft)
 {
     cJSON *network = cJSON_AddObjectToObject(draft->plan, "network");
+    /* The smaller share: messages that are lost and reordered one by one test safety harder. */
+    if (once_in(draft, 5))
+        put_tcp(draft, network);
     uint64_t high_ns = slow_of(draft) >> between(draft, 0, 6);
     put_range(network, "latency", high_ns / between(draft, 1, 10), high_ns);
     if (once_in(draft, 3))
         cJSON_AddStringToObject(network, "order", "fifo");
     if (once_in(draft, 10))
         put_share(network, "duplicate", 10);
-    /* The smaller share: messages that are lost and reordered one by one test safety harder. */
-    if (once_in(draft, 5))
-        put_tcp(draft, network);
 }
 
 static void put_disk(struct draft *draft)
 {
     cJSON *disk = cJSON_AddObjectToObject(draft->plan, "disk");
     uint64_t high_ns = slow_of(draft) >> between(draft, 0, 6);
+    high_ns /= draft->cluster.nodes[1].host.boltdb ? BOLTDB_VOTE_SYNCS : 1;
     put_range(disk, "fsync", high_ns / 4, high_ns);
     if (!json_member(raft_of(draft), "sync_blocks"))
         cJSON_AddStringToObject(disk, "blocks", sync_blocks_names[between(draft, 0, 2)]);

@@ -65,7 +65,8 @@ static bool breaks_ties(uint64_t low, uint64_t high, uint64_t grain)
 }
 
 /* Other timers are valid too, but they cannot keep a leader or break a tie, or they fill the run
- * with heartbeats. KRaft's fetch timeout is fixed, and must outlast a fetch that waits. */
+ * with heartbeats and keep-alives. KRaft's fetch timeout is fixed, and must outlast a fetch that
+ * waits. */
 static bool timers_work(const struct raft_options *options, bool kraft)
 {
     enum { HEARTBEATS_MAX = 100 };
@@ -78,6 +79,7 @@ static bool timers_work(const struct raft_options *options, bool kraft)
         return false;
     return least >= 2 * options->heartbeat &&
            least * timer_unit_ns(options) >= (kraft ? NS_PER_S : 20 * NS_PER_MS) &&
+           options->election_min * timer_unit_ns(options) <= 10 * NS_PER_S &&
            raft_longest_timeout(options) <= HEARTBEATS_MAX * options->heartbeat &&
            (kraft || breaks_ties(options->election_min, options->election_max, options->grain));
 }

@@ -409,6 +409,10 @@ bool swarm_fault_suits(const struct scenario *cluster, bool hosts, bool own, siz
     /* The ordinary core would run in KRaft's place. */
     if (scenario_is_kraft(cluster) && action->inputs >> ABILITY_JOINT_CHANGES & 1)
         return false;
+    /* A broker that is removed gets no metadata, so its partitions stay down. */
+    if (!own && !hosts && cluster->layout.partition_count &&
+        action_does(action, EFFECT(REMOVES_MEMBER)))
+        return false;
     /* raft-rs lets whoever is told to campaign do so, a removed node too: a known hole. */
     if (action_does(action, EFFECT(FORCES_CAMPAIGN)) &&
         cluster->nodes[1].options.flavor == RAFT_RAFT_RS)

@@ -336,6 +336,28 @@ static bool any_stalls(const struct cluster_state *cluster, const struct raft_se
     return false;
 }
 
+/* What a vote takes beyond the one sync that `measure` counts. */
+static uint64_t extra_syncs_ns(const struct cluster_state *cluster, const struct raft_set *core)
+{
+    for (uint32_t id = 0; (id = raft_set_next(core, id));)
+        if (cluster->nodes[id]->host.boltdb)
+            return (BOLTDB_VOTE_SYNCS - 1) * distribution_high(&cluster->scenario->fsync);
+    return 0;
+}
+
+/* A connection whose round trip outlasts its own timeouts may never carry an answer. */
+static bool outlasts_connections(const struct cluster_state *cluster, const struct raft_set *core)
+{
+    const struct connections *connections = &cluster->scenario->connections;
+    for (uint32_t i = COMMON_CHANNELS; cluster->tcp && i < connections->count; i++) {
+        const struct channel_rule *rule = &connections->channels[i];
+        uint64_t limit_ns = min_u64(rule->dial_ns, rule->timeout_ns);
+        if (limit_ns && 2 * longest_latency_ns(cluster, core) >= limit_ns)
+            return true;
+    }
+    return false;
+}
+
 /* Why progress is not owed, or NULL: then within_ns says how long it may take. */
 static const char *objection(const struct cluster_state *cluster, uint64_t *within_ns)
 {
@@ -364,11 +386,14 @@ static const char *objection(const struct cluster_state *cluster, uint64_t *with
     if (!bears_them(cluster, &core, &all))
         return "of what a voter outside the connected quorum says there, some is lost or late";
     struct timing timing = measure(cluster, &all);
-    if (timing.trip_ns >= timing.least_ns || timing.trip_ns >= timing.spread_ns)
+    if (timing.trip_ns + extra_syncs_ns(cluster, &all) >= timing.least_ns ||
+        timing.trip_ns >= timing.spread_ns)
         return queueing_ns(cluster, &all) * 2 > timing.trip_ns
                    ? "links among the voters have too little bandwidth for what they may have to "
                      "carry"
                    : "a round trip and a write take as long as the timeouts or their spread";
+    if (outlasts_connections(cluster, &core))
+        return "a round trip takes as long as the timeouts of the connections";
     uint64_t patience = timing.trip_ns * 4 <= timing.spread_ns ? PATIENCE : LONG_PATIENCE;
     uint64_t wait_ns =
         wait_with_loss_ns(cluster, patience * times_as_patient(cluster, &core) * timing.greatest_ns,
