@@ -48,9 +48,6 @@ enum { SNAPSHOT_KEYS = 8 };
 /* The keys of "snapshot". A change of one has its position here as `high`. */
 extern const struct field snapshot_fields[SNAPSHOT_KEYS + 1];
 
-/* With BoltDB, a vote in a new term takes two syncs for the term and four for the vote. */
-enum { BOLTDB_VOTE_SYNCS = 6 };
-
 /* How the program around the core runs it. {0}: nothing is in the core's way. */
 struct host_options {
     uint32_t faults; /* enum host_fault, a bit each */

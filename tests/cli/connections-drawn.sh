@@ -70,7 +70,8 @@ plan far '{"duration": "1000s", "cluster": {"nodes": 3, "raft": {"preset": "swar
  "network": {"latency": "2s", "transport": "tcp", "connections": {"like": "kafka"}}}'
 expect "connections that time out before any answer" 0 "$program" run "$folder/far.json"
 tells "require no leader" "not required: a round trip takes as long as the timeouts of the connections"
-plan bolt '{"duration": "200s", "cluster": {"nodes": 2, "raft": {"preset": "kraft-4.0", "log_store": "boltdb"}},
- "network": {"latency": "200ms"}, "disk": {"fsync": "300ms", "blocks": "node"}}'
-expect "votes whose six syncs outlast the timeout" 0 "$program" run "$folder/bolt.json"
-tells "require none either" "not required: a round trip and a write take as long"
+plan gone '{"duration": "200s", "cluster": {"nodes": 2, "raft": {"preset": "kraft-3.9"}}, "timeline": [
+ {"at": "1ms", "do": "campaign", "node": "n1"}, {"at": "4s", "do": "isolate", "node": "n1", "for": "4s"},
+ {"at": "4010ms", "do": "remove-node", "node": "n1", "for": "1s"}]}'
+expect "a KRaft leader that is cut off while it removes itself" 0 "$program" run "$folder/gone.json"
+tells "leaves no leader, and the page says why" "no working leader" "has logged its own removal"

@@ -60,7 +60,7 @@ holds "what the later half added is what a search of half the length lacks" pyth
 import json, sys
 whole, half = (json.load(open('$folder/' + name)) for name in ('one', 'half'))
 later = whole['later_half']
-sys.exit(later['schedules'] != 150 or whole['budget_spent'] or not later['findings'] or
+sys.exit(later['schedules'] != 150 or whole['budget_spent'] or later['findings'] > len(whole['found'] + whole['harms']) or
          later['states'] != whole['coverage']['states'] - half['coverage']['states'])"
 expect "the swarm can be held to one core" 0 "$program" explore --swarm --set cluster.backend=kraft --runs 100
 holds "which is the only one that runs" says_like "message vote [0-9]+ .*metadata_fetch"

@@ -6,6 +6,7 @@
 #include "sim/analysis/explore/swarm_draw.h"
 #include "sim/base/json.h"
 #include "sim/scenario/read.h"
+#include "tests/unit/quoted.h"
 #include "tests/unit/rig.h"
 #include "tests/unit/stage.h"
 #include "tests/unit/unit.h"
@@ -303,9 +304,10 @@ START_TEST(a_schedule_over_tcp_ends_once_its_connections_have_recovered)
     struct bytes result = {0};
     struct json json;
     struct error error;
-    rig_read(&scenario, "'duration': '200s', 'network': {'transport': 'tcp'},"
-                        " 'cluster': {'nodes': 3, 'raft': {'preset': 'etcd-3.6'}}, 'timeline': ["
-                        " {'at': '5s', 'do': 'isolate', 'node': 'follower', 'for': '10ms'}]");
+    ck_assert(quoted_read("{'duration': '200s', 'network': {'transport': 'tcp'},"
+                          " 'cluster': {'nodes': 3, 'raft': {'preset': 'etcd-3.6'}}, 'timeline': ["
+                          " {'at': '5s', 'do': 'isolate', 'node': 'follower', 'for': '10ms'}]}",
+                          &scenario, &error));
     ck_assert(json_open(&json, "base", scenario.text, strlen(scenario.text), &error));
     struct coverage *nothing = allocate(1, sizeof *nothing);
     struct testbed *bed = testbed_open("swarm", nothing, 0);

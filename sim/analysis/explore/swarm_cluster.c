@@ -196,7 +196,7 @@ static void put_disk(struct draft *draft)
 {
     cJSON *disk = cJSON_AddObjectToObject(draft->plan, "disk");
     uint64_t high_ns = slow_of(draft) >> between(draft, 0, 6);
-    high_ns /= draft->cluster.nodes[1].host.boltdb ? BOLTDB_VOTE_SYNCS : 1;
+    high_ns /= syncs_of_votes(&draft->cluster.nodes[1].host);
     put_range(disk, "fsync", high_ns / 4, high_ns);
     if (!json_member(raft_of(draft), "sync_blocks"))
         cJSON_AddStringToObject(disk, "blocks", sync_blocks_names[between(draft, 0, 2)]);

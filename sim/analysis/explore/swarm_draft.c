@@ -51,11 +51,11 @@ cJSON *swarm_hazard_value(const struct hazard *hazard)
 
 static bool same_timers(const struct raft_options *a, const struct raft_options *b)
 {
-    return a->tick_ns == b->tick_ns && a->heartbeat == b->heartbeat && a->grain == b->grain &&
-           a->election_base == b->election_base && a->election_min == b->election_min &&
-           a->election_max == b->election_max && a->candidate_min == b->candidate_min &&
-           a->candidate_max == b->candidate_max && a->backoff == b->backoff &&
-           a->quorum_timeout == b->quorum_timeout;
+    return a->flavor == b->flavor && a->tick_ns == b->tick_ns && a->heartbeat == b->heartbeat &&
+           a->grain == b->grain && a->election_base == b->election_base &&
+           a->election_min == b->election_min && a->election_max == b->election_max &&
+           a->candidate_min == b->candidate_min && a->candidate_max == b->candidate_max &&
+           a->backoff == b->backoff && a->quorum_timeout == b->quorum_timeout;
 }
 
 /* A range needs at least four values, and a quarter of its start as its width. */
@@ -65,8 +65,9 @@ static bool breaks_ties(uint64_t low, uint64_t high, uint64_t grain)
 }
 
 /* Other timers are valid too, but they cannot keep a leader or break a tie, or they fill the run
- * with heartbeats and keep-alives. KRaft's fetch timeout is fixed, and must outlast a fetch that
- * waits. */
+ * with heartbeats and keep-alives. A candidate that cannot win and retries sooner than followers
+ * time out restarts their timers for ever. KRaft's fetch timeout is fixed, and must outlast a fetch
+ * that waits. */
 static bool timers_work(const struct raft_options *options, bool kraft)
 {
     enum { HEARTBEATS_MAX = 100 };
@@ -75,6 +76,7 @@ static bool timers_work(const struct raft_options *options, bool kraft)
         least = min_u64(least, options->quorum_timeout);
     if (options->candidate_max &&
         (options->candidate_min * 4 < options->election_min ||
+         (!kraft && options->candidate_max < options->election_max) ||
          !breaks_ties(options->candidate_min, options->candidate_max, options->grain)))
         return false;
     return least >= 2 * options->heartbeat &&

@@ -336,13 +336,14 @@ static bool any_stalls(const struct cluster_state *cluster, const struct raft_se
     return false;
 }
 
-/* What a vote takes beyond the one sync that `measure` counts. */
-static uint64_t extra_syncs_ns(const struct cluster_state *cluster, const struct raft_set *core)
+/* A KRaft leader that has logged its own removal is an observer, and never campaigns. If it loses
+ * office before that is committed, the voters that lack the entry may still need its vote. */
+static bool only_observers_can_win(const struct cluster_state *cluster, const struct raft_set *core)
 {
     for (uint32_t id = 0; (id = raft_set_next(core, id));)
-        if (cluster->nodes[id]->host.boltdb)
-            return (BOLTDB_VOTE_SYNCS - 1) * distribution_high(&cluster->scenario->fsync);
-    return 0;
+        if (members_vote(health_members(cluster, id), id) && can_win(cluster, core, id))
+            return false;
+    return scenario_is_kraft(cluster->scenario);
 }
 
 /* A connection whose round trip outlasts its own timeouts may never carry an answer. */
@@ -375,6 +376,8 @@ static const char *objection(const struct cluster_state *cluster, uint64_t *with
         return "no healthy quorum is connected";
     if (!is_quorum_to_all(cluster, &core))
         return "a change of members waits for voters that are down, disturbed or cut off";
+    if (only_observers_can_win(cluster, &core))
+        return "the only voter that could win has logged its own removal, and does not campaign";
     if (cluster->scenario->stalls_apply && any_stalls(cluster, &core))
         return "the state machine of a voter stalls";
     if (!all_linked(cluster, &core))
@@ -386,8 +389,7 @@ static const char *objection(const struct cluster_state *cluster, uint64_t *with
     if (!bears_them(cluster, &core, &all))
         return "of what a voter outside the connected quorum says there, some is lost or late";
     struct timing timing = measure(cluster, &all);
-    if (timing.trip_ns + extra_syncs_ns(cluster, &all) >= timing.least_ns ||
-        timing.trip_ns >= timing.spread_ns)
+    if (timing.trip_ns >= timing.least_ns || timing.trip_ns >= timing.spread_ns)
         return queueing_ns(cluster, &all) * 2 > timing.trip_ns
                    ? "links among the voters have too little bandwidth for what they may have to "
                      "carry"
