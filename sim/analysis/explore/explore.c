@@ -285,12 +285,11 @@ static void take_death(struct explore *explore, uint64_t seed, const char *how)
 
 /* ---- a round ---- */
 
-/* More is a storm of messages, as a wiped disk may cause: the run is undecided. A drawn cluster is
- * small and most of its runs take a thousand events; a user's own may do more. */
+/* More is a storm of messages: the run is undecided. Wiped disks cause many of those in drawn
+ * clusters, which are small, so there a storm is cut short sooner. */
 static struct testbed *open_testbed(const struct explore *explore)
 {
-    bool own = explore->swarm.base != NULL;
-    uint64_t usual = own ? 3000000 : 300000;
+    uint64_t usual = explore->swarm.hosts && !explore->swarm.base ? 300000 : 3000000;
     return testbed_open(explore->swarm.file, &explore->coverage,
                         explore->max_events ? explore->max_events : usual);
 }

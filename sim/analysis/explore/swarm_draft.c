@@ -20,6 +20,7 @@ static const struct hazard hazards[] = {
      "a removed leader blocks elections (etcd issue 11038)"},
     {"priority", FIELD_INTEGER, 1,
      "a voter that cannot win may refuse the only candidate that can"},
+    {"candidates_refuse", FIELD_BOOL, true, "two candidates can refuse each other term after term"},
 };
 
 size_t swarm_hazard_count(void)
