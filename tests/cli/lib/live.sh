@@ -1,4 +1,5 @@
 # What the tests of raftsim live share. It follows claims.sh.
+: "${folder:?}"
 scenario() # name, keys beside those of a cluster of three
 {
     plan "$1" "{\"duration\": \"60s\", \"cluster\": {\"nodes\": 3, \"raft\": {\"preset\": \"paper\"}},

@@ -299,8 +299,9 @@ static bool has_no_outage(const struct incident *incident)
     return incident->leadership_count > 0;
 }
 
-/* The first such fact from `from` on, within the stretch that is told; or NULL. */
-static const struct fact *first_told(const struct incident *incident, uint64_t kinds, size_t from)
+/* The first such fact from `from` on, within the time that the page covers; or NULL. */
+static const struct fact *first_covered(const struct incident *incident, uint64_t kinds,
+                                        size_t from)
 {
     const struct logs *logs = incident->logs;
     const struct search search = {.kinds = kinds, .from = from, .to = logs->count};
@@ -317,7 +318,7 @@ static bool no_line_reports_a_loss(const struct incident *incident)
         KIND(LEADER_LOST) | KIND(QUORUM_LOST) | KIND(TRANSFER) | KIND(TIMEOUT_NOW);
     const uint64_t campaigns = KIND(TIMEOUT) | KIND(PRECANDIDATE) | KIND(CANDIDATE) | KIND(IGNORED);
     size_t from = incident->begins_cold ? incident->leaderships[0].at : 0;
-    return !first_told(incident, losses, 0) && !first_told(incident, campaigns, from);
+    return !first_covered(incident, losses, 0) && !first_covered(incident, campaigns, from);
 }
 
 /* The line that names a leader ends a time without one. Unless the cluster was new, another leader
@@ -335,7 +336,7 @@ static bool begins_with_its_leader(const struct incident *incident)
 static bool term_is_certain(const struct incident *incident)
 {
     return !incident->logs->format->hides_votes || has_own_lines(incident, last_leader(incident)) ||
-           first_told(incident, KIND(IGNORED), 0);
+           first_covered(incident, KIND(IGNORED), 0);
 }
 
 /* A process that starts again has missed what happened meanwhile. */
@@ -343,7 +344,7 @@ static bool has_no_gap(const struct incident *incident)
 {
     return !incident->wipe_count &&
            (has_own_lines(incident, last_leader(incident)) ||
-            !first_told(incident, KIND(START) | KIND(BOOT), incident->leaderships[0].at + 1));
+            !first_covered(incident, KIND(START) | KIND(BOOT), incident->leaderships[0].at + 1));
 }
 
 /* ---- the table ---- */

@@ -27,7 +27,7 @@ struct cure *cure_add(struct cures *cures, const struct cure_kind *kind)
 void cure_pair(struct cures *pairs, const struct cure *first, const struct cure *second)
 {
     struct cure *pair = cure_add(pairs, first->kind);
-    /* A change of the cluster is told before the steps that are taken in it. */
+    /* A change of the cluster is described before the steps that are taken in it. */
     bool swaps = first->traits & MOVES_LEADER && !(second->traits & MOVES_LEADER);
     const struct cure *const both[] = {swaps ? second : first, swaps ? first : second};
     struct text does = {0};

@@ -331,7 +331,7 @@ static bool helps(struct advice *advice, const struct cure *cure)
 }
 
 /* A cure that adds a harm in a few trials is confirmed too: that may have been chance, and else the
- * user is told of the trade. */
+ * page shows the trade-off. */
 static void confirm(struct search *search)
 {
     struct advice *advice = search->advice;
