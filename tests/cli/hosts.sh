@@ -127,3 +127,9 @@ holds "  but not if that one's process has ended" \
 holds "a candidate asks the servers before it as soon as its term is stored" \
     mean_within startup.vote_ms 82 82 slow "${one[@]}" \
     --set 'timeline=[{"at": "100ms", "do": "campaign", "node": "n3"}]'
+
+program_of_own=(--backend examples/own-raft/minimal.py --set duration=9s --set 'clients=[]')
+expect "a library that takes no transfer just exits at SIGTERM" 0 "$program" run "$folder/hung.json" "${program_of_own[@]}"
+expect "  and its vote requests wait for its whole write, also under BoltDB" 0 "$program" run "$folder/slow.json" \
+    "${program_of_own[@]}" --set disk.fsync=10ms --set 'expect={"startup.vote_ms": ">= 122ms"}' \
+    --set 'timeline=[]' --set 'cluster.overrides={"n3": {"election_timeout": ["200ms", "201ms"]}}'

@@ -14,6 +14,8 @@ library limited "$limits"
 expect "a sound library passes the swarm" 0 swarm limited 100
 expect "  also with a change that fits only some clusters" 0 swarm limited 10 --set cluster.nodes=3 --strict
 expect "a program is swarmed too" 0 "$program" test swarm --backend $example/minimal.py --runs 2
+expect "  and leads as the only voter" 0 \
+    env -C "$folder" "$(realpath "$program")" test --schedule 6 --backend "$PWD/$example/minimal.py"
 refused "the swarm needs a library" "give --backend" test --schedule 1
 
 library alone 's/^    node->last = node->stored = node->base \+ start->entry_count;/    node->last = node->stored = node->base + (start->voter_count == 1 ? 0 : start->entry_count);/

@@ -133,6 +133,7 @@ func (n *node) campaign() {
 	n.broadcast(func(peer uint32) {
 		n.send(message{To: peer, Kind: "vote", Index: n.last(), Body: &body{LogTerm: n.termAt(n.last())}})
 	})
+	n.countVotes()
 }
 
 func (n *node) onVote(c *call) {
@@ -151,6 +152,10 @@ func (n *node) onVoteReply(c *call) {
 		return
 	}
 	n.granted[c.From] = true
+	n.countVotes()
+}
+
+func (n *node) countVotes() {
 	if len(n.granted) <= len(n.settings.Voters)/2 {
 		return
 	}

@@ -1,4 +1,5 @@
 /* Which scenarios a suite has. */
+#define _XOPEN_SOURCE 700 /* for realpath */
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -113,9 +114,10 @@ bool suite_files_add(struct paths *files, const char *name, struct error *error)
 /* Is the file in the folder of the tests for libraries? */
 static bool is_library_test(const char *file)
 {
-    static const char folder[] = "scenarios/library/";
-    const char *at = strstr(file, folder);
-    return at && (at == file || at[-1] == '/');
+    char *whole = realpath(file, NULL);
+    bool inside = whole && strstr(whole, "/scenarios/library/");
+    free(whole);
+    return inside;
 }
 
 bool suite_add(struct suite *suite, const char *path, struct error *error)

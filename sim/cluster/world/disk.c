@@ -286,6 +286,8 @@ static void begin_sync(struct world *world, struct node *node, uint64_t drawn_ns
 static void ask_earlier_servers(struct world *world, struct node *node)
 {
     struct disk *disk = &node->state.disk;
+    if (node->state.backend.build) /* a library was promised that its messages follow its write */
+        return;
     if (!node->state.options.self_vote_durable || node->state.holds > 0 || node->state.blocked ||
         node->state.host.faults)
         return;

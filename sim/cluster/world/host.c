@@ -207,9 +207,8 @@ static bool hands_over(struct world *world, struct node *node)
         return true;
     if (node->state.hands_over)
         return node->state.role == RAFT_LEADER || node->lead == RAFT_NONE;
-    uint32_t to = node->state.host.hands_over && node->state.role == RAFT_LEADER
-                      ? successor_of(world, node)
-                      : RAFT_NONE;
+    bool can = node->state.host.hands_over && !(node->state.backend.lacks >> RAFT_TRANSFER & 1);
+    uint32_t to = can && node->state.role == RAFT_LEADER ? successor_of(world, node) : RAFT_NONE;
     if (!to)
         return false;
     node->state.hands_over = true;
