@@ -248,6 +248,8 @@ static bool prepare_empirical(struct distribution *distribution, struct error *e
            refuse(error, "expected samples of at most 146 years");
 }
 
+static uint64_t mixture_median(const struct distribution *distribution);
+
 bool distribution_prepare(struct distribution *distribution, struct error *error)
 {
     uint64_t a = distribution->a, b = distribution->b;
@@ -271,7 +273,10 @@ bool distribution_prepare(struct distribution *distribution, struct error *error
         return prepare_pareto(distribution, error);
     case DISTRIBUTION_MIXTURE:
     case DISTRIBUTION_HISTOGRAM:
-        return prepare_mixture(distribution, error);
+        if (!prepare_mixture(distribution, error))
+            return false;
+        distribution->median = mixture_median(distribution);
+        return true;
     case DISTRIBUTION_EMPIRICAL:
         return prepare_empirical(distribution, error);
     }
@@ -358,10 +363,8 @@ uint64_t distribution_share_above(const struct distribution *distribution, uint6
     return UINT64_MAX - high;
 }
 
-uint64_t distribution_median(const struct distribution *distribution)
+static uint64_t mixture_median(const struct distribution *distribution)
 {
-    if (!distribution->parts)
-        return distribution_sample(distribution, UINT64_C(1) << 63);
     uint64_t low = 0, high = NS_MAX;
     while (low < high) {
         uint64_t middle = low + (high - low) / 2;
@@ -371,6 +374,12 @@ uint64_t distribution_median(const struct distribution *distribution)
             low = middle + 1;
     }
     return low;
+}
+
+uint64_t distribution_median(const struct distribution *distribution)
+{
+    return distribution->parts ? distribution->median
+                               : distribution_sample(distribution, UINT64_C(1) << 63);
 }
 
 void distribution_close(struct distribution *distribution)

@@ -34,6 +34,7 @@ struct distribution {
     uint64_t a;                 /* constant; min; mean; median */
     uint64_t b;                 /* uniform: max; normal: sd; lognormal, pareto: fixed point */
     uint64_t floor;             /* what distribution_prepare computes once for all samples */
+    uint64_t median;            /* mixture, histogram: likewise; each connection asks for it */
     size_t count;               /* mixture, histogram: parts; empirical: samples */
     struct distribution *parts; /* mixture; histogram: its buckets, each uniform; owned */
     uint64_t *upto;             /* mixture: cumulative share of 2^64 a part; owned */

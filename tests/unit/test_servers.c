@@ -552,7 +552,10 @@ START_TEST(the_lines_of_a_nomad_candidate_also_tell_of_its_voters)
         {1, "entering leader state: leader=\"Node at " AT(1) " [Leader]\"", ""},
         {1, "pipelining replication: peer=" PEER(3), "n3 follows n1 3; "},
         {2, FOLLOWER(2) "leader-address=" AT(1) " leader-id=" ID(1),
-         "n2 became_follower 3; n2 follows n1 3; "},
+         "n2 became_follower; n2 follows n1 3; "},
+        {2, CAMPAIGN(2, 3), ""}, /* it was written before the leader's line that was read first */
+        {2, CAMPAIGN(2, 4), "n2 became_precandidate 3; "},
+        {2, CAMPAIGN(2, 3), "n2 became_precandidate 2; "}, /* its own term went back */
         {2, CAMPAIGN(2, 4), "n2 became_precandidate 3; "},
         {1, "pipelining replication: peer=" PEER(2), ""},
         {1, "pipelining replication: peer=" PEER(9), ""},

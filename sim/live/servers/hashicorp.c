@@ -87,10 +87,10 @@ static void tell_of_follower(struct deployment *deployment, enum record_kind kin
 static void take_follower(struct deployment *deployment, uint32_t id, uint32_t leader,
                           uint64_t term)
 {
+    tell(deployment, RECORD_BECAME_FOLLOWER, id, 0, term);
     if (leader &&
         logged_member(deployment, leader)->won_term >= logged_member(deployment, id)->term)
         term = logged_member(deployment, leader)->won_term;
-    tell(deployment, RECORD_BECAME_FOLLOWER, id, 0, 0);
     tell(deployment, RECORD_FOLLOWS, id, leader, term);
 }
 
