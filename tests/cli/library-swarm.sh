@@ -25,9 +25,22 @@ cp "$folder/out" "$folder/page"
 holds "  within 80 columns" fits <(grep -v "$folder\|$program" "$folder/page")
 swarm alone 60 --jobs 2 >"$folder/out"
 holds "  alike by any number of workers" diff <(failures "$folder/page") <(failures "$folder/out")
+expect "  the command that explains it works before any other" 0 inside sh -c "$(command_of why)"
+rm "$folder"/swarm-*.json
+expect "  so does the one that shrinks it" 0 inside sh -c "$(command_of small) --budget 1s --jobs 1"
 expect "  its command replays it" 3 inside sh -c "$(command_of again)"
 holds "  to the same instant" said "$(grep -m 1 '^    rule ' "$folder/page")"
-expect "  and leaves a scenario to explain" 0 inside sh -c "$(command_of why)"
+
+library joint 's/^    change_members\(&next, &entry\);/    if (input->change_count == 1) {\n        entry.data.changes[1] = entry.data.changes[0];\n        entry.size *= 2;\n    }\n&/'
+expect "a library may make a single change through a joint configuration" 0 "$program" test members-one-by-one \
+    leader-demoted --runs 10 --backend "$folder/libjoint.so"
+
+library stays 's/else if \(!\(node->members.part\[node->start.id\] & VOTER\)\)/else if (!node->members.part[node->start.id])/'
+expect "a demoted leader that stays in office is found" 1 "$program" test leader-demoted --quick \
+    --backend "$folder/libstays.so"
+
+library retired 's/if \(votes \|\| node->changed_at > node->state.commit\)/if (votes)/'
+expect "so is a node that does not campaign while its removal or demotion is uncommitted" 1 swarm retired 100
 
 # After a rejection it is sent entries that it has, as in most libraries.
 library eager "$limits

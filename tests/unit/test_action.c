@@ -348,6 +348,18 @@ START_TEST(two_nodes_replaced_at_once_are_replaced_by_two)
 }
 END_TEST
 
+START_TEST(a_voter_and_a_learner_swap_places_in_one_change)
+{
+    struct rig rig;
+    rig_open_whole(&rig, "'cluster': {'nodes': 4, 'learners': 1}, 'duration': '3s', 'timeline': ["
+                         "{'at': '1s', 'do': 'replace-node', 'node': 'n1', 'demote': true}]");
+    rig_run(&rig, 1, 0);
+    ck_assert_uint_eq(rig.world->state.members.voters.bits[0], 1 << 2 | 1 << 3 | 1 << 4);
+    ck_assert_uint_eq(rig.world->state.members.learners.bits[0], 1 << 1);
+    rig_close(&rig);
+}
+END_TEST
+
 START_TEST(healing_forgets_no_change_of_members)
 {
     struct rig rig;
@@ -390,6 +402,7 @@ Suite *suite_action(void)
     tcase_add_test(each, a_node_added_again_while_its_process_starts_starts_once);
     tcase_add_test(each, two_nodes_replaced_at_once_are_replaced_by_two);
     tcase_add_test(each, healing_forgets_no_change_of_members);
+    tcase_add_test(each, a_voter_and_a_learner_swap_places_in_one_change);
     suite_add_tcase(suite, each);
     return suite;
 }

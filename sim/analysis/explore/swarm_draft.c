@@ -93,6 +93,7 @@ static bool is_acceptable(const struct scenario *next, const struct scenario *be
 {
     const struct raft_options *options = &next->nodes[1].options;
     return scenario_is_kraft(next) == scenario_is_kraft(before) &&
+           memcmp(&next->ignored, &before->ignored, sizeof next->ignored) == 0 &&
            (same_timers(options, &before->nodes[1].options) ||
             timers_work(options, scenario_is_kraft(next)));
 }

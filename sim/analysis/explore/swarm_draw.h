@@ -64,7 +64,7 @@ struct draft {
 };
 
 /* Sets a key of an object of the plan, unless the reader would refuse the plan, the nodes would run
- * another core, or their timers could not keep a leader. Takes the value. */
+ * another core or ignore the key, or their timers could not keep a leader. Takes the value. */
 bool draft_offer(struct draft *draft, cJSON *object, const char *key, cJSON *value);
 /* Offers an edge value for the field, unless the object has it or it is a hazard. Times are drawn
  * from 0 to four times `scale_ns`. */

@@ -190,6 +190,19 @@ static void write_undecided(const struct page *page)
 
 /* ---- the commands ---- */
 
+/* Begins a command that reads the scenario's file. A schedule of the swarm has none until it is
+ * written. */
+static struct text *file_command(const struct suite *suite, const struct suite_case *one,
+                                 const struct page *page, const char *label)
+{
+    struct text *text = page_command(page, label);
+    if (one->swarm) {
+        suite_seed_command(suite, one, page->report->run->seed, text);
+        text_add(text, " >/dev/null; ");
+    }
+    return text;
+}
+
 static void write_commands(const struct suite *suite, const struct suite_case *one,
                            const struct page *page)
 {
@@ -202,7 +215,7 @@ static void write_commands(const struct suite *suite, const struct suite_case *o
         text_add(again, "%s", verdict == VERDICT_NONDETERMINISTIC ? " --verify" : "");
     }
     if (verdict == VERDICT_SAFETY && suite->can_shrink) {
-        struct text *small = page_command(page, "    small");
+        struct text *small = file_command(suite, one, page, "    small");
         const struct stream *stream = page->report->run->cluster->stream;
         const struct judge *loss = stream_find_loss(stream);
         page_seed_command(page, "shrink", small);
@@ -214,7 +227,7 @@ static void write_commands(const struct suite *suite, const struct suite_case *o
         return;
     struct report lenient = *page->report; /* explain judges nothing */
     lenient.settings = &suite->lenient;
-    struct text *why = page_command(page, "    why");
+    struct text *why = file_command(suite, one, page, "    why");
     report_command(&lenient, "explain", why);
     text_add(why, " --seed %" PRIu64, lenient.run->seed);
 }

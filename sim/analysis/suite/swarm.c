@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "raft/chance.h"
 #include "sim/analysis/batch/batch.h"
 #include "sim/analysis/explore/swarm.h"
+#include "sim/analysis/explore/swarm_draw.h"
 #include "sim/backends/ability.h"
 #include "sim/backends/library.h"
 #include "sim/base/file.h"
@@ -17,162 +17,97 @@
 enum {
     LIBRARY_SCHEDULES = 2000,
     PROGRAM_SCHEDULES = 200, /* a call of a program takes some 50 times as long */
-    EVENTS_MAX = 300000,     /* ends a flood of messages; a sound run has a tenth of it */
     ATTEMPTS = 50,           /* to draw a cluster that fits the changes by --set */
-    CHOICES_MAX = 10
+    CHOICES_MAX = 8
 };
-#define STORM_NS (3 * NS_PER_S) /* after the heal */
-#define CALM_NS (10 * NS_PER_S) /* after all faults */
+
+/* In greatest election timeouts. */
+enum { STORM_TIMEOUTS = 10, CALM_TIMEOUTS = 33, JUDGED_TIMEOUTS = 6 };
+
 #define NEEDS(ability) (1u << (ability))
 
-/* ---- what is drawn ---- */
+/* ---- storms ---- */
 
-/* One of the choices is drawn if the library has what the row needs. They are JSON with ' for ";
- * "" leaves the part out. */
+/* One of the choices is drawn if the library has what the row needs. They are items of "chaos" with
+ * ' for ", and @N for N % of the greatest election timeout; "" adds none. */
 struct row {
     uint32_t needs; /* bits of raft_backend.lacks */
     const char *choices[CHOICES_MAX + 1];
 };
 
-/* All that raftsim_node.h passes to a library, each with its edge values. The election timeouts
- * stay near those of the paper, which the times of faults are made for. A removed leader always
- * steps down: without that, a sound library has no working leader (etcd issue 11038). */
-static const struct row options[] = {
-    {0,
-     {"", "", "'heartbeat': '30ms'", "'election_timeout': ['200ms', '260ms'], 'heartbeat': '50ms'",
-      "'tick': '30ms', 'election_ticks': 6, 'heartbeat_ticks': 1"}},
-    {NEEDS(ABILITY_PRE_VOTE), {"", "'pre_vote': true"}},
-    {NEEDS(ABILITY_CHECK_QUORUM), {"", "'check_quorum': true"}},
-    {NEEDS(ABILITY_APPEND_LIMITS),
-     {"", "", "'max_entries': 1", "'max_entries': 1", "'max_entries': 2", "'max_entries': 5"}},
-    {NEEDS(ABILITY_APPEND_LIMITS), {"", "", "", "'max_inflight': 1", "'max_inflight': 2"}},
-    {NEEDS(ABILITY_SNAPSHOTS),
-     {"", "", "", "'snapshot': {'every': 1, 'keep': 0}", "'snapshot': {'every': 1, 'keep': 1}",
-      "'snapshot': {'every': 2, 'keep': 0}", "'snapshot': {'every': 3, 'keep': 5}",
-      "'snapshot': {'every': 10, 'keep': 0}"}},
-};
+#define EVERY(percent, rest) "{'every': {'exponential': @" #percent "}, " rest "}"
+#define FAULT(percent, rest, longest)                                                              \
+    EVERY(percent, rest ", 'for': {'uniform': [@3, @" #longest "]}")
+#define CHANGE(percent, rest) EVERY(percent, rest ", 'for': @100")
 
-static const struct row surroundings[] = {
-    {0,
-     {"'network': {'latency': '1ms'}", "'network': {'latency': {'uniform': ['1ms', '15ms']}}",
-      "'network': {'latency': {'uniform': ['1ms', '15ms']}, 'order': 'fifo'}"}},
-    {0,
-     {"'disk': {'fsync': '0ms'}", "'disk': {'fsync': {'uniform': ['1ms', '4ms']}}",
-      "'disk': {'fsync': {'uniform': ['2ms', '12ms']}}"}},
-};
+#define LOSS FAULT(100, "'do': 'loss', 'probability': 0.2", 300)
+#define LOST_REPLIES FAULT(70, "'do': 'loss', 'from': 'follower', 'probability': 0.7", 200)
+#define DISORDER                                                                                   \
+    FAULT(100, "'do': 'reorder', 'probability': 0.3, 'add': {'uniform': [@0, @50]}", 300)          \
+    ", " FAULT(200, "'do': 'duplicate', 'probability': 0.2", 300)
+#define ADD CHANGE(50, "'do': 'add-node', 'node': 'random'")
+#define REMOVE(node) CHANGE(130, "'do': 'remove-node', 'node': '" node "'")
+#define DEMOTE(node) CHANGE(130, "'do': 'add-node', 'node': '" node "', 'as': 'learner'")
+#define SWAP(node) CHANGE(100, "'do': 'replace-node', 'node': '" node "', 'demote': true")
 
-static const struct row clients[] = {
-    {0,
-     {"", "{'propose': {'every': '700ms'}}", "{'propose': {'every': '100ms'}}",
-      "{'propose': {'every': {'exponential': '40ms'}}}"}},
-    {0, {"", "", "{'propose': {'every': {'exponential': '100ms'}}, 'timeout': '500ms'}"}},
-    {NEEDS(RAFT_READ),
-     {"", "", "{'read': {'every': {'exponential': '50ms'}}}",
-      "{'read': {'every': {'exponential': '50ms'}, 'ask': 'any'}}"}},
-};
-
-#define EVERY(time, rest) "{'every': {'exponential': '" time "'}, " rest "}"
-#define UP_TO(time) "'for': {'uniform': ['10ms', '" time "']}"
-
-/* Faults that come again and again: logs diverge only after several changes of the leader. */
+/* Faults that come again and again: logs diverge only after several changes of the leader, and a
+ * change of members is over so soon that only one of many meets a fault. */
 static const struct row storm[] = {
     {0,
-     {EVERY("400ms", "'do': 'isolate', 'node': 'leader', " UP_TO("700ms")),
-      EVERY("800ms", "'do': 'isolate', 'node': 'leader', " UP_TO("1s")),
-      EVERY("600ms", "'do': 'crash', 'node': 'leader', " UP_TO("500ms"))}},
-    {0, {"", EVERY("800ms", "'do': 'crash', 'node': 'random', " UP_TO("600ms"))}},
-    {0, {"", "", EVERY("1s", "'do': 'isolate', 'node': 'random', " UP_TO("1s"))}},
-    {NEEDS(RAFT_TRANSFER), {"", "", "", EVERY("500ms", "'do': 'transfer', 'to': 'follower'")}},
+     {"", FAULT(130, "'do': 'isolate', 'node': 'leader'", 230),
+      FAULT(270, "'do': 'isolate', 'node': 'leader'", 330),
+      FAULT(200, "'do': 'crash', 'node': 'leader'", 170)}},
+    {0, {"", FAULT(270, "'do': 'crash', 'node': 'random'", 200)}},
+    {0, {"", "", FAULT(330, "'do': 'isolate', 'node': 'random'", 330)}},
+    {0, {"", "", LOSS, LOST_REPLIES, DISORDER, LOSS ", " DISORDER}},
+    {0, {"", "", EVERY(15, "'do': 'propose', 'node': 'leader', 'count': 2")}},
+    {NEEDS(RAFT_TRANSFER), {"", "", "", EVERY(170, "'do': 'transfer', 'to': 'follower'")}},
     {NEEDS(RAFT_CONFIGURE),
-     {"", "",
-      EVERY("400ms", "'do': 'add-node', 'node': 'random'") ", " EVERY(
-          "600ms", "'do': 'remove-node', 'node': 'random'")}},
+     {"", "", "", ADD ", " REMOVE("random"), ADD ", " REMOVE("leader"), ADD ", " DEMOTE("random"),
+      ADD ", " DEMOTE("leader"), ADD ", " DEMOTE("random") ", " REMOVE("random")}},
+    {NEEDS(RAFT_CONFIGURE) | NEEDS(ABILITY_JOINT_CHANGES),
+     {"", "", "", "", SWAP("leader"), SWAP("random")}},
 };
 
-/* ---- drawing ---- */
-
-struct drawing {
-    const struct raft_backend *library;
-    uint64_t key, count;
-};
-
-static uint32_t draw_below(struct drawing *drawing, size_t limit)
+static void add_choice(const char *choice, uint64_t timeout_ns, struct text *text)
 {
-    return (uint32_t)chance_between(chance_draw(drawing->key, drawing->count++), 0, limit - 1);
-}
-
-/* Adds a choice of each row, with commas between them. A row that the library lacks takes its draw
- * too, so that a new ability changes nothing else in a schedule. */
-static void add_choices(struct drawing *drawing, const struct row *rows, size_t count,
-                        struct text *text)
-{
-    for (const struct row *row = rows; row < rows + count; row++) {
-        size_t choices = 1;
-        while (row->choices[choices])
-            choices++;
-        const char *choice = row->choices[draw_below(drawing, choices)];
-        if (!*choice || drawing->library->lacks & row->needs)
+    for (const char *at = choice; *at;) {
+        char *end = NULL;
+        if (*at != '@') {
+            text_bytes(text, *at == '\'' ? "\"" : at, 1);
+            at++;
             continue;
-        text_add(text, "%s%s", strchr("[{", text->data[text->count - 1]) ? "" : ", ", choice);
+        }
+        uint64_t ns = timeout_ns * strtoull(at + 1, &end, 10) / 100;
+        text_add(text, "\"%s\"", duration_write(round_down(ns, 2)).text);
+        at = end;
     }
 }
 
-/* 1 to 7 voters; beside them nodes that may join, or learners. */
-static void add_nodes(struct drawing *drawing, struct text *text)
-{
-    static const uint8_t sizes[] = {1, 1, 2, 2, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 6, 7};
-    uint32_t voters = sizes[draw_below(drawing, countof(sizes))];
-    uint32_t more = 1 + draw_below(drawing, 2), way = draw_below(drawing, 8);
-    if (way > 2 || drawing->library->lacks & NEEDS(RAFT_CONFIGURE))
-        text_add(text, "'nodes': %u", voters);
-    else if (way > 0)
-        text_add(text, "'nodes': %u, 'voters': %u", voters + more, voters);
-    else
-        text_add(text, "'nodes': %u, 'learners': %u", voters + more, more);
-}
-
-/* The tree of JSON with ' for ", with the settings applied if there are any; or NULL. */
-static cJSON *tree_of(struct text *text, const struct settings *settings, struct error *error)
+/* A row that the library lacks takes its draw too. */
+static cJSON *draw_storm(struct draft *draft)
 {
     struct json json;
-    for (char *quote = text->data; (quote = strchr(quote, '\'')) != NULL;)
-        *quote = '"';
-    bool read = json_open(&json, SUITE_SWARM, text->data, text->count, error);
-    must(read);
-    bool applied = !settings || settings_apply(&json, settings, error);
-    cJSON *tree = applied ? cJSON_Duplicate(json.root, true) : NULL;
-    json_close(&json);
-    text_close(text);
-    return tree;
-}
-
-/* Cluster, network, disks and clients; NULL: the settings do not fit them. */
-static cJSON *draw_base(struct drawing *drawing, const struct settings *settings, uint64_t seed,
-                        struct error *error)
-{
-    struct text cluster = {0}, text = {0};
-    struct scenario trial = {0};
-    add_nodes(drawing, &cluster);
-    text_add(&cluster, ", 'raft': {'preset': 'paper'");
-    add_choices(drawing, options, countof(options), &cluster);
-    text_add(&cluster, "}");
-    text_add(&text, "{'description': 'Schedule %" PRIu64 ": ", seed);
-    for (const char *at = cluster.data; *at; at++)
-        text_bytes(&text, at, *at != '\'');
-    text_add(&text, "', 'max_events': %d, 'cluster': {%s}", EVENTS_MAX, cluster.data);
-    text_close(&cluster);
-    add_choices(drawing, surroundings, countof(surroundings), &text);
-    text_add(&text, ", 'clients': [");
-    add_choices(drawing, clients, countof(clients), &text);
-    text_add(&text, "], 'continue_after': 'until-loss'}");
-    cJSON *plan = tree_of(&text, settings, error), *base = plan ? swarm_base(plan) : NULL;
-    if (base && !scenario_build(&trial, SUITE_SWARM, base, error)) {
-        cJSON_Delete(base);
-        base = NULL;
+    struct error error;
+    struct text text = {0};
+    text_add(&text, "[");
+    for (const struct row *row = storm; row < storm + countof(storm); row++) {
+        size_t count = 1;
+        while (row->choices[count])
+            count++;
+        const char *choice = row->choices[dice_between(&draft->dice, 0, count - 1)];
+        if (!*choice || draft->cluster.nodes[1].backend.lacks & row->needs)
+            continue;
+        text_add(&text, "%s", text.count > 1 ? ", " : "");
+        add_choice(choice, swarm_timeout_ns(&draft->cluster), &text);
     }
-    scenario_close(&trial);
-    cJSON_Delete(plan);
-    return base;
+    text_add(&text, "]");
+    bool read = json_open(&json, SUITE_SWARM, text.data, text.count, &error);
+    must(read);
+    cJSON *items = cJSON_Duplicate(json.root, true);
+    json_close(&json);
+    text_close(&text);
+    return items;
 }
 
 static void put(cJSON *object, const char *name, cJSON *value)
@@ -181,128 +116,235 @@ static void put(cJSON *object, const char *name, cJSON *value)
     cJSON_AddItemToObject(object, name, value);
 }
 
-static void put_duration(cJSON *object, const char *name, uint64_t ns)
+static bool item_does(const cJSON *item, uint64_t effects)
 {
-    put(object, name, cJSON_CreateString(duration_write(ns).text));
-}
-
-static void put_json(cJSON *object, const char *name, struct text *text)
-{
-    struct error error;
-    put(object, name, tree_of(text, NULL, &error));
+    return action_does(action_find(json_member(item, "do")->valuestring), effects);
 }
 
 /* Heals everything, and goes on with faults that end by themselves. An item that waits for a
- * record might begin at any later time, so it is left out. */
-static void add_storm(struct drawing *drawing, cJSON *plan, uint64_t until_ns)
+ * record might begin at any later time, so it is left out; a change of members is given up. */
+static void add_storm(struct draft *draft, cJSON *plan, uint64_t until_ns)
 {
-    struct text text = {0};
-    cJSON *timeline = json_member(plan, "timeline");
+    cJSON *timeline = json_member(plan, "timeline"), *chaos = draw_storm(draft);
     cJSON_DeleteItemFromObjectCaseSensitive(swarm_heal(plan), "node");
     for (cJSON *item = timeline->child, *next; item; item = next) {
         next = item->next;
         if (json_member(item, "when"))
             cJSON_Delete(cJSON_DetachItemViaPointer(timeline, item));
+        else if (item_does(item, EFFECTS_ON_MEMBERS) && !json_member(item, "for"))
+            put_time(item, "for", STORM_TIMEOUTS * swarm_timeout_ns(&draft->cluster));
     }
-    text_add(&text, "[");
-    add_choices(drawing, storm, countof(storm), &text);
-    text_add(&text, "]");
-    put_json(plan, "chaos", &text);
-    for (cJSON *item = json_member(plan, "chaos")->child; item; item = item->next)
-        put_duration(item, "until", until_ns);
+    for (cJSON *item = chaos->child; item; item = item->next)
+        put_time(item, "until", until_ns);
+    put(plan, "chaos", chaos);
 }
 
-static bool changes_members(const cJSON *items)
+/* ---- clusters ---- */
+
+/* Nodes that compact at the same indexes never get an append or a snapshot that is older than their
+ * own snapshot. A node that keeps its whole log repairs no follower by a snapshot. */
+static void vary_snapshots(struct draft *draft)
+{
+    static const uint64_t intervals[] = {1, 1, 3, 10, 1000}, kept[] = {0, 0, 1000};
+    cJSON *cluster = json_member(draft->plan, "cluster");
+    const cJSON *before = json_member(cluster, "overrides");
+    cJSON *overrides = before ? cJSON_Duplicate(before, true) : cJSON_CreateObject();
+    for (uint32_t id = 1; id <= draft->cluster.node_count; id++) {
+        const char *name = draft->cluster.nodes[id].name;
+        cJSON *node = json_member(overrides, name), *snapshot = cJSON_CreateObject();
+        tree_add_count(snapshot, "every",
+                       intervals[dice_between(&draft->dice, 0, countof(intervals) - 1)]);
+        tree_add_count(snapshot, "keep", kept[dice_between(&draft->dice, 0, countof(kept) - 1)]);
+        put(node ? node : cJSON_AddObjectToObject(overrides, name), "snapshot", snapshot);
+    }
+    draft_offer(draft, cluster, "overrides", overrides);
+}
+
+/* Replaces the draft's plan and cluster by what the settings make of them. False: they do not fit.
+ */
+static bool apply_settings(struct draft *draft, const struct settings *settings,
+                           struct error *error)
+{
+    struct json json;
+    struct text text = {0};
+    tree_write_plan(draft->plan, &text);
+    bool fits = json_open(&json, SUITE_SWARM, text.data, text.count, error) &&
+                settings_apply(&json, settings, error);
+    scenario_close(&draft->cluster);
+    draft->cluster = (struct scenario){0};
+    cJSON_Delete(draft->plan);
+    draft->plan = fits ? swarm_base(json.root) : NULL;
+    json_close(&json);
+    text_close(&text);
+    return fits && scenario_build(&draft->cluster, SUITE_SWARM, draft->plan, error);
+}
+
+static bool draw_cluster(struct draft *draft, const char *library, const struct settings *settings,
+                         struct error *error)
+{
+    swarm_cluster_draw(draft, library);
+    if (dice_once_in(&draft->dice, 3))
+        vary_snapshots(draft);
+    cJSON_AddStringToObject(draft->plan, "continue_after", "until-loss");
+    return apply_settings(draft, settings, error);
+}
+
+/* ---- what is expected ---- */
+
+static bool any_removes(const cJSON *items)
 {
     for (const cJSON *item = items->child; item; item = item->next)
-        if (action_does(action_find(json_member(item, "do")->valuestring), EFFECTS_ON_MEMBERS))
+        if (item_does(item, EFFECT(REMOVES_MEMBER)) && !json_member(item, "demote"))
             return true;
     return false;
 }
 
-/* Safety and liveness are judged in any run. A cluster that is healed must also have recovered in
- * the end, unless its members change: a removed node may disrupt the rest. */
-static void expect(cJSON *plan, bool healed, uint64_t end_ns)
+/* A removed node that does not know it disrupts the rest, unless it must win a pre-vote first
+ * (thesis section 4.2.3). One that exits may take with it a vote that the others still need. */
+static bool must_recover(const struct scenario *cluster, const cJSON *plan)
 {
-    struct text text = {0};
-    text_add(&text, "{'safety': 'holds'");
-    if (healed && !changes_members(json_member(plan, "timeline")) &&
-        !changes_members(json_member(plan, "chaos"))) {
-        struct text windows = {0};
-        text_add(&windows, "{'calm': ['%s', '%s']}", duration_write(end_ns - 2 * NS_PER_S).text,
-                 duration_write(end_ns).text);
-        put_json(plan, "windows", &windows);
-        text_add(&text, ", 'followers.behind': '== 0', 'leaders.disrupted@calm': '== 0', "
-                        "'availability@calm': '>= 99%%'");
-    }
-    text_add(&text, "}");
-    put_json(plan, "expect", &text);
-    text_add(&text, "['no-leader', 'clients-unserved', 'followers-behind', 'long-outage', "
-                    "'term-churn']");
-    put_json(plan, "expected_harms", &text);
+    const struct node_plan *node = &cluster->nodes[1];
+    bool removes = any_removes(json_member(plan, "timeline")) ||
+                   any_removes(json_member(plan, "chaos")) || node->host.leaves ||
+                   node->host.dead_after_ns;
+    bool pre_vote = node->options.pre_vote && !(node->backend.lacks & NEEDS(ABILITY_PRE_VOTE));
+    return !removes || (pre_vote && !node->host.exits);
 }
 
-/* Clients stop soon after the faults, so that a library that sends one entry at a time can catch
- * up. */
+static cJSON *exact_time(uint64_t ns)
+{
+    return cJSON_CreateString(duration_write(ns).text);
+}
+
+/* Safety and liveness are judged in any run; recovery in the last `judged_ns`, if any. */
+static void expect(cJSON *plan, uint64_t end_ns, uint64_t judged_ns)
+{
+    static const char *const harms[] = {"no-leader", "clients-unserved", "followers-behind",
+                                        "long-outage", "term-churn"};
+    cJSON *expected = cJSON_CreateObject();
+    cJSON_AddStringToObject(expected, "safety", "holds");
+    if (judged_ns) {
+        cJSON *calm = cJSON_AddArrayToObject(cJSON_AddObjectToObject(plan, "windows"), "calm");
+        cJSON_AddItemToArray(calm, exact_time(end_ns - judged_ns));
+        cJSON_AddItemToArray(calm, exact_time(end_ns));
+        cJSON_AddStringToObject(expected, "followers.behind", "== 0");
+        cJSON_AddStringToObject(expected, "leaders.disrupted@calm", "== 0");
+        cJSON_AddStringToObject(expected, "availability@calm", ">= 99%");
+    }
+    put(plan, "expect", expected);
+    put(plan, "expected_harms", cJSON_CreateStringArray(harms, countof(harms)));
+}
+
+/* ---- a schedule ---- */
+
 static void end_clients(cJSON *plan, uint64_t until_ns)
 {
     const cJSON *all = json_member(plan, "clients");
     for (cJSON *client = all ? all->child : NULL; client; client = client->next)
         for (cJSON *part = client->child; part; part = part->next)
             if (json_member(part, "every"))
-                put_duration(part, "until", until_ns);
+                put(part, "until", time_value(until_ns));
 }
 
-/* Half of the schedules leave a minority broken, as those of `explore` do; half have a storm. */
-static void add_schedule(struct drawing *drawing, const cJSON *base, uint64_t seed,
-                         struct text *text)
+/* Time for connections to recover, for elections, and for a library that repairs a log by one entry
+ * a round trip. */
+static uint64_t calm_ns(const struct scenario *cluster)
 {
-    cJSON *plan = swarm_draw(&(struct swarm){.file = SUITE_SWARM, .base = base}, seed);
-    bool storms = draw_below(drawing, 2);
-    uint64_t calm_ns = 0;
-    duration_parse(json_member(swarm_heal(plan), "at")->valuestring, &calm_ns);
-    if (storms) {
-        calm_ns += STORM_NS;
-        add_storm(drawing, plan, calm_ns);
+    enum { ROUND_TRIPS = 200 };
+    uint64_t latency_ns = 0;
+    for (uint32_t i = 0; i < cluster->class_count; i++)
+        latency_ns = max_u64(latency_ns, distribution_high(&cluster->classes[i].latency));
+    return cluster->connections.recovery_ns + CALM_TIMEOUTS * swarm_timeout_ns(cluster) +
+           ROUND_TRIPS * (2 * latency_ns + distribution_high(&cluster->fsync));
+}
+
+/* Ends a flood of messages. A sound library may wake ten times a heartbeat. */
+static uint64_t most_events(const struct scenario *cluster, uint64_t duration_ns)
+{
+    enum { AT_LEAST = 300000, EVENTS_A_HEARTBEAT = 20 };
+    const struct raft_options *options = &cluster->nodes[1].options;
+    uint64_t heartbeats = duration_ns / (options->heartbeat * timer_unit_ns(options));
+    return AT_LEAST + heartbeats * cluster->node_count * EVENTS_A_HEARTBEAT;
+}
+
+/* "Schedule 17: nodes: 3, raft: {preset: paper}" */
+static void describe(cJSON *plan, uint64_t seed)
+{
+    struct text text = {0};
+    char *cluster = cJSON_PrintUnformatted(json_member(plan, "cluster"));
+    text_add(&text, "Schedule %" PRIu64 ": ", seed);
+    for (const char *at = cluster + 1; at[1]; at++) {
+        text_bytes(&text, at, *at != '"');
+        text_bytes(&text, " ", *at == ',' || *at == ':');
     }
-    put_duration(plan, "duration", calm_ns + CALM_NS);
-    end_clients(plan, calm_ns + NS_PER_S);
-    expect(plan, storms, calm_ns + CALM_NS);
+    put(plan, "description", cJSON_CreateString(text_of(&text)));
+    text_close(&text);
+    free(cluster);
+}
+
+/* A third of the schedules leave a minority broken, as those of `explore` do; the rest have a
+ * storm. In half of all the clients stop before the faults do: a later command, or the snapshot
+ * that it causes, often frees a follower that is stuck. */
+static void add_schedule(struct draft *draft, uint64_t seed, struct text *text)
+{
+    const struct scenario *cluster = &draft->cluster;
+    cJSON *plan = swarm_draw(&(struct swarm){.file = SUITE_SWARM, .base = draft->plan}, seed);
+    bool storms = !dice_once_in(&draft->dice, 3), silent = dice_once_in(&draft->dice, 2);
+    uint64_t timeout_ns = swarm_timeout_ns(cluster), faults_ns = 0;
+    duration_parse(json_member(swarm_heal(plan), "at")->valuestring, &faults_ns);
+    if (storms) {
+        faults_ns += STORM_TIMEOUTS * timeout_ns;
+        add_storm(draft, plan, faults_ns);
+    }
+    uint64_t end_ns = round_down(faults_ns + calm_ns(cluster), 5);
+    put(plan, "duration", exact_time(end_ns));
+    if (!json_member(plan, "max_events"))
+        tree_add_count(plan, "max_events", most_events(cluster, end_ns));
+    end_clients(plan, silent ? faults_ns - timeout_ns / 2 : faults_ns + 3 * timeout_ns);
+    expect(plan, end_ns, storms && must_recover(cluster, plan) ? JUDGED_TIMEOUTS * timeout_ns : 0);
     cJSON_DeleteItemFromObjectCaseSensitive(json_member(plan, "cluster"), "backend");
+    describe(plan, seed);
     tree_write_plan(plan, text);
     text_add(text, "\n");
     cJSON_Delete(plan);
 }
 
+/* The name of the library that --backend FILE gives to all nodes, or NULL. */
+static const char *library_name(const struct settings *settings)
+{
+    const char *name = NULL;
+    for (uint32_t i = 0; i < settings->count; i++)
+        if (strncmp(settings->items[i], SETTING_BACKEND, strlen(SETTING_BACKEND)) == 0 &&
+            library_find(settings->items[i] + strlen(SETTING_BACKEND)))
+            name = settings->items[i] + strlen(SETTING_BACKEND);
+    return name;
+}
+
 static bool draw(const struct settings *settings, uint64_t seed, struct text *text,
                  struct error *error)
 {
-    struct drawing drawing = {suite_swarm_library(settings), chance_draw(seed, 0), 0};
-    cJSON *base = NULL;
-    if (!drawing.library)
+    const char *library = library_name(settings);
+    bool fits = false;
+    if (!library)
         return refuse(error, "the swarm tests a library: give --backend FILE");
-    for (uint32_t attempt = 0; !base && attempt < ATTEMPTS; attempt++)
-        base = draw_base(&drawing, settings, seed, error);
-    if (!base)
-        return false;
-    add_schedule(&drawing, base, seed, text);
-    cJSON_Delete(base);
-    return true;
+    for (uint64_t attempt = 0; !fits && attempt < ATTEMPTS; attempt++) {
+        struct draft draft = {.dice = {chance_draw(chance_draw(seed, 0), attempt), 0},
+                              .file = SUITE_SWARM};
+        fits = draw_cluster(&draft, library, settings, error);
+        if (fits)
+            add_schedule(&draft, seed, text);
+        scenario_close(&draft.cluster);
+        cJSON_Delete(draft.plan);
+    }
+    return fits;
 }
 
 /* ---- schedules ---- */
 
 const struct raft_backend *suite_swarm_library(const struct settings *settings)
 {
-    const struct raft_backend *library = NULL;
-    for (uint32_t i = 0; i < settings->count; i++) {
-        if (strncmp(settings->items[i], SETTING_BACKEND, strlen(SETTING_BACKEND)) != 0)
-            continue;
-        const struct raft_backend *named =
-            library_find(settings->items[i] + strlen(SETTING_BACKEND));
-        library = named ? named : library;
-    }
-    return library;
+    const char *name = library_name(settings);
+    return name ? library_find(name) : NULL;
 }
 
 uint64_t suite_swarm_size(const struct scenario *first)

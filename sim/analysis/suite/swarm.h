@@ -1,5 +1,6 @@
-/* The swarm of `test library`: for each seed a cluster, options and clients, drawn from all that
- * the library takes, and a schedule of faults as `explore` draws it. */
+/* The swarm of `test library`: for each seed a cluster and a schedule of faults, as `explore`
+ * draws them from all that the library takes; often a storm follows, after which it must recover.
+ */
 #ifndef SIM_ANALYSIS_SUITE_SWARM_H
 #define SIM_ANALYSIS_SUITE_SWARM_H
 

@@ -4,6 +4,7 @@
 
 struct replacement {
     struct targets node, by;
+    bool demote;
 };
 
 static const struct field fields[] = {
@@ -12,6 +13,11 @@ static const struct field fields[] = {
      .kind = FIELD_TARGETS,
      .offset = offsetof(struct replacement, by),
      .help = "the new member; default: the first node that is no member"},
+    {.name = "demote",
+     .kind = FIELD_BOOL,
+     .offset = offsetof(struct replacement, demote),
+     .help = "the node, a voter, stays as a learner, and a learner may take its place; default: "
+             "false"},
     {0},
 };
 
@@ -20,10 +26,13 @@ static bool next(const struct world *world, const struct deed *deed, struct raft
 {
     const struct raft_members *now = &world->state.members;
     uint32_t leaves = raft_set_next(&deed->nodes, 0), comes = raft_set_next(&deed->to, 0);
-    if (!members_have(now, leaves) && raft_set_has(&now->voters, comes))
+    bool demote = ((const struct replacement *)deed->params)->demote;
+    bool left = demote ? !raft_set_has(&now->voters, leaves) : !members_have(now, leaves);
+    if (left && raft_set_has(&now->voters, comes))
         return false;
     change->steps[change->count++] = (struct raft_step){RAFT_ADD_VOTER, comes};
-    change->steps[change->count++] = (struct raft_step){RAFT_REMOVE, leaves};
+    change->steps[change->count++] =
+        (struct raft_step){demote ? RAFT_ADD_LEARNER : RAFT_REMOVE, leaves};
     return true;
 }
 
@@ -43,12 +52,13 @@ static struct raft_set coming(const struct world *world)
 }
 
 /* The first that is free, of those named or of all. */
-static uint32_t find_newcomer(const struct world *world, const struct raft_set *named)
+static uint32_t find_newcomer(const struct world *world, const struct raft_set *named, bool demote)
 {
+    const struct raft_members *now = &world->state.members;
     struct raft_set taken = coming(world);
     for (uint32_t id = 1; id <= world->state.node_count; id++)
-        if (!members_have(&world->state.members, id) && !raft_set_has(&taken, id) &&
-            (set_empty(named) || raft_set_has(named, id)))
+        if (!(demote ? members_vote(now, id) : members_have(now, id)) &&
+            !raft_set_has(&taken, id) && (set_empty(named) || raft_set_has(named, id)))
             return id;
     return RAFT_NONE;
 }
@@ -69,10 +79,13 @@ static bool begin(struct world *world, struct deed *deed)
             return false;
         named = deed->nodes;
     }
-    uint32_t comes = find_newcomer(world, &named);
+    uint32_t comes = find_newcomer(world, &named, replacement->demote);
     if (!comes || !deed_aim(world, deed, &replacement->node))
         return false;
     keep_first(&deed->nodes);
+    if (replacement->demote &&
+        !raft_set_has(&world->state.members.voters, raft_set_next(&deed->nodes, 0)))
+        return false;
     if (!deed_begin(world, deed, HARMS_NOBODY))
         return false;
     raft_set_add(&deed->to, comes);

@@ -280,6 +280,9 @@ static bool accepts_item(const struct check *check, const struct item *item, con
              transfers ? "choose a leader with \"transfer\"" : "remove it");
     if (!(action->traits & ACTION_LIVE) || (inputs & ~check->plan->server->system->inputs))
         return refuse_key(check, value, "do", why);
+    if (cJSON_IsTrue(json_member(value, "demote")))
+        return refuse_key(check, value, "demote",
+                          "live cannot demote a voter: remove it, or use `raftsim run`");
     if (check->scenario->layout.partition_count > 0 && cJSON_IsTrue(json_member(value, "power")))
         return refuse_key(
             check, value, "power",
