@@ -312,6 +312,8 @@ static void call_open(struct hosted *hosted)
     struct raftsim_entry *entries = allocate((size_t)count + 1, sizeof *entries);
     for (uint64_t i = 0; i < count; i++)
         entries[i] = hosted_log_entry(log, after + 1 + i);
+    for (uint32_t id = 0; (id = raft_set_next(&members.learners_next, id));)
+        raft_set_add(&members.learners, id);
     struct raftsim_start start = {
         .id = hosted->config.id,
         .vote = hosted->saved_vote,

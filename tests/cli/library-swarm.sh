@@ -35,6 +35,14 @@ library joint 's/^    change_members\(&next, &entry\);/    if (input->change_cou
 expect "a library may make a single change through a joint configuration" 0 "$program" test members-one-by-one \
     leader-demoted --runs 10 --backend "$folder/libjoint.so"
 
+plan swap '{"duration": "8s", "cluster": {"nodes": 4, "learners": 1, "raft": {"snapshot": {"every": 1, "keep": 0}}},
+    "timeline": [{"at": "1s", "do": "replace-node", "node": "n1", "demote": true},
+                 {"when": {"record": "members", "count": 5}, "do": "restart", "node": "all"},
+                 {"at": "4s", "do": "propose", "node": "leader"}],
+    "expect": {"followers.behind": "== 0", "members.changed": "== 1"}}'
+expect "a snapshot of a joint configuration keeps the voter that it demotes" 0 "$program" sweep "$folder/swap.json" \
+    --runs 20 --backend "$folder/liblimited.so"
+
 library stays 's/else if \(!\(node->members.part\[node->start.id\] & VOTER\)\)/else if (!node->members.part[node->start.id])/'
 expect "a demoted leader that stays in office is found" 1 "$program" test leader-demoted --quick \
     --backend "$folder/libstays.so"

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"slices"
+
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 
@@ -26,7 +28,6 @@ func openStorage(start *raftsim.Call) *storage {
 			Term:  start.Snapshot.Term,
 			ConfState: raftpb.ConfState{
 				Voters:         start.Voters,
-				Learners:       start.Learners,
 				VotersOutgoing: start.Outgoing,
 				AutoLeave:      len(start.Outgoing) > 0,
 			},
@@ -34,6 +35,14 @@ func openStorage(start *raftsim.Call) *storage {
 		snapshotIndex: start.Snapshot.Index,
 		snapshotEvery: start.SnapshotEvery,
 		snapshotKeep:  start.SnapshotKeep,
+	}
+	members := &s.applied.ConfState
+	for _, id := range start.Learners {
+		if slices.Contains(start.Outgoing, id) { // it votes until the joint configuration ends
+			members.LearnersNext = append(members.LearnersNext, id)
+		} else {
+			members.Learners = append(members.Learners, id)
+		}
 	}
 	if s.snapshotIndex > 0 {
 		check(s.ApplySnapshot(raftpb.Snapshot{Metadata: s.applied}))

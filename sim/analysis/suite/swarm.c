@@ -18,6 +18,7 @@ enum {
     LIBRARY_SCHEDULES = 2000,
     PROGRAM_SCHEDULES = 200, /* a call of a program takes some 50 times as long */
     ATTEMPTS = 50,           /* to draw a cluster that fits the changes by --set */
+    RARELY = 1000,           /* entries between snapshots: more than most schedules write */
     CHOICES_MAX = 8
 };
 
@@ -84,6 +85,14 @@ static void add_choice(const char *choice, uint64_t timeout_ns, struct text *tex
     }
 }
 
+/* Adapters that were written before `replace-node` could demote do not expect a demoted voter in a
+ * snapshot's joint configuration, so nodes that compact get no joint changes in a storm. */
+static uint32_t lacked_by(const struct node_plan *node)
+{
+    bool compacts = node->host.snapshot.every > 0 && node->host.snapshot.every <= RARELY;
+    return node->backend.lacks | (compacts ? NEEDS(ABILITY_JOINT_CHANGES) : 0);
+}
+
 /* A row that the library lacks takes its draw too. */
 static cJSON *draw_storm(struct draft *draft)
 {
@@ -96,7 +105,7 @@ static cJSON *draw_storm(struct draft *draft)
         while (row->choices[count])
             count++;
         const char *choice = row->choices[dice_between(&draft->dice, 0, count - 1)];
-        if (!*choice || draft->cluster.nodes[1].backend.lacks & row->needs)
+        if (!*choice || lacked_by(&draft->cluster.nodes[1]) & row->needs)
             continue;
         text_add(&text, "%s", text.count > 1 ? ", " : "");
         add_choice(choice, swarm_timeout_ns(&draft->cluster), &text);
@@ -118,7 +127,35 @@ static void put(cJSON *object, const char *name, cJSON *value)
 
 static bool item_does(const cJSON *item, uint64_t effects)
 {
+    if (json_member(item, "demote")) /* the node stays a member */
+        effects &= ~EFFECT(REMOVES_MEMBER);
     return action_does(action_find(json_member(item, "do")->valuestring), effects);
+}
+
+static bool plan_does(const cJSON *plan, uint64_t effects)
+{
+    static const char *const lists[] = {"timeline", "chaos"};
+    for (size_t i = 0; i < countof(lists); i++)
+        for (const cJSON *item = json_member(plan, lists[i])->child; item; item = item->next)
+            if (item_does(item, effects))
+                return true;
+    return false;
+}
+
+/* A library without heartbeats may tell a learner that has restarted what is committed only with
+ * the next entry. So where there may be learners, a few commands follow the storm. */
+static void add_late_commands(const struct scenario *cluster, cJSON *plan, uint64_t storm_end_ns)
+{
+    uint64_t timeout_ns = swarm_timeout_ns(cluster);
+    if (!raft_set_next(&cluster->members.learners, 0) && !plan_does(plan, EFFECT(ADDS_MEMBER)))
+        return;
+    cJSON *item = cJSON_CreateObject();
+    put_time(item, "every", 4 * timeout_ns);
+    put_time(item, "from", storm_end_ns + 4 * timeout_ns);
+    put_time(item, "until", storm_end_ns + 20 * timeout_ns);
+    cJSON_AddStringToObject(item, "do", "propose");
+    cJSON_AddStringToObject(item, "node", "leader");
+    cJSON_AddItemToArray(json_member(plan, "chaos"), item);
 }
 
 /* Heals everything, and goes on with faults that end by themselves. An item that waits for a
@@ -137,6 +174,7 @@ static void add_storm(struct draft *draft, cJSON *plan, uint64_t until_ns)
     for (cJSON *item = chaos->child; item; item = item->next)
         put_time(item, "until", until_ns);
     put(plan, "chaos", chaos);
+    add_late_commands(&draft->cluster, plan, until_ns);
 }
 
 /* ---- clusters ---- */
@@ -145,7 +183,7 @@ static void add_storm(struct draft *draft, cJSON *plan, uint64_t until_ns)
  * own snapshot. A node that keeps its whole log repairs no follower by a snapshot. */
 static void vary_snapshots(struct draft *draft)
 {
-    static const uint64_t intervals[] = {1, 1, 3, 10, 1000}, kept[] = {0, 0, 1000};
+    static const uint64_t intervals[] = {1, 1, 3, 10, RARELY}, kept[] = {0, 0, RARELY};
     cJSON *cluster = json_member(draft->plan, "cluster");
     const cJSON *before = json_member(cluster, "overrides");
     cJSON *overrides = before ? cJSON_Duplicate(before, true) : cJSON_CreateObject();
@@ -191,24 +229,17 @@ static bool draw_cluster(struct draft *draft, const char *library, const struct 
 
 /* ---- what is expected ---- */
 
-static bool any_removes(const cJSON *items)
-{
-    for (const cJSON *item = items->child; item; item = item->next)
-        if (item_does(item, EFFECT(REMOVES_MEMBER)) && !json_member(item, "demote"))
-            return true;
-    return false;
-}
-
 /* A removed node that does not know it disrupts the rest, unless it must win a pre-vote first
- * (thesis section 4.2.3). One that exits may take with it a vote that the others still need. */
+ * (thesis section 4.2.3). One that exits may take with it a vote that the others still need.
+ * Timeouts without a spread, such as KRaft's, may split the votes for ever. */
 static bool must_recover(const struct scenario *cluster, const cJSON *plan)
 {
     const struct node_plan *node = &cluster->nodes[1];
-    bool removes = any_removes(json_member(plan, "timeline")) ||
-                   any_removes(json_member(plan, "chaos")) || node->host.leaves ||
-                   node->host.dead_after_ns;
+    bool removes =
+        plan_does(plan, EFFECT(REMOVES_MEMBER)) || node->host.leaves || node->host.dead_after_ns;
     bool pre_vote = node->options.pre_vote && !(node->backend.lacks & NEEDS(ABILITY_PRE_VOTE));
-    return !removes || (pre_vote && !node->host.exits);
+    bool breaks_ties = node->options.election_max * 4 >= node->options.election_min * 5;
+    return breaks_ties && (!removes || (pre_vote && !node->host.exits));
 }
 
 static cJSON *exact_time(uint64_t ns)
@@ -250,20 +281,22 @@ static void end_clients(cJSON *plan, uint64_t until_ns)
  * a round trip. */
 static uint64_t calm_ns(const struct scenario *cluster)
 {
-    enum { ROUND_TRIPS = 200 };
-    uint64_t latency_ns = 0;
+    const struct raft_options *options = &cluster->nodes[1].options;
+    uint64_t round_trips = options->entries_max ? 200 : 50, latency_ns = 0;
     for (uint32_t i = 0; i < cluster->class_count; i++)
         latency_ns = max_u64(latency_ns, distribution_high(&cluster->classes[i].latency));
     return cluster->connections.recovery_ns + CALM_TIMEOUTS * swarm_timeout_ns(cluster) +
-           ROUND_TRIPS * (2 * latency_ns + distribution_high(&cluster->fsync));
+           round_trips * (2 * latency_ns + distribution_high(&cluster->fsync));
 }
 
-/* Ends a flood of messages. A sound library may wake ten times a heartbeat. */
+/* Ends a flood of messages. A sound library may wake ten times a heartbeat, and connections to a
+ * node that is down are dialed again and again. */
 static uint64_t most_events(const struct scenario *cluster, uint64_t duration_ns)
 {
     enum { AT_LEAST = 300000, EVENTS_A_HEARTBEAT = 20 };
     const struct raft_options *options = &cluster->nodes[1].options;
-    uint64_t heartbeats = duration_ns / (options->heartbeat * timer_unit_ns(options));
+    uint64_t beat_ns = options->heartbeat * timer_unit_ns(options);
+    uint64_t heartbeats = duration_ns / (cluster->tcp ? min_u64(beat_ns, 50 * NS_PER_MS) : beat_ns);
     return AT_LEAST + heartbeats * cluster->node_count * EVENTS_A_HEARTBEAT;
 }
 

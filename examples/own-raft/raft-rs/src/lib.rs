@@ -160,9 +160,15 @@ fn load(start: &Start) -> Store {
         commit: start.commit,
         ..Default::default()
     };
+    // A demoted voter votes until the joint configuration ends.
+    let (demoted, learners): (Vec<u32>, Vec<u32>) = start
+        .learners
+        .iter()
+        .partition(|&id| start.outgoing.contains(id));
     let members = ConfState {
         voters: ids(&start.voters),
-        learners: ids(&start.learners),
+        learners: ids(&learners),
+        learners_next: ids(&demoted),
         voters_outgoing: ids(&start.outgoing),
         auto_leave: !start.outgoing.is_empty(),
         ..Default::default()
