@@ -64,6 +64,9 @@ $needs"
 expect "  unless its library waits for its disk" 0 "$program" run storm-of-cuts --backend "$folder/libwaits.so" \
     --set disk.blocks=writes
 tells "  which the page says" 'that waits for its disk'
+plan held '{"duration": "5s", "cluster": {"nodes": 1, "raft": {"request_timeout": "5s"}}, "disk": {"fsync": "5ms"},
+    "clients": [{"propose": {"every": "20ms"}, "at": "n1"}]}'
+expect "  also when commands have waited for a leader" 0 "$program" run "$folder/held.json" --backend "$folder/libwaits.so"
 expect "  whatever the faults and clients" 0 "$program" test swarm --runs 60 --backend "$folder/libwaits.so"
 sed 's/"name": "minimal.py"/&, "needs": ["wait_for_disk"]/' $example/minimal.py >"$folder/waits.py"
 chmod +x "$folder/waits.py"

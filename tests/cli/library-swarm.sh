@@ -15,7 +15,7 @@ expect "a sound library passes the swarm" 0 swarm limited 100
 expect "  also with a change that fits only some clusters" 0 swarm limited 10 --set cluster.nodes=3 --strict
 expect "a program is swarmed too" 0 "$program" test swarm --backend $example/minimal.py --runs 2
 expect "  and leads as the only voter" 0 \
-    env -C "$folder" "$(realpath "$program")" test --schedule 6 --backend "$PWD/$example/minimal.py"
+    env -C "$folder" "$(realpath "$program")" test --schedule 6 --set cluster.nodes=1 --backend "$PWD/$example/minimal.py"
 refused "the swarm needs a library" "give --backend" test --schedule 1
 
 library alone 's/^    node->last = node->stored = node->base \+ start->entry_count;/    node->last = node->stored = node->base + (start->voter_count == 1 ? 0 : start->entry_count);/
@@ -48,7 +48,8 @@ expect "a demoted leader that stays in office is found" 1 "$program" test leader
     --backend "$folder/libstays.so"
 
 library retired 's/if \(votes \|\| node->changed_at > node->state.commit\)/if (votes)/'
-expect "so is a node that does not campaign while its removal or demotion is uncommitted" 1 swarm retired 100
+expect "so is a node that does not campaign while its demotion is uncommitted" 4 "$program" test voters-demoted \
+    --runs 10 --backend "$folder/libretired.so"
 
 # After a rejection it is sent entries that it has, as in most libraries.
 library eager "$limits

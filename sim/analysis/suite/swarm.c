@@ -229,14 +229,18 @@ static bool draw_cluster(struct draft *draft, const char *library, const struct 
 
 /* ---- what is expected ---- */
 
+static bool host_removes(const struct scenario *cluster)
+{
+    return cluster->nodes[1].host.leaves || cluster->nodes[1].host.dead_after_ns;
+}
+
 /* A removed node that does not know it disrupts the rest, unless it must win a pre-vote first
  * (thesis section 4.2.3). One that exits may take with it a vote that the others still need.
  * Timeouts without a spread, such as KRaft's, may split the votes for ever. */
 static bool must_recover(const struct scenario *cluster, const cJSON *plan)
 {
     const struct node_plan *node = &cluster->nodes[1];
-    bool removes =
-        plan_does(plan, EFFECT(REMOVES_MEMBER)) || node->host.leaves || node->host.dead_after_ns;
+    bool removes = plan_does(plan, EFFECT(REMOVES_MEMBER)) || host_removes(cluster);
     bool pre_vote = node->options.pre_vote && !(node->backend.lacks & NEEDS(ABILITY_PRE_VOTE));
     bool breaks_ties = node->options.election_max * 4 >= node->options.election_min * 5;
     return breaks_ties && (!removes || (pre_vote && !node->host.exits));
@@ -247,8 +251,11 @@ static cJSON *exact_time(uint64_t ns)
     return cJSON_CreateString(duration_write(ns).text);
 }
 
-/* Safety and liveness are judged in any run; recovery in the last `judged_ns`, if any. */
-static void expect(cJSON *plan, uint64_t end_ns, uint64_t judged_ns)
+/* Safety and liveness are judged in any run; recovery in the last `judged_ns`, if any. After
+ * changes of members only the judge of liveness knows whether a leader is required: where a change
+ * counts once it is applied, the last of two voters may never learn that it is (etcd's raft says
+ * so). */
+static void expect(const struct scenario *cluster, cJSON *plan, uint64_t end_ns, uint64_t judged_ns)
 {
     static const char *const harms[] = {"no-leader", "clients-unserved", "followers-behind",
                                         "long-outage", "term-churn"};
@@ -260,7 +267,8 @@ static void expect(cJSON *plan, uint64_t end_ns, uint64_t judged_ns)
         cJSON_AddItemToArray(calm, exact_time(end_ns));
         cJSON_AddStringToObject(expected, "followers.behind", "== 0");
         cJSON_AddStringToObject(expected, "leaders.disrupted@calm", "== 0");
-        cJSON_AddStringToObject(expected, "availability@calm", ">= 99%");
+        if (!plan_does(plan, EFFECTS_ON_MEMBERS) && !host_removes(cluster))
+            cJSON_AddStringToObject(expected, "availability@calm", ">= 99%");
     }
     put(plan, "expect", expected);
     put(plan, "expected_harms", cJSON_CreateStringArray(harms, countof(harms)));
@@ -334,7 +342,8 @@ static void add_schedule(struct draft *draft, uint64_t seed, struct text *text)
     if (!json_member(plan, "max_events"))
         tree_add_count(plan, "max_events", most_events(cluster, end_ns));
     end_clients(plan, silent ? faults_ns - timeout_ns / 2 : faults_ns + 3 * timeout_ns);
-    expect(plan, end_ns, storms && must_recover(cluster, plan) ? JUDGED_TIMEOUTS * timeout_ns : 0);
+    expect(cluster, plan, end_ns,
+           storms && must_recover(cluster, plan) ? JUDGED_TIMEOUTS * timeout_ns : 0);
     cJSON_DeleteItemFromObjectCaseSensitive(json_member(plan, "cluster"), "backend");
     describe(plan, seed);
     tree_write_plan(plan, text);

@@ -1,7 +1,9 @@
 #include "sim/cluster/world/call.h"
 
 #include <stdlib.h>
+#include <string.h>
 
+#include "sim/backends/ability.h"
 #include "sim/cluster/world/broker_hooks.h"
 #include "sim/cluster/world/client.h"
 #include "sim/cluster/world/net.h"
@@ -393,7 +395,7 @@ bool call_intercepted(struct world *world, struct node *node, uint64_t id)
 }
 
 /* A command whose client has gone is forgotten; so are all that are left when one stops the node,
- * for its disk is full. */
+ * for its disk is full. A library that waits for its disk gets the rest after each write. */
 static void hand_in(struct world *world, struct event *event)
 {
     struct node *node = &world->nodes[event->node];
@@ -403,6 +405,13 @@ static void hand_in(struct world *world, struct event *event)
         return;
     for (size_t i = 0; i < machine->leaderless_count && node->state.running; i++) {
         uint64_t id = machine->leaderless[i];
+        if (node->state.holds > 0 && node->state.backend.lacks >> ABILITY_INPUT_WHILE_WRITING & 1) {
+            machine->leaderless_count -= i;
+            memmove(machine->leaderless, machine->leaderless + i,
+                    machine->leaderless_count * sizeof *machine->leaderless);
+            node_keep(node, event);
+            return;
+        }
         if (call_at(&world->state, id)->outcome == CALL_OPEN)
             client_propose(world, node, call_at(&world->state, id)->client, id);
     }
