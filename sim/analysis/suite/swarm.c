@@ -257,8 +257,8 @@ static cJSON *exact_time(uint64_t ns)
  * so). */
 static void expect(const struct scenario *cluster, cJSON *plan, uint64_t end_ns, uint64_t judged_ns)
 {
-    static const char *const harms[] = {"no-leader", "clients-unserved", "followers-behind",
-                                        "long-outage", "term-churn"};
+    static const char *const harms[] = {"clients-unserved", "followers-behind", "long-outage",
+                                        "term-churn"};
     cJSON *expected = cJSON_CreateObject();
     cJSON_AddStringToObject(expected, "safety", "holds");
     if (judged_ns) {
@@ -272,6 +272,8 @@ static void expect(const struct scenario *cluster, cJSON *plan, uint64_t end_ns,
     }
     put(plan, "expect", expected);
     put(plan, "expected_harms", cJSON_CreateStringArray(harms, countof(harms)));
+    if (!judged_ns) /* otherwise a run that ends without a leader goes on until it can be judged */
+        cJSON_AddItemToArray(json_member(plan, "expected_harms"), cJSON_CreateString("no-leader"));
 }
 
 /* ---- a schedule ---- */
