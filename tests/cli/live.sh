@@ -22,6 +22,8 @@ impossible "an action that cannot be done is refused with its line" \
     '"timeline": [{"at": "1s", "do": "disk-full", "node": "n1", "for": "1s"}]'
 impossible "so is one of chaos" '$.chaos[0].do: live cannot do "duplicate"' \
     '"timeline": [{"at": "1s", "do": "heal"}], "chaos": [{"every": "1s", "do": "duplicate", "for": "1s"}]'
+impossible "a demotion is refused" 'live cannot demote a voter' \
+    '"timeline": [{"at": "1s", "do": "replace-node", "node": "n1", "demote": true}]' "${etcd[@]}" "etcd=$folder/idle"
 impossible "a loss of single kinds of message is refused" '$.timeline[0].kinds: a real link' \
     '"timeline": [{"at": "1s", "do": "loss", "probability": 0.5, "kinds": ["vote"]}]'
 impossible "reads are refused" '$.clients[0].read: live clients only write' '"clients": [{"read": {"every": "1s"}}]'
