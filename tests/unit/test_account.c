@@ -257,8 +257,8 @@ START_TEST(a_run_has_these_harms_and_this_exit_status)
     struct text harms = {0}, expected = {0}, words = {0};
     open_case(&stage, cases[_i].scenario);
     stage_run(&stage);
-    harms_write(stage.run->account.harms, &harms);
-    harms_write(stage.run->account.expected, &expected);
+    harms_write(stage.run->account.harms, stage.run->account.outweighed, &harms);
+    harms_write(stage.run->account.expected, stage.run->account.outweighed, &expected);
     account_text(stage.run, &words);
     int status = verdict_status(stage.run->verdict);
     ck_assert_msg(strcmp(text_of(&harms), cases[_i].harms) == 0 &&

@@ -99,7 +99,8 @@ static void write_changes(const struct judgement *judgement, enum worth worth, s
     const struct harm_comparison *harms = &judgement->harms;
     char label[16];
     snprintf(label, sizeof label, "    %s", worth == WORTH_SAME ? "harm" : worth_name(worth));
-    for (uint32_t row = 0, implied = 0; row < HARM_ROWS; row++) {
+    for (uint32_t place = 0, implied = 0; place < HARM_ROWS; place++) {
+        uint32_t row = harms_row_at(harms, place);
         const struct harm_change *change = &harms->rows[row];
         if (change->worth != worth || (worth == WORTH_SAME && !change->runs[1]) ||
             implied >> row & 1)

@@ -128,6 +128,7 @@ static void take_verdict(const struct run *run, struct judged *judged)
     judged->absent = run->liveness_absent;
     judged->account.harms = account->harms;
     judged->account.expected = account->expected;
+    judged->account.outweighed = account->outweighed;
     judged->account.open = account_open_states(account);
     for (uint32_t left = account->open_at_end; left; left &= left - 1) {
         enum harm_id id = harms_gravest(left);

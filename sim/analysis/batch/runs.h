@@ -53,9 +53,9 @@ static inline uint32_t missed_bit(uint32_t expectation)
 
 /* A run as `raftsim run` judges it, without a yardstick. Only the amounts are measured with one. */
 struct run_account {
-    uint32_t harms, expected; /* as in struct account */
-    uint32_t open;            /* account_open_states */
-    uint64_t missed;          /* expectations by their position, without "strict" */
+    uint32_t harms, expected, outweighed; /* as in struct account */
+    uint32_t open;                        /* account_open_states */
+    uint64_t missed;                      /* expectations by their position, without "strict" */
     struct harm_amount amounts[HARM_COUNT];
 };
 

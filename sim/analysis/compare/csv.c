@@ -70,7 +70,7 @@ static void write_run(const struct compare_report *report, uint32_t side, uint64
     csv_count(csv, seed);
     csv_text(csv, verdict_name((enum verdict)facts->verdict));
     text_clear(&words);
-    harms_write(facts->account.harms, &words);
+    harms_write(facts->account.harms, facts->account.outweighed, &words);
     csv_text(csv, text_of(&words));
     write_metrics(report->runs, side, seed, csv);
     csv_end_row(csv);

@@ -139,10 +139,11 @@ static void add_harms(const struct harm_comparison *harms, struct text *text)
         text_add(text, harms->rows[row].unseen
                            ? ". A's runs stopped too early to compare with"
                            : ". That is too few to rule out chance: run more seeds");
-    uint32_t gravest = harms_gravest(harms->harms[1] & ~(1U << row));
-    if (gravest != HARM_COUNT && (gravest < row || harms->verdict == WORTH_BETTER)) {
+    uint32_t other = harms_most_serious(harms->harms[1] & ~(1U << row), harms->outweighed);
+    bool comes_first = harms_most_serious(1U << other | 1U << row, harms->outweighed) == other;
+    if (other != HARM_COUNT && (comes_first || harms->verdict == WORTH_BETTER)) {
         text_add(text, ". B has ");
-        harm_change_text(harms, gravest, "under A", text);
+        harm_change_text(harms, other, "under A", text);
     }
     if (row != ROW_MISSED && has_failed_checks(harms)) {
         text_add(text, "; ");
@@ -176,7 +177,8 @@ void compare_harms_table(const struct compare_report *report, uint32_t side, str
                                                 {0}};
     const struct harm_comparison *harms = &report->variants[side].harms;
     doc_table(doc, columns);
-    for (uint32_t row = 0; row < HARM_ROWS; row++) {
+    for (uint32_t place = 0; place < HARM_ROWS; place++) {
+        uint32_t row = harms_row_at(harms, place);
         const struct harm_change *change = &harms->rows[row];
         if (!change->runs[0] && !change->runs[1])
             continue;

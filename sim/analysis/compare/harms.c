@@ -108,8 +108,9 @@ static void count_seed(struct harm_comparison *comparison, const struct pair *pa
     bool excused[NEITHER + 1] = {false};
     int undecided = pair->undecided[0] == pair->undecided[1] ? NEITHER : pair->undecided[1];
     count_row(&comparison->undecided, pair->undecided, undecided, seed);
-    for (uint32_t left = (first->harms | second->harms) & known; left; left &= left - 1) {
-        enum harm_id id = harms_gravest(left);
+    comparison->outweighed |= first->outweighed | second->outweighed;
+    for (uint32_t left = (first->harms | second->harms) & known; left;) {
+        enum harm_id id = harms_take(&left, first->outweighed | second->outweighed);
         const bool has[2] = {harms_have(first->harms, id), harms_have(second->harms, id)};
         int worse = has[0] && has[1] ? worse_of_both(pair, id) : worse_of_one(pair, id, has[1]);
         if (excused[worse])
@@ -265,14 +266,23 @@ bool harms_remain(const struct harm_comparison *comparison)
     return comparison->harms[1] || comparison->rows[ROW_MISSED].runs[1];
 }
 
+uint32_t harms_row_at(const struct harm_comparison *comparison, uint32_t place)
+{
+    uint32_t rows = (1U << HARM_ROWS) - 1;
+    while (place-- > 0)
+        harms_take(&rows, comparison->outweighed);
+    return harms_take(&rows, comparison->outweighed);
+}
+
 uint32_t harms_leading_row(const struct harm_comparison *comparison)
 {
-    uint32_t row = 0;
-    while (row < HARM_ROWS &&
-           (comparison->verdict == WORTH_SAME ? !comparison->rows[row].runs[1]
-                                              : comparison->rows[row].worth != comparison->verdict))
-        row++;
-    return row;
+    for (uint32_t place = 0; place < HARM_ROWS; place++) {
+        uint32_t row = harms_row_at(comparison, place);
+        if (comparison->verdict == WORTH_SAME ? comparison->rows[row].runs[1] > 0
+                                              : comparison->rows[row].worth == comparison->verdict)
+            return row;
+    }
+    return HARM_ROWS;
 }
 
 static struct short_text count_or_none(uint64_t count)

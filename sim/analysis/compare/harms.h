@@ -27,8 +27,9 @@ struct harm_comparison {
     /* Runs that stopped early or tested nothing, which may hide any harm. Its worth is UNSURE if B
      * has significantly more of them, else SAME; it is no part of `verdict`. */
     struct harm_change undecided;
-    uint32_t harms[2];  /* that any run of A, of B has */
-    enum worth verdict; /* the worst of the rows; BETTER only if none is worse or unsure */
+    uint32_t harms[2];   /* that any run of A, of B has */
+    uint32_t outweighed; /* in any run of either side: see harms_outweighed */
+    enum worth verdict;  /* the worst of the rows; BETTER only if none is worse or unsure */
 };
 
 /* `tolerance`: the share by which an amount of harm may grow. Whether a run has it is never
@@ -42,7 +43,9 @@ const char *harm_row_name(uint32_t row);
 const char *harm_row_title(uint32_t row);
 /* Does B have a harm, or miss an expectation, in any run? */
 bool harms_remain(const struct harm_comparison *comparison);
-/* The gravest row that decided the verdict; if that is SAME, the gravest that B has. HARM_ROWS:
+/* The row at that place, from 0, if the most serious comes first. */
+uint32_t harms_row_at(const struct harm_comparison *comparison, uint32_t place);
+/* The most serious row that decided the verdict; if that is SAME, the one that B has. HARM_ROWS:
  * there is none. */
 uint32_t harms_leading_row(const struct harm_comparison *comparison);
 /* Adds "acknowledged data lost in 16 of 200 runs, under A in none"; `before` is "under A". */

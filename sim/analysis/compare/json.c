@@ -223,8 +223,11 @@ static void add_verdict(cJSON *object, const struct compare_report *report)
     cJSON_AddStringToObject(object, "verdict", worth_name(compare_verdict(report)));
     cJSON_AddStringToObject(object, "light", light_name(compare_light(report)));
     cJSON *harms = cJSON_AddArrayToObject(object, "harms");
-    for (uint32_t row = 0; row < HARM_COUNT; row++)
-        add_harm_row(harms, report, row);
+    uint32_t outweighed = 0;
+    for (uint32_t side = 1; side < report->runs->side_count; side++)
+        outweighed |= report->variants[side].harms.outweighed;
+    for (uint32_t left = HARMS_ALL; left;)
+        add_harm_row(harms, report, harms_take(&left, outweighed));
     add_harm_row(cJSON_AddArrayToObject(object, "missed"), report, ROW_MISSED);
     for (uint32_t side = 1; side < report->runs->side_count; side++)
         unexercised_add_json(object, &report->variants[side].unexercised,

@@ -104,7 +104,7 @@ void headline_text(const struct explain *explain, struct text *text)
         return;
     }
     if (run->account.harms)
-        account_harm_text(run, harms_gravest(run->account.harms), text);
+        account_harm_text(run, account_most_serious(&run->account), text);
     if (run->liveness_absent)
         text_add(text, "%sLIVENESS ABSENT", gap);
     else if (latency != UINT32_MAX)

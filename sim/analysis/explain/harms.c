@@ -312,7 +312,7 @@ static void harm_gist(const struct explain *explain, enum harm_id id, struct tex
 
 void gravest_harm_gist(const struct explain *explain, struct text *text)
 {
-    enum harm_id id = harms_gravest(explain->run->account.harms);
+    enum harm_id id = account_most_serious(&explain->run->account);
     if (id == HARM_COUNT || has_section(explain, id))
         return;
     harm_gist(explain, id, text);
@@ -321,10 +321,10 @@ void gravest_harm_gist(const struct explain *explain, struct text *text)
 
 void lesser_harms_gist(const struct explain *explain, struct text *text)
 {
-    uint32_t harms = explain->run->account.harms;
-    for (uint32_t left = harms & (harms - 1) & ~harms_implied(harms); left; left &= left - 1) {
-        enum harm_id id = harms_gravest(left);
-        if (has_section(explain, id))
+    const struct account *account = &explain->run->account;
+    for (uint32_t left = account->harms & ~harms_implied(account->harms); left;) {
+        enum harm_id id = harms_take(&left, account->outweighed);
+        if (id == account_most_serious(account) || has_section(explain, id))
             continue;
         text_add(text, " Also, ");
         account_harm_text(explain->run, id, text);

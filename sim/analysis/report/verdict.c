@@ -133,9 +133,8 @@ void part_harms(const struct leaf *leaf, struct doc *doc)
     struct run *run = run_new();
     web_section(doc, "harms", "Harms");
     doc_print(doc, "<ul class=\"harms\">\n");
-    for (enum harm_id id = 0; id < HARM_COUNT; id++)
-        if (sweep->news[id].runs)
-            add_harm(leaf, id, run, doc);
+    for (uint32_t left = sweep_news(sweep); left;)
+        add_harm(leaf, harms_take(&left, sweep->outweighed), run, doc);
     doc_print(doc, "</ul>\n");
     run_free(run);
 }

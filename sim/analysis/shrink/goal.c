@@ -14,7 +14,7 @@ enum verdict shrink_failure(const struct shrink_trial *trial)
 enum harm_id shrink_harm_of(const struct shrink_trial *trial)
 {
     uint32_t unexpected = trial->harms & ~trial->expected;
-    return harms_gravest(unexpected ? unexpected : trial->harms);
+    return harms_most_serious(unexpected ? unexpected : trial->harms, trial->outweighed);
 }
 
 static bool has_same_harm(const struct shrink *shrink, const struct shrink_trial *outcome)

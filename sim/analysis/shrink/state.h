@@ -26,10 +26,10 @@ struct shrink_trial {
     char wanted[SHRINK_WORD]; /* it was, */
     char turned[SHRINK_WORD]; /* and the bound that what came meets */
     char got[48];
-    char why[240];            /* undecided; liveness absent */
-    uint32_t harms, expected; /* of its account */
-    uint32_t late_harms;      /* those that are harms only by what came after the duration */
-    char harm_text[240];      /* the words for shrink_harm_of */
+    char why[240];                        /* undecided; liveness absent */
+    uint32_t harms, expected, outweighed; /* of its account */
+    uint32_t late_harms; /* those that are harms only by what came after the duration */
+    char harm_text[240]; /* the words for shrink_harm_of */
     uint64_t ran_on_ns;
     bool strict_missed;
     bool in_doubt;    /* an expectation could not be judged, because a harm had not ended */

@@ -82,6 +82,7 @@ static void note_harms(const struct run *run, struct shrink_trial *outcome)
     struct text words = {0};
     outcome->harms = account->harms;
     outcome->expected = account->expected;
+    outcome->outweighed = account->outweighed;
     outcome->late_harms = account->from_sequel;
     outcome->ran_on_ns = account->ran_on_ns;
     for (uint32_t left = account->harms & account->open_at_end; left; left &= left - 1) {

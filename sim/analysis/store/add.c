@@ -49,10 +49,10 @@ const char *store_verdict(uint32_t verdict)
 enum { HASH_DIGITS = 16 };
 
 /* An empty text is not null, which is what an older store has. */
-static void bind_harms(sqlite3_stmt *statement, int at, uint32_t harms)
+static void bind_harms(sqlite3_stmt *statement, int at, uint32_t harms, uint32_t outweighed)
 {
     struct text names = {0};
-    harms_write(harms, &names);
+    harms_write(harms, outweighed, &names);
     sqlite3_bind_text(statement, at, text_of(&names), -1, SQLITE_TRANSIENT);
     text_close(&names);
 }
@@ -77,11 +77,11 @@ static bool add_run(struct store *store, const struct result *result)
     bind_number(run, 8, ms_of(result->simulated_ns));
     bind_text(run, 9, result->later);
     must(result->harms_known);
-    bind_harms(run, 10, result->harms);
-    bind_harms(run, 11, result->expected);
+    bind_harms(run, 10, result->harms, result->outweighed);
+    bind_harms(run, 11, result->expected, result->outweighed);
     sqlite3_bind_int(run, 12, result->unjudged);
     sqlite3_bind_int(run, 13, result->judged);
-    bind_harms(run, 14, result->open);
+    bind_harms(run, 14, result->open, 0);
     bind_values(run, STORE_RUN_FIXED + 1, result->values, store->columns->run_count);
     return insert(store, run);
 }

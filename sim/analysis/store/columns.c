@@ -59,9 +59,9 @@ void columns_close(struct columns *columns)
 struct head {
     uint64_t seed, trace_hash, events, simulated_ns;
     uint32_t verdict, rule_size, detail_size, episode_count, partition_count, asked_count;
-    uint32_t later_size, harms, expected, open;
+    uint32_t later_size, harms, expected, outweighed, open;
     uint8_t broken, absent, unjudged, judged, harms_known;
-    uint8_t unused[3];
+    uint8_t unused[7];
 };
 
 /* The fixed part of an episode; its values follow. */
@@ -90,6 +90,7 @@ void pack_head(const struct columns *columns, const struct result *result, struc
                         .harms_known = result->harms_known,
                         .harms = result->harms,
                         .expected = result->expected,
+                        .outweighed = result->outweighed,
                         .open = result->open,
                         .later_size = (uint32_t)strlen(later) + 1};
     bytes_add(out, &head, sizeof head);
@@ -234,6 +235,7 @@ void columns_pack(const struct columns *columns, struct run *run, struct bytes *
                             .harms_known = true,
                             .harms = run->account.harms,
                             .expected = run->account.expected,
+                            .outweighed = run->account.outweighed,
                             .open = account_open_states(&run->account),
                             .values = columns->values,
                             .rule = run->verdict == VERDICT_SAFETY ? judge->rule : "",
@@ -291,6 +293,7 @@ struct result unpack_head(struct unpacking *unpacking)
                             .harms_known = head.harms_known,
                             .harms = head.harms,
                             .expected = head.expected,
+                            .outweighed = head.outweighed,
                             .open = head.open,
                             .episode_count = head.episode_count,
                             .partition_count = head.partition_count,

@@ -63,7 +63,7 @@ struct result {
     bool judged; /* its liveness held or was absent */
     bool
         harms_known; /* false: it is from an older store, and has the harms that its columns show */
-    uint32_t harms, expected; /* as in struct account */
+    uint32_t harms, expected, outweighed; /* as in struct account */
     uint32_t open;        /* states that lasted at its duration, other than a request in flight */
     const double *values; /* [run_count]; NaN: null. NULL: it died */
     const char *rule;     /* safety; "" */

@@ -132,6 +132,7 @@ static void read_run(struct scan *scan, sqlite3_stmt *row)
         .later = store_text(row, 8),
         .harms_known = sqlite3_column_type(row, 9) != SQLITE_NULL,
         .harms = harms_read(store_text(row, 9)),
+        .outweighed = harms_read_outweighed(store_text(row, 9)),
         .expected = harms_read(store_text(row, 10)),
         .unjudged = number_at(row, 11),
         .judged = number_at(row, 12),

@@ -82,7 +82,7 @@ struct suite_case {
     uint32_t failure_count;
     size_t failure_room;
     /* Sets, without the harms that only follow from a graver one. */
-    uint32_t harms, unexpected;
+    uint32_t harms, unexpected, outweighed;
     struct suite_harm harm[HARM_COUNT];
     char *results[RESULT_KINDS]; /* in words, of the sweep or else of the own seed; or NULL */
     uint64_t work_ns;            /* of all its runs */

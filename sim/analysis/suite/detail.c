@@ -131,7 +131,8 @@ enum harm_id suite_strict_harm(const struct run *run)
 {
     bool alone = run->verdict == VERDICT_EXPECTATION && run->missed_count == 1 &&
                  expectation_is_strict(suite_first_missed(run));
-    return harms_gravest(alone ? account_unexpected(&run->account) : 0);
+    return harms_most_serious(alone ? account_unexpected(&run->account) : 0,
+                              run->account.outweighed);
 }
 
 static void write_harm(const struct page *page, enum harm_id id)

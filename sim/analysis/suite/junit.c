@@ -194,8 +194,11 @@ void junit_write(const struct junit *junit, FILE *out)
     add_property(&text, "raftsim", RAFTSIM_VERSION);
     for (uint32_t i = 0; i < suite->settings->count; i++)
         add_property(&text, "set", suite->settings->items[i]);
-    for (enum harm_id id = 0; id < HARM_COUNT; id++)
-        add_harms(&text, suite, id);
+    uint32_t outweighed = 0;
+    for (uint32_t i = 0; i < suite->count; i++)
+        outweighed |= suite->cases[i].outweighed;
+    for (uint32_t left = HARMS_ALL; left;)
+        add_harms(&text, suite, harms_take(&left, outweighed));
     text_add(&text, "    </properties>\n");
     for (uint32_t i = 0; i < suite->count; i++)
         add_case(&text, suite, &suite->cases[i]);

@@ -14,7 +14,7 @@ struct suite_result {
     bool own;   /* it was of the scenario's own seed */
     bool loses; /* committed data */
     uint32_t key_size, detail_size, line;
-    uint32_t harms, unexpected; /* of the own seed, as in struct suite_case */
+    uint32_t harms, unexpected, outweighed; /* of the own seed, as in struct suite_case */
     uint64_t work_ns;
 };
 

@@ -100,6 +100,7 @@ static void take(void *context, uint64_t job, const struct bytes *result)
         at += strlen(words) + 1;
     }
     one->unexpected |= head.unexpected;
+    one->outweighed |= head.outweighed;
     must(at <= result->size);
     one->work_ns += head.work_ns;
     struct bytes rest = {.data = result->data + at, .size = result->size - at};

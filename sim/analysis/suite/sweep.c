@@ -261,6 +261,7 @@ static void keep_results(struct suite_case *one, const struct sweep *sweep)
 /* The own seed's words stay only if the scenario expects a harm in the sweep but not there. */
 static void keep_harms(struct suite_case *one, const struct sweep *sweep)
 {
+    one->outweighed |= sweep->outweighed;
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         const struct harm_runs *harm = &sweep->news[id];
         if (!harm->runs || (!harm->unexpected && harms_have(one->unexpected, id)))

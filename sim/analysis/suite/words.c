@@ -56,7 +56,9 @@ void suite_replay(const struct suite *suite, const struct suite_case *one, struc
     suite_command(suite, one, commands[failure ? failure->source : SUITE_OF_RUNS], text);
     if (!failure && one->harms)
         text_add(text, " --seed %" PRIu64,
-                 one->harm[harms_gravest(one->unexpected ? one->unexpected : one->harms)].seed);
+                 one->harm[harms_most_serious(one->unexpected ? one->unexpected : one->harms,
+                                              one->outweighed)]
+                     .seed);
 }
 
 static const char *name_of(const struct suite_failure *failure)
@@ -72,8 +74,8 @@ const char *suite_what(const struct suite_case *one)
 void suite_harms(const struct suite_case *one, struct text *text)
 {
     const char *gap = "";
-    for (uint32_t left = one->harms; left; left &= left - 1, gap = "; ")
-        text_add(text, "%s%s", gap, one->harm[harms_gravest(left)].words);
+    for (uint32_t left = one->harms; left; gap = "; ")
+        text_add(text, "%s%s", gap, one->harm[harms_take(&left, one->outweighed)].words);
 }
 
 void suite_ignored(const struct suite *suite, const char *before, struct text *text)
@@ -151,10 +153,9 @@ static void add_heading(const struct suite_case *one, const struct suite_failure
 static void write_replays(const struct suite *suite, const struct suite_case *one, struct doc *doc)
 {
     for (uint32_t left = one->harms; left;) {
-        const struct suite_harm *harm = &one->harm[harms_gravest(left)];
-        left &= left - 1;
+        const struct suite_harm *harm = &one->harm[harms_take(&left, one->outweighed)];
         text_add(doc_paragraph(doc, "", 4), "%s", harm->words);
-        if (!left || one->harm[harms_gravest(left)].seed != harm->seed)
+        if (!left || one->harm[harms_most_serious(left, one->outweighed)].seed != harm->seed)
             suite_seed_line(suite, one, harm->seed, "again", doc);
     }
 }

@@ -40,10 +40,10 @@ static void write_titles(struct csv *csv, const struct columns *columns)
 }
 
 /* A run of an older store may have more harms than its columns show. */
-static void add_harms(struct csv *csv, uint32_t harms, bool complete)
+static void add_harms(struct csv *csv, uint32_t harms, uint32_t outweighed, bool complete)
 {
     struct text names = {0};
-    harms_write(harms, &names);
+    harms_write(harms, outweighed, &names);
     if (!complete)
         text_add(&names, "%sunknown", names.count ? " " : "");
     csv_text(csv, text_of(&names));
@@ -83,8 +83,8 @@ static void write_row(void *context, const struct bytes *packed)
     uint32_t startups = run.episode_count > 0;
     csv_count(csv, run.seed);
     csv_text(csv, store_verdict(run.verdict));
-    add_harms(csv, run.harms, run.harms_known && !died);
-    add_harms(csv, run.harms & ~run.expected, run.harms_known && !died);
+    add_harms(csv, run.harms, run.outweighed, run.harms_known && !died);
+    add_harms(csv, run.harms & ~run.expected, run.outweighed, run.harms_known && !died);
     add_harms(csv, run.open, true);
     csv_text(csv, run.rule);
     csv_text(csv, run.detail);

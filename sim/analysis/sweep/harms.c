@@ -12,6 +12,14 @@ uint32_t sweep_harms(const struct sweep *sweep)
     return harms;
 }
 
+uint32_t sweep_news(const struct sweep *sweep)
+{
+    uint32_t harms = 0;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        harms |= sweep->news[id].runs ? 1U << id : 0;
+    return harms;
+}
+
 uint32_t sweep_unexpected_harms(const struct sweep *sweep)
 {
     uint32_t harms = 0;
@@ -84,12 +92,9 @@ void sweep_harms_text(const struct sweep *sweep, struct text *text)
     const char *gap = "";
     if (sweep->runs == 0)
         text_add(text, "there are no runs");
-    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
-        if (!sweep->news[id].runs)
-            continue;
+    for (uint32_t left = sweep_news(sweep); left; gap = "; ") {
         text_add(text, "%s", gap);
-        sweep_harm_text(sweep, id, text);
-        gap = "; ";
+        sweep_harm_text(sweep, harms_take(&left, sweep->outweighed), text);
     }
     if (!sweep->harms_unknown)
         return;
@@ -117,9 +122,10 @@ void sweep_add_harms(cJSON *object, const struct sweep *sweep, int status)
 {
     cJSON_AddStringToObject(object, "light", light_name(sweep_light(sweep, status)));
     cJSON *list = cJSON_AddArrayToObject(object, "harms");
-    for (uint32_t left = sweep_harms(sweep); left; left &= left - 1) {
-        const struct harm_runs *harm = &sweep->harms[harms_gravest(left)];
-        cJSON *item = tree_of_harm(harms_gravest(left), harm->unexpected == 0);
+    for (uint32_t left = sweep_harms(sweep); left;) {
+        enum harm_id id = harms_take(&left, sweep->outweighed);
+        const struct harm_runs *harm = &sweep->harms[id];
+        cJSON *item = tree_of_harm(id, harm->unexpected == 0);
         tree_add_count(item, "runs", harm->runs);
         tree_add_count(item, "unexpected_runs", harm->unexpected);
         tree_add_count(item, "seed", harm->seed);

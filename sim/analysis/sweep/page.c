@@ -80,12 +80,12 @@ void sweep_harm_commands(const struct sweep_report *report, struct doc *doc)
     size_t widest = 0;
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
         widest = max_u64(widest, news[id].runs ? strlen(harm_at(id)->name) : 0);
-    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+    for (uint32_t left = sweep_news(report->sweep); left;) {
+        enum harm_id id = harms_take(&left, report->sweep->outweighed);
         struct text label = {0};
         text_add(&label, "  %s", harm_at(id)->name);
-        if (news[id].runs)
-            sweep_seed_command(report, "run", news[id].seed,
-                               doc_command(doc, text_of(&label), widest + 4));
+        sweep_seed_command(report, "run", news[id].seed,
+                           doc_command(doc, text_of(&label), widest + 4));
         text_close(&label);
     }
 }

@@ -110,6 +110,7 @@ struct sweep {
     struct harm_runs harms[HARM_COUNT];
     /* The same without the runs in which the harm follows from a graver one: what pages print. */
     struct harm_runs news[HARM_COUNT];
+    uint32_t outweighed;    /* in any run: see harms_outweighed */
     uint64_t harms_unknown; /* runs of an older store: they may have more harms than are counted */
     uint64_t hash;          /* of all runs, whatever their order */
     double simulated_ms;
@@ -145,6 +146,8 @@ int sweep_status(const struct sweep *sweep, const struct finding *findings, uint
 
 /* The harms that any run has, and those that any run has without expecting them. */
 uint32_t sweep_harms(const struct sweep *sweep);
+/* Those that pages print: see `news`. */
+uint32_t sweep_news(const struct sweep *sweep);
 uint32_t sweep_unexpected_harms(const struct sweep *sweep);
 /* Strict runs that failed for an unexpected harm. */
 uint64_t sweep_failed_by_harm(const struct sweep *sweep);

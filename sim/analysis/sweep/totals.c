@@ -45,7 +45,7 @@ struct totals *totals_new(const struct columns *columns, const struct seed_range
 static enum harm_id strict_harm(const struct result *run)
 {
     bool strict = run->verdict == VERDICT_EXPECTATION && strcmp(run->detail, STRICT_KEY) == 0;
-    return harms_gravest(strict ? run->harms & ~run->expected : 0);
+    return harms_most_serious(strict ? run->harms & ~run->expected : 0, run->outweighed);
 }
 
 static bool is_of(const struct failure_group *group, const struct result *run)
@@ -222,6 +222,7 @@ static void add_harms(struct sweep *sweep, const struct result *run)
                              !run->absent && run->simulated_ns >= sweep->scenario->duration_ns;
     if (!run->harms)
         return;
+    sweep->outweighed |= run->outweighed;
     count_harms(sweep->harms, run->harms, run);
     count_harms(sweep->news, run->harms & ~harms_implied(run->harms), run);
     sweep->liveness_in_doubt +=

@@ -61,9 +61,10 @@ static void add_harms(cJSON *object, const struct sweep_report *report)
     const struct sweep *sweep = report->sweep;
     sweep_add_harms(object, sweep, sweep_status(sweep, report->findings, report->finding_count));
     cJSON *item = cJSON_GetObjectItemCaseSensitive(object, "harms")->child;
-    for (uint32_t left = sweep_harms(sweep); left; left &= left - 1, item = item->next) {
+    for (uint32_t left = sweep_harms(sweep); left; item = item->next) {
         struct text replay = {0};
-        sweep_seed_command(report, "run", sweep->harms[harms_gravest(left)].seed, &replay);
+        sweep_seed_command(report, "run", sweep->harms[harms_take(&left, sweep->outweighed)].seed,
+                           &replay);
         cJSON_AddStringToObject(item, "replay", text_of(&replay));
         text_close(&replay);
     }

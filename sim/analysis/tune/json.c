@@ -92,8 +92,7 @@ static void add_recommended(cJSON *object, const struct tune *tune)
     text_close(&text);
 }
 
-/* Of the scenario as it is. */
-static uint32_t harms_of(const struct tune *tune)
+uint32_t tune_harms(const struct tune *tune)
 {
     uint32_t harms = 0;
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
@@ -104,17 +103,18 @@ static uint32_t harms_of(const struct tune *tune)
 enum light tune_light(const struct tune *tune)
 {
     bool passed = !tune->broken && !tune->lost && tune->candidates[tune->chosen].flaw == FLAW_NONE;
-    return light_of(passed, harms_of(tune));
+    return light_of(passed, tune_harms(tune));
 }
 
 static void add_harms(cJSON *object, const struct tune *tune)
 {
-    uint32_t harms = harms_of(tune);
+    uint32_t harms = tune_harms(tune);
     cJSON_AddStringToObject(object, "light", light_name(tune_light(tune)));
     cJSON *list = cJSON_AddArrayToObject(object, "harms");
-    for (; harms; harms &= harms - 1) {
-        const struct harm_change *harm = &tune->harms[harms_gravest(harms)];
-        cJSON *one = tree_of_harm(harms_gravest(harms), !harm->unexpected);
+    while (harms) {
+        enum harm_id id = harms_take(&harms, tune->outweighed);
+        const struct harm_change *harm = &tune->harms[id];
+        cJSON *one = tree_of_harm(id, !harm->unexpected);
         tree_add_count(one, "runs", harm->runs[1]);
         tree_add_count(one, "of", tune->whole_runs);
         tree_add_count(one, "seed", harm->seed);

@@ -19,6 +19,8 @@ void tune_page(const struct tune_report *report, FILE *out);
 /* "raftsim-tune/1". The caller owns it. */
 cJSON *tune_tree(const struct tune_report *report);
 enum light tune_light(const struct tune *tune);
+/* Of the scenario as it is. */
+uint32_t tune_harms(const struct tune *tune);
 /* Draws two charts into the folder, PREFIX-failover and PREFIX-unplanned. */
 enum drawn tune_draw(const struct tune_report *report, const char *folder, const char *prefix,
                      struct error *error);

@@ -170,6 +170,7 @@ static struct harm_comparison run_whole(struct tune *tune, const struct candidat
     harms.runs = NULL;
     if (candidate->present) {
         tune->whole_runs = harms.seeds;
+        tune->outweighed = harms.outweighed;
         memcpy(tune->harms, harms.rows, sizeof tune->harms);
     }
     runs_close(&runs);

@@ -126,9 +126,7 @@ void add_flaw(const struct tune *tune, const struct candidate *one, struct text 
 
 void add_harm(const struct tune *tune, struct text *text)
 {
-    enum harm_id id = 0;
-    while (id < HARM_COUNT && !tune->harms[id].runs[1])
-        id++;
+    enum harm_id id = harms_most_serious(tune_harms(tune), tune->outweighed);
     if (id == HARM_COUNT)
         return;
     const struct harm_change *harm = &tune->harms[id];

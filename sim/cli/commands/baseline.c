@@ -115,8 +115,9 @@ static void add_harms(cJSON *object, const struct harm_comparison *harms, bool p
 {
     cJSON_AddStringToObject(object, "light", light_name(light_of(passed, harms_remain(harms))));
     cJSON *list = cJSON_AddArrayToObject(object, "harms");
-    for (uint32_t left = harms->harms[0] | harms->harms[1]; left; left &= left - 1)
-        cJSON_AddItemToArray(list, tree_of_harm_change(harms, harms_gravest(left)));
+    for (uint32_t left = harms->harms[0] | harms->harms[1]; left;)
+        cJSON_AddItemToArray(list,
+                             tree_of_harm_change(harms, harms_take(&left, harms->outweighed)));
     list = cJSON_AddArrayToObject(object, "missed");
     if (harms->rows[ROW_MISSED].runs[0] || harms->rows[ROW_MISSED].runs[1])
         cJSON_AddItemToArray(list, tree_of_harm_change(harms, ROW_MISSED));
@@ -141,11 +142,13 @@ static void print_saved(const struct job *job, const struct runs *runs, const ch
         cJSON_AddItemToArray(saved, object);
     } else {
         printf("saved %s: seeds %s, %s\n", text_of(&shown), text_of(&seeds), metric);
-        for (uint32_t row = 0; row < HARM_ROWS; row++)
+        for (uint32_t place = 0; place < HARM_ROWS; place++) {
+            uint32_t row = harms_row_at(&harms, place);
             if (harms.rows[row].runs[1])
                 printf("    harm    %s in %s of %s\n", harm_row_title(row),
                        short_count(harms.rows[row].runs[1]).text,
                        short_counted(harms.seeds, "run").text);
+        }
     }
     text_close(&seeds);
     text_close(&shown);

@@ -204,8 +204,8 @@ static void add_harms(cJSON *object, const struct shrink *shrink)
     enum light light = light_of(first->verdict == VERDICT_PASS, first->harms);
     cJSON_AddStringToObject(object, "light", light_name(light));
     cJSON *list = cJSON_AddArrayToObject(object, "harms");
-    for (uint32_t left = first->harms; left; left &= left - 1) {
-        enum harm_id id = harms_gravest(left);
+    for (uint32_t left = first->harms; left;) {
+        enum harm_id id = harms_take(&left, first->outweighed);
         cJSON_AddItemToArray(list, tree_of_harm(id, harms_have(first->expected, id)));
     }
     tree_add_text(object, "harm", shrink->harm < HARM_COUNT ? harm_at(shrink->harm)->name : NULL);

@@ -66,6 +66,35 @@ bool harm_lists(const char *list, const char *metric)
     return false;
 }
 
+static uint32_t from_there_to_long_outage(enum harm_id id)
+{
+    return id < HARM_long_outage ? HARM_BIT(long_outage) - (1U << id) : 0;
+}
+
+uint32_t harms_outweighed(uint32_t set, const struct harm_sign *signs)
+{
+    if (!harms_have(set, HARM_long_outage))
+        return 0;
+    for (enum harm_id id = 0; id < HARM_long_outage; id++)
+        if (harms_have(set, id) && signs[id].cost_ns &&
+            signs[id].cost_ns < signs[HARM_long_outage].cost_ns)
+            return from_there_to_long_outage(id);
+    return 0;
+}
+
+enum harm_id harms_most_serious(uint32_t set, uint32_t outweighed)
+{
+    return harms_gravest(harms_have(set, HARM_long_outage) ? set & ~outweighed : set);
+}
+
+enum harm_id harms_take(uint32_t *set, uint32_t outweighed)
+{
+    must(*set != 0);
+    enum harm_id id = harms_most_serious(*set, outweighed);
+    *set &= ~(1U << id);
+    return id;
+}
+
 uint32_t harms_implied(uint32_t set)
 {
     uint32_t implied = 0;
@@ -74,10 +103,10 @@ uint32_t harms_implied(uint32_t set)
     return implied;
 }
 
-void harms_write(uint32_t set, struct text *text)
+void harms_write(uint32_t set, uint32_t outweighed, struct text *text)
 {
-    for (const char *gap = ""; set; set &= set - 1, gap = " ")
-        text_add(text, "%s%s", gap, harm_at(harms_gravest(set))->name);
+    for (const char *gap = ""; set; gap = " ")
+        text_add(text, "%s%s", gap, harm_at(harms_take(&set, outweighed))->name);
 }
 
 uint32_t harms_read(const char *names)
@@ -90,6 +119,12 @@ uint32_t harms_read(const char *names)
         names += size + strspn(names + size, " ");
     }
     return set;
+}
+
+uint32_t harms_read_outweighed(const char *names)
+{
+    const char *outage = *names ? strstr(names, harm_long_outage.name) : NULL;
+    return outage ? from_there_to_long_outage(harms_gravest(harms_read(outage))) : 0;
 }
 
 uint64_t harm_failover_ns(const struct harm_view *view, bool of_partition)

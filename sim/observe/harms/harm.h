@@ -6,7 +6,7 @@
 #include "sim/base/text.h"
 #include "sim/observe/measure/measure.h"
 
-/* Positions in the table. A set of harms has a bit for each, so its lowest bit is the gravest. */
+/* Positions in the table. A set of harms has a bit for each, in the order of the table. */
 enum harm_id {
 #define ROW(name) HARM_##name,
 #include "sim/observe/harms/harms.def"
@@ -14,6 +14,7 @@ enum harm_id {
     HARM_COUNT
 };
 #define HARM_BIT(name) (1U << HARM_##name)
+#define HARMS_ALL ((1U << HARM_COUNT) - 1)
 
 enum harm_kind {
     HARM_EVENT, /* it has happened, and more time would not undo it */
@@ -35,6 +36,7 @@ struct harm_sign {
     uint64_t count;     /* of rules, records, partitions, clients, terms ..; 0: nothing was found */
     uint64_t length_ns; /* of a time: how long it has lasted */
     uint32_t subject;   /* the row's own: the node, partition or client to name */
+    uint64_t cost_ns;   /* all its times together, if it is weighed by them: see harms_outweighed */
     /* Of a state or an excess: */
     uint64_t limit_ns;    /* beyond this length it is a harm even if it ends later */
     uint64_t limit_count; /* the least count that is a harm, if a smaller one is normal */
@@ -89,19 +91,29 @@ static inline bool harms_have(uint32_t harms, enum harm_id id)
     return harms >> id & 1;
 }
 
-/* HARM_COUNT: the set is empty. */
+/* The first in the table; HARM_COUNT: the set is empty. To rank harms, use harms_most_serious. */
 static inline enum harm_id harms_gravest(uint32_t harms)
 {
     return harms ? (enum harm_id)__builtin_ctz(harms) : HARM_COUNT;
 }
 
+/* The harms that a long outage comes before, against the order of the table: the first one that
+ * cost less time than the outage, and all between the two. Many runs have the union of their sets.
+ * `signs` has one for each harm. */
+uint32_t harms_outweighed(uint32_t harms, const struct harm_sign *signs);
+/* HARM_COUNT: the set is empty. */
+enum harm_id harms_most_serious(uint32_t harms, uint32_t outweighed);
+/* Removes the most serious harm from the set, which must not be empty, and returns it. */
+enum harm_id harms_take(uint32_t *harms, uint32_t outweighed);
 /* All that follow from one of these. */
 uint32_t harms_implied(uint32_t harms);
 /* The states during which this time of a whole run grows; none for any other metric. */
 uint32_t harms_that_lengthen(const struct metric *metric);
 /* Their names, with blanks between, as files keep a set; and back. Unknown names are skipped. */
-void harms_write(uint32_t harms, struct text *text);
+void harms_write(uint32_t harms, uint32_t outweighed, struct text *text);
 uint32_t harms_read(const char *names);
+/* What harms_write was given as `outweighed`: it writes the most serious first. */
+uint32_t harms_read_outweighed(const char *names);
 
 /* ---- for the rows ---- */
 

@@ -33,9 +33,17 @@ struct stalls {
 
 static void count(struct apply_stalls *all, uint32_t node, uint64_t from_ns, uint64_t to_ns)
 {
-    all->long_count += to_ns - from_ns > LONG_WAIT_NS;
-    if (to_ns - from_ns > all->length_ns)
-        *all = (struct apply_stalls){all->long_count, node, from_ns, to_ns - from_ns};
+    if (to_ns - from_ns > LONG_WAIT_NS) {
+        all->long_count++;
+        all->long_ns =
+            max_u64(all->long_ns + to_ns - max_u64(from_ns, all->long_end_ns), to_ns - from_ns);
+        all->long_end_ns = to_ns;
+    }
+    if (to_ns - from_ns > all->length_ns) {
+        all->node = node;
+        all->from_ns = from_ns;
+        all->length_ns = to_ns - from_ns;
+    }
 }
 
 static void end_need(struct stalls *stalls, uint32_t node, uint64_t now_ns)

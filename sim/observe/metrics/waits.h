@@ -48,6 +48,8 @@ struct apply_stalls {
     uint32_t long_count; /* of more than LONG_WAIT_NS */
     uint32_t node;       /* of the longest */
     uint64_t from_ns, length_ns;
+    uint64_t long_ns;     /* the long ones together; those of several nodes at once count once */
+    uint64_t long_end_ns; /* of the last long one */
 };
 
 /* Only for a scenario that has `stalls_apply`. One that lasts counts up to now. */

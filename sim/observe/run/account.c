@@ -184,6 +184,7 @@ void account_close(struct run *run)
     for (uint32_t left = account->open_at_end; left; left &= left - 1)
         if (state_is_harm(run, harms_gravest(left)))
             account->harms |= 1U << harms_gravest(left);
+    account->outweighed = account->harms ? harms_outweighed(account->harms, account->signs) : 0;
     account->expected = account->harms ? expected_of(run, account->harms) : 0;
 }
 
@@ -210,9 +211,9 @@ uint32_t account_text(const struct run *run, struct text *text)
 {
     uint32_t told = run->account.harms & ~harms_implied(run->account.harms);
     const char *gap = "";
-    for (uint32_t left = told; left; left &= left - 1, gap = "; ") {
+    for (uint32_t left = told; left; gap = "; ") {
         text_add(text, "%s", gap);
-        account_harm_text(run, harms_gravest(left), text);
+        account_harm_text(run, harms_take(&left, run->account.outweighed), text);
     }
     return told;
 }

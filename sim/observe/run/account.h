@@ -24,12 +24,18 @@ static inline uint32_t account_unexpected(const struct account *account)
     return account->harms & ~account->expected;
 }
 
+/* HARM_COUNT: the run has none. */
+static inline enum harm_id account_most_serious(const struct account *account)
+{
+    return harms_most_serious(account->harms, account->outweighed);
+}
+
 /* The states that lasted at the run's duration, other than a request in flight. */
 uint32_t account_open_states(const struct account *account);
 
 /* Adds the phrase of one harm that the run has. */
 void account_harm_text(const struct run *run, enum harm_id id, struct text *text);
-/* Adds those of all, the gravest first, without those that follow from a graver one. Returns the
+/* Adds those of all, the most serious first, without those that follow from another. Returns the
  * harms that it has told. */
 uint32_t account_text(const struct run *run, struct text *text);
 

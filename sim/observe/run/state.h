@@ -63,8 +63,9 @@ struct run_options {
 
 /* What harm the run had: see account.h. All sets are of enum harm_id, a bit each. */
 struct account {
-    uint32_t harms;    /* 0: the run is green */
-    uint32_t expected; /* those of them that the scenario states, or that an expectation admits */
+    uint32_t harms;      /* 0: the run is green */
+    uint32_t expected;   /* those of them that the scenario states, or that an expectation admits */
+    uint32_t outweighed; /* see harms_outweighed */
     struct harm_sign signs[HARM_COUNT]; /* as found at the run's end */
     /* States, whether or not they count as harms: */
     uint32_t open_at_end;

@@ -284,7 +284,7 @@ static void judge_strictly(const struct run *run, struct finding *finding)
     uint32_t harms = account_unexpected(&run->account);
     finding->held = !harms;
     snprintf(finding->got_text, sizeof finding->got_text, "%s",
-             harms ? harm_at(harms_gravest(harms))->name : "none");
+             harms ? harm_at(harms_most_serious(harms, run->account.outweighed))->name : "none");
 }
 
 /* A known failure that is expected, and that came, is none. */

@@ -112,8 +112,8 @@ void tree_add_harms(cJSON *object, const struct run *run)
     cJSON_AddStringToObject(object, "light",
                             light_name(light_of(run->verdict == VERDICT_PASS, account->harms)));
     cJSON *list = cJSON_AddArrayToObject(object, "harms");
-    for (uint32_t left = account->harms; left; left &= left - 1) {
-        enum harm_id id = harms_gravest(left);
+    for (uint32_t left = account->harms; left;) {
+        enum harm_id id = harms_take(&left, account->outweighed);
         struct text words = {0};
         cJSON *item = tree_of_harm(id, harms_have(account->expected, id));
         account_harm_text(run, id, &words);

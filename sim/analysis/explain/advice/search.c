@@ -311,14 +311,22 @@ static bool adds_nothing(const struct cures *cures, const struct cure *cure)
     return false;
 }
 
+/* By the order of the harms before the change: a harm that remains is not new when it comes first.
+ */
+static bool is_more_serious(const struct score *after, const struct score *before)
+{
+    return harms_most_serious(before->harms | after->harms, before->outweighed) !=
+           harms_most_serious(before->harms, before->outweighed);
+}
+
 /* If no other seed has the harm, this one must speak, and any change of timers may be luck. */
 static bool helps(struct advice *advice, const struct cure *cure)
 {
     const struct judgement *judgement = &cure->judgement;
     const struct score *after = cure->variant.scores, *before = advice->before.scores;
     bool gone = judgement->level == LEVEL_GONE;
-    if (!is_sound(judgement) || harms_gravest(after->harms) < harms_gravest(before->harms) ||
-        after->amount > before->amount || (advice->at_floor && !gone))
+    if (!is_sound(judgement) || is_more_serious(after, before) || after->amount > before->amount ||
+        (advice->at_floor && !gone))
         return false;
     if (advice->trials.aim.harm == HARM_safety)
         return judgement->better >= min_u64(BROKEN_LEAST, advice->trials.count / 2);

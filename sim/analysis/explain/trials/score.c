@@ -108,6 +108,7 @@ struct score score_of(const struct run *run, const struct aim *aim)
     const struct term_begun *terms;
     struct score score = {
         .harms = harms_of(run),
+        .outweighed = run->account.outweighed,
         .wait_ns = longest_wait_ns(run),
         .failover_ns = harm_failover_ns(&view, measures_of_topics(run->measures)),
         .terms = measures_terms(run->measures, &terms),
@@ -152,7 +153,8 @@ struct aim aim_of(const struct run *run)
     const struct catch_up *catch_up = troubled_catch_up(run);
     const struct episode *episodes;
     uint32_t count = measures_episodes(run->measures, &episodes);
-    struct aim aim = {.harm = harms_gravest(harms_of(run)), .finding = latency_missed(run)};
+    struct aim aim = {.harm = harms_most_serious(harms_of(run), run->account.outweighed),
+                      .finding = latency_missed(run)};
     aim.with_start = count == 1 ? episodes[0].terms > 1 || episodes[0].outcome == OUTCOME_OPEN ||
                                       aim.harm == HARM_long_outage
                                 : lasted_ns(run, &episodes[0]) > harm_failover_ns(&view, false);

@@ -28,8 +28,9 @@ struct aim {
 
 /* The result of one run. */
 struct score {
-    uint32_t harms;  /* without fault-not-fired: a cure may prevent what a fault waits for */
-    uint64_t amount; /* by the aim's gauge; times in ns */
+    uint32_t harms;      /* without fault-not-fired: a cure may prevent what a fault waits for */
+    uint32_t outweighed; /* see harms_outweighed */
+    uint64_t amount;     /* by the aim's gauge; times in ns */
     uint64_t leaderless_ns, wait_ns;
     uint64_t failover_ns; /* what an ordinary failover may take */
     uint32_t terms, losses;

@@ -9,6 +9,7 @@ static struct harm_sign find(const struct harm_view *view)
     return (struct harm_sign){.count = stalls.long_count,
                               .length_ns = stalls.long_count ? stalls.length_ns : 0,
                               .subject = stalls.node,
+                              .cost_ns = stalls.long_ns,
                               .limit_ns = LONG_WAIT_NS};
 }
 

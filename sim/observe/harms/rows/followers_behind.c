@@ -14,7 +14,7 @@ static const struct catch_up *open_catch_up(const struct harm_view *view)
 
 /* A follower that needs snapshots is behind however briefly it has been. A lag counts from the last
  * fault, which may have ended its cause; but one that was already long then is always followed. */
-static struct harm_sign find(const struct harm_view *view)
+static struct harm_sign find_lag(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
     const struct catch_up *catch_up = open_catch_up(view);
@@ -36,6 +36,14 @@ static struct harm_sign find(const struct harm_view *view)
                               .ordinary_ns =
                                   lag.before_ns > view->timeout_ns ? 0 : view->timeout_ns,
                               .limit_ns = harm_failover_ns(view, false)};
+}
+
+/* Skipped entries are never applied, so no time measures them. */
+static struct harm_sign find(const struct harm_view *view)
+{
+    struct harm_sign sign = find_lag(view);
+    sign.cost_ns = sign.count && !sign.stuck ? max_u64(sign.length_ns, 1) : 0;
+    return sign;
 }
 
 static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)

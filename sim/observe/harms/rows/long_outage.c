@@ -18,13 +18,14 @@ static void find_of_leader(const struct harm_view *view, struct harm_sign *sign)
         if (length_ns <= (open ? view->timeout_ns : harm_failover_ns(view, false)))
             continue;
         sign->count++;
+        sign->cost_ns += length_ns;
         sign->length_ns = max_u64(sign->length_ns, length_ns);
     }
     if (sign->count || count <= MANY_OUTAGES)
         return;
     uint64_t all_ns = harm_leaderless_ns(view);
     if (all_ns > MANY_OUTAGES * harm_failover_ns(view, false) && all_ns > view->cluster->now_ns / 3)
-        *sign = (struct harm_sign){.count = count, .length_ns = all_ns};
+        *sign = (struct harm_sign){.count = count, .length_ns = all_ns, .cost_ns = all_ns};
 }
 
 /* The subject is 1 + the partition, if a partition had the longest outage. */
@@ -44,6 +45,7 @@ static struct harm_sign find(const struct harm_view *view)
             sign.subject = 1 + gaps[i].partition;
         }
     }
+    sign.cost_ns = max_u64(sign.cost_ns, sign.length_ns);
     sign.limit_ns = harm_failover_ns(view, sign.subject != 0);
     return sign;
 }
