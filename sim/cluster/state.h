@@ -63,8 +63,9 @@ struct node_state {
     bool blocked;          /* its host's loop waits for the disk: no ticks, nothing is sent */
     struct packet *queued; /* what its host is about to send, in order */
     uint64_t busy_since_ns, busy_until_ns; /* of a slow node, without a break */
-    uint64_t step_from_ns;  /* steps longer than the shortest election timeout: since when, */
-    uint64_t step_until_ns; /* and until when, they hold the node; 0: none did */
+    uint64_t overloaded_until_ns; /* the end of its last long queue of steps; 0: it had none */
+    uint64_t step_from_ns;        /* steps longer than the shortest election timeout: since when, */
+    uint64_t step_until_ns;       /* and until when, they hold the node; 0: none did */
     struct clock clock;
     struct disk disk; /* KNOWS_DISKS */
 };

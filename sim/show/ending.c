@@ -67,8 +67,39 @@ enum ending ending_of_broker(const struct cluster_state *cluster,
     return ending_by(deed_ending(cluster, episode->lost, episode->begin_ns));
 }
 
-/* `endings` has a bit for each. */
-static struct short_text endings_name(uint32_t endings)
+static bool hits_only_followers(const struct item *item)
+{
+    const struct field *field = field_find(item->action->fields, "node");
+    if (!field)
+        return false;
+    const struct targets *targets = (const void *)((const char *)item->params + field->offset);
+    uint32_t followers = 0;
+    for (uint32_t i = 0; i < targets->count; i++)
+        followers += targets->items[i].kind == TARGET_FOLLOWER;
+    return followers == targets->count;
+}
+
+/* A partition whose broker is stopped has a cause of its own, unless the hand-over fails. */
+uint32_t endings_planned(const struct scenario *scenario, bool of_partitions)
+{
+    uint32_t endings = 0;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct item *item = &scenario->items[i];
+        if (item->action->cause == CAUSE_CRASH && (of_partitions || !hits_only_followers(item)))
+            endings |= 1U << ending_of(item->action, item->params);
+    }
+    if (of_partitions && endings != 1U << ENDING_STOP)
+        endings &= ~(1U << ENDING_STOP);
+    return endings ? endings : 1U << ENDING_EXIT;
+}
+
+void endings_text(uint32_t endings, struct text *text)
+{
+    for (const char *gap = ""; endings; endings &= endings - 1, gap = " or ")
+        text_add(text, "%s%s", gap, ending_words((enum ending)__builtin_ctz(endings))->past);
+}
+
+struct short_text endings_name(uint32_t endings)
 {
     struct short_text name = {"process ended"};
     if (!endings || __builtin_popcount(endings) > 2)
@@ -80,14 +111,14 @@ static struct short_text endings_name(uint32_t endings)
     return name;
 }
 
-struct short_text leader_endings_name(const struct run *run)
+uint32_t leader_endings(const struct run *run)
 {
     const struct episode *episodes;
     uint32_t count = measures_episodes(run->measures, &episodes), endings = 0;
     for (uint32_t i = 0; i < count; i++)
         if (episodes[i].cause == CAUSE_CRASH)
             endings |= 1U << ending_of_leader(run->scenario, &episodes[i]);
-    return endings_name(endings);
+    return endings;
 }
 
 struct short_text broker_endings_name(const struct run *run)

@@ -35,8 +35,16 @@ const struct deed *deed_ending(const struct cluster_state *cluster, uint32_t nod
 enum ending ending_of_leader(const struct scenario *scenario, const struct episode *episode);
 enum ending ending_of_broker(const struct cluster_state *cluster,
                              const struct partition_episode *episode);
-/* What to call all the run's episodes whose cause is "crash": "stop", "crash or wipe". */
-struct short_text leader_endings_name(const struct run *run);
+/* Sets of endings have a bit for each. Many runs keep only the cause "crash", so their endings are
+ * those that the scenario's items can give a leader, or the leader of a partition. */
+uint32_t endings_planned(const struct scenario *scenario, bool of_partitions);
+/* "stop", "crash or wipe" */
+struct short_text endings_name(uint32_t endings);
+/* "was shut down", "crashed or was wiped" */
+void endings_text(uint32_t endings, struct text *text);
+/* Those of the run's episodes whose cause is "crash". */
+uint32_t leader_endings(const struct run *run);
+/* What to call all the run's episodes of partitions whose cause is "crash". */
 struct short_text broker_endings_name(const struct run *run);
 /* "its leader's broker was wiped": why a partition lost its leader. */
 void partition_loss_text(const struct cluster_state *cluster,

@@ -265,7 +265,7 @@ struct results results_of_run(const struct run *run)
     struct results results = results_finish(tally);
     results.rates.given &=
         cluster_knows(run->cluster, KNOWS_EVENTS); /* a live run is no simulation */
-    name_crashes(&results.raft, leader_endings_name(run));
+    name_crashes(&results.raft, endings_name(leader_endings(run)));
     name_crashes(&results.partitions, broker_endings_name(run));
     return results;
 }
@@ -366,6 +366,8 @@ struct results results_finish(struct results_tally *tally)
     struct results results = tally->results;
     finish_leaders(tally, &tally->raft, &results.raft);
     finish_leaders(tally, &tally->partitions, &results.partitions);
+    name_crashes(&results.raft, endings_name(endings_planned(tally->scenario, false)));
+    name_crashes(&results.partitions, endings_name(endings_planned(tally->scenario, true)));
     results.cold_starts = finish_times(tally, &tally->cold_starts);
     results.only_cold_starts = !results.raft.convergence.count && results.cold_starts.count;
     if (results.only_cold_starts)

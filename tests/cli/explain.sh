@@ -389,12 +389,20 @@ ended() # item, what explain says, what run says, and its table
     tells "a leader that $2 is not said to have crashed" "at 5.000 s n3 $2;"
     expect "it runs" 0 "$program" run "$folder/ends.json" --set "$item"
     tells "run calls that a $3" "Failover $3:" "5.000 s $4 n3"
+    "$program" sweep "$folder/ends.json" --set "$item" --runs 2 --jobs 1 >"$folder/out"
+    tells "so does sweep" "Failover $3:" "failover[crash], here: $3,"
 }
 ended '"do": "wipe"' "was wiped" wipe "wipe of"
 ended '"do": "restart"' "was restarted" restart "restart of"
 ended '"do": "stop"' "was shut down" stop "stop of"
 ended '"do": "crash", "power": true' "lost power" "power loss" "power loss"
 ended '"do": "new-address"' "restarted under a new address" "new address" "new address"
+stopped=("$folder/ends.json" --runs 2 --jobs 1 --set 'timeline[0].do=stop')
+"$program" compare "${stopped[@]}" >"$folder/out"
+holds "compare has a row for the crashes of A, and one for the stops of B" says_like "Failover crash [^a-z]*s,.* stop "
+"$program" sweep "${stopped[@]}" --store "$folder/stopped.db" >"$folder/out"
+"$program" report "$folder/stopped.db" --out "$folder/stopped" --jobs 1 >"$folder/out"
+holds "a report says that the leader was shut down" grep -q "after the leader was shut down" "$folder/stopped/index.html"
 explain "$folder/ends.json" --seeds 1 --set 'timeline=[{"at": "5s", "do": "wipe", "node": "all"}]'
 holds "a wipe of all disks is told as that" says_like "The disks of (all voters|n1, n2 and n3) were wiped"
 
@@ -442,6 +450,10 @@ tells "nor does the last replica in sync" "could move no leadership: no other re
 brokers '{"at": "5s", "do": "crash", "node": "c1"}, {"at": "20s", "do": "restart", "node": "b1"}'
 tells "a partition stays without a leader for want of a controller" \
     "b1 was restarted" "Only a controller elects the leader of a partition, and there was none from 5.000 s on."
+brokers '{"at": "10s", "do": "isolate", "node": "c1", "for": "12s"}'
+tells "brokers that lose their sessions together point to the controller" "although they ran"
+brokers '{"at": "10s", "do": "crash", "node": ["b1", "b2", "b3"], "for": "1s"}'
+holds "but not if they had crashed for a moment" eval 'says "last received a heartbeat" && ! says "although they ran"'
 brokers '{"at": "10s", "do": "wipe", "node": ["b1", "b2", "b3"]}'
 tells "records on disks that were all wiped" "The disks of all replicas were wiped: b1, b2 and b3."
 brokers '{"at": "10s", "do": "crash", "node": ["b1", "b2", "b3"], "power": true}'

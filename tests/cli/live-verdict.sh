@@ -42,7 +42,7 @@ holds "each node starts first for some seed" \
 # ---- a process that does not do what the scenario says ----
 
 # shellcheck disable=SC2016 # the script expands it
-fake_etcd quits '[ ! -e started ] || exit 3; touch started; exec sleep 600'
+fake_etcd quits '[ "$(grep -c "$id" "$0.order")" -eq 1 ] || exit 3; exec sleep 600'
 on_preset quits etcd-3.6 '"timeline": [{"at": "200ms", "do": "crash", "node": "n1", "for": "1ms"}],
 "until": {"record": "crashed", "count": 2}'
 "$program" live "$folder/quits.json" --server "etcd=$folder/quits" --runs 1 --out "$folder/chart" \
@@ -73,11 +73,13 @@ while True:
         client.recv(65536)
         client.sendall(b"HTTP/1.1 200 OK\r\n\r\n")
 PYTHON
+# SIGTERM comes 1 ms after the last line, and to the whole group: the child must ignore it by then.
 # shellcheck disable=SC2016 # the script expands it
 fake_etcd transfers '[ "$id" = 1 ] || exec sleep 600
+trap "" TERM
+python3 "$(dirname "$0")/acknowledges.py" &
 trap "log \"a1 [term 2] starts to transfer leadership to a2\"" TERM
 log "a1 became candidate at term 2"; log "a1 became leader at term 2"
-(trap "" TERM; exec python3 "$(dirname "$0")/acknowledges.py") &
 while :; do wait; done'
 on_preset transfer etcd-3.6 '"timeline": [{"when": {"record": "serving"}, "after": "1ms", "do": "stop", "node": "n1"}],
 "until": {"record": "serving", "count": 3}'

@@ -79,6 +79,40 @@ holds "  and advises to move the leadership first" advised 1 "Transfer the leade
 holds "  and no timeout" test -z "$(sed -n '/^WHAT WOULD/,/^again/p' "$folder/out" | grep -i timeout)"
 refused "live cannot stall a state machine" 'live cannot do "apply-stall"' live "$file"
 
+# ---- which harm comes first ----
+
+incident '{"at": "3s", "do": "apply-stall", "node": "n1", "for": "2s"},
+ {"at": "16s", "do": "crash", "node": ["n1", "n2"], "for": "7s"}'
+first() { says_like "$1.*$2"; } # words, words that come later
+measured "an outage of 7 s comes before a stall of 2 s" "harms == ['long-outage', 'apply-stalled']" "$file"
+measured "  but after one of 12 s" "harms == ['apply-stalled', 'long-outage']" "$file" --set 'timeline[1].for=12s'
+measured "  or five of 2 s" "harms == ['apply-stalled', 'long-outage']" "$file" --set 'timeline[1].for=10ms' \
+    --set "timeline=[$(printf '{"at": "%ss", "do": "apply-stall", "node": "all", "for": "2s"}, ' 1 4 7 10 13)
+           {\"at\": \"16s\", \"do\": \"crash\", \"node\": \"all\", \"for\": \"7s\"}]"
+measured "  and before a follower that has lagged for 3 s" "harms == ['long-outage', 'followers-behind']" "$file" \
+    --set 'timeline[1]={"at": "27s", "do": "apply-stall", "node": "follower"}'
+explained "$file"
+holds "explain has the outage in its headline, and the stall later" \
+    first "^incident, seed 1: no working leader for" "Also, the state machine of n1 stalled"
+"$program" sweep "$file" --runs 3 --jobs 1 --store "$folder/both.db" >"$folder/out"
+holds "a sweep names the outage first" first "PASS, but long time without a leader" "state machine stalled"
+"$program" merge "$folder/both.db" >"$folder/out"
+holds "  and so does its store" first "PASS, but long time without a leader" "state machine stalled"
+"$program" compare "$file" --runs 3 --jobs 1 --set network.latency=2ms >"$folder/out"
+holds "  and compare" first "runs with harm A B long time without a leader" "state machine stalled"
+"$program" test "$file" --jobs 1 >"$folder/out"
+holds "  and test" first "no working leader for" "the state machine of n1 stalled"
+"$program" shrink "$file" --out "$folder/first.json" --jobs 1 >"$folder/out"
+tells "  and shrink keeps the outage" "HARM long-outage"
+
+# ---- a leader that cannot keep up ----
+
+plan overload '{"duration": "60s", "cluster": {"nodes": 3, "step": "60ms", "raft": {"preset": "etcd-3.6"}}}'
+expect "a leader whose steps are too slow for its heartbeats is no fault of the protocol" 0 \
+    "$program" run "$folder/overload.json"
+tells "  but it is a harm, with its reason" "PASS, but no working leader for the last" "the leader cannot keep up"
+expect "  which fails a strict run" 1 "$program" run "$folder/overload.json" --strict
+
 # ---- snapshots that load the log's disk ----
 
 snapshots=scenarios/snapshot-loads-disk.json

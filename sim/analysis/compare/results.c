@@ -114,7 +114,7 @@ static void churn_rows(struct beside *table)
 static const struct result_times *times_of(const struct leader_results *leaders, const char *cause)
 {
     for (uint32_t i = 0; i < leaders->cause_count; i++)
-        if (strcmp(leaders->failover[i].name, cause) == 0)
+        if (strcmp(leaders->failover[i].words.text, cause) == 0)
             return &leaders->failover[i].times;
     return NULL;
 }
@@ -126,7 +126,7 @@ static void failover_rows(struct beside *table, bool partitions)
                                              leaders_of(table, 1, partitions)};
     for (int owner = 0; owner < 2; owner++)
         for (uint32_t i = 0; i < sides[owner]->cause_count; i++) {
-            const char *cause = sides[owner]->failover[i].name;
+            const char *cause = sides[owner]->failover[i].words.text;
             if (owner == 1 && times_of(sides[0], cause))
                 continue;
             struct text *what = begin_row(table, "");

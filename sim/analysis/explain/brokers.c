@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/cluster/brokers/state.h"
+#include "sim/cluster/faults.h"
 
 static void fence(struct brokers_seen *seen, const struct cluster_state *cluster,
                   const struct record *record)
@@ -14,6 +15,11 @@ static void fence(struct brokers_seen *seen, const struct cluster_state *cluster
     const struct contact *contact = &seen->contacts[command->broker];
     bool heard =
         contact->controller == record->node && contact->at_ns >= seen->elected_ns[record->node];
+    uint64_t silent_ns = heard ? contact->at_ns : seen->elected_ns[record->node];
+    const struct fault_query pause = {
+        .during = timespan_since(silent_ns), .node = command->broker, .effects = EFFECT(PAUSES)};
+    bool ran = node_runs(cluster, command->broker) &&
+               seen->started_ns[command->broker] <= silent_ns && !fault_find(cluster, pause);
     seen->fencings = make_room(seen->fencings, &seen->fencing_room, seen->fencing_count + 1,
                                sizeof *seen->fencings);
     seen->fencings[seen->fencing_count++] =
@@ -24,7 +30,7 @@ static void fence(struct brokers_seen *seen, const struct cluster_state *cluster
                          .broker = (uint16_t)command->broker,
                          .controller = (uint16_t)record->node,
                          .reason = record->detail,
-                         .ran = node_runs(cluster, command->broker)};
+                         .ran = ran};
 }
 
 static void hear(struct brokers_seen *seen, const struct cluster_state *cluster,

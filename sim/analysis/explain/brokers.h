@@ -14,7 +14,7 @@ struct fencing {
     uint64_t started_ns; /* when the broker's process last started */
     uint16_t broker, controller;
     uint8_t reason; /* enum metadata_reason */
-    bool ran;       /* the broker's process did */
+    bool ran;       /* its process did, without a break, since its session was last renewed */
 };
 
 /* A broker's last heartbeat in its session, and the controller that received it; 0: none did. One

@@ -407,20 +407,6 @@ void challenger_text(const struct explain *explain, uint32_t at, struct text *te
 
 /* ---- many of them ---- */
 
-/* "the leader crashed or was wiped" */
-static void endings_text(const struct explain *explain, struct text *text)
-{
-    uint32_t told = 0;
-    for (uint32_t i = 1; i < explain->page.episode_count; i++) {
-        const struct episode *episode = &explain->page.episodes[i];
-        enum ending ending = ending_of_leader(explain->page.scenario, episode);
-        if (episode->cause != CAUSE_CRASH || told >> ending & 1)
-            continue;
-        text_add(text, "%s %s", told ? " or" : "the leader", ending_words(ending)->past);
-        told |= 1U << ending;
-    }
-}
-
 void causes_text(const struct explain *explain, struct text *text)
 {
     enum { MANY = 3 };
@@ -436,10 +422,9 @@ void causes_text(const struct explain *explain, struct text *text)
     if (counts[most] < MANY)
         return;
     text_add(text, "Most often (%s times) ", short_count(counts[most]).text);
+    text_add(text, "%s", most == CAUSE_CRASH ? "the leader " : cause_info(most)->clause);
     if (most == CAUSE_CRASH)
-        endings_text(explain, text);
-    else
-        text_add(text, "%s", cause_info(most)->clause);
+        endings_text(leader_endings(explain->run), text);
     if (most == CAUSE_DISK)
         text_add(text, ", for up to %s", length_text(longest_ns).text);
     text_add(text, ". ");

@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/show/ending.h"
+
 /* ---- groups ---- */
 
 static const struct {
@@ -50,17 +52,35 @@ static void add_group(struct study *study, const char *kind, const char *cause, 
     study->group_count++;
 }
 
+/* The cause "crash" is every end of a process. `crash_words` fit only a real crash. */
+static const char *ending_words_of(struct study *study, bool partitions, const char *crash_words)
+{
+    uint32_t endings = endings_planned(&study->own.scenario, partitions);
+    struct text *words = &study->ended[partitions];
+    if (endings == 1U << ENDING_CRASH)
+        return crash_words;
+    text_add(words, "after the leader%s ", partitions ? "'s broker" : "");
+    endings_text(endings, words);
+    return text_of(words);
+}
+
 /* A sweep without any loss is about the start. */
 static void find_groups(struct study *study)
 {
     for (uint32_t i = PARTITION_LOST_START + 1; i < PARTITION_CAUSE_COUNT; i++)
         add_group(study, "partition", partition_cause_name((enum partition_cause)i),
-                  (struct group){.words = of_partitions[i].words,
+                  (struct group){.words = i == PARTITION_LOST_CRASH
+                                              ? ending_words_of(study, true, of_partitions[i].words)
+                                              : of_partitions[i].words,
                                  .loss = of_partitions[i].loss,
                                  .partitions = true});
     for (enum cause cause = CAUSE_START + 1; cause < CAUSE_COUNT; cause++)
-        add_group(study, "failover", cause_name(cause),
-                  (struct group){.words = cause_info(cause)->when, .loss = true});
+        add_group(
+            study, "failover", cause_name(cause),
+            (struct group){.words = cause == CAUSE_CRASH
+                                        ? ending_words_of(study, false, cause_info(cause)->when)
+                                        : cause_info(cause)->when,
+                           .loss = true});
     if (study->group_count == 0)
         add_group(study, "startup", "",
                   (struct group){.words = cause_info(CAUSE_START)->when, .loss = true});
@@ -198,5 +218,7 @@ void study_close(struct study *study)
     }
     if (study->sweep.scenario)
         sweep_close(&study->sweep);
+    text_close(&study->ended[0]);
+    text_close(&study->ended[1]);
     free(study->findings);
 }

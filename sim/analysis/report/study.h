@@ -60,6 +60,7 @@ struct study {
     struct group groups[GROUPS_MAX]; /* of partitions, then of the cluster; the usual ones first */
     uint32_t group_count;
     struct short_text compared; /* the metric that `others` are compared by; "": none */
+    struct text ended[2];       /* words of the groups "crash", [group.partitions] */
     const char *compared_words; /* "after a crash" */
     struct run *worst;          /* the least seed of the gravest failure, else the longest outage */
     struct strip *strip;        /* of that run */

@@ -85,7 +85,7 @@ static void write_row(void *context, const struct bytes *packed)
     csv_text(csv, store_verdict(run.verdict));
     add_harms(csv, run.harms, run.outweighed, run.harms_known && !died);
     add_harms(csv, run.harms & ~run.expected, run.outweighed, run.harms_known && !died);
-    add_harms(csv, run.open, true);
+    add_harms(csv, run.open, 0, true);
     csv_text(csv, run.rule);
     csv_text(csv, run.detail);
     csv_text(csv, writing->columns->scenario->given_name);

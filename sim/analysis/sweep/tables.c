@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/analysis/sweep/page.h"
+#include "sim/show/ending.h"
 
 /* Rows of a group of episodes: what they are called here, and the metric. */
 struct group_row {
@@ -197,7 +198,16 @@ static void print_group(const struct sweep *sweep, const char *group, struct doc
     const struct summary *total = sweep_phase(sweep, group, "total_ms");
     if (!total)
         return;
-    sweep_phases_table(sweep, group, group, doc);
+    struct text caption = {0};
+    text_add(&caption, "%s", group);
+    if (strstr(group, "[crash]")) { /* the metric has that name for every end of a process */
+        uint32_t endings =
+            endings_planned(sweep->scenario, total->ref.metric->kind == METRIC_PARTITION);
+        if (endings != 1U << ENDING_CRASH)
+            text_add(&caption, ", here: %s", endings_name(endings).text);
+    }
+    sweep_phases_table(sweep, group, text_of(&caption), doc);
+    text_close(&caption);
     if (!total->unended && total->ref.metric->kind == METRIC_EPISODE)
         print_means(sweep, group, total, doc);
     if (total->ref.metric->kind == METRIC_EPISODE && total->ref.one_cause)

@@ -521,6 +521,9 @@ static bool takes_time(struct world *world, struct node *node, struct event *eve
     node->state.busy_since_ns =
         node->state.busy_until_ns < from_ns ? from_ns : node->state.busy_since_ns;
     node->state.busy_until_ns = add_ns(from_ns, cost_ns);
+    /* A round trip passes two queues, so from here on it may outlast an election timeout. */
+    if (2 * (from_ns - world->state.now_ns) >= world->state.shortest_timeout_ns)
+        node->state.overloaded_until_ns = node->state.busy_until_ns;
     event->ready = true;
     queue_push(&world->queue, node->state.busy_until_ns, *event);
     if (cost_ns > world->state.shortest_timeout_ns)

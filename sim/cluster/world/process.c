@@ -180,7 +180,7 @@ static void stop(struct world *world, struct node *node, enum crash_how how)
     node->downs += node->stops;
     node->stops = 0;
     node->armed_any = node->timed = false;
-    node->state.busy_until_ns = node->state.step_until_ns = 0;
+    node->state.busy_until_ns = node->state.step_until_ns = node->state.overloaded_until_ns = 0;
     node->state.role = RAFT_FOLLOWER;
     node->lead = RAFT_NONE;
     bool lies = node->state.disk.lies > 0, loses = node->state.disk.lose || node->state.disk.tear;
@@ -403,6 +403,7 @@ void node_speed_up(struct world *world, uint32_t id)
     if (node->state.busy_until_ns > world->state.now_ns)
         queue_bring_forward(&world->queue, world->state.now_ns, awaits_step, id);
     node->state.busy_until_ns = node->state.step_until_ns = world->state.now_ns;
+    node->state.overloaded_until_ns = 0;
     node_review_held(world, node);
 }
 

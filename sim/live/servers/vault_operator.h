@@ -13,7 +13,8 @@ struct vault_secrets {
 };
 
 /* Runs in the network of node `id`, and returns when its server is unsealed. The first server fills
- * in `secrets`. Whatever fails is printed and tried again. */
+ * in `secrets`. A request that fails is repeated until it succeeds. If it is one to initialise,
+ * unseal or configure the server, its error is printed too. */
 void vault_operate(struct vault_secrets *secrets, uint32_t id, uint32_t node_count);
 
 #endif

@@ -359,6 +359,22 @@ static bool outlasts_connections(const struct cluster_state *cluster, const stru
     return false;
 }
 
+/* Why one of these nodes has had a long queue of steps within that time; NULL: none has. */
+static const char *overload(const struct cluster_state *cluster, const struct raft_set *nodes,
+                            uint64_t within_ns)
+{
+    const char *why = NULL;
+    for (uint32_t id = 0; (id = raft_set_next(nodes, id));) {
+        const struct node_state *node = cluster->nodes[id];
+        if (!node->overloaded_until_ns || node->overloaded_until_ns + within_ns <= cluster->now_ns)
+            continue;
+        if (node->role == RAFT_LEADER)
+            return "the leader cannot keep up: work arrives faster than cluster.step allows";
+        why = "a voter cannot keep up: work arrives faster than cluster.step allows";
+    }
+    return why;
+}
+
 /* Why progress is not owed, or NULL: then within_ns says how long it may take. */
 static const char *objection(const struct cluster_state *cluster, uint64_t *within_ns)
 {
@@ -403,7 +419,7 @@ static const char *objection(const struct cluster_state *cluster, uint64_t *with
     if (!wait_ns)
         return "links among so many voters lose too many packets";
     *within_ns = wait_ns + cluster->scenario->connections.recovery_ns;
-    return NULL;
+    return overload(cluster, &all, *within_ns);
 }
 
 static uint64_t patience_ns(const struct cluster_state *cluster)
@@ -492,9 +508,10 @@ static uint32_t idle_leader(const struct cluster_state *cluster)
     return idle ? node->id : 0;
 }
 
-/* A clock that was set back and catches up is a change like the end of a fault. */
-static void note_clocks(struct liveness *liveness, const struct cluster_state *cluster,
-                        uint64_t *next_ns)
+/* A clock that was set back and catches up is a change like the end of a fault, and so is the end
+ * of a long queue of steps. Neither has a record, so *next_ns says when to look again. */
+static void note_silent_changes(struct liveness *liveness, const struct cluster_state *cluster,
+                                uint64_t *next_ns)
 {
     *next_ns = NS_MAX;
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
@@ -503,14 +520,18 @@ static void note_clocks(struct liveness *liveness, const struct cluster_state *c
             *next_ns = min_u64(*next_ns, until_ns);
         else if (until_ns > liveness->quiet_since_ns)
             liveness->quiet_since_ns = liveness->fault_ns = until_ns;
+        until_ns = min_u64(cluster->nodes[id]->overloaded_until_ns, cluster->now_ns);
+        if (until_ns)
+            *next_ns = min_u64(*next_ns, cluster->now_ns + patience_ns(cluster));
+        liveness->quiet_since_ns = max_u64(liveness->quiet_since_ns, until_ns);
     }
 }
 
 void liveness_due(struct liveness *liveness, const struct cluster_state *cluster)
 {
     struct health *health = cluster->observers->health;
-    uint64_t within_ns = patience_ns(cluster), clock_runs_ns;
-    note_clocks(liveness, cluster, &clock_runs_ns);
+    uint64_t within_ns = patience_ns(cluster), next_ns;
+    note_silent_changes(liveness, cluster, &next_ns);
     uint64_t since_ns = liveness->quiet_since_ns > health->serving_since_ns
                             ? liveness->quiet_since_ns
                             : health->serving_since_ns;
@@ -518,8 +539,8 @@ void liveness_due(struct liveness *liveness, const struct cluster_state *cluster
     if (health->serving || liveness->absent)
         return;
     if (cluster->now_ns >= since_ns + within_ns && objection(cluster, &within_ns)) {
-        if (clock_runs_ns < NS_MAX)
-            look_again_at(cluster, clock_runs_ns);
+        if (next_ns < NS_MAX)
+            look_again_at(cluster, next_ns);
         return;
     }
     bool led = bears_outsiders(cluster->scenario) && is_led(cluster);

@@ -225,7 +225,7 @@ def phrases(found, runs):
     for subject, leaders in [(raft, found)] + [("partitions: ", lead)] * topics:
         for cause, t in leaders["failover"]["causes"].items():
             # One run says how the process ended: a lost zone loses power.
-            words = "power loss" if cause == "crash" and runs == 1 and "zone" in file else cause
+            words = "power loss" if cause == "crash" and "zone" in file else cause
             yield f"{subject}{words}{',' if topics else ':'} {times_words(t)}"
     if wait["count"]:
         yield "waited " + (f"up to {time_words(wait['longest_ms'])}" if runs == 1 else times_words(wait).split(" (")[0])
