@@ -4,6 +4,10 @@
 if at_full_speed; then
     holds "drawn scenarios give the same distributions on calm routes and on routes that stay awake" \
         python3 -B tests/drawn/calm_routes.py "$program" "$folder" 1 16
+    holds "a stall counts also if no event falls between its limit and the commit that ends it" \
+        python3 -B tests/drawn/calm_routes.py "$program" "$folder" 18 18
+    holds "an append that left on a calm route takes its place in the pipeline" \
+        python3 -B tests/drawn/calm_routes.py "$program" "$folder" 47 47 20
 fi
 
 mean_within() # metric, least, most, scenario, flags ...: over 100 seeds

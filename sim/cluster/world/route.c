@@ -27,6 +27,7 @@ struct socket {
     bool followed;       /* a second one was sent behind it, and stands for both; */
     bool owes_answer;    /* the receiver has handled it; */
     uint64_t answer_end; /* it ends when the sender has read up to here; 0: not answered */
+    uint64_t behind_ns;  /* a call at this instant follows one that left while the route was calm */
     uint64_t since_ns;   /* its timeout counts from here, at the earliest */
     uint64_t extra_ns;   /* the call has so much longer, because it carries a snapshot */
 };
@@ -456,7 +457,7 @@ static void begin_call(const struct world *world, struct awake *awake, struct so
     awake->sockets = socket;
     socket->channel = channel;
     socket->calling = true;
-    socket->followed = false;
+    socket->followed = socket->pipelines && socket->behind_ns == world->state.now_ns;
     socket->term = awake->channels[channel].term;
     socket->answer_end = socket->extra_ns = 0;
     socket->since_ns = world->state.now_ns;
@@ -598,6 +599,9 @@ static void catch_up(struct world *world, struct route *route, uint32_t index, u
     uint64_t keepalives = rule->keepalive_ns ? (now_ns - awake->calmed_ns) / rule->keepalive_ns : 0;
     if (sent[SENDER].count > 0)
         awake->channels[index].answering = socket;
+    if (route->calling && sent[SENDER].count > 0 && sent[SENDER].last_ns < now_ns &&
+        sent[RECEIVER].last_ns <= sent[SENDER].last_ns)
+        socket->behind_ns = now_ns;
     for (enum end_name name = SENDER; name <= RECEIVER; name++) {
         struct tcp *tcp = tcp_of(socket, name), *peer = tcp_of(socket, !name);
         if (sent[!name].count > 0 && sent[name].count > 0)
@@ -652,7 +656,7 @@ void route_wake(struct world *world, struct route *route)
     route->number = (uint32_t)(route - world->routes);
     struct awake *awake = route->awake = route->asleep ? route->asleep : awake_new(world, route);
     route->asleep = NULL;
-    route->calm = route->calling = false;
+    route->calm = false;
     awake->timer_ns = NS_MAX;
     uint64_t rtt_ns =
         round_trip_ns(world->state.scenario, awake->nodes[SENDER], awake->nodes[RECEIVER]);
@@ -663,6 +667,7 @@ void route_wake(struct world *world, struct route *route)
         catch_up(world, route, i, rtt_ns);
         resume_beats(world, route, i, rtt_ns);
     }
+    route->calling = false;
     /* No packet may overtake a message that left while the route was calm. */
     for (struct socket *socket = awake->sockets; socket; socket = socket->next)
         for (enum end_name name = SENDER; name <= RECEIVER; name++) {

@@ -430,6 +430,16 @@ static bool commits_command(const struct node_state *node, const struct record *
     return false;
 }
 
+/* Deadlines are looked at after an event. If the first event after one is the commit that ends the
+ * wait, it would be too late to see that the wait was too long. */
+__attribute__((noinline)) static void judge_ended_wait(const struct cluster_state *cluster,
+                                                       struct health *health, uint64_t commit)
+{
+    health_stuck(cluster);
+    if (!health->serving && health->stall.appended_ns > health->serving_since_ns)
+        health->old_index = min_u64(health->old_index, commit);
+}
+
 /* A leader that commits an entry from within the outage works, whatever speaks against it. A new
  * leader's empty entry alone proves nothing. */
 static void observe_commit(const struct cluster_state *cluster, struct health *health,
@@ -442,6 +452,8 @@ static void observe_commit(const struct cluster_state *cluster, struct health *h
         node->view->role == RAFT_LEADER || (node->view->vote == leader && !node->view->lead);
     bool watched = stall_watches(&health->stall, cluster, leader);
     if (watched) {
+        if (cluster->now_ns > health->stuck_ns && leader == health->serving && leads)
+            judge_ended_wait(cluster, health, record->value);
         stall_committed(&health->stall, cluster);
         health->stuck = false;
         if (record->index > health->old_index)
