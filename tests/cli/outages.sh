@@ -113,6 +113,16 @@ expect "a leader whose steps are too slow for its heartbeats is no fault of the 
 tells "  but it is a harm, with its reason" "PASS, but no working leader for the last" "the leader cannot keep up"
 expect "  which fails a strict run" 1 "$program" run "$folder/overload.json" --strict
 
+# ---- two controllers, and one is wiped ----
+
+plan pair '{"duration": "40s", "cluster": {"nodes": 2, "raft": {"preset": "kraft-4.3", "snapshot": {"every": 10, "keep": 0}}},
+ "network": {"transport": "tcp", "latency": "1ms"}, "timeline": [{"at": "15s", "do": "wipe", "node": "n1"}]}'
+expect "one of two controllers is wiped, and catches up" 0 "$program" sweep "$folder/pair.json" --runs 20 --jobs 1 --strict
+expect "if the other was removed before, the protocol is not blamed" 0 "$program" run "$folder/pair.json" \
+    --set 'timeline[1]={"at": "5s", "do": "remove-node", "node": "n2"}'
+tells "  but no leader can be elected, and the run says why" "PASS, but" "no working leader for the last" \
+    "a voter has lost its disk, and so still counts on members that were removed"
+
 # ---- snapshots that load the log's disk ----
 
 snapshots=scenarios/snapshot-loads-disk.json

@@ -346,6 +346,16 @@ static bool only_observers_can_win(const struct cluster_state *cluster, const st
     return scenario_is_kraft(cluster->scenario);
 }
 
+/* A node with an empty disk counts by the members that the cluster began with. */
+static bool any_forgot_members(const struct cluster_state *cluster, const struct raft_set *core)
+{
+    for (uint32_t id = 0; (id = raft_set_next(core, id));)
+        if (cluster_knows(cluster, KNOWS_DISKS) && has_lost_disk(cluster, id) &&
+            !members_quorum(health_members(cluster, id), core))
+            return true;
+    return false;
+}
+
 /* A connection whose round trip outlasts its own timeouts may never carry an answer. */
 static bool outlasts_connections(const struct cluster_state *cluster, const struct raft_set *core)
 {
@@ -390,6 +400,8 @@ static const char *objection(const struct cluster_state *cluster, uint64_t *with
     }
     if (id > cluster->node_count)
         return "no healthy quorum is connected";
+    if (cluster->members_from && any_forgot_members(cluster, &core))
+        return "a voter has lost its disk, and so still counts on members that were removed";
     if (!is_quorum_to_all(cluster, &core))
         return "a change of members waits for voters that are down, disturbed or cut off";
     if (only_observers_can_win(cluster, &core))
