@@ -39,6 +39,23 @@ first_of() # seed
 holds "each node starts first for some seed" \
     [ "$(for seed in $(seq 10); do first_of "$seed"; done | sort -u | wc -l)" -eq 3 ]
 
+# This stand-in for Java waits a moment for its peers, and notes how many processes it has seen.
+mkdir -p "$folder/kafka/bin"
+touch "$folder/kafka/"{kafka_2.13-4.3.1,log4j-slf4j2-impl}.jar
+cat >"$folder/kafka/bin/java" <<'SCRIPT'
+#!/bin/sh
+echo >>"$0.begun"
+for _ in $(seq 200); do [ "$(wc -l <"$0.begun")" -eq 3 ] || sleep 0.05; done
+wc -l <"$0.begun" >>"$0.seen"
+echo "[2026-01-01 00:00:00,000] INFO [RaftManager id=$(sed -n 's/^node.id=//p' server.properties)]" \
+    "Completed transition to UnattachedState(epoch=0) from null (org.apache.kafka.raft.QuorumState)"
+exec sleep 600
+SCRIPT
+chmod +x "$folder/kafka/bin/java"
+on_preset controllers kraft-4.3 '"until": {"record": "started", "count": 3}'
+JAVA_HOME="$folder/kafka" "$program" live "$folder/controllers.json" --server "kafka=$folder/kafka" >"$folder/out"
+holds "Kafka's controllers start together, as simulated ones do" [ "$(xargs <"$folder/kafka/bin/java.seen")" = "3 3 3" ]
+
 # ---- a process that does not do what the scenario says ----
 
 # shellcheck disable=SC2016 # the script expands it

@@ -106,16 +106,17 @@ static void signal_node(struct live *live, uint32_t id)
     }
 }
 
-/* In the warm-up servers start in turn: new etcd members that start together wait a second for each
- * other, and JVMs would only share the processors. Clients start once all nodes run. */
+/* In the warm-up most servers start in turn: new etcd members that start together wait a second for
+ * each other. Clients start once all nodes run. */
 uint64_t processes_follow(struct live *live)
 {
-    uint32_t first =
-        live->zero_ns || server_reports_steps(live->plan.server) ? 0 : processes_awaited(live);
+    const struct server *server = live->plan.server;
+    uint32_t first = live->zero_ns || server_reports_steps(server) ? 0 : processes_awaited(live);
     uint64_t again_ns = NS_MAX;
     for (uint32_t host = 1; host <= live->host_count && !live->facts.failed; host++) {
         enum process_phase phase = live->processes[host].phase;
-        bool its_turn = !first || host == first || !is_node(live, first);
+        bool its_turn = !first || host == first || !is_node(live, first) ||
+                        (server->system->starts_together && is_node(live, host));
         if (phase == PROCESS_NONE && its_turn && is_to_start(live, host))
             again_ns = min_u64(again_ns, launch_when_due(live, host));
         else if (phase == PROCESS_RUNS && is_node(live, host))

@@ -317,6 +317,9 @@ const struct system system_kafka = {
     .start_ns = 240 * NS_PER_S,
     .has_topics = true,
     .shows_commits = true,
+    /* As simulated controllers do. One that started after the first election would win the next:
+     * its peers would have to dial it, and its JVM has never served a request. */
+    .starts_together = true,
     .find = find,
     .accepts = accepts,
     .start_member = start_member,

@@ -48,6 +48,8 @@ struct system {
     bool shows_grants;    /* a candidate logs each answer to its requests for votes */
     bool shows_snapshots; /* those that a leader sends, and those that a follower restores */
     bool shows_commits;   /* otherwise a write to each new leader shows when it commits */
+    /* In the warm-up. Otherwise a member starts when the one before it runs. */
+    bool starts_together;
     uint32_t inputs;      /* of actions, that its members can be given: see struct action */
     /* Fills in path, version and preset. `path` is the user's, or NULL. */
     bool (*find)(struct server *server, const char *path, struct error *error);
