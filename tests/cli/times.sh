@@ -45,6 +45,11 @@ holds "steps of elections do not slow a producer" metric "m['produce.stall_ms'] 
 timed "a preset's step needs connections" "at('became_leader')[0] - at('became_candidate')[-1] < 0.0021"
 timed "over tcp it holds" "at('became_leader')[0] - at('became_candidate')[-1] > 0.003" --set network.transport=tcp
 
+# Real Kafka 4.3 split 14 of 24 such votes.
+expect "controllers that are connected to each other split most votes" 0 "$program" sweep live-pauses --runs 200 \
+    --set cluster.raft.preset=kraft-4.3 --set duration=15s --set 'chaos=[]' --set 'expect={}' \
+    --set 'timeline=[{"at": "6s", "do": "pause", "node": "leader"}]' \
+    --set 'sweep={"expect": {"failover.split_votes.mean": "> 0.5", "failover.split_votes.p10": "== 0"}}'
 # Real Kafka 4.3 splits about one vote in ten here; without the dial it would be seven.
 expect "a controller that must dial the former leader again seldom splits the vote" 0 "$program" sweep live-pauses \
     --runs 20 --set cluster.raft.preset=kraft-4.3 --set 'sweep={"expect": {"failover.split_votes.mean": "< 0.3"}}'

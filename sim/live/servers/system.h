@@ -50,7 +50,7 @@ struct system {
     bool shows_commits;   /* otherwise a write to each new leader shows when it commits */
     /* In the warm-up. Otherwise a member starts when the one before it runs. */
     bool starts_together;
-    uint32_t inputs;      /* of actions, that its members can be given: see struct action */
+    uint32_t inputs; /* of actions, that its members can be given: see struct action */
     /* Fills in path, version and preset. `path` is the user's, or NULL. */
     bool (*find)(struct server *server, const char *path, struct error *error);
     /* Can this version be set up like this? If not, `*key` is the option of cluster.raft, or the
