@@ -156,10 +156,10 @@ static bool same_host(const struct host_options *a, const struct host_options *b
 {
     return SAME(faults) && SAME(sync_blocks) && SAME(monotonic) && SAME(skip_first_ticks) &&
            SAME(hands_over) && SAME(hands_to_oldest) && SAME(closes_clients) && SAME(boltdb) &&
-           SAME(restart_factor) && SAME(takeover_ns) && SAME(leaves) && SAME(stays_out) &&
-           SAME(min_voters) && SAME(dead_after_ns) && SAME(exits) && SAME(exit_ns) &&
-           SAME(refuses) && SAME(proxies) && SAME(awaits_proxied) && SAME(request_ns) &&
-           SAME(retry_min_ns) && SAME(retry_max_ns) && SAME(restore_blocks) &&
+           SAME(restart_factor) && SAME(takeover_ns) && SAME(parting_ns) && SAME(leaves) &&
+           SAME(stays_out) && SAME(min_voters) && SAME(dead_after_ns) && SAME(exits) &&
+           SAME(exit_ns) && SAME(refuses) && SAME(proxies) && SAME(awaits_proxied) &&
+           SAME(request_ns) && SAME(retry_min_ns) && SAME(retry_max_ns) && SAME(restore_blocks) &&
            memcmp(&a->snapshot, &b->snapshot, sizeof a->snapshot) == 0;
 }
 

@@ -334,8 +334,11 @@ static const struct option options_table[] = {
            "the voter that stop_hands_over chooses: \"longest-log\", or \"longest-connected\", "
            "even if it has been silent for up to 5 s (etcd); default: longest-log",
            .exercise = &stopping),
+    VALUE("hand_over_after", FIELD_DURATION, WAY_ANY, MEMBER(host.parting_ns),
+          "how long after SIGTERM stop_hands_over begins (Vault); default: 0s",
+          .exercise = &stopping),
     SWITCH("stop_refuses_clients", MEMBER(host.closes_clients),
-           "on SIGTERM a node closes its port for clients before it hands over (etcd)",
+           "on SIGTERM a node closes its port for clients before it hands over (etcd, Vault)",
            .exercise = &stopping),
     SWITCH("stop_leaves", MEMBER(host.leaves),
            "on SIGTERM a node leaves the cluster, and waits up to 5 s for its removal before it "

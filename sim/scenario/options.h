@@ -73,6 +73,7 @@ struct host_options {
     struct snapshot_options snapshot;
     uint32_t restart_factor; /* its first election timeout after a restart is so much longer */
     bool boltdb;          /* it stores term, vote and log in BoltDB, not in one write-ahead log */
+    uint64_t parting_ns;  /* a leader that got SIGTERM waits so long before it hands over */
     uint64_t takeover_ns; /* a new leader waits so long for all members; 0: for none */
     bool restore_blocks;  /* a follower acknowledges a snapshot only when it has restored it */
 };

@@ -211,6 +211,8 @@ static bool hands_over(struct world *world, struct node *node)
     uint32_t to = can && node->state.role == RAFT_LEADER ? successor_of(world, node) : RAFT_NONE;
     if (!to)
         return false;
+    if (world->state.now_ns < node->parts_ns)
+        return true;
     node->state.hands_over = true;
     if (node->state.backend.fetches) /* it ranks its successors itself */
         to = RAFT_NONE;
@@ -252,7 +254,8 @@ void node_shut_down(struct world *world, uint32_t id)
         node->stops++;
         return;
     }
-    node->stops_by_ns = world->state.now_ns + limit_ns;
+    node->parts_ns = add_ns(world->state.now_ns, node->state.host.parting_ns);
+    node->stops_by_ns = node->parts_ns + limit_ns;
     if (!node->state.running || !prepares_to_stop(world, node)) {
         node_close(world, id);
         return;

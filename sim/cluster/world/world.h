@@ -100,6 +100,7 @@ struct node {
     bool returns;        /* one of them has ended, but its process exits first */
     const struct option_changes *returns_with;
     uint64_t let_up_ns;          /* when its last reason to be down ended */
+    uint64_t parts_ns;           /* it got SIGTERM, and hands over from then on */
     uint64_t stops_by_ns;        /* it stops then in any case */
     uint32_t exits;              /* processes that have ended; counted over TCP */
     uint32_t unpowered;          /* reasons why its machine has no power */

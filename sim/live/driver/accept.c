@@ -444,6 +444,7 @@ static uint32_t add_builtin_changes(const struct scenario *scenario, struct text
         add_change(changes, !scenario->connections.given, "network.connections.dial_ahead=true");
     count += add_change(changes, stops && host->hands_to_oldest,
                         "cluster.raft.hand_over_to=longest-log");
+    count += add_change(changes, stops && host->parting_ns > 0, "cluster.raft.hand_over_after=0s");
     count += add_change(changes, stops && host->closes_clients,
                         "cluster.raft.stop_refuses_clients=false");
     count += add_change(changes, scenario->startup_of_preset, "cluster.startup=0s");

@@ -124,6 +124,7 @@ const char *option_that_differs(const struct node_options *a, const struct node_
         {"restart_timeout_factor", DIFFERS(host.restart_factor)},
         {"log_store", DIFFERS(host.boltdb)},
         {"hand_over_to", DIFFERS(host.hands_to_oldest)},
+        {"hand_over_after", DIFFERS(host.parting_ns)},
         {"stop_refuses_clients", DIFFERS(host.closes_clients)},
         {"new_leader_waits", DIFFERS(host.takeover_ns)},
         {"priority", DIFFERS(raft.priority)},
