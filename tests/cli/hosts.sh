@@ -59,21 +59,16 @@ holds "  nor to one that was cut off for 5 s" test "$(successors --set \
 holds "  but a shorter cut closes no connection" test "$(successors --set \
     'timeline[1]={"at": "5s", "do": "isolate", "node": "n3", "for": "500ms"}')" = "n2 n3"
 
-alcluster parting vault 3 '{"at": "16s", "do": "stop", "node": "leader"}'
-holds "Vault refuses clients for half a second before it hands over" \
-    mean_within client.outage_ms 500 750 parting
-holds "  and one that hands over at once hardly does" \
-    mean_within client.outage_ms 0 250 parting "$(option hand_over_after=0s)"
-
-one=(--set 'timeline[0].for=0s' --set 'clients[0].propose.ask=leader')
+alone=(--set 'timeline[0].for=0s' --set 'clients[0].propose.ask=leader')
 holds "etcd refuses a client's command while it hands over" \
     mean_within command.refused 1 3 hung "${alone[@]}" --set 'timeline[1].at=7050ms'
 
 cluster parting vault 3 '{"at": "16s", "do": "stop", "node": "leader"}'
+late=(--set 'clients[0].propose.from=15s' --set 'clients[0].propose.ask=leader')
 holds "Vault refuses clients for half a second before it hands over" \
-    mean_within client.outage_ms 500 750 parting
+    mean_within client.outage_ms 500 750 parting "${late[@]}"
 holds "  and one that hands over at once hardly does" \
-    mean_within client.outage_ms 0 250 parting "$(option hand_over_after=0s)"
+    mean_within client.outage_ms 0 250 parting "${late[@]}" "$(option hand_over_after=0s)"
 
 one=(--set 'timeline=[]' --set disk.fsync=10ms --set 'clients[0].propose.ask=leader')
 holds "BoltDB syncs an entry twice, at the leader and then at a follower" \
