@@ -93,9 +93,8 @@ static bool still_holds(const struct core *core, const struct raft_write *write)
 
 static void on_persisted(struct core *core, const struct raft_write *write)
 {
-    must(write->ticket <= core->ticket);
-    if (write->ticket > core->durable)
-        core->durable = write->ticket;
+    must(write->ticket >= core->durable && write->ticket <= core->ticket);
+    core->durable = write->ticket;
     if (core->unwritten <= core->durable)
         core->unwritten = 0;
     if (core->unmarked <= core->durable)
@@ -138,6 +137,7 @@ static void take_input(struct core *core)
         start(core);
         return;
     case RAFT_TIMEOUT: /* time has passed already */
+    case RAFT_RECEIVE: /* the most frequent input: step takes it itself */
         return;
     case RAFT_COMPACT:
         snapshot_compact(core, input->value);
@@ -151,9 +151,6 @@ static void take_input(struct core *core)
         return;
     case RAFT_READ:
         read_on_ask(core, input->value, core->id);
-        return;
-    case RAFT_RECEIVE:
-        receive_message(core);
         return;
     case RAFT_PERSISTED:
         on_persisted(core, input->write);
@@ -299,8 +296,6 @@ static void share(void *self, struct raft_ledger *ledger, uint64_t index)
 static void shut(void *self)
 {
     struct core *core = self;
-    if (!core)
-        return;
     peers_close(core);
     log_close(&core->log);
     free(core->reads);

@@ -249,7 +249,7 @@ static void commit_by_vote(struct core *core, const struct raft_message *message
     uint64_t before = core->view.commit;
     if (message->commit <= before || core->view.role == RAFT_LEADER)
         return;
-    if (!body->commit_term || !log_matches(&core->log, message->commit, body->commit_term))
+    if (!log_matches(&core->log, message->commit, body->commit_term))
         return;
     core_commit(core, message->commit);
     bool campaigns = core->view.role != RAFT_FOLLOWER;

@@ -7,7 +7,7 @@
 bool follower_follow(struct core *core, const struct raft_message *message)
 {
     if (core->view.role != RAFT_FOLLOWER) {
-        if (core->view.role == RAFT_LEADER) /* cannot be: one leader a term */
+        if (core->view.role == RAFT_LEADER) /* two in a term: a disk has lost a vote */
             return false;
         role_follower(core, message->term, message->from);
     }
@@ -58,9 +58,8 @@ static void reject_append(struct core *core, const struct raft_message *append)
 }
 
 /* Figure 2, steps 3 and 4: an entry that conflicts goes with all that follow it; entries already
- * there stay, for the message may be an old one. What is committed never conflicts, but where a
- * disk has lied; then nothing is done. */
-static bool accept(struct core *core, uint64_t index, const struct raft_entry *entries,
+ * there stay, for the message may be an old one. */
+static void accept(struct core *core, uint64_t index, const struct raft_entry *entries,
                    uint32_t count)
 {
     uint32_t same = 0;
@@ -68,25 +67,21 @@ static bool accept(struct core *core, uint64_t index, const struct raft_entry *e
         same++;
     uint64_t from = index + 1 + same;
     if (same == count)
-        return true;
-    if (from <= core->view.commit)
-        return false;
+        return;
     if (from <= core->log.last)
         core_cut(core, from);
     core_append(core, entries + same, count - same);
-    return true;
 }
 
-static bool accept_append(struct core *core, const struct raft_message *append)
+static void accept_append(struct core *core, const struct raft_message *append)
 {
     uint32_t carried = carried_by(append), shared = append->entry_count - carried;
     must(shared == 0 || core->log.ledger);
     for (uint64_t index = append->index; index < append->index + shared; index++) {
         struct raft_entry entry = ledger_entry(core->log.ledger, index + 1);
-        if (!accept(core, index, &entry, 1))
-            return false;
+        accept(core, index, &entry, 1);
     }
-    return accept(core, append->index + shared, core->input->body, carried);
+    accept(core, append->index + shared, core->input->body, carried);
 }
 
 void follower_on_append(struct core *core, const struct raft_message *append)
@@ -101,8 +96,7 @@ void follower_on_append(struct core *core, const struct raft_message *append)
         reject_append(core, append);
         return;
     }
-    if (!accept_append(core, append))
-        return;
+    accept_append(core, append);
     uint64_t last = append->index + append->entry_count;
     if (append->commit > core->view.commit && last > core->view.commit)
         core_commit(core, append->commit < last ? append->commit : last);

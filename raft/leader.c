@@ -167,8 +167,7 @@ static bool maybe_commit(struct core *core)
 {
     must(core->view.role == RAFT_LEADER);
     uint64_t index = peers_reached(core, offsetof(struct peer, match));
-    if (index == UINT64_MAX || index <= core->view.commit ||
-        log_term(&core->log, index) != core->view.term)
+    if (index <= core->view.commit || log_term(&core->log, index) != core->view.term)
         return false;
     core_commit(core, index);
     configure_require_self(core);

@@ -75,7 +75,8 @@ void peers_seat(struct core *core)
  * at once; and is probed from the log's end. */
 static void welcome(struct core *core, struct peer *peer)
 {
-    progress_reset(peer, core->log.last > 0 ? core->log.last : 1);
+    must(core->log.last > 0); /* an entry or a snapshot has changed the members */
+    progress_reset(peer, core->log.last);
     peer->active = true;
     peer->heard = core->timer.now;
 }

@@ -54,8 +54,7 @@ static void *grow(void *array, size_t *room, size_t need, size_t size)
         return array;
     *room = need * 2 < 16 ? 16 : need * 2;
     void *grown = realloc(array, *room * size);
-    if (!grown)
-        abort();
+    must(grown != NULL);
     return grown;
 }
 

@@ -9,6 +9,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "raft/must.h"
+
 enum { RAFT_NODES_MAX = 1000, RAFT_VOTERS_MAX = 99, RAFT_NONE = 0 };
 
 /* A set of node ids, 1 .. RAFT_NODES_MAX. All bits 0 is the empty set. */
@@ -50,8 +52,7 @@ uint32_t raft_set_after(const struct raft_set *set, size_t word);
 static inline uint32_t raft_set_next(const struct raft_set *set, uint32_t id)
 {
     size_t word = ++id / 64;
-    if (word >= sizeof set->bits / sizeof *set->bits)
-        return RAFT_NONE;
+    must(word < sizeof set->bits / sizeof *set->bits);
     uint64_t bits = set->bits[word] & (UINT64_MAX << (id % 64));
     return bits ? (uint32_t)(word * 64 + (uint32_t)__builtin_ctzll(bits))
                 : raft_set_after(set, word);
@@ -353,7 +354,7 @@ struct raft_input {
     uint64_t value;      /* APPLIED: index; PROPOSE: command id; READ: its id; SET_TIMEOUT: units;
                             CONFIGURE: index of a change that is being applied, for hosts that apply
                             entries one by one; APPLIED does it for the others. COMPACT: the log up
-                            to there is forgotten, for the host keeps what it came to */
+                            to this entry of it is forgotten, for the host has a snapshot */
     const struct raft_message *message; /* RECEIVE */
     const void *body;                   /* RECEIVE: message->body_size bytes, 8-byte aligned */
     const struct raft_write *write;     /* PERSISTED: as it was given out (entries excepted) */

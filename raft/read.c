@@ -43,7 +43,7 @@ static uint64_t answered(struct core *core)
 static void extend_lease(struct core *core, uint64_t round)
 {
     uint64_t end_ns = round + core->options.read_lease_ns;
-    if (core->options.read_lease_ns && end_ns > core->lease_end_ns && !core->lease_forfeited)
+    if (core->options.read_lease_ns && !core->lease_forfeited)
         core->lease_end_ns = end_ns;
 }
 
@@ -149,7 +149,8 @@ void read_on_reply(struct core *core, const struct raft_message *reply)
 {
     const struct body_read *body = core->input->body;
     must(reply->body_size >= sizeof *body);
-    if (core->view.role != RAFT_FOLLOWER || body->origin != core->id)
+    must(body->origin == core->id);
+    if (core->view.role != RAFT_FOLLOWER)
         return;
     if (core->options.flavor == RAFT_RAFT_RS && reply->index > core->view.commit &&
         reply->index <= core->log.last && log_matches(&core->log, reply->index, reply->term))
@@ -157,14 +158,15 @@ void read_on_reply(struct core *core, const struct raft_message *reply)
     raft_output_read(core->output, (struct raft_read){.id = body->id, .index = reply->index});
 }
 
-/* An entry was committed, perhaps the first of this term: reads that waited for it are asked for
- * together. */
+/* An entry of this term was committed. If it is the first, all reads have waited for it, and are
+ * asked for together. */
 void read_resume(struct core *core)
 {
-    if (core->reads[0].round || !knows_commit(core))
+    if (core->reads[0].round)
         return;
     begin_round(core);
-    for (uint32_t i = 0; i < core->read_count && !core->reads[i].round; i++) {
+    for (uint32_t i = 0; i < core->read_count; i++) {
+        must(!core->reads[i].round);
         core->reads[i].round = core->round;
         core->reads[i].index = core->view.commit;
     }

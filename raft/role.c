@@ -103,16 +103,15 @@ static void lose_quorum(struct core *core)
 }
 
 /* etcd: once in each election timeout a leader checks that a quorum, itself included, has answered
- * since the last check. If not, it steps down. */
+ * since the last check. If not, it steps down. Its own peer is always active. */
 void role_check_quorum(struct core *core)
 {
     uint32_t active[2] = {0, 0};
     must(core->view.role == RAFT_LEADER);
     for (uint32_t i = 0; i < core->peer_count; i++) {
         struct peer *peer = &core->peers[i];
-        bool heard = peer->active || peer->id == core->id;
-        active[0] += heard && peer->part & PEER_INCOMING;
-        active[1] += heard && peer->part & PEER_OUTGOING;
+        active[0] += peer->active && peer->part & PEER_INCOMING;
+        active[1] += peer->active && peer->part & PEER_OUTGOING;
         peer->active = peer->id == core->id;
     }
     if (quorum_joint(quorum_vote(core->ballot.size[0], active[0], 0),

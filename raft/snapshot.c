@@ -11,8 +11,9 @@ bool snapshot_send(struct core *core, struct peer *peer)
     uint64_t index = core->view.applied;
     struct raft_members members = configure_at(core, index);
     bool heard = peer->active || core->options.flavor == RAFT_PAPER;
-    if (!heard || index == 0)
+    if (!heard)
         return false;
+    must(index > 0);
     struct raft_message *message = core_send(core, RAFT_MSG_SNAPSHOT, peer->id, sizeof members);
     message->index = index;
     message->log_term = log_term(&core->log, index);
@@ -37,9 +38,7 @@ void snapshot_on_report(struct core *core, uint32_t id, bool arrived)
 void snapshot_compact(struct core *core, uint64_t index)
 {
     const struct raft_log *log = &core->log;
-    must(index <= core->view.applied);
-    if (index < log->first)
-        return;
+    must(index >= log->first && index <= core->view.applied);
     for (size_t i = 0; i < log->change_count && log->changes[i] <= index; i++)
         core->base_from = log->changes[i];
     core->base = configure_at(core, index);

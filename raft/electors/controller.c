@@ -183,8 +183,7 @@ static void on_dropped(struct controller *controller)
 static void on_timeout(struct controller *controller)
 {
     uint64_t now_ns = controller->input->now_ns;
-    if (controller->stuck)
-        return;
+    must(controller->active && !controller->stuck); /* see deadline and catch_up */
     controller_expire(controller);
     if (now_ns >= controller->new_due_ns) {
         controller->new_due_ns = CONTROLLER_NEVER;
@@ -214,8 +213,7 @@ static void obey(struct controller *controller)
 {
     switch (controller->input->kind) {
     case ELECTOR_TIMEOUT:
-        if (controller->active)
-            on_timeout(controller);
+        on_timeout(controller);
         return;
     case ELECTOR_HEARTBEAT:
         if (controller->active)

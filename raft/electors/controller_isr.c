@@ -6,7 +6,7 @@ static bool is_valid(const struct controller *controller, const struct elector_i
     const struct metadata *ahead = &controller->ahead;
     const struct metadata_partition *is = &ahead->partitions[input->partition];
     uint16_t asker = metadata_bit(ahead->layout, input->partition, input->broker);
-    if (controller->stuck || !is->assigned || is->leader != input->broker)
+    if (controller->stuck || is->leader != input->broker)
         return false;
     if (is->leader_epoch != input->leader_epoch || is->partition_epoch != input->partition_epoch)
         return false;

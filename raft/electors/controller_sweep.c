@@ -163,8 +163,9 @@ void controller_prefer(struct controller *controller)
             break;
         }
         struct choice choice = {.partition = i, .isr = ahead->partitions[i].isr, .prefers = true};
-        if (controller_choose(controller, &choice))
-            add(&sweep, &choice);
+        bool changes = controller_choose(controller, &choice);
+        must(changes);
+        add(&sweep, &choice);
     }
     controller->preferring = sweep.clean.count > 0;
     controller->prefer_due_ns = controller->input->now_ns + pause_ns;
@@ -197,8 +198,10 @@ void controller_reassign(struct controller *controller)
     struct sweep sweep = {.controller = controller, .reason = METADATA_REASSIGNED};
     struct choice choice = {
         .partition = input->partition, .isr = is->isr, .reassignment = input->reassignment};
-    if (is->assigned && is->reassignment != input->reassignment &&
-        controller_choose(controller, &choice))
-        add(&sweep, &choice);
+    if (!is->assigned || is->reassignment == input->reassignment)
+        return;
+    bool changes = controller_choose(controller, &choice);
+    must(changes);
+    add(&sweep, &choice);
     flush_all(&sweep);
 }

@@ -30,8 +30,7 @@ void metadata_open(struct metadata *metadata, const struct metadata_layout *layo
                                     sizeof *metadata->partitions);
     metadata->brokers =
         room_for(metadata->brokers, &metadata->broker_room, brokers, sizeof *metadata->brokers);
-    if (partitions)
-        memset(metadata->partitions, 0, partitions * sizeof *metadata->partitions);
+    memset(metadata->partitions, 0, partitions * sizeof *metadata->partitions);
     memset(metadata->brokers, 0, brokers * sizeof *metadata->brokers);
     metadata->applied = metadata->commands = metadata->digest = 0;
 }
@@ -47,9 +46,7 @@ void metadata_copy(struct metadata *to, const struct metadata *from)
 {
     const struct metadata_layout *layout = from->layout;
     must(to->layout == layout);
-    if (layout->partition_count)
-        memcpy(to->partitions, from->partitions,
-               layout->partition_count * sizeof *from->partitions);
+    memcpy(to->partitions, from->partitions, layout->partition_count * sizeof *from->partitions);
     memcpy(to->brokers, from->brokers, (layout->broker_count + 1u) * sizeof *from->brokers);
     to->applied = from->applied;
     to->commands = from->commands;
@@ -116,7 +113,8 @@ static uint8_t last_leader(const struct metadata *metadata, const struct metadat
     if (!is->leader)
         return is->last_leader;
     uint16_t bit = metadata_bit(metadata->layout, change->partition, is->leader);
-    return (uint8_t)(bit ? __builtin_ctz(bit) + 1 : 0);
+    must(bit != 0);
+    return (uint8_t)(__builtin_ctz(bit) + 1);
 }
 
 /* Replicas to come are added at once, and those to go leave when the reassignment is complete. */
@@ -257,8 +255,7 @@ static const uint8_t *target_of(const struct metadata_layout *layout, uint32_t p
 uint16_t metadata_target(const struct metadata_layout *layout, uint32_t partition,
                          uint32_t reassignment)
 {
-    if (!reassignment)
-        return metadata_all(layout, partition);
+    must(reassignment > 0);
     const uint8_t *target = target_of(layout, partition, reassignment);
     uint16_t set = 0;
     for (uint32_t i = 0; i < METADATA_REPLICAS_MAX && target[i]; i++)

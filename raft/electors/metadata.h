@@ -205,7 +205,7 @@ static inline uint16_t metadata_bit(const struct metadata_layout *layout, uint32
 
 /* The replicas that it begins with. */
 uint16_t metadata_all(const struct metadata_layout *layout, uint32_t partition);
-/* Its replicas once this reassignment is complete; 0: those that it begins with. */
+/* Its replicas once this reassignment, counted from 1, is complete. */
 uint16_t metadata_target(const struct metadata_layout *layout, uint32_t partition,
                          uint32_t reassignment);
 /* The broker in the set that is preferred as leader after this reassignment (0: before any);

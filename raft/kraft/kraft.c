@@ -26,7 +26,8 @@ void kraft_log_changed(struct kraft *kraft, uint64_t from)
     struct raft_view *view = &kraft->view;
     const struct raft_log *log = &kraft->log;
     view->last = log->last;
-    if (!view->changed_from || from < view->changed_from)
+    must(from >= view->changed_from); /* a step truncates only before it appends */
+    if (!view->changed_from)
         view->changed_from = from;
     kraft->unwritten = kraft->ticket + 1;
     if (view->configured !=
@@ -260,8 +261,6 @@ static void share(void *self, struct raft_ledger *ledger, uint64_t index)
 static void shut(void *self)
 {
     struct kraft *kraft = self;
-    if (!kraft)
-        return;
     log_close(&kraft->log);
     free(kraft->batch);
     free(kraft->parked);

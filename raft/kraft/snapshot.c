@@ -17,9 +17,7 @@ static uint64_t chunk_max(const struct kraft *kraft)
 
 void kraft_compact(struct kraft *kraft, uint64_t index)
 {
-    must(index <= kraft->view.applied);
-    if (index < kraft->log.first)
-        return;
+    must(index >= kraft->log.first && index <= kraft->view.applied);
     kraft->latest_snapshot = kraft_min(index + kraft->snapshot_keep, kraft->view.applied);
     kraft->base_from = kraft_voters_at(kraft, index, &kraft->base);
     log_compact(&kraft->log, index);
@@ -33,7 +31,7 @@ bool kraft_needs_snapshot(const struct kraft *kraft, const struct raft_message *
 {
     const struct raft_log *log = &kraft->log;
     if (fetch->index < log->first)
-        return !log_matches(log, fetch->index, fetch->log_term) && log->first > 1;
+        return !log_matches(log, fetch->index, fetch->log_term);
     return fetch->log_term < log->previous_term;
 }
 

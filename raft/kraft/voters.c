@@ -55,8 +55,8 @@ bool kraft_allows_change(const struct kraft *kraft, uint64_t id)
     struct raft_change change = raft_change_of(id);
     struct raft_members next = kraft->members;
     struct raft_set fresh = {{0}};
-    if (change.count != 1 || change.transition != RAFT_TRANSITION_AUTO ||
-        kraft->view.commit < kraft->epoch_start || kraft->view.commit < kraft->view.configured)
+    must(change.count == 1 && change.transition == RAFT_TRANSITION_AUTO);
+    if (kraft->view.commit < kraft->epoch_start || kraft->view.commit < kraft->view.configured)
         return false;
     if (change.steps[0].kind == RAFT_ADD_VOTER &&
         !raft_set_has(&kraft->caught_up, change.steps[0].node))
