@@ -50,11 +50,11 @@ static uint32_t first_with(struct prefixes *prefixes, uint32_t prefix, uint64_t 
     return *first;
 }
 
-static bool holds(const struct prefixes *prefixes, uint32_t prefix, uint64_t command)
+uint32_t prefix_until(const struct prefixes *prefixes, uint32_t prefix, uint64_t command)
 {
     while (prefix && prefix_at(prefixes, prefix).command != command)
         prefix = prefix_at(prefixes, prefix).parent;
-    return prefix != 0;
+    return prefix;
 }
 
 /* Most often it is the first to hold the command, or follows whoever was. What is left are commands
@@ -67,7 +67,7 @@ uint32_t prefix_extend(struct prefixes *prefixes, uint32_t prefix, uint64_t comm
     const uint64_t *known = map_find(&prefixes->extension, prefix, command);
     if (known)
         return (uint32_t)*known;
-    bool twice = holds(prefixes, prefix, command);
+    bool twice = prefix_until(prefixes, prefix, command) != 0;
     uint32_t number = twice ? prefix : add(prefixes, prefix, command);
     map_put(&prefixes->extension, prefix, command, number);
     return number;

@@ -29,6 +29,8 @@ void prefixes_close(struct prefixes *prefixes);
 /* The sequence with a command behind it. A command that is in it already changes nothing: one that
  * the network doubled takes effect once (Raft paper, section 8). */
 uint32_t prefix_extend(struct prefixes *prefixes, uint32_t prefix, uint64_t command);
+/* Its part that ends with the command; 0: the command is not in it. */
+uint32_t prefix_until(const struct prefixes *prefixes, uint32_t prefix, uint64_t command);
 /* The first `length` commands of it. It costs what it cuts off. */
 uint32_t prefix_cut(const struct prefixes *prefixes, uint32_t prefix, uint32_t length);
 

@@ -493,6 +493,14 @@ static uint32_t snapshot_prefix(const struct calls *calls, uint64_t index)
     return known ? *(const uint32_t *)packed_at(&calls->applied, &applied_type, known - 1) : 0;
 }
 
+/* The second copy of a doubled command is answered as the first would have been, which may have
+ * come in a snapshot (Raft paper, section 8). */
+static uint32_t result_of(const struct world *world, const struct node *node, uint64_t id)
+{
+    const struct calls *calls = world->state.calls;
+    return prefix_until(&calls->prefixes, calls->machines[node->state.id].prefix, id);
+}
+
 /* "followers": "proxy". Over a link that a fault disturbs the follower answers only when it has
  * applied the command itself, so that the answer is as late as the messages of Raft. */
 static void relay(struct world *world, const struct node *leader, uint64_t id)
@@ -501,7 +509,7 @@ static void relay(struct world *world, const struct node *leader, uint64_t id)
     uint32_t from = leader->state.id, to = call->node;
     if (!to || !owes(&world->nodes[to], call) || !net_is_undisturbed(world, from, to))
         return;
-    call->prefix = world->state.calls->machines[from].prefix;
+    call->prefix = result_of(world, leader, id);
     queue_push(&world->queue,
                world->state.now_ns + round_trip_ns(world->state.scenario, from, to) / 2,
                (struct event){.kind = EVENT_CALL, .input = CALL_RELAYED, .node = to, .number = id});
@@ -533,7 +541,7 @@ void call_apply(struct world *world, struct node *node, uint64_t from, uint64_t 
         if (!is_command || id > world->state.commands)
             continue;
         if (owes(node, call_at(&world->state, id)))
-            serve(world, node, id, false);
+            serve_with(world, node, id, result_of(world, node, id));
         else if (node->state.host.proxies && node->state.role == RAFT_LEADER)
             relay(world, node, id);
     }
