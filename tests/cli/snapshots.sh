@@ -51,3 +51,6 @@ expect "Nomad's too, after 40 s" 0 "$program" run "$folder/dying.json" --strict 
 expect "Vault's does not" 1 "$program" run "$folder/dying.json" --strict --set cluster.raft.preset=vault
 expect "to switch off the clean-up of dead servers is worse" 1 "$program" compare "$folder/dying.json" \
     --runs 20 --settings "$folder/long.hcl" --settings "$folder/off.hcl" --out "$folder/chart"
+
+expect "a doubled command whose first copy came in a snapshot is not taken for lost" 0 \
+    "$program" run scenarios/random-mixed-libraries.json --seed 269
