@@ -215,9 +215,11 @@ uint32_t metadata_first(const struct metadata_layout *layout, uint32_t partition
 
 static inline uint32_t metadata_count(uint16_t set)
 {
-    uint32_t count = 0; /* __builtin_popcount is a call on x86-64, and sets are small */
-    for (uint32_t left = set; left; left &= left - 1)
-        count++;
+    /* __builtin_popcount is a call on x86-64, and most sets have only the first four positions. */
+    static const uint8_t of_four[16] = {0, 1, 1, 2, 1, 2, 2, 3, 1, 2, 2, 3, 2, 3, 3, 4};
+    uint32_t count = of_four[set % 16];
+    for (uint32_t left = set / 16u; left; left /= 16)
+        count += of_four[left % 16];
     return count;
 }
 

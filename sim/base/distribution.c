@@ -17,6 +17,11 @@ enum { LOG_POINT = 57, EXPONENT_POINT = 48, QUANTILE_POINT = 28, PARAMETER_POINT
 /* a * b / 2^shift, rounded down, at most NS_MAX; shift is from 1 to 127. */
 static uint64_t scaled(uint64_t a, uint64_t b, unsigned shift)
 {
+#ifdef __SIZEOF_INT128__
+    __extension__ typedef unsigned __int128 wide;
+    wide product = (wide)a * b >> shift;
+    return product < NS_MAX ? (uint64_t)product : NS_MAX;
+#else
     uint64_t high = chance_high(a, b);
     if (shift >= 64)
         return shift == 64 ? (high < NS_MAX ? high : NS_MAX) : high >> (shift - 64);
@@ -24,6 +29,7 @@ static uint64_t scaled(uint64_t a, uint64_t b, unsigned shift)
         return NS_MAX;
     uint64_t product = high << (64 - shift) | a * b >> shift;
     return product < NS_MAX ? product : NS_MAX;
+#endif
 }
 
 static unsigned highest_bit(uint64_t x)
@@ -57,13 +63,12 @@ static inline uint64_t times_power(uint64_t value, int64_t exponent)
 {
     const int64_t one = INT64_C(1) << EXPONENT_POINT;
     const uint64_t fraction = (uint64_t)exponent & (uint64_t)(one - 1);
-    int64_t whole = (exponent - (int64_t)fraction) / one;
-    uint64_t mantissa = exp2_of(fraction);
-    if (whole >= 62)
+    if (exponent >= 62 * one)
         return value > 0 ? NS_MAX : 0;
-    if (whole < -63)
+    if (exponent < -63 * one)
         return 0;
-    return scaled(value, mantissa, (unsigned)(63 - whole));
+    unsigned shift = 126 - (unsigned)((uint64_t)(exponent + 63 * one) >> EXPONENT_POINT);
+    return scaled(value, exp2_of(fraction), shift);
 }
 
 /* -log2 of the share above these bits, 2^57 = 1: grows with the bits from 0 to 64. */

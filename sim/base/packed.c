@@ -5,6 +5,7 @@
 #include "raft/varint.h"
 
 enum {
+    ROOM_FIRST = 4,     /* rows; few, because each of thousands of partitions has several arrays */
     OPEN_MIN = 4,       /* unpacked pages that are kept: see packed_at */
     CANDIDATES_MAX = 16 /* earlier places that are tried for a repetition */
 };
@@ -215,9 +216,9 @@ void packed_make_room(struct packed *array, const struct row_type *type)
         pack_older_half(array, type);
         return;
     }
-    size_t room = 0; /* make_room gives twice the need, so `room` runs through the powers of two */
-    array->recent = make_room(array->recent, &room, array->room ? array->room : 8, type->size);
-    array->room = room;
+    array->room = array->room ? array->room * 2 : ROOM_FIRST;
+    size_t bytes = 0; /* make_room gives twice the need */
+    array->recent = make_room(array->recent, &bytes, array->room * type->size / 2, 1);
 }
 
 static void drop_pages(struct packed_pages *pages, size_t count)

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "sim/base/base.h"
+#include "sim/base/prefetch.h"
 
 enum { PACKED_PAGE = 1024, PACKED_RECENT = 4 * PACKED_PAGE };
 
@@ -62,6 +63,13 @@ static inline void *packed_reach(struct packed *array, const struct row_type *ty
     while (array->count <= index)
         packed_add(array, type);
     return packed_at(array, type, index);
+}
+
+/* Prefetches the place of the next row. */
+static inline void packed_prefetch(const struct packed *array, const struct row_type *type)
+{
+    if (array->recent)
+        prefetch(array->recent + (size_t)(array->count - array->first) * type->size);
 }
 
 /* Keeps the first `count` rows. */

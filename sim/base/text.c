@@ -20,10 +20,14 @@ void text_add_list(struct text *text, const char *format, va_list arguments)
 {
     va_list again;
     va_copy(again, arguments);
-    int size = vsnprintf(NULL, 0, format, arguments);
+    char brief[256]; /* most texts fit, and are formatted only once */
+    int size = vsnprintf(brief, sizeof brief, format, arguments);
     must(size >= 0);
     text->data = make_room(text->data, &text->room, text->count + (size_t)size + 1, 1);
-    vsnprintf(text->data + text->count, (size_t)size + 1, format, again);
+    if ((size_t)size < sizeof brief)
+        memcpy(text->data + text->count, brief, (size_t)size + 1);
+    else
+        vsnprintf(text->data + text->count, (size_t)size + 1, format, again);
     text->count += (size_t)size;
     va_end(again);
 }

@@ -141,7 +141,8 @@ bool study_read(struct study *study)
 {
     struct source *own = &study->own;
     struct sweep_report *report = &study->report;
-    if (!sweep_read(&study->sweep, &own->columns, own->store, &own->range))
+    bool summed = study->sweep.scenario != NULL;
+    if (!summed && !sweep_read(&study->sweep, &own->columns, own->store, &own->range))
         return false;
     study->findings = allocate(own->scenario.sweep_expect.count * 4 + 1, sizeof *study->findings);
     report->sweep = &study->sweep;

@@ -70,7 +70,8 @@ struct study {
     const char *again; /* "--seeds 1..100 --with b.db": what the command had besides */
 };
 
-/* Reads the sweep of `own`, and finds the groups. False: store_error. */
+/* Reads the sweep of `own`, unless `sweep` is filled already, and finds the groups. False:
+ * store_error. */
 bool study_read(struct study *study);
 void study_close(struct study *study);
 

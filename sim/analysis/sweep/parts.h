@@ -56,6 +56,7 @@ struct totals {
     struct cut_short *cut_short;              /* [column of runs] */
     struct asked_pools *asked;                /* [position in sweep.expect] */
     struct pool terms;                        /* of each failover that elected a leader */
+    bool without_starts;                      /* see totals_leave_out_starts */
     struct ranking worst, worst_partitions;
     struct {
         uint32_t longest, partition_longest, stall; /* of runs */

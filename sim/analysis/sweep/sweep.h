@@ -173,6 +173,9 @@ void sweep_add_harms(cJSON *object, const struct sweep *sweep, int status);
 /* Runs that are added up one by one, in any order. Their values wait in a temporary file. */
 struct totals;
 struct totals *totals_new(const struct columns *columns, const struct seed_range *range);
+/* The sweep gets no summaries of partition[start], unless it has an expectation of them. In a large
+ * cluster they are nearly all samples. Call it before runs are added. */
+void totals_leave_out_starts(struct totals *totals);
 /* Adds a run, as columns_pack packed it. */
 void totals_add(struct totals *totals, const struct bytes *packed);
 /* Adds all that the store has of the range. False: store_error. */

@@ -39,6 +39,20 @@ struct totals *totals_new(const struct columns *columns, const struct seed_range
     return totals;
 }
 
+void totals_leave_out_starts(struct totals *totals)
+{
+    const struct expectations *expect = &totals->columns->scenario->sweep_expect;
+    for (uint32_t i = 0; i < expect->count; i++) {
+        struct metric_ref ref;
+        const char *statistic;
+        if (!expect->items[i].word && expectation_resolve(&expect->items[i], &ref, &statistic) &&
+            ref.metric->kind == METRIC_PARTITION && ref.one_cause &&
+            ref.cause == PARTITION_LOST_START)
+            return;
+    }
+    totals->without_starts = true;
+}
+
 /* ---- one run ---- */
 
 /* "strict" is the last expectation, so it is the first missed one only if no other is missed. */
@@ -237,6 +251,8 @@ static void add_partition(struct totals *totals)
     struct pool *row = &pools->items[(size_t)(SCOPE_OF_CAUSE + episode.cause) * pools->count];
     bool open = episode.outcome == PARTITION_OPEN;
     packed_results_partition(&totals->results, &episode);
+    if (totals->without_starts && episode.cause == PARTITION_LOST_START)
+        return;
     for (uint32_t i = 0; i < pools->count; i++)
         if (open || !isnan(episode.values[i]))
             add_or_unended(totals, &row[i], episode.values[i]);

@@ -120,14 +120,20 @@ static int make_folder(struct request *request, struct error *error)
     return ok ? STATUS_HELD : STATUS_OUTPUT;
 }
 
-static int run_missing(struct source *own, uint64_t jobs, struct error *error)
+/* Adds the runs up as they come, so that they need not be read back from the store. */
+static int run_missing(struct study *study, uint64_t jobs, struct error *error)
 {
+    struct source *own = &study->own;
     struct sweep_plan plan = {
         .columns = &own->columns, .store = own->store, .range = own->range, .jobs = (uint32_t)jobs};
     if (!sweep_can_add(&plan, own->path, error))
         return STATUS_USAGE;
     interrupt_watch();
-    if (!sweep_run(&plan)) {
+    plan.totals = totals_new(&own->columns, &own->range);
+    totals_leave_out_starts(plan.totals); /* no page shows them */
+    bool ran = sweep_run(&plan);
+    totals_finish(plan.totals, &study->sweep);
+    if (!ran) {
         refuse(error, "%s", store_error(own->store));
         return STATUS_OUTPUT;
     }
@@ -155,7 +161,7 @@ static int sweep_plan_of(struct request *request, struct error *error)
         text_add(&request->store, "%s/runs.db", text_of(&request->folder));
     request->study.report.settings = settings;
     status = status_of(source_make(own, text_of(&request->store), settings, !given->store, error));
-    return status == STATUS_HELD ? run_missing(own, given->jobs, error) : status;
+    return status == STATUS_HELD ? run_missing(&request->study, given->jobs, error) : status;
 }
 
 static int take_store(struct request *request, struct error *error)

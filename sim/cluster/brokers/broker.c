@@ -69,6 +69,8 @@ static void list_held(struct brokers *brokers)
             held->items = make_room(held->items, &held->room, held->count + 1, sizeof *held->items);
             held->items[held->count++] = partition;
             brokers->items[id].positions[partition] = (uint8_t)(position + 1);
+            replica_at(brokers, partition, position)->partition = partition;
+            replica_at(brokers, partition, position)->position = (uint8_t)position;
         }
 }
 
@@ -91,8 +93,8 @@ static struct brokers *new_brokers(const struct world *world)
     };
     for (uint32_t id = 1; id <= world->state.node_count; id++) {
         struct broker *broker = &brokers->items[id];
-        broker->fetchers = allocate(world->state.node_count + 1, sizeof(struct fetcher *));
-        broker->sessions = allocate(world->state.node_count + 1, sizeof(struct fetch_session *));
+        broker->fetchers = allocate(world->state.node_count + 1, sizeof *broker->fetchers);
+        broker->sessions = allocate(world->state.node_count + 1, sizeof *broker->sessions);
     }
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++)
         brokers->flushes |= scenario->layout.topics[i].flushes;

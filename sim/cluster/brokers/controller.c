@@ -155,8 +155,10 @@ static void answer_ask(struct world *world, const struct node *node, uint32_t pa
     net_send(world, &label, &body);
 }
 
-static void touch(struct broker *broker, uint32_t partition)
+static inline void touch(const struct world *world, uint32_t id, uint32_t partition)
 {
+    struct broker *broker = broker_of(world, id);
+    prefetch(&broker_replica(&world->state, id, partition)->leads);
     broker->touched = make_room(broker->touched, &broker->touched_room, broker->touched_count + 1,
                                 sizeof *broker->touched);
     broker->touched[broker->touched_count++] = partition;
@@ -185,7 +187,7 @@ static void note_change(void *context, uint32_t partition, const struct metadata
         application->outcome->written[application->outcome->count++] =
             (struct metadata_written){partition, *now};
     if (broker_of(world, id)->positions[partition])
-        touch(broker_of(world, id), partition);
+        touch(world, id, partition);
 }
 
 static void say_fence(struct world *world, const struct node *node,
@@ -236,6 +238,7 @@ static void work_out(struct world *world, struct node *node, struct logged_comma
 static bool apply_entry(struct world *world, struct node *node, struct logged_command entry,
                         bool discarded)
 {
+    enum { OUTCOME_BYTES = 256 }; /* of a usual command */
     const struct brokers *brokers = world->state.brokers;
     struct broker *broker = broker_of(world, node->state.id);
     struct metadata_command *command = discarded ? NULL : command_of(brokers, entry.id);
@@ -243,9 +246,11 @@ static bool apply_entry(struct world *world, struct node *node, struct logged_co
         metadata_repeat(&broker->metadata, command, entry.index)) {
         const struct metadata_written *at = command->outcome->written;
         const uint8_t *positions = broker->positions;
+        if (entry.id - COMMAND_FIRST + 2 < brokers->command_count && command[2].outcome)
+            prefetch_bytes(command[2].outcome, OUTCOME_BYTES);
         for (const struct metadata_written *end = at + command->outcome->count; at < end; at++)
             if (positions[at->partition])
-                touch(broker, at->partition);
+                touch(world, node->state.id, at->partition);
     } else {
         work_out(world, node, entry, command);
     }

@@ -59,12 +59,18 @@ static void end_write(struct world *world, struct node *node)
     begin_write(world, node);
 }
 
-bool data_disk_holds(struct world *world, struct node *node, uint32_t record,
-                     const struct packet *packet)
+static bool is_idle(const struct world *world, const struct node *node)
+{
+    return broker_of(world, node->state.id)->disk.count == 0 && node->state.disk.stalls == 0 &&
+           node->state.disk.full == 0;
+}
+
+/* Not inlined, which keeps data_disk_holds short. */
+__attribute__((noinline)) static bool hold(struct world *world, struct node *node, uint32_t record,
+                                           const struct packet *packet)
 {
     struct data_disk *disk = &broker_of(world, node->state.id)->disk;
-    if (disk->count == 0 && node->state.disk.stalls == 0 && node->state.disk.full == 0 &&
-        write_ns(world, node, disk->writes) == 0)
+    if (is_idle(world, node) && write_ns(world, node, disk->writes) == 0)
         return false;
     const struct replica *replica =
         packet ? NULL
@@ -82,6 +88,13 @@ bool data_disk_holds(struct world *world, struct node *node, uint32_t record,
     if (disk->batch == 0)
         begin_write(world, node);
     return true;
+}
+
+bool data_disk_holds(struct world *world, struct node *node, uint32_t record,
+                     const struct packet *packet)
+{
+    bool takes_time = world->state.brokers->flushes || world->state.writer_count > 0;
+    return (takes_time || !is_idle(world, node)) && hold(world, node, record, packet);
 }
 
 void data_disk_written(struct world *world, struct node *node, uint64_t number)

@@ -26,7 +26,8 @@ struct fetch_head {
 struct fetch_offset {
     uint32_t partition, leader_epoch;
     uint64_t end;
-    uint32_t last_epoch, padding; /* of the record before `end` */
+    uint32_t last_epoch; /* of the record before `end` */
+    uint32_t position;   /* of the follower among the replicas */
 };
 
 enum fetched_kind {
@@ -39,90 +40,85 @@ struct fetched {
     uint32_t partition, leader_epoch;
     uint32_t kind, count;
     uint64_t offset, high_watermark;
-    uint32_t epoch, padding;
+    uint32_t epoch;
+    uint32_t position; /* of the follower among the replicas */
 };
 
 /* ---- lists and messages ---- */
 
-static void list_add(struct partition_list *list, uint32_t partition)
+static inline void list_add(struct replica_list *list, struct replica *replica)
 {
-    list->items = make_room(list->items, &list->room, list->count + 1, sizeof *list->items);
-    list->items[list->count++] = partition;
+    list->items = make_room(list->items, &list->room, list->count + 1, sizeof(struct replica *));
+    list->items[list->count++] = replica;
 }
 
-static void write_bytes(struct brokers *brokers, const void *bytes, size_t size)
+/* Returns where to write so many more bytes of the message, a multiple of 8. */
+static inline void *extend_message(struct brokers *brokers, size_t size)
 {
-    brokers->message =
-        make_room(brokers->message, &brokers->message_room, brokers->message_size + size, 1);
-    memcpy(brokers->message + brokers->message_size, bytes, size);
+    size_t at = brokers->message_size;
     brokers->message_size += size;
+    brokers->message = make_room(brokers->message, &brokers->message_room, at + size, 1);
+    return brokers->message + at;
 }
 
-static void begin_message(struct brokers *brokers)
+static inline void begin_message(struct brokers *brokers)
 {
     brokers->message_size = 0;
     brokers->message_payload = 0;
-    write_bytes(brokers, &(struct fetch_head){0}, sizeof(struct fetch_head));
+    extend_message(brokers, sizeof(struct fetch_head));
 }
 
-static void send_message(struct world *world, struct node *node, uint32_t to,
-                         enum raft_message_kind kind, struct fetch_head head)
+static inline void send_message(struct world *world, struct node *node, uint32_t to,
+                                enum raft_message_kind kind, struct fetch_head head)
 {
     struct brokers *brokers = world->state.brokers;
-    memcpy(brokers->message, &head, sizeof head);
+    *(struct fetch_head *)(void *)brokers->message = head;
     struct raft_message label = broker_label(node, to, kind, (uint32_t)brokers->message_size);
     label.entry_count = head.count;
     label.bytes += (uint32_t)min_u64(brokers->message_payload, INT32_MAX);
     net_send(world, &label, brokers->message);
 }
 
-static void *of_broker(void *slot, size_t size)
-{
-    void **at = slot;
-    if (!*at)
-        *at = allocate(1, size);
-    return *at;
-}
-
 /* ---- a follower ---- */
 
 static struct fetcher *fetcher_of(struct world *world, const struct node *node, uint32_t leader)
 {
-    return of_broker(&broker_of(world, node->state.id)->fetchers[leader], sizeof(struct fetcher));
+    return &broker_of(world, node->state.id)->fetchers[leader];
 }
 
-static void mention(struct fetcher *fetcher, struct replica *replica, uint32_t partition)
+static inline void mention(struct fetcher *fetcher, struct replica *replica)
 {
     if (replica->mention)
         return;
     replica->mention = true;
-    list_add(&fetcher->mention, partition);
+    list_add(&fetcher->mention, replica);
 }
 
 /* A partition whose last fetch failed waits; the others are fetched without it. */
 static void fetch(struct world *world, struct node *node, uint32_t leader)
 {
+    struct brokers *brokers = world->state.brokers;
     struct fetcher *fetcher = fetcher_of(world, node, leader);
     size_t kept = 0;
     uint32_t count = 0;
     if (fetcher->following == 0)
         return;
-    begin_message(world->state.brokers);
+    begin_message(brokers);
     for (size_t i = 0; i < fetcher->mention.count; i++) {
-        uint32_t partition = fetcher->mention.items[i];
-        struct replica *replica = broker_replica(&world->state, node->state.id, partition);
+        struct replica *replica = fetcher->mention.items[i];
         if (replica->source != leader || !replica->mention)
             continue;
         if (replica->retry_ns > world->state.now_ns) {
-            fetcher->mention.items[kept++] = partition;
+            fetcher->mention.items[kept++] = replica;
             continue;
         }
         replica->mention = false;
-        struct fetch_offset offset = {.partition = partition,
-                                      .leader_epoch = replica->epoch,
-                                      .end = replica->end,
-                                      .last_epoch = replica_epoch_before(replica, replica->end)};
-        write_bytes(world->state.brokers, &offset, sizeof offset);
+        struct fetch_offset *offset = extend_message(brokers, sizeof *offset);
+        *offset = (struct fetch_offset){.partition = replica->partition,
+                                        .leader_epoch = replica->epoch,
+                                        .end = replica->end,
+                                        .last_epoch = replica_epoch_before(replica, replica->end),
+                                        .position = replica->position};
         count++;
     }
     fetcher->mention.count = kept;
@@ -132,12 +128,11 @@ static void fetch(struct world *world, struct node *node, uint32_t leader)
                  (struct fetch_head){++fetcher->number, node->state.incarnation, count, 0});
 }
 
-void fetch_follow(struct world *world, struct node *node, uint32_t partition, bool anew)
+void fetch_follow(struct world *world, struct node *node, struct replica *replica, bool anew)
 {
-    struct replica *replica = broker_replica(&world->state, node->state.id, partition);
-    const struct metadata_partition *known = partition_known(world, node->state.id, partition);
-    bool holds =
-        known->replicas & metadata_at(broker_position(&world->state, node->state.id, partition));
+    const struct metadata_partition *known =
+        partition_known(world, node->state.id, replica->partition);
+    bool holds = known->replicas & metadata_at(replica->position);
     uint16_t source = !holds || known->leader == node->state.id ? RAFT_NONE : known->leader;
     if (replica->source == source && !anew)
         return;
@@ -150,8 +145,8 @@ void fetch_follow(struct world *world, struct node *node, uint32_t partition, bo
         return;
     struct fetcher *fetcher = fetcher_of(world, node, source);
     fetcher->following++;
-    list_add(&fetcher->followed, partition);
-    mention(fetcher, replica, partition);
+    list_add(&fetcher->followed, replica);
+    mention(fetcher, replica);
     broker_of(world, node->state.id)->fetches_more = true;
 }
 
@@ -159,7 +154,7 @@ void fetch_begin(struct world *world, struct node *node)
 {
     struct broker *broker = broker_of(world, node->state.id);
     for (uint32_t id = 1; broker->fetches_more && id <= world->state.node_count; id++)
-        if (broker->fetchers[id] && !broker->fetchers[id]->waiting)
+        if (!broker->fetchers[id].waiting && broker->fetchers[id].following > 0)
             fetch(world, node, id);
     broker->fetches_more = false;
 }
@@ -170,18 +165,16 @@ static void begin_anew(struct world *world, struct node *node, uint32_t leader)
     struct fetcher *fetcher = fetcher_of(world, node, leader);
     size_t kept = 0;
     for (size_t i = 0; i < fetcher->followed.count; i++) {
-        struct replica *replica =
-            broker_replica(&world->state, node->state.id, fetcher->followed.items[i]);
+        struct replica *replica = fetcher->followed.items[i];
         replica->mention = replica->mention && replica->source != leader;
     }
     fetcher->mention.count = 0;
     for (size_t i = 0; i < fetcher->followed.count; i++) {
-        uint32_t partition = fetcher->followed.items[i];
-        struct replica *replica = broker_replica(&world->state, node->state.id, partition);
+        struct replica *replica = fetcher->followed.items[i];
         if (replica->source != leader || replica->mention)
             continue;
-        mention(fetcher, replica, partition);
-        fetcher->followed.items[kept++] = partition;
+        mention(fetcher, replica);
+        fetcher->followed.items[kept++] = replica;
     }
     fetcher->followed.count = kept;
     fetcher->waiting = false;
@@ -199,8 +192,8 @@ static bool is_under_way(const struct world *world, uint32_t follower, uint32_t 
 void fetch_again(struct world *world, struct node *node)
 {
     for (uint32_t id = 1; id <= world->state.node_count; id++) {
-        const struct fetcher *fetcher = broker_of(world, node->state.id)->fetchers[id];
-        if (fetcher && fetcher->waiting && fetcher->sent_ns + LOST_NS <= world->state.now_ns &&
+        const struct fetcher *fetcher = fetcher_of(world, node, id);
+        if (fetcher->waiting && fetcher->sent_ns + LOST_NS <= world->state.now_ns &&
             !is_under_way(world, node->state.id, id))
             begin_anew(world, node, id);
     }
@@ -208,10 +201,10 @@ void fetch_again(struct world *world, struct node *node)
                  node->state.incarnation);
 }
 
-static void take_records(struct world *world, struct node *node, const struct fetched *fetched,
-                         const struct replica_record *records)
+static void take_records(struct world *world, struct replica *replica,
+                         const struct fetched *fetched)
 {
-    struct replica *replica = broker_replica(&world->state, node->state.id, fetched->partition);
+    const struct replica_record *records = (const void *)(fetched + 1);
     if (fetched->count > 0)
         page_cache_store(replica, world->state.now_ns);
     for (uint32_t i = 0; i < fetched->count; i++)
@@ -237,8 +230,8 @@ static void cut_back(struct world *world, struct node *node, const struct fetche
 static void take_fetched(struct world *world, struct node *node, uint32_t leader,
                          const struct fetched *fetched)
 {
-    struct fetcher *fetcher = fetcher_of(world, node, leader);
-    struct replica *replica = broker_replica(&world->state, node->state.id, fetched->partition);
+    struct replica *replica =
+        replica_at(world->state.brokers, fetched->partition, fetched->position);
     if (replica->source != leader || replica->epoch != fetched->leader_epoch)
         return;
     if (fetched->kind == FETCHED_NOT_LEADER)
@@ -246,9 +239,9 @@ static void take_fetched(struct world *world, struct node *node, uint32_t leader
     else if (fetched->kind == FETCHED_DIVERGED)
         cut_back(world, node, fetched);
     else if (fetched->offset == replica->end)
-        take_records(world, node, fetched, (const void *)(fetched + 1));
+        take_records(world, replica, fetched);
     if (fetched->kind != FETCHED_RECORDS || fetched->count > 0)
-        mention(fetcher, replica, fetched->partition);
+        mention(fetcher_of(world, node, leader), replica);
 }
 
 void fetch_take(struct world *world, struct node *node, const struct packet *packet)
@@ -268,17 +261,15 @@ void fetch_take(struct world *world, struct node *node, const struct packet *pac
 
 /* ---- a leader ---- */
 
-static struct fetch_session *session_of(struct world *world, const struct node *node,
+static struct fetch_session *session_of(const struct world *world, const struct node *node,
                                         uint32_t follower)
 {
-    return of_broker(&broker_of(world, node->state.id)->sessions[follower],
-                     sizeof(struct fetch_session));
+    return &broker_of(world, node->state.id)->sessions[follower];
 }
 
 uint64_t fetch_incarnation(const struct world *world, const struct node *node, uint32_t follower)
 {
-    const struct fetch_session *session = broker_of(world, node->state.id)->sessions[follower];
-    return session ? session->incarnation : 0;
+    return session_of(world, node, follower)->incarnation;
 }
 
 /* Replica.updateFetchStateOrThrow: a follower that holds what the leader had at the fetch before is
@@ -297,42 +288,46 @@ static void update_fetch_state(struct follower *follower, uint64_t end, uint64_t
     follower->fetched_end = leader_end;
 }
 
-static void add_news(struct fetch_session *session, struct follower *follower, uint32_t partition,
-                     bool records)
+static inline void add_news(struct fetch_session *session, struct news news, bool records)
 {
-    session->due = session->due || records;
-    if (follower->news)
+    session->due |= records;
+    if (news.follower->news)
         return;
-    follower->news = true;
-    list_add(&session->news, partition);
+    news.follower->news = true;
+    session->news =
+        make_room(session->news, &session->news_room, session->news_count + 1, sizeof news);
+    session->news[session->news_count++] = news;
 }
 
-static bool add_partition(struct world *world, struct node *node, struct fetch_session *session,
-                          uint32_t partition, uint32_t position)
+static bool add_partition(struct world *world, const struct fetch_session *session,
+                          struct news news)
 {
-    const struct replica *replica = broker_replica(&world->state, node->state.id, partition);
-    if (!replica->leads)
-        return false;
-    struct follower *follower = &replica->leadership->followers[position];
-    if (!follower->news || !follower->known)
+    struct brokers *brokers = world->state.brokers;
+    const struct replica *replica = news.replica;
+    struct follower *follower = news.follower;
+    if (!replica->leads || !follower->news || !follower->known)
         return false;
     follower->news = false;
+    uint32_t position = (uint32_t)(follower - replica->leadership->followers);
+    prefetch_bytes(replica - replica->position + position, sizeof *replica); /* the follower's */
     if (follower->fetched_ns != session->received_ns)
         update_fetch_state(follower, follower->end, session->received_ns,
                            session->parked ? follower->end : replica->end);
-    uint64_t count = replica->end - follower->end;
-    count = count < RECORDS_MAX ? count : RECORDS_MAX;
-    world->state.brokers->message_payload += records_bytes(world, replica, follower->end, &count);
-    struct fetched fetched = {.partition = partition,
-                              .leader_epoch = replica->epoch,
-                              .kind = FETCHED_RECORDS,
-                              .count = (uint32_t)count,
-                              .offset = follower->end,
-                              .high_watermark = replica->high_watermark};
-    write_bytes(world->state.brokers, &fetched, sizeof fetched);
+    uint64_t count = min_u64(replica->end - follower->end, RECORDS_MAX);
+    if (count > 0)
+        brokers->message_payload += records_bytes(world, replica, follower->end, &count);
+    struct fetched *fetched =
+        extend_message(brokers, sizeof *fetched + count * sizeof(struct replica_record));
+    *fetched = (struct fetched){.partition = replica->partition,
+                                .leader_epoch = replica->epoch,
+                                .kind = FETCHED_RECORDS,
+                                .count = (uint32_t)count,
+                                .offset = follower->end,
+                                .high_watermark = replica->high_watermark,
+                                .position = position};
+    struct replica_record *records = (void *)(fetched + 1);
     for (uint64_t i = 0; i < count; i++)
-        write_bytes(world->state.brokers, replica_record_at(replica, follower->end + i),
-                    sizeof(struct replica_record));
+        records[i] = *replica_record_at(replica, follower->end + i);
     return true;
 }
 
@@ -340,12 +335,9 @@ static bool add_partition(struct world *world, struct node *node, struct fetch_s
 static void answer(struct world *world, struct node *node, uint32_t follower, uint32_t count)
 {
     struct fetch_session *session = session_of(world, node, follower);
-    for (size_t i = 0; i < session->news.count; i++) {
-        uint32_t partition = session->news.items[i];
-        count += add_partition(world, node, session, partition,
-                               broker_position(&world->state, follower, partition));
-    }
-    session->news.count = 0;
+    for (size_t i = 0; i < session->news_count; i++)
+        count += add_partition(world, session, session->news[i]);
+    session->news_count = 0;
     session->due = session->parked = false;
     send_message(world, node, follower, RAFT_MSG_FETCH_REPLY,
                  (struct fetch_head){session->number, session->incarnation, count, 0});
@@ -361,7 +353,7 @@ static void answer_parked(struct world *world, struct node *node, uint32_t follo
 static bool is_parked(const struct world *world, const struct parked_fetch *parked)
 {
     const struct fetch_session *session =
-        broker_of(world, parked->leader)->sessions[parked->follower];
+        &broker_of(world, parked->leader)->sessions[parked->follower];
     return session->parked && session->received_ns + WAIT_MAX_NS == parked->due.at_ns;
 }
 
@@ -413,36 +405,36 @@ void fetch_parked(struct world *world, struct node *node, uint32_t follower)
         answer_parked(world, node, follower);
 }
 
-void fetch_tell(struct world *world, struct node *node, uint32_t partition, bool records)
+void fetch_tell(struct world *world, struct node *node, const struct replica *replica, bool records)
 {
     const struct metadata_layout *layout = world->state.brokers->layout;
-    const struct replica *replica = broker_replica(&world->state, node->state.id, partition);
-    for (uint16_t set = partition_known(world, node->state.id, partition)->replicas; set;
-         set &= (uint16_t)(set - 1)) {
+    const uint16_t *ids = layout->replicas + (size_t)replica->partition * layout->stride;
+    struct fetch_session *sessions = broker_of(world, node->state.id)->sessions;
+    uint32_t replicas = partition_known(world, node->state.id, replica->partition)->replicas;
+    for (uint32_t set = replicas & ~(1u << replica->position); set; set &= set - 1) {
         uint32_t position = (uint32_t)__builtin_ctz(set);
         struct follower *follower = &replica->leadership->followers[position];
-        uint32_t id = metadata_replica(layout, partition, position);
-        if (id == node->state.id || !follower->known)
+        if (!follower->known)
             continue;
-        struct fetch_session *session = session_of(world, node, id);
-        add_news(session, follower, partition, records);
+        struct fetch_session *session = &sessions[ids[position]];
+        add_news(session, (struct news){replica, follower}, records);
         if (records && session->parked)
-            answer_parked(world, node, id);
+            answer_parked(world, node, ids[position]);
     }
 }
 
 /* Tells the follower what is wrong with its fetch of a partition; false: nothing is. A follower
  * that a reassignment adds may know of it before the leader does. */
-static bool reject(struct world *world, const struct node *node, uint32_t from,
+static bool reject(struct world *world, const struct node *node, const struct replica *replica,
                    const struct fetch_offset *asked)
 {
-    const struct replica *replica = broker_replica(&world->state, node->state.id, asked->partition);
     uint16_t replicas = partition_known(world, node->state.id, asked->partition)->replicas;
     struct fetched fetched = {.partition = asked->partition,
                               .leader_epoch = asked->leader_epoch,
-                              .kind = FETCHED_RECORDS};
+                              .kind = FETCHED_RECORDS,
+                              .position = asked->position};
     if (!replica->leads || replica->epoch != asked->leader_epoch ||
-        !(replicas & metadata_at(broker_position(&world->state, from, asked->partition)))) {
+        !(replicas & metadata_at(asked->position))) {
         fetched.kind = FETCHED_NOT_LEADER;
     } else if (asked->end > 0) {
         fetched.offset = replica_epoch_end(replica, asked->last_epoch);
@@ -452,22 +444,26 @@ static bool reject(struct world *world, const struct node *node, uint32_t from,
     }
     if (fetched.kind == FETCHED_RECORDS)
         return false;
-    write_bytes(world->state.brokers, &fetched, sizeof fetched);
+    *(struct fetched *)extend_message(world->state.brokers, sizeof fetched) = fetched;
     return true;
 }
 
-static void take_offset(struct world *world, struct node *node, uint32_t from,
+/* Returns false if it was rejected. */
+static bool take_offset(struct world *world, struct node *node, uint32_t from,
                         const struct fetch_offset *asked)
 {
-    const struct replica *replica = broker_replica(&world->state, node->state.id, asked->partition);
-    uint32_t position = broker_position(&world->state, from, asked->partition);
+    struct replica *replica = broker_replica(&world->state, node->state.id, asked->partition);
+    uint32_t position = asked->position;
+    if (reject(world, node, replica, asked))
+        return false;
     struct follower *follower = &replica->leadership->followers[position];
     update_fetch_state(follower, asked->end, world->state.now_ns, replica->end);
     if (asked->end < replica->end)
-        add_news(session_of(world, node, from), follower, asked->partition, true);
-    replica_advance(world, node, asked->partition);
+        add_news(session_of(world, node, from), (struct news){replica, follower}, true);
+    replica_advance(world, node, replica);
     if (!(replica->leadership->isr & metadata_at(position)))
         in_sync_look(world, node, asked->partition, false);
+    return true;
 }
 
 static void serve(struct world *world, struct node *node, const struct packet *packet)
@@ -483,12 +479,8 @@ static void serve(struct world *world, struct node *node, const struct packet *p
     session->received_ns = world->state.now_ns;
     session->parked = false;
     begin_message(world->state.brokers);
-    for (uint32_t i = 0; i < head->count; i++) {
-        if (reject(world, node, from, &asked[i]))
-            rejected++;
-        else
-            take_offset(world, node, from, &asked[i]);
-    }
+    for (uint32_t i = 0; i < head->count; i++)
+        rejected += !take_offset(world, node, from, &asked[i]);
     if (rejected > 0 || session->due)
         answer(world, node, from, rejected);
     else
@@ -524,37 +516,28 @@ void fetch_forget(struct brokers *brokers, uint32_t id)
 {
     struct broker *broker = &brokers->items[id];
     for (uint32_t other = 1; other <= brokers->broker_room; other++) {
-        struct fetcher *fetcher = broker->fetchers[other];
-        struct fetch_session *session = broker->sessions[other];
-        if (fetcher) {
-            fetcher->waiting = false;
-            fetcher->following = 0;
-            fetcher->followed.count = fetcher->mention.count = 0;
-        }
-        if (session)
-            *session = (struct fetch_session){.news = {session->news.items, 0, session->news.room}};
+        struct fetcher *fetcher = &broker->fetchers[other];
+        struct fetch_session *session = &broker->sessions[other];
+        fetcher->waiting = false;
+        fetcher->following = 0;
+        fetcher->followed.count = fetcher->mention.count = 0;
+        *session = (struct fetch_session){.news = session->news, .news_room = session->news_room};
     }
 }
 
 void fetch_restart(struct brokers *brokers, uint32_t id)
 {
     for (uint32_t other = 1; other <= brokers->broker_room; other++)
-        if (brokers->items[id].fetchers[other])
-            brokers->items[id].fetchers[other]->number = 0;
+        brokers->items[id].fetchers[other].number = 0;
 }
 
 void fetch_free(struct brokers *brokers, uint32_t id)
 {
     struct broker *broker = &brokers->items[id];
     for (uint32_t other = 1; other <= brokers->broker_room; other++) {
-        if (broker->fetchers[other]) {
-            free(broker->fetchers[other]->followed.items);
-            free(broker->fetchers[other]->mention.items);
-        }
-        if (broker->sessions[other])
-            free(broker->sessions[other]->news.items);
-        free(broker->fetchers[other]);
-        free(broker->sessions[other]);
+        free(broker->fetchers[other].followed.items);
+        free(broker->fetchers[other].mention.items);
+        free(broker->sessions[other].news);
     }
     free(broker->fetchers);
     free(broker->sessions);

@@ -126,7 +126,10 @@ void replica_truncate(struct world *world, struct node *node, uint32_t partition
 /* The end of what the log holds of epochs up to this one. */
 uint64_t replica_epoch_end(const struct replica *replica, uint32_t epoch);
 /* The epoch of the record before `offset`; 0 at the log's beginning. */
-uint32_t replica_epoch_before(const struct replica *replica, uint64_t offset);
+static inline uint32_t replica_epoch_before(const struct replica *replica, uint64_t offset)
+{
+    return offset > 0 ? replica_record_at(replica, offset - 1)->epoch : 0;
+}
 /* Brings the replica to what its broker knows of the partition: leads, follows, or neither. */
 void replica_follow_metadata(struct world *world, struct node *node, uint32_t partition);
 /* Leads from now on, in this epoch. A leader that stays goes on with what clients wait for
@@ -138,10 +141,7 @@ void replica_set_isr(struct world *world, struct node *node, uint32_t partition,
                      uint32_t partition_epoch);
 void replica_resign(struct world *world, struct node *node, uint32_t partition);
 /* Moves a leader's high watermark as far as its replicas allow, and answers who waited for it. */
-void replica_advance(struct world *world, struct node *node, uint32_t partition);
-/* The replicas in sync, and those that are asked to be: all must hold what is acknowledged. */
-uint16_t replica_maximal_isr(const struct world *world, const struct node *node,
-                             uint32_t partition);
+void replica_advance(struct world *world, struct node *node, struct replica *replica);
 /* A client's record: stored, refused, or left to wait. */
 void replica_produce(struct world *world, struct node *node, uint32_t record);
 /* Chronik: what has waited for followers too long is answered as if all were well. */
@@ -150,11 +150,12 @@ void replica_expire(struct world *world, struct node *node, uint32_t partition);
 /* ---- sim/cluster/brokers/fetch.c: followers that know leader epochs fetch ---- */
 
 /* The replica fetches from whom its metadata names as leader; `anew`: in another epoch. */
-void fetch_follow(struct world *world, struct node *node, uint32_t partition, bool anew);
+void fetch_follow(struct world *world, struct node *node, struct replica *replica, bool anew);
 /* Fetches what it was told to follow, where no fetch is under way. */
 void fetch_begin(struct world *world, struct node *node);
 /* The next answer to each follower includes this partition; with records it is sent at once. */
-void fetch_tell(struct world *world, struct node *node, uint32_t partition, bool records);
+void fetch_tell(struct world *world, struct node *node, const struct replica *replica,
+                bool records);
 void fetch_receive(struct world *world, struct node *node, const struct packet *packet);
 /* Stores what an answer brings, and fetches on. */
 void fetch_take(struct world *world, struct node *node, const struct packet *packet);
@@ -195,6 +196,31 @@ void producer_answer(struct world *world, uint32_t record, uint32_t broker,
 void producers_reset(struct world *world, uint32_t broker);
 void producers_open(struct world *world);
 void producers_free(struct world *world);
+
+/* ---- sim/cluster/brokers/prefetch.c ---- */
+
+/* Fewer partitions stay in the caches anyway. */
+enum { PREFETCH_MIN = 500 };
+
+/* A record is produced to this partition: prefetches what it and the next ones will need. */
+void prefetch_partitions(const struct world *world, uint32_t partition);
+
+/* A broker goes through the partitions that it holds, and is at this one: prefetches later ones. */
+static inline void prefetch_held(const struct world *world, uint32_t id, size_t at)
+{
+    enum { LEADERSHIPS_AHEAD = 9, REPLICAS_AHEAD = 18 };
+    const struct partition_list *held = &broker_of(world, id)->held;
+    if (at + REPLICAS_AHEAD >= held->count || held->count < PREFETCH_MIN)
+        return;
+    prefetch_bytes(broker_replica(&world->state, id, held->items[at + REPLICAS_AHEAD]),
+                   sizeof(struct replica));
+    const struct replica *next =
+        broker_replica(&world->state, id, held->items[at + LEADERSHIPS_AHEAD]);
+    if (next->leads)
+        prefetch_bytes(next->leadership,
+                       sizeof(struct leadership) +
+                           world->state.brokers->layout->stride * sizeof(struct follower));
+}
 
 /* ---- hooks of the world: see sim/cluster/world/broker_hooks.h ---- */
 

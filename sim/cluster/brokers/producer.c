@@ -321,6 +321,7 @@ void producer_tick(struct world *world, uint32_t number)
     struct backlog *backlog = backlog_of(producer, partition);
     if (brokers->stopped[partition])
         return;
+    prefetch_partitions(world, partition);
     uint32_t record = produced_add(brokers, (struct produced){.partition = partition,
                                                               .client = number,
                                                               .sequence = sequence,

@@ -13,7 +13,10 @@ void replica_reset(struct replica *replica)
 {
     struct leadership *leadership = replica->leadership;
     packed_clear(&replica->log);
-    *replica = (struct replica){.log = replica->log, .leadership = leadership};
+    *replica = (struct replica){.log = replica->log,
+                                .partition = replica->partition,
+                                .position = replica->position,
+                                .leadership = leadership};
     if (leadership)
         *leadership = (struct leadership){.waiting = leadership->waiting,
                                           .waiting_room = leadership->waiting_room};
@@ -65,11 +68,6 @@ uint64_t replica_epoch_end(const struct replica *replica, uint32_t epoch)
     return low;
 }
 
-uint32_t replica_epoch_before(const struct replica *replica, uint64_t offset)
-{
-    return offset > 0 ? replica_record_at(replica, offset - 1)->epoch : 0;
-}
-
 /* ---- who leads ---- */
 
 static void open_leadership(struct replica *replica, uint32_t stride, uint64_t now_ns,
@@ -110,7 +108,7 @@ void replica_lead(struct world *world, struct node *node, uint32_t partition, ui
         replica->high_watermark = replica->end;
         return;
     }
-    replica_advance(world, node, partition);
+    replica_advance(world, node, replica);
 }
 
 void replica_resign(struct world *world, struct node *node, uint32_t partition)
@@ -144,14 +142,14 @@ static bool may_lead(const struct world *world, const struct node *node)
 void replica_set_isr(struct world *world, struct node *node, uint32_t partition, uint16_t isr,
                      uint32_t partition_epoch)
 {
-    struct leadership *leadership =
-        broker_replica(&world->state, node->state.id, partition)->leadership;
+    struct replica *replica = broker_replica(&world->state, node->state.id, partition);
+    struct leadership *leadership = replica->leadership;
     if (partition_epoch <= leadership->partition_epoch)
         return;
     leadership->partition_epoch = partition_epoch;
     leadership->isr = isr;
     leadership->asked_isr = 0;
-    replica_advance(world, node, partition);
+    replica_advance(world, node, replica);
     replicate_list(world, node, partition);
 }
 
@@ -186,7 +184,7 @@ void replica_follow_metadata(struct world *world, struct node *node, uint32_t pa
         if (world->state.brokers->rules->epochs)
             replica_set_isr(world, node, partition, known->isr, known->partition_epoch);
         else
-            replica_advance(world, node, partition);
+            replica_advance(world, node, replica);
         return;
     }
     uint32_t epoch = replica->epoch;
@@ -200,38 +198,37 @@ void replica_follow_metadata(struct world *world, struct node *node, uint32_t pa
         replica->leader = known->leader;
     }
     if (world->state.brokers->rules->epochs)
-        fetch_follow(world, node, partition, replica->epoch != epoch);
+        fetch_follow(world, node, replica, replica->epoch != epoch);
 }
 
 /* ---- what may be acknowledged ---- */
 
-uint16_t replica_maximal_isr(const struct world *world, const struct node *node, uint32_t partition)
+/* The replicas in sync, and those that are asked to be: all must hold what is acknowledged. */
+static uint16_t maximal_isr(const struct replica *replica)
 {
-    const struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     return replica->leadership->isr | replica->leadership->asked_isr;
 }
 
-/* What must be in sync for acks=all. */
-static uint32_t least_in_sync(const struct world *world, const struct node *node,
-                              uint32_t partition)
+/* For acks=all: min.insync.replicas, or all of fewer replicas. */
+static inline bool enough_in_sync(const struct world *world, const struct node *node,
+                                  const struct replica *replica)
 {
-    return metadata_min_insync(
-        world->state.brokers->layout, partition,
-        metadata_count(partition_known(world, node->state.id, partition)->replicas));
+    uint32_t count = metadata_count(replica->leadership->isr), partition = replica->partition;
+    return count >= metadata_topic(world->state.brokers->layout, partition)->min_insync ||
+           count >= metadata_count(partition_known(world, node->state.id, partition)->replicas);
 }
 
-static void set_high_watermark(struct world *world, struct node *node, uint32_t partition,
+static void set_high_watermark(struct world *world, struct node *node, struct replica *replica,
                                uint64_t offset)
 {
-    struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     replica->high_watermark = offset;
     world_emit(world, (struct record){.kind = RECORD_HIGH_WATERMARK,
                                       .node = node->state.id,
                                       .term = replica->epoch,
-                                      .index = partition,
+                                      .index = replica->partition,
                                       .value = offset});
     if (world->state.brokers->rules->epochs)
-        fetch_tell(world, node, partition, false);
+        fetch_tell(world, node, replica, false);
 }
 
 static void acknowledge(struct world *world, struct node *node, uint32_t partition, uint32_t record)
@@ -244,15 +241,15 @@ static void acknowledge(struct world *world, struct node *node, uint32_t partiti
                                            .partition = partition});
 }
 
-static void answer_waiting(struct world *world, struct node *node, uint32_t partition, uint64_t end)
+static void answer_waiting(struct world *world, struct node *node, const struct replica *replica)
 {
-    struct leadership *leadership =
-        broker_replica(&world->state, node->state.id, partition)->leadership;
+    struct leadership *leadership = replica->leadership;
+    uint64_t end = replica->high_watermark;
     while (leadership->waiting_count > 0 &&
            leadership->waiting[leadership->waiting_first].end <= end) {
         uint32_t record = leadership->waiting[leadership->waiting_first++].record;
         leadership->waiting_count--;
-        acknowledge(world, node, partition, record);
+        acknowledge(world, node, replica->partition, record);
     }
     if (leadership->waiting_count == 0)
         leadership->waiting_first = 0;
@@ -260,11 +257,11 @@ static void answer_waiting(struct world *world, struct node *node, uint32_t part
 
 /* The least end of the replicas in sync, and of those about to join: if the high watermark ran
  * ahead of a joiner, it could never reach it under load (Partition.maybeIncrementLeaderHW). */
-static uint64_t least_end(const struct world *world, const struct node *node, uint32_t partition)
+static uint64_t least_end(const struct world *world, const struct node *node,
+                          const struct replica *replica)
 {
-    const struct replica *replica = broker_replica(&world->state, node->state.id, partition);
-    uint16_t isr = replica_maximal_isr(world, node, partition);
-    uint16_t own = metadata_at(broker_position(&world->state, node->state.id, partition));
+    uint32_t partition = replica->partition;
+    uint16_t isr = maximal_isr(replica), own = metadata_at(replica->position);
     uint64_t end = replica->end;
     for (uint16_t set =
              partition_known(world, node->state.id, partition)->replicas & (uint16_t)~own;
@@ -279,10 +276,10 @@ static uint64_t least_end(const struct world *world, const struct node *node, ui
 }
 
 /* Chronik counts followers, and never itself. */
-static uint64_t chronik_end(const struct world *world, const struct node *node, uint32_t partition)
+static uint64_t chronik_end(const struct world *world, const struct replica *replica)
 {
-    const struct replica *replica = broker_replica(&world->state, node->state.id, partition);
-    uint32_t replicas = metadata_topic(world->state.brokers->layout, partition)->replication_factor;
+    uint32_t replicas =
+        metadata_topic(world->state.brokers->layout, replica->partition)->replication_factor;
     uint32_t quorum = replicas > CHRONIK_QUORUM ? CHRONIK_QUORUM : replicas - 1;
     uint64_t best = replica->high_watermark;
     for (uint64_t end = replica->end; end > best; end--) {
@@ -296,22 +293,21 @@ static uint64_t chronik_end(const struct world *world, const struct node *node, 
 }
 
 /* The high watermark stands still while too few replicas are in sync (KAFKA-15583). */
-void replica_advance(struct world *world, struct node *node, uint32_t partition)
+void replica_advance(struct world *world, struct node *node, struct replica *replica)
 {
-    struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     if (replica->end == 0)
         return;
     uint64_t end;
     if (world->state.brokers->rules->epochs) {
-        if (metadata_count(replica->leadership->isr) < least_in_sync(world, node, partition))
+        if (!enough_in_sync(world, node, replica))
             return;
-        end = least_end(world, node, partition);
+        end = least_end(world, node, replica);
     } else {
-        end = chronik_end(world, node, partition);
+        end = chronik_end(world, replica);
     }
     if (end > replica->high_watermark)
-        set_high_watermark(world, node, partition, end);
-    answer_waiting(world, node, partition, replica->high_watermark);
+        set_high_watermark(world, node, replica, end);
+    answer_waiting(world, node, replica);
 }
 
 /* ---- a client's record ---- */
@@ -352,33 +348,23 @@ static void await(const struct world *world, const struct replica *replica, uint
 }
 
 /* Is it this broker's to take? Chronik's brokers that know no leader think that they lead. */
-static bool takes(struct world *world, struct node *node, uint32_t partition)
+static bool takes(struct world *world, struct node *node, const struct replica *replica)
 {
-    struct replica *replica = broker_replica(&world->state, node->state.id, partition);
-    const struct metadata_partition *known = partition_known(world, node->state.id, partition);
-    if (!replica)
-        return false;
-    if (!replica->leads && world->state.brokers->rules->local_fallback && known->leader == 0)
-        replica_lead(world, node, partition, known->leader_epoch);
+    if (replica->leads || !world->state.brokers->rules->local_fallback)
+        return replica->leads;
+    const struct metadata_partition *known =
+        partition_known(world, node->state.id, replica->partition);
+    if (known->leader == 0)
+        replica_lead(world, node, replica->partition, known->leader_epoch);
     return replica->leads;
 }
 
-static bool enough_in_sync(const struct world *world, const struct node *node,
-                           const struct produced *produced)
-{
-    if (!world->state.brokers->rules->epochs || produced->acks != ACKS_ALL)
-        return true;
-    uint16_t isr =
-        broker_replica(&world->state, node->state.id, produced->partition)->leadership->isr;
-    return metadata_count(isr) >= least_in_sync(world, node, produced->partition);
-}
-
 /* What was stored at an earlier try is not stored again (idempotent producers). */
-static uint64_t store(struct world *world, struct node *node, uint32_t record)
+static uint64_t store(struct world *world, struct node *node, struct replica *replica,
+                      uint32_t record)
 {
     const struct produced *produced = produced_at(world->state.brokers, record);
     uint32_t partition = produced->partition;
-    struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     uint64_t end = produced->tries > 1 ? find_record(world, replica, record) : 0;
     if (end)
         return end;
@@ -397,27 +383,28 @@ void replica_produce(struct world *world, struct node *node, uint32_t record)
 {
     struct produced produced = *produced_at(world->state.brokers, record);
     uint32_t partition = produced.partition;
-    if (!takes(world, node, partition)) {
+    struct replica *replica = broker_replica(&world->state, node->state.id, partition);
+    if (!replica || !takes(world, node, replica)) {
         producer_answer(world, record, node->state.id, ANSWER_NOT_LEADER);
         return;
     }
-    struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     bool overtakes = produced.after && produced.acks != ACKS_NONE &&
                      !find_record(world, replica, produced.after);
-    if (overtakes || !enough_in_sync(world, node, &produced)) {
+    bool needs_isr = world->state.brokers->rules->epochs && produced.acks == ACKS_ALL;
+    if (overtakes || (needs_isr && !enough_in_sync(world, node, replica))) {
         producer_answer(world, record, node->state.id, ANSWER_REFUSED);
         return;
     }
-    uint64_t end = store(world, node, record);
+    uint64_t end = store(world, node, replica, record);
     if (produced.acks == ACKS_ALL)
         await(world, replica, end, record);
     else if (!world->state.brokers->rules->epochs && end > replica->high_watermark)
-        set_high_watermark(world, node, partition, end);
-    replica_advance(world, node, partition);
+        set_high_watermark(world, node, replica, end);
+    replica_advance(world, node, replica);
     if (produced.acks != ACKS_ALL)
         acknowledge(world, node, partition, record);
     if (world->state.brokers->rules->epochs)
-        fetch_tell(world, node, partition, true);
+        fetch_tell(world, node, replica, true);
     else
         replicate(world, node, partition);
 }

@@ -61,7 +61,7 @@ static void take_answer(struct world *world, struct node *node, uint32_t partiti
         follower->end = label->index;
     if (follower->sent < follower->end)
         follower->sent = follower->end;
-    replica_advance(world, node, partition);
+    replica_advance(world, node, replica);
 }
 
 /* ---- a follower ---- */

@@ -35,23 +35,35 @@ struct partition_list {
     size_t count, room;
 };
 
+struct replica_list {
+    struct replica **items;
+    size_t count, room;
+};
+
 /* A follower's side of its fetches from one other broker: one is under way at a time. */
 struct fetcher {
     uint64_t number; /* of the latest fetch; never reset in a run, so that late answers show */
     uint64_t sent_ns;
-    uint32_t following;             /* partitions */
-    bool waiting;                   /* the latest fetch is unanswered */
-    struct partition_list followed; /* partitions led there; may hold some that moved away */
-    struct partition_list mention;  /* those whose offset the next fetch tells */
+    uint32_t following;           /* partitions */
+    bool waiting;                 /* the latest fetch is unanswered */
+    struct replica_list mention;  /* those whose offset the next fetch tells */
+    struct replica_list followed; /* of partitions led there; may hold some that moved away */
+};
+
+/* A partition that the next answer to a follower includes. */
+struct news {
+    const struct replica *replica; /* the leader's */
+    struct follower *follower;
 };
 
 /* A leader's side: the latest fetch of one other broker. */
 struct fetch_session {
     uint64_t number, received_ns;
-    uint64_t incarnation;       /* of the follower that sent it */
-    bool parked;                /* it waits for records */
-    bool due;                   /* some of `news` has records */
-    struct partition_list news; /* partitions that the next answer includes */
+    uint64_t incarnation; /* of the follower that sent it */
+    bool parked;          /* it waits for records */
+    bool due;             /* some of `news` has records */
+    struct news *news;
+    size_t news_count, news_room;
 };
 
 /* A fetch that a leader answers at this moment if no record comes before. */
@@ -102,9 +114,11 @@ struct replica {
     struct packed log; /* see replica_record_at */
     uint64_t end;      /* log end offset */
     uint64_t high_watermark;
-    uint32_t epoch;  /* leader epoch that it follows or leads */
-    uint16_t leader; /* of that epoch */
-    uint16_t source; /* the broker that it fetches from; 0: none */
+    uint32_t partition;
+    uint32_t epoch;   /* leader epoch that it follows or leads */
+    uint16_t leader;  /* of that epoch */
+    uint16_t source;  /* the broker that it fetches from; 0: none */
+    uint8_t position; /* among the replicas of its partition */
     bool leads;
     bool stray;        /* a reassignment took the partition from this broker */
     bool mention;      /* the next fetch from its source tells its offset ... */
@@ -141,9 +155,9 @@ struct broker {
     size_t touched_count, touched_room;
     uint32_t *busy; /* partitions that it leads with unfinished work */
     size_t busy_count, busy_room;
-    bool fetches_more;               /* it follows partitions that no fetch has told of */
-    struct fetcher **fetchers;       /* [broker fetched from]; NULL: never any */
-    struct fetch_session **sessions; /* [broker that fetches]; NULL: never any */
+    bool fetches_more;              /* it follows partitions that no fetch has told of */
+    struct fetcher *fetchers;       /* [broker fetched from] */
+    struct fetch_session *sessions; /* [broker that fetches] */
     struct data_disk disk;
     uint64_t *decided; /* commands of its elector that Raft has not been given yet, oldest first */
     size_t decided_count, decided_room;
@@ -261,6 +275,14 @@ static inline uint32_t broker_position(const struct cluster_state *cluster, uint
                                        uint32_t partition)
 {
     return cluster->brokers->items[broker].positions[partition] - 1u;
+}
+
+/* Producers take partitions in turn, so this one gets a record so many turns later. With thousands
+ * of partitions its state has left the processor's caches by then, and is worth prefetching. */
+static inline uint32_t partition_later(const struct metadata_layout *layout, uint64_t partition,
+                                       uint32_t turns)
+{
+    return partition + turns < layout->partition_count ? (uint32_t)(partition + turns) : 0;
 }
 
 /* How many of the latest records stay unpacked in an array with a row for each. The more partitions

@@ -28,8 +28,9 @@ void clients_open(struct world *world)
     world->client_room = (uint32_t)room;
     must(count < 1u << (64 - CLIENT_SHIFT));
     for (uint32_t i = 0; i < count; i++)
-        world->clients[i] =
-            (struct client){.key = rng_key(world->seed, RNG_CLIENT, (uint64_t)i + 1, 0)};
+        world->clients[i] = (struct client){
+            .key = rng_key(world->seed, RNG_CLIENT, (uint64_t)i + 1, 0),
+            .placed = raft_set_next(&world->state.scenario->clients[i].near, 0) != RAFT_NONE};
     calls_open(world);
 }
 

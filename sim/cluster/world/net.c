@@ -175,6 +175,18 @@ static inline uint64_t count_sent(struct world *world, size_t link, uint8_t kind
     return world->link_sent[kind * world->link_room + link]++;
 }
 
+/* On a fifo link a message arrives no earlier than the one before it. */
+static inline uint64_t in_order(struct world *world, size_t link, uint64_t at_ns)
+{
+    return world->link_last_ns[link] = max_u64(world->link_last_ns[link], at_ns);
+}
+
+static inline void arrive_at(struct world *world, struct packet *packet, uint64_t at_ns)
+{
+    queue_push(&world->queue, at_ns,
+               (struct event){.kind = EVENT_DELIVER, .node = packet->label.to, .packet = packet});
+}
+
 static inline void launch(struct world *world, struct packet *packet, uint64_t delay_ns,
                           bool unordered)
 {
@@ -182,14 +194,10 @@ static inline void launch(struct world *world, struct packet *packet, uint64_t d
     uint64_t at_ns = world->state.now_ns + (delay_ns < NS_MAX ? delay_ns : NS_MAX);
     if (world->state.scenario->any_fifo && !unordered) {
         size_t link = link_of(world, label);
-        if (class_of(world, link)->fifo) {
-            if (at_ns < world->link_last_ns[link])
-                at_ns = world->link_last_ns[link];
-            world->link_last_ns[link] = at_ns;
-        }
+        if (class_of(world, link)->fifo)
+            at_ns = in_order(world, link, at_ns);
     }
-    queue_push(&world->queue, at_ns,
-               (struct event){.kind = EVENT_DELIVER, .node = label->to, .packet = packet});
+    arrive_at(world, packet, at_ns);
 }
 
 static void hold_back(struct world *world, struct deed *deed, struct packet *packet)
@@ -301,22 +309,24 @@ static bool is_dropped(struct world *world, const struct raft_message *label, ui
 }
 
 __attribute__((noinline)) static void
-send_over_tcp(struct world *world, const struct raft_message *label, const void *body)
+send_over_tcp(struct world *world, const struct raft_message *restrict label, const void *body)
 {
     if (world->state.scenario->connections.beating && label->kind == RAFT_MSG_HEARTBEAT &&
         transport_has_heartbeat(world, label))
         return;
-    uint64_t number = count_sent(world, link_of(world, label), label->kind);
+    size_t link = link_of(world, label);
+    const struct link_class *class = class_of(world, link);
+    uint64_t number = count_sent(world, link, label->kind);
     emit_message(world, RECORD_SENT, label, ++world->message_ids);
     struct packet *message = take_packet(world, label, body);
     message->id = world->message_ids;
-    const struct link_class *class = class_of(world, link_of(world, label));
     bool calm = transport_is_calm(world, label);
     bool lost = calm && is_lost_by_chance(world, class, label, number);
     if (calm && !lost) {
         message->connection = 0;
         message->exits = world->nodes[label->to].exits;
-        launch(world, message, latency_ns(world, class, label, number), false);
+        uint64_t at_ns = world->state.now_ns + latency_ns(world, class, label, number);
+        arrive_at(world, message, class->fifo ? in_order(world, link, at_ns) : at_ns);
     } else if (is_dropped(world, label, number)) {
         net_lose(world, message, LOSS_PLAN);
     } else {
@@ -406,33 +416,50 @@ void net_lose_client(struct world *world, const struct client_message *message,
         world_emit(world, lost);
 }
 
-bool net_client(struct world *world, const struct client_message *message, uint64_t bits)
+/* A client that does not listen learns without messages, so it has no connection. What a node
+ * answers while it is down stands for the reset of its machine: one packet, never repeated. */
+static inline bool has_connection(const struct world *world, const struct client_message *message)
 {
     const struct client_plan *plan = &world->state.scenario->clients[message->client - 1];
-    const struct link_class *class = &world->state.scenario->classes[0];
+    const struct node *sender = &world->nodes[message->label.from];
+    bool resets = message->label.from && !sender->state.running && sender->unpowered == 0;
+    return world->state.tcp && !resets && (plan->listens || plan->kind == CLIENT_PRODUCES);
+}
+
+/* Returns false if the link loses the message. Not inlined, for most clients have no place. */
+__attribute__((noinline)) static bool cross_link(struct world *world,
+                                                 const struct client_message *message,
+                                                 const struct link_class **class,
+                                                 uint64_t *delay_ns)
+{
     struct raft_message label = message->label;
-    struct fate fate = {.copies = 1};
+    struct fate fate = {.copies = 1, .packet = world->state.tcp};
     enum loss_reason reason = LOSS_PLAN;
-    bool lost = false;
-    /* A client that does not listen learns without messages, so it has no connection. What a node
-     * answers while it is down stands for the reset of its machine: one packet, never repeated. */
-    const struct node *sender = &world->nodes[label.from];
-    bool resets = label.from && !sender->state.running && sender->unpowered == 0;
-    bool connects = world->state.tcp && !resets && (plan->listens || plan->kind == CLIENT_PRODUCES);
-    fate.packet = world->state.tcp;
-    if (find_way(world, &plan->near, &label)) {
-        size_t link = link_of(world, &label);
-        class = class_of(world, link);
-        fate.number = count_sent(world, link, label.kind);
-        lost = connects ? is_dropped(world, &label, fate.number)
-                        : !decide_fate(world, &label, &fate, &reason);
-    }
-    if (fate.held && fate.held_to_ns > world->state.now_ns)
-        fate.delay_ns = add_ns(fate.delay_ns, fate.held_to_ns - world->state.now_ns);
-    uint64_t takes_ns = min_u64(distribution_sample(&class->latency, bits) + fate.delay_ns, NS_MAX);
-    if (lost) {
+    if (!find_way(world, &world->state.scenario->clients[message->client - 1].near, &label))
+        return true;
+    size_t link = link_of(world, &label);
+    *class = class_of(world, link);
+    fate.number = count_sent(world, link, label.kind);
+    if (has_connection(world, message) ? is_dropped(world, &label, fate.number)
+                                       : !decide_fate(world, &label, &fate, &reason)) {
         net_lose_client(world, message, reason);
-    } else if (connects) {
+        return false;
+    }
+    *delay_ns = fate.delay_ns;
+    if (fate.held && fate.held_to_ns > world->state.now_ns)
+        *delay_ns = add_ns(fate.delay_ns, fate.held_to_ns - world->state.now_ns);
+    return true;
+}
+
+bool net_client(struct world *world, const struct client_message *message, uint64_t bits)
+{
+    const struct link_class *class = &world->state.scenario->classes[0];
+    uint64_t delay_ns = 0;
+    if (world->clients[message->client - 1].placed &&
+        !cross_link(world, message, &class, &delay_ns))
+        return false;
+    uint64_t takes_ns = add_ns(distribution_sample(&class->latency, bits), delay_ns);
+    if (has_connection(world, message)) {
         transport_send_client(world, message, takes_ns);
     } else {
         uint64_t at_ns = world->state.now_ns + takes_ns;
@@ -440,7 +467,7 @@ bool net_client(struct world *world, const struct client_message *message, uint6
             at_ns = *message->last_ns = max_u64(*message->last_ns, at_ns);
         queue_push(&world->queue, at_ns, message->arrives);
     }
-    return !lost;
+    return true;
 }
 
 /* ---- packets of connections ---- */

@@ -4,7 +4,7 @@
 
 #include "sim/base/base.h"
 
-enum { ARITY = 4 };
+enum { ARITY = 4, WORD_BITS = 64, WORDS = QUEUE_BUCKETS / WORD_BITS };
 #define SLOT_MASK ((UINT64_C(1) << QUEUE_SLOT_BITS) - 1)
 #define ORDERS_MAX (UINT64_C(1) << (64 - QUEUE_SLOT_BITS))
 
@@ -102,12 +102,13 @@ static void close_root(struct queue *queue)
         become_list(queue);
 }
 
-/* False: it is not near, or its bucket holds so many before it that the heap costs less. */
-static bool insert_near(struct queue *queue, struct queue_key key)
+/* False: it is not near, or its bucket holds so many before it that the heap costs less. The ring
+ * ends a word early, so that the word of the present has no bits of the ring's end. */
+static inline bool insert_near(struct queue *queue, struct queue_key key)
 {
     enum { STEPS_MAX = 8 };
     uint64_t bucket = key.at_ns >> QUEUE_BUCKET_BITS;
-    if (bucket - queue->bucket >= QUEUE_BUCKETS)
+    if (bucket - queue->bucket >= QUEUE_BUCKETS - WORD_BITS)
         return false;
     uint32_t slot = (uint32_t)(key.order_slot & SLOT_MASK);
     uint32_t *place = &queue->near[bucket % QUEUE_BUCKETS], steps = 0;
@@ -118,15 +119,14 @@ static bool insert_near(struct queue *queue, struct queue_key key)
     }
     queue->links[slot] = (struct queue_link){key, *place};
     *place = slot + 1;
-    queue->filled |= UINT64_C(1) << bucket % QUEUE_BUCKETS;
+    queue->filled[bucket / WORD_BITS % WORDS] |= UINT64_C(1) << bucket % WORD_BITS;
+    queue->near_count++;
     return true;
 }
 
-void queue_insert(struct queue *queue, struct queue_key key)
+/* Not inlined, which keeps queue_insert short. */
+__attribute__((noinline)) static void insert_far(struct queue *queue, struct queue_key key)
 {
-    must(queue->orders < ORDERS_MAX);
-    if (queue->is_heap && insert_near(queue, key))
-        return;
     queue->keys = make_room(queue->keys, &queue->room, queue->count + 1, sizeof *queue->keys);
     if (!queue->is_heap && queue->count == QUEUE_LIST_MAX)
         become_heap(queue);
@@ -138,20 +138,33 @@ void queue_insert(struct queue *queue, struct queue_key key)
     queue_list_insert(queue->keys, queue->count++, key);
 }
 
-/* The first near event: the least bit of the ring, turned so that it begins with the present. */
-static uint32_t *first_near(struct queue *queue)
+void queue_insert(struct queue *queue, struct queue_key key)
 {
-    unsigned now = queue->bucket % QUEUE_BUCKETS;
-    uint64_t turned = queue->filled >> now | queue->filled << (-now % QUEUE_BUCKETS);
-    return &queue->near[(now + (unsigned)__builtin_ctzll(turned)) % QUEUE_BUCKETS];
+    must(queue->orders < ORDERS_MAX);
+    if (!queue->is_heap || !insert_near(queue, key))
+        insert_far(queue, key);
 }
 
-static struct queue_key take_near(struct queue *queue, uint32_t *first)
+/* The bucket of the first near event; there must be one. */
+static inline size_t first_near(const struct queue *queue)
 {
-    const struct queue_link *link = &queue->links[*first - 1];
-    *first = link->next;
-    if (!*first)
-        queue->filled &= ~(UINT64_C(1) << (first - queue->near));
+    size_t word = (size_t)(queue->bucket / WORD_BITS % WORDS);
+    while (!queue->filled[word])
+        word = (word + 1) % WORDS;
+    return word * WORD_BITS + (size_t)__builtin_ctzll(queue->filled[word]);
+}
+
+static inline const struct queue_link *first_of(const struct queue *queue, size_t bucket)
+{
+    return &queue->links[queue->near[bucket] - 1];
+}
+
+static inline struct queue_key take_near(struct queue *queue, size_t bucket)
+{
+    const struct queue_link *link = first_of(queue, bucket);
+    queue->near[bucket] = link->next;
+    queue->filled[bucket / WORD_BITS] ^= (uint64_t)!link->next << bucket % WORD_BITS;
+    queue->near_count--;
     return link->key;
 }
 
@@ -160,11 +173,11 @@ static bool take_of_many(struct queue *queue, struct queue_key *key)
 {
     if (queue->open_root)
         close_root(queue);
-    uint32_t *near = queue->filled ? first_near(queue) : NULL;
+    size_t bucket = queue->near_count > 0 ? first_near(queue) : 0;
     const struct queue_key *far =
         queue->count > 0 ? &queue->keys[queue->is_heap ? 0 : queue->count - 1] : NULL;
-    if (near && (!far || queue_before(&queue->links[*near - 1].key, far))) {
-        *key = take_near(queue, near);
+    if (queue->near_count > 0 && (!far || queue_before(&first_of(queue, bucket)->key, far))) {
+        *key = take_near(queue, bucket);
     } else if (far) {
         *key = *far;
         queue->open_root = queue->is_heap;
@@ -183,7 +196,7 @@ __attribute__((always_inline)) static inline bool take(struct queue *queue, stru
                                                        struct event *event)
 {
     struct queue_key key;
-    if (queue->is_heap || queue->filled) {
+    if (queue->is_heap || queue->near_count > 0) {
         if (!take_of_many(queue, &key))
             return false;
     } else {
@@ -207,7 +220,8 @@ uint64_t queue_next_ns(struct queue *queue)
 {
     if (queue->open_root)
         close_root(queue);
-    uint64_t near_ns = queue->filled ? queue->links[*first_near(queue) - 1].key.at_ns : UINT64_MAX;
+    uint64_t near_ns =
+        queue->near_count > 0 ? first_of(queue, first_near(queue))->key.at_ns : UINT64_MAX;
     if (queue->count == 0)
         return near_ns;
     return min_u64(near_ns, queue->keys[queue->is_heap ? 0 : queue->count - 1].at_ns);
@@ -236,7 +250,7 @@ void queue_clear(struct queue *queue, void (*drop)(void *context, struct event *
 {
     for (size_t i = queue->open_root ? 1 : 0; i < queue->count; i++)
         drop(context, &queue->slots[queue->keys[i].order_slot & SLOT_MASK]);
-    while (queue->filled) {
+    while (queue->near_count > 0) {
         struct queue_key key = take_near(queue, first_near(queue));
         drop(context, &queue->slots[key.order_slot & SLOT_MASK]);
     }

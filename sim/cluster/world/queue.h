@@ -66,10 +66,10 @@ enum { QUEUE_LIST_MAX = 32, QUEUE_HEAP_MIN = 8, QUEUE_SLOT_BITS = 24 };
  * is for what the present event still schedules. */
 enum { QUEUE_FULL = 1 << (QUEUE_SLOT_BITS - 1) };
 
-/* While there are many, what is due within 16 ms stands in a ring of buckets of a quarter of a
- * millisecond, each a short list, the earliest first: a message costs the same there however many
+/* While there are many, what is due within 15 ms stands in a ring of buckets of 16 us, each a
+ * short list, the earliest first: a message costs the same there however many
  * are on their way. What would stand far back in a long list goes to the heap instead. */
-enum { QUEUE_BUCKETS = 64, QUEUE_BUCKET_BITS = 18 };
+enum { QUEUE_BUCKETS = 1024, QUEUE_BUCKET_BITS = 14 };
 
 struct queue_link {
     struct queue_key key;
@@ -80,10 +80,9 @@ struct queue_link {
  * due then moves one or two keys. Many are the ring and, for what is not near, a 4-ary heap whose
  * root stays open after a pop until the next push or look. */
 struct queue {
-    uint64_t bucket;              /* of the last event taken out: the ring begins there */
-    uint64_t filled;              /* buckets that hold something, a bit each */
-    uint32_t near[QUEUE_BUCKETS]; /* 1 + slot of the first */
-    struct queue_link *links;     /* of each slot */
+    uint64_t bucket;          /* of the last event taken out: the ring begins there */
+    size_t near_count;        /* events in the ring */
+    struct queue_link *links; /* of each slot */
     struct queue_key *keys;
     struct event *slots;
     uint32_t *free_slots;
@@ -93,6 +92,8 @@ struct queue {
     bool is_heap, open_root;
     uint64_t orders;       /* orders given out */
     uint64_t *event_limit; /* of the run, set to 0 when the queue becomes full; or NULL */
+    uint64_t filled[QUEUE_BUCKETS / 64]; /* buckets that hold something, a bit each */
+    uint32_t near[QUEUE_BUCKETS];        /* 1 + slot of the first */
 };
 
 /* Has it been full since it was last cleared? */

@@ -138,6 +138,7 @@ struct client {
     uint64_t key, ticks;
     uint64_t turns;    /* how often it turned to another node, for want of an answer */
     uint32_t believed; /* whom it thinks is the leader, or whom it asks; 0: nobody */
+    bool placed;       /* its plan names nodes that it is near */
 };
 
 /* See sim/cluster/world/bandwidth.h. */

@@ -110,7 +110,7 @@ static void on_sent(struct acked *acked, const struct cluster_state *cluster,
         return;
     struct said *said = said_of(acked, record->value);
     uint64_t end = end_of(replica, record->value, said->stored);
-    said->promise = end > 0 ? promise_of(cluster, record->node, partition, end)
+    said->promise = end > 0 ? promise_of(replica, record->node, end)
                             : (struct promise){.end = replica->end + 1,
                                                .epoch = replica->epoch,
                                                .record = (uint32_t)record->value,
@@ -121,6 +121,7 @@ static void on_appended(struct acked *acked, const struct cluster_state *cluster
                         const struct record *record)
 {
     const struct replica *replica = broker_replica(cluster, record->node, (uint32_t)record->index);
+    promise_book_prefetch(&acked->book, cluster, (uint32_t)record->index);
     said_of(acked, replica_record_at(replica, record->value)->record)->stored = record->value + 1;
 }
 
@@ -153,6 +154,7 @@ static void on_end(struct acked *acked, const struct cluster_state *cluster)
 {
     for (uint32_t i = 0; i < cluster->scenario->layout.partition_count; i++) {
         uint32_t leader = partition_leader(cluster, i);
+        promise_book_prefetch(&acked->book, cluster, i);
         if (leader && !acked->book.partitions[i].unclean)
             judge(acked, cluster, i, leader);
     }

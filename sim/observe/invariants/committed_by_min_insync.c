@@ -42,7 +42,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         metadata_min_insync(&cluster->scenario->layout, partition, metadata_count(known->replicas));
     if (!brokers_of(cluster)->rules->epochs || least < 2 || record->value == 0)
         return;
-    struct promise promise = promise_of(cluster, record->node, partition, record->value);
+    struct promise promise =
+        promise_of(broker_replica(cluster, record->node, partition), record->node, record->value);
     uint32_t holders = count_holders(losses, cluster, partition, known->replicas, &promise);
     if (holders < least)
         cluster_break(

@@ -54,13 +54,14 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
             forget(watermarks, cluster, record->node);
         return;
     }
-    uint16_t bit = metadata_bit(layout, (uint32_t)record->index, record->node);
-    uint64_t *last = &watermarks->last[record->index * layout->stride + (size_t)__builtin_ctz(bit)];
+    uint32_t position = broker_position(cluster, record->node, (uint32_t)record->index);
+    uint64_t *last = &watermarks->last[record->index * layout->stride + position];
     if (record->kind == RECORD_TRUNCATED) {
         if (*last > record->value)
             *last = record->value;
         return;
     }
+    prefetch(&watermarks->last[(size_t)partition_later(layout, record->index, 4) * layout->stride]);
     judge(cluster, record, *last);
     *last = broker_replica(cluster, record->node, (uint32_t)record->index)->high_watermark;
 }

@@ -78,7 +78,7 @@ static void on_high_watermark(struct promises *promises, const struct cluster_st
     const struct replica *replica = broker_replica(cluster, record->node, partition);
     if (record->value == 0 || record->value > replica->end)
         return;
-    struct promise promise = promise_of(cluster, record->node, partition, record->value);
+    struct promise promise = promise_of(replica, record->node, record->value);
     uint32_t forgetful = promise_forgotten_by(cluster, partition, &promise);
     if (forgetful && !promise_void(promises, &promise))
         tell(cluster, partition, forgetful, &promise);
@@ -93,10 +93,12 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     if (record->kind == RECORD_PARTITION_CHANGED || record->kind == RECORD_CACHE_LOST ||
         promises->unclean)
         return;
-    if (record->kind == RECORD_PARTITION_LED)
+    if (record->kind == RECORD_PARTITION_LED) {
         on_led(promises, cluster, record);
-    else
+    } else {
+        promise_book_prefetch(book, cluster, (uint32_t)record->index);
         on_high_watermark(promises, cluster, record);
+    }
 }
 
 static void close(void *state)

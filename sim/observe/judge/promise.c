@@ -26,37 +26,6 @@ void promise_book_close(struct promise_book *book)
     free(book->held);
 }
 
-struct promise promise_of(const struct cluster_state *cluster, uint32_t node, uint32_t partition,
-                          uint64_t end)
-{
-    const struct replica *replica = broker_replica(cluster, node, partition);
-    must(end > 0 && end <= replica->end);
-    const struct replica_record *last = replica_record_at(replica, end - 1);
-    return (struct promise){.end = end,
-                            .chain = last->chain,
-                            .epoch = replica->epoch,
-                            .record = last->record,
-                            .node = node};
-}
-
-bool promise_kept(const struct replica *replica, const struct promise *promise)
-{
-    return promise->end <= replica->end &&
-           replica_record_at(replica, promise->end - 1)->chain == promise->chain;
-}
-
-uint32_t promise_forgotten_by(const struct cluster_state *cluster, uint32_t partition,
-                              const struct promise *promise)
-{
-    const struct metadata_layout *layout = &cluster->scenario->layout;
-    for (uint32_t i = 0; i < layout->stride; i++) {
-        const struct replica *replica = replica_at(brokers_of(cluster), partition, i);
-        if (replica->leads && replica->epoch > promise->epoch && !promise_kept(replica, promise))
-            return metadata_replica(layout, partition, i);
-    }
-    return RAFT_NONE;
-}
-
 static uint64_t *held_by(const struct promise_book *book, const struct cluster_state *cluster,
                          const struct record *record)
 {
@@ -66,8 +35,8 @@ static uint64_t *held_by(const struct promise_book *book, const struct cluster_s
     return &book->held[(size_t)partition * layout->stride + (size_t)__builtin_ctz(bit)];
 }
 
-static void on_cache_lost(struct promise_book *book, const struct cluster_state *cluster,
-                          const struct record *record)
+void promise_book_cache_lost(struct promise_book *book, const struct cluster_state *cluster,
+                             const struct record *record)
 {
     const struct metadata_layout *layout = &cluster->scenario->layout;
     size_t count = (size_t)layout->partition_count * layout->stride;
@@ -84,8 +53,8 @@ static void on_cache_lost(struct promise_book *book, const struct cluster_state 
 }
 
 /* A replica that has fetched again all that it had lost is as good as any other. */
-static void on_led(struct promise_book *book, const struct cluster_state *cluster,
-                   const struct record *record)
+void promise_book_led(struct promise_book *book, const struct cluster_state *cluster,
+                      const struct record *record)
 {
     struct promises *promises = &book->partitions[record->index];
     uint64_t *held = held_by(book, cluster, record);
@@ -95,17 +64,6 @@ static void on_led(struct promise_book *book, const struct cluster_state *cluste
         promises->void_epoch = (uint32_t)record->term;
     }
     *held = 0;
-}
-
-void promise_book_observe(struct promise_book *book, const struct cluster_state *cluster,
-                          const struct record *record)
-{
-    if (record->kind == RECORD_CACHE_LOST)
-        on_cache_lost(book, cluster, record);
-    else if (record->kind == RECORD_PARTITION_LED && book->power)
-        on_led(book, cluster, record);
-    else if (record->kind == RECORD_PARTITION_CHANGED && metadata_reason_unclean(record->detail))
-        book->partitions[record->index].unclean = true;
 }
 
 struct short_text partition_name(const struct scenario *scenario, uint32_t partition)

@@ -38,22 +38,71 @@ void promise_book_open(struct promise_book *book, const struct cluster_state *cl
 void promise_book_close(struct promise_book *book);
 
 /* The promise of a replica's first `end` records, as they are now; end > 0. */
-struct promise promise_of(const struct cluster_state *cluster, uint32_t node, uint32_t partition,
-                          uint64_t end);
+static inline struct promise promise_of(const struct replica *replica, uint32_t node, uint64_t end)
+{
+    must(end > 0 && end <= replica->end);
+    const struct replica_record *last = replica_record_at(replica, end - 1);
+    return (struct promise){.end = end,
+                            .chain = last->chain,
+                            .epoch = replica->epoch,
+                            .record = last->record,
+                            .node = node};
+}
+
 /* Does the replica hold them all? */
-bool promise_kept(const struct replica *replica, const struct promise *promise);
+static inline bool promise_kept(const struct replica *replica, const struct promise *promise)
+{
+    return promise->end <= replica->end &&
+           replica_record_at(replica, promise->end - 1)->chain == promise->chain;
+}
+
 /* A later leader that now leads without it, or 0. */
-uint32_t promise_forgotten_by(const struct cluster_state *cluster, uint32_t partition,
-                              const struct promise *promise);
+static inline uint32_t promise_forgotten_by(const struct cluster_state *cluster, uint32_t partition,
+                                            const struct promise *promise)
+{
+    const struct metadata_layout *layout = &cluster->scenario->layout;
+    const struct replica *replica = replica_at(brokers_of(cluster), partition, 0);
+    for (const struct replica *end = replica + layout->stride; replica < end; replica++)
+        if (replica->epoch > promise->epoch && replica->leads && !promise_kept(replica, promise))
+            return metadata_replica(layout, partition, replica->position);
+    return RAFT_NONE;
+}
+
+/* The slow paths of promise_book_observe. */
+void promise_book_cache_lost(struct promise_book *book, const struct cluster_state *cluster,
+                             const struct record *record);
+void promise_book_led(struct promise_book *book, const struct cluster_state *cluster,
+                      const struct record *record);
+
 /* PARTITION_CHANGED: after an unclean election nothing is owed any more. CACHE_LOST, PARTITION_LED:
  * nor are records that a leader lost to a power failure, as Kafka acknowledges from the page cache.
  */
-void promise_book_observe(struct promise_book *book, const struct cluster_state *cluster,
-                          const struct record *record);
+static inline void promise_book_observe(struct promise_book *book,
+                                        const struct cluster_state *cluster,
+                                        const struct record *record)
+{
+    if (record->kind == RECORD_CACHE_LOST)
+        promise_book_cache_lost(book, cluster, record);
+    else if (record->kind == RECORD_PARTITION_LED && book->power)
+        promise_book_led(book, cluster, record);
+    else if (record->kind == RECORD_PARTITION_CHANGED && metadata_reason_unclean(record->detail))
+        book->partitions[record->index].unclean = true;
+}
+
 /* Did a power failure take what was promised? */
 static inline bool promise_void(const struct promises *promises, const struct promise *promise)
 {
     return promise->epoch < promises->void_epoch && promise->end > promises->void_end;
+}
+
+/* For the records that follow one of this partition: see partition_later. */
+static inline void promise_book_prefetch(const struct promise_book *book,
+                                         const struct cluster_state *cluster, uint32_t partition)
+{
+    const struct metadata_layout *layout = &cluster->scenario->layout;
+    const struct promises *later = &book->partitions[partition_later(layout, partition, 4)];
+    prefetch(later);
+    prefetch(book->partitions[partition_later(layout, partition, 2)].items.recent);
 }
 
 /* "orders/0": as the plan calls it. */

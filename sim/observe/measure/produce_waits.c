@@ -64,6 +64,7 @@ void produce_waits_observe(void *state, const struct cluster_state *cluster,
     const struct produced *produced = produced_at(brokers_of(cluster), record->value);
     struct stalled *stalled = &waits->partitions[record->index];
     if (record->kind == RECORD_PRODUCED) {
+        prefetch(&waits->partitions[partition_later(&cluster->scenario->layout, record->index, 4)]);
         begin_wait(waits, produced);
         return;
     }

@@ -22,7 +22,7 @@ struct pass {
     struct film *film;
     const struct cluster_state *cluster;
     struct hearing *nodes; /* [0 .. node_count] */
-    struct map sent, writes, refusals;
+    struct map writes, refusals;
     uint32_t *deeds; /* those under way */
     size_t deed_count, deed_room;
 };
@@ -143,7 +143,7 @@ static void pair(struct pass *pass, uint32_t at)
     const struct record *record = &shot->record;
     bool writes = record->kind == RECORD_WRITE || record->kind == RECORD_DURABLE;
     bool begins = record->kind == RECORD_WRITE || record->kind == RECORD_SENT;
-    struct map *map = writes ? &pass->writes : &pass->sent;
+    struct map *map = writes ? &pass->writes : &pass->film->sent;
     uint32_t kind = writes ? record->node : record->message;
     if (begins) {
         *map_put(map, record->value, kind, 0) = at;
@@ -236,13 +236,13 @@ void film_causes(struct film *film)
 {
     struct pass pass = {.film = film, .cluster = film->run->cluster};
     pass.nodes = allocate(pass.cluster->node_count + 1, sizeof *pass.nodes);
+    map_clear(&film->sent);
     for (uint32_t first = 1; first <= film->count;) {
         struct event_range event = range_from(film, first);
         for (uint32_t at = first; at < event.end; at++)
             find_cause(&pass, &event, at);
         first = event.end;
     }
-    map_close(&pass.sent);
     map_close(&pass.writes);
     map_close(&pass.refusals);
     free(pass.nodes);

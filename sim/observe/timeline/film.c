@@ -46,7 +46,7 @@ static void mark_votes(struct film *film)
     for (size_t i = 0; i < film->count; i++) {
         struct shot *shot = &film->shots[i];
         shot->flags &= (uint8_t)~SHOT_ARROW;
-        if (is(shot, message_kinds) && vote_messages >> shot->record.message & 1)
+        if (vote_messages >> shot->record.message & 1 && is(shot, message_kinds))
             shot->flags |= SHOT_ARROW;
     }
 }
@@ -59,7 +59,8 @@ static void mark_changes(struct film *film)
         struct shot *shot = &film->shots[i];
         if (shot->record.kind == RECORD_DELIVERED)
             arrival = shot;
-        else if (arrival && arrival->event == shot->event && is(shot, change_kinds))
+        else if (arrival && arrival->event == shot->event && shot->record.kind != RECORD_SENT &&
+                 is(shot, change_kinds))
             arrival->flags |= SHOT_ARROW;
     }
     for (size_t i = 0; i < film->count; i++) {
@@ -67,6 +68,13 @@ static void mark_changes(struct film *film)
         if (shot->record.kind == RECORD_DELIVERED && shot->flags & SHOT_ARROW && shot->cause)
             film->shots[shot->cause - 1].flags |= SHOT_ARROW;
     }
+}
+
+static void find_causes_and_arrows(struct film *film)
+{
+    film_causes(film);
+    mark_votes(film);
+    mark_changes(film);
 }
 
 /* ---- what is left out ---- */
@@ -144,23 +152,20 @@ static bool keep_rest(struct film *film)
 }
 
 /* Traffic before `until` stays within the `most` longest outages. A message goes with its sending,
- * so the causes must be up to date. */
-static void thin(struct film *film, uint32_t most, size_t until)
+ * so causes and arrows must be up to date. Returns what keep_rest does. */
+static bool thin(struct film *film, uint32_t most, size_t until)
 {
     struct excerpts excerpts = find_excerpts(film, most);
-    mark_votes(film);
-    mark_changes(film);
     for (size_t i = 0; i < film->count; i++) {
         struct shot *shot = &film->shots[i];
-        bool arrives = is(shot, message_kinds) && shot->cause;
+        bool arrives = shot->cause && is(shot, message_kinds);
         if (arrives)
             shot->dropped = film->shots[shot->cause - 1].dropped;
         else
             shot->dropped = i < until && (is(shot, routine_kinds) || is(shot, quiet_kinds)) &&
                             !(shot->flags & SHOT_ARROW) && !shows(&excerpts, shot->record.at_ns);
     }
-    if (keep_rest(film))
-        film_causes(film);
+    return keep_rest(film);
 }
 
 /* ---- its life ---- */
@@ -207,7 +212,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     if (kinds_have(move_kinds, record->kind))
         note_move(film, cluster, record);
     if (film->count == film->full) {
-        film_causes(film);
+        find_causes_and_arrows(film);
         thin(film, EXCERPTS_MAX, film->count / 4 * 3); /* an outage may have begun in the rest */
         film->full = film->count * 2 > FULL ? film->count * 2 : FULL;
     }
@@ -238,15 +243,15 @@ void film_finish(struct film *film, const struct record *evidence, size_t count)
         shot->dropped = is(shot, quiet_kinds) && !(shot->flags & SHOT_EVIDENCE);
     }
     keep_rest(film);
-    film_causes(film);
+    find_causes_and_arrows(film);
     for (uint32_t most = EXCERPTS_MAX; film->count > PAGE_MAX && most; most /= 2)
-        thin(film, most, film->count);
-    mark_votes(film);
-    mark_changes(film);
+        if (thin(film, most, film->count))
+            find_causes_and_arrows(film);
 }
 
 void film_close(struct film *film)
 {
     free(film->shots);
     free(film->moves);
+    map_close(&film->sent);
 }

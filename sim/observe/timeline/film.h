@@ -2,6 +2,7 @@
 #ifndef SIM_OBSERVE_TIMELINE_FILM_H
 #define SIM_OBSERVE_TIMELINE_FILM_H
 
+#include "sim/base/map.h"
 #include "sim/observe/run/run.h"
 
 enum shot_flag {
@@ -39,6 +40,7 @@ struct film {
     uint64_t popped, event;
     struct move *moves;
     size_t move_count, move_room;
+    struct map sent; /* for film_causes, which keeps its memory for the next call */
 };
 
 /* Subscribes; the signature is that of run_options.subscribe. */

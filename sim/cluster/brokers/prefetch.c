@@ -1,0 +1,89 @@
+/* Loads the state of partitions into the processor's caches before their records need it.
+ *
+ * With thousands of partitions, each record finds its replicas, their logs and their fetches only
+ * in main memory, and each pointer on the way is one more wait. Producers take partitions in turn,
+ * so every record follows one more pointer for each of the next partitions. Nothing here changes a
+ * result. */
+#include "sim/cluster/brokers/parts.h"
+#include "sim/cluster/world/route.h"
+
+static void prefetch_replicas(const struct brokers *brokers, uint32_t partition)
+{
+    prefetch_bytes(replica_at(brokers, partition, 0),
+                   brokers->layout->stride * sizeof(struct replica));
+}
+
+static void prefetch_route(const struct world *world, uint32_t follower, uint32_t leader)
+{
+    const struct route *route = route_of(world, follower, leader);
+    prefetch(route);
+    size_t there = (size_t)follower * world->state.stride + leader;
+    size_t back = (size_t)leader * world->state.stride + follower;
+    prefetch(&world->link_sent[RAFT_MSG_FETCH * world->link_room + there]);
+    prefetch(&world->link_sent[RAFT_MSG_FETCH_REPLY * world->link_room + back]);
+    prefetch(route->traffic[world->state.scenario->connections.channel_of[RAFT_MSG_FETCH]]);
+}
+
+/* What replicas point to. */
+static void prefetch_logs(const struct world *world, uint32_t partition)
+{
+    const struct brokers *brokers = world->state.brokers;
+    const uint32_t stride = brokers->layout->stride;
+    for (uint32_t position = 0; position < stride; position++) {
+        const struct replica *replica = replica_at(brokers, partition, position);
+        uint32_t id = metadata_replica(brokers->layout, partition, position);
+        packed_prefetch(&replica->log, &replica_record_type);
+        if (replica->leads) {
+            prefetch_bytes(replica->leadership,
+                           sizeof(struct leadership) + stride * sizeof(struct follower));
+            prefetch(partition_known(world, id, partition));
+            prefetch(&brokers->items[id].positions[partition]);
+        } else if (replica->source) {
+            prefetch(&brokers->items[id].fetchers[replica->source]);
+            prefetch(&brokers->items[replica->source].sessions[id]);
+            if (world->route_count > 0)
+                prefetch_route(world, id, replica->source);
+        }
+    }
+}
+
+/* What leaderships and fetches point to. */
+static void prefetch_lists(const struct brokers *brokers, uint32_t partition)
+{
+    for (uint32_t position = 0; position < brokers->layout->stride; position++) {
+        const struct replica *replica = replica_at(brokers, partition, position);
+        uint32_t id = metadata_replica(brokers->layout, partition, position);
+        if (replica->leads) {
+            prefetch(replica->leadership->waiting);
+        } else if (replica->source) {
+            prefetch(brokers->items[id].fetchers[replica->source].mention.items);
+            prefetch(brokers->items[replica->source].sessions[id].news);
+        }
+    }
+}
+
+/* The answer that carries a record also tells the high watermark of the record before it. */
+static void prefetch_news(const struct brokers *brokers, uint32_t partition)
+{
+    for (uint32_t position = 0; position < brokers->layout->stride; position++) {
+        uint32_t leader = replica_at(brokers, partition, position)->source;
+        uint32_t id = metadata_replica(brokers->layout, partition, position);
+        const struct fetch_session *session = leader ? &brokers->items[leader].sessions[id] : NULL;
+        if (!session || session->news_count == 0)
+            continue;
+        prefetch_bytes(session->news->replica, sizeof(struct replica));
+        prefetch(session->news->follower);
+        prefetch(&session->news->follower->news); /* it may lie in another line */
+    }
+}
+
+void prefetch_partitions(const struct world *world, uint32_t partition)
+{
+    const struct brokers *brokers = world->state.brokers;
+    if (brokers->layout->partition_count < PREFETCH_MIN)
+        return;
+    prefetch_replicas(brokers, partition_later(brokers->layout, partition, 3));
+    prefetch_logs(world, partition_later(brokers->layout, partition, 2));
+    prefetch_lists(brokers, partition_later(brokers->layout, partition, 1));
+    prefetch_news(brokers, partition);
+}
