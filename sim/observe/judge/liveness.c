@@ -448,7 +448,7 @@ uint64_t liveness_longest_ns(const struct scenario *scenario)
     struct timing timing = {.least_ns = NS_MAX, .spread_ns = NS_MAX};
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         widen(&timing, &scenario->nodes[id].options, scenario_is_kraft(scenario));
-    uint64_t rounds = 2 * PATIENCE * (raft_set_count(&scenario->members.voters) / 2 + 1);
+    uint64_t rounds = UINT64_C(2) * PATIENCE * (raft_set_count(&scenario->members.voters) / 2 + 1);
     return (rounds > LONG_PATIENCE ? rounds : LONG_PATIENCE) * timing.greatest_ns +
            scenario->connections.recovery_ns;
 }
