@@ -64,7 +64,7 @@ holds "etcd refuses a client's command while it hands over" \
     mean_within command.refused 1 3 hung "${alone[@]}" --set 'timeline[1].at=7050ms'
 
 cluster parting vault 3 '{"at": "16s", "do": "stop", "node": "leader"}'
-late=(--set 'clients[0].propose.from=15s' --set 'clients[0].propose.ask=leader')
+late=(--set 'clients[0].propose.from=15s')
 holds "Vault refuses clients for half a second before it hands over" \
     mean_within client.outage_ms 500 750 parting "${late[@]}"
 holds "  and one that hands over at once hardly does" \

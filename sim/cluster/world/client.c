@@ -171,6 +171,13 @@ static void learn(struct world *world, uint32_t number, uint32_t leader)
         world->clients[number - 1].believed = leader;
 }
 
+/* A follower that passes its leader's answer on also passes on that the leader is closing. */
+static bool proxies_in_vain(const struct world *world, const struct node *node)
+{
+    const struct node *leader = &world->nodes[node->lead];
+    return node->state.host.proxies && leader->state.running && !node_takes_clients(leader);
+}
+
 static void arrive(struct world *world, struct event *event)
 {
     struct node *node = &world->nodes[event->node];
@@ -180,7 +187,7 @@ static void arrive(struct world *world, struct event *event)
         node_keep(node, event);
         return;
     }
-    bool open = node_takes_clients(node);
+    bool open = node_takes_clients(node) && !proxies_in_vain(world, node);
     if (!open || !node_runs(&world->state, node->state.id))
         learn(world, number, RAFT_NONE);
     if (!open && world->state.calls)
