@@ -302,6 +302,11 @@ static void shut(void *self)
     free(core);
 }
 
+static uint64_t election_due(const void *self)
+{
+    return ((const struct core *)self)->timer.deadline_ns;
+}
+
 const struct raft_backend raft_core = {
     .name = "raft",
     .help = "the built-in core: Raft as the paper, etcd/raft or raft-rs have it",
@@ -309,6 +314,7 @@ const struct raft_backend raft_core = {
     .step = step,
     .view = view,
     .entry = entry,
+    .election_due = election_due,
     .share = share,
     .close = shut,
 };

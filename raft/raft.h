@@ -487,6 +487,9 @@ struct raft_backend {
     const struct raft_view *(*view)(const void *self);
     /* view->first <= index <= view->last; index first - 1 gives the term before the log, id 0. */
     struct raft_entry (*entry)(const void *self, uint64_t index);
+    /* When the election timer of a node that does not lead is due, by its own clock; UINT64_MAX: it
+     * does not run. NULL: the backend does not tell it from its other deadlines. */
+    uint64_t (*election_due)(const void *self);
     /* The backend may drop its copies of the entries up to `index`, and read them from the
      * ledger. Its log stays the same. NULL: it keeps them. */
     void (*share)(void *self, struct raft_ledger *ledger, uint64_t index);

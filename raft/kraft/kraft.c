@@ -268,6 +268,11 @@ static void shut(void *self)
     free(kraft);
 }
 
+static uint64_t election_due(const void *self)
+{
+    return kraft_timer_end_ns(self);
+}
+
 const struct raft_backend raft_kraft = {
     .name = "kraft",
     .help = "the quorum of Kafka's controllers, whose followers fetch; the KRaft presets use it",
@@ -277,6 +282,7 @@ const struct raft_backend raft_kraft = {
     .step = step,
     .view = view,
     .entry = entry,
+    .election_due = election_due,
     .share = share,
     .close = shut,
 };

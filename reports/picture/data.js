@@ -1,5 +1,5 @@
 'use strict';
-/* What happened, as sim/show/browser/ packs it: facts, then columns of records. A record is known by its
+/* What happened, as sim/show/browser/ packs it: facts, columns of records, columns of states. A record is known by its
  * position; times are microseconds from the start of the run. */
 
 const REJECT = 1, PREVOTE = 2, ARROW = 4, EVIDENCE = 8;
@@ -24,6 +24,9 @@ function reader(bytes, offset) {
   };
 }
 
+/* The sign is in the lowest bit. */
+const signed = number => number % 2 ? (1 - number) / 2 : number / 2;
+
 function readColumns(next, count) {
   const column = (Type, read) => {
     const items = new Type(count);
@@ -32,9 +35,8 @@ function readColumns(next, count) {
   };
   let time = 0;
   const back = i => {
-    const distance = next();
-    if (!distance) return -1;
-    return distance & 1 ? i + (distance - 1) / 2 : i - distance / 2;
+    const distance = signed(next());
+    return distance ? i - distance : -1;
   };
   return {
     count,
@@ -50,6 +52,44 @@ function readColumns(next, count) {
     cause: column(Int32Array, back),
     besides: column(Int32Array, back),
   };
+}
+
+/* For each node, columns of what it was from then on. `since`: when its timer was set. */
+function readStates(next, {states: count, nodes}, records) {
+  const plain = Type => Type.from({length: count}, next), node = plain(Uint16Array);
+  const summed = read => {
+    let sum = 0;
+    return Float64Array.from(node, (id, i) => sum = (node[i - 1] === id ? sum : 0) + read());
+  };
+  const change = () => signed(next()), at = summed(next).map(after => (after ? records.at[after - 1] : 0) + next());
+  const all = {at, status: plain(Uint8Array), role: plain(Uint8Array), vote: plain(Uint16Array), lead: plain(Uint16Array),
+    term: summed(change), due: summed(change), last: summed(change), lastTerm: summed(change), since: at.slice()};
+  for (let i = 1; i < count; i++)
+    if (node[i] === node[i - 1] && all.due[i] === all.due[i - 1]) all.since[i] = all.since[i - 1];
+  return byNode(nodes, id => Object.fromEntries(Object.entries(all).map(([name, column]) =>
+    [name, column.subarray(firstThat(node, other => other >= id), firstThat(node, other => other > id))])));
+}
+
+/* A list whose positions are the numbers of nodes; 0 is nobody's. */
+const byNode = (nodes, make) => Array.from({length: nodes.length + 1}, (_, node) => make(node));
+
+/* `end`: for each message that was sent, its first arrival or loss. `endless`: those that have none. */
+function findFlights(records, kinds) {
+  const flights = {end: new Int32Array(records.count).fill(-1), endless: [], longest: 0};
+  for (let i = records.count - 1; i >= 0; i--) {
+    const kind = records.kind[i], sent = records.cause[i];
+    if ((kind === kinds.delivered || kind === kinds.lost) && sent >= 0) flights.end[sent] = i;
+    else if (kind === kinds.sent && flights.end[i] < 0) flights.endless.push(i);
+    else if (kind === kinds.sent) flights.longest = Math.max(flights.longest, records.at[flights.end[i]] - records.at[i]);
+  }
+  return flights;
+}
+
+function findVotes(records, kinds, nodes) {
+  const votes = byNode(nodes, () => []);
+  for (let i = 0; i < records.count; i++)
+    if (records.kind[i] === kinds.voted && records.peer[i]) votes[records.node[i]].push(i);
+  return votes;
 }
 
 /* Arrows are arrivals and losses, in their order. `lost`: those of the rest. `longest`: how long one
@@ -113,9 +153,16 @@ async function unpack(base64) {
   const bytes = await inflate(base64), line = bytes.indexOf(10);
   const facts = JSON.parse(new TextDecoder().decode(bytes.subarray(0, line)));
   const kinds = numbered(facts.kinds), messages = numbered(facts.messages);
-  const records = readColumns(reader(bytes, line + 1), facts.count);
+  const next = reader(bytes, line + 1), records = readColumns(next, facts.count);
   const run = {facts, kinds, messages, records, arrows: findArrows(records, kinds),
-    writes: findWrites(records, kinds)};
+    writes: findWrites(records, kinds), flights: findFlights(records, kinds),
+    cuts: byNode(facts.nodes, node => facts.cuts?.filter(([, from]) => from === node) ?? [])};
+  if (facts.states === undefined) { // logs
+    run.votes = findVotes(records, kinds, facts.nodes);
+    run.flights.endless = []; // they may have arrived without a line
+  } else {
+    run.states = readStates(next, facts, records);
+  }
   return Object.assign(run, {waits: findWaits(run)});
 }
 

@@ -2,13 +2,12 @@
  * drawn where, for the pointer. Each function draws one kind of thing. */
 
 const BAND = 20, ROW = 17, BARS = 20;
+const MANY = 800; // arrows that cannot be told apart
 const HEIGHTS = {FOLLOWER: 6, ISOLATED: 6, HELD: 10, DOWN: 0, ABSENT: 0};
 const COLOURS = {
   FOLLOWER: 'follower', ISOLATED: 'quiet', HELD: 'quiet', PRECANDIDATE: 'precandidate',
   CANDIDATE: 'candidate', LEADER: 'leader', CUT_LEADER: 'cut',
 };
-const FONT = 'system-ui, "Segoe UI", Roboto, "DejaVu Sans", Helvetica, Arial, sans-serif';
-const PLAIN = `11px ${FONT}`, BOLD = `600 12px ${FONT}`;
 
 /* ---- places ---- */
 
@@ -27,14 +26,13 @@ const nameFont = narrow => `700 ${narrow ? 12 : 14}px ${FONT}`;
 function measure(scene, width) {
   const {facts} = scene.run, {g} = scene, narrow = width < 600, count = facts.nodes.length;
   g.font = nameFont(narrow);
-  const widest = Math.max(...facts.nodes.map(({name}) => widthOf(g, name)));
+  const widest = Math.max(...facts.nodes.map(({name}) => widthOf(g, name)),
+    ...narrow ? [] : partitionRows(scene).map(({name}) => .75 * widthOf(g, name)));
   const lane = Math.max(count > 12 ? 40 : narrow ? 64 : 60, Math.min(88, Math.floor(430 / count)));
   const left = Math.round(narrow ? Math.max(34, Math.min(widest + 8, 60)) : Math.max(60, Math.min(widest + 8, 130)));
   const rows = Math.min(3, scene.faultRows);
-  const top = BARS + 2 * ROW + 4 + rows * ROW + 8;
-  const rowsTop = top + lane * count + 4, below = partitionRows(scene).length * PARTITION;
-  scene.size = {width, narrow, left, rows, lane, top, rowsTop, span: width - left,
-    height: rowsTop + below};
+  const rowsTop = BARS + 2 * ROW + 4 + rows * ROW + 8, top = rowsTop + partitionRows(scene).length * PARTITION;
+  scene.size = {width, narrow, left, rows, lane, top, rowsTop, span: width - left, height: top + lane * count + 4};
 }
 
 /* What is not seen is not drawn: [from, to] in pixels, or null. */
@@ -42,35 +40,6 @@ function stretch(scene, from, to) {
   const {left, width} = scene.size;
   if (to < scene.from || from > scene.to) return null;
   return [Math.max(left, xOf(scene, from)), Math.min(width, xOf(scene, to))];
-}
-
-/* ---- words ---- */
-
-/* Every frame asks for the same widths again, and measuring is slow. */
-const widths = new Map();
-function widthOf(g, words) {
-  const key = g.font + words;
-  if (!widths.has(key)) widths.set(key, g.measureText(words).width);
-  return widths.get(key);
-}
-
-const fitting = (g, words, width) => width < 6 ? undefined : words.find(word => widthOf(g, word) <= width);
-
-/* Draws the words where they hide no others; `x` is their middle. */
-function label(scene, words, x, y, colour) {
-  const {g, size, taken} = scene, half = widthOf(g, words) / 2 + 5;
-  const box = [x - half, y - 10, x + half, y + 4];
-  const meets = other => box[0] < other[2] && other[0] < box[2] && box[1] < other[3] && other[1] < box[3];
-  if (box[0] < size.left || box[2] > size.width || taken.some(meets)) return false;
-  taken.push(box);
-  g.textAlign = 'center';
-  g.lineJoin = 'round';
-  g.lineWidth = 5;
-  g.strokeStyle = scene.ink.paper;
-  g.strokeText(words, x, y);
-  g.fillStyle = scene.ink[colour];
-  g.fillText(words, x, y);
-  return true;
 }
 
 /* ---- time ---- */
@@ -219,27 +188,26 @@ function drawBand(scene, node, item, next) {
     g.fillRect(at[0] - 1, y - height / 2, 2, height);
   }
   g.font = BOLD;
-  const words = fitting(g, bandWords(run, look, term, run.facts.campaigns[campaign - 1]), width - 16);
-  if (tall) scene.taken.push([at[0], y - BAND / 2, at[1], y + BAND / 2]);
-  if (words && tall) {
-    scene.inBands.push({words, x: at[0] + 10, y, colour: COLOURS[look]});
-  } else if (words) {
-    label(scene, words, at[0] + 12 + widthOf(g, words) / 2, y + 16, 'no');
-  }
-  scene.hits.push({box: [at[0], y - BAND / 2, at[1], y + BAND / 2], weak: true,
+  const choices = bandWords(run, look, term, run.facts.campaigns[campaign - 1]), box = [at[0], y - BAND / 2, at[1], y + BAND / 2];
+  const words = fitting(g, choices, width - 16);
+  if (tall) drawBandWords(scene, choices, box, COLOURS[look]);
+  else if (words) labelFrom(scene, words, [at[0] + 8, at[1] - widthOf(g, words) - 8], y + 16, 'no');
+  scene.hits.push({box, weak: true,
     campaign: campaign - 1, say: `${run.facts.nodes[node - 1].name}: ${run.facts.lookNames[number]},`
       + `${look === 'ABSENT' ? '' : ` ${TERM} ${term},`} from ${clock(from)}`});
 }
 
-/* After the arrows, so that these pass behind the words. */
-function drawBandWords({g, ink, inBands}) {
-  g.font = BOLD;
-  g.textAlign = 'left';
-  for (const {words, x, y, colour} of inBands) {
-    g.fillStyle = ink[colour];
-    g.fillRect(x - 2, y - BAND / 2, widthOf(g, words) + 4, BAND);
+/* The longest words that fit between the arrows that cross the band. */
+function drawBandWords(scene, choices, box, colour) {
+  const {g, ink} = scene, clear = box[2] - box[0] > 20 ? clearStretches(scene, box) : [];
+  scene.taken.push(box);
+  for (const words of choices) {
+    const room = clear.find(([from, to]) => to - from >= widthOf(g, words) + 14);
+    if (!room) continue;
+    g.textAlign = 'left';
     g.fillStyle = ink[`on-${colour}`];
-    g.fillText(words, x, y + 4.5);
+    g.fillText(words, room[0] + 10, box[1] + BAND / 2 + 4.5);
+    return;
   }
 }
 
@@ -279,7 +247,8 @@ function drawWaits(scene) {
     g.stroke();
     const long = lasting(to - from), why = silence ? [`${words} ${long}: ${silence}`, silence] : [];
     const fits = fitting(g, [...why, `${words} ${long}`, long], at[1] - at[0] - 6);
-    if (fits) [.5, .75, .25].some(part => label(scene, fits, at[0] + (at[1] - at[0]) * part, y - 4, 'ask'));
+    if (fits && !label(scene, fits, (at[0] + at[1]) / 2, y - 4, 'ask'))
+      [fits, long].some(text => labelFrom(scene, text, [at[0], at[1] - widthOf(g, text) - 9], y - 4, 'ask'));
   }
 }
 
@@ -309,8 +278,7 @@ function drawFlag(scene, x, y) {
   g.lineTo(x, y - 17);
   g.fill();
   g.font = PLAIN;
-  const words = 'serves clients';
-  label(scene, words, x + 15 + widthOf(g, words) / 2, y - 16, 'tell');
+  labelFrom(scene, 'serves clients', [x + 11, x + 30], y - 16, 'tell');
 }
 
 function drawMark(scene, i) {
@@ -332,7 +300,7 @@ function drawMark(scene, i) {
     g.fillStyle = ink.no;
     g.fillRect(x - 1, y + 7, 2, 12);
     g.font = PLAIN;
-    label(scene, words, x + 4 + widthOf(g, words) / 2, y + 24, 'no');
+    labelFrom(scene, words, [x, x + 20], y + 24, 'no');
     scene.hits.push({box: [x - 7, y + 4, x + 9, y + 26], record: i});
     return;
   } else if (kind === kinds.serving) {
@@ -341,9 +309,8 @@ function drawMark(scene, i) {
     const name = facts.nodes[records.peer[i] - 1].name;
     const words = scene.size.narrow ? `\u2713 ${name}` : `votes for ${name}`;
     g.font = BOLD;
-    const half = widthOf(g, words) / 2;
-    if (!label(scene, words, x + 8 + half, y + 4, 'yes')) return;
-    scene.hits.push({box: [x, y - 8, x + 8 + 2 * half, y + 8], record: i});
+    const box = labelFrom(scene, words, [x + 4, x + 90], y + 4, 'yes') ?? labelFrom(scene, `\u2713 ${name}`, [x + 4, x + 40], y + 4, 'yes');
+    if (box) scene.hits.push({box, record: i});
     return;
   } else {
     return;
@@ -408,8 +375,8 @@ function arrowEnds(scene, i) {
   return [x1, y1, Math.max(x2, x1) + 10, y1 + (y2 - y1) * part];
 }
 
-function arrowColour(scene, i) {
-  const {records, messages} = scene.run, sent = records.cause[i], message = records.message[sent];
+function messageColour({records, messages}, sent) {
+  const message = records.message[sent];
   if (message === messages.vote || message === messages.prevote) return 'ask';
   if (message === messages.vote_reply || message === messages.prevote_reply)
     return records.flags[sent] & REJECT ? 'no' : 'yes';
@@ -425,7 +392,7 @@ function drawArrow(scene, i) {
   const [x1, y1, x2, y2] = arrowEnds(scene, i), message = records.message[i];
   const lit = isLit(scene, i), angle = Math.atan2(y2 - y1, x2 - x1);
   g.globalAlpha = scene.story.size && !lit ? .2 : 1;
-  g.strokeStyle = g.fillStyle = ink[arrowColour(scene, i)];
+  g.strokeStyle = g.fillStyle = ink[messageColour(run, records.cause[i])];
   g.lineWidth = lit ? 3 : 1.6;
   if (message === messages.prevote || message === messages.prevote_reply) g.setLineDash([5, 3]);
   g.beginPath();
@@ -462,19 +429,23 @@ function nameArrow(scene, i, named) {
   const [x1, y1, x2, y2] = arrowEnds(scene, i), words = saidWords(run, i);
   if (records.kind[i] === kinds.lost) {
     const why = size.narrow ? 'lost' : `lost: ${run.facts.words[records.word[i]]}`;
-    label(scene, why, x2 + 9 + widthOf(g, why) / 2, y2 + 4, 'no');
+    if (!label(scene, why, x2 + 9 + widthOf(g, why) / 2, y2 + 4, 'no')) labelFrom(scene, 'lost', [x2 + 5, x2 + 5], y2 + 4, 'no');
     return;
   }
   const once = `${words[0]} ${records.node[sent]} ${records.at[sent]}`; // asks all: said once
   if (named.has(once) && !isLit(scene, i)) return;
-  const text = words[size.narrow ? words.length - 1 : 0];
-  const lanes = Math.abs(records.peer[sent] - records.node[sent]);
-  for (const part of lanes > 1 ? [.4 / lanes, .2 / lanes, .6 / lanes, 1 - .4 / lanes] : [.5, .27, .73]) {
-    const x = x1 + (x2 - x1) * part, y = y1 + (y2 - y1) * part + 4; // not on a lane that it only crosses
-    if (!label(scene, text, x, y, arrowColour(scene, i))) continue;
-    named.add(once);
-    return;
-  }
+  const ends = [[y1, y2], [y2, y1]].map(([from, to]) => [from, Math.sign(to - from)]), room = size.lane - 22;
+  const heights = ends.flatMap(([from, way]) => [.5, .25, .75].map(part => from + way * room * part)); // between two lanes
+  for (const text of size.narrow ? words.slice(-1) : words)
+    for (const y of heights) {
+      const [left, right] = passage([x1, y1, x2, y2], y - 7, y + 7), half = widthOf(g, text) / 2 + 4.5;
+      const box = label(scene, text, right + half, y + 3, messageColour(run, sent)) ??
+        label(scene, text, left - half, y + 3, messageColour(run, sent));
+      if (!box) continue;
+      scene.hits.push({box, record: i});
+      named.add(once);
+      return;
+    }
 }
 
 function seenArrows(scene, list) {
@@ -536,9 +507,9 @@ function drawDensity(scene, seen) {
   });
 }
 
-function drawMessages(scene) {
-  const {g, run} = scene, {arrows} = run, MANY = 800, NAMED = 150;
-  const drawn = seenArrows(scene, arrows.drawn), rest = scene.routine ? seenArrows(scene, arrows.rest) : [];
+function drawMessages(scene, drawn) {
+  const {g, run} = scene, {arrows} = run, NAMED = 150;
+  const rest = scene.routine ? seenArrows(scene, arrows.rest) : [];
   (rest.length > MANY ? drawDensity : drawRoutine)(scene, rest);
   drawLost(scene, seenArrows(scene, arrows.lost));
   if (drawn.length > MANY) return drawDensity(scene, drawn);
@@ -570,7 +541,7 @@ function drawNames(scene) {
     let shown = name;
     while (widthOf(g, shown) > size.left - 6) shown = `\u2026${shown.slice(2)}`;
     g.fillText(shown, 2, laneOf(scene, i + 1) + 5);
-    scene.hits.push({box: [0, laneOf(scene, i + 1) - 9, size.left, laneOf(scene, i + 1) + 9], say: name});
+    scene.hits.push({box: [0, laneOf(scene, i + 1) - 9, size.left, laneOf(scene, i + 1) + 9], say: name, node: i + 1});
   });
   drawPartitionNames(scene);
 }
@@ -598,17 +569,18 @@ function drawBroken(scene) {
   g.fillRect(x - 1, BARS, 2.5, size.height);
   g.font = BOLD;
   const half = widthOf(g, words) / 2 + 8;
-  label(scene, words, x - half > size.left ? x - half : x + half, size.rowsTop - 10, 'no');
+  label(scene, words, x - half > size.left ? x - half : x + half, size.height - 14, 'no');
 }
 
 function draw(scene) {
   const {g, ink, size} = scene;
   scene.hits = [];
   scene.taken = [];
-  scene.inBands = [];
   scene.named = null;
   scene.from = timeAt(scene, size.left);
   scene.to = timeAt(scene, size.width);
+  const arrows = seenArrows(scene, scene.run.arrows.drawn);
+  scene.lines = arrows.length > MANY ? [] : arrows.map(i => arrowEnds(scene, i));
   g.fillStyle = ink.paper;
   g.fillRect(0, 0, size.width, size.height);
   drawGaps(scene);
@@ -621,8 +593,7 @@ function draw(scene) {
   drawWaits(scene);
   drawLeads(scene);
   drawPartitions(scene);
-  drawMessages(scene);
-  drawBandWords(scene);
+  drawMessages(scene, arrows);
   drawMarks(scene);
   if (scene.named) scene.named();
   drawStory(scene);

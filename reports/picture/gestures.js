@@ -12,6 +12,7 @@ function redraw(scene) {
     scene.frame = 0;
     draw(scene);
     drawOverview(scene);
+    placeCursor(scene);
   });
 }
 
@@ -19,18 +20,18 @@ function redraw(scene) {
 function move(scene, from, to, glides = true) {
   const target = bounded(scene, from, to), start = scene.view, began = performance.now();
   cancelAnimationFrame(scene.gliding);
-  if (!glides || matchMedia('(prefers-reduced-motion: reduce)').matches) {
+  if (!glides || wantsNoMotion()) {
     scene.view = target;
     return redraw(scene);
   }
-  const step = now => {
+  const glide = now => {
     const part = Math.min(1, Math.max(0, (now - began) / 260)), way = part * part * (3 - 2 * part);
     scene.view = {from: start.from + (target.from - start.from) * way,
       to: start.to + (target.to - start.to) * way};
     redraw(scene);
-    if (part < 1) scene.gliding = requestAnimationFrame(step);
+    if (part < 1) scene.gliding = requestAnimationFrame(glide);
   };
-  scene.gliding = requestAnimationFrame(step);
+  scene.gliding = requestAnimationFrame(glide);
 }
 
 function zoom(scene, factor, x = scene.size.left + scene.size.span / 2, glides = true) {
@@ -104,7 +105,7 @@ function drag(scene, before, after) {
   return zoom(scene, was / is, (after[0] + after[1]) / 2, false);
 }
 
-/* `does`: click(hit), hover(hit, x, y). */
+/* `does`: click(hit, x), hover(hit, x, y). */
 function listenToPointer(scene, canvas, does) {
   const fingers = new Map();
   let moved = 0;
@@ -125,7 +126,7 @@ function listenToPointer(scene, canvas, does) {
   const release = event => {
     if (!fingers.delete(event.pointerId) || moved >= 5 || event.type !== 'pointerup') return;
     const hit = hitAt(scene, event.offsetX, event.offsetY);
-    does.click(hit);
+    does.click(hit, event.offsetX);
     if (event.pointerType === 'touch') does.hover(hit, event.offsetX, event.offsetY);
   };
   canvas.addEventListener('pointerup', release);
@@ -173,10 +174,13 @@ function drawOverview(scene) {
 }
 
 function listenToOverview(scene) {
-  const seek = event => {
+  const go = event => {
     if (event.type === 'pointermove' && !event.buttons) return;
-    centre(scene, event.offsetX / scene.size.width * scene.run.facts.end, false);
+    pause(scene);
+    setCursor(scene, event.offsetX / scene.size.width * scene.run.facts.end);
+    centre(scene, scene.cursor, false);
   };
-  scene.overview.addEventListener('pointerdown', seek);
-  scene.overview.addEventListener('pointermove', seek);
+  scene.overview.addEventListener('pointerdown', go);
+  scene.overview.addEventListener('pointermove', go);
+  scene.overview.addEventListener('pointerup', () => nameInstant(scene));
 }

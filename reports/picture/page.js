@@ -38,6 +38,7 @@ function choose(scene, chosen) {
       + 'lit in the picture.', {className: 'lead'}));
   else
     $('why').append(listOf(scene, scene.story));
+  if (chosen >= 0) setCursor(scene, records.at[chosen]);
   if (chosen >= 0 && (x < scene.size.left || x > scene.size.width - 10))
     centre(scene, records.at[chosen]);
   redraw(scene);
@@ -86,6 +87,7 @@ function showBroken(scene) {
   const back = units => scale.time(scale.place(broken.at) - units * scale.usual);
   const first = [...story].map(i => records.at[i]).find(at => at >= back(40)) ?? broken.at;
   showTimes(scene, Math.max(0, Math.min(first, back(15))), broken.at + 2 * scale.usual, false);
+  setCursor(scene, broken.at);
 }
 
 function campaignRecord(run, campaign) {
@@ -103,7 +105,7 @@ function campaignRecord(run, campaign) {
 function worstOutage({outages, end}) {
   const length = outage => (outage.end ?? end) - outage.at;
   return outages.reduce((best, outage, i) =>
-    i && (!best || length(outage) > length(outages[best])) ? i : best, 0);
+    outages[best].startup || length(outage) > length(outages[best]) ? i : best, 0);
 }
 
 function showOutage(scene, i, glides) {
@@ -113,11 +115,21 @@ function showOutage(scene, i, glides) {
   const {scale} = scene, from = Math.min(outage.at, silence), span = scale.place(end) - scale.place(from);
   const after = outage.partitions ? Math.max(span / 8, 2 * scale.usual) : 2 * scale.usual; // who leads then
   showTimes(scene, from, scale.time(scale.place(end) + after), glides);
-  const name = i ? 'outage' : 'start-up', told = outage.told ?? facts.partitions?.told ?? [];
+  const name = outageName(facts, i), told = outage.told ?? facts.partitions?.told ?? [];
   scene.outage = i;
-  $('which').textContent = `${name} (${i + 1} of ${facts.outages.length})`;
-  $('told').textContent = told.length ? `What happened: ${name} ${i + 1}` : '';
+  $('which').textContent = name;
+  $('told').textContent = told.length ? `What happened: ${name}` : '';
   tell($('story'), told);
+  setCursor(scene, outage.at);
+}
+
+/* In the outage that it belongs to, if any. */
+function showInstant(scene, time, glides) {
+  const {outages} = scene.run.facts, has = ({at, end}) => at <= time && time <= (end ?? Infinity);
+  const outage = has(outages[scene.outage] ?? {}) ? -1 : outages.findIndex(has), place = scene.scale.place(time);
+  if (outage >= 0) showOutage(scene, outage, glides);
+  else if (place < scene.view.from || place > scene.view.to) centre(scene, time, glides);
+  setCursor(scene, time);
 }
 
 /* ---- tables ---- */
@@ -142,10 +154,10 @@ function fill(scene, body, items, rowOf) {
 
 function writeTables(scene) {
   const {facts} = scene.run, name = node => node ? facts.nodes[node - 1].name : 'none';
-  fill(scene, $('outages'), facts.outages, outage => [`outage=${facts.outages.indexOf(outage) + 1}`,
+  fill(scene, $('outages'), facts.outages, outage => [outagePlace(facts, facts.outages.indexOf(outage)),
     clock(outage.at),
     origin !== null && outage.end === null ? 'no end is logged' : lasting((outage.end ?? facts.end) - outage.at),
-    outage.cause || 'start-up', name(outage.leader)]);
+    outage.cause || (outage.startup ? 'start-up' : ''), name(outage.leader)]);
   fill(scene, $('campaigns'), facts.campaigns, campaign => {
     const {at, node, term, votes, needs, won, failure, prevote} = campaign;
     return [`record=${campaignRecord(scene.run, campaign)}`, clock(at), name(node),
@@ -156,25 +168,35 @@ function writeTables(scene) {
 
 /* ---- places: "outage=2", "record=841", "at=2.1s" ---- */
 
-/* Microseconds, or null: it is no time. */
+/* The start-up is outage 0. */
+const firstOutage = ({outages}) => outages[0]?.startup ? 0 : 1;
+const outagePlace = (facts, i) => `outage=${i + firstOutage(facts)}`;
+
+/* Microseconds, or null: it is no length of time. */
+function readLength(text) {
+  const units = {us: 1, '\u00b5s': 1, ms: 1e3, s: 1e6, min: 60e6, h: 3600e6};
+  const [, number, unit] = /^(\d+(?:\.\d+)?)\s*([a-z\u00b5]+)$/i.exec(text.trim()) ?? [];
+  return number && Object.hasOwn(units, unit) ? Math.round(number * units[unit]) : null;
+}
+
+/* The same, or a time of day. */
 function readTime(text) {
   const [, hour, minute, second = 0] = /^(\d\d?):(\d\d)(?::(\d\d(?:\.\d+)?))?$/.exec(text.trim()) ?? [];
   if (hour && origin !== null) {
     const DAY = 864e5, after = (hour * 60 + Number(minute)) * 6e4 + second * 1e3 - origin % DAY;
     return (after < 0 ? after + DAY : after) * 1e3;
   }
-  const units = {us: 1, '\u00b5s': 1, ms: 1e3, s: 1e6, min: 60e6, h: 3600e6};
-  const [, number, unit] = /^(\d+(?:\.\d+)?)\s*([a-z\u00b5]+)$/i.exec(text.trim()) ?? [];
-  return number && Object.hasOwn(units, unit) ? number * units[unit] : null;
+  return readLength(text);
 }
 
 /* False: there is no such place. */
 function goTo(scene, place, glides) {
   const {facts, records} = scene.run, [what, value = ''] = place.split('='), number = Number(value);
   const time = what === 'at' ? readTime(value) : null;
-  if (what === 'outage' && facts.outages[number - 1]) showOutage(scene, number - 1, glides);
+  pause(scene);
+  if (what === 'outage' && value && facts.outages[number - firstOutage(facts)]) showOutage(scene, number - firstOutage(facts), glides);
   else if (what === 'record' && value && number in records.at) choose(scene, number);
-  else if (time !== null) centre(scene, Math.min(time, facts.end), glides);
+  else if (time !== null) showInstant(scene, Math.min(time, facts.end), glides);
   else return false;
   return true;
 }
@@ -228,11 +250,14 @@ function hover(scene, hit, x, y) {
   tip.style.top = `${y + 18}px`;
 }
 
-function click(scene, hit) {
+function click(scene, hit, x) {
   const {facts} = scene.run;
-  if (hit?.outage !== undefined) return jump(scene, `outage=${hit.outage + 1}`);
+  if (hit?.outage !== undefined) return jump(scene, outagePlace(facts, hit.outage));
+  if (hit?.node) return pick(scene, hit.node);
   const record = hit?.campaign >= 0 ? campaignRecord(scene.run, facts.campaigns[hit.campaign]) : hit?.record;
-  return record >= 0 ? jump(scene, `record=${record}`) : choose(scene, -1);
+  if (record >= 0) return jump(scene, `record=${record}`);
+  choose(scene, -1);
+  return seek(scene, timeAt(scene, Math.max(x, scene.size.left)));
 }
 
 function writeTexts({facts}) {
@@ -245,10 +270,10 @@ function writeTexts({facts}) {
 }
 
 function listenToTools(scene) {
-  const {facts} = scene.run, last = facts.outages.length;
+  const {facts} = scene.run, last = facts.outages.length - 1;
   const does = {
-    before: () => jump(scene, `outage=${Math.max(1, scene.outage)}`),
-    after: () => jump(scene, `outage=${Math.min(last, scene.outage + 2)}`),
+    before: () => jump(scene, outagePlace(facts, Math.max(0, scene.outage - 1))),
+    after: () => jump(scene, outagePlace(facts, Math.min(last, scene.outage + 1))),
     in: () => zoom(scene, .6),
     out: () => zoom(scene, 1.6),
     whole: () => showTimes(scene, 0, facts.end),
@@ -269,15 +294,16 @@ function listenToTools(scene) {
   return does;
 }
 
-function listenToKeys(scene, does) {
+function listenToKeys(scene, does, player) {
   const keys = {
     ArrowLeft: () => pan(scene, -.25), ArrowRight: () => pan(scene, .25), '+': does.in, '=': does.in,
     '-': does.out, 0: does.whole, p: does.before, n: does.after, '/': () => $('find').focus(),
-    Escape: () => choose(scene, -1),
+    Escape: () => scene.picked ? pick(scene) : choose(scene, -1), ...player,
   };
   addEventListener('keydown', event => {
-    const act = keys[event.key], types = event.target.type === 'search' && event.key !== 'Escape';
-    if (!act || types || event.ctrlKey || event.metaKey || event.altKey) return;
+    const {key, target} = event, act = keys[key], types = target.matches('[type=search], [type=text]') && key !== 'Escape';
+    const presses = key === ' ' && target.matches('button, input, select, summary');
+    if (!act || types || presses || event.ctrlKey || event.metaKey || event.altKey) return;
     event.preventDefault();
     act();
   });
@@ -289,6 +315,7 @@ function listenToSurroundings(scene) {
     readColours(scene);
     draw(scene);
     drawOverview(scene);
+    placeCursor(scene);
   };
   new ResizeObserver(() => {
     if (scene.canvas.parentElement.clientWidth !== scene.size.width) again();
@@ -316,7 +343,7 @@ async function main() {
   }
   const canvas = $('picture'), scene = {
     run, marks, commands, canvas, g: canvas.getContext('2d'), overview: $('overview'),
-    scale: makeScale(run, marks),
+    scale: makeScale(run, marks), events: findEvents(run), cursor: 0,
     story: new Set(), chosen: -1, routine: false, view: {from: 0, to: 1},
   };
   placeFaults(scene);
@@ -324,10 +351,12 @@ async function main() {
   layOut(scene);
   writeTexts(run);
   writeTables(scene);
-  listenToKeys(scene, listenToTools(scene));
+  makeCluster(scene, (from, to) => pick(scene, from, to));
+  listenToWhatIf(scene);
+  listenToKeys(scene, listenToTools(scene), listenToPlayer(scene));
   listenToWheel(scene, canvas);
   listenToPointer(scene, canvas, {
-    click: hit => click(scene, hit), hover: (hit, x, y) => hover(scene, hit, x, y),
+    click: (hit, x) => click(scene, hit, x), hover: (hit, x, y) => hover(scene, hit, x, y),
   });
   listenToOverview(scene);
   listenToSurroundings(scene);

@@ -1,4 +1,4 @@
-/* Below the lanes, a row for each partition: who led it, and which replicas were in sync. */
+/* Above the lanes, a row for each partition: who led it, and which replicas were in sync. */
 
 const PARTITION = 21;
 const partitionRows = scene => scene.run.facts.partitions?.rows ?? [];
@@ -49,6 +49,16 @@ function drawWithout(scene, row, y) {
   }
 }
 
+/* A bar at the foot of the row: its producers' longest wait for an acknowledgement. */
+function drawStall(scene, {name, stall}, y) {
+  const at = stall && stretch(scene, ...stall);
+  if (!at) return;
+  scene.g.fillStyle = scene.ink.candidate;
+  scene.g.fillRect(at[0], y + PARTITION - 5, Math.max(2, at[1] - at[0]), 3);
+  scene.hits.push({box: [at[0], y + PARTITION - 6, at[1], y + PARTITION],
+    say: `${name}: producers wait ${lasting(stall[1] - stall[0])} for an acknowledgement`});
+}
+
 function drawPartitions(scene) {
   const {g} = scene;
   g.font = PLAIN;
@@ -56,6 +66,7 @@ function drawPartitions(scene) {
   partitionRows(scene).forEach((row, i) => {
     drawAgreed(scene, row, rowTop(scene, i));
     drawWithout(scene, row, rowTop(scene, i));
+    drawStall(scene, row, rowTop(scene, i));
   });
 }
 
@@ -83,7 +94,7 @@ function drawLeads(scene) {
       const many = `${count || 'no'} partition${count > 1 ? 's' : ''}`;
       const words = at && fitting(g, [`leads ${many}`, many], at[1] - at[0] - 8);
       const y = laneOf(scene, n + 1) + Math.min(scene.size.lane / 2 - 8, 27);
-      if (words) label(scene, words, at[0] + 6 + widthOf(g, words) / 2, y, 'faint');
+      if (words) labelFrom(scene, words, [at[0] + 2, at[1] - widthOf(g, words) - 8], y, 'faint');
     }
   });
 }

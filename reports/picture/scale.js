@@ -39,7 +39,9 @@ function makeScale(run, marks) {
   }
   return {
     usual, gaps, shortened: true,
-    place(time) { return this.shortened ? interpolate(times, places, time) : time; },
-    time(place) { return this.shortened ? interpolate(places, times, place) : place; },
+    paced: time => interpolate(times, places, time),
+    unpaced: place => interpolate(places, times, place),
+    place(time) { return this.shortened ? this.paced(time) : time; },
+    time(place) { return this.shortened ? this.unpaced(place) : place; },
   };
 }

@@ -8,6 +8,9 @@ function lasting(us) {
   return us >= 100 ? `${(us / 1e3).toFixed(1)} ms` : `${us} \u00b5s`;
 }
 
+/* As a scenario or an address takes it: "2.090123s". */
+const exactTime = us => `${(us / 1e6).toFixed(6).replace(/\.?0+$/, '')}s`;
+
 /* When the page begins by the wall clock, in milliseconds since 1970: a whole second. Null: times
  * are counted from 0. */
 let origin = null;
@@ -42,7 +45,7 @@ function campaignWords({facts}, campaign) {
   const count = `gets ${votes.length}, needs ${needs}`, end = won || !failure ? '' : ` (${FAILURES[failure] ?? failure})`;
   return [`${prevote ? 'asks who would vote for it' : 'asks for votes'} in ${TERM} ${term}: ${count}, ${from}${end}`,
     `${TERM} ${term}: ${count}, ${from}${end}`, `${count}, ${from}${end}`, `${count}${end}`,
-    ...wins ? [`wins ${TERM} ${term}`] : [], count, ...wins ? ['wins'] : [], `${votes.length} of ${needs}`, `${votes.length}/${needs}`];
+    ...wins ? [`wins ${TERM} ${term}`] : end ? [`${votes.length} of ${needs}${end}`] : [], count, ...wins ? ['wins'] : [], `${votes.length} of ${needs}`, `${votes.length}/${needs}`];
 }
 
 function bandWords(run, look, term, campaign) {
@@ -98,11 +101,20 @@ function saidWords(run, arrival) {
   }
 }
 
+/* "outage 2 of 3". The start-up is no outage, and those of partitions are counted apart. */
+function outageName({outages, partitions}, i) {
+  const kindOf = outage => outage.stall ? "producers' stall" : outage.partitions ? 'partition outage'
+    : partitions?.controller ? 'controller outage' : 'outage';
+  const alike = outages.filter(outage => !outage.startup && kindOf(outage) === kindOf(outages[i]));
+  return outages[i].startup ? 'start-up' : `${kindOf(outages[i])} ${alike.indexOf(outages[i]) + 1} of ${alike.length}`;
+}
+
 function outageWords(run, outage) {
   if (origin !== null && outage.end === null) // a member whose log is missing may lead
     return [`${outage.cause}; no leader is logged after it`, 'no leader is logged'];
   const long = (outage.partitions > 1 ? 'up to ' : '') + lasting((outage.end ?? run.facts.end) - outage.at);
   const {partitions} = outage, many = partitions > 1 ? `${partitions} partitions` : 'a partition';
+  if (outage.stall) return [`producers wait ${long}: ${outage.cause}`, `producers wait ${long}`, long];
   const what = partitions ? `${many} without a leader for ${long}` : `${long} without a working leader`;
   const causes = outage.cause ? [`${what}: ${outage.cause}`, `${outage.cause} (${long})`] : [];
   return [...causes, what, `no leader for ${long}`, long];

@@ -123,7 +123,8 @@ enum effect {
 enum action_trait {
     ACTION_BACKGROUND = 1 << 0, /* passes by itself: an election that it causes is unnecessary */
     ACTION_NEEDS_TCP = 1 << 1,
-    ACTION_LIVE = 1 << 2, /* can be done to real processes */
+    ACTION_LIVE = 1 << 2,       /* can be done to real processes */
+    ACTION_ON_BROKERS = 1 << 3, /* needs topics */
 };
 
 /* What an action does to all packets of a real link. */
@@ -138,6 +139,7 @@ struct link_effect {
 struct action {
     const char *name;
     const char *help;
+    const char *example; /* its parameters as a JSON object: for the reference and the picture */
     const char *ends_by; /* "starting", or NULL: it happens and is over; `for` is refused */
     uint64_t effects;    /* what it does: see effects.def */
     enum cause cause;    /* of an outage that it brings about; 0: it takes no leader away */

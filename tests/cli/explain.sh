@@ -134,7 +134,7 @@ tells "a leader that hangs is told from one that works" "n1 leads, but its disk 
     "Its heartbeats go on."
 explain scenarios/incidents/i6-persist-after-send.json
 tells "a broken rule is told with the chain that led to it" "SAFETY BROKEN at 0.960 996 s" \
-    "n1 receives vote of n3, term 1" "<- broken here" "cluster.raft.persist_after_send=false"
+    "n1 receives the vote request of n3, term 1" "<- broken here" "cluster.raft.persist_after_send=false"
 explain scenarios/cloudflare-2020.json --format json
 holds "JSON has the same facts" python3 -c "
 import json, sys

@@ -1,64 +1,11 @@
-/* The picture of a run, as a browser shows it. What is drawn on its canvas is read back from the
- * calls that draw words. */
+/* The lanes of a run's picture, as a browser shows them. */
 import assert from 'node:assert/strict';
 import {execFileSync} from 'node:child_process';
-import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
-import {tmpdir} from 'node:os';
+import {writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {after, before, test} from 'node:test';
+import {test} from 'node:test';
 import {pathToFileURL} from 'node:url';
-import {chromium} from 'playwright-core';
-
-const {RAFTSIM, CHROMIUM} = process.env, top = new URL('../..', import.meta.url);
-let browser, folder;
-
-before(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'raftsim-pages-'));
-  browser = await chromium.launch({executablePath: CHROMIUM});
-});
-after(async () => {
-  await browser?.close();
-  rmSync(folder, {recursive: true});
-});
-
-function draw(scenario, ...flags) {
-  const words = execFileSync(RAFTSIM, ['plot', scenario, '--out', folder, ...flags],
-    {cwd: top, encoding: 'utf8', env: {...process.env, PATH: '/nowhere'}}); // without gnuplot
-  return pathToFileURL(words.split('\n')[0]).href;
-}
-
-/* Keeps the words drawn in the latest frame, with their places: the ground is drawn first. */
-function keepWords() {
-  const {fillText, fillRect} = CanvasRenderingContext2D.prototype;
-  globalThis.drawn = [];
-  CanvasRenderingContext2D.prototype.fillRect = function (x, y, width, height) {
-    if (this.canvas.id === 'picture' && !x && !y && width > 200) globalThis.drawn = [];
-    fillRect.call(this, x, y, width, height);
-  };
-  CanvasRenderingContext2D.prototype.fillText = function (words, x, y) {
-    globalThis.drawn.push({words, x, y});
-    fillText.call(this, words, x, y);
-  };
-}
-
-/* `wrong`: what the page should not do. */
-async function open(url, options = {}) {
-  const page = await browser.newPage({viewport: {width: 1280, height: 900}, reducedMotion: 'reduce', ...options});
-  page.wrong = [];
-  page.on('console', message => page.wrong.push(message.text()));
-  page.on('pageerror', error => page.wrong.push(error.message));
-  page.on('dialog', dialog => page.wrong.push(`dialog: ${dialog.message()}`) && dialog.dismiss());
-  page.on('request', request => request.url().split('#')[0] === url.split('#')[0] || page.wrong.push(request.url()));
-  await page.addInitScript(keepWords);
-  await page.goto(url);
-  await page.locator('html[data-ready]').waitFor();
-  return page;
-}
-
-const drawn = page => page.evaluate(() => new Promise(resolve =>
-  requestAnimationFrame(() => requestAnimationFrame(() => resolve(globalThis.drawn)))));
-const saying = async (page, words) => (await drawn(page)).filter(item => item.words === words);
-const text = (page, selector) => page.locator(selector).innerText();
+import {RAFTSIM, draw, drawn, folder, open, saying, text} from './pictures.js';
 
 async function clickWords(page, words) {
   const [{x, y}] = await saying(page, words);
@@ -67,9 +14,8 @@ async function clickWords(page, words) {
 
 test('the picture opens on the longest outage, and says why two candidates tie', async () => {
   const page = await open(draw('scenarios/split-vote.json'));
-  assert.equal(await text(page, '#which'), 'outage (2 of 2)');
-  for (const voter of ['n4', 'n5'])
-    assert.equal((await saying(page, `asks for votes in term 2: gets 2, needs 3, its own + ${voter} (split vote)`)).length, 1);
+  assert.equal(await text(page, '#which'), 'outage 1 of 1');
+  assert.equal((await drawn(page)).filter(({words}) => /(gets 2, needs|2 of) 3.*\(split vote\)$/.test(words)).length, 2);
   assert.ok((await saying(page, 'votes for n2')).length && (await saying(page, 'votes for n3')).length);
   assert.deepEqual(page.wrong, []);
 });
@@ -92,6 +38,33 @@ test('with partitions it opens on the worst outage of one', async () => {
   assert.deepEqual(page.wrong, []);
 });
 
+test('no arrow runs through a label where votes split', async () => {
+  for (const [nodes, seed, width] of [[5, 1, 1300], [5, 1, 390], [5, 2, 1100], [9, 3, 1300], [9, 4, 390]]) {
+    const url = draw('scenarios/split-vote.json', '--seed', seed, '--set', `cluster.nodes=${nodes}`);
+    const page = await open(url, {viewport: {width, height: 900}}), labels = await drawn(page);
+    const arrows = await page.evaluate(() => globalThis.arrows), edge = Math.max(...labels.filter(({x}) => x === 2).map(label => label.left + label.width));
+    assert.ok(arrows.length > 10 && labels.length > 20);
+    for (const [x1, y1, x2, y2] of arrows)
+      for (let part = 0; part <= 1; part += .004) {
+        const x = x1 + (x2 - x1) * part, y = y1 + (y2 - y1) * part;
+        const hit = labels.find(label => x > Math.max(edge, label.left) && x < label.left + label.width && y > label.y - 9 && y < label.y + 2);
+        assert.equal(hit?.words, undefined, `${nodes} nodes, seed ${seed}, ${width} px`);
+      }
+    await page.close();
+  }
+});
+
+test('a Kafka run opens on the stall of its producers, with the partitions in view', async () => {
+  const file = join(folder, 'zone.json');
+  writeFileSync(file, execFileSync(RAFTSIM, ['new', '--preset', 'kraft', '--brokers', '6', '--zones', '3']));
+  const page = await open(draw(file, '--set', 'duration=60s', '--set', 'timeline=[{"at": "12s", "do": "crash", "node": "zone:a", "power": true}]'));
+  const words = await drawn(page), {y} = await page.locator('#picture').boundingBox();
+  assert.match(await text(page, '#which'), /^producers' stall 1 of/);
+  assert.ok(words.some(item => /^producers wait (up to )?30\.\d+ s/.test(item.words)));
+  const rows = words.filter(item => item.x === 2 && /\/\d+$/.test(item.words));
+  assert.ok(rows.length >= 3 && rows.every(row => y + row.y < 700));
+});
+
 test('a run that broke a rule opens there, with the records that contradict it', async () => {
   const page = await open(draw('scenarios/incidents/acks-1.json'));
   assert.ok((await saying(page, 'broken: read-never-lost')).length);
@@ -108,7 +81,7 @@ test('keys move, zoom and step through outages', async () => {
   };
   for (const key of ['ArrowRight', '+', '-', '0']) assert.ok(await changes(key), key);
   await page.keyboard.press('p');
-  assert.equal(await text(page, '#which'), 'start-up (1 of 2)');
+  assert.equal(await text(page, '#which'), 'start-up');
   await page.keyboard.press('n');
   assert.deepEqual(await drawn(page), start);
   assert.deepEqual(page.wrong, []);
@@ -131,7 +104,7 @@ test('a search finds words and times', async () => {
 test('tables lead to an outage and to a candidate', async () => {
   const page = await open(draw('scenarios/split-vote.json'));
   await page.locator('#outages button').first().click();
-  assert.equal(await text(page, '#which'), 'start-up (1 of 2)');
+  assert.equal(await text(page, '#which'), 'start-up');
   await page.locator('#campaigns button').last().click();
   assert.match(await text(page, '#why .chosen'), /n3 asks for votes in term 3/);
 });
@@ -174,6 +147,6 @@ test('names and descriptions are text, whatever they hold', async () => {
     cluster: {nodes: ['n1', 'n2', 'n3']}, duration: '2s', expect: {}}));
   const page = await open(draw(join(folder, 'hostile.json')));
   assert.equal(await text(page, 'h1'), bad);
-  assert.equal(await page.locator('img, b:not(.told b, .key b)').count(), 0);
+  assert.equal(await page.locator('img, b:not(.told b, .key b, #asked)').count(), 0);
   assert.deepEqual(page.wrong, []);
 });

@@ -542,6 +542,7 @@ static void add_outages(const struct drawing *drawing, cJSON *tree)
         uint64_t at_us = outage->low_ns ? middle_us(drawing, lost_instant(outage)) : end_us;
         cJSON *item = cJSON_CreateObject();
         at_us = at_us < end_us ? at_us : end_us;
+        cJSON_AddBoolToObject(item, "startup", i == 0 && incident->begins_cold);
         cJSON_AddItemToObject(item, "at", number(at_us));
         cJSON_AddItemToObject(item, "end", outage->after ? number(end_us) : cJSON_CreateNull());
         lost_by_text(incident, outage, &cause);

@@ -24,7 +24,9 @@ struct explain_options {
 /* Begins the run that is to be explained. `more` (or NULL): others that observe it. */
 void watch_begin(struct watch *watch, struct run *run, const struct scenario *scenario,
                  uint64_t seed, const struct run_options *more);
-/* Goes on until all before that time has happened; true: to the end, and judged. */
+/* Takes one event. False: the run is over, and judged. */
+bool watch_step(struct watch *watch);
+/* Goes on until all up to that time has happened; true: to the end, and judged. */
 bool watch_go(struct watch *watch, uint64_t until_ns);
 
 /* The page for a person; the same as JSON. `report->run` is the run that was watched;

@@ -6,6 +6,7 @@
 #include "sim/analysis/explain/campaign.h"
 #include "sim/analysis/explain/cause.h"
 #include "sim/analysis/explain/connections.h"
+#include "sim/analysis/explain/partition_state.h"
 #include "sim/analysis/explain/sections.h"
 #include "sim/cluster/world/world.h"
 
@@ -53,11 +54,19 @@ static void stopped_text(const struct explain *explain, uint32_t id, struct text
 static void timer_text(const struct explain *explain, uint32_t id, struct text *text)
 {
     const struct cluster_state *cluster = explain->cluster;
-    const struct node *node = &world_of(cluster)->nodes[id];
-    if (node->timed && node->wanted.at_ns >= cluster->now_ns)
-        text_add(text, " Its election timer is due at %s, in %s.",
-                 short_at(node->wanted.at_ns).text,
-                 length_text(node->wanted.at_ns - cluster->now_ns).text);
+    uint64_t due_ns = node_election_due_ns(world_of(cluster), id);
+    if (due_ns < NS_MAX)
+        text_add(text, " Its election timer is due at %s, in %s.", short_at(due_ns).text,
+                 length_text(due_ns - cluster->now_ns).text);
+}
+
+static void log_text(const struct node_state *node, struct text *text)
+{
+    if (node->view->last)
+        text_add(text, " Its log ends at index %" PRIu64 ", of term %" PRIu64 ".", node->view->last,
+                 node_entry(node, node->view->last).term);
+    else
+        text_add(text, " Its log is empty.");
 }
 
 static void votes_text(const struct explain *explain, uint32_t id, struct text *text)
@@ -121,10 +130,12 @@ static void node_text(const struct explain *explain, uint32_t id, struct text *t
         text_add(text, " It is a learner: it has no vote.");
     else if (node->view->role == RAFT_LEADER && !health_has_quorum(cluster, id))
         text_add(text, " It reaches no quorum.");
-    if (node->view->role != RAFT_LEADER)
-        timer_text(explain, id, text);
+    timer_text(explain, id, text);
+    log_text(node, text);
     if (node->disk.count)
         text_add(text, " %zu of its writes are not durable yet.", node->disk.count);
+    if (partitions_led(cluster, id))
+        text_add(text, " It leads %u of the partitions.", partitions_led(cluster, id));
 }
 
 /* ---- what is under way ---- */
@@ -205,15 +216,14 @@ static uint32_t removed_leader(const struct cluster_state *cluster)
 /* The node whose timer is due first. */
 static uint32_t first_due(const struct cluster_state *cluster)
 {
-    const struct node *nodes = world_of(cluster)->nodes;
     uint32_t first = 0;
+    uint64_t first_ns = NS_MAX;
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
-        const struct node *node = &nodes[id];
-        if (!node_runs(cluster, id) || !node->timed || node->state.view->role == RAFT_LEADER ||
-            !is_voter(cluster, id))
-            continue;
-        if (!first || node->wanted.at_ns < nodes[first].wanted.at_ns)
+        uint64_t due_ns = node_election_due_ns(world_of(cluster), id);
+        if (due_ns < first_ns && is_voter(cluster, id)) {
             first = id;
+            first_ns = due_ns;
+        }
     }
     return first;
 }
@@ -283,9 +293,19 @@ static void why_text(const struct explain *explain, struct text *text)
                  "There is no %s, and no node campaigns yet: the next election timeout is "
                  "that of %s, at %s.",
                  leader, name_of(explain, due),
-                 short_at(world_of(cluster)->nodes[due].wanted.at_ns).text);
+                 short_at(node_election_due_ns(world_of(cluster), due)).text);
     else
-        text_add(text, "There is no %s, and no election timer is set.", leader);
+        text_add(text, "There is no %s, and no node campaigns.", leader);
+}
+
+static void partition_lines(const struct explain *explain, struct lines *lines)
+{
+    struct troubled troubled = partitions_troubled(explain->cluster);
+    if (!explain->page.scenario->layout.partition_count)
+        return;
+    troubled_text(explain->cluster, &troubled, lines_add(lines, "partitions"));
+    for (uint32_t i = 0; i < troubled.named; i++)
+        partition_state_text(explain->cluster, troubled.partitions[i], lines_add(lines, ""));
 }
 
 void state_lines(const struct explain *explain, struct lines *lines)
@@ -297,6 +317,7 @@ void state_lines(const struct explain *explain, struct lines *lines)
         node_text(explain, id, lines_add(lines, scenario->nodes[id].name));
     if (scenario->node_count > NODES_TOLD)
         text_add(lines_add(lines, ".."), "%u more nodes.", scenario->node_count - NODES_TOLD);
+    partition_lines(explain, lines);
     messages_line(explain, lines);
     waiting_lines(explain, lines);
     under_way_line(explain, lines);

@@ -6,6 +6,7 @@
 
 #include "sim/analysis/explain/cause.h"
 #include "sim/analysis/explain/sections.h"
+#include "sim/observe/judge/holdup.h"
 #include "sim/show/ending.h"
 
 enum { CHAIN_DEPTH = 7, CHAIN_MAX = 24 };
@@ -116,8 +117,14 @@ static void message_text(const struct explain *explain, const struct record *rec
     const char *node = record->node ? name_of(explain, record->node) : "a client";
     const char *peer = record->peer ? name_of(explain, record->peer) : "a client";
     bool vote = record->message == RAFT_MSG_VOTE_REPLY || record->message == RAFT_MSG_PREVOTE_REPLY;
-    text_add(text, arrives ? "%s receives %s of %s" : "%s sends %s to %s", node,
-             raft_message_name(record->message), peer);
+    struct short_text noun = message_noun(record->message);
+    if (record->kind == RECORD_LOST) {
+        text_add(text, "the %s from %s to %s is lost: %s", noun.text, node, peer,
+                 record_detail_name(record));
+        return;
+    }
+    text_add(text, arrives ? "%s receives the %s of %s" : "%s sends its %s to %s", node, noun.text,
+             peer);
     if (record->term)
         text_add(text, ", term %" PRIu64, record->term);
     if (vote)
@@ -127,10 +134,11 @@ static void message_text(const struct explain *explain, const struct record *rec
 void seen_sentence(const struct explain *explain, const struct record *record, struct text *text)
 {
     const char *node = name_of(explain, record->node);
-    if (record->kind == RECORD_SENT || record->kind == RECORD_DELIVERED) {
+    if (kinds_have(KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST), record->kind)) {
         message_text(explain, record, text);
     } else if (record->kind == RECORD_CAMPAIGN) {
-        text_add(text, "%s asks for votes in term %" PRIu64 " (%s)", node, record->term,
+        text_add(text, "%s asks for %s term %" PRIu64 " (%s)", node,
+                 record->prevote ? "pre-votes for" : "votes in", record->term,
                  record_detail_name(record));
     } else if (record->kind == RECORD_ACTION_BEGIN || record->kind == RECORD_ACTION_END) {
         text_add(text, "the scenario: %s", record->kind == RECORD_ACTION_END ? "end of " : "");

@@ -547,19 +547,25 @@ static void note_timeouts(struct watch *watch)
     }
 }
 
+bool watch_step(struct watch *watch)
+{
+    watch->step++;
+    if (!run_step(watch->run)) {
+        run_judge(watch->run);
+        return false;
+    }
+    note_timeouts(watch);
+    quorum_review(watch, watch->run->cluster);
+    return true;
+}
+
 bool watch_go(struct watch *watch, uint64_t until_ns)
 {
     const struct cluster_state *cluster = watch->run->cluster;
     if (until_ns < NS_MAX)
-        cluster_alarm(cluster, until_ns);
-    while (cluster->now_ns < until_ns) {
-        watch->step++;
-        if (!run_step(watch->run)) {
-            run_judge(watch->run);
+        cluster_alarm(cluster, until_ns + 1);
+    while (cluster->now_ns <= until_ns)
+        if (!watch_step(watch))
             return true;
-        }
-        note_timeouts(watch);
-        quorum_review(watch, cluster);
-    }
     return false;
 }

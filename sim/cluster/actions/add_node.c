@@ -53,6 +53,7 @@ static bool begin(struct world *world, struct deed *deed)
 const struct action action_add_node = {
     .name = "add-node",
     .help = "the node joins the cluster, or changes between voter and learner",
+    .example = "{\"node\": \"n5\", \"as\": \"learner\"}",
     .ends_by = "the change being made",
     .effects = EFFECT(ADDS_MEMBER),
     .inputs = 1u << RAFT_CONFIGURE,

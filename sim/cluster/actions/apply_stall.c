@@ -27,6 +27,7 @@ static void end(struct world *world, struct deed *deed)
 const struct action action_apply_stall = {
     .name = "apply-stall",
     .help = "the node applies no entry and answers no client, while heartbeats and commits go on",
+    .example = "{\"node\": \"leader\", \"for\": \"5s\"}",
     .ends_by = "catching up",
     .effects = EFFECT(STALLS_APPLY),
     .inputs = 1u << ABILITY_LATE_APPLY,

@@ -47,6 +47,8 @@ static struct link_effect link_effect(const void *params)
 const struct action action_block_dial = {
     .name = "block-dial",
     .help = "tcp: these nodes cannot open connections to those; open ones keep working",
+    .example = "{\"from\": \"leader\", \"to\": \"follower\", \"both\": true, \"by\": \"firewall\", "
+               "\"for\": \"5s\"}",
     .ends_by = "removal",
     .effects = EFFECT(BLOCKS_DIALS),
     .cause = CAUSE_LINK,

@@ -23,6 +23,7 @@ static bool begin(struct world *world, struct deed *deed)
 const struct action action_campaign = {
     .name = "campaign",
     .help = "the node's election timer fires now",
+    .example = "{\"node\": \"follower\"}",
     .effects = EFFECT(FORCES_CAMPAIGN),
     .inputs = 1u << RAFT_CAMPAIGN,
     .traits = ACTION_LIVE,

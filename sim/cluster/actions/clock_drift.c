@@ -48,6 +48,7 @@ static void end(struct world *world, struct deed *deed)
 const struct action action_clock_drift = {
     .name = "clock-drift",
     .help = "the node's clock runs fast or slow",
+    .example = "{\"node\": \"follower\", \"ppm\": 500000, \"for\": \"5s\"}",
     .ends_by = "the drift that the scenario gives it, or 0",
     .effects = EFFECT(CHANGES_CLOCK),
     .cause = CAUSE_CLOCK,

@@ -28,6 +28,7 @@ static bool begin(struct world *world, struct deed *deed)
 const struct action action_clock_jump = {
     .name = "clock-jump",
     .help = "the node's clock is set forward or back",
+    .example = "{\"node\": \"follower\", \"by\": \"2s\"}",
     .effects = EFFECT(CHANGES_CLOCK),
     .cause = CAUSE_CLOCK,
     .traits = ACTION_BACKGROUND,

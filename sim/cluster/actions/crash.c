@@ -51,6 +51,7 @@ static void end(struct world *world, struct deed *deed)
 const struct action action_crash = {
     .name = "crash",
     .help = "the node stops and loses what is not on its disk",
+    .example = "{\"node\": \"leader\", \"for\": \"5s\"}",
     .ends_by = "starting from its disk",
     .effects = EFFECT(KILLS) | EFFECT(KEEPS_DOWN),
     .cause = CAUSE_CRASH,

@@ -20,6 +20,7 @@ static bool begin(struct world *world, struct deed *deed)
 const struct action action_cut = {
     .name = "cut",
     .help = "the links lose every message",
+    .example = "{\"from\": \"leader\", \"to\": \"follower\", \"both\": true, \"for\": \"5s\"}",
     .ends_by = "mending",
     .effects = EFFECT(CUTS_LINKS),
     .cause = CAUSE_LINK,

@@ -44,6 +44,8 @@ static struct link_effect link_effect(const void *params)
 const struct action action_delay = {
     .name = "delay",
     .help = "messages on the links take longer",
+    .example = "{\"from\": \"leader\", \"to\": \"follower\", \"both\": true, \"add\": \"500ms\", "
+               "\"for\": \"5s\"}",
     .ends_by = "removal",
     .effects = EFFECT(DELAYS),
     .cause = CAUSE_LINK,

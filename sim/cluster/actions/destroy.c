@@ -40,6 +40,7 @@ static void end(struct world *world, struct deed *deed)
 const struct action action_destroy = {
     .name = "destroy",
     .help = "the node's machine is lost with its disk",
+    .example = "{\"node\": \"follower\"}",
     .ends_by = "an empty machine starting in its place",
     .effects = EFFECT(KILLS) | EFFECT(KEEPS_DOWN) | EFFECT(ERASES_DISK),
     .cause = CAUSE_CRASH,

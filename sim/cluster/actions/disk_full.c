@@ -29,6 +29,7 @@ static void end(struct world *world, struct deed *deed)
 const struct action action_disk_full = {
     .name = "disk-full",
     .help = "the next write of the node fails, and it stops",
+    .example = "{\"node\": \"follower\", \"for\": \"5s\"}",
     .ends_by = "room on the disk: it starts again",
     .effects = EFFECT(FAILS_WRITES),
     .cause = CAUSE_DISK,

@@ -30,6 +30,7 @@ static void end(struct world *world, struct deed *deed)
 const struct action action_disk_lie = {
     .name = "disk-lie",
     .help = "the disk says that writes are durable at once; a crash before the end loses them",
+    .example = "{\"node\": \"follower\", \"for\": \"5s\"}",
     .ends_by = "making them durable",
     .effects = EFFECT(FAKES_DURABILITY),
     .cause = CAUSE_DISK,

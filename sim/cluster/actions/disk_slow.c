@@ -48,6 +48,7 @@ static uint64_t on_write(const struct deed *deed, uint32_t node, uint64_t number
 const struct action action_disk_slow = {
     .name = "disk-slow",
     .help = "changes how long the node's disk writes take",
+    .example = "{\"node\": \"leader\", \"fsync\": \"500ms\", \"for\": \"5s\"}",
     .ends_by = "normal disk",
     .effects = EFFECT(SLOWS_WRITES),
     .cause = CAUSE_DISK,

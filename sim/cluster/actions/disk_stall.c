@@ -37,6 +37,7 @@ static void end(struct world *world, struct deed *deed)
 const struct action action_disk_stall = {
     .name = "disk-stall",
     .help = "the node's disk writes hang",
+    .example = "{\"node\": \"leader\", \"for\": \"5s\"}",
     .ends_by = "completing them",
     .effects = EFFECT(HANGS_WRITES),
     .cause = CAUSE_DISK,

@@ -19,6 +19,7 @@ static bool begin(struct world *world, struct deed *deed)
 const struct action action_disk_tear = {
     .name = "disk-tear",
     .help = "the node's next crash tears the first write that it loses: half of it is on disk",
+    .example = "{\"node\": \"follower\"}",
     .effects = EFFECT(DAMAGES_PENDING),
     .fields = fields,
     .params_size = sizeof(struct disk_tear),

@@ -37,6 +37,8 @@ static void on_send(const struct deed *deed, const struct raft_message *message,
 const struct action action_drop = {
     .name = "drop",
     .help = "the links lose messages of these kinds",
+    .example = "{\"from\": \"leader\", \"to\": \"follower\", \"both\": true, \"kinds\": "
+               "[\"vote\"], \"for\": \"5s\"}",
     .ends_by = "removal",
     .effects = EFFECT(DROPS_MESSAGES),
     .cause = CAUSE_LINK,

@@ -35,6 +35,8 @@ static void on_send(const struct deed *deed, const struct raft_message *message,
 const struct action action_duplicate = {
     .name = "duplicate",
     .help = "the links deliver each message twice with this probability",
+    .example = "{\"from\": \"leader\", \"to\": \"follower\", \"both\": true, \"probability\": 0.5, "
+               "\"for\": \"5s\"}",
     .ends_by = "removal",
     .effects = EFFECT(DUPLICATES),
     .cause = CAUSE_LINK,

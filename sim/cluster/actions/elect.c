@@ -49,7 +49,9 @@ const struct action action_elect = {
     .name = "elect",
     .help = "an operator requests an election for the partition: of its preferred leader, or "
             "an unclean one if it has no leader",
+    .example = "{\"topic\": \"orders\", \"partition\": 0}",
     .effects = EFFECT(ELECTS),
+    .traits = ACTION_ON_BROKERS,
     .fields = fields,
     .params_size = sizeof(struct elect),
     .check = check,

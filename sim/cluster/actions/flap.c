@@ -67,6 +67,8 @@ static void wake(struct world *world, struct deed *deed)
 const struct action action_flap = {
     .name = "flap",
     .help = "the links go down and up in turn",
+    .example = "{\"from\": \"leader\", \"to\": \"follower\", \"both\": true, \"down\": \"800ms\", "
+               "\"up\": \"400ms\", \"for\": \"5s\"}",
     .ends_by = "the links staying up",
     .effects = EFFECT(FLAPS_LINKS),
     .cause = CAUSE_LINK,

@@ -53,6 +53,7 @@ static bool begin(struct world *world, struct deed *deed)
 const struct action action_heal = {
     .name = "heal",
     .help = "undoes the effects of other actions on nodes, links, disks and clocks",
+    .example = "{\"node\": \"all\"}",
     .effects = EFFECT(HEALS),
     .traits = ACTION_LIVE,
     .fields = fields,

@@ -29,8 +29,10 @@ static void end(struct world *world, struct deed *deed)
 const struct action action_heartbeat_stop = {
     .name = "heartbeat-stop",
     .help = "the broker's heartbeats stop: to the controller, to its elector, and on its streams",
+    .example = "{\"node\": \"n1\", \"for\": \"12s\"}",
     .ends_by = "resuming",
     .effects = EFFECT(SILENCES_BROKER),
+    .traits = ACTION_ON_BROKERS,
     .fields = fields,
     .params_size = sizeof(struct heartbeat_stop),
     .check = check,

@@ -38,6 +38,7 @@ static void on_send(const struct deed *deed, const struct raft_message *message,
 const struct action action_hold = {
     .name = "hold",
     .help = "the links hold all messages and deliver them in order at the end",
+    .example = "{\"from\": \"leader\", \"to\": \"follower\", \"both\": true, \"for\": \"5s\"}",
     .ends_by = "sending them on",
     .effects = EFFECT(HOLDS_MESSAGES),
     .cause = CAUSE_LINK,

@@ -55,6 +55,8 @@ static struct link_effect link_effect(const void *params)
 const struct action action_loss = {
     .name = "loss",
     .help = "the links lose each message with this probability",
+    .example = "{\"from\": \"leader\", \"to\": \"follower\", \"both\": true, \"probability\": 0.3, "
+               "\"for\": \"5s\"}",
     .ends_by = "removal",
     .effects = EFFECT(LOSES_PACKETS),
     .cause = CAUSE_LINK,

@@ -35,6 +35,7 @@ static void on_send(const struct deed *deed, const struct raft_message *message,
 const struct action action_new_address = {
     .name = "new-address",
     .help = "tcp: the node restarts under another address, and its peers keep dialing the old one",
+    .example = "{\"node\": \"follower\", \"for\": \"5s\"}",
     .ends_by = "the peers learning the address",
     .effects = EFFECT(KILLS) | EFFECT(CHANGES_ADDRESS) | EFFECT(BLOCKS_DIALS),
     .cause = CAUSE_CRASH,

@@ -34,6 +34,7 @@ static bool begin(struct world *world, struct deed *deed)
 const struct action action_partition = {
     .name = "partition",
     .help = "cuts all links between different sides; nodes on no side keep theirs",
+    .example = "{\"sides\": [[\"n1\", \"n2\"], [\"n3\", \"n4\", \"n5\"]], \"for\": \"5s\"}",
     .ends_by = "healing",
     .effects = EFFECT(PARTITIONS),
     .cause = CAUSE_PARTITION,

@@ -58,8 +58,10 @@ static void end(struct world *world, struct deed *deed)
 const struct action action_produce_stop = {
     .name = "produce-stop",
     .help = "clients stop producing to the partition, or to those that the broker leads",
+    .example = "{\"node\": \"n1\", \"for\": \"5s\"}",
     .ends_by = "resuming",
     .effects = EFFECT(STOPS_PRODUCERS),
+    .traits = ACTION_ON_BROKERS,
     .fields = fields,
     .params_size = sizeof(struct produce_stop),
     .check = check,

@@ -44,6 +44,7 @@ static bool begin(struct world *world, struct deed *deed)
 const struct action action_propose = {
     .name = "propose",
     .help = "new commands are proposed to the node",
+    .example = "{\"node\": \"leader\", \"count\": 10}",
     .effects = EFFECT(PROPOSES),
     .fields = fields,
     .params_size = sizeof(struct propose),

@@ -110,8 +110,10 @@ static bool begin(struct world *world, struct deed *deed)
 const struct action action_reassign = {
     .name = "reassign",
     .help = "an operator moves the partition's replicas to other brokers",
+    .example = "{\"topic\": \"orders\", \"partition\": 0, \"to\": [\"n2\", \"n3\", \"n4\"]}",
     .ends_by = "the replicas having moved",
     .effects = EFFECT(REASSIGNS),
+    .traits = ACTION_ON_BROKERS,
     .fields = fields,
     .params_size = sizeof(struct reassignment),
     .check = check,

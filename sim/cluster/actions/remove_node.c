@@ -35,6 +35,7 @@ static bool begin(struct world *world, struct deed *deed)
 const struct action action_remove_node = {
     .name = "remove-node",
     .help = "the node leaves the cluster; its process keeps running and may not know",
+    .example = "{\"node\": \"follower\"}",
     .ends_by = "the change being made",
     .effects = EFFECT(REMOVES_MEMBER),
     .inputs = 1u << RAFT_CONFIGURE,

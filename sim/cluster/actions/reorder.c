@@ -40,6 +40,8 @@ static void on_send(const struct deed *deed, const struct raft_message *message,
 const struct action action_reorder = {
     .name = "reorder",
     .help = "the links delay each message with this probability, so that others overtake it",
+    .example = "{\"from\": \"leader\", \"to\": \"follower\", \"both\": true, \"probability\": 0.5, "
+               "\"for\": \"5s\"}",
     .ends_by = "removal",
     .effects = EFFECT(REORDERS),
     .cause = CAUSE_LINK,

@@ -97,6 +97,7 @@ static bool begin(struct world *world, struct deed *deed)
 const struct action action_replace_node = {
     .name = "replace-node",
     .help = "another node replaces this one in a single membership change",
+    .example = "{\"node\": \"n3\", \"by\": \"n5\"}",
     .ends_by = "the change being made",
     .effects = EFFECT(ADDS_MEMBER) | EFFECT(REMOVES_MEMBER),
     .inputs = 1u << RAFT_CONFIGURE | 1u << ABILITY_JOINT_CHANGES,

@@ -30,6 +30,7 @@ static bool begin(struct world *world, struct deed *deed)
 const struct action action_reset_connection = {
     .name = "reset-connection",
     .help = "tcp: the connections on the links are reset once, and what waits in them is lost",
+    .example = "{\"from\": \"leader\", \"to\": \"follower\", \"both\": true}",
     .effects = EFFECT(RESETS),
     .cause = CAUSE_LINK,
     .traits = ACTION_NEEDS_TCP | ACTION_BACKGROUND,

@@ -31,6 +31,7 @@ static bool begin(struct world *world, struct deed *deed)
 const struct action action_restart = {
     .name = "restart",
     .help = "the node stops and restarts at once from its disk",
+    .example = "{\"node\": \"leader\"}",
     .effects = EFFECT(KILLS),
     .cause = CAUSE_CRASH,
     .traits = ACTION_LIVE,

@@ -31,6 +31,7 @@ static bool begin(struct world *world, struct deed *deed)
 const struct action action_set_timeout = {
     .name = "set-timeout",
     .help = "sets the election timeout that the node is waiting for",
+    .example = "{\"node\": \"follower\", \"to\": \"50ms\"}",
     .effects = EFFECT(SETS_TIMEOUT),
     .inputs = 1u << RAFT_SET_TIMEOUT,
     .traits = ACTION_LIVE,

@@ -54,6 +54,7 @@ static uint64_t on_step(const struct deed *deed, uint32_t node, uint64_t number,
 const struct action action_slow = {
     .name = "slow",
     .help = "each step of the node takes longer; messages to it wait meanwhile",
+    .example = "{\"node\": \"leader\", \"add\": \"50ms\", \"for\": \"5s\"}",
     .ends_by = "normal speed",
     .effects = EFFECT(SLOWS_STEPS),
     .cause = CAUSE_PAUSE,

@@ -35,6 +35,7 @@ const struct action action_stop = {
     .help = "the node gets SIGTERM and exits; a broker first moves its partitions' leaderships, "
             "a leader hands over if stop_hands_over is set, and the node leaves the cluster if "
             "stop_leaves is",
+    .example = "{\"node\": \"leader\", \"for\": \"5s\"}",
     .ends_by = "starting from its disk",
     .effects = EFFECT(SHUTS_DOWN) | EFFECT(KEEPS_DOWN),
     .cause = CAUSE_CRASH,

@@ -31,6 +31,7 @@ static bool begin(struct world *world, struct deed *deed)
 const struct action action_transfer = {
     .name = "transfer",
     .help = "the leader transfers its leadership to another node",
+    .example = "{\"to\": \"follower\"}",
     .effects = EFFECT(TRANSFERS),
     .inputs = 1u << RAFT_TRANSFER,
     .cause = CAUSE_TRANSFER,

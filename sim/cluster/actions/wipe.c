@@ -31,6 +31,7 @@ static bool begin(struct world *world, struct deed *deed)
 const struct action action_wipe = {
     .name = "wipe",
     .help = "the node stops, loses its disk, and restarts at once with an empty one",
+    .example = "{\"node\": \"follower\"}",
     .effects = EFFECT(KILLS) | EFFECT(ERASES_DISK),
     .cause = CAUSE_CRASH,
     .traits = ACTION_LIVE,

@@ -250,6 +250,19 @@ static void set_timer(struct world *world, struct node *node, uint64_t deadline_
         arm(world, node, clock_when(world, node, deadline_ns - node->raft_ahead_ns));
 }
 
+uint64_t node_election_due_ns(const struct world *world, uint32_t id)
+{
+    const struct node *node = &world->nodes[id];
+    if (!node_runs(&world->state, id) || !node->state.backend.election_due ||
+        node->state.view->role == RAFT_LEADER)
+        return NS_MAX;
+    uint64_t own_ns = node->state.backend.election_due(node->state.raft);
+    if (own_ns == UINT64_MAX)
+        return NS_MAX;
+    uint64_t at_ns = clock_when(world, node, own_ns - node->raft_ahead_ns);
+    return at_ns > world->state.now_ns ? at_ns : NS_MAX;
+}
+
 void node_rearm(struct world *world, uint32_t id)
 {
     struct node *node = &world->nodes[id];

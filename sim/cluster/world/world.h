@@ -292,6 +292,9 @@ void clock_jump(struct world *world, uint32_t id, int64_t by_ns);
 void clock_drift(struct world *world, uint32_t id, int64_t ppm);
 /* After a change of its clock: the timer is set anew. */
 void node_rearm(struct world *world, uint32_t id);
+/* When its election timer is due, by the cluster's clock. NS_MAX: none runs, or its Raft library
+ * does not tell. */
+uint64_t node_election_due_ns(const struct world *world, uint32_t id);
 
 /* ---- deeds (sim/cluster/world/plan.c) ---- */
 

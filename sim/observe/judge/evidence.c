@@ -258,6 +258,8 @@ static const char *const sentences[RECORD_KINDS] = {
     [RECORD_STALLED] = "the $m from $n to $p waited $w",
     [RECORD_DISCONNECTED] = "$n has no connection to $p ($c): $d",
     [RECORD_CONNECTED] = "$n is connected to $p again ($c)",
+    [RECORD_SNAPSHOT_SENT] = "$n sends $p a snapshot up to index $i",
+    [RECORD_SNAPSHOT_RESTORED] = "$n restores a snapshot up to index $i",
     [RECORD_MATCH_INDEX] = "$n has match index $i for $p, before $v, in term $t",
     [RECORD_NEXT_INDEX] = "$n has next index $i for $p, match index $v, in term $t",
 };

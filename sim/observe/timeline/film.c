@@ -8,7 +8,7 @@
 #include "sim/cluster/brokers/state.h"
 #include "sim/observe/measure/partition_episode.h"
 
-enum { FULL = 1 << 19, PAGE_MAX = 200000, EXCERPTS_MAX = 50 };
+enum { FULL = 1 << 19, PAGE_MAX = 200000 };
 
 /* Facts about single entries and offsets. They are shown only if they contradict a broken rule. */
 static const uint8_t *const quiet_kinds = KINDS(
@@ -79,15 +79,6 @@ static void find_causes_and_arrows(struct film *film)
 
 /* ---- what is left out ---- */
 
-struct excerpt {
-    uint64_t from_ns, to_ns;
-};
-
-struct excerpts {
-    struct excerpt items[EXCERPTS_MAX];
-    uint32_t count, most;
-};
-
 static uint64_t length_of(const struct excerpt *excerpt)
 {
     return excerpt->to_ns - excerpt->from_ns;
@@ -139,6 +130,11 @@ static bool shows(const struct excerpts *excerpts, uint64_t at_ns)
     return false;
 }
 
+bool film_is_whole(const struct film *film, uint64_t at_ns)
+{
+    return at_ns >= film->whole_from_ns || shows(&film->excerpts, at_ns);
+}
+
 /* Returns true if it removed a shot: the causes are then out of date. */
 static bool keep_rest(struct film *film)
 {
@@ -155,7 +151,8 @@ static bool keep_rest(struct film *film)
  * so causes and arrows must be up to date. Returns what keep_rest does. */
 static bool thin(struct film *film, uint32_t most, size_t until)
 {
-    struct excerpts excerpts = find_excerpts(film, most);
+    film->excerpts = find_excerpts(film, most);
+    film->whole_from_ns = until < film->count ? film->shots[until].record.at_ns : NS_MAX;
     for (size_t i = 0; i < film->count; i++) {
         struct shot *shot = &film->shots[i];
         bool arrives = shot->cause && is(shot, message_kinds);
@@ -163,7 +160,8 @@ static bool thin(struct film *film, uint32_t most, size_t until)
             shot->dropped = film->shots[shot->cause - 1].dropped;
         else
             shot->dropped = i < until && (is(shot, routine_kinds) || is(shot, quiet_kinds)) &&
-                            !(shot->flags & SHOT_ARROW) && !shows(&excerpts, shot->record.at_ns);
+                            !(shot->flags & SHOT_ARROW) &&
+                            !shows(&film->excerpts, shot->record.at_ns);
     }
     return keep_rest(film);
 }

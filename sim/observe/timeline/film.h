@@ -31,6 +31,17 @@ struct move {
     uint8_t kind;  /* enum record_kind */
 };
 
+struct excerpt {
+    uint64_t from_ns, to_ns;
+};
+
+enum { EXCERPTS_MAX = 50 };
+
+struct excerpts {
+    struct excerpt items[EXCERPTS_MAX];
+    uint32_t count, most;
+};
+
 struct film {
     const struct run *run;
     struct shot *shots;
@@ -38,6 +49,8 @@ struct film {
     size_t full;   /* as many as may be kept before traffic is left out */
     uint64_t seen; /* records in all */
     uint64_t popped, event;
+    uint64_t whole_from_ns;   /* before it, traffic is left out ... */
+    struct excerpts excerpts; /* ... except in these */
     struct move *moves;
     size_t move_count, move_room;
     struct map sent; /* for film_causes, which keeps its memory for the next call */
@@ -47,6 +60,8 @@ struct film {
 void film_open(void *film, const struct cluster_state *cluster);
 /* The run is over: marks the evidence, leaves out what the page has no room for, finds causes. */
 void film_finish(struct film *film, const struct record *evidence, size_t count);
+/* Has it kept all heartbeats and data of that time so far? */
+bool film_is_whole(const struct film *film, uint64_t at_ns);
 void film_close(struct film *film);
 /* Sets cause and besides of every shot. */
 void film_causes(struct film *film);

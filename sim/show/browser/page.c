@@ -44,16 +44,35 @@ static void add_number(struct text *bytes, uint64_t number)
     text_bytes(bytes, (const char *)digits, count);
 }
 
+/* a - b, with the sign in the lowest bit. */
+static uint64_t difference(uint64_t a, uint64_t b)
+{
+    return a >= b ? (a - b) << 1 : (b - a) << 1 | 1;
+}
+
 static uint64_t back(uint32_t cause, size_t at)
 {
-    int64_t distance = cause ? (int64_t)at + 1 - (int64_t)cause : 0;
-    return distance >= 0 ? (uint64_t)distance << 1 : (uint64_t)-distance << 1 | 1;
+    return cause ? difference(at + 1, cause) : 0;
 }
 
 enum { COLUMNS = 11 };
 
+static void add_row(struct text columns[COLUMNS], const uint64_t numbers[COLUMNS])
+{
+    for (size_t column = 0; column < COLUMNS; column++)
+        add_number(&columns[column], numbers[column]);
+}
+
+static void move_columns(struct text columns[COLUMNS], struct text *bytes)
+{
+    for (size_t column = 0; column < COLUMNS; column++) {
+        text_bytes(bytes, text_of(&columns[column]), columns[column].count);
+        text_close(&columns[column]);
+    }
+}
+
 /* The records as columns of numbers, as reports/picture/data.js reads them. */
-static void columns_add(const struct picture_page *page, struct text *bytes)
+static void add_records(const struct picture_page *page, struct text *bytes)
 {
     struct text columns[COLUMNS] = {{0}};
     uint64_t before_us = 0;
@@ -72,13 +91,40 @@ static void columns_add(const struct picture_page *page, struct text *bytes)
             back(record->cause, i),
             back(record->besides, i),
         };
-        for (size_t column = 0; column < COLUMNS; column++)
-            add_number(&columns[column], numbers[column]);
+        add_row(columns, numbers);
         before_us = record->at_us;
     }
-    for (size_t column = 0; column < COLUMNS; column++) {
-        text_bytes(bytes, text_of(&columns[column]), columns[column].count);
-        text_close(&columns[column]);
+    move_columns(columns, bytes);
+}
+
+/* The states of one node. Each names the latest record, whose time it nearly always has, and gives
+ * its numbers as differences from the state before. */
+static void add_states(const struct picture_page *page, uint32_t node, struct text *columns)
+{
+    struct picture_state before = {.node = node};
+    size_t records = 0;
+    for (size_t i = 0; i < page->state_count; i++) {
+        const struct picture_state *state = &page->states[i];
+        size_t from = records;
+        if (state->node != node)
+            continue;
+        while (records < page->count && page->records[records].at_us <= state->at_us)
+            records++;
+        const uint64_t numbers[COLUMNS] = {
+            node,
+            records - from,
+            state->at_us - (records ? page->records[records - 1].at_us : 0),
+            state->process | state->member << 2 | state->left_out << 4,
+            state->role,
+            state->vote,
+            state->lead,
+            difference(state->term, before.term),
+            difference(state->due_us, before.due_us),
+            difference(state->last, before.last),
+            difference(state->last_term, before.last_term),
+        };
+        add_row(columns, numbers);
+        before = *state;
     }
 }
 
@@ -114,11 +160,15 @@ static void add_packed(struct text *html, const struct text *bytes)
 
 static void add_data(const struct picture_page *page, struct text *html)
 {
-    struct text bytes = {0};
+    struct text bytes = {0}, states[COLUMNS] = {{0}};
     char *json = cJSON_PrintUnformatted(page->facts);
     must(json != NULL);
     text_add(&bytes, "%s\n", json); /* the line's end divides them */
-    columns_add(page, &bytes);
+    add_records(page, &bytes);
+    int nodes = cJSON_GetArraySize(cJSON_GetObjectItem(page->facts, "nodes"));
+    for (int node = 1; node <= nodes; node++)
+        add_states(page, (uint32_t)node, states);
+    move_columns(states, &bytes);
     add_packed(html, &bytes);
     cJSON_free(json);
     text_close(&bytes);

@@ -107,7 +107,7 @@ struct picture_record *records_of(const struct facts *facts, cJSON *tree)
     for (size_t i = 0; i < film->count; i++) {
         const struct shot *shot = &film->shots[i];
         records[i] = (struct picture_record){
-            .at_us = shot->record.at_ns / NS_PER_US,
+            .at_us = us_of(shot->record.at_ns),
             .term = shot->record.term,
             .node = shot->record.node,
             .peer = shot->record.peer,

@@ -21,8 +21,7 @@ static struct told told_of(const struct facts *facts)
 /* Exact in JavaScript's numbers for 285 years. */
 cJSON *tree_of_us(uint64_t ns)
 {
-    uint64_t us = ns / NS_PER_US;
-    return ns >= NS_MAX ? cJSON_CreateNull() : cJSON_CreateNumber((double)us);
+    return ns >= NS_MAX ? cJSON_CreateNull() : cJSON_CreateNumber((double)us_of(ns));
 }
 
 static void add_us(cJSON *object, const char *name, uint64_t ns)
@@ -87,8 +86,15 @@ static void add_nodes(const struct facts *facts, cJSON *tree)
 {
     cJSON *nodes = cJSON_AddArrayToObject(tree, "nodes");
     for (uint32_t node = 1; node <= scenario_of(facts)->node_count; node++) {
+        const struct scenario *scenario = scenario_of(facts);
+        const struct node_plan *plan = &scenario->nodes[node];
         cJSON *item = cJSON_CreateObject();
-        cJSON_AddStringToObject(item, "name", scenario_of(facts)->nodes[node].name);
+        cJSON_AddStringToObject(item, "name", plan->name);
+        if (plan->zone)
+            cJSON_AddStringToObject(item, "zone", scenario->zones[plan->zone - 1].name);
+        cJSON_AddBoolToObject(item, "broker",
+                              scenario->elector && raft_set_has(&scenario->brokers, node));
+        cJSON_AddBoolToObject(item, "timed", plan->backend.election_due != NULL);
         cJSON_AddItemToObject(item, "lane", tree_of_lane(facts, node));
         cJSON_AddItemToObject(item, "leads", tree_of_leads(facts->film, node));
         cJSON_AddItemToArray(nodes, item);
@@ -201,6 +207,7 @@ static cJSON *tree_of_episode(const struct facts *facts, uint32_t at)
     measures_episodes(facts->report->run->measures, &episodes);
     const struct episode *episode = &episodes[at];
     cJSON *item = cJSON_CreateObject();
+    cJSON_AddBoolToObject(item, "startup", at == 0);
     add_us(item, "at", episode->begin_ns);
     add_us(item, "end", episode->end_ns);
     told_cause(&told, at, &cause);
@@ -273,5 +280,6 @@ cJSON *facts_tree(const struct facts *facts)
     add_faults(facts, tree);
     add_campaigns(facts, tree);
     add_outages(facts, tree);
+    offers_add(facts, tree);
     return tree;
 }

@@ -5,6 +5,7 @@
 #include "sim/analysis/explain/page/picture/parts.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_outage.h"
+#include "sim/observe/measure/produce_waits.h"
 #include "sim/show/ending.h"
 #include "sim/show/json/tree.h"
 
@@ -148,6 +149,36 @@ static cJSON *tree_of_group(const struct facts *facts, const struct partition_ep
     return item;
 }
 
+/* Times in which producers waited although their partition had a leader for most of it. */
+static void add_stalls(const struct facts *facts, const cJSON *told, cJSON *outages)
+{
+    const struct run *run = facts->report->run;
+    struct partition_outage stalls[PARTITION_OUTAGES_MAX];
+    uint32_t count = measures_partition_outages(run->measures, stalls);
+    for (uint32_t i = 0; i < count; i++) {
+        const struct partition_outage *stall = &stalls[i];
+        struct text cause = {0};
+        if (stall->episode)
+            continue;
+        text_add(&cause, "no acknowledgement for %s",
+                 partition_name(run->scenario, stall->partition).text);
+        if (stall->alike)
+            text_add(&cause, " and %u more", stall->alike);
+        cJSON *item = cJSON_CreateObject();
+        cJSON_AddBoolToObject(item, "stall", true);
+        cJSON_AddNumberToObject(item, "partitions", stall->alike + 1);
+        cJSON_AddItemToObject(item, "at", tree_of_us(stall->from_ns));
+        cJSON_AddItemToObject(item, "end", tree_of_us(stall->open ? NS_MAX : stall->to_ns));
+        cJSON_AddStringToObject(item, "cause", text_of(&cause));
+        cJSON_AddArrayToObject(item, "parts");
+        if (i < (uint32_t)cJSON_GetArraySize(told))
+            cJSON_AddItemToObject(item, "told",
+                                  cJSON_Duplicate(cJSON_GetArrayItem(told, (int)i), true));
+        cJSON_AddItemToArray(outages, item);
+        text_close(&cause);
+    }
+}
+
 static void add_groups(const struct facts *facts, cJSON *outages)
 {
     const struct partition_episode *items;
@@ -161,12 +192,24 @@ static void add_groups(const struct facts *facts, cJSON *outages)
         if (is_loss(&items[first]))
             cJSON_AddItemToArray(outages, tree_of_group(facts, &items[first], end - first, told));
     }
+    add_stalls(facts, told, outages);
     cJSON_Delete(told);
 }
 
 /* ---- rows ---- */
 
-/* Marks those that were longest without a leader, then the first of the others. */
+/* The longest wait of the partition's producers, if it was long enough to count; else NULL. */
+static const struct stall *stall_of(const struct run *run, uint32_t partition)
+{
+    const struct stalled *stalled;
+    if (partition >= measures_stalls(run->measures, &stalled))
+        return NULL;
+    const struct stall *stall = &stalled[partition].longest;
+    return stall->to_ns - stall->from_ns >= STALL_MIN_NS ? stall : NULL;
+}
+
+/* Marks those that were longest without a leader or an acknowledgement, then the first of the
+ * others. */
 static bool *choose(const struct facts *facts)
 {
     const struct run *run = facts->report->run;
@@ -175,6 +218,8 @@ static bool *choose(const struct facts *facts)
     uint32_t episodes = measures_partitions(run->measures, &items);
     uint64_t *worth = allocate(count, sizeof *worth);
     bool *chosen = allocate(count, sizeof *chosen);
+    for (uint32_t i = 0; i < count; i++)
+        worth[i] = stall_of(run, i) ? stall_of(run, i)->to_ns - stall_of(run, i)->from_ns : 0;
     for (uint32_t i = 0; i < episodes; i++) {
         uint64_t *most = &worth[items[i].partition];
         if (is_loss(&items[i]) && length_of(run, &items[i]) > *most)
@@ -217,6 +262,11 @@ static cJSON *tree_of_row(const struct facts *facts, uint32_t partition)
         const struct move *move = &facts->film->moves[i];
         if (move->partition == partition && move->kind == RECORD_PARTITION_CHANGED)
             cJSON_AddItemToArray(changes, tree_of_change(facts, move));
+    }
+    if (stall_of(run, partition)) {
+        cJSON *stall = cJSON_AddArrayToObject(row, "stall");
+        cJSON_AddItemToArray(stall, tree_of_us(stall_of(run, partition)->from_ns));
+        cJSON_AddItemToArray(stall, tree_of_us(stall_of(run, partition)->to_ns));
     }
     cJSON *without = cJSON_AddArrayToObject(row, "without");
     for (uint32_t i = 0; i < count; i++) {

@@ -10,9 +10,11 @@
 struct picture_observers {
     struct strip *strip;
     struct film *film;
+    struct states *states;
 };
 
-static bool write_run(const struct facts *facts, const char *path, struct error *error)
+static bool write_run(const struct facts *facts, struct states *states, const char *path,
+                      struct error *error)
 {
     const struct scenario *scenario = facts->report->run->scenario;
     struct picture_page page = {.name = scenario->name,
@@ -21,6 +23,7 @@ static bool write_run(const struct facts *facts, const char *path, struct error 
                                 .count = facts->film->count};
     struct picture_record *records = records_of(facts, page.facts);
     page.records = records;
+    states_add(states, &page);
     bool ok = picture_write_page(&page, path, error);
     free(records);
     cJSON_Delete(page.facts);
@@ -32,6 +35,7 @@ static void subscribe(void *context, const struct cluster_state *cluster)
     struct picture_observers *observers = context;
     strip_open(observers->strip, cluster);
     film_open(observers->film, cluster);
+    observers->states = states_open(observers->film, cluster);
 }
 
 bool picture_write(const struct picture_plan *picture, struct text *name, struct error *error)
@@ -39,7 +43,7 @@ bool picture_write(const struct picture_plan *picture, struct text *name, struct
     struct run *run = run_new();
     struct watch *watch = watch_new();
     struct film film = {.run = run};
-    struct picture_observers observers = {strip_new(), &film};
+    struct picture_observers observers = {strip_new(), &film, NULL};
     struct run_options options = {.subscribe = subscribe, .context = &observers};
     struct record evidence[EVIDENCE_MAX];
     struct text path = {0};
@@ -49,13 +53,16 @@ bool picture_write(const struct picture_plan *picture, struct text *name, struct
                             .settings = picture->settings,
                             .flags = ""};
     watch_begin(watch, run, picture->scenario, picture->seed, &options);
-    watch_go(watch, NS_MAX);
+    for (bool goes_on = true; goes_on; states_note(observers.states, run->cluster))
+        goes_on = watch_step(watch);
     film_finish(&film, evidence, told_evidence(&(struct told){&report, watch}, evidence));
     text_file_name(name, picture->scenario->given_name);
     text_add(name, "-seed%" PRIu64 ".html", picture->seed);
     text_add(&path, "%s/%s", picture->folder, text_of(name));
-    bool ok = write_run(&(struct facts){&report, watch, &film}, text_of(&path), error);
+    bool ok =
+        write_run(&(struct facts){&report, watch, &film}, observers.states, text_of(&path), error);
     text_close(&path);
+    states_free(observers.states);
     film_close(&film);
     strip_free(observers.strip);
     watch_free(watch);

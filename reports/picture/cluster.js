@@ -1,0 +1,73 @@
+/* The cluster at the cursor in words, below its ring: a row for each node, then links, messages and
+ * partitions. */
+
+const UNKNOWN = '?';
+
+function setText(item, text) {
+  if (item.textContent !== text) item.textContent = text;
+}
+
+/* "a, b and 3 more" */
+function someOf(items, wordsOf, most = 4) {
+  const words = items.slice(0, most).map(wordsOf).join(', ');
+  return items.length > most ? `${words} and ${items.length - most} more` : words;
+}
+
+function roleWords({process, role, lead, member}, name) {
+  if (!role) return process;
+  const words = process === 'blocked' ? `blocked ${role}` : role === 'follower' && lead ? `follows ${name(lead)}` : role;
+  return member ? `${words} (${member})` : words;
+}
+
+/* Role, term, vote, timer, log and partitions. A node that is down has none of them. */
+function cellsOf(state, time, name) {
+  const {role, term, vote, timer, log, leads} = state, known = (value, words) => !role ? '' : value === undefined ? UNKNOWN : words();
+  return [roleWords(state, name), known(term, () => String(term)), known(vote, () => vote ? name(vote) : ''),
+    known(role === 'leader' ? null : timer, () => timer ? lasting(timer.due - time) : ''),
+    known(log, () => log.last ? `${log.last} / ${log.term}` : 'empty'), role && leads !== undefined ? String(leads) : ''];
+}
+
+function cutWords(cuts, name) {
+  const all = new Set(cuts.map(String)), both = ([from, to]) => all.has(String([to, from]));
+  return someOf(cuts.filter(cut => cut[0] < cut[1] || !both(cut)),
+    cut => `${name(cut[0])} ${both(cut) ? '\u2194' : '\u2192'} ${name(cut[1])}`, 6);
+}
+
+/* Why the table has question marks. */
+function unknownWords({facts, states}, {nodes}) {
+  if (!states) return 'Logs do not tell timers, the ends of Raft logs, cut links, heartbeats or every vote.';
+  if (nodes.some(({leftOut}) => leftOut))
+    return 'This long run keeps timers, logs and heartbeats only around its longest outages. raftsim explain --at tells them for any instant.';
+  return facts.nodes.some(({timed}) => !timed) ? 'A Raft library does not tell when its election timer is due.' : '';
+}
+
+function showCluster(scene, cluster) {
+  const {run, rows} = scene, {facts, records} = run, name = node => facts.nodes[node - 1]?.name ?? 'a client';
+  cluster.nodes.forEach((state, i) =>
+    cellsOf(state, cluster.time, name).forEach((text, column) => setText(rows[i].cells[column + 1], text)));
+  const lines = {
+    flying: someOf(cluster.messages, ({sent}) =>
+      `${facts.messages[records.message[sent]].replaceAll('_', ' ')} ${name(records.node[sent])} \u2192 ${name(records.peer[sent])}`),
+    cut: cutWords(cluster.cuts, name),
+    faults: someOf(cluster.faults, fault => fault.words),
+    troubled: cluster.partitions.join('\n'),
+    unknown: unknownWords(run, cluster),
+  };
+  for (const [id, text] of Object.entries(lines)) setText($(id), text);
+  showRing(scene.ring, run, cluster);
+}
+
+/* `pick`: see makeRing. */
+function makeCluster(scene, pick) {
+  const {facts} = scene.run, COLUMNS = 6;
+  scene.ring = makeRing($('ring'), facts, pick);
+  scene.rows = facts.nodes.map(({name}, i) => {
+    const row = element('tr'), head = element('th', undefined, {scope: 'row'});
+    head.append(facts.whatIf ? element('button', name, {className: 'link', onclick: () => pick(i + 1)}) : name);
+    row.append(head, ...Array.from({length: COLUMNS}, () => element('td')));
+    return row;
+  });
+  $('nodes').append(...scene.rows);
+  $('cluster').classList.toggle('brokers', Boolean(facts.partitions));
+  $('cluster').classList.toggle('simulated', Boolean(facts.whatIf));
+}

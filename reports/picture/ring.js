@@ -1,0 +1,108 @@
+/* The cluster at the cursor as a ring of nodes: their terms and timers, links, zones and messages. */
+
+const RING = {x: 180, y: 146, radius: 96}, LINKED_MOST = 9, NAMED_MOST = 20;
+
+function shape(tag, attributes = {}, parent = undefined) {
+  const item = document.createElementNS('http://www.w3.org/2000/svg', tag);
+  for (const [name, value] of Object.entries(attributes)) item.setAttribute(name, value);
+  parent?.append(item);
+  return item;
+}
+
+const onRing = (angle, radius = RING.radius) => [RING.x + radius * Math.sin(angle), RING.y - radius * Math.cos(angle)];
+const between = ([x1, y1], [x2, y2], part) => [x1 + (x2 - x1) * part, y1 + (y2 - y1) * part];
+const shortened = (name, most) => name.length > most ? `\u2026${name.slice(1 - most)}` : name;
+
+/* The angle of each node. Those of a zone are neighbours. */
+function anglesOf(nodes) {
+  const zones = [...new Set(nodes.map(({zone}) => zone))];
+  const order = nodes.toSorted((a, b) => zones.indexOf(a.zone) - zones.indexOf(b.zone));
+  return nodes.map(node => 2 * Math.PI * order.indexOf(node) / nodes.length);
+}
+
+function addZones(ring, nodes, angles) {
+  for (const zone of new Set(nodes.map(node => node.zone).filter(Boolean))) {
+    const own = angles.filter((_, i) => nodes[i].zone === zone), from = Math.min(...own), to = Math.max(...own) + 1e-3;
+    const d = `M${onRing(from)} A${RING.radius},${RING.radius} 0 ${to - from > Math.PI ? 1 : 0} 1 ${onRing(to)}`;
+    shape('title', {}, shape('path', {d, class: 'zone', 'stroke-width': 2 * ring.size + 16}, ring.svg)).textContent = `zone ${zone}`;
+  }
+}
+
+function addLinks(ring, nodes, pick) {
+  for (let from = 1; from <= nodes.length && nodes.length <= LINKED_MOST; from++)
+    for (let to = from + 1; to <= nodes.length; to++) {
+      const d = `M${ring.places[from]} L${ring.places[to]}`, link = shape('g', {class: 'wire'}, ring.svg);
+      shape('path', {d, class: 'grip'}, link);
+      shape('path', {d}, link);
+      shape('title', {}, link).textContent = `the link between ${nodes[from - 1].name} and ${nodes[to - 1].name}`;
+      link.onclick = () => pick(from, to);
+    }
+}
+
+function addNode(ring, {name, zone}, node, angle) {
+  const [x, y] = ring.places[node], {size} = ring;
+  const group = shape('g', {transform: `translate(${x} ${y})`}, ring.svg);
+  shape('title', {}, group).textContent = name;
+  shape('circle', {r: size, class: 'body'}, group);
+  const timer = shape('circle', {r: size + 3.5, class: 'timer', pathLength: 1, transform: 'rotate(-90)'}, group);
+  const term = shape('text', {class: 'term', 'font-size': Math.min(15, size * .9)}, group);
+  if (ring.places.length - 1 > NAMED_MOST) return {group, timer, term};
+  const side = Math.abs(Math.sin(angle)) < .3 ? 0 : Math.sign(Math.sin(angle));
+  const [nameX, nameY] = onRing(angle, RING.radius + size + (side ? 14 : 17)), most = side ? 7 : 10;
+  const words = shape('text', {x: nameX, y: nameY - (zone && side ? 6 : 0), class: 'name', 'text-anchor': ['end', 'middle', 'start'][side + 1]}, ring.svg);
+  words.textContent = shortened(name, most);
+  if (zone) shape('tspan', side ? {x: nameX, dy: 13} : {dx: 4}, words).textContent = shortened(zone, most + 1);
+  return {group, timer, term};
+}
+
+/* `pick(node)` and `pick(from, to)` are told of clicks. */
+function makeRing(svg, {nodes}, pick) {
+  const angles = anglesOf(nodes), size = Math.max(2, Math.min(21, Math.PI * RING.radius / nodes.length - 7));
+  const ring = {svg, size, places: [null, ...angles.map(angle => onRing(angle))]};
+  addZones(ring, nodes, angles);
+  addLinks(ring, nodes, pick);
+  ring.cuts = shape('path', {class: 'cuts'}, svg);
+  ring.picked = shape('path', {class: 'picked'}, svg);
+  ring.nodes = nodes.map((node, i) => addNode(ring, node, i + 1, angles[i]));
+  ring.nodes.forEach(({group}, i) => group.onclick = () => pick(i + 1));
+  const lowest = Math.max(...ring.places.slice(1).map(([, y]) => y), RING.y);
+  svg.setAttribute('viewBox', `0 0 ${2 * RING.x} ${lowest + size + 32}`);
+  ring.messages = shape('g', {class: 'messages'}, svg);
+  return ring;
+}
+
+/* From the rim of the sender to that of the receiver, a little to the right of the link. */
+function messagePlace(ring, from, to, part) {
+  const a = ring.places[from], b = ring.places[to], length = Math.hypot(b[0] - a[0], b[1] - a[1]) || 1;
+  const rim = Math.min(.5, ring.size / length), [x, y] = between(a, b, rim + part * (1 - 2 * rim));
+  return [x - 4 * (b[1] - a[1]) / length, y + 4 * (b[0] - a[0]) / length];
+}
+
+function showMessages(ring, run, messages) {
+  const MOST = 200, {records} = run;
+  const seen = messages.filter(({sent}) => records.node[sent] && records.peer[sent]).slice(-MOST);
+  ring.messages.replaceChildren(...seen.map(({sent, part}) => {
+    const [cx, cy] = messagePlace(ring, records.node[sent], records.peer[sent], part), arrow = records.flags[sent] & ARROW;
+    return shape('circle', {cx, cy, r: arrow ? 5.5 : 3, class: arrow ? messageColour(run, sent) : 'quiet'});
+  }));
+}
+
+/* A link that is cut in one direction is marked on its sender's half. */
+function showRing(ring, run, cluster) {
+  cluster.nodes.forEach(({process, role, term, timer}, i) => {
+    const parts = ring.nodes[i], left = timer ? (timer.due - cluster.time) / (timer.due - timer.since) : 0;
+    parts.group.setAttribute('class', `node ${process === 'runs' ? role : process.replace(' ', '-')}`);
+    parts.timer.setAttribute('stroke-dasharray', `${Math.max(0, left)} 1`);
+    parts.term.textContent = term ?? {down: '\u00d7', unknown: '?'}[process] ?? '';
+  });
+  ring.cuts.setAttribute('d', cluster.cuts.map(([from, to]) =>
+    `M${ring.places[from]} L${between(ring.places[from], ring.places[to], .5)}`).join(' '));
+  showMessages(ring, run, cluster.messages);
+}
+
+/* Marks a node, a link, or nothing. */
+function markRing(ring, from, to) {
+  const [x, y] = ring.places[from] ?? [], r = ring.size + 8;
+  ring.picked.setAttribute('d', to ? `M${ring.places[from]} L${ring.places[to]}`
+    : from ? `M${x - r},${y} a${r},${r} 0 1 0 ${2 * r},0 a${r},${r} 0 1 0 ${-2 * r},0` : '');
+}

@@ -1,0 +1,72 @@
+/* What if? Offers faults for a node or link at the cursor, and copies the command that adds one. */
+
+const shellWord = text => `'${text.replaceAll("'", "'\\''")}'`;
+
+/* The scenario's actions come first at an instant, so a fault begins after what the page shows. */
+function faultTime({records}, time) {
+  return records.at[firstThat(records.at, at => at >= time)] === time ? time + 1 : time;
+}
+
+/* The action's example, aimed at what was picked. A fault that would outlast the run has no end. */
+function faultOf({facts}, offer, {at, lasts, from, to, both}) {
+  const name = node => facts.nodes[node - 1].name, fault = {at: exactTime(at), do: offer.name, ...offer.example};
+  Object.assign(fault, to ? {from: name(from), to: name(to), both} : {[offer.aim]: name(from)});
+  if (fault.for) fault.for = lasts && at + lasts <= (facts.whatIf.duration ?? Infinity) ? exactTime(lasts) : undefined;
+  return fault;
+}
+
+/* Those that would do something to it now. */
+function offersFor(scene, {from, to}) {
+  const {facts} = scene.run, {nodes, faults} = clusterAt(scene.run, scene.cursor), {role, member} = nodes[from - 1];
+  const suitsNode = ({aim, brokers, voters, heals}) => heals ? faults.length > 0
+    : role && (!brokers || facts.nodes[from - 1].broker) && (!voters || !member) && (aim !== 'to' || role !== 'leader');
+  return facts.whatIf.offers.filter(offer => offer.aim === 'from' ? to : !to && suitsNode(offer));
+}
+
+async function copyCommand(scene, offer) {
+  const {run} = scene, {whatIf} = run.facts, length = $('lasts').value.trim(), lasts = readLength(length);
+  const at = faultTime(run, scene.cursor);
+  $('command').textContent = '';
+  if (length && !lasts) return setText($('copied'), 'Write the length as 800ms or 5s, or leave it empty for a fault that lasts.');
+  if (at >= (whatIf.duration ?? Infinity)) return setText($('copied'), 'The run is over here. Move the cursor back.');
+  const fault = faultOf(run, offer, {...scene.picked, at, lasts, both: $('both').checked});
+  const command = `${whatIf.command} --set ${shellWord(`timeline[${whatIf.position}]=${JSON.stringify(fault)}`)}`;
+  const then = `draws this run with the fault added: ${offer.help}.`;
+  $('command').textContent = command;
+  $('command').scrollIntoView({block: 'nearest'});
+  try {
+    await navigator.clipboard.writeText(command);
+    return setText($('copied'), `Copied. Run it where you ran raftsim. It ${then}`);
+  } catch {
+    getSelection().selectAllChildren($('command'));
+    return setText($('copied'), `Copy this command. It ${then}`);
+  }
+}
+
+/* A node; with `to` its link to that one; with neither nothing. */
+function pick(scene, from = 0, to = 0) {
+  const {nodes, whatIf} = scene.run.facts;
+  if (!whatIf || (!from && !scene.picked)) return;
+  if (from) pause(scene);
+  scene.picked = from ? {from, to} : null;
+  markRing(scene.ring, from, to);
+  $('whatif').hidden = !from;
+  $('command').textContent = $('copied').textContent = '';
+  if (!from) return;
+  $('asked').textContent = `What if a fault began at ${clock(scene.cursor)}?`;
+  $('target').replaceChildren(...nodes.map(({name}, i) => element('option',
+    i + 1 === from ? name : `the link from ${nodes[from - 1].name} to ${name}`, {value: i + 1 === from ? 0 : i + 1})));
+  $('target').value = to;
+  $('both').parentElement.hidden = !to;
+  $('offers').replaceChildren(...offersFor(scene, scene.picked).map(offer =>
+    element('button', offer.name, {title: offer.help, onclick: () => copyCommand(scene, offer)})));
+  $('whatif').scrollIntoView({block: 'nearest'});
+}
+
+function listenToWhatIf(scene) {
+  const {whatIf} = scene.run.facts;
+  if (!whatIf) return;
+  $('lasts').value = exactTime(whatIf.lasts);
+  $('target').onchange = event => pick(scene, scene.picked.from, Number(event.target.value));
+  $('close').onclick = () => pick(scene);
+}

@@ -1,0 +1,101 @@
+/* "What if?": the faults that the page offers at its cursor, and the command that adds one. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/analysis/explain/page/picture/parts.h"
+#include "sim/base/json.h"
+
+#define SUFFIX "-what-if"
+
+/* By themselves these change nothing that a picture shows. */
+#define UNSEEN_EFFECTS                                                                             \
+    (EFFECT(ADDS_MEMBER) | EFFECT(PROPOSES) | EFFECT(DAMAGES_PENDING) | EFFECT(FAKES_DURABILITY))
+
+#define VOTERS_INPUTS                                                                              \
+    (1u << RAFT_CAMPAIGN | 1u << RAFT_SET_TIMEOUT | 1u << RAFT_TRANSFER | 1u << RAFT_CONFIGURE)
+
+/* Would the scenario take it, and run as before until it begins? */
+static bool suits(const struct scenario *scenario, const struct action *action)
+{
+    for (uint32_t id = 1; id <= scenario->node_count; id++)
+        if (scenario->nodes[id].backend.lacks & action->inputs)
+            return false;
+    if (action_does(action, EFFECT(STALLS_APPLY)) && !scenario->any_calls)
+        return false; /* clients would wait for answers from the start */
+    return !action_does(action, UNSEEN_EFFECTS) &&
+           (scenario->tcp || !(action->traits & ACTION_NEEDS_TCP)) &&
+           (scenario->elector || !(action->traits & ACTION_ON_BROKERS));
+}
+
+/* The key of the example that a clicked node fills in; "from" for a link; NULL: it has none. */
+static const char *aim_of(const struct action *action, const cJSON *example)
+{
+    static const char *const keys[] = {"from", "node", "to"};
+    for (size_t i = 0; i < countof(keys); i++)
+        if (json_member(example, keys[i]) &&
+            field_find(action->fields, keys[i])->kind == FIELD_TARGETS)
+            return keys[i];
+    return NULL;
+}
+
+static void add_offer(const struct action *action, cJSON *offers)
+{
+    cJSON *example = cJSON_Parse(action->example);
+    const char *aim = aim_of(action, example);
+    if (!aim) {
+        cJSON_Delete(example);
+        return;
+    }
+    cJSON *offer = cJSON_CreateObject();
+    cJSON_AddStringToObject(offer, "name", action->name);
+    cJSON_AddStringToObject(offer, "help", action->help);
+    cJSON_AddStringToObject(offer, "aim", aim);
+    cJSON_AddBoolToObject(offer, "brokers", (action->traits & ACTION_ON_BROKERS) != 0);
+    cJSON_AddBoolToObject(offer, "voters", (action->inputs & VOTERS_INPUTS) != 0);
+    cJSON_AddBoolToObject(offer, "heals", action_does(action, EFFECT(HEALS)));
+    cJSON_AddItemToObject(offer, "example", example);
+    cJSON_AddItemToArray(offers, offer);
+}
+
+/* Whole seconds in which every timeout runs out, with time for an election after it. */
+static uint64_t fault_length_ns(const struct scenario *scenario)
+{
+    uint64_t longest_ns = scenario->elector ? scenario->elector_options.timeout_ns : 0;
+    for (uint32_t id = 1; id <= scenario->node_count; id++) {
+        const struct raft_options *options = &scenario->nodes[id].options;
+        longest_ns = max_u64(longest_ns, options->election_max * timer_unit_ns(options));
+    }
+    return (2 * longest_ns / NS_PER_S + 1) * NS_PER_S;
+}
+
+/* The new run gets a name of its own, so that its page does not replace this one. */
+static void add_command(const struct report *report, cJSON *tree)
+{
+    struct text name = {0}, command = {0};
+    text_file_name(&name, report->run->scenario->given_name);
+    report_command(report, "plot", &command);
+    text_add(&command, " --seed %" PRIu64, report->run->seed);
+    if (!strstr(text_of(&name), SUFFIX))
+        text_add(&command, " --set name=%.40s" SUFFIX, text_of(&name));
+    cJSON_AddStringToObject(tree, "command", text_of(&command));
+    text_close(&name);
+    text_close(&command);
+}
+
+void offers_add(const struct facts *facts, cJSON *tree)
+{
+    const struct scenario *scenario = facts->report->run->scenario;
+    cJSON *what_if = cJSON_AddObjectToObject(tree, "whatIf");
+    cJSON *offers = cJSON_AddArrayToObject(what_if, "offers");
+    uint32_t position = 0;
+    while (position < scenario->item_count && !scenario->items[position].chaos)
+        position++;
+    for (size_t i = 0; i < action_count(); i++)
+        if (suits(scenario, action_at(i)))
+            add_offer(action_at(i), offers);
+    add_command(facts->report, what_if);
+    cJSON_AddNumberToObject(what_if, "position", position);
+    cJSON_AddItemToObject(what_if, "lasts", tree_of_us(fault_length_ns(scenario)));
+    cJSON_AddItemToObject(what_if, "duration",
+                          tree_of_us(scenario->duration_given ? scenario->duration_ns : NS_MAX));
+}

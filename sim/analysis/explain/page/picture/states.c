@@ -1,0 +1,187 @@
+/* What each node, link and partition was after each event: what the page shows at its cursor. A
+ * timer may change without any record, so this looks at the world itself, as `explain --at` does.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/explain/page/picture/parts.h"
+#include "sim/analysis/explain/partition_state.h"
+#include "sim/cluster/world/world.h"
+
+struct states {
+    const struct film *film;
+    struct picture_state *items;
+    size_t count, room;
+    struct picture_state *latest; /* [node] */
+    struct raft_set *cut;         /* [from]: the nodes that it does not reach */
+    struct text troubled;         /* the latest words of partitions, a line each */
+    cJSON *cuts, *partitions;
+    uint64_t whole_from_ns; /* of the film, when the states were last thinned */
+    bool links_changed, partitions_changed;
+};
+
+/* ---- nodes ---- */
+
+static struct picture_state state_of(const struct cluster_state *cluster, uint32_t id)
+{
+    const struct node_state *node = cluster->nodes[id];
+    struct picture_state state = {.at_us = us_of(cluster->now_ns), .node = id};
+    if (!node->running) {
+        state.process = node->incarnation ? PROCESS_DOWN : PROCESS_ABSENT;
+        return state;
+    }
+    uint64_t due_ns = node_election_due_ns(world_of(cluster), id);
+    state.process = node->held ? PROCESS_BLOCKED : PROCESS_RUNS;
+    state.member = members_have(&cluster->members, id) + members_vote(&cluster->members, id);
+    state.role = (uint8_t)node->view->role;
+    state.term = node->view->term;
+    state.vote = node->view->vote;
+    state.lead = node->view->lead;
+    state.due_us = due_ns < NS_MAX ? us_of(due_ns) : 0;
+    state.last = node->view->last;
+    state.last_term = state.last ? node_entry(node, state.last).term : 0;
+    return state;
+}
+
+/* Heartbeats and data change no more than the timer and the log. */
+static bool is_routine(const struct picture_state *before, const struct picture_state *state)
+{
+    return before->process == state->process && before->member == state->member &&
+           before->role == state->role && before->term == state->term &&
+           before->vote == state->vote && before->lead == state->lead;
+}
+
+static void note_node(struct states *states, const struct cluster_state *cluster, uint32_t id)
+{
+    struct picture_state state = state_of(cluster, id), *latest = &states->latest[id];
+    if (is_routine(latest, &state) && latest->due_us == state.due_us &&
+        latest->last == state.last && latest->last_term == state.last_term)
+        return;
+    states->items =
+        make_room(states->items, &states->room, states->count + 1, sizeof *states->items);
+    states->items[states->count++] = *latest = state;
+}
+
+/* Where the film leaves traffic out, one state without timer and log stands for all that follow. */
+static void thin(struct states *states, uint32_t node_count)
+{
+    struct picture_state *before = allocate(node_count + 1, sizeof *before);
+    size_t kept = 0;
+    for (size_t i = 0; i < states->count; i++) {
+        struct picture_state state = states->items[i];
+        if (is_routine(&before[state.node], &state) &&
+            !film_is_whole(states->film, state.at_us * NS_PER_US)) {
+            if (before[state.node].left_out)
+                continue;
+            state.left_out = true;
+            state.due_us = state.last = state.last_term = 0;
+        }
+        states->items[kept++] = before[state.node] = state;
+    }
+    states->count = kept;
+    states->whole_from_ns = states->film->whole_from_ns;
+    free(before);
+}
+
+/* ---- links and partitions ---- */
+
+/* [at, from, to ..]: all that `from` does not reach from then on. */
+static void note_links(struct states *states, const struct cluster_state *cluster, uint32_t from)
+{
+    struct raft_set cut = {{0}};
+    for (uint32_t to = 1; to <= cluster->node_count; to++)
+        if (!link_up(cluster, from, to))
+            raft_set_add(&cut, to);
+    if (memcmp(&cut, &states->cut[from], sizeof cut) == 0)
+        return;
+    states->cut[from] = cut;
+    cJSON *item = cJSON_CreateArray();
+    cJSON_AddItemToArray(item, tree_of_us(cluster->now_ns));
+    cJSON_AddItemToArray(item, cJSON_CreateNumber(from));
+    for (uint32_t to = raft_set_next(&cut, 0); to; to = raft_set_next(&cut, to))
+        cJSON_AddItemToArray(item, cJSON_CreateNumber(to));
+    cJSON_AddItemToArray(states->cuts, item);
+}
+
+/* [at, lines] */
+static void note_partitions(struct states *states, const struct cluster_state *cluster)
+{
+    struct troubled troubled = partitions_troubled(cluster);
+    struct text words = {0};
+    troubled_text(cluster, &troubled, &words);
+    for (uint32_t i = 0; i < troubled.named; i++) {
+        text_add(&words, "\n");
+        partition_state_text(cluster, troubled.partitions[i], &words);
+    }
+    if (strcmp(text_of(&words), text_of(&states->troubled)) != 0) {
+        cJSON *item = cJSON_CreateArray();
+        cJSON_AddItemToArray(item, tree_of_us(cluster->now_ns));
+        cJSON_AddItemToArray(item, cJSON_CreateString(text_of(&words)));
+        cJSON_AddItemToArray(states->partitions, item);
+    }
+    text_close(&states->troubled);
+    states->troubled = words;
+}
+
+/* ---- its life ---- */
+
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    struct states *states = state;
+    states->links_changed |= record->kind == RECORD_LINKS;
+    states->partitions_changed |= cluster->brokers && record->kind != RECORD_LINKS;
+}
+
+struct states *states_open(const struct film *film, const struct cluster_state *cluster)
+{
+    struct states *states = allocate(1, sizeof *states);
+    *states = (struct states){.film = film,
+                              .latest = allocate(cluster->node_count + 1, sizeof *states->latest),
+                              .cut = allocate(cluster->node_count + 1, sizeof *states->cut),
+                              .cuts = cJSON_CreateArray(),
+                              .partitions = cJSON_CreateArray()};
+    cluster_subscribe(cluster,
+                      KINDS(RECORD_LINKS, RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED,
+                            RECORD_RESUMED, RECORD_ACTION_BEGIN, RECORD_ACTION_END,
+                            RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_PARTITION_LEFT),
+                      (struct subscription){.observe = observe, .state = states});
+    return states;
+}
+
+void states_note(struct states *states, const struct cluster_state *cluster)
+{
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        note_node(states, cluster, id);
+        if (states->links_changed)
+            note_links(states, cluster, id);
+    }
+    if (states->partitions_changed)
+        note_partitions(states, cluster);
+    states->links_changed = states->partitions_changed = false;
+    if (states->whole_from_ns != states->film->whole_from_ns)
+        thin(states, cluster->node_count);
+}
+
+void states_add(struct states *states, struct picture_page *page)
+{
+    thin(states, states->film->run->cluster->node_count);
+    page->states = states->items;
+    page->state_count = states->count;
+    cJSON_AddNumberToObject(page->facts, "states", (double)states->count);
+    cJSON_AddItemReferenceToObject(page->facts, "cuts", states->cuts);
+    cJSON_AddItemReferenceToObject(page->facts, "troubled", states->partitions);
+    cJSON *roles = cJSON_AddArrayToObject(page->facts, "roles");
+    for (enum raft_role role = RAFT_FOLLOWER; role <= RAFT_LEADER; role++)
+        cJSON_AddItemToArray(roles, cJSON_CreateString(raft_role_name(role)));
+}
+
+void states_free(struct states *states)
+{
+    cJSON_Delete(states->cuts);
+    cJSON_Delete(states->partitions);
+    text_close(&states->troubled);
+    free(states->items);
+    free(states->latest);
+    free(states->cut);
+    free(states);
+}

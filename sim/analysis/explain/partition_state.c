@@ -1,0 +1,95 @@
+#include "sim/analysis/explain/partition_state.h"
+
+#include "sim/cluster/brokers/state.h"
+#include "sim/observe/judge/partition_health.h"
+#include "sim/observe/judge/promise.h"
+
+uint32_t partitions_led(const struct cluster_state *cluster, uint32_t id)
+{
+    if (!cluster->brokers || !cluster->nodes[id]->running)
+        return 0;
+    const struct partition_list *held = &cluster->brokers->items[id].held;
+    uint32_t count = 0;
+    for (size_t i = 0; i < held->count; i++)
+        count += broker_replica(cluster, id, held->items[i])->leads;
+    return count;
+}
+
+static const struct metadata_partition *newest_metadata(const struct cluster_state *cluster)
+{
+    const struct metadata *newest = &cluster->brokers->items[1].metadata;
+    for (uint32_t id = 2; id <= cluster->node_count; id++)
+        if (cluster->brokers->items[id].metadata.applied > newest->applied)
+            newest = &cluster->brokers->items[id].metadata;
+    return newest->partitions;
+}
+
+/* What keeps the broker that the metadata names from leading; NULL: it leads. */
+static const char *obstacle_of(const struct cluster_state *cluster, uint32_t partition,
+                               uint32_t leader)
+{
+    const struct replica *replica = broker_replica(cluster, leader, partition);
+    if (!cluster->nodes[leader]->running)
+        return "is down";
+    if (!broker_runs(cluster, leader))
+        return "is blocked";
+    return replica && replica->leads ? NULL : "has not taken it over";
+}
+
+static void name_troubled(struct troubled *troubled, uint32_t partition)
+{
+    if (troubled->named < TROUBLED_NAMED)
+        troubled->partitions[troubled->named++] = partition;
+}
+
+struct troubled partitions_troubled(const struct cluster_state *cluster)
+{
+    struct troubled troubled = {.named = 0}, rest = {.named = 0};
+    if (!cluster->brokers)
+        return troubled;
+    const struct metadata_partition *partitions = newest_metadata(cluster);
+    for (uint32_t i = 0; i < cluster->brokers->layout->partition_count; i++) {
+        if (!partitions[i].leader || obstacle_of(cluster, i, partitions[i].leader)) {
+            troubled.leaderless++;
+            name_troubled(&troubled, i);
+        } else if (partitions[i].has_isr && partitions[i].replicas & ~partitions[i].isr) {
+            troubled.under_replicated++;
+            name_troubled(&rest, i);
+        }
+    }
+    for (uint32_t i = 0; i < rest.named; i++)
+        name_troubled(&troubled, rest.partitions[i]);
+    return troubled;
+}
+
+void troubled_text(const struct cluster_state *cluster, const struct troubled *troubled,
+                   struct text *text)
+{
+    text_add(text, "%u in all, %u without a leader, %u more under-replicated.",
+             cluster->brokers->layout->partition_count, troubled->leaderless,
+             troubled->under_replicated);
+}
+
+void partition_state_text(const struct cluster_state *cluster, uint32_t partition,
+                          struct text *text)
+{
+    const struct metadata_layout *layout = cluster->brokers->layout;
+    const struct metadata_partition *state = &newest_metadata(cluster)[partition];
+    const char *obstacle = state->leader ? obstacle_of(cluster, partition, state->leader) : NULL;
+    const char *joint = "; ISR: ";
+    text_add(text, "%s: ", partition_name(cluster->scenario, partition).text);
+    if (!state->leader)
+        text_add(text, "no leader");
+    else if (obstacle)
+        text_add(text, "its leader %s %s", node_name(cluster, state->leader), obstacle);
+    else
+        text_add(text, "%s leads", node_name(cluster, state->leader));
+    for (uint32_t position = 0; position < layout->stride; position++) {
+        if (!(state->isr & metadata_at(position)))
+            continue;
+        text_add(text, "%s%s", joint,
+                 node_name(cluster, metadata_replica(layout, partition, position)));
+        joint = ", ";
+    }
+    text_add(text, ".");
+}

@@ -1,0 +1,70 @@
+/* Draws pictures and opens them in a browser. What is drawn on the canvas is read back from the calls
+ * that draw words and lines. */
+import {execFileSync} from 'node:child_process';
+import {mkdtempSync, rmSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {after, before} from 'node:test';
+import {pathToFileURL} from 'node:url';
+import {chromium} from 'playwright-core';
+
+export const {RAFTSIM, CHROMIUM} = process.env, top = new URL('../..', import.meta.url);
+let browser;
+export let folder;
+
+before(async () => {
+  folder = mkdtempSync(join(tmpdir(), 'raftsim-pages-'));
+  browser = await chromium.launch({executablePath: CHROMIUM});
+});
+after(async () => {
+  await browser?.close();
+  rmSync(folder, {recursive: true});
+});
+
+export function draw(scenario, ...flags) {
+  const words = execFileSync(RAFTSIM, ['plot', scenario, '--out', folder, ...flags],
+    {cwd: top, encoding: 'utf8', env: {...process.env, PATH: '/nowhere'}}); // without gnuplot
+  return pathToFileURL(words.split('\n')[0]).href;
+}
+
+/* Keeps the words and arrows of the latest frame, with their places: the ground is drawn first. */
+function keepWords() {
+  const {fillText, fillRect, moveTo, lineTo} = CanvasRenderingContext2D.prototype;
+  globalThis.drawn = [];
+  CanvasRenderingContext2D.prototype.fillRect = function (x, y, width, height) {
+    if (this.canvas.id === 'picture' && !x && !y && width > 200) Object.assign(globalThis, {drawn: [], arrows: []});
+    fillRect.call(this, x, y, width, height);
+  };
+  CanvasRenderingContext2D.prototype.fillText = function (words, x, y) {
+    const {width} = this.measureText(words);
+    globalThis.drawn.push({words, x, y, width, left: this.textAlign === 'center' ? x - width / 2 : x});
+    fillText.call(this, words, x, y);
+  };
+  CanvasRenderingContext2D.prototype.moveTo = function (x, y) {
+    this.from = [x, y];
+    moveTo.call(this, x, y);
+  };
+  CanvasRenderingContext2D.prototype.lineTo = function (x, y) {
+    if (Math.abs(y - this.from[1]) > 12) globalThis.arrows.push([...this.from, x, y]);
+    lineTo.call(this, x, y);
+  };
+}
+
+/* `wrong`: what the page should not do. */
+export async function open(url, options = {}) {
+  const page = await browser.newPage({viewport: {width: 1280, height: 900}, reducedMotion: 'reduce', ...options});
+  page.wrong = [];
+  page.on('console', message => page.wrong.push(message.text()));
+  page.on('pageerror', error => page.wrong.push(error.message));
+  page.on('dialog', dialog => page.wrong.push(`dialog: ${dialog.message()}`) && dialog.dismiss());
+  page.on('request', request => request.url().split('#')[0] === url.split('#')[0] || page.wrong.push(request.url()));
+  await page.addInitScript(keepWords);
+  await page.goto(url);
+  await page.locator('html[data-ready]').waitFor();
+  return page;
+}
+
+export const drawn = page => page.evaluate(() => new Promise(resolve =>
+  requestAnimationFrame(() => requestAnimationFrame(() => resolve(globalThis.drawn)))));
+export const saying = async (page, words) => (await drawn(page)).filter(item => item.words === words);
+export const text = (page, selector) => page.locator(selector).innerText();

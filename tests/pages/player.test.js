@@ -1,0 +1,173 @@
+/* The picture plays: its cursor, the cluster at that instant, and the faults that it offers. */
+import assert from 'node:assert/strict';
+import {execFileSync, spawnSync} from 'node:child_process';
+import {mkdirSync, readFileSync, readdirSync, writeFileSync} from 'node:fs';
+import {join} from 'node:path';
+import {test} from 'node:test';
+import {fileURLToPath, pathToFileURL} from 'node:url';
+import {RAFTSIM, draw, folder, open, text, top} from './pictures.js';
+
+const instantOf = page => page.evaluate(() => location.hash.replace('#at=', ''));
+const seconds = words => parseFloat(words) * {s: 1, ms: 1e-3, us: 1e-6, '\u00b5s': 1e-6, ns: 1e-9}[words.split(' ')[1]];
+
+function draws(seed) {
+  return () => (seed = seed * 48271 % 2147483647) / 2147483647;
+}
+
+const shown = page => page.evaluate(() => ({
+  rows: [...document.querySelectorAll('#nodes tr')].map(row => [...row.cells].map(cell => cell.textContent)),
+  ...Object.fromEntries(['flying', 'troubled', 'cut'].map(id => [id, document.getElementById(id).textContent])),
+}));
+
+/* A node's row, from what `explain --at` says of it. The timer is in seconds. */
+function rowOf(name, words, brokers) {
+  const part = pattern => pattern.exec(words)?.[1], role = part(/^(\w+) in term/);
+  if (!role) return [name, {has: 'not started', down: 'down'}[part(/^(\w+)/)] ?? `blocked ${part(/It was (\w+)/)}`];
+  const lead = part(/, follows ([^,.]+)/), vote = part(/voted for ([^.]+)/)?.replace('itself', name), timer = part(/due at .*?, in (\S+ \w+)\./);
+  const member = /not a member/.test(words) ? ' (no member)' : /a learner/.test(words) ? ' (learner)' : '';
+  return [name, (lead ? `follows ${lead}` : role) + member, part(/in term (\d+)/), role === 'follower' ? vote ?? '' : null,
+    timer ? seconds(timer) : '', /log is empty/.test(words) ? 'empty' : `${part(/ends at index (\d+)/)} / ${part(/, of term (\d+)/)}`,
+    brokers ? part(/leads (\d+) of/) ?? '0' : ''];
+}
+
+function assertAsExplained(scenario, at, {rows, flying, troubled}) {
+  const {state} = JSON.parse(spawnSync(RAFTSIM, ['explain', scenario, '--at', at, '--format', 'json'], {cwd: top}).stdout);
+  const said = what => state.find(line => line.what === what)?.text ?? '', where = `${scenario} at ${at}`;
+  for (const row of rows)
+    rowOf(row[0], said(row[0]), Boolean(troubled)).forEach((wanted, i) => {
+      if (typeof wanted === 'number') assert.ok(Math.abs(seconds(row[i]) - wanted) <= 6e-4 + wanted / 100, `${where}: ${row}; ${wanted}`);
+      else if (wanted !== null) assert.equal(row[i], wanted, `${where}: ${row}; ${said(row[0])}`);
+    });
+  const count = (words, one) => (words.match(one)?.length ?? 0) + Number(/and (\d+) more/.exec(words)?.[1] ?? 0);
+  assert.equal(count(flying, /\u2192/g), count(said('on the way'), /\(sent /g), `${where}: ${flying}; ${said('on the way')}`);
+  const first = /^(\w+) of (\S+) to (\S+)/.exec(said('on the way'));
+  assert.ok(!first || flying.startsWith(`${first[1].replaceAll('_', ' ')} ${first[2]} \u2192 ${first[3]}`), where);
+  assert.equal(troubled, state.filter(({what}) => what === 'partitions' || what === '').map(line => line.text).join('\n'), where);
+}
+
+for (const scenario of ['split-vote', 'cloudflare-2020', 'random-members', 'live-pauses', 'kraft-broker-crash'])
+  test(`at 40 drawn instants of ${scenario} the cluster is what explain --at says`, async () => {
+    const page = await open(draw(scenario)), next = draws(Number(process.env.SEED ?? 42));
+    for (let i = 0; i < 40; i++) {
+      const {width} = await page.locator('#overview').boundingBox(), way = next();
+      if (way < .5 || !i) await page.locator('#overview').click({position: {x: 2 + next() * (width - 6), y: 20}});
+      else if (way < .7) await page.keyboard.press(',');
+      else await page.locator('#forth').click();
+      assertAsExplained(scenario, await instantOf(page), await shown(page));
+    }
+    assert.deepEqual(page.wrong, []);
+  });
+
+test('it plays through quiet time and an election, pauses, and its address leads there again', async () => {
+  const url = draw('split-vote'), page = await open(url, {reducedMotion: 'no-preference'});
+  assert.match(await text(page, '#now'), /^n1 crashes/);
+  for (const key of ['>', '>', ' ']) await page.keyboard.press(key);
+  assert.equal(await page.locator('#speed').inputValue(), '4');
+  await page.locator('#ring .candidate').first().waitFor();
+  await page.locator('#ring .leader').waitFor();
+  await page.locator('#play').click();
+  const again = await open(`${url}#at=${await instantOf(page)}`);
+  assert.equal(await text(page, '#play'), 'Play');
+  assert.deepEqual(await shown(again), await shown(page));
+  assert.equal(await text(again, '#now'), await text(page, '#now'));
+  assert.deepEqual([...page.wrong, ...again.wrong], []);
+});
+
+test('for a reader who wants no motion it plays from event to event', async () => {
+  const page = await open(draw('split-vote')), events = new Set([await text(page, '#clock')]);
+  for (let i = 0; i < 60; i++) await page.keyboard.press('.').then(async () => events.add(await text(page, '#clock')));
+  await page.keyboard.press('n');
+  await page.locator('#speed').selectOption('16');
+  await page.locator('#play').click();
+  const times = await page.evaluate(async () => {
+    const seen = new Set();
+    while (seen.size < 8) seen.add(await new Promise(requestAnimationFrame) && document.getElementById('clock').textContent);
+    return [...seen];
+  });
+  assert.deepEqual(times.filter(time => !events.has(time)), []);
+});
+
+test('cut links are shown with their direction', async () => {
+  const url = draw('split-vote', '--set', 'timeline=[{"at": "1s", "do": "cut", "from": "n2", "to": "n3", "for": "1s"},' +
+    '{"at": "1s", "do": "cut", "from": "n4", "to": "n5", "both": true}]');
+  assert.equal((await shown(await open(`${url}#at=1.5s`))).cut, 'n2 \u2192 n3, n4 \u2194 n5');
+  assert.equal((await shown(await open(`${url}#at=2s`))).cut, 'n4 \u2194 n5');
+});
+
+/* The records before that time. An item of `chaos` has a later position once the timeline is longer. */
+function pastOf(command, place, atSeconds) {
+  const trace = join(place, 'trace.jsonl'), run = command.replace(' plot ', ' run ');
+  assert.notEqual(spawnSync('bash', ['-c', `${run} --trace ${trace}`], {cwd: place}).status, 2, run);
+  const records = readFileSync(trace, 'utf8').trim().split('\n').map(JSON.parse).filter(record => 'at_ns' in record);
+  return {past: records.filter(({at_ns}) => at_ns < atSeconds * 1e9).map(({item, ...record}) => JSON.stringify(record)).join('\n'),
+    begun: records.filter(({record, at_ns}) => record === 'action_begin' && Math.abs(at_ns - atSeconds * 1e9) <= 1001).length};
+}
+
+/* Clicks each offer, runs what the clipboard then holds, and returns the offers' names. */
+async function tryOffers(page, place, atSeconds) {
+  const {past, begun} = pastOf(await text(page, '#replay'), place, atSeconds), names = await page.locator('#offers button').allInnerTexts();
+  assert.ok(past.length > 1000);
+  for (const name of names) {
+    await page.locator('#offers').getByText(name, {exact: true}).click();
+    await page.locator('#copied').getByText('Copied').waitFor();
+    const command = await page.evaluate(() => navigator.clipboard.readText());
+    assert.equal(command, await page.locator('#command').textContent());
+    assert.match(execFileSync('/bin/bash', ['-c', command], {cwd: place, encoding: 'utf8', env: {PATH: '/nowhere'}}), /-what-if-seed\d+\.html\n/);
+    const changed = pastOf(command, place, atSeconds);
+    assert.ok(changed.past === past, `${name} changed the past`);
+    assert.ok(changed.begun > begun || name === 'heal', `${name} did not begin`);
+  }
+  return names;
+}
+
+async function openToCopy(url, name) {
+  const place = join(folder, name);
+  mkdirSync(place);
+  return [await open(url, {permissions: ['clipboard-read', 'clipboard-write']}), place];
+}
+
+for (const [scenario, at, some] of [['split-vote', 1.5, ['crash', 'transfer', 'loss']], ['random-faults-etcd', 1.9, ['pause', 'flap']],
+  ['kraft-broker-crash', 9, ['heartbeat-stop', 'block-dial']]])
+  test(`each fault that ${scenario} offers runs, and leaves the past as it was`, async () => {
+    const [page, place] = await openToCopy(`${draw(fileURLToPath(new URL(`scenarios/${scenario}.json`, top)))}#at=${at}s`, scenario);
+    await page.locator('#ring .follower').first().click();
+    const names = await tryOffers(page, place, at);
+    const {x, y, width, height} = await page.locator('#ring .wire').first().boundingBox();
+    await page.mouse.click(x + width / 2, y + height / 2);
+    names.push(...await tryOffers(page, place, at));
+    assert.deepEqual(some.filter(name => !names.includes(name)), []);
+    assert.deepEqual(page.wrong, []);
+  });
+
+test('names with markup or shell characters stay text in the cluster and its commands', async () => {
+  const bad = '<img src=x>\'"$(touch a)`touch b`;!', file = join(folder, `${bad}.json`);
+  writeFileSync(file, JSON.stringify({name: bad, description: bad, cluster: {nodes: ['n1', 'n2', 'n3']}, duration: '4s'}));
+  const [page, place] = await openToCopy(`${draw(file, '--set', `description=${bad}`)}#at=3s`, 'hostile');
+  await page.locator('#nodes button').first().click();
+  await tryOffers(page, place, 3);
+  assert.deepEqual(readdirSync(place).sort(), ['reports', 'trace.jsonl']);
+  assert.equal(await page.locator('img').count(), 0);
+  assert.deepEqual(page.wrong, []);
+});
+
+test('a page from logs shows what they tell, and offers no fault', async () => {
+  const path = join(folder, 'night.html'), input = `a | 2026-03-04 02:10:00.512 I | raft: 1a became leader at term 7
+b | 2026-03-04 02:10:00.514 I | raft: raft.node: 2b elected leader 1a at term 7
+b | 2026-03-04 02:13:26.710 I | raft: 2b became candidate at term 8
+c | 2026-03-04 02:13:26.714 I | raft: 3c [logterm: 7, index: 9, vote: 0] cast MsgVote for 2b [logterm: 7, index: 9] at term 8
+b | 2026-03-04 02:13:26.716 I | raft: 2b became leader at term 8
+`;
+  spawnSync(RAFTSIM, ['diagnose', '-', '--page', path], {input});
+  const page = await open(`${pathToFileURL(path)}#at=02:13:26.715`), {rows} = await shown(page);
+  assert.deepEqual(rows.map(row => row.slice(0, 6)), [['a', 'unknown', '', '', '', ''],
+    ['b', 'candidate', '8', 'b', '?', '?'], ['c', 'follower', '8', 'b', '?', '?']]);
+  await page.locator('#ring .candidate').click();
+  assert.ok(!await page.locator('#whatif').isVisible());
+  assert.deepEqual(page.wrong, []);
+});
+
+test('a long run says where it has left timers and logs out', async () => {
+  const page = await open(`${draw('leader-crash', '--set', 'duration=2h')}#at=1h`), {rows} = await shown(page);
+  assert.deepEqual(rows.map(row => row[5]), rows.map(row => row[1] === 'leader' && row[5] !== '?' ? row[5] : '?'));
+  assert.match(await text(page, '#unknown'), /only around its longest outages/);
+});
