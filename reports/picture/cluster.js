@@ -42,7 +42,7 @@ function unknownWords({facts, states}, {nodes}) {
 }
 
 function showCluster(scene, cluster) {
-  const {run, rows} = scene, {facts, records} = run, name = node => facts.nodes[node - 1]?.name ?? 'a client';
+  const {run, rows} = scene, {facts, records} = run, name = node => facts.nodes[node - 1].name;
   cluster.nodes.forEach((state, i) =>
     cellsOf(state, cluster.time, name).forEach((text, column) => setText(rows[i].cells[column + 1], text)));
   const lines = {

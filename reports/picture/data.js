@@ -73,11 +73,12 @@ function readStates(next, {states: count, nodes}, records) {
 /* A list whose positions are the numbers of nodes; 0 is nobody's. */
 const byNode = (nodes, make) => Array.from({length: nodes.length + 1}, (_, node) => make(node));
 
-/* `end`: for each message that was sent, its first arrival or loss. `endless`: those that have none. */
+/* `end`: for each message between nodes, its first arrival or loss. `endless`: those that have none. */
 function findFlights(records, kinds) {
   const flights = {end: new Int32Array(records.count).fill(-1), endless: [], longest: 0};
   for (let i = records.count - 1; i >= 0; i--) {
     const kind = records.kind[i], sent = records.cause[i];
+    if (!records.node[i] || !records.peer[i]) continue; // of a client
     if ((kind === kinds.delivered || kind === kinds.lost) && sent >= 0) flights.end[sent] = i;
     else if (kind === kinds.sent && flights.end[i] < 0) flights.endless.push(i);
     else if (kind === kinds.sent) flights.longest = Math.max(flights.longest, records.at[flights.end[i]] - records.at[i]);

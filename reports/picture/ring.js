@@ -80,8 +80,7 @@ function messagePlace(ring, from, to, part) {
 
 function showMessages(ring, run, messages) {
   const MOST = 200, {records} = run;
-  const seen = messages.filter(({sent}) => records.node[sent] && records.peer[sent]).slice(-MOST);
-  ring.messages.replaceChildren(...seen.map(({sent, part}) => {
+  ring.messages.replaceChildren(...messages.slice(-MOST).map(({sent, part}) => {
     const [cx, cy] = messagePlace(ring, records.node[sent], records.peer[sent], part), arrow = records.flags[sent] & ARROW;
     return shape('circle', {cx, cy, r: arrow ? 5.5 : 3, class: arrow ? messageColour(run, sent) : 'quiet'});
   }));

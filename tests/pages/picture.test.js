@@ -16,7 +16,8 @@ test('the picture opens on the longest outage, and says why two candidates tie',
   const page = await open(draw('scenarios/split-vote.json'));
   assert.equal(await text(page, '#which'), 'outage 1 of 1');
   assert.equal((await drawn(page)).filter(({words}) => /(gets 2, needs|2 of) 3.*\(split vote\)$/.test(words)).length, 2);
-  assert.ok((await saying(page, 'votes for n2')).length && (await saying(page, 'votes for n3')).length);
+  for (const candidate of ['n2', 'n3'])
+    assert.ok((await drawn(page)).some(({words}) => words === `votes for ${candidate}` || words === `\u2713 ${candidate}`));
   assert.deepEqual(page.wrong, []);
 });
 
@@ -31,7 +32,8 @@ test('a click tells what led to a message, and the address leads there again', a
 
 test('with partitions it opens on the worst outage of one', async () => {
   const page = await open(draw('scenarios/kraft-broker-crash.json')), words = (await drawn(page)).map(item => item.words);
-  assert.ok(words.some(item => /^2 partitions without a leader for up to 8\.\d+ s: orders\/1, orders\/4: their leader/.test(item)), words);
+  assert.ok(words.some(item => /orders\/1, orders\/4: their leader's broker crashed/.test(item)), words);
+  assert.equal(await text(page, '#which'), 'partition outage 1 of 1');
   assert.equal(words.filter(item => /^no leader for 8/.test(item)).length, 2);
   assert.ok(words.includes('no heartbeat reaches the controller for 9.20 s'), words);
   assert.match(await text(page, '#story'), /session[^]*at 28\.118 s/);

@@ -97,7 +97,7 @@ test('cut links are shown with their direction', async () => {
 /* The records before that time. An item of `chaos` has a later position once the timeline is longer. */
 function pastOf(command, place, atSeconds) {
   const trace = join(place, 'trace.jsonl'), run = command.replace(' plot ', ' run ');
-  assert.notEqual(spawnSync('bash', ['-c', `${run} --trace ${trace}`], {cwd: place}).status, 2, run);
+  assert.notEqual(spawnSync('/bin/sh', ['-c', `${run} --trace ${trace}`], {cwd: place}).status, 2, run);
   const records = readFileSync(trace, 'utf8').trim().split('\n').map(JSON.parse).filter(record => 'at_ns' in record);
   return {past: records.filter(({at_ns}) => at_ns < atSeconds * 1e9).map(({item, ...record}) => JSON.stringify(record)).join('\n'),
     begun: records.filter(({record, at_ns}) => record === 'action_begin' && Math.abs(at_ns - atSeconds * 1e9) <= 1001).length};
@@ -112,7 +112,7 @@ async function tryOffers(page, place, atSeconds) {
     await page.locator('#copied').getByText('Copied').waitFor();
     const command = await page.evaluate(() => navigator.clipboard.readText());
     assert.equal(command, await page.locator('#command').textContent());
-    assert.match(execFileSync('/bin/bash', ['-c', command], {cwd: place, encoding: 'utf8', env: {PATH: '/nowhere'}}), /-what-if-seed\d+\.html\n/);
+    assert.match(execFileSync('/bin/sh', ['-c', command], {cwd: place, encoding: 'utf8', env: {PATH: '/nowhere'}}), /-what-if-seed\d+\.html\n/);
     const changed = pastOf(command, place, atSeconds);
     assert.ok(changed.past === past, `${name} changed the past`);
     assert.ok(changed.begun > begun || name === 'heal', `${name} did not begin`);

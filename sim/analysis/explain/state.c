@@ -140,28 +140,15 @@ static void node_text(const struct explain *explain, uint32_t id, struct text *t
 
 /* ---- what is under way ---- */
 
-static bool has_arrived(const struct watch *watch, uint64_t at)
-{
-    const struct record *sent = &watch_seen(watch, at)->record;
-    for (uint64_t i = at + 1; i < watch->seen_count; i++) {
-        const struct record *record = &watch_seen(watch, i)->record;
-        if ((record->kind == RECORD_DELIVERED || record->kind == RECORD_LOST) &&
-            record->value == sent->value && record->message == sent->message)
-            return true;
-    }
-    return false;
-}
-
 static void messages_line(const struct explain *explain, struct lines *lines)
 {
-    enum { LOOKED_AT = 2048, TOLD = 6 };
-    const struct watch *watch = explain->watch;
-    uint64_t from = watch->seen_count > LOOKED_AT ? watch->seen_count - LOOKED_AT : 0;
+    enum { TOLD = 6 };
+    const struct flights *flights = &explain->watch->flights;
     uint32_t count = 0;
     struct text said = {0};
-    for (uint64_t i = from; i < watch->seen_count; i++) {
-        const struct record *record = &watch_seen(watch, i)->record;
-        if (record->kind != RECORD_SENT || has_arrived(watch, i))
+    for (size_t i = 0; i < flights->count; i++) {
+        const struct record *record = &flights->items[i];
+        if (!record->node)
             continue;
         if (count++ < TOLD)
             text_add(&said, "%s%s of %s to %s (sent %s)", count > 1 ? ", " : "",

@@ -29,6 +29,7 @@ void watch_free(struct watch *watch)
     evidence_free(watch->evidence);
     brokers_seen_close(&watch->brokers);
     waits_close(&watch->waits);
+    flights_close(&watch->flights);
     free(watch);
 }
 
@@ -454,6 +455,7 @@ static bool is_kept(const struct record *record)
 static void observe_message(struct watch *watch, const struct cluster_state *cluster,
                             const struct record *record)
 {
+    flights_watch(&watch->flights, record);
     if (is_request(record) || record->message == RAFT_MSG_VOTE_REPLY ||
         record->message == RAFT_MSG_PREVOTE_REPLY)
         watch_ballot(watch, cluster, record);
@@ -523,6 +525,7 @@ void watch_begin(struct watch *watch, struct run *run, const struct scenario *sc
     watch->members_from = 0;
     watch->connected = true;
     watch->seen_count = watch->step = 0;
+    flights_close(&watch->flights);
     map_clear(&watch->by_term);
     map_clear(&watch->by_id);
     run_prepare(run, scenario, seed, &options);

@@ -4,6 +4,7 @@
 
 #include "sim/analysis/explain/brokers.h"
 #include "sim/analysis/explain/explain.h"
+#include "sim/analysis/explain/flights.h"
 #include "sim/analysis/explain/waits.h"
 #include "sim/observe/judge/health.h"
 #include "sim/observe/measure/campaign.h"
@@ -178,6 +179,7 @@ struct watch {
     struct evidence *evidence;
     struct brokers_seen brokers;
     struct waits waits;
+    struct flights flights;
 };
 
 static inline bool node_is_paused(const struct node_state *node)
