@@ -132,6 +132,20 @@ tells "no advice for a system without settings" "nats has no Raft setting that i
 explain scenarios/leader-disk-hangs.json --at 60s
 tells "a leader that hangs is told from one that works" "n1 leads, but its disk write has hung since 30.0" \
     "Its heartbeats go on."
+explain scenarios/split-vote.json --at 2.09s
+tells "an instant includes all that happens in it" "n2 candidate in term 2" "n3 candidate in term 2"
+tells "and the end of each log" "Its log ends at index 1, of term 1."
+explain scenarios/split-vote.json --at 50ms
+tells "which may be empty" "Its log is empty."
+explain scenarios/cloudflare-2020.json --at 115.715478s
+tells "heartbeats are under way too" "on the way heartbeat of n2 to n3"
+explain scenarios/kraft-broker-crash.json --at 22s
+tells "partitions whose leader is down are told at an instant" "6 in all, 2 without a leader, 0 more under-replicated." \
+    "orders/1: its leader n2 is down; ISR: n2, n3, n1." "It leads 2 of the partitions."
+explain scenarios/kraft-broker-crash.json --at 28.2s
+tells "and those whose next leader does not know yet" "orders/4: its leader n1 has not taken it over; ISR: n1, n3."
+explain scenarios/half-link.json
+tells "outages and the start add up to the headline" "no working leader for 51.4 s" "50.4 s of 130.0 s without one, besides 1.0"
 explain scenarios/incidents/i6-persist-after-send.json
 tells "a broken rule is told with the chain that led to it" "SAFETY BROKEN at 0.960 996 s" \
     "n1 receives the vote request of n3, term 1" "<- broken here" "cluster.raft.persist_after_send=false"

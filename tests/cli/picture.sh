@@ -33,6 +33,10 @@ holds "the page says what the candidates got and needed" facts "[(c['node'], c['
 holds "what the outage was spent on" facts "[part[0] for part in facts['outages'][1]['parts']]
     == ['until a node campaigns', 'voting', 'first entry']"
 holds "and every record that it draws" facts "facts['count'] > 500 and records > 11 * facts['count']"
+holds "it offers faults of nodes and links, but none that needs connections or topics" facts "
+    {'crash', 'loss', 'transfer'} == {'crash', 'loss', 'transfer', 'block-dial', 'heartbeat-stop'}
+    & {offer['name'] for offer in facts['whatIf']['offers']}"
+holds "a lost message has a sentence" facts "'the vote request from n2 to n1 is lost: receiver down' in said"
 holds "a browser is allowed its own script and style, and nothing else" facts "re.search(
     r\"default-src 'none'; style-src 'sha256-[\w+/]{43}='; script-src 'sha256-[\w+/]{43}='\", page)"
 holds "by their hashes" facts "all(
@@ -43,6 +47,7 @@ expect "a run with partitions" 0 draw scenarios/kraft-broker-crash.json
 holds "says which had no leader when the broker crashed" facts "facts['outages'][1]['cause'].startswith('orders/1, orders/4: ')"
 holds "who led each of them, and which replicas were in sync" facts "[change[1:] for change in
     facts['partitions']['rows'][1]['changes']][:3] == [[2, 2, 3, 1], [3, 3, 1], [3, 2, 3, 1]]"
+holds "which were in trouble" facts "any('orders/1: its leader n2 is down' in words for at, words in facts['troubled'])"
 holds "and how many each broker led" facts "[count for at, count in facts['nodes'][1]['leads']] == [2, 0]"
 
 expect "the same run" 0 draw scenarios/split-vote.json

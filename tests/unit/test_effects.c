@@ -1,6 +1,7 @@
 /* Each action is performed, and what happens is compared with the effects that it declares. */
 #include <string.h>
 
+#include "sim/base/json.h"
 #include "sim/cluster/brokers/broker.h"
 #include "sim/cluster/faults.h"
 #include "sim/show/terminal/page.h"
@@ -194,6 +195,20 @@ START_TEST(a_fault_that_only_changes_writes_or_steps_is_shown_as_lasting)
 }
 END_TEST
 
+START_TEST(an_action_has_an_example_with_all_the_parameters_that_it_requires)
+{
+    const struct action *action = action_at((size_t)_i);
+    cJSON *example = cJSON_Parse(action->example);
+    ck_assert_msg(cJSON_IsObject(example), "%s has no example", action->name);
+    for (const struct field *field = action->fields; field->name; field++)
+        ck_assert(!field->required || json_member(example, field->name));
+    for (const cJSON *key = example->child; key; key = key->next)
+        ck_assert(field_find(action->fields, key->string) ||
+                  (action->ends_by && strcmp(key->string, "for") == 0));
+    cJSON_Delete(example);
+}
+END_TEST
+
 Suite *suite_effects(void)
 {
     Suite *suite = suite_create("effects");
@@ -205,6 +220,8 @@ Suite *suite_effects(void)
     tcase_add_loop_test(each, an_action_that_only_delays_is_in_the_background, 0,
                         (int)action_count());
     tcase_add_loop_test(each, a_lasting_fault_says_how_it_ends, 0, (int)action_count());
+    tcase_add_loop_test(each, an_action_has_an_example_with_all_the_parameters_that_it_requires, 0,
+                        (int)action_count());
     tcase_add_test(each, a_fault_that_only_changes_writes_or_steps_is_shown_as_lasting);
     suite_add_tcase(suite, each);
     return suite;

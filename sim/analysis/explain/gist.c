@@ -378,10 +378,12 @@ void gist_text(const struct explain *explain, struct text *text)
     if (count == 1)
         text_add(text, "The %s was lost once: ", office ? "controller" : "leader");
     else if (count) {
-        text_add(text, "The %s was lost %s times: %s%s of %s without one. ",
+        text_add(text,
+                 "The %s was lost %s times: %s%s of %s without one, besides %s at the start. ",
                  office ? "controller" : "leader", short_count(count).text,
                  explain->page.episodes[count].outcome == OUTCOME_OPEN ? "at least " : "",
-                 length_text(without_ns(explain)).text, length_text(run->simulated_ns).text);
+                 length_text(without_ns(explain)).text, length_text(run->simulated_ns).text,
+                 length_text(lasted_ns(run, first)).text);
         causes_text(explain, text);
         text_add(text, "The longest: ");
     } else if (first->outcome == OUTCOME_OPEN)
