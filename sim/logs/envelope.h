@@ -1,5 +1,5 @@
 /* The second stage of reading logs: what journals, container runtimes and collectors put around a
- * program's line. docs/log-formats.md lists the forms. */
+ * program's line. docs/logs.md lists the forms. */
 #ifndef SIM_LOGS_ENVELOPE_H
 #define SIM_LOGS_ENVELOPE_H
 

@@ -1,4 +1,4 @@
-# The limits of docs/limits.md: input just above one is refused with that number.
+# The limits of docs/scenario.md: input just above one is refused with that number.
 . tests/cli/lib/claims.sh
 program=$(realpath "$program")
 cd "$folder" || exit 1

@@ -19,7 +19,7 @@ NAMES = ["oak", "elm", "fir", "ash", "yew", "box"]
 FRESH = range(1001, 1021)
 TIMES = ["outage.total_ms", "partition.longest_outage_ms"]
 SIZES = {"data-lost": ["data.lost"], "term-churn": ["terms.begun"], "partitions-down": ["partition.leaderless"]}
-# Harms that are no news beside another: docs/verdicts.md.
+# Harms that are no news beside another: docs/measures.md.
 IMPLIED = {"no-leader": {"clients-unserved", "followers-behind", "long-outage"},
            "partitions-down": {"clients-unserved", "long-outage"}}
 

@@ -1,4 +1,4 @@
-/* The core's messages as payloads of frames (docs/transport.md has the format). No I/O here. */
+/* The core's messages as payloads of frames (docs/internals.md has the format). No I/O here. */
 #ifndef SIM_LIVE_MEMBER_CODEC_H
 #define SIM_LIVE_MEMBER_CODEC_H
 

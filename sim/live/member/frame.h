@@ -1,4 +1,4 @@
-/* Frames cut a stream of bytes into messages (docs/transport.md has the format). No I/O here. */
+/* Frames cut a stream of bytes into messages (docs/internals.md has the format). No I/O here. */
 #ifndef SIM_LIVE_MEMBER_FRAME_H
 #define SIM_LIVE_MEMBER_FRAME_H
 

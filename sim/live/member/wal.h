@@ -1,5 +1,5 @@
 /* The write-ahead log: term, vote, commit index and entries as records that are only ever appended
- * (docs/transport.md has the format). No I/O here. */
+ * (docs/internals.md has the format). No I/O here. */
 #ifndef SIM_LIVE_MEMBER_WAL_H
 #define SIM_LIVE_MEMBER_WAL_H
 

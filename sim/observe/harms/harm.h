@@ -1,5 +1,5 @@
 /* The table of harms: what can go wrong in a run, how to find it, and how to say it. Definitions
- * for users: docs/verdicts.md. */
+ * for users: docs/measures.md. */
 #ifndef SIM_OBSERVE_HARMS_HARM_H
 #define SIM_OBSERVE_HARMS_HARM_H
 
