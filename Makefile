@@ -140,7 +140,7 @@ tidy: ## layers, include rings, banned words, tables and files
 	@scripts/tidy.py
 lint: ## clang-tidy, shellcheck and mypy, except on exempt files
 	@UNBUILT='$(if $(io),,$(with_io))' scripts/lint $(language) $(CPPFLAGS)
-docs: $(BUILD)/raftsim ## the docs show what the program prints
+docs: $(BUILD)/raftsim ## the docs show what the program prints, and have no dead link
 	@scripts/readme $< compare
 test: $(BUILD)/unit ## unit tests
 	@CK_DEFAULT_TIMEOUT=60 $<

@@ -9,15 +9,16 @@ MACHINE = re.compile(
     r"|[\d.]+ s, (?=[\d,]+ runs)|[\d,]+ runs/s|(?<=seeds, )[\d.]+ s|slowest \S+ [\d.]+ s"
     r"|(?<=in )[\d.]+ s\b(?= on)"
 )
-# `make sim` and the two names of the program, as a reader has them.
+# The two names of the program, and a make that takes it as built and inherits nothing from an outer make.
 SHELL = """
 raftsim() { (exec -a raftsim "$RAFTSIM" "$@"); }
 build/raftsim() { (exec -a build/raftsim "$RAFTSIM" "$@"); }
-make() { build/raftsim run "scenarios/${2#SCENARIO=}"; }
+make() { env -u MAKEFLAGS -u MAKELEVEL -u BUILD -u SCENARIO -u SEED -u SEEDS make -o build/raftsim "$@"; }
 """
 
 
-def run(program: str, command: str, folder: str) -> list[str]:
+def run(program: str, command: str, folder: str) -> tuple[list[str], int]:
+    """What the command prints, and its exit status."""
     environment = os.environ | {"RAFTSIM": program, "COLUMNS": "80", "NO_COLOR": "1", "LC_ALL": "C.UTF-8"}
     done = subprocess.run(
         ["bash", "-c", SHELL + command],
@@ -29,4 +30,4 @@ def run(program: str, command: str, folder: str) -> list[str]:
         text=True,
         check=False,
     )
-    return done.stdout.splitlines()
+    return done.stdout.splitlines(), done.returncode
