@@ -8,6 +8,8 @@ if at_full_speed; then
         python3 -B tests/drawn/calm_routes.py "$program" "$folder" 18 18
     holds "an append that left on a calm route takes its place in the pipeline" \
         python3 -B tests/drawn/calm_routes.py "$program" "$folder" 47 47 20
+    holds "a fault meets no acknowledgement that had arrived before it" \
+        python3 -B tests/drawn/calm_routes.py "$program" "$folder" 138 138
 fi
 
 mean_within() # metric, least, most, scenario, flags ...: over 100 seeds

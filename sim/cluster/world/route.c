@@ -588,6 +588,16 @@ static void establish(struct world *world, struct route *route, uint32_t index, 
     }
 }
 
+/* When the last message that this end sent on a calm route arrives, at the latest. */
+static uint64_t last_arrival_ns(const struct world *world, const struct route *route,
+                                enum end_name name)
+{
+    const uint32_t *nodes = route->awake->nodes;
+    return route->awake->client
+               ? route->arrives_ns[name]
+               : world->link_last_ns[(size_t)nodes[name] * world->state.stride + nodes[!name]];
+}
+
 /* Brings TCP up to date with what a connection carried while its route was calm. */
 static void catch_up(struct world *world, struct route *route, uint32_t index, uint64_t rtt_ns)
 {
@@ -613,7 +623,8 @@ static void catch_up(struct world *world, struct route *route, uint32_t index, u
     /* A fault that begins now still meets the acknowledgement of the last message. */
     for (enum end_name name = SENDER; name <= RECEIVER; name++) {
         struct tcp *tcp = tcp_of(socket, name), *peer = tcp_of(socket, !name);
-        uint64_t arrives_ns = sent[name].last_ns + way_ns;
+        uint64_t arrives_ns =
+            min_u64(sent[name].last_ns + way_ns, last_arrival_ns(world, route, name));
         struct tcp_packet packet;
         if (sent[name].count == 0 || sent[!name].last_ns >= arrives_ns ||
             now_ns >= arrives_ns + (peer->replies ? TCP_ACK_DELAY_NS : 0))
@@ -670,11 +681,8 @@ void route_wake(struct world *world, struct route *route)
     route->calling = false;
     /* No packet may overtake a message that left while the route was calm. */
     for (struct socket *socket = awake->sockets; socket; socket = socket->next)
-        for (enum end_name name = SENDER; name <= RECEIVER; name++) {
-            size_t link = (size_t)awake->nodes[name] * world->state.stride + awake->nodes[!name];
-            socket->connection.ends[name].arrives_ns =
-                awake->client ? route->arrives_ns[name] : world->link_last_ns[link];
-        }
+        for (enum end_name name = SENDER; name <= RECEIVER; name++)
+            socket->connection.ends[name].arrives_ns = last_arrival_ns(world, route, name);
     route_poke(world, route);
 }
 
