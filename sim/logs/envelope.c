@@ -1,3 +1,21 @@
+/* Envelopes may be nested.
+ *
+ * The tests build each form around real logs, and do not run the tools. The forms were checked
+ * against this code:
+ *
+ *   journalctl      TIME [HOST] PROGRAM[PID]: LINE, or MESSAGE      systemd, logs-show.c
+ *   syslog          the same with [FACILITY.LEVEL], and RFC 5424    Vector's tests, for RFC 5424
+ *   docker logs     TIME LINE, or the field "log" of json-file      moby, jsonlogbytes.go
+ *   compose         SERVICE | LINE                                  compose, formatter/logs.go
+ *   /var/log/pods   TIME stderr F LINE; P marks a part              containerd, io/logger.go
+ *   kubectl         [pod/POD/CONTAINER] LINE                        kubectl, logs.go
+ *   stern           [NAMESPACE] POD CONTAINER [TIME] LINE, or JSON  stern, cmd.go
+ *   logcli          TIME {LABELS} LINE, or JSON                     Loki, logcli/output
+ *   Grafana         JSON, CSV or text                               logs/utils.ts, download.ts
+ *   aws logs tail   text                                            aws-cli, tail.py
+ *
+ * Not checked against their code: kubectl --timestamps, Loki's API, Logs Insights, and
+ * Elasticsearch and Kibana apart from Kibana's dateFormat. */
 #include "sim/logs/envelope.h"
 
 #include <string.h>

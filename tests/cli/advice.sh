@@ -3,7 +3,7 @@
 
 lacks() { [ -s "$folder/out" ] && ! says "$1"; }
 
-sed '/^## /q' docs/logs.md | grep '^etcd[123]  |' >"$folder/etcd.log"
+sed -n '/^<!-- file etcd.log/,/^\$ /{/^etcd[123]  | /p}' docs/logs.md >"$folder/etcd.log"
 night=$folder/night.json
 expect "diagnose writes a scenario" 0 "$program" diagnose "$folder/etcd.log" --scenario "$night"
 holds "whose members talk over tcp" grep -q '"transport": "tcp"' "$night"

@@ -59,7 +59,7 @@ for words in "compare scenarios/leader-crash.json --set cluster.raft.pre_vote=fa
     at dumb 60 "$program" $words --runs 50 >"$folder/out"
     holds "${words%% *} fits a narrow terminal" is_between 30 60
 done
-sed -n '/^## /q; /^etcd[123]  | /p' docs/logs.md >"$folder/etcd.log"
+sed -n '/^<!-- file etcd.log/,/^\$ /{/^etcd[123]  | /p}' docs/logs.md >"$folder/etcd.log"
 expect "a diagnosis at a narrow terminal" 0 at dumb 60 "$program" diagnose "$folder/etcd.log"
 holds "fits it" is_between 40 60
 holds "and keeps the phases of the election" said "^ *detect [0-9]* vote 6$"
