@@ -24,6 +24,7 @@ action() # inputs
     printf -- '- uses: OWNER/raftsim@main\n  with: {%s}\n' "$1" >steps.yml
     workflow steps.yml push
 }
+example() { awk -v n="$1" '/^```/ { inside = /yaml/ && ++seen == n } inside' "$top/docs/ci.md"; } # number
 
 plan mine '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
     "timeline": [{"at": "3s", "do": "crash", "node": "leader"}], "sweep": {"seeds": "1..40"}}'
@@ -53,13 +54,15 @@ holds "the example for GitLab is strict too" grep -q 'raftsim-check --strict' "$
 # ---- tolerance without settings ----
 
 "$RAFTSIM" baseline save mine.json --seeds 1..200 >out
+example 1 >gate.yml
+expect "the guide's gate passes an unchanged scenario" 0 workflow gate.yml push
 sed -i 's/^{/{"network": {"latency": "3ms"}, /' mine.json
-expect "a scenario that is slower than its baseline fails" 1 action "scenarios: mine.json"
+expect "a scenario that is slower than its baseline fails" 1 workflow gate.yml push
 expect "  and passes within the tolerance" 0 action "scenarios: mine.json, tolerance: 1000%"
 
 # ---- the example for deployed settings ----
 
-awk '/^```/ { inside = /yaml/ } inside' "$top/docs/ci.md" >example.yml
+example 2 >example.yml
 echo 'election-timeout: 1000' >base/deploy/etcd.yaml
 echo 'election-timeout: 2000' >deploy/etcd.yaml
 expect "a pull request that makes elections slower fails" 1 workflow example.yml pull_request
