@@ -53,6 +53,8 @@ void stall_open(struct stall_watch *stall, const struct cluster_state *cluster)
         stall->patience_ns =
             min_u64(stall->patience_ns, patience_ns(cluster, cluster->yardstick,
                                                     longest_timeout_ns(cluster->yardstick)));
+    /* A slow cluster is not a stalled one: FELT_NS yields to what the scenario's own delays can
+     * cause, at their maximum or, if they are unbounded, at their 0.9999 quantile. */
     uint64_t slowest_ns = commit_wait_ns(cluster->scenario, distribution_high);
     stall->commit_patience_ns =
         min_u64(stall->patience_ns, max_u64(FELT_NS + stall->usual_ns, slowest_ns));
