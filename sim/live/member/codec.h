@@ -1,4 +1,11 @@
-/* The core's messages as payloads of frames (docs/internals.md has the format). No I/O here. */
+/* The core's messages as payloads of frames. No I/O here.
+ *
+ * A payload is kind, flags and number of entries (4 bytes each); id, term, index, log term and
+ * commit index (8 each); then the body as 8-byte numbers. An entry is its term and the number of
+ * its command. Commands have no content.
+ *
+ * A peer with a good certificate is trusted to follow Raft. Its messages are checked only so far
+ * that the core cannot read past their end. */
 #ifndef SIM_LIVE_MEMBER_CODEC_H
 #define SIM_LIVE_MEMBER_CODEC_H
 

@@ -1,4 +1,18 @@
-/* Frames cut a stream of bytes into messages (docs/internals.md has the format). No I/O here. */
+/* Frames cut a stream of bytes into messages. No I/O here. Numbers are big-endian, and checksums
+ * are CRC-32.
+ *
+ *   bytes   field
+ *   4       "RAFT"
+ *   4       version; every version begins with these two fields
+ *   8       cluster id
+ *   4, 4    sender, receiver
+ *   4       length of the payload
+ *   4       checksum of the fields above: a damaged length must not make the reader wait
+ *   length  payload
+ *   4       checksum of the payload
+ *
+ * TLS protects the bytes on the network; the checksums find bugs in the buffers on either side of
+ * it. A damaged frame closes the connection, since the next one cannot be found. */
 #ifndef SIM_LIVE_MEMBER_FRAME_H
 #define SIM_LIVE_MEMBER_FRAME_H
 

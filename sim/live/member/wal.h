@@ -1,5 +1,21 @@
-/* The write-ahead log: term, vote, commit index and entries as records that are only ever appended
- * (docs/internals.md has the format). No I/O here. */
+/* The write-ahead log: term, vote, commit index and entries as records that are only ever appended.
+ * No I/O here. The file begins with "raftwal1", and each write of the core adds one record:
+ *
+ *   bytes    field
+ *   8, 4, 8  term, vote, commit index
+ *   8        index of the first entry below, which replaces the log from there on; 0: the log stays
+ *   4        number of entries
+ *   4        checksum of the fields above
+ *   16 each  entries
+ *   4        checksum of the entries
+ *   1        a newline, so that no record ends in a zero
+ *
+ * A file that ends inside a record, or in zeros, is torn. Any other wrong byte is damage, also in
+ * the last record: the node may have acknowledged it.
+ *
+ * A disk that loses the end of a synced file looks like a crash; no format can tell the two apart.
+ * A power failure that keeps a later block of one sync and loses an earlier one looks like damage,
+ * and stops the node. */
 #ifndef SIM_LIVE_MEMBER_WAL_H
 #define SIM_LIVE_MEMBER_WAL_H
 

@@ -1,4 +1,5 @@
-/* The identities of the nodes of one cluster. */
+/* The identities of the nodes of one cluster: certificates (P-256) with common names such as
+ * "node 3". The authority and the keys are made for each run, and exist only in memory. */
 #ifndef SIM_LIVE_MEMBER_IO_KEYS_H
 #define SIM_LIVE_MEMBER_IO_KEYS_H
 

@@ -1,5 +1,11 @@
 /* Carries messages between the nodes of a cluster. Each node dials one connection to each peer that
- * it sends to. A message arrives at most once, or is lost; Raft repeats what it needs.
+ * it sends to. A message arrives at most once, or is lost; Raft repeats what it needs. Replies take
+ * the peer's own connection, so two nodes that dial at once have nothing to settle.
+ *
+ * The limits are those of the simulation's `plain` connections: 10 s for a dial, since a firewall
+ * that drops packets never answers; 10 s for bytes that the peer does not take; 100 ms after a
+ * failure; and 4,096 messages or 16 MiB for each peer, beyond which messages are dropped. A
+ * scenario changes the times with dial_timeout, read_timeout and peer_backoff.
  *
  * The process must ignore SIGPIPE. */
 #ifndef SIM_LIVE_MEMBER_IO_MESH_H

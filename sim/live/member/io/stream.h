@@ -1,6 +1,10 @@
 /* One connection: frames over TLS over TCP. Messages go from the end that dials to the end that
  * accepts. That end sends one empty frame, its greeting, from which the dialer learns whether the
- * two agree on version, cluster and each other's ids. */
+ * two agree on version, cluster and each other's ids. The dialer must be the one to report a
+ * mismatch, because its messages are not getting through; a refused certificate reaches it as a TLS
+ * alert. Each frame must name the certificate's node as its sender and the reader as its receiver.
+ *
+ * TCP_NODELAY is set, or a small message could wait 40 ms for the acknowledgement of the last. */
 #ifndef SIM_LIVE_MEMBER_IO_STREAM_H
 #define SIM_LIVE_MEMBER_IO_STREAM_H
 
