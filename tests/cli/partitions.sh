@@ -137,6 +137,8 @@ apart run '{"at": "80s", "do": "crash", "node": "all", "power": true, "for": "20
 holds "the verdict names lost records" said 'PASS, but [0-9,]* acknowledged records lost'
 apart run '{"at": "10s", "do": "crash", "node": "n4"}, {"at": "40s", "do": "reassign", "topic": "t", "partition": 0, "to": ["n4", "n2", "n3"]}'
 holds "a reassignment to a dead broker is listed" said 'not complete when the run ended: reassign t/0'
+apart run '{"at": "40s", "do": "reassign", "topic": "t", "partition": 0, "to": ["n2", "n3"]}'
+holds "a partition that is given fewer replicas is not under-replicated" never_said 'under-replicated'
 apart explain '{"at": "20s", "do": "crash", "node": ["n5", "n6"], "for": "100s"}, {"at": "40s", "do": "crash", "node": "n1"}'
 holds "the ISR cannot shrink without a controller" said 'only a controller can shrink the ISR'
 holds "controllers that came back are not to be removed" never_said 'remove-controller'

@@ -63,6 +63,7 @@ static void agreed(struct isr_change *change, const struct cluster_state *cluste
     change->isr =
         is->has_isr ? is->isr : metadata_all(brokers_of(cluster)->layout, change->partition);
     change->elr = is->elr;
+    change->factor = (uint8_t)metadata_factor(is);
     change->agreed = is->leader;
     change->reason = record->detail;
     change->metadata = true;
@@ -161,12 +162,13 @@ const char *isr_gauge_words(enum isr_gauge gauge)
 }
 
 /* A bit for each gauge that counts the partition. */
-static uint32_t gauges_of(const struct isr_change *change, const struct metadata_topic *topic)
+static uint32_t gauges_of(const struct isr_change *change, const struct metadata_layout *layout)
 {
     uint32_t in_sync = metadata_count(change->isr);
+    uint32_t least = metadata_min_insync(layout, change->partition, change->factor);
     return (uint32_t)(change->leader == 0) << GAUGE_NO_LEADER |
-           (uint32_t)(in_sync < topic->min_insync) << GAUGE_UNDER_MIN_ISR |
-           (uint32_t)(in_sync < topic->replication_factor) << GAUGE_UNDER_REPLICATED;
+           (uint32_t)(in_sync < least) << GAUGE_UNDER_MIN_ISR |
+           (uint32_t)(in_sync < change->factor) << GAUGE_UNDER_REPLICATED;
 }
 
 /* One more partition counts for a gauge, or one fewer. */
@@ -197,7 +199,7 @@ static void add_changes(struct steps *steps, const struct isr_history *history,
         begun[change->partition] |= change->leader != 0;
         if (!begun[change->partition])
             continue;
-        uint32_t is = gauges_of(change, metadata_topic(layout, change->partition));
+        uint32_t is = gauges_of(change, layout);
         for (uint32_t gauge = 0; gauge < ISR_GAUGE_COUNT; gauge++)
             if ((is ^ gauges[change->partition]) >> gauge & 1)
                 add_step(steps, (struct step){change->at_ns, gauge, is >> gauge & 1});

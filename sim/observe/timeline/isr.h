@@ -17,6 +17,7 @@ struct isr_change {
     uint16_t leader;  /* the broker that took over in the latest epoch, acts as leader and runs; 0:
                          none */
     uint16_t agreed;  /* the leader that the metadata names; 0: none */
+    uint8_t factor;   /* how many replicas it has: a reassignment may change that */
     uint8_t reason;   /* enum metadata_reason of the latest change of the metadata */
     bool metadata;    /* the metadata changed at this instant */
 };
