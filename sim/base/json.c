@@ -119,6 +119,11 @@ static bool keys_differ(const struct json *json, const cJSON *node, struct error
     return true;
 }
 
+bool json_keys_differ(const struct json *json, struct error *error)
+{
+    return keys_differ(json, json->root, error);
+}
+
 static void build(struct json *json, const char *text, size_t size, const struct scan *scan)
 {
     struct pairing pairing = {text, scan, 0};
@@ -142,7 +147,7 @@ bool json_open(struct json *json, const char *file, const char *text, size_t siz
         refuse(error, "%.120s:%u:%u: not JSON: %s", file, scan.wrong.line, scan.wrong.column,
                scan.why);
     scan_close(&scan);
-    return ok && keys_differ(json, json->root, error);
+    return ok && json_keys_differ(json, error);
 }
 
 void json_close(struct json *json)

@@ -31,6 +31,8 @@ struct json {
  * Close it whatever came of it. */
 bool json_open(struct json *json, const char *file, const char *text, size_t size,
                struct error *error);
+/* The last step of json_open, for a tree that was built and marked in another way. */
+bool json_keys_differ(const struct json *json, struct error *error);
 void json_close(struct json *json);
 
 /* Marks a value that was put into the tree, and all in it, as given by a --set. `position`: in

@@ -374,6 +374,15 @@ void scan_close(struct scan *scan)
     *scan = (struct scan){0};
 }
 
+struct spot scan_spot(const char *text, size_t offset)
+{
+    const unsigned char *bytes = (const unsigned char *)text;
+    struct head head = {.at = bytes, .end = bytes + offset, .spot = {1, 1}};
+    while (peek(&head) >= 0)
+        skip(&head);
+    return head.spot;
+}
+
 bool scan_is_utf8(const char *text)
 {
     struct scan scan = {0};

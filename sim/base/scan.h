@@ -35,6 +35,9 @@ struct scan {
 bool scan_open(struct scan *scan, const char *text, size_t size);
 void scan_close(struct scan *scan);
 
+/* Where the byte at this offset stands. */
+struct spot scan_spot(const char *text, size_t offset);
+
 /* Is the text UTF-8? */
 bool scan_is_utf8(const char *text);
 

@@ -15,6 +15,7 @@ enum target_kind {
     TARGET_NODES, /* named nodes and zones */
     TARGET_LEADER,
     TARGET_FOLLOWER,
+    TARGET_FOLLOWERS,
     TARGET_CANDIDATE,
     TARGET_RANDOM,
     TARGET_MINORITY,

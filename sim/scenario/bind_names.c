@@ -9,6 +9,7 @@ static const struct target_word words[] = {
     {"leader", "the running leader of the highest term", TARGET_LEADER},
     {"controller", "the same: the Raft leader directs the brokers", TARGET_LEADER},
     {"follower", "a running follower, drawn", TARGET_FOLLOWER},
+    {"followers", "all running followers", TARGET_FOLLOWERS},
     {"candidate", "a running candidate, drawn", TARGET_CANDIDATE},
     {"random", "a running node, drawn", TARGET_RANDOM},
     {"minority", "so many voters, drawn, that the rest still has a quorum", TARGET_MINORITY},
@@ -187,7 +188,7 @@ static bool add_target(struct reader *reader, const cJSON *value, struct targets
     if (starts_with(name, partition_prefix))
         return add_partition(reader, value, name + strlen(partition_prefix), targets);
     const struct target_word *word = find_word(name);
-    if (word)
+    if (word && !scenario_node(reader->scenario, name))
         return add_word(reader, value, word, targets);
     if (!name_find(reader->scenario, name, &nodes))
         return refuse_name(reader, value, name, true);

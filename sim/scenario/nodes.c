@@ -33,8 +33,10 @@ bool check_name(const struct reader *reader, const cJSON *value, const char *nam
             "expected a name of at most 31 letters, digits, \".\", \"_\" and \"-\", got %s",
             text_shown(name).text);
     bool taken = is_short_time(name);
+    /* "followers" was a legal name before it was a target; a node of that name wins. */
     for (size_t i = 0; i < target_word_count(); i++)
-        taken = taken || strcmp(target_word_at(i)->word, name) == 0;
+        if (target_word_at(i)->kind != TARGET_FOLLOWERS)
+            taken = taken || strcmp(target_word_at(i)->word, name) == 0;
     if (taken)
         return refuse_key(reader, value, "expected another name: %s is a word of its own",
                           text_shown(name).text);

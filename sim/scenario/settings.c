@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/base/input.h"
+#include "sim/base/json_comments.h"
 #include "sim/scenario/deployed.h"
 #include "sim/scenario/histogram.h"
 #include "sim/scenario/samples.h"
@@ -232,7 +233,7 @@ bool scenario_tree(struct json *json, const char *file, const struct settings *s
     struct text text = {0};
     *json = (struct json){.file = file};
     bool ok = input_read(file, SCAN_SIZE_MAX, &text, error) &&
-              json_open(json, file, text_of(&text), text.count, error);
+              json_open_commented(json, file, text_of(&text), text.count, error);
     text_close(&text);
     if (ok && says_nodes_only(json->root)) {
         cJSON *duration = cJSON_AddStringToObject(json->root, "duration", "30s");

@@ -13,8 +13,8 @@
     {                                                                                              \
         .name = "node", .kind = FIELD_TARGETS, .offset = offsetof(type, node), .required = true,   \
         .help =                                                                                    \
-            "target: a node, a zone, leader, follower, candidate, random, minority, majority, "    \
-            "all, others, partition-leader:TOPIC/NUMBER, or a list of these"                       \
+            "target: a node, a zone, leader, follower, followers, candidate, random, minority, "   \
+            "majority, all, others, partition-leader:TOPIC/NUMBER, or a list of these"             \
     }
 
 /* `from`, `to` and `both` of a struct whose member `link` is a struct link_params. */

@@ -93,6 +93,11 @@ static bool find_target(struct world *world, const struct deed *deed, const stru
     case TARGET_RANDOM:
         draw_one(world, deed, target->kind, named, more);
         break;
+    case TARGET_FOLLOWERS:
+        for (uint32_t id = 1; id <= world->state.node_count; id++)
+            if (fits(world, TARGET_FOLLOWER, id))
+                raft_set_add(more, id);
+        break;
     case TARGET_MINORITY:
     case TARGET_MAJORITY:
         *more = draw_share(world, deed, target->kind == TARGET_MINORITY);

@@ -1,0 +1,107 @@
+/* Comments and trailing commas become spaces, one for each character, so the strict scanner reads
+ * the rest and its lines and columns are those of the file. */
+#include "sim/base/json_comments.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static bool is_space(char byte)
+{
+    return byte == ' ' || byte == '\t' || byte == '\n' || byte == '\r';
+}
+
+static bool begins_pair(const char *at, const char *end, const char *pair)
+{
+    return end - at >= 2 && memcmp(at, pair, 2) == 0;
+}
+
+/* Where the comment that begins at `at` ends. `at`: none begins there; NULL: it is not closed. */
+static const char *comment_end(const char *at, const char *end)
+{
+    if (*at == '#' || begins_pair(at, end, "//")) {
+        while (at < end && *at != '\n' && *at != '\r')
+            at++;
+        return at;
+    }
+    if (!begins_pair(at, end, "/*"))
+        return at;
+    for (at += 2; at < end; at++)
+        if (begins_pair(at, end, "*/"))
+            return at + 2;
+    return NULL;
+}
+
+/* After the closing quote, or at the line's end, where the scanner refuses the string. */
+static const char *string_end(const char *at, const char *end)
+{
+    for (at++; at < end && *at != '\n'; at++)
+        if (*at == '"')
+            return at + 1;
+        else if (*at == '\\' && at + 1 < end)
+            at++;
+    return at;
+}
+
+/* Writes the text to `strict`, which has room for it. Returns where it stopped: at `end`, or at a
+ * comment that is not closed. */
+static const char *make_strict(const char *at, const char *end, char *strict, size_t *size)
+{
+    char *last = NULL, *comma = NULL; /* the last byte that counts; the same, if after a value */
+    while (at < end) {
+        const char *next = comment_end(at, end);
+        if (!next)
+            break;
+        if (next > at || is_space(*at)) {
+            for (next += next == at; at < next; at++)
+                if (((unsigned char)*at & 0xc0) != 0x80)
+                    strict[(*size)++] = *at == '\n' ? '\n' : ' ';
+            continue;
+        }
+        if (comma && (*at == ']' || *at == '}'))
+            *comma = ' ';
+        comma = *at == ',' && last && !strchr("[{,:", *last) ? strict + *size : NULL;
+        last = strict + *size;
+        for (next = *at == '"' ? string_end(at, end) : at + 1; at < next; at++)
+            strict[(*size)++] = *at;
+    }
+    return at;
+}
+
+bool json_open_commented(struct json *json, const char *file, const char *text, size_t size,
+                         struct error *error)
+{
+    char *strict = allocate(size + 1, 1);
+    size_t count = 0;
+    bool ok = make_strict(text, text + size, strict, &count) == text + size;
+    *json = (struct json){.file = file};
+    if (ok) {
+        ok = json_open(json, file, strict, count, error);
+        json->size = size;
+    } else {
+        struct spot spot = scan_spot(strict, count);
+        refuse(error, "%.120s:%u:%u: not JSON: this comment has no closing */", file, spot.line,
+               spot.column);
+    }
+    free(strict);
+    return ok;
+}
+
+static const char *skip_comments(const char *at, const char *end)
+{
+    while (at && at < end) {
+        const char *next = is_space(*at) ? at + 1 : comment_end(at, end);
+        if (next == at)
+            return at;
+        at = next;
+    }
+    return NULL;
+}
+
+bool json_begins_object(const char *text, size_t size)
+{
+    const char *first = skip_comments(text, text + size);
+    if (!first || *first != '{')
+        return false;
+    const char *second = skip_comments(first + 1, text + size);
+    return !second || *second == '"' || *second == '}';
+}
