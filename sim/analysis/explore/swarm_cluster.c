@@ -130,6 +130,10 @@ static uint64_t slow_of(const struct draft *draft)
     for (size_t i = 0; i < countof(bounds); i++)
         least = bounds[i] ? min_u64(least, bounds[i]) : least;
     uint64_t slow_ns = max_u64(least * timer_unit_ns(options) / 4, 1000);
+    /* KRaft without pre-vote breaks a tie by a back-off in steps of 100 ms. After a few ties that
+     * is always its maximum, so candidates with slower votes can tie for ever. */
+    if (scenario_is_kraft(&draft->cluster) && !options->pre_vote)
+        slow_ns = min_u64(slow_ns, 100 * NS_PER_MS / 4);
     return draft->cluster.tcp ? min_u64(slow_ns, 200 * NS_PER_MS) : slow_ns;
 }
 
