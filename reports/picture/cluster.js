@@ -15,6 +15,7 @@ function someOf(items, wordsOf, most = 4) {
 
 function roleWords({process, role, lead, member}, name) {
   if (!role) return process;
+  if (process === 'runs' && member === 'learner' && lead) return `learner of ${name(lead)}`;
   const words = process === 'blocked' ? `blocked ${role}` : role === 'follower' && lead ? `follows ${name(lead)}` : role;
   return member ? `${words} (${member})` : words;
 }
@@ -35,7 +36,7 @@ function cutWords(cuts, name) {
 
 /* Why the table has question marks. */
 function unknownWords({facts, states}, {nodes}) {
-  if (!states) return 'Logs do not tell timers, the ends of Raft logs, cut links, heartbeats or every vote.';
+  if (!states) return 'Each node is shown as it last logged. Logs do not tell timers, log ends, cut links, heartbeats or every vote.';
   if (nodes.some(({leftOut}) => leftOut))
     return 'This long run keeps timers, logs and heartbeats only around its longest outages. raftsim explain --at tells them for any instant.';
   return facts.nodes.some(({timed}) => !timed) ? 'A Raft library does not tell when its election timer is due.' : '';
@@ -69,5 +70,6 @@ function makeCluster(scene, pick) {
   });
   $('nodes').append(...scene.rows);
   $('cluster').classList.toggle('brokers', Boolean(facts.partitions));
+  $('arc').hidden = !facts.nodes.some(({timed}) => timed);
   $('cluster').classList.toggle('simulated', Boolean(facts.whatIf));
 }

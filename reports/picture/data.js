@@ -27,12 +27,15 @@ function reader(bytes, offset) {
 /* The sign is in the lowest bit. */
 const signed = number => number % 2 ? (1 - number) / 2 : number / 2;
 
+/* Several times faster than Type.from. */
+function filled(Type, count, read) {
+  const items = new Type(count);
+  for (let i = 0; i < count; i++) items[i] = read(i);
+  return items;
+}
+
 function readColumns(next, count) {
-  const column = (Type, read) => {
-    const items = new Type(count);
-    for (let i = 0; i < count; i++) items[i] = read(i);
-    return items;
-  };
+  const column = (Type, read) => filled(Type, count, read);
   let time = 0;
   const back = i => {
     const distance = signed(next());
@@ -56,10 +59,10 @@ function readColumns(next, count) {
 
 /* For each node, columns of what it was from then on. `since`: when its timer was set. */
 function readStates(next, {states: count, nodes}, records) {
-  const plain = Type => Type.from({length: count}, next), node = plain(Uint16Array);
+  const plain = Type => filled(Type, count, next), node = plain(Uint16Array);
   const summed = read => {
     let sum = 0;
-    return Float64Array.from(node, (id, i) => sum = (node[i - 1] === id ? sum : 0) + read());
+    return filled(Float64Array, count, i => sum = (i && node[i - 1] === node[i] ? sum : 0) + read());
   };
   const change = () => signed(next()), at = summed(next).map(after => (after ? records.at[after - 1] : 0) + next());
   const all = {at, status: plain(Uint8Array), role: plain(Uint8Array), vote: plain(Uint16Array), lead: plain(Uint16Array),

@@ -22,10 +22,10 @@ const LOGGED_ROLES = {FOLLOWER: 'follower', ISOLATED: 'follower', PRECANDIDATE: 
 
 /* Logs tell roles, terms and some votes. */
 function loggedNode({facts, records, votes}, node, time) {
-  const [, number, term] = latestOf(facts.nodes[node - 1].lane, time) ?? [], look = facts.looks[number];
+  const {lane, terms} = facts.nodes[node - 1], [, number, stoodIn] = latestOf(lane, time) ?? [], look = facts.looks[number];
   const role = LOGGED_ROLES[look], voted = votes[node][firstThat(votes[node], i => records.at[i] > time) - 1];
   if (!role) return {process: {DOWN: 'down', HELD: 'blocked'}[look] ?? 'unknown'};
-  const stands = role === 'candidate' || role === 'leader';
+  const stands = role === 'candidate' || role === 'leader', term = stands ? stoodIn : latestOf(terms, time)?.[1];
   const vote = stands ? node : records.term[voted] === term ? records.peer[voted] : undefined;
   return {process: 'runs', role, term: term || undefined, vote};
 }
@@ -65,17 +65,18 @@ const TELLING = ['crashed', 'became_leader', 'campaign', 'stepped_down', 'starte
 
 /* Of each instant at which something happened: [at, the most telling records of it ..]. */
 function findEvents({records, kinds}) {
-  const MOST = 2, ranks = new Uint8Array(256), events = [];
+  const ranks = new Uint8Array(256), events = [];
   let best = 0;
   TELLING.forEach((name, i) => ranks[kinds[name]] = TELLING.length - i);
   for (let i = 0; i < records.count; i++) {
-    const kind = records.kind[i], rank = records.flags[i] & EVIDENCE ? TELLING.length + 1 : ranks[kind];
+    const kind = records.kind[i], outcome = kind === kinds.serving && !records.node[i]; // "no leader works" hides its cause
+    const rank = records.flags[i] & EVIDENCE ? TELLING.length + 1 : outcome ? 1 : ranks[kind];
     const routine = (kind === kinds.delivered || kind === kinds.lost) && !(records.flags[records.cause[i]] & ARROW);
     if (!rank || (routine && !(records.flags[i] & EVIDENCE))) continue;
     const event = events.at(-1), same = event?.[0] === records.at[i];
     if (!same) events.push([records.at[i], i]);
-    else if (rank > best) event.splice(1, MOST, i);
-    else if (rank === best && event.length <= MOST) event.push(i);
+    else if (rank > best) event.splice(1, Infinity, i);
+    else if (rank === best) event.push(i);
     best = same ? Math.max(best, rank) : rank;
   }
   return events;

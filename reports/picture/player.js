@@ -15,7 +15,9 @@ function placeCursor(scene) {
 
 function tellEvent({run, events, cursor}) {
   const [at, ...records] = latestOf(events, cursor) ?? [];
-  const words = [...new Set(records.map(i => run.facts.sentences[run.records.sentence[i]]))].join('; ');
+  const MOST = 2, all = [...new Set(records.map(i => run.facts.sentences[run.records.sentence[i]]))];
+  const words = all.slice(0, MOST).join('; ').replace(/^(the|no|an?) /, word => word[0].toUpperCase() + word.slice(1)) +
+    (all.length > MOST ? `; and ${all.length - MOST} more` : '');
   setText($('now'), words ? `${words}${words.endsWith('.') ? '' : '.'}` : 'Nothing has happened yet.');
   setText($('ago'), words && cursor > at ? `${lasting(cursor - at)} ago` : '');
   setText($('clock'), clock(cursor));

@@ -1,6 +1,6 @@
 /* The cluster at the cursor as a ring of nodes: their terms and timers, links, zones and messages. */
 
-const RING = {x: 180, y: 146, radius: 96}, LINKED_MOST = 9, NAMED_MOST = 20;
+const RING = {x: 180, y: 146, radius: 96, unnamedRadius: 132}, ZONE_GAP = .4, LINKED_MOST = 9, NAMED_MOST = 20;
 
 function shape(tag, attributes = {}, parent = undefined) {
   const item = document.createElementNS('http://www.w3.org/2000/svg', tag);
@@ -9,22 +9,23 @@ function shape(tag, attributes = {}, parent = undefined) {
   return item;
 }
 
-const onRing = (angle, radius = RING.radius) => [RING.x + radius * Math.sin(angle), RING.y - radius * Math.cos(angle)];
+const onRing = (angle, radius) => [RING.x + radius * Math.sin(angle), RING.y - radius * Math.cos(angle)];
 const between = ([x1, y1], [x2, y2], part) => [x1 + (x2 - x1) * part, y1 + (y2 - y1) * part];
 const shortened = (name, most) => name.length > most ? `\u2026${name.slice(1 - most)}` : name;
 
-/* The angle of each node. Those of a zone are neighbours. */
+/* The angle of each node, and that between neighbours. Those of a zone are neighbours; zones are further apart. */
 function anglesOf(nodes) {
   const zones = [...new Set(nodes.map(({zone}) => zone))];
   const order = nodes.toSorted((a, b) => zones.indexOf(a.zone) - zones.indexOf(b.zone));
-  return nodes.map(node => 2 * Math.PI * order.indexOf(node) / nodes.length);
+  const apart = 2 * Math.PI / (nodes.length + (zones.length > 1 ? zones.length * ZONE_GAP : 0));
+  return {apart, angles: nodes.map(node => apart * (order.indexOf(node) + zones.indexOf(node.zone) * ZONE_GAP))};
 }
 
 function addZones(ring, nodes, angles) {
   for (const zone of new Set(nodes.map(node => node.zone).filter(Boolean))) {
     const own = angles.filter((_, i) => nodes[i].zone === zone), from = Math.min(...own), to = Math.max(...own) + 1e-3;
-    const d = `M${onRing(from)} A${RING.radius},${RING.radius} 0 ${to - from > Math.PI ? 1 : 0} 1 ${onRing(to)}`;
-    shape('title', {}, shape('path', {d, class: 'zone', 'stroke-width': 2 * ring.size + 16}, ring.svg)).textContent = `zone ${zone}`;
+    const {radius} = ring, d = `M${onRing(from, radius)} A${radius},${radius} 0 ${to - from > Math.PI ? 1 : 0} 1 ${onRing(to, radius)}`;
+    shape('title', {}, shape('path', {d, class: 'zone', 'stroke-width': 2.75 * ring.size}, ring.svg)).textContent = `zone ${zone}`;
   }
 }
 
@@ -44,12 +45,12 @@ function addNode(ring, {name, zone}, node, angle) {
   const group = shape('g', {transform: `translate(${x} ${y})`}, ring.svg);
   shape('title', {}, group).textContent = name;
   shape('circle', {r: size, class: 'body'}, group);
-  const timer = shape('circle', {r: size + 3.5, class: 'timer', pathLength: 1, transform: 'rotate(-90)'}, group);
-  const term = shape('text', {class: 'term', 'font-size': Math.min(15, size * .9)}, group);
+  const timer = shape('circle', {r: size * 7 / 6, 'stroke-width': size / 5, class: 'timer', pathLength: 1, transform: 'rotate(-90)'}, group);
+  const term = shape('text', {class: 'term', 'font-size': Math.min(15, size * 1.1)}, group);
   if (ring.places.length - 1 > NAMED_MOST) return {group, timer, term};
   const side = Math.abs(Math.sin(angle)) < .3 ? 0 : Math.sign(Math.sin(angle));
-  const [nameX, nameY] = onRing(angle, RING.radius + size + (side ? 14 : 17)), most = side ? 7 : 10;
-  const words = shape('text', {x: nameX, y: nameY - (zone && side ? 6 : 0), class: 'name', 'text-anchor': ['end', 'middle', 'start'][side + 1]}, ring.svg);
+  const [nameX, nameY] = onRing(angle, ring.radius + size + (side ? 14 : 17)), most = side ? 7 : 10;
+  const words = shape('text', {x: nameX, y: nameY - (zone && side ? 6 + 6 * Math.cos(angle) : 0), class: 'name', 'text-anchor': ['end', 'middle', 'start'][side + 1]}, ring.svg);
   words.textContent = shortened(name, most);
   if (zone) shape('tspan', side ? {x: nameX, dy: 13} : {dx: 4}, words).textContent = shortened(zone, most + 1);
   return {group, timer, term};
@@ -57,8 +58,9 @@ function addNode(ring, {name, zone}, node, angle) {
 
 /* `pick(node)` and `pick(from, to)` are told of clicks. */
 function makeRing(svg, {nodes}, pick) {
-  const angles = anglesOf(nodes), size = Math.max(2, Math.min(21, Math.PI * RING.radius / nodes.length - 7));
-  const ring = {svg, size, places: [null, ...angles.map(angle => onRing(angle))]};
+  const {angles, apart} = anglesOf(nodes), radius = nodes.length > NAMED_MOST ? RING.unnamedRadius : RING.radius;
+  const size = Math.min(21, apart * radius * .36);
+  const ring = {svg, size, radius, places: [null, ...angles.map(angle => onRing(angle, radius))]};
   addZones(ring, nodes, angles);
   addLinks(ring, nodes, pick);
   ring.cuts = shape('path', {class: 'cuts'}, svg);
@@ -101,7 +103,7 @@ function showRing(ring, run, cluster) {
 
 /* Marks a node, a link, or nothing. */
 function markRing(ring, from, to) {
-  const [x, y] = ring.places[from] ?? [], r = ring.size + 8;
+  const [x, y] = ring.places[from] ?? [], r = ring.size * 1.4;
   ring.picked.setAttribute('d', to ? `M${ring.places[from]} L${ring.places[to]}`
     : from ? `M${x - r},${y} a${r},${r} 0 1 0 ${2 * r},0 a${r},${r} 0 1 0 ${-2 * r},0` : '');
 }

@@ -7,10 +7,11 @@ function faultTime({records}, time) {
   return records.at[firstThat(records.at, at => at >= time)] === time ? time + 1 : time;
 }
 
-/* The action's example, aimed at what was picked. A fault that would outlast the run has no end. */
+/* The action's example, aimed at what was picked. A fault that would outlast the run has no end. A heal
+ * stays aimed at all: that of one node would mend none of its links. */
 function faultOf({facts}, offer, {at, lasts, from, to, both}) {
   const name = node => facts.nodes[node - 1].name, fault = {at: exactTime(at), do: offer.name, ...offer.example};
-  Object.assign(fault, to ? {from: name(from), to: name(to), both} : {[offer.aim]: name(from)});
+  if (!offer.heals) Object.assign(fault, to ? {from: name(from), to: name(to), both} : {[offer.aim]: name(from)});
   if (fault.for) fault.for = lasts && at + lasts <= (facts.whatIf.duration ?? Infinity) ? exactTime(lasts) : undefined;
   return fault;
 }
@@ -27,11 +28,11 @@ async function copyCommand(scene, offer) {
   const {run} = scene, {whatIf} = run.facts, length = $('lasts').value.trim(), lasts = readLength(length);
   const at = faultTime(run, scene.cursor);
   $('command').textContent = '';
-  if (length && !lasts) return setText($('copied'), 'Write the length as 800ms or 5s, or leave it empty for a fault that lasts.');
-  if (at >= (whatIf.duration ?? Infinity)) return setText($('copied'), 'The run is over here. Move the cursor back.');
+  if (length && !lasts) return setText($('copied'), 'Write the length as 800ms or 5s, or leave it empty for a fault that never ends.');
+  if (at > run.facts.end || at >= (whatIf.duration ?? Infinity)) return setText($('copied'), 'The run is over here. Move the cursor back.');
   const fault = faultOf(run, offer, {...scene.picked, at, lasts, both: $('both').checked});
   const command = `${whatIf.command} --set ${shellWord(`timeline[${whatIf.position}]=${JSON.stringify(fault)}`)}`;
-  const then = `draws this run with the fault added: ${offer.help}.`;
+  const then = `draws this run with "${offer.name}" added (${offer.help}).`;
   $('command').textContent = command;
   $('command').scrollIntoView({block: 'nearest'});
   try {
@@ -59,7 +60,9 @@ function pick(scene, from = 0, to = 0) {
   $('target').value = to;
   $('both').parentElement.hidden = !to;
   $('offers').replaceChildren(...offersFor(scene, scene.picked).map(offer =>
-    element('button', offer.name, {title: offer.help, onclick: () => copyCommand(scene, offer)})));
+    element('button', offer.heals ? `${offer.name} all` : offer.name, {title: offer.help, onclick: () => copyCommand(scene, offer)})));
+  if (!to && !clusterAt(scene.run, scene.cursor).nodes[from - 1].role)
+    setText($('copied'), `${nodes[from - 1].name} is not running at this instant. For a fault on it, move the cursor.`);
   $('whatif').scrollIntoView({block: 'nearest'});
 }
 

@@ -114,6 +114,7 @@ struct fact {
     bool by_leader;     /* or from the leader of that term; else from a request for a vote */
                         /* A FOLLOWS `by_leader` was announced by gossip, as every later one is. */
     bool term_at_least; /* the line has no term: the true one may be higher */
+    bool term_unsaid;   /* the line has no term: `term` comes from other lines */
     bool coarse;        /* `at_ns` is a whole second */
     bool packed;        /* by the format's `pack` */
 };

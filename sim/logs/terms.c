@@ -244,6 +244,8 @@ static void resolve_announcements(struct logs *logs)
 void logs_find_terms(struct logs *logs)
 {
     resolve_announcements(logs);
+    for (size_t i = 0; i < logs->count; i++)
+        logs->facts[i].term_unsaid = !logs->facts[i].term;
     resolve_campaigns(logs);
     take_from_next(logs, false);
     take_from_followers(logs);

@@ -20,21 +20,22 @@ const shown = page => page.evaluate(() => ({
 }));
 
 /* A node's row, from what `explain --at` says of it. The timer is in seconds. */
-function rowOf(name, words, brokers) {
+function rowOf(name, words, broker) {
   const part = pattern => pattern.exec(words)?.[1], role = part(/^(\w+) in term/);
   if (!role) return [name, {has: 'not started', down: 'down'}[part(/^(\w+)/)] ?? `blocked ${part(/It was (\w+)/)}`];
   const lead = part(/, follows ([^,.]+)/), vote = part(/voted for ([^.]+)/)?.replace('itself', name), timer = part(/due at .*?, in (\S+ \w+)\./);
   const member = /not a member/.test(words) ? ' (no member)' : /a learner/.test(words) ? ' (learner)' : '';
-  return [name, (lead ? `follows ${lead}` : role) + member, part(/in term (\d+)/), role === 'follower' ? vote ?? '' : null,
+  const stance = lead && member === ' (learner)' ? `learner of ${lead}` : (lead ? `follows ${lead}` : role) + member;
+  return [name, stance, part(/in term (\d+)/), role === 'follower' ? vote ?? '' : null,
     timer ? seconds(timer) : '', /log is empty/.test(words) ? 'empty' : `${part(/ends at index (\d+)/)} / ${part(/, of term (\d+)/)}`,
-    brokers ? part(/leads (\d+) of/) ?? '0' : ''];
+    part(/leads (\d+) of/) ?? (broker ? '0' : '')];
 }
 
 function assertAsExplained(scenario, at, {rows, flying, troubled}) {
   const {state} = JSON.parse(spawnSync(RAFTSIM, ['explain', scenario, '--at', at, '--format', 'json'], {cwd: top}).stdout);
   const said = what => state.find(line => line.what === what)?.text ?? '', where = `${scenario} at ${at}`;
   for (const row of rows)
-    rowOf(row[0], said(row[0]), Boolean(troubled)).forEach((wanted, i) => {
+    rowOf(row[0], said(row[0]), row[6] !== '').forEach((wanted, i) => {
       if (typeof wanted === 'number') assert.ok(Math.abs(seconds(row[i]) - wanted) <= 6e-4 + wanted / 100, `${where}: ${row}; ${wanted}`);
       else if (wanted !== null) assert.equal(row[i], wanted, `${where}: ${row}; ${said(row[0])}`);
     });
@@ -57,6 +58,16 @@ for (const scenario of ['split-vote', 'cloudflare-2020', 'random-members', 'live
     }
     assert.deepEqual(page.wrong, []);
   });
+
+test('a broker that leads a partition on in a new epoch counts it once', async () => {
+  assertAsExplained('random-kafka', '59s', await shown(await open(`${draw('random-kafka')}#at=59s`)));
+});
+
+test('the sentence of an instant counts what it leaves out, and names the cause of an outage', async () => {
+  const url = draw('split-vote', '--set', 'timeline=[{"at": "1s", "do": "crash", "node": ["n3", "n4", "n5"]}]');
+  assert.equal(await text(await open(`${url}#at=1s`), '#now'), 'n3 crashes; n4 crashes; and 1 more.');
+  assert.match(await text(await open(draw('cloudflare-2020')), '#now'), /^n2 refuses/);
+});
 
 test('it plays through quiet time and an election, pauses, and its address leads there again', async () => {
   const url = draw('split-vote'), page = await open(url, {reducedMotion: 'no-preference'});
@@ -115,7 +126,7 @@ async function tryOffers(page, place, atSeconds) {
     assert.match(execFileSync('/bin/sh', ['-c', command], {cwd: place, encoding: 'utf8', env: {PATH: '/nowhere'}}), /-what-if-seed\d+\.html\n/);
     const changed = pastOf(command, place, atSeconds);
     assert.ok(changed.past === past, `${name} changed the past`);
-    assert.ok(changed.begun > begun || name === 'heal', `${name} did not begin`);
+    assert.ok(changed.begun > begun || name === 'heal all', `${name} did not begin`);
   }
   return names;
 }
@@ -139,6 +150,18 @@ for (const [scenario, at, some] of [['split-vote', 1.5, ['crash', 'transfer', 'l
     assert.deepEqual(page.wrong, []);
   });
 
+test('a node that is down says so, and "heal all" mends its links too', async () => {
+  const timeline = 'timeline=[{"at": "1s", "do": "crash", "node": "n1"}, {"at": "1s", "do": "isolate", "node": "n1"}]';
+  const [page] = await openToCopy(`${draw('split-vote', '--set', timeline)}#at=2s`, 'healed');
+  await page.locator('#ring .down').click();
+  assert.match(await text(page, '#copied'), /^n1 is not running/);
+  await page.locator('#offers').getByText('heal all').click();
+  const command = await page.locator('#command').textContent();
+  const healed = execFileSync('/bin/sh', ['-c', `${command} --out ${folder}`], {cwd: top, encoding: 'utf8', env: {PATH: '/nowhere'}});
+  const {rows, cut} = await shown(await open(`${pathToFileURL(healed.split('\n')[0])}#at=3s`));
+  assert.deepEqual([rows[0][1] === 'down', cut], [false, '']);
+});
+
 test('names with markup or shell characters stay text in the cluster and its commands', async () => {
   const bad = '<img src=x>\'"$(touch a)`touch b`;!', file = join(folder, `${bad}.json`);
   writeFileSync(file, JSON.stringify({name: bad, description: bad, cluster: {nodes: ['n1', 'n2', 'n3']}, duration: '4s'}));
@@ -156,6 +179,7 @@ b | 2026-03-04 02:10:00.514 I | raft: raft.node: 2b elected leader 1a at term 7
 b | 2026-03-04 02:13:26.710 I | raft: 2b became candidate at term 8
 c | 2026-03-04 02:13:26.714 I | raft: 3c [logterm: 7, index: 9, vote: 0] cast MsgVote for 2b [logterm: 7, index: 9] at term 8
 b | 2026-03-04 02:13:26.716 I | raft: 2b became leader at term 8
+c | 2026-03-04 02:13:28.000 I | raft: 3c became follower at term 9
 `;
   spawnSync(RAFTSIM, ['diagnose', '-', '--page', path], {input});
   const page = await open(`${pathToFileURL(path)}#at=02:13:26.715`), {rows} = await shown(page);
@@ -163,7 +187,17 @@ b | 2026-03-04 02:13:26.716 I | raft: 2b became leader at term 8
     ['b', 'candidate', '8', 'b', '?', '?'], ['c', 'follower', '8', 'b', '?', '?']]);
   await page.locator('#ring .candidate').click();
   assert.ok(!await page.locator('#whatif').isVisible());
+  const later = await shown(await open(`${pathToFileURL(path)}#at=02:13:28.001`));
+  assert.deepEqual(later.rows[2].slice(0, 4), ['c', 'follower', '9', '?']);
   assert.deepEqual(page.wrong, []);
+});
+
+test('a page from logs takes no term from a later line', async () => {
+  const path = join(folder, 'nomad.html'), input = `2026-05-12T07:40:00.000Z [INFO]  nomad.raft: entering follower state: follower="Node at 192.0.2.2:4647 [Follower]" leader-address= leader-id=
+2026-05-12T07:40:40.000Z [INFO]  nomad.raft: entering candidate state: node="Node at 192.0.2.2:4647 [Candidate]" term=9
+`;
+  spawnSync(RAFTSIM, ['diagnose', '-', '--page', path], {input});
+  assert.deepEqual((await shown(await open(`${pathToFileURL(path)}#at=07:40:20`))).rows[0].slice(1, 3), ['follower', '?']);
 });
 
 test('a long run says where it has left timers and logs out', async () => {

@@ -387,6 +387,33 @@ static cJSON *tree_of_lane(const struct drawing *drawing, const struct member *m
     return list;
 }
 
+static bool tells_own_term(const struct fact *fact)
+{
+    return fact->kind == FACT_FOLLOWER || fact->kind == FACT_FOLLOWS || fact->kind == FACT_START ||
+           fact->kind == FACT_PRECANDIDATE || fact->kind == FACT_CANDIDATE ||
+           fact->kind == FACT_LEADER || (fact->kind == FACT_VOTED && !fact->prevote);
+}
+
+/* [from, term] as the member logged it, which its lane does not follow; 0: the line has none. */
+static cJSON *tree_of_terms(const struct drawing *drawing, const struct member *member)
+{
+    cJSON *list = cJSON_CreateArray();
+    uint64_t told = 0;
+    for (size_t i = 0; i < drawing->logs->count; i++) {
+        const struct fact *fact = &drawing->logs->facts[i];
+        if (fact->node != member->id || !(tells_own_term(fact) || fact->term_at_least))
+            continue;
+        uint64_t term = fact->term_unsaid ? 0 : fact->term;
+        if (term == told)
+            continue;
+        cJSON *item = cJSON_CreateArray();
+        cJSON_AddItemToArray(item, number(us_of(drawing, fact->point_ns)));
+        cJSON_AddItemToArray(item, number(told = term));
+        cJSON_AddItemToArray(list, item);
+    }
+    return list;
+}
+
 static void add_nodes(const struct drawing *drawing, cJSON *tree)
 {
     cJSON *nodes = cJSON_AddArrayToObject(tree, "nodes");
@@ -395,6 +422,7 @@ static void add_nodes(const struct drawing *drawing, cJSON *tree)
         cJSON *item = cJSON_CreateObject();
         cJSON_AddStringToObject(item, "name", member_name(drawing->logs, member->id).text);
         cJSON_AddItemToObject(item, "lane", tree_of_lane(drawing, member));
+        cJSON_AddItemToObject(item, "terms", tree_of_terms(drawing, member));
         cJSON_AddArrayToObject(item, "leads");
         cJSON_AddItemToArray(nodes, item);
     }

@@ -316,6 +316,8 @@ cJSON *tree_of_leads(const struct film *film, uint32_t node)
     cJSON *list = cJSON_CreateArray();
     uint64_t since_ns = 0;
     uint32_t count = 0, told = 0;
+    /* A leader takes a partition over again in each new epoch, without leaving it in between. */
+    bool *leads = allocate(film->run->scenario->layout.partition_count + 1, sizeof *leads);
     for (size_t i = 0; i < film->move_count; i++) {
         const struct move *move = &film->moves[i];
         if (move->node != node || move->kind == RECORD_PARTITION_CHANGED)
@@ -325,8 +327,11 @@ cJSON *tree_of_leads(const struct film *film, uint32_t node)
             told = count;
         }
         since_ns = move->at_ns;
-        count += move->kind == RECORD_PARTITION_LED ? 1 : UINT32_MAX;
+        count -= leads[move->partition];
+        leads[move->partition] = move->kind == RECORD_PARTITION_LED;
+        count += leads[move->partition];
     }
+    free(leads);
     if (count != told)
         add_lead(list, since_ns, count);
     return list;
