@@ -138,7 +138,7 @@ async function openToCopy(url, name) {
 }
 
 for (const [scenario, at, some] of [['split-vote', 1.5, ['crash', 'transfer', 'loss']], ['random-faults-etcd', 1.9, ['pause', 'flap']],
-  ['kraft-broker-crash', 9, ['heartbeat-stop', 'block-dial']]])
+  ['kraft-broker-cut-off-tcp', 9, ['heartbeat-stop', 'block-dial']]])
   test(`each fault that ${scenario} offers runs, and leaves the past as it was`, async () => {
     const [page, place] = await openToCopy(`${draw(fileURLToPath(new URL(`scenarios/${scenario}.json`, top)))}#at=${at}s`, scenario);
     await page.locator('#ring .follower').first().click();
