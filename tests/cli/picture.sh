@@ -43,6 +43,10 @@ holds "by their hashes" facts "all(
     base64.b64encode(__import__('hashlib').sha256(part.encode()).digest()).decode() in page.split('<style>')[0]
     for part in (re.search('<style>(.*?)</style>', page, re.S).group(1), re.findall('<script>(.*?)</script>', page, re.S)[-1]))"
 
+expect "a run with a fault added" 0 draw scenarios/split-vote.json --set name=split-vote-what-if \
+    --set 'timeline[2]={"at": "3s", "do": "pause", "node": "n3"}'
+holds "gives the next such run another name" facts "facts['whatIf']['command'].endswith('name=split-vote-what-if-2')"
+
 expect "a run with partitions" 0 draw scenarios/kraft-broker-crash.json
 holds "says which had no leader when the broker crashed" facts "facts['outages'][1]['cause'].startswith('orders/1, orders/4: ')"
 holds "who led each of them, and which replicas were in sync" facts "[change[1:] for change in

@@ -75,7 +75,11 @@ static void add_command(const struct report *report, cJSON *tree)
     text_file_name(&name, report->run->scenario->given_name);
     report_command(report, "plot", &command);
     text_add(&command, " --seed %" PRIu64, report->run->seed);
-    if (!strstr(text_of(&name), SUFFIX))
+    const char *suffix = strstr(text_of(&name), SUFFIX);
+    if (suffix) /* each fault so far took two changes */
+        text_add(&command, " --set name=%.*s" SUFFIX "-%u", (int)(suffix - text_of(&name)),
+                 text_of(&name), (report->settings ? report->settings->count : 0) / 2 + 1);
+    else
         text_add(&command, " --set name=%.40s" SUFFIX, text_of(&name));
     cJSON_AddStringToObject(tree, "command", text_of(&command));
     text_close(&name);
