@@ -223,6 +223,10 @@ build/same/clang-O3: $(rest)
 
 $(BUILD)/raftsim: $(product)
 	$(if $(V),,@echo "  $@: optimises and links the whole program, some 10 s";)$(link)
+# `raftsim new` points editors to this file. A program for another processor cannot write it.
+all sim plot report: $(BUILD)/scenario.schema.json
+$(BUILD)/scenario.schema.json: $(BUILD)/raftsim
+	@$< schema >$@ || rm -f $@
 $(BUILD)/fast/raftsim: $(filter-out $(hot),$(product)) $(hot:$(BUILD)/%=build/same/clang-O3/%)
 	@mkdir -p $(@D)
 	$(quiet)$(link)

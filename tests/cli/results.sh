@@ -18,7 +18,7 @@ holds "runs that until ends have no rate and no share of time" never "a minute|o
 tells "but have their counts" "Term churn 2 terms a run, 0 elected nobody; 1 leader change"
 "$program" test "$folder/new.json" --runs 5 --summary "$folder/summary.md" >"$folder/out"
 holds "the summary for CI has the three results" grep -qx '| scenario | Convergence | Term churn | Failover |' "$folder/summary.md"
-holds "of all seeds" grep -q '^| my-cluster | p50 .* | 2 terms a run.* | crash.* p50 .*n = 5' "$folder/summary.md"
+holds "of all seeds" grep -q '^| etcd-3.5-crash | p50 .* | 2 terms a run.* | crash.* p50 .*n = 5' "$folder/summary.md"
 holds "and no share of time" never "of the time" "$folder/summary.md"
 "$program" run "$crash" >"$folder/out"
 holds "a run of 12 s has no rate" never "a minute|of the time"

@@ -120,6 +120,7 @@ START_TEST(presets_say_what_their_systems_do)
         {"etcd-3.4", RAFT_ETCD, 100, 10, 19, 1, false, true, false, false},
         {"etcd-3.5", RAFT_ETCD, 100, 10, 19, 1, true, true, false, false},
         {"etcd-3.6", RAFT_ETCD, 100, 10, 19, 1, true, true, true, false},
+        {"kubeadm", RAFT_ETCD, 100, 10, 19, 1, true, true, true, false},
         {"k3s", RAFT_ETCD, 500, 10, 19, 1, true, true, true, false},
         {"kubespray", RAFT_ETCD, 250, 20, 39, 1, true, true, true, false},
         {"openshift-slower", RAFT_ETCD, 500, 5, 9, 1, true, true, true, false},

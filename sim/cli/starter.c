@@ -1,0 +1,215 @@
+#include "sim/cli/starter.h"
+
+#include <inttypes.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "sim/base/quantity.h"
+#include "sim/base/system.h"
+
+/* Adds every step-th name from the first on: "n1", "n4". */
+static void add_names(struct text *text, char letter, uint64_t first, uint64_t step, uint64_t count)
+{
+    for (uint64_t id = first; id <= count; id += step)
+        text_add(text, "%s\"%c%" PRIu64 "\"", text->data[text->count - 1] == '[' ? "" : ", ",
+                 letter, id);
+}
+
+/* The brokers, then the voters. */
+static void add_nodes(struct text *text, const struct starter *given, uint64_t first, uint64_t step)
+{
+    text_add(text, "[");
+    add_names(text, 'b', first, step, given->brokers);
+    add_names(text, given->brokers ? 'c' : 'n', first, step, given->nodes);
+    text_add(text, "]");
+}
+
+static void add_members(struct text *text, const struct starter *given)
+{
+    if (!given->brokers) {
+        text_add(text, "    \"nodes\": %" PRIu64 ",\n", given->nodes);
+        return;
+    }
+    text_add(text, "    \"nodes\": ");
+    add_nodes(text, given, 1, 1);
+    text_add(text, ",\n    \"controllers\": [");
+    add_names(text, 'c', 1, 1, given->nodes);
+    text_add(text, "],\n");
+}
+
+static void add_zones(struct text *text, const struct starter *given)
+{
+    const struct zones *zones = &given->zones;
+    if (!zones->count)
+        return;
+    text_add(text, "    \"zones\": {");
+    for (uint64_t zone = 0; zone < zones->count; zone++) {
+        text_add(text, "%s\"%s\": ", zone ? ", " : "", zones->names[zone]);
+        add_nodes(text, given, zone + 1, zones->count);
+    }
+    text_add(text, "},\n");
+}
+
+/* Latency has a tail, as on any real network: one message in a hundred takes about 1.6 times the
+ * median. Without it and without loss every timeout above a round trip would do. */
+static void add_latency(struct text *text, uint64_t rtt_ns)
+{
+    text_add(text, "\"latency\": {\"lognormal\": [\"%s\", 0.2]}", duration_write(rtt_ns / 2).text);
+}
+
+/* As many buckets a line as there is room for. */
+static void add_histogram(struct text *text, const char *buckets)
+{
+    enum { LINE_MAX_SIZE = 90 };
+    size_t column = 0;
+    text_add(text, "{\"histogram\":\n    ");
+    for (const char *at = buckets; *at;) {
+        size_t size = strcspn(at, ",") + 1;
+        size = size > strlen(at) ? strlen(at) : size;
+        if (column + size > LINE_MAX_SIZE) {
+            text_add(text, "\n    ");
+            column = 0;
+            at += *at == ' ';
+            size = size > strlen(at) ? strlen(at) : size;
+        }
+        text_bytes(text, at, size);
+        column += size;
+        at += size;
+    }
+    text_add(text, "}");
+}
+
+static void add_link(struct text *links, const struct zones *zones, uint64_t from, uint64_t to,
+                     uint64_t rtt_ns)
+{
+    text_add(links, "%s{\"from\": \"zone:%s\", \"to\": \"zone:%s\", ",
+             links->count ? ",\n                        " : "", zones->names[from],
+             zones->names[to]);
+    if (from != to)
+        text_add(links, "\"both\": true,\n                         ");
+    add_latency(links, rtt_ns);
+    text_add(links, "}");
+}
+
+/* Within a zone messages take a tenth of what they take between the nearest zones. */
+static void add_links(struct text *text, const struct starter *given)
+{
+    const struct zones *zones = &given->zones;
+    struct text links = {0};
+    for (uint64_t zone = 0; zone < zones->count; zone++)
+        for (uint64_t other = zone + 1; other < zones->count; other++)
+            if (zones->rtt_ns[zone][other])
+                add_link(&links, zones, zone, other, zones->rtt_ns[zone][other]);
+    for (uint64_t zone = 0; zone < zones->count; zone++)
+        if (zone + zones->count < given->nodes || zone < given->brokers) /* it has two nodes */
+            add_link(&links, zones, zone, zone, zones->shortest_ns / 20 * 2);
+    if (links.count)
+        text_add(text, ",\n              \"links\": [%s]", text_of(&links));
+    text_close(&links);
+}
+
+static void add_network(struct text *text, const struct starter *given)
+{
+    bool real = strcmp(given->preset->name, "paper") != 0;
+    text_add(text, "  \"network\": {%s, ", real ? "\"transport\": \"tcp\"" : "\"order\": \"fifo\"");
+    if (given->metrics) {
+        text_add(text, "\"rtt\": ");
+        add_histogram(text, text_of(&given->rtt));
+    } else {
+        add_latency(text, given->zones.longest_ns);
+    }
+    if (!given->changes.count) /* an invented loss must not explain measured elections */
+        text_add(text, ", \"loss\": 0.001");
+    if (!given->metrics)
+        add_links(text, given);
+    text_add(text, "},\n");
+}
+
+static void add_disk(struct text *text, const struct starter *given)
+{
+    text_add(text, "  \"disk\": {\"fsync\": ");
+    if (given->metrics)
+        add_histogram(text, text_of(&given->fsync));
+    else
+        text_add(text, "{\"uniform\": [\"1ms\", \"4ms\"]}");
+    text_add(text, "},\n");
+}
+
+static void add_raft(struct text *text, const struct starter *given)
+{
+    const struct option_text *options = given->setup.texts;
+    text_add(text, "    \"raft\": {\"preset\": \"%s\"", given->preset->name);
+    struct text snapshot = {0};
+    for (uint32_t i = 0, told = 0; i < given->setup.count; i++) {
+        const char *dot = strchr(options[i].key, '.');
+        if (dot)
+            text_add(&snapshot, "%s\"%s\": %s", snapshot.count ? ", " : "", dot + 1,
+                     options[i].value.text);
+        else
+            text_add(text, "%s\"%s\": %s", told++ % 3 ? ", " : ",\n             ", options[i].key,
+                     options[i].value.text);
+    }
+    if (snapshot.count)
+        text_add(text, ",\n             \"snapshot\": {%s}", text_of(&snapshot));
+    text_close(&snapshot);
+    text_add(text, "}\n  },\n");
+}
+
+static void add_file_url(struct text *text, const char *path)
+{
+    static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
+                                "_-./";
+    text_add(text, "file://");
+    for (const char *at = path; *at; at++)
+        if (strchr(plain, *at))
+            text_bytes(text, at, 1);
+        else
+            text_add(text, "%%%02X", (unsigned char)*at);
+}
+
+/* The schema has no public URL, so editors get the file that `make` writes beside the program, or
+ * that `make install` writes. Without one the key is left out. It comes last, so that the numbers
+ * of the other lines are the same on every machine. */
+static void add_schema(struct text *text)
+{
+    static const char *const places[] = {"", "/share/raftsim"}; /* each a folder further up */
+    char folder[4096];
+    struct text path = {0};
+    bool found = false, known = system_program_path(folder, sizeof folder);
+    for (size_t i = 0; known && !found && i < countof(places) && strchr(folder, '/'); i++) {
+        *strrchr(folder, '/') = '\0';
+        text_clear(&path);
+        text_add(&path, "%s%s/scenario.schema.json", folder, places[i]);
+        found = access(text_of(&path), R_OK) == 0;
+    }
+    if (found) {
+        text_add(text, ",\n  \"$schema\": \"");
+        add_file_url(text, text_of(&path));
+        text_add(text, "\"");
+    }
+    text_close(&path);
+}
+
+void starter_write(struct text *text, const struct starter *given)
+{
+    struct starter_plan plan = starter_plan_of(given);
+    if (given->name)
+        text_add(text, "{\n  \"name\": \"%s\",\n", given->name);
+    else
+        text_add(text, "{\n  \"name\": \"%s-%s\",\n", given->preset->name,
+                 given->changes.count ? "no-fault" : starter_fault_name(given->fault));
+    text_add(text, "  \"description\": \"%s\",\n", text_of(&plan.description));
+    text_add(text, "  \"seed\": 1,\n  \"duration\": \"%s\",\n", duration_write(plan.end_ns).text);
+    text_add(text, "  \"strict\": true,\n");
+    text_add(text, "  \"cluster\": {\n");
+    add_members(text, given);
+    add_zones(text, given);
+    add_raft(text, given);
+    add_network(text, given);
+    add_disk(text, given);
+    text_add(text, "%s", text_of(&plan.keys));
+    add_schema(text);
+    text_add(text, "\n}\n");
+    text_close(&plan.description);
+    text_close(&plan.keys);
+}

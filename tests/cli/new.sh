@@ -1,0 +1,62 @@
+# `raftsim new` writes the scenario that was meant, and it answers its question at the first try.
+. tests/cli/lib/claims.sh
+
+starter() { "$program" new "$@" >"$folder/new.json"; }
+has() { jq -e "$1" "$folder/new.json"; }
+
+mkdir "$folder/faults"
+for preset in kubeadm etcd-3.4 nomad paper kraft; do
+    for fault in partition loss slow-disk zone rolling-restart; do
+        "$program" new --preset "$preset" --fault "$fault" >"$folder/faults/$preset-$fault.json"
+    done
+done
+expect "the starter of each fault passes" 0 "$program" test "$folder/faults" --quick
+holds "  and all have different names" test "$(jq -r .name "$folder"/faults/* | sort -u | wc -l)" -eq 25
+starter --preset kubeadm
+holds "the default name is preset and fault" has '.name == "kubeadm-crash"'
+
+expect "a Kafka zone that loses power" 0 "$program" run "$folder/faults/kraft-zone.json"
+tells "  stalls producers for their request timeout: the fault does not end first" "producers waited up to 30 s"
+expect "the zone of a Raft cluster holds the leader in every run" 0 "$program" test \
+    "$folder/faults/kubeadm-zone.json" --runs 10
+expect "a rolling restart of Kafka waits for no session to end" 0 "$program" run \
+    "$folder/faults/kraft-rolling-restart.json" --set 'expect={"produce.stall_ms": "<= 1s"}'
+expect "two zones are written" 0 "$program" new --fault zone --zones 2
+holds "  with a warning" complained "zone a holds 3 of 5 voters"
+cp "$folder/out" "$folder/two.json"
+expect "  and fail, since no quorum is left" 1 "$program" run "$folder/two.json"
+
+# ---- zones and round trips ----
+
+regions=(--nodes 3 --zones "us,eu,ap")
+starter "${regions[@]}" --rtt 30ms,70ms,100ms
+holds "zones have the names that were given" has '.cluster.zones == {"us": ["n1"], "eu": ["n2"], "ap": ["n3"]}'
+holds "round trips go to the pairs in order, half of each one way" has '
+    [.network.links[] | select(.both) | [.from, .to, .latency.lognormal[0]]] ==
+    [["zone:us", "zone:eu", "15ms"], ["zone:us", "zone:ap", "35ms"], ["zone:eu", "zone:ap", "50ms"]]'
+expect "pairs can be named, in any order" 0 "$program" new "${regions[@]}" --rtt "ap:eu=100ms, us:eu=30ms, us:ap=70ms"
+holds "  which gives the same scenario" cmp "$folder/out" "$folder/new.json"
+refused "too few round trips" "between eu and ap is missing" new "${regions[@]}" --rtt 30ms,70ms
+refused "too many" "3 zones make 3 pairs" new "${regions[@]}" --rtt 1ms,2ms,3ms,4ms
+refused "a pair that is given twice" "eu:us is given twice" new "${regions[@]}" --rtt us:eu=1ms,eu:us=2ms
+refused "a pair with an unknown zone" "as in us:eu=70ms, got 'us:af=1ms'" new "${regions[@]}" --rtt us:af=1ms
+refused "round trips of pairs without zones" "need --zones" new --rtt 30ms,70ms,100ms
+refused "two zones of one name" "two zones are called 'us'" new --zones us,us
+refused "a zone without a name" "expected a number, or names" new --zones us,,eu
+refused "a zone whose name is a target" "is a word of its own" new --zones leader,eu
+refused "more zones than nodes" "4 zones need as many --nodes, got 3" new --nodes 3 --zones 4
+refused "an unknown fault" "expected crash, partition, loss" new --fault fire
+
+# ---- the schema for editors ----
+
+mkdir -p "$folder/my tools/bin" "$folder/my tools/share/raftsim"
+cp "$program" "$folder/my tools/bin/raftsim"
+program="$folder/my tools/bin/raftsim"
+starter
+holds "without a schema file, a starter names none" has 'has("$schema") | not'
+"$program" schema >"$folder/my tools/share/raftsim/scenario.schema.json"
+starter
+holds "it names the installed one by its URL" has '."$schema" |
+    test("^file:///.*/my%20tools/share/raftsim/scenario.schema.json$")'
+rm -r "$folder/my tools/share"
+expect "and runs where that file is missing" 0 "$program" run "$folder/new.json"
