@@ -1,5 +1,6 @@
 #include "sim/cli/catalogue.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/backends/backend.h"
@@ -42,6 +43,18 @@ static cJSON *parameter_row(const struct field *field)
     return row;
 }
 
+/* The action's example as a whole item of a timeline. */
+static cJSON *example_item(const struct action *action)
+{
+    cJSON *item = cJSON_CreateObject(), *parameters = cJSON_Parse(action->example);
+    add(item, "at", "5s");
+    add(item, "do", action->name);
+    for (const cJSON *member = parameters->child; member; member = member->next)
+        cJSON_AddItemToObject(item, member->string, cJSON_Duplicate(member, true));
+    cJSON_Delete(parameters);
+    return item;
+}
+
 static cJSON *action_row(size_t index)
 {
     const struct action *action = action_at(index);
@@ -50,6 +63,7 @@ static cJSON *action_row(size_t index)
     cJSON *parameters = cJSON_AddArrayToObject(row, "parameters");
     for (const struct field *field = action->fields; field && field->name; field++)
         cJSON_AddItemToArray(parameters, parameter_row(field));
+    cJSON_AddItemToObject(row, "example", example_item(action));
     return row;
 }
 
@@ -413,6 +427,15 @@ static cJSON *elector_row(size_t index)
 
 /* ---- scenarios ---- */
 
+/* A scenario comes before its variants: "bridge.json" before "bridge-both.json". */
+static int by_name(const void *one, const void *other)
+{
+    const char *a = *(char *const *)one, *b = *(char *const *)other;
+    while (*a && *a == *b)
+        a++, b++;
+    return (*a == '.' ? 1 : (unsigned char)*a) - (*b == '.' ? 1 : (unsigned char)*b);
+}
+
 /* "scenarios/incidents/x.json" is called incidents/x. */
 static cJSON *scenario_rows(void)
 {
@@ -420,6 +443,8 @@ static cJSON *scenario_rows(void)
     cJSON *rows = cJSON_CreateArray();
     struct paths paths = {0};
     scenario_paths(&paths);
+    if (paths.count)
+        qsort((void *)paths.items, paths.count, sizeof *paths.items, by_name);
     for (size_t i = 0; i < paths.count; i++) {
         const char *path = paths.items[i], *begin = path;
         struct text name = {0};
@@ -451,7 +476,7 @@ static void describe_scenario(cJSON *row)
 
 static const struct catalogue catalogues[] = {
     {.name = "scenarios",
-     .help = "scenarios that are here, by the names that commands take",
+     .help = "ready scenarios; add words to search for",
      .rows = scenario_rows,
      .describe = describe_scenario},
     {.name = "actions",

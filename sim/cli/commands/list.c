@@ -1,8 +1,10 @@
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/json.h"
+#include "sim/base/paths.h"
 #include "sim/base/suggest.h"
 #include "sim/base/terminal.h"
 #include "sim/base/text.h"
@@ -11,7 +13,7 @@
 #include "sim/cli/flags.h"
 #include "sim/show/json/tree.h"
 
-enum { HELP_COLUMN = 24 };
+enum { HELP_COLUMN = 24, SUMMARY_COLUMN = 28, DESCRIPTION_COLUMN = 6 };
 
 struct list_flags {
     bool json;
@@ -55,6 +57,35 @@ static bool is_told(const cJSON *rows, const cJSON *row)
     return false;
 }
 
+/* JSON with a space after each comma and colon outside its strings. */
+static void add_json(struct text *text, const cJSON *value)
+{
+    char *printed = json_text(value);
+    struct text spaced = {0};
+    bool quoted = false;
+    for (const char *at = printed; *at; at++) {
+        quoted ^= *at == '"';
+        text_add(&spaced, !quoted && (*at == ',' || *at == ':') ? "%c " : "%c", *at);
+    }
+    add_wrapped(text, HELP_COLUMN, text_of(&spaced));
+    text_close(&spaced);
+    free(printed);
+}
+
+/* "parameters: sides (required), one_way, reset, for", and the example below. */
+static void add_usage(struct text *text, const cJSON *action)
+{
+    struct text names = {0};
+    for (const cJSON *row = json_member(action, "parameters")->child; row; row = row->next)
+        text_add(&names, "%s %s%s", names.count ? "," : "parameters:", string_of(row, "name"),
+                 json_member(row, "required") ? " (required)" : "");
+    if (string_of(action, "ends_by"))
+        text_add(&names, "%s for", names.count ? "," : "parameters:");
+    add_wrapped(text, HELP_COLUMN, text_of(&names));
+    add_json(text, json_member(action, "example"));
+    text_close(&names);
+}
+
 /* "  name      help" */
 static void add_row(struct text *text, const cJSON *row)
 {
@@ -72,6 +103,8 @@ static void add_row(struct text *text, const cJSON *row)
     text_add(&help, "%s", string_of(row, "help"));
     add_wrapped(text, HELP_COLUMN, text_of(&help));
     text_close(&help);
+    if (json_member(row, "example"))
+        add_usage(text, row);
 }
 
 /* A member of a row: a text, a switch, a list of texts or rows, or settings. */
@@ -88,13 +121,7 @@ static void add_member(struct text *text, const cJSON *member)
         return;
     }
     if (!cJSON_IsArray(member)) {
-        char *printed = json_text(member);
-        struct text spaced = {0};
-        for (const char *at = printed; *at; at++)
-            text_add(&spaced, at[0] == ',' || at[0] == ':' ? "%c " : "%c", *at);
-        add_wrapped(text, HELP_COLUMN, text_of(&spaced));
-        text_close(&spaced);
-        free(printed);
+        add_json(text, member);
         return;
     }
     bool rows = cJSON_IsObject(member->child);
@@ -186,10 +213,20 @@ static void print_text(const cJSON *tree)
     text_close(&text);
 }
 
-static int unknown(const char *where, const struct suggestion *suggestion)
+static void print_tree(cJSON *tree, bool json)
+{
+    if (json)
+        tree_print(tree, stdout);
+    else
+        print_text(tree);
+    cJSON_Delete(tree);
+}
+
+static int unknown(const struct catalogue *catalogue, const struct suggestion *suggestion)
 {
     struct error error;
-    refuse(&error, "raftsim list: nothing in %s is called '%.60s'%s", where, suggestion->word,
+    refuse(&error, "raftsim list: nothing in %s %s '%.60s'%s", catalogue->name,
+           catalogue->describe ? "matches" : "is called", suggestion->word,
            suggest_hint(suggestion).text);
     fprintf(stderr, "%s\n", error.text);
     return STATUS_USAGE;
@@ -208,17 +245,131 @@ static int unknown_table(const struct suggestion *suggestion)
     return STATUS_USAGE;
 }
 
+/* ---- scenarios: anybody may have written their names and descriptions ---- */
+
+/* One line: the name, and as much of the description's first sentence as fits. */
+static void add_summary(struct text *text, const cJSON *row)
+{
+    static const char more[] = "...";
+    struct text line = {0}, sentence = {0};
+    text_add(&line, "  ");
+    text_escape(&line, string_of(row, "name"));
+    text_escape(&sentence, string_of(row, "help"));
+    const char *words = text_of(&sentence), *stop = strstr(words, ". ");
+    size_t size = stop ? (size_t)(stop - words) : sentence.count - ends_with(words, ".");
+    size_t used = text_width(text_of(&line)) + 2;
+    used = used > SUMMARY_COLUMN ? used : SUMMARY_COLUMN;
+    size_t room = terminal_columns() > used ? terminal_columns() - used : 0;
+    bool cut = size > text_fitting(words, room);
+    if (cut) {
+        size = text_fitting(words, room > strlen(more) ? room - strlen(more) : 0);
+        while (size && words[size] != ' ')
+            size--;
+    }
+    if (size) {
+        text_column(&line, used, 0);
+        text_bytes(&line, words, size);
+        text_add(&line, "%s", cut ? more : "");
+    }
+    text_add(text, "%s\n", text_of(&line));
+    text_close(&sentence);
+    text_close(&line);
+}
+
+/* The name, with the whole description below it, and the file if that is wanted. */
+static void add_description(struct text *text, const cJSON *row, bool with_file)
+{
+    struct text words = {0};
+    text_add(text, "  ");
+    text_escape(text, string_of(row, "name"));
+    text_add(text, "\n");
+    text_escape(&words, string_of(row, "help"));
+    if (words.count)
+        text_wrap(text, DESCRIPTION_COLUMN, terminal_columns(), text_of(&words));
+    text_close(&words);
+    if (!with_file)
+        return;
+    text_add(text, "%*sfile: ", DESCRIPTION_COLUMN, "");
+    text_escape(text, string_of(row, "file"));
+    text_add(text, "\n");
+}
+
+/* Lower case without hyphens, so that "prevote" finds "Pre-vote". */
+static void add_folded(struct text *text, const char *words)
+{
+    for (; *words; words++)
+        if (*words != '-')
+            text_add(text, "%c", tolower((unsigned char)*words));
+}
+
+/* Is each of the words in the row's name or description? */
+static bool matches(const cJSON *row, const char *words)
+{
+    struct text all = {0}, wanted = {0};
+    add_folded(&all, string_of(row, "name"));
+    add_folded(&all, " ");
+    add_folded(&all, string_of(row, "help"));
+    add_folded(&wanted, words);
+    bool found = true;
+    char *rest = NULL;
+    for (const char *word = wanted.data ? strtok_r(wanted.data, " ", &rest) : NULL; word && found;
+         word = strtok_r(NULL, " ", &rest))
+        found = strstr(text_of(&all), word) != NULL;
+    text_close(&wanted);
+    text_close(&all);
+    return found;
+}
+
+/* The rows that match; the row of exactly that name comes first. */
+static cJSON *search(const struct catalogue *catalogue, struct suggestion *suggestion)
+{
+    cJSON *rows = all_rows(catalogue), *found = cJSON_CreateArray();
+    for (const cJSON *row = rows->child; row; row = row->next) {
+        suggest_try(suggestion, string_of(row, "name"));
+        if (is_called(row, suggestion->word))
+            cJSON_AddItemToArray(found, cJSON_Duplicate(row, true));
+    }
+    for (const cJSON *row = rows->child; row; row = row->next)
+        if (!is_called(row, suggestion->word) && matches(row, suggestion->word))
+            cJSON_AddItemToArray(found, cJSON_Duplicate(row, true));
+    cJSON_Delete(rows);
+    return found;
+}
+
+/* Without words, a line for each scenario. */
+static int list_scenarios(const struct catalogue *catalogue, const char *words, bool json)
+{
+    struct suggestion suggestion = {.word = words};
+    struct text text = {0};
+    cJSON *rows = search(catalogue, &suggestion);
+    int status = *words && !rows->child ? unknown(catalogue, &suggestion) : STATUS_HELD;
+    for (const cJSON *row = rows->child; row; row = row->next)
+        if (*words)
+            add_description(&text, row, is_called(row, words));
+        else
+            add_summary(&text, row);
+    if (json && status == STATUS_HELD)
+        tree_print(rows, stdout);
+    else
+        fputs(text_of(&text), stdout);
+    text_close(&text);
+    cJSON_Delete(rows);
+    return status;
+}
+
 static int list(int argc, char **argv)
 {
     static const struct usage usage = {
         .command = "list",
-        .operands = "[TABLE [NAME]]",
+        .operands = "[TABLE [NAME]] | scenarios [WORD...]",
         .help = "Lists what a scenario can name: the tables, the rows of a table, or all about one "
-                "row.",
+                "row. Scenarios are listed one a line; with words, those that have all of them in "
+                "their name or description are shown in full.",
         .examples = "examples: raftsim list actions\n"
-                    "          raftsim list presets etcd-3.5\n",
+                    "          raftsim list presets etcd-3.5\n"
+                    "          raftsim list scenarios kafka zone\n",
         .flags = flags,
-        .most = 2,
+        .most = UINT32_MAX,
     };
     struct list_flags given = {false};
     int operands;
@@ -230,19 +381,24 @@ static int list(int argc, char **argv)
     const struct catalogue *catalogue = find_catalogue(suggestion.word, &suggestion);
     if (operands < argc && !catalogue)
         return unknown_table(&suggestion);
-    suggestion = (struct suggestion){.word = operands + 1 < argc ? argv[operands + 1] : ""};
+    struct text words = {0};
+    for (int i = operands + 1; i < argc; i++)
+        text_add(&words, "%s%s", words.count ? " " : "", argv[i]);
+    suggestion = (struct suggestion){.word = text_of(&words)};
+    int status = STATUS_HELD;
     if (!catalogue)
-        tree = all_catalogues();
+        print_tree(all_catalogues(), given.json);
+    else if ((given.json || !catalogue->describe) && /* JSON has one row for a name, in all tables */
+             (tree = find_row(catalogue, suggestion.word, &suggestion)) != NULL)
+        print_tree(tree, given.json);
+    else if (catalogue->describe)
+        status = list_scenarios(catalogue, suggestion.word, given.json);
     else if (operands + 1 == argc)
-        tree = all_rows(catalogue);
-    else if (!(tree = find_row(catalogue, suggestion.word, &suggestion)))
-        return unknown(catalogue->name, &suggestion);
-    if (given.json)
-        tree_print(tree, stdout);
+        print_tree(all_rows(catalogue), given.json);
     else
-        print_text(tree);
-    cJSON_Delete(tree);
-    return STATUS_HELD;
+        status = unknown(catalogue, &suggestion);
+    text_close(&words);
+    return status;
 }
 
 const struct command command_list = {
