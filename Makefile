@@ -66,7 +66,7 @@ to_open   = said=$$($(1)); status=$$?; page=$$(printf '%s\n' "$$said" | head -n 
 setup    := $(filter setup,$(MAKECMDGOALS))
 goals    := $(filter-out setup,$(MAKECMDGOALS))
 # These need the compiler, the libraries and gnuplot; all others need what the tests need.
-plain    := all sim plot report regress install profiled deb dist clean help $(BUILD)/raftsim
+plain    := all sim plot report regress install uninstall profiled deb dist clean help $(BUILD)/raftsim
 # The stages: those that only read the sources run beside the builds; of the others the longest start first.
 static   := lint tidy
 dynamic  := cli mutants docs gate same test golden transcripts conformance
@@ -190,8 +190,10 @@ fuzz: ## fuzz input: [FUZZ_SECONDS=60] [TESTS="frame wal"]; not in check
 	@scripts/fuzz $(TESTS)
 format: ## put every C file in the one format
 	clang-format -i $$(find raft sim tests -name '*.[ch]')
-install: $(BUILD)/raftsim ## program, manual, completions and scenarios, under PREFIX=/usr/local
-	@scripts/install $< $(DESTDIR)$(PREFIX)
+install: $(BUILD)/raftsim ## program, docs, completions and scenarios, under PREFIX=/usr/local
+	@scripts/install $< "$(DESTDIR)$(PREFIX)"
+uninstall: ## remove what make install put under PREFIX=/usr/local
+	@scripts/uninstall "$(DESTDIR)$(PREFIX)"
 profiled: ## build/profiled/raftsim, optimised by a profile of its runs
 	@MAKE="$(MAKE)" scripts/profiled build/profiled
 deb: profiled ## a Debian package of that program, in build/

@@ -58,7 +58,7 @@ static bool is_told(const cJSON *rows, const cJSON *row)
 }
 
 /* JSON with a space after each comma and colon outside its strings. */
-static void add_json(struct text *text, const cJSON *value)
+static void add_json(struct text *text, size_t column, const cJSON *value)
 {
     char *printed = json_text(value);
     struct text spaced = {0};
@@ -67,7 +67,7 @@ static void add_json(struct text *text, const cJSON *value)
         quoted ^= *at == '"';
         text_add(&spaced, !quoted && (*at == ',' || *at == ':') ? "%c " : "%c", *at);
     }
-    add_wrapped(text, HELP_COLUMN, text_of(&spaced));
+    add_wrapped(text, column, text_of(&spaced));
     text_close(&spaced);
     free(printed);
 }
@@ -82,7 +82,7 @@ static void add_usage(struct text *text, const cJSON *action)
     if (string_of(action, "ends_by"))
         text_add(&names, "%s for", names.count ? "," : "parameters:");
     add_wrapped(text, HELP_COLUMN, text_of(&names));
-    add_json(text, json_member(action, "example"));
+    add_json(text, DESCRIPTION_COLUMN, json_member(action, "example"));
     text_close(&names);
 }
 
@@ -121,7 +121,7 @@ static void add_member(struct text *text, const cJSON *member)
         return;
     }
     if (!cJSON_IsArray(member)) {
-        add_json(text, member);
+        add_json(text, HELP_COLUMN, member);
         return;
     }
     bool rows = cJSON_IsObject(member->child);
