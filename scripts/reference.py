@@ -6,6 +6,7 @@ from collections.abc import Callable
 from typing import Any
 
 Tree = dict[str, Any]
+MANY = 10
 # What the schema calls a kind of value, and what the reader is told.
 VALUES = {
     "bool": "true or false", "boolean": "true or false", "text": "text", "topic": "text", "integer": "integer",
@@ -82,17 +83,21 @@ class Schema:
 
 
 def keys(program: str) -> list[str]:
-    """Every key of a scenario. An object that repeats all keys of an earlier one refers to it."""
+    """Every key of a scenario. An object that repeats all or many keys of an earlier one refers to it."""
     schema = Schema(program)
     lines: list[str] = []
     told: dict[str, Tree] = {}
     for path, owner in schema.objects("", schema.root):
         own = owner["properties"]
         lines += [f"### `{path}`" if path else "### The top level", ""]
-        earlier = next((at for at, known in told.items() if all(own.get(key) == known[key] for key in known)), None)
-        new = [key for key in own if earlier is None or key not in told[earlier]]
-        if earlier is not None:
-            lines += [f"The keys of `{earlier}`{', and these:' if new else '.'}", ""]
+        new = list(own)
+        for at, known in told.items():
+            same = [key for key in known if own.get(key) == known[key]]
+            if len(same) == len(known) or len(same) > MANY:
+                new = [key for key in own if key not in same]
+                left_out = ", ".join(f"`{key}`" for key in known if key not in own)
+                lines += [f"The keys of `{at}`{left_out and ' except '}{left_out}{', and these:' if new else '.'}", ""]
+                break
         lines += schema.table(owner, new) if new else []
         told[path] = own
     return lines

@@ -16,37 +16,43 @@ function literal(text) {
     return text ~ /^\./ ? "\\&" text : text
 }
 
-# Code and strong words are bold. A link to another page is followed by that page's name.
-function inline(text,    target, parts, count, i, done) {
-    gsub(/!\[[^]]*\]\([^)]*\)/, "", text)
+# Where the bracket opens that closes at `end`.
+function opening(text, end,    depth, letter) {
+    for (; end > 1; end--) {
+        letter = substr(text, end, 1)
+        depth += (letter == "]") - (letter == "[")
+        if (depth == 0)
+            break
+    }
+    return end
+}
+
+# Code is bold. A link to another page is followed by that page's name, and so is an image's text.
+function inline(text,    begin, before, target, parts, count, i, done) {
     while (match(text, /\]\([^)]*\)/)) {
+        begin = opening(text, RSTART)
+        before = substr(text, 1, begin - 1)
         target = substr(text, RSTART + 2, RLENGTH - 3)
+        sub(/!$/, "", before)
         if (target !~ /:/)
             sub(/#.*/, "", target)
         target = target == "" || target in included ? "" : " (" target ")"
-        text = substr(text, 1, RSTART - 1) target substr(text, RSTART + RLENGTH)
+        text = before substr(text, begin + 1, RSTART - begin - 1) target substr(text, RSTART + RLENGTH)
     }
     count = split(text, parts, "`")
-    for (i = 1; i <= count; i++) {
-        if (code) {
+    for (i = 1; i <= count; i++)
+        if (i % 2 == 0)
             done = done "\\fB" literal(parts[i]) "\\fR"
-        } else {
-            text = replaced(replaced(replaced(parts[i], "\\*", "*"), "\\<", "<"), "**", "")
-            done = done literal(without_brackets(text))
-        }
-        if (i < count)
-            code = !code
-    }
+        else
+            done = done literal(replaced(replaced(replaced(parts[i], "\\*", "*"), "\\<", "<"), "**", ""))
     return done
 }
 
-# The bracket that opens a link has lost its partner by now.
-function without_brackets(text,    done) {
-    while (match(text, /\[[^][]*\]|\[/)) {
-        done = done substr(text, 1, RSTART - 1) (RLENGTH > 1 ? substr(text, RSTART, RLENGTH) : "")
-        text = substr(text, RSTART + RLENGTH)
-    }
-    return done text
+function end_paragraph() {
+    if (paragraph != "")
+        print start "\n" inline(paragraph)
+    paragraph = ""
+    start = ".PP"
 }
 
 function cells(line, into) {
@@ -59,7 +65,7 @@ function row(line,    cell, count, i, rest) {
     count = cells(line, cell)
     for (i = 2; i <= count; i++)
         if (cell[i] != "")
-            rest = rest (rest == "" ? "" : "\n.br\n") inline((count > 2 && i < count ? head[i] ": " : "") cell[i])
+            rest = rest (rest == "" ? "" : "\n.br\n") inline((count > 3 || i < count ? head[i] ": " : "") cell[i])
     print replaced(".TP\n\\&" inline(cell[1]) "\n" (rest == "" ? "\\&" : rest), "\001", "|")
 }
 
@@ -70,16 +76,14 @@ BEGIN {
         included[name] = 1
     }
 }
-/^ *```/ { fenced = !fenced; print fenced ? ".PP\n.nf" : ".fi"; blank = !fenced; next }
+/^ *```/ { end_paragraph(); fenced = !fenced; print fenced ? ".PP\n.nf" : ".fi"; next }
 fenced { print literal($0); next }
-/^<.*>$/ { next }
-/^ *$/ { blank = 1; rows = code = 0; next }
+/^ *$/ || /^<.*>$/ { end_paragraph(); rows = 0; next }
 /^#+ / {
+    end_paragraph()
     title = $0
-    sub(/^#+ /, "", title)
-    title = replaced(title, "`", "")
+    gsub(/^#+ |`/, "", title)
     print (/^###/ ? ".SS \"" literal(title) : ".SH \"" literal(toupper(title))) "\""
-    blank = 0
     next
 }
 /^\|/ {
@@ -90,14 +94,12 @@ fenced { print literal($0); next }
     next
 }
 /^(-|[0-9]+\.) / {
-    print ".IP " (/^-/ ? "\\(bu 2" : $1 " 4")
+    end_paragraph()
+    start = ".IP " (/^-/ ? "\\(bu 2" : $1 " 4")
     sub(/^[^ ]+ /, "")
-    blank = 0
 }
 {
-    if (blank)
-        print ".PP"
-    blank = 0
     sub(/^ +/, "")
-    print inline($0)
+    paragraph = paragraph (paragraph == "" ? "" : " ") $0
 }
+END { end_paragraph() }

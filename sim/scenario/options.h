@@ -11,9 +11,9 @@
 /* Faults of the loop that drives a node: what a host does wrong around a correct core. X(id, key,
  * help): a bit of host_options.faults each. */
 #define HOST_FAULTS(X)                                                                             \
-    X(NO_TRANSPORT, "no_transport", "none of its messages is ever sent (Chronik I1)")              \
-    X(NO_LOOP, "no_loop", "its loop never runs: no ticks, nothing is sent (Chronik I3)")           \
-    X(NO_VOTERS, "no_voters", "it starts with an empty configuration (Chronik I2)")                \
+    X(NO_TRANSPORT, "no_transport", "none of its messages is ever sent")                           \
+    X(NO_LOOP, "no_loop", "its loop never runs: no ticks, nothing is sent")                        \
+    X(NO_VOTERS, "no_voters", "it starts with an empty configuration")                             \
     X(DISCARD_LIGHT_READY, "discard_light_ready",                                                  \
       "what its own write commits is thrown away: counted as applied, never applied")              \
     X(PERSIST_AFTER_SEND, "persist_after_send", "its messages do not wait for its disk")           \

@@ -23,17 +23,64 @@ works()
     outside "  and tests on the installed scenarios" 0 test --quick --backend ./libminimal.so -v
     holds "  which are those for libraries" said '^ok .* storm-of-cuts'
     holds "  the manual is that of the program" grep -q 'RAFTSIM SWEEP' <(zcat -f "$folder"/root/share/man/man1/raftsim.1*)
-    holds "  bash completes commands" sh -c "bash -c '. $folder/root/share/bash-completion/completions/raftsim
-        COMP_WORDS=(raftsim swe) COMP_CWORD=1; _raftsim; test \"\${COMPREPLY[*]}\" = sweep'"
+    zcat -f "$folder"/root/share/man/man5/raftsim-scenario.5* >"$folder/out"
+    holds "  a second manual page has the scenario format, with actions and keys" \
+        says '.SH "WRITING A SCENARIO"' '.SS "partition"' '\fBsides\fR (required)' '.SS "network.links[]"'
+    holds "  the docs are there, with all that they link to" diff -r docs "$folder/root/share/doc/raftsim/docs"
+    holds "  and have no dead link or image" env -C "$folder/root/share/doc/raftsim" PYTHONPATH="$PWD/scripts" \
+        python3 -B -c 'import links, sys; sys.exit("\n".join(links.dead_links()) or 0)'
+    holds "  bash completes commands" completes bash "swe" sweep
 }
+completes() # shell, what is typed after raftsim, all that must be offered
+{
+    local share=$folder/root/share offered
+    cd "$folder/elsewhere" || return
+    # shellcheck disable=SC2016 # the shell that completes expands these
+    case $1 in
+    bash) offered=$(PATH=$folder/root/bin:$PATH bash -c '. "$1"; read -ra COMP_WORDS <<<"raftsim $2"
+        COMP_CWORD=$((${#COMP_WORDS[@]} - 1)); _raftsim; echo "${COMPREPLY[*]}"' - "$share/bash-completion/completions/raftsim" "$2") ;;
+    fish) offered=$(PATH=$folder/root/bin:$PATH HOME=$folder fish -N -c 'source $argv[1]; complete -C "raftsim $argv[2]"' \
+        "$share/fish/vendor_completions.d/raftsim.fish" "$2" | cut -f 1 | grep "^${2##* }" | xargs) ;;
+    esac
+    cd "$OLDPWD" || return
+    echo "offered: $offered"
+    [ "$offered" = "$3" ]
+}
+contents() { (cd "$folder/root" && find . | sort); }
 
+mkdir -p "$folder/root/bin" "$folder/root/share/man/man1" "$folder/root/include"
+touch "$folder/root/bin/other"
+contents >"$folder/before"
 # `make` would build again with other flags, so the scripts are called as its targets do.
 expect "make install" 0 scripts/install "$RAFTSIM" "$folder/root"
 works "the program"
+
+touch "$folder/elsewhere/mine.json"
+for shell in bash fish; do
+    command -v "$shell" >/dev/null || { echo "skipped: the completions of $shell, which is not installed"; continue; }
+    holds "$shell completes scenarios" completes "$shell" "run cold" cold-start
+    holds "  and files" completes "$shell" "sweep --runs 5 mine" mine.json
+    holds "  subcommands" completes "$shell" "baseline sa" save
+    holds "  and scenarios after them" completes "$shell" "baseline save cold" cold-start
+    holds "  presets" completes "$shell" "new --preset rk" rke2
+    holds "  formats" completes "$shell" "run --format per" perfetto
+    holds "  tables and their rows" completes "$shell" "list actions parti" partition
+done
+if command -v groff >/dev/null; then
+    holds "the manual pages have no error" test -z "$(cat "$folder"/root/share/man/man?/raftsim* | groff -k -man -Tutf8 -z -wmac 2>&1)"
+fi
+
+echo "{}" >"$folder/root/share/raftsim/scenarios/mine.json"
+expect "make uninstall" 0 make -s uninstall PREFIX="$folder/root"
+holds "keeps a file that a user added" rm "$folder/root/share/raftsim/scenarios/mine.json"
+rmdir "$folder/root/share/raftsim/scenarios" "$folder/root/share/raftsim"
+holds "and leaves all else as it was before the installation" diff "$folder/before" <(contents)
+expect "it does nothing a second time" 0 scripts/uninstall "$folder/root"
 
 if command -v dpkg-deb >/dev/null; then
     expect "make deb" 0 scripts/deb "$RAFTSIM" "$folder/packages"
     rm -rf "$folder/root" "$folder/unpacked"
     dpkg-deb -x "$folder"/packages/*.deb "$folder/unpacked" && mv "$folder/unpacked/usr" "$folder/root"
     works "the Debian package"
+    expect "make uninstall leaves a package to its package manager" 1 scripts/uninstall "$folder/root"
 fi

@@ -7,7 +7,7 @@ holds "runs each scenario's own seed" said ", 1 run,"
 refused "a quick test of many seeds" "expected --quick or --runs, got both" \
     test --quick --runs 5 scenarios/split-vote.json
 expect "scenarios are listed" 0 "$program" list scenarios
-holds "by the names that commands take" said "^  incidents/i1-no-transport$"
+holds "by the names that commands take" said "^  incidents/i1-no-transport  "
 expect "metrics are listed" 0 "$program" list metrics
 holds "with one line for all kinds of message" [ "$(grep -c 'messages.*sent ' "$folder/out")" -eq 2 ]
 "$program" list metrics --format json >"$folder/out"

@@ -388,7 +388,8 @@ static int list(int argc, char **argv)
     int status = STATUS_HELD;
     if (!catalogue)
         print_tree(all_catalogues(), given.json);
-    else if ((given.json || !catalogue->describe) && /* JSON has one row for a name, in all tables */
+    else if ((given.json ||
+              !catalogue->describe) && /* JSON has one row for a name, in all tables */
              (tree = find_row(catalogue, suggestion.word, &suggestion)) != NULL)
         print_tree(tree, given.json);
     else if (catalogue->describe)
