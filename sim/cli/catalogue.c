@@ -469,7 +469,7 @@ static void describe_scenario(cJSON *row)
     const cJSON *help = scenario_tree(&json, path, NULL, NULL, &error)
                             ? json_member(json.root, "description")
                             : NULL;
-    if (cJSON_IsString(help))
+    if (help && cJSON_IsString(help))
         cJSON_ReplaceItemInObjectCaseSensitive(row, "help", cJSON_CreateString(help->valuestring));
     json_close(&json);
 }
