@@ -64,7 +64,8 @@ bool starts_with(const char *text, const char *start)
 }
 
 /* A link to a folder is not followed: it may lead back. */
-bool paths_below(struct paths *paths, const char *folder, const char *ending, struct error *error)
+bool paths_below(struct paths *paths, const char *folder, bool (*is_wanted)(const char *path),
+                 struct error *error)
 {
     struct paths inside = {0};
     struct stat status;
@@ -72,8 +73,8 @@ bool paths_below(struct paths *paths, const char *folder, const char *ending, st
     for (size_t i = 0; read && i < inside.count; i++) {
         const char *path = inside.items[i];
         if (lstat(path, &status) == 0 && S_ISDIR(status.st_mode))
-            read = paths_below(paths, path, ending, error);
-        else if (ends_with(path, ending) && stat(path, &status) == 0 && !S_ISDIR(status.st_mode))
+            read = paths_below(paths, path, is_wanted, error);
+        else if (is_wanted(path) && stat(path, &status) == 0 && !S_ISDIR(status.st_mode))
             paths_add(paths, path);
     }
     paths_close(&inside);

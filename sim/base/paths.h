@@ -16,8 +16,9 @@ void paths_close(struct paths *paths);
 
 /* Adds what is in a folder and not hidden, in the same order on every machine. */
 bool paths_in(struct paths *paths, const char *folder, struct error *error);
-/* Adds the files of that ending in the folder and in those below it. */
-bool paths_below(struct paths *paths, const char *folder, const char *ending, struct error *error);
+/* Adds the wanted files in the folder and in those below it. */
+bool paths_below(struct paths *paths, const char *folder, bool (*is_wanted)(const char *path),
+                 struct error *error);
 
 /* Does the text end so, and begin with something else? */
 bool ends_with(const char *text, const char *ending);

@@ -5,7 +5,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "sim/base/text.h"
+#include "sim/base/temporary.h"
 
 enum { BLOCK_ITEMS = 2048, BLOCK_SIZE = BLOCK_ITEMS * sizeof(double) };
 
@@ -17,19 +17,6 @@ struct spool_block {
         double *items;
     };
 };
-
-/* Not by tmpfile(), which ignores TMPDIR. */
-static FILE *open_temporary(void)
-{
-    const char *folder = getenv("TMPDIR");
-    struct text path = {0};
-    text_add(&path, "%s/raftsim-XXXXXX", folder && *folder ? folder : "/tmp");
-    int descriptor = mkstemp(path.data);
-    if (descriptor >= 0)
-        unlink(path.data);
-    text_close(&path);
-    return descriptor < 0 ? NULL : fdopen(descriptor, "w+");
-}
 
 /* A write beyond `ulimit -f` would kill the process. */
 static bool may_grow_to(uint64_t size)

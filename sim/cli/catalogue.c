@@ -450,7 +450,7 @@ static cJSON *scenario_rows(void)
         struct text name = {0};
         for (const char *next; (next = strstr(begin, folder)) != NULL;)
             begin = next + strlen(folder);
-        text_bytes(&name, begin, strlen(begin) - strlen(".json"));
+        text_bytes(&name, begin, scenario_stem_size(begin));
         cJSON *row = new_row(text_of(&name), "");
         add(row, "file", path);
         cJSON_AddItemToArray(rows, row);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/paths.h"
 #include "sim/config/lookup/lookup.h"
 #include "sim/config/syntax/saved.h"
 #include "sim/scenario/bind.h"
@@ -47,6 +48,7 @@ struct deployment {
     struct json *json;
     cJSON *raft, *settings; /* the options, and the file's name among them */
     size_t first_mark;      /* values with this mark or a later one come from the file */
+    struct json_mark mark;  /* of new values: the place of "settings", or a --set */
     struct lookup lookup;
     struct wanted wanted[WANTED_MAX];
     struct row rows[WANTED_MAX];
@@ -206,7 +208,7 @@ static void set_key(struct deployment *deployment, cJSON *object, const char *ke
     }
     struct error ignored;
     must(json_open(&text, "", value, strlen(value), &ignored));
-    struct json_mark mark = json->marks[deployment->settings->valueint];
+    struct json_mark mark = deployment->mark;
     mark.parent = (uint32_t)object->valueint;
     cJSON_DeleteItemFromObjectCaseSensitive(object, key);
     must(cJSON_AddItemToObject(object, key, text.root));
@@ -249,21 +251,24 @@ static void set_of_broker(struct deployment *deployment, cJSON *object,
     text_close(&value);
 }
 
-/* Into the elector, or into each topic; then what is set for single topics, which wins. */
-static void add_of_brokers(struct deployment *deployment)
+/* Into the elector, or into each topic. */
+static void set_of_all_brokers(struct deployment *deployment, const struct broker_setting *setting,
+                               double number)
 {
     cJSON *root = deployment->json->root;
-    for (size_t i = 0; i < deployment->lookup.wanted_count; i++) {
-        const struct broker_setting *setting = deployment->rows[i].broker;
-        const struct hit *hit = &deployment->hits[i];
-        if (!setting || !hit->finding)
-            continue;
-        if (!json_member(root, setting->part))
-            set_key(deployment, root, setting->part, "{}");
-        set_of_broker(deployment, json_member(root, setting->part), setting, hit->number);
-        for (size_t t = 0; strcmp(setting->part, "topics") == 0 && t < deployment->topic_count; t++)
-            set_of_broker(deployment, deployment->topics[t].object, setting, hit->number);
-    }
+    if (!json_member(root, setting->part))
+        set_key(deployment, root, setting->part, "{}");
+    set_of_broker(deployment, json_member(root, setting->part), setting, number);
+    for (size_t t = 0; strcmp(setting->part, "topics") == 0 && t < deployment->topic_count; t++)
+        set_of_broker(deployment, deployment->topics[t].object, setting, number);
+}
+
+/* What is set for single topics comes last, and wins. */
+static void add_of_brokers(struct deployment *deployment)
+{
+    for (size_t i = 0; i < deployment->lookup.wanted_count; i++)
+        if (deployment->rows[i].broker && deployment->hits[i].finding)
+            set_of_all_brokers(deployment, deployment->rows[i].broker, deployment->hits[i].number);
     for (size_t t = 0; t < deployment->topic_count; t++)
         for (size_t i = 0; i < countof(broker_settings); i++)
             if (deployment->topics[t].hits[i].finding)
@@ -361,6 +366,7 @@ bool deployed_read(struct json *json, struct text *found, struct error *error)
                                       .raft = raft,
                                       .settings = settings,
                                       .first_mark = json->mark_count,
+                                      .mark = json->marks[settings->valueint],
                                       .lookup = {.file = path, .preset = system->name}};
     bool ok = read_file(deployment, found, error);
     if (ok)
@@ -370,5 +376,234 @@ bool deployed_read(struct json *json, struct text *found, struct error *error)
     text_close(&deployment->overridden);
     free(deployment);
     free(path);
+    return ok;
+}
+
+/* ---- --set NAME=VALUE ---- */
+
+struct named {
+    const char *item, *value;
+    char name[100];
+    bool bare;       /* without "cluster.raft." */
+    size_t position; /* of the preset's setting of that name; else system_setting_count() */
+    const struct broker_setting *broker; /* or the brokers' */
+};
+
+static const char *preset_of(const struct json *json)
+{
+    const cJSON *raft = json_member(json_member(json->root, "cluster"), "raft");
+    const char *name = cJSON_GetStringValue(json_member(raft, "preset"));
+    return name && preset_find(name) ? preset_find(name)->name : NULL;
+}
+
+/* Raft options win: pre_vote is one, though it also spells etcd's pre-vote. */
+static bool is_option(const char *name)
+{
+    for (size_t i = 0; i < option_count(); i++)
+        if (strcmp(option_at(i)->name, name) == 0)
+            return true;
+    return false;
+}
+
+/* system_setting_is lets a group stand before a name. Here that would be a path that went astray,
+ * such as overrides.n1.pre_vote. */
+static bool is_setting(const char *preset, size_t position, const char *name)
+{
+    const char *dot = strchr(name, '.');
+    return system_setting_is(preset, position, name, strlen(name)) &&
+           !(dot && system_setting_is(preset, position, dot + 1, strlen(dot + 1)));
+}
+
+static struct named named_of(const char *preset, const char *item)
+{
+    static const char path[] = "cluster.raft.";
+    struct named named = {.item = item, .position = system_setting_count()};
+    item += starts_with(item, "$.") ? 2 : 0;
+    named.bare = !starts_with(item, path);
+    item += named.bare ? 0 : strlen(path);
+    size_t size = strcspn(item, "=[");
+    if (item[size] != '=' || size >= sizeof named.name)
+        return named;
+    memcpy(named.name, item, size);
+    named.value = item + size + 1;
+    if (!preset || is_option(named.name))
+        return named;
+    for (size_t i = system_setting_count(); i-- > 0;)
+        if (is_setting(preset, i, named.name))
+            named.position = i;
+    for (size_t i = 0; i < countof(broker_settings); i++)
+        if (preset_has_row(broker_settings[i].systems, preset, INHERITS_SETTINGS) &&
+            strcmp(broker_settings[i].name, named.name) == 0)
+            named.broker = &broker_settings[i];
+    return named;
+}
+
+bool deployed_is_named(const struct json *json, const char *item)
+{
+    struct named named = named_of(preset_of(json), item);
+    if (named.broker || named.position < system_setting_count())
+        return true;
+    /* Another system's name: deployed_set says which there are. */
+    for (size_t i = 0; named.bare && !is_option(named.name) && i < system_setting_count(); i++)
+        if (strcmp(setting_at(i)->name, named.name) == 0)
+            return true;
+    return false;
+}
+
+static bool refuse_name(const struct deployment *deployment, const struct named *named,
+                        struct error *error)
+{
+    const struct lookup *lookup = &deployment->lookup;
+    struct text names = {0};
+    for (size_t i = 0; i < lookup->wanted_count; i++)
+        text_add(&names, "%s%s", i ? ", " : "", deployment->wanted[i].name);
+    if (names.count)
+        refuse(error, "--set %.100s: %s has no such setting; it has %s", named->item,
+               lookup->preset, text_of(&names));
+    else
+        refuse(error,
+               "--set %.100s: the scenario's preset has no such setting; set an option of "
+               "cluster.raft (see raftsim list options)",
+               named->item);
+    text_close(&names);
+    return false;
+}
+
+/* Replaces the value that the setting had, under any of its names. */
+static bool take_named(struct deployment *deployment, const struct named *named,
+                       struct error *error)
+{
+    const char *preset = deployment->lookup.preset;
+    struct system_value value = {0};
+    if (!named->broker && named->position == system_setting_count())
+        return refuse_name(deployment, named, error);
+    if (named->broker ? !broker_value_parse(named->broker, named->value, &value.number)
+                      : !system_value_parse(named->position, named->value, &value))
+        return refuse(error, "--set %.200s: expected the value of %s, got %s", named->item,
+                      named->name, text_shown(named->value).text);
+    if (named->broker && !deployment->topics)
+        return refuse(
+            error, "--set %.200s: this is a setting of brokers, and the scenario has no \"topics\"",
+            named->item);
+    if (named->broker) {
+        set_of_all_brokers(deployment, named->broker, value.number);
+        return true;
+    }
+    const struct setting *primary = setting_primary(setting_at(named->position), preset);
+    for (size_t i = 0; i < system_setting_count(); i++)
+        if (deployment->values[i].given && setting_primary(setting_at(i), preset) == primary)
+            deployment->values[i].given = NOT_GIVEN;
+    /* No file is deployed with this text, so a time may have a unit where the system takes none. */
+    value.given = value.given == GIVEN_WITH_UNIT ? GIVEN : value.given;
+    deployment->values[named->position] = value;
+    return true;
+}
+
+static bool same_timers(const struct raft_options *a, const struct raft_options *b)
+{
+    struct option_text left[TIMER_OPTIONS_MAX], right[TIMER_OPTIONS_MAX];
+    uint32_t count = timer_options(a, left);
+    bool same = count == timer_options(b, right);
+    for (uint32_t i = 0; same && i < count; i++)
+        same = strcmp(left[i].key, right[i].key) == 0 &&
+               strcmp(left[i].value.text, right[i].value.text) == 0;
+    return same;
+}
+
+/* Takes the scenario's timers as values of the system's settings, so that a change of one keeps
+ * the others. False: no values give these timers. */
+static bool take_timers(struct deployment *deployment, const char *item, struct error *error)
+{
+    const char *preset = deployment->lookup.preset;
+    struct reader reader = {deployment->json, NULL, error};
+    struct option_changes changes = {0};
+    struct node_options options = {.burst = false};
+    struct raft_options again;
+    struct error ignored;
+    bool ok = bind_changes(&reader, deployment->raft, NULL, &changes) &&
+              bind_applied(&reader, deployment->raft, &changes, &options);
+    options_close(&changes);
+    if (!ok)
+        return false;
+    values_of_options(preset, &options, deployment->values);
+    system_options(preset, deployment->values, &again, &ignored);
+    return same_timers(&options.raft, &again) ||
+           refuse(error,
+                  "--set %.200s: no settings of %s give the timers that the scenario has in "
+                  "cluster.raft: set these options instead, or remove them",
+                  item, preset);
+}
+
+/* Puts the options of the values into the scenario; the timers only if `timers`. */
+static bool put_values(struct deployment *deployment, bool timers, struct error *error)
+{
+    static const char *const timer_keys[] = {"tick",
+                                             "election_ticks",
+                                             "min_election_ticks",
+                                             "max_election_ticks",
+                                             "heartbeat_ticks",
+                                             "election_timeout",
+                                             "heartbeat",
+                                             "candidate_timeout",
+                                             "quorum_timeout"};
+    const char *item = deployment->json->settings[deployment->mark.setting - 1];
+    struct system_setup setup;
+    struct option_text unused[TIMER_OPTIONS_MAX];
+    struct error why;
+    if (!system_set_up(deployment->lookup.preset, deployment->values, &setup, &why))
+        return refuse(error, "--set %.100s: %s", item, why.text);
+    uint32_t first = timers ? 0 : timer_options(&setup.options.raft, unused);
+    if (first == setup.count)
+        return refuse(error,
+                      "--set %.200s: this stands for no option of the simulation: set one of "
+                      "cluster.raft (see raftsim list options)",
+                      item);
+    for (size_t i = 0; timers && i < countof(timer_keys); i++)
+        cJSON_DeleteItemFromObjectCaseSensitive(deployment->raft, timer_keys[i]);
+    for (uint32_t i = first; i < setup.count; i++)
+        set_option(deployment, &setup.texts[i]);
+    return true;
+}
+
+/* The settings of timers and of the times that must suit them, all together; or all others, each
+ * by itself. */
+static bool set_named(struct deployment *deployment, const uint32_t *positions, uint32_t count,
+                      bool timers, struct error *error)
+{
+    uint32_t parts = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        struct named named =
+            named_of(deployment->lookup.preset, deployment->json->settings[positions[i]]);
+        const struct setting *setting =
+            named.position < system_setting_count() ? setting_at(named.position) : NULL;
+        if (timers != (setting && setting->parts & (TIMERS | COMPANIONS)))
+            continue;
+        deployment->mark.setting = positions[i] + 1;
+        /* A profile selects all timers, so none is kept. */
+        if (!timers || setting->unit == UNIT_OF_PROFILE)
+            memset(deployment->values, 0, sizeof deployment->values);
+        else if (!parts && !take_timers(deployment, named.item, error))
+            return false;
+        if (!take_named(deployment, &named, error) ||
+            (!timers && setting && !put_values(deployment, false, error)))
+            return false;
+        parts |= timers ? setting->parts : 0;
+    }
+    return !parts || put_values(deployment, (parts & TIMERS) != 0, error);
+}
+
+bool deployed_set(struct json *json, const uint32_t *positions, uint32_t count, struct error *error)
+{
+    /* No value is older than `first_mark`, so set_key replaces all. */
+    struct deployment *deployment = allocate(1, sizeof *deployment);
+    deployment->json = json;
+    deployment->raft = json_member(json_member(json->root, "cluster"), "raft");
+    deployment->lookup.preset = preset_of(json);
+    if (deployment->lookup.preset)
+        want_settings(deployment);
+    bool ok = set_named(deployment, positions, count, true, error) &&
+              set_named(deployment, positions, count, false, error);
+    free(deployment->topics);
+    free(deployment);
     return ok;
 }

@@ -15,6 +15,14 @@
  * where: "etcd.yaml: election-timeout = 5000 (line 3)". False: `error` says what is wrong there. */
 bool deployed_read(struct json *json, struct text *found, struct error *error);
 
+/* Is the change NAME=VALUE or cluster.raft.NAME=VALUE, where NAME is a system's own name of a
+ * setting and no raft option? */
+bool deployed_is_named(const struct json *json, const char *item);
+/* Makes such changes, which have these positions in json->settings. The system's other settings
+ * keep the values that the scenario gives them. False: `error` says which is refused, and why. */
+bool deployed_set(struct json *json, const uint32_t *positions, uint32_t count,
+                  struct error *error);
+
 /* What `found` says of a file without settings. Only the command line may name such a file. */
 #define DEPLOYED_NOTHING "no setting of "
 

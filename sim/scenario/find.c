@@ -5,11 +5,31 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "sim/base/input.h"
 #include "sim/base/suggest.h"
 #include "sim/base/system.h"
 #include "sim/base/text.h"
 
-static const char ending[] = ".json";
+/* Other files of YAML lie beside scenarios: the settings that are deployed. */
+static const char *const endings[] = {".json", ".scenario.yaml"};
+
+size_t scenario_stem_size(const char *path)
+{
+    for (size_t i = 0; i < countof(endings); i++)
+        if (ends_with(path, endings[i]))
+            return strlen(path) - strlen(endings[i]);
+    return strlen(path);
+}
+
+static bool is_scenario(const char *path)
+{
+    return scenario_stem_size(path) < strlen(path);
+}
+
+bool scenarios_below(struct paths *paths, const char *folder, struct error *error)
+{
+    return paths_below(paths, folder, is_scenario, error);
+}
 
 static void cut_name(struct text *path)
 {
@@ -50,8 +70,8 @@ static bool is_named(const char *path, const char *name)
     struct text end = {0};
     text_add(&end, "/%s", name);
     bool whole = ends_with(path, text_of(&end));
-    text_add(&end, "%s", ending);
-    bool named = whole || ends_with(path, text_of(&end));
+    size_t stem = scenario_stem_size(path);
+    bool named = whole || (stem > end.count && starts_with(path + stem - end.count, text_of(&end)));
     text_close(&end);
     return named;
 }
@@ -61,7 +81,7 @@ static void add_scenarios(struct paths *paths, const char *place)
     struct text folder = {0};
     struct error ignored;
     text_add(&folder, "%sscenarios", place);
-    paths_below(paths, text_of(&folder), ending, &ignored);
+    scenarios_below(paths, text_of(&folder), &ignored);
     text_close(&folder);
 }
 
@@ -72,8 +92,10 @@ static char *find_at(const char *place, const char *name, struct paths *known)
     struct text path = {0};
     size_t first = known->count;
     text_add(&path, "%s%s", place, name);
-    if (!is_there(text_of(&path)))
-        text_add(&path, "%s", ending);
+    for (size_t i = 0; i < countof(endings) && !is_there(text_of(&path)); i++) {
+        text_clear(&path);
+        text_add(&path, "%s%s%s", place, name, endings[i]);
+    }
     if (is_there(text_of(&path)))
         return path.data;
     text_close(&path);
@@ -93,7 +115,9 @@ static char *stem_of(const char *path)
 {
     const char *slash = strrchr(path, '/');
     char *stem = copy_text(slash ? slash + 1 : path), *dot = strrchr(stem, '.');
-    if (dot && dot != stem && !strpbrk(dot, "0123456789"))
+    if (is_scenario(stem))
+        stem[scenario_stem_size(stem)] = '\0';
+    else if (dot && dot != stem && !strpbrk(dot, "0123456789"))
         *dot = '\0';
     return stem;
 }
@@ -126,7 +150,7 @@ static void add_neighbours(struct paths *known, const char *name)
     text_bytes(&folder, name, slash ? (size_t)(slash + 1 - name) : 0);
     paths_in(&beside, slash ? text_of(&folder) : ".", &ignored);
     for (size_t i = 0; i < beside.count; i++)
-        if (ends_with(beside.items[i], ending))
+        if (is_scenario(beside.items[i]))
             paths_add(known, beside.items[i] + (slash ? 0 : strlen("./")));
     paths_close(&beside);
     text_close(&folder);
@@ -150,7 +174,7 @@ bool scenario_find(const char *name, char **path, struct error *error)
 {
     struct paths places = {0}, known = {0};
     *path = NULL;
-    if (is_there(name)) {
+    if (strcmp(name, INPUT_STANDARD) == 0 || is_there(name)) {
         *path = copy_text(name);
         return true;
     }

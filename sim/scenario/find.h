@@ -4,11 +4,16 @@
 
 #include "sim/base/paths.h"
 
-/* The path of a file or a folder that a person names: as it stands, or without ".json", or by its
- * name alone if it is in scenarios/: of the current folder, of the checkout that the program was
- * built in, or of where `make install` put it. The caller frees *path.
+/* The path of a file or a folder that a person names: as it stands, or without its ending, or by
+ * its name alone if it is in scenarios/: of the current folder, of the checkout that the program
+ * was built in, or of where `make install` put it. "-" is standard input. The caller frees *path.
  * False: there is none, and `error` names the nearest; *path is NULL. */
 bool scenario_find(const char *name, char **path, struct error *error);
+
+/* The size of a path without ".json" or ".scenario.yaml". */
+size_t scenario_stem_size(const char *path);
+/* Adds the files with these endings in the folder and in those below it. */
+bool scenarios_below(struct paths *paths, const char *folder, struct error *error);
 
 /* Adds all scenarios of the first of these folders that has any, in the order of their names. */
 void scenario_paths(struct paths *paths);

@@ -6,6 +6,7 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
+#include "sim/base/input.h"
 #include "sim/scenario/find.h"
 #include "sim/scenario/settings.h"
 
@@ -128,8 +129,10 @@ const struct field scenario_fields[] = {
 static char *name_of_file(const char *file)
 {
     const char *slash = strrchr(file, '/');
-    char *name = copy_text(slash ? slash + 1 : file);
-    char *end = strrchr(name, '.');
+    char *name = copy_text(strcmp(file, INPUT_STANDARD) == 0 ? "stdin" : slash ? slash + 1 : file);
+    char *end = name + scenario_stem_size(name);
+    if (!*end)
+        end = strrchr(name, '.');
     if (end && end != name)
         *end = '\0';
     return name;

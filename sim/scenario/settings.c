@@ -6,6 +6,8 @@
 
 #include "sim/base/input.h"
 #include "sim/base/json_comments.h"
+#include "sim/base/json_yaml.h"
+#include "sim/base/paths.h"
 #include "sim/scenario/deployed.h"
 #include "sim/scenario/histogram.h"
 #include "sim/scenario/samples.h"
@@ -201,15 +203,47 @@ static bool apply_backend(const struct change *change)
                   name, (int)size, name);
 }
 
+/* ---- all changes ---- */
+
+/* Can the change replace an option that a system's setting stands for? A file of settings is
+ * read first wherever it is named, so it cannot. */
+static bool meets_settings(const char *item)
+{
+    item += starts_with(item, "$.") ? 2 : 0;
+    return (starts_with(item, "cluster.raft") && !starts_with(item, "cluster.raft.settings=")) ||
+           starts_with(item, "cluster=") || starts_with(item, "elector") ||
+           starts_with(item, "topics");
+}
+
+/* Changes by a system's own names wait, and are made together: a system may refuse a shorter
+ * election timeout until its heartbeats are shorter too. */
+static bool apply_all(struct json *json, const struct settings *settings, struct text *deployed,
+                      struct error *error)
+{
+    uint32_t *waiting = allocate(settings->count + 1U, sizeof *waiting), count = 0;
+    bool ok = true;
+    json->settings = settings->items;
+    for (uint32_t i = 0; ok && i <= settings->count; i++) {
+        const char *item = i < settings->count ? settings->items[i] : NULL;
+        if (item && !is_backend(item) && deployed_is_named(json, item)) {
+            waiting[count++] = i;
+            continue;
+        }
+        if (count && (!item || meets_settings(item))) {
+            ok = deployed_read(json, deployed, error) && deployed_set(json, waiting, count, error);
+            count = 0;
+        }
+        struct change change = {json, i, item, error};
+        if (ok && item)
+            ok = is_backend(item) ? apply_backend(&change) : apply(&change);
+    }
+    free(waiting);
+    return ok;
+}
+
 bool settings_apply(struct json *json, const struct settings *settings, struct error *error)
 {
-    json->settings = settings->items;
-    for (uint32_t i = 0; i < settings->count; i++) {
-        struct change change = {json, i, settings->items[i], error};
-        if (!(is_backend(change.text) ? apply_backend(&change) : apply(&change)))
-            return false;
-    }
-    return true;
+    return apply_all(json, settings, NULL, error);
 }
 
 /* ---- the file ---- */
@@ -227,19 +261,30 @@ static bool says_nodes_only(const cJSON *plan)
     return (size_t)cJSON_GetArraySize(plan) == count;
 }
 
+/* The ending says whether it is JSON or YAML; without one, the text's beginning does. */
+static bool open_file(struct json *json, const char *file, struct error *error)
+{
+    struct text text = {0};
+    bool ok = strcmp(file, INPUT_STANDARD) == 0 ? input_read_standard(SCAN_SIZE_MAX, &text, error)
+                                                : input_read(file, SCAN_SIZE_MAX, &text, error);
+    bool yaml = ends_with(file, ".yaml") || ends_with(file, ".yml") ||
+                (!ends_with(file, ".json") && !json_begins_object(text_of(&text), text.count));
+    ok = ok && (yaml ? json_open_yaml : json_open_commented)(json, file, text_of(&text), text.count,
+                                                             error);
+    text_close(&text);
+    return ok;
+}
+
 bool scenario_tree(struct json *json, const char *file, const struct settings *settings,
                    struct text *deployed, struct error *error)
 {
-    struct text text = {0};
     *json = (struct json){.file = file};
-    bool ok = input_read(file, SCAN_SIZE_MAX, &text, error) &&
-              json_open_commented(json, file, text_of(&text), text.count, error);
-    text_close(&text);
+    bool ok = open_file(json, file, error);
     if (ok && says_nodes_only(json->root)) {
         cJSON *duration = cJSON_AddStringToObject(json->root, "duration", "30s");
         json_adopt(json, duration, &(struct json_mark){.value = {1, 1}});
     }
-    return ok && (!settings || settings_apply(json, settings, error)) &&
+    return ok && (!settings || apply_all(json, settings, deployed, error)) &&
            deployed_read(json, deployed, error) && histograms_read(json, error) &&
            samples_embed(json, error);
 }
@@ -292,7 +337,7 @@ void settings_add_command(const struct settings *settings, const char *program, 
                           const char *file, struct text *text)
 {
     text_shell(text, program);
-    text_add(text, " %s %s", command, *file == '-' ? "./" : ""); /* or it would be a flag */
+    text_add(text, " %s %s", command, *file == '-' && file[1] ? "./" : ""); /* or it is a flag */
     text_shell(text, file);
     settings_add_flags(settings, text);
 }

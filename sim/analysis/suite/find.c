@@ -96,9 +96,10 @@ static bool add_paths(struct paths *files, const char *name, bool *folder, struc
     bool read = scenario_find(name, &path, error);
     *folder = read && stat(path, &status) == 0 && S_ISDIR(status.st_mode);
     if (*folder)
-        read = paths_below(files, path, ".json", error) &&
-               (files->count > before ||
-                refuse(error, "%.300s: no scenario (*.json) in this folder", name));
+        read =
+            scenarios_below(files, path, error) &&
+            (files->count > before ||
+             refuse(error, "%.300s: no scenario (*.json, *.scenario.yaml) in this folder", name));
     else if (read)
         paths_add(files, path);
     free(path);

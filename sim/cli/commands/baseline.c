@@ -7,6 +7,7 @@
 
 #include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/suite/suite.h"
+#include "sim/base/input.h"
 #include "sim/base/interrupt.h"
 #include "sim/cli/command.h"
 #include "sim/cli/flags.h"
@@ -339,7 +340,10 @@ static bool add_files(struct paths *files, const char *path, bool saves)
 {
     struct error error;
     size_t first = files->count, kept = first;
-    bool read = suite_files_add(files, path, &error);
+    bool read = strcmp(path, INPUT_STANDARD) != 0
+                    ? suite_files_add(files, path, &error)
+                    : refuse(&error, "a baseline is kept beside its scenario's file, and standard "
+                                     "input has none: save the scenario as a file");
     struct stat status;
     bool folder = read && stat(path, &status) == 0 && S_ISDIR(status.st_mode);
     for (size_t i = first; folder && !saves && i < files->count; i++) {

@@ -1,6 +1,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/base/input.h"
 #include "sim/base/paths.h"
 #include "sim/show/terminal/page.h"
 
@@ -10,7 +11,7 @@ enum { SWEEP_SEEDS = 10000 };
 static bool make_can(const struct page *page)
 {
     return strcmp(page->report->program, "build/raftsim") == 0 && !page->report->settings->count &&
-           !*page->report->flags;
+           !*page->report->flags && strcmp(page->scenario->file, INPUT_STANDARD) != 0;
 }
 
 /* The file as make finds it: scenarios/ may be left out. */

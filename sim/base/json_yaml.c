@@ -1,0 +1,401 @@
+#include "sim/base/json_yaml.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <yaml.h>
+
+#include "sim/base/map.h"
+#include "sim/base/quantity.h"
+#include "sim/base/text.h"
+
+struct loader {
+    const char *file, *text;
+    size_t size;
+    struct error *error;
+    yaml_parser_t parser;
+    yaml_event_t event; /* the current one */
+    /* One for each value that was read. Until the tree is complete, `valueint` of a node is its
+     * index here; the copy that an alias makes keeps the indexes of what is in it. */
+    struct json_mark *marks;
+    size_t mark_count, mark_room;
+    size_t values, bytes; /* so far, with aliases expanded */
+    struct map anchors;   /* hash of a name -> index of `marks`, or OPEN_ANCHOR */
+    cJSON *merged;        /* owns the values of merge keys, which anchors may point into */
+};
+
+#define OPEN_ANCHOR UINT64_MAX /* its value has not ended yet */
+
+/* ---- events and refusals ---- */
+
+static struct spot spot_of(yaml_mark_t mark)
+{
+    return (struct spot){(uint32_t)mark.line + 1, (uint32_t)mark.column + 1};
+}
+
+static bool refuse_spot(const struct loader *loader, struct spot spot, const char *why)
+{
+    return refuse(loader->error, "%.120s:%u:%u: %s", loader->file, spot.line, spot.column, why);
+}
+
+static bool refuse_event(const struct loader *loader, const char *why)
+{
+    return refuse_spot(loader, spot_of(loader->event.start_mark), why);
+}
+
+/* The byte at a mark, whose index counts characters. */
+static int byte_at(const struct loader *loader, yaml_mark_t mark)
+{
+    for (size_t i = 0, index = 0; i < loader->size; i++)
+        if (((unsigned char)loader->text[i] & 0xc0) != 0x80 && index++ == mark.index)
+            return loader->text[i];
+    return 0;
+}
+
+static bool next_event(struct loader *loader)
+{
+    const yaml_parser_t *parser = &loader->parser;
+    yaml_event_delete(&loader->event);
+    if (yaml_parser_parse(&loader->parser, &loader->event))
+        return true;
+    struct spot spot = parser->error == YAML_READER_ERROR
+                           ? scan_spot(loader->text, min_u64(parser->problem_offset, loader->size))
+                           : spot_of(parser->problem_mark);
+    int first = parser->error == YAML_SCANNER_ERROR ? byte_at(loader, parser->context_mark) : 0;
+    struct error why;
+    refuse(&why, "not YAML: %s%s", parser->problem ? parser->problem : "out of memory",
+           first == '>'    ? "; a text that begins with > needs quotes, such as \">= 3\""
+           : first == '\t' ? "; indent with spaces, not tabs"
+                           : "");
+    return refuse_spot(loader, spot, why.text);
+}
+
+static const char no_tags[] =
+    "YAML's tags are not supported; a text that begins with ! needs quotes, such as \"!= 0\"";
+
+/* libyaml takes quadratic time for many %TAG lines, before it gives its first event. */
+static bool has_no_tag_lines(const struct loader *loader)
+{
+    static const char directive[] = "%TAG";
+    const char *text = loader->text;
+    for (size_t i = 0; i + strlen(directive) <= loader->size; i++) {
+        unsigned char before = i ? (unsigned char)text[i - 1] : '\n';
+        if ((before < ' ' || before > '~') && memcmp(text + i, directive, strlen(directive)) == 0)
+            return refuse_spot(loader, scan_spot(text, i), "YAML's tags are not supported");
+    }
+    return true;
+}
+
+/* Counts one more value, of so many bytes, against the limits of the JSON scanner. */
+static bool count_value(struct loader *loader, unsigned depth, size_t bytes)
+{
+    loader->bytes += bytes;
+    if (depth >= SCAN_DEPTH_MAX)
+        return refuse_event(loader, "lists and objects are nested more than 64 deep");
+    if (++loader->values > SCAN_VALUES_MAX)
+        return refuse_event(loader, "more than a million values, with aliases expanded");
+    return loader->bytes <= SCAN_SIZE_MAX ||
+           refuse_event(loader, "more than 16 MiB, with aliases expanded");
+}
+
+/* ---- scalars ---- */
+
+static bool is_any(const char *text, const char *lower, const char *capital, const char *upper)
+{
+    return strcmp(text, lower) == 0 || strcmp(text, capital) == 0 || strcmp(text, upper) == 0;
+}
+
+static bool take_digits(const char **at)
+{
+    size_t count = strspn(*at, "0123456789");
+    *at += count;
+    return count > 0;
+}
+
+/* A number of JSON, or one with leading zeros: 010 is 8 in YAML 1.1 and 10 in 1.2, and the scanner
+ * refuses it. */
+static bool is_number(const char *at)
+{
+    at += *at == '-';
+    bool digits = take_digits(&at);
+    if (digits && *at == '.') {
+        at++;
+        digits = take_digits(&at);
+    }
+    if (digits && (*at == 'e' || *at == 'E')) {
+        at += 1 + (at[1] == '+' || at[1] == '-');
+        digits = take_digits(&at);
+    }
+    return digits && !*at;
+}
+
+static cJSON *number_of(const struct loader *loader, const char *text)
+{
+    struct scan scan;
+    struct error why;
+    bool ok = scan_open(&scan, text, strlen(text));
+    if (!ok) {
+        refuse(&why, "%s; if this is a text, it needs quotes", scan.why);
+        refuse_event(loader, why.text);
+    }
+    scan_close(&scan);
+    return ok ? cJSON_CreateRaw(text) : NULL;
+}
+
+/* The text of the current scalar. NULL: it was refused. */
+static const char *text_of_scalar(const struct loader *loader)
+{
+    const char *text = (const char *)loader->event.data.scalar.value;
+    if (loader->event.data.scalar.tag)
+        refuse_event(loader, no_tags);
+    else if (strlen(text) != loader->event.data.scalar.length)
+        refuse_event(loader, "expected text without \\0");
+    else
+        return text;
+    return NULL;
+}
+
+static cJSON *scalar_of(const struct loader *loader)
+{
+    const char *text = text_of_scalar(loader);
+    if (!text)
+        return NULL;
+    if (loader->event.data.scalar.style != YAML_PLAIN_SCALAR_STYLE)
+        return cJSON_CreateString(text);
+    if (!*text || strcmp(text, "~") == 0 || is_any(text, "null", "Null", "NULL"))
+        return cJSON_CreateNull();
+    if (is_any(text, "true", "True", "TRUE"))
+        return cJSON_CreateTrue();
+    if (is_any(text, "false", "False", "FALSE"))
+        return cJSON_CreateFalse();
+    return is_number(text) ? number_of(loader, text) : cJSON_CreateString(text);
+}
+
+/* ---- aliases and merge keys ---- */
+
+static bool count_copy(struct loader *loader, const cJSON *node, unsigned depth)
+{
+    size_t bytes = (node->string ? strlen(node->string) : 0) +
+                   (node->valuestring ? strlen(node->valuestring) : 0);
+    bool ok = count_value(loader, depth, bytes);
+    for (const cJSON *child = node->child; ok && child; child = child->next)
+        ok = count_copy(loader, child, depth + 1);
+    return ok;
+}
+
+static cJSON *alias_of(struct loader *loader, unsigned depth)
+{
+    const char *name = (const char *)loader->event.data.alias.anchor;
+    const uint64_t *index = map_find(&loader->anchors, name_hash(name), 0);
+    if (!index || *index == OPEN_ANCHOR) {
+        refuse_event(loader, index ? "this alias is inside the value that it names"
+                                   : "not YAML: this alias has no anchor before it");
+        return NULL;
+    }
+    const cJSON *original = loader->marks[*index].node;
+    if (!count_copy(loader, original, depth))
+        return NULL;
+    cJSON *copy = cJSON_Duplicate(original, true);
+    cJSON_free(copy->string);
+    copy->string = NULL;
+    return copy;
+}
+
+static bool merge_members(struct loader *loader, cJSON *object, const cJSON *from, struct map *keys)
+{
+    if (!cJSON_IsObject(from))
+        return refuse_spot(loader, loader->marks[from->valueint].value,
+                           "expected an object after <<, or a list of objects");
+    for (const cJSON *member = from->child; member; member = member->next) {
+        /* A key that `from` has twice is copied twice, and refused with all duplicate keys. */
+        uint64_t source = (uint64_t)from->valueint + 1;
+        if (*map_put(keys, name_hash(member->string), 0, source) != source)
+            continue;
+        if (!count_copy(loader, member, 0))
+            return false;
+        cJSON_AddItemToObject(object, member->string, cJSON_Duplicate(member, true));
+    }
+    return true;
+}
+
+/* "<<: *a" or "<<: [*a, *b]": the object's own keys win, then those that were merged first. */
+static bool merge(struct loader *loader, cJSON *object, const cJSON *value)
+{
+    struct map keys = {0};
+    for (const cJSON *member = object->child; member; member = member->next)
+        map_put(&keys, name_hash(member->string), 0, 0);
+    bool list = cJSON_IsArray(value), ok = list || merge_members(loader, object, value, &keys);
+    for (const cJSON *from = list ? value->child : NULL; ok && from; from = from->next)
+        ok = merge_members(loader, object, from, &keys);
+    map_close(&keys);
+    return ok;
+}
+
+/* ---- values ---- */
+
+static cJSON *load(struct loader *loader, unsigned depth);
+
+/* The current event is a key. `merges`: the value of the object's merge key, once it has one. */
+static bool load_member(struct loader *loader, cJSON *object, unsigned depth, cJSON **merges)
+{
+    const yaml_event_t *event = &loader->event;
+    if (event->type != YAML_SCALAR_EVENT || event->data.scalar.anchor)
+        return refuse_event(loader,
+                            "expected a text as a key, not a list, object, anchor or alias");
+    const char *text = text_of_scalar(loader);
+    if (!text)
+        return false;
+    bool is_merge = event->data.scalar.style == YAML_PLAIN_SCALAR_STYLE && strcmp(text, "<<") == 0;
+    if (is_merge && *merges)
+        return refuse_event(loader, "duplicate key \"<<\": write <<: [*a, *b]");
+    struct spot spot = spot_of(event->start_mark);
+    char *key = copy_text(text);
+    loader->bytes += strlen(key);
+    cJSON *value = next_event(loader) ? load(loader, depth) : NULL;
+    if (value) {
+        loader->marks[value->valueint].key = spot;
+        cJSON_AddItemToObject(is_merge ? loader->merged : object, key, value);
+        *merges = is_merge ? value : *merges;
+    }
+    free(key);
+    return value != NULL;
+}
+
+static bool load_members(struct loader *loader, cJSON *object, unsigned depth)
+{
+    cJSON *merges = NULL;
+    while (next_event(loader)) {
+        if (loader->event.type == YAML_MAPPING_END_EVENT)
+            return !merges || merge(loader, object, merges);
+        if (!load_member(loader, object, depth, &merges))
+            return false;
+    }
+    return false;
+}
+
+static bool load_items(struct loader *loader, cJSON *list, unsigned depth)
+{
+    while (next_event(loader)) {
+        if (loader->event.type == YAML_SEQUENCE_END_EVENT)
+            return true;
+        cJSON *item = load(loader, depth);
+        if (!item)
+            return false;
+        cJSON_AddItemToArray(list, item);
+    }
+    return false;
+}
+
+static cJSON *collection_of(struct loader *loader, unsigned depth)
+{
+    const yaml_event_t *event = &loader->event;
+    bool object = event->type == YAML_MAPPING_START_EVENT;
+    if (object ? event->data.mapping_start.tag : event->data.sequence_start.tag) {
+        refuse_event(loader, no_tags);
+        return NULL;
+    }
+    cJSON *node = object ? cJSON_CreateObject() : cJSON_CreateArray();
+    if ((object ? load_members : load_items)(loader, node, depth + 1))
+        return node;
+    cJSON_Delete(node);
+    return NULL;
+}
+
+/* The value that begins with the current event. NULL: it was refused. */
+static cJSON *load(struct loader *loader, unsigned depth)
+{
+    const yaml_event_t *event = &loader->event;
+    bool alias = event->type == YAML_ALIAS_EVENT, scalar = event->type == YAML_SCALAR_EVENT;
+    const yaml_char_t *anchor = alias    ? NULL
+                                : scalar ? event->data.scalar.anchor
+                                : event->type == YAML_MAPPING_START_EVENT
+                                    ? event->data.mapping_start.anchor
+                                    : event->data.sequence_start.anchor;
+    bool anchored = anchor != NULL;
+    uint64_t name = anchored ? name_hash((const char *)anchor) : 0;
+    struct spot spot = spot_of(event->start_mark);
+    if (!alias && !count_value(loader, depth, scalar ? event->data.scalar.length : 0))
+        return NULL;
+    if (anchored)
+        *map_put(&loader->anchors, name, 0, 0) = OPEN_ANCHOR;
+    cJSON *node = alias    ? alias_of(loader, depth)
+                  : scalar ? scalar_of(loader)
+                           : collection_of(loader, depth);
+    if (!node)
+        return NULL;
+    /* An anchor of the same name inside the value is the later one, and stays. */
+    uint64_t *index = anchored ? map_find(&loader->anchors, name, 0) : NULL;
+    if (index && *index == OPEN_ANCHOR)
+        *index = loader->mark_count;
+    loader->marks =
+        make_room(loader->marks, &loader->mark_room, loader->mark_count + 1, sizeof *loader->marks);
+    node->valueint = (int)loader->mark_count;
+    loader->marks[loader->mark_count++] = (struct json_mark){.node = node, .value = spot};
+    return node;
+}
+
+/* ---- the document ---- */
+
+static bool load_document(struct loader *loader, cJSON **root)
+{
+    do {
+        if (!next_event(loader))
+            return false;
+    } while (loader->event.type == YAML_STREAM_START_EVENT);
+    if (loader->event.type == YAML_STREAM_END_EVENT)
+        return refuse_spot(loader, (struct spot){1, 1}, "the file is empty");
+    *root = next_event(loader) ? load(loader, 0) : NULL;
+    if (!*root || !next_event(loader))
+        return false;
+    must(loader->event.type == YAML_DOCUMENT_END_EVENT);
+    return next_event(loader) &&
+           (loader->event.type == YAML_STREAM_END_EVENT ||
+            refuse_event(loader, "a second document begins here: expected one in a file"));
+}
+
+/* Gives each node a mark of its own, as json_open does. */
+static void mark_tree(struct json *json, const struct loader *loader, cJSON *node,
+                      struct json_mark mark)
+{
+    mark.node = node;
+    mark.value = loader->marks[node->valueint].value;
+    mark.key = loader->marks[node->valueint].key;
+    struct json_mark inner = {.parent = (uint32_t)json->mark_count};
+    node->valueint = (int)json->mark_count++;
+    json->marks = make_room(json->marks, &json->mark_room, json->mark_count, sizeof *json->marks);
+    json->marks[inner.parent] = mark;
+    for (cJSON *child = node->child; child; child = child->next, inner.position++)
+        mark_tree(json, loader, child, inner);
+}
+
+/* Stores and baselines keep the document as JSON, so it must be within that limit too. */
+static bool fits_as_json(struct json *json, struct error *error)
+{
+    char *text = json_text(json->root);
+    json->size = max_u64(json->size, strlen(text));
+    free(text);
+    return json->size <= SCAN_SIZE_MAX ||
+           refuse(error, "%.120s: expected at most 16 MiB when written as JSON", json->file);
+}
+
+bool json_open_yaml(struct json *json, const char *file, const char *text, size_t size,
+                    struct error *error)
+{
+    *json = (struct json){.file = file, .size = size};
+    if (size > SCAN_SIZE_MAX)
+        return refuse(error, "%.120s: expected at most 16 MiB", file);
+    struct loader loader = {
+        .file = file, .text = text, .size = size, .error = error, .merged = cJSON_CreateObject()};
+    bool ok = yaml_parser_initialize(&loader.parser);
+    must(ok);
+    yaml_parser_set_encoding(&loader.parser, YAML_UTF8_ENCODING);
+    yaml_parser_set_input_string(&loader.parser, (const unsigned char *)text, size);
+    ok = has_no_tag_lines(&loader) && load_document(&loader, &json->root);
+    if (ok)
+        mark_tree(json, &loader, json->root, (struct json_mark){0});
+    yaml_event_delete(&loader.event);
+    yaml_parser_delete(&loader.parser);
+    map_close(&loader.anchors);
+    cJSON_Delete(loader.merged);
+    free(loader.marks);
+    return ok && json_keys_differ(json, error) && fits_as_json(json, error);
+}

@@ -1,0 +1,14 @@
+/* A JSON document that is written as YAML. */
+#ifndef SIM_BASE_JSON_YAML_H
+#define SIM_BASE_JSON_YAML_H
+
+#include "sim/base/json.h"
+
+/* json_open for one document of YAML in UTF-8: the same tree, places and limits. Aliases and merge
+ * keys are expanded, and count against the limits; tags are refused. Without quotes, true, false
+ * and null are those of YAML 1.2, numbers are those of JSON, and all else is text: no, 0x10, 1:30.
+ * Keys are always text. */
+bool json_open_yaml(struct json *json, const char *file, const char *text, size_t size,
+                    struct error *error);
+
+#endif

@@ -1,0 +1,136 @@
+# Scenarios as people write them: comments, YAML, standard input, a system's names, all followers.
+. tests/cli/lib/claims.sh
+
+mkdir "$folder/shipped"
+if at_full_speed; then
+    holds "each shipped scenario has its golden hash as block-style YAML and as JSON with comments" \
+        python3 -B tests/cli/lib/rewritten.py "$program" "$folder/shipped"
+fi
+program=$(realpath "$program")
+cd "$folder" || exit 1
+
+same_run() # words of `run`, --, other words: both run, and have one trace hash
+{
+    local first=() one other
+    while [ "$1" != -- ]; do first+=("$1") && shift; done
+    one=$("$program" run "${first[@]}" --format golden) && other=$("$program" run "${@:2}" --format golden) &&
+        [ "${one%%$'\n'*}" = "${other%%$'\n'*}" ]
+}
+not_read() # name, ending, text for printf %b, what the sentence holds
+{
+    printf '%b' "$3" >"x.$2"
+    refused "$1" "$4" run "x.$2"
+}
+plan etcd '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
+  "timeline": [{"at": "3s", "do": "crash", "node": "leader"}]}'
+
+# ---- comments ----
+not_read "a column counts the characters of a comment" json '/* \n é */ {"clustr": 1,}' 'x.json:2:8: $.clustr: unknown'
+not_read "a comment without an end is refused where it begins" json '{\n  /* ' 'x.json:2:3: not JSON: this comment has no closing */'
+not_read "a comma needs a value before it" json '{"timeline": [,]}' 'x.json:1:15: not JSON'
+not_read "  also after another comma" json '{"timeline": [1,,]}' 'x.json:1:17: not JSON'
+not_read "a comment does not join the digits of a number" json '{"seed": 1/**/2}' 'x.json:1:15: not JSON'
+plan marks '{"name": "a//b\"#/*,]", "cluster": {"nodes": 1}} // no newline'
+expect "in a text, the marks of a comment are text" 0 "$program" run marks.json
+tells "  and stay" 'a//b"#/*,]'
+
+# ---- YAML ----
+printf '\xef\xbb\xbf---\r\nduration: 9s\r\ncluster:\r\n  nodes: 3\r\n  raft: {preset: etcd-3.5}\r\ntimeline:\r\n- {at: 3s, do: crash, node: leader}\r\n...\r\n' >windows.scenario.yaml
+holds "YAML may have a byte order mark, CRLF and the marks of a document" same_run etcd.json -- windows.scenario.yaml
+cat >merged.yml <<'END'
+duration: 9s
+cluster: {nodes: 3}
+timeline:
+- &first {at: 1s, do: pause, node: &who leader, for: 1s}
+- {at: 3s, <<: [{for: 2s}, *first]}
+- {at: 6s, do: crash, node: *who}
+END
+plan merged '{"duration": "9s", "cluster": {"nodes": 3}, "timeline": [
+  {"at": "1s", "do": "pause", "node": "leader", "for": "1s"},
+  {"at": "3s", "do": "pause", "node": "leader", "for": "2s"}, {"at": "6s", "do": "crash", "node": "leader"}]}'
+holds "aliases are expanded; own keys win over merged ones, and earlier over later" same_run merged.json -- merged.yml
+three='cluster:\n  nodes: 3\n'
+not_read "an error in YAML has line, column and path" yaml "$three  raft: {presett: paper}" \
+    'x.yaml:3:10: $.cluster.raft.presett: unknown raft option "presett"; did you mean "preset"?'
+not_read "no is text, not false" yaml "${three}strict: no" 'x.yaml:3:9: $.strict: expected true or false, got "no"'
+not_read "010 is neither 8 nor 10" yaml "${three}seed: 010" 'x.yaml:3:7: a number does not begin with 0'
+not_read "1e3 is a number, as in JSON" yaml "${three}name: 1e3" 'got 1e3'
+not_read "  with JSON's range" yaml "${three}seed: 1e400" 'x.yaml:3:7: a number is out of range'
+not_read "a key without a value is null" yaml "${three}name:" 'got null'
+not_read "a duplicate key is refused" yaml "$three  nodes: 5" 'x.yaml:3:3: $.cluster.nodes: duplicate key "nodes"'
+not_read "  also in a merged object" yaml "$three  <<: {voters: 1, voters: 2}" 'duplicate key "voters"'
+not_read "a list is no key" yaml "${three}[a]: 1" 'x.yaml:3:1: expected a text as a key'
+not_read "a tag is refused" yaml "${three}name: !!str a" "x.yaml:3:7: YAML's tags are not supported"
+not_read "  and so is its directive" yaml "%TAG ! a\n---\n$three" "x.yaml:1:1: YAML's tags are not supported"
+not_read "a bound without quotes is explained" yaml "${three}expect:\n  term.last: >= 3" 'needs quotes, such as ">= 3"'
+not_read "a second document is refused" yaml "$three---\n$three" 'x.yaml:3:1: a second document begins here'
+not_read "a zero byte does not cut a text short" yaml "${three}name: \"a\\\\0b\"" 'x.yaml:3:7: expected text without \0'
+not_read "bytes that are not UTF-8 are refused where they stand" yaml "${three}name: a\xff" 'x.yaml:3:8: not YAML'
+not_read "a file of comments is empty" yaml '# nothing\n' 'x.yaml:1:1: the file is empty'
+not_read "an alias cannot hold itself" yaml 'a: &a [*a]' 'x.yaml:1:8: this alias is inside the value that it names'
+open=$(printf '[%.0s' {1..40}) close=$(printf ']%.0s' {1..40})
+not_read "YAML has JSON's limit on depth" yaml "$open$open" 'x.yaml:1:65: lists and objects are nested more than 64 deep'
+not_read "  also through an alias" yaml "a: &a $open$close\nb: $open*a$close" 'nested more than 64 deep'
+bomb() # the first value, which is then doubled 30 times
+{
+    echo "- &a0 $1"
+    for i in {1..30}; do echo "- &a$i [*a$((i - 1)), *a$((i - 1))]"; done
+}
+not_read "aliases count against the limit on values" yaml "$(bomb 1)" 'more than a million values'
+not_read "  and on size" yaml "$(bomb "$(printf 'x%.0s' {1..5000})")" 'more than 16 MiB'
+
+mkdir suite
+cp etcd.json windows.scenario.yaml suite
+echo 'election-timeout: 5000' >suite/etcd.yaml
+expect "a folder yields *.json and *.scenario.yaml, and no file of settings" 0 "$program" test suite -v
+tells "  each under its name without the ending" "windows " "2 passed"
+holds "a scenario of YAML is found without its ending" same_run etcd.json -- suite/windows
+
+# ---- standard input ----
+piped() { "$program" "${@:2}" < <(cat "$1"); } # file, words of raftsim ...
+for file in etcd.json windows.scenario.yaml; do
+    holds "- reads $file from a pipe" cmp <(piped $file run - --format golden) <("$program" run $file --format golden)
+done
+holds "  and a redirected file as often as it is needed" same_run - -- etcd.json <etcd.json
+expect "compare reads both sides from one pipe" 0 piped etcd.json compare - --set cluster.nodes=5 --runs 4 --jobs 2
+expect "shrink reads a pipe twice" 0 piped etcd.json shrink - --set 'expect={"term.last": "<= 1"}' --out min.json
+expect "a run from standard input prints how to replay it" 0 piped etcd.json run - --format json
+holds "  by the same -" grep -q ' run - --seed 1' <(replay)
+refused "a baseline needs a file" "standard input has none" baseline save - <etcd.json
+refused "empty input is refused" "-:1:1: the file is empty" run - </dev/null
+
+# ---- a system's own names ----
+raft=cluster.raft
+holds "--set takes etcd's name" same_run etcd.json --set election-timeout=2000 -- etcd.json --set $raft.election_ticks=20
+holds "  also in cluster.raft, and with a unit" \
+    same_run etcd.json --set $raft.election-timeout=2s -- etcd.json --set $raft.election_ticks=20
+holds "  several together, although etcd would refuse the first alone" \
+    same_run etcd.json --set election-timeout=200 --set heartbeat-interval=20 -- etcd.json --set $raft.tick=20ms
+holds "  and the other settings keep the scenario's values" \
+    same_run etcd.json --set $raft.tick=50ms --set election-timeout=2000 -- \
+    etcd.json --set $raft.tick=50ms --set $raft.election_ticks=40
+echo 'heartbeat-interval: 50' >etcd.yaml
+holds "  or those of the deployed file" same_run etcd.json --set election-timeout=2000 --set $raft.settings=etcd.yaml -- \
+    etcd.json --set $raft.tick=50ms --set $raft.election_ticks=40
+holds "a later change wins over a system's name" \
+    same_run etcd.json --set election-timeout=2000 --set $raft.election_ticks=10 -- etcd.json
+holds "a switch leaves the timers alone" same_run etcd.json --set $raft.heartbeat_ticks=3 --set pre-vote=false -- \
+    etcd.json --set $raft.heartbeat_ticks=3 --set $raft.pre_vote=false
+refused "a value with which etcd would not start is refused" "--set election-timeout=200: " run etcd.json --set election-timeout=200
+refused "timers that etcd cannot have are not replaced silently" "no settings of etcd-3.5 give the timers" \
+    run etcd.json --set $raft.heartbeat_ticks=3 --set election-timeout=2000
+refused "another system's name is answered with this one's" "it has heartbeat-interval, election-timeout" \
+    run etcd.json --set raft_multiplier=5
+refused "a path that only ends in a name is no setting" "overrides" run etcd.json --set overrides.n1.pre_vote=false
+"$program" new --preset kraft >kafka.json
+holds "--set takes the names of Kafka's brokers" \
+    same_run kafka.json --set broker.session.timeout.ms=6000 -- kafka.json --set elector.timeout=6s
+
+# ---- all followers ----
+plan five '{"duration": "5s", "cluster": {"nodes": 5}, "timeline": [{"at": "1s", "do": "campaign", "node": "n1"},
+  {"at": "2s", "do": "crash", "node": "n2"}, {"at": "3s", "do": "pause", "node": "followers", "for": "1s"}]}'
+holds "followers are all running followers" same_run five.json -- five.json --set 'timeline[2].node=["n3","n4","n5"]'
+plan named '{"duration": "3s", "cluster": {"nodes": ["a", "b", "followers"]},
+  "timeline": [{"at": "2s", "do": "crash", "node": "followers"}]}'
+holds "a node that is called followers is still meant by its name" same_run named.json -- \
+    named.json --set 'cluster.nodes[2]=c' --set 'timeline[0].node=c'
