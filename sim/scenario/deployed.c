@@ -80,6 +80,13 @@ static void want(struct deployment *deployment, struct wanted wanted, struct row
     deployment->rows[lookup->wanted_count++] = row;
 }
 
+/* Without the dashes of a flag, and without "--etcd-arg=". */
+static const char *plain_name(const char *name)
+{
+    const char *argument = strchr(name, '=');
+    return argument ? argument + 1 : name + strspn(name, "-");
+}
+
 static void want_settings(struct deployment *deployment)
 {
     struct lookup *lookup = &deployment->lookup;
@@ -90,10 +97,8 @@ static void want_settings(struct deployment *deployment)
         const char *name = system_setting_at(lookup->preset, i);
         if (!name)
             continue;
-        const char *argument = strchr(name, '='); /* of --etcd-arg=election-timeout */
         want(deployment,
-             (struct wanted){argument ? argument + 1 : name + strspn(name, "-"),
-                             system_setting_is_switch(i), setting_at(i)->section,
+             (struct wanted){plain_name(name), system_setting_is_switch(i), setting_at(i)->section,
                              setting_at(i)->key},
              (struct row){.name = name, .position = i});
     }
@@ -396,7 +401,7 @@ static const char *preset_of(const struct json *json)
     return name && preset_find(name) ? preset_find(name)->name : NULL;
 }
 
-/* Raft options win: pre_vote is one, though it also spells etcd's pre-vote. */
+/* A raft option wins over a setting of the same name. */
 static bool is_option(const char *name)
 {
     for (size_t i = 0; i < option_count(); i++)
@@ -405,13 +410,16 @@ static bool is_option(const char *name)
     return false;
 }
 
-/* system_setting_is lets a group stand before a name. Here that would be a path that went astray,
- * such as overrides.n1.pre_vote. */
+/* The name must be exact, or that of a variable of the environment. A looser spelling may be a
+ * mistyped option, or another system's setting: election-timeout is not hashicorp's
+ * ElectionTimeout. */
 static bool is_setting(const char *preset, size_t position, const char *name)
 {
-    const char *dot = strchr(name, '.');
-    return system_setting_is(preset, position, name, strlen(name)) &&
-           !(dot && system_setting_is(preset, position, dot + 1, strlen(dot + 1)));
+    const char *own = system_setting_at(preset, position);
+    if (own && strcmp(plain_name(own), plain_name(name)) == 0)
+        return true;
+    return !name[strspn(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_")] &&
+           system_setting_is(preset, position, name, strlen(name));
 }
 
 static struct named named_of(const char *preset, const char *item)

@@ -3,7 +3,7 @@
 
 mkdir "$folder/shipped"
 if at_full_speed; then
-    holds "each shipped scenario has its golden hash as block-style YAML and as JSON with comments" \
+    holds "each shipped scenario has the same hash as block-style YAML and as JSON with comments" \
         python3 -B tests/cli/lib/rewritten.py "$program" "$folder/shipped"
 fi
 program=$(realpath "$program")
@@ -91,7 +91,7 @@ piped() { "$program" "${@:2}" < <(cat "$1"); } # file, words of raftsim ...
 for file in etcd.json windows.scenario.yaml; do
     holds "- reads $file from a pipe" cmp <(piped $file run - --format golden) <("$program" run $file --format golden)
 done
-holds "  and a redirected file as often as it is needed" same_run - -- etcd.json <etcd.json
+holds "  and a redirected file as often as it is needed" same_run - -- etcd.json <windows.scenario.yaml
 expect "compare reads both sides from one pipe" 0 piped etcd.json compare - --set cluster.nodes=5 --runs 4 --jobs 2
 expect "shrink reads a pipe twice" 0 piped etcd.json shrink - --set 'expect={"term.last": "<= 1"}' --out min.json
 expect "a run from standard input prints how to replay it" 0 piped etcd.json run - --format json
@@ -104,6 +104,7 @@ raft=cluster.raft
 holds "--set takes etcd's name" same_run etcd.json --set election-timeout=2000 -- etcd.json --set $raft.election_ticks=20
 holds "  also in cluster.raft, and with a unit" \
     same_run etcd.json --set $raft.election-timeout=2s -- etcd.json --set $raft.election_ticks=20
+holds "  or as a variable" same_run etcd.json --set ETCD_ELECTION_TIMEOUT=2000 -- etcd.json --set $raft.election_ticks=20
 holds "  several together, although etcd would refuse the first alone" \
     same_run etcd.json --set election-timeout=200 --set heartbeat-interval=20 -- etcd.json --set $raft.tick=20ms
 holds "  and the other settings keep the scenario's values" \
@@ -121,6 +122,8 @@ refused "timers that etcd cannot have are not replaced silently" "no settings of
     run etcd.json --set $raft.heartbeat_ticks=3 --set election-timeout=2000
 refused "another system's name is answered with this one's" "it has heartbeat-interval, election-timeout" \
     run etcd.json --set raft_multiplier=5
+refused "  also if it resembles one of them" "hashicorp has no such setting" \
+    run etcd.json --set $raft.preset=hashicorp --set election-timeout=2s
 refused "a path that only ends in a name is no setting" "overrides" run etcd.json --set overrides.n1.pre_vote=false
 "$program" new --preset kraft >kafka.json
 holds "--set takes the names of Kafka's brokers" \

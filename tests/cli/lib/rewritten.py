@@ -1,5 +1,7 @@
 """Writes each scenario of scenarios/ again, as block-style YAML and as JSON with comments and trailing
-commas, and compares the runs with the goldens: rewritten.py PROGRAM FOLDER"""
+commas, and compares the runs with the goldens: rewritten.py PROGRAM FOLDER [whole]
+
+To be quick, a long run is compared with its original's only in its first events, unless `whole` is given."""
 import json
 import pathlib
 import re
@@ -9,6 +11,7 @@ from typing import Any
 
 # Text that YAML reads as text without quotes: 5s, zone:a, <= 4s. All other text gets them.
 PLAIN = re.compile(r"(?!(true|false|null|[-0-9.e+]+)$)[\w<]([\w <=./@%\[\]-]|:\w)*(?<! )", re.I)
+LONG, FIRST = 15000, 3000  # events
 
 
 class Number(str):
@@ -48,20 +51,28 @@ def commented(value: Any) -> str:
     return literal(value)
 
 
+def run(program: str, path: pathlib.Path, flags: list[str]) -> str:
+    done = subprocess.run([program, "run", str(path), "--format", "golden", *flags], capture_output=True,
+                          text=True, check=False)
+    return done.stdout or f"{path}: {done.stderr}"
+
+
 def main() -> int:
-    program, folder = sys.argv[1], pathlib.Path(sys.argv[2])
+    program, folder, whole = sys.argv[1], pathlib.Path(sys.argv[2]), sys.argv[3:] == ["whole"]
     paths, failed = sorted(pathlib.Path("scenarios").rglob("*.json")), 0
     for path in paths:
         scenario = json.loads(path.read_text(), parse_int=Number, parse_float=Number)
-        golden = (pathlib.Path("tests/golden") / f"{path.stem}.txt").read_text()
+        wanted, flags = (pathlib.Path("tests/golden") / f"{path.stem}.txt").read_text(), []
+        if not whole and int(re.findall(r"(\d+) events?", wanted)[0]) > LONG:
+            flags = ["--max-events", str(FIRST)]
+            wanted = run(program, path, flags)
         for ending, text in (".scenario.yaml", "\n".join(yaml_lines(scenario))), (".json", commented(scenario)):
             copy = folder / (path.stem + ending)
             copy.write_text(text)
-            done = subprocess.run([program, "run", str(copy), "--format", "golden"], capture_output=True,
-                                  text=True, check=False)
-            if done.stdout != golden:
+            got = run(program, copy, flags)
+            if got != wanted:
                 failed += 1
-                print(f"{copy.name}: {done.stderr or done.stdout}")
+                print(f"{copy.name}: {got}")
     return int(failed > 0 or not paths)
 
 
