@@ -325,8 +325,9 @@ static struct kafka_limits kafka_limits_of(const struct starter *given, const st
     uint64_t failover_ns = whole_seconds(kafka->timeout_ns + kafka->heartbeat_ns + trips_ns);
     /* A new active controller begins the session of every broker anew. */
     uint64_t with_controller_ns = failover_ns + 5 * timing->slowest_ns;
-    /* The producer leaves a silent broker only when its request times out. */
-    uint64_t silent_ns = max_u64(REQUEST_NS, with_controller_ns) + trips_ns + 2 * NS_PER_S;
+    /* The producer leaves a silent broker only when its request times out. It may then try the
+     * same broker once more, before new metadata has arrived. */
+    uint64_t silent_ns = max_u64(REQUEST_NS, with_controller_ns) + REQUEST_NS + trips_ns + NS_PER_S;
     if (given->fault == STARTER_CRASH)
         return (struct kafka_limits){{{"partition[crash].total_ms.max", failover_ns + NS_PER_S},
                                       {"produce.stall_ms", failover_ns + 3 * NS_PER_S}},
@@ -367,10 +368,10 @@ static uint64_t add_kafka_plan(struct text *text, const struct starter *given,
     if (given->fault == STARTER_ROLLING_RESTART) {
         end_ns = add_restarts(text, given, begin_ns, RESTART_NS + kafka->timeout_ns + rejoin_ns);
     } else {
-        /* A crash resets the producer's connection, so it waits for no request to time out. */
+        /* After a crash, which resets its connection, the producer follows the failover at once. */
         uint64_t for_ns = whole_seconds(limits.each[0].ns);
         if (given->fault != STARTER_CRASH)
-            for_ns += REQUEST_NS;
+            for_ns = whole_seconds(max_u64(for_ns, limits.each[1].ns) + kafka->timeout_ns);
         add_begin(text, NULL, begin_ns, kafka->heartbeat_ns);
         add_fault(text, given, "partition-leader:orders/0", for_ns);
         end_ns = begin_ns + for_ns + rejoin_ns * (given->fault == STARTER_CRASH ? 1 : 3);
