@@ -14,7 +14,9 @@ works()
     mkdir -p "$folder/elsewhere"
     outside "$1 finds a scenario by its name" 0 run split-vote
     holds "  and prints its elections" said '^ELECTIONS'
-    outside "  sweeps it" 0 sweep leader-crash --runs 20
+    outside "  writes a starter" 0 new
+    holds "  which names the installed schema" said '"file://.*/root/share/raftsim/scenario.schema.json"'
+    outside "  sweeps a scenario" 0 sweep leader-crash --runs 20
     outside "  tests it" 0 test "$folder/root/share/raftsim/scenarios/split-vote.json" --runs 10
     outside "  and says what is wrong with a name" 2 run split-votes
     holds "  its header builds a Raft library" "${CC:-cc}" -shared -fPIC -I"$folder/root/include" \
