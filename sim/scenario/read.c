@@ -74,8 +74,8 @@ const struct field scenario_fields[] = {
     {.name = "description",
      .kind = FIELD_TEXT,
      AT(description),
-     .help = "one sentence: what the scenario shows"},
-    {PART("seed", bind_seed, "seed", "of all chance; default: 1"), AT(seed)},
+     .help = "what happens; `raftsim list scenarios` shows its first sentence"},
+    {PART("seed", bind_seed, "seed", "random seed; default: 1"), AT(seed)},
     {PART("duration", read_duration, "duration",
           "simulated time; default: until the run's limits; 30s if the file gives only a number of "
           "nodes"),

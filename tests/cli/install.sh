@@ -27,7 +27,8 @@ works()
     holds "  the manual is that of the program" grep -q 'RAFTSIM SWEEP' <(zcat -f "$folder"/root/share/man/man1/raftsim.1*)
     zcat -f "$folder"/root/share/man/man5/raftsim-scenario.5* >"$folder/out"
     holds "  a second manual page has the scenario format, with actions and keys" \
-        says '.SH "WRITING A SCENARIO"' '.SS "partition"' '\fBsides\fR (required)' '.SS "network.links[]"'
+        says "$(sed -n '1s/^# //p' docs/scenario.md | tr '[:lower:]' '[:upper:]')" \
+        '.SS "partition"' '\fBsides\fR (required)' '.SS "network.links[]"'
     holds "  the docs are there, with all that they link to" diff -r docs "$folder/root/share/doc/raftsim/docs"
     holds "  and have no dead link or image" env -C "$folder/root/share/doc/raftsim" PYTHONPATH="$PWD/scripts" \
         python3 -B -c 'import links, sys; sys.exit("\n".join(links.dead_links()) or 0)'
