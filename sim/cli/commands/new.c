@@ -178,7 +178,7 @@ static void print_notes(const struct starter *given)
     if (given->fault == STARTER_ZONE && 2 * lost >= given->nodes)
         fprintf(stderr,
                 "raftsim new: zone %s holds %" PRIu64 " of %s, so no quorum is left without it.\n"
-                "The run will fail. To survive the loss of a zone, use three zones or more.\n",
+                "The run will fail: each zone must hold fewer than half of the voters.\n",
                 given->zones.names[0], lost, short_counted(given->nodes, "voter").text);
     if (given->changes.count && !given->changes.over_ns)
         fprintf(stderr,
