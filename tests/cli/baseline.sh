@@ -133,3 +133,11 @@ expect "as part of raftsim test too" 1 "$program" test "$folder/deaf.json"
 baseline "the reverse is saved" 0 save "$folder/deaf.json" --runs 40
 sed -i 's/"check_quorum": false/"check_quorum": true/' "$folder/deaf.json"
 baseline "the shorter outage passes, though leaders are deposed" 0 check "$folder/deaf.json"
+
+cp scenarios/leader-crash.json "$folder/few.json"
+for runs in 1 12; do
+    baseline "a baseline of $runs seeds is saved" 0 save "$folder/few.json" --runs "$runs"
+    baseline "a failover that triples does not pass it" 6 check "$folder/few.json" --set cluster.raft.election_ticks=30
+    holds "and more seeds are asked for" said "far worse, but in too few runs; save more seeds"
+done
+baseline "one that is halved passes it" 0 check "$folder/few.json" --set cluster.raft.election_ticks=5

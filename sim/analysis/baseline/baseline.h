@@ -96,7 +96,8 @@ struct judgement {
     struct alarm alarms[ALARMS_MAX];
     uint32_t alarm_count, worse_count;
     uint64_t pairs;
-    bool same_runs; /* every run has the hash and the metrics that it had */
+    bool looks_worse; /* a metric is far worse, whether or not that is significant */
+    bool same_runs;   /* every run has the hash and the metrics that it had */
     struct harm_comparison harms;
     struct differences unexercised;
 };

@@ -9,6 +9,8 @@
 static const struct rarity rarity = {.tail = 2e-6, .errors = 4.85};
 /* Times that differ by less are alike to whoever waits for them. */
 #define LEAST_MS 0.1
+/* Few seeds make no change significant. One of this share is still too large to pass. */
+#define SUSPECT_SHARE 0.25
 
 static bool is_large(double a, double b, const struct metric *metric, double tolerance)
 {
@@ -98,6 +100,27 @@ static void add_change(struct judgement *judgement, const struct comparison *c, 
     add_alarm(judgement, &alarm);
 }
 
+/* Are both the median and the mean far worse? A phase alone may be, while the whole is not. */
+static bool looks_worse(const struct comparison *c, double tolerance)
+{
+    const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
+    enum extent extent;
+    double medians[2], means[2], share = fmax(tolerance, SUSPECT_SHARE);
+    subject_of(c, &extent);
+    if (extent != EXTENT_WHOLE || !c->samples[0].count || !c->samples[1].count)
+        return false;
+    for (int i = 0; i < 2; i++) {
+        medians[i] = sample_quantile(&c->samples[i], 1, 2);
+        means[i] = sample_mean(&c->samples[i]);
+    }
+    bool rises = medians[1] > medians[0];
+    bool mean_agrees =
+        !isfinite(means[0] + means[1]) ||
+        (is_large(means[0], means[1], metric, share) && rises == (means[1] > means[0]));
+    return is_large(medians[0], medians[1], metric, share) && mean_agrees &&
+           worth_of_move(c, rises) == WORTH_WORSE;
+}
+
 /* Intervals take long to draw: only what has changed gets them. */
 static void judge_changes(struct judgement *judgement, struct comparison *c, double tolerance)
 {
@@ -106,6 +129,7 @@ static void judge_changes(struct judgement *judgement, struct comparison *c, dou
         changed[row] = has_changed(c, row, tolerance);
         any = any || changed[row];
     }
+    judgement->looks_worse |= looks_worse(c, tolerance);
     if (any)
         compare_changes(c);
     for (int row = CHANGE_P50; row <= CHANGE_MEAN; row++)
@@ -169,7 +193,9 @@ static void judge_outages(struct judgement *judgement, const struct comparison *
             else
                 judgement->worse_count--;
         judgement->alarm_count = kept;
+        judgement->looks_worse = false;
     }
+    judgement->looks_worse |= own.looks_worse;
     for (uint32_t i = 0; i < own.alarm_count; i++)
         add_alarm(judgement, &own.alarms[i]);
     if (judgement->pairs == 0)

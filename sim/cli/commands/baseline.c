@@ -69,8 +69,8 @@ static const struct usage usage = {
                 "         raftsim baseline check scenarios/leader-crash.json --tolerance 5%\n"
                 "exit status: 0 passed, 1 worse, 2 an error in the input, 3 safety broken,\n"
                 "  4 no leader elected although a healthy quorum was connected,\n"
-                "  6 undecided: the model changed since it was saved, too few runs have a new\n"
-                "    harm to tell, or no run exercised a changed setting\n",
+                "  6 undecided: the model changed since it was saved, too few runs show a new\n"
+                "    harm or a longer time to tell, or no run exercised a changed setting\n",
     .flags = flags,
     .least = 2,
     .most = FILES_MAX,
