@@ -134,7 +134,7 @@ baseline "the reverse is saved" 0 save "$folder/deaf.json" --runs 40
 sed -i 's/"check_quorum": false/"check_quorum": true/' "$folder/deaf.json"
 baseline "the shorter outage passes, though leaders are deposed" 0 check "$folder/deaf.json"
 
-cp scenarios/leader-crash.json "$folder/few.json"
+jq 'del(.expect, .sweep)' scenarios/leader-crash.json >"$folder/few.json"
 for runs in 1 12; do
     baseline "a baseline of $runs seeds is saved" 0 save "$folder/few.json" --runs "$runs"
     baseline "a failover that triples does not pass it" 6 check "$folder/few.json" --set cluster.raft.election_ticks=30
