@@ -69,6 +69,8 @@ holds "Vault refuses clients for half a second before it hands over" \
     mean_within client.outage_ms 500 750 parting "${late[@]}"
 holds "  and one that hands over at once hardly does" \
     mean_within client.outage_ms 0 250 parting "${late[@]}" "$(option hand_over_after=0s)"
+holds "  a stop that ends within that half second still replaces the leader" \
+    mean_within leaders.count 2 2 parting --set 'timeline[0].for=100ms'
 
 one=(--set 'timeline=[]' --set disk.fsync=10ms --set 'clients[0].propose.ask=leader')
 holds "BoltDB syncs an entry twice, at the leader and then at a follower" \

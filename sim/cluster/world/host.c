@@ -277,12 +277,17 @@ void host_stopping(struct world *world, const struct event *event)
     node_close(world, node->state.id);
 }
 
+static bool stop_takes_time(const struct world *world, const struct node *node)
+{
+    return node->state.backend.fetches || node->state.host.parting_ns > 0 ||
+           distribution_high(&world->state.scenario->shutdown) > 0;
+}
+
 void node_start_up(struct world *world, uint32_t id, const struct option_changes *changes)
 {
     struct node *node = &world->nodes[id];
     /* A stop that takes time is not called off when the action ends: the process exits first. */
-    if (node->stops > 0 && !node->returns && !world->processes &&
-        (node->state.backend.fetches || distribution_high(&world->state.scenario->shutdown) > 0)) {
+    if (node->stops > 0 && !node->returns && !world->processes && stop_takes_time(world, node)) {
         node->returns = true;
         node->returns_with = changes;
         return;
