@@ -75,3 +75,5 @@ plan gone '{"duration": "200s", "cluster": {"nodes": 2, "raft": {"preset": "kraf
  {"at": "4010ms", "do": "remove-node", "node": "n1", "for": "1s"}]}'
 expect "a KRaft leader that is cut off while it removes itself" 0 "$program" run "$folder/gone.json"
 tells "leaves no leader, and the page says why" "no working leader" "has logged its own removal"
+expect "KRaft nodes that know no voters have no such excuse" 4 "$program" run "$folder/gone.json" \
+    --set 'timeline=[]' --set cluster.raft.no_voters=true

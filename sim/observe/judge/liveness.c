@@ -340,9 +340,12 @@ static bool any_stalls(const struct cluster_state *cluster, const struct raft_se
  * office before that is committed, the voters that lack the entry may still need its vote. */
 static bool only_observers_can_win(const struct cluster_state *cluster, const struct raft_set *core)
 {
-    for (uint32_t id = 0; (id = raft_set_next(core, id));)
-        if (members_vote(health_members(cluster, id), id) && can_win(cluster, core, id))
+    for (uint32_t id = 0; (id = raft_set_next(core, id));) {
+        bool removed_itself = cluster->nodes[id]->view->configured > cluster->members_from &&
+                              !members_vote(health_members(cluster, id), id);
+        if (!removed_itself && can_win(cluster, core, id))
             return false;
+    }
     return scenario_is_kraft(cluster->scenario);
 }
 
