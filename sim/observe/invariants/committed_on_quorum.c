@@ -10,10 +10,12 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         quorum_holds(cluster, record->node, record->index))
         return;
     struct raft_set holders = quorum_holders(cluster, record->node, record->index);
+    uint32_t count = raft_set_count(&holders);
     cluster_break(cluster, invariant_committed_on_quorum.name, record->node, 0,
-                  "%s committed entry %llu in term %llu; only %u disks hold it",
+                  "%s committed entry %llu in term %llu; only %u %s it",
                   node_name(cluster, record->node), (unsigned long long)record->index,
-                  (unsigned long long)record->term, raft_set_count(&holders));
+                  (unsigned long long)record->term, count,
+                  count == 1 ? "disk holds" : "disks hold");
 }
 
 const struct invariant invariant_committed_on_quorum = {
